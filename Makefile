@@ -6,7 +6,7 @@ SHELL := /bin/bash
 export PATH := $(CURDIR)/node_modules/.bin:$(PATH)
 
 STATE := $(or $(CLUSTER_STATE),/var/tmp/testcluster)
-sources = $(shell find src -type f ! -name '*.test.ts' 2>/dev/null) $(wildcard manifests/*.yaml)
+sources = $(shell find src -type f ! -name '*.test.ts' 2>/dev/null) $(wildcard manifests/*.yaml charts/*/files/value-*.json)
 # tests discard their worlds, and every core has a worker: few, uninterrupted collections cost half as much as V8's defaults
 test_heap = --single-threaded-gc --min-semi-space-size=64 --max-semi-space-size=64 --heap-growing-percent=400 --no-allocation-site-pretenuring --no-incremental-marking --no-flush-bytecode
 # a plan allocates 50 MB

@@ -119,18 +119,25 @@ export const commands = {
     group: "Install and run",
     summary: "check an installation, or manifests without a cluster",
     details:
-      "Before and after an installation, it checks Kubernetes, Rook, CRDs, rights, Pod Security, the protection against deletions, drivers, snapshots, kernels and nodes. It changes nothing. It exits with 2 if a check fails, and with 1 if it cannot check.",
+      "Before and after an installation, it checks Kubernetes, Rook, CRDs, rights, Pod Security, the protection against deletions, drivers, snapshots, kernels and nodes. With -f, it checks objects and values of the chart in files; see docs/checking-manifests.md. It changes nothing. It exits with 2 if a check fails, and with 1 if it cannot check.",
     flags: {
       filename: { short: "f", value: "PATH", repeats: true, about: "check the manifests in these files and folders; - is the input" },
+      exclude: { value: "PATTERN", repeats: true, about: "skip the files and folders whose paths end like this; it may have * and **" },
+      operator: { value: "NAME", choices: ["jackdaw", "rook"], about: "judge for jackdaw or for rook; default: jackdaw" },
       strict: { about: "fail on warnings, too" },
-      ...outputFlag,
+      output: {
+        ...outputFlag.output,
+        choices: ["text", "json", "github"],
+        about: "text, json, or with -f github for annotations; default: text",
+      },
       ...namespaceFlag("the namespace in which you will install the operator; default: rook-ceph"),
       ...kubeFlags,
     },
     operands: "[PATH...]",
     examples: [
       ["check", "before or after an installation"],
-      ["check -f storage/ --strict", "in the CI of a repository; needs no cluster"],
+      ["check -f . --strict", "in the CI of a repository; needs no cluster"],
+      ["check -f . --operator rook --exclude archive", "the same for a cluster that Rook runs, without one folder"],
     ],
     run: async ({ flags, operands }, io) => (await import("./check/run.ts")).runCheck(flags, operands, io),
   }),

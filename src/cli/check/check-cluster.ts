@@ -3,9 +3,10 @@ import common from "../../../manifests/common.yaml" with { type: "text" };
 import csi from "../../../manifests/csi.yaml" with { type: "text" };
 import type { Kube, TextReader } from "../../kube/index.ts";
 import { type Check, checkInstallation } from "./decide.ts";
+import type { Operator } from "./finding.ts";
 import { observeInstallation } from "./observe.ts";
 
 /** Checks a Kubernetes against the manifests of this release, which are part of the bundle. @throws KubeError as `observeInstallation` does */
-export async function checkCluster(kube: Kube, reader: TextReader, namespace: string): Promise<Check[]> {
-  return checkInstallation(await observeInstallation({ kube, reader, manifests: { cluster, common, csi } }, namespace));
+export async function checkCluster(kube: Kube, reader: TextReader, namespace: string, operator: Operator): Promise<Check[]> {
+  return checkInstallation(await observeInstallation({ kube, reader, manifests: { cluster, common, csi } }, namespace, operator));
 }

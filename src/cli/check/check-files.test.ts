@@ -1,4 +1,4 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, truncateSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Readable } from "node:stream";
@@ -19,6 +19,13 @@ const cluster = `${head("CephCluster")}spec:\n  cephVersion: { image: ceph }\n  
 const resources = await loadResources();
 const check = (text: string, isFound = false) => checkFiles([{ name: "a.yaml", text, isFound }], resources);
 const said = async (text: string) => (await check(text)).findings.map(({ line, severity, message }) => `${line} ${severity} ${message}`);
+
+async function run(text: string, given: Partial<Parameters<typeof runCheck>[0]>): Promise<[code: number, printed: string]> {
+  const printed: string[] = [];
+  const io = { env: {}, stdout: {}, stdin: Readable.from([text]), print: (part: string) => printed.push(part) } as unknown as Io;
+  const unset = { output: undefined, operator: undefined, namespace: undefined, kubeconfig: undefined, context: undefined };
+  return [await runCheck({ filename: ["-"], exclude: [], strict: false, ...unset, ...given }, [], io), printed.join("")];
+}
 
 describe("the check of manifests", () => {
   test("finds nothing in the project's own", async () => {
@@ -54,7 +61,7 @@ describe("the check of manifests", () => {
     ],
     ["a mistyped kind", head("CephBlokPool"), '2 error kind is "CephBlokPool": ceph.rook.io/v1 has no such kind'],
     ["a mistyped version", pool.replace("v1", "v2"), '1 error apiVersion is "ceph.rook.io/v2": write ceph.rook.io/v1'],
-    ["a key that occurs twice", `${pool}    size: 2\n`, "8 error Invalid YAML: Map keys must be unique"],
+    ["a key that occurs twice", `${pool}    size: 2\n`, "8 error Invalid YAML: Map keys must be unique, but size occurs twice"],
     ["an alias without its anchor", `${pool}  parameters: *none\n`, "error Invalid YAML"],
     ["a later document", `kind: Pod\n---\n---\n${pool}  x: 1\n`, "11 error spec.x: Unknown field"],
     [
@@ -78,8 +85,7 @@ describe("the check of manifests", () => {
       findings: [],
     });
     expect(await said("apiVersion: example.org/v1\nkind: CephCluster\n")).toEqual([]);
-    expect(await said(template)).toEqual([expect.stringContaining("check what Helm renders")]);
-    expect((await check(template.replace("Pod", "CephCluster"), true)).findings).toHaveLength(1);
+    expect(await said(template)).toEqual([]);
   });
 
   test("names non-breaking spaces, also in a folder", async () => {
@@ -93,11 +99,39 @@ describe("the check of manifests", () => {
     ["a warning with --strict", `${cluster}  mgr: { modules: [{ name: rook, enabled: true }] }\n`, true, 2],
     ["an error", `${pool}  x: 1\n`, false, 2],
   ])("has the exit code and the JSON for %s", async (_what, text, strict, code) => {
-    const printed: string[] = [];
-    const io = { env: {}, stdout: {}, stdin: Readable.from([text]), print: (json: string) => printed.push(json) } as unknown as Io;
-    const flags = { filename: ["-"], strict, output: "json", namespace: undefined, kubeconfig: undefined, context: undefined };
-    expect(await runCheck(flags, [], io)).toBe(code);
-    expect(JSON.parse(printed.join(""))).toMatchObject({ passed: code === 0, checked: 1 });
+    const [exit, printed] = await run(text, { strict, output: "json" });
+    expect([exit, JSON.parse(printed)]).toMatchObject([code, { passed: code === 0, checked: 1 }]);
+  });
+
+  test("warns if it has checked nothing, which fails with --strict", async () => {
+    expect(await run("kind: Pod\n", {})).toEqual([
+      0,
+      expect.stringMatching(/^warning: Nothing was checked.*\n0 errors, 1 warning in 0 objects/),
+    ]);
+    expect(await run("kind: Pod\n", { strict: true })).toEqual([2, expect.any(String)]);
+  });
+
+  test("prints annotations for GitHub", async () => {
+    const [code, printed] = await run(`${pool}  100%: 1\n`, { output: "github" });
+    expect([code, printed.split("\n")[0]]).toEqual([
+      2,
+      "::error file=stdin,line=8,col=3::stdin:8:3: CephBlockPool/a: spec.100%25: Unknown field: check its spelling and its indentation",
+    ]);
+    await expect(run("", { output: "github", filename: [] })).rejects.toThrow("--output github is for files");
+  });
+
+  test("mentions the mode for Rook if the files install it, and no operator is named", async () => {
+    const text = `${pool}---\nkind: HelmRepository\nspec: { url: "https://charts.rook.io/release" }\n`;
+    const deployment =
+      "kind: Deployment\nmetadata: { name: rook-ceph-operator }\nspec: { template: { spec: { containers: [{ image: a }] } } }\n";
+    const runs = [await run(text, {}), await run(deployment, {}), await run(text, { operator: "jackdaw" }), await run(pool, {})];
+    expect(runs.map(([, printed]) => printed.includes("add --operator rook"))).toEqual([true, true, false, false]);
+  });
+
+  test("parses no unrelated document in a folder, and refuses one of its own that is too large", async () => {
+    const large = `data: ${"x".repeat(5 * 2 ** 20)}\n`;
+    expect(await check(`${large}---\n${pool}`, true)).toMatchObject({ checked: 1, passedOver: 1, findings: [] });
+    expect(await said(pool + large)).toEqual([expect.stringContaining("1 error The document has more than 4 MiB")]);
   });
 
   test("prints file, line and column", async () => {
@@ -119,6 +153,29 @@ describe("the files to check", () => {
     expect((await read(folder)).map(({ name }) => name)).toEqual([join(folder, "a.json"), join(folder, "b/c.yml")]);
     await expect(read(join(folder, "empty"))).rejects.toThrow("has no file that ends in .yaml");
     await expect(read(join(folder, "none"))).rejects.toThrow("(ENOENT)");
+  });
+
+  test("are not those that a pattern excludes", async () => {
+    const top = join(folder, "excluding");
+    for (const below of ["old", "older", "a/b"]) mkdirSync(join(top, below), { recursive: true });
+    for (const file of ["old/a.yaml", "older/a.yaml", "a/b/c.sops.yaml", "a/b/d.yaml"]) writeFileSync(join(top, file), "");
+    const left = async (path: string, ...patterns: string[]) =>
+      (await readManifestFiles([join(top, path)], Readable.from([]), patterns)).map(({ name }) => name.slice(top.length + 1));
+    expect(await left(".", "./old/", "*.sops.yaml")).toEqual(["a/b/d.yaml", "older/a.yaml"]);
+    expect(await left(".", "a/**/d.yaml", "old*")).toEqual(["a/b/c.sops.yaml"]);
+    expect(await left("old/a.yaml", "old")).toEqual([]);
+  });
+
+  test("may be a link to nothing or a huge file, unless the user names them", async () => {
+    const top = join(folder, "odd");
+    mkdirSync(top);
+    symlinkSync("none", join(top, "link.yaml"));
+    writeFileSync(join(top, "huge.json"), "");
+    truncateSync(join(top, "huge.json"), 65 * 2 ** 20);
+    const { unchecked } = await checkFiles(await read(top), resources);
+    expect(unchecked.map(({ message }) => message)).toEqual(["a file of more than 64 MiB", "a link that leads to no file"]);
+    await expect(read(join(top, "huge.json"))).rejects.toThrow("has more than 64 MiB");
+    await expect(read(join(top, "link.yaml"))).rejects.toThrow("(ENOENT)");
   });
 
   test("may come from the input, as Windows writes them, but must come", async () => {

@@ -1,120 +1,142 @@
-import { type Document, isMap, isSeq, LineCounter, parseAllDocuments, type Tags } from "yaml";
-import { fieldsOf, type SimResource } from "../../simkube/index.ts";
-import { checkObject, type FieldFinding } from "./check-object.ts";
-import { locate } from "./locate.ts";
+import type { Deployment } from "../../kube/index.ts";
+import type { SimResource } from "../../simkube/index.ts";
+import { saySome } from "../../text.ts";
+import { isJackdaw, operatorName } from "../connect.ts";
+import { valueFindings } from "./chart.ts";
+import { type Completeness, checkObject } from "./check-object.ts";
+import type { FieldFinding, Operator } from "./finding.ts";
 import type { ManifestFile } from "./read-files.ts";
+import { classFindings, isCephClass, repetitionsIn } from "./references.ts";
+import { openRepository, type Unchecked, writtenOf } from "./repository.ts";
+import { type Unit, unitsOf } from "./units.ts";
+import { unknownPaths } from "./unknown-values.ts";
+import { locate, type Place, type Written } from "./written.ts";
 
-/** A finding with its place; lines and columns begin at 1. */
-export interface FileFinding extends FieldFinding {
-  readonly file: string;
-  readonly line: number;
-  readonly column: number;
-  /** `CephCluster/rook-ceph`; undefined if the text is no YAML. */
+/** A finding with its place. */
+export interface FileFinding extends FieldFinding, Place {
+  /** `CephCluster/rook-ceph`; undefined if the text is no YAML, or a value of the chart. */
   readonly object?: string | undefined;
 }
 
-/** The result of `jackdaw check -f`, and its JSON. */
+/** The result of `jackdaw check -f`, and its JSON. Lists are in the order of files and lines. */
 export interface FilesResult {
   readonly files: number;
-  /** The number of objects of the operator's kinds. */
+  /** The number of objects of the operator's kinds, also those that values describe, and of StorageClasses that it compared with them. */
   readonly checked: number;
   /** The number of other documents. */
   readonly passedOver: number;
-  /** In the order of files and lines. */
   readonly findings: readonly FileFinding[];
+  /** The CephClusters among the objects, without patches. */
+  readonly clusters: readonly (Place & { readonly name: string })[];
+  readonly unchecked: readonly Unchecked[];
+  /** Whether the files install Rook's operator or charts. */
+  readonly hasRook: boolean;
 }
 
-/** Checks the objects of these kinds in these files, without a cluster. */
-export async function checkFiles(files: readonly ManifestFile[], resources: readonly SimResource[]): Promise<FilesResult> {
-  const results: Omit<FilesResult, "files">[] = [];
-  for (const file of files) results.push(await checkFile(file, resources));
-  const sum = (field: "checked" | "passedOver") => results.reduce((total, result) => total + result[field], 0);
+/** Checks the objects of these kinds in these files, and those that the cluster's chart makes of values in them, without a cluster. */
+export async function checkFiles(
+  files: readonly ManifestFile[],
+  resources: readonly SimResource[],
+  operator: Operator = "jackdaw",
+): Promise<FilesResult> {
+  const repository = openRepository(files);
+  const units = unitsOf(repository, operator);
+  const releases = units.flatMap(({ release }) => release ?? []);
+  const unread = [...repository.documents.filter((each) => "error" in each), ...releases.flatMap((release) => release.unread)];
+  const missing: Unchecked[] = [
+    ...unread.flatMap(({ isTemplate, place }) => (isTemplate ? [{ ...place, message: "a template; check what it renders" }] : [])),
+    ...releases.flatMap((release) => release.missing),
+  ];
+  const { checked, findings, gaps } = await checkUnits(units, { resources, operator, hasAll: missing.length === 0 });
+  const ofFiles = [
+    ...unread.flatMap(({ isTemplate, place, error }) => (isTemplate ? [] : [{ ...place, ...syntaxError, message: error }])),
+    ...releases.flatMap((release) => valueFindings(release, operator)),
+  ];
+  const unopened = files.flatMap(({ name, unread: why }) => (why === undefined ? [] : [{ file: name, line: 1, column: 1, message: why }]));
+  const used = units.filter(({ objects }) => objects.some((each) => checked.has(each)));
+  const clusters = used
+    .flatMap(({ form, objects }) => (form === "patch" ? [] : objects))
+    .filter((each) => checked.has(each) && each.at("kind").text === "CephCluster")
+    .map((each) => ({ ...each.place, name: each.at("metadata", "name").text }));
+  const sources = new Set(used.flatMap(({ source, release }) => [source, ...(release?.layers ?? [])]));
+  const documents = writtenOf(repository.documents);
   return {
     files: files.length,
-    checked: sum("checked"),
-    passedOver: sum("passedOver"),
-    findings: results.flatMap((each) => each.findings),
+    checked: checked.size,
+    passedOver: repository.others + documents.filter((each) => !checked.has(each) && !sources.has(each)).length,
+    findings: inOrder([...ofFiles, ...findings], files),
+    clusters: inOrder(clusters, files),
+    unchecked: inOrder([...unopened, ...missing, ...gaps], files),
+    hasRook: files.some(({ text }) => /charts\.rook\.io|ghcr\.io\/rook\//.test(text)) || documents.some(isRook),
   };
 }
 
-/** kubectl reads YAML 1.1, in which `yes` and `off` are booleans, but takes dates and `1:30` for text. */
-const asKubectl = {
-  version: "1.1",
-  prettyErrors: false,
-  logLevel: "silent",
-  customTags: (tags: Tags) => tags.filter((tag) => typeof tag === "string" || !(tag.tag.endsWith(":timestamp") || tag.format === "TIME")),
-} as const;
+interface Judging {
+  readonly resources: readonly SimResource[];
+  readonly operator: Operator;
+  /** Whether no template and no missing values may describe further objects. */
+  readonly hasAll: boolean;
+}
 
-async function checkFile({ name, text, isFound }: ManifestFile, resources: readonly SimResource[]): Promise<Omit<FilesResult, "files">> {
-  const lineCounter = new LineCounter();
+async function checkUnits(units: readonly Unit[], { resources, operator, hasAll }: Judging) {
+  const patches = units.flatMap(({ form, objects }) => (form === "patch" ? objects : []));
+  const ofCeph = units.flatMap(({ objects }) => objects).filter((each) => each.at("kind").text.startsWith("Ceph"));
+  const checked = new Set<Written>();
   const findings: FileFinding[] = [];
-  const add = (offset: number, finding: FieldFinding, object?: string) => {
-    const { line, col } = lineCounter.linePos(offset);
-    findings.push({ file: name, line, column: col, object, ...finding });
-  };
-  const isOfInterest = !isFound || resources.some(({ kind }) => new RegExp(`kind\\W+${kind}\\b`).test(text));
-  let [checked, passedOver] = [0, 0];
-  for (const document of parseAllDocuments(text, { ...asKubectl, lineCounter })) {
-    const read = objectsIn(document);
-    if ("error" in read) {
-      if (isOfInterest) add(read.offset, { severity: "error", type: "syntax", message: `Invalid YAML: ${read.error}${hintFor(text)}` });
-      else passedOver += 1;
-      continue;
+  const gaps: Unchecked[] = [];
+  const add = (object: Written, finding: FieldFinding) =>
+    findings.push({ ...locate(object, finding.field ?? ""), object: titleOf(object) || undefined, ...finding });
+  for (const unit of units) {
+    // the chart's classes come with their storage, whatever else is missing
+    const storage = hasAll || unit.release !== undefined ? ofCeph : [];
+    for (const object of unit.objects) {
+      const found = isCephClass(object)
+        ? classFindings(object, storage)
+        : await checkObject(object, { resources, operator, completeness: completenessOf(object, unit, patches) });
+      if (found === undefined) continue;
+      checked.add(object);
+      for (const finding of found) add(object, finding);
+      gaps.push(...gapsOf(object, unit));
     }
-    for (const { node, object } of read) {
-      const found = await findingsOf(object, resources);
-      if (found === undefined) passedOver += 1;
-      else checked += 1;
-      const who = [object["kind"], fieldsOf(object["metadata"])["name"]].filter((part) => typeof part === "string").join("/");
-      for (const finding of found ?? []) add(locate(document, node, finding.field ?? ""), finding, who || undefined);
-    }
+    const whole = unit.form === "whole" ? unit.objects.filter((each) => checked.has(each)) : [];
+    for (const [object, finding] of repetitionsIn(whole)) add(object, finding);
   }
-  return { checked, passedOver, findings: findings.toSorted((a, b) => a.line - b.line || a.column - b.column) };
+  return { checked, findings, gaps };
 }
 
-/** The usual causes of an error that the parser's words do not show. */
-function hintFor(text: string): string {
-  if (text.includes("{{")) return "; if this is a template, check what Helm renders from it";
-  return text.includes("\u00a0") ? "; the file has non-breaking spaces, as from a web page: replace them with blanks" : "";
-}
+const syntaxError = { severity: "error", type: "syntax" } as const;
 
-interface Written {
-  readonly node: unknown;
-  readonly object: Readonly<Record<string, unknown>>;
-}
+const titleOf = (object: Written) => [object.at("kind").text, object.at("metadata", "name").text].filter(Boolean).join("/");
 
-/** A document's object, or the items of a List. Of its errors only the first counts, since the others follow from it. */
-function objectsIn(document: Document.Parsed): readonly Written[] | { readonly error: string; readonly offset: number } {
-  const [error] = document.errors;
-  if (error !== undefined) return { error: error.message, offset: error.pos[0] };
-  const unpack = (node: unknown, value: unknown): Written[] => {
-    const object = fieldsOf(value);
-    const items = isMap(node) && String(object["kind"]).endsWith("List") ? node.get("items") : undefined;
-    if (isSeq(items)) return items.items.flatMap((item, index) => unpack(item, (object["items"] as unknown[])[index]));
-    return value === null ? [] : [{ node, object }];
+const isRook = (object: Written) =>
+  titleOf(object) === `Deployment/${operatorName}` &&
+  object.at("spec", "template", "spec", "containers", "0", "image").text !== "" &&
+  !isJackdaw(object.value as Deployment);
+
+function completenessOf(object: Written, { form, release }: Unit, patches: readonly Written[]): Completeness {
+  if (form !== "whole") return "partial";
+  const isTarget = (patch: Written) => {
+    // the name of a target may be a regular expression
+    const name = patch.at("metadata", "name").text;
+    return patch.at("kind").text === object.at("kind").text && (!/^[\w-]+$/.test(name) || name === object.at("metadata", "name").text);
   };
-  try {
-    // as the API server gets it: JSON, in which aliases are copies
-    return unpack(document.contents, JSON.parse(JSON.stringify(document.toJS({ maxAliasCount: 10_000 }) ?? null)));
-  } catch (cause) {
-    // an alias without its anchor, or one that contains itself
-    return { error: (cause as Error).message.split("\n")[0] ?? "", offset: document.contents?.range[0] ?? 0 };
-  }
+  return (release?.missing.length ?? 0) > 0 || patches.some(isTarget) ? "base" : "whole";
 }
 
-/** Undefined for an object of another program. One that only mistypes its kind or its version is none. */
-async function findingsOf(object: Written["object"], resources: readonly SimResource[]): Promise<FieldFinding[] | undefined> {
-  const { apiVersion, kind } = object;
-  const wrong = (field: "apiVersion" | "kind", remedy: string): FieldFinding[] => [
-    { severity: "error", type: "schema", field, message: `${field} is ${JSON.stringify(object[field]) ?? "not set"}: ${remedy}` },
-  ];
-  const meant = resources.find((each) => each.kind.toLowerCase() === String(kind).trim().toLowerCase());
-  if (meant === undefined) {
-    const isOurGroup = resources.some((each) => each.apiVersion === apiVersion);
-    return isOurGroup ? wrong("kind", `${String(apiVersion)} has no such kind; docs/reference/fields.md lists the kinds`) : undefined;
-  }
-  const isOtherGroup = typeof apiVersion === "string" && apiVersion.includes(".") && !/rook|ceph|bucket/i.test(apiVersion);
-  if (isOtherGroup) return undefined;
-  if (apiVersion !== meant.apiVersion) return wrong("apiVersion", `write ${meant.apiVersion}`);
-  return kind === meant.kind ? checkObject(meant, object) : wrong("kind", `write ${meant.kind}`);
+/** What the check of an object has left open. */
+function gapsOf(object: Written, { form }: Unit): Unchecked[] {
+  const gap = (place: Place, what: string) => [{ ...place, message: `${titleOf(object)}: ${what}` }];
+  if (form === "patch") return gap(object.place, "the result of this patch; its own fields are checked");
+  if (form === "template") return gap(object.place, "what this template renders; its fixed fields are checked");
+  const paths = unknownPaths(object).filter((path) => /^(spec|parameters\.(pool|dataPool|fsName|objectStoreName)$)/.test(path));
+  const [first] = paths;
+  return first === undefined ? [] : gap(locate(object, first), `variables or encrypted values in ${saySome(paths)}`);
+}
+
+/** Without repetitions, which arise where several releases share values. */
+function inOrder<T extends Place>(list: readonly T[], files: readonly ManifestFile[]): T[] {
+  const ranks = new Map(files.map(({ name }, index) => [name, index]));
+  const rankOf = ({ file }: Place) => ranks.get(file) ?? 0;
+  const unique = new Map(list.map((each) => [JSON.stringify(each), each]));
+  return [...unique.values()].sort((a, b) => rankOf(a) - rankOf(b) || a.line - b.line || a.column - b.column);
 }

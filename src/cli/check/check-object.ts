@@ -4,6 +4,7 @@ import { poolMirroringProblems } from "../../api/ceph-block-pool/problems.ts";
 import { namespaceMirroringProblems } from "../../api/ceph-block-pool-rados-namespace/problems.ts";
 import { CephBlockPoolRadosNamespace } from "../../api/ceph-block-pool-rados-namespace/rados-namespace.ts";
 import { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
+import type { ClusterProblem } from "../../api/ceph-cluster/cluster-problem.ts";
 import { obsoleteFields } from "../../api/ceph-cluster/unsupported.ts";
 import { validateCluster } from "../../api/ceph-cluster/validate-cluster.ts";
 import { CephFilesystem } from "../../api/ceph-filesystem/ceph-filesystem.ts";
@@ -11,6 +12,7 @@ import { newFilesystemProblems } from "../../api/ceph-filesystem/problems.ts";
 import { mirroringProblems } from "../../api/ceph-filesystem/snapshot-schedules.ts";
 import { claimFields, configProblems, misspelledFields } from "../../api/object-bucket-claim/claim-config.ts";
 import { ObjectBucketClaim } from "../../api/object-bucket-claim/object-bucket-claim.ts";
+import { memoryProblems } from "../../api/shared/memory-problems.ts";
 import type { SpecProblem } from "../../api/shared/spec-problem.ts";
 import { judgeSpec } from "../../kinds/ceph-cluster/judge-spec.ts";
 import { childKinds, operatorKinds } from "../../kinds/index.ts";
@@ -19,28 +21,115 @@ import type { ManagedObject } from "../../reconcile/kind-definition.ts";
 import { problemsOf } from "../../reconcile/limits.ts";
 import { sayProblems } from "../../reconcile/status/say-problems.ts";
 import { fieldsOf, inspectCustom, type SimResource } from "../../simkube/index.ts";
+import { knownMinor } from "../plan/newer-rook.ts";
+import { clusterDangers } from "./dangers.ts";
+import type { FieldFinding, Operator } from "./finding.ts";
+import { similarName } from "./similar-name.ts";
+import { isUnknown, isWithin, unknownPaths } from "./unknown-values.ts";
+import { partsOf, type Written } from "./written.ts";
 
-/** What is wrong with one field of a manifest. */
-export interface FieldFinding {
-  /** `error`: Kubernetes or the operator refuses the value. `warning`: it does not do what it says. */
-  readonly severity: "error" | "warning";
-  /** `syntax`: no YAML. `schema`: the API server refuses it. `rule`: the operator objects. `effect`: the operator ignores it. */
-  readonly type: "syntax" | "schema" | "rule" | "effect";
-  /** From the object's root: `spec.mon.count`. */
-  readonly field?: string | undefined;
-  /** Names the field. */
-  readonly message: string;
+/** `base`: patches or further values may add what it lacks. `partial`: a patch or a template, whose fields count only one by one. */
+export type Completeness = "whole" | "base" | "partial";
+
+interface Question {
+  readonly resources: readonly SimResource[];
+  readonly operator: Operator;
+  readonly completeness: Completeness;
 }
 
-/** What the API server and then the operator say about an object that is to be created, as far as that depends on nothing else. */
-export async function checkObject(resource: SimResource, given: Readonly<Record<string, unknown>>): Promise<FieldFinding[]> {
+/**
+ * What the API server and then the operator say about an object that is to be created, as far as that depends on nothing else. Undefined
+ * for an object of another program. One that only mistypes its kind or its version is none.
+ */
+export async function checkObject(object: Written, question: Question): Promise<FieldFinding[] | undefined> {
+  const { resources, operator, completeness } = question;
+  const [apiVersion, kind] = [object.at("apiVersion").value, object.at("kind").text];
+  const wrong = (field: "apiVersion" | "kind", remedy: string, severity: FieldFinding["severity"] = "error"): FieldFinding[] => [
+    { severity, type: "schema", field, message: `${field} is ${JSON.stringify(object.at(field).value) ?? "not set"}: ${remedy}` },
+  ];
+  const meant = resources.find((each) => each.kind.toLowerCase() === kind.trim().toLowerCase());
+  if (meant === undefined) {
+    if (isUnknown(kind) || !resources.some((each) => each.apiVersion === apiVersion)) return undefined;
+    const kinds = resources.map((each) => each.kind);
+    if (operator === "rook" && kind !== "" && similarName(kind, kinds) === undefined) return wrong("kind", notInRook, "warning");
+    return wrong("kind", `${String(apiVersion)} has no such kind; docs/reference/fields.md lists the kinds`);
+  }
+  const isOtherGroup = typeof apiVersion === "string" && apiVersion.includes(".") && !/rook|ceph|bucket/i.test(apiVersion);
+  if (isOtherGroup) return undefined;
+  const mayDiffer = isUnknown(apiVersion) || (completeness === "partial" && apiVersion === undefined);
+  if (apiVersion !== meant.apiVersion && !mayDiffer) return wrong("apiVersion", `write ${meant.apiVersion}`);
+  if (kind !== meant.kind) return wrong("kind", `write ${meant.kind}`);
+  const dangers = kind === CephCluster.kind ? clusterDangers(object.at("spec"), operator) : [];
+  return [...(await checkFields(meant, object, question)), ...dangers];
+}
+
+const notInRook = `Rook 1.${knownMinor} does not have it; unless your version does, check its spelling and its indentation`;
+
+async function checkFields(resource: SimResource, written: Written, { operator, completeness }: Question): Promise<FieldFinding[]> {
+  // SOPS removes its record when it decrypts
+  const { sops: _, ...given } = fieldsOf(written.value);
   const { stored, ...found } = inspectCustom(resource, given);
-  const unknown = found.unknown.map((field) => refused(field, "Unknown field: check its spelling and its indentation"));
-  const invalid = found.refused.map(({ field, message }) => refused(field, message.replace(`${field} in body `, "")));
-  // the rules rely on the types of the schema
-  if (invalid.length > 0) return [...unknown, ...invalid];
-  const object = { spec: {}, ...stored, metadata: { name: "", namespace: "default", ...fieldsOf(stored["metadata"]) } } as ManagedObject;
-  return [...unknown, ...celFindings(resource.schema, stored, ""), ...(await ruleFindings(object)), ...effectFindings(object)];
+  const [parts, open] = [new Map(partsOf(written)), unknownPaths(written)];
+  // the directives of a patch begin with $
+  const unknown = found.unknown
+    .filter((field) => !isUnknown(field) && !(completeness === "partial" && /(^|\.)\$/.test(field)))
+    .map((field) => unknownField(field, resource, operator));
+  const isMeant = (field: string) => open.includes(field) || (open.some((path) => isWithin(path, field)) && field.startsWith("metadata"));
+  const mayCome = ({ field = "" }: { readonly field?: string | undefined }) => completeness !== "whole" && !parts.has(field);
+  const isTargetName = (field: string) => completeness === "partial" && field === "metadata.name";
+  const invalid = found.refused
+    .filter((each) => !isMeant(each.field) && !mayCome(each) && !isTargetName(each.field))
+    .map(({ field, message }) => refused(field, message.replace(`${field} in body `, "")));
+  // the rules rely on the types of the schema, and on its required fields
+  const hasShape = found.refused.every(({ field, message }) => isMeant(field) && !/must be of type (object|array)/.test(message));
+  if (completeness === "partial" || !hasShape) return [...unknown, ...invalid, ...memoryFindings(parts)];
+  const mistyped = found.refused
+    .filter(({ message }) => /must be of type (integer|number|boolean)/.test(message))
+    .map(({ field }) => field);
+  const known = fieldsOf(without(stored, mistyped));
+  const metadata = { name: "", namespace: "default", ...fieldsOf(known["metadata"]), ...(open.includes("metadata.name") && { name: "a" }) };
+  const object = { spec: {}, ...known, metadata } as ManagedObject;
+  const doubtful = found.refused.flatMap(({ field }) => neighborhoodOf(field));
+  const isCertain = ({ field = "" }: FieldFinding) =>
+    !open.some((path) => isWithin(path, field)) && !doubtful.some((path) => isWithin(field, path));
+  const judged = [...celFindings(resource.schema, known, ""), ...(await ruleFindings(object, operator))];
+  return [...unknown, ...judged.filter((each) => isCertain(each) && !mayCome(each)), ...effectFindings(object, operator)];
+}
+
+/** The fields whose rules may read an unknown value: those beside it, and in a pool those of the other way to keep copies. */
+function neighborhoodOf(field: string): string[] {
+  const parent = field.replace(/\.[^.]*$/, "");
+  return parent === "spec" ? [field] : [parent, parent.replace(/erasureCoded$/, "replicated")];
+}
+
+function without(value: unknown, paths: readonly string[], path = ""): unknown {
+  if (Array.isArray(value)) return value.map((each, index) => without(each, paths, `${path}[${index}]`));
+  if (typeof value !== "object" || value === null) return value;
+  const fields = Object.entries(value).map(([key, each]) => [key, each, `${path}${path && "."}${key}`] as const);
+  return Object.fromEntries(fields.flatMap(([key, each, field]) => (paths.includes(field) ? [] : [[key, without(each, paths, field)]])));
+}
+
+/** For Rook, a field is an error only if it is evidently a known one with a wrong spelling. */
+function unknownField(field: string, { schema }: SimResource, operator: Operator): FieldFinding {
+  const steps = field.split(/\.|(?=\[)/);
+  const key = steps.pop() ?? "";
+  const parent = steps.reduce((outer, step) => {
+    const inner = step.startsWith("[") ? outer?.items : (outer?.properties?.[step] ?? outer?.additionalProperties);
+    return typeof inner === "object" ? inner : undefined;
+  }, schema);
+  const similar = similarName(key, Object.keys(parent?.properties ?? {}));
+  if (operator === "rook" && similar === undefined && field.startsWith("spec."))
+    return { ...refused(field, `Unknown field: ${notInRook}`), severity: "warning" };
+  return refused(field, `Unknown field: ${similar === undefined ? "check its spelling and its indentation" : `write ${similar}`}`);
+}
+
+/** The one rule that needs no other field. As in a whole object, a wrong request is a warning. */
+function memoryFindings(parts: ReadonlyMap<string, Written>): FieldFinding[] {
+  return [...parts].flatMap(([path, { value }]) => {
+    const [, field, amounts] = /^spec\.(.*\.(limits|requests)\.memory)$/.exec(path) ?? [];
+    const problems = field !== undefined && (typeof value === "string" || typeof value === "number") ? memoryProblems(field, value) : [];
+    return problems.map((problem) => ofProblem(problem, amounts === "limits" ? "error" : "warning"));
+  });
 }
 
 const refused = (field: string, why: string): FieldFinding => ({ severity: "error", type: "schema", field, message: `${field}: ${why}` });
@@ -75,20 +164,35 @@ export function satisfies(rule: string, value: unknown): boolean {
 
 const isOf = <T extends KubeObject>(kind: Kind<T>, object: KubeObject): object is T => object.kind === kind.kind;
 
-async function ruleFindings(object: ManagedObject): Promise<FieldFinding[]> {
-  const finding = (problem: SpecProblem, severity: FieldFinding["severity"] = "error"): FieldFinding => {
-    const field = problem.field === "metadata.name" ? problem.field : `spec.${problem.field}`;
-    return { severity, type: "rule", field, message: sayProblems([problem]) };
-  };
+function ofProblem(problem: SpecProblem, severity: FieldFinding["severity"] = "error"): FieldFinding {
+  const field = problem.field === "metadata.name" ? problem.field : `spec.${problem.field}`;
+  return { severity, type: "rule", field, message: sayProblems([problem]) };
+}
+
+/** Wrong values of these scopes keep Jackdaw from creating a cluster, but need not stop Rook. */
+const minorScopes: readonly ClusterProblem["scope"]["type"][] = [
+  "creation",
+  "default",
+  "nearDefault",
+  "monFailover",
+  "namelessModule",
+  "osdWeighting",
+];
+
+async function ruleFindings(object: ManagedObject, operator: Operator): Promise<FieldFinding[]> {
+  // the limits of sizes are Jackdaw's own
+  const holds = ({ size }: SpecProblem) => operator === "jackdaw" || size === undefined;
   if (isOf(CephCluster, object))
-    return validateCluster(object.spec).map((problem) =>
-      finding(problem, judgeSpec([problem], { exists: false }).refusal === undefined ? "warning" : "error"),
-    );
-  // only the cluster knows which fields its operator allows
-  if (isOf(ObjectBucketClaim, object)) return (await configProblems(object, claimFields)).map((problem) => finding(problem));
+    return validateCluster(object.spec)
+      .filter(holds)
+      .map((problem) => {
+        const isMinor = operator === "rook" && minorScopes.includes(problem.scope.type);
+        return ofProblem(problem, isMinor || judgeSpec([problem], { exists: false }).refusal === undefined ? "warning" : "error");
+      });
   const child = childKinds.find(({ kind }) => kind.kind === object.kind);
-  const problems = child === undefined ? [] : problemsOf(child, object);
-  return (problems.length > 0 ? problems : problemsInSteps(object)).map((problem) => finding(problem));
+  // only the cluster knows which fields of a claim its operator allows
+  const problems = isOf(ObjectBucketClaim, object) ? await configProblems(object, claimFields) : child && problemsOf(child, object);
+  return (problems?.length ? problems : problemsInSteps(object)).filter(holds).map((problem) => ofProblem(problem));
 }
 
 /** The problems that stop only one step of a pass, which looks for them itself. */
@@ -99,13 +203,15 @@ function problemsInSteps(object: KubeObject): readonly SpecProblem[] {
   return [...newFilesystemProblems(object), ...(object.spec.mirroring?.enabled === true ? mirroringProblems(object) : [])];
 }
 
-function effectFindings(object: ManagedObject): FieldFinding[] {
+/** Under Rook, the fields have an effect that Jackdaw ignores. */
+function effectFindings(object: ManagedObject, operator: Operator): FieldFinding[] {
   const ignored = (path: string, why: string): FieldFinding => {
     const [, name = path, remark = ""] = /^(.*?)( \(.*\))?$/s.exec(path) ?? [];
     return { severity: "warning", type: "effect", field: `spec.${name}`, message: `spec.${name} ${why}${remark}` };
   };
-  const paths = operatorKinds.find(({ kind }) => kind.kind === object.kind)?.withoutEffect(object) ?? [];
-  const obsolete = isOf(CephCluster, object) ? obsoleteFields(object.spec) : [];
+  const isOwn = operator === "jackdaw";
+  const paths = operatorKinds.find(({ kind }) => isOwn && kind.kind === object.kind)?.withoutEffect(object) ?? [];
+  const obsolete = isOwn && isOf(CephCluster, object) ? obsoleteFields(object.spec) : [];
   const misspelled = isOf(ObjectBucketClaim, object) ? misspelledFields(object) : [];
   return [
     ...paths.map((path) => ignored(path, "has no effect")),

@@ -47,7 +47,15 @@ async function kubernetes() {
   const store = typedStore(raw);
   for (const n of [1, 2, 3]) store.setStatus(Node, store.create(Node, nodeOf(n)), runningNodeStatus([], 0));
   const server = await startApiServer({ store: raw, clock: systemClock });
-  const observe = async ({ user, wrap = (kube) => kube }: { user?: string; wrap?: (kube: Kube) => Kube } = {}) => {
+  const observe = async ({
+    user,
+    judgedFor,
+    wrap = (kube) => kube,
+  }: {
+    user?: string;
+    judgedFor?: "rook";
+    wrap?: (kube: Kube) => Kube;
+  } = {}) => {
     const credentials = {
       ...{ server: server.url, namespace, tls: async () => ({}), refresh: () => {} },
       headers: async () => (user === undefined ? {} : { "impersonate-user": user }),
@@ -59,7 +67,7 @@ async function kubernetes() {
       () => kube.close(),
       () => reader.close(),
     );
-    return observeInstallation({ kube: wrap(kube), reader, manifests }, namespace);
+    return observeInstallation({ kube: wrap(kube), reader, manifests }, namespace, judgedFor);
   };
   closers.push(() => server.close());
   const addCluster = (home: string, spec: CephCluster["spec"] = {}) =>
@@ -111,6 +119,27 @@ describe("the check of an installation", () => {
       "failed: v1.29.9-eks-1 is too old; update Kubernetes to 1.30 or later",
       expect.stringContaining("failed: Rook's operator runs in namespace other"),
     ]);
+  });
+
+  test("for Rook, wants its operator to run alone, and asks for nothing that only Jackdaw needs", async () => {
+    const { store, observe, install, addCluster } = await kubernetes();
+    const forRook = async () => checkInstallation(await observe({ judgedFor: "rook" }));
+    const ofRook = async () => (await forRook()).flatMap(({ name, result, message }) => (name === "rook" ? [`${result}: ${message}`] : []));
+    expect(await ofRook()).toEqual(["warning: Rook's operator is not installed"]);
+
+    const template = { metadata: { labels: { a: "a" } }, spec: { containers: [{ name: "a", image: "rook/ceph:v1.22.1" }] } };
+    const metadata = { ...operator.metadata, namespace: "other" };
+    const rook = store.create(Deployment, { ...operator, metadata, spec: { selector: { matchLabels: { a: "a" } }, template } });
+    expect(await ofRook()).toEqual(["failed: it has no ready Pod in namespace other"]);
+    expect(problemsOf(await observe())).toContainEqual(expect.stringContaining("add --operator rook"));
+
+    store.setStatus(Deployment, rook, { replicas: 1, readyReplicas: 1 });
+    addCluster("other");
+    expect(await ofRook()).toEqual(["ok: rook/ceph:v1.22.1 runs in namespace other"]);
+    expect(JSON.stringify(await forRook())).not.toMatch(/jackdaw|protection|rights/i);
+
+    await install();
+    expect(await ofRook()).toContainEqual(expect.stringContaining("failed: Jackdaw runs in namespace rook-ceph"));
   });
 
   test("names a newer Rook, and the stored fields that the CRDs would drop", async () => {

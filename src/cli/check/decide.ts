@@ -6,7 +6,7 @@ import { podFit } from "../../daemons/pod/pod-fit.ts";
 import { isReady } from "../../daemons/pod/pods.ts";
 import { isSchedulable } from "../../daemons/pod/schedulable-nodes.ts";
 import { explainCsi, nodesWithOldKernels } from "../../kinds/ceph-cluster/for-commands.ts";
-import { type CustomResourceDefinition, type Node, namespaceOf } from "../../kube/index.ts";
+import { type CustomResourceDefinition, type Deployment, type Node, namespaceOf } from "../../kube/index.ts";
 import { fieldsOf } from "../../simkube/index.ts";
 import { saySome } from "../../text.ts";
 import { isJackdaw } from "../connect.ts";
@@ -42,9 +42,12 @@ function need<T>(seen: Seen<T>): T {
 
 const checks = { kubernetes, rook, operator, crds, rights, podSecurity, protection, drivers, snapshots, kernels, nodes } as const;
 
+/** Under Rook, the versions, CRDs, rights and policies that Jackdaw needs do not matter. */
+const checksForRook = { rook: rookAlone, crds: crdsOfRook, podSecurity, drivers, snapshots, kernels, nodes } as const;
+
 /** The results of all checks, in a fixed order. */
 export function checkInstallation(seen: Installation): Check[] {
-  return Object.entries(checks).flatMap(([key, check]) => {
+  return Object.entries(seen.judgedFor === "rook" ? checksForRook : checks).flatMap(([key, check]) => {
     const name = key as Check["name"];
     try {
       return check(seen).map((verdict) => ({ name, ...verdict }));
@@ -78,26 +81,34 @@ function rook({ operators }: Installation): readonly Verdict[] {
     (each.spec?.replicas ?? 1) + (each.status?.replicas ?? 0) === 0
       ? warning(`Rook's operator in namespace ${namespaceOf(each)} is scaled to 0; it must not start next to Jackdaw`)
       : failed(
-          `Rook's operator runs in namespace ${namespaceOf(each)}, and both would manage the same objects; follow docs/moving-from-rook.md`,
+          `Rook's operator runs in namespace ${namespaceOf(each)}, and both would manage the same objects; follow docs/moving-from-rook.md, or add --operator rook if you stay with Rook`,
         ),
   );
   return orOk([...verdicts, ...newer], "Rook's operator is not installed");
 }
 
+function rookAlone({ operators }: Installation): readonly Verdict[] {
+  const rivals = need(operators).filter((each) => isJackdaw(each) && each.spec?.replicas !== 0);
+  const rooks = need(operators).filter((each) => !isJackdaw(each));
+  if (rooks.length === 0)
+    return [warning(`Rook's operator is not installed${rivals.length > 0 ? ", but Jackdaw is; leave out --operator" : ""}`)];
+  const both = rivals.map((each) => failed(`Jackdaw runs in namespace ${namespaceOf(each)}, and both would manage the same objects`));
+  return [...rooks.map(stateOfOperator), ...both];
+}
+
+function stateOfOperator(deployment: Deployment): Verdict {
+  const [namespace, { name }, { spec, status }] = [namespaceOf(deployment), deployment.metadata, deployment];
+  const kubectl = `kubectl -n ${namespace}`;
+  if (spec?.replicas === 0) return failed(`it is scaled to 0 in namespace ${namespace}`, `${kubectl} scale deploy/${name} --replicas=1`);
+  return (status?.readyReplicas ?? 0) > 0
+    ? ok(`${spec?.template.spec?.containers[0]?.image} runs in namespace ${namespace}`)
+    : failed(`it has no ready Pod in namespace ${namespace}`, `${kubectl} describe pods -l app=${name}`);
+}
+
 const hasOperator = ({ operators }: Installation) => need(operators).some(isJackdaw);
 
 function operator({ operators, clusters }: Installation): readonly Verdict[] {
-  const verdicts = need(operators)
-    .filter(isJackdaw)
-    .map((each) => {
-      const [namespace, { name }, { spec, status }] = [namespaceOf(each), each.metadata, each];
-      const kubectl = `kubectl -n ${namespace}`;
-      if (spec?.replicas === 0)
-        return failed(`it is scaled to 0 in namespace ${namespace}`, `${kubectl} scale deploy/${name} --replicas=1`);
-      return (status?.readyReplicas ?? 0) > 0
-        ? ok(`${spec?.template.spec?.containers[0]?.image} runs in namespace ${namespace}`)
-        : failed(`it has no ready Pod in namespace ${namespace}`, `${kubectl} describe pods -l app=${name}`);
-    });
+  const verdicts = need(operators).filter(isJackdaw).map(stateOfOperator);
   if (verdicts.length > 0) return verdicts;
   const isNeeded = need(operators).length === 0 && need(clusters).length > 0;
   return [
@@ -136,6 +147,15 @@ function droppedFields({ dropped }: Installation): Verdict[] {
   if ("failure" in dropped) return [unknown(dropped.failure)];
   const { warnings, unseen } = dropped.value;
   return [...warnings.map((message) => warning(message)), ...(unseen.length > 0 ? [unknown(`you may not list ${saySome(unseen)}`)] : [])];
+}
+
+/** Which kinds and fields Rook needs depends on its version. */
+function crdsOfRook(seen: Installation): readonly Verdict[] {
+  const found = need(seen.crds).flatMap((each) => each.found ?? []);
+  const deleted = found.filter(({ metadata }) => metadata.deletionTimestamp !== undefined);
+  if (deleted.length > 0) return [failed(`${namesOf(deleted)} are being deleted; remove no finalizer, and read docs/disasters.md`)];
+  if (found.length > 0) return [ok(`${found.length} are installed`)];
+  return [need(seen.operators).length > 0 ? failed("they are missing; apply those of your Rook") : ok("not installed yet")];
 }
 
 /** The fields and columns of a CRD as nested keys, without what the API server may spell differently. */
@@ -205,7 +225,9 @@ function drivers(seen: Installation): readonly Verdict[] {
   const [all, objects] = [need(seen.nodes), need(seen.drivers)];
   const classes = need(seen.clusters).flatMap(({ metadata }) => classesOf(need(seen.classes), metadata.namespace));
   const lack = lackOfDrivers(classes, objects, all);
-  const ofClasses = lack === undefined ? [] : [failed(explainCsi({ type: "classWithoutDriver", ...lack, namespace }))];
+  const isForRook = seen.judgedFor === "rook";
+  const ofRook = "a StorageClass of Ceph has no driver on any node, so its claims stay Pending; check the CSI settings of Rook";
+  const ofClasses = lack === undefined ? [] : [failed(isForRook ? ofRook : explainCsi({ type: "classWithoutDriver", ...lack, namespace }))];
   const registered = all.flatMap(({ metadata }) =>
     Object.values(metadata.annotations ?? {}).flatMap((text) => text.match(cephDriver) ?? []),
   );
@@ -215,14 +237,13 @@ function drivers(seen: Installation): readonly Verdict[] {
     if (count === 0) return failed(`${name} runs on no node; check ceph-csi-operator and its Pods`, `kubectl -n ${namespace} get pods`);
     return ok(`${name} runs on ${count} of ${all.length} nodes`);
   });
-  const newer = "value" in seen.pods ? newerCsiWarning(seen.pods.value, seen.csiManifest) : undefined;
+  const newer = !isForRook && "value" in seen.pods ? newerCsiWarning(seen.pods.value, seen.csiManifest) : undefined;
   // next to the installed operator, newer drivers are the user's choice
   if (newer !== undefined) verdicts.push("value" in seen.operators && hasOperator(seen) ? ok(newer) : warning(newer));
   if (verdicts.length + ofClasses.length > 0) return [...ofClasses, ...verdicts];
   const isDue = hasOperator(seen) || need(seen.clusters).length > 0;
-  return [
-    isDue ? warning("none is installed, so Pods get no volumes; jackdaw manifests and the chart have them") : ok("not installed yet"),
-  ];
+  const source = isForRook ? "" : "; jackdaw manifests and the chart have them";
+  return [isDue ? warning(`none is installed, so Pods get no volumes${source}`) : ok("not installed yet")];
 }
 
 const cephDriver = /(?<=")[\w.-]+\.csi\.ceph\.com(?=":)/g;
@@ -256,7 +277,7 @@ function kernels(seen: Installation): readonly Verdict[] {
 
 function nodes(seen: Installation): readonly Verdict[] {
   const [all, clusters] = [need(seen.nodes), need(seen.clusters)];
-  if (clusters.length === 0) return [roomForExample(seen)];
+  if (clusters.length === 0) return [seen.judgedFor === "rook" ? ok("no CephCluster needs them yet") : roomForExample(seen)];
   const problems = clusters.flatMap((cluster) => {
     const { namespace } = cluster.metadata;
     const { mon, placement } = withDefaults(cluster.spec);

@@ -1,21 +1,51 @@
 import { printable } from "../printable.ts";
 import { type Screen, wrap } from "../terminal.ts";
-import type { FilesResult } from "./check-files.ts";
+import type { FileFinding, FilesResult } from "./check-files.ts";
 import type { Check } from "./decide.ts";
+import type { Operator } from "./finding.ts";
+import type { Place } from "./written.ts";
 
 const counted = (count: number, noun: string) => `${count} ${noun}${count === 1 ? "" : "s"}`;
 
 const colors = { ok: "green", warning: "yellow", unknown: "yellow", failed: "red", error: "red" } as const;
 
-/** One line for each finding, in the form that editors and CI systems link to the file, and a summary. */
-export function explainFiles({ files, checked, passedOver, findings }: FilesResult, { paint }: Screen): string {
-  const lines = printable(findings).map(
-    ({ file, line, column, severity, object, message }) =>
-      `${file}:${line}:${column}: ${paint(colors[severity], severity)}: ${object === undefined ? "" : `${object}: `}${message}\n`,
-  );
-  const count = (severity: "error" | "warning") => counted(findings.filter((each) => each.severity === severity).length, severity);
+const nothingChecked = "Nothing was checked: these files have no object of Ceph's kinds, and no values of the chart rook-ceph-cluster";
+
+const sayPlace = ({ file, line, column }: Place) => `${file}:${line}:${column}`;
+const sayFinding = ({ object, message }: FileFinding) => `${object === undefined ? "" : `${object}: `}${message}`;
+
+/** One line for each finding, in the form that editors and CI systems link to the file, then what it has checked and what not. */
+export function explainFiles(given: FilesResult, { paint }: Screen, operator?: Operator): string {
+  const result = printable(given);
+  const lines = result.findings.map((each) => `${sayPlace(each)}: ${paint(colors[each.severity], each.severity)}: ${sayFinding(each)}`);
+  const nothing = result.checked === 0 ? [`${paint("yellow", "warning")}: ${nothingChecked}`] : [];
+  return `${[...lines, ...nothing, ...summaryOf(result, operator)].join("\n")}\n`;
+}
+
+/** The same with commands for GitHub Actions, which shows each finding at its line of a pull request. */
+export function annotateFiles(given: FilesResult, operator?: Operator): string {
+  const result = printable(given);
+  const lines = result.findings.map((each) => {
+    const place = `file=${each.file.replaceAll(/[%:,]/g, encodeURIComponent)},line=${each.line},col=${each.column}`;
+    return `::${each.severity} ${place}::${`${sayPlace(each)}: ${sayFinding(each)}`.replaceAll("%", "%25")}`;
+  });
+  const nothing = result.checked === 0 ? [`::warning::${nothingChecked}`] : [];
+  return `${[...lines, ...nothing, ...summaryOf(result, operator)].join("\n")}\n`;
+}
+
+/** `operator` is undefined if the user has named none. */
+function summaryOf({ files, checked, passedOver, findings, clusters, unchecked, hasRook }: FilesResult, operator?: Operator): string[] {
+  const count = (severity: "error" | "warning", more = 0) =>
+    counted(findings.filter((each) => each.severity === severity).length + more, severity);
   const others = passedOver === 0 ? "" : `; passed over ${passedOver} of other kinds`;
-  return `${lines.join("")}${count("error")}, ${count("warning")} in ${counted(checked, "object")} of ${counted(files, "file")}${others}\n`;
+  return [
+    ...clusters.map((each) => `checked: ${sayPlace(each)}: CephCluster/${each.name}`),
+    ...unchecked.map((each) => `not checked: ${sayPlace(each)}: ${each.message}`),
+    ...(hasRook && operator === undefined
+      ? ["These files install Rook, but were judged for Jackdaw. If you stay with Rook, add --operator rook."]
+      : []),
+    `${count("error")}, ${count("warning", checked === 0 ? 1 : 0)} in ${counted(checked, "object")} of ${counted(files, "file")}${others}`,
+  ];
 }
 
 const titles: Readonly<Record<Check["name"], string>> = {

@@ -29,6 +29,7 @@ import { parseJson } from "../../text.ts";
 import { isJackdaw, operatorName } from "../connect.ts";
 import { type DroppedFields, droppedFields } from "../plan/newer-rook.ts";
 import { type Access, installerAccess, operatorAccess, refusedOf } from "./access.ts";
+import type { Operator } from "./finding.ts";
 
 /** An answer of Kubernetes, or why there is none. */
 export type Seen<T> = { readonly value: T } | { readonly failure: string };
@@ -52,6 +53,8 @@ interface Rights {
 
 /** What the checks of an installation need to know. */
 export interface Installation {
+  /** The operator that is to run the clusters. */
+  readonly judgedFor: Operator;
   /** `v1.34.4` */
   readonly version: string;
   /** That of the operator, or where it is to be. */
@@ -91,14 +94,18 @@ interface Sources {
  *
  * @throws KubeError if the API server does not even tell its version
  */
-export async function observeInstallation({ kube: client, reader, manifests }: Sources, given: string): Promise<Installation> {
+export async function observeInstallation(
+  { kube: client, reader, manifests }: Sources,
+  given: string,
+  judgedFor: Operator = "jackdaw",
+): Promise<Installation> {
   const kube = asStored(client);
   const version = String(fieldsOf(parseJson(await reader.read("/version", "get the version of Kubernetes")))["gitVersion"]);
   const [operators, clusters] = await Promise.all([
     see(kube.list(Deployment, { fields: { "metadata.name": operatorName } })),
     see(listIfInstalled(kube, CephCluster)),
   ]);
-  const ours = "value" in operators ? operators.value.filter(isJackdaw) : [];
+  const ours = "value" in operators ? operators.value.filter((each) => isJackdaw(each) === (judgedFor === "jackdaw")) : [];
   const operator = ours.find(({ metadata }) => metadata.namespace === given) ?? ours[0];
   const namespace = operator?.metadata.namespace ?? given;
   const used = "value" in clusters ? clusters.value.map(({ metadata }) => metadata.namespace) : [];
@@ -107,8 +114,8 @@ export async function observeInstallation({ kube: client, reader, manifests }: S
   const [crds, dropped, rights, admissions, nodes, pods, drivers, classes, hasSnapshotKinds] = await Promise.all([
     see(crdsOf(kube)),
     operator === undefined ? see(droppedFields(kube)) : { value: { warnings: [], unseen: [] } },
-    "failure" in operators
-      ? operators
+    "failure" in operators || judgedFor === "rook"
+      ? { failure: "failure" in operators ? operators.failure : "this release does not know which rights Rook needs" }
       : see<Rights>(operator === undefined ? usersRights(kube, given) : operatorsRights(kube, operator, homes, manifests.common)),
     see(Promise.all([...new Set([namespace, ...homes])].map((each) => admissionOf(kube, each)))),
     see(kube.list(Node)),
@@ -120,6 +127,7 @@ export async function observeInstallation({ kube: client, reader, manifests }: S
   const protectedNamespaces = await see(protectedIn(kube));
   const example = parse(manifests.cluster) as CephCluster;
   return {
+    judgedFor,
     version,
     namespace,
     example,

@@ -1,5 +1,5 @@
 import { readdir, readFile, stat } from "node:fs/promises";
-import { join } from "node:path";
+import { join, normalize } from "node:path";
 import { buffer } from "node:stream/consumers";
 import { SettingsError } from "../read-flags.ts";
 
@@ -10,18 +10,29 @@ export interface ManifestFile {
   readonly text: string;
   /** Whether the user named only a folder above it, which may also hold templates and other programs' files. */
   readonly isFound: boolean;
+  /** Why the text of a file in a folder is empty instead. */
+  readonly unread?: string;
 }
+
+const mostBytes = 64 * 2 ** 20;
 
 /**
  * Reads files, the YAML and JSON files in and below folders, and for `-` the input. It enters no hidden folder and no link to a folder.
+ * `excluded` are patterns for the ends of paths, with `*` and `**`.
  *
  * @throws SettingsError also for an empty input or folder: a pipeline whose first command failed must not pass
  */
-export async function readManifestFiles(paths: readonly string[], input: AsyncIterable<Uint8Array | string>): Promise<ManifestFile[]> {
+export async function readManifestFiles(
+  paths: readonly string[],
+  input: AsyncIterable<Uint8Array | string>,
+  excluded: readonly string[] = [],
+): Promise<ManifestFile[]> {
+  const patterns = excluded.map(patternOf);
+  const isWanted = (path: string) => !patterns.some((pattern) => pattern.test(path));
   const files: ManifestFile[] = [];
   for (const path of new Set(paths)) {
     try {
-      files.push(...(await (path === "-" ? readInput(input) : readPath(path))));
+      files.push(...(await (path === "-" ? readInput(input) : readPath(path, isWanted))));
     } catch (cause) {
       const { code, path: where = path } = cause as NodeJS.ErrnoException;
       if (cause instanceof SettingsError || code === undefined) throw cause;
@@ -37,20 +48,49 @@ async function readInput(input: AsyncIterable<Uint8Array | string>): Promise<Man
   return [{ name: "stdin", text, isFound: false }];
 }
 
-async function readPath(path: string): Promise<ManifestFile[]> {
-  const isFound = (await stat(path)).isDirectory();
-  const names = isFound ? await filesBelow(path) : [path];
+function patternOf(glob: string): RegExp {
+  const wildcards: Readonly<Record<string, string>> = { "**/": "(.*/)?", "**": ".*", "*": "[^/]*" };
+  const path = normalize(glob).replace(/\/$/, "");
+  return new RegExp(`(^|/)${path.replaceAll(/\*\*\/|\*\*?|[$()+.?[\\\]^{|}]/g, (sign) => wildcards[sign] ?? `\\${sign}`)}$`);
+}
+
+async function readPath(path: string, isWanted: (path: string) => boolean): Promise<ManifestFile[]> {
+  if (!(await stat(path)).isDirectory()) {
+    // a shell may have made the name, as from */*.yaml
+    const steps = normalize(path).split("/");
+    const isExcluded = steps.some((_, index) => !isWanted(steps.slice(0, index + 1).join("/")));
+    return isExcluded ? [] : [{ name: path, text: await textOf(path), isFound: false }];
+  }
+  const names = await filesBelow(path, isWanted);
   if (names.length === 0) throw new SettingsError(`the folder "${path}" has no file that ends in .yaml, .yml or .json`);
   const files: ManifestFile[] = [];
-  for (const name of names) files.push({ name, text: decode(await readFile(name)), isFound });
+  for (const name of names) files.push(await readFound(name));
   return files;
 }
 
-async function filesBelow(folder: string): Promise<string[]> {
+async function textOf(path: string): Promise<string> {
+  if ((await stat(path)).size > mostBytes)
+    throw new SettingsError(`"${path}" has more than 64 MiB; split it, or leave it out with --exclude`);
+  return decode(await readFile(path));
+}
+
+/** A link to nothing, or a large file of data, does not keep the rest of a folder from being checked. */
+async function readFound(name: string): Promise<ManifestFile> {
+  try {
+    return { name, text: await textOf(name), isFound: true };
+  } catch (cause) {
+    const isLink = ["ENOENT", "ELOOP", "EISDIR"].includes((cause as NodeJS.ErrnoException).code ?? "");
+    if (!isLink && !(cause instanceof SettingsError)) throw cause;
+    return { name, text: "", isFound: true, unread: isLink ? "a link that leads to no file" : "a file of more than 64 MiB" };
+  }
+}
+
+async function filesBelow(folder: string, isWanted: (path: string) => boolean): Promise<string[]> {
   const entries = (await readdir(folder, { withFileTypes: true })).filter(({ name }) => !name.startsWith(".") && name !== "node_modules");
   const found = entries.map(async (entry) => {
     const path = join(folder, entry.name);
-    if (entry.isDirectory()) return filesBelow(path);
+    if (!isWanted(path)) return [];
+    if (entry.isDirectory()) return filesBelow(path, isWanted);
     return /\.(ya?ml|json)$/i.test(entry.name) ? [path] : [];
   });
   return (await Promise.all(found)).flat().sort();

@@ -8,10 +8,16 @@ import { SettingsError, type Switches, type Texts } from "../read-flags.ts";
 import { namespaceOf } from "../settings.ts";
 import { screenOf } from "../terminal.ts";
 import { checkFiles } from "./check-files.ts";
-import { explainChecks, explainFiles } from "./explain.ts";
+import { annotateFiles, explainChecks, explainFiles } from "./explain.ts";
+import type { Operator } from "./finding.ts";
 import { readManifestFiles } from "./read-files.ts";
 
-type CheckFlags = Texts<"namespace" | "kubeconfig" | "context" | "output"> & Switches<"strict"> & { readonly filename: readonly string[] };
+type CheckFlags = Texts<"namespace" | "kubeconfig" | "context" | "output"> &
+  Switches<"strict"> & {
+    readonly filename: readonly string[];
+    readonly exclude: readonly string[];
+    readonly operator: Operator | undefined;
+  };
 
 /**
  * Runs `jackdaw check`. Resolves to 2 if something fails, with `--strict` also for anything else that is not in order, and otherwise to 0.
@@ -29,20 +35,20 @@ export async function runCheck(flags: CheckFlags, more: readonly string[], io: I
   if (flags.filename.length > 0) {
     // only `-` opens the input
     const input = { [Symbol.asyncIterator]: () => io.stdin.iterator() };
-    const result = await checkFiles(await readManifestFiles([...flags.filename, ...more], input), await loadResources());
-    return end(
-      result,
-      explainFiles(result, screen),
-      result.findings.map(({ severity }) => severity),
-    );
+    const files = await readManifestFiles([...flags.filename, ...more], input, flags.exclude);
+    const result = await checkFiles(files, await loadResources(), flags.operator);
+    const text = flags.output === "github" ? annotateFiles(result, flags.operator) : explainFiles(result, screen, flags.operator);
+    return end(result, text, [...result.findings.map(({ severity }) => severity), result.checked === 0 ? "warning" : "ok"]);
   }
   if (more.length > 0) throw new SettingsError(`write -f before the files: ${io.program} check -f ${more.join(" ")}`);
+  if (flags.exclude.length > 0 || flags.output === "github")
+    throw new SettingsError(`${flags.output === "github" ? "--output github" : "--exclude"} is for files; name them with -f`);
   const { checkCluster } = await import("./check-cluster.ts");
   const found = await withKubernetes(flags, { env: io.env, agent: "jackdaw-check" }, async ({ kube, credentials }) => {
     const reader = createTextReader({ credentials, log: silentLogger, userAgent: `jackdaw-check/${version}` });
     try {
       // the checks find the operator and all CephClusters themselves
-      return await checkCluster(kube, reader, namespaceOf("--namespace", flags.namespace ?? "rook-ceph"));
+      return await checkCluster(kube, reader, namespaceOf("--namespace", flags.namespace ?? "rook-ceph"), flags.operator ?? "jackdaw");
     } finally {
       await reader.close();
     }

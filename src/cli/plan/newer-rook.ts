@@ -6,7 +6,7 @@ import { inspectCustom, resourceOfDefinition, type SimResource } from "../../sim
 import { saySome } from "../../text.ts";
 
 /** The minor version of the newest Rook whose fields and objects the operator knows. */
-const knownMinor = 21;
+export const knownMinor = 21;
 
 /** The warning about a version of Rook, such as `v1.22.0`, that is newer than the known one; undefined for any other text. */
 export function newerRookWarning(version: string): string | undefined {

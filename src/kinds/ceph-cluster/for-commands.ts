@@ -11,3 +11,4 @@ export { nodesWithOldKernels } from "./pass/old-kernels.ts";
 export { prepareFields, versionFields } from "./pods/daemon-types.ts";
 export { claimLabels } from "./storage/osd-claims.ts";
 export { osdOfDeployment } from "./storage/placed-osd.ts";
+export { sayHarm, sayUnsupported } from "./version/explain.ts";

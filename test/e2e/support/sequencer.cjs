@@ -13,6 +13,7 @@ const alone = [
   ...[
     "broker-alone",
     "ceph-alone",
+    "chart-check",
     "chart-newer-rook",
     "chart-surroundings",
     "claims-alone",

@@ -111,14 +111,21 @@ export function explainVersionRefusal(
 const faultWords: Readonly<Record<KnownFault["type"], string>> = {
   armCrash: "whose OSDs crash on arm64 when they start",
   blueStoreRegression: "whose BlueStore has a critical regression",
-  elasticSharedBlobs:
-    "whose OSDs can crash if they were created with bluestore_elastic_shared_blobs, which the operator turns off by default",
-  readAffinity: "which corrupts data with read affinity, so the operator keeps that off",
+  elasticSharedBlobs: "whose OSDs can crash if they were created with bluestore_elastic_shared_blobs",
+  readAffinity: "which corrupts data with read affinity",
   ecOptimizations: "whose OSDs can crash if a pool has allow_ec_optimizations",
   lacksKeyType: "which lacks the cephx key type aes256k",
 };
 
-const sayFault = ({ type, source }: KnownFault): string => `${faultWords[type]} (${source})`;
+const precautions: Readonly<Partial<Record<KnownFault["type"], string>>> = {
+  elasticSharedBlobs: ", which the operator turns off by default",
+  readAffinity: ", so the operator keeps that off",
+};
+
+/** What a fault does under any operator, as a clause after the version. */
+export const sayHarm = ({ type, source }: KnownFault, precaution = ""): string => `${faultWords[type]}${precaution} (${source})`;
+
+const sayFault = (fault: KnownFault): string => sayHarm(fault, precautions[fault.type]);
 
 /** The remark about the known faults of the cluster's version; empty without such faults. */
 export function sayFaults({ label }: CephImage, faults: readonly KnownFault[]): string[] {

@@ -1,0 +1,130 @@
+import { type Document, isAlias, isMap, isNode, isScalar, isSeq, LineCounter, parseAllDocuments, type Tags } from "yaml";
+import { type Place, Written } from "./written.ts";
+
+/** The text of one YAML document, and where its first character is. */
+export interface DocumentText {
+  readonly text: string;
+  readonly start: Place;
+}
+
+/** A text that cannot be read. */
+export interface Unread {
+  readonly isTemplate: boolean;
+  readonly error: string;
+  readonly place: Place;
+}
+
+/** A document, or why there is none. Of a template, `written` has what does not depend on its values. */
+export type Parsed = Unread | { readonly isTemplate: boolean; readonly written: Written };
+
+/** The documents of a file that have content. It parses nothing, so that the caller can pass over most of them at no cost. */
+export function splitDocuments(file: string, whole: string): DocumentText[] {
+  let line = 1;
+  return whole.split(/^(?=---(?:\s|$))/m).flatMap((text) => {
+    const start = { file, line, column: 1 };
+    line += text.split("\n").length - 1;
+    return /^(?:---)?[ \t]*(?!---)[^\s#%]/m.test(text) ? [{ text, start }] : [];
+  });
+}
+
+/** The parser needs about 50 times as much memory. Kubernetes takes no request of this size either. */
+const mostCharacters = 4 * 2 ** 20;
+
+/** An action of Go's or Jinja's templates outside quotes and comments. */
+const action = /^[^"'#\n{]*\{[{%]/m;
+
+/** Reads a text as kubectl does, and the items of a List as documents of their own. */
+export function parseDocuments({ text, start }: DocumentText, isLocated = true): Parsed[] {
+  if (text.length > mostCharacters)
+    return [{ isTemplate: false, place: start, error: "The document has more than 4 MiB; split it, or leave it out with --exclude" }];
+  const plain = parse(text, start, isLocated);
+  // `name: {{ .name }}` is valid YAML: a map whose key is a map
+  const hasMapAsKey = (written: Written): boolean => [...written.children].some(([key, each]) => key.startsWith("{") || hasMapAsKey(each));
+  const isTemplate = action.test(text) && plain.some((each) => "error" in each || hasMapAsKey(each.written));
+  return isTemplate ? parse(withoutActions(text), start, isLocated).map((each) => ({ ...each, isTemplate })) : plain;
+}
+
+/** The documents in a field that is text, such as `values: |`. */
+export function parseField({ text, block, place }: Written): Parsed[] {
+  return parseDocuments({ text, start: block ?? place }, block !== undefined);
+}
+
+/** Lines of actions alone become empty, and other actions variables. All else keeps its place. */
+function withoutActions(text: string): string {
+  return text
+    .replaceAll(/\{\{.{0,2000}?\}\}|\{%.{0,2000}?%\}/gs, (found) =>
+      found.includes("\n") ? found.replaceAll(/./g, " ") : `$(${"_".repeat(found.length - 3)})`,
+    )
+    .replaceAll(/^(?:[ \t]*\$\(_+\))+[ \t]*(?:#.*)?$/gm, "");
+}
+
+/** kubectl reads YAML 1.1, in which `yes` and `off` are booleans, but takes dates and `1:30` for text. */
+const asKubectl = {
+  version: "1.1",
+  prettyErrors: false,
+  logLevel: "silent",
+  customTags: (tags: Tags) => tags.filter((tag) => typeof tag === "string" || !(tag.tag.endsWith(":timestamp") || tag.format === "TIME")),
+} as const;
+
+interface Source {
+  readonly text: string;
+  readonly document: Document;
+  readonly placeOf: (offset: number) => Place;
+}
+
+function parse(text: string, start: Place, isLocated: boolean): Parsed[] {
+  const lineCounter = new LineCounter();
+  const placeOf = (offset: number): Place => {
+    const { line, col } = lineCounter.linePos(offset);
+    return isLocated ? { file: start.file, line: start.line + line - 1, column: start.column + col - 1 } : start;
+  };
+  const invalid = (why: string, offset: number) => {
+    const hint = text.includes("\u00a0") ? "; the file has non-breaking spaces, as from a web page: replace them with blanks" : "";
+    return [{ isTemplate: false, error: `Invalid YAML: ${why}${hint}`, place: placeOf(offset) }];
+  };
+  return parseAllDocuments(text, { ...asKubectl, lineCounter }).flatMap((document): Parsed[] => {
+    // only the first error counts, since the others follow from it
+    const [error] = document.errors;
+    if (error !== undefined) {
+      const key = error.code === "DUPLICATE_KEY" ? /^.{1,100}?(?=:\s|:$)/m.exec(text.slice(error.pos[0]))?.[0] : undefined;
+      return invalid(key === undefined ? error.message : `${error.message}, but ${key} occurs twice`, error.pos[0]);
+    }
+    const offset = document.contents?.range[0] ?? 0;
+    try {
+      // as the API server gets it: JSON, in which aliases are copies
+      const value: unknown = JSON.parse(JSON.stringify(document.toJS({ maxAliasCount: 10_000 }) ?? null));
+      const whole = withPlaces(value, document.contents, placeOf(offset), { text, document, placeOf });
+      return unpack(whole).map((written) => ({ isTemplate: false, written }));
+    } catch (cause) {
+      // an alias without its anchor, or one that contains itself
+      return invalid((cause as Error).message.split("\n")[0] ?? "", offset);
+    }
+  });
+}
+
+function unpack(written: Written): Written[] {
+  const isList = written.at("kind").text.endsWith("List") && Array.isArray(written.at("items").value);
+  if (isList) return written.at("items").items.flatMap(unpack);
+  return written.value === null ? [] : [written];
+}
+
+function withPlaces(value: unknown, given: unknown, place: Place, source: Source): Written {
+  const node = isAlias(given) ? given.resolve(source.document) : given;
+  if (typeof value !== "object" || value === null) return new Written(value, place, [], blockOf(node, source));
+  const pairs = isMap(node) ? node.items : isSeq(node) ? node.items.map((item) => ({ key: item, value: item })) : [];
+  const byKey = new Map(pairs.map((pair, index) => [String(isMap(node) && isScalar(pair.key) ? pair.key.value : index), pair]));
+  const children = Object.entries(value).map(([key, each]) => {
+    const pair = byKey.get(key);
+    const offset = isNode(pair?.key) ? pair.key.range?.[0] : undefined;
+    return [key, withPlaces(each, pair?.value, offset === undefined ? place : source.placeOf(offset), source)] as const;
+  });
+  return new Written(value, place, children);
+}
+
+function blockOf(node: unknown, { text, placeOf }: Source): Place | undefined {
+  if (!isScalar(node) || node.type !== "BLOCK_LITERAL" || !node.range) return undefined;
+  const first = text.indexOf("\n", node.range[0]) + 1;
+  const indent = /^( *)\S/m.exec(text.slice(first, node.range[1]))?.[1]?.length ?? 0;
+  const place = placeOf(first);
+  return { ...place, column: place.column + indent };
+}

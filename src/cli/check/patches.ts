@@ -1,0 +1,46 @@
+import { parseField } from "./documents.ts";
+import { type Repository, writtenOf } from "./repository.ts";
+import { compose, nest, partsOf, type Written } from "./written.ts";
+
+/** A patch of Kustomize. */
+export interface Patch {
+  /** The document as the user wrote it. */
+  readonly source: Written;
+  /** The fields that it sets, each time with the kind and the name of its target. */
+  readonly objects: readonly Written[];
+}
+
+/** The patches that kustomizations, Flux's Kustomizations and others contain or name. */
+export function patchesIn(repository: Repository): Patch[] {
+  const lists = writtenOf(repository.documents)
+    .flatMap((document) => partsOf(document))
+    .filter(([path]) => /(^|\.)patches(StrategicMerge|Json6902)?$/.test(path));
+  return lists
+    .flatMap(([, list]) => list.items)
+    .flatMap((entry) => {
+      const given = entry.isMap ? (entry.children.get("path") ?? entry.at("patch")) : entry;
+      const sources = repository.beside(given) ?? writtenOf(parseField(given));
+      return sources.map((source) => ({ source, objects: objectsOf(source, entry.at("target")) }));
+    });
+}
+
+function objectsOf(source: Written, target: Written): Written[] {
+  const bodies = source.isMap ? [source] : source.items.flatMap(bodyOfOperation);
+  return bodies.map((body) => {
+    // with a target, Kustomize ignores the name in the patch
+    const name = target.isMap ? target.at("name") : body.at("metadata", "name");
+    const metadata = { ...body.at("metadata").fields, name };
+    return compose({ ...body.fields, kind: target.children.get("kind") ?? body.at("kind"), metadata }, source.place);
+  });
+}
+
+function bodyOfOperation(operation: Written): Written[] {
+  if (!["add", "replace"].includes(operation.at("op").text)) return [];
+  const keys = operation.at("path").text.split("/").slice(1);
+  return [
+    nest(
+      keys.map((key) => key.replaceAll("~1", "/").replaceAll("~0", "~")),
+      operation.at("value"),
+    ),
+  ];
+}

@@ -1,0 +1,149 @@
+import { basename } from "node:path";
+import { parseField, type Unread } from "./documents.ts";
+import { chartKeys, type Repository, type Unchecked, writtenOf } from "./repository.ts";
+import { nest, type Place, partsOf, Written } from "./written.ts";
+
+/** One use of the chart rook-ceph-cluster. */
+export interface Release {
+  readonly place: Place;
+  /** Empty if the files do not tell. */
+  readonly namespace: string;
+  /** Its values; later ones override earlier ones. */
+  readonly layers: readonly Written[];
+  /** The values that it names, but that are not among the files. */
+  readonly missing: readonly Unchecked[];
+  /** Its values in a text that is no YAML. */
+  readonly unread: readonly Unread[];
+  /** Whether something names the chart. Otherwise the values only look like its own, and may have more for the user's templates. */
+  readonly isNamed: boolean;
+}
+
+type Layer = Written | Unchecked | Unread;
+
+function layersInText(field: Written): Layer[] {
+  return parseField(field).flatMap((each): Layer[] => {
+    if ("error" in each) return [each];
+    return [each.written, ...(each.isTemplate ? [openTemplate(field.place)] : [])];
+  });
+}
+
+/** The gap that a template leaves in the values of a release. */
+export const openTemplate = (place: Place): Unchecked => ({ ...place, message: "the values that this template may add" });
+
+const isChart = ({ text }: Written) => /(^|\/)rook-ceph-cluster\/?$/.test(text);
+
+const hasChartKeys = ({ fields }: Written) =>
+  Object.entries(fields).some(([key, { value }]) => chartKeys.exec(key)?.[0] === key && typeof value === "object");
+
+/** The releases that a document describes: as Flux's HelmRelease, Argo CD's Application, a kustomization or a chart's dependency. */
+export function releasesIn(document: Written, repository: Repository): Release[] {
+  const release = (at: Written, namespace: string, layers: readonly Layer[]): Release => ({
+    place: at.place,
+    namespace,
+    layers: layers.filter((each) => each instanceof Written).filter(({ isMap }) => isMap),
+    missing: layers.filter((each) => "message" in each),
+    unread: layers.filter((each) => "error" in each),
+    isNamed: true,
+  });
+  const spec = document.at("spec");
+  if (document.at("kind").text === "HelmRelease") {
+    const namespace = spec.at("targetNamespace").text || document.at("metadata", "namespace").text;
+    if (!hasChartOfFlux(spec, repository)) return [];
+    return [
+      release(document, namespace, [...spec.at("valuesFrom").items.flatMap((each) => valuesFrom(each, repository)), spec.at("values")]),
+    ];
+  }
+  const application = document.at("kind").text === "ApplicationSet" ? spec.at("template", "spec") : spec;
+  const sources = [application.at("source"), ...application.at("sources").items];
+  const inFile = (file: Written): readonly Layer[] => repository.beside(file) ?? [notFound(file, `the file ${file.text}`)];
+  return [
+    ...sources
+      .filter((source) => isChart(source.at("chart")) || (source.at("repoURL").text.startsWith("oci:") && isChart(source.at("repoURL"))))
+      .map((source) => release(source, application.at("destination", "namespace").text, valuesOfArgo(source.at("helm"), repository))),
+    ...document
+      .at("helmCharts")
+      .items.filter((chart) => isChart(chart.at("name")))
+      .map((chart) => {
+        const [first, more] = [chart.at("valuesFile"), chart.at("additionalValuesFiles").items];
+        const layers = [...(first.text ? inFile(first) : []), chart.at("valuesInline"), ...more.flatMap(inFile)];
+        return release(chart, chart.at("namespace").text || document.at("namespace").text, layers);
+      }),
+    ...document
+      .at("dependencies")
+      .items.filter((chart) => basename(chart.place.file) === "Chart.yaml" && isChart(chart.at("name")))
+      .map((chart) => {
+        const key = chart.at("alias").text || chart.at("name").text;
+        return release(chart, "", repository.beside(chart, "values.yaml")?.map((values) => values.at(key)) ?? []);
+      }),
+  ];
+}
+
+const notFound = ({ place }: Written, what: string): Unchecked => ({
+  ...place,
+  message: `the values in ${what.replaceAll(/\$\(_+\)/g, "…")}, which these files lack`,
+});
+
+function objectsNamed(kind: string, name: string, { documents }: Repository): Written[] {
+  return writtenOf(documents).filter((each) => each.at("kind").text === kind && each.at("metadata", "name").text === name);
+}
+
+function hasChartOfFlux(spec: Written, repository: Repository): boolean {
+  const name = spec.at("chartRef", "name");
+  const sources = objectsNamed(spec.at("chartRef", "kind").text, name.text, repository);
+  const charts = sources.flatMap((source) => [source.at("spec", "url"), source.at("spec", "chart")]);
+  return [spec.at("chart", "spec", "chart"), ...(sources.length > 0 ? charts : [name])].some(isChart);
+}
+
+/** The values in a ConfigMap or a Secret, which a kustomization may generate. Of several with one name, the nearest counts. */
+function valuesFrom(reference: Written, repository: Repository): readonly Layer[] {
+  const [kind, name] = [reference.at("kind").text, reference.at("name").text];
+  const key = reference.at("valuesKey").text || "values.yaml";
+  const written = objectsNamed(kind, name, repository).map((object) => ({
+    place: object.place,
+    values: layersInText(object.at(kind === "Secret" ? "stringData" : "data", key)),
+  }));
+  const generated = writtenOf(repository.documents)
+    .flatMap((document) => document.at(kind === "Secret" ? "secretGenerator" : "configMapGenerator").items)
+    .filter((generator) => generator.at("name").text === name)
+    .flatMap((generator) => generator.at("files").items)
+    .filter(({ text }) => text.startsWith(`${key}=`) || basename(text) === key)
+    .map((file) => ({ place: file.place, values: repository.beside(file, file.text.replace(/^.*=/, "")) ?? [] }));
+  const shared = ({ file }: Place) => `${file}\n`.split("").findIndex((letter, index) => letter !== reference.place.file[index]);
+  const [nearest] = [...written, ...generated].sort((a, b) => shared(b.place) - shared(a.place));
+  const isReadable =
+    reference.at("targetPath").value === undefined && nearest?.values.some((each) => !(each instanceof Written) || each.isMap) === true;
+  return isReadable ? (nearest?.values ?? []) : [notFound(reference, `${kind} ${name}`)];
+}
+
+function valuesOfArgo(helm: Written, repository: Repository): Layer[] {
+  const files = helm.at("valueFiles").items.flatMap((file): readonly Layer[] => {
+    const [, path] = /^\$[^/]+\/(.*)/.exec(file.text) ?? [];
+    return (path === undefined ? undefined : repository.fromRoot(path)) ?? [notFound(file, `the file ${file.text}`)];
+  });
+  const inline = helm.at("valuesObject").isMap ? [helm.at("valuesObject")] : layersInText(helm.at("values"));
+  return [...files, ...inline, ...helm.at("parameters").items.map(valuesOfParameter)];
+}
+
+/** As `helm --set` reads it. */
+function valuesOfParameter(parameter: Written): Layer {
+  const [name, { text, value, place }] = [parameter.at("name").text, parameter.at("value")];
+  if (/[[\\]/.test(name) || text.startsWith("{")) return { ...place, message: `the parameter ${name}` };
+  const isTyped = parameter.at("forceString").value !== true && /^(true|false|null|0|-?[1-9]\d*)$/.test(text);
+  return nest(name.split("."), new Written(isTyped ? JSON.parse(text) : value, place));
+}
+
+/** The maps anywhere in a document that have values of the chart, also in text. */
+export function valuesIn(document: Written): Written[] {
+  return partsOf(document).flatMap(([path, part]) => {
+    if (part.text.includes("\n") && chartKeys.test(part.text)) return writtenOf(parseField(part)).filter(hasChartKeys);
+    // a schema has the same keys
+    return hasChartKeys(part) && !/(^|\.)properties$/.test(path) ? [part] : [];
+  });
+}
+
+/** Values that no release names. Those of one stage, such as `values-test.yaml`, lie over the `values.yaml` beside them. */
+export function releaseOfValues(values: Written, repository: Repository): Release {
+  const isOfStage = /^values[-_.].+\.ya?ml$/.test(basename(values.place.file));
+  const common = isOfStage ? (repository.beside(values, "values.yaml") ?? []).flatMap(valuesIn).slice(0, 1) : [];
+  return { place: values.place, namespace: "", layers: [...common, values], missing: [], unread: [], isNamed: false };
+}

@@ -1,0 +1,62 @@
+import { basename, dirname, resolve, sep } from "node:path";
+import { type DocumentText, type Parsed, parseDocuments, splitDocuments } from "./documents.ts";
+import type { ManifestFile } from "./read-files.ts";
+import type { Place, Written } from "./written.ts";
+
+/** Something that the check could not look at, or only in part. */
+export interface Unchecked extends Place {
+  readonly message: string;
+}
+
+/** The files of one run. */
+export interface Repository {
+  /** The documents that may concern Ceph, and all of the files that the user named. */
+  readonly documents: readonly Parsed[];
+  /** The number of the others, which it has not parsed. */
+  readonly others: number;
+  /** The documents of the file that a field names by a path from its own folder; undefined if the run has no such file. */
+  readonly beside: (reference: Written, path?: string) => readonly Written[] | undefined;
+  /** The same for a path from the root of some Git repository, which may be this one. */
+  readonly fromRoot: (path: string) => readonly Written[] | undefined;
+}
+
+/** The values that only the cluster's chart has. */
+export const chartKeys = /\bceph(?:ClusterSpec|(?:EC)?BlockPools|FileSystems|ObjectStores|Image)\b/;
+
+const aboutCeph = /kind\W+(?:Ceph[A-Z]|ObjectBucket)|ceph\.rook\.io\/(?:v|bucket)|objectbucket\.io\/v|\.csi\.ceph\.com/;
+const aboutCharts = /rook-ceph-(?:cluster|operator)/;
+
+/** Reads what may concern Ceph. Parsing takes nearly all the time of a run, so a search in the text comes first. */
+export function openRepository(files: readonly ManifestFile[]): Repository {
+  const texts = new Map(files.map((file) => [resolve(file.name), { file, parts: splitDocuments(file.name, file.text) }]));
+  const parsed = new Map<DocumentText, Parsed[]>();
+  const read = (part: DocumentText) => parsed.get(part) ?? parsed.set(part, parseDocuments(part)).get(part) ?? [];
+  const documents: Parsed[] = [];
+  let others = 0;
+  for (const { file, parts } of texts.values())
+    for (const part of parts) {
+      const found = mayMatter(file, part) ? read(part).filter((each) => "written" in each || !file.isFound || isAboutCeph(part)) : [];
+      for (const each of found) documents.push(each);
+      if (found.length === 0) others += 1;
+    }
+  const contentOf = (path = "") => texts.get(path)?.parts.flatMap((part) => writtenOf(read(part)));
+  return {
+    documents,
+    others,
+    beside: (reference, path = reference.text) => contentOf(resolve(dirname(reference.place.file), path)),
+    fromRoot: (path) =>
+      contentOf([...texts.keys()].filter((each) => each.endsWith(resolve(sep, path))).sort((a, b) => a.length - b.length)[0]),
+  };
+}
+
+/** The documents that could be read. */
+export const writtenOf = (documents: readonly Parsed[]): Written[] =>
+  documents.flatMap((each) => ("written" in each ? [each.written] : []));
+
+const isAboutCeph = ({ text }: DocumentText) => aboutCeph.test(text) || chartKeys.test(text) || /chart\W+rook-ceph-cluster/.test(text);
+
+function mayMatter({ name, isFound }: ManifestFile, part: DocumentText): boolean {
+  if (/^kind: CustomResourceDefinition$/m.test(part.text)) return false;
+  const mayNameFiles = /^kustomization\./i.test(basename(name)) && /patches|Generator/.test(part.text);
+  return !isFound || mayNameFiles || isAboutCeph(part) || aboutCharts.test(part.text);
+}

@@ -1,0 +1,57 @@
+import { objectsOfRelease } from "./chart.ts";
+import type { Operator } from "./finding.ts";
+import { patchesIn } from "./patches.ts";
+import { openTemplate, type Release, releaseOfValues, releasesIn, valuesIn } from "./releases.ts";
+import type { Repository } from "./repository.ts";
+import type { Written } from "./written.ts";
+
+/** Objects that are applied together: those of a file, a release or a patch. */
+export interface Unit {
+  readonly objects: readonly Written[];
+  readonly form: "whole" | "patch" | "template";
+  readonly release?: Release;
+  /** The document that describes the objects of a release or a patch. */
+  readonly source?: Written;
+}
+
+/** A text is parsed anew each time, so only its place tells that two values are the same. */
+const keyOf = ({ place }: Written) => JSON.stringify(place);
+
+/** All objects that the files describe, of any kind. */
+export function unitsOf(repository: Repository, operator: Operator): Unit[] {
+  const patches = patchesIn(repository);
+  const patchFiles = new Set(patches.map(({ source }) => source));
+  const documents = repository.documents
+    .filter((each) => "written" in each)
+    .filter(({ written }) => !patchFiles.has(written))
+    .map(({ written, isTemplate }) => ({
+      written,
+      form: isTemplate ? ("template" as const) : ("whole" as const),
+      releases: releasesIn(written, repository),
+    }));
+  const ofReleases = documents.flatMap(({ releases }) => releases).flatMap(({ layers }) => layers);
+  const taken = new Set([...ofReleases, ...[...patchFiles].flatMap(valuesIn)].map(keyOf));
+  const unitOf = (release: Release, form: Unit["form"], source: Written): Unit => ({
+    objects: objectsOfRelease(release, operator, form !== "whole"),
+    form,
+    release,
+    source,
+  });
+  const byFile = Map.groupBy(documents, ({ written, form }) => `${form} ${written.place.file}`);
+  return [
+    ...[...byFile.values()].map((some) => ({ objects: some.map(({ written }) => written), form: some[0]?.form ?? "whole" })),
+    ...documents.flatMap(({ written, form, releases }) => {
+      const loose = valuesIn(written).filter((values) => !taken.has(keyOf(values)));
+      return [...releases, ...loose.map((values) => releaseOfValues(values, repository))].map((each) => {
+        // a template may name files of values that are none
+        const isInTemplate = form === "template" && each.layers.some(({ place }) => place.file === written.place.file);
+        const added = form === "template" ? [openTemplate(each.place)] : [];
+        return unitOf({ ...each, missing: [...each.missing, ...added] }, isInTemplate ? "template" : "whole", written);
+      });
+    }),
+    ...patches.flatMap(({ source, objects }): Unit[] => [
+      { objects, form: "patch", source },
+      ...objects.flatMap(valuesIn).map((values) => unitOf({ ...releaseOfValues(values, repository), layers: [values] }, "patch", source)),
+    ]),
+  ];
+}

@@ -22,6 +22,7 @@ import { cephVersionLabel, doNotReconcileLabel } from "../labels.ts";
 import { selects } from "../pod/label-selector.ts";
 import { isSettled } from "../pod/pods.ts";
 import { type DaemonState, decideRollout, isProven, type RolloutDecision } from "./decide.ts";
+import { deletedClaimTrouble } from "./deleted-claim.ts";
 import type { Held, HoldReason } from "./hold.ts";
 import { among, type BuiltDaemon, compared, type DaemonFacts, statesOf } from "./observe.ts";
 import { podRefusal, refusedPodTrouble } from "./pod-refusal.ts";
@@ -188,7 +189,7 @@ async function takeTurn<Own>(
   const [hasty] = atOnce;
   if (hasty !== undefined && options.asSeen !== undefined && !(await options.asSeen())) return result(justChanged(hasty));
   const isRefused = (daemons: readonly string[]) => refusesPod(world, act, { daemons, managed, states }, options, unmoved);
-  if (await isRefused(decision.cure)) return result();
+  if ((await isRefused(decision.cure)) || (await keepDeletedClaims(act, among(managed, decision.cure), unmoved))) return result();
   // a pass that looked for all missing Deployments first might reach its time limit before it creates one, and so might the next
   const missing = new Set(options.asSeen === undefined ? decision.make : []);
   for (const some of portionsOf(atOnce)) {
@@ -209,7 +210,7 @@ async function takeTurn<Own>(
   const isDueForLast = "held" in choice ? choice.isRefused : stop.length === 0;
   const change = isDueForLast ? decision.last : stop;
   if (change.length > 0 && !(await (options.asSeen?.() ?? areAsSeen(world, act, options, managed)))) return result(justChanged(next));
-  if (await isRefused(stop)) return result();
+  if ((await isRefused(stop)) || (await keepDeletedClaims(act, among(managed, change), unmoved))) return result();
   await apply(change);
   return result("held" in choice ? choice.held : undefined, change);
 }
@@ -257,6 +258,16 @@ async function refusesPod(
     return true;
   }
   return false;
+}
+
+/** Whether the Pod of one of these daemons keeps a deleted claim, which is then recorded. */
+async function keepDeletedClaims({ live }: RolloutAct, daemons: readonly BuiltDaemon[], { rejected }: Unmoved): Promise<boolean> {
+  const before = rejected.size;
+  await mapSomeAtOnce(daemons, async ({ daemon, wanted, found }) => {
+    const trouble = await deletedClaimTrouble(live, found);
+    if (trouble !== undefined) rejected.set(daemon, { object: `Deployment ${wanted.metadata.name}`, trouble });
+  });
+  return rejected.size > before;
 }
 
 /** Applies a daemon's Deployment, and records if it does not change. */

@@ -62,6 +62,9 @@ export const mutants = [
       'given["force-osd-removal"] !== "false"',
     ],
   ]),
+  ...inFile("src/daemons/rollout/roll-out.ts", `${cluster}/osd/claims/claims.test.ts`, [
+    ["restart-ends-a-deleted-claim", "keeps a deleted claim", "await keepDeletedClaims(act, among(managed, change), unmoved)", "false"],
+  ]),
   ...inFile(`${cluster}/version/jobs.ts`, `${cluster}/version/jobs.test.ts`, [
     ["release-despite-a-failed-trial", "reaches no mon while", "if (job?.status?.succeeded) continue;", "if (job) continue;"],
     ["release-beside-a-failed-node", "is switched off", 'job && jobEnd(job, "Failed")', "false"],

@@ -34,6 +34,18 @@ describe("a device set", () => {
     expect((await world.names(Job)).filter((name) => name.includes("prepare"))).toEqual([]);
   });
 
+  test("a change restarts no OSD whose Pod keeps a deleted claim, and reaches the others", async () => {
+    const world = await start();
+    const [name = ""] = await world.names(PersistentVolumeClaim);
+    await world.kube.delete(PersistentVolumeClaim, { namespace, name });
+
+    await change(world, { resources: { requests: { cpu: "100m" } } });
+
+    expect(await world.names(PersistentVolumeClaim)).toContain(name);
+    expect((await podSpecs(world)).filter((spec) => spec?.containers[0]?.resources?.requests?.["cpu"] === "100m")).toHaveLength(2);
+    expect(await readiness(world)).toContain(`only its Pod keeps the deleted claim ${name}`);
+  });
+
   test("pins an OSD to the node of its Job, unless it is portable", async () => {
     const [pinned] = await podSpecs(await start());
     const world = await start({ portable: true });

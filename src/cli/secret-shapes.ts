@@ -11,8 +11,10 @@ const shapes: readonly RegExp[] = [
   /([?&][\w.-]{1,50}=)[^\s&"']+/g,
   /((?:authorization|x-auth-key|cookie)\\?["']?\s*[:=] ?|\bbearer ).+/gi,
   // a value after a name such as `password`, also in quoted JSON, and Ceph's commands in its audit log
-  /((?:password|passwd|passphrase|secret|token|credentials?|(?<![a-z])key|(?:access|secret|private|api|user|admin)key|(?:key|secret|role)[_-]?id|\bval(?:ue)?(?=\\?"))\\?["']? ?[:=] ?)(?:\\".*?\\"|"(?:[^"\\\n]|\\.)*"|'[^'\n]*'|[^\s,;]+)/gi,
+  /((?:password|passwd|passphrase|bindpw|secret|token|credentials?|(?<![a-z])key|(?:access|secret|private|api|user|admin)key|(?:key|secret|role)[_-]?id|\bval(?:ue)?(?=\\?"))\\?["']? {0,4}[:=] {0,4})(?:\\".*?\\"|"(?:[^"\\\n]|\\.)*"|'[^'\n]*'|[^\s,;]+)/gi,
   /(--[\w-]{0,40}(?:password|passphrase|secret|token|key) )[^\s-]\S*/gi,
+  // Ceph's commands take a value as the word after an option, a key or a user
+  /((?:[a-z]_(?:password|passwd|passphrase|bindpw|secret|token|(?:secret|access|api)_key)|config-key (?:set|put) \S{1,200}|ac-user-(?:create|set-password\S{0,5}) \S{1,200}|dashboard set-[\w-]{0,40}(?:password|key)) +)(?!-i\b|[:=])(?:"[^"\n]*"|'[^'\n]*'|\S+)/gi,
   // keys of Ceph, JSON web tokens, tokens of Vault, keys of backups, and access keys of S3, which are as long as the id of an account
   /()(?:A[Qg][A-D][A-Za-z0-9+/]{35,}={0,2}|eyJ[\w.=+/-]{16,}|\b(?:hv[sbr]|s)\.[\w-]{24,}|AGE-SECRET-KEY-[\w-]+|\b(?!RGW\d{17})(?=[A-Z]*\d)(?=\d*[A-Z])[A-Z\d]{20}\b)/g,
 ];

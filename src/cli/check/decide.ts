@@ -5,7 +5,7 @@ import { schedulingOf } from "../../daemons/pod/placement.ts";
 import { podFit } from "../../daemons/pod/pod-fit.ts";
 import { isReady } from "../../daemons/pod/pods.ts";
 import { isSchedulable } from "../../daemons/pod/schedulable-nodes.ts";
-import { explainCsi, nodesWithOldKernels } from "../../kinds/ceph-cluster/for-commands.ts";
+import { explainCsi, isBefore, nodesWithOldKernels } from "../../kinds/ceph-cluster/for-commands.ts";
 import { type CustomResourceDefinition, type Deployment, type Node, namespaceOf } from "../../kube/index.ts";
 import { fieldsOf } from "../../simkube/index.ts";
 import { saySome } from "../../text.ts";
@@ -56,16 +56,6 @@ export function checkInstallation(seen: Installation): Check[] {
       return [{ name, result: "unknown", message: error.message }];
     }
   });
-}
-
-/** Whether a version such as `v1.30.2` or `6.1.0-13` is before another; false if it has no numbers. */
-function isBefore(version: string | undefined, major: number, minor: number): boolean {
-  const [first = Number.NaN, second = Number.NaN] =
-    /^v?(\d+)\.(\d+)/
-      .exec(version ?? "")
-      ?.slice(1)
-      .map(Number) ?? [];
-  return first < major || (first === major && second < minor);
 }
 
 function kubernetes({ version }: Installation): readonly Verdict[] {

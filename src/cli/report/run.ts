@@ -40,11 +40,11 @@ async function reportOn(connection: Connection, namespace: string, logLines: num
   const reader = createTextReader({ credentials, log: silentLogger, userAgent: `jackdaw-report/${version}`, patienceMs: 10_000 });
   const outputs = {
     "status.txt": async (): Promise<Output> => {
-      const status = decide(await observe({ ...connection, kube: asStored(kube), namespace }));
+      const status = decide(await observe({ ...connection, kube: asStored(kube), reader, namespace }));
       return (scrubbed) => renderStatus(scrubbed(status), plainScreen);
     },
     "check.txt": async (): Promise<Output> => {
-      const checks = await checkCluster(kube, reader, namespace);
+      const checks = await checkCluster(kube, reader, namespace, "jackdaw");
       return (scrubbed) => explainChecks(scrubbed(checks), plainScreen);
     },
   };

@@ -3,6 +3,7 @@ import { commandsOf, remediesOf, screen, showPgs, statusScene } from "../../../t
 import { keyOf } from "../../../test/support/store-objects.ts";
 import { createSettledWorld } from "../../../test/support/test-world.ts";
 import { clusterStatus } from "../../ceph/commands/cluster.ts";
+import { osdDump } from "../../ceph/commands/osd.ts";
 import { Deployment, Pod } from "../../kube/index.ts";
 import { decide, exitCodeOf } from "./decide.ts";
 import { observe } from "./observe.ts";
@@ -58,6 +59,23 @@ test("PGs that are still undersized just after their OSD has returned are progre
   world.ceph.setHealth("PG_DEGRADED", { severity: "HEALTH_WARN", message: "Degraded data redundancy" });
 
   expect((await look()).problems).toMatchObject([{ severity: "progress", code: "RestoringCopies" }]);
+});
+
+test.each([
+  ["incomplete", "TOO_MANY_PGS", "likely cause is the message"],
+  ["unknown", "RECENT_CRASH", "none reports these PGs to the mgr"],
+  ["peering", "RECENT_CRASH", "may not reach each other"],
+])("PGs that stay %s while all OSDs are up, with %s, name their likely cause", async (state, other, words) => {
+  const { world, look } = await statusScene();
+  const { pools } = await osdDump(world.ceph.admin());
+  const pg = { pgid: `${pools.at(-1)?.pool}.0`, state, up: [0, 2, 4], acting: [0, 2, 4], blocked_by: [] };
+  showPgs(world, { "active+clean": 7, [state]: 1 }, { num_pgs: 8 });
+  const stuck = { stuck_pg_stats: [{ ...pg, last_active: "2020-01-01T00:00:00.000000+0000" }] };
+  world.ceph.surround(async ({ prefix }, run) => (prefix === "pg dump_stuck" ? stuck : run()));
+  for (const [code, message] of Object.entries({ PG_AVAILABILITY: "1 pg inactive", [other]: "the message" }))
+    world.ceph.setHealth(code, { severity: "HEALTH_WARN", message });
+
+  expect((await look()).problems[0]).toMatchObject({ code: "PlacementGroupsInactive", detail: expect.stringContaining(words) });
 });
 
 test("data that only moves needs nobody, and an inconsistent PG is not clean", async () => {

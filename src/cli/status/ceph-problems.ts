@@ -24,7 +24,7 @@ import { rowOf } from "./health-checks/table.ts";
 import { helpFirstMons } from "./mon-problems.ts";
 import { isUnready, type Observed } from "./observe.ts";
 import { isRook } from "./operator.ts";
-import { copiesProblems, laggyProblems, peeringProblems, restoresAll } from "./pg-problems.ts";
+import { copiesProblems, formatHosts, laggyProblems, peeringProblems, restoresAll } from "./pg-problems.ts";
 import { helpToWait, type Problem, patienceMs, type Severity } from "./problems.ts";
 import { adviseEdit } from "./source.ts";
 
@@ -101,7 +101,7 @@ export function cephProblems(seen: Observed, isOperatorDown: boolean): Problem[]
   const isSilentForOperator = !isOperatorDown && cluster?.status?.ceph?.details?.["error"] !== undefined;
   if (ceph.type === "notAsked") return isSilentForOperator ? [noQuorum(seen)] : checks;
   if (!ceph.hasMajority || isSilentForOperator) return [noQuorum(seen)];
-  const help = [advise("check that the mons are well", command`kubectl logs -l app=${apps.mon}`)];
+  const help = [...(hasRun(seen) ? [] : [helpFirstMons]), advise("check that the mons are well", command`kubectl logs -l app=${apps.mon}`)];
   const silent = { code: "CephUnreachable", summary: "Ceph does not answer this command", detail: ceph.words, help };
   return [{ ...silent, severity: isNew(seen) ? "progress" : "fault", lastResort: helpUnderRook(seen), follows: ["mon"] }, ...checks];
 }
@@ -243,14 +243,16 @@ function faultProblem(seen: Observed, around: Surroundings, status: CephStatus, 
   const lastResort = hasTooFewCopies && fault.osds.some((id) => isGone(seen, id)) ? serveFromLastCopy(fault.pools) : undefined;
   const helpWithoutOsds = () =>
     status.osdmap.num_osds === 0 ? (rowOf("TOO_FEW_OSDS")?.remedy(namedBy(seen, around)) ?? []) : [addDomains];
+  const inactivity = explainInactivity(seen, around, status, fault);
+  const ownHelp = lacksOsds ? helpOf(helpWithoutOsds()) : [...help, ...(uneven?.help ?? []), ...(lastResort ? [lastResort] : [])];
   return {
     code,
     follows,
     severity: severityOfFault(around, status, fault),
     summary: what,
-    detail: status.osdmap.num_osds === 0 ? "Ceph has no OSD" : uneven?.detail,
+    detail: status.osdmap.num_osds === 0 ? "Ceph has no OSD" : (inactivity ?? uneven)?.detail,
     evidence: [...formatLines(around, lines), ...formatPlaces(around, fault.osds.map(osdWithId))],
-    help: lacksOsds ? helpOf(helpWithoutOsds()) : [...help, ...(uneven?.help ?? []), ...(lastResort ? [lastResort] : [])],
+    help: [...(inactivity?.help ?? []), ...ownHelp],
     lastResort,
     fallback: seen.cluster && adviseEdit(seen.cluster),
     claims: fault.stopsClients ? affected() : [],
@@ -261,6 +263,31 @@ function faultProblem(seen: Observed, around: Surroundings, status: CephStatus, 
       ...(hasDownOsds ? ["osd"] : []),
     ],
   };
+}
+
+/** What the cluster's figures say about PGs that are inactive although no OSD is down. */
+function explainInactivity(
+  seen: Observed,
+  around: Surroundings,
+  { osdmap }: CephStatus,
+  fault: Fault,
+): { detail: string; help: Advice[] } | undefined {
+  if (fault.code !== "inactive" || osdmap.num_osds === 0 || osdmap.num_up_osds < osdmap.num_osds) return undefined;
+  const { state } = fault.first;
+  const hosts = /undersized|unknown/.test(state) ? formatHosts(around, fault.pools) : undefined;
+  // one host would be enough for a PG to be reported
+  if (hosts !== undefined && state !== "unknown") return { detail: hosts, help: [] };
+  const crowding = around.raised.find(({ code }) => code === "TOO_MANY_PGS");
+  if (crowding !== undefined) {
+    const help = helpOf(rowOf(crowding.code)?.remedy(namedBy(seen, around)) ?? []);
+    return { detail: `all OSDs are up, so the likely cause is ${crowding.message}`, help };
+  }
+  const network = "check the firewalls, NetworkPolicies and the MTU between these nodes, on ports 6800 to 7568";
+  if (/peering|activating/.test(state))
+    return { detail: "all OSDs are up, but do not finish peering: they may not reach each other", help: [advise(network)] };
+  if (state !== "unknown") return undefined;
+  const detail = `all OSDs are up, but none reports these PGs to the mgr: they do not reach it, or no OSD fits the pool${hosts === undefined ? "" : `; ${hosts}`}`;
+  return { detail, help: [advise(`${network}; then let the mgr start afresh`, command`ceph mgr fail`)] };
 }
 
 /** Whether the user has given an OSD up, by deleting its Deployment or its Node. */

@@ -4,7 +4,9 @@ import type { DaemonType } from "../../daemons/daemon-type.ts";
 import { type Advice, advise, command } from "../../daemons/diagnosis/advice.ts";
 import { daemonTrouble } from "../../daemons/diagnosis/daemon-trouble.ts";
 import { nodeTrouble } from "../../daemons/diagnosis/node-trouble.ts";
+import { podTroubleOf } from "../../daemons/diagnosis/pod-trouble.ts";
 import { adviceOf, sayObjects, type Trouble } from "../../daemons/diagnosis/trouble.ts";
+import { mayBeKilled } from "../../daemons/diagnosis/warnings.ts";
 import { appOf } from "../../daemons/labels.ts";
 import { labelled, named, withHostname } from "../../daemons/lookups.ts";
 import { boundTo, isReady, readySince } from "../../daemons/pod/pods.ts";
@@ -17,7 +19,7 @@ import { operatorName } from "../connect.ts";
 import { isStoppedByCommand } from "../recover/write.ts";
 import { bucketClaims, claimsOnNodes } from "./claims.ts";
 import { isUnready, type Observed } from "./observe.ts";
-import { isRook, type OperatorState } from "./operator.ts";
+import { isRook, type OperatorState, ownFields } from "./operator.ts";
 import { helpToWait, type Problem, patienceMs } from "./problems.ts";
 
 /** A daemon whose Pod is not ready. */
@@ -136,6 +138,25 @@ export function troubleProblems(seen: Observed, away: readonly Away[]): Problem[
     fallback: describePods(first),
     explains: typesOf(group),
     follows: ["recovery", "stores"],
+  }));
+}
+
+/** One warning for each way in which containers keep ending. */
+export function restartProblems(seen: Observed): Problem[] {
+  const troubled = seen.restarting.flatMap((pod) => {
+    const [container] = pod.status?.containerStatuses ?? [];
+    const [ended, warning] = [container?.lastState?.terminated, seen.warnings.get(pod.metadata.uid)];
+    // without a failed probe, that is an orderly stop, as at a shutdown of the node
+    if (mayBeKilled(ended) && warning === undefined) return [];
+    const fields = daemonTypes.find(({ app }) => app === appOf(pod))?.fields ?? ownFields;
+    const found = podTroubleOf(pod, { now: seen.now, fields, warning });
+    const trouble = found && { ...found, what: `${found.what}, although it is ready now`, since: undefined };
+    return { name: `Pod ${pod.metadata.name}`, trouble, last: `${container?.restartCount} times, last at ${ended?.finishedAt}` };
+  });
+  return groupTroubles(troubled, (group) => ({
+    severity: "warning",
+    code: "PodRestarting",
+    evidence: group.slice(0, 3).map(({ name, last }) => `${name} has restarted ${last}`),
   }));
 }
 

@@ -18,6 +18,7 @@ import {
   operatorProblems,
   outProblems,
   recoveryProblems,
+  restartProblems,
   startingProblems,
   troubleProblems,
 } from "./daemon-problems.ts";
@@ -128,6 +129,7 @@ function problemsOf(seen: Observed, operator: OperatorState, states: readonly Ob
     ...cephCauses(seen),
     ...ofObjects.causes,
     ...startingProblems(seen, own),
+    ...restartProblems(seen),
     ...cephProblems(seen, isOperatorDown),
     ...[...troubleProblems(seen, hindered), ...startingProblems(seen, hindered)].map((each) => ({
       ...each,

@@ -23,6 +23,10 @@ export interface MissingOsds {
   readonly unborn: readonly number[];
   readonly pods: readonly Stored<Pod>[];
   readonly skipped: readonly string[];
+  /** Whether `skipped` may be about nodes that have OSDs. */
+  readonly haveOsds: boolean;
+  /** The nodes for which the spec names more devices than they have OSDs. */
+  readonly short: readonly { readonly node: string; readonly devices: readonly string[]; readonly osds: number }[];
 }
 
 interface Around {
@@ -56,10 +60,24 @@ export async function observeMissingOsds(
   const all = (await read(look, look.kube.list(Pod, { namespace: look.namespace, labels: { app: apps.prepare } }))) ?? [];
   if (!isSettled && (all.length === 0 || all.some(({ status }) => status?.phase !== "Succeeded"))) return undefined;
   // a node with OSDs also skips their disks
-  const hosts = new Set(labelled(deployments, "app", apps.osd).map((each) => boundTo(each)));
+  const hosts = Map.groupBy(labelled(deployments, "app", apps.osd), (each) => boundTo(each));
   const bare = all.filter(({ spec }) => !hosts.has(spec?.nodeName));
-  const [pods, skipped] = await Promise.all([withLastWords(look, all), isRook ? skippedDevices(look, bare.length > 0 ? bare : all) : []]);
-  return { count, wanted, unborn, pods, skipped };
+  // an OSD on a claim may be on any node, and so may one whose Deployment is gone
+  const haveOsds =
+    count > unborn.length && (bare.length === 0 || hosts.has(undefined) || [...hosts.values()].flat().length < count - unborn.length);
+  const [pods, skipped] = await Promise.all([
+    withLastWords(look, all),
+    isRook ? skippedDevices(look, bare.length > 0 ? bare : all, haveOsds) : [],
+  ]);
+  const { useAllNodes, nodes } = cluster.spec.storage ?? {};
+  const short = (useAllNodes ? [] : (nodes ?? []))
+    .map(({ name: node = "", devices }) => ({
+      node,
+      devices: (devices ?? []).map(({ name, fullpath }) => name || fullpath || ""),
+      osds: hosts.get(node)?.length ?? 0,
+    }))
+    .filter(({ devices, osds }) => osds > 0 && osds < devices.length);
+  return { count, wanted, unborn, pods, skipped, haveOsds, short };
 }
 
 /** How a prepare Pod has failed, also if a later attempt has completed. */
@@ -67,7 +85,9 @@ function failureOf(pod: Stored<Pod>, now: number): string[] {
   const wasKilled = pod.status?.containerStatuses?.some(({ lastState }) => lastState?.terminated?.reason === "OOMKilled") === true;
   if (wasKilled) return [`Pod ${pod.metadata.name} was OOMKilled: raise or remove ${prepareFields.resources}.limits.memory`];
   const trouble = podTroubleOf(pod, { now, fields: prepareFields });
-  return trouble === undefined ? [] : [`Pod ${pod.metadata.name} ${sayShortly(trouble)}`];
+  return trouble === undefined
+    ? []
+    : [`Pod ${pod.metadata.name} ${sayShortly(trouble)}${typeof trouble.help === "string" ? `; ${trouble.help}` : ""}`];
 }
 
 /** At most one problem. */
@@ -79,13 +99,16 @@ export function missingOsdProblems({
   readonly now: number;
 }): Problem[] {
   if (missingOsds === undefined) return [];
-  const { count, wanted, unborn, pods, skipped } = missingOsds;
+  const { count, wanted, unborn, pods, skipped, haveOsds, short } = missingOsds;
   const has =
     count === 0 ? "no OSD" : `only ${count} ${count === 1 ? "OSD" : "OSDs"}${wanted > count ? `, but the spec names ${wanted}` : ""}`;
   const logs = command`kubectl logs -l app=${apps.prepare} --tail=50`;
   const ofUnborn = "mend what has stopped the prepare Pod, and restart the operator. Purge such an OSD only if its disk is gone or wiped";
-  const ofPods =
-    "an OSD needs a device that the spec selects, without a file system, partitions or an earlier OSD; wipe one only if nobody needs its data. Then restart the operator. For all reasons";
+  const wipe = haveOsds
+    ? "the logs also list the disks of working OSDs as skipped, so leave those alone"
+    : "wipe one only if nobody needs its data";
+  const ofPods = `an OSD needs a device that exists and that the spec selects, without a file system, partitions or an earlier OSD; ${wipe}. Then restart the operator. For all reasons`;
+  const counts = short.map(({ node, devices, osds }) => `${node}: the spec names ${sayObjects(devices)}, but it has OSDs for only ${osds}`);
   const ofNodes =
     "no prepare Pod was found. Check that spec.storage selects devices, that its nodes have their labels kubernetes.io/hostname as names, and that no taint, cordon or placement excludes them";
   const help = pods.length === 0 ? advise(ofNodes, command`kubectl get nodes -L kubernetes.io/hostname`) : advise(ofPods, logs);
@@ -97,7 +120,7 @@ export function missingOsdProblems({
         unborn.length === 0
           ? `Ceph has ${has}`
           : `Ceph has ${sayObjects(unborn.map((id) => `osd.${id}`))}, whose preparation has not led to a Deployment`,
-      evidence: [...pods.flatMap((pod) => failureOf(pod, now)), ...skipped].slice(0, mostShown),
+      evidence: [...pods.flatMap((pod) => failureOf(pod, now)), ...skipped, ...counts].slice(0, mostShown),
       help: [unborn.length > 0 ? advise(ofUnborn, logs) : help],
       explains: count - unborn.length < 3 ? ["placement", "devices", ...(count === unborn.length ? ["osd", "inactive"] : [])] : [],
       follows: ["recovery", "stores"],

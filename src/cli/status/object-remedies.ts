@@ -1,5 +1,5 @@
-// How severe an object that is not Ready is, and what helps. Both follow from its reason and from facts, never from its message, which
-// quotes what users wrote.
+// How severe an object that is not Ready is, and what helps. Severity and commands follow from its reason and from facts, never from its
+// message, which quotes what users wrote.
 
 import { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
 import { type Advice, advise, command } from "../../daemons/diagnosis/advice.ts";
@@ -19,6 +19,7 @@ import type { ObjectState } from "./object-states.ts";
 import { isUnready, type Observed } from "./observe.ts";
 import { isRook, operatorLog } from "./operator.ts";
 import { helpToWait, type Problem, patienceMs } from "./problems.ts";
+import { helpWithRooksError } from "./rook-errors.ts";
 import { adviseEdit } from "./source.ts";
 
 /** The part of a problem that says what to do. `detail` adds to the object's message. */
@@ -59,7 +60,8 @@ export function remedyOf(seen: Observed, state: ObjectState): Remedy {
     const stall = stallOf(seen, state);
     if (stall === undefined) return { severity: "progress", help: [helpToWait] };
     const ofMons = object === seen.cluster && isRook(seen) && seen.deployments.every((each) => appOf(each) === apps.mon);
-    const hints = ofMons && seen.deployments.length > 0 ? [helpFirstMons] : [];
+    const hints =
+      ofMons && seen.deployments.length > 0 ? [helpFirstMons] : helpWithRooksError(seen.causes.complaints.get(object.metadata.uid) ?? "");
     return { severity: "fault", detail: stall, help: [...hints, details, advise("the operator's log may say more", operatorLog(seen))] };
   }
   const severity = outages.includes(reason) ? "outage" : reason === "NotReconciled" ? "warning" : "fault";
@@ -115,7 +117,7 @@ function stallOf(
 }
 
 /** The remedies that have a command. */
-function ownRemedy(seen: Observed, { definition, object, reason }: ObjectState): Advice[] | undefined {
+function ownRemedy(seen: Observed, { definition, object, reason, message }: ObjectState): Advice[] | undefined {
   const { namespace, name, uid, labels, deletionTimestamp } = object.metadata;
   const [resource, renewal] = [object.kind.toLowerCase(), seen.causes.renewals.get(uid)];
   const isHeld = object.status?.conditions?.some(({ type, status }) => type.endsWith("DeletionIsBlocked") && status === "True") === true;
@@ -130,7 +132,7 @@ function ownRemedy(seen: Observed, { definition, object, reason }: ObjectState):
     ];
   switch (reason) {
     case "ReconcileFailed":
-      return [advise("Rook tries again by itself; its log has the errors", operatorLog(seen))];
+      return [...helpWithRooksError(message), advise("Rook tries again by itself; its log has the errors", operatorLog(seen))];
     case "IdentityMissing":
       return [advise("restore the Secret from a backup, or see how to recover it", command`jackdaw recover --dry-run`)];
     case "MissingRights":

@@ -23,6 +23,9 @@ const crash = /FAILED ceph_assert|ceph_abort_msg|^\s*what\(\): |^panic: |^fatal 
 /** The traces of a shell, and the frames in those of Python, Go and Ceph. */
 const trace = /^(\++ |\s+File "|\s{4}|\t|goroutine \d| ?\d+: | ceph version | NOTE: a copy|--- |\s*\d+\/ ?\d+ \w+$)/;
 
+/** The prefix of the errors that Ceph logs at level 0, where they would pass for remarks. */
+const quietError = /^.{0,80}? [0-9a-f]{6,} +0 (?=.*(?:ERROR|osd_max_markdown_count))/;
+
 /** The last lines of a container's log. A missing right is a gap; a log that is gone, or on a lost node, is none. */
 async function tailOf(look: Look, pod: Pod, container: string | undefined, tailLines: number, previous = false): Promise<string[]> {
   if (look.reader === undefined || container === undefined) return [];
@@ -47,6 +50,7 @@ function endOf(lines: readonly string[]): string {
   const short = (line: string) => line.replace(/^.{120,}?: (?=.{60,200}$)/, "… ");
   return told
     .slice(-30)
+    .map((line) => line.replace(quietError, ""))
     .map((line) => (levelOf(line) === undefined ? withoutSecrets(line.replace(/\/\S*\/(?=\w+\.(?:cc|h): )/, "")) : short(shown(line))))
     .join("\n");
 }
@@ -121,11 +125,18 @@ function isAbout(entry: string, { kind, metadata: { namespace, name } }: KubeObj
   return words.includes(`${namespace}/${name}`) || (kind !== "ObjectBucketClaim" && entry.includes(`"${name}"`));
 }
 
-/** Why Rook's first prepare Pods have skipped devices, each line with the node. The disks of the system and of volumes are left out. */
-export async function skippedDevices(look: Look, pods: readonly Stored<Pod>[]): Promise<string[]> {
+const isOfOwnOsd = (line: string) =>
+  /existing OSD|bluestore|already (in use|configured)/i.test(line) && !/different ceph cluster/.test(line);
+
+/**
+ * Why Rook's first prepare Pods have skipped devices, each line with the node. The disks of the system and of volumes are left out, and
+ * with `haveOsds` those that may be the cluster's own.
+ */
+export async function skippedDevices(look: Look, pods: readonly Stored<Pod>[], haveOsds: boolean): Promise<string[]> {
   const ofPod = async (pod: Stored<Pod>) =>
     (await tailOf(look, pod, "provision", 2000))
       .filter((line) => /: skipping (device|osd|partition|since|OSD conf)/.test(line) && !/with mountpoint|"(rbd|nbd|sr|zram)\d/.test(line))
+      .filter((line) => !haveOsds || !isOfOwnOsd(line))
       .map((line) => ({ node: pod.spec?.nodeName ?? "", text: shown(line).replace(/^\w+: /, "") }));
   const all = (await Promise.all(pods.slice(0, mostRead).map(ofPod))).flat();
   // a disk of an earlier cluster is the likeliest cause, and one that the spec does not ask for the least likely

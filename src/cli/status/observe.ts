@@ -15,6 +15,7 @@ import { type MissingOsds, observeMissingOsds } from "./missing-osds.ts";
 import { type Causes, observeCauses } from "./observe-causes.ts";
 import { type CsiObjects, observeCsi } from "./observe-csi.ts";
 import { withLastWords } from "./observe-logs.ts";
+import { observeDaemonPods, observeRestarts } from "./observe-restarts.ts";
 import { type OperatorObjects, observeOperator, operatorProgram } from "./operator.ts";
 
 /** One look at a cluster. What could not be read is empty or undefined, and `gaps` says why. `pods` has only those of unready daemons. */
@@ -36,6 +37,8 @@ export interface Observed extends Seen {
   readonly deletions: Deletions;
   readonly applications: Applications;
   readonly missingOsds: MissingOsds | undefined;
+  /** Pods that are ready, as they were after the last of their many ends. */
+  readonly restarting: readonly Stored<Pod>[];
   /** Those that are overdue. */
   readonly snapshots: readonly Stored<VolumeSnapshot>[];
   readonly gaps: readonly Gap[];
@@ -79,12 +82,14 @@ export async function observe(sources: Sources): Promise<Observed> {
   const now = sources.clock.now();
   const program = operatorProgram({ operator, now })?.name;
   const ofRook = { mayBeRook: program !== "Jackdaw", operatorPods: operator?.pods ?? [] };
-  const [causes, missingOsds, snapshots] = await Promise.all([
+  const others = [...(operator?.pods ?? []), ...(csi.pods ?? []), ...csi.operatorPods];
+  const [causes, missingOsds, snapshots, restarting] = await Promise.all([
     observeCauses(look, { cluster, objects: objects.flat().map(({ object }) => object), ...ofRook }),
     observeMissingOsds(look, { ceph, cluster, ...daemons }, program === "Rook"),
     observeSnapshots(look, csi),
+    observeDaemonPods(look, daemons.deployments.length).then((own) => observeRestarts(look, [...own, ...others])),
   ]);
-  const pods = [...daemons.pods, ...causes.jobPods, ...(operator?.pods ?? []), ...(csi.pods ?? []), ...csi.operatorPods];
+  const pods = [...daemons.pods, ...causes.jobPods, ...others, ...restarting];
   const warnings = await warningsAbout(kube, { pods, jobs: causes.jobs, now }, mostAsked);
   const place = { now, namespace, operatorNamespace, clusters, cluster };
   return {
@@ -98,7 +103,7 @@ export async function observe(sources: Sources): Promise<Observed> {
     recovery,
     csi,
     applications,
-    ...{ causes, missingOsds, snapshots },
+    ...{ causes, missingOsds, snapshots, restarting },
     deletions: await observeDeletions(look, cluster, daemons.deployments),
     gaps: look.gaps,
   };

@@ -1,7 +1,10 @@
 // What the states of the PGs say: whether clients wait, and whether Ceph can restore the copies that are missing.
 
 import type { CephStatus } from "../../ceph/commands/cluster.ts";
+import { visible } from "../../ceph/quote.ts";
 import { advise, command } from "../../daemons/diagnosis/advice.ts";
+import { labelled } from "../../daemons/lookups.ts";
+import { apps, osdOfDeployment } from "../../kinds/ceph-cluster/for-commands.ts";
 import { formatLines, type Surroundings } from "./health-checks/places.ts";
 import { addDomains } from "./health-checks/pool-rows.ts";
 import { helpOf } from "./health-checks/problems.ts";
@@ -41,6 +44,15 @@ export function countPgs(status: CephStatus): Readonly<Record<"total" | "clean" 
 export const restoresAll = (status: CephStatus): boolean => count(status, (states) => lacksCopy(states) && !hasAny(states, moving)) === 0;
 
 const formatPgs = (some: number, { pgmap }: CephStatus) => `${some} of ${pgmap.num_pgs} placement groups`;
+
+/** The first pool, of these or of all, that is larger than the number of hosts with OSDs; undefined if there is none. */
+export function formatHosts({ deployments, osdMap }: Surroundings, among?: readonly string[]): string | undefined {
+  const locations = labelled(deployments, "app", apps.osd).map((each) => osdOfDeployment(each)?.crushLocation ?? "");
+  const { size: hosts } = new Set(locations.flatMap((location) => /\bhost=\S+/.exec(location)?.[0] ?? []));
+  const pool = osdMap?.pools.find(({ pool_name, size }) => size > hosts && (among?.includes(pool_name) ?? true));
+  if (pool === undefined || hosts === 0) return undefined;
+  return `pool ${visible(pool.pool_name)} has the size ${pool.size}, but only ${hosts} ${hosts === 1 ? "host has" : "hosts have"} OSDs`;
+}
 
 /** The operator overlooks PGs that have only begun to peer, so that Ready does not flap. A script that waits for Ceph must not. */
 export function peeringProblems(status: CephStatus): Problem[] {
@@ -85,7 +97,11 @@ export function copiesProblems(status: CephStatus, around: Surroundings, named: 
   const areAllUp = status.osdmap.num_up_osds === status.osdmap.num_osds;
   const hasSettled = check !== undefined && now - (around.osdsChangedAt ?? 0) >= settlingMs;
   if (homeless > 0 && areAllUp && hasSettled)
-    return stuck(homeless, "it finds no OSDs for them", { help: helpOf([addDomains]), follows: ["placement"] });
+    return stuck(homeless, "it finds no OSDs for them", {
+      detail: formatHosts(around),
+      help: helpOf([addDomains]),
+      follows: ["placement"],
+    });
 
   const summary = `${formatPgs(missing, status)} lack copies${restoresAll(status) ? ", which Ceph is restoring" : ""}`;
   const help = [{ ...helpToWait, text: "stop no node until it has ended; to follow it" }];

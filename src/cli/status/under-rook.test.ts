@@ -86,6 +86,68 @@ describe("under Rook, jackdaw status", () => {
     expect(screen(await see())).toMatch(/restarted by its failing probe.*no valid command found/s);
   });
 
+  test("does not blame a probe that failed long before the end", async () => {
+    const { crash, see, tell } = await rookScene();
+    for (const pod of await crash(osd2, 137)) await tell(pod, "Unhealthy", "Startup probe failed: slow", { at: -3000 });
+
+    expect(screen(await see())).toContain("crash-looping");
+  });
+
+  test.each([
+    [{ exitCode: 0 }, true, /failing\s+probe.*busy.*--previous.*metadataServer.livenessProbe/s],
+    [{ exitCode: 137, reason: "OOMKilled" }, false, /OOMKilled.*restarted 14 times/s],
+    [{ exitCode: 0 }, false, /is healthy/],
+    [{ exitCode: 255, reason: "Unknown" }, false, /is healthy/],
+  ])("judges a daemon that is ready between ends like %j", async (ended, failsProbe, words) => {
+    const { kube, setStatus, tell, timeAt, see } = await rookScene();
+    for (const pod of await kube.list(Pod, { namespace, labels: { app: "rook-ceph-mds" } })) {
+      const lastState = { terminated: { ...ended, finishedAt: timeAt(30) } };
+      await setStatus(Pod, pod, {
+        containerStatuses: pod.status?.containerStatuses?.map((each) => ({ ...each, restartCount: 14, lastState })),
+      });
+      if (failsProbe) await tell(pod, "Unhealthy", "Liveness probe failed: busy", { at: 10 });
+      if (failsProbe) await tell(pod, "Unhealthy", "Liveness probe failed: ", { at: 20 });
+    }
+
+    expect(screen(await see())).toMatch(words);
+  });
+
+  test("does not list the disks of its own OSDs as skipped, or speak of wiping", async () => {
+    const { kube, addPrepared, see } = await rookScene();
+    const nodes = [1, 2, 3].map((number) => ({ name: `node${number}`, devices: ["sdb", "sdc", "sdd"].map((name) => ({ name })) }));
+    const { metadata } = await kube.mergePatch(CephCluster, keyOf(namespace), { spec: { storage: { nodes } } });
+    await kube.mergePatch(
+      CephCluster,
+      keyOf(namespace),
+      { status: { observedGeneration: metadata.generation } },
+      { subresource: "status" },
+    );
+    await addPrepared();
+    const status = await see(['2026-01-01 10:00:00.1 I | cephosd: skipping device "sdc", detected an existing OSD']);
+
+    expect(problemsOf(status)[0]?.evidence).toEqual(
+      nodes.map(({ name }) => `${name}: the spec names sdb, sdc and sdd, but it has OSDs for only 2`),
+    );
+    expect(remediesOf(status)).not.toContain("wipe");
+  });
+
+  test("explains a known error of a pass", async () => {
+    const { kube, see } = await rookScene();
+    const message = "failed to start mons: cannot start 3 mons on 1 node(s) when allowMultiplePerNode is false";
+    const conditions = [{ type: "Progressing", status: "False", reason: "ClusterProgressing", message }];
+    await kube.mergePatch(CephCluster, keyOf(namespace), { status: { phase: "Progressing", conditions } }, { subresource: "status" });
+
+    expect(remediesOf(await see())).toContain("too few nodes can take a mon");
+  });
+
+  test("finds an error that Ceph logs at level 0", async () => {
+    const { crash, see } = await rookScene();
+    await crash({ app: "rook-ceph-rgw" }, 5);
+    const log = ["debug 2026-01-01T10:00:00.047+0000 7fd8b5397cc0  0 rgw main: ERROR: librados::Rados::pool_create returned (34)"];
+
+    expect(remediesOf(await see(log))).toContain("too many PGs");
+  });
+
   test("puts full OSDs before the RGW that crashes because of them", async () => {
     const { world, crash, see } = await rookScene();
     for (const osd of world.ceph.state()?.osds.values() ?? []) osd.used = 0.96;

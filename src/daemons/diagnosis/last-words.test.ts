@@ -101,7 +101,12 @@ test.each([
     "global_init: error reading config file. parse error: expected '<eoi>' in line 2 at position 1",
     "correct ConfigMap rook-config-override",
   ],
+  ["hostPath type check failed: /var/lib/kubelet/plugins_registry/ is not a directory", expect.stringContaining("kubeletDirPath")],
+  ['failed to mkdir "/var/lib/rook": mkdir /var/lib/rook: read-only file system', expect.stringContaining("dataDirHostPath")],
+  ["e1 not in monmap and have been in a quorum before; must have been removed", expect.stringContaining("have removed this one")],
+  ["MonMap.h: 224: FAILED ceph_assert(addr_mons.count(a) == 0)", expect.stringContaining("the same address")],
+  ['BlueFS.cc: 3137: ceph_abort_msg("bluefs enospc")', expect.stringContaining("too full")],
   ["thread 12 has no config", undefined],
 ])("the remedy for %j is %j", (words, remedy) => {
-  expect(remedyFor(words)).toBe(remedy);
+  expect(remedyFor(words)).toEqual(remedy);
 });

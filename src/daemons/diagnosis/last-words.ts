@@ -3,6 +3,10 @@ import { errorLines } from "./error-lines.ts";
 /** Errors of Ceph and the system with a known remedy. The operator's own scripts answer codes instead: see `explainExit`. */
 const remedies: readonly (readonly [words: RegExp, help: string])[] = [
   [/aio-max-nr|io_setup.*(EAGAIN|\(11\))/i, "raise fs.aio-max-nr on the node, for example: sysctl -w fs.aio-max-nr=1048576"],
+  [
+    /(failed to mkdir|creating mount source path).*read-only file system/,
+    "that folder of the node is read-only: set dataDirHostPath, or the kubelet's folder for a CSI driver, to a writable one",
+  ],
   [/read-only file ?system/i, "make it writable; the kernel remounts a failing disk read-only and logs the reason"],
   [
     /cannot (create|change)[^;]*: permission denied/i,
@@ -25,6 +29,98 @@ const remedies: readonly (readonly [words: RegExp, help: string])[] = [
   [
     /failed to read label for .*No such file|no disk found with OSD ID/,
     "check that its node has the disk, and that its logical volume is active",
+  ],
+  [
+    /hostPath type check failed: \S*kubelet/,
+    "the node's kubelet has another folder, as with k0s and MicroK8s: set nodePlugin.kubeletDirPath of the Driver, or ROOK_CSI_KUBELET_DIR_PATH in Rook's settings",
+  ],
+  [
+    /but it is not a shared mount/,
+    "the CSI driver needs mount propagation: make that mount of the node shared (mount --make-rshared), also at each boot",
+  ],
+  [
+    /failed to set ?up network for sandbox|failed to set up sandbox container/,
+    "the node cannot give the Pod a network: repair its CNI plugin, or correct network.selectors",
+  ],
+  [/exec \S+: exec format error/, "the image is not built for the node's type of CPU, or is damaged: choose one that is, or pull it again"],
+  [
+    /Still connecting to unix:|error connecting to CSI driver/,
+    "this sidecar only waits for the driver: read the log of the Pod's container csi-rbdplugin or csi-cephfsplugin",
+  ],
+  [
+    /https:\/\/\S+:6?443\/(api|version).*(i\/o timeout|no route to host|connection refused)/,
+    "the Pod does not reach the API server: check the Pod network, kube-proxy and the firewall of its node",
+  ],
+  [
+    /is forbidden: User \W{1,2}system:serviceaccount:/,
+    "its ServiceAccount lacks this right: apply the roles and bindings of this very release, for this namespace",
+  ],
+  [/no matches for kind/, "Kubernetes lacks this kind: apply the CRDs of this very release"],
+  [/make sure lvm2 package is installed/, "install the package lvm2 on the node"],
+  [/metadata device \S+ is not found/, "the node has no such free device: correct metadataDevice"],
+  [
+    /belonging to a different ceph cluster|keyring does not match the existing keyring/,
+    "an earlier cluster has left its data there: jackdaw recover gets it back; erase it only if nobody needs it",
+  ],
+  [
+    /not in monmap and have been in a quorum/,
+    "the other mons have removed this one, and it cannot join again: while they have a quorum, let the operator replace it",
+  ],
+  [
+    /FAILED ceph_assert\(addr_mons\.count/,
+    "two mons have the same address: compare ConfigMap rook-ceph-mon-endpoints with the mons' Services or nodes",
+  ],
+  [
+    /monitor data filesystem reached concerning/,
+    "the mon's disk is nearly full: free space there or enlarge it, but delete nothing in the mon's folder",
+  ],
+  [
+    /error opening mon data directory|store\.db\/CURRENT: does not exist|MonitorDBStore\.h: \d+: (FAILED|ceph_abort)/,
+    "the mon's store is damaged or incomplete: while the other mons have a quorum, let the operator replace this one; otherwise see jackdaw recover --dry-run",
+  ],
+  [
+    /bluefs enospc|bluefs _allocate (unable|allocation failed)/,
+    "the OSD's disk is too full or too fragmented for its database: enlarge the disk; do not wipe it while PGs lack copies",
+  ],
+  [
+    /Unexpected IO error|bdev\(.*\(5\) Input\/output error/,
+    "its disk reports I/O errors: check the node's kernel log, the cable and SMART; replace the OSD once all PGs are active without it",
+  ],
+  [
+    /rocksdb.*Corruption: |bluefs _replay invalid|BlueFS\.cc: \d+: FAILED/,
+    "the daemon's database is probably damaged: check its disk and the node's memory; replace the daemon once Ceph has all data without it",
+  ],
+  [/open got: \(16\)/, "something else has its disk open: look on the node for an old Pod, multipath, or a mount"],
+  [/open got: \((1|13)\)/, "it may not open its disk: check the device's owner and SELinux on the node, and that the Pod is privileged"],
+  [/hit suicide timeout/, "a thread hung for minutes, usually on a slow or failing disk: check the node's kernel log and load"],
+  [/is another ceph-osd still running/, "another process has this OSD open: look for an old Pod or ceph-osd on the node"],
+  [
+    /osd_max_markdown_count/,
+    "the other OSDs kept reporting it as down: check the network and the firewall between the nodes, on ports 6800 to 7568",
+  ],
+  [
+    /unable to bind.*Cannot assign requested address/,
+    "its Pod does not have that address: check whether the node's address, network.provider or public_network has changed",
+  ],
+  [
+    /(unable|failed) to bind.*Address (already )?in use|bind: address already in use/i,
+    "another program on the node has that port: stop it, or choose another port or node",
+  ],
+  [
+    /handle_auth_bad_method/,
+    "the mons refuse its key, or no longer have it: compare its keyring with ceph auth get, and check that these mons are those of its cluster",
+  ],
+  [
+    /authenticate timed out|RADOS timed out/,
+    "it gets no answer from the mons: check their quorum, and that its node reaches them on ports 3300 and 6789",
+  ],
+  [
+    /pool_create returned \(34\)/,
+    "Ceph refuses another pool, usually for too many PGs per OSD: add OSDs, or raise mon_max_pg_per_osd in cephConfig",
+  ],
+  [
+    /Initialization timeout, failed to initialize/,
+    "the RGW waited in vain for its pools: check that their PGs are active, and that its node reaches the OSDs",
   ],
   [/cannot allocate memory|std::bad_alloc/i, "give it more memory"],
   [/\b(parse|read|reading)\b.*(ceph\.conf|config)|ceph\.conf.*(parse|error)/i, "correct ConfigMap rook-config-override"],

@@ -84,7 +84,7 @@ export function podTroubleOf(pod: Stored<Pod>, { now, nodes = [], warning, field
     const trouble = containerTrouble(pod, container, { now, fields, warning });
     if (trouble !== undefined) return trouble;
   }
-  return warning && !isReady(pod) ? warningTrouble(pod, warning) : undefined;
+  return warning && !isReady(pod) ? warningTrouble(pod, warning, fields) : undefined;
 }
 
 /** A Pod that is past its deletion time and still exists: no other Pod may use its data until it is gone. */
@@ -122,7 +122,7 @@ function containerTrouble(
   const isStopped = warning?.reason === "Unhealthy" && container.restartCount > 0 && mayBeKilled(ended);
   if (endsNow && isStopped) {
     const words = lastWords(ended.message);
-    const trouble = warningTrouble(pod, warning);
+    const trouble = warningTrouble(pod, warning, fields, container.name);
     return { ...trouble, what: "is restarted by its failing probe", detail: `${trouble.detail}${words === undefined ? "" : `; ${words}`}` };
   }
   if (endsNow && (ended.exitCode !== 0 || why?.reason === "CrashLoopBackOff")) {
@@ -157,21 +157,24 @@ function endsAgain({ state, lastState, restartCount }: ContainerStatus, now: num
   return restartCount > 1 && last !== undefined && now - last < recentMs;
 }
 
-/** The trouble in Kubernetes' own warning event about a Pod whose status names none. */
-function warningTrouble(pod: Stored<Pod>, { reason, message }: Warning): Trouble {
+/** The trouble in Kubernetes' own warning event about a Pod whose status names none. `killed` is the container that a probe has ended. */
+function warningTrouble(pod: Stored<Pod>, { reason, message }: Warning, { probes }: SettingFields, killed?: string): Trouble {
   const since = readySince(pod);
+  const probe = /(Liveness|Readiness) probe/.exec(message)?.[1]?.toLowerCase() ?? "startup";
+  const lengthen = probes === undefined ? [] : [advise(`if the node is only slow, lengthen ${probes}.${probe}Probe`)];
+  const known = remedyFor(message);
   if (reason === "Unhealthy")
     return {
       what: "fails its probe",
       since,
       detail: probeDetail(message),
-      help: [seeLog(pod, undefined, false), advise("if the node is only slow, lengthen healthCheck.startupProbe")],
+      help: [...(known === undefined ? [] : [advise(known)]), seeLog(pod, killed, killed !== undefined), ...lengthen],
     };
   return {
     what: "cannot start",
     since,
     detail: message,
-    help: remedyFor(message) ?? "fix this error; Kubernetes retries automatically",
+    help: known ?? "fix this error; Kubernetes retries automatically",
   };
 }
 

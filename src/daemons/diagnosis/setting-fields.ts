@@ -2,4 +2,6 @@
 export interface SettingFields {
   readonly resources: string;
   readonly placement: string;
+  /** The parent of `startupProbe` and its like; absent if the spec has none for this Pod. */
+  readonly probes?: string;
 }

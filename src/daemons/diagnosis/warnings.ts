@@ -14,6 +14,8 @@ export type Warnings = ReadonlyMap<string, Warning>;
 
 /** Milliseconds without progress after which the operator looks for events about an object. */
 const patience = { podMs: 10_000, unreadyMs: 20_000, jobMs: 5000 } as const;
+/** Milliseconds before a container's end in which a failed probe may be its cause. The kubelet may hold back an event for 5 minutes. */
+const probeMs = 600_000;
 /** Maximum number of objects whose events are read in one pass: each costs a request, and a few are enough for a diagnosis. */
 const mostAsked = 3;
 
@@ -32,11 +34,18 @@ export async function warningsAbout(
   ];
   const isWarning = ({ type }: Event) => type === "Warning";
   // the last warning about a container that its probe restarts is that of the back-off
-  const isOfProbe = ({ reason, message = "" }: Event) => reason === "Unhealthy" && !message.startsWith("Readiness");
+  const isOfProbe = ({ status }: Pod) => {
+    const ends = (status?.containerStatuses ?? []).flatMap(({ lastState }) => lastState?.terminated?.finishedAt ?? []);
+    const earliest = Math.max(0, ...ends.map((at) => Date.parse(at))) - probeMs;
+    return (event: Event) => event.reason === "Unhealthy" && !event.message?.startsWith("Readiness") && told(event) >= earliest;
+  };
   const killed = pods.filter(
     (pod) => !isReady(pod) && pod.status?.containerStatuses?.some(({ lastState }) => mayBeKilled(lastState?.terminated)),
   );
-  const asked = [...silent.map((object) => ({ object, matters: isWarning })), ...killed.map((object) => ({ object, matters: isOfProbe }))];
+  const asked = [
+    ...silent.map((object) => ({ object, matters: isWarning })),
+    ...killed.map((object) => ({ object, matters: isOfProbe(object) })),
+  ];
   const found = await Promise.all(asked.slice(0, most).map(({ object, matters }) => lastWarning(live, object, matters)));
   return new Map(found.filter((each) => each !== undefined));
 }
@@ -55,7 +64,7 @@ async function lastWarning(
   return newest && [object.metadata.uid, { reason: newest.reason ?? "", message: newest.message ?? "" }];
 }
 
-/** The newest of the events about an object that `matters`; undefined if there is none. */
+/** The newest of the events about an object that `matters`; undefined if there is none. A probe without output yields to an earlier one. */
 export async function lastEvent(
   live: KubeReader,
   object: Stored<KubeObject>,
@@ -63,7 +72,9 @@ export async function lastEvent(
 ): Promise<Event | undefined> {
   // without permission to read events the diagnosis has fewer details
   const events = await unlessKubeError(live.list(Event, { namespace: namespaceOf(object), about: object.metadata.uid }));
-  return events?.filter(matters).sort((a, b) => told(b) - told(a))[0];
+  const isMute = ({ message = "" }: Event) => message.trimEnd().endsWith("probe failed:");
+  const [newest, ...older] = events?.filter(matters).sort((a, b) => told(b) - told(a)) ?? [];
+  return newest && isMute(newest) ? (older.find((each) => each.reason === newest.reason && !isMute(each)) ?? newest) : newest;
 }
 
 /** A Pod that has a node and neither runs nor has a container that says why. */

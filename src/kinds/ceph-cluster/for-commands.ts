@@ -7,7 +7,7 @@ export { findingsOf } from "./osd/devices/findings.ts";
 export { explainOsdExit } from "./osd/explain-exit.ts";
 export { refusedIn, withLostOsds } from "./osd/inspect.ts";
 export { apps } from "./pass/names.ts";
-export { nodesWithOldKernels } from "./pass/old-kernels.ts";
+export { isBefore, nodesWithOldKernels } from "./pass/old-kernels.ts";
 export { prepareFields, versionFields } from "./pods/daemon-types.ts";
 export { claimLabels } from "./storage/osd-claims.ts";
 export { osdOfDeployment } from "./storage/placed-osd.ts";

@@ -16,5 +16,5 @@ export const nfsType: Readonly<DaemonType> = {
   // NFS-Ganesha has no admin socket; see `serverProbes`
   question: "",
   startupFailures: 0,
-  fields: { resources: "server.resources", placement: "server.placement" },
+  fields: { resources: "server.resources", placement: "server.placement", probes: "server" },
 };

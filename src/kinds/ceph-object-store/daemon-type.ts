@@ -14,5 +14,5 @@ export const rgwType: Readonly<CappedDaemonType> = {
   question: "version",
   // an RGW waits up to 5 minutes for its pools
   startupFailures: 66,
-  fields: { resources: "gateway.resources", placement: "gateway.placement" },
+  fields: { resources: "gateway.resources", placement: "gateway.placement", probes: "healthCheck" },
 };

@@ -69,6 +69,7 @@ export function podStatus(
                 exitCode: at.last.exitCode,
                 message: at.last.message,
                 reason: at.last.reason,
+                startedAt: timestamp(at.last.at),
                 finishedAt: timestamp(at.last.at),
               },
             },

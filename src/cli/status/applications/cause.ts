@@ -16,6 +16,8 @@ export interface Cause extends Pick<Problem, "code" | "help" | "follows" | "last
   readonly because: string | undefined;
   /** The link that is broken; by default the one at which the wait is. */
   readonly link?: LinkName;
+  /** Set if the wait may be intended, or no matter of Ceph. */
+  readonly isDoubtful?: boolean;
   /** Whether it ends by itself. */
   readonly isPassing?: boolean;
 }

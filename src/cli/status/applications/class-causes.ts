@@ -2,14 +2,14 @@
 
 import type { StorageClass } from "../../../api/object-bucket-claim/storage-class.ts";
 import { filesystemIn } from "../../../ceph/commands/fs.ts";
-import type { PoolDetail } from "../../../ceph/commands/pool.ts";
+import { hasFlag, type PoolDetail } from "../../../ceph/commands/pool.ts";
 import { type Advice, advise, command } from "../../../daemons/diagnosis/advice.ts";
 import { sayObjects } from "../../../daemons/diagnosis/trouble.ts";
 import { hasEnded, timeOf } from "../../../daemons/pod/pods.ts";
 import type { Stored } from "../../../kube/index.ts";
 import type { Observed } from "../observe.ts";
 import { typeOf } from "../observe-csi.ts";
-import { type Cause, describe, formatWhere } from "./cause.ts";
+import { type Cause, describe, formatWhere, nodeNameOf, readLog } from "./cause.ts";
 import { secretOf } from "./observe.ts";
 import { pathOf, patience, type Wait } from "./waits.ts";
 
@@ -76,6 +76,12 @@ function poolCause({ applications: { osdMap }, namespace }: Observed, storageCla
     return wrongParameter(storageClass, "pool", { ...missing, choices: replicated });
   if (dataPool !== undefined && find(dataPool) === undefined)
     return wrongParameter(storageClass, "dataPool", { ...missing, choices: erasureCoded });
+  const data = find(dataPool);
+  if (data?.type === 3 && !hasFlag(data, "ec_overwrites")) {
+    const because = `the dataPool ${dataPool} of StorageClass ${storageClass.metadata.name} is erasure coded, and allows no overwrites`;
+    const help = [advise("allow them, which cannot be undone", command`ceph osd pool set ${dataPool} allow_ec_overwrites true`)];
+    return { code: "PoolErasureCoded", link: "Pool", because, help };
+  }
   if (find(pool)?.type !== 3) return undefined;
   return wrongParameter(storageClass, "pool", {
     code: "PoolErasureCoded",
@@ -120,7 +126,7 @@ export function secretCause(seen: Observed, storageClass: Stored<StorageClass>, 
 }
 
 /** What is wrong with a claim itself that has no volume. */
-export function claimCause({ csi }: Observed, wait: Wait): Cause | undefined {
+export function claimCause({ csi, applications }: Observed, wait: Wait): Cause | undefined {
   const { storageClassName: className, volumeName, accessModes = [], volumeMode } = wait.claim?.spec ?? {};
   const classesOf = (type?: string) =>
     sayObjects(
@@ -140,6 +146,8 @@ export function claimCause({ csi }: Observed, wait: Wait): Cause | undefined {
   if (wait.driver === "")
     return {
       code: "ClassMissing",
+      // it may wait for a volume that a user creates
+      isDoubtful: !className && applications.subject === undefined,
       link: "Class",
       because: className ? `StorageClass ${className} does not exist` : "it names no StorageClass",
       help: [
@@ -168,6 +176,20 @@ export function staticCause({ stage, volume }: Wait): Cause | undefined {
   const words = "give it the policy Retain, and delete the PersistentVolume; its data stays in Ceph";
   const help = [advise(words, command`kubectl patch pv ${name} -p ${patch} --type=merge`, command`kubectl delete pv ${name}`)];
   return { code: "VolumeStatic", because: "it is a static volume with the policy Delete, and the driver deletes none of those", help };
+}
+
+/** Why a deleted Pod stays, although its node is ready. */
+export function unmountCause(seen: Observed, wait: Wait): Cause {
+  const { finalizers = [] } = wait.object.metadata;
+  const node = nodeNameOf(wait);
+  if (finalizers.length > 0)
+    return { code: "PodHeld", link: "Pod", because: `it has the finalizers ${sayObjects(finalizers)}`, help: [describe(wait)] };
+  const reboot = advise("if an unmount hangs, drain and reboot the node. Do not delete the Pod by force: its volume would stay mounted");
+  return {
+    code: "VolumeNotUnmounted",
+    because: `node ${node} probably cannot unmount its volume`,
+    help: [readLog(seen, wait.driver, node), reboot],
+  };
 }
 
 /** Why a deleted claim stays. */

@@ -4,7 +4,9 @@ import { csiGroup } from "../../../ceph/commands/subvolume-groups.ts";
 import { type Advice, advise, command } from "../../../daemons/diagnosis/advice.ts";
 import { named } from "../../../daemons/lookups.ts";
 import type { Observed } from "../observe.ts";
+import { typeOf } from "../observe-csi.ts";
 import { type Cause, describe, nodeNameOf, parametersOf, readLog, restartDriver } from "./cause.ts";
+import { oldKernelCause, refusalCause } from "./kernel-causes.ts";
 import { brokenMountCause, inUseCause } from "./node-causes.ts";
 import { inUsePattern, secretOf } from "./observe.ts";
 import type { Stage, Wait } from "./waits.ts";
@@ -89,6 +91,29 @@ const ofClaims: readonly Row[] = [
     }),
   },
   {
+    pattern: /invalid feature \S|feature \S+ requires \S+ (to be set|for mounter)|empty imageFeatures parameter/,
+    cause: (_seen, wait) => ({
+      ...{
+        code: "FeaturesRefused",
+        link: "Class",
+        because: `the driver refuses the imageFeatures "${parametersOf(wait)["imageFeatures"] ?? ""}"`,
+      },
+      help: [
+        advise(
+          "create the class again; layering alone always works, fast-diff needs object-map, and that needs exclusive-lock",
+          showSource(wait),
+        ),
+      ],
+    }),
+  },
+  {
+    pattern: /block volume not supported/,
+    cause: () => ({
+      ...{ code: "AccessModeUnsupported", link: "Claim", because: "CephFS has no volumes of the volumeMode Block" },
+      help: [advise("create the claim again with a class for RBD, or with the volumeMode Filesystem")],
+    }),
+  },
+  {
     pattern: /has snapshots/,
     stage: "delete",
     cause: () => ({
@@ -140,22 +165,16 @@ const ofNodes: readonly Row[] = [
   {
     pattern: /feature set mismatch|unsupported krbd Feature|map failed: \(6\)/,
     stage: "mount",
-    cause: (_seen, wait) => ({
-      ...{ code: "KernelTooOld", because: `the kernel of node ${nodeNameOf(wait)} lacks a feature of the image` },
-      help: [advise("update the kernel to 5.4 or later, or use a class whose imageFeatures is only layering")],
-    }),
+    cause: (seen, wait) =>
+      oldKernelCause(seen, wait) ?? {
+        ...{ code: "KernelTooOld", because: `the kernel of node ${nodeNameOf(wait)} lacks a feature of the image` },
+        help: [advise("update the kernel to 5.4 or later, or use a class whose imageFeatures is only layering")],
+      },
   },
   {
     pattern: /map failed: \(22\)|mount error 22|adding ceph secret key to kernel failed/,
     stage: "mount",
-    cause: (_seen, wait) => ({
-      ...{ code: "KernelRefusesOptions", because: `the kernel of node ${nodeNameOf(wait)} refuses an option or the key` },
-      help: [
-        advise(
-          "dmesg on the node names it. Encryption and requireMsgr2 need Linux 5.11; keys of the type aes256k need 7.0, so set security.cephx.csi.keyType to aes",
-        ),
-      ],
-    }),
+    cause: refusalCause,
   },
   {
     pattern: /'fsck' found errors|wrong fs type, bad option, bad superblock|Structure needs cleaning/,
@@ -281,6 +300,9 @@ export function lastCause(seen: Observed, wait: Wait): Cause {
     return { code: "VolumeWaiting", because: "no resizer has answered", help };
   }
   const log = readLog(seen, wait.driver, node);
+  const ofKernel = wait.failures.find(({ message }) => /map failed|mount error/.test(message));
+  const old = oldKernelCause(seen, wait);
+  if (old && ofKernel) return { ...old, detail: ofKernel.message, help: [...old.help, log] };
   if (unknown !== undefined) return { code: "VolumeError", because: undefined, detail: unknown.message, help: [describe(wait), log] };
   const [newest] = wait.failures;
   const isInCeph = wait.failures.some(({ message }) => !/timed out waiting for/.test(message));
@@ -295,10 +317,14 @@ export function lastCause(seen: Observed, wait: Wait): Cause {
   return {
     code: "DriverHangs",
     link: "Client",
-    because: `${who} probably gets no answer from Ceph`,
+    because: lacksMode(seen, wait)
+      ? `the cluster requires msgr2, and node ${node} mounts CephFS without ms_mode`
+      : `${who} probably gets no answer from Ceph`,
     detail: newest?.message,
     help: [
+      ...(old === undefined ? [] : [advise(`${old.because}, unless its distribution has added that`)]),
       ...connectionHelp(seen, wait),
+      ...firstImageHelp(seen, wait),
       advise(network, command`ceph mon dump`, command`kubectl get networkpolicies -A`),
       log,
       mayRestart(seen, wait, "if a call still hangs after the repair"),
@@ -306,18 +332,34 @@ export function lastCause(seen: Observed, wait: Wait): Cause {
   };
 }
 
+/** The first image of a pool that nobody has initialized can hang. */
+function firstImageHelp({ csi }: Observed, wait: Wait): Advice[] {
+  const { pool } = parametersOf(wait);
+  const isUsed = csi.volumes.some((volume) => parametersOf({ volume })["pool"] === pool);
+  if (wait.stage !== "create" || typeOf(wait.driver) !== "rbd" || pool === undefined || isUsed) return [];
+  return [advise(`pool ${pool} has no volume yet, and may not be initialized; this does no harm if it is`, command`rbd pool init ${pool}`)];
+}
+
+/** Without `ms_mode`, the kernel speaks only the older protocol. */
+function lacksMode({ cluster }: Observed, { failures }: Wait): boolean {
+  const { encryption, requireMsgr2 } = cluster?.spec.network?.connections ?? {};
+  const isRequired = encryption?.enabled === true || requireMsgr2 === true;
+  return isRequired && failures.some(({ message }) => message.includes("-t ceph") && !message.includes("ms_mode"));
+}
+
 /** The settings of the cluster with which a kernel's client does not connect. */
-function connectionHelp({ cluster }: Observed, { stage, failures }: Wait): Advice[] {
-  if (stage !== "mount") return [];
-  const { compression, encryption, requireMsgr2 } = cluster?.spec.network?.connections ?? {};
-  const lacksMode = failures.some(({ message }) => message.includes("-t ceph") && !message.includes("ms_mode"));
+function connectionHelp(seen: Observed, wait: Wait): Advice[] {
+  if (wait.stage !== "mount") return [];
+  const { compression, encryption, requireMsgr2 } = seen.cluster?.spec.network?.connections ?? {};
   const field = encryption?.enabled ? "encryption.enabled" : requireMsgr2 ? "requireMsgr2" : undefined;
   const mode = encryption?.enabled ? "secure" : "prefer-crc";
   const old = `network.connections.${field} of the CephCluster needs Linux 5.11 on the node`;
   return [
     ...(field === undefined
       ? []
-      : [advise(lacksMode ? `${old}, and ms_mode=${mode} in the kernel mount options of CephFS, which this mount lacks` : old)]),
+      : [
+          advise(lacksMode(seen, wait) ? `${old}, and ms_mode=${mode} in the kernel mount options of CephFS, which this mount lacks` : old),
+        ]),
     ...(compression?.enabled
       ? [advise("some kernels do not connect with network.connections.compression of the CephCluster: try without it")]
       : []),

@@ -3,6 +3,7 @@ import { addDriver, applicationScene, hanging, problemsOf } from "../../../../te
 import { claimOf, commandsOf, namespace, remediesOf } from "../../../../test/support/status-scene.ts";
 import { keyOf } from "../../../../test/support/store-objects.ts";
 import { CephCluster } from "../../../api/ceph-cluster/ceph-cluster.ts";
+import { osdDump } from "../../../ceph/commands/osd.ts";
 import { PersistentVolume, PersistentVolumeClaim, Pod } from "../../../kube/index.ts";
 import { decide } from "../decide.ts";
 import { observe } from "../observe.ts";
@@ -38,6 +39,48 @@ describe("facts explain", () => {
     await tell(await addPod("app-0", "files"), "FailedMount", "mount args: [-t ceph -o name=x] no mds (Metadata Server) is up");
 
     expect(remediesOf(await look())).toMatch(/requireMsgr2 .* ms_mode=prefer-crc/);
+  });
+
+  test.each([
+    ["3.10.0", {}, {}, /Linux 3.10.0, and 4.17 is needed for CephFS/],
+    ["5.15.0", {}, { mountOptions: ["discard"] }, /option discard/],
+    ["5.4.0", { network: { connections: { requireMsgr2: true } } }, {}, /5.11 is needed for network.connections.requireMsgr2/],
+    ["6.1.0", {}, { mountOptions: ["odd"] }, /^(?!.*keyType).*Linux 6.1.0, and the volume has the options odd/s],
+  ])("why Linux %s refuses a mount", async (kernelVersion, ofCluster, ofVolume, words) => {
+    const { kube, setNode, addPod, tell, look } = await applicationScene();
+    await setNode("node2", { nodeInfo: { kernelVersion } });
+    await kube.mergePatch(CephCluster, keyOf(namespace), { spec: ofCluster });
+    await kube.mergePatch(PersistentVolume, { name: "pvc-shared" }, { spec: ofVolume });
+    await tell(await addPod("app-0", "files"), "FailedMount", "mount error 22 = Invalid argument");
+
+    expect(JSON.stringify(problemsOf(await look()))).toMatch(words);
+  });
+
+  test("a first image that hangs", async () => {
+    const { kube, addClaim, tell, look } = await applicationScene();
+    await kube.delete(PersistentVolume, { name: "pvc-block" });
+    await tell(await addClaim("block"), "ProvisioningFailed", hanging);
+
+    expect(remediesOf(await look())).toContain("rbd pool init images");
+  });
+
+  test("a dataPool that allows no overwrites", async () => {
+    const { world, answer, addClass, addClaim, look } = await applicationScene();
+    const { pools } = await osdDump(world.ceph.admin());
+    answer("osd dump", { pools: [...pools, { ...pools[0], pool: 99, pool_name: "coded", type: 3, flags_names: "hashpspool" }] });
+    await addClass("coded", { pool: "images", dataPool: "coded" });
+    await addClaim("coded");
+
+    expect(remediesOf(await look())).toContain("ceph osd pool set coded allow_ec_overwrites true");
+  });
+
+  test("a deleted Pod that stays", async () => {
+    const { kube, addPod, look } = await applicationScene();
+    await addPod("app-0", "db", { phase: "Failed" });
+    await kube.mergePatch(Pod, keyOf("shop/app-0"), { metadata: { finalizers: ["example.com/hold"] } });
+    await kube.delete(Pod, keyOf("shop/app-0"));
+
+    expect(problemsOf(await look())).toMatchObject([{ code: "PodHeld", claims: ["shop/db"] }]);
   });
 
   test("a static volume that is not deleted", async () => {
@@ -85,7 +128,7 @@ describe("facts explain", () => {
     const { kube, look } = await applicationScene();
     await kube.create(PersistentVolumeClaim, claimOf("shop/new", "", { storageClassName: undefined }));
 
-    expect(problemsOf(await look())).toMatchObject([{ code: "ClassMissing", claims: ["shop/new"] }]);
+    expect(problemsOf(await look())).toMatchObject([{ severity: "warning", code: "ClassMissing", claims: ["shop/new"] }]);
   });
 
   test.each([

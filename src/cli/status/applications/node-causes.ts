@@ -31,6 +31,7 @@ export function nodeCause(seen: Observed, wait: Wait): Cause | undefined {
     const help = [advise("bring the node back up; for details", command`kubectl describe node ${name}`)];
     return { code: "NodeNotReady", link: "Pod", because: `node ${name} is not ready`, help, follows: [`node ${name}`] };
   }
+  if (wait.stage === "unmount") return hasRegistered(node, wait.driver) ? fenceCause(seen, node) : pluginCause(seen, wait, node);
   if (wait.stage === "use") return fenceCause(seen, node) ?? brokenMountCause(seen, wait);
   return (
     (hasRegistered(node, wait.driver) ? undefined : pluginCause(seen, wait, node)) ?? holderCause(seen, wait) ?? fenceCause(seen, node)

@@ -1,4 +1,4 @@
-// The second look, at the applications. Its requests do not grow with their number: it lists only Pods that are Pending, and asks for
+// The second look, at the applications. Its requests do not grow with their number: it lists no Pods that are Running, and asks for
 // details only about what waits.
 
 import type { StorageClass } from "../../../api/object-bucket-claim/storage-class.ts";
@@ -28,6 +28,7 @@ import {
   patience,
   podsInEvents,
   podWaits,
+  unmountWaits,
   usesClaim,
   volumeOf,
   volumeWaits,
@@ -123,10 +124,11 @@ async function observeWaits(look: Look, csi: CsiObjects): Promise<Pick<Applicati
   const begun = [
     ...claimWaits(csi, claims, subject !== undefined),
     ...(subject?.pods ?? listed).filter(isMounting).flatMap((pod) => podWaits(csi, pod, "mount")),
+    ...(subject?.pods ?? listed).flatMap((pod) => unmountWaits(csi, pod)),
     ...(subject === undefined ? volumeWaits(csi) : []),
   ].filter(({ since = 0, claimPath }) => subject?.claims.includes(claimPath) ?? now - since >= patience.failingMs);
   const events = await eventsAbout(look, begun);
-  const waits = begun.flatMap((wait) => withEvents(wait, wait.stage === "release" ? [] : events) ?? []);
+  const waits = begun.flatMap((wait) => withEvents(wait, wait.stage === "release" || wait.stage === "unmount" ? [] : events) ?? []);
   return { subject, waits: subject === undefined ? waits.filter((wait) => isOverdue(wait, now)) : waits };
 }
 
@@ -136,15 +138,18 @@ async function observePods(look: Look, csi: CsiObjects): Promise<Stored<Pod>[]> 
   const unchecked = "whether Pods can mount their volumes";
   if (subject !== undefined) return (await read(look, kube.list(Pod, { namespace: subject.namespace }), unchecked)) ?? [];
   if (csi.volumes.length === 0) return [];
-  const [pending, events = []] = await Promise.all([
+  const [pending, events = [], ...ended] = await Promise.all([
     read(look, kube.list(Pod, { fields: { "status.phase": "Pending" } }), unchecked),
     read(look, kube.list(Event, { fields: { reason: "FailedMount" } }), ofEvents),
+    // a deleted Pod has one of these phases from the end of its containers until its volumes are unmounted
+    ...["Succeeded", "Failed"].map((phase) => read(look, kube.list(Pod, { fields: { "status.phase": phase } }), unchecked)),
   ]);
   if (pending === undefined) return [];
   const known = new Set(pending.map(pathOf));
   const others = podsInEvents(csi, events, look.clock.now()).filter(({ namespace, name }) => !known.has(`${namespace}/${name}`));
   const found = await Promise.all(others.slice(0, mostAsked).map((key) => read(look, kube.get(Pod, key), unchecked)));
-  return [...pending, ...found.flatMap((pod) => pod ?? [])];
+  const all = [...pending, ...[...ended, ...found].flatMap((pod) => pod ?? [])];
+  return [...new Map(all.map((pod) => [pod.metadata.uid, pod])).values()];
 }
 
 function withParts(subject: Subject, all: readonly Stored<Pod>[]): Applications["subject"] {

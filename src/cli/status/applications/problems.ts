@@ -11,7 +11,7 @@ import type { Observed } from "../observe.ts";
 import { podsOf, typeOf, workloadOf } from "../observe-csi.ts";
 import { helpToWait, type Problem } from "../problems.ts";
 import { type Cause, nodeNameOf, parametersOf, pluginOn, topicOf } from "./cause.ts";
-import { claimCause, classCause, hasId, releaseCause, secretCause, staticCause } from "./class-causes.ts";
+import { claimCause, classCause, hasId, releaseCause, secretCause, staticCause, unmountCause } from "./class-causes.ts";
 import { errorCause, lastCause } from "./error-causes.ts";
 import { fenceCause, nodeCause } from "./node-causes.ts";
 import { attachedTo, isOverdue, pathOf, patience, type Stage, type Wait } from "./waits.ts";
@@ -24,6 +24,7 @@ const longestError = 360;
 /** Why a claim, a Pod or a volume waits. */
 export function causeOf(seen: Observed, wait: Wait): Cause {
   if (wait.stage === "release") return releaseCause(seen, wait);
+  if (wait.stage === "unmount") return nodeCause(seen, wait) ?? unmountCause(seen, wait);
   const ofClaim =
     wait.stage === "create" ? (claimCause(seen, wait) ?? (wait.storageClass && classCause(seen, wait.storageClass))) : undefined;
   const isNew = !isOverdue(wait, seen.now) && wait.failures.length === 0;
@@ -103,6 +104,7 @@ const symptoms: Readonly<Record<Stage, readonly [noun: string, one: string, seve
   create: ["Claim", "gets no volume", "get no volumes"],
   mount: ["Pod", "cannot mount its volume", "cannot mount their volumes"],
   use: ["Pod", "cannot use its volume", "cannot use their volumes"],
+  unmount: ["Pod", "is stuck in Terminating", "are stuck in Terminating"],
   resize: ["Claim", "does not grow", "do not grow"],
   release: ["Claim", "is not deleted", "are not deleted"],
   delete: ["Volume", "is not deleted", "are not deleted"],
@@ -112,7 +114,7 @@ const symptoms: Readonly<Record<Stage, readonly [noun: string, one: string, seve
 function keyOf(wait: Wait, { because, detail, follows }: Cause): string {
   const isOnlyEvidence = because !== undefined && wait.failures.some(({ message }) => message === detail);
   const words = [because?.replace(`node ${nodeNameOf(wait)}`, "node"), isOnlyEvidence ? "" : detail?.replaceAll(/\S*[\d/]\S*/g, "")];
-  return JSON.stringify([wait.pod ? "Pod" : wait.stage, wait.driver, follows, words]);
+  return JSON.stringify([wait.stage === "use" ? "mount" : wait.stage, wait.driver, follows, words]);
 }
 
 /** One problem for each cause, and warnings about classes and nodes at which the next application will fail. */
@@ -145,13 +147,17 @@ function missingClaims({ applications: { subject }, csi, gaps }: Observed): Prob
   }));
 }
 
-function problemOf(stage: Stage, waits: readonly Wait[], { because, isPassing, link: _link, detail, help, ...rest }: Cause): Problem {
+function problemOf(
+  stage: Stage,
+  waits: readonly Wait[],
+  { because, isPassing, isDoubtful, link: _link, detail, help, ...rest }: Cause,
+): Problem {
   const [noun, one, several] = symptoms[stage];
   const names = [...new Set(waits.map(({ object }) => (object.metadata.namespace ? pathOf(object) : object.metadata.name)))].sort();
   const symptom = names.length === 1 ? `${noun} ${names[0]} ${one}` : `${noun}s ${sayObjects(names)} ${several}`;
   const [node, ...others] = new Set(waits.flatMap((wait) => nodeNameOf(wait) ?? []));
   const nodes = others.length === 0 ? `node ${node}` : `node ${node} (also ${sayObjects(others)})`;
-  const stopsApplication = ["create", "mount", "use"].includes(stage);
+  const stopsApplication = ["create", "mount", "use"].includes(stage) && !isDoubtful;
   const times = waits.flatMap(({ since }) => since ?? []).sort((a, b) => a - b);
   return {
     ...rest,

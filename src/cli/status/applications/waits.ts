@@ -17,9 +17,9 @@ import type { CsiObjects } from "../observe-csi.ts";
 
 /**
  * What does not happen. `create`: a claim gets its volume. `mount`: a Pod gets it, which includes the attachment. `use`: a running Pod
- * reaches its files. `release`: a deleted claim goes. `delete`: its volume goes.
+ * reaches its files. `unmount`: a deleted Pod goes. `release`: a deleted claim goes. `delete`: its volume goes.
  */
-export type Stage = "create" | "mount" | "use" | "resize" | "release" | "delete";
+export type Stage = "create" | "mount" | "use" | "unmount" | "resize" | "release" | "delete";
 
 /** The text of a warning event or a condition, and its time in milliseconds since 1970. */
 export interface Failure {
@@ -167,6 +167,14 @@ export function podWaits(csi: CsiObjects, pod: Stored<Pod>, stage: "mount" | "us
     const driver = volume?.spec?.csi?.driver;
     return driver === undefined ? [] : { stage, object: pod, pod, claimPath: path, volume, driver, since, failures: [] };
   });
+}
+
+/** The waits of a deleted Pod. A claim that is deleted too names the Pod itself. */
+export function unmountWaits(csi: CsiObjects, pod: Stored<Pod>): Wait[] {
+  const since = timeOf(pod.metadata.deletionTimestamp);
+  if (since === undefined || !pod.spec?.nodeName) return [];
+  const isDeleted = (path: string) => csi.claims.some((claim) => claim.metadata.deletionTimestamp !== undefined && pathOf(claim) === path);
+  return podWaits(csi, pod, "use").flatMap((wait) => (isDeleted(wait.claimPath) ? [] : { ...wait, stage: "unmount", since }));
 }
 
 const sandboxOf = ({ status }: Pod) => status?.conditions?.find(({ type }) => type === "PodReadyToStartContainers");

@@ -22,6 +22,19 @@ export const helpRank = ({ daemon, pod }: Named) => [
   advise(`if Kubernetes restarts it meanwhile, ${raiseMemory}, or disable its \`livenessProbe\` there`),
 ];
 
+/** Why no MDS has a rank. */
+function explainVacancy(named: Named): Advice {
+  const { filesystem, isFilesystemStopped, standbys = 0 } = named;
+  if (isFilesystemStopped) {
+    const start = [command`ceph fs set ${filesystem} down false`, command`ceph fs set ${filesystem} joinable true`];
+    return advise("a user or an update has stopped the file system; unless a repair or that update is still under way, start it", ...start);
+  }
+  if (standbys === 0) return seeWhyDown(named, "CephFilesystem");
+  return advise(
+    `${standbys} ${standbys === 1 ? "MDS is" : "MDSs are"} standby, and Ceph gives the rank to none: it may be damaged, or, after an update of Ceph, their \`compat\` may not fit that of the file system`,
+  );
+}
+
 /** The checks of file systems, MDSs and their clients. */
 export const cephfsRows: readonly Row[] = [
   {
@@ -39,10 +52,7 @@ export const cephfsRows: readonly Row[] = [
     codes: ["MDS_ALL_DOWN"],
     severity: "outage",
     meaning: "no MDS serves a file system, so all its mounts hang",
-    remedy: (named) => [
-      seeWhyDown(named, "CephFilesystem"),
-      advise("if they run, check that no user has failed it", command`ceph fs dump`),
-    ],
+    remedy: (named) => [explainVacancy(named), advise("if they run, check that no user has failed it", command`ceph fs dump`)],
     follows: ["mds"],
     explains: ["mds"],
   },
@@ -50,7 +60,7 @@ export const cephfsRows: readonly Row[] = [
     codes: ["FS_WITH_FAILED_MDS"],
     severity: "outage",
     meaning: "a rank has lost its MDS, and no standby can take it, so its directories hang",
-    remedy: (named) => [seeWhyDown(named, "CephFilesystem"), seeRanks],
+    remedy: (named) => [explainVacancy(named), seeRanks],
     follows: ["mds"],
     explains: ["mds"],
   },

@@ -65,6 +65,14 @@ describe("a health check in the status", () => {
     expect([exitCodeOf(status), remediesOf(status)]).toEqual([0, expect.stringMatching(remedy)]);
   });
 
+  test.each([
+    ["MGR_MODULE_ERROR", "Module 'devicehealth' has failed: table exists", /always on/],
+    ["MGR_MODULE_ERROR", "Module 'dashboard' has failed: no socket", /disable the module/],
+    ["MDS_ALL_DOWN", "1 filesystem is offline", /Pods are ready|standby, and Ceph gives/],
+  ])("%s has the remedy that fits the facts: %s", async (code, message, remedy) => {
+    expect(remediesOf(await statusWith([code, message]))).toMatch(remedy);
+  });
+
   test("shows the first lines of its detail, and where its daemons run", async () => {
     const lines = [2, 3, 4, 5, 0].map((id) => ` osd.${id} observed slow operation indications in BlueStore`);
     const status = await statusWith(["BLUESTORE_SLOW_OP_ALERT", "5 OSD(s) experiencing slow operations in BlueStore", ...lines]);

@@ -120,9 +120,11 @@ export const monRows: readonly Row[] = [
     codes: ["MGR_MODULE_ERROR"],
     severity: "fault",
     meaning: "a module of the mgr has stopped; data is safe, but CephFS needs `volumes` for its claims",
-    remedy: () => [
+    remedy: ({ isModuleAlwaysOn }) => [
       advise("restart the modules, by a failover of the mgr", command`ceph mgr fail`),
-      advise(`if it fails again, correct what its error names, or ${disableModule}`),
+      advise(
+        `if it fails again, correct what its error names, or ${isModuleAlwaysOn ? "look for it in the notes of newer Ceph releases: this module is always on" : disableModule}`,
+      ),
     ],
     explains: ["module"],
   },

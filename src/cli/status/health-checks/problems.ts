@@ -1,10 +1,12 @@
 // A problem for each health check, from its row in the table and from what Ceph says about it.
 
 import { isExternal } from "../../../api/ceph-cluster/ceph-cluster.ts";
+import { filesystemIn } from "../../../ceph/commands/fs.ts";
 import { type Advice, advise, command } from "../../../daemons/diagnosis/advice.ts";
-import { named as withName } from "../../../daemons/lookups.ts";
+import { labelled, named as withName } from "../../../daemons/lookups.ts";
+import { daemonTypes } from "../../../kinds/index.ts";
 import { allClaims, claimsInPools, claimsOfFilesystems } from "../claims.ts";
-import type { Observed } from "../observe.ts";
+import { isUnready, type Observed } from "../observe.ts";
 import { isRook } from "../operator.ts";
 import { helpToWait, type Problem, type Severity } from "../problems.ts";
 import { sourceOf } from "../source.ts";
@@ -27,6 +29,8 @@ const clusterFlags: readonly string[] = [
   ...ownFlags,
   ...["nobackfill", "norebalance", "norecover", "noscrub", "nodeep-scrub", "nosnaptrim", "notieragent", "noautoscale"],
 ];
+
+const alwaysOn = /^Module '(balancer|crash|devicehealth|orchestrator|pg_autoscaler|progress|rbd_support|status|telemetry|volumes)'/;
 
 /** The checks in the order of the table. `stopped` are the topics of the faults that stop clients. */
 export function checkProblems(seen: Observed, around: Surroundings, stopped: readonly string[]): Problem[] {
@@ -118,7 +122,15 @@ export function namedBy(
   const status = seen.ceph.type === "answered" ? seen.ceph.health.status : undefined;
   const canSpareMon = status !== undefined && status.quorum.length === status.monmap.num_mons && status.quorum.length >= 3;
   const flags = around.osdMap?.flags_set ?? around.raised.find(({ code }) => code === "OSDMAP_FLAGS")?.message.split(/[, ]/) ?? [];
+  const type = daemonTypes.find((each) => check.code.replace(/^FS_/, "MDS_").startsWith(`${each.type.toUpperCase()}_`));
+  const ofType = type === undefined ? [] : labelled(around.deployments, "app", type.app);
+  const [filesystem] = filesystemsOf(around, check);
+  const map = around.fsMap && filesystemIn(around.fsMap, filesystem ?? "")?.mdsmap;
   return {
+    arePodsReady: ofType.length > 0 && !ofType.some(isUnready),
+    standbys: around.fsMap?.standbys.length,
+    isFilesystemStopped: map !== undefined && (!map.flags_state.joinable || map.max_mds === 0),
+    isModuleAlwaysOn: alwaysOn.test(check.message),
     isRook: isRook(seen),
     cluster: seen.cluster?.metadata.name,
     source: seen.cluster && sourceOf(seen.cluster),
@@ -127,7 +139,7 @@ export function namedBy(
     spareMonPod: canSpareMon && daemons.length === 1 && first?.type === "mon" ? pod : undefined,
     osdCount: status?.osdmap.num_osds,
     pg: lines.flatMap((line) => pgIn(line) ?? [])[0],
-    filesystem: filesystemsOf(around, check)[0],
+    filesystem,
     clientNode: lines.flatMap((line) => withName(seen.nodes, clientHostIn(line) ?? ""))[0]?.metadata.name,
     monFreePercent: lines.length === 0 ? 0 : Math.min(...lines.map((line) => freePercentIn(line) ?? 0)),
     flags: (among = clusterFlags) => among.filter((flag) => flags.includes(flag)),

@@ -19,6 +19,13 @@ export interface Named {
   readonly spareMonPod?: string | undefined;
   /** How many OSDs Ceph has; undefined if it has not answered. */
   readonly osdCount?: number | undefined;
+  /** Whether daemons of the type that the check is about exist, and all their Pods are ready. */
+  readonly arePodsReady?: boolean;
+  /** How many MDSs are standby, and whether a user has failed the file system or taken it down. */
+  readonly standbys?: number | undefined;
+  readonly isFilesystemStopped?: boolean;
+  /** Whether the check names a module of the mgr that Ceph does not let users disable. */
+  readonly isModuleAlwaysOn?: boolean;
   readonly pg?: string | undefined;
   readonly filesystem?: string | undefined;
   /** The node of the first client of CephFS. */
@@ -69,7 +76,8 @@ export function replaceOsd({ isRook }: Named, when: string): Advice {
 }
 
 /** For daemons that do not run. Rook's objects do not say why. */
-export function seeWhyDown({ isRook }: Named, kind: string): Advice {
+export function seeWhyDown({ isRook, arePodsReady }: Named, kind: string): Advice {
+  if (arePodsReady) return advise("their Pods are ready, so read their logs, and check that they reach the mons");
   return advise(isRook ? "the events and logs of the Pods say why they do not run" : `the message of the ${kind} says why`);
 }
 

@@ -16,7 +16,7 @@ export const monType: Readonly<CappedDaemonType> = {
   question: "mon_status",
   servingStates: ["leader", "peon"],
   startupFailures: usualFailures,
-  fields: fieldsOf("mon"),
+  fields: { ...fieldsOf("mon"), probes: "healthCheck" },
 };
 
 export const mgrType: Readonly<CappedDaemonType> = {
@@ -27,7 +27,7 @@ export const mgrType: Readonly<CappedDaemonType> = {
   caps: { mds: "allow *", mon: "allow profile mgr", osd: "allow *" },
   question: "status",
   startupFailures: usualFailures,
-  fields: fieldsOf("mgr"),
+  fields: { ...fieldsOf("mgr"), probes: "healthCheck" },
 };
 
 export const osdType: Readonly<DaemonType> = {
@@ -39,7 +39,7 @@ export const osdType: Readonly<DaemonType> = {
   servingStates: ["active"],
   // an OSD may replay its log or compact its database for a long time
   startupFailures: 1440,
-  fields: fieldsOf("osd"),
+  fields: { ...fieldsOf("osd"), probes: "healthCheck" },
 };
 
 /** Daemon types in the order of an update; all other daemons update after them. */

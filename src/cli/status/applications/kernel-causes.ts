@@ -1,0 +1,83 @@
+// What a node's kernel lacks for a volume, by its version and by what the cluster and the volume ask for. It counts only after a mount has
+// failed, because distributions add features to old kernels.
+
+import { advise, command } from "../../../daemons/diagnosis/advice.ts";
+import { named } from "../../../daemons/lookups.ts";
+import { isBefore } from "../../../kinds/ceph-cluster/for-commands.ts";
+import type { Observed } from "../observe.ts";
+import { typeOf } from "../observe-csi.ts";
+import { type Cause, nodeNameOf, parametersOf } from "./cause.ts";
+import type { Wait } from "./waits.ts";
+
+interface Need {
+  readonly what: string;
+  /** The first version of Linux that has it. */
+  readonly from: readonly [major: number, minor: number];
+  /** What helps without a newer kernel. */
+  readonly otherwise: string;
+}
+
+const ofFeatures: Readonly<Record<string, Need["from"]>> = {
+  ...{ "exclusive-lock": [4, 9], "deep-flatten": [5, 1] },
+  ...{ "object-map": [5, 3], "fast-diff": [5, 3] },
+};
+
+const kernelOf = ({ nodes }: Observed, wait: Wait) => named(nodes, nodeNameOf(wait))[0]?.status?.nodeInfo?.kernelVersion;
+
+function needsOf({ cluster }: Observed, wait: Wait): Need[] {
+  const { encryption, requireMsgr2 } = cluster?.spec.network?.connections ?? {};
+  const keyType = cluster?.status?.cephx?.csi?.keyType || cluster?.spec.security?.cephx?.csi?.keyType;
+  const { imageFeatures = "", dataPool } = parametersOf(wait);
+  const when = (applies: boolean | undefined, what: string, from: Need["from"], otherwise: string) =>
+    applies ? [{ what, from, otherwise }] : [];
+  const field = `network.connections.${encryption?.enabled ? "encryption" : "requireMsgr2"}`;
+  return [
+    ...when(typeOf(wait.driver) === "cephfs", "CephFS", [4, 17], "use a class with the mounter fuse"),
+    ...Object.entries(ofFeatures).flatMap(([name, from]) =>
+      when(imageFeatures.includes(name), `the image feature ${name}`, from, "use a class whose imageFeatures is only layering"),
+    ),
+    ...when(dataPool !== undefined, "an image with a dataPool", [4, 11], "use a class without one"),
+    ...when(encryption?.enabled || requireMsgr2, field, [5, 11], "switch that off in the CephCluster"),
+    ...when(
+      keyType === "aes256k",
+      "a key of the type aes256k",
+      [7, 0],
+      "set security.cephx.csi.keyType to aes, and raise its keyGeneration",
+    ),
+    ...when(true, "Ceph's default CRUSH tunables", [4, 5], "run the Pod on another node"),
+  ];
+}
+
+/** The first need for which the kernel of the Pod's node is too old. */
+export function oldKernelCause(seen: Observed, wait: Wait): Cause | undefined {
+  const kernel = kernelOf(seen, wait);
+  if (wait.stage !== "mount" || /fuse|nbd/.test(parametersOf(wait)["mounter"] ?? "")) return undefined;
+  const need = needsOf(seen, wait).find(({ from }) => isBefore(kernel, ...from));
+  return (
+    need && {
+      code: "KernelTooOld",
+      because: `node ${nodeNameOf(wait)} runs Linux ${kernel}, and ${need.from.join(".")} is needed for ${need.what}`,
+      help: [
+        advise(`unless its distribution has added that, update the kernel, or ${need.otherwise}`),
+        advise("dmesg on the node has the kernel's own reason"),
+      ],
+    }
+  );
+}
+
+/** The kernel has answered `Invalid argument`. */
+export function refusalCause(seen: Observed, wait: Wait): Cause {
+  const { mapOptions, kernelMountOptions } = parametersOf(wait);
+  const isImage = typeOf(wait.driver) === "rbd";
+  // the mountOptions of an image are for its file system, which comes after the mapping
+  const options = (isImage ? [mapOptions ?? []] : [wait.volume?.spec?.mountOptions ?? [], kernelMountOptions ?? []]).flat();
+  const [code, kernel] = ["KernelRefusesOptions", `the kernel of node ${nodeNameOf(wait)}`];
+  const edit = command`kubectl edit pv ${wait.volume?.metadata.name}`;
+  if (!isImage && wait.volume?.spec?.mountOptions?.includes("discard")) {
+    const help = [advise("remove it from mountOptions of the StorageClass, and of the volume", edit)];
+    return { code, because: "the volume has the mount option discard, which CephFS does not know", help };
+  }
+  const has = options.length === 0 ? "the volume has no options of its own" : `the volume has the options ${options.join(",")}`;
+  const help = [advise(`dmesg on the node names it. The node runs Linux ${kernelOf(seen, wait)}, and ${has}`)];
+  return oldKernelCause(seen, wait) ?? { code, because: `${kernel} refuses an option or the key`, help };
+}

@@ -1,0 +1,68 @@
+// The errors of Rook's operator that name a cause. A text only chooses the words: no command depends on it.
+
+import { type Advice, advise } from "../../daemons/diagnosis/advice.ts";
+import { helpFirstMons } from "./mon-problems.ts";
+
+const rows: readonly (readonly [error: RegExp, help: string])[] = [
+  [/waiting for monitors to reach quorum/, helpFirstMons.text],
+  [
+    /cannot start \d+ mons on \d+ node|failed to schedule canary/,
+    "too few nodes can take a mon: add nodes, tolerate their taints in placement.mon, or lower mon.count",
+  ],
+  [
+    /refusing to deploy \d+ monitors on the same host/,
+    "on the host network each mon needs a node of its own: set mon.allowMultiplePerNode to false",
+  ],
+  [
+    /does not meet the minimum version|allowUnsupported must be set/,
+    "this Rook does not support that Ceph: change cephVersion.image, or the version of Rook",
+  ],
+  [/is not healthy, refusing to upgrade/, "Rook updates only a healthy Ceph: repair what its health checks name first"],
+  [
+    /failed to (complete|run) ceph version job|determine ceph version.*timed out/,
+    "the Job rook-ceph-detect-version has not answered: check that its Pod can pull cephVersion.image, finds a node, and reaches the API server",
+  ],
+  [
+    /requireSafeReplicaSize is true/,
+    "one copy loses data with its disk: raise replicated.size, or for a test set requireSafeReplicaSize to false",
+  ],
+  [
+    /unrecognized (failure domain|crush)/,
+    "no OSD has that level in its CRUSH location: correct the pool's spec; labels of a node count only for new OSDs",
+  ],
+  [/no osds available for the device class/, "no OSD has that class: correct deviceClass, or add such disks"],
+  [
+    /mon_max_pg_per_osd|total pgs, which exceeds max/,
+    "the pool would exceed the limit of PGs per OSD: add OSDs, lower pg_num, or raise mon_max_pg_per_osd in cephConfig",
+  ],
+  [
+    /is forbidden: User \W{1,2}system:serviceaccount:/,
+    "Rook lacks this right: apply common.yaml or the chart of this very release, for this namespace",
+  ],
+  [/no matches for kind/, "Kubernetes lacks this kind: apply the CRDs of this very release, or those of Prometheus for monitoring.enabled"],
+  [/violates PodSecurity/, "allow privileged Pods in the namespace: label it pod-security.kubernetes.io/enforce=privileged"],
+  [
+    /RADOS permission denied|handle_auth_bad_method/,
+    "the mons refuse Rook's key: they may be those of an earlier cluster in dataDirHostPath, or Secret rook-ceph-mon has changed",
+  ],
+  [
+    /RADOS timed out|authenticate timed out/,
+    "Rook gets no answer from the mons: check their quorum, and that its Pod reaches them on ports 3300 and 6789",
+  ],
+  [/InvalidLocationConstraint/, "the RGW does not know the region or placement of the request: correct it in the StorageClass"],
+  [
+    /signal: interrupt|timeout waiting for (the command|process) radosgw-admin/,
+    "a command of Ceph has hung: check that the PGs of its pools are active, and that Rook's Pod reaches the OSDs",
+  ],
+  [/x509: /, "Rook does not accept the certificate: it must be valid, name the address that Rook calls, and come with its CA"],
+  [
+    /not ok-to-stop/,
+    "stopping that OSD would make PGs inactive: restore missing copies first; a pool with one copy, or on one node, never allows it",
+  ],
+];
+
+/** The step for the first known error in a text of Rook; none for an unknown one. */
+export function helpWithRooksError(text: string): Advice[] {
+  const row = rows.find(([error]) => error.test(text));
+  return row === undefined ? [] : [advise(row[1])];
+}

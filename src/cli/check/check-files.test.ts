@@ -167,13 +167,14 @@ describe("the files to check", () => {
   });
 
   test("may be a link to nothing or a huge file, unless the user names them", async () => {
-    const top = join(folder, "odd");
+    const [top, noFile] = [join(folder, "odd"), "a link that leads to no file"];
     mkdirSync(top);
     symlinkSync("none", join(top, "link.yaml"));
+    symlinkSync("/dev/null", join(top, "device.yaml"));
     writeFileSync(join(top, "huge.json"), "");
     truncateSync(join(top, "huge.json"), 65 * 2 ** 20);
     const { unchecked } = await checkFiles(await read(top), resources);
-    expect(unchecked.map(({ message }) => message)).toEqual(["a file of more than 64 MiB", "a link that leads to no file"]);
+    expect(unchecked.map(({ message }) => message)).toEqual([noFile, "a file of more than 64 MiB", noFile]);
     await expect(read(join(top, "huge.json"))).rejects.toThrow("has more than 64 MiB");
     await expect(read(join(top, "link.yaml"))).rejects.toThrow("(ENOENT)");
   });

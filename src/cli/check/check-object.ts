@@ -4,7 +4,6 @@ import { poolMirroringProblems } from "../../api/ceph-block-pool/problems.ts";
 import { namespaceMirroringProblems } from "../../api/ceph-block-pool-rados-namespace/problems.ts";
 import { CephBlockPoolRadosNamespace } from "../../api/ceph-block-pool-rados-namespace/rados-namespace.ts";
 import { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
-import type { ClusterProblem } from "../../api/ceph-cluster/cluster-problem.ts";
 import { obsoleteFields } from "../../api/ceph-cluster/unsupported.ts";
 import { validateCluster } from "../../api/ceph-cluster/validate-cluster.ts";
 import { CephFilesystem } from "../../api/ceph-filesystem/ceph-filesystem.ts";
@@ -93,7 +92,7 @@ async function checkFields(resource: SimResource, written: Written, { operator, 
   const isCertain = ({ field = "" }: FieldFinding) =>
     !open.some((path) => isWithin(path, field)) && !doubtful.some((path) => isWithin(field, path));
   const judged = [...celFindings(resource.schema, known, ""), ...(await ruleFindings(object, operator))];
-  return [...unknown, ...judged.filter((each) => isCertain(each) && !mayCome(each)), ...effectFindings(object, operator)];
+  return [...unknown, ...invalid, ...judged.filter((each) => isCertain(each) && !mayCome(each)), ...effectFindings(object, operator)];
 }
 
 /** The fields whose rules may read an unknown value: those beside it, and in a pool those of the other way to keep copies. */
@@ -164,35 +163,26 @@ export function satisfies(rule: string, value: unknown): boolean {
 
 const isOf = <T extends KubeObject>(kind: Kind<T>, object: KubeObject): object is T => object.kind === kind.kind;
 
-function ofProblem(problem: SpecProblem, severity: FieldFinding["severity"] = "error"): FieldFinding {
+function ofProblem(problem: SpecProblem, severity: FieldFinding["severity"]): FieldFinding {
   const field = problem.field === "metadata.name" ? problem.field : `spec.${problem.field}`;
   return { severity, type: "rule", field, message: sayProblems([problem]) };
 }
 
-/** Wrong values of these scopes keep Jackdaw from creating a cluster, but need not stop Rook. */
-const minorScopes: readonly ClusterProblem["scope"]["type"][] = [
-  "creation",
-  "default",
-  "nearDefault",
-  "monFailover",
-  "namelessModule",
-  "osdWeighting",
-];
-
 async function ruleFindings(object: ManagedObject, operator: Operator): Promise<FieldFinding[]> {
   // the limits of sizes are Jackdaw's own
   const holds = ({ size }: SpecProblem) => operator === "jackdaw" || size === undefined;
+  // Rook ignores, or only logs, many of the values that Jackdaw refuses; but no daemon runs with too little memory
+  const isFatal = ({ field }: SpecProblem) => operator === "jackdaw" || field.endsWith(".limits.memory");
   if (isOf(CephCluster, object))
     return validateCluster(object.spec)
       .filter(holds)
-      .map((problem) => {
-        const isMinor = operator === "rook" && minorScopes.includes(problem.scope.type);
-        return ofProblem(problem, isMinor || judgeSpec([problem], { exists: false }).refusal === undefined ? "warning" : "error");
-      });
+      .map((problem) => ofProblem(problem, isFatal(problem) && judgeSpec([problem], { exists: false }).refusal ? "error" : "warning"));
   const child = childKinds.find(({ kind }) => kind.kind === object.kind);
   // only the cluster knows which fields of a claim its operator allows
   const problems = isOf(ObjectBucketClaim, object) ? await configProblems(object, claimFields) : child && problemsOf(child, object);
-  return (problems?.length ? problems : problemsInSteps(object)).filter(holds).map((problem) => ofProblem(problem));
+  return (problems?.length ? problems : problemsInSteps(object))
+    .filter(holds)
+    .map((problem) => ofProblem(problem, isFatal(problem) ? "error" : "warning"));
 }
 
 /** The problems that stop only one step of a pass, which looks for them itself. */

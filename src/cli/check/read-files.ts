@@ -76,12 +76,14 @@ async function textOf(path: string): Promise<string> {
 
 /** A link to nothing, or a large file of data, does not keep the rest of a folder from being checked. */
 async function readFound(name: string): Promise<ManifestFile> {
+  const noFile = { name, text: "", isFound: true, unread: "a link that leads to no file" };
   try {
-    return { name, text: await textOf(name), isFound: true };
+    // a device has no size, and may have no end
+    return (await stat(name)).isFile() ? { name, text: await textOf(name), isFound: true } : noFile;
   } catch (cause) {
-    const isLink = ["ENOENT", "ELOOP", "EISDIR"].includes((cause as NodeJS.ErrnoException).code ?? "");
+    const isLink = ["ENOENT", "ELOOP"].includes((cause as NodeJS.ErrnoException).code ?? "");
     if (!isLink && !(cause instanceof SettingsError)) throw cause;
-    return { name, text: "", isFound: true, unread: isLink ? "a link that leads to no file" : "a file of more than 64 MiB" };
+    return isLink ? noFile : { ...noFile, unread: "a file of more than 64 MiB" };
   }
 }
 

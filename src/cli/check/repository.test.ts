@@ -222,6 +222,12 @@ describe("for Rook", () => {
     ["a kind that a newer Rook may know", object("CephTimeMachine", "a: 1"), ["error"], ["warning"]],
     ["a misspelled field", cluster("storage: { nodes: [{ name: a, devicFilter: b }] }"), ["error"], ["error"]],
     ["a misspelled kind", object("CephBlokPool", "a: 1"), ["error"], ["error"]],
+    [
+      "a user whose name only Jackdaw reserves",
+      object("CephClient", "caps: { mon: allow r }").replace(/name: [\w-]+/, "name: crash"),
+      ["error"],
+      ["warning"],
+    ],
     ["a limit of 60m", cluster("resources: { osd: { limits: { memory: 60m } } }"), ["error"], ["error"]],
     [
       "a text beyond Jackdaw's limit",

@@ -78,7 +78,8 @@ describe("the notes after the installation", () => {
   /** As Helm prints them. It needs an API server for that, also if it installs nothing. */
   async function notesOf(name: ChartName, values: Readonly<Record<string, unknown>> = {}): Promise<string> {
     const dry = ["--dry-run=client", "--take-ownership", "--kube-apiserver", server.url];
-    const printed = await helm(["install", name, chart(name), ...dry, ...given(values)]);
+    // the test cluster's kubeconfig comes and goes with the files that run meanwhile
+    const printed = await helm(["install", name, chart(name), ...dry, ...given(values)], { env: { KUBECONFIG: "/dev/null" } });
     return printed.slice(printed.indexOf("\nNOTES:\n"));
   }
   const withoutEffect = (notes: string) => /^These values have no effect: (.*)\.$/m.exec(notes)?.[1]?.split(", ") ?? [];

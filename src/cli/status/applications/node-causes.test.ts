@@ -196,6 +196,21 @@ describe("a Pod that cannot mount", () => {
     expect((await look()).state).toBe("progress");
   });
 
+  test("names the Pod that has its image open, and shows only the last of the driver's attempts", async () => {
+    const { addPod, setStatus, tell, answer, look } = await applicationScene();
+    const error = "rbd image images/csi-vol-1 is still being used";
+    await tell(await addPod("app-0", "db"), "FailedMount", unmounted(`All attempts fail:\n#1: ${error}\n#2: ${error}`));
+    await setStatus(Pod, await addPod("backup", "files", { phase: "Running" }), { podIP: "10.9.9.9" });
+    answer("csi watcher ls", ["10.9.9.9:0/1234"]);
+
+    expect(problemsOf(await look())).toMatchObject([
+      {
+        summary: expect.stringContaining("a client in Pod shop/backup"),
+        detail: `MountVolume.MountDevice failed for volume "pvc-block" : ${error}`,
+      },
+    ]);
+  });
+
   test.each([
     [{ range_blocklist: { [`cidr:${network}2:0/32`]: "2099" } }, `range rm ${network}2:0/32`],
     [{ blocklist: { [`${network}2:0/0`]: "2099", [`${network}1:0/77`]: "2099", [`${network}3:6800/0`]: "2099" } }, `rm ${network}2:0/0`],
@@ -224,11 +239,12 @@ describe("a running Pod", () => {
       "csi mount ls",
       sessions.map((session) => ({ address: "10.9.9.9:0/1", hostname: "other", root: subvolumePath, ...session })),
     );
-    return scene.look();
+    return scene;
   }
 
   test("whose client Ceph has evicted is told to mount again, and not to lift the blocklist", async () => {
-    const status = await evicted([{ hostname: "node1" }, { hostname: "node2", root: "/volumes/csi/other" }]);
+    const { look } = await evicted([{ hostname: "node1" }, { hostname: "node2", root: "/volumes/csi/other" }]);
+    const status = await look();
 
     expect(summariesOf(status)).toEqual([
       "Pod shop/on-node2 cannot use its volume, because Ceph has evicted and blocklisted the client that has mounted claim shop/files on node node2",
@@ -241,11 +257,22 @@ describe("a running Pod", () => {
     ]);
   });
 
+  test("shares one problem with a new Pod that its evicted client keeps from mounting", async () => {
+    const { addPod, tell, look } = await evicted([{ hostname: "node1" }]);
+    await tell(
+      await addPod("new", "files"),
+      "FailedMount",
+      unmounted("lstat /var/lib/kubelet/1/globalmount: permission denied", "pvc-shared"),
+    );
+
+    expect(summariesOf(await look())).toEqual([expect.stringMatching(/^Pods shop\/new and shop\/on-node2 .* Ceph has evicted/)]);
+  });
+
   test.each([
     ["has a session, so that the entry is that of a mgr", [{ hostname: "node1" }, { address: `${network}2:0/5678` }]],
     ["may have one of the sessions with unknown names", [{ hostname: "node1" }, {}]],
     ["may have the only session", [{}]],
   ])("is no problem if its node %s", async (_what, sessions) => {
-    expect(summariesOf(await evicted(sessions))).toEqual([]);
+    expect(summariesOf(await (await evicted(sessions)).look())).toEqual([]);
   });
 });

@@ -220,8 +220,11 @@ export function inUseCause(seen: Observed, wait: Wait): Cause {
     return { ...common, because: "another client has its image open", help };
   }
   const placeOf = (watcher: string) => {
+    const ip = parseClient(watcher)?.ip ?? watcher;
+    const pod = seen.applications.watchingPods.find(({ status }) => status?.podIP === ip);
+    if (pod !== undefined) return `in Pod ${pathOf(pod)}`;
     const node = seen.nodes.find((each) => isOn(each, watcher));
-    return node === undefined ? `at ${parseClient(watcher)?.ip ?? watcher}` : `on node ${node.metadata.name}`;
+    return node === undefined ? `at ${ip}` : `on node ${node.metadata.name}`;
   };
   const places = sayObjects([...new Set(others.map(placeOf))]);
   return {

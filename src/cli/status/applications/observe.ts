@@ -7,6 +7,7 @@ import { type FsMount, filesystemMounts, imageWatchers } from "../../../ceph/com
 import { type FsMap, filesystemIn, fsDump, isServed } from "../../../ceph/commands/fs.ts";
 import { type OsdMap, osdDump } from "../../../ceph/commands/osd.ts";
 import { orUndefined } from "../../../ceph/or-undefined.ts";
+import { parseClient } from "../../../csi/observe/client-addresses.ts";
 import { hasRegistered } from "../../../csi/observe/drivers.ts";
 import { named } from "../../../daemons/lookups.ts";
 import { hasEnded, runningSince } from "../../../daemons/pod/pods.ts";
@@ -52,6 +53,8 @@ export interface Applications {
   readonly fsMap: FsMap | undefined;
   /** By the name of a PersistentVolume. */
   readonly watchers: ReadonlyMap<string, readonly string[]>;
+  /** The Pods with an address of their own that is that of a watcher. */
+  readonly watchingPods: readonly Stored<Pod>[];
   /** By the name of a file system. */
   readonly mounts: ReadonlyMap<string, readonly FsMount[]>;
 }
@@ -99,7 +102,10 @@ export async function observeApplications(look: Look, around: Around): Promise<A
     return (sessions ? nodesWithoutSession(nodes, volume, sessions) : []).filter(isNodeReady).map((node) => ({ volume, node }));
   });
   const places = cutOff.map(({ volume, node }) => ({ claimPath: claimPathOf(volume), node: node.metadata.name }));
-  const users = await usersOf(look, [...places, ...waits.flatMap((wait) => placesOf(wait, nodes))]);
+  const [users, watchingPods] = await Promise.all([
+    usersOf(look, [...places, ...waits.flatMap((wait) => placesOf(wait, nodes))]),
+    podsAt(look, inUse.length === 0 ? [] : [...watchers.values()].flat()),
+  ]);
   // a Pod that has only just begun to run may have mounted its volume after Ceph's answer
   const hasMounted = (pod: Pod) => look.clock.now() - (runningSince(pod) ?? Infinity) > 3 * timeoutMs;
   const cutOffWaits = places.flatMap(({ claimPath, node }) =>
@@ -107,7 +113,7 @@ export async function observeApplications(look: Look, around: Around): Promise<A
       .filter((pod) => pod.spec?.nodeName === node && hasMounted(pod))
       .flatMap((pod) => podWaits(csi, pod, "use").filter((wait) => wait.claimPath === claimPath)),
   );
-  return { subject, waits: [...cutOffWaits, ...waits], users, daemonSets, missingSecrets, osdMap, fsMap, watchers, mounts };
+  return { subject, waits: [...cutOffWaits, ...waits], users, daemonSets, missingSecrets, osdMap, fsMap, watchers, watchingPods, mounts };
 }
 
 async function reach(look: Look, { mons }: Around): Promise<Ceph | undefined> {
@@ -209,6 +215,13 @@ export function imageOf({ profiles }: CsiObjects, { spec }: PersistentVolume) {
 function watchersOf(ceph: Ceph, csi: CsiObjects, volumeName: string): Promise<string[]> | undefined {
   const [image] = named(csi.volumes, volumeName).flatMap((volume) => imageOf(csi, volume) ?? []);
   return image && imageWatchers(ceph, { pool: image.pool, namespace: image.namespace }, image.name);
+}
+
+/** The running Pods with the addresses of these clients. Many networks give Pods addresses that no Node lists. */
+async function podsAt(look: Look, clients: readonly string[]): Promise<Stored<Pod>[]> {
+  const addresses = [...new Set(clients.flatMap((client) => parseClient(client)?.ip ?? []))].slice(0, mostAsked);
+  const found = await Promise.all(addresses.map((ip) => read(look, look.kube.list(Pod, { fields: { "status.podIP": ip } }))));
+  return found.flatMap((pods = []) => pods).filter((pod) => pod.spec?.hostNetwork !== true && !hasEnded(pod));
 }
 
 /** The CephFS volumes on the nodes that have a client in the blocklist, where an evicted one stays for an hour. */

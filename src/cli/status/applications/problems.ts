@@ -113,7 +113,7 @@ const symptoms: Readonly<Record<Stage, readonly [noun: string, one: string, seve
 /** Waits share a problem if their causes differ only in the node, and in the names and numbers of an error. */
 function keyOf(wait: Wait, { because, detail, follows }: Cause): string {
   const isOnlyEvidence = because !== undefined && wait.failures.some(({ message }) => message === detail);
-  const words = [because?.replace(`node ${nodeNameOf(wait)}`, "node"), isOnlyEvidence ? "" : detail?.replaceAll(/\S*[\d/]\S*/g, "")];
+  const words = [because?.replace(`node ${nodeNameOf(wait)}`, "node"), isOnlyEvidence ? undefined : detail?.replaceAll(/\S*[\d/]\S*/g, "")];
   return JSON.stringify([wait.stage === "use" ? "mount" : wait.stage, wait.driver, follows, words]);
 }
 
@@ -174,6 +174,7 @@ function problemOf(
 function shortened(error: string): string {
   const text = error
     .replace(/^\(combined from similar events\): /, "")
+    .replace(/All attempts fail:.*#\d+: /s, "")
     .replace(/rpc error: code = \w+ desc = /, "")
     .replaceAll(/\s+/g, " ");
   return text.length <= longestError ? text : `${text.slice(0, longestError / 3)} … ${text.slice((-2 * longestError) / 3)}`;

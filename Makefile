@@ -32,7 +32,8 @@ test: install ## runs lint, types, unused code, spelling, unit and contract test
 	npm run --silent unused & npm run --silent spelling; spelling=$$?; wait $$! && exit $$spelling
 	@missing=$$(for each in promtool ruff mypy shellcheck actionlint; do command -v $$each >/dev/null || printf ' %s' $$each; done); \
 	  [ -z "$$missing" ] || echo "make test: skips the checks that need these programs, which are not installed:$$missing"
-	@V8_OPTIONS="$(test_heap) $(jest_compiler)" npm run --silent unit
+	@# a worker keeps some memory of each file, and would reach the limit of its heap
+	@V8_OPTIONS="$(test_heap) $(jest_compiler)" npm run --silent unit -- --workerIdleMemoryLimit=2500MB
 
 .PHONY: test-python
 test-python: install ## runs the tests of the Pods' Python with the first python3 in PATH

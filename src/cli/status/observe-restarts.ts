@@ -9,6 +9,8 @@ import { withLastWords } from "./observe-logs.ts";
 /** Milliseconds for which the last end of a container counts. */
 const recentMs = 30 * 60_000;
 const fewestRestarts = 3;
+/** Milliseconds of running after which an end is no part of a series, however often the container has ended in its life. */
+const longestRunMs = 6 * 3_600_000;
 /** Milliseconds within which an end counts as a failed start. */
 const startMs = 30_000;
 /** In a cluster with more daemons, only events lead to the Pods of OSDs: a thousand Pods take seconds. */
@@ -34,8 +36,10 @@ export function observeRestarts(look: Look, pods: readonly Stored<Pod>[]): Promi
   const ended = pods.filter(isReady).flatMap((pod) => {
     const container = pod.status?.containerStatuses?.find(({ restartCount, lastState }) => {
       const { startedAt, finishedAt, reason } = lastState?.terminated ?? {};
+      const ranMs = (timeOf(finishedAt) ?? 0) - (timeOf(startedAt) ?? 0);
+      if (startedAt !== undefined && ranMs > longestRunMs) return false;
       // a container that could not even start, and is ready now, has been repaired; `Unknown` is the end by a reboot
-      const hasServed = reason === "OOMKilled" || (timeOf(finishedAt) ?? 0) - (timeOf(startedAt) ?? 0) >= startMs;
+      const hasServed = reason === "OOMKilled" || ranMs >= startMs;
       return restartCount >= fewestRestarts && hasServed && reason !== "Unknown" && look.clock.now() - (timeOf(finishedAt) ?? 0) < recentMs;
     });
     if (container === undefined) return [];

@@ -97,6 +97,7 @@ describe("under Rook, jackdaw status", () => {
     [{ exitCode: 0 }, true, /failing\s+probe.*busy.*--previous.*metadataServer.livenessProbe/s],
     [{ exitCode: 137, reason: "OOMKilled" }, false, /OOMKilled.*restarted 14 times/s],
     [{ exitCode: 0 }, false, /is healthy/],
+    [{ exitCode: 137, reason: "OOMKilled", startedAt: "2025-10-01T00:00:00Z" }, false, /is healthy/],
     [{ exitCode: 255, reason: "Unknown" }, false, /is healthy/],
   ])("judges a daemon that is ready between ends like %j", async (ended, failsProbe, words) => {
     const { kube, setStatus, tell, timeAt, see } = await rookScene();

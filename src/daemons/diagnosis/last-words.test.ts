@@ -31,7 +31,7 @@ test.each([
     line(3, "rocksdb: [db/db_impl/db_impl_open.cc:2086] DB::Open() failed: Corruption: Bad table magic number") +
       line(-1, "rocksdb: Corruption: Bad table magic number") +
       line(-1, "error opening mon data directory at '/var/lib/ceph/mon/ceph-a': (22) Invalid argument"),
-    "error opening mon data directory at '/var/lib/ceph/mon/ceph-a': (22) Invalid argument",
+    "rocksdb: Corruption: Bad table magic number",
   ],
   [
     "a mon that was removed",
@@ -110,3 +110,17 @@ test.each([
 ])("the remedy for %j is %j", (words, remedy) => {
   expect(remedyFor(words)).toEqual(remedy);
 });
+
+test.each([
+  ["IO error: While lock file: /var/lib/ceph/mon/ceph-a/store.db/LOCK: Resource temporarily unavailable", "another process"],
+  ["IO error: While open a file for appending: /var/lib/ceph/mon/ceph-a/store.db/LOG: Permission denied", "denies access"],
+])("a mon's store that cannot be opened is not called damaged: %s", (cause, remedy) => {
+  expect(remedyFor(lastWords(`${cause}\nerror opening mon data directory at '/var/lib/ceph/mon/ceph-a'`))).toContain(remedy);
+});
+
+test.each(["Still connecting to unix:///csi/csi.sock", "skipping osd.3: belonging to a different ceph cluster"])(
+  "a line that the program has survived does not hide its error: %s",
+  (survived) => {
+    expect([lastWords(`${survived}\nfailed to renew lease`), lastWords(survived)]).toEqual(["failed to renew lease", survived]);
+  },
+);

@@ -9,9 +9,10 @@ const remedies: readonly (readonly [words: RegExp, help: string])[] = [
   ],
   [/read-only file ?system/i, "make it writable; the kernel remounts a failing disk read-only and logs the reason"],
   [
-    /cannot (create|change)[^;]*: permission denied/i,
+    /(cannot (create|change)|mkdir|IO error: While)[^;]*: permission denied/i,
     "its node denies access to that directory, probably because of SELinux: set ROOK_HOSTPATH_REQUIRES_PRIVILEGED to true in the operator's Deployment",
   ],
+  [/While lock file: .*store\.db/, "another process has the mon's store open: look for an old Pod or ceph-mon on the node"],
   [/no space left on device/i, "free up disk space on the node"],
   [
     /unable to find any \S+ address in networks \S+ interfaces '\w/i,
@@ -60,7 +61,7 @@ const remedies: readonly (readonly [words: RegExp, help: string])[] = [
   [/metadata device \S+ is not found/, "the node has no such free device: correct metadataDevice"],
   [
     /belonging to a different ceph cluster|keyring does not match the existing keyring/,
-    "an earlier cluster has left its data there: jackdaw recover gets it back; erase it only if nobody needs it",
+    "the data there belongs to another cluster, which may still use it; if that cluster is lost, jackdaw recover gets it back",
   ],
   [
     /not in monmap and have been in a quorum/,
@@ -75,7 +76,7 @@ const remedies: readonly (readonly [words: RegExp, help: string])[] = [
     "the mon's disk is nearly full: free space there or enlarge it, but delete nothing in the mon's folder",
   ],
   [
-    /error opening mon data directory|store\.db\/CURRENT: does not exist|MonitorDBStore\.h: \d+: (FAILED|ceph_abort)/,
+    /store\.db\/CURRENT: does not exist|MonitorDBStore\.h: \d+: (FAILED|ceph_abort)/,
     "the mon's store is damaged or incomplete: while the other mons have a quorum, let the operator replace this one; otherwise see jackdaw recover --dry-run",
   ],
   [
@@ -84,7 +85,7 @@ const remedies: readonly (readonly [words: RegExp, help: string])[] = [
   ],
   [
     /Unexpected IO error|bdev\(.*\(5\) Input\/output error/,
-    "its disk reports I/O errors: check the node's kernel log, the cable and SMART; replace the OSD once all PGs are active without it",
+    "its disk reports I/O errors: check the node's kernel log, the cable and SMART; replace the OSD once all PGs are active and clean without it",
   ],
   [
     /rocksdb.*Corruption: |bluefs _replay invalid|BlueFS\.cc: \d+: FAILED/,
@@ -132,11 +133,16 @@ const telling = /\b(\w*error|failed|failure|cannot|could not|unable|refus\w+|den
 /** Lines that only follow or accompany the actual error. */
 const vague = /osd init failed|OSD:init: unable to mount|failed to initialize|commit suicide|log_to_monitors/;
 
+/** Lines that a program may survive. They are its error only if nothing follows but the end of its start. */
+const survivable = /Still connecting to unix:|belonging to a different ceph cluster|handle_auth_bad_method/;
+
 /** The most informative line of a container's termination message or of the end of its log; undefined if no line reports an error. */
 export function lastWords(message: string | undefined): string | undefined {
   const lines = errorLines(message ?? "");
+  const last = lines.findLast((line) => !vague.test(line) && !line.includes("failed to fetch mon config"));
+  const fatal = lines.filter((line) => line === last || !survivable.test(line));
   for (const [words] of remedies) {
-    const known = lines.findLast((line) => words.test(line));
+    const known = fatal.findLast((line) => words.test(line));
     if (known !== undefined) return known;
   }
   const exact = lines.filter((line) => !vague.test(line));

@@ -81,6 +81,8 @@ describe("facts explain", () => {
     await kube.delete(Pod, keyOf("shop/app-0"));
 
     expect(problemsOf(await look())).toMatchObject([{ code: "PodHeld", claims: ["shop/db"] }]);
+    const early = await look(1, { subject: { kind: "Pod", namespace: "shop", name: "app-0" } });
+    expect(JSON.stringify(early)).toContain("only just begun");
   });
 
   test("a static volume that is not deleted", async () => {

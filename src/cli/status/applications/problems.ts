@@ -21,10 +21,12 @@ const retryMs = 360_000;
 /** Characters of an error that are shown. Its end has the cause, and its beginning the step. */
 const longestError = 360;
 
+const justBegun: Readonly<Cause> = { code: "VolumeWaiting", because: "it has only just begun to wait", help: [], isPassing: true };
+
 /** Why a claim, a Pod or a volume waits. */
 export function causeOf(seen: Observed, wait: Wait): Cause {
   if (wait.stage === "release") return releaseCause(seen, wait);
-  if (wait.stage === "unmount") return nodeCause(seen, wait) ?? unmountCause(seen, wait);
+  if (wait.stage === "unmount") return nodeCause(seen, wait) ?? (isOverdue(wait, seen.now) ? unmountCause(seen, wait) : justBegun);
   const ofClaim =
     wait.stage === "create" ? (claimCause(seen, wait) ?? (wait.storageClass && classCause(seen, wait.storageClass))) : undefined;
   const isNew = !isOverdue(wait, seen.now) && wait.failures.length === 0;
@@ -36,7 +38,7 @@ export function causeOf(seen: Observed, wait: Wait): Cause {
     retryCause(seen, wait) ??
     errorCause(seen, wait) ??
     cephCause(seen, wait) ??
-    (isNew ? { code: "VolumeWaiting", because: "it has only just begun to wait", help: [], isPassing: true } : lastCause(seen, wait))
+    (isNew ? justBegun : lastCause(seen, wait))
   );
 }
 

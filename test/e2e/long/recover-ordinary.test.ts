@@ -1,10 +1,12 @@
 import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
+import type { Status } from "../../../src/cli/status/decide.ts";
 import type { Pod } from "../../../src/kube/kinds.ts";
 import { type CephStatus, ceph, cephCluster, readCephCluster } from "../support/ceph-cluster.ts";
 import { endClientLoad, startClientLoad } from "../support/client-load.ts";
 import {
   applyStorage,
   checksums,
+  jackdaw,
   loseEtcd,
   nodes,
   recoverToTheEnd,
@@ -76,15 +78,35 @@ describe("jackdaw recover on the host network, with msgr2 alone, two disks on a 
     expect(addresses.sort()).toEqual(nodes.map((node) => `198.18.0.1${node}:3300`));
   }
 
-  test(
-    "rebuilds the store after the loss of Kubernetes and of all stores, where an empty cluster has formed",
-    async () => {
-      await eventually("the mons have Pods", async () => expect(await monIds()).toHaveLength(3), { seconds: 180 });
-      for (const node of nodes) await testCluster.exec(node, "sh", "-c", "rm -rf /var/lib/rook/mon-*");
-      await restartMons("mon");
-      const hasQuorum = async () => expect((await readCephCluster()).status?.ceph?.health).toMatch(/^HEALTH_/);
-      await eventually("an empty cluster has formed", hasQuorum, { seconds: 240 });
+  /** Waits until the CephCluster's message has these remedies, and `jackdaw status` one fault, whose first remedy is the command. */
+  function expectWayBack(remedies: readonly string[]): Promise<void> {
+    const attempt = async () => {
+      const { status } = await readCephCluster();
+      expect([status?.message?.match(/jackdaw recover|remove folder|wipe the device/g), status?.message]).toEqual([
+        remedies,
+        expect.anything(),
+      ]);
+      const { problems } = JSON.parse((await jackdaw(["status", "-o", "json", ...throughGateways()])).output) as Status;
+      const faults = problems.filter(({ severity }) => severity === "fault" || severity === "outage");
+      expect(faults.map(({ summary, remedy }) => [summary, remedy[0]?.commands[0]])).toEqual([
+        [expect.any(String), expect.stringMatching(/^jackdaw recover\b/)],
+      ]);
+    };
+    return eventually("the status leads to the command", attempt, { seconds: 120, everyMs: 5000 });
+  }
 
+  test("is the first remedy after a reinstallation", () => expectWayBack(["jackdaw recover", "remove folder"]));
+
+  test("is so too once the stores are gone, and an empty cluster has formed", async () => {
+    for (const node of nodes) await testCluster.exec(node, "sh", "-c", "rm -rf /var/lib/rook/mon-*");
+    await restartMons("mon");
+
+    await expectWayBack(["jackdaw recover", "wipe the device"]);
+  });
+
+  test(
+    "rebuilds the store after that loss of Kubernetes and of all stores",
+    async () => {
       const output = await recoverToTheEnd(fsid, throughGateways());
 
       expect(output).toContain("rebuild a store from 4 OSDs");

@@ -46,11 +46,13 @@ export function emptyMapProblems({ ceph, deployments }: Observed): Problem[] {
   return [{ severity: "outage", code: "OSDsUnknown", summary, help, explains: ["osd", "stores", "placement"], follows: ["recovery"] }];
 }
 
-/** Mons run on without their Secret, but the next pass of Rook takes its absence for a new cluster. */
+/** Mons run on without their Secret or their endpoints, but the next pass of Rook takes that absence for a new cluster. */
 export function identityProblems(seen: Observed): Problem[] {
-  if (seen.ceph.type !== "notAsked" || seen.ceph.lacksIdentity !== true || !isRook(seen)) return [];
-  const summary = "Mons run, but Secret rook-ceph-mon lacks the cluster's keys, so Rook may begin a new cluster";
-  const help = [advise("restart nothing, and get the keys back from the mons", command`jackdaw recover`)];
+  const lacksKeys = seen.ceph.type === "notAsked" && seen.ceph.lacksIdentity === true;
+  if (!isRook(seen) || !(lacksKeys || (seen.lacksEndpoints && seen.ceph.type === "answered"))) return [];
+  const lack = lacksKeys ? "Secret rook-ceph-mon lacks the cluster's keys" : "ConfigMap rook-ceph-mon-endpoints lists none";
+  const summary = `Mons run, but ${lack}, so Rook may begin a new cluster`;
+  const help = [advise("restart nothing, and get that back from the mons", command`jackdaw recover`)];
   return [{ severity: "fault", code: "IdentityLost", summary, help, follows: ["recovery"] }];
 }
 

@@ -32,6 +32,8 @@ export interface Observed extends Seen {
   readonly operator: OperatorObjects | undefined;
   /** The ConfigMap of `jackdaw recover`. */
   readonly recovery: Stored<ConfigMap> | undefined;
+  /** Under Rook: the ConfigMap with the mons' endpoints is missing, or lists none. */
+  readonly lacksEndpoints: boolean;
   readonly csi: CsiObjects;
   readonly causes: Causes;
   readonly deletions: Deletions;
@@ -83,11 +85,12 @@ export async function observe(sources: Sources): Promise<Observed> {
   const program = operatorProgram({ operator, now })?.name;
   const ofRook = { mayBeRook: program !== "Jackdaw", operatorPods: operator?.pods ?? [] };
   const others = [...(operator?.pods ?? []), ...(csi.pods ?? []), ...csi.operatorPods];
-  const [causes, missingOsds, snapshots, restarting] = await Promise.all([
+  const [causes, missingOsds, snapshots, restarting, endpoints] = await Promise.all([
     observeCauses(look, { cluster, objects: objects.flat().map(({ object }) => object), ...ofRook }),
     observeMissingOsds(look, { ceph, cluster, ...daemons }, program === "Rook"),
     observeSnapshots(look, csi),
     observeDaemonPods(look, daemons.deployments.length).then((own) => observeRestarts(look, [...own, ...others])),
+    program === "Rook" ? read(look, kube.list(ConfigMap, { namespace, fields: { "metadata.name": names.endpoints } })) : undefined,
   ]);
   const pods = [...daemons.pods, ...causes.jobPods, ...others, ...restarting];
   const warnings = await warningsAbout(kube, { pods, jobs: causes.jobs, now }, mostAsked);
@@ -101,6 +104,7 @@ export async function observe(sources: Sources): Promise<Observed> {
     warnings,
     operator,
     recovery,
+    lacksEndpoints: endpoints !== undefined && !endpoints[0]?.data?.["data"],
     csi,
     applications,
     ...{ causes, missingOsds, snapshots, restarting },

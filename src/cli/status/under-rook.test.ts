@@ -6,7 +6,7 @@ import { CephBlockPool } from "../../api/ceph-block-pool/ceph-block-pool.ts";
 import { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
 import { ObjectBucketClaim } from "../../api/object-bucket-claim/object-bucket-claim.ts";
 import { errorFromAnswer } from "../../kube/client/error-from-answer.ts";
-import { Deployment, Job, Pod } from "../../kube/index.ts";
+import { ConfigMap, Deployment, Job, Pod } from "../../kube/index.ts";
 import { decide } from "./decide.ts";
 import { observe } from "./observe.ts";
 
@@ -111,6 +111,15 @@ describe("under Rook, jackdaw status", () => {
     }
 
     expect(screen(await see())).toMatch(words);
+  });
+
+  test("leads to recover if the mons run, but their endpoints are gone", async () => {
+    const { kube, see } = await rookScene();
+    const endpoints = keyOf(`${namespace}/rook-ceph-mon-endpoints`);
+    await kube.mergePatch(ConfigMap, endpoints, { metadata: { finalizers: null } });
+    await kube.delete(ConfigMap, endpoints);
+
+    expect(screen(await see())).toMatch(/rook-ceph-mon-endpoints lists none.*jackdaw recover/s);
   });
 
   test("does not list the disks of its own OSDs as skipped, or speak of wiping", async () => {

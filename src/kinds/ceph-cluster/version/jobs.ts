@@ -2,13 +2,14 @@
 
 import { jobTrouble } from "../../../daemons/diagnosis/job-trouble.ts";
 import { rejectionTrouble } from "../../../daemons/diagnosis/rejection-trouble.ts";
-import { type CephImage, daemonFinder } from "../../../daemons/image/daemon-images.ts";
+import { type CephImage, daemonFinder, daemonImages } from "../../../daemons/image/daemon-images.ts";
 import { requestedImageOf } from "../../../daemons/image/requested-image.ts";
 import { named, withHostname } from "../../../daemons/lookups.ts";
 import { applier, fieldManager } from "../../../daemons/names.ts";
 import { boundTo } from "../../../daemons/pod/pods.ts";
 import { hostnameOf, isNodeReady } from "../../../daemons/pod/schedulable-nodes.ts";
 import {
+  Deployment,
   deleteStored,
   isOutdated,
   Job,
@@ -22,13 +23,13 @@ import {
 } from "../../../kube/index.ts";
 import { recheck } from "../../../reconcile/pass/outcome.ts";
 import type { Act } from "../pass/act.ts";
-import { names } from "../pass/names.ts";
+import { apps, names } from "../pass/names.ts";
 import { blocked, type Outcome, waiting } from "../pass/outcome.ts";
 import type { World } from "../pass/world.ts";
-import { versionFields } from "../pods/daemon-types.ts";
+import { monType, versionFields } from "../pods/daemon-types.ts";
 import { versionJob } from "./build.ts";
-import type { Unanswered } from "./decide.ts";
-import { sayTrial } from "./explain.ts";
+import { isNewRelease, type Unanswered } from "./decide.ts";
+import { sayDetecting, sayTrial } from "./explain.ts";
 
 /** Starts the Job. It deletes one that failed, lost its answer or has another image; the next pass then starts a new one. */
 export async function keepAsking(world: World, act: Act, wanted: Named<Job>, isAnswered: boolean): Promise<Unanswered> {
@@ -52,6 +53,10 @@ export async function tryOnNodes(world: World, act: Act, image: CephImage): Prom
   const down: string[] = [];
   const open: (Unanswered & { readonly name: string; readonly hostname: string })[] = [];
   const nodes = nodesWithDaemons(world);
+  const isStarted = (node: Stored<Node>) => named(world.jobs, versionJob(context, hostnameOf(node)).metadata.name).length > 0;
+  // an old view lacks both the mon's new image, and the Jobs that were deleted for it
+  const isViewOld = nodes.some((node) => isNodeReady(node) && !isStarted(node)) && (await hasReachedMon(world, act, image));
+  if (isViewOld) return waiting("DetectingVersion", sayDetecting(image.image, {}, now), recheck.change);
   for (const node of nodes) {
     const hostname = hostnameOf(node);
     const wanted = versionJob(context, hostname);
@@ -70,6 +75,12 @@ export async function tryOnNodes(world: World, act: Act, image: CephImage): Prom
   const again = open.flatMap(({ againMs }) => againMs ?? []);
   if (down.length + again.length === 0) return waiting("DetectingVersion", message, jobRetryMs);
   return blocked("DetectingVersion", message, Math.max(recheck.change, Math.min(jobRetryMs, ...again)));
+}
+
+/** Whether the API server has a mon with this release. */
+async function hasReachedMon({ context: { namespace } }: World, { live }: Act, image: CephImage): Promise<boolean> {
+  const mons = daemonImages(await live.list(Deployment, { namespace, labels: { app: apps.mon, rook_cluster: namespace } }), [monType]);
+  return mons.length > 0 && !isNewRelease(image, mons);
 }
 
 /** Deletes the Jobs of `tryOnNodes`. */

@@ -11,10 +11,13 @@ test.each(["a b", "$(echo marker)", "`echo marker`", "x; echo marker", "a | cat"
   },
 );
 
-test.each(["--all", "-A", "", undefined, "a\nb", "a\u001b[2J", "a\u202eb", "a\0b"])("a command with the value %j is not offered", (value) => {
-  expect(command`kubectl delete pod ${value}`.isSound).toBe(false);
-  expect(command`kubectl get pods | kubectl delete pod ${value}`.isSound).toBe(false);
-});
+test.each(["--all", "-A", "", undefined, "a\nb", "a\u001b[2J", "a\u202eb", "a\0b"])(
+  "a command with the value %j is not offered",
+  (value) => {
+    expect(command`kubectl delete pod ${value}`.isSound).toBe(false);
+    expect(command`kubectl get pods | kubectl delete pod ${value}`.isSound).toBe(false);
+  },
+);
 
 test("a value may begin with a hyphen inside of a word", () => {
   expect(command`ceph config set osd x --value=${-1}`).toMatchObject({ isSound: true, args: ["config", "set", "osd", "x", "--value=-1"] });

@@ -89,7 +89,12 @@ describe("a cluster with a pool and a store", () => {
 
     await setQuota("1Gi");
     expect(await readyOf(world, CephBlockPool)).toMatchObject({ status: "False", reason: "PoolQuotaReached" });
-    expect(await readyOf(world, CephObjectStore)).toMatchObject({ status: "True", message: expect.not.stringContaining("quota") });
+    expect(await readyOf(world, CephObjectStore)).toMatchObject({
+      status: "True",
+      message: expect.stringMatching(
+        /^Everything matches the spec; the RGWs of Ceph 20.2.4 refuse uploads [^;]+; update to 20.2.5 or later$/,
+      ),
+    });
     expect(await readyOf(world, CephCluster)).toMatchObject({ status: "True", message: "Cluster created successfully" });
 
     await setQuota("2Gi");

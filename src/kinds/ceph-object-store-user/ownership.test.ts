@@ -128,7 +128,9 @@ describe("a user that existed before its object", () => {
     addUser("dashboard-admin", flags);
     data.buckets.set("photos", { bucket: "photos", owner, bucket_quota: quotaOf(), objects: 7 });
 
-    expect(await patch(CephObjectStore, "my-store", { gateway: { dashboardEnabled: false } })).toContain(ready);
+    expect(await patch(CephObjectStore, "my-store", { gateway: { dashboardEnabled: false } })).toMatch(
+      new RegExp(`^${ready}; the RGWs of Ceph 20.2.4 refuse uploads [^;]+; update to 20.2.5 or later$`),
+    );
     expect(data.users.has("dashboard-admin")).toBe(true);
   });
 

@@ -3,16 +3,16 @@ import { sayObjects } from "../../../daemons/diagnosis/trouble.ts";
 import type { Observed } from "../observe.ts";
 import { podsOf, workloadOf } from "../observe-csi.ts";
 import type { Problem } from "../problems.ts";
-import { shorten } from "../shorten.ts";
+import { readPart } from "../shorten.ts";
 import { topicOf } from "./cause.ts";
 import { helpWithSidecar } from "./driver-logs.ts";
 import { formatError } from "./problems.ts";
 import { driverOf, type VolumeSnapshot } from "./snapshots.ts";
-import { longestMessage, pathOf } from "./waits.ts";
+import { pathOf } from "./waits.ts";
 
 /** The snapshots that are not ready, in one warning for each driver and error. */
 export function snapshotProblems({ snapshots, csi, operatorNamespace }: Observed): Problem[] {
-  const errorOf = ({ status }: VolumeSnapshot) => status?.error?.message && formatError(shorten(status.error.message, longestMessage));
+  const errorOf = ({ status }: VolumeSnapshot) => status?.error?.message && formatError(readPart(status.error.message));
   const isTaken = ({ status }: VolumeSnapshot) => status?.boundVolumeSnapshotContentName !== undefined;
   const keyOf = (each: VolumeSnapshot) => [driverOf(csi, each), isTaken(each), errorOf(each)?.replaceAll(/\S*[\d/]\S*/g, "")].join(" ");
   return [...Map.groupBy(snapshots, keyOf).values()].flatMap(([first, ...others]): Problem[] => {

@@ -15,7 +15,7 @@ import {
   type Stored,
 } from "../../../kube/index.ts";
 import type { CsiObjects } from "../observe-csi.ts";
-import { shorten } from "../shorten.ts";
+import { readPart } from "../shorten.ts";
 
 /**
  * What does not happen. `create`: a claim gets its volume. `mount`: a Pod gets it, which includes the attachment. `use`: a running Pod
@@ -52,8 +52,6 @@ export interface Wait {
 export const patience = { failingMs: 60_000, silentMs: 180_000 } as const;
 /** Milliseconds before an object's newest warning in which the others still count. Kubernetes repeats an event at least every 5 minutes. */
 const togetherMs = 600_000;
-/** Characters of an event that are read. Whoever may write one chooses its length, and so the time that patterns take. */
-export const longestMessage = 2000;
 const volumeReasons = /^(FailedMount|FailedAttachVolume|FailedMapVolume|VolumePermissionChangeInProgress|FileSystemResizeFailed)$/;
 
 /** `namespace/name` */
@@ -167,7 +165,7 @@ export function containerWaits(csi: CsiObjects, pod: Stored<Pod>): Wait[] {
   const { message } = containers.find(({ state }) => state?.waiting?.reason?.startsWith("CreateContainer"))?.state?.waiting ?? {};
   if (message === undefined || pod.metadata.deletionTimestamp !== undefined) return [];
   // the state of a container is true now, whatever has been repaired
-  const failures = [{ message: shorten(message, longestMessage), at: Number.POSITIVE_INFINITY }];
+  const failures = [{ message: readPart(message), at: Number.POSITIVE_INFINITY }];
   return podWaits(csi, pod, "mount")
     .filter(({ volume }) => message.includes(`~csi/${volume?.metadata.name}/`) || message.includes("container volume configuration"))
     .map((wait) => ({ ...wait, failures }));
@@ -214,7 +212,7 @@ export function withEvents(wait: Wait, events: readonly Event[]): Wait | undefin
   if (wait.pod !== undefined && wait.failures.length > 0) return wait;
   const all = about(events, wait.object.metadata.uid)
     .filter(({ reason }) => reason !== "FailedScheduling")
-    .map((event) => ({ reason: event.reason ?? "", message: shorten(event.message ?? "", longestMessage), at: lastTimeOf(event) }))
+    .map((event) => ({ reason: event.reason ?? "", message: readPart(event.message ?? ""), at: lastTimeOf(event) }))
     .sort((a, b) => b.at - a.at);
   const recent = all.filter(({ at }) => (all[0]?.at ?? 0) - at < togetherMs);
   if (wait.pod === undefined) return { ...wait, failures: [...recent, ...wait.failures] };

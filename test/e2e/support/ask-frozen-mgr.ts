@@ -1,6 +1,6 @@
 // Runs beside `ceph-alone`: asks a frozen mgr through the real librados until that gives up, and lets the mgr answer during the next command.
 import { execFileSync } from "node:child_process";
-import { readFileSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { setTimeout as rest } from "node:timers/promises";
 import type { CephCommand } from "../../../src/ceph/ceph.ts";
 import { isCephError } from "../../../src/ceph/ceph-error.ts";
@@ -18,9 +18,13 @@ const ask = (command: CephCommand) =>
     (error: unknown) => (isCephError(error) ? error.code : String(error)),
   );
 
+const isStopped = (thread: string) => /^State:\s+T/m.test(readFileSync(`/proc/${mgr}/task/${thread}/status`, "utf8"));
+
 /** Whether a command that librados has given up ends as a timeout; its answer is then still to come. */
-function askFrozen(): Promise<string> {
+async function askFrozen(): Promise<string> {
   process.kill(mgr, "SIGSTOP");
+  // one thread takes the signal, and the others can still answer until it has had its turn
+  while (!readdirSync(`/proc/${mgr}/task`).every(isStopped)) await rest(20);
   return ask({ prefix: "osd df" });
 }
 

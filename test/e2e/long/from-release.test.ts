@@ -29,7 +29,7 @@ const children = [
 async function deployRelease(commit: string): Promise<void> {
   await withCheckout(commit, async (tree) => {
     const [image, tar] = [`jackdaw/operator:${commit}`, join(tree, "operator.tar")];
-    await run("env", ["--chdir", tree, process.execPath, "build.mjs"]);
+    await run("npm", ["run", "--silent", "--prefix", tree, "build"]);
     await run(join(tree, "test/cluster/operator-image"), [tar, image], { seconds: 300 });
     await testCluster.loadImage(tar);
     for (const name of ["crds.yaml", "common.yaml", "operator.yaml"]) {

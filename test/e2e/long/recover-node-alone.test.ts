@@ -34,7 +34,11 @@ osd = subprocess.Popen(["ceph-osd", *flags], stderr=subprocess.DEVNULL)
 threading.Thread(target=osd.wait, daemon=True).start()
 
 def map_of_osd(which):
-    status = ask_daemon("/run/ceph/ceph-osd.0.asok", "status") or {}
+    # an OSD that is starting has its socket before it knows the command
+    try:
+        status = ask_daemon("/run/ceph/ceph-osd.0.asok", "status") or {}
+    except ValueError:
+        return 0
     return int(status.get(which, 0))
 
 def in_one_client(commands):

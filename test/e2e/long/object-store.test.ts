@@ -1,9 +1,11 @@
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "@jest/globals";
-import type { Pod } from "../../../src/kube/index.ts";
+import type { S3Keys } from "../../../src/ceph/ceph.ts";
+import { keysOf, type RgwUser } from "../../../src/ceph/gateway/users.ts";
+import { type Pod, type Secret, secretText } from "../../../src/kube/index.ts";
 import { ceph, clusterName, createCephCluster, deployToolbox, toolbox, waitForReady } from "../support/ceph-cluster.ts";
 import { applyCeph, deleteCeph, whenReady } from "../support/child-objects.ts";
 import { eventually } from "../support/eventually.ts";
-import { applyObjects, kubectl, listObjects } from "../support/kubectl.ts";
+import { applyObjects, getObject, kubectl, listObjects } from "../support/kubectl.ts";
 import { namespace, operator } from "../support/operator.ts";
 import { createS3User, hostOf, radosgwAdmin, startUploads, withS3 } from "../support/s3-client.ts";
 import { testCluster } from "../support/test-cluster.ts";
@@ -44,6 +46,22 @@ http.server.HTTPServer(("", 8200), Vault).serve_forever()`;
   await toolbox(["bash", "-c", 'python3 -c "$0" >/dev/null 2>&1 </dev/null &', server]);
   const [tools] = await listObjects<Pod>(namespace, "pods", "app=rook-ceph-tools");
   return `http://${tools?.status?.podIP}:8200`;
+}
+
+const keysOfUser = async (uid: string) => keysOf(JSON.parse(await radosgwAdmin("my-store", `user info --uid=${uid}`)) as RgwUser);
+
+/** The HTTP status with which the store answers each of these keys. */
+function answersTo(keys: readonly S3Keys[]): Promise<string[]> {
+  const curl = `curl -s -o /dev/null -w '%{http_code}' --aws-sigv4 aws:amz:my-store:s3 http://${hostOf("my-store")}/`;
+  return Promise.all(keys.map(({ accessKey, secretKey }) => shell(`${curl} --user '${accessKey}:${secretKey}'`)));
+}
+
+/** Removes a user's keys by hand, and waits until the operator has given it one again. */
+async function removeKeys(uid: string): Promise<{ readonly before: readonly S3Keys[]; readonly after: readonly S3Keys[] }> {
+  const before = await keysOfUser(uid);
+  for (const { accessKey } of before) await radosgwAdmin("my-store", `key rm --uid=${uid} --access-key=${accessKey}`);
+  await eventually("the user has a key", async () => expect(await keysOfUser(uid)).toHaveLength(1), { seconds: 90, everyMs: 2000 });
+  return { before, after: await keysOfUser(uid) };
 }
 
 const rgw = "deploy/rook-ceph-rgw-my-store-a";
@@ -101,6 +119,38 @@ describe("a CephObjectStore on one node", () => {
     expect(JSON.parse(await radosgwAdmin("my-store", "user info --uid=dashboard-admin"))).toMatchObject({
       system: true,
       keys: [{ access_key: accessKey }],
+    });
+  });
+
+  describe("after a leak", () => {
+    beforeAll(async () => {
+      await applyCeph(namespace, "CephObjectStoreUser", "app", { store: "my-store" });
+      await whenReady(namespace, "cephobjectstoreuser", "app");
+    });
+
+    afterAll(() => deleteCeph(namespace, "cephobjectstoreuser", "app"));
+
+    test.each([
+      ["rgw-admin-ops-user", "rook-ceph-rgw-my-store-admin-ops", "secretKey"],
+      ["app", "rook-ceph-object-user-my-store-app", "SecretKey"],
+    ])("replaces the removed keys of %s, also in its Secret", async (uid, secret, field) => {
+      const { before, after } = await removeKeys(uid);
+
+      expect(await answersTo([...before, ...after])).toEqual(["403", "200"]);
+      await eventually("the Secret has the new key", async () =>
+        expect(secretText(await getObject<Secret>(namespace, "secret", secret), field)).toBe(after[0]?.secretKey),
+      );
+    });
+
+    test("restores the dashboard's removed key, and replaces it once the dashboard has another", async () => {
+      const { before, after } = await removeKeys("dashboard-admin");
+      expect(after).toEqual(before);
+
+      await shell("openssl rand -hex 20 | ceph dashboard set-rgw-api-secret-key -i -");
+
+      const secretKey = (await shell("ceph dashboard get-rgw-api-secret-key")).trim();
+      const keys = before.flatMap((old) => [old, { ...old, secretKey }]);
+      await eventually("only the new key works", async () => expect(await answersTo(keys)).toEqual(["403", "200"]), { seconds: 90 });
     });
   });
 

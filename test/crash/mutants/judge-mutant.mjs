@@ -62,7 +62,7 @@ export async function createJudge() {
     return { by: seen.map(({ plan }) => kindOf(plan)), plan: seen.map(({ plan }) => plan).join(", "), said: first.said };
   }
 
-  /** The first test that fails; undefined where all pass. Throws where the file cannot even be read. */
+  /** The first test that fails; undefined where all pass. Throws where the file cannot even be read, or runs no test. */
   async function failureOf({ test, named = "" }, edits) {
     const jest = [
       ...v8Options,
@@ -75,6 +75,7 @@ export async function createJudge() {
     const env = { ...process.env, SEEDED_FAULT: JSON.stringify(edits) };
     const { code, err } = await run(process.execPath, [...jest, "--runTestsByPath", test, `--testNamePattern=${named}`], env);
     const failure = /● (.*)/.exec(err)?.[1];
+    if (code === 0 && !/Tests:.* passed/.test(err)) throw new Error(`${test} runs no test that is named "${named}"`);
     if (code === 0) return undefined;
     if (code !== 1 || failure === undefined || failure.includes("Test suite failed to run"))
       throw new Error(`${test}: exit status ${code}: ${err.slice(0, 500)}`);

@@ -15,7 +15,7 @@ export const mutants = [
   {
     name: "backup-replaces-fresher-keys",
     what: "a rebuilt store gets the backup's keys of OSDs in place of those on their disks",
-    ...inFile("contents", "of format 1 opens"),
+    ...inFile("contents", "with a fresher source"),
     find: String.raw`osd\..*|`,
     put: "",
   },

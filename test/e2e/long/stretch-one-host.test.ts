@@ -51,7 +51,9 @@ describe("a stretch cluster with one node in each zone", () => {
     }));
     await applyObjects(...(restored as KubeObject[]));
     expect(await addresses()).not.toEqual(before);
-    await expect(toolbox(["ceph", "--connect-timeout=5", "fsid"])).rejects.toThrow(/timed out/);
+    await eventually("kube-proxy has dropped the old addresses", () =>
+      expect(toolbox(["ceph", "--connect-timeout=5", "fsid"])).rejects.toThrow(/timed out/),
+    );
 
     await kubectl(["cordon", "node2"]);
     await operator.scale(1);

@@ -55,7 +55,6 @@ const single: readonly CephRefusal[] = [
     call: mon("osd new", { uuid: "77777777-0000-4000-8000-000000000000", id: 77 }, secret),
     says: "EEXIST",
     names: "entity osd.77 exists",
-    after: [mon("auth rm", { entity: "osd.77" })],
   },
   {
     name: "a new OSD with the id of another",

@@ -29,6 +29,9 @@ export const afterwards: readonly CephCall[] = [
   mon("osd crush rule rm", { name: "table-rule" }),
   mon("osd erasure-code-profile rm", { name: "table-coded" }),
   mon("auth rm", { entity: "client.table" }),
+  // Only this user makes Ceph refuse a row's `osd new`. After a reconnect librados sends a command again, and busy mons can run one copy
+  // after they have answered the other, so the user stays until the end.
+  mon("auth rm", { entity: "osd.77" }),
 ];
 
 export function deletePool(pool: string): CephCall {

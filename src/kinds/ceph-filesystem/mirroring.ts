@@ -48,7 +48,7 @@ import type { Act } from "../../reconcile/pass/pass.ts";
 import type { StepResult } from "../../reconcile/pass/steps.ts";
 import { sayProblems } from "../../reconcile/status/say-problems.ts";
 import type { World } from "./observe.ts";
-import { otherRetention, planRetention, planSchedules } from "./plan-snapshots.ts";
+import { keepsNoSnapshot, otherRetention, planRetention, planSchedules } from "./plan-snapshots.ts";
 
 /** The user with which a peer writes to the file system. Ceph cannot remove a peer whose user has a further dot. */
 const peerUserOf = (object: CephFilesystem) => `client.fs-mirror-peer-${nameOf(object).replaceAll(".", "_")}`;
@@ -184,7 +184,8 @@ async function ensureRetention({ name }: World, act: Act, wanted: WantedSnapshot
   const fact = other && ({ type: "otherRetention", filesystem: name, path, ...other } as const);
   const remarks = fact === undefined ? [] : [explainMirroring(fact)];
   const changes = planRetention(wanted, found);
-  if (changes.length === 0) return { outcome: done, remarks };
+  if (changes.length === 0)
+    return { outcome: keepsNoSnapshot(wanted, found) ? mirroringRefused({ type: "keepsNoSnapshot", path }) : done, remarks };
   const permit = await gate(act, {
     what: `let Ceph delete the scheduled snapshots of ${path} in file system ${name} beyond its retention`,
     request: Object.values(retention).some((count) => count > 0)

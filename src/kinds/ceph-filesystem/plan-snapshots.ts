@@ -44,6 +44,12 @@ export function planSchedules({ schedules }: WantedSnapshots, found: readonly Sn
   ];
 }
 
+/** Whether Ceph prunes all snapshots of a directory whose schedules stay. Without any period, Ceph keeps all that it can. */
+export function keepsNoSnapshot({ schedules }: WantedSnapshots, found: readonly SnapSchedule[]): boolean {
+  const counts = Object.values(found[0]?.retention ?? {});
+  return schedules?.length !== 0 && counts.length > 0 && counts.every((count) => count === 0);
+}
+
 /** The changes that give a directory the wanted retention. One count changes only with all periods; see `otherRetention`. */
 export function planRetention({ schedules = [], retention }: WantedSnapshots, found: readonly SnapSchedule[]): RetentionChange[] {
   // without a schedule there is nothing to retain

@@ -33,6 +33,7 @@ export type MirroringFact =
       readonly counts: string;
       readonly holdsChange: boolean;
     }
+  | { readonly type: "keepsNoSnapshot"; readonly path: string }
   | { readonly type: "otherSchedules"; readonly schedules: readonly MirrorSchedule[] };
 
 /** The sentence for a fact. */
@@ -76,6 +77,8 @@ export function explainMirroring(fact: MirroringFact): string {
       return `${fact.field} needs Ceph 20 or later`;
     case "otherRetention":
       return `Directory ${fact.path} has the retention ${fact.counts}, which is not in the spec${fact.holdsChange ? ", so the operator changes none of its counts" : ""}; add it to mirroring.snapshotRetention, or let Ceph prune these snapshots with: ceph fs snap-schedule retention remove ${shellWord(fact.path)} ${fact.counts} --fs ${shellWord(fact.filesystem)}`;
+    case "keepsNoSnapshot":
+      return `Ceph deletes every scheduled snapshot of ${fact.path}, because all counts of its retention are 0; set a count above 0 in mirroring.snapshotRetention`;
     case "otherSchedules":
       return `Ceph has snapshot schedules that are not in the spec: ${fact.schedules.map(({ interval }) => interval).join(", ")} (mirroring.snapshotSchedules: [] clears them)`;
   }

@@ -146,11 +146,13 @@ describe("a CephObjectStore on one node", () => {
       const { before, after } = await removeKeys("dashboard-admin");
       expect(after).toEqual(before);
 
-      await shell("openssl rand -hex 20 | ceph dashboard set-rgw-api-secret-key -i -");
+      await shell("key=$(openssl rand -hex 20) && ceph config set mgr mgr/dashboard/RGW_API_SECRET_KEY $key --force");
 
-      const secretKey = (await shell("ceph dashboard get-rgw-api-secret-key")).trim();
-      const keys = before.flatMap((old) => [old, { ...old, secretKey }]);
-      await eventually("only the new key works", async () => expect(await answersTo(keys)).toEqual(["403", "200"]), { seconds: 90 });
+      const isReplaced = async () => {
+        const secretKey = (await shell("ceph dashboard get-rgw-api-secret-key")).trim();
+        expect(await answersTo(before.flatMap((old) => [old, { ...old, secretKey }]))).toEqual(["403", "200"]);
+      };
+      await eventually("only the dashboard's new key works", isReplaced, { seconds: 90 });
     });
   });
 

@@ -3,7 +3,7 @@ import { clientProblems } from "../../api/ceph-client/problems.ts";
 import { Secret } from "../../kube/index.ts";
 import { defineChildKind } from "../../reconcile/child-kind.ts";
 import { clientReasons } from "./reasons.ts";
-import { reconcileClient } from "./reconcile.ts";
+import { byUser, reconcileClient } from "./reconcile.ts";
 import { removeClient } from "./remove.ts";
 
 /** CephClient: a Ceph user with its key in a Secret. */
@@ -14,6 +14,7 @@ export const clientKind = defineChildKind<CephClient>({
   crd: async () => (await import("../../api/ceph-client/schema.ts")).clientCrd,
   reasons: clientReasons,
   isDependent: true,
+  indexes: [byUser],
   reads: [{ kind: Secret, where: "homes" }],
   problems: clientProblems,
   reconcile: reconcileClient,

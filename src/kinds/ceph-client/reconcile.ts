@@ -12,7 +12,7 @@ import { laterImages } from "../../daemons/image/later-images.ts";
 import { generationOf } from "../../daemons/key-record.ts";
 import { keySupport } from "../../daemons/key-rotation.ts";
 import { type Rotatable, recordFirstKey, rotateUserKey, type UserKey } from "../../daemons/rotate-user-key.ts";
-import { Secret, type Stored } from "../../kube/index.ts";
+import { type ObjectIndex, Secret, type Stored } from "../../kube/index.ts";
 import type { OwnStatus } from "../../reconcile/child-work.ts";
 import { handOut } from "../../reconcile/hand-out.ts";
 import { olderOf } from "../../reconcile/older-of.ts";
@@ -58,9 +58,13 @@ async function removeSecrets(world: World, act: Act): Promise<StepOutcome<never>
   return done;
 }
 
+/** CephClients by their user in Ceph. */
+export const byUser: Readonly<ObjectIndex> = { keyOf: userOf };
+
 /** Two CephClients for one user would overwrite each other's capabilities again and again. */
 async function checkUserName({ object, namespace }: World, { kube }: Act): Promise<StepOutcome<"UserTaken">> {
-  const older = olderOf(object, await kube.list(CephClient, { namespace }), userOf);
+  const alike = await kube.list(CephClient, { namespace, indexed: { index: byUser, key: userOf(object) } });
+  const older = olderOf(object, alike, userOf);
   if (older === undefined) return done;
   const { name: other, creationTimestamp: since } = older.metadata;
   return blocked("UserTaken", explainClient({ type: "userTaken", user: userOf(object), other, since }), recheck.repair);

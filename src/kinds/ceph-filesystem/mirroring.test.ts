@@ -233,20 +233,24 @@ describe("the operator", () => {
     expect(world.ceph.state()?.fsMap.filesystems.get("myfs")?.scheduled?.["/"]?.retention).toEqual({});
   });
 
-  test("reports a retention that already keeps no snapshot, until the spec has a count", async () => {
+  test.each([
+    ["0h", "2h", { h: 2 }],
+    ["0h0d", "2h", { h: 2 }],
+    ["0h", "7d", { h: 0, d: 7 }],
+  ])("reports that Ceph's retention %s keeps no snapshot, until the spec has %s", async (zeros, wanted, kept) => {
     const { world, put } = await createScene();
     const mirroring = { enabled: true, snapshotSchedules: [{ interval: "1h" }] };
     const retain = (duration: string) =>
       put(CephFilesystem, "myfs", { ...plain, mirroring: { ...mirroring, snapshotRetention: [{ duration }] } });
     await put(CephFilesystem, "myfs", { ...plain, mirroring });
-    const command = { prefix: "fs snap-schedule retention add", fs: "myfs", path: "/", retention_spec_or_period: "0h" };
+    const command = { prefix: "fs snap-schedule retention add", fs: "myfs", path: "/", retention_spec_or_period: zeros };
     await world.ceph.admin().command(command, { target: "mgr" });
 
-    expect((await retain("0h"))?.message).toContain("Ceph deletes every scheduled snapshot of /");
+    expect((await retain(zeros))?.message).toContain("Ceph deletes every scheduled snapshot of /");
     // Ceph keeps the counts that the spec drops
     expect((await put(CephFilesystem, "myfs", { ...plain, mirroring }))?.reason).toBe("MirroringRefused");
-    expect((await retain("2h"))?.message).toBe("Everything matches the spec");
-    expect(world.ceph.state()?.fsMap.filesystems.get("myfs")?.scheduled?.["/"]?.retention).toEqual({ h: 2 });
+    expect((await retain(wanted))?.message).toBe("Everything matches the spec");
+    expect(world.ceph.state()?.fsMap.filesystems.get("myfs")?.scheduled?.["/"]?.retention).toEqual(kept);
   });
 
   test("ends mirroring from Rook without the field once it has managed that mirroring itself", async () => {

@@ -185,7 +185,7 @@ async function ensureRetention({ name }: World, act: Act, wanted: WantedSnapshot
   const remarks = fact === undefined ? [] : [explainMirroring(fact)];
   const changes = planRetention(wanted, found);
   if (changes.length === 0)
-    return { outcome: keepsNoSnapshot(wanted, found) ? mirroringRefused({ type: "keepsNoSnapshot", path }) : done, remarks };
+    return { outcome: keepsNoSnapshot(found) ? mirroringRefused({ type: "keepsNoSnapshot", path }) : done, remarks };
   const permit = await gate(act, {
     what: `let Ceph delete the scheduled snapshots of ${path} in file system ${name} beyond its retention`,
     request: Object.values(retention).some((count) => count > 0)

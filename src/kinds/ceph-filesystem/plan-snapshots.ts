@@ -18,11 +18,11 @@ export interface OtherRetention {
 
 /**
  * Undefined without such periods. They are never released, because Ceph would prune their snapshots; not even for a moment, since after an
- * interruption nothing would tell what to restore.
+ * interruption nothing would tell what to restore. A period with the count 0 keeps no snapshot, so it is not among them.
  */
 export function otherRetention({ retention }: WantedSnapshots, found: readonly SnapSchedule[]): OtherRetention | undefined {
   const current = Object.entries(found[0]?.retention ?? {});
-  const others = current.filter(([period]) => retention !== undefined && retention[period] === undefined);
+  const others = current.filter(([period, count]) => count > 0 && retention !== undefined && retention[period] === undefined);
   const holdsChange = current.some(([period, count]) => (retention?.[period] ?? count) !== count);
   return others.length === 0 ? undefined : { counts: format(others), holdsChange };
 }
@@ -44,10 +44,10 @@ export function planSchedules({ schedules }: WantedSnapshots, found: readonly Sn
   ];
 }
 
-/** Whether Ceph prunes all snapshots of a directory whose schedules stay. Without any period, Ceph keeps all that it can. */
-export function keepsNoSnapshot({ schedules }: WantedSnapshots, found: readonly SnapSchedule[]): boolean {
+/** Whether Ceph prunes all snapshots of a directory. Without any period, Ceph keeps all that it can. */
+export function keepsNoSnapshot(found: readonly SnapSchedule[]): boolean {
   const counts = Object.values(found[0]?.retention ?? {});
-  return schedules?.length !== 0 && counts.length > 0 && counts.every((count) => count === 0);
+  return counts.length > 0 && counts.every((count) => count === 0);
 }
 
 /** The changes that give a directory the wanted retention. One count changes only with all periods; see `otherRetention`. */

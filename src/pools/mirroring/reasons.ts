@@ -7,7 +7,8 @@ export const mirroringReasons = {
     helps: "see the message; the operator continues by itself",
   },
   MirroringRefused: {
-    meaning: "the operator or Ceph refuses a change of mirroring, for example to disable it while images are mirrored",
+    meaning:
+      "the operator or Ceph refuses a change of mirroring, for example to disable it while images are mirrored; or a retention of CephFS keeps no snapshot",
     helps: "follow the message",
   },
   PeerSecretUnusable: {

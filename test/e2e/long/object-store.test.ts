@@ -146,7 +146,7 @@ describe("a CephObjectStore on one node", () => {
       const { before, after } = await removeKeys("dashboard-admin");
       expect(after).toEqual(before);
 
-      await shell("key=$(openssl rand -hex 20) && ceph config set mgr mgr/dashboard/RGW_API_SECRET_KEY $key --force");
+      await shell("echo config set mgr mgr/dashboard/RGW_API_SECRET_KEY $(openssl rand -hex 20) --force | ceph");
 
       const isReplaced = async () => {
         const secretKey = (await shell("ceph dashboard get-rgw-api-secret-key")).trim();

@@ -4,12 +4,12 @@ import { parseAllDocuments } from "yaml";
 import type { KubeObject } from "../../src/kube/object.ts";
 import { type CephClusterObject, cephCluster, clusterName, waitForReady } from "./support/ceph-cluster.ts";
 import { eventually } from "./support/eventually.ts";
-import { type AskedRight, keptRights, rightsIn } from "./support/keep-audit.ts";
+import { keptRights, rightsIn, withoutRights } from "./support/keep-audit.ts";
 import { applyObjects, applyText, execInPod, getObject, kubectl, listObjects } from "./support/kubectl.ts";
 import { namespace, operator } from "./support/operator.ts";
 import { testCluster } from "./support/test-cluster.ts";
 
-const second = "rook-ceph-second";
+const second = withoutRights;
 const oneCopy = { osd_pool_default_size: "1", mon_warn_on_pool_no_redundancy: "false" };
 
 /** Ready of the CephCluster that is in a namespace without rights. */
@@ -17,10 +17,6 @@ async function readyOfSecond() {
   const { status } = await getObject<CephClusterObject>(second, "cephcluster", clusterName);
   return status?.conditions?.find(({ type }) => type === "Ready");
 }
-
-/** This file withholds all roles in its second namespace, and `long/buckets` begins with a claim in `default` without the role for claims. */
-const isWithheld = ({ namespace: where, resource }: AskedRight) =>
-  where === second || (where === "default" && ["secrets", "configmaps", "events"].includes(resource));
 
 describe("the operator's rights", () => {
   beforeAll(async () => {
@@ -57,11 +53,11 @@ describe("the operator's rights", () => {
     await kubectl(["wait", "-n", second, "--for=condition=Ready", "--timeout=120s", `cephcluster/${clusterName}`], { seconds: 130 });
   });
 
-  test("in this whole run the API server has refused the operator nothing, but where a test withholds a role", async () => {
+  test("in this whole run the API server has refused the operator nothing, but in that namespace", async () => {
     const asked = [...(await keptRights(testCluster.keptRequests)), ...(await rightsIn(testCluster.auditLog))];
 
     expect(asked.length).toBeGreaterThan(20);
-    const refused = asked.filter((each) => each.isRefused && !isWithheld(each));
+    const refused = asked.filter((each) => each.isRefused && each.namespace !== second);
     expect(refused.map((each) => `${each.verb} ${each.resource} in ${each.namespace || "the whole cluster"}`)).toEqual([]);
   });
 });

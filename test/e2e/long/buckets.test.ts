@@ -1,10 +1,12 @@
+import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "@jest/globals";
 import type { ConfigMap, Secret } from "../../../src/kube/index.ts";
 import { createCephCluster, deployToolbox, toolbox, waitForReady } from "../support/ceph-cluster.ts";
 import { applyCeph, type CephObject, deleteCeph, whenReady } from "../support/child-objects.ts";
 import { eventually } from "../support/eventually.ts";
-import { applyObjects, getObject, kubectl } from "../support/kubectl.ts";
+import { withoutRights } from "../support/keep-audit.ts";
+import { applyObjects, applyText, getObject, kubectl } from "../support/kubectl.ts";
 import { namespace, operator } from "../support/operator.ts";
 import { hostOf, radosgwAdmin } from "../support/s3-client.ts";
 import { testCluster, top } from "../support/test-cluster.ts";
@@ -69,7 +71,9 @@ describe("users, accounts and claims of an object store", () => {
     await createCephCluster({ mons: 1, mgrs: 1, devices, config: { osd_pool_default_size: "1" } });
     // before their store
     await applyFile("examples/object-user.yaml");
-    await applyFile("buckets/class-and-claim.yaml");
+    await apply("v1", "Namespace", { name: withoutRights });
+    const classAndClaim = await readFile(join(top, "manifests/buckets/class-and-claim.yaml"), "utf8");
+    await applyText(classAndClaim.replace("namespace: default", `namespace: ${withoutRights}`));
     await apply("v1", "Namespace", { name: "guests" });
     await setStore({ port: 80 });
     await waitForReady(300);
@@ -107,17 +111,26 @@ describe("users, accounts and claims of an object store", () => {
   });
 
   test("a claim says which right it lacks; then its keys work, and its quota refuses", async () => {
-    const [, command = ""] = /run "kubectl (.*)"/.exec(await whenReason("default", "obc", "photos", "MissingRights")) ?? [];
+    const [, command = ""] = /run "kubectl (.*)"/.exec(await whenReason(withoutRights, "obc", "photos", "MissingRights")) ?? [];
     await kubectl(command.split(" "));
-    expect((await whenReady("default", "obc", "photos", 40)).status).toMatchObject({ phase: "Bound" });
-    const client = await clientOf("default", "photos");
+    expect((await whenReady(withoutRights, "obc", "photos", 40)).status).toMatchObject({ phase: "Bound" });
+    const client = await clientOf(withoutRights, "photos");
     await client(`${roundTrip}; s3 put /etc/hostname $B/kept`);
     expect(await client("! s3 mb s3://second 2>&1")).toContain("TooManyBuckets");
 
-    await kubectl(["patch", "-n", "default", "obc", "photos", "--type=merge", "-p", '{"spec":{"additionalConfig":{"maxObjects":"0"}}}']);
-    await whenReady("default", "obc", "photos", 40);
+    await kubectl([
+      "patch",
+      "-n",
+      withoutRights,
+      "obc",
+      "photos",
+      "--type=merge",
+      "-p",
+      '{"spec":{"additionalConfig":{"maxObjects":"0"}}}',
+    ]);
+    await whenReady(withoutRights, "obc", "photos", 40);
     expect(await client(refusedPut)).toContain("QuotaExceeded");
-    await deleteCeph("default", "obc", "photos");
+    await deleteCeph(withoutRights, "obc", "photos");
   });
 
   test("a retained bucket goes back to its namespace only, unless a StorageClass shares it", async () => {

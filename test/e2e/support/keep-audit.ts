@@ -4,6 +4,9 @@ import { dirname } from "node:path";
 /** The user that the operator is, when it runs in the cluster. */
 export const operatorUser = "system:serviceaccount:rook-ceph:rook-ceph-system";
 
+/** The only namespace in which a test may withhold a role from the operator: `rights.test.ts` fails on a refusal in any other. */
+export const withoutRights = "rook-ceph-second";
+
 /** One sort of request that an operator made: what, where, and whether it had the right to. */
 export interface AskedRight {
   /** `patch` */

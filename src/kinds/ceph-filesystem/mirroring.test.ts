@@ -253,6 +253,16 @@ describe("the operator", () => {
     expect(world.ceph.state()?.fsMap.filesystems.get("myfs")?.scheduled?.["/"]?.retention).toEqual(kept);
   });
 
+  test("releases no period that keeps even one snapshot", async () => {
+    const { world, put } = await createScene();
+    const mirroring = { enabled: true, snapshotSchedules: [{ interval: "1h" }] };
+
+    for (const duration of ["3h1y", "2h"])
+      await put(CephFilesystem, "myfs", { ...plain, mirroring: { ...mirroring, snapshotRetention: [{ duration }] } });
+
+    expect(world.ceph.state()?.fsMap.filesystems.get("myfs")?.scheduled?.["/"]?.retention).toEqual({ h: 3, y: 1 });
+  });
+
   test("ends mirroring from Rook without the field once it has managed that mirroring itself", async () => {
     const { world, put, get } = await createScene();
     await put(CephFilesystem, "myfs", { ...plain, mirroring: { enabled: true } });

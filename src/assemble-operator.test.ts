@@ -27,18 +27,29 @@ function noting(kube: Kube, asked: Set<string>): Kube {
     create: (kind, object) => note(kind, object.metadata.namespace).create(kind, object),
     update: (kind, object) => note(kind, object.metadata.namespace).update(kind, object),
     apply: (kind, object, how) => note(kind, object.metadata.namespace).apply(kind, object, how),
-    mergePatch: (kind, key, patch, how) => note(kind, key.namespace).mergePatch(kind, key, patch, how),
+    mergePatch: (kind, key, patch, how) =>
+      note(kind, key.namespace).mergePatch(kind, key, patch, how),
     delete: (kind, key, how) => note(kind, key.namespace).delete(kind, key, how),
   };
 }
 
 /** Runs an operator for one namespace while a node, a setting and a connection to Ceph trigger passes. Returns what it asked for. */
-async function runIn(namespace: string, world: TestWorld, afterwards?: () => Promise<void>): Promise<string[]> {
+async function runIn(
+  namespace: string,
+  world: TestWorld,
+  afterwards?: () => Promise<void>,
+): Promise<string[]> {
   const { kube, ceph, clock, dependencies } = world;
   const asked = new Set<string>();
   let onConnected: (namespace: string) => void = () => {};
   const operator = assembleOperator({
-    ...{ kube: noting(kube, asked), clock, log: silentLogger, random: () => 0.5, randomBytes: dependencies.random },
+    ...{
+      kube: noting(kube, asked),
+      clock,
+      log: silentLogger,
+      random: () => 0.5,
+      randomBytes: dependencies.random,
+    },
     connect: (_reader, triggerNamespace) => {
       onConnected = triggerNamespace;
       return ceph;
@@ -49,7 +60,11 @@ async function runIn(namespace: string, world: TestWorld, afterwards?: () => Pro
   const stop = new AbortController();
   const running = operator.manager.run(stop.signal);
   await clock.advance(1_000);
-  await kube.mergePatch(Node, { name: "node1" }, { metadata: { labels: { "topology.kubernetes.io/zone": "a" } } });
+  await kube.mergePatch(
+    Node,
+    { name: "node1" },
+    { metadata: { labels: { "topology.kubernetes.io/zone": "a" } } },
+  );
   operator.triggerAll();
   onConnected("rook-ceph");
   await clock.advance(60_000);
@@ -62,17 +77,30 @@ async function runIn(namespace: string, world: TestWorld, afterwards?: () => Pro
 
 /** A CephCluster in rook-ceph, and a CephClient there and in the namespace other. */
 async function twoNamespaces(): Promise<TestWorld> {
-  const world = await createTestWorld({ nodes: 1, devices: { node1: ["sdb"] }, spec: { mon: { count: 1 }, mgr: { count: 1 } } });
-  await world.kube.create(Namespace, { apiVersion: "v1", kind: "Namespace", metadata: { name: "other" } });
+  const world = await createTestWorld({
+    nodes: 1,
+    devices: { node1: ["sdb"] },
+    spec: { mon: { count: 1 }, mgr: { count: 1 } },
+  });
+  await world.kube.create(Namespace, {
+    apiVersion: "v1",
+    kind: "Namespace",
+    metadata: { name: "other" },
+  });
   for (const namespace of ["rook-ceph", "other"])
     await world.kube.create(CephClient, {
-      ...{ apiVersion: "ceph.rook.io/v1", kind: "CephClient", metadata: { namespace, name: "app" } },
+      ...{
+        apiVersion: "ceph.rook.io/v1",
+        kind: "CephClient",
+        metadata: { namespace, name: "app" },
+      },
       spec: { caps: { mon: "allow r" } },
     });
   return world;
 }
 
-const clientStatus = async ({ kube }: TestWorld, namespace: string) => (await kube.get(CephClient, { namespace, name: "app" }))?.status;
+const clientStatus = async ({ kube }: TestWorld, namespace: string) =>
+  (await kube.get(CephClient, { namespace, name: "app" }))?.status;
 
 test("an operator that watches one namespace neither reads nor changes the cluster of another", async () => {
   const world = await twoNamespaces();
@@ -80,10 +108,14 @@ test("an operator that watches one namespace neither reads nor changes the clust
   const asked = await runIn("other", world);
 
   expect(asked.filter((each) => !each.startsWith("other "))).toEqual([]);
-  expect(asked).toEqual(expect.arrayContaining(operatorKinds.map(({ kind }) => `other ${kind.kind}`)));
+  expect(asked).toEqual(
+    expect.arrayContaining(operatorKinds.map(({ kind }) => `other ${kind.kind}`)),
+  );
   expect((await world.cluster()).status).toBeUndefined();
   expect(await clientStatus(world, "rook-ceph")).toBeUndefined();
-  expect((await clientStatus(world, "other"))?.conditions).toContainEqual(expect.objectContaining({ reason: "ClusterMissing" }));
+  expect((await clientStatus(world, "other"))?.conditions).toContainEqual(
+    expect.objectContaining({ reason: "ClusterMissing" }),
+  );
 });
 
 test("it makes the cluster of its namespace Ready, and reads of others only which host folders their clusters use", async () => {
@@ -103,14 +135,22 @@ test("a blocked deletion is checked every 10 s, and goes on as soon as the objec
   const keyOf = (name: string) => ({ namespace: "rook-ceph", name });
 
   await runIn("rook-ceph", world, async () => {
-    await kube.create(CephBlockPool, objectOf(CephBlockPool, "images", { replicated: { size: 1, requireSafeReplicaSize: false } }));
-    await kube.create(CephBlockPoolRadosNamespace, objectOf(CephBlockPoolRadosNamespace, "team", { blockPoolName: "images" }));
+    await kube.create(
+      CephBlockPool,
+      objectOf(CephBlockPool, "images", { replicated: { size: 1, requireSafeReplicaSize: false } }),
+    );
+    await kube.create(
+      CephBlockPoolRadosNamespace,
+      objectOf(CephBlockPoolRadosNamespace, "team", { blockPoolName: "images" }),
+    );
     await clock.advance(30_000);
     await kube.delete(CephBlockPool, keyOf("images"));
     await clock.advance(500);
     const listed = jest.spyOn(kube, "list");
     await clock.advance(61_000);
-    expect(listed.mock.calls.filter(([kind]) => kind === CephBlockPoolRadosNamespace)).toHaveLength(6);
+    expect(listed.mock.calls.filter(([kind]) => kind === CephBlockPoolRadosNamespace)).toHaveLength(
+      6,
+    );
 
     await kube.delete(CephBlockPoolRadosNamespace, keyOf("team"));
     await clock.advance(500);
@@ -129,14 +169,26 @@ test("more than 300 Ready objects take turns, but a changed one and one that is 
   };
 
   await runIn("rook-ceph", world, async () => {
-    for (let n = 0; n < 300; n += 1) await kube.create(CephClient, objectOf(CephClient, `many-${n}`, { caps: { mon: "allow r" } }));
+    for (let n = 0; n < 300; n += 1)
+      await kube.create(
+        CephClient,
+        objectOf(CephClient, `many-${n}`, { caps: { mon: "allow r" } }),
+      );
     await kube.create(CephClient, objectOf(CephClient, "refused", { caps: { mon: "nonsense" } }));
     await clock.advance(10_000);
-    const asked = (await commandsIn(60_000)).filter(({ prefix }) => prefix === "auth get").map((command) => String(command["entity"]));
+    const asked = (await commandsIn(60_000))
+      .filter(({ prefix }) => prefix === "auth get")
+      .map((command) => String(command["entity"]));
     expect(asked.filter((entity) => entity.startsWith("client.many-"))).toHaveLength(300);
     expect(asked.filter((entity) => entity === "client.refused").length).toBeGreaterThanOrEqual(6);
 
-    await kube.mergePatch(CephClient, { namespace: "rook-ceph", name: "app" }, { spec: { caps: { mon: "allow rw" } } });
-    expect(await commandsIn(100)).toContainEqual(expect.objectContaining({ prefix: "auth caps", entity: "client.app" }));
+    await kube.mergePatch(
+      CephClient,
+      { namespace: "rook-ceph", name: "app" },
+      { spec: { caps: { mon: "allow rw" } } },
+    );
+    expect(await commandsIn(100)).toContainEqual(
+      expect.objectContaining({ prefix: "auth caps", entity: "client.app" }),
+    );
   });
 });

@@ -49,7 +49,10 @@ export interface OperatorParts {
   /** The API server, not a cache. */
   readonly kube: Kube;
   /** Creates the connector to Ceph from a reader of Kubernetes and a function that enqueues the clusters of a namespace. */
-  readonly connect: (reader: KubeReader, triggerNamespace: (namespace: string) => void) => CephConnector;
+  readonly connect: (
+    reader: KubeReader,
+    triggerNamespace: (namespace: string) => void,
+  ) => CephConnector;
   readonly clock: Clock;
   /** Uniform in [0, 1). */
   readonly random: () => number;
@@ -95,9 +98,11 @@ export interface Operator {
 
 /** Assembles the operator: a cache, a controller for each kind, leader election and events. Nothing runs before `manager.run`. */
 export function assembleOperator(parts: OperatorParts): Operator {
-  const { kube, clock, random, log, metrics, namespace, watchNamespace, identity, closeKube } = parts;
+  const { kube, clock, random, log, metrics, namespace, watchNamespace, identity, closeKube } =
+    parts;
   const controllers: ControllerHandle[] = [];
-  const triggerAll = (only?: string): void => controllers.forEach(({ enqueueAll }) => enqueueAll(only));
+  const triggerAll = (only?: string): void =>
+    controllers.forEach(({ enqueueAll }) => enqueueAll(only));
   const manager = createManager({
     name,
     kube,
@@ -108,7 +113,8 @@ export function assembleOperator(parts: OperatorParts): Operator {
     namespace: watchNamespace,
     freeze: parts.freeze === true,
     health: parts.health,
-    election: identity === undefined ? undefined : { namespace, identity, kube: parts.electionKube },
+    election:
+      identity === undefined ? undefined : { namespace, identity, kube: parts.electionKube },
     closeClients: closeKube && ((): Promise<unknown> => Promise.all([closeKube(), closeCeph()])),
     // most kinds are cached only in namespaces with a CephCluster
     cache: (options) => {
@@ -119,20 +125,43 @@ export function assembleOperator(parts: OperatorParts): Operator {
         onRecovered: triggerAll,
       });
       const ownKinds = operatorKinds.map(({ kind }) => kind);
-      metrics.objects(() => readReadiness(cache, ownKinds, { namespace: watchNamespace, now: clock.now() }));
+      metrics.objects(() =>
+        readReadiness(cache, ownKinds, { namespace: watchNamespace, now: clock.now() }),
+      );
       parts.onCache?.(cache);
       return cache;
     },
   });
   const connector = parts.connect(manager.kube, triggerAll);
-  const closeCeph = (): Promise<unknown> => Promise.all([connector.close(), connector.changesEnded?.()]);
+  const closeCeph = (): Promise<unknown> =>
+    Promise.all([connector.close(), connector.changesEnded?.()]);
   const looksAgain = parts.intervals !== "off";
-  const csi = createCsiProbe({ kube, clock, log, namespace, looksAgain, onInstalled: () => triggerAll() });
-  const dependencies = dependenciesOf(parts, { kube: manager.kube, connector, events: manager.events, hasCsi: () => csi.hasCsi() });
-  controllers.push(...operatorKinds.map((definition) => addController(manager, definition, dependencies, looksAgain)));
+  const csi = createCsiProbe({
+    kube,
+    clock,
+    log,
+    namespace,
+    looksAgain,
+    onInstalled: () => triggerAll(),
+  });
+  const dependencies = dependenciesOf(parts, {
+    kube: manager.kube,
+    connector,
+    events: manager.events,
+    hasCsi: () => csi.hasCsi(),
+  });
+  controllers.push(
+    ...operatorKinds.map((definition) =>
+      addController(manager, definition, dependencies, looksAgain),
+    ),
+  );
   manager.add(csi);
   if (looksAgain)
-    manager.add({ name: "csi-config", run: ({ stop }) => relayConfig({ kube, clock, log, namespace }, stop), health: () => undefined });
+    manager.add({
+      name: "csi-config",
+      run: ({ stop }) => relayConfig({ kube, clock, log, namespace }, stop),
+      health: () => undefined,
+    });
   return { manager, triggerAll: () => triggerAll(), close: () => connector.close() };
 }
 
@@ -159,7 +188,12 @@ export async function runTerms(
 }
 
 /** The reconciler gets requests and not objects, because it keeps Rook's finalizers, conditions and `do-not-reconcile` itself. */
-function addController(manager: ControllerManager, definition: KindDefinition, dependencies: OperatorDependencies, looksAgain: boolean) {
+function addController(
+  manager: ControllerManager,
+  definition: KindDefinition,
+  dependencies: OperatorDependencies,
+  looksAgain: boolean,
+) {
   const triggers = definition.triggers({
     reader: manager.kube,
     enqueue: (request) => handle.enqueue(request),
@@ -180,13 +214,26 @@ function addController(manager: ControllerManager, definition: KindDefinition, d
 }
 
 /** Returns the function for the milliseconds until an object's periodic pass. */
-function intervalOf(manager: ControllerManager, definition: KindDefinition, clock: Clock): (object: Stored<ManagedObject>) => number {
+function intervalOf(
+  manager: ControllerManager,
+  definition: KindDefinition,
+  clock: Clock,
+): (object: Stored<ManagedObject>) => number {
   if (definition.takesTurns !== true) return (object) => definition.intervalFor(object);
-  const isSettled = ({ status }: ManagedObject) => status?.conditions?.find(({ type }) => type === "Ready")?.status === "True";
-  const index = manager.index(definition.kind, (object) => (isSettled(object) ? "settled" : undefined));
+  const isSettled = ({ status }: ManagedObject) =>
+    status?.conditions?.find(({ type }) => type === "Ready")?.status === "True";
+  const index = manager.index(definition.kind, (object) =>
+    isSettled(object) ? "settled" : undefined,
+  );
   return (object) => {
     const intervalMs = definition.intervalFor(object);
-    return isSettled(object) ? untilTurn(object.metadata.uid, { intervalMs, count: index.count("settled"), now: clock.now() }) : intervalMs;
+    return isSettled(object)
+      ? untilTurn(object.metadata.uid, {
+          intervalMs,
+          count: index.count("settled"),
+          now: clock.now(),
+        })
+      : intervalMs;
   };
 }
 

@@ -8,7 +8,13 @@ import { afterAll, beforeAll, expect, test } from "@jest/globals";
 import { createSettledWorld } from "../test/support/test-world.ts";
 import { settings } from "./cli/settings.ts";
 import { Deployment, systemClock } from "./kube/index.ts";
-import { type ApiServer, type KubeStore, type SimExec, startApiServer, typedStore } from "./simkube/index.ts";
+import {
+  type ApiServer,
+  type KubeStore,
+  type SimExec,
+  startApiServer,
+  typedStore,
+} from "./simkube/index.ts";
 import { version } from "./version.ts";
 
 const top = fileURLToPath(new URL("..", import.meta.url));
@@ -18,21 +24,41 @@ beforeAll(async () => {
   // in the repository, where Node finds the packages
   await mkdir(join(top, "build"), { recursive: true });
   folder = await mkdtemp(join(top, "build", "main-"));
-  const how = ["--bundle", "--splitting", "--format=esm", "--platform=node", "--packages=external", "--out-extension:.js=.mjs"];
+  const how = [
+    "--bundle",
+    "--splitting",
+    "--format=esm",
+    "--platform=node",
+    "--packages=external",
+    "--out-extension:.js=.mjs",
+  ];
   const loaders = ["py", "sh", "txt"].map((ending) => `--loader:.${ending}=text`);
-  const built = spawnSync(join(top, "node_modules/.bin/esbuild"), [join(top, "src/main.ts"), `--outdir=${folder}`, ...how, ...loaders]);
+  const built = spawnSync(join(top, "node_modules/.bin/esbuild"), [
+    join(top, "src/main.ts"),
+    `--outdir=${folder}`,
+    ...how,
+    ...loaders,
+  ]);
   expect(built.status).toBe(0);
 });
 afterAll(() => rm(folder, { recursive: true }));
 
 /** Runs the program without the variables of this machine. */
 function jackdaw(args: readonly string[], env: Readonly<Record<string, string>> = {}) {
-  const { status, stdout, stderr } = spawnSync(process.execPath, ["main.mjs", ...args], { cwd: folder, env, encoding: "utf8" });
+  const { status, stdout, stderr } = spawnSync(process.execPath, ["main.mjs", ...args], {
+    cwd: folder,
+    env,
+    encoding: "utf8",
+  });
   return { status, stdout, stderr };
 }
 
 test("--version prints the version", () => {
-  expect(jackdaw(["--version"])).toEqual({ status: 0, stdout: expect.stringContaining(`jackdaw: v${version}\n`), stderr: "" });
+  expect(jackdaw(["--version"])).toEqual({
+    status: 0,
+    stdout: expect.stringContaining(`jackdaw: v${version}\n`),
+    stderr: "",
+  });
 });
 
 test("the operator's help lists all of its flags", () => {
@@ -46,65 +72,105 @@ test.each([
   [["apply"], 'unknown command "apply"'],
   [["--token=secret", "plan"], 'the command must come before "--token"'],
 ])("%j says why it prints the usage", (args, why) => {
-  expect(jackdaw(args)).toEqual({ status: 2, stdout: "", stderr: expect.stringMatching(new RegExp(`^jackdaw: ${why}\nUsage: `)) });
+  expect(jackdaw(args)).toEqual({
+    status: 2,
+    stdout: "",
+    stderr: expect.stringMatching(new RegExp(`^jackdaw: ${why}\nUsage: `)),
+  });
 });
 
 test.each([
   [["pln"], 'unknown command "pln". Did you mean plan?'],
-  [["ceph", "status"], 'unknown command "ceph status". "jackdaw tools ceph …" runs Ceph\'s own program.'],
+  [
+    ["ceph", "status"],
+    'unknown command "ceph status". "jackdaw tools ceph …" runs Ceph\'s own program.',
+  ],
 ])("%j gets a suggestion", (args, sentence) => {
   expect(jackdaw(args)).toEqual({ status: 2, stdout: "", stderr: `jackdaw: ${sentence}\n` });
 });
 
 test("as a plugin of kubectl, the program calls itself so", async () => {
   await symlink("main.mjs", join(folder, "kubectl-jackdaw"));
-  const { stdout } = spawnSync(process.execPath, ["kubectl-jackdaw", "help", "plan"], { cwd: folder, env: {}, encoding: "utf8" });
+  const { stdout } = spawnSync(process.execPath, ["kubectl-jackdaw", "help", "plan"], {
+    cwd: folder,
+    env: {},
+    encoding: "utf8",
+  });
   expect(stdout).toMatch(/^Usage: kubectl jackdaw plan [^]*\n {2}kubectl jackdaw plan\n/);
 });
 
 test("an error of the plugin names its commands as the user types them", async () => {
   await symlink("main.mjs", join(folder, "kubectl-jackdaw-errors"));
-  const { stderr } = spawnSync(process.execPath, ["kubectl-jackdaw-errors", "tools"], { cwd: folder, env: {}, encoding: "utf8" });
-  expect(stderr).toMatch(/^jackdaw: a program is required.* as in "kubectl jackdaw tools ceph status"/);
+  const { stderr } = spawnSync(process.execPath, ["kubectl-jackdaw-errors", "tools"], {
+    cwd: folder,
+    env: {},
+    encoding: "utf8",
+  });
+  expect(stderr).toMatch(
+    /^jackdaw: a program is required.* as in "kubectl jackdaw tools ceph status"/,
+  );
 });
 
 test("shared flags may come before the command", () => {
-  expect(jackdaw(["-n", "storage", "manifests", "--image=a", "--no-csi"]).stdout).toContain("namespace: storage\n");
+  expect(jackdaw(["-n", "storage", "manifests", "--image=a", "--no-csi"]).stdout).toContain(
+    "namespace: storage\n",
+  );
 });
 
-test.each([[["operator"]], [["ceph", "operator"]]])("%j loads no library of the other commands", async (command) => {
-  const hook = `import { registerHooks } from "node:module";
+test.each([[["operator"]], [["ceph", "operator"]]])(
+  "%j loads no library of the other commands",
+  async (command) => {
+    const hook = `import { registerHooks } from "node:module";
     registerHooks({ resolve: (name, context, next) => (console.log(name), next(name, context)) });`;
-  await writeFile(join(folder, "hook.mjs"), hook);
+    await writeFile(join(folder, "hook.mjs"), hook);
 
-  const { stdout, stderr } = jackdaw([...command, "--log-level=debug"], { NODE_OPTIONS: "--import=./hook.mjs" });
+    const { stdout, stderr } = jackdaw([...command, "--log-level=debug"], {
+      NODE_OPTIONS: "--import=./hook.mjs",
+    });
 
-  expect(stderr).toContain("No kubeconfig found");
-  expect(stdout.split("\n")).toContain("prom-client");
-  expect(stdout.match(/^(?:commander|cli-table3|modern-tar|age-encryption|@marcbachmann)\b/gm)).toBeNull();
-});
+    expect(stderr).toContain("No kubeconfig found");
+    expect(stdout.split("\n")).toContain("prom-client");
+    expect(
+      stdout.match(/^(?:commander|cli-table3|modern-tar|age-encryption|@marcbachmann)\b/gm),
+    ).toBeNull();
+  },
+);
 
 test.each([
   [["crds", "--write"], "--write requires a value"],
-  [["crds", "--write", "missing/crds.yaml"], 'cannot write "missing/crds.yaml" (ENOENT); --write must name a file in a folder that exists'],
+  [
+    ["crds", "--write", "missing/crds.yaml"],
+    'cannot write "missing/crds.yaml" (ENOENT); --write must name a file in a folder that exists',
+  ],
   [["rights", "My NS"], 'the argument is "My NS"; it must be the name of one namespace'],
   [["manifests"], "--image is required"],
   [["plan", "-o"], '--output is ""; it must be text or json'],
   [["plan", "--ouput=secret"], 'unknown argument "--ouput". Did you mean --output?'],
-  [["plan", "--format"], 'unknown argument "--format"; the flags are --details, --output, --kubeconfig'],
+  [
+    ["plan", "--format"],
+    'unknown argument "--format"; the flags are --details, --output, --kubeconfig',
+  ],
   [["operator", "--token=secret"], 'unknown argument "--token"; the flags are --kubeconfig'],
 ])("%j fails with one line", (args, sentence) => {
   const { status, stdout, stderr } = jackdaw(args);
-  expect([status, stdout, stderr.trimEnd().split("\n")]).toEqual([1, "", [expect.stringContaining(`jackdaw: ${sentence}`)]]);
+  expect([status, stdout, stderr.trimEnd().split("\n")]).toEqual([
+    1,
+    "",
+    [expect.stringContaining(`jackdaw: ${sentence}`)],
+  ]);
 });
 
 test("crds --write=FILE writes the definitions", async () => {
   expect(jackdaw(["crds", "--write=crds.yaml"])).toEqual({ status: 0, stdout: "", stderr: "" });
-  expect(await readFile(join(folder, "crds.yaml"), "utf8")).toContain("name: cephclusters.ceph.rook.io");
+  expect(await readFile(join(folder, "crds.yaml"), "utf8")).toContain(
+    "name: cephclusters.ceph.rook.io",
+  );
 });
 
 test("manifests prints the files of manifests/", async () => {
-  const crds = await Promise.all(["csi-crds", "crds"].map((name) => readFile(join(top, `manifests/${name}.yaml`), "utf8")));
+  const crds = await Promise.all(
+    ["csi-crds", "crds"].map((name) => readFile(join(top, `manifests/${name}.yaml`), "utf8")),
+  );
   const { stdout } = jackdaw(["manifests", "--image", "example.com/jackdaw:1"]);
 
   expect(stdout.startsWith(crds.join("---\n"))).toBe(true);
@@ -113,7 +179,8 @@ test("manifests prints the files of manifests/", async () => {
 });
 
 /** `$0` is Node. */
-const inShell = (line: string) => promisify(execFile)("sh", ["-c", line, process.execPath], { cwd: folder });
+const inShell = (line: string) =>
+  promisify(execFile)("sh", ["-c", line, process.execPath], { cwd: folder });
 
 /** Starts an API server, and writes its kubeconfig `sim` with the context `a`. */
 async function serve(store: KubeStore, exec: SimExec): Promise<ApiServer> {
@@ -127,23 +194,42 @@ async function serve(store: KubeStore, exec: SimExec): Promise<ApiServer> {
 }
 
 test("with a cluster, the commands follow the user's flags, and end with their reader", async () => {
-  const { sim } = await createSettledWorld({ devices: { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] } });
+  const { sim } = await createSettledWorld({
+    devices: { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] },
+  });
   const metadata = { namespace: "rook-ceph", name: "rook-ceph-operator" };
-  const container = { name: "a", image: "jackdaw", readinessProbe: { httpGet: { path: "/readyz", port: 1 } } };
+  const container = {
+    name: "a",
+    image: "jackdaw",
+    readinessProbe: { httpGet: { path: "/readyz", port: 1 } },
+  };
   const spec = {
     replicas: 0,
     selector: { matchLabels: { a: "b" } },
     template: { metadata: { labels: { a: "b" } }, spec: { containers: [container] } },
   };
-  typedStore(sim.store).create(Deployment, { apiVersion: "apps/v1", kind: "Deployment", metadata, spec });
+  typedStore(sim.store).create(Deployment, {
+    apiVersion: "apps/v1",
+    kind: "Deployment",
+    metadata,
+    spec,
+  });
   const server = await serve(sim.store, () => Promise.resolve(1));
   const run = (line: string) => inShell(`"$0" main.mjs --kubeconfig sim --context a ${line}`);
 
-  const [check, disks, watch] = await Promise.all([run("check || true"), run("disks -n other || true"), run("status --watch | true")]);
+  const [check, disks, watch] = await Promise.all([
+    run("check || true"),
+    run("disks -n other || true"),
+    run("status --watch | true"),
+  ]);
   await server.close();
 
-  expect(check.stdout).toContain("kubectl --kubeconfig sim --context a -n rook-ceph scale deploy/rook-ceph-operator");
-  expect(disks.stderr).toBe("jackdaw: namespace other has no Ceph cluster with mons; choose another with -n\n");
+  expect(check.stdout).toContain(
+    "kubectl --kubeconfig sim --context a -n rook-ceph scale deploy/rook-ceph-operator",
+  );
+  expect(disks.stderr).toBe(
+    "jackdaw: namespace other has no Ceph cluster with mons; choose another with -n\n",
+  );
   expect(watch.stderr).toBe("");
 });
 
@@ -154,11 +240,17 @@ test("the operator names the server, and obeys Ctrl-C while it waits for the fir
   });
   await new Promise<void>((resolve) => silent.listen(0, "127.0.0.1", resolve));
   const server = `https://127.0.0.1:${(silent.address() as AddressInfo).port}`;
-  const kubeconfig = { clusters: [{ name: "a", cluster: { server } }], contexts: [{ name: "a", context: { cluster: "a" } }] };
+  const kubeconfig = {
+    clusters: [{ name: "a", cluster: { server } }],
+    contexts: [{ name: "a", context: { cluster: "a" } }],
+  };
   await writeFile(join(folder, "silent"), JSON.stringify(kubeconfig));
   const running = inShell('exec "$0" main.mjs operator --kubeconfig silent --context a');
 
-  expect(await running.finally(() => silent.close())).toEqual({ stdout: expect.stringContaining(server), stderr: "" });
+  expect(await running.finally(() => silent.close())).toEqual({
+    stdout: expect.stringContaining(server),
+    stderr: "",
+  });
 });
 
 test("the demo ends quietly if its reader stops early", async () => {
@@ -171,14 +263,17 @@ test("an output that cannot be written fails with one line", async () => {
 });
 
 test("a command that fails still prints all of its output to a slow reader", async () => {
-  const { sim } = await createSettledWorld({ devices: { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] } });
+  const { sim } = await createSettledWorld({
+    devices: { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] },
+  });
   const exec: SimExec = ({ stdout }) => {
     stdout(`first\n${"x".repeat(500_000)}`);
     return Promise.resolve(1);
   };
   const server = await serve(sim.store, exec);
   // the reader pauses after the first line, so that the pipe is full when the command ends
-  const line = '{ "$0" main.mjs tools --kubeconfig sim --context a ceph; echo $? >&2; } | { read -r first; sleep 1; wc -c; }';
+  const line =
+    '{ "$0" main.mjs tools --kubeconfig sim --context a ceph; echo $? >&2; } | { read -r first; sleep 1; wc -c; }';
 
   const { stdout, stderr } = await inShell(line);
   await server.close();
@@ -187,7 +282,11 @@ test("a command that fails still prints all of its output to a slow reader", asy
 });
 
 test("crds ends quietly if its reader stops early", () => {
-  const { stdout, stderr } = spawnSync("sh", ["-c", '"$0" main.mjs crds | head -c 1', process.execPath], { cwd: folder, encoding: "utf8" });
+  const { stdout, stderr } = spawnSync(
+    "sh",
+    ["-c", '"$0" main.mjs crds | head -c 1', process.execPath],
+    { cwd: folder, encoding: "utf8" },
+  );
   expect([stdout.length, stderr]).toEqual([1, ""]);
 });
 

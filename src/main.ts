@@ -2,7 +2,13 @@ import { basename } from "node:path";
 import { type Command, clusterFlags, type Io, outputFlag } from "./cli/command.ts";
 import { commands } from "./cli/commands.ts";
 import { printable } from "./cli/printable.ts";
-import { asksForHelp, quoteArgument, readFlags, SettingsError, UnknownArgumentError } from "./cli/read-flags.ts";
+import {
+  asksForHelp,
+  quoteArgument,
+  readFlags,
+  SettingsError,
+  UnknownArgumentError,
+} from "./cli/read-flags.ts";
 import { ConfigurationError, isKubeError } from "./kube/index.ts";
 
 const startedAs = basename(process.argv[1] ?? "");
@@ -10,44 +16,81 @@ const startedAs = basename(process.argv[1] ?? "");
 const program = startedAs.startsWith("kubectl-") ? "kubectl jackdaw" : "jackdaw";
 
 /** The commands that work with and without `ceph` before them: Rook's own Deployment starts the operator with `rook ceph operator`. */
-const afterCeph = ["operator", "plan", "recover", "osd", "demo", "crds", "manifests", "export-external", "rights", "init", "version"];
+const afterCeph = [
+  "operator",
+  "plan",
+  "recover",
+  "osd",
+  "demo",
+  "crds",
+  "manifests",
+  "export-external",
+  "rights",
+  "init",
+  "version",
+];
 
 /** Runs the command line; resolves to the exit code. */
 async function main(args: readonly string[]): Promise<number> {
-  const typed = startedAs.startsWith("kubectl_complete-") ? args : args[0] === "__complete" ? args.slice(1) : undefined;
-  if (typed !== undefined) return print((await import("./cli/completion.ts")).completionsOf(commands, typed));
+  const typed = startedAs.startsWith("kubectl_complete-")
+    ? args
+    : args[0] === "__complete"
+      ? args.slice(1)
+      : undefined;
+  if (typed !== undefined)
+    return print((await import("./cli/completion.ts")).completionsOf(commands, typed));
   // as with kubectl, the flags that many commands share may come first
-  const { operands } = readFlags({ flags: { ...clusterFlags, ...outputFlag }, passesOn: true }, args);
+  const { operands } = readFlags(
+    { flags: { ...clusterFlags, ...outputFlag }, passesOn: true },
+    args,
+  );
   const isHelp = operands[0] === "help";
   const words = inUsualForm(operands.slice(isHelp ? 1 : 0));
   // of two names that begin alike, the longer one counts
   const longestFirst = Object.entries<Command>(commands).sort(([a], [b]) => b.length - a.length);
-  const found = longestFirst.find(([name]) => name.split(" ").every((word, index) => words[index] === word));
-  if (found === undefined) return isHelp || asksForHelp({}, words) ? print(await help(undefined, process.stdout)) : refuse(words);
+  const found = longestFirst.find(([name]) =>
+    name.split(" ").every((word, index) => words[index] === word),
+  );
+  if (found === undefined)
+    return isHelp || asksForHelp({}, words)
+      ? print(await help(undefined, process.stdout))
+      : refuse(words);
   const [name, command] = found;
-  const rest = [...args.slice(0, args.length - operands.length), ...words.slice(name.split(" ").length)];
+  const rest = [
+    ...args.slice(0, args.length - operands.length),
+    ...words.slice(name.split(" ").length),
+  ];
   if (isHelp || asksForHelp(command, rest)) return print(await help(name, process.stdout));
   try {
     const code = await command.start(rest, io);
     // Node writes to a pipe in the background, and the exit after a failure would drop the rest; the operator must not wait for its reader
-    if (code === 1 && name !== "operator") await Promise.all([flushed(process.stdout), flushed(process.stderr)]);
+    if (code === 1 && name !== "operator")
+      await Promise.all([flushed(process.stdout), flushed(process.stderr)]);
     return code;
   } catch (error) {
     if (!(error instanceof UnknownArgumentError)) throw error;
     const suggestion = (await import("./cli/help.ts")).suggestionFor(error.argument, name);
-    throw suggestion === undefined ? error : new SettingsError(`unknown argument ${quoteArgument(error.argument)}. ${suggestion}`);
+    throw suggestion === undefined
+      ? error
+      : new SettingsError(`unknown argument ${quoteArgument(error.argument)}. ${suggestion}`);
   }
 }
 
 /** The arguments, with the command's name as `commands` has it. */
 function inUsualForm(args: readonly string[]): readonly string[] {
-  const words = args[0] === "ceph" && [...afterCeph, "--version"].includes(args[1] ?? "") ? args.slice(1) : args;
+  const words =
+    args[0] === "ceph" && [...afterCeph, "--version"].includes(args[1] ?? "")
+      ? args.slice(1)
+      : args;
   if (words[0] === "--version") return ["version"];
   return words[0] === "osd" ? ["ceph", ...words] : words;
 }
 
 async function help(name: string | undefined, stream: NodeJS.WriteStream): Promise<string> {
-  const [{ helpOf }, { screenOf }] = await Promise.all([import("./cli/help.ts"), import("./cli/terminal.ts")]);
+  const [{ helpOf }, { screenOf }] = await Promise.all([
+    import("./cli/help.ts"),
+    import("./cli/terminal.ts"),
+  ]);
   return helpOf(name, program, screenOf(stream, process.env));
 }
 
@@ -59,17 +102,26 @@ async function refuse([first, second, third = ""]: readonly string[]): Promise<n
     );
   const isOfCeph = first === "rbd" || (first === "ceph" && second !== undefined);
   // `status` alone is a command
-  const word = first !== "ceph" ? first : second !== undefined && Object.hasOwn(commands, second) ? `ceph ${second}` : second;
-  const similar = first === undefined ? undefined : (await import("./cli/help.ts")).suggestionFor(first);
+  const word =
+    first !== "ceph"
+      ? first
+      : second !== undefined && Object.hasOwn(commands, second)
+        ? `ceph ${second}`
+        : second;
+  const similar =
+    first === undefined ? undefined : (await import("./cli/help.ts")).suggestionFor(first);
   const suggestion = isOfCeph ? `"${program} tools ${first} …" runs Ceph's own program.` : similar;
-  const more = suggestion === undefined ? `\n${await help(undefined, process.stderr)}` : `. ${suggestion}\n`;
+  const more =
+    suggestion === undefined ? `\n${await help(undefined, process.stderr)}` : `. ${suggestion}\n`;
   process.stderr.write(`jackdaw: ${sayUnknown(word)}${more}`);
   return 2;
 }
 
 function sayUnknown(command: string | undefined): string {
   if (command === undefined) return "a command is required";
-  return command.startsWith("-") ? `the command must come before ${quoteArgument(command)}` : `unknown command ${quoteArgument(command)}`;
+  return command.startsWith("-")
+    ? `the command must come before ${quoteArgument(command)}`
+    : `unknown command ${quoteArgument(command)}`;
 }
 
 function print(text: string): number {
@@ -95,7 +147,8 @@ function unlessReaderLeft({ code }: NodeJS.ErrnoException): void {
 function untilStopped(also?: "unread"): AbortSignal {
   const stop = new AbortController();
   if (also === "unread") watchedOutput().once("error", (error) => stop.abort(error));
-  for (const signal of ["SIGTERM", "SIGINT"] as const) process.once(signal, () => stop.abort(new Error(`got ${signal}`)));
+  for (const signal of ["SIGTERM", "SIGINT"] as const)
+    process.once(signal, () => stop.abort(new Error(`got ${signal}`)));
   return stop.signal;
 }
 
@@ -122,7 +175,10 @@ const io: Io = {
 /** An error names commands as the user types them. */
 function asTyped(text: string): string {
   return text.replaceAll(
-    new RegExp(`(?<=^|[ "])(?<!kubectl |PACKAGE )jackdaw(?= (?:${Object.keys(commands).join("|")})\\b)`, "g"),
+    new RegExp(
+      `(?<=^|[ "])(?<!kubectl |PACKAGE )jackdaw(?= (?:${Object.keys(commands).join("|")})\\b)`,
+      "g",
+    ),
     program,
   );
 }

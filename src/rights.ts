@@ -16,20 +16,34 @@ const all = ["create", "delete", "get", "list", "patch", "watch"] as const;
 const finalizers: readonly string[] = operatorKinds
   .map(({ kind }) => kind)
   .filter(({ apiVersion }) => apiVersion === CephCluster.apiVersion)
-  .toSorted((a, b) => Number(b === CephCluster) - Number(a === CephCluster) || (a.kind < b.kind ? -1 : 1))
+  .toSorted(
+    (a, b) => Number(b === CephCluster) - Number(a === CephCluster) || (a.kind < b.kind ? -1 : 1),
+  )
   .map(({ plural }) => `${plural}/finalizers`);
 
 /** The operator's permissions in a namespace with a CephCluster. */
 const rights: readonly Right[] = [
-  { apiGroups: [""], resources: ["configmaps"], verbs: ["create", "get", "list", "patch", "watch"] },
+  {
+    apiGroups: [""],
+    resources: ["configmaps"],
+    verbs: ["create", "get", "list", "patch", "watch"],
+  },
   { apiGroups: [""], resources: ["secrets", "services"], verbs: all },
   { apiGroups: [""], resources: ["persistentvolumeclaims"], verbs: all },
   { apiGroups: [""], resources: ["pods"], verbs: ["create", "list", "patch", "watch"] },
   { apiGroups: [""], resources: ["events"], verbs: ["create", "get", "list", "patch"] },
   { apiGroups: ["apps"], resources: ["deployments"], verbs: all },
-  { apiGroups: ["batch"], resources: ["jobs"], verbs: ["create", "delete", "list", "patch", "watch"] },
+  {
+    apiGroups: ["batch"],
+    resources: ["jobs"],
+    verbs: ["create", "delete", "list", "patch", "watch"],
+  },
   { apiGroups: ["batch"], resources: ["cronjobs"], verbs: all },
-  { apiGroups: ["discovery.k8s.io"], resources: ["endpointslices"], verbs: ["create", "delete", "get", "list", "patch"] },
+  {
+    apiGroups: ["discovery.k8s.io"],
+    resources: ["endpointslices"],
+    verbs: ["create", "delete", "get", "list", "patch"],
+  },
   { apiGroups: ["policy"], resources: ["poddisruptionbudgets"], verbs: all },
   { apiGroups: ["monitoring.coreos.com"], resources: ["servicemonitors"], verbs: all },
   {
@@ -40,27 +54,51 @@ const rights: readonly Right[] = [
 ];
 
 /** The permissions of a Job that removes OSDs. */
-const purgeRights: readonly Right[] = [{ apiGroups: ["apps"], resources: ["deployments"], verbs: ["delete"] }];
+const purgeRights: readonly Right[] = [
+  { apiGroups: ["apps"], resources: ["deployments"], verbs: ["delete"] },
+];
 
 /** The permissions of the CronJobs that replace passphrases. No other Pod of their service account gets a token for the API server. */
-const rotationRights: readonly Right[] = [{ apiGroups: [""], resources: ["secrets"], verbs: ["get", "patch"] }];
+const rotationRights: readonly Right[] = [
+  { apiGroups: [""], resources: ["secrets"], verbs: ["get", "patch"] },
+];
 
 /** The service account of the Job that removes OSDs (manifests/osd-purge.yaml), and the name of its Role. */
 const purge = "rook-ceph-purge-osd";
 
 /** Service accounts of the Ceph Pods. */
-const accounts = ["rook-ceph-default", "rook-ceph-mgr", "rook-ceph-osd", "rook-ceph-cmd-reporter", purge] as const;
+const accounts = [
+  "rook-ceph-default",
+  "rook-ceph-mgr",
+  "rook-ceph-osd",
+  "rook-ceph-cmd-reporter",
+  purge,
+] as const;
 
 /** The name of the operator's Role and its binding. Rook has none of this name: a binding cannot change its role. */
 const roleName = "rook-ceph-operator";
 
 /** The objects that a namespace needs for a CephCluster: service accounts for the Ceph Pods, and the operator's permissions. */
 export function namespaceObjects(namespace: string, operatorNamespace: string): KubeObject[] {
-  const accountsOfPods = accounts.map((name) => ({ apiVersion: "v1", kind: "ServiceAccount", metadata: { name, namespace } }));
+  const accountsOfPods = accounts.map((name) => ({
+    apiVersion: "v1",
+    kind: "ServiceAccount",
+    metadata: { name, namespace },
+  }));
   return [
     ...accountsOfPods,
-    ...roleWithBinding({ namespace, name: roleName, rules: rights, account: { name: "rook-ceph-system", namespace: operatorNamespace } }),
-    ...roleWithBinding({ namespace, name: purge, rules: purgeRights, account: { name: purge, namespace } }),
+    ...roleWithBinding({
+      namespace,
+      name: roleName,
+      rules: rights,
+      account: { name: "rook-ceph-system", namespace: operatorNamespace },
+    }),
+    ...roleWithBinding({
+      namespace,
+      name: purge,
+      rules: purgeRights,
+      account: { name: purge, namespace },
+    }),
     ...roleWithBinding({
       namespace,
       name: "rook-ceph-osd-key-rotation",
@@ -84,7 +122,8 @@ export function roleWithBinding({
   readonly rules: readonly Right[];
   readonly account: { readonly name: string; readonly namespace: string };
 }): KubeObject[] {
-  const [kind, metadata] = namespace === undefined ? ["ClusterRole", { name }] : ["Role", { name, namespace }];
+  const [kind, metadata] =
+    namespace === undefined ? ["ClusterRole", { name }] : ["Role", { name, namespace }];
   const role = { apiVersion: `${api}/v1`, kind, metadata, rules };
   const binding = {
     apiVersion: `${api}/v1`,

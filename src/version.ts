@@ -5,7 +5,10 @@ export const version: string = manifest.version;
 
 /** The web address of this version's files. Undefined outside a published release: only tools/release names the repository. */
 export function sourcesAddress(): string | undefined {
-  return (manifest as { readonly repository?: string }).repository?.replace(/^git\+(.+)\.git$/, `$1/blob/v${version}`);
+  return (manifest as { readonly repository?: string }).repository?.replace(
+    /^git\+(.+)\.git$/,
+    `$1/blob/v${version}`,
+  );
 }
 
 /** tools/build.mjs replaces these names. */

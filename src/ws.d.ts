@@ -15,7 +15,12 @@ declare module "ws" {
     constructor(
       url: string,
       protocols: readonly string[],
-      options: { agent: Agent; headers: OutgoingHttpHeaders; handshakeTimeout: number; perMessageDeflate: boolean },
+      options: {
+        agent: Agent;
+        headers: OutgoingHttpHeaders;
+        handshakeTimeout: number;
+        perMessageDeflate: boolean;
+      },
     );
     readonly protocol: string;
     /** Calls `sent` once the kernel has the message, or with the reason why it never will. */
@@ -33,6 +38,11 @@ declare module "ws" {
 
   export class WebSocketServer {
     constructor(options: { noServer: true; handleProtocols: () => string });
-    handleUpgrade(request: IncomingMessage, connection: Duplex, head: Buffer, done: (socket: WebSocket) => void): void;
+    handleUpgrade(
+      request: IncomingMessage,
+      connection: Duplex,
+      head: Buffer,
+      done: (socket: WebSocket) => void,
+    ): void;
   }
 }

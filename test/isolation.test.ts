@@ -4,13 +4,23 @@ import type { CephCommand, CephCommandOptions } from "../src/ceph/ceph.ts";
 import { CephError } from "../src/ceph/ceph-error.ts";
 import { Deployment } from "../src/kube/kinds.ts";
 import { makeCephNamespace } from "../src/simceph/sim-cluster.ts";
-import { type CrashWorld, type CrashWorldState, clusterOf, createCrashWorld } from "./crash/crash-world.ts";
+import {
+  type CrashWorld,
+  type CrashWorldState,
+  clusterOf,
+  createCrashWorld,
+} from "./crash/crash-world.ts";
 import { giveHomeRights } from "./support/give-rights.ts";
 
 /** How long a pass over one cluster may wait because of others, in milliseconds. */
 const longestMs = 5000;
 
-const small: CephClusterSpec = { mon: { count: 1 }, mgr: { count: 1 }, storage: {}, crashCollector: { disable: true } };
+const small: CephClusterSpec = {
+  mon: { count: 1 },
+  mgr: { count: 1 },
+  storage: {},
+  crashCollector: { disable: true },
+};
 
 /** Ready clusters, by the number of those that will break. */
 const ready = new Map<number, Promise<CrashWorldState>>();
@@ -28,13 +38,19 @@ async function makeReady(names: readonly string[]): Promise<CrashWorldState> {
   }
   expect(await world.settle(20_000)).toBe(true);
   for (const name of names)
-    expect(world.user.get(CephCluster, { namespace: name, name })?.status?.message).toMatch(/^Cluster created successfully/);
+    expect(world.user.get(CephCluster, { namespace: name, name })?.status?.message).toMatch(
+      /^Cluster created successfully/,
+    );
   world.stopOperators();
   return world.save();
 }
 
 /** What each Ceph of the broken clusters does with a command. */
-type Fault = (command: CephCommand, options: CephCommandOptions, world: CrashWorld) => Promise<void>;
+type Fault = (
+  command: CephCommand,
+  options: CephCommandOptions,
+  world: CrashWorld,
+) => Promise<void>;
 
 const hang: Fault = async (command, { timeoutMs = 15_000 }, world) => {
   await world.clock.sleep(timeoutMs);
@@ -47,7 +63,10 @@ const faults: readonly (readonly [string, Fault])[] = [
     "tells its status and answers nothing else",
     async (command, ...more) => (command.prefix === "status" ? undefined : hang(command, ...more)),
   ],
-  ["fails whatever it is asked", (command) => Promise.reject(new CephError("EIO", command.prefix, "disk I/O error"))],
+  [
+    "fails whatever it is asked",
+    (command) => Promise.reject(new CephError("EIO", command.prefix, "disk I/O error")),
+  ],
 ];
 
 describe("a cluster beside broken ones", () => {
@@ -74,7 +93,10 @@ describe("a cluster beside broken ones", () => {
   function edit(name: string, memory: string): void {
     const cluster = world.user.get(CephCluster, { namespace: name, name });
     if (cluster !== undefined)
-      world.user.change(CephCluster, cluster, (c) => ({ ...c, spec: { ...c.spec, resources: { mgr: { requests: { memory } } } } }));
+      world.user.change(CephCluster, cluster, (c) => ({
+        ...c,
+        spec: { ...c.spec, resources: { mgr: { requests: { memory } } } },
+      }));
   }
 
   /** Milliseconds from an edit of the healthy one to what follows from it. */
@@ -82,25 +104,24 @@ describe("a cluster beside broken ones", () => {
     const began = world.clock.now();
     edit("healthy", memory);
     const isDone = () =>
-      world.user.get(Deployment, { namespace: "healthy", name: "rook-ceph-mgr-a" })?.spec?.template.spec?.containers[0]?.resources
-        ?.requests?.["memory"] === memory;
+      world.user.get(Deployment, { namespace: "healthy", name: "rook-ceph-mgr-a" })?.spec?.template
+        .spec?.containers[0]?.resources?.requests?.["memory"] === memory;
     while (!isDone() && world.clock.now() - began < 60_000) await world.clock.advance(100);
     return world.clock.now() - began;
   }
 
-  test.each(faults.flatMap(([name, fault]) => [1, 20].map((count) => [name, count, fault] as const)))(
-    "goes on where a Ceph %s, and so do %i of them",
-    async (_name, count, fault) => {
-      await breakOthers(count, fault);
+  test.each(
+    faults.flatMap(([name, fault]) => [1, 20].map((count) => [name, count, fault] as const)),
+  )("goes on where a Ceph %s, and so do %i of them", async (_name, count, fault) => {
+    await breakOthers(count, fault);
 
-      const reactions: number[] = [];
-      for (let turn = 1; turn <= 10; turn += 1) {
-        reactions.push(await reactionMs(`${turn}Mi`));
-        // not in step with anybody's timer
-        await world.clock.advance(3700);
-      }
+    const reactions: number[] = [];
+    for (let turn = 1; turn <= 10; turn += 1) {
+      reactions.push(await reactionMs(`${turn}Mi`));
+      // not in step with anybody's timer
+      await world.clock.advance(3700);
+    }
 
-      expect(Math.max(...reactions)).toBeLessThan(longestMs);
-    },
-  );
+    expect(Math.max(...reactions)).toBeLessThan(longestMs);
+  });
 });

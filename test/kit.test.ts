@@ -26,16 +26,32 @@ import { createFakeKube, createVirtualClock } from "../src/simkube/index.ts";
 interface Greeting extends KubeObject {
   spec: { text: string };
 }
-const Greeting = defineKind<Greeting>({ apiVersion: "example.org/v1", kind: "Greeting", plural: "greetings", namespaced: true });
+const Greeting = defineKind<Greeting>({
+  apiVersion: "example.org/v1",
+  kind: "Greeting",
+  plural: "greetings",
+  namespaced: true,
+});
 
 const createGreeter = (kube: Kube): Reconciler => ({
   reconcile: async (request) => {
     const greeting = await kube.get(Greeting, request);
     if (greeting === undefined) return {};
     const { name = "", namespace = "", uid = "" } = greeting.metadata;
-    const owner = { apiVersion: Greeting.apiVersion, kind: Greeting.kind, name, uid, controller: true };
+    const owner = {
+      apiVersion: Greeting.apiVersion,
+      kind: Greeting.kind,
+      name,
+      uid,
+      controller: true,
+    };
     const metadata = { name, namespace, ownerReferences: [owner] };
-    const wanted: ConfigMap = { apiVersion: "v1", kind: "ConfigMap", metadata, data: { text: greeting.spec.text } };
+    const wanted: ConfigMap = {
+      apiVersion: "v1",
+      kind: "ConfigMap",
+      metadata,
+      data: { text: greeting.spec.text },
+    };
     await applyWhenDifferent(kube, ConfigMap, wanted, { fieldManager: "greeter" });
     return {};
   },
@@ -47,10 +63,23 @@ function runGreeter(kube: Kube, clock: Clock, registry: Registry, stop: AbortSig
   const common = { clock, log: silentLogger, random: Math.random };
   const kinds = [{ kind: Greeting }, { kind: ConfigMap }];
   // the cache reports changes to the controller, and the controller reads from the cache: the cache finds it in this array, which is filled below
-  const cache = createCachedKube({ ...common, kube, kinds, onChange: (kind, change) => controllers[0]?.onChange(kind, change) });
+  const cache = createCachedKube({
+    ...common,
+    kube,
+    kinds,
+    onChange: (kind, change) => controllers[0]?.onChange(kind, change),
+  });
   const metrics = createRuntimeMetrics(registry);
   const triggers = [triggerSelf(Greeting), triggerOwner(ConfigMap, Greeting)];
-  controllers.push(createController({ ...common, name: "greeter", reconciler: createGreeter(cache), triggers, metrics }));
+  controllers.push(
+    createController({
+      ...common,
+      name: "greeter",
+      reconciler: createGreeter(cache),
+      triggers,
+      metrics,
+    }),
+  );
   return createManager({ ...common, caches: [cache], controllers }).run(stop);
 }
 
@@ -59,7 +88,10 @@ test("the controller creates the ConfigMap, restores it after a change, and writ
   const kube = createFakeKube({ now: () => clock.now() });
   const registry = new Registry();
   const passes = async () =>
-    (await registry.getSingleMetric("controller_runtime_reconcile_total")?.get())?.values.reduce((sum, { value }) => sum + value, 0);
+    (await registry.getSingleMetric("controller_runtime_reconcile_total")?.get())?.values.reduce(
+      (sum, { value }) => sum + value,
+      0,
+    );
   const stop = new AbortController();
   const end = runGreeter(kube, clock, registry, stop.signal);
 

@@ -4,7 +4,9 @@ import { cutPower, live, monsOf, restorePower, startWith } from "./support/mon-w
 import { createTestWorld } from "./support/test-world.ts";
 
 test("docs/operating.md: a cluster whose identity was lost works again with the saved Secret", async () => {
-  const world = await createTestWorld({ devices: { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] } });
+  const world = await createTestWorld({
+    devices: { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] },
+  });
   await world.settle();
   const key = { namespace: "rook-ceph", name: "rook-ceph-mon" };
   const { apiVersion, kind, type, data } = (await world.kube.get(Secret, key)) ?? {};
@@ -13,12 +15,17 @@ test("docs/operating.md: a cluster whose identity was lost works again with the 
   await world.kube.mergePatch(Secret, key, { metadata: { finalizers: null } });
   await world.kube.delete(Secret, key);
   await world.settle();
-  expect(await world.condition("Ready")).toMatchObject({ status: "False", reason: "IdentityMissing" });
+  expect(await world.condition("Ready")).toMatchObject({
+    status: "False",
+    reason: "IdentityMissing",
+  });
 
   await world.kube.create(Secret, saved);
   await world.settle();
   expect(await world.condition("Ready")).toMatchObject({ status: "True" });
-  expect((await world.kube.get(Secret, key))?.metadata.finalizers).toEqual(["ceph.rook.io/disaster-protection"]);
+  expect((await world.kube.get(Secret, key))?.metadata.finalizers).toEqual([
+    "ceph.rook.io/disaster-protection",
+  ]);
 });
 
 test("docs/shutdown.md: a node that comes back 20 minutes after a power cut has lost its mon, and its OSD is out", async () => {
@@ -30,5 +37,9 @@ test("docs/shutdown.md: a node that comes back 20 minutes after a power cut has 
   await live(world, 1200);
 
   expect(await monsOf(world)).toMatchObject({ monmap: "acd" });
-  expect([...(world.ceph.state()?.osds.values() ?? [])].map((osd) => osd.in)).toEqual([true, false, true]);
+  expect([...(world.ceph.state()?.osds.values() ?? [])].map((osd) => osd.in)).toEqual([
+    true,
+    false,
+    true,
+  ]);
 });

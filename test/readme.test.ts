@@ -5,7 +5,9 @@ import { type CommandBlock, commandBlocks } from "./support/command-blocks.ts";
 const textOf = (path: string) => readFileSync(new URL(`../${path}`, import.meta.url), "utf8");
 
 test("README.md shows lines of the real reconcile, and a test that is compiled and run", () => {
-  const [excerpt = "", ...tests] = [...textOf("README.md").matchAll(/^```ts\n([\s\S]*?)^```$/gm)].map(([, code]) => code);
+  const [excerpt = "", ...tests] = [
+    ...textOf("README.md").matchAll(/^```ts\n([\s\S]*?)^```$/gm),
+  ].map(([, code]) => code);
   const reconcile = textOf("src/kinds/ceph-cluster/reconcile.ts").replaceAll(/^ +/gm, "");
 
   expect(excerpt.split("// …\n").filter((piece) => !reconcile.includes(piece))).toEqual([]);
@@ -13,8 +15,11 @@ test("README.md shows lines of the real reconcile, and a test that is compiled a
 });
 
 test("README.md deploys with commands of the quick start, which the end-to-end tests run", () => {
-  const linesOf = (blocks: readonly CommandBlock[]) => blocks.flatMap(({ commands }) => commands.split("\n"));
-  const short = linesOf(commandBlocks("README.md").filter(({ section }) => section === "Deploy it"));
+  const linesOf = (blocks: readonly CommandBlock[]) =>
+    blocks.flatMap(({ commands }) => commands.split("\n"));
+  const short = linesOf(
+    commandBlocks("README.md").filter(({ section }) => section === "Deploy it"),
+  );
 
   expect(short).not.toEqual([]);
   expect(linesOf(commandBlocks("docs/quick-start.md"))).toEqual(expect.arrayContaining(short));

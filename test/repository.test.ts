@@ -10,8 +10,16 @@ import { testedCommands } from "./support/tested-commands.ts";
 
 const top = new URL("..", import.meta.url).pathname;
 const textOf = (path: string) => readFileSync(join(top, path), "utf8");
-const docs = readdirSync(join(top, "docs"), { recursive: true, encoding: "utf8" }).filter((name) => name.endsWith(".md"));
-const topPages = ["README.md", "CONTRIBUTING.md", "CHANGELOG.md", ".github/SECURITY.md", ".github/CODE_OF_CONDUCT.md"];
+const docs = readdirSync(join(top, "docs"), { recursive: true, encoding: "utf8" }).filter((name) =>
+  name.endsWith(".md"),
+);
+const topPages = [
+  "README.md",
+  "CONTRIBUTING.md",
+  "CHANGELOG.md",
+  ".github/SECURITY.md",
+  ".github/CODE_OF_CONDUCT.md",
+];
 const pages = [...topPages, "test/cluster/README.md", ...docs.map((name) => join("docs", name))];
 
 interface Workflow {
@@ -23,7 +31,9 @@ describe("what a visitor and a tool read of the repository", () => {
     expect(version).toBe((JSON.parse(textOf("package.json")) as { version: string }).version);
 
     const named = pages.flatMap((page) =>
-      [...textOf(page).matchAll(/(?:jackdaw:|image\.tag=|newTag: )(\d+\.\d+\.\d+)/g)].map(([, tag = ""]) => ({ page, tag })),
+      [...textOf(page).matchAll(/(?:jackdaw:|image\.tag=|newTag: )(\d+\.\d+\.\d+)/g)].map(
+        ([, tag = ""]) => ({ page, tag }),
+      ),
     );
 
     expect(named.filter(({ tag }) => tag !== version)).toEqual([]);
@@ -31,7 +41,8 @@ describe("what a visitor and a tool read of the repository", () => {
 
   test("the badges name the license of package.json and the Kubernetes of the test cluster", () => {
     const { license } = JSON.parse(textOf("package.json")) as { license: string };
-    const [, kubernetes = "no version"] = /k8s\.io\/kubernetes v(\d+\.\d+)/.exec(textOf("test/cluster/kube/go.mod")) ?? [];
+    const [, kubernetes = "no version"] =
+      /k8s\.io\/kubernetes v(\d+\.\d+)/.exec(textOf("test/cluster/kube/go.mod")) ?? [];
 
     expect(textOf("README.md")).toContain(`/badge/license-${license.replace("-", "--")}-`);
     expect(textOf("README.md")).toContain(`_to_${kubernetes}-`);
@@ -50,16 +61,26 @@ describe("what a visitor and a tool read of the repository", () => {
   });
 
   test("`make` lists every command", () => {
-    const listed = execFileSync("make", ["--silent", "--directory", top], { encoding: "utf8" }).matchAll(/^ {2}make (\S+)/gm);
+    const listed = execFileSync("make", ["--silent", "--directory", top], {
+      encoding: "utf8",
+    }).matchAll(/^ {2}make (\S+)/gm);
 
-    expect([...listed].map(([, name]) => name)).toEqual([...textOf("Makefile").matchAll(/^\.PHONY: (\S+)$/gm)].map(([, name]) => name));
+    expect([...listed].map(([, name]) => name)).toEqual(
+      [...textOf("Makefile").matchAll(/^\.PHONY: (\S+)$/gm)].map(([, name]) => name),
+    );
   });
 
   test("updates of dependencies are proposed for every Go module", () => {
-    const { updates } = parse(textOf(".github/dependabot.yml")) as { updates: readonly { readonly directories?: readonly string[] }[] };
-    const modules = readdirSync(join(top, "test/cluster")).filter((name) => isThere(`test/cluster/${name}/go.mod`));
+    const { updates } = parse(textOf(".github/dependabot.yml")) as {
+      updates: readonly { readonly directories?: readonly string[] }[];
+    };
+    const modules = readdirSync(join(top, "test/cluster")).filter((name) =>
+      isThere(`test/cluster/${name}/go.mod`),
+    );
 
-    expect(updates.flatMap(({ directories = [] }) => directories).sort()).toEqual(modules.map((name) => `/test/cluster/${name}`).sort());
+    expect(updates.flatMap(({ directories = [] }) => directories).sort()).toEqual(
+      modules.map((name) => `/test/cluster/${name}`).sort(),
+    );
   });
 });
 
@@ -80,7 +101,9 @@ const withoutCode = (text: string) => text.replaceAll(/^ *```[\s\S]*?^ *```$/gm,
 
 /** Relative links of a page that lead to no file or no heading. */
 function brokenLinks(page: string): string[] {
-  const links = [...withoutCode(textOf(page)).matchAll(/\]\(([^)\s]+)\)/g)].map(([, link = ""]) => link);
+  const links = [...withoutCode(textOf(page)).matchAll(/\]\(([^)\s]+)\)/g)].map(
+    ([, link = ""]) => link,
+  );
   return links.filter((link) => !/^\w+:/.test(link) && !leadsSomewhere(page, link));
 }
 
@@ -94,17 +117,26 @@ const isThere = (path: string) => existsSync(join(top, path));
 
 describe("the pages", () => {
   test("have no broken relative links", () => {
-    expect(pages.flatMap((page) => brokenLinks(page).map((link) => `${page}: ${link}`))).toEqual([]);
+    expect(pages.flatMap((page) => brokenLinks(page).map((link) => `${page}: ${link}`))).toEqual(
+      [],
+    );
   });
 
   test("name only files and make targets that exist", () => {
-    const targets = new Set([...textOf("Makefile").matchAll(/^([-a-z0-9]+):/gm)].map(([, target]) => target));
+    const targets = new Set(
+      [...textOf("Makefile").matchAll(/^([-a-z0-9]+):/gm)].map(([, target]) => target),
+    );
     const missing = pages.flatMap((page) => {
-      const paths = [...textOf(page).matchAll(/(?<![\w./-])(?:src|test|manifests|docs)\/[\w./-]+\.\w+/g)].map(([path]) => path);
-      const made = [...textOf(page).matchAll(/(?:^|`)make ([-a-z0-9]+)/gm)].map(([, target = ""]) => target);
-      return [...paths.filter((path) => !isThere(path)), ...made.filter((target) => !targets.has(target))].map(
-        (each) => `${page}: ${each}`,
+      const paths = [
+        ...textOf(page).matchAll(/(?<![\w./-])(?:src|test|manifests|docs)\/[\w./-]+\.\w+/g),
+      ].map(([path]) => path);
+      const made = [...textOf(page).matchAll(/(?:^|`)make ([-a-z0-9]+)/gm)].map(
+        ([, target = ""]) => target,
       );
+      return [
+        ...paths.filter((path) => !isThere(path)),
+        ...made.filter((target) => !targets.has(target)),
+      ].map((each) => `${page}: ${each}`);
     });
 
     expect(missing).toEqual([]);
@@ -115,7 +147,9 @@ describe("the pages", () => {
     const isOwn = (line: string) => /^(?:make|\.\/|export )/.test(line);
     const unread = Object.entries(testedCommands).flatMap(([page, tests]) =>
       Object.entries(tests).flatMap(([section, test]) => {
-        const lines = commandBlocks(page).flatMap((block) => (block.section === section ? block.commands.trimEnd().split("\n") : []));
+        const lines = commandBlocks(page).flatMap((block) =>
+          block.section === section ? block.commands.trimEnd().split("\n") : [],
+        );
         const isRead = textOf(test).includes(`"${page}"`) && textOf(test).includes(`"${section}"`);
         return lines.length > 0 && (isRead || lines.every(isOwn)) ? [] : `${page}: ${section}`;
       }),
@@ -128,9 +162,12 @@ describe("the pages", () => {
     const [build = "", deploy = ""] = commandBlocks("README.md")
       .filter(({ section }) => section === "Deploy it")
       .map(({ commands }) => commands);
-    const [, built, pushed] = /^docker build --platform \S+ -t (\S+) \. && docker push (\S+)$/m.exec(build) ?? [];
+    const [, built, pushed] =
+      /^docker build --platform \S+ -t (\S+) \. && docker push (\S+)$/m.exec(build) ?? [];
     const dockerfile = textOf("Dockerfile");
-    const copied = [...dockerfile.matchAll(/^COPY (?!--from)(?:--\S+ )?(.+) \S+$/gm)].flatMap(([, paths = ""]) => paths.split(" "));
+    const copied = [...dockerfile.matchAll(/^COPY (?!--from)(?:--\S+ )?(.+) \S+$/gm)].flatMap(
+      ([, paths = ""]) => paths.split(" "),
+    );
     const ignored = textOf(".dockerignore").split("\n");
 
     expect(pushed).toBe(built);
@@ -139,15 +176,20 @@ describe("the pages", () => {
     // with a default value, an image for arm64 would contain libraries for amd64
     expect(dockerfile).toMatch(/^ARG TARGETARCH$/m);
     expect(dockerfile).toContain(`FROM node:${textOf(".node-version").trim()}-`);
-    expect(textOf("manifests/cluster.yaml")).toContain(`image: ${/^FROM (quay\S+)$/m.exec(dockerfile)?.[1] ?? "no Ceph"}\n`);
+    expect(textOf("manifests/cluster.yaml")).toContain(
+      `image: ${/^FROM (quay\S+)$/m.exec(dockerfile)?.[1] ?? "no Ceph"}\n`,
+    );
   });
 
   test("replace the image that manifests/operator.yaml names", () => {
     for (const page of ["docs/moving-from-rook.md", "docs/operating.md"]) {
       const [, replaced = "no image"] = /sed 's\|([^|]+)\|image: REGISTRY/.exec(textOf(page)) ?? [];
-      expect(textOf("manifests/operator.yaml").match(new RegExp(replaced, "g"))).toEqual(["image: jackdaw/operator:dev"]);
+      expect(textOf("manifests/operator.yaml").match(new RegExp(replaced, "g"))).toEqual([
+        "image: jackdaw/operator:dev",
+      ]);
     }
-    const [, renamed = "no image"] = /\{ name: (\S+), newName:/.exec(textOf("docs/install.md")) ?? [];
+    const [, renamed = "no image"] =
+      /\{ name: (\S+), newName:/.exec(textOf("docs/install.md")) ?? [];
     expect(textOf("manifests/operator.yaml")).toContain(`image: ${renamed}:`);
   });
 
@@ -161,7 +203,14 @@ describe("the pages", () => {
 
   test("that the messages, alerts, help, manifests and charts of a release name exist", () => {
     // users of those releases read these addresses, whatever today's code prints
-    const printed = ["reference", "reference/rights", "reference/settings", "charts", "external-clusters", "keys"];
+    const printed = [
+      "reference",
+      "reference/rights",
+      "reference/settings",
+      "charts",
+      "external-clusters",
+      "keys",
+    ];
     const inComments = [
       "fields",
       "install",
@@ -179,20 +228,29 @@ describe("the pages", () => {
 
   test("that the code, the manifests and the charts name exist", () => {
     const files = ["src", "manifests", "charts"].flatMap((folder) =>
-      readdirSync(join(top, folder), { recursive: true, encoding: "utf8" }).map((name) => join(folder, name)),
+      readdirSync(join(top, folder), { recursive: true, encoding: "utf8" }).map((name) =>
+        join(folder, name),
+      ),
     );
     const named = files
       .filter((file) => /\.(?:ts|py|sh|yaml|tpl|txt)$/.test(file))
-      .flatMap((file) => [...textOf(file).matchAll(/\bdocs\/[\w/-]+\.md/g)].map(([page]) => ({ file, page })));
+      .flatMap((file) =>
+        [...textOf(file).matchAll(/\bdocs\/[\w/-]+\.md/g)].map(([page]) => ({ file, page })),
+      );
 
-    expect(named).toContainEqual({ file: "src/cli/commands.ts", page: "docs/reference/settings.md" });
+    expect(named).toContainEqual({
+      file: "src/cli/commands.ts",
+      page: "docs/reference/settings.md",
+    });
     expect(named.filter(({ page }) => !isThere(page))).toEqual([]);
   });
 
   test("of the reference are up to date; `make manifests` writes them", async () => {
     const generated = await referencePages();
 
-    expect(Object.keys(generated).sort()).toEqual(pages.filter((page) => page.startsWith("docs/reference")).sort());
+    expect(Object.keys(generated).sort()).toEqual(
+      pages.filter((page) => page.startsWith("docs/reference")).sort(),
+    );
     for (const [page, text] of Object.entries(generated)) expect(textOf(page)).toBe(text);
   });
 });

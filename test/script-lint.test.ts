@@ -40,7 +40,11 @@ const exempt: readonly string[] = [
   "test/support/prepare-on-tree.py",
 ];
 
-const files = execFileSync("git", ["ls-files", "--cached", "--others", "--exclude-standard", "-z"], { encoding: "utf8" })
+const files = execFileSync(
+  "git",
+  ["ls-files", "--cached", "--others", "--exclude-standard", "-z"],
+  { encoding: "utf8" },
+)
   .split("\0")
   .filter((file) => /(?:\.py|\.sh|(?:^|\/)[^./]+)$/.test(file) && existsSync(file));
 const scripts = (ending: string, firstLine: RegExp) =>
@@ -52,11 +56,14 @@ const isChecked = (file: string) => !exempt.includes(file);
 /** What a checker reports, or "" if all is well. */
 function report(program: string, options: readonly string[], paths: readonly string[]): string {
   if (paths.length === 0) return "";
-  const { status, stdout, stderr } = spawnSync(program, [...options, ...paths], { encoding: "utf8" });
+  const { status, stdout, stderr } = spawnSync(program, [...options, ...paths], {
+    encoding: "utf8",
+  });
   return status === 0 ? "" : `${program} exited with ${status}\n${stdout}${stderr}`;
 }
 
-const isInstalled = (program: string) => spawnSync("sh", ["-c", 'command -v "$0"', program]).status === 0;
+const isInstalled = (program: string) =>
+  spawnSync("sh", ["-c", 'command -v "$0"', program]).status === 0;
 const testWith = (program: string) => (isInstalled(program) ? test : test.skip); // the checkers are optional programs; `.ci/run` installs them
 
 test("every exempt script exists", () => {
@@ -75,7 +82,13 @@ testWith("mypy")(
   "Python passes mypy",
   () => {
     // Ceph's modules have no types, nor have the exempt ones
-    const options = ["--strict", "--ignore-missing-imports", "--follow-imports=silent", "--allow-untyped-calls", "--cache-dir=build/mypy"];
+    const options = [
+      "--strict",
+      "--ignore-missing-imports",
+      "--follow-imports=silent",
+      "--allow-untyped-calls",
+      "--cache-dir=build/mypy",
+    ];
 
     expect(report("mypy", options, python.filter(isChecked))).toBe("");
   },
@@ -88,5 +101,7 @@ testWith("shellcheck")("shell passes shellcheck", () => {
   const embedded = checked.filter((file) => !readFileSync(file, "utf8").startsWith("#!"));
   const standalone = checked.filter((file) => !embedded.includes(file));
 
-  expect(report("shellcheck", ["--shell=bash"], embedded) + report("shellcheck", [], standalone)).toBe("");
+  expect(
+    report("shellcheck", ["--shell=bash"], embedded) + report("shellcheck", [], standalone),
+  ).toBe("");
 });

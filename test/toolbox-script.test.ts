@@ -7,7 +7,8 @@ import { afterEach, beforeEach, expect, test } from "@jest/globals";
 let root: string;
 beforeEach(() => {
   root = mkdtempSync(join(tmpdir(), "toolbox-"));
-  for (const folder of ["etc/ceph", "etc/rook", "var/lib/rook-ceph-mon"]) mkdirSync(join(root, folder), { recursive: true });
+  for (const folder of ["etc/ceph", "etc/rook", "var/lib/rook-ceph-mon"])
+    mkdirSync(join(root, folder), { recursive: true });
   writeFileSync(join(root, "etc/rook/mon-endpoints"), "a=10.96.0.1:6789,b=10.96.0.2:6789");
 });
 afterEach(() => rmSync(root, { recursive: true }));
@@ -16,9 +17,20 @@ const textOf = (path: string) => readFileSync(join(root, path), "utf8");
 
 /** Runs image/toolbox.sh as Rook's toolbox-job.yaml does, with a folder instead of the machine's root. */
 function writeOnce() {
-  const script = readFileSync("image/toolbox.sh", "utf8").replaceAll(/(?<=[\s"'(])\/(?=(?:etc|var)\/)/g, `${root}/`);
-  const env = { ...process.env, ROOK_CEPH_USERNAME: "client.admin", ROOK_CEPH_SECRET: "key-of-the-job" };
-  return spawnSync("bash", ["-c", script, "toolbox.sh", "--skip-watch"], { env, encoding: "utf8", timeout: 9000 });
+  const script = readFileSync("image/toolbox.sh", "utf8").replaceAll(
+    /(?<=[\s"'(])\/(?=(?:etc|var)\/)/g,
+    `${root}/`,
+  );
+  const env = {
+    ...process.env,
+    ROOK_CEPH_USERNAME: "client.admin",
+    ROOK_CEPH_SECRET: "key-of-the-job",
+  };
+  return spawnSync("bash", ["-c", script, "toolbox.sh", "--skip-watch"], {
+    env,
+    encoding: "utf8",
+    timeout: 9000,
+  });
 }
 
 test("toolbox.sh --skip-watch writes what a client needs, and ends", () => {

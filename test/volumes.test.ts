@@ -17,11 +17,14 @@ interface Example {
   readonly spec: { readonly dataPools?: readonly { readonly name: string }[] };
 }
 
-const documentsOf = <T>(file: string): T[] => parseAllDocuments(readFileSync(file, "utf8")).map((document) => document.toJS() as T);
+const documentsOf = <T>(file: string): T[] =>
+  parseAllDocuments(readFileSync(file, "utf8")).map((document) => document.toJS() as T);
 
 /** Files with classes, and the namespace of their cluster. Those of Rook's chart are what it creates. */
 const files: readonly (readonly [file: string, namespace: string])[] = [
-  ...readdirSync("manifests/volumes").map((file) => [`manifests/volumes/${file}`, "rook-ceph"] as const),
+  ...readdirSync("manifests/volumes").map(
+    (file) => [`manifests/volumes/${file}`, "rook-ceph"] as const,
+  ),
   ["manifests/snapshot-classes.yaml", "rook-ceph"],
   ["test/charts/expected/defaults.yaml", "rook-ceph"],
   ["test/charts/expected/all-values.yaml", "storage"],
@@ -30,7 +33,8 @@ const files: readonly (readonly [file: string, namespace: string])[] = [
 /** Classes whose values in `test/charts/all-values` replace all parameters, also the Secrets. */
 const withoutSecrets = ["storage StorageClass ceph-block", "storage StorageClass ceph-filesystem"];
 
-const driverOf = ({ provisioner, driver }: Class) => /\.(rbd|cephfs)\.csi\.ceph\.com$/.exec(provisioner ?? driver ?? "")?.[1];
+const driverOf = ({ provisioner, driver }: Class) =>
+  /\.(rbd|cephfs)\.csi\.ceph\.com$/.exec(provisioner ?? driver ?? "")?.[1];
 
 describe.each(files)("%s", (file, namespace) => {
   const classes = documentsOf<Class>(file).filter((each) => driverOf(each) !== undefined);
@@ -38,8 +42,12 @@ describe.each(files)("%s", (file, namespace) => {
   test.each(classes.map((each) => [`${each.kind} ${each.metadata.name}`, each] as const))(
     "%s names the driver's own Secrets, which the operator creates",
     (name, each) => {
-      const own = csiUsers.map(({ secret }) => secret).filter((secret) => secret.startsWith(`rook-csi-${driverOf(each) ?? ""}-`));
-      const secrets = Object.entries(each.parameters).flatMap(([key, value]) => (key.endsWith("-secret-name") ? [value] : []));
+      const own = csiUsers
+        .map(({ secret }) => secret)
+        .filter((secret) => secret.startsWith(`rook-csi-${driverOf(each) ?? ""}-`));
+      const secrets = Object.entries(each.parameters).flatMap(([key, value]) =>
+        key.endsWith("-secret-name") ? [value] : [],
+      );
 
       expect(secrets.length === 0).toBe(withoutSecrets.includes(`${namespace} ${name}`));
       expect(own).toEqual(expect.arrayContaining(secrets));
@@ -49,8 +57,13 @@ describe.each(files)("%s", (file, namespace) => {
 });
 
 test("the classes in manifests/volumes name pools and file systems of manifests/examples", () => {
-  const examples = ["pool", "filesystem"].flatMap((file) => documentsOf<Example>(`manifests/examples/${file}.yaml`));
-  const names = examples.flatMap(({ metadata: { name }, spec }) => [name, ...(spec.dataPools ?? []).map((pool) => `${name}-${pool.name}`)]);
+  const examples = ["pool", "filesystem"].flatMap((file) =>
+    documentsOf<Example>(`manifests/examples/${file}.yaml`),
+  );
+  const names = examples.flatMap(({ metadata: { name }, spec }) => [
+    name,
+    ...(spec.dataPools ?? []).map((pool) => `${name}-${pool.name}`),
+  ]);
   const named = readdirSync("manifests/volumes")
     .flatMap((file) => documentsOf<Class>(`manifests/volumes/${file}`))
     .flatMap(({ parameters }) => [parameters["pool"] ?? [], parameters["fsName"] ?? []].flat());
@@ -60,7 +73,13 @@ test("the classes in manifests/volumes name pools and file systems of manifests/
 });
 
 test("manifests/volumes needs no kind that Kubernetes lacks, such as those of snapshots", () => {
-  const objects = readdirSync("manifests/volumes").flatMap((file) => documentsOf<Class>(`manifests/volumes/${file}`));
+  const objects = readdirSync("manifests/volumes").flatMap((file) =>
+    documentsOf<Class>(`manifests/volumes/${file}`),
+  );
 
-  expect(objects.filter(({ apiVersion }) => !["v1", "apps/v1", "storage.k8s.io/v1"].includes(apiVersion))).toEqual([]);
+  expect(
+    objects.filter(
+      ({ apiVersion }) => !["v1", "apps/v1", "storage.k8s.io/v1"].includes(apiVersion),
+    ),
+  ).toEqual([]);
 });

@@ -9,7 +9,10 @@ import {
 } from "../kube/index.ts";
 
 /** The answer; undefined if the request fails with one of `codes`, or, without codes, with any error of Kubernetes. */
-export async function unlessKubeError<T>(answer: Promise<T>, ...codes: KubeErrorCode[]): Promise<T | undefined> {
+export async function unlessKubeError<T>(
+  answer: Promise<T>,
+  ...codes: KubeErrorCode[]
+): Promise<T | undefined> {
   try {
     return await answer;
   } catch (error) {
@@ -24,7 +27,12 @@ export async function listIfInstalled<T extends KubeObject>(
   kind: Kind<T>,
   namespace?: string,
 ): Promise<readonly Stored<T>[]> {
-  return (await unlessKubeError((kube as StoredReader).list(kind, namespace === undefined ? {} : { namespace }), "notFound")) ?? [];
+  return (
+    (await unlessKubeError(
+      (kube as StoredReader).list(kind, namespace === undefined ? {} : { namespace }),
+      "notFound",
+    )) ?? []
+  );
 }
 
 /** The object of a kind with this name; undefined also if the kind's CRD is not installed. */
@@ -34,7 +42,9 @@ export async function getIfInstalled<T extends KubeObject>(
   namespace: string,
   name: string,
 ): Promise<Stored<T> | undefined> {
-  return (await listIfInstalled(kube, kind, namespace)).find(({ metadata }) => metadata.name === name);
+  return (await listIfInstalled(kube, kind, namespace)).find(
+    ({ metadata }) => metadata.name === name,
+  );
 }
 
 /** Whether Kubernetes has the kind that a request is about; false if the request fails with `notFound`. */

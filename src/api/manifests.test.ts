@@ -36,19 +36,31 @@ const rulesIn = (objects: readonly KubeObject[]) =>
     .flatMap((role) => (role as KubeObject & { rules: Rule[] }).rules);
 
 // only those who turn fencing on apply fencing.yaml
-const rules = rulesIn(files.filter((name) => name !== "csi.yaml" && name !== "fencing.yaml").flatMap(objectsIn));
+const rules = rulesIn(
+  files.filter((name) => name !== "csi.yaml" && name !== "fencing.yaml").flatMap(objectsIn),
+);
 
 const deployments = everything.filter((object) => object.kind === "Deployment") as Deployment[];
 
 /** Verbs that the roles give for a resource, `group/resource`. */
 const granted = (resource: string) => [
-  ...new Set(rules.flatMap((rule) => (rule.apiGroups.some((g) => rule.resources.some((r) => `${g}/${r}` === resource)) ? rule.verbs : []))),
+  ...new Set(
+    rules.flatMap((rule) =>
+      rule.apiGroups.some((g) => rule.resources.some((r) => `${g}/${r}` === resource))
+        ? rule.verbs
+        : [],
+    ),
+  ),
 ];
 
 describe("the manifests", () => {
   test.each(files)("%s contains objects with a kind and a name", (name) => {
     for (const object of objectsIn(name)) {
-      expect(object).toMatchObject({ apiVersion: expect.any(String), kind: expect.any(String), metadata: { name: expect.any(String) } });
+      expect(object).toMatchObject({
+        apiVersion: expect.any(String),
+        kind: expect.any(String),
+        metadata: { name: expect.any(String) },
+      });
     }
   });
 
@@ -69,8 +81,14 @@ describe("the manifests", () => {
       const cluster = (objectsIn(name) as CephCluster[]).find(({ kind }) => kind === "CephCluster");
       const [filesystem] = objectsIn("examples/filesystem.yaml") as MdsSpec[];
       const { mon, mgr, osd } = cluster?.spec.resources ?? {};
-      const all = [mon, mgr, osd, filesystem?.spec.metadataServer.resources].map((each) => each?.requests ?? {});
-      const sum = (of: string) => all.reduce((total, requests) => total + (parseQuantity(String(requests[of])) ?? Number.NaN), 0);
+      const all = [mon, mgr, osd, filesystem?.spec.metadataServer.resources].map(
+        (each) => each?.requests ?? {},
+      );
+      const sum = (of: string) =>
+        all.reduce(
+          (total, requests) => total + (parseQuantity(String(requests[of])) ?? Number.NaN),
+          0,
+        );
 
       expect(sum("cpu")).toBeLessThanOrEqual(2);
       expect(sum("memory")).toBeLessThanOrEqual(8 * 1024 ** 3);
@@ -80,7 +98,9 @@ describe("the manifests", () => {
   test("every Pod has an existing ServiceAccount", () => {
     const accountsIn = (namespace: string) =>
       everything
-        .filter((object) => object.kind === "ServiceAccount" && object.metadata.namespace === namespace)
+        .filter(
+          (object) => object.kind === "ServiceAccount" && object.metadata.namespace === namespace,
+        )
         .map((account) => account.metadata.name ?? "")
         .sort();
     const accounts = accountsIn("rook-ceph");
@@ -93,15 +113,22 @@ describe("the manifests", () => {
       "rook-ceph-purge-osd",
       "rook-ceph-system",
     ]);
-    expect(accountsIn("rook-ceph-second")).toEqual(accounts.filter((name) => name !== "rook-ceph-system"));
-    for (const deployment of deployments) expect(accounts).toContain(deployment.spec?.template.spec?.serviceAccountName);
+    expect(accountsIn("rook-ceph-second")).toEqual(
+      accounts.filter((name) => name !== "rook-ceph-system"),
+    );
+    for (const deployment of deployments)
+      expect(accounts).toContain(deployment.spec?.template.spec?.serviceAccountName);
   });
 
   test("OpenShift lets every ServiceAccount's Pods run, and the docs name each for a pull secret", () => {
     const [constraints] = objectsIn("openshift.yaml") as (KubeObject & { users: string[] })[];
-    const accounts = everything.filter(({ kind, metadata }) => kind === "ServiceAccount" && metadata.namespace === "rook-ceph");
+    const accounts = everything.filter(
+      ({ kind, metadata }) => kind === "ServiceAccount" && metadata.namespace === "rook-ceph",
+    );
     const names = accounts.map(({ metadata }) => metadata.name ?? "").sort();
-    expect(constraints?.users).toEqual(names.map((name) => `system:serviceaccount:rook-ceph:${name}`));
+    expect(constraints?.users).toEqual(
+      names.map((name) => `system:serviceaccount:rook-ceph:${name}`),
+    );
 
     const page = readFileSync(new URL("../docs/install.md", folder), "utf8");
     const [, said = ""] = page.split("The service accounts whose Pods pull images:");
@@ -113,7 +140,10 @@ describe("the manifests", () => {
       const pod = deployment.spec?.template.spec;
       expect(pod?.securityContext).toMatchObject({ runAsNonRoot: true, runAsUser: 2016 });
       for (const container of pod?.containers ?? [])
-        expect(container.securityContext).toMatchObject({ allowPrivilegeEscalation: false, capabilities: { drop: ["ALL"] } });
+        expect(container.securityContext).toMatchObject({
+          allowPrivilegeEscalation: false,
+          capabilities: { drop: ["ALL"] },
+        });
     }
   });
 
@@ -121,33 +151,54 @@ describe("the manifests", () => {
     const [mounts] = objectsIn("rescue/direct-mount.yaml") as Deployment[];
     const pod = mounts?.spec?.template.spec;
     expect(pod?.automountServiceAccountToken).toBe(false);
-    expect(pod?.containers).toMatchObject([{ securityContext: { privileged: true, runAsUser: 0 } }]);
+    expect(pod?.containers).toMatchObject([
+      { securityContext: { privileged: true, runAsUser: 0 } },
+    ]);
   });
 
   test("kubectl's plugin finds the operator by the label and container that Rook's has", () => {
-    const operator = deployments.find((deployment) => deployment.metadata.name === "rook-ceph-operator");
+    const operator = deployments.find(
+      (deployment) => deployment.metadata.name === "rook-ceph-operator",
+    );
 
     expect(operator?.spec?.template.metadata?.labels).toEqual({ app: "rook-ceph-operator" });
-    expect(operator?.spec?.template.spec?.containers).toMatchObject([{ name: "rook-ceph-operator", args: ["ceph", "operator"] }]);
+    expect(operator?.spec?.template.spec?.containers).toMatchObject([
+      { name: "rook-ceph-operator", args: ["ceph", "operator"] },
+    ]);
   });
 });
 
 describe("the manifest of the CSI drivers", () => {
-  const objects = objectsIn("csi.yaml") as (KubeObject & { rules?: Rule[]; subjects?: { name: string }[] })[];
-  const accounts = objects.filter(({ kind }) => kind === "ServiceAccount").map(({ metadata }) => metadata.name ?? "");
+  const objects = objectsIn("csi.yaml") as (KubeObject & {
+    rules?: Rule[];
+    subjects?: { name: string }[];
+  })[];
+  const accounts = objects
+    .filter(({ kind }) => kind === "ServiceAccount")
+    .map(({ metadata }) => metadata.name ?? "");
 
   test("gives rights without a wildcard, and only to its own ServiceAccounts", () => {
-    const words = objects.flatMap((role) => role.rules ?? []).flatMap((rule) => [...rule.apiGroups, ...rule.resources, ...rule.verbs]);
+    const words = objects
+      .flatMap((role) => role.rules ?? [])
+      .flatMap((rule) => [...rule.apiGroups, ...rule.resources, ...rule.verbs]);
 
     expect(words.filter((word) => word.includes("*"))).toEqual([]);
-    expect(new Set(objects.flatMap(({ subjects = [] }) => subjects.map(({ name }) => name)))).toEqual(new Set(accounts));
+    expect(
+      new Set(objects.flatMap(({ subjects = [] }) => subjects.map(({ name }) => name))),
+    ).toEqual(new Set(accounts));
   });
 
   test("runs ceph-csi-operator without root or privileges", () => {
     const securityContext = { allowPrivilegeEscalation: false, capabilities: { drop: ["ALL"] } };
-    const pod = { serviceAccountName: "ceph-csi", securityContext: { runAsNonRoot: true }, containers: [{ securityContext }] };
+    const pod = {
+      serviceAccountName: "ceph-csi",
+      securityContext: { runAsNonRoot: true },
+      containers: [{ securityContext }],
+    };
 
-    expect(objects.filter(({ kind }) => kind === "Deployment")).toMatchObject([{ spec: { template: { spec: pod } } }]);
+    expect(objects.filter(({ kind }) => kind === "Deployment")).toMatchObject([
+      { spec: { template: { spec: pod } } },
+    ]);
   });
 
   test("has only ServiceAccounts that the docs name for a pull secret", () => {
@@ -159,11 +210,17 @@ describe("the manifest of the CSI drivers", () => {
 
 describe("the operator's permissions", () => {
   test("have no wildcard", () => {
-    expect(rules.flatMap((rule) => [...rule.apiGroups, ...rule.resources, ...rule.verbs]).filter((word) => word.includes("*"))).toEqual([]);
+    expect(
+      rules
+        .flatMap((rule) => [...rule.apiGroups, ...rule.resources, ...rule.verbs])
+        .filter((word) => word.includes("*")),
+    ).toEqual([]);
   });
 
   test("grow for fencing only by a list of all Pods and patches of Nodes", () => {
-    const added = rulesIn(objectsIn("fencing.yaml")).map(({ resources, verbs }) => `${verbs.join()} ${resources.join()}`);
+    const added = rulesIn(objectsIn("fencing.yaml")).map(
+      ({ resources, verbs }) => `${verbs.join()} ${resources.join()}`,
+    );
 
     expect(added.sort()).toEqual(["list pods", "patch nodes"]);
   });
@@ -171,7 +228,14 @@ describe("the operator's permissions", () => {
   test("do not reach into Pods, nor to permissions themselves", () => {
     const reached = rules.flatMap((rule) => rule.resources);
 
-    for (const resource of ["pods/exec", "roles", "clusterroles", "rolebindings", "clusterrolebindings", "serviceaccounts"])
+    for (const resource of [
+      "pods/exec",
+      "roles",
+      "clusterroles",
+      "rolebindings",
+      "clusterrolebindings",
+      "serviceaccounts",
+    ])
       expect(reached).not.toContain(resource);
   });
 

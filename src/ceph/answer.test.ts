@@ -8,7 +8,9 @@ describe("answers of Ceph", () => {
     expect(encodeCommand({ prefix: "auth get", entity: "client.a", nothing: undefined })).toBe(
       '{"format":"json","prefix":"auth get","entity":"client.a"}',
     );
-    expect(encodeCommand({ prefix: "config-key get", format: "plain" })).toBe('{"format":"plain","prefix":"config-key get"}');
+    expect(encodeCommand({ prefix: "config-key get", format: "plain" })).toBe(
+      '{"format":"plain","prefix":"config-key get"}',
+    );
   });
 
   test("JSON is parsed, other text is unchanged, and no output is the empty string", () => {
@@ -18,9 +20,9 @@ describe("answers of Ceph", () => {
   });
 
   test("truncated JSON is an error", () => {
-    expect(() => decodeAnswer({ prefix: "osd dump" }, { ret: 0, out: '{"osds":[{"os', outs: "" })).toThrow(
-      expect.objectContaining({ code: "EIO", prefix: "osd dump" }),
-    );
+    expect(() =>
+      decodeAnswer({ prefix: "osd dump" }, { ret: 0, out: '{"osds":[{"os', outs: "" }),
+    ).toThrow(expect.objectContaining({ code: "EIO", prefix: "osd dump" }));
   });
 
   test("numbers that are not finite are null, and the same words in strings stay", () => {
@@ -46,7 +48,9 @@ describe("answers of Ceph", () => {
     [-110, "", "timedOut", "ceph x: the cluster did not answer in time (timedOut)"],
     [110, "", "timedOut", "ceph x: the cluster did not answer in time (timedOut)"],
   ])("%i with the message %j is the error %s", (ret, outs, code, message) => {
-    expect(() => decodeAnswer({ prefix: "x" }, { ret, out: "", outs })).toThrow(expect.objectContaining({ code, message }));
+    expect(() => decodeAnswer({ prefix: "x" }, { ret, out: "", outs })).toThrow(
+      expect.objectContaining({ code, message }),
+    );
   });
 
   test.each([

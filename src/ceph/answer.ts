@@ -38,8 +38,11 @@ export function decodeAnswer(command: CephCommand, answer: CephAnswer): unknown 
 }
 
 function commandError(prefix: string, { ret, out, outs }: CephAnswer): CephError {
-  if (Math.abs(ret) === ETIMEDOUT) return new CephError("timedOut", prefix, outs || "the cluster did not answer in time");
-  return new CephError(errnoName(-ret), prefix, outs || `refused with errno ${-ret}`, { answer: jsonOf(out) });
+  if (Math.abs(ret) === ETIMEDOUT)
+    return new CephError("timedOut", prefix, outs || "the cluster did not answer in time");
+  return new CephError(errnoName(-ret), prefix, outs || `refused with errno ${-ret}`, {
+    answer: jsonOf(out),
+  });
 }
 
 const isStructured = (text: string): boolean => /^\s*[[{]/.test(text);
@@ -60,9 +63,16 @@ function jsonOf(text: string): unknown {
  */
 export function connectError(prefix: string, ret: number, detail = ""): CephError {
   const why = detail === "" ? "" : `: ${detail}`;
-  if (-ret === ETIMEDOUT) return new CephError("timedOut", prefix, `no mon accepted the connection in time${why}`);
+  if (-ret === ETIMEDOUT)
+    return new CephError("timedOut", prefix, `no mon accepted the connection in time${why}`);
   const name = errnoName(-ret);
-  if (name === "EACCES" || name === "EPERM") return new CephError(name, prefix, `the mons refuse the operator's user or key${why}`);
-  if (name === "EINVAL") return new CephError(name, prefix, `librados does not accept the format of mon_host, user or key${why}`);
+  if (name === "EACCES" || name === "EPERM")
+    return new CephError(name, prefix, `the mons refuse the operator's user or key${why}`);
+  if (name === "EINVAL")
+    return new CephError(
+      name,
+      prefix,
+      `librados does not accept the format of mon_host, user or key${why}`,
+    );
   return new CephError("unreachable", prefix, `no connection to the mons (errno ${-ret})${why}`);
 }

@@ -27,9 +27,17 @@ export class CephError extends Error {
   readonly words: string;
   readonly #answer: unknown;
 
-  constructor(code: CephErrorCode, prefix: string, message: string, options: { cause?: unknown; answer?: unknown } = {}) {
+  constructor(
+    code: CephErrorCode,
+    prefix: string,
+    message: string,
+    options: { cause?: unknown; answer?: unknown } = {},
+  ) {
     const program = prefix.startsWith("radosgw-admin ") ? "" : "ceph ";
-    super(`${program}${prefix}: ${message} (${code})`, options.cause === undefined ? undefined : { cause: options.cause });
+    super(
+      `${program}${prefix}: ${message} (${code})`,
+      options.cause === undefined ? undefined : { cause: options.cause },
+    );
     this.code = code;
     this.prefix = prefix;
     this.words = message;

@@ -16,10 +16,22 @@ const version = (text: string): CephVersion => {
 
 describe("versions of Ceph", () => {
   test.each([
-    ["ceph version 20.2.4 (7f793731f1b39eb4f465e960113d2363c311b964) tentacle (stable - RelWithDebInfo)", "20.2.4-0", "tentacle"],
-    ["ceph version 18.2.7 (6b0e988052ec84cf2d4a54ff9bbbc5e720b621ad) reef (stable)\n", "18.2.7-0", "reef"],
+    [
+      "ceph version 20.2.4 (7f793731f1b39eb4f465e960113d2363c311b964) tentacle (stable - RelWithDebInfo)",
+      "20.2.4-0",
+      "tentacle",
+    ],
+    [
+      "ceph version 18.2.7 (6b0e988052ec84cf2d4a54ff9bbbc5e720b621ad) reef (stable)\n",
+      "18.2.7-0",
+      "reef",
+    ],
     ["ceph version 19.2.0-1234-gdeadbee (deadbee) squid (stable)", "19.2.0-1234", "squid"],
-    ["ceph version 18.2.1-229.el9cp (ef652b206f2487adfc86613646a4cac946f6b4e0) reef (stable)", "18.2.1-229", "reef"],
+    [
+      "ceph version 18.2.1-229.el9cp (ef652b206f2487adfc86613646a4cac946f6b4e0) reef (stable)",
+      "18.2.1-229",
+      "reef",
+    ],
     ["20.2.4", "20.2.4-0", ""],
     ["20.2.4-5", "20.2.4-5", ""],
   ])("%s is %s", (text, short, name) => {
@@ -34,7 +46,9 @@ describe("versions of Ceph", () => {
   test("versions are ordered by all their numbers", () => {
     const ordered = ["18.2.7", "19.1.0", "19.2.0", "19.2.0-3", "19.2.10", "20.0.0"];
 
-    expect([...ordered].reverse().sort((a, b) => compareCephVersions(version(a), version(b)))).toEqual(ordered);
+    expect(
+      [...ordered].reverse().sort((a, b) => compareCephVersions(version(a), version(b))),
+    ).toEqual(ordered);
     expect(compareCephVersions(version("20.2.4"), version("20.2.4-0"))).toBe(0);
   });
 

@@ -11,10 +11,19 @@ export interface CephVersion {
 
 /** Parses the output of `ceph --version` and `ceph versions`, and the short forms `20.2.4` and `20.2.4-0`; undefined for anything else. */
 export function parseCephVersion(text: string): CephVersion | undefined {
-  const match = /^(?:ceph version )?v?(\d+)\.(\d+)\.(\d+)(?:-(\d+))?(?:[-~+.][\w.~+-]*)?(?: \([^)]*\) (\w+))?/.exec(text.trim());
+  const match =
+    /^(?:ceph version )?v?(\d+)\.(\d+)\.(\d+)(?:-(\d+))?(?:[-~+.][\w.~+-]*)?(?: \([^)]*\) (\w+))?/.exec(
+      text.trim(),
+    );
   if (match === null) return undefined;
   const [, major, minor, extra, build = "0", name = ""] = match;
-  return { major: Number(major), minor: Number(minor), extra: Number(extra), build: Number(build), name };
+  return {
+    major: Number(major),
+    minor: Number(minor),
+    extra: Number(extra),
+    build: Number(build),
+    name,
+  };
 }
 
 /** `20.2.4-0`, the form of the label `ceph-version` and of `status.version.version`. */

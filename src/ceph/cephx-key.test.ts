@@ -15,17 +15,27 @@ describe("cephx keys", () => {
   });
 
   test("a key contains its creation time in whole seconds, little-endian", () => {
-    const bytes = Buffer.from(makeCephxKey({ type: "aes", random, nowSeconds: 0x01020304 }), "base64");
+    const bytes = Buffer.from(
+      makeCephxKey({ type: "aes", random, nowSeconds: 0x01020304 }),
+      "base64",
+    );
 
     expect([...bytes]).toEqual([1, 0, 4, 3, 2, 1, 0, 0, 0, 0, 16, 0, ...random(16)]);
   });
 
   test("keys from Ceph are recognized", () => {
     expect(cephxKeyType("AQBlrVBnAAAAABAAqq3DmzE1tqmLuALcHs2nFw==")).toBe("aes");
-    expect(cephxKeyType("AgDQBwRrVpaFNSAAdRqZXCSrUvXCJk5fQ3ble7OsUlLRMU+a5emRLFKnG48=")).toBe("aes256k");
+    expect(cephxKeyType("AgDQBwRrVpaFNSAAdRqZXCSrUvXCJk5fQ3ble7OsUlLRMU+a5emRLFKnG48=")).toBe(
+      "aes256k",
+    );
   });
 
-  test.each(["", "garbage", "AQBlrVBnAAAAABAAqq3DmzE1tqmLuALc", "AwBlrVBnAAAAABAAqq3DmzE1tqmLuALcHs2nFw=="])("%j is not a key", (text) => {
+  test.each([
+    "",
+    "garbage",
+    "AQBlrVBnAAAAABAAqq3DmzE1tqmLuALc",
+    "AwBlrVBnAAAAABAAqq3DmzE1tqmLuALcHs2nFw==",
+  ])("%j is not a key", (text) => {
     expect(cephxKeyType(text)).toBeUndefined();
   });
 });

@@ -31,7 +31,9 @@ export function cephxKeyType(key: string): CephxKeyType | undefined {
   const code = bytes.readUInt16LE(0);
   const length = bytes.readUInt16LE(10);
   if (bytes.length !== headerLength + length) return undefined;
-  return (["aes", "aes256k"] as const).find((type) => types[type].code === code && types[type].length === length);
+  return (["aes", "aes256k"] as const).find(
+    (type) => types[type].code === code && types[type].length === length,
+  );
 }
 
 /** Whether `key` was created after `other`, by the times in their headers. A text that is no key is older than every key. */

@@ -4,7 +4,13 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
 import { clientFiles, writeClientFiles } from "./client-config.ts";
 
-const identity = { namespace: "storage", fsid: "f1", monHost: "[v2:10.0.0.1:3300,v1:10.0.0.1:6789]", user: "client.admin", key: "AQ==" };
+const identity = {
+  namespace: "storage",
+  fsid: "f1",
+  monHost: "[v2:10.0.0.1:3300,v1:10.0.0.1:6789]",
+  user: "client.admin",
+  key: "AQ==",
+};
 
 describe("the files for Ceph's command-line tools", () => {
   let folder = "";
@@ -25,8 +31,13 @@ describe("the files for Ceph's command-line tools", () => {
   test("are replaced when the mons have other addresses, and only their owner can read them", async () => {
     await writeClientFiles(clientFiles(folder, { ...identity, monHost: "10.0.0.2" }));
 
-    expect(await readFile(join(folder, "storage/storage.config"), "utf8")).toContain("mon_host = 10.0.0.2\n");
-    expect(await readdir(join(folder, "storage"))).toEqual(["client.admin.keyring", "storage.config"]);
+    expect(await readFile(join(folder, "storage/storage.config"), "utf8")).toContain(
+      "mon_host = 10.0.0.2\n",
+    );
+    expect(await readdir(join(folder, "storage"))).toEqual([
+      "client.admin.keyring",
+      "storage.config",
+    ]);
     expect((await stat(join(folder, "storage/client.admin.keyring"))).mode & 0o777).toBe(0o600);
   });
 });

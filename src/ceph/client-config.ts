@@ -13,9 +13,18 @@ export interface ClientFile {
  * The keyring and configuration with which Ceph's command-line tools reach a cluster as its admin, below `folder`. Rook's kubectl plugin
  * runs `ceph --conf=<folder>/<namespace>/<namespace>.config` in the operator's Pod.
  */
-export function clientFiles(folder: string, { namespace, fsid, monHost, user, key }: CephIdentity): readonly ClientFile[] {
+export function clientFiles(
+  folder: string,
+  { namespace, fsid, monHost, user, key }: CephIdentity,
+): readonly ClientFile[] {
   const keyring = join(folder, namespace, `${user}.keyring`);
-  const lines = ["[global]", `fsid = ${fsid}`, `mon_host = ${monHost}`, `[${user}]`, `keyring = ${keyring}`];
+  const lines = [
+    "[global]",
+    `fsid = ${fsid}`,
+    `mon_host = ${monHost}`,
+    `[${user}]`,
+    `keyring = ${keyring}`,
+  ];
   return [
     { path: keyring, text: renderKeyring([{ entity: user, key, caps: {} }]) },
     { path: join(folder, namespace, `${namespace}.config`), text: `${lines.join("\n")}\n` },

@@ -6,12 +6,15 @@ export interface CachedConnection extends Ceph {
 }
 
 /** A connector that keeps one connection for each namespace. A new identity replaces the connection and closes the previous one. */
-export function createConnectionCache(make: (identity: CephIdentity) => CachedConnection): CephConnector {
+export function createConnectionCache(
+  make: (identity: CephIdentity) => CachedConnection,
+): CephConnector {
   const connections = new Map<string, { identity: CephIdentity; connection: CachedConnection }>();
   return {
     connect(identity) {
       const known = connections.get(identity.namespace);
-      if (known !== undefined && !known.connection.closed && sameIdentity(known.identity, identity)) return known.connection;
+      if (known !== undefined && !known.connection.closed && sameIdentity(known.identity, identity))
+        return known.connection;
       void known?.connection.close();
       const connection = make(identity);
       connections.set(identity.namespace, { identity, connection });

@@ -1,7 +1,8 @@
 /** The letters of the nth daemon: a … z, aa, ab … */
 export function daemonLetters(index: number): string {
   let letters = "";
-  for (let rest = index; rest >= 0; rest = Math.floor(rest / 26) - 1) letters = String.fromCharCode(97 + (rest % 26)) + letters;
+  for (let rest = index; rest >= 0; rest = Math.floor(rest / 26) - 1)
+    letters = String.fromCharCode(97 + (rest % 26)) + letters;
   return letters;
 }
 

@@ -11,7 +11,12 @@ if (wanted === undefined) throw new Error("20.2.4 is a version");
 describe("whether a type runs the wanted version", () => {
   test.each<[string, CephVersions | undefined, string, boolean]>([
     ["each daemon does", { mon: { [tentacle]: 3 }, mgr: { [reef]: 2 }, overall: {} }, "mon", true],
-    ["another type's daemons do", { mon: { [tentacle]: 3 }, mgr: { [reef]: 2 }, overall: {} }, "mgr", false],
+    [
+      "another type's daemons do",
+      { mon: { [tentacle]: 3 }, mgr: { [reef]: 2 }, overall: {} },
+      "mgr",
+      false,
+    ],
     ["one of two daemons does", { mgr: { [tentacle]: 1, [reef]: 1 }, overall: {} }, "mgr", false],
     ["any type does", { mds: { [tentacle]: 2 }, overall: {} }, "mds", true],
     ["none runs", { mon: { [tentacle]: 3 }, mgr: {}, overall: {} }, "mgr", true],

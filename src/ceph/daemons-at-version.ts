@@ -2,7 +2,10 @@ import { type CephVersion, compareCephVersions, parseCephVersion } from "./ceph-
 import type { CephVersions } from "./commands/cluster.ts";
 
 /** The number of running daemons of a type (`mon`) by version, oldest first. Empty if Ceph reports none. */
-export function versionsOf(versions: CephVersions | undefined, type: string): { version: CephVersion; daemons: number }[] {
+export function versionsOf(
+  versions: CephVersions | undefined,
+  type: string,
+): { version: CephVersion; daemons: number }[] {
   return Object.entries(versions?.[type] ?? {})
     .flatMap(([text, daemons]) => {
       const version = parseCephVersion(text);
@@ -16,6 +19,12 @@ export function versionsOf(versions: CephVersions | undefined, type: string): { 
  * may be changed once this holds for every earlier type: an MDS waits for `mon`, `mgr` and `osd`. Daemons that are down and mons out of
  * quorum do not count.
  */
-export function isAtVersion(versions: CephVersions | undefined, type: string, wanted: CephVersion): boolean {
-  return versionsOf(versions, type).every(({ version }) => compareCephVersions(version, wanted) === 0);
+export function isAtVersion(
+  versions: CephVersions | undefined,
+  type: string,
+  wanted: CephVersion,
+): boolean {
+  return versionsOf(versions, type).every(
+    ({ version }) => compareCephVersions(version, wanted) === 0,
+  );
 }

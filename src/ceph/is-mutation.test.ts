@@ -170,7 +170,9 @@ const changing = [
 function sentCommands(): string[] {
   const folder = new URL("./commands/", import.meta.url);
   const sources = readdirSync(folder).filter((name) => !name.endsWith(".test.ts"));
-  const found = sources.flatMap((name) => [...readFileSync(new URL(name, folder), "utf8").matchAll(/\bprefix: ["`]([^"`]+)["`]/g)]);
+  const found = sources.flatMap((name) => [
+    ...readFileSync(new URL(name, folder), "utf8").matchAll(/\bprefix: ["`]([^"`]+)["`]/g),
+  ]);
   return [...new Set(found.map(([, prefix = ""]) => prefix))].sort();
 }
 

@@ -13,7 +13,9 @@ const unescaped = (text: string): string => text.replaceAll(/\\(.)/g, "$1");
 export function renderKeyring(entries: readonly KeyringEntry[]): string {
   return entries
     .map(({ entity, key, caps }) => {
-      const lines = Object.entries(caps).map(([service, cap]) => `\tcaps ${service} = "${escaped(cap)}"\n`);
+      const lines = Object.entries(caps).map(
+        ([service, cap]) => `\tcaps ${service} = "${escaped(cap)}"\n`,
+      );
       return `[${escaped(entity)}]\n\tkey = ${key}\n${lines.join("")}`;
     })
     .join("");

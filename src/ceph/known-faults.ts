@@ -7,7 +7,13 @@ type Releases = readonly [first: Release, last: Release];
 
 /** A fault of some Ceph versions that endangers data or keeps daemons from starting. */
 export interface KnownFault {
-  readonly type: "blueStoreRegression" | "armCrash" | "elasticSharedBlobs" | "readAffinity" | "ecOptimizations" | "lacksKeyType";
+  readonly type:
+    | "blueStoreRegression"
+    | "armCrash"
+    | "elasticSharedBlobs"
+    | "readAffinity"
+    | "ecOptimizations"
+    | "lacksKeyType";
   readonly versions: Releases;
   /** Only an update from these versions has the fault; if absent, every cluster has it. */
   readonly from?: Releases;
@@ -93,33 +99,50 @@ const knownFaults: readonly KnownFault[] = [
 ];
 
 function isAmong(version: CephVersion, [first, last]: Releases): boolean {
-  const compare = ([major, minor, extra]: Release) => compareCephVersions(version, { ...version, major, minor, extra });
+  const compare = ([major, minor, extra]: Release) =>
+    compareCephVersions(version, { ...version, major, minor, extra });
   return compare(first) >= 0 && compare(last) <= 0;
 }
 
 /** The faults of a version on nodes with these architectures, without those of single updates. */
-export function faultsOf(version: CephVersion, architectures: readonly string[] = []): KnownFault[] {
+export function faultsOf(
+  version: CephVersion,
+  architectures: readonly string[] = [],
+): KnownFault[] {
   return knownFaults.filter(
     ({ versions, from, architecture }) =>
-      isAmong(version, versions) && from === undefined && (architecture === undefined || architectures.includes(architecture)),
+      isAmong(version, versions) &&
+      from === undefined &&
+      (architecture === undefined || architectures.includes(architecture)),
   );
 }
 
 /** The fault of an update from one version to another; undefined if none is known. */
 export function faultOfUpdate(running: CephVersion, wanted: CephVersion): KnownFault | undefined {
-  return knownFaults.find(({ versions, from }) => from !== undefined && isAmong(running, from) && isAmong(wanted, versions));
+  return knownFaults.find(
+    ({ versions, from }) =>
+      from !== undefined && isAmong(running, from) && isAmong(wanted, versions),
+  );
 }
 
 /**
  * The version that mends these RGWs, if they refuse uploads whose Content-Type is not signed. That fault concerns only object stores.
  * `rgw_sigv4_insecure` hides it, but reopens CVE-2026-54330.
  */
-export function mendOfUploads({ major, minor, extra }: CephVersion): { readonly instead: string; readonly source: string } | undefined {
+export function mendOfUploads({
+  major,
+  minor,
+  extra,
+}: CephVersion): { readonly instead: string; readonly source: string } | undefined {
   const isFaulty = ["19.2.6", "20.2.4"].includes(`${major}.${minor}.${extra}`);
-  return isFaulty ? { instead: "20.2.5", source: "https://github.com/ceph/ceph/pull/71192" } : undefined;
+  return isFaulty
+    ? { instead: "20.2.5", source: "https://github.com/ceph/ceph/pull/71192" }
+    : undefined;
 }
 
 /** The defaults of options with which this version has to create OSDs; empty for most versions. */
 export function mkfsDefaultsOf(version: CephVersion): Record<string, string> {
-  return Object.fromEntries(faultsOf(version).flatMap(({ mkfsDefaults = {} }) => Object.entries(mkfsDefaults)));
+  return Object.fromEntries(
+    faultsOf(version).flatMap(({ mkfsDefaults = {} }) => Object.entries(mkfsDefaults)),
+  );
 }

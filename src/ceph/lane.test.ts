@@ -32,7 +32,8 @@ describe("a lane", () => {
   test("lets a task wait only for those with its key", async () => {
     const lane = createLane(1);
     const begun: string[] = [];
-    for (const key of ["a", "b", "a"]) void lane(patient, () => new Promise(() => begun.push(key)), key);
+    for (const key of ["a", "b", "a"])
+      void lane(patient, () => new Promise(() => begun.push(key)), key);
     await Promise.resolve();
 
     expect(begun).toEqual(["a", "b"]);
@@ -60,7 +61,9 @@ describe("a lane", () => {
 
   test("a task that fails makes room for the next", async () => {
     const lane = createLane(1);
-    const first = lane(patient, () => Promise.reject(new Error("broken"))).catch((error: unknown) => error);
+    const first = lane(patient, () => Promise.reject(new Error("broken"))).catch(
+      (error: unknown) => error,
+    );
     const second = lane(patient, async () => 2);
 
     expect(await first).toEqual(new Error("broken"));

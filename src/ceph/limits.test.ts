@@ -11,7 +11,9 @@ describe("time limits", () => {
   });
 
   test("work that fails throws its error", async () => {
-    await expect(withinLimits(createVirtualClock(), "status", {}, () => Promise.reject(new Error("no")))).rejects.toThrow("no");
+    await expect(
+      withinLimits(createVirtualClock(), "status", {}, () => Promise.reject(new Error("no"))),
+    ).rejects.toThrow("no");
   });
 
   test("waiting ends at the limit, and the signal of the work aborts", async () => {
@@ -26,15 +28,21 @@ describe("time limits", () => {
     expect(told?.aborted).toBe(false);
     await clock.advance(1);
 
-    expect(await waiting).toMatchObject({ code: "timedOut", message: "ceph status: no answer within 0.5 s (timedOut)" });
+    expect(await waiting).toMatchObject({
+      code: "timedOut",
+      message: "ceph status: no answer within 0.5 s (timedOut)",
+    });
     expect(told?.aborted).toBe(true);
   });
 
   test.each(["signal", "closing"] as const)("waiting ends when %s aborts", async (name) => {
     const abort = new AbortController();
-    const waiting = withinLimits(createVirtualClock(), "status", { [name]: abort.signal }, () => new Promise(() => {})).catch(
-      (error: unknown) => error,
-    );
+    const waiting = withinLimits(
+      createVirtualClock(),
+      "status",
+      { [name]: abort.signal },
+      () => new Promise(() => {}),
+    ).catch((error: unknown) => error);
 
     abort.abort(new Error("bye"));
 
@@ -43,9 +51,14 @@ describe("time limits", () => {
 
   test("no work starts if the signal has already aborted", async () => {
     let hasBegun = false;
-    const waiting = withinLimits(createVirtualClock(), "status", { signal: AbortSignal.abort() }, async () => {
-      hasBegun = true;
-    });
+    const waiting = withinLimits(
+      createVirtualClock(),
+      "status",
+      { signal: AbortSignal.abort() },
+      async () => {
+        hasBegun = true;
+      },
+    );
 
     await expect(waiting).rejects.toMatchObject({ code: "aborted" });
     expect(hasBegun).toBe(false);

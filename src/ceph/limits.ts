@@ -28,7 +28,9 @@ export function withinLimits<T>(
       givenUp.abort(error);
     };
     const onAbort = (event: Event) => giveUp(abortedError(prefix, event.target as AbortSignal));
-    const cancelTimer = clock.after(timeoutMs, () => giveUp(new CephError("timedOut", prefix, `no answer within ${timeoutMs / 1000} s`)));
+    const cancelTimer = clock.after(timeoutMs, () =>
+      giveUp(new CephError("timedOut", prefix, `no answer within ${timeoutMs / 1000} s`)),
+    );
     const end = () => {
       cancelTimer();
       for (const signal of signals) signal.removeEventListener("abort", onAbort);

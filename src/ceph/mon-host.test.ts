@@ -1,5 +1,11 @@
 import { describe, expect, test } from "@jest/globals";
-import { formatMonEndpoints, formatMonHost, parseMonEndpoints, parseMonHost, usualMonAddress } from "./mon-host.ts";
+import {
+  formatMonEndpoints,
+  formatMonHost,
+  parseMonEndpoints,
+  parseMonHost,
+  usualMonAddress,
+} from "./mon-host.ts";
 
 describe("mon_host", () => {
   const both = [usualMonAddress("10.0.0.1"), usualMonAddress("fd00::2")];
@@ -12,7 +18,9 @@ describe("mon_host", () => {
   test("contains each address once, also if mons with the same address use different ports", () => {
     const [first, second] = both;
     expect(formatMonHost([...both, ...both])).toBe(text);
-    expect(formatMonHost([...both, { host: "10.0.0.1", v2: 3300 }, { host: "10.0.0.1", v1: 6790 }])).toBe(`${text},[v1:10.0.0.1:6790]`);
+    expect(
+      formatMonHost([...both, { host: "10.0.0.1", v2: 3300 }, { host: "10.0.0.1", v1: 6790 }]),
+    ).toBe(`${text},[v1:10.0.0.1:6790]`);
     expect([first, second]).toEqual(both);
   });
 
@@ -51,7 +59,9 @@ describe("endpoints of mons", () => {
   });
 
   test("invalid parts are skipped, also one without a port", () => {
-    expect(parseMonEndpoints("=x,a=,,b=10.0.0.2,B=10.0.0.2:6789,c=10.0.0.3:6789")).toEqual([{ id: "c", address: "10.0.0.3", port: 6789 }]);
+    expect(parseMonEndpoints("=x,a=,,b=10.0.0.2,B=10.0.0.2:6789,c=10.0.0.3:6789")).toEqual([
+      { id: "c", address: "10.0.0.3", port: 6789 },
+    ]);
   });
 
   test("the last address of a mon counts", () => {

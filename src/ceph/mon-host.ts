@@ -45,7 +45,10 @@ export function formatMonHost(addresses: readonly MonAddress[]): string {
 
 /** `v2:10.0.0.1:3300` and `v1:10.0.0.1:6789` */
 export function addressParts({ host, v2, v1 }: MonAddress): string[] {
-  return [...(v2 === undefined ? [] : [`v2:${hostPort(host, v2)}`]), ...(v1 === undefined ? [] : [`v1:${hostPort(host, v1)}`])];
+  return [
+    ...(v2 === undefined ? [] : [`v2:${hostPort(host, v2)}`]),
+    ...(v1 === undefined ? [] : [`v1:${hostPort(host, v1)}`]),
+  ];
 }
 
 /** The address of a mon that uses both protocols on their default ports. */
@@ -68,7 +71,8 @@ export function parseMonHost(text: string): MonAddress[] {
       const [, protocol, rest = ""] = /^(?:(v1|v2):)?(.*)$/.exec(part) ?? [];
       const { host, port } = splitHostPort(rest);
       address.host = host;
-      if (protocol === "v2" || (protocol === undefined && port === msgr2Port)) address.v2 = port ?? msgr2Port;
+      if (protocol === "v2" || (protocol === undefined && port === msgr2Port))
+        address.v2 = port ?? msgr2Port;
       else if (protocol === "v1" || port !== undefined) address.v1 = port ?? msgr1Port;
       else Object.assign(address, { v2: msgr2Port, v1: msgr1Port });
     }
@@ -88,15 +92,18 @@ export function formatMonEndpoints(endpoints: readonly MonEndpoint[]): string {
 export function parseMonEndpoints(text: string): MonEndpoint[] {
   const found = new Map<string, MonEndpoint>();
   for (const part of text.split(",")) {
-    const [, id, inBrackets, plain, port] = /^([a-z]+)=(?:\[([^\]]+)\]|([^:]+)):(\d+)$/.exec(part.trim()) ?? [];
+    const [, id, inBrackets, plain, port] =
+      /^([a-z]+)=(?:\[([^\]]+)\]|([^:]+)):(\d+)$/.exec(part.trim()) ?? [];
     const address = inBrackets ?? plain;
-    if (id !== undefined && address !== undefined) found.set(id, { id, address, port: Number(port) === msgr2Port ? msgr2Port : msgr1Port });
+    if (id !== undefined && address !== undefined)
+      found.set(id, { id, address, port: Number(port) === msgr2Port ? msgr2Port : msgr1Port });
   }
   return [...found.values()];
 }
 
 function splitHostPort(text: string): { host: string; port?: number } {
-  const match = /^\[([^\]]+)\](?::(\d+))?(?:\/\d+)?$/.exec(text) ?? /^([^:]*)(?::(\d+))?(?:\/\d+)?$/.exec(text);
+  const match =
+    /^\[([^\]]+)\](?::(\d+))?(?:\/\d+)?$/.exec(text) ?? /^([^:]*)(?::(\d+))?(?:\/\d+)?$/.exec(text);
   if (match === null) return { host: text };
   const [, host = "", port] = match;
   return port === undefined ? { host } : { host, port: Number(port) };

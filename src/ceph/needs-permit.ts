@@ -7,12 +7,22 @@ const removes = /\b(rm|remove|delete|purge|destroy|disable)\b/;
 const daemonUser = /^(mgr\.|mds\.|client\.(rgw|nfs-ganesha|nvmeof|rbd-mirror|fs-mirror)(\.|$))/;
 
 /** They lose data or access without saying so. */
-const alsoDestructive: readonly string[] = ["fs fail", "fs snap-schedule retention add", "rgw bucket link", "s3 lifecycle set"];
+const alsoDestructive: readonly string[] = [
+  "fs fail",
+  "fs snap-schedule retention add",
+  "rgw bucket link",
+  "s3 lifecycle set",
+];
 
 /** They remove only what a spec or the operator can create again, or what Ceph refuses to remove while it is in use. */
 const restorable: readonly string[] = [
   ...["config rm", "mgr module disable", "mon rm", "nfs grace remove", "nvme-gw delete"],
-  ...["osd crush rm", "osd crush rm-device-class", "osd crush rule rm", "osd erasure-code-profile rm"],
+  ...[
+    "osd crush rm",
+    "osd crush rm-device-class",
+    "osd crush rule rm",
+    "osd erasure-code-profile rm",
+  ],
   ...["fs snap-schedule remove", "rbd mirror snapshot schedule remove"],
   ...["rgw caps rm", "s3 lifecycle rm", "s3 notification rm", "s3 policy rm"],
 ];
@@ -26,5 +36,8 @@ export function needsPermit(command: CephCommand): boolean {
   // Rook's copy of the Kerberos settings of a CephNFS
   if (prefix === "rados rm") return objname !== "kerberos";
   if (prefix === "rbd mirror mode set") return mode === "disabled" || mode === "init-only";
-  return alsoDestructive.includes(prefix) || (isMutation(command) && removes.test(prefix) && !restorable.includes(prefix));
+  return (
+    alsoDestructive.includes(prefix) ||
+    (isMutation(command) && removes.test(prefix) && !restorable.includes(prefix))
+  );
 }

@@ -4,7 +4,10 @@ import { type CephError, type CephErrorCode, isCephError } from "./ceph-error.ts
 export const unansweredAgainMs = 5_000;
 
 /** The answer; undefined if the command fails with one of `codes`, or, without codes, with any error of Ceph. */
-export async function orUndefined<T>(answer: Promise<T>, ...codes: CephErrorCode[]): Promise<T | undefined> {
+export async function orUndefined<T>(
+  answer: Promise<T>,
+  ...codes: CephErrorCode[]
+): Promise<T | undefined> {
   try {
     return await answer;
   } catch (error) {
@@ -19,7 +22,10 @@ export function unlessAbsent<T>(answer: Promise<T>): Promise<T | undefined> {
 }
 
 /** The error with which a command fails, if it has one of `codes`; undefined if the command succeeds. */
-export async function failureOf(command: Promise<unknown>, ...codes: CephErrorCode[]): Promise<CephError | undefined> {
+export async function failureOf(
+  command: Promise<unknown>,
+  ...codes: CephErrorCode[]
+): Promise<CephError | undefined> {
   try {
     await command;
     return undefined;

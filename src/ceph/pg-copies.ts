@@ -10,14 +10,23 @@ const withAllCopies: ReadonlySet<string> = new Set([
 ]);
 
 /** States that a PG passes within seconds, or has until the mgr hears of it. */
-const passing: ReadonlySet<string> = new Set(["creating", "peering", "activating", "wait", "laggy", "unknown"]);
+const passing: ReadonlySet<string> = new Set([
+  "creating",
+  "peering",
+  "activating",
+  "wait",
+  "laggy",
+  "unknown",
+]);
 
 /** Judges one state, such as `active+remapped+backfilling`. A word that the operator does not know counts as a missing copy. */
 export function copiesIn(state: string): Copies {
   const words = state.split("+");
   if (!words.every((word) => withAllCopies.has(word) || passing.has(word))) return "missing";
   // a PG is just `active` for a moment, until it has found out whether it has to recover
-  const hasPeered = words.includes("active") && (words.includes("clean") || words.some((word) => word.includes("backfill")));
+  const hasPeered =
+    words.includes("active") &&
+    (words.includes("clean") || words.some((word) => word.includes("backfill")));
   return hasPeered && !words.some((word) => passing.has(word)) ? "complete" : "unknown";
 }
 

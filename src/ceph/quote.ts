@@ -14,15 +14,24 @@ export function shellWord(text: string): string {
  */
 export function visible(text: string): string {
   if (/^[^\s\p{C}]+$/u.test(text)) return text;
-  return JSON.stringify(text).replaceAll(/(?! )[\s\p{C}]/gu, (each) => `\\u${(each.codePointAt(0) ?? 0).toString(16).padStart(4, "0")}`);
+  return JSON.stringify(text).replaceAll(
+    /(?! )[\s\p{C}]/gu,
+    (each) => `\\u${(each.codePointAt(0) ?? 0).toString(16).padStart(4, "0")}`,
+  );
 }
 
 /** Whether a refusal may quote the value of an option: only a switch or an amount. A typo in its name hides that it is a password. */
 export function isQuotable(name: string, value: string): boolean {
-  return /^(?:|true|false|[-+]?[\d.]{1,12} ?[a-z%]{0,3})$/i.test(value) && !/pas|pwd|secret|token|pin/i.test(name);
+  return (
+    /^(?:|true|false|[-+]?[\d.]{1,12} ?[a-z%]{0,3})$/i.test(value) &&
+    !/pas|pwd|secret|token|pin/i.test(name)
+  );
 }
 
 /** Ceph's refusal of an option, without its value unless that may be quoted. A shorter value is in every text by chance. */
-export function withoutValue(words: string, { name, value }: { readonly name: string; readonly value: string }): string {
+export function withoutValue(
+  words: string,
+  { name, value }: { readonly name: string; readonly value: string },
+): string {
   return isQuotable(name, value) || value.length < 4 ? words : words.replaceAll(value, "…");
 }

@@ -22,9 +22,14 @@ function setUp() {
   });
   const [one, other] = [connection(), connection()];
   const nothing = () => Promise.resolve();
-  const connector = shareAnswers({ connect: ({ fsid }) => (fsid === "one" ? one : other), release: nothing, close: nothing }, clock);
+  const connector = shareAnswers(
+    { connect: ({ fsid }) => (fsid === "one" ? one : other), release: nothing, close: nothing },
+    clock,
+  );
   const ask = (options?: CephCommandOptions, prefix = "status", fsid = "one") =>
-    connector.connect({ namespace: fsid, fsid, monHost: "", user: "", key: "" }).command({ prefix }, options);
+    connector
+      .connect({ namespace: fsid, fsid, monHost: "", user: "", key: "" })
+      .command({ prefix }, options);
   return { clock, sent, ask };
 }
 
@@ -114,7 +119,14 @@ describe("callers that ask Ceph at the same time", () => {
 
   test("share no change, and nothing between questions, time limits or clusters that differ", async () => {
     const { clock, sent, ask } = setUp();
-    void [ask(), ask({}, "osd dump"), ask({ timeoutMs: 300 }), ask({}, "status", "other"), ask({}, "osd set"), ask({}, "osd set")];
+    void [
+      ask(),
+      ask({}, "osd dump"),
+      ask({ timeoutMs: 300 }),
+      ask({}, "status", "other"),
+      ask({}, "osd set"),
+      ask({}, "osd set"),
+    ];
     await clock.advance(0);
 
     expect(sent).toHaveLength(6);

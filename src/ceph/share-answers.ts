@@ -4,7 +4,14 @@ import type { Ceph, CephCommand, CephCommandOptions, CephConnector } from "./cep
 import { abortedError } from "./limits.ts";
 
 /** Questions about the whole cluster that the pass of each object asks. Their answers are large, and have readonly types. */
-const shared: ReadonlySet<string> = new Set(["status", "osd pool ls", "osd crush dump", "config dump", "osd dump", "pg dump_stuck"]);
+const shared: ReadonlySet<string> = new Set([
+  "status",
+  "osd pool ls",
+  "osd crush dump",
+  "config dump",
+  "osd dump",
+  "pg dump_stuck",
+]);
 
 /** Milliseconds for which a question waits for the answer to an equal one: that one may be lost. */
 const longestWaitMs = 100;
@@ -50,10 +57,15 @@ function shareOn(connection: Ceph, clock: Clock): Ceph {
   /** Resolves when the next equal command may be sent. */
   const sent = new Map<string, Promise<unknown>>();
 
-  const send = async (key: string, command: CephCommand, options: CephCommandOptions): Promise<unknown> => {
+  const send = async (
+    key: string,
+    command: CephCommand,
+    options: CephCommandOptions,
+  ): Promise<unknown> => {
     const isCostly = costly.has(command.prefix);
     const earlier = sent.get(key);
-    if (earlier !== undefined) await endOf(earlier, clock, isCostly ? longestCostlyWaitMs : longestWaitMs);
+    if (earlier !== undefined)
+      await endOf(earlier, clock, isCostly ? longestCostlyWaitMs : longestWaitMs);
     await nextTurn();
     if (options.signal?.aborted === true) return undefined;
     const needsPause = isCostly && (gathering.get(key)?.callers ?? 0) > 1;
@@ -64,7 +76,9 @@ function shareOn(connection: Ceph, clock: Clock): Ceph {
       const tookMs = monotonicMs(clock) - sentAt;
       if (needsPause && tookMs > 0) await clock.sleep(Math.min(tookMs, longestCostlyWaitMs));
     };
-    const over: Promise<unknown> = answer.then(pause, () => {}).finally(() => sent.get(key) === over && sent.delete(key));
+    const over: Promise<unknown> = answer
+      .then(pause, () => {})
+      .finally(() => sent.get(key) === over && sent.delete(key));
     sent.set(key, over);
     return answer;
   };
@@ -73,12 +87,17 @@ function shareOn(connection: Ceph, clock: Clock): Ceph {
     close: () => connection.close(),
     command: <T>(command: CephCommand, given: CephCommandOptions = {}) => {
       const { signal, ...options } = given;
-      if (!shared.has(command.prefix) || signal?.aborted === true) return connection.command<T>(command, given);
+      if (!shared.has(command.prefix) || signal?.aborted === true)
+        return connection.command<T>(command, given);
       const key = JSON.stringify([command, options]);
       let round = gathering.get(key);
       if (round === undefined || round.abandon.signal.aborted) {
         const abandon = new AbortController();
-        round = { abandon, callers: 0, answer: send(key, command, { ...options, signal: abandon.signal }) };
+        round = {
+          abandon,
+          callers: 0,
+          answer: send(key, command, { ...options, signal: abandon.signal }),
+        };
         gathering.set(key, round);
       }
       return join(round, command.prefix, signal) as Promise<T>;

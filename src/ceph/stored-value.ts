@@ -7,7 +7,9 @@ const scaled =
   (pattern: RegExp, base: bigint): Form =>
   (value) => {
     const [, amount, unit = ""] = pattern.exec(value) ?? [];
-    return amount === undefined ? undefined : String(BigInt(amount) * base ** BigInt(unit === "" ? 0 : "KMGTPE".indexOf(unit) + 1));
+    return amount === undefined
+      ? undefined
+      : String(BigInt(amount) * base ** BigInt(unit === "" ? 0 : "KMGTPE".indexOf(unit) + 1));
   };
 
 const whole: Form = (value) => scaled(/^\+?(-?\d+)([KMGTPE]?)$/, 1000n)(value);
@@ -24,24 +26,38 @@ const secondsIn: readonly (readonly [unit: RegExp, seconds: number])[] = [
 
 const seconds: Form = (value) => {
   const parts = [...value.matchAll(/\s*(\d+)\s*([a-z]*)\s*/gy)];
-  const times = parts.map(([, amount, unit = ""]) => Number(amount) * (secondsIn.find(([words]) => words.test(unit))?.[1] ?? Number.NaN));
+  const times = parts.map(
+    ([, amount, unit = ""]) =>
+      Number(amount) * (secondsIn.find(([words]) => words.test(unit))?.[1] ?? Number.NaN),
+  );
   const total = times.reduce((sum, time) => sum + time, 0);
-  return value === "" || parts.map(([all]) => all).join("") !== value || Number.isNaN(total) ? undefined : String(total);
+  return value === "" || parts.map(([all]) => all).join("") !== value || Number.isNaN(total)
+    ? undefined
+    : String(total);
 };
 
 /** `v2:10.0.0.1:0/0` for `10.0.0.1`. */
 const address: Form = (value) => {
-  const [, protocol = "v2:", rest = "", nonce = "0"] = /^(v1:|v2:|any:)?(.*?)(?:\/(\d+))?$/s.exec(value) ?? [];
+  const [, protocol = "v2:", rest = "", nonce = "0"] =
+    /^(v1:|v2:|any:)?(.*?)(?:\/(\d+))?$/s.exec(value) ?? [];
   const [, host, port = "0"] =
-    (isIPv6(rest) ? /^(.*)$/.exec(rest) : (/^\[(.*)\](?::(\d+))?$/.exec(rest) ?? /^([\d.]+)(?::(\d+))?$/.exec(rest))) ?? [];
+    (isIPv6(rest)
+      ? /^(.*)$/.exec(rest)
+      : (/^\[(.*)\](?::(\d+))?$/.exec(rest) ?? /^([\d.]+)(?::(\d+))?$/.exec(rest))) ?? [];
   if (host === undefined) return undefined;
-  const shown = isIPv6(host) ? `[${new SocketAddress({ address: host, family: "ipv6" }).address}]` : host;
+  const shown = isIPv6(host)
+    ? `[${new SocketAddress({ address: host, family: "ipv6" }).address}]`
+    : host;
   return `${protocol === "any:" ? "" : protocol}${shown}:${Number(port)}/${Number(nonce)}`;
 };
 
 const formsByType: Readonly<Record<string, Form>> = {
   bool: (value) =>
-    /^(true|false)$/i.test(value) ? value.toLowerCase() : /^[-+]?\d+$/.test(value) ? String(Number(value) !== 0) : undefined,
+    /^(true|false)$/i.test(value)
+      ? value.toLowerCase()
+      : /^[-+]?\d+$/.test(value)
+        ? String(Number(value) !== 0)
+        : undefined,
   int: whole,
   uint: whole,
   size: scaled(/^\+?(\d+)([KMGTPE]?)i?B?$/, 1024n),
@@ -56,7 +72,9 @@ const formsByType: Readonly<Record<string, Form>> = {
   uuid: (value) => value.toLowerCase(),
   addr: address,
   addrvec: (value) => {
-    const addresses = /^\[((?:v1|v2|any):.*)\]$/s.exec(value)?.[1]?.split(",").map(address) ?? [address(value)];
+    const addresses = /^\[((?:v1|v2|any):.*)\]$/s.exec(value)?.[1]?.split(",").map(address) ?? [
+      address(value),
+    ];
     return addresses.length === 1 ? addresses[0] : `[${addresses.join(",")}]`;
   },
 };
@@ -66,7 +84,9 @@ const bits =
   (...names: readonly string[]): Form =>
   (value) => {
     const indexes = [...new Set(value.split(",").map((name) => names.indexOf(name.trim())))];
-    return indexes.includes(-1) ? whole(value) : String(indexes.reduce((sum, index) => sum + 2 ** index, 0));
+    return indexes.includes(-1)
+      ? whole(value)
+      : String(indexes.reduce((sum, index) => sum + 2 ** index, 0));
   };
 
 const rbdFeatures = [
@@ -90,7 +110,13 @@ const formsByName: readonly (readonly [name: RegExp, form: Form])[] = [
     },
   ],
   [/^rbd_default_features$/, (value) => (value === "" ? "61" : bits(...rbdFeatures)(value))],
-  [/^rbd_qos_exclude_ops$/, (value) => (value === "" ? "0" : bits("read", "write", "discard", "write_same", "compare_and_write")(value))],
+  [
+    /^rbd_qos_exclude_ops$/,
+    (value) =>
+      value === ""
+        ? "0"
+        : bits("read", "write", "discard", "write_same", "compare_and_write")(value),
+  ],
   [/^rbd_default_pool$/, (value) => (/^[^@/]+$/.test(value) ? value : "rbd")],
   [/^rbd_default_data_pool$/, (value) => (/^[^@/]*$/.test(value) ? value : "")],
 ];
@@ -104,8 +130,14 @@ export async function isStoredAs(
   stored: string,
   askType: () => Promise<string | undefined>,
 ): Promise<boolean> {
-  if (stored === value || formsByName.some(([names, form]) => names.test(name) && form(value) === stored)) return true;
-  const types = Object.entries(formsByType).flatMap(([type, form]) => (form(value) === stored ? type : []));
+  if (
+    stored === value ||
+    formsByName.some(([names, form]) => names.test(name) && form(value) === stored)
+  )
+    return true;
+  const types = Object.entries(formsByType).flatMap(([type, form]) =>
+    form(value) === stored ? type : [],
+  );
   if (types.length === 0) return false;
   const type = await askType();
   return type === undefined || types.includes(type);

@@ -14,7 +14,12 @@ export interface Io extends Pick<NodeJS.Process, "env" | "stdin" | "stdout" | "s
 }
 
 /** The headings of the help, in its order. */
-export const groups = ["Look at a cluster", "Install and run", "Repair", "Try and develop"] as const;
+export const groups = [
+  "Look at a cluster",
+  "Install and run",
+  "Repair",
+  "Try and develop",
+] as const;
 
 interface Described<F extends Flags> extends Syntax<F> {
   readonly group: (typeof groups)[number];
@@ -51,11 +56,17 @@ export const clusterFlags = {
   namespace: {
     short: "n",
     value: "NAME",
-    about: "the namespace of the CephCluster; default: that of the context if it has one, else the only one that has one, else rook-ceph",
+    about:
+      "the namespace of the CephCluster; default: that of the context if it has one, else the only one that has one, else rook-ceph",
   },
   ...kubeFlags,
 } as const satisfies Flags;
 
 export const outputFlag = {
-  output: { short: "o", value: "FORMAT", choices: ["text", "json"], about: "text or json; default: text" },
+  output: {
+    short: "o",
+    value: "FORMAT",
+    choices: ["text", "json"],
+    about: "text or json; default: text",
+  },
 } as const satisfies Flags;

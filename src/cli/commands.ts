@@ -4,11 +4,16 @@ import { type Command, clusterFlags, defineCommand, kubeFlags, outputFlag } from
 import { type Flags, SettingsError } from "./read-flags.ts";
 import { namespaceOf, readSettings, settingFlags } from "./settings.ts";
 
-const namespaceFlag = (about: string) => ({ namespace: { short: "n", value: "NAME", about } }) as const satisfies Flags;
+const namespaceFlag = (about: string) =>
+  ({ namespace: { short: "n", value: "NAME", about } }) as const satisfies Flags;
 
 const listFlags = {
   ...clusterFlags,
-  output: { ...outputFlag.output, choices: ["text", "wide", "json"], about: "text, wide or json; default: text" },
+  output: {
+    ...outputFlag.output,
+    choices: ["text", "wide", "json"],
+    about: "text, wide or json; default: text",
+  },
 } as const satisfies Flags;
 
 /** The commands by their names. The help and docs/reference/commands.md list those of a group in this order. */
@@ -33,7 +38,8 @@ export const commands = {
       ["status --watch", "follow an update"],
       ["status --wait --timeout 30m", "in a script, after kubectl apply"],
     ],
-    run: async ({ flags, operands }, io) => (await import("./status/run.ts")).runStatus(flags, io, operands),
+    run: async ({ flags, operands }, io) =>
+      (await import("./status/run.ts")).runStatus(flags, io, operands),
   }),
 
   disks: defineCommand({
@@ -55,7 +61,8 @@ export const commands = {
   volumes: defineCommand({
     group: "Look at a cluster",
     summary: "list the claims with their images and subvolumes",
-    details: "It also lists those to which no PersistentVolume refers. It exits with 2 if a pool or file system does not answer.",
+    details:
+      "It also lists those to which no PersistentVolume refers. It exits with 2 if a pool or file system does not answer.",
     flags: listFlags,
     examples: [
       ["volumes", "see which node uses which volume"],
@@ -70,8 +77,14 @@ export const commands = {
     details:
       "It has versions, objects, events, logs and Ceph's state, and lists the parts that were unavailable. The command changes nothing.",
     flags: {
-      write: { value: "FILE", about: "a new file for the archive; default: jackdaw-report-TIME.tar.gz" },
-      "log-lines": { value: "N", about: "the newest lines of each log, or 0 for no logs; default: 2000" },
+      write: {
+        value: "FILE",
+        about: "a new file for the archive; default: jackdaw-report-TIME.tar.gz",
+      },
+      "log-lines": {
+        value: "N",
+        about: "the newest lines of each log, or 0 for no logs; default: 2000",
+      },
       ...clusterFlags,
     },
     examples: [
@@ -91,33 +104,48 @@ export const commands = {
     passesOn: true,
     examples: [
       ["tools ceph osd tree", "the OSDs of each node"],
-      ["tools -n storage rbd ls images", "the images of a pool, in the cluster of the namespace storage"],
+      [
+        "tools -n storage rbd ls images",
+        "the images of a pool, in the cluster of the namespace storage",
+      ],
       ["tools ceph osd setcrushmap -i - <crush.bin", "give Ceph a file of this machine"],
     ],
-    run: async ({ flags, operands }, io) => (await import("./tools.ts")).runTool(flags, operands, io),
+    run: async ({ flags, operands }, io) =>
+      (await import("./tools.ts")).runTool(flags, operands, io),
   }),
 
   manifests: defineCommand({
     group: "Install and run",
     summary: "print the objects that install the operator",
-    details: "It prints the CRDs, the operator with its rights, and the CSI drivers. Apply the CRDs first.",
+    details:
+      "It prints the CRDs, the operator with its rights, and the CSI drivers. Apply the CRDs first.",
     flags: {
       image: {
         value: "IMAGE",
-        about: "the operator's image; default: that of the release. A build from a clone needs it, except with --crds",
+        about:
+          "the operator's image; default: that of the release. A build from a clone needs it, except with --crds",
       },
       ...namespaceFlag("the operator's namespace; default: rook-ceph"),
       crds: { about: "print only the CRDs" },
       "no-csi": { about: "leave out the CSI drivers" },
       "bucket-claims": { about: "add the rights for bucket claims in all namespaces" },
-      "fence-dead-nodes": { about: "let the operator move applications off a dead node, and add the rights for that" },
-      "no-protection": { about: "leave out the policy that keeps the namespace and the CRDs while a CephCluster exists" },
+      "fence-dead-nodes": {
+        about: "let the operator move applications off a dead node, and add the rights for that",
+      },
+      "no-protection": {
+        about:
+          "leave out the policy that keeps the namespace and the CRDs while a CephCluster exists",
+      },
     },
     examples: [
       ["manifests --crds | kubectl apply --server-side -f -", "install the CRDs"],
-      ["manifests --image IMAGE | kubectl apply --server-side -f -", "then install everything else"],
+      [
+        "manifests --image IMAGE | kubectl apply --server-side -f -",
+        "then install everything else",
+      ],
     ],
-    run: async ({ flags }, { print }) => print((await import("./manifests/run.ts")).runManifests(flags)),
+    run: async ({ flags }, { print }) =>
+      print((await import("./manifests/run.ts")).runManifests(flags)),
   }),
 
   check: defineCommand({
@@ -126,9 +154,22 @@ export const commands = {
     details:
       "Before and after an installation, it checks Kubernetes, Rook, CRDs, rights, Pod Security, the protection against deletions, drivers, snapshots, kernels and nodes. With -f, it checks objects and values of the chart in files; see docs/checking-manifests.md. It changes nothing. It exits with 2 if a check fails, and with 1 if it cannot check.",
     flags: {
-      filename: { short: "f", value: "PATH", repeats: true, about: "check the manifests in these files and folders; - is the input" },
-      exclude: { value: "PATTERN", repeats: true, about: "skip the files and folders whose paths end like this; it may have * and **" },
-      operator: { value: "NAME", choices: ["jackdaw", "rook"], about: "judge for jackdaw or for rook; default: jackdaw" },
+      filename: {
+        short: "f",
+        value: "PATH",
+        repeats: true,
+        about: "check the manifests in these files and folders; - is the input",
+      },
+      exclude: {
+        value: "PATTERN",
+        repeats: true,
+        about: "skip the files and folders whose paths end like this; it may have * and **",
+      },
+      operator: {
+        value: "NAME",
+        choices: ["jackdaw", "rook"],
+        about: "judge for jackdaw or for rook; default: jackdaw",
+      },
       strict: { about: "fail on warnings, too" },
       output: {
         ...outputFlag.output,
@@ -142,16 +183,24 @@ export const commands = {
     examples: [
       ["check", "before or after an installation"],
       ["check -f . --strict", "in the CI of a repository; needs no cluster"],
-      ["check -f . --operator rook --exclude archive", "the same for a cluster that Rook runs, without one folder"],
+      [
+        "check -f . --operator rook --exclude archive",
+        "the same for a cluster that Rook runs, without one folder",
+      ],
     ],
-    run: async ({ flags, operands }, io) => (await import("./check/run.ts")).runCheck(flags, operands, io),
+    run: async ({ flags, operands }, io) =>
+      (await import("./check/run.ts")).runCheck(flags, operands, io),
   }),
 
   plan: defineCommand({
     group: "Install and run",
     summary: "print what the operator would do, and do nothing",
     details: "It takes the flags of the operator, and exits with 2 if there is something to do.",
-    flags: { details: { about: "show every object, field and command, not only the summary" }, ...outputFlag, ...settingFlags },
+    flags: {
+      details: { about: "show every object, field and command, not only the summary" },
+      ...outputFlag,
+      ...settingFlags,
+    },
     examples: [
       ["plan", "before an update, or before the operator takes over from Rook"],
       ["plan --details | less", "all differences"],
@@ -168,7 +217,9 @@ export const commands = {
     flags: {
       timeout: { value: "TIME", about: "how long to wait, such as 90s or 1h; default: 5m" },
       force: { about: "also end Pods without a controller, which do not come back" },
-      "ignore-budgets": { about: "delete the Pods whose PodDisruptionBudget refuses their eviction" },
+      "ignore-budgets": {
+        about: "delete the Pods whose PodDisruptionBudget refuses their eviction",
+      },
       "dry-run": { about: "print what it would do" },
       yes: { about: "do not ask" },
       ...kubeFlags,
@@ -199,9 +250,18 @@ export const commands = {
     summary: "run the operator",
     details: "docs/reference/settings.md has the default of each flag.",
     flags: settingFlags,
-    examples: [["operator --context test --log-level debug", "run it on this machine, for the cluster of a context"]],
+    examples: [
+      [
+        "operator --context test --log-level debug",
+        "run it on this machine, for the cluster of a context",
+      ],
+    ],
     run: async ({ flags }, { env, untilStopped }) =>
-      (await import("./operator.ts")).runOperator((config) => readSettings(flags, { ...env, ...config }), env, untilStopped()),
+      (await import("./operator.ts")).runOperator(
+        (config) => readSettings(flags, { ...env, ...config }),
+        env,
+        untilStopped(),
+      ),
   }),
 
   crds: defineCommand({
@@ -209,7 +269,8 @@ export const commands = {
     summary: "print the CustomResourceDefinitions of Ceph's kinds",
     flags: { write: { value: "FILE", about: "write them to this file" } },
     examples: [["crds --write crds.yaml", "save them"]],
-    run: async ({ flags }, { print }) => print(await (await import("./crds.ts")).runCrds(flags.write)),
+    run: async ({ flags }, { print }) =>
+      print(await (await import("./crds.ts")).runCrds(flags.write)),
   }),
 
   rights: defineCommand({
@@ -219,44 +280,61 @@ export const commands = {
     examples: [["rights storage | kubectl apply -f -", "prepare the namespace storage"]],
     run: async ({ operands: [namespace, ...more] }, { env, print }) => {
       if (namespace === undefined || more.length > 0)
-        throw new SettingsError("jackdaw rights requires exactly one argument: the namespace of a CephCluster");
+        throw new SettingsError(
+          "jackdaw rights requires exactly one argument: the namespace of a CephCluster",
+        );
       const { renderRights } = await import("../rights.ts");
-      return print(renderRights(namespaceOf("the argument", namespace), readSettings({}, env).namespace));
+      return print(
+        renderRights(namespaceOf("the argument", namespace), readSettings({}, env).namespace),
+      );
     },
   }),
 
   "export-external": defineCommand({
     group: "Install and run",
     summary: "let another Kubernetes use a Ceph cluster",
-    details: "It creates users in the Ceph cluster, and prints the objects for the other Kubernetes. These contain keys.",
+    details:
+      "It creates users in the Ceph cluster, and prints the objects for the other Kubernetes. These contain keys.",
     flags: {
       ...namespaceFlag("the namespace of the printed objects; default: rook-ceph-external"),
       name: { value: "NAME", about: "a part of the users' names; default: that namespace" },
       pools: { value: "A,B", about: "the pools for block volumes" },
       filesystem: { value: "NAME", about: "the file system for shared volumes" },
-      "operator-namespace": { value: "NAME", about: "the operator's namespace in the other Kubernetes; default: rook-ceph" },
-      "from-namespace": { value: "NAME", about: "the namespace of the CephCluster that provides the storage; default: rook-ceph" },
+      "operator-namespace": {
+        value: "NAME",
+        about: "the operator's namespace in the other Kubernetes; default: rook-ceph",
+      },
+      "from-namespace": {
+        value: "NAME",
+        about: "the namespace of the CephCluster that provides the storage; default: rook-ceph",
+      },
       ...kubeFlags,
       conf: { value: "FILE", about: "the ceph.conf of a cluster outside Kubernetes" },
       keyring: { value: "FILE", about: "the admin's keyring of that cluster" },
     },
     examples: [
       ["export-external --pools images >external.yaml", "share a pool of a CephCluster"],
-      ["export-external --conf /etc/ceph/ceph.conf --pools rbd", "share a pool of this machine's cluster"],
+      [
+        "export-external --conf /etc/ceph/ceph.conf --pools rbd",
+        "share a pool of this machine's cluster",
+      ],
     ],
-    run: async ({ flags }, { env, print }) => print(await (await import("./export-external/run.ts")).runExport(flags, env)),
+    run: async ({ flags }, { env, print }) =>
+      print(await (await import("./export-external/run.ts")).runExport(flags, env)),
   }),
 
   completion: defineCommand({
     group: "Install and run",
     summary: "print the script that completes commands and flags",
-    details: "The script for zsh needs compinit. For kubectl's plugin, the command prints what lets kubectl complete it, in any shell.",
+    details:
+      "The script for zsh needs compinit. For kubectl's plugin, the command prints what lets kubectl complete it, in any shell.",
     operands: "bash|zsh",
     examples: [
       ["completion bash >>~/.bashrc", "complete in every new bash"],
       ["completion zsh >>~/.zshrc", "the same for zsh"],
     ],
-    run: async ({ operands }, { print, program }) => print((await import("./completion.ts")).scriptFor(operands, program)),
+    run: async ({ operands }, { print, program }) =>
+      print((await import("./completion.ts")).scriptFor(operands, program)),
   }),
 
   version: defineCommand({
@@ -264,7 +342,10 @@ export const commands = {
     summary: "print the version and the commit; the same as --version",
     passesOn: true,
     examples: [["version", "for a bug report"]],
-    run: async (_given, { print }) => print(`rook: v${version}\njackdaw: v${version}\nnode: ${process.version}\ncommit: ${commit}\n`),
+    run: async (_given, { print }) =>
+      print(
+        `rook: v${version}\njackdaw: v${version}\nnode: ${process.version}\ncommit: ${commit}\n`,
+      ),
   }),
 
   backup: defineCommand({
@@ -273,9 +354,20 @@ export const commands = {
     details:
       "The file has keys, passphrases of disks, settings, Ceph's objects and PersistentVolumes, but not the data in Ceph. It is encrypted with age. See docs/operating.md.",
     flags: {
-      to: { value: "KEY", repeats: true, about: "a public key whose private key opens the file; give it once for each" },
-      file: { short: "f", value: "FILE", about: "a new file, or a folder for it; default: standard output" },
-      "new-key": { value: "FILE", about: "only write a new private key to this file, and print its public key" },
+      to: {
+        value: "KEY",
+        repeats: true,
+        about: "a public key whose private key opens the file; give it once for each",
+      },
+      file: {
+        short: "f",
+        value: "FILE",
+        about: "a new file, or a folder for it; default: standard output",
+      },
+      "new-key": {
+        value: "FILE",
+        about: "only write a new private key to this file, and print its public key",
+      },
       ...clusterFlags,
     },
     examples: [
@@ -292,28 +384,43 @@ export const commands = {
       "It helps a cluster that has lost Kubernetes, its quorum, its Secret or its mon stores, and asks before it changes anything. See docs/disasters.md.",
     flags: {
       ...namespaceFlag("the namespace of the CephCluster; default: rook-ceph"),
-      fsid: { value: "FSID", about: "the cluster to bring back, if the nodes have data of several" },
+      fsid: {
+        value: "FSID",
+        about: "the cluster to bring back, if the nodes have data of several",
+      },
       without: {
         value: "A,B",
-        about: "what to leave out: nodes, claims, mon stores, OSDs or file systems, such as node3,pvc/NAME,mon.a,osd.2,fs.NAME",
+        about:
+          "what to leave out: nodes, claims, mon stores, OSDs or file systems, such as node3,pvc/NAME,mon.a,osd.2,fs.NAME",
       },
       trust: {
         value: "mon.ID",
         about:
           "use this store although no OSD can be compared with it, or one in --without has a newer map; OSDs delete the pools that it lacks",
       },
-      abandon: { value: "FSID", about: "replace this new cluster although it has OSDs; their data is given up" },
-      from: { value: "FILE", about: "a backup, for what neither the disks nor Kubernetes have any more" },
+      abandon: {
+        value: "FSID",
+        about: "replace this new cluster although it has OSDs; their data is given up",
+      },
+      from: {
+        value: "FILE",
+        about: "a backup, for what neither the disks nor Kubernetes have any more",
+      },
       key: { value: "FILE", about: "the file with the private key for that backup" },
       ...kubeFlags,
       rebuild: { about: "allow it to rebuild the mons' store from the OSDs" },
-      "without-backup": { about: "finish a recovery that began with --from, but without that backup" },
+      "without-backup": {
+        about: "finish a recovery that began with --from, but without that backup",
+      },
       "dry-run": { about: "print what it would do" },
       yes: { about: "do not ask" },
     },
     examples: [
       ["recover --dry-run", "see what is lost, and what would bring it back"],
-      ["recover --from ceph.age --key backup.key", "also bring back passphrases, users, objects and PersistentVolumes"],
+      [
+        "recover --from ceph.age --key backup.key",
+        "also bring back passphrases, users, objects and PersistentVolumes",
+      ],
       ["recover -n storage", "bring back the cluster in the namespace storage"],
     ],
     run: async ({ flags }, io) => (await import("./recover/run.ts")).runRecover(flags, io),
@@ -326,10 +433,22 @@ export const commands = {
       "It changes nothing. Each has the policy Retain, and is reserved for its former claim; apply them before the claims. Standard error says what the command leaves out, and why. It exits with 2 if a pool or file system does not answer.",
     flags: {
       ...clusterFlags,
-      claim: { value: "VOLUME=NS/NAME", repeats: true, about: "the claim of an image or subvolume" },
+      claim: {
+        value: "VOLUME=NS/NAME",
+        repeats: true,
+        about: "the claim of an image or subvolume",
+      },
       class: { value: "VOLUME=CLASS", repeats: true, about: "its StorageClass, if several fit" },
-      mode: { value: "VOLUME=MODE", repeats: true, about: "the volumeMode of an image: Block or Filesystem" },
-      access: { value: "VOLUME=MODES", repeats: true, about: "its accessModes, such as ReadWriteMany" },
+      mode: {
+        value: "VOLUME=MODE",
+        repeats: true,
+        about: "the volumeMode of an image: Block or Filesystem",
+      },
+      access: {
+        value: "VOLUME=MODES",
+        repeats: true,
+        about: "its accessModes, such as ReadWriteMany",
+      },
     },
     examples: [
       ["recover volumes | kubectl apply -f -", "give the claims their data back"],
@@ -341,10 +460,15 @@ export const commands = {
   "recover buckets": defineCommand({
     group: "Repair",
     summary: "give bucket claims their former buckets and keys",
-    details: "It asks before it changes anything, and deletes nothing. It exits with 2 if a store does not answer.",
+    details:
+      "It asks before it changes anything, and deletes nothing. It exits with 2 if a store does not answer.",
     flags: {
       ...clusterFlags,
-      only: { value: "NS[/NAME]", repeats: true, about: "only the claims of this namespace, or this claim" },
+      only: {
+        value: "NS[/NAME]",
+        repeats: true,
+        about: "only the claims of this namespace, or this claim",
+      },
       claim: { value: "BUCKET=NS/NAME", repeats: true, about: "the claim of a bucket" },
       "dry-run": { about: "print what it would do" },
       yes: { about: "do not ask" },
@@ -359,14 +483,19 @@ export const commands = {
   "ceph osd remove": defineCommand({
     group: "Repair",
     summary: "remove OSDs that are down",
-    details: "It runs in a Pod of the operator's image: Rook's Job and Rook's kubectl plugin call it. It exits with 1 if an OSD is up.",
+    details:
+      "It runs in a Pod of the operator's image: Rook's Job and Rook's kubectl plugin call it. It exits with 1 if an OSD is up.",
     flags: {
       "osd-ids": { value: "0,3", about: "the OSDs to remove" },
-      "force-osd-removal": { value: "BOOL", about: "true: remove them even if Ceph says that data would be lost" },
+      "force-osd-removal": {
+        value: "BOOL",
+        about: "true: remove them even if Ceph says that data would be lost",
+      },
       "preserve-pvc": { value: "BOOL", about: "accepted for Rook's Job; it has no effect" },
     },
     examples: [["ceph osd remove --osd-ids 0,3", "remove osd.0 and osd.3"]],
-    run: async ({ flags }, io) => (await import("./osd-removal/run.ts")).runOsdRemoval(flags, io.env, io, io.untilStopped()),
+    run: async ({ flags }, io) =>
+      (await import("./osd-removal/run.ts")).runOsdRemoval(flags, io.env, io, io.untilStopped()),
   }),
 
   demo: defineCommand({
@@ -375,17 +504,28 @@ export const commands = {
     flags: {
       nodes: { value: "N", about: "the number of nodes; default: 3" },
       "osds-per-node": { value: "N", about: "the empty disks on each node; default: 2" },
-      operator: { value: "yes|no", about: "no: start only the cluster, for an operator that you run; default: yes" },
-      upgrade: { value: "yes|no", about: "show an upgrade of Ceph and a bucket; default: yes with the operator, up to 30 OSDs" },
+      operator: {
+        value: "yes|no",
+        about: "no: start only the cluster, for an operator that you run; default: yes",
+      },
+      upgrade: {
+        value: "yes|no",
+        about:
+          "show an upgrade of Ceph and a bucket; default: yes with the operator, up to 30 OSDs",
+      },
       once: { about: "exit at the end of the demo" },
-      timeout: { value: "SECONDS", about: "the time that --once allows for each part; default: 60, more for many OSDs" },
+      timeout: {
+        value: "SECONDS",
+        about: "the time that --once allows for each part; default: 60, more for many OSDs",
+      },
     },
     examples: [
       ["demo", "three nodes with two OSDs each"],
       ["demo --operator no", "wait for your own jackdaw operator"],
       ["demo --nodes 50 --osds-per-node 4 --once", "bring up 200 OSDs, and exit"],
     ],
-    run: async ({ flags }, io) => (await import("./demo/demo.ts")).runDemo(flags, io.stdout, io.untilStopped("unread")),
+    run: async ({ flags }, io) =>
+      (await import("./demo/demo.ts")).runDemo(flags, io.stdout, io.untilStopped("unread")),
   }),
 
   init: defineCommand({
@@ -394,6 +534,11 @@ export const commands = {
     operands: "NAME",
     examples: [["init backups", "create the folder backups"]],
     run: async ({ operands }, { print }) =>
-      print((await import("./init/run.ts")).runInit(operands, { cwd: process.cwd(), program: process.argv[1] ?? "" })),
+      print(
+        (await import("./init/run.ts")).runInit(operands, {
+          cwd: process.cwd(),
+          program: process.argv[1] ?? "",
+        }),
+      ),
   }),
 } as const satisfies Readonly<Record<string, Command>>;

@@ -3,7 +3,8 @@ import { expect, test } from "@jest/globals";
 import { commands } from "./commands.ts";
 import { completionsOf, scriptFor } from "./completion.ts";
 
-const wordsAfter = (line: string) => completionsOf(commands, line.split(" ")).replaceAll(/\t.*/g, "").trimEnd().split("\n");
+const wordsAfter = (line: string) =>
+  completionsOf(commands, line.split(" ")).replaceAll(/\t.*/g, "").trimEnd().split("\n");
 
 test.each([
   ["sta", "status start :4"],
@@ -46,7 +47,14 @@ const hasZsh = spawnSync("zsh", ["--version"]).status === 0;
   const setup = `autoload compinit; compinit -u -D; eval "$SCRIPT"
     jackdaw() { [[ $1 == __complete ]] && print "$@[-1]-after-$2\\tits: meaning\\n:4" || { print "ran $*"; exit } }`;
   const typing = `zmodload zsh/zpty; zpty shell zsh -f -i; zpty -w shell 'eval "$SETUP"'; zpty -w shell $'jackdaw recover vo\\t'; zpty -r shell`;
-  const env = { PATH: process.env["PATH"], TERM: "dumb", SETUP: setup, SCRIPT: scriptFor(["zsh"], "jackdaw") };
+  const env = {
+    PATH: process.env["PATH"],
+    TERM: "dumb",
+    SETUP: setup,
+    SCRIPT: scriptFor(["zsh"], "jackdaw"),
+  };
 
-  expect(spawnSync("zsh", ["-f", "-c", typing], { env, encoding: "utf8" }).stdout).toContain("ran recover vo-after-recover");
+  expect(spawnSync("zsh", ["-f", "-c", typing], { env, encoding: "utf8" }).stdout).toContain(
+    "ran recover vo-after-recover",
+  );
 });

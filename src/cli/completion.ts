@@ -38,7 +38,8 @@ const ofPlugin = `command -v kubectl_complete-jackdaw >/dev/null ||
 /** What `jackdaw completion` prints. @throws SettingsError unless `operands` is one shell */
 export function scriptFor(operands: readonly string[], program: string): string {
   const script = new Map(Object.entries({ bash, zsh })).get(operands.join(" "));
-  if (script === undefined) throw new SettingsError("jackdaw completion requires exactly one argument: bash or zsh");
+  if (script === undefined)
+    throw new SettingsError("jackdaw completion requires exactly one argument: bash or zsh");
   return program === "jackdaw" ? script : ofPlugin;
 }
 
@@ -52,12 +53,21 @@ type Offer = readonly (readonly [word: string, about?: string])[] | "files";
  */
 export function completionsOf(commands: Commands, typed: readonly string[]): string {
   // bash makes three words of `--output=json`, and replaces only the last
-  const words = [...typed.slice(0, -1).filter((word) => word !== "="), typed.at(-1)?.replace(/^=$/, "") ?? ""];
+  const words = [
+    ...typed.slice(0, -1).filter((word) => word !== "="),
+    typed.at(-1)?.replace(/^=$/, "") ?? "",
+  ];
   const [, flag, begun = ""] = /^(?:(--[^=]+)=)?(.*)$/s.exec(words.pop() ?? "") ?? [];
-  const offer = offerAfter(commands, flag === undefined ? words : [...words, flag], flag === undefined && begun.startsWith("-"));
+  const offer = offerAfter(
+    commands,
+    flag === undefined ? words : [...words, flag],
+    flag === undefined && begun.startsWith("-"),
+  );
   if (offer === "files") return ":0\n";
   const prefix = flag === undefined ? "" : `${flag}=`;
-  const lines = offer.filter(([word]) => word.startsWith(begun)).map((parts) => `${prefix}${parts.join("\t")}\n`);
+  const lines = offer
+    .filter(([word]) => word.startsWith(begun))
+    .map((parts) => `${prefix}${parts.join("\t")}\n`);
   return `${lines.join("")}:4\n`;
 }
 
@@ -70,7 +80,9 @@ function offerAfter(commands: Commands, before: readonly string[], wantsFlag: bo
   for (const word of before[0] === "help" ? before.slice(1) : before) {
     if (open !== undefined) open = undefined;
     else if (word.startsWith("-"))
-      open = Object.entries(flags).find(([name, { short, value }]) => value && [`--${name}`, short && `-${short}`].includes(word))?.[1];
+      open = Object.entries(flags).find(
+        ([name, { short, value }]) => value && [`--${name}`, short && `-${short}`].includes(word),
+      )?.[1];
     else {
       if (command?.passesOn) return "files";
       words.push(word);
@@ -82,11 +94,15 @@ function offerAfter(commands: Commands, before: readonly string[], wantsFlag: bo
   if (wantsFlag) return Object.entries(flags).map(([name, { about }]) => [`--${name}`, about]);
   const longer = Object.entries(commands).flatMap(([name, { summary }]) => {
     const parts = name.split(" ");
-    const next = words.every((word, index) => parts[index] === word) ? parts[words.length] : undefined;
+    const next = words.every((word, index) => parts[index] === word)
+      ? parts[words.length]
+      : undefined;
     return next === undefined ? [] : [[next, summary] as const];
   });
   // of `recover` and `recover volumes`, the first describes the word
-  const firsts = longer.filter(([word], index) => longer.findIndex(([other]) => other === word) === index);
+  const firsts = longer.filter(
+    ([word], index) => longer.findIndex(([other]) => other === word) === index,
+  );
   return firsts.length > 0 ? firsts : offerFor(command?.operands);
 }
 

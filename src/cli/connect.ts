@@ -27,7 +27,10 @@ export const operatorName = "rook-ceph-operator";
 /** Rook's Deployment has the same name and arguments, but no probe. */
 export function isJackdaw({ spec }: Deployment): boolean {
   const [container] = spec?.template.spec?.containers ?? [];
-  return container?.readinessProbe?.httpGet?.path === "/readyz" && !/(^|\/)rook\/ceph[:@]/.test(container.image ?? "");
+  return (
+    container?.readinessProbe?.httpGet?.path === "/readyz" &&
+    !/(^|\/)rook\/ceph[:@]/.test(container.image ?? "")
+  );
 }
 
 /** A command's way to a Kubernetes cluster, and to the Ceph clusters in it. */
@@ -47,12 +50,20 @@ export interface Connection {
  */
 export async function withKubernetes<T>(
   { kubeconfig, context }: Texts<"kubeconfig" | "context">,
-  { env, agent = "jackdaw" }: { readonly env: Readonly<Record<string, string | undefined>>; readonly agent?: string },
+  {
+    env,
+    agent = "jackdaw",
+  }: { readonly env: Readonly<Record<string, string | undefined>>; readonly agent?: string },
   use: (connection: Connection) => Promise<T>,
 ): Promise<T> {
   const clock = systemClock;
   const credentials = await loadCredentials({ kubeconfig, context, env, clock });
-  const kube = createHttpKube({ credentials, clock, log: silentLogger, userAgent: `${agent}/${version}` });
+  const kube = createHttpKube({
+    credentials,
+    clock,
+    log: silentLogger,
+    userAgent: `${agent}/${version}`,
+  });
   const connector = createSessionConnector({ open: createPodSessions(credentials), kube, clock });
   try {
     return await use({ kube, credentials, connector, clock });
@@ -70,7 +81,8 @@ export function variablesFor(
   { server }: Pick<ClusterCredentials, "server">,
   env: Readonly<Record<string, string | undefined>>,
 ): typeof env {
-  const isOwnCluster = new URL(server).hostname.replaceAll(/[[\]]/g, "") === env["KUBERNETES_SERVICE_HOST"];
+  const isOwnCluster =
+    new URL(server).hostname.replaceAll(/[[\]]/g, "") === env["KUBERNETES_SERVICE_HOST"];
   return isOwnCluster && !isSingleProgram ? env : { ...env, KUBERNETES_SERVICE_HOST: undefined };
 }
 
@@ -81,24 +93,40 @@ export function variablesFor(
  * @throws SettingsError if `given` is invalid, or if several namespaces have a CephCluster and rook-ceph has none; KubeError
  */
 export async function chooseNamespace(
-  { kube, credentials }: { readonly kube: KubeReader; readonly credentials: Pick<ClusterCredentials, "namespace"> },
+  {
+    kube,
+    credentials,
+  }: { readonly kube: KubeReader; readonly credentials: Pick<ClusterCredentials, "namespace"> },
   given: string | undefined,
 ): Promise<string> {
   if (given !== undefined) return namespaceOf("--namespace", given);
   const own = credentials.namespace;
   const list = (where: { readonly namespace?: string }) =>
     unlessKubeError((kube as StoredReader).list(CephCluster, where), "forbidden", "notFound");
-  const clusters = (await list({})) ?? (own === undefined ? undefined : await list({ namespace: own })) ?? [];
+  const clusters =
+    (await list({})) ?? (own === undefined ? undefined : await list({ namespace: own })) ?? [];
   const found = [...new Set(clusters.flatMap(({ metadata }) => metadata.namespace ?? []))].sort();
   if (own !== undefined && found.includes(own)) return own;
   if (found.length > 1 && !found.includes("rook-ceph"))
-    throw new SettingsError(`the namespaces ${found.join(", ")} each have a CephCluster; choose one with -n`);
+    throw new SettingsError(
+      `the namespaces ${found.join(", ")} each have a CephCluster; choose one with -n`,
+    );
   return (found.length === 1 ? found[0] : undefined) ?? "rook-ceph";
 }
 
 /** The admin's access to the Ceph cluster of a namespace; undefined if it has no Secret or no mons yet. @throws KubeError */
-export async function identityIn(kube: KubeReader, namespace: string): Promise<CephIdentity | undefined> {
-  return cephIdentity(kube, namespace, await (kube as StoredReader).list(Deployment, { namespace, labels: { rook_cluster: namespace } }));
+export async function identityIn(
+  kube: KubeReader,
+  namespace: string,
+): Promise<CephIdentity | undefined> {
+  return cephIdentity(
+    kube,
+    namespace,
+    await (kube as StoredReader).list(Deployment, {
+      namespace,
+      labels: { rook_cluster: namespace },
+    }),
+  );
 }
 
 /** The Ceph cluster of a namespace; undefined as with `identityIn`. Only its first command waits for Ceph. @throws KubeError */
@@ -111,6 +139,12 @@ export async function reachCeph(
 }
 
 /** The user's `kubeFlags` for a command to copy, each after a space. Without them, it would change another cluster. */
-export function accessFlags({ kubeconfig, context }: Partial<Texts<"kubeconfig" | "context">>): string {
-  return [kubeconfig && ` --kubeconfig ${shellWord(kubeconfig)}`, context && ` --context ${shellWord(context)}`].join("");
+export function accessFlags({
+  kubeconfig,
+  context,
+}: Partial<Texts<"kubeconfig" | "context">>): string {
+  return [
+    kubeconfig && ` --kubeconfig ${shellWord(kubeconfig)}`,
+    context && ` --context ${shellWord(context)}`,
+  ].join("");
 }

@@ -9,7 +9,10 @@ export async function runCrds(file: string | undefined): Promise<string> {
   if (file === undefined) return text;
   await writeFile(file, text).catch((cause: NodeJS.ErrnoException) => {
     const remedy = "--write must name a file in a folder that exists and is writable";
-    throw new SettingsError(`cannot write "${file}" (${cause.code ?? "unknown error"}); ${remedy}`, { cause });
+    throw new SettingsError(
+      `cannot write "${file}" (${cause.code ?? "unknown error"}); ${remedy}`,
+      { cause },
+    );
   });
   return "";
 }

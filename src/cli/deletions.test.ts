@@ -1,8 +1,18 @@
 import { describe, expect, test } from "@jest/globals";
-import { changeStores, createRecoveryScene, type RecoveryScene } from "../../test/support/recovery-scene.ts";
+import {
+  changeStores,
+  createRecoveryScene,
+  type RecoveryScene,
+} from "../../test/support/recovery-scene.ts";
 import { commandsOf, namespace, remediesOf } from "../../test/support/status-scene.ts";
 import { keyOf } from "../../test/support/store-objects.ts";
-import { Deployment, Namespace, PersistentVolume, PersistentVolumeClaim, Pod } from "../kube/index.ts";
+import {
+  Deployment,
+  Namespace,
+  PersistentVolume,
+  PersistentVolumeClaim,
+  Pod,
+} from "../kube/index.ts";
 import { decide } from "./status/decide.ts";
 import { observe } from "./status/observe.ts";
 
@@ -18,12 +28,17 @@ async function beforeRebuild(): Promise<RecoveryScene> {
 }
 
 async function deleteClaims({ world }: RecoveryScene, places: readonly string[]): Promise<void> {
-  for (const place of places) await world.kube.delete(PersistentVolumeClaim, keyOf(place.slice("pvc/".length)));
+  for (const place of places)
+    await world.kube.delete(PersistentVolumeClaim, keyOf(place.slice("pvc/".length)));
 }
 
 async function retainAll({ world: { kube } }: RecoveryScene): Promise<void> {
   for (const { metadata } of await kube.list(PersistentVolume))
-    await kube.mergePatch(PersistentVolume, { name: metadata.name }, { spec: { persistentVolumeReclaimPolicy: "Retain" } });
+    await kube.mergePatch(
+      PersistentVolume,
+      { name: metadata.name },
+      { spec: { persistentVolumeReclaimPolicy: "Retain" } },
+    );
 }
 
 async function claimsLeft({ world }: RecoveryScene): Promise<number> {
@@ -37,7 +52,9 @@ describe("while claims of daemons are being deleted", () => {
     await deleteClaims(scene, scene.osdPlaces);
 
     for (const how of [{}, { isDryRun: true }, { without: scene.osdPlaces, mayRebuild: true }])
-      await expect(scene.run(how)).rejects.toThrow(/^Kubernetes is deleting claims set-data-0.* kubectl patch pv pvc-\S+ .*Retain/);
+      await expect(scene.run(how)).rejects.toThrow(
+        /^Kubernetes is deleting claims set-data-0.* kubectl patch pv pvc-\S+ .*Retain/,
+      );
     expect([scene.writes, await claimsLeft(scene)]).toEqual([[], 6]);
   });
 
@@ -46,25 +63,33 @@ describe("while claims of daemons are being deleted", () => {
     await retainAll(scene);
     await deleteClaims(scene, scene.osdPlaces);
 
-    await expect(scene.run()).rejects.toThrow(/pvc\/set-data-0\S+ is being deleted; create it again/);
+    await expect(scene.run()).rejects.toThrow(
+      /pvc\/set-data-0\S+ is being deleted; create it again/,
+    );
     expect(scene.writes).toEqual([]);
   });
 
-  test.each(["mon", "osd"])("recover ends no Pod if the deletion begins just before it stops the daemons: %s", async (type) => {
-    const scene = await beforeRebuild();
-    const { kube } = scene.world;
-    // without these, the first write scales an OSD
-    for (const name of await scene.world.names(Deployment))
-      if (type === "osd" && !name.includes("-osd-")) await kube.delete(Deployment, keyOf(name));
-    const push = scene.said.push.bind(scene.said);
-    scene.said.push = (line = "") => {
-      if (line.startsWith("Stopping all")) void deleteClaims(scene, scene.osdPlaces.slice(0, 1));
-      return push(line);
-    };
+  test.each(["mon", "osd"])(
+    "recover ends no Pod if the deletion begins just before it stops the daemons: %s",
+    async (type) => {
+      const scene = await beforeRebuild();
+      const { kube } = scene.world;
+      // without these, the first write scales an OSD
+      for (const name of await scene.world.names(Deployment))
+        if (type === "osd" && !name.includes("-osd-")) await kube.delete(Deployment, keyOf(name));
+      const push = scene.said.push.bind(scene.said);
+      scene.said.push = (line = "") => {
+        if (line.startsWith("Stopping all")) void deleteClaims(scene, scene.osdPlaces.slice(0, 1));
+        return push(line);
+      };
 
-    await expect(scene.run()).rejects.toThrow("Kubernetes is deleting claim");
-    expect([scene.writes, await claimsLeft(scene)]).toEqual([["create ConfigMap jackdaw-recovery"], 6]);
-  });
+      await expect(scene.run()).rejects.toThrow("Kubernetes is deleting claim");
+      expect([scene.writes, await claimsLeft(scene)]).toEqual([
+        ["create ConfigMap jackdaw-recovery"],
+        6,
+      ]);
+    },
+  );
 
   test("recover leaves its own Pod if that is the last one with such a claim", async () => {
     const scene = await beforeRebuild();
@@ -88,10 +113,14 @@ describe("while claims of daemons are being deleted", () => {
     const status = await look(scene);
     expect(status.problems[0]).toMatchObject({ severity: "fault", code: "ClaimsBeingDeleted" });
     const commands = commandsOf(status).filter((line) => line !== "jackdaw status");
-    expect(commands).toEqual(Array(6).fill(expect.stringMatching(/^kubectl patch pv pvc-.*Retain/)));
+    expect(commands).toEqual(
+      Array(6).fill(expect.stringMatching(/^kubectl patch pv pvc-.*Retain/)),
+    );
 
     await retainAll(scene);
-    expect(remediesOf(await look(scene))).toMatch(/^create each again.*#a-deleted-claim.*scale deployment rook-ceph-mgr-b/s);
+    expect(remediesOf(await look(scene))).toMatch(
+      /^create each again.*#a-deleted-claim.*scale deployment rook-ceph-mgr-b/s,
+    );
   });
 
   test("the steps of the manual bring them back", async () => {
@@ -101,12 +130,20 @@ describe("while claims of daemons are being deleted", () => {
     await deleteClaims(scene, [...scene.monPlaces, ...scene.osdPlaces]);
 
     await retainAll(scene);
-    for (const { apiVersion, kind, metadata, spec = {} } of await kube.list(PersistentVolumeClaim, { namespace })) {
+    for (const { apiVersion, kind, metadata, spec = {} } of await kube.list(PersistentVolumeClaim, {
+      namespace,
+    })) {
       const { name, labels = {} } = metadata;
       for (const pod of await kube.list(Pod, { namespace }))
-        if (pod.spec?.volumes?.some((each) => each.persistentVolumeClaim?.claimName === name)) await kube.delete(Pod, pod.metadata);
+        if (pod.spec?.volumes?.some((each) => each.persistentVolumeClaim?.claimName === name))
+          await kube.delete(Pod, pod.metadata);
       await clock.advance(60_000);
-      await kube.create(PersistentVolumeClaim, { apiVersion, kind, metadata: { namespace, name, labels }, spec });
+      await kube.create(PersistentVolumeClaim, {
+        apiVersion,
+        kind,
+        metadata: { namespace, name, labels },
+        spec,
+      });
       await clock.advance(60_000);
     }
     await scene.world.settle();
@@ -122,7 +159,10 @@ test("in a namespace that is being deleted, status and recover name the way back
 
   const status = await look(scene);
   expect(status.problems.map(({ code }) => code)).toEqual(["NamespaceBeingDeleted"]);
-  expect(status.problems[0]?.detail).toBe("it waits for the finalizers of CephCluster rook-ceph, and no operator was found to remove them");
+  expect(status.problems[0]?.detail).toBe(
+    "it waits for the finalizers of CephCluster rook-ceph, and no operator was found to remove them",
+  );
   expect(remediesOf(status)).toContain("docs/disasters.md#a-deleted-namespace");
-  for (const isDryRun of [true, false]) await expect(scene.run({ isDryRun })).rejects.toThrow("docs/disasters.md#a-deleted-namespace");
+  for (const isDryRun of [true, false])
+    await expect(scene.run({ isDryRun })).rejects.toThrow("docs/disasters.md#a-deleted-namespace");
 });

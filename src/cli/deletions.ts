@@ -2,7 +2,13 @@
 
 import { type Advice, advise, command } from "../daemons/diagnosis/advice.ts";
 import { sayObjects } from "../daemons/diagnosis/trouble.ts";
-import { PersistentVolume, PersistentVolumeClaim, type PodSpec, type Stored, type StoredReader } from "../kube/index.ts";
+import {
+  PersistentVolume,
+  PersistentVolumeClaim,
+  type PodSpec,
+  type Stored,
+  type StoredReader,
+} from "../kube/index.ts";
 import { isOfDaemon } from "./daemon-claims.ts";
 
 /** What has happened, and the steps back. */
@@ -13,12 +19,22 @@ export interface DeletionWords {
 
 /** The names of the claims that a Pod uses. */
 export const claimsIn = (spec: PodSpec | undefined): string[] =>
-  (spec?.volumes ?? []).flatMap(({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName ?? []);
+  (spec?.volumes ?? []).flatMap(
+    ({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName ?? [],
+  );
 
 /** Of claims that are being deleted, those whose data may go when their last Pod ends. Only a volume that shows Retain is safe. */
-export function withoutRetain<T extends PersistentVolumeClaim>(deleted: readonly T[], volumes: readonly PersistentVolume[]): T[] {
-  const retained = volumes.filter(({ spec }) => spec?.persistentVolumeReclaimPolicy === "Retain").map(({ metadata }) => metadata.name);
-  return deleted.filter(({ spec, status }) => spec?.volumeName && status?.phase !== "Lost" && !retained.includes(spec.volumeName));
+export function withoutRetain<T extends PersistentVolumeClaim>(
+  deleted: readonly T[],
+  volumes: readonly PersistentVolume[],
+): T[] {
+  const retained = volumes
+    .filter(({ spec }) => spec?.persistentVolumeReclaimPolicy === "Retain")
+    .map(({ metadata }) => metadata.name);
+  return deleted.filter(
+    ({ spec, status }) =>
+      spec?.volumeName && status?.phase !== "Lost" && !retained.includes(spec.volumeName),
+  );
 }
 
 /** The claims of mons and OSDs that are being deleted. */
@@ -29,10 +45,17 @@ export interface DeletedClaims {
 }
 
 /** Reads the volumes only if a claim is being deleted. */
-export async function observeDeletedClaims(kube: StoredReader, namespace: string): Promise<DeletedClaims> {
+export async function observeDeletedClaims(
+  kube: StoredReader,
+  namespace: string,
+): Promise<DeletedClaims> {
   const claims = (await kube.list(PersistentVolumeClaim, { namespace })).filter(isOfDaemon);
   const deleted = claims.filter(({ metadata }) => metadata.deletionTimestamp !== undefined);
-  return { deleted, endangered: deleted.length === 0 ? [] : withoutRetain(deleted, await kube.list(PersistentVolume)) };
+  return {
+    deleted,
+    endangered:
+      deleted.length === 0 ? [] : withoutRetain(deleted, await kube.list(PersistentVolume)),
+  };
 }
 
 /** The way back for a claim whose volume has Retain. */
@@ -47,8 +70,14 @@ export function explainDeletedClaims(
 ): DeletionWords {
   const claims = `${deleted.length === 1 ? "claim" : "claims"} ${sayObjects(deleted.map(({ metadata }) => metadata.name).sort())}`;
   const what = `Kubernetes is deleting ${claims} of mons or OSDs`;
-  if (endangered.length === 0) return { what: `${what}, whose Pods cannot start again`, help: [advise(`create each ${createAgain}`)] };
-  const patches = endangered.map(({ spec }) => command`kubectl patch pv ${spec?.volumeName} -p ${retain}`);
+  if (endangered.length === 0)
+    return {
+      what: `${what}, whose Pods cannot start again`,
+      help: [advise(`create each ${createAgain}`)],
+    };
+  const patches = endangered.map(
+    ({ spec }) => command`kubectl patch pv ${spec?.volumeName} -p ${retain}`,
+  );
   return {
     what: `${what}, and DESTROYS the data of each when its Pod ends`,
     help: [
@@ -67,7 +96,9 @@ export function explainDeletedNamespace(namespace: string): DeletionWords {
         "suspend GitOps, wipe nothing, and give the volumes of mons and OSDs the policy Retain, if they have any",
         command`kubectl get pv`,
       ),
-      advise("then save what is left, let the namespace go, and recover the cluster, as docs/disasters.md#a-deleted-namespace describes"),
+      advise(
+        "then save what is left, let the namespace go, and recover the cluster, as docs/disasters.md#a-deleted-namespace describes",
+      ),
     ],
   };
 }

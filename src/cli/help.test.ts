@@ -3,10 +3,13 @@ import { entries, helpOf, suggestionFor } from "./help.ts";
 import { readFlags } from "./read-flags.ts";
 import { plainScreen } from "./terminal.ts";
 
-test.each([undefined, ...entries().map(([name]) => name)])("the help of %s fits in 80 columns, apart from commands to copy", (name) => {
-  const lines = helpOf(name, "jackdaw", plainScreen).split("\n");
-  expect(lines.filter((line) => line.length > 80 && !line.startsWith("  jackdaw "))).toEqual([]);
-});
+test.each([undefined, ...entries().map(([name]) => name)])(
+  "the help of %s fits in 80 columns, apart from commands to copy",
+  (name) => {
+    const lines = helpOf(name, "jackdaw", plainScreen).split("\n");
+    expect(lines.filter((line) => line.length > 80 && !line.startsWith("  jackdaw "))).toEqual([]);
+  },
+);
 
 test.each(entries())("%s has examples, and accepts their flags", (name, command) => {
   expect(command.examples.length).toBeGreaterThan(0);

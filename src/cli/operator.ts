@@ -3,7 +3,12 @@ import { once } from "node:events";
 import { hostname } from "node:os";
 import { Registry } from "prom-client";
 import { CephCluster } from "../api/ceph-cluster/ceph-cluster.ts";
-import { assembleOperator, type Operator, type OperatorParts, runTerms } from "../assemble-operator.ts";
+import {
+  assembleOperator,
+  type Operator,
+  type OperatorParts,
+  runTerms,
+} from "../assemble-operator.ts";
 import type { CephIdentity } from "../ceph/ceph.ts";
 import { clientFiles, writeClientFiles } from "../ceph/client-config.ts";
 import { createSessionConnector } from "../ceph/exec/session-connector.ts";
@@ -58,21 +63,39 @@ export async function runOperator(
 ): Promise<number> {
   let config: OperatorConfig | undefined;
   const given = read({});
-  const log = createWinstonLogger({ level: () => (config?.current() ?? given).logLevel, format: given.logFormat, secrets: [cephxKey] });
+  const log = createWinstonLogger({
+    level: () => (config?.current() ?? given).logLevel,
+    format: given.logFormat,
+    secrets: [cephxKey],
+  });
   const clock = systemClock;
   const registry = new Registry();
   const metrics = createRuntimeMetrics(registry);
   registerProcessMetrics(registry);
 
   const credentials = await loadCredentials({ ...given, env, clock, prefersServiceAccount: true });
-  const client = { credentials, clock, log, userAgent: `jackdaw/${version}`, onRequest: (info: RequestInfo) => metrics.kubeRequest(info) };
+  const client = {
+    credentials,
+    clock,
+    log,
+    userAgent: `jackdaw/${version}`,
+    onRequest: (info: RequestInfo) => metrics.kubeRequest(info),
+  };
   const http = createHttpKube(client);
   config = createOperatorConfig({ read, env, kube: http, clock, log });
-  const metricsText = async () => ({ text: await registry.metrics(), contentType: registry.contentType });
+  const metricsText = async () => ({
+    text: await registry.metrics(),
+    contentType: registry.contentType,
+  });
   if (!given.inCluster) log.info("Connecting", { server: credentials.server });
   // a user on the command line gets an error at once; a Pod keeps trying, and reports in its log and at /readyz what it waits for
-  if (given.inCluster) await waitForConfig(config, { port: given.healthPort, metrics: metricsText, stop });
-  else if (!stop.aborted) await Promise.race([once(stop, "abort"), checkAccess(http, given.watchNamespace).then(() => config?.refresh())]);
+  if (given.inCluster)
+    await waitForConfig(config, { port: given.healthPort, metrics: metricsText, stop });
+  else if (!stop.aborted)
+    await Promise.race([
+      once(stop, "abort"),
+      checkAccess(http, given.watchNamespace).then(() => config?.refresh()),
+    ]);
   if (stop.aborted) {
     await http.close();
     return 0;
@@ -94,10 +117,15 @@ export async function runOperator(
     watchNamespace: settings.watchNamespace,
     cephPatienceMs: usesLibrados ? 300 : 10_000,
     health: { port: settings.healthPort, metrics: metricsText },
-    ...(settings.leaderElection ? { identity: `${env["POD_NAME"] ?? hostname()}_${randomBytes(4).toString("hex")}` } : {}),
+    ...(settings.leaderElection
+      ? { identity: `${env["POD_NAME"] ?? hostname()}_${randomBytes(4).toString("hex")}` }
+      : {}),
   };
   log.info("Starting", { version, server: credentials.server, transport: settings.cephTransport });
-  const assemble = (kube: HttpKube) => assembleOperator(withCurrentSettings({ ...parts, kube, closeKube: () => kube.close() }, current));
+  const assemble = (kube: HttpKube) =>
+    assembleOperator(
+      withCurrentSettings({ ...parts, kube, closeKube: () => kube.close() }, current),
+    );
   let operator: Operator | undefined;
   void config.follow(http, () => operator?.triggerAll(), stop);
   try {
@@ -113,18 +141,28 @@ export async function runOperator(
 }
 
 /** The way to Ceph: librados, or the mons' Pods. */
-function connectorOf(usesLibrados: boolean, { credentials, clock, log }: HttpKubeOptions): OperatorParts["connect"] {
+function connectorOf(
+  usesLibrados: boolean,
+  { credentials, clock, log }: HttpKubeOptions,
+): OperatorParts["connect"] {
   return (reader, triggerNamespace) =>
     shareAnswers(
       usesLibrados
-        ? createRadosConnector({ clock, log, onConnected: (identity) => afterConnecting(identity, { triggerNamespace, log }) })
+        ? createRadosConnector({
+            clock,
+            log,
+            onConnected: (identity) => afterConnecting(identity, { triggerNamespace, log }),
+          })
         : createSessionConnector({ open: createPodSessions(credentials), kube: reader, clock }),
       clock,
     );
 }
 
 /** Adds the settings that take effect at once. */
-function withCurrentSettings(parts: Omit<OperatorParts, "deviceIntervalMs">, current: () => Settings): OperatorParts {
+function withCurrentSettings(
+  parts: Omit<OperatorParts, "deviceIntervalMs">,
+  current: () => Settings,
+): OperatorParts {
   return {
     ...parts,
     get deviceIntervalMs() {
@@ -148,10 +186,19 @@ function withCurrentSettings(parts: Omit<OperatorParts, "deviceIntervalMs">, cur
  */
 async function waitForConfig(
   config: OperatorConfig,
-  { port, metrics, stop }: { readonly port: number; readonly metrics: () => Promise<MetricsText>; readonly stop: AbortSignal },
+  {
+    port,
+    metrics,
+    stop,
+  }: {
+    readonly port: number;
+    readonly metrics: () => Promise<MetricsText>;
+    readonly stop: AbortSignal;
+  },
 ): Promise<void> {
   const ready = { settings: () => config.trouble() ?? "The operator reads its settings." };
-  const server = port === 0 ? undefined : await startHealthServer({ port, live: {}, ready, metrics });
+  const server =
+    port === 0 ? undefined : await startHealthServer({ port, live: {}, ready, metrics });
   try {
     await config.waitUntilRead(stop);
   } finally {
@@ -162,7 +209,10 @@ async function waitForConfig(
 /** Enqueues the objects of a cluster that answers, and provides its address to Ceph's tools in this Pod. */
 function afterConnecting(
   identity: CephIdentity,
-  { triggerNamespace, log }: { readonly triggerNamespace: (namespace: string) => void; readonly log: Logger },
+  {
+    triggerNamespace,
+    log,
+  }: { readonly triggerNamespace: (namespace: string) => void; readonly log: Logger },
 ): void {
   const { namespace } = identity;
   triggerNamespace(namespace);
@@ -185,6 +235,9 @@ async function checkAccess(kube: KubeReader, namespace: string | undefined): Pro
           : error.code === "forbidden" && namespace === undefined
             ? " With rights in one namespace, add --watch-namespace NAME."
             : "";
-    throw new ConfigurationError(`${explainFailure("list", CephCluster, namespace, error).replace(/[.]?$/, ".")}${hint}`, { cause: error });
+    throw new ConfigurationError(
+      `${explainFailure("list", CephCluster, namespace, error).replace(/[.]?$/, ".")}${hint}`,
+      { cause: error },
+    );
   }
 }

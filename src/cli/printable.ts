@@ -26,7 +26,11 @@ export function withLinks(text: string, address = sourcesAddress()): string {
  */
 export function printable<T>(data: T): T {
   if (typeof data === "string")
-    return withLinks(stripVTControlCharacters(data).replaceAll(unprintable, (each) => (/\s/.test(each) ? " " : escaped(each)))) as T;
+    return withLinks(
+      stripVTControlCharacters(data).replaceAll(unprintable, (each) =>
+        /\s/.test(each) ? " " : escaped(each),
+      ),
+    ) as T;
   if (Array.isArray(data)) return data.map(printable) as T;
   if (typeof data !== "object" || data === null) return data;
   return Object.fromEntries(Object.entries(data).map(printable)) as T;

@@ -9,12 +9,15 @@ const flags = {
   file: { about: "", short: "f", value: "FILE", repeats: true },
 } as const;
 
-test.each([[["-o", "json"]], [["-o=json"]], [["-ojson"]], [["--output=json"]], [["-o", "text", "--output", "json"]]])(
-  "%j asks for JSON",
-  (args) => {
-    expect(readFlags({ flags }, args).flags.output).toBe("json");
-  },
-);
+test.each([
+  [["-o", "json"]],
+  [["-o=json"]],
+  [["-ojson"]],
+  [["--output=json"]],
+  [["-o", "text", "--output", "json"]],
+])("%j asks for JSON", (args) => {
+  expect(readFlags({ flags }, args).flags.output).toBe("json");
+});
 
 test.each([
   [[], false],
@@ -26,20 +29,25 @@ test.each([
 });
 
 test("a flag that repeats has all of its values, and operands may stand anywhere", () => {
-  expect(readFlags({ flags, operands: "FILE" }, ["-f", "a", "b", "--file=c", "--", "--yes"])).toMatchObject({
+  expect(
+    readFlags({ flags, operands: "FILE" }, ["-f", "a", "b", "--file=c", "--", "--yes"]),
+  ).toMatchObject({
     flags: { file: ["a", "c"], yes: false },
     operands: ["b", "--yes"],
   });
 });
 
-test.each([[["-n", "a", "ceph", "-n", "b", "-h", "--", ""]], [["-n", "a", "--", "ceph", "-n", "b", "-h", "--", ""]]])(
-  "%j passes on everything from the first operand",
-  (args) => {
-    const syntax = { flags, passesOn: true } as const;
-    expect(readFlags(syntax, args)).toMatchObject({ flags: { namespace: "a" }, operands: ["ceph", "-n", "b", "-h", "--", ""] });
-    expect(asksForHelp(syntax, args)).toBe(false);
-  },
-);
+test.each([
+  [["-n", "a", "ceph", "-n", "b", "-h", "--", ""]],
+  [["-n", "a", "--", "ceph", "-n", "b", "-h", "--", ""]],
+])("%j passes on everything from the first operand", (args) => {
+  const syntax = { flags, passesOn: true } as const;
+  expect(readFlags(syntax, args)).toMatchObject({
+    flags: { namespace: "a" },
+    operands: ["ceph", "-n", "b", "-h", "--", ""],
+  });
+  expect(asksForHelp(syntax, args)).toBe(false);
+});
 
 test.each([
   ["--token=secret", "--token"],
@@ -47,7 +55,9 @@ test.each([
   ["-p=secret", "-p"],
   ["--constructor", "--constructor"],
 ])("the unknown %s is called %s", (argument, name) => {
-  expect(() => readFlags({}, [argument])).toThrow(`unknown argument "${name}"; the command has no flags`);
+  expect(() => readFlags({}, [argument])).toThrow(
+    `unknown argument "${name}"; the command has no flags`,
+  );
 });
 
 test.each<[args: string[], expected: boolean]>([
@@ -56,5 +66,8 @@ test.each<[args: string[], expected: boolean]>([
   [["--context", "help"], false],
   [[], false],
 ])("%j asks for help: %j", (args, expected) => {
-  expect([asksForHelp({ flags }, args), asksForHelp({ flags, passesOn: true }, args)]).toEqual([expected, expected]);
+  expect([asksForHelp({ flags }, args), asksForHelp({ flags, passesOn: true }, args)]).toEqual([
+    expected,
+    expected,
+  ]);
 });

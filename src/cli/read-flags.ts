@@ -76,13 +76,27 @@ function tokensOf({ flags = {}, passesOn }: Syntax, args: readonly string[]) {
   const options = Object.fromEntries(
     Object.entries(flags).map(([name, { value, short }]) => [
       name,
-      { type: value === undefined ? ("boolean" as const) : ("string" as const), ...(short !== undefined && { short }) },
+      {
+        type: value === undefined ? ("boolean" as const) : ("string" as const),
+        ...(short !== undefined && { short }),
+      },
     ]),
   );
-  const { tokens } = parseArgs({ args: [...args], options, strict: false, allowPositionals: true, tokens: true });
-  const foreign = passesOn && tokens.find((token) => token.kind !== "option" || !Object.hasOwn(flags, token.name));
+  const { tokens } = parseArgs({
+    args: [...args],
+    options,
+    strict: false,
+    allowPositionals: true,
+    tokens: true,
+  });
+  const foreign =
+    passesOn &&
+    tokens.find((token) => token.kind !== "option" || !Object.hasOwn(flags, token.name));
   const end = foreign?.index ?? args.length;
-  return { own: tokens.filter(({ index }) => index < end), passed: args.slice(foreign?.kind === "option-terminator" ? end + 1 : end) };
+  return {
+    own: tokens.filter(({ index }) => index < end),
+    passed: args.slice(foreign?.kind === "option-terminator" ? end + 1 : end),
+  };
 }
 
 /** Whether the arguments of a command have `--help` or `-h`. One that is passed on to another program does not count. */
@@ -98,7 +112,10 @@ export function asksForHelp(syntax: Syntax, args: readonly string[]): boolean {
  * @throws SettingsError for anything else, and for a flag without its value
  * @example readFlags({ flags: { nodes: { about: "…", value: "N" }, once: { about: "…" } } }, ["--nodes=5"]).flags // { nodes: "5", once: false }
  */
-export function readFlags<const F extends Flags>(syntax: Syntax<F>, args: readonly string[]): Given<F> {
+export function readFlags<const F extends Flags>(
+  syntax: Syntax<F>,
+  args: readonly string[],
+): Given<F> {
   const known = new Map<string, Flag>(Object.entries(syntax.flags ?? {}));
   const { own, passed } = tokensOf(syntax, args);
   const values: (readonly [name: string, value: string])[] = [];
@@ -110,15 +127,22 @@ export function readFlags<const F extends Flags>(syntax: Syntax<F>, args: readon
       continue;
     }
     const flag = token.kind === "option" ? known.get(token.name) : undefined;
-    if (token.kind !== "option" || flag === undefined) throw new UnknownArgumentError(argument, syntax);
+    if (token.kind !== "option" || flag === undefined)
+      throw new UnknownArgumentError(argument, syntax);
     // Node takes the sign in `-o=json` for a part of the value
-    values.push([token.name, checked(token.name, flag, /^-\w=/.test(argument) ? argument.slice(3) : token.value)]);
+    values.push([
+      token.name,
+      checked(token.name, flag, /^-\w=/.test(argument) ? argument.slice(3) : token.value),
+    ]);
   }
   const flags = [...known].map(([name, { value, repeats }]) => {
     const all = values.filter(([given]) => given === name).map(([, text]) => text);
     return [name, repeats ? all : value === undefined ? all.at(-1) === "true" : all.at(-1)];
   });
-  return { flags: Object.fromEntries(flags) as Given<F>["flags"], operands: [...operands, ...passed] };
+  return {
+    flags: Object.fromEntries(flags) as Given<F>["flags"],
+    operands: [...operands, ...passed],
+  };
 }
 
 function checked(name: string, flag: Flag, given: string | undefined): string {
@@ -126,7 +150,9 @@ function checked(name: string, flag: Flag, given: string | undefined): string {
   const value = given ?? (isSwitch ? "true" : undefined);
   const choices = isSwitch ? ["true", "false"] : flag.choices;
   if (choices?.includes(value ?? "") === false)
-    throw new SettingsError(`--${name} is ${JSON.stringify(value ?? "")}; it must be ${choices.join(" or ")}`);
+    throw new SettingsError(
+      `--${name} is ${JSON.stringify(value ?? "")}; it must be ${choices.join(" or ")}`,
+    );
   if (value === undefined) throw new SettingsError(`--${name} requires a value`);
   return value;
 }
@@ -134,6 +160,9 @@ function checked(name: string, flag: Flag, given: string | undefined): string {
 /** The milliseconds of a flag's value such as `90s`, `10m` or `1h`. @throws SettingsError */
 export function readDuration(flag: string, text: string): number {
   const [, count, unit = "s"] = /^(\d{1,6})([smh])?$/.exec(text) ?? [];
-  if (count === undefined) throw new SettingsError(`${flag} is ${JSON.stringify(text)}; it must be a time such as 90s, 10m or 1h`);
+  if (count === undefined)
+    throw new SettingsError(
+      `${flag} is ${JSON.stringify(text)}; it must be a time such as 90s, 10m or 1h`,
+    );
   return Number(count) * (unit === "h" ? 3600 : unit === "m" ? 60 : 1) * 1000;
 }

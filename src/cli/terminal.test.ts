@@ -12,7 +12,9 @@ test.each([
 });
 
 test("wrap indents, and keeps a long word whole", () => {
-  expect(wrap("one two three a-very-long-word\nfour", 10, "- ", "  ")).toBe("- one two\n  three\n  a-very-long-word\n  four");
+  expect(wrap("one two three a-very-long-word\nfour", 10, "- ", "  ")).toBe(
+    "- one two\n  three\n  a-very-long-word\n  four",
+  );
 });
 
 test("a table has no borders, and aligns numbers", () => {
@@ -20,13 +22,15 @@ test("a table has no borders, and aligns numbers", () => {
     ["a", "5", ""],
     ["longer", "12345", "x"],
   ];
-  expect(table(["NAME", "SIZE", "WHY"], rows, plainScreen, ["SIZE"])).toBe("NAME     SIZE  WHY\na           5\nlonger  12345  x\n");
+  expect(table(["NAME", "SIZE", "WHY"], rows, plainScreen, ["SIZE"])).toBe(
+    "NAME     SIZE  WHY\na           5\nlonger  12345  x\n",
+  );
 });
 
 test("a table that is too wide loses no character", () => {
-  expect(table([], [["0123456789abcdef", "some words that wrap"]], { ...plainScreen, width: 22 })).toBe(
-    "0123456789  some words\nabcdef      that wrap\n",
-  );
+  expect(
+    table([], [["0123456789abcdef", "some words that wrap"]], { ...plainScreen, width: 22 }),
+  ).toBe("0123456789  some words\nabcdef      that wrap\n");
 });
 
 test.each([

@@ -52,9 +52,21 @@ export function wrap(text: string, width: number, first = "", rest = first): str
 const gap = 2;
 /** Columns below which a table does not shrink a column. */
 const narrowest = 8;
-const borders: readonly string[] = ["top", "top-mid", "top-left", "top-right", "bottom", "bottom-mid", "bottom-left", "bottom-right"];
+const borders: readonly string[] = [
+  "top",
+  "top-mid",
+  "top-left",
+  "top-right",
+  "bottom",
+  "bottom-mid",
+  "bottom-left",
+  "bottom-right",
+];
 const chars: Readonly<Record<string, string>> = Object.fromEntries(
-  [...borders, "left", "left-mid", "mid", "mid-mid", "right", "right-mid"].map((name) => [name, ""]),
+  [...borders, "left", "left-mid", "mid", "mid-mid", "right", "right-mid"].map((name) => [
+    name,
+    "",
+  ]),
 );
 
 /**
@@ -68,13 +80,18 @@ export function table(
   right: readonly string[] = [],
 ): string {
   const all = head.length === 0 ? rows : [head.map((title) => paint("bold", title)), ...rows];
-  const widths = (all[0] ?? []).map((_, column) => all.reduce((most, row) => Math.max(most, lengthOf(row[column] ?? "")), 1));
+  const widths = (all[0] ?? []).map((_, column) =>
+    all.reduce((most, row) => Math.max(most, lengthOf(row[column] ?? "")), 1),
+  );
   const excess = () => widths.reduce((sum, each) => sum + each + gap, -gap) - width;
-  while (excess() > 0 && Math.max(...widths) > narrowest) widths[widths.indexOf(Math.max(...widths))] = Math.max(...widths) - 1;
+  while (excess() > 0 && Math.max(...widths) > narrowest)
+    widths[widths.indexOf(Math.max(...widths))] = Math.max(...widths) - 1;
   const options = {
     chars: { ...chars, middle: " ".repeat(gap) },
     style: { head: [], border: [], "padding-left": 0, "padding-right": 0 },
-    colAligns: head.map((title) => (right.includes(title) ? ("right" as const) : ("left" as const))),
+    colAligns: head.map((title) =>
+      right.includes(title) ? ("right" as const) : ("left" as const),
+    ),
   };
   // a table for each row, because the library's time grows with the square of the rows
   const lines = all.flatMap((row) => {
@@ -87,7 +104,8 @@ export function table(
 
 /** The library would cut off the end of a long word, which is often what tells two names apart. */
 function fitted(cell: string, width: number): string {
-  const parts = (line: string) => stripVTControlCharacters(line).match(new RegExp(`.{1,${width}}`, "g")) ?? [];
+  const parts = (line: string) =>
+    stripVTControlCharacters(line).match(new RegExp(`.{1,${width}}`, "g")) ?? [];
   return wrap(cell, width)
     .split("\n")
     .flatMap((line) => (lengthOf(line) <= width ? line : parts(line)))
@@ -110,9 +128,14 @@ export function saySize(bytes: number): string {
  *
  * @throws SettingsError if the command would ask without a terminal
  */
-export function confirmationFor(flags: Switches<"dry-run" | "yes">, io: Pick<NodeJS.Process, "stdin" | "stdout">): () => Promise<boolean> {
+export function confirmationFor(
+  flags: Switches<"dry-run" | "yes">,
+  io: Pick<NodeJS.Process, "stdin" | "stdout">,
+): () => Promise<boolean> {
   if (!flags.yes && !flags["dry-run"] && !io.stdin.isTTY)
-    throw new SettingsError("the command asks before it changes anything, but has no terminal; run it with --dry-run, then with --yes");
+    throw new SettingsError(
+      "the command asks before it changes anything, but has no terminal; run it with --dry-run, then with --yes",
+    );
   return async () => {
     if (flags.yes) return true;
     const terminal = createInterface({ input: io.stdin, output: io.stdout });

@@ -25,28 +25,56 @@ describe("jackdaw tools", () => {
   let inPod: SimExec;
 
   beforeAll(async () => {
-    world = await createSettledWorld({ devices: { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] } });
-    server = await startApiServer({ store: world.sim.store, clock: systemClock, exec: (call) => inPod(call) });
+    world = await createSettledWorld({
+      devices: { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] },
+    });
+    server = await startApiServer({
+      store: world.sim.store,
+      clock: systemClock,
+      exec: (call) => inPod(call),
+    });
     folder = await mkdtemp(join(tmpdir(), "jackdaw-tools-"));
     const cluster = `{ server: "${server.url}", insecure-skip-tls-verify: true }`;
     const contexts = "[{ name: a, context: { cluster: a, namespace: default } }]";
-    await writeFile(join(folder, "config"), `{ current-context: a, clusters: [{ name: a, cluster: ${cluster} }], contexts: ${contexts} }`);
+    await writeFile(
+      join(folder, "config"),
+      `{ current-context: a, clusters: [{ name: a, cluster: ${cluster} }], contexts: ${contexts} }`,
+    );
   });
   afterAll(() => Promise.all([server.close(), rm(folder, { recursive: true })]));
 
   async function tools(
     args: readonly string[],
-    { exec = cephPrograms(world.ceph, world.clock), input = [bytes] as Iterable<Buffer>, output = undefined as Writable | undefined } = {},
+    {
+      exec = cephPrograms(world.ceph, world.clock),
+      input = [bytes] as Iterable<Buffer>,
+      output = undefined as Writable | undefined,
+    } = {},
   ) {
     inPod = exec;
     const { flags, operands } = readFlags(commands.tools, args);
     const [stdin, stdout, stderr] = [Readable.from(input), new PassThrough(), new PassThrough()];
-    const code = await runTool(flags, operands, { env: { KUBECONFIG: join(folder, "config") }, stdin, stdout: output ?? stdout, stderr });
-    return { code, out: await text(stdout.end()), errors: await text(stderr.end()), hasRead: stdin.readableDidRead };
+    const code = await runTool(flags, operands, {
+      env: { KUBECONFIG: join(folder, "config") },
+      stdin,
+      stdout: output ?? stdout,
+      stderr,
+    });
+    return {
+      code,
+      out: await text(stdout.end()),
+      errors: await text(stderr.end()),
+      hasRead: stdin.readableDidRead,
+    };
   }
 
   test("finds the cluster, and passes on both outputs and the exit code", async () => {
-    expect(await tools(["ceph", "-s"])).toEqual({ code: 0, out: expect.stringContaining("HEALTH_OK"), errors: "", hasRead: false });
+    expect(await tools(["ceph", "-s"])).toEqual({
+      code: 0,
+      out: expect.stringContaining("HEALTH_OK"),
+      errors: "",
+      hasRead: false,
+    });
     expect(await tools(["ceph", "osd", "pool", "get", "none", "size"])).toMatchObject({
       code: 2,
       out: "",
@@ -56,7 +84,19 @@ describe("jackdaw tools", () => {
   });
 
   test("sends the arguments as they are, and the key and the user's input on standard input", async () => {
-    const line = ["rbd", "import", "-", "a b/$(date)", "-n", "", "-n", "client.a", "--help", "--", "--context"];
+    const line = [
+      "rbd",
+      "import",
+      "-",
+      "a b/$(date)",
+      "-n",
+      "",
+      "-n",
+      "client.a",
+      "--help",
+      "--",
+      "--context",
+    ];
     const seen = { command: [] as readonly string[], input: Buffer.of() };
     const exec: SimExec = async ({ command, stdin }) => {
       Object.assign(seen, { command, input: await buffer(stdin) });
@@ -119,40 +159,70 @@ describe("jackdaw tools", () => {
       stdout("first\n");
       return text(stdin).then(() => 0);
     };
-    const failing = (code: string) => new Writable({ write: (_chunk, _encoding, done) => done(Object.assign(new Error(code), { code })) });
+    const failing = (code: string) =>
+      new Writable({
+        write: (_chunk, _encoding, done) => done(Object.assign(new Error(code), { code })),
+      });
 
-    expect(await tools(["ceph", "-w"], { exec, output: failing("EPIPE") })).toMatchObject({ code: 141 });
-    await expect(tools(["ceph", "-w"], { exec, output: failing("ENOSPC") })).rejects.toThrow("cannot write the output of ceph (ENOSPC)");
+    expect(await tools(["ceph", "-w"], { exec, output: failing("EPIPE") })).toMatchObject({
+      code: 141,
+    });
+    await expect(tools(["ceph", "-w"], { exec, output: failing("ENOSPC") })).rejects.toThrow(
+      "cannot write the output of ceph (ENOSPC)",
+    );
   });
 
   test.each([
     [[], "a program is required; the programs are ceph, rbd, "],
     [["sh"], 'unknown program "sh"; '],
     [["--token=secret", "ceph"], 'unknown program "--token"; '],
-    [["rados", "rm", "a", "--context=test"], "--context would go to rados, and not choose the cluster; write it before rados"],
+    [
+      ["rados", "rm", "a", "--context=test"],
+      "--context would go to rados, and not choose the cluster; write it before rados",
+    ],
     [["ceph", "status", "-n", "storage"], "-n would go to ceph, "],
     [["-n", "default", "ceph"], "namespace default has no Ceph cluster; name another with -n"],
   ])("refuses %j", (args, sentence) => expect(tools(args)).rejects.toThrow(sentence));
 });
 
-(hasPython && process.platform === "linux" ? describe : describe.skip)("the launcher in the Pod", () => {
-  const identity = { namespace: "rook-ceph", fsid: "f", monHost: "[v2:10.0.0.1:3300]", user: "client.admin", key: "SECRET" };
-  const launch = (line: readonly string[], hasInput: boolean) => {
-    const input = Buffer.concat([Buffer.from(toolRequest(identity, hasInput)), bytes]);
-    return spawnSync("python3", toolCommand(line).slice(1), { input, env: { PATH: process.env["PATH"], CEPH_ARGS: "--id=a" } });
-  };
+(hasPython && process.platform === "linux" ? describe : describe.skip)(
+  "the launcher in the Pod",
+  () => {
+    const identity = {
+      namespace: "rook-ceph",
+      fsid: "f",
+      monHost: "[v2:10.0.0.1:3300]",
+      user: "client.admin",
+      key: "SECRET",
+    };
+    const launch = (line: readonly string[], hasInput: boolean) => {
+      const input = Buffer.concat([Buffer.from(toolRequest(identity, hasInput)), bytes]);
+      return spawnSync("python3", toolCommand(line).slice(1), {
+        input,
+        env: { PATH: process.env["PATH"], CEPH_ARGS: "--id=a" },
+      });
+    };
 
-  test("gives the program the key in its configuration only", () => {
-    expect(launch(["sh", "-c", 'cat "$CEPH_CONF"'], false).stdout.toString()).toContain("\nkey = SECRET\n");
-    expect(launch(["env"], false).stdout.toString()).not.toMatch(/SECRET|CEPH_ARGS/);
-  });
+    test("gives the program the key in its configuration only", () => {
+      expect(launch(["sh", "-c", 'cat "$CEPH_CONF"'], false).stdout.toString()).toContain(
+        "\nkey = SECRET\n",
+      );
+      expect(launch(["env"], false).stdout.toString()).not.toMatch(/SECRET|CEPH_ARGS/);
+    });
 
-  test("leaves the rest of the input to the program, if it has any", () => {
-    expect([[...launch(["cat"], true).stdout], [...launch(["cat"], false).stdout]]).toEqual([[...bytes], []]);
-  });
+    test("leaves the rest of the input to the program, if it has any", () => {
+      expect([[...launch(["cat"], true).stdout], [...launch(["cat"], false).stdout]]).toEqual([
+        [...bytes],
+        [],
+      ]);
+    });
 
-  test("names a program that the container lacks", () => {
-    const { status, stderr } = launch(["no-such-tool"], false);
-    expect([status, stderr.toString()]).toEqual([127, "the container cannot run no-such-tool: No such file or directory\n"]);
-  });
-});
+    test("names a program that the container lacks", () => {
+      const { status, stderr } = launch(["no-such-tool"], false);
+      expect([status, stderr.toString()]).toEqual([
+        127,
+        "the container cannot run no-such-tool: No such file or directory\n",
+      ]);
+    });
+  },
+);

@@ -1,5 +1,11 @@
 import { isPromise } from "node:util/types";
-import { ClusterRole, ClusterRoleBinding, CustomResourceDefinition, type Kind, type Kube } from "../kube/index.ts";
+import {
+  ClusterRole,
+  ClusterRoleBinding,
+  CustomResourceDefinition,
+  type Kind,
+  type Kube,
+} from "../kube/index.ts";
 import { isSameKind } from "../kube/object.ts";
 import { buildCrd, type ControllerManager, createManager, type Manager } from "../runtime/index.ts";
 import { isResource } from "../runtime/program/resource.ts";
@@ -10,22 +16,38 @@ import type { OperatorParts, Scenario } from "./scenario.ts";
 /** The manager of one process. `tap` puts a client under the plan's fault. */
 export function assemble<Service>(
   { operator }: Pick<Scenario<Service>, "operator">,
-  { kube, tap, calls }: { readonly kube: FakeKube; readonly tap: (kube: FakeKube) => Kube; readonly calls: CallQueue },
+  {
+    kube,
+    tap,
+    calls,
+  }: { readonly kube: FakeKube; readonly tap: (kube: FakeKube) => Kube; readonly calls: CallQueue },
   parts: Omit<OperatorParts<Service>, "kube">,
 ): Pick<Manager, "run"> {
   const made = typeof operator === "function" ? operator({ ...parts, kube: tap(kube) }) : operator;
   if ("run" in made) return made;
   const { clock, random, log, metrics, identity } = parts;
   const { name } = made;
-  const election = identity === undefined ? undefined : { namespace: "default", identity, kube: tap(kube) };
-  const manager = createManager({ name, kube: tap(authorizedKube(kube, name)), clock, random, log, metrics, election, freeze: true });
+  const election =
+    identity === undefined ? undefined : { namespace: "default", identity, kube: tap(kube) };
+  const manager = createManager({
+    name,
+    kube: tap(authorizedKube(kube, name)),
+    clock,
+    random,
+    log,
+    metrics,
+    election,
+    freeze: true,
+  });
   const setup = made.setup(manager);
   if (!isPromise(setup)) {
     install(kube, name, manager);
     return manager;
   }
   // a function has `query` to stop the virtual time, and its calls would wait behind this one
-  const installed = (typeof operator === "function" ? setup : calls.add(() => setup)).then(() => install(kube, name, manager));
+  const installed = (typeof operator === "function" ? setup : calls.add(() => setup)).then(() =>
+    install(kube, name, manager),
+  );
   return { run: (stop) => installed.then(() => manager.run(stop)) };
 }
 
@@ -34,14 +56,27 @@ function install(kube: FakeKube, name: string, manager: ControllerManager): void
   const store = typedStore(kube.store);
   if (store.get(ClusterRole, { name }) !== undefined) return;
   const known = new Set(store.list(CustomResourceDefinition).map(({ metadata }) => metadata.name));
-  const isServed = (kind: Kind) => kube.store.resources().some((served) => isSameKind(served, kind));
+  const isServed = (kind: Kind) =>
+    kube.store.resources().some((served) => isSameKind(served, kind));
   const declared = manager
     .kinds()
-    .flatMap((kind) => (isServed(kind) ? [] : [asInstalledByOthers(isResource(kind) ? kind.crd() : openCrdOf(kind))]));
+    .flatMap((kind) =>
+      isServed(kind) ? [] : [asInstalledByOthers(isResource(kind) ? kind.crd() : openCrdOf(kind))],
+    );
   const crds = new Map([...declared, ...manager.crds()].map((crd) => [crd.metadata.name, crd]));
-  for (const [crdName, crd] of crds) if (!known.has(crdName)) store.create(CustomResourceDefinition, crd);
-  const [apiVersion, apiGroup, metadata] = [ClusterRole.apiVersion, "rbac.authorization.k8s.io", { name }];
-  store.create(ClusterRole, { apiVersion, kind: ClusterRole.kind, metadata, rules: manager.rules() });
+  for (const [crdName, crd] of crds)
+    if (!known.has(crdName)) store.create(CustomResourceDefinition, crd);
+  const [apiVersion, apiGroup, metadata] = [
+    ClusterRole.apiVersion,
+    "rbac.authorization.k8s.io",
+    { name },
+  ];
+  store.create(ClusterRole, {
+    apiVersion,
+    kind: ClusterRole.kind,
+    metadata,
+    rules: manager.rules(),
+  });
   store.create(ClusterRoleBinding, {
     apiVersion,
     kind: ClusterRoleBinding.kind,
@@ -53,7 +88,10 @@ function install(kube: FakeKube, name: string, manager: ControllerManager): void
 
 /** Another operator's kind may be in a group of Kubernetes itself, as those of the Gateway API are. */
 export function asInstalledByOthers(crd: CustomResourceDefinition): CustomResourceDefinition {
-  const annotations = { "api-approved.kubernetes.io": "unapproved, simulated", ...crd.metadata.annotations };
+  const annotations = {
+    "api-approved.kubernetes.io": "unapproved, simulated",
+    ...crd.metadata.annotations,
+  };
   return { ...crd, metadata: { ...crd.metadata, annotations } };
 }
 
@@ -61,5 +99,12 @@ export function asInstalledByOthers(crd: CustomResourceDefinition): CustomResour
 function openCrdOf({ apiVersion, kind, plural, namespaced }: Kind): CustomResourceDefinition {
   const schema = { type: "object", "x-kubernetes-preserve-unknown-fields": true };
   const scope = namespaced ? "Namespaced" : "Cluster";
-  return buildCrd({ apiVersion, names: { kind, plural }, shortNames: undefined, scope, columns: [], schema });
+  return buildCrd({
+    apiVersion,
+    names: { kind, plural },
+    shortNames: undefined,
+    scope,
+    columns: [],
+    schema,
+  });
 }

@@ -17,10 +17,18 @@ export interface CallQueue {
 }
 
 /** `onChange` is called after each call that has changed the result of `state`. */
-export function createCallQueue(clock: VirtualClock, state: () => string, onChange: () => void): CallQueue {
+export function createCallQueue(
+  clock: VirtualClock,
+  state: () => string,
+  onChange: () => void,
+): CallQueue {
   const waiting: (() => Promise<void>)[] = [];
   return {
-    add: (act) => new Promise((resolve, reject) => void waiting.push(() => Promise.resolve().then(act).then(resolve, reject))),
+    add: (act) =>
+      new Promise(
+        (resolve, reject) =>
+          void waiting.push(() => Promise.resolve().then(act).then(resolve, reject)),
+      ),
     finish: async () => {
       for (let next = waiting.shift(); next !== undefined; next = waiting.shift()) {
         const before = state();
@@ -33,7 +41,11 @@ export function createCallQueue(clock: VirtualClock, state: () => string, onChan
 }
 
 /** The calls of one process. */
-export function callsOf(queue: CallQueue, process: SimProcess, interference: Interference<string>): Calls {
+export function callsOf(
+  queue: CallQueue,
+  process: SimProcess,
+  interference: Interference<string>,
+): Calls {
   const partsOf = <T>(name: string, act: () => T | Promise<T>) => ({
     act: () => queue.add(act),
     timeout: () => new Error(`${name} timed out`),
@@ -43,6 +55,7 @@ export function callsOf(queue: CallQueue, process: SimProcess, interference: Int
   });
   return {
     query: (name, ask) => tapCall({ question: name, ...partsOf(name, ask) }, process, interference),
-    command: (name, act) => tapCall({ command: name, ...partsOf(name, act) }, process, interference),
+    command: (name, act) =>
+      tapCall({ command: name, ...partsOf(name, act) }, process, interference),
   };
 }

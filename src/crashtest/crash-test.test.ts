@@ -28,9 +28,19 @@ interface Note extends KubeObject {
   spec: { text: string };
   status?: { isSent?: boolean };
 }
-const Note = defineKind<Note>({ apiVersion: "example.org/v1", kind: "Note", plural: "notes", namespaced: true });
+const Note = defineKind<Note>({
+  apiVersion: "example.org/v1",
+  kind: "Note",
+  plural: "notes",
+  namespaced: true,
+});
 const key = { namespace: "default", name: "hello" };
-const note: Note = { apiVersion: Note.apiVersion, kind: Note.kind, metadata: key, spec: { text: "Hello" } };
+const note: Note = {
+  apiVersion: Note.apiVersion,
+  kind: Note.kind,
+  metadata: key,
+  spec: { text: "Hello" },
+};
 const crd = {
   apiVersion: "apiextensions.k8s.io/v1",
   kind: "CustomResourceDefinition",
@@ -45,7 +55,9 @@ const crd = {
         served: true,
         storage: true,
         subresources: { status: {} },
-        schema: { openAPIV3Schema: { type: "object", "x-kubernetes-preserve-unknown-fields": true } },
+        schema: {
+          openAPIV3Schema: { type: "object", "x-kubernetes-preserve-unknown-fields": true },
+        },
       },
     ],
   },
@@ -74,15 +86,26 @@ function scenarioOf(makePass: () => Pass): Omit<Scenario<Post>, "workloads"> {
 }
 
 function write(kube: Kube, { metadata: { name = "", uid = "" } }: Note, text: string) {
-  const ownerReferences = [{ apiVersion: Note.apiVersion, kind: Note.kind, name, uid, controller: true }];
+  const ownerReferences = [
+    { apiVersion: Note.apiVersion, kind: Note.kind, name, uid, controller: true },
+  ];
   const metadata = { ...key, ownerReferences };
-  return applyWhenDifferent(kube, ConfigMap, { apiVersion: "v1", kind: "ConfigMap", metadata, data: { text } }, { fieldManager: "notes" });
+  return applyWhenDifferent(
+    kube,
+    ConfigMap,
+    { apiVersion: "v1", kind: "ConfigMap", metadata, data: { text } },
+    { fieldManager: "notes" },
+  );
 }
 
 const copy: Pass = (found, { kube }) => write(kube, found, found.spec.text);
 const create: Workload<Post> = { name: "create", act: ({ user }) => user.create(Note, note) };
 const failed = async (pass: () => Pass, workload = create, more: Partial<Scenario<Post>> = {}) =>
-  new Map((await runWorkload({ ...scenarioOf(pass), ...more }, workload)).failures.map(({ plan, problems }) => [plan, problems]));
+  new Map(
+    (await runWorkload({ ...scenarioOf(pass), ...more }, workload)).failures.map(
+      ({ plan, problems }) => [plan, problems],
+    ),
+  );
 
 describe("runWorkload", () => {
   test("a command that is not idempotent fails where its answer is lost or the status that records it", async () => {
@@ -92,7 +115,12 @@ describe("runWorkload", () => {
       await kube.mergePatch(Note, key, { status: { isSent: true } }, { subresource: "status" });
     });
     expect([...failures.keys()]).toEqual(
-      expect.arrayContaining(["command:kill:1", "command:timeOutAfter:1", "write:refuse:1", "twoOperators"]),
+      expect.arrayContaining([
+        "command:kill:1",
+        "command:timeOutAfter:1",
+        "write:refuse:1",
+        "twoOperators",
+      ]),
     );
     expect(failures.has("command:timeOutBefore:1")).toBe(false);
     expect(failures.get("wipeStatus:1")).toEqual(["service ends otherwise: + [1]: Hello"]);
@@ -101,35 +129,60 @@ describe("runWorkload", () => {
   test("a generated name fails where a second object is created", async () => {
     const failures = await failed(() => async (_found, { kube }) => {
       if ((await kube.list(ConfigMap)).length > 0) return;
-      await kube.create(ConfigMap, { apiVersion: "v1", kind: "ConfigMap", metadata: { namespace: "default", generateName: "note-" } });
+      await kube.create(ConfigMap, {
+        apiVersion: "v1",
+        kind: "ConfigMap",
+        metadata: { namespace: "default", generateName: "note-" },
+      });
     });
     expect(failures.has("write:kill:1")).toBe(false);
-    expect(failures.get("twoOperators")).toContain("added ConfigMap default/note-*: 2 times instead of 1");
+    expect(failures.get("twoOperators")).toContain(
+      "added ConfigMap default/note-*: 2 times instead of 1",
+    );
   });
 
   test("the second of two operators comes after before()", async () => {
     const scenario = scenarioOf(() => async (found, { command, service }) => {
       if (service.length === 0) await command("send", () => service.push(found.spec.text));
     });
-    const failures = async (workload: Workload<Post>) => (await runWorkload(scenario, workload, "twoOperators")).failures;
+    const failures = async (workload: Workload<Post>) =>
+      (await runWorkload(scenario, workload, "twoOperators")).failures;
     expect(await failures(create)).toHaveLength(1);
     expect(await failures({ name: "rest", before: create.act, act: () => {} })).toEqual([]);
   });
 
   test("another operator's kind may be in a group of Kubernetes itself", async () => {
-    const Route = defineKind({ apiVersion: "gateway.networking.k8s.io/v1", kind: "HTTPRoute", plural: "httproutes", namespaced: true });
-    const operator = defineOperator("routes", (manager) => manager.controller(Route).reconcile(() => {}));
-    expect((await runWorkload({ operator }, { name: "rest", act: () => {} }, "none")).failures).toEqual([]);
+    const Route = defineKind({
+      apiVersion: "gateway.networking.k8s.io/v1",
+      kind: "HTTPRoute",
+      plural: "httproutes",
+      namespaced: true,
+    });
+    const operator = defineOperator("routes", (manager) =>
+      manager.controller(Route).reconcile(() => {}),
+    );
+    expect(
+      (await runWorkload({ operator }, { name: "rest", act: () => {} }, "none")).failures,
+    ).toEqual([]);
   });
 
   test("a given CRD may be in a group of Kubernetes itself", async () => {
-    const other = { ...crd, metadata: { name: "notes.storage.k8s.io" }, spec: { ...crd.spec, group: "storage.k8s.io" } };
-    expect((await runWorkload({ ...scenarioOf(() => copy), crds: [crd, other] }, create, "none")).failures).toEqual([]);
+    const other = {
+      ...crd,
+      metadata: { name: "notes.storage.k8s.io" },
+      spec: { ...crd.spec, group: "storage.k8s.io" },
+    };
+    expect(
+      (await runWorkload({ ...scenarioOf(() => copy), crds: [crd, other] }, create, "none"))
+        .failures,
+    ).toEqual([]);
   });
 
   test("a swallowed error fails where the write is refused", async () => {
     const failures = await failed(() => (found, parts) => copy(found, parts).catch(() => {}));
-    expect(failures.get("write:refuse:1")).toContain("ConfigMap default/hello is not there in the end");
+    expect(failures.get("write:refuse:1")).toContain(
+      "ConfigMap default/hello is not there in the end",
+    );
   });
 
   test("a stale view makes an old value come back, which the invariant sees", async () => {
@@ -163,7 +216,12 @@ describe("runWorkload", () => {
       const text = String(++processes);
       return (found, { kube }) => write(kube, found, text);
     });
-    expect([...failures]).toEqual([["none", ["a new operator still changes something at the end: modified ConfigMap default/hello"]]]);
+    expect([...failures]).toEqual([
+      [
+        "none",
+        ["a new operator still changes something at the end: modified ConfigMap default/hello"],
+      ],
+    ]);
   });
 
   test("a random value fails once, unless it may differ; a query may take real time", async () => {
@@ -171,7 +229,9 @@ describe("runWorkload", () => {
       (): Pass =>
       async (found, { kube, query }) => {
         if ((await kube.get(ConfigMap, key)) !== undefined) return;
-        const digest = await query("digest", () => crypto.subtle.digest("SHA-1", crypto.getRandomValues(new Uint8Array(16))));
+        const digest = await query("digest", () =>
+          crypto.subtle.digest("SHA-1", crypto.getRandomValues(new Uint8Array(16))),
+        );
         await write(kube, found, Buffer.from(digest).toString("hex"));
       };
     expect([...(await failed(pass)).keys()]).toEqual(["none"]);
@@ -185,15 +245,24 @@ describe("runWorkload", () => {
           clock.sleep(60_000 - 1).then(() => write(kube, found, `${clock.now()}`)),
     );
     expect(failures.get("none")).toEqual([
-      expect.stringMatching(/^the operator does not come to rest within an hour after act\(\); .+ durationMs$/),
+      expect.stringMatching(
+        /^the operator does not come to rest within an hour after act\(\); .+ durationMs$/,
+      ),
     ]);
   });
 
   test("a request without a declared right is refused", async () => {
-    const scenario = scenarioOf(() => (found, parts) => parts.kube.list(Secret).then(() => copy(found, parts)));
-    const { failures } = await runWorkload(scenario, { ...create, check: ({ user }) => user.list(ConfigMap).length === 1 });
+    const scenario = scenarioOf(
+      () => (found, parts) => parts.kube.list(Secret).then(() => copy(found, parts)),
+    );
+    const { failures } = await runWorkload(scenario, {
+      ...create,
+      check: ({ user }) => user.list(ConfigMap).length === 1,
+    });
     expect(failures[0]?.problems).toContain("check() returned false");
-    expect(failures[0]?.timeline.findLast(({ type }) => type === "problem")?.text).toContain('cannot list resource "secrets"');
+    expect(failures[0]?.timeline.findLast(({ type }) => type === "problem")?.text).toContain(
+      'cannot list resource "secrets"',
+    );
   });
 
   test("a manager that is wired by hand passes every plan", async () => {
@@ -207,7 +276,9 @@ describe("runWorkload", () => {
       return manager;
     };
     const { plans, failures } = await runWorkload({ ...scenarioOf(() => copy), operator }, create);
-    expect(plans).toEqual(expect.arrayContaining(["write:pause:1", "write:stale:1", "watch:gone:1", "twoOperators"]));
+    expect(plans).toEqual(
+      expect.arrayContaining(["write:pause:1", "write:stale:1", "watch:gone:1", "twoOperators"]),
+    );
     expect(failures).toEqual([]);
   });
 
@@ -215,21 +286,32 @@ describe("runWorkload", () => {
     const spec = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
     const operator = defineOperator("claims", (manager) => {
       const builder = manager.controller(Note).owns(PersistentVolumeClaim);
-      builder.reconcile(async (_found, pass) => void (await pass.create(PersistentVolumeClaim, { metadata: key, spec })));
+      builder.reconcile(
+        async (_found, pass) =>
+          void (await pass.create(PersistentVolumeClaim, { metadata: key, spec })),
+      );
     });
     expect(
-      await failed(() => copy, { ...create, check: ({ user }) => user.list(PersistentVolumeClaim).length === 1 }, { operator }),
+      await failed(
+        () => copy,
+        { ...create, check: ({ user }) => user.list(PersistentVolumeClaim).length === 1 },
+        { operator },
+      ),
     ).toEqual(new Map());
   });
 
   test("a failed check ends the workload", async () => {
-    const failures = await failed(() => copy, { ...create, check: () => Promise.reject(new Error("no greeting")) });
+    const failures = await failed(() => copy, {
+      ...create,
+      check: () => Promise.reject(new Error("no greeting")),
+    });
     expect([...failures]).toEqual([["none", ["check() failed: no greeting"]]]);
   });
 });
 
 describe("a user who acts while the operator is down", () => {
-  const edit = (text: string) => (world: World<Post>) => void world.user.change(Note, note, (now) => ({ ...now, spec: { text } }));
+  const edit = (text: string) => (world: World<Post>) =>
+    void world.user.change(Note, note, (now) => ({ ...now, spec: { text } }));
   const change: Workload<Post> = { name: "change", before: create.act, act: edit("Bye") };
   const changeBack = (afterMs: number): Workload<Post> => ({
     ...change,
@@ -249,12 +331,22 @@ describe("a user who acts while the operator is down", () => {
 
   test("shows a controller that compares with its memory, which no other fault does", async () => {
     expect([...(await failed(compareWithMemory, change))]).toEqual([
-      ["down:1", ["ConfigMap default/hello is not there in the end", "added ConfigMap default/hello: 0 times instead of 1"]],
+      [
+        "down:1",
+        [
+          "ConfigMap default/hello is not there in the end",
+          "added ConfigMap default/hello: 0 times instead of 1",
+        ],
+      ],
     ]);
   });
 
   test("has a plan for each later action, such as a change back", async () => {
-    const { failures } = await runWorkload(scenarioOf(compareWithMemory), changeBack(60_000), "down");
+    const { failures } = await runWorkload(
+      scenarioOf(compareWithMemory),
+      changeBack(60_000),
+      "down",
+    );
     expect(failures).toMatchObject([
       {
         plan: "down:2",
@@ -268,56 +360,97 @@ describe("a user who acts while the operator is down", () => {
     const keepEach: Pass = async ({ spec: { text } }, { service, command }) =>
       service.includes(text) || command("keep", () => service.push(text));
     const scenario = scenarioOf(() => keepEach);
-    expect(await runWorkload(scenario, changeBack(5_000), "down")).toEqual({ plans: ["down:1", "down:2"], failures: [] });
-    const checked = { ...changeBack(5_000), check: ({ service }: World<Post>) => service.length === 2 };
-    expect((await runWorkload(scenario, checked, "down")).failures).toMatchObject([{ plan: "down:1" }]);
+    expect(await runWorkload(scenario, changeBack(5_000), "down")).toEqual({
+      plans: ["down:1", "down:2"],
+      failures: [],
+    });
+    const checked = {
+      ...changeBack(5_000),
+      check: ({ service }: World<Post>) => service.length === 2,
+    };
+    expect((await runWorkload(scenario, checked, "down")).failures).toMatchObject([
+      { plan: "down:1" },
+    ]);
   });
 
-  test.each([5_000, 10_000])("asks for no trace of a state of the service that ends after %d ms", async (ms) => {
-    const answer: Pass = async ({ spec: { text } }, { service, command }) =>
-      service.includes(text) || command("send", () => service.push(text));
-    const act = (world: World<Post>) => {
-      change.act(world);
-      void world.clock.sleep(ms).then(() => world.service.push("Later"));
-    };
-    const scenario = scenarioOf(() => answer);
-    expect(await runWorkload(scenario, { ...change, act }, "down:1")).toEqual({ plans: ["down:1"], failures: [] });
-  });
+  test.each([5_000, 10_000])(
+    "asks for no trace of a state of the service that ends after %d ms",
+    async (ms) => {
+      const answer: Pass = async ({ spec: { text } }, { service, command }) =>
+        service.includes(text) || command("send", () => service.push(text));
+      const act = (world: World<Post>) => {
+        change.act(world);
+        void world.clock.sleep(ms).then(() => world.service.push("Later"));
+      };
+      const scenario = scenarioOf(() => answer);
+      expect(await runWorkload(scenario, { ...change, act }, "down:1")).toEqual({
+        plans: ["down:1"],
+        failures: [],
+      });
+    },
+  );
 
   const withoutFinalizer = ({ service, command }: OperatorParts<Post>) =>
     defineOperator("notes", (manager) => {
       const reconcile = async (request: ObjectKey) => {
         const wanted = (await manager.kube.get(Note, request)) === undefined ? [] : [request.name];
-        if (service.length !== wanted.length) await command("set", () => service.splice(0, 1, ...wanted));
+        if (service.length !== wanted.length)
+          await command("set", () => service.splice(0, 1, ...wanted));
         return {};
       };
       manager.controller(Note).reconcileRequests({ reconcile });
     });
-  const remove: Workload<Post> = { name: "delete", before: create.act, act: ({ user }) => user.remove(Note, note) };
+  const remove: Workload<Post> = {
+    name: "delete",
+    before: create.act,
+    act: ({ user }) => user.remove(Note, note),
+  };
   const leftBehind = "service ends otherwise: - [] | + [0]: hello";
 
   test("shows a clean-up without a finalizer, which no other fault does", async () => {
-    expect([...(await failed(() => copy, remove, { operator: withoutFinalizer }))]).toEqual([["down:1", [leftBehind]]]);
+    expect([...(await failed(() => copy, remove, { operator: withoutFinalizer }))]).toEqual([
+      ["down:1", [leftBehind]],
+    ]);
   });
 
   const other: ConfigMap = { apiVersion: "v1", kind: "ConfigMap", metadata: key };
   test.each<[string, Workload<Post>["act"]]>([
     ["does nothing", () => {}],
-    ["writes another object twice", ({ user }) => user.remove(ConfigMap, user.create(ConfigMap, other))],
+    [
+      "writes another object twice",
+      ({ user }) => user.remove(ConfigMap, user.create(ConfigMap, other)),
+    ],
   ])("shows it also if a later action in the downtime %s", async (_what, later) => {
     const act = (world: World<Post>) => {
       remove.act(world);
       world.clock.after(5_000, () => later(world));
     };
-    const { failures } = await runWorkload({ ...scenarioOf(() => copy), operator: withoutFinalizer }, { ...remove, act }, "down");
+    const { failures } = await runWorkload(
+      { ...scenarioOf(() => copy), operator: withoutFinalizer },
+      { ...remove, act },
+      "down",
+    );
     expect(failures).toMatchObject([{ plan: "down:1", problems: [leftBehind] }]);
   });
 
   test("is among the plans of another harness only if that asks for it", () => {
-    const counts = { writes: 0, commands: 0, reads: 0, watchEvents: 0, statusWrites: 0, userActions: 1 };
+    const counts = {
+      writes: 0,
+      commands: 0,
+      reads: 0,
+      watchEvents: 0,
+      statusWrites: 0,
+      userActions: 1,
+    };
     expect(plansFor(counts).map(nameOfFault)).toEqual(["none", "twoOperators"]);
-    expect(plansFor(counts, 1, { withDown: true }).map(nameOfFault)).toEqual(["none", "twoOperators", "down:1"]);
-    expect(plansFor(counts, 1, { withDown: true, underFaults: ["down"] }).map(nameOfFault)).toEqual(["none", "down:1"]);
+    expect(plansFor(counts, 1, { withDown: true }).map(nameOfFault)).toEqual([
+      "none",
+      "twoOperators",
+      "down:1",
+    ]);
+    expect(plansFor(counts, 1, { withDown: true, underFaults: ["down"] }).map(nameOfFault)).toEqual(
+      ["none", "down:1"],
+    );
   });
 });
 
@@ -340,24 +473,39 @@ describe("an operator that writes a ConfigMap each minute", () => {
     durationMs,
     act: ({ user, clock }) => {
       user.create(Note, note);
-      clock.after(4 * 3_600_000, () => user.change(Note, note, (now) => ({ ...now, spec: { text: "later" } })));
+      clock.after(4 * 3_600_000, () =>
+        user.change(Note, note, (now) => ({ ...now, spec: { text: "later" } })),
+      );
     },
     check: ({ user }) => expect(user.get(ConfigMap, key)?.data).toEqual(data),
   });
 
   test("passes every plan of a workload with a duration, with an async setup and without a CRD", async () => {
-    const short = { ...workload(120_000, { text: "Hello", minute: "00:03" }), act: ({ user }: World) => user.create(Note, note) };
+    const short = {
+      ...workload(120_000, { text: "Hello", minute: "00:03" }),
+      act: ({ user }: World) => user.create(Note, note),
+    };
     const { plans, failures } = await runWorkload({ operator }, short);
     expect(failures).toEqual([]);
     expect(plans).toContain("write:pause:3");
   });
 
   test("sees an action after four hours", async () => {
-    expect((await runWorkload({ operator }, workload(5 * 3_600_000, { text: "later", minute: "05:01" }), "none")).failures).toEqual([]);
+    expect(
+      (
+        await runWorkload(
+          { operator },
+          workload(5 * 3_600_000, { text: "later", minute: "05:01" }),
+          "none",
+        )
+      ).failures,
+    ).toEqual([]);
   });
 
   test("needs a duration that ends", async () => {
-    await expect(runWorkload({ operator }, workload(Number.NaN, {}))).rejects.toThrow('durationMs of "minutes" is NaN');
+    await expect(runWorkload({ operator }, workload(Number.NaN, {}))).rejects.toThrow(
+      'durationMs of "minutes" is NaN',
+    );
   });
 });
 
@@ -379,8 +527,12 @@ describe("crashTest", () => {
 
   test("a failure names the fault and the command that repeats it", async () => {
     const [message] = await messages(careless);
-    expect(message).toContain('write:refuse:1: at "apply ConfigMap default/hello", it does not happen: the server answers 503');
-    expect(message).toMatch(/Repeat it: CRASH_PLAN='a note\/write:refuse:1' .+ src\/crashtest\/crash-test\.test\.ts\n/);
+    expect(message).toContain(
+      'write:refuse:1: at "apply ConfigMap default/hello", it does not happen: the server answers 503',
+    );
+    expect(message).toMatch(
+      /Repeat it: CRASH_PLAN='a note\/write:refuse:1' .+ src\/crashtest\/crash-test\.test\.ts\n/,
+    );
   });
 
   test("CRASH_PLAN runs one plan, and shows its timeline", async () => {
@@ -391,7 +543,9 @@ describe("crashTest", () => {
   });
 
   test("a wrong CRASH_PLAN fails, and names what there is", async () => {
-    expect(await messages(careless, "note")).toEqual(["Error: CRASH_PLAN names none of these workloads: a note"]);
+    expect(await messages(careless, "note")).toEqual([
+      "Error: CRASH_PLAN names none of these workloads: a note",
+    ]);
     expect(await messages(careless, "a note/write:kill:9")).toEqual([
       expect.stringContaining("no plan write:kill:9. Its plans: none write:kill:1"),
     ]);
@@ -399,7 +553,9 @@ describe("crashTest", () => {
 
   test("workloads must exist and have names of their own", () => {
     expect(() => messages({ ...careless, workloads: [] })).toThrow("at least one workload");
-    expect(() => messages({ ...careless, workloads: [create, create] })).toThrow('Two workloads have the name "create"');
+    expect(() => messages({ ...careless, workloads: [create, create] })).toThrow(
+      'Two workloads have the name "create"',
+    );
   });
 
   test.each([

@@ -28,7 +28,10 @@ export interface Downtime {
 }
 
 /** `beginsAt` is asked once for each action of the user, with its number. */
-export function createDowntime(world: DowntimeWorld, beginsAt: (action: number) => boolean): Downtime {
+export function createDowntime(
+  world: DowntimeWorld,
+  beginsAt: (action: number) => boolean,
+): Downtime {
   const { clock, serviceState } = world;
   let until = Number.NEGATIVE_INFINITY;
   let hasHiddenAState = false;

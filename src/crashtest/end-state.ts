@@ -8,7 +8,11 @@ export type EndState = ReadonlyMap<string, string>;
 export function endDifferences(
   wanted: EndState,
   end: EndState,
-  { isOpen, mayLack, isMovedTime }: Readonly<Record<"isOpen" | "mayLack" | "isMovedTime", (what: string) => boolean>>,
+  {
+    isOpen,
+    mayLack,
+    isMovedTime,
+  }: Readonly<Record<"isOpen" | "mayLack" | "isMovedTime", (what: string) => boolean>>,
 ): string[] {
   const said: string[] = [];
   for (const [thing, lines] of wanted) {
@@ -17,13 +21,16 @@ export function endDifferences(
     if (is === undefined) {
       if (!mayLack(thing)) said.push(`${thing} is not there in the end`);
     } else {
-      const changed = changedLines(lines, is).filter((line) => !isOpen(`${thing} ${pathOf(line.slice(2))}`) && !isMovedTime(line));
+      const changed = changedLines(lines, is).filter(
+        (line) => !isOpen(`${thing} ${pathOf(line.slice(2))}`) && !isMovedTime(line),
+      );
       // a thing that is only an empty list has a line without a path
       const shown = changed.slice(0, 4).map((line) => line.replace(/(?<=^[+-] ): /, ""));
       if (shown.length > 0) said.push(`${thing} ends otherwise: ${shown.join(" | ")}`);
     }
   }
-  for (const thing of end.keys()) if (!wanted.has(thing) && !isOpen(thing)) said.push(`${thing} is there in the end`);
+  for (const thing of end.keys())
+    if (!wanted.has(thing) && !isOpen(thing)) said.push(`${thing} is there in the end`);
   return said;
 }
 
@@ -36,7 +43,10 @@ export function shownMeta({ metadata }: SimObject, alive: ReadonlySet<string | u
     finalizers,
     isBeingDeleted: deletionTimestamp === undefined ? undefined : true,
     owners: ownerReferences?.map(({ kind, name, uid, controller, blockOwnerDeletion }) => ({
-      name: kind === "ReplicaSet" ? `${kind} of ${name.slice(0, name.lastIndexOf("-"))}` : `${kind} ${name}`,
+      name:
+        kind === "ReplicaSet"
+          ? `${kind} of ${name.slice(0, name.lastIndexOf("-"))}`
+          : `${kind} ${name}`,
       isAlive: alive.has(uid),
       controller,
       blockOwnerDeletion,
@@ -51,15 +61,25 @@ function withoutHash(labels: Readonly<Record<string, string>> | undefined): obje
 }
 
 /** An object as ends are compared by it. `hasMoved` names the conditions whose transition time moved although their status did not. */
-export function shownObject(object: SimObject, alive: ReadonlySet<string | undefined>, hasMoved?: (condition: string) => boolean): object {
+export function shownObject(
+  object: SimObject,
+  alive: ReadonlySet<string | undefined>,
+  hasMoved?: (condition: string) => boolean,
+): object {
   const { apiVersion: _a, kind: _k, metadata, status, ...content } = object;
   const { observedGeneration, conditions, ...more } = fieldsOf(status);
   const observed = (generation: unknown) =>
-    generation === undefined ? undefined : generation === metadata.generation ? "the newest" : "an older one";
+    generation === undefined
+      ? undefined
+      : generation === metadata.generation
+        ? "the newest"
+        : "an older one";
   const shownCondition = (condition: Readonly<Record<string, unknown>>) => ({
     ...condition,
     observedGeneration: observed(condition["observedGeneration"]),
-    lastTransitionTime: hasMoved?.(String(condition["type"])) ? "moved while the status stayed" : condition["lastTransitionTime"],
+    lastTransitionTime: hasMoved?.(String(condition["type"]))
+      ? "moved while the status stayed"
+      : condition["lastTransitionTime"],
   });
   return {
     ...content,
@@ -70,7 +90,9 @@ export function shownObject(object: SimObject, alive: ReadonlySet<string | undef
         : {
             ...more,
             observedGeneration: observed(observedGeneration),
-            conditions: Array.isArray(conditions) ? conditions.map(fieldsOf).map(shownCondition) : undefined,
+            conditions: Array.isArray(conditions)
+              ? conditions.map(fieldsOf).map(shownCondition)
+              : undefined,
           },
   };
 }

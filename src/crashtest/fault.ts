@@ -7,9 +7,12 @@ export const writeFaults = {
   conflict: "it does not happen: the server answers 409",
   pause: "the operator stands still for 30 s, while another takes over",
   apiRestart: "the API server is gone for 3 s, and has forgotten old versions when it is back",
-  stale: "the operator is stopped three writes later, and restarts with a cache from before this write",
-  staleAct: "the operator is stopped right after it, and restarts with a cache from before its first write",
-  staleBetween: "the operator is stopped right after it, and restarts with a cache from before an earlier write",
+  stale:
+    "the operator is stopped three writes later, and restarts with a cache from before this write",
+  staleAct:
+    "the operator is stopped right after it, and restarts with a cache from before its first write",
+  staleBetween:
+    "the operator is stopped right after it, and restarts with a cache from before an earlier write",
 } as const;
 
 /** Ways in which a command that changes an external service can go wrong. */
@@ -58,7 +61,9 @@ export type AnyFault =
   /** No operator runs during the user's nth action; the first is the workload's own act. */
   | { readonly type: "down"; readonly at: number };
 
-type KindOf<F extends AnyFault> = F extends { readonly how: infer How extends string } ? `${F["type"]}:${How}` : F["type"];
+type KindOf<F extends AnyFault> = F extends { readonly how: infer How extends string }
+  ? `${F["type"]}:${How}`
+  : F["type"];
 
 /** `write:kill`, `wipeStatus`: a fault without its place. */
 export type FaultKind = KindOf<Fault>;

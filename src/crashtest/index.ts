@@ -8,7 +8,14 @@ export { type CrashTestOptions, crashTest, type TestFunction } from "./crash-tes
 // The parts, for a harness with a simulation of its own
 export { createDetermined, type Determined } from "./determined.ts";
 export { type EndState, endDifferences, shownMeta, shownObject } from "./end-state.ts";
-export { type AnyFault, type AnyFaultKind, type Fault, type FaultKind, kindOfFault, nameOfFault } from "./fault.ts";
+export {
+  type AnyFault,
+  type AnyFaultKind,
+  type Fault,
+  type FaultKind,
+  kindOfFault,
+  nameOfFault,
+} from "./fault.ts";
 export type { Journal, JournalCounts, TappedWrite } from "./journal.ts";
 export { changedLines, linesOf, pathOf } from "./lines.ts";
 export { plansFor, shareOf, usualEvery } from "./plans.ts";

@@ -33,7 +33,9 @@ export interface FaultInterference<Command> extends Interference<Command> {
 
 /** The one fault of a plan: it comes at its place, once. */
 // oxlint-disable-next-line max-lines-per-function -- one fault, whose ways to come share whether it has come
-export function createInterference<Command>(world: FaultWorld<Command>): FaultInterference<Command> & Downtime {
+export function createInterference<Command>(
+  world: FaultWorld<Command>,
+): FaultInterference<Command> & Downtime {
   const { fault, clock, kube, journal, restart } = world;
   const views = createViews(kube.store, fault);
   let hasCome = fault.type === "none" || fault.type === "twoOperators";
@@ -64,7 +66,10 @@ export function createInterference<Command>(world: FaultWorld<Command>): FaultIn
     told: () => {
       stirs += 1;
     },
-    ...createDowntime(world, (n) => fault.type === "down" && !isOver && fault.at === n && come(true)),
+    ...createDowntime(
+      world,
+      (n) => fault.type === "down" && !isOver && fault.at === n && come(true),
+    ),
     onWrite(write) {
       const n = journal.write(write);
       if (n === undefined || isOver) return undefined;
@@ -77,7 +82,12 @@ export function createInterference<Command>(world: FaultWorld<Command>): FaultIn
       }
       if (fault.type !== "write") return undefined;
       views.onWrite(n);
-      if (fault.how === "stale" && hasCome && !views.isShown() && n === fault.at + writesUntilStale) {
+      if (
+        fault.how === "stale" &&
+        hasCome &&
+        !views.isShown() &&
+        n === fault.at + writesUntilStale
+      ) {
         views.show();
         return "kill";
       }
@@ -88,15 +98,21 @@ export function createInterference<Command>(world: FaultWorld<Command>): FaultIn
     },
     onCommand(command) {
       const n = journal.command(command);
-      return fault.type === "command" && !hasCome && !isOver && fault.at === n ? come(fault.how) : undefined;
+      return fault.type === "command" && !hasCome && !isOver && fault.at === n
+        ? come(fault.how)
+        : undefined;
     },
     onRead(question) {
       const n = journal.ask(question);
-      return fault.type === "read" && !hasCome && !isOver && fault.at === n ? come(fault.how) : undefined;
+      return fault.type === "read" && !hasCome && !isOver && fault.at === n
+        ? come(fault.how)
+        : undefined;
     },
     onWatchEvent() {
       const n = journal.watchEvent();
-      return fault.type === "watch" && !hasCome && !isOver && fault.at === n ? come(fault.how) : undefined;
+      return fault.type === "watch" && !hasCome && !isOver && fault.at === n
+        ? come(fault.how)
+        : undefined;
     },
     kill: restart,
     killLater: (process, ms) => void clock.after(ms, () => restart(process)),

@@ -13,23 +13,30 @@ export interface Observer {
 }
 
 /** How many events there are depends on the faults, and a Lease exists only in plans with an election. */
-export const isIgnored = (kind: string): boolean => kind === "Event" || kind === "Lease" || kind === "CustomResourceDefinition";
+export const isIgnored = (kind: string): boolean =>
+  kind === "Event" || kind === "Lease" || kind === "CustomResourceDefinition";
 
 const time = /\b\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d+)?(?:Z|[+-]\d\d:?\d\d)/g;
 const word = /[a-z0-9](?:[a-z0-9.-]*[a-z0-9])?/g;
 
 /** `Secret default/web`. */
-export const idOf = (kind: string, { namespace, name = "" }: { readonly namespace?: string | undefined; readonly name?: string }): string =>
-  `${kind} ${namespace === undefined ? "" : `${namespace}/`}${name}`;
+export const idOf = (
+  kind: string,
+  { namespace, name = "" }: { readonly namespace?: string | undefined; readonly name?: string },
+): string => `${kind} ${namespace === undefined ? "" : `${namespace}/`}${name}`;
 
 /**
  * Must be created before the objects that it is to mask. With `forgivesOrphans`, a child that is created after its owner's deletion is no
  * effect: a process that stands still between its last check and its write cannot avoid that, and Kubernetes deletes the child at once.
  */
-export function observe(store: KubeStore, { forgivesOrphans }: { readonly forgivesOrphans: boolean }): Observer {
+export function observe(
+  store: KubeStore,
+  { forgivesOrphans }: { readonly forgivesOrphans: boolean },
+): Observer {
   const counted = new Set<string>();
   const masks = new Map<string, string>();
-  const mask = (text: string): string => text.replace(time, "<time>").replace(word, (each) => masks.get(each) ?? each);
+  const mask = (text: string): string =>
+    text.replace(time, "<time>").replace(word, (each) => masks.get(each) ?? each);
   let effects: Map<string, number> | undefined;
   store.subscribe(({ kind }, { type, object }) => {
     if (isIgnored(kind)) return;
@@ -38,12 +45,17 @@ export function observe(store: KubeStore, { forgivesOrphans }: { readonly forgiv
     const id = mask(idOf(kind, object.metadata));
     masks.set(uid, `<uid of ${id}>`);
     if (kind === "PersistentVolumeClaim") masks.set(`pvc-${uid}`, `<volume of ${id}>`);
-    for (const address of [fieldsOf(object["spec"])["clusterIP"], fieldsOf(object["status"])["podIP"]])
-      if (typeof address === "string" && address !== "None") masks.set(address, `<address of ${id}>`);
+    for (const address of [
+      fieldsOf(object["spec"])["clusterIP"],
+      fieldsOf(object["status"])["podIP"],
+    ])
+      if (typeof address === "string" && address !== "None")
+        masks.set(address, `<address of ${id}>`);
     const { ownerReferences: owners = [] } = object.metadata;
     const isOrphan = owners.length > 0 && !owners.some((owner) => counted.has(owner.uid));
     if (type === "added" && !(forgivesOrphans && isOrphan)) counted.add(uid);
-    const isEffect = type === "deleted" ? counted.delete(uid) : type === "added" && counted.has(uid);
+    const isEffect =
+      type === "deleted" ? counted.delete(uid) : type === "added" && counted.has(uid);
     if (isEffect) effects?.set(`${type} ${id}`, (effects.get(`${type} ${id}`) ?? 0) + 1);
   });
   return {
@@ -77,7 +89,9 @@ export function observe(store: KubeStore, { forgivesOrphans }: { readonly forgiv
 function shownPod(pod: SimObject, alive: ReadonlySet<string | undefined>): object {
   const { nodeName: _node, ...spec } = fieldsOf(pod["spec"]);
   const { phase, conditions } = fieldsOf(pod["status"]);
-  const ready = (Array.isArray(conditions) ? conditions.map(fieldsOf) : []).find(({ type }) => type === "Ready");
+  const ready = (Array.isArray(conditions) ? conditions.map(fieldsOf) : []).find(
+    ({ type }) => type === "Ready",
+  );
   return { metadata: shownMeta(pod, alive), spec, status: { phase, ready: ready?.["status"] } };
 }
 

@@ -1,4 +1,13 @@
-import { type AnyFault, type AnyFaultKind, commandFaults, type Fault, kindOfFault, readFaults, watchFaults, writeFaults } from "./fault.ts";
+import {
+  type AnyFault,
+  type AnyFaultKind,
+  commandFaults,
+  type Fault,
+  kindOfFault,
+  readFaults,
+  watchFaults,
+  writeFaults,
+} from "./fault.ts";
 import type { JournalCounts } from "./journal.ts";
 import { viewedWrite } from "./views.ts";
 
@@ -24,10 +33,19 @@ export function plansFor(
   every: number | undefined,
   options: PlanOptions & { readonly withDown: boolean },
 ): AnyFault[];
-export function plansFor(counts: JournalCounts, every?: number, options?: PlanOptions & { readonly withDown?: false }): Fault[];
-export function plansFor(counts: JournalCounts, every = usualEvery, { underFaults, withDown = false }: PlanOptions = {}): AnyFault[] {
+export function plansFor(
+  counts: JournalCounts,
+  every?: number,
+  options?: PlanOptions & { readonly withDown?: false },
+): Fault[];
+export function plansFor(
+  counts: JournalCounts,
+  every = usualEvery,
+  { underFaults, withDown = false }: PlanOptions = {},
+): AnyFault[] {
   const each = (count: number) => Array.from({ length: count }, (_, index) => index + 1);
-  const some = (count: number, turn: number) => each(count).filter((at) => (at + turn) % every === 0);
+  const some = (count: number, turn: number) =>
+    each(count).filter((at) => (at + turn) % every === 0);
   const names = <T extends object>(faults: T) => Object.keys(faults) as (keyof T)[];
   const plans: AnyFault[] = [
     { type: "none" },
@@ -36,14 +54,25 @@ export function plansFor(counts: JournalCounts, every = usualEvery, { underFault
         .map((how): Fault => ({ type: "write", how, at }))
         .filter(isNoRepetition),
     ),
-    ...each(counts.commands).flatMap((at) => names(commandFaults).map((how): Fault => ({ type: "command", how, at }))),
-    ...names(readFaults).flatMap((how, turn) => some(counts.reads, turn).map((at): Fault => ({ type: "read", how, at }))),
-    ...names(watchFaults).flatMap((how, turn) => some(counts.watchEvents, turn).map((at): Fault => ({ type: "watch", how, at }))),
+    ...each(counts.commands).flatMap((at) =>
+      names(commandFaults).map((how): Fault => ({ type: "command", how, at })),
+    ),
+    ...names(readFaults).flatMap((how, turn) =>
+      some(counts.reads, turn).map((at): Fault => ({ type: "read", how, at })),
+    ),
+    ...names(watchFaults).flatMap((how, turn) =>
+      some(counts.watchEvents, turn).map((at): Fault => ({ type: "watch", how, at })),
+    ),
     ...each(counts.statusWrites).map((at): Fault => ({ type: "wipeStatus", at })),
     { type: "twoOperators" },
     ...each(withDown ? (counts.userActions ?? 0) : 0).map((at): AnyFault => ({ type: "down", at })),
   ];
-  return plans.filter((fault) => fault.type === "none" || underFaults === undefined || underFaults.includes(kindOfFault(fault)));
+  return plans.filter(
+    (fault) =>
+      fault.type === "none" ||
+      underFaults === undefined ||
+      underFaults.includes(kindOfFault(fault)),
+  );
 }
 
 /**

@@ -38,7 +38,16 @@ const longestMs = 3_600_000;
  * one. With `restForMs`, nothing changes for so long, too. False if that takes more than an hour.
  */
 export async function settle(doers: Doers, restForMs = 0): Promise<boolean> {
-  const { clock, planned, sim, operators, serviceDueAt, changes, finishCalls, troubleStepMs = longestMs } = doers;
+  const {
+    clock,
+    planned,
+    sim,
+    operators,
+    serviceDueAt,
+    changes,
+    finishCalls,
+    troubleStepMs = longestMs,
+  } = doers;
   const began = clock.now();
   let known = changes();
   let changedAt = began;
@@ -66,18 +75,29 @@ export async function settle(doers: Doers, restForMs = 0): Promise<boolean> {
       sim.hasTimerOf(onItsWayMs) ||
       (serviceDue !== undefined && serviceDue <= now + lookAheadMs) ||
       (working.length === 0 && alive.length > 0) ||
-      working.some(({ load, timers }) => load.isBusy() || timers.hasTimerOf(wakesSoonMs) || (load.isInTrouble() && timers.pending() > 0));
+      working.some(
+        ({ load, timers }) =>
+          load.isBusy() ||
+          timers.hasTimerOf(wakesSoonMs) ||
+          (load.isInTrouble() && timers.pending() > 0),
+      );
     if (isBusy) horizon = undefined;
     else
       horizon ??= Math.max(
         changedAt + restForMs,
-        ...[sim, ...working.map((each) => each.timers)].map((each) => each.lastDueBy(now + lookAheadMs) ?? now),
+        ...[sim, ...working.map((each) => each.timers)].map(
+          (each) => each.lastDueBy(now + lookAheadMs) ?? now,
+        ),
       );
     if (horizon !== undefined && now >= horizon) return true;
-    const stepMs = troubleStepMs < longestMs && working.some(({ load }) => load.isInTrouble()) ? troubleStepMs : longestMs;
+    const stepMs =
+      troubleStepMs < longestMs && working.some(({ load }) => load.isInTrouble())
+        ? troubleStepMs
+        : longestMs;
     const until = Math.min(horizon ?? Infinity, serviceDue ?? Infinity, now + stepMs) - now;
     // a pass that waits for nothing that will ever come
-    if (horizon === undefined && serviceDue === undefined && clock.untilNextTimer() === undefined) return false;
+    if (horizon === undefined && serviceDue === undefined && clock.untilNextTimer() === undefined)
+      return false;
     if (now - began > longestMs) return false;
     await clock.advanceToNext(until);
   }

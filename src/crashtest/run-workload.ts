@@ -1,5 +1,14 @@
 import { type EndState, endDifferences } from "./end-state.ts";
-import { type AnyFault, type AnyFaultKind, commandFaults, downtimeMs, nameOfFault, readFaults, watchFaults, writeFaults } from "./fault.ts";
+import {
+  type AnyFault,
+  type AnyFaultKind,
+  commandFaults,
+  downtimeMs,
+  nameOfFault,
+  readFaults,
+  watchFaults,
+  writeFaults,
+} from "./fault.ts";
 import type { Journal, JournalCounts } from "./journal.ts";
 import { idOf } from "./observer.ts";
 import { plansFor } from "./plans.ts";
@@ -44,19 +53,31 @@ export async function runWorkload<Service>(
   only?: string,
 ): Promise<WorkloadReport> {
   const { name, durationMs = 0, underFaults } = workload;
-  if (!Number.isFinite(durationMs) || durationMs < 0) throw new Error(`durationMs of "${name}" is ${durationMs}; use a number from 0 on`);
+  if (!Number.isFinite(durationMs) || durationMs < 0)
+    throw new Error(`durationMs of "${name}" is ${durationMs}; use a number from 0 on`);
   const wanted = await runPlan(scenario, workload, { type: "none" });
   if (wanted.result.problems.length > 0) return { plans: ["none"], failures: [wanted.result] };
   const all = plansFor(wanted.counts, 1, { underFaults, withDown: true });
-  const faults = all.filter((fault) => only === undefined || `${nameOfFault(fault)}:`.startsWith(`${only}:`));
-  if (faults.length === 0) throw new Error(`The workload "${name}" has no plan ${only}. Its plans: ${all.map(nameOfFault).join(" ")}`);
+  const faults = all.filter(
+    (fault) => only === undefined || `${nameOfFault(fault)}:`.startsWith(`${only}:`),
+  );
+  if (faults.length === 0)
+    throw new Error(
+      `The workload "${name}" has no plan ${only}. Its plans: ${all.map(nameOfFault).join(" ")}`,
+    );
   // `search` ignores `lastIndex`, so the flag g does no harm
-  const isOpen = (what: string) => [scenario.mayDiffer, workload.mayDiffer].some((open) => open !== undefined && what.search(open) >= 0);
+  const isOpen = (what: string) =>
+    [scenario.mayDiffer, workload.mayDiffer].some(
+      (open) => open !== undefined && what.search(open) >= 0,
+    );
   const plans: string[] = [];
   const failures: FailedPlan[] = [];
   for (const fault of faults) {
     const outcome = await runPlan(scenario, workload, fault);
-    const problems = [...outcome.result.problems, ...(outcome.isComparable ? differences(wanted, outcome, isOpen) : [])];
+    const problems = [
+      ...outcome.result.problems,
+      ...(outcome.isComparable ? differences(wanted, outcome, isOpen) : []),
+    ];
     plans.push(outcome.result.plan);
     if (problems.length === 0) continue;
     failures.push({ ...outcome.result, problems });
@@ -83,8 +104,12 @@ async function runPlan<Service>(
         if (step === "before") return;
         planWorld.slowDown();
       }
-      const remedy = durationMs === undefined ? "; for a schedule or a later action, give the workload a durationMs" : " and durationMs";
-      if (!(await testbed.settle())) problems.push(`the operator does not come to rest within an hour after ${step}()${remedy}`);
+      const remedy =
+        durationMs === undefined
+          ? "; for a schedule or a later action, give the workload a durationMs"
+          : " and durationMs";
+      if (!(await testbed.settle()))
+        problems.push(`the operator does not come to rest within an hour after ${step}()${remedy}`);
     } catch (error) {
       problems.push(`${step}() failed: ${messageOf(error)}`);
     }
@@ -103,7 +128,11 @@ async function runPlan<Service>(
   testbed.journal.begin();
   observer.begin();
   await attempt("act", () => workload.act(world));
-  const [end, effects, counts] = [observer.end(world.service), observer.effects(), testbed.journal.counts()];
+  const [end, effects, counts] = [
+    observer.end(world.service),
+    observer.effects(),
+    testbed.journal.counts(),
+  ];
   try {
     if ((await workload.check?.(world)) === false) problems.push("check() returned false");
   } catch (error) {
@@ -111,7 +140,12 @@ async function runPlan<Service>(
   }
   const described = describeFault(fault, testbed.journal);
   if (problems.length === 0) problems.push(...(await judgeRestart(planWorld)));
-  const result = { plan: nameOfFault(fault), fault: described, problems: [...problems, ...testbed.violations()], timeline: [...timeline] };
+  const result = {
+    plan: nameOfFault(fault),
+    fault: described,
+    problems: [...problems, ...testbed.violations()],
+    timeline: [...timeline],
+  };
   testbed.stopOperators();
   return { end, effects, counts, isComparable: !testbed.interference.hasHiddenAState(), result };
 }
@@ -123,16 +157,27 @@ async function judgeRestart({ testbed, timeline }: PlanWorld<unknown>): Promise<
   const from = timeline.length;
   testbed.startOperators();
   if (!(await testbed.settle())) return ["a new operator does not come to rest at the end"];
-  const changes = new Set(timeline.slice(from).flatMap(({ type, text }) => (type === "change" ? [text] : [])));
-  return changes.size === 0 ? [] : [`a new operator still changes something at the end: ${[...changes].slice(0, 5).join(", ")}`];
+  const changes = new Set(
+    timeline.slice(from).flatMap(({ type, text }) => (type === "change" ? [text] : [])),
+  );
+  return changes.size === 0
+    ? []
+    : [`a new operator still changes something at the end: ${[...changes].slice(0, 5).join(", ")}`];
 }
 
-function differences(wanted: Outcome, { end, effects }: Outcome, isOpen: (what: string) => boolean): string[] {
+function differences(
+  wanted: Outcome,
+  { end, effects }: Outcome,
+  isOpen: (what: string) => boolean,
+): string[] {
   const counted = [...new Set([...wanted.effects.keys(), ...effects.keys()])].flatMap((what) => {
     const [should, is] = [wanted.effects.get(what) ?? 0, effects.get(what) ?? 0];
     return is === should || isOpen(what) ? [] : [`${what}: ${is} times instead of ${should}`];
   });
-  return [...endDifferences(wanted.end, end, { isOpen, mayLack: () => false, isMovedTime: () => false }), ...counted];
+  return [
+    ...endDifferences(wanted.end, end, { isOpen, mayLack: () => false, isMovedTime: () => false }),
+    ...counted,
+  ];
 }
 
 function describeFault(fault: AnyFault, journal: Journal<string>): string {

@@ -53,7 +53,9 @@ export interface Scenario<Service = undefined, Kind extends AnyFaultKind = Fault
    * The result of `defineOperator`, which runs with its CRDs and with exactly the rights that it declares; or a function that returns one,
    * or a manager, for each process. A crash loses what that function and `setup` have created, but not the variables of modules.
    */
-  readonly operator: Operator | ((parts: OperatorParts<Service>) => Operator | Pick<Manager, "run">);
+  readonly operator:
+    | Operator
+    | ((parts: OperatorParts<Service>) => Operator | Pick<Manager, "run">);
   readonly workloads: readonly Workload<Service, Kind>[];
   /** CustomResourceDefinitions besides those of `defineResource`; a declared kind without one takes any field. The statuses of all custom resources get wiped. */
   readonly crds?: readonly CustomResourceDefinition[] | undefined;

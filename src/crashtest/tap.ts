@@ -36,14 +36,21 @@ export interface Interference<Command = unknown> {
   frozenUntil(): number;
   freeze(ms: number): void;
   /** What a list shows to the next operator, where it is older than what is. */
-  staleList<T extends KubeObject>(kind: Kind<T>): { items: T[]; resourceVersion: string } | undefined;
+  staleList<T extends KubeObject>(
+    kind: Kind<T>,
+  ): { items: T[]; resourceVersion: string } | undefined;
 }
 
 const never = <T>(): Promise<T> => new Promise<T>(() => {});
 
 /** `kube`, as one process sees it; its requests are recorded in the journal. */
 // oxlint-disable-next-line max-lines-per-function -- every verb of Kube, and each fault that may meet it
-export function tapKube(kube: FakeKube, process: SimProcess, interference: Interference, journal: Journal): Kube & DeleteTeller {
+export function tapKube(
+  kube: FakeKube,
+  process: SimProcess,
+  interference: Interference,
+  journal: Journal,
+): Kube & DeleteTeller {
   /** Versions that this process has written: their echo in a watch tells it nothing new. */
   const own = new Set<string>();
   const remember = <T extends KubeObject>(object: T): T => {
@@ -66,7 +73,13 @@ export function tapKube(kube: FakeKube, process: SimProcess, interference: Inter
   ): Promise<R> => {
     await process.reach(undefined);
     if (interference.isApiGone()) throw gone();
-    const what: TappedWrite = { verb, kind: kind.kind, name, namespace, ...(dryRun ? { isDryRun: dryRun } : {}) };
+    const what: TappedWrite = {
+      verb,
+      kind: kind.kind,
+      name,
+      namespace,
+      ...(dryRun ? { isDryRun: dryRun } : {}),
+    };
     const run = async (): Promise<R> => {
       try {
         return await act();
@@ -94,7 +107,9 @@ export function tapKube(kube: FakeKube, process: SimProcess, interference: Inter
         await run().catch(() => {});
         throw new KubeError("unreachable", "socket hang up");
       case "refuse":
-        throw new KubeError("serverError", "the server is currently unable to handle the request", { httpStatus: 503 });
+        throw new KubeError("serverError", "the server is currently unable to handle the request", {
+          httpStatus: 503,
+        });
       case "conflict":
         throw new KubeError("conflict", "the object has been modified", { httpStatus: 409 });
       case "pause":
@@ -107,15 +122,21 @@ export function tapKube(kube: FakeKube, process: SimProcess, interference: Inter
     }
   };
 
-  async function* watch<T extends KubeObject>(kind: Kind<T>, options: Parameters<Kube["watch"]>[1]): AsyncIterable<WatchEvent<T>> {
+  async function* watch<T extends KubeObject>(
+    kind: Kind<T>,
+    options: Parameters<Kube["watch"]>[1],
+  ): AsyncIterable<WatchEvent<T>> {
     await process.reach(undefined);
     if (interference.isApiGone()) throw gone();
     const over = new AbortController();
     process.onKill(() => over.abort(new Error("killed")));
-    options.signal?.addEventListener("abort", () => over.abort(options.signal?.reason), { once: true });
+    options.signal?.addEventListener("abort", () => over.abort(options.signal?.reason), {
+      once: true,
+    });
     for await (const event of kube.watch(kind, { ...options, signal: over.signal })) {
       await process.reach(undefined);
-      const isEcho = event.type !== "bookmark" && own.has(event.object.metadata.resourceVersion ?? "");
+      const isEcho =
+        event.type !== "bookmark" && own.has(event.object.metadata.resourceVersion ?? "");
       switch (isEcho || uncounted.has(kind.kind) ? undefined : interference.onWatchEvent(kind)) {
         case "gone":
           kube.compact();
@@ -149,9 +170,12 @@ export function tapKube(kube: FakeKube, process: SimProcess, interference: Inter
       }),
     create: (kind, object) => {
       if (kind.kind === Event.kind) journal.event(toldEvent(object));
-      return write("create", kind, object.metadata, async () => remember(await kube.create(kind, object)));
+      return write("create", kind, object.metadata, async () =>
+        remember(await kube.create(kind, object)),
+      );
     },
-    update: (kind, object) => write("update", kind, object.metadata, async () => remember(await kube.update(kind, object))),
+    update: (kind, object) =>
+      write("update", kind, object.metadata, async () => remember(await kube.update(kind, object))),
     apply: (kind, object, options) =>
       write(
         options.subresource === undefined ? "apply" : "apply status of",
@@ -161,7 +185,8 @@ export function tapKube(kube: FakeKube, process: SimProcess, interference: Inter
         options.dryRun,
       ),
     mergePatch: (kind, key, patch, options) => {
-      if (kind.kind === Event.kind) journal.event({ what: `again ${key.name}`, namespace: key.namespace });
+      if (kind.kind === Event.kind)
+        journal.event({ what: `again ${key.name}`, namespace: key.namespace });
       return write(
         options?.subresource === undefined ? "patch" : "patch status of",
         kind,
@@ -170,8 +195,10 @@ export function tapKube(kube: FakeKube, process: SimProcess, interference: Inter
         options?.dryRun,
       );
     },
-    delete: (kind, key, options) => write("delete", kind, key, () => kube.delete(kind, key, options)),
-    deleteAndTell: (kind, key, options) => write("delete", kind, key, () => kube.deleteAndTell(kind, key, options)),
+    delete: (kind, key, options) =>
+      write("delete", kind, key, () => kube.delete(kind, key, options)),
+    deleteAndTell: (kind, key, options) =>
+      write("delete", kind, key, () => kube.deleteAndTell(kind, key, options)),
     watch,
   };
 }
@@ -184,7 +211,10 @@ function toldEvent(object: KubeObject): ToldEvent {
 }
 
 /** One call of an external service: a command that changes it, or a question by its kind. */
-export type ServiceCall<Command, T> = ({ readonly command: Command } | { readonly question: string }) & {
+export type ServiceCall<Command, T> = (
+  | { readonly command: Command }
+  | { readonly question: string }
+) & {
   /** Makes the call. */
   readonly act: () => Promise<T>;
   /** What the client throws when no answer comes. */
@@ -201,7 +231,8 @@ export async function tapCall<Command, T>(
 ): Promise<T> {
   const { act } = call;
   await process.reach(undefined);
-  const fault = "command" in call ? interference.onCommand(call.command) : interference.onRead(call.question);
+  const fault =
+    "command" in call ? interference.onCommand(call.command) : interference.onRead(call.question);
   switch (fault) {
     case undefined:
       return process.reach(await act());

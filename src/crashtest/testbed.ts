@@ -1,6 +1,13 @@
 import { sleepBy } from "../kube/index.ts";
 import type { Manager, RuntimeMetrics } from "../runtime/index.ts";
-import { type FakeKube, fieldsOf, type SimObject, type TypedStore, typedStore, type VirtualClock } from "../simkube/index.ts";
+import {
+  type FakeKube,
+  fieldsOf,
+  type SimObject,
+  type TypedStore,
+  typedStore,
+  type VirtualClock,
+} from "../simkube/index.ts";
 import type { Downtime } from "./downtime.ts";
 import type { AnyFault, Fault } from "./fault.ts";
 import { createInterference, type FaultInterference } from "./interfere.ts";
@@ -19,7 +26,8 @@ export interface OperatorStart {
   readonly identity: string | undefined;
 }
 
-export interface TestbedOptions<F extends AnyFault = Fault> extends Pick<Doers, "finishCalls" | "troubleStepMs"> {
+export interface TestbedOptions<F extends AnyFault = Fault>
+  extends Pick<Doers, "finishCalls" | "troubleStepMs"> {
   readonly fault: F;
   readonly clock: VirtualClock;
   /** The clock of the simulated controllers and services. */
@@ -75,13 +83,25 @@ const mostChanges = 2_000;
 
 /** A testbed without an operator. `crashTest` is built on it; use it directly for a harness with a simulation of its own. */
 export function createTestbed<Command>(options: TestbedOptions<AnyFault>): CreatedTestbed<Command> {
-  const { fault, clock, simClock, kube, wipeStatus, serviceDueAt = () => undefined, serviceState = () => "" } = options;
+  const {
+    fault,
+    clock,
+    simClock,
+    kube,
+    wipeStatus,
+    serviceDueAt = () => undefined,
+    serviceState = () => "",
+  } = options;
   const [userClock, faultClock] = [createTrackedClock(clock), createTrackedClock(clock)];
   const journal = createJournal<Command>();
   const violations = new Set<string>();
   const violated = (violation: string): void => void violations.add(violation);
   const inPause: (() => void)[] = [];
-  const { alive, restart, stopFor, ...operators } = superviseOperators(options, faultClock, violated);
+  const { alive, restart, stopFor, ...operators } = superviseOperators(
+    options,
+    faultClock,
+    violated,
+  );
   const user = createUser({ kube, clock, userClock, journal }, () => interference.onUserAction());
   const interference = createInterference({
     fault,
@@ -128,14 +148,21 @@ export function createTestbed<Command>(options: TestbedOptions<AnyFault>): Creat
       const running = () => [...alive].map(([{ timers }, load]) => ({ timers, load }));
       const planned = [userClock, faultClock];
       const stirs = () => changes + interference.stirs();
-      return settle({ ...options, planned, sim: simClock, operators: running, serviceDueAt, changes: stirs }, restForMs);
+      return settle(
+        { ...options, planned, sim: simClock, operators: running, serviceDueAt, changes: stirs },
+        restForMs,
+      );
     },
     runFor: (ms) => runFor(options, ms, () => void (changesAtRest = changes)),
   };
 }
 
 /** `onMinute` is called once in each minute in which something happens. */
-async function runFor({ clock, finishCalls }: TestbedOptions<AnyFault>, ms: number, onMinute: () => void): Promise<void> {
+async function runFor(
+  { clock, finishCalls }: TestbedOptions<AnyFault>,
+  ms: number,
+  onMinute: () => void,
+): Promise<void> {
   const end = clock.now() + ms;
   for (let minuteEnd = 0; ; await clock.advanceToNext(end - clock.now())) {
     if (clock.now() >= minuteEnd) {
@@ -167,7 +194,11 @@ function superviseOperators(
     const process = createSimProcess(clock);
     const load = createProcessLoad(usesElection);
     alive.set(process, load);
-    const operator = start({ process, metrics: load.metrics, identity: usesElection ? `operator-${operators}` : undefined });
+    const operator = start({
+      process,
+      metrics: load.metrics,
+      identity: usesElection ? `operator-${operators}` : undefined,
+    });
     void operator.run(new AbortController().signal).then(
       ({ exitCode }) => {
         // Kubernetes starts a process again that ends by itself
@@ -199,12 +230,23 @@ function superviseOperators(
 /** Whether it is a Pod one of whose containers was started again. */
 function hasRestarted(object: SimObject): boolean {
   const { containerStatuses } = fieldsOf(object["status"]);
-  return Array.isArray(containerStatuses) && containerStatuses.map(fieldsOf).some(({ restartCount }) => Number(restartCount) > 0);
+  return (
+    Array.isArray(containerStatuses) &&
+    containerStatuses.map(fieldsOf).some(({ restartCount }) => Number(restartCount) > 0)
+  );
 }
 
 /** What a user acts with. `onAction` is called before the workload's act, which follows `begin`, and before each write and timer. */
 function createUser<Command>(
-  { kube, clock, userClock, journal }: Pick<TestbedOptions, "kube" | "clock"> & { userClock: TrackedClock; journal: Journal<Command> },
+  {
+    kube,
+    clock,
+    userClock,
+    journal,
+  }: Pick<TestbedOptions, "kube" | "clock"> & {
+    userClock: TrackedClock;
+    journal: Journal<Command>;
+  },
   onAction: () => void,
 ): Pick<Testbed<Command>, "user" | "byUser" | "isUsersDoing" | "clock" | "journal"> {
   const store = typedStore(kube.store);

@@ -14,7 +14,10 @@ export interface TrackedClock extends Clock {
 
 /** A clock with the time of `world`. */
 export function createTrackedClock(world: Clock): TrackedClock {
-  const timers = new Map<object, { readonly ms: number; readonly due: number; readonly cancel: () => void }>();
+  const timers = new Map<
+    object,
+    { readonly ms: number; readonly due: number; readonly cancel: () => void }
+  >();
   const after: Clock["after"] = (ms, fn) => {
     const timer = {};
     const cancel = world.after(ms, () => {
@@ -34,7 +37,8 @@ export function createTrackedClock(world: Clock): TrackedClock {
     pending: () => timers.size,
     lastDueBy: (limit) => {
       let last: number | undefined;
-      for (const { due } of timers.values()) if (due <= limit && (last === undefined || due > last)) last = due;
+      for (const { due } of timers.values())
+        if (due <= limit && (last === undefined || due > last)) last = due;
       return last;
     },
     hasTimerOf: (longest) => {

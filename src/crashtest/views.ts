@@ -45,7 +45,14 @@ export function createViews(store: KubeStore, fault: AnyFault): Views {
       if (n === wanted)
         view = {
           version: String(store.version()),
-          byKind: new Map(store.resources().map((resource) => [`${resource.apiVersion}/${resource.plural}`, store.list(resource)])),
+          byKind: new Map(
+            store
+              .resources()
+              .map((resource) => [
+                `${resource.apiVersion}/${resource.plural}`,
+                store.list(resource),
+              ]),
+          ),
         };
     },
     isTaken: () => view !== undefined,
@@ -55,7 +62,9 @@ export function createViews(store: KubeStore, fault: AnyFault): Views {
     isShown: () => isShown,
     listOf: <T extends KubeObject>(kind: Kind<T>) => {
       const items = isShown ? view?.byKind.get(`${kind.apiVersion}/${kind.plural}`) : undefined;
-      return items === undefined || view === undefined ? undefined : { items: [...items] as unknown as T[], resourceVersion: view.version };
+      return items === undefined || view === undefined
+        ? undefined
+        : { items: [...items] as unknown as T[], resourceVersion: view.version };
     },
   };
 }

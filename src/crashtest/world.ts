@@ -1,5 +1,13 @@
 import { inspect } from "node:util";
-import { type Clock, CustomResourceDefinition, type LogFields, type Logger, Namespace, Node, type Pod } from "../kube/index.ts";
+import {
+  type Clock,
+  CustomResourceDefinition,
+  type LogFields,
+  type Logger,
+  Namespace,
+  Node,
+  type Pod,
+} from "../kube/index.ts";
 import {
   createFakeKube,
   createKubeStore,
@@ -44,15 +52,23 @@ export interface PlanWorld<Service> {
 }
 
 /** A furnished cluster in which no operator runs yet. */
-export function createWorld<Service>(scenario: Omit<Scenario<Service>, "workloads">, fault: AnyFault): PlanWorld<Service> {
+export function createWorld<Service>(
+  scenario: Omit<Scenario<Service>, "workloads">,
+  fault: AnyFault,
+): PlanWorld<Service> {
   const clock = createVirtualClock();
   const [simClock, began] = [createTrackedClock(clock), clock.now()];
-  const store = createKubeStore({ now: () => clock.now(), uid: createDetermined().uid, strict: true });
+  const store = createKubeStore({
+    now: () => clock.now(),
+    uid: createDetermined().uid,
+    strict: true,
+  });
   const kube = createFakeKube({ store, share: true });
   const observer = observe(store, { forgivesOrphans: kindOfFault(fault) === "write:pause" });
   const service = scenario.service?.() as Service;
   const timeline: Happening[] = [];
-  const tell = (type: Happening["type"], text: string): void => void timeline.push({ ms: clock.now() - began, type, text });
+  const tell = (type: Happening["type"], text: string): void =>
+    void timeline.push({ ms: clock.now() - began, type, text });
   const changed = (text: string): void => {
     tell("change", text);
     try {
@@ -81,15 +97,31 @@ export function createWorld<Service>(scenario: Omit<Scenario<Service>, "workload
       const name = `operator ${++processes}`;
       tell("note", `${name} starts`);
       process.onKill(() => tell("note", `${name} is killed`));
-      const tap = (client: FakeKube) => tapKube(client, process, testbed.interference, testbed.journal);
+      const tap = (client: FakeKube) =>
+        tapKube(client, process, testbed.interference, testbed.journal);
       const log = logOf((type, text) => tell(type, `${name}: ${text}`));
-      const parts = { clock: { ...process.clock, ...time }, random: () => 0.5, log, metrics, identity, service };
-      return assemble(scenario, { kube, tap, calls }, { ...callsOf(calls, process, testbed.interference), ...parts });
+      const parts = {
+        clock: { ...process.clock, ...time },
+        random: () => 0.5,
+        log,
+        metrics,
+        identity,
+        service,
+      };
+      return assemble(
+        scenario,
+        { kube, tap, calls },
+        { ...callsOf(calls, process, testbed.interference), ...parts },
+      );
     },
   });
   const world: World<Service> = { user: testbed.user, clock: testbed.clock, service };
   furnish(world, scenario.crds ?? []);
-  createSimControllers({ store, clock: simClock, behaviour: (pod) => (scenario.pods ?? usualPlan)(pod, world) });
+  createSimControllers({
+    store,
+    clock: simClock,
+    behaviour: (pod) => (scenario.pods ?? usualPlan)(pod, world),
+  });
   store.subscribe(({ kind }, { type, object }) => {
     if (!isIgnored(kind)) changed(`${type} ${idOf(kind, object.metadata)}`);
   });
@@ -99,7 +131,8 @@ export function createWorld<Service>(scenario: Omit<Scenario<Service>, "workload
 function createOperatorTime(clock: Clock) {
   let slowSince = Number.POSITIVE_INFINITY;
   return {
-    now: () => Math.min(clock.now(), slowSince) + Math.floor(Math.max(0, clock.now() - slowSince) / 1000),
+    now: () =>
+      Math.min(clock.now(), slowSince) + Math.floor(Math.max(0, clock.now() - slowSince) / 1000),
     monotonic: () => clock.now(),
     slowDown: () => void (slowSince = clock.now()),
   };
@@ -108,16 +141,26 @@ function createOperatorTime(clock: Clock) {
 function furnish({ user, clock }: World<unknown>, crds: readonly CustomResourceDefinition[]): void {
   for (const crd of crds) user.create(CustomResourceDefinition, asInstalledByOthers(crd));
   user.create(Namespace, { apiVersion: "v1", kind: "Namespace", metadata: { name: "default" } });
-  user.create(ServiceAccount, { apiVersion: "v1", kind: "ServiceAccount", metadata: { namespace: "default", name: "default" } });
+  user.create(ServiceAccount, {
+    apiVersion: "v1",
+    kind: "ServiceAccount",
+    metadata: { namespace: "default", name: "default" },
+  });
   for (const n of [1, 2, 3]) {
     const address = `192.0.2.${n}`;
-    user.setStatus(Node, user.create(Node, newNode(`node${n}`, { address, disks: "" })), runningNodeStatus([address], clock.now()));
+    user.setStatus(
+      Node,
+      user.create(Node, newNode(`node${n}`, { address, disks: "" })),
+      runningNodeStatus([address], clock.now()),
+    );
   }
 }
 
 function usualPlan({ spec }: Pod): PodPlan {
   const serves = (spec?.restartPolicy ?? "Always") === "Always";
-  return serves ? { type: "serve", readyAfterMs: defaultTiming.readyMs } : { type: "end", afterMs: 1000, exitCode: 0 };
+  return serves
+    ? { type: "serve", readyAfterMs: defaultTiming.readyMs }
+    : { type: "end", afterMs: 1000, exitCode: 0 };
 }
 
 /** As a restore from a backup does, which leaves out the status of custom resources. */
@@ -125,14 +168,24 @@ function wipeStatus(store: KubeStore): void {
   for (const resource of store.resources().filter(({ isCustom }) => isCustom))
     for (const { metadata, status } of store.list(resource))
       if (status !== undefined)
-        store.patch(resource, { ...metadata, name: metadata.name ?? "" }, (now) => ({ ...now, status: undefined }), {
-          subresource: "status",
-        });
+        store.patch(
+          resource,
+          { ...metadata, name: metadata.name ?? "" },
+          (now) => ({ ...now, status: undefined }),
+          {
+            subresource: "status",
+          },
+        );
 }
 
-function logOf(tell: (type: Happening["type"], text: string) => void, inherited: LogFields = {}): Logger {
+function logOf(
+  tell: (type: Happening["type"], text: string) => void,
+  inherited: LogFields = {},
+): Logger {
   const line = (type: Happening["type"]) => (message: string, fields?: LogFields) => {
-    const values = Object.entries({ ...inherited, ...fields }).map(([name, value]) => `${name}=${messageOf(value)}`);
+    const values = Object.entries({ ...inherited, ...fields }).map(
+      ([name, value]) => `${name}=${messageOf(value)}`,
+    );
     tell(type, [message, ...values].join(" "));
   };
   const child = (fields: LogFields) => logOf(tell, { ...inherited, ...fields });
@@ -143,5 +196,7 @@ function logOf(tell: (type: Happening["type"], text: string) => void, inherited:
 export function messageOf(value: unknown): string {
   if (typeof value === "string") return value;
   const { message } = fieldsOf(value);
-  return typeof message === "string" ? message : inspect(value, { breakLength: Number.POSITIVE_INFINITY });
+  return typeof message === "string"
+    ? message
+    : inspect(value, { breakLength: Number.POSITIVE_INFINITY });
 }

@@ -47,6 +47,7 @@ export function explainAway(
   if (trouble !== undefined) return `${it} ${sayTrouble(trouble, now)}`;
   if (pod === undefined) return `${it} has no Pod`;
   if (isRolling(found) && isReady(pod)) return undefined;
-  const state = inCeph?.isListed === false ? "not registered in Ceph yet" : (inCeph?.transition ?? "not ready");
+  const state =
+    inCeph?.isListed === false ? "not registered in Ceph yet" : (inCeph?.transition ?? "not ready");
   return `${it} is ${state} (since ${timeOfDay(readySince(pod))})`;
 }

@@ -10,11 +10,16 @@ export function endpointSlice(
   ports: readonly { readonly name: string; readonly port: number }[],
 ): EndpointSlice {
   const addressType = familyOf(addresses[0] ?? "");
-  const usable = [...new Set(addresses)].filter((address) => familyOf(address) === addressType).sort();
+  const usable = [...new Set(addresses)]
+    .filter((address) => familyOf(address) === addressType)
+    .sort();
   return {
     apiVersion: EndpointSlice.apiVersion,
     kind: EndpointSlice.kind,
-    metadata: { ...metadata, labels: { ...metadata.labels, "kubernetes.io/service-name": metadata.name } },
+    metadata: {
+      ...metadata,
+      labels: { ...metadata.labels, "kubernetes.io/service-name": metadata.name },
+    },
     addressType,
     endpoints: usable.map((address) => ({ addresses: [address], conditions: { ready: true } })),
     ports: ports.map((port) => ({ ...port, protocol: "TCP" })),

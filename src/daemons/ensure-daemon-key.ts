@@ -2,11 +2,25 @@ import { isDeepStrictEqual } from "node:util";
 import type { Ceph } from "../ceph/ceph.ts";
 import { type CephxKeyType, makeCephxKey } from "../ceph/cephx-key.ts";
 import { authCaps, authGet, authImport } from "../ceph/commands/auth.ts";
-import { createOnce, type Kind, type Kube, type KubeObject, type ObjectMeta, Secret } from "../kube/index.ts";
+import {
+  createOnce,
+  type Kind,
+  type Kube,
+  type KubeObject,
+  type ObjectMeta,
+  Secret,
+} from "../kube/index.ts";
 import { daemonKeySecret } from "./daemon-key-secret.ts";
 import type { CappedDaemonType } from "./daemon-type.ts";
 import { withRecord } from "./key-record.ts";
-import { type CurrentKey, currentKey, firstRecord, keyIn, type RotationFacts, recordFor } from "./key-rotation.ts";
+import {
+  type CurrentKey,
+  currentKey,
+  firstRecord,
+  keyIn,
+  type RotationFacts,
+  recordFor,
+} from "./key-rotation.ts";
 
 /** The clients with which a daemon's key is created. */
 export interface KeyAct {
@@ -37,16 +51,23 @@ export interface KeyedDaemon {
  * capabilities. The Secret is created first: it lets the operator find and clean up a daemon that is no longer wanted, however much of it
  * exists. Undefined if another client has just created the Secret: its key counts, and a later pass imports it into Ceph.
  */
-export async function ensureDaemonKey(act: KeyAct, daemon: KeyedDaemon): Promise<CurrentKey | undefined> {
+export async function ensureDaemonKey(
+  act: KeyAct,
+  daemon: KeyedDaemon,
+): Promise<CurrentKey | undefined> {
   const { caps } = daemon.type;
   const { namespace = "", name = "" } = daemon.secret;
   const entity = daemon.type.user?.(daemon.id) ?? `${daemon.type.type}.${daemon.id}`;
   const known = await authGet(act.ceph, entity);
   const current: CurrentKey & { readonly isNew?: boolean } =
-    known === undefined ? await keyFor(act, daemon, entity) : await currentKey(act, known, { namespace, name }, daemon.rotation);
+    known === undefined
+      ? await keyFor(act, daemon, entity)
+      : await currentKey(act, known, { namespace, name }, daemon.rotation);
   const { key, record, isNew = false } = current;
   const secret = daemonKeySecret(withRecord(daemon.secret, record), { entity, key, caps });
-  const isWritten = isNew ? await createOnce(() => act.kube.create(Secret, secret)) : await act.apply(Secret, secret);
+  const isWritten = isNew
+    ? await createOnce(() => act.kube.create(Secret, secret))
+    : await act.apply(Secret, secret);
   if (isWritten === false) return undefined;
   if (known === undefined) await authImport(act.ceph, [{ entity, key, caps }]);
   else if (!isDeepStrictEqual({ ...known.caps }, caps)) await authCaps(act.ceph, entity, caps);
@@ -61,7 +82,8 @@ async function keyFor(
 ): Promise<CurrentKey & { readonly isNew: boolean }> {
   const secret = await kube.get(Secret, { namespace, name });
   const kept = keyIn(secret, entity);
-  if (kept !== undefined) return { key: kept, record: recordFor(name, secret, rotation), isNew: false };
+  if (kept !== undefined)
+    return { key: kept, record: recordFor(name, secret, rotation), isNew: false };
   const key = makeCephxKey({ type: keyType, random, nowSeconds: Math.floor(now / 1000) });
   return { key, record: firstRecord(rotation.rotation), isNew: secret === undefined };
 }

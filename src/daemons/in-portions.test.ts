@@ -7,7 +7,11 @@ const items = Array.from({ length: 1000 }, (_, index) => index);
 describe("work on a thousand daemons", () => {
   test.each([
     ["without requests", (work: (item: number) => number) => mapInPortions(items, work)],
-    ["whose requests the cache answers", (work: (item: number) => number) => mapSomeAtOnce(items, (item) => Promise.resolve(work(item)))],
+    [
+      "whose requests the cache answers",
+      (work: (item: number) => number) =>
+        mapSomeAtOnce(items, (item) => Promise.resolve(work(item))),
+    ],
   ])("%s lets others run after 100", async (_how, map) => {
     let done = 0;
     const doneBeforeOthers = nextTurn().then(() => done);

@@ -14,7 +14,9 @@ export const letOthersRun = (): Promise<void> => nextTurn();
 
 /** The items in their order, in portions. */
 export function portionsOf<T>(items: readonly T[]): T[][] {
-  return Array.from({ length: Math.ceil(items.length / portion) }, (_, n) => items.slice(n * portion, (n + 1) * portion));
+  return Array.from({ length: Math.ceil(items.length / portion) }, (_, n) =>
+    items.slice(n * portion, (n + 1) * portion),
+  );
 }
 
 /** Like `items.map`, but lets other passes run after each portion: they share one thread. */
@@ -28,7 +30,10 @@ export async function mapInPortions<T, R>(items: readonly T[], work: (item: T) =
 }
 
 /** Like `Promise.all` of `items.map`, for work that may send requests: only some items are in progress, and none begins after a failure. */
-export function mapSomeAtOnce<T, R>(items: readonly T[], work: (item: T) => Promise<R>): Promise<R[]> {
+export function mapSomeAtOnce<T, R>(
+  items: readonly T[],
+  work: (item: T) => Promise<R>,
+): Promise<R[]> {
   if (items.length <= mostAtOnce) return Promise.all(items.map(work));
   const results: R[] = [];
   const waiting = items.entries();

@@ -21,7 +21,11 @@ export const keyIdAnnotation = "cephx-key-identifier";
 export function keyRecordOf(value: unknown): KeyRecord | undefined {
   const found = typeof value === "string" ? parseJson(value) : value;
   if (typeof found !== "object" || found === null) return undefined;
-  const { keyGeneration = 0, keyCephVersion, isInherited }: Partial<Record<keyof KeyRecord, unknown>> = found;
+  const {
+    keyGeneration = 0,
+    keyCephVersion,
+    isInherited,
+  }: Partial<Record<keyof KeyRecord, unknown>> = found;
   if (typeof keyGeneration !== "number" || keyCephVersion === "Uninitialized") return undefined;
   return {
     keyGeneration,
@@ -36,9 +40,14 @@ export function generationOf(record: KeyRecord | undefined): number {
 }
 
 /** A key's own record, unless `inStatus`, an entry of `status.cephx`, shows that Rook has a later one. */
-export function recordOrRooks(own: KeyRecord | undefined, inStatus: unknown): KeyRecord | undefined {
+export function recordOrRooks(
+  own: KeyRecord | undefined,
+  inStatus: unknown,
+): KeyRecord | undefined {
   const rooks = keyRecordOf(inStatus);
-  const isLater = rooks !== undefined && (own === undefined ? rooks.keyGeneration !== 1 : rooks.keyGeneration > own.keyGeneration);
+  const isLater =
+    rooks !== undefined &&
+    (own === undefined ? rooks.keyGeneration !== 1 : rooks.keyGeneration > own.keyGeneration);
   return isLater ? { ...rooks, isInherited: true } : own;
 }
 
@@ -50,7 +59,10 @@ export function recordIn(secret: Secret | undefined): KeyRecord | undefined {
 /** The metadata of a keyring's Secret with the record of its key. */
 export function withRecord(metadata: ObjectMeta, record: KeyRecord | undefined): ObjectMeta {
   if (record === undefined) return metadata;
-  return { ...metadata, annotations: { ...metadata.annotations, [keyRecordAnnotation]: JSON.stringify(record) } };
+  return {
+    ...metadata,
+    annotations: { ...metadata.annotations, [keyRecordAnnotation]: JSON.stringify(record) },
+  };
 }
 
 /** The generations of the keys that the operator has created on request, by the names of their Secrets. */
@@ -63,7 +75,8 @@ export function withRecords(
 ): KeyGenerations {
   const all = new Map(known);
   for (const [secret, record] of records)
-    if (record !== undefined && record.isInherited !== true) all.set(secret, Math.max(record.keyGeneration, all.get(secret) ?? 0));
+    if (record !== undefined && record.isInherited !== true)
+      all.set(secret, Math.max(record.keyGeneration, all.get(secret) ?? 0));
   return all;
 }
 
@@ -73,28 +86,43 @@ export async function readKeyGenerations(
   { namespace, spec }: Pick<BuildContext, "namespace" | "spec">,
   deployments: readonly Deployment[],
 ): Promise<KeyGenerations> {
-  const secrets = spec.security.cephx.daemon.generation === 0 ? [] : await kube.list(Secret, { namespace });
+  const secrets =
+    spec.security.cephx.daemon.generation === 0 ? [] : await kube.list(Secret, { namespace });
   return withRecords(undefined, [
-    ...deployments.flatMap((each) => keyIdOf(each) ?? []).map(({ secret, generation }) => [secret, { keyGeneration: generation }] as const),
+    ...deployments
+      .flatMap((each) => keyIdOf(each) ?? [])
+      .map(({ secret, generation }) => [secret, { keyGeneration: generation }] as const),
     ...secrets.map((secret) => [secret.metadata.name, recordIn(secret)] as const),
   ]);
 }
 
 /** The key with which a Deployment's Pods start; undefined for their first one. */
-export function keyIdOf({ spec }: Deployment): { readonly secret: string; readonly generation: number } | undefined {
-  const [, secret, generation] = /^(.+)\/(\d+)$/.exec(spec?.template.metadata?.annotations?.[keyIdAnnotation] ?? "") ?? [];
+export function keyIdOf({
+  spec,
+}: Deployment): { readonly secret: string; readonly generation: number } | undefined {
+  const [, secret, generation] =
+    /^(.+)\/(\d+)$/.exec(spec?.template.metadata?.annotations?.[keyIdAnnotation] ?? "") ?? [];
   return secret === undefined ? undefined : { secret, generation: Number(generation) };
 }
 
-type Volumes = readonly { readonly secret?: { readonly secretName?: string | undefined } | undefined }[];
+type Volumes = readonly {
+  readonly secret?: { readonly secretName?: string | undefined } | undefined;
+}[];
 
 /** The annotations of Pods with these volumes; none if their key was never rotated. */
-export function keyAnnotations(generations: KeyGenerations | undefined, volumes: Volumes): Record<string, string> {
-  const secret = volumes.map((volume) => volume.secret?.secretName ?? "").find((name) => generations?.has(name));
+export function keyAnnotations(
+  generations: KeyGenerations | undefined,
+  volumes: Volumes,
+): Record<string, string> {
+  const secret = volumes
+    .map((volume) => volume.secret?.secretName ?? "")
+    .find((name) => generations?.has(name));
   return secret === undefined ? {} : { [keyIdAnnotation]: `${secret}/${generations?.get(secret)}` };
 }
 
 /** The Deployments whose Pods mount a Secret. */
 export function mounting(deployments: readonly Deployment[], secret: string): Deployment[] {
-  return deployments.filter(({ spec }) => spec?.template.spec?.volumes?.some((volume) => volume.secret?.secretName === secret));
+  return deployments.filter(({ spec }) =>
+    spec?.template.spec?.volumes?.some((volume) => volume.secret?.secretName === secret),
+  );
 }

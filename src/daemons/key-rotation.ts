@@ -2,14 +2,26 @@ import type { KeySettings } from "../api/shared/key-settings.ts";
 import type { Ceph } from "../ceph/ceph.ts";
 import { formatCephVersion, knowsAes256k, rotatesKeys } from "../ceph/ceph-version.ts";
 import type { CephxKeyType } from "../ceph/cephx-key.ts";
-import { type AuthEntry, authCommitPending, authGet, authPendingKey } from "../ceph/commands/auth.ts";
+import {
+  type AuthEntry,
+  authCommitPending,
+  authGet,
+  authPendingKey,
+} from "../ceph/commands/auth.ts";
 import { readCiphers, setCipher } from "../ceph/commands/ciphers.ts";
 import type { CephVersions } from "../ceph/commands/cluster.ts";
 import { versionsOf } from "../ceph/daemons-at-version.ts";
 import { parseKeyring } from "../ceph/keyring.ts";
 import { type Deployment, type KubeReader, namespaceOf, Secret } from "../kube/index.ts";
 import type { VersionPlan } from "./image/plan-versions.ts";
-import { generationOf, type KeyRecord, keyIdOf, mounting, recordIn, recordOrRooks } from "./key-record.ts";
+import {
+  generationOf,
+  type KeyRecord,
+  keyIdOf,
+  mounting,
+  recordIn,
+  recordOrRooks,
+} from "./key-record.ts";
 import { hasOnlyNewPods } from "./pod/pods.ts";
 import type { DeploymentChange } from "./rollout/roll-out.ts";
 
@@ -17,20 +29,34 @@ import type { DeploymentChange } from "./rollout/roll-out.ts";
 export type RotationObstacle = "tooOld" | "update";
 
 /** What the daemons of a cluster allow: the version for which keys can be rotated, or why none can. */
-export type KeySupport = { readonly cephVersion: string; readonly hasTypes: boolean } | { readonly obstacle: RotationObstacle };
+export type KeySupport =
+  | { readonly cephVersion: string; readonly hasTypes: boolean }
+  | { readonly obstacle: RotationObstacle };
 
 /**
  * Decides by the versions in the Deployments and those that run. Daemons that lack the type aes256k cannot talk to those with such a key, so
  * an update that brings this type ends before a rotation begins. An external cluster has no plan, or one without daemons.
  */
-export function keySupport(plan: VersionPlan | undefined, running: CephVersions | undefined): KeySupport {
+export function keySupport(
+  plan: VersionPlan | undefined,
+  running: CephVersions | undefined,
+): KeySupport {
   const { daemons = [], types = [] } = plan ?? {};
-  const present = [...daemons, ...["mon", "osd", ...types.map(({ type }) => type)].flatMap((type) => versionsOf(running, type))];
-  const target = (plan?.target ?? (daemons.length === 0 ? versionsOf(running, "mon").at(-1) : undefined))?.version;
+  const present = [
+    ...daemons,
+    ...["mon", "osd", ...types.map(({ type }) => type)].flatMap((type) =>
+      versionsOf(running, type),
+    ),
+  ];
+  const target = (
+    plan?.target ?? (daemons.length === 0 ? versionsOf(running, "mon").at(-1) : undefined)
+  )?.version;
   if (target === undefined) return { obstacle: "update" };
   if (!rotatesKeys(target)) return { obstacle: "tooOld" };
   const hasTypes = knowsAes256k(target);
-  const isEven = present.every(({ version }) => rotatesKeys(version) && knowsAes256k(version) === hasTypes);
+  const isEven = present.every(
+    ({ version }) => rotatesKeys(version) && knowsAes256k(version) === hasTypes,
+  );
   return isEven ? { cephVersion: formatCephVersion(target), hasTypes } : { obstacle: "update" };
 }
 
@@ -42,7 +68,11 @@ export interface Rotation {
 }
 
 /** The rotation of the daemons' keys; undefined if the spec requests none, or if it is not possible now. */
-export function rotationOf(settings: KeySettings, plan: VersionPlan, running: CephVersions | undefined): Rotation | undefined {
+export function rotationOf(
+  settings: KeySettings,
+  plan: VersionPlan,
+  running: CephVersions | undefined,
+): Rotation | undefined {
   const support = settings.isRotated ? keySupport(plan, running) : undefined;
   if (support === undefined || "obstacle" in support) return undefined;
   return {
@@ -52,7 +82,10 @@ export function rotationOf(settings: KeySettings, plan: VersionPlan, running: Ce
 }
 
 /** Whether a key with this record has to be replaced. */
-export function isDue(rotation: Rotation | undefined, record: KeyRecord | undefined): rotation is Rotation {
+export function isDue(
+  rotation: Rotation | undefined,
+  record: KeyRecord | undefined,
+): rotation is Rotation {
   return rotation !== undefined && rotation.record.keyGeneration > generationOf(record);
 }
 
@@ -65,7 +98,8 @@ export function firstRecord(rotation: Rotation | undefined): KeyRecord | undefin
 export async function nextKey(ceph: Ceph, entity: string, { type }: Rotation): Promise<string> {
   const ciphers = type && (await readCiphers(ceph));
   // the command takes no type
-  if (type !== undefined && ciphers !== undefined) await setCipher(ceph, ciphers, "preferred", type);
+  if (type !== undefined && ciphers !== undefined)
+    await setCipher(ceph, ciphers, "preferred", type);
   return authPendingKey(ceph, entity);
 }
 
@@ -91,13 +125,24 @@ export interface CurrentKey {
 
 /** The key of an entity in a keyring's Secret. */
 export function keyIn(secret: Secret | undefined, entity: string): string | undefined {
-  return parseKeyring(Buffer.from(secret?.data?.["keyring"] ?? "", "base64").toString()).find((each) => each.entity === entity)?.key;
+  return parseKeyring(Buffer.from(secret?.data?.["keyring"] ?? "", "base64").toString()).find(
+    (each) => each.entity === entity,
+  )?.key;
 }
 
 /** The record of the key in the Secret `name`. For a Secret that was lost, it is in the Deployments that use it. */
-export function recordFor(name: string, secret: Secret | undefined, facts: Omit<RotationFacts, "isTurn">): KeyRecord | undefined {
-  const used = facts.deployments.flatMap((each) => keyIdOf(each) ?? []).filter((id) => id.secret === name);
-  const ofPods = used.length === 0 ? undefined : { keyGeneration: Math.max(...used.map(({ generation }) => generation)) };
+export function recordFor(
+  name: string,
+  secret: Secret | undefined,
+  facts: Omit<RotationFacts, "isTurn">,
+): KeyRecord | undefined {
+  const used = facts.deployments
+    .flatMap((each) => keyIdOf(each) ?? [])
+    .filter((id) => id.secret === name);
+  const ofPods =
+    used.length === 0
+      ? undefined
+      : { keyGeneration: Math.max(...used.map(({ generation }) => generation)) };
   const own = recordIn(secret) ?? ofPods;
   return facts.settings.isRotated ? recordOrRooks(own, facts.inStatus) : own;
 }
@@ -111,8 +156,12 @@ export async function dueRecords(
 ): Promise<[string, KeyRecord][]> {
   const { rotation } = facts;
   if (rotation === undefined) return [];
-  const records = await Promise.all(names.map(async (name) => recordFor(name, await kube.get(Secret, { namespace, name }), facts)));
-  return names.filter((_, index) => isDue(rotation, records[index])).map((name) => [name, rotation.record]);
+  const records = await Promise.all(
+    names.map(async (name) => recordFor(name, await kube.get(Secret, { namespace, name }), facts)),
+  );
+  return names
+    .filter((_, index) => isDue(rotation, records[index]))
+    .map((name) => [name, rotation.record]);
 }
 
 /**
@@ -120,7 +169,15 @@ export async function dueRecords(
  * point, Ceph accepts both the key in the Secret and the one with which the daemons run.
  */
 export async function currentKey(
-  { kube, live, ceph }: { readonly kube: Pick<KubeReader, "get">; readonly live: Pick<KubeReader, "get">; readonly ceph: Ceph },
+  {
+    kube,
+    live,
+    ceph,
+  }: {
+    readonly kube: Pick<KubeReader, "get">;
+    readonly live: Pick<KubeReader, "get">;
+    readonly ceph: Ceph;
+  },
   { entity, key, pending_key: pending }: AuthEntry,
   place: { readonly namespace: string; readonly name: string },
   given: RotationFacts,
@@ -132,18 +189,25 @@ export async function currentKey(
   const cached = await kube.get(Secret, place);
   const assumed = recordFor(place.name, cached, facts);
   const isTurn = isDue(rotation, assumed) && (await facts.isTurn());
-  const isUnchanged = !isTurn && keyIn(cached, entity) === key && assumed?.keyGeneration === recordIn(cached)?.keyGeneration;
+  const isUnchanged =
+    !isTurn &&
+    keyIn(cached, entity) === key &&
+    assumed?.keyGeneration === recordIn(cached)?.keyGeneration;
   // an outdated Secret would rotate the key twice, or undo its rotation
   const secret = isUnchanged ? cached : await live.get(Secret, place);
   const record = recordFor(place.name, secret, facts);
   const isWaiting = isDue(rotation, record);
-  if (isWaiting && isTurn) return { key: await nextKey(ceph, entity, rotation), record: rotation.record };
+  if (isWaiting && isTurn)
+    return { key: await nextKey(ceph, entity, rotation), record: rotation.record };
   // an interrupted rotation has not written its key yet, and goes on in its turn
-  if (pending === undefined || (isWaiting && keyIn(secret, entity) !== pending)) return { key, record, isWaiting };
+  if (pending === undefined || (isWaiting && keyIn(secret, entity) !== pending))
+    return { key, record, isWaiting };
   if (record === undefined || record.isInherited === true) return { key, record };
-  const hasKey = (each: Deployment) => keyIdOf(each)?.generation === record.keyGeneration && hasOnlyNewPods(each);
+  const hasKey = (each: Deployment) =>
+    keyIdOf(each)?.generation === record.keyGeneration && hasOnlyNewPods(each);
   // a crash collector may not use its key for months, and a pass may have ended before `commitBeforeStart`
-  if (keyIn(secret, entity) === pending && mounting(deployments, place.name).every(hasKey)) await authCommitPending(ceph, entity);
+  if (keyIn(secret, entity) === pending && mounting(deployments, place.name).every(hasKey))
+    await authCommitPending(ceph, entity);
   return { key: pending, record, isWaiting };
 }
 
@@ -157,10 +221,14 @@ export async function commitBeforeStart(
   { found, applied }: DeploymentChange,
 ): Promise<void> {
   const id = keyIdOf(applied);
-  const startsWithNewKey = id !== undefined && id.generation !== (found && keyIdOf(found))?.generation && applied.spec?.paused !== true;
+  const startsWithNewKey =
+    id !== undefined &&
+    id.generation !== (found && keyIdOf(found))?.generation &&
+    applied.spec?.paused !== true;
   // clients need no keys for tickets, and old gateways still need theirs during a rolling update
   if (!startsWithNewKey || entity.startsWith("client.")) return;
   const place = { namespace: namespaceOf(applied), name: id.secret };
   const [known, secret] = await Promise.all([authGet(ceph, entity), live.get(Secret, place)]);
-  if (known?.pending_key !== undefined && known.pending_key === keyIn(secret, entity)) await authCommitPending(ceph, entity);
+  if (known?.pending_key !== undefined && known.pending_key === keyIn(secret, entity))
+    await authCommitPending(ceph, entity);
 }

@@ -24,9 +24,14 @@ export function knownMons(
   services: readonly Service[],
 ): KnownMon[] {
   const mapping = nodeMapping(endpoints?.data?.["mapping"]);
-  const written = new Map(parseMonEndpoints(endpoints?.data?.["data"] ?? "").map((endpoint) => [endpoint.id, endpoint]));
+  const written = new Map(
+    parseMonEndpoints(endpoints?.data?.["data"] ?? "").map((endpoint) => [endpoint.id, endpoint]),
+  );
   const monDeployments = deployments.filter(isMonDeployment);
-  const ids = written.size > 0 ? [...written.keys()] : monDeployments.flatMap((d) => d.metadata.labels?.["mon"] ?? []);
+  const ids =
+    written.size > 0
+      ? [...written.keys()]
+      : monDeployments.flatMap((d) => d.metadata.labels?.["mon"] ?? []);
   return [...new Set(ids)].sort(byIndex).map((id) => {
     const deployment = monDeployments.find((d) => d.metadata.labels?.["mon"] === id);
     const address = addressOf({
@@ -64,19 +69,29 @@ export function byIndex(left: string, right: string): number {
  * A mon's address, from the endpoints, its Deployment and its Service. Backup tools restore a Service with a new address, and a user can
  * mistype the endpoints. So the Service counts only if the Deployment confirms it, or if nothing else is left.
  */
-function addressOf({ listed, started, served }: Readonly<Record<"listed" | "started" | "served", string | undefined>>): string | undefined {
+function addressOf({
+  listed,
+  started,
+  served,
+}: Readonly<Record<"listed" | "started" | "served", string | undefined>>): string | undefined {
   return served !== undefined && served === started ? served : (listed ?? started ?? served);
 }
 
 /** The address of a mon's Service; undefined without one. */
 export function clusterIpOf(services: readonly Service[], id: string): string | undefined {
-  const ip = services.find((s) => s.metadata.labels?.["app"] === apps.mon && s.metadata.labels["mon"] === id)?.spec?.clusterIP;
+  const ip = services.find(
+    (s) => s.metadata.labels?.["app"] === apps.mon && s.metadata.labels["mon"] === id,
+  )?.spec?.clusterIP;
   return ip === undefined || ip === "" || ip === "None" ? undefined : ip;
 }
 
 /** The port of a mon, from the ports of its container. */
 export function monPortOf(deployment: Deployment): MonPort {
-  return daemonContainer(deployment)?.ports?.some(({ containerPort }) => containerPort === msgr1Port) === true ? msgr1Port : msgr2Port;
+  return daemonContainer(deployment)?.ports?.some(
+    ({ containerPort }) => containerPort === msgr1Port,
+  ) === true
+    ? msgr1Port
+    : msgr2Port;
 }
 
 /** The address with which a Deployment starts its mon. */
@@ -86,6 +101,12 @@ export function addressArgument(deployment: Deployment | undefined): string | un
 }
 
 function nodeMapping(text: string | undefined): Map<string, string> {
-  const parsed = (parseJson(text ?? "{}") ?? {}) as { node?: Record<string, { Hostname?: string } | null> };
-  return new Map(Object.entries(parsed.node ?? {}).flatMap(([id, node]) => (node?.Hostname ? [[id, node.Hostname] as const] : [])));
+  const parsed = (parseJson(text ?? "{}") ?? {}) as {
+    node?: Record<string, { Hostname?: string } | null>;
+  };
+  return new Map(
+    Object.entries(parsed.node ?? {}).flatMap(([id, node]) =>
+      node?.Hostname ? [[id, node.Hostname] as const] : [],
+    ),
+  );
 }

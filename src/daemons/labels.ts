@@ -13,7 +13,11 @@ export function appOf({ metadata }: KubeObject): string | undefined {
 }
 
 /** Labels that select one daemon; they never change. */
-export function daemonSelector({ app, selector }: DaemonType, namespace: string, id: string): Record<string, string> {
+export function daemonSelector(
+  { app, selector }: DaemonType,
+  namespace: string,
+  id: string,
+): Record<string, string> {
   return { ...appLabels(app, namespace), ...selector(id, namespace) };
 }
 

@@ -6,7 +6,9 @@ import type { KubeObject, Node, Stored } from "../kube/index.ts";
 import { hostnameOf } from "./pod/schedulable-nodes.ts";
 
 /** Returns a function that calls `derive` only once for each of its arguments, which must be immutable. */
-export function onceFor<From extends object, Derived>(derive: (from: From) => Derived): (from: From) => Derived {
+export function onceFor<From extends object, Derived>(
+  derive: (from: From) => Derived,
+): (from: From) => Derived {
   const known = new WeakMap<From, Derived>();
   return (from) => {
     if (!known.has(from)) known.set(from, derive(from));
@@ -15,9 +17,12 @@ export function onceFor<From extends object, Derived>(derive: (from: From) => De
 }
 
 /** Returns a function that finds the items of a list that have a key. */
-export function lookupBy<T, Key>(keyOf: (item: T) => Key): <Item extends T>(items: readonly Item[], key: Key) => readonly Item[] {
+export function lookupBy<T, Key>(
+  keyOf: (item: T) => Key,
+): <Item extends T>(items: readonly Item[], key: Key) => readonly Item[] {
   const indexOf = onceFor((items: readonly T[]) => Map.groupBy(items, keyOf));
-  return <Item extends T>(items: readonly Item[], key: Key) => (indexOf(items).get(key) ?? []) as Item[];
+  return <Item extends T>(items: readonly Item[], key: Key) =>
+    (indexOf(items).get(key) ?? []) as Item[];
 }
 
 export const named = lookupBy(({ metadata }: KubeObject) => metadata.name);
@@ -27,24 +32,37 @@ export const withHostname = lookupBy((node: Stored<Node>) => hostnameOf(node));
 /** The entries of the OSD map with an id. */
 export const withOsdId = lookupBy(({ osd }: Pick<OsdMapEntry, "osd">) => osd);
 
-const byLabel = onceFor((_objects: readonly KubeObject[]) => new Map<string, ReadonlyMap<string | undefined, readonly KubeObject[]>>());
+const byLabel = onceFor(
+  (_objects: readonly KubeObject[]) =>
+    new Map<string, ReadonlyMap<string | undefined, readonly KubeObject[]>>(),
+);
 
 /** The objects whose label has this value. */
-export function labelled<T extends KubeObject>(objects: readonly T[], label: string, value: string): readonly T[] {
+export function labelled<T extends KubeObject>(
+  objects: readonly T[],
+  label: string,
+  value: string,
+): readonly T[] {
   const indexes = byLabel(objects);
-  const index = indexes.get(label) ?? Map.groupBy(objects, ({ metadata }) => metadata.labels?.[label]);
+  const index =
+    indexes.get(label) ?? Map.groupBy(objects, ({ metadata }) => metadata.labels?.[label]);
   indexes.set(label, index);
   return (index.get(value) ?? []) as readonly T[];
 }
 
 const byOwner = onceFor((objects: readonly KubeObject[]) =>
   Map.groupBy(
-    objects.flatMap((object) => (object.metadata.ownerReferences ?? []).map(({ uid }) => ({ uid, object }))),
+    objects.flatMap((object) =>
+      (object.metadata.ownerReferences ?? []).map(({ uid }) => ({ uid, object })),
+    ),
     ({ uid }) => uid,
   ),
 );
 
 /** The objects that have this owner. */
-export function belongingTo<T extends KubeObject>(objects: readonly T[], { metadata: { uid } }: Stored<KubeObject>): readonly T[] {
+export function belongingTo<T extends KubeObject>(
+  objects: readonly T[],
+  { metadata: { uid } }: Stored<KubeObject>,
+): readonly T[] {
   return (byOwner(objects).get(uid) ?? []).map(({ object }) => object as T);
 }

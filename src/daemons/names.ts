@@ -35,7 +35,14 @@ export const applier: Readonly<Applier & { imageVariable: string }> = {
   // after a restore from a backup, and in objects that are older than Kubernetes 1.18, Rook's fields have other managers
   predecessorFields: [
     ["f:metadata", "f:labels", "f:rook-version"],
-    ["f:spec", "f:template", "f:spec", "f:initContainers", 'k:{"name":"chown-container-data-dir"}', "f:name"],
+    [
+      "f:spec",
+      "f:template",
+      "f:spec",
+      "f:initContainers",
+      'k:{"name":"chown-container-data-dir"}',
+      "f:name",
+    ],
   ],
   creatorFields: [["f:metadata", "f:labels", "f:rook_cluster"]],
   imageVariable: "CONTAINER_IMAGE",

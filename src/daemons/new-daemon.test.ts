@@ -40,7 +40,11 @@ const parrotsOf = ({ loud, node }: Spec): ChildDaemons<ConfigMap> => ({
   kind: ConfigMap,
   type: parrotType,
   plural: "parrots",
-  reasons: { noImage: "WaitingForDaemons", starting: "StartingParrots", updating: "UpdatingParrots" },
+  reasons: {
+    noImage: "WaitingForDaemons",
+    starting: "StartingParrots",
+    updating: "UpdatingParrots",
+  },
   ids: () => ["a", "b"],
   labels: () => ({}),
   keyring,
@@ -56,7 +60,10 @@ const parrotsOf = ({ loud, node }: Spec): ChildDaemons<ConfigMap> => ({
       probes: {},
       pod: node === undefined ? {} : { nodeSelector: { "kubernetes.io/hostname": node } },
       script: 'exec ceph-parrot "$@"',
-      container: { args: [...daemonFlags(context, id), ...(loud ? ["--loud"] : [])], volumeMounts: [mount] },
+      container: {
+        args: [...daemonFlags(context, id), ...(loud ? ["--loud"] : [])],
+        volumeMounts: [mount],
+      },
       volumes: [volume],
     });
   },
@@ -64,9 +71,15 @@ const parrotsOf = ({ loud, node }: Spec): ChildDaemons<ConfigMap> => ({
 
 /** A cluster at 20.2.4, and the one step of a parrot's kind. */
 async function parrotWorld() {
-  const world = await createSettledWorld({ devices: { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] } });
+  const world = await createSettledWorld({
+    devices: { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] },
+  });
   const { kube, dependencies } = world;
-  const object = await kube.create(ConfigMap, { apiVersion: "v1", kind: "ConfigMap", metadata: { namespace, name: "cage" } });
+  const object = await kube.create(ConfigMap, {
+    apiVersion: "v1",
+    kind: "ConfigMap",
+    metadata: { namespace, name: "cage" },
+  });
   /** Runs the step, and gives Kubernetes the time to start the Pods. */
   const ensure = async (spec: Spec = {}) => {
     const [cluster, ceph] = [await world.cluster(), world.ceph.admin()];
@@ -81,8 +94,16 @@ async function parrotWorld() {
       deployments: await kube.list(Deployment),
       ceph: { status: await clusterStatus(ceph) },
     };
-    const act = actOf(dependencies, { object: cluster, cluster }, { kube: dependencies.kube, ceph, signal: new AbortController().signal });
-    const terms = { name: "rook-ceph-parrot", selected: { app: parrotType.app }, allowed: { minAvailable: 1 } };
+    const act = actOf(
+      dependencies,
+      { object: cluster, cluster },
+      { kube: dependencies.kube, ceph, signal: new AbortController().signal },
+    );
+    const terms = {
+      name: "rook-ceph-parrot",
+      selected: { app: parrotType.app },
+      allowed: { minAvailable: 1 },
+    };
     const outcome = await ensureDaemons(seen, act, parrotsOf(spec), {
       budget: ({ context }) => ({ name: terms.name, wanted: budgetOf(context, terms) }),
     });
@@ -90,7 +111,9 @@ async function parrotWorld() {
     return outcome;
   };
   const containers = async () =>
-    (await kube.list(Deployment, { namespace, labels: { app: parrotType.app } })).map(({ spec }) => spec?.template.spec?.containers[0]);
+    (await kube.list(Deployment, { namespace, labels: { app: parrotType.app } })).map(
+      ({ spec }) => spec?.template.spec?.containers[0],
+    );
   return { world, ensure, containers };
 }
 
@@ -99,16 +122,21 @@ describe("a new type of daemon, from one row, one builder and one call", () => {
     const { world, ensure, containers } = await parrotWorld();
     expect(await ensure()).toMatchObject({
       reason: "StartingParrots",
-      message: "Starting parrots of cage: 0 of 2 running; parrot a is being created; parrot b is being created",
+      message:
+        "Starting parrots of cage: 0 of 2 running; parrot a is being created; parrot b is being created",
     });
 
     const secret = await world.kube.get(Secret, { namespace, name: keyring("a") });
     const entity = world.ceph.state()?.entities.get("client.parrot.a");
     expect(entity?.caps).toEqual(parrotType.caps);
-    expect(Buffer.from(secret?.data?.["keyring"] ?? "", "base64").toString()).toContain(`key = ${entity?.key ?? "none"}`);
+    expect(Buffer.from(secret?.data?.["keyring"] ?? "", "base64").toString()).toContain(
+      `key = ${entity?.key ?? "none"}`,
+    );
     expect((await containers())[0]).toMatchObject({
       image: "quay.io/ceph/ceph:v20.2.4",
-      livenessProbe: { exec: { command: expect.arrayContaining(["/run/ceph/ceph-parrot.a.asok", "squawk"]) } },
+      livenessProbe: {
+        exec: { command: expect.arrayContaining(["/run/ceph/ceph-parrot.a.asok", "squawk"]) },
+      },
     });
     expect(await world.names(PodDisruptionBudget)).toContain("rook-ceph-parrot");
 
@@ -119,7 +147,8 @@ describe("a new type of daemon, from one row, one builder and one call", () => {
 
   test("restarts one at a time", async () => {
     const { ensure, containers } = await parrotWorld();
-    const areLoud = async () => (await containers()).map((container) => container?.args?.includes("--loud"));
+    const areLoud = async () =>
+      (await containers()).map((container) => container?.args?.includes("--loud"));
     await ensure();
 
     expect(await ensure({ loud: true })).toMatchObject({ reason: "UpdatingParrots" });
@@ -133,7 +162,11 @@ describe("a new type of daemon, from one row, one builder and one call", () => {
     const images = async () => (await containers()).map((container) => container?.image);
     await ensure();
     const [old, image] = ["quay.io/ceph/ceph:v20.2.4", "quay.io/ceph/ceph:v20.2.5"];
-    await world.kube.mergePatch(CephCluster, { namespace, name: "rook-ceph" }, { spec: { cephVersion: { image } } });
+    await world.kube.mergePatch(
+      CephCluster,
+      { namespace, name: "rook-ceph" },
+      { spec: { cephVersion: { image } } },
+    );
 
     await ensure();
     expect(await images()).toEqual([old, old]);
@@ -148,7 +181,9 @@ describe("a new type of daemon, from one row, one builder and one call", () => {
     await ensure({ node: "nowhere" });
 
     expect(await ensure({ node: "nowhere" })).toMatchObject({
-      message: expect.stringMatching(/parrot a cannot be scheduled \(since .*\): 0\/3 nodes are available: /),
+      message: expect.stringMatching(
+        /parrot a cannot be scheduled \(since .*\): 0\/3 nodes are available: /,
+      ),
     });
   });
 });

@@ -4,7 +4,12 @@ import type { Ceph } from "../ceph/ceph.ts";
 import { CephError } from "../ceph/ceph-error.ts";
 import { type CephxKeyType, cephxKeyType } from "../ceph/cephx-key.ts";
 import { authRotate } from "../ceph/commands/auth.ts";
-import { configKeyExists, configKeyGet, configKeyRemove, configKeySet } from "../ceph/commands/config-key.ts";
+import {
+  configKeyExists,
+  configKeyGet,
+  configKeyRemove,
+  configKeySet,
+} from "../ceph/commands/config-key.ts";
 import type { KeyringEntry } from "../ceph/keyring.ts";
 import { generationOf, type KeyRecord, keyRecordOf, recordOrRooks } from "./key-record.ts";
 
@@ -24,7 +29,12 @@ async function readRecord(ceph: Ceph, entity: string): Promise<UserRecord | unde
   // taken for a missing record, it would rotate the key again
   if (record === undefined || (record.keyGeneration === 0 && record.isInherited !== true))
     throw new CephError("EIO", "config-key get", `${placeOf(entity)} contains no generation`);
-  return { ...record, replaces: /"replaces":"(\w+)"/.exec(typeof value === "string" ? value : JSON.stringify(value))?.[1] };
+  return {
+    ...record,
+    replaces: /"replaces":"(\w+)"/.exec(
+      typeof value === "string" ? value : JSON.stringify(value),
+    )?.[1],
+  };
 }
 
 async function writeRecord(ceph: Ceph, entity: string, record: UserRecord): Promise<void> {
@@ -32,7 +42,11 @@ async function writeRecord(ceph: Ceph, entity: string, record: UserRecord): Prom
 }
 
 /** Records the generation of a user that does not exist yet, so that its first key is not rotated. */
-export async function recordFirstKey(ceph: Ceph, entity: string, { isRotated, generation }: KeySettings): Promise<KeyRecord | undefined> {
+export async function recordFirstKey(
+  ceph: Ceph,
+  entity: string,
+  { isRotated, generation }: KeySettings,
+): Promise<KeyRecord | undefined> {
   if (!isRotated) return undefined;
   const found = keyRecordOf(await readRecord(ceph, entity));
   if (generation <= generationOf(found)) return found;
@@ -46,8 +60,13 @@ export async function removeKeyRecord(ceph: Ceph, entity: string): Promise<void>
 }
 
 /** The generation of the key that has to replace this one: for a higher generation in the spec, or for another type. Undefined if it stays. */
-export function nextGeneration({ isRotated, generation, type }: KeySettings, present: number, key: string): number | undefined {
-  const isDue = isRotated && (generation > present || (type !== undefined && type !== cephxKeyType(key)));
+export function nextGeneration(
+  { isRotated, generation, type }: KeySettings,
+  present: number,
+  key: string,
+): number | undefined {
+  const isDue =
+    isRotated && (generation > present || (type !== undefined && type !== cephxKeyType(key)));
   return isDue ? Math.max(generation, present + 1) : undefined;
 }
 
@@ -70,7 +89,11 @@ export type Rotatable<Obstacle> =
 export async function rotateUserKey<Obstacle>(
   ceph: Ceph,
   { entity, key }: KeyringEntry,
-  input: { readonly settings: KeySettings; readonly inStatus: unknown; readonly prepare: () => Promise<Rotatable<Obstacle>> },
+  input: {
+    readonly settings: KeySettings;
+    readonly inStatus: unknown;
+    readonly prepare: () => Promise<Rotatable<Obstacle>>;
+  },
 ): Promise<UserKey<Obstacle>> {
   const found = await readRecord(ceph, entity);
   const isInterrupted = found?.replaces === digestOf(key);
@@ -80,13 +103,16 @@ export async function rotateUserKey<Obstacle>(
     ? Math.max(found.keyGeneration, input.settings.generation)
     : nextGeneration(input.settings, generationOf(record), key);
   if (keyGeneration === undefined) {
-    if (record !== undefined && (record !== own || found?.replaces !== undefined)) await writeRecord(ceph, entity, record);
+    if (record !== undefined && (record !== own || found?.replaces !== undefined))
+      await writeRecord(ceph, entity, record);
     return { key, record };
   }
   const how = await input.prepare();
-  if ("obstacle" in how) return { key, record: isInterrupted ? undefined : record, obstacle: how.obstacle };
+  if ("obstacle" in how)
+    return { key, record: isInterrupted ? undefined : record, obstacle: how.obstacle };
   const next = { keyGeneration, keyCephVersion: how.cephVersion };
-  if (!isInterrupted || keyGeneration !== found.keyGeneration) await writeRecord(ceph, entity, { ...next, replaces: digestOf(key) });
+  if (!isInterrupted || keyGeneration !== found.keyGeneration)
+    await writeRecord(ceph, entity, { ...next, replaces: digestOf(key) });
   const rotated = await authRotate(ceph, entity, how.type);
   await writeRecord(ceph, entity, next);
   return { key: rotated, record: next };

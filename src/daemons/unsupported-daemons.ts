@@ -42,13 +42,17 @@ export function unsupportedDaemons(deployments: readonly Deployment[]): Unsuppor
 const isByRook = onceFor(
   (deployment: Deployment): boolean =>
     rookVersionOf(deployment) !== undefined ||
-    deployment.spec?.template.spec?.initContainers?.some(({ name }) => name === "chown-container-data-dir") === true ||
+    deployment.spec?.template.spec?.initContainers?.some(
+      ({ name }) => name === "chown-container-data-dir",
+    ) === true ||
     deployment.metadata.managedFields?.some((entry) => isOfPredecessor(entry, applier)) === true,
 );
 
 function storageOf({ metadata: { labels }, spec }: Deployment): UnsupportedStorage | undefined {
   const pod = spec?.template.spec;
-  const variables = [...(pod?.initContainers ?? []), ...(pod?.containers ?? [])].flatMap(({ env = [] }) => env);
+  const variables = [...(pod?.initContainers ?? []), ...(pod?.containers ?? [])].flatMap(
+    ({ env = [] }) => env,
+  );
   const has = (name: string, isSo: (value: string) => boolean) =>
     variables.some((variable) => variable.name === name && isSo(variable.value ?? ""));
   const isTrue = (value: string) => value === "true";
@@ -57,15 +61,24 @@ function storageOf({ metadata: { labels }, spec }: Deployment): UnsupportedStora
   const isRaw = has("ROOK_CV_MODE", (value) => value === "raw");
   if (has("ROOK_PVC_BACKED_OSD", isTrue) || labels?.["ceph.rook.io/pvc"] !== undefined) {
     if (!isRaw) return "lvmOnClaim";
-    return has("KMS_PROVIDER", (value) => isSet(value) && value !== "vault" && value !== "kubernetes") ? "keyStore" : undefined;
+    return has(
+      "KMS_PROVIDER",
+      (value) => isSet(value) && value !== "vault" && value !== "kubernetes",
+    )
+      ? "keyStore"
+      : undefined;
   }
   const isOpened = has("ROOK_BLOCK_PATH", (path) => path.includes("-dmcrypt"));
-  return isRaw && (isOpened || has("ROOK_METADATA_DEVICE", isSet) || has("ROOK_WAL_DEVICE", isSet)) ? "rawCompanions" : undefined;
+  return isRaw && (isOpened || has("ROOK_METADATA_DEVICE", isSet) || has("ROOK_WAL_DEVICE", isSet))
+    ? "rawCompanions"
+    : undefined;
 }
 
 /** The label that pins the daemon to its node, if that is not the hostname. A mon on a volume claim needs no node. */
 function otherNodeLabelOf({ spec }: Deployment): string | undefined {
   const { nodeSelector = {}, volumes = [] } = spec?.template.spec ?? {};
   const isFree = volumes.some(({ persistentVolumeClaim }) => persistentVolumeClaim !== undefined);
-  return isFree || "kubernetes.io/hostname" in nodeSelector ? undefined : Object.keys(nodeSelector)[0];
+  return isFree || "kubernetes.io/hostname" in nodeSelector
+    ? undefined
+    : Object.keys(nodeSelector)[0];
 }

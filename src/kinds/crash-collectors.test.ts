@@ -1,5 +1,9 @@
 import { beforeAll, beforeEach, describe, expect, test } from "@jest/globals";
-import { createTestWorld, type TestWorld, type TestWorldState } from "../../test/support/test-world.ts";
+import {
+  createTestWorld,
+  type TestWorld,
+  type TestWorldState,
+} from "../../test/support/test-world.ts";
 import { CephFilesystem } from "../api/ceph-filesystem/ceph-filesystem.ts";
 import { Deployment, Node, Pod } from "../kube/kinds.ts";
 import { KubeError } from "../kube/kube-error.ts";
@@ -8,7 +12,12 @@ import type { Condition } from "../runtime/pass/conditions.ts";
 const namespace = "rook-ceph";
 const devices = { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] };
 const taint = { key: "only-for", value: "mds", effect: "NoSchedule" as const };
-const toleration = { key: "only-for", operator: "Equal" as const, value: "mds", effect: "NoSchedule" as const };
+const toleration = {
+  key: "only-for",
+  operator: "Equal" as const,
+  value: "mds",
+  effect: "NoSchedule" as const,
+};
 
 /** Only on node4, which accepts Pods that tolerate its taint. */
 const filesystem: CephFilesystem = {
@@ -25,7 +34,13 @@ const filesystem: CephFilesystem = {
         tolerations: [toleration],
         nodeAffinity: {
           requiredDuringSchedulingIgnoredDuringExecution: {
-            nodeSelectorTerms: [{ matchExpressions: [{ key: "kubernetes.io/hostname", operator: "In", values: ["node4"] }] }],
+            nodeSelectorTerms: [
+              {
+                matchExpressions: [
+                  { key: "kubernetes.io/hostname", operator: "In", values: ["node4"] },
+                ],
+              },
+            ],
           },
         },
       },
@@ -48,7 +63,8 @@ beforeEach(async () => {
   world = await createTestWorld({ devices, nodes: 4, from: bare });
 });
 
-const collector = (node: string) => world.kube.get(Deployment, { namespace, name: `rook-ceph-crashcollector-${node}` });
+const collector = (node: string) =>
+  world.kube.get(Deployment, { namespace, name: `rook-ceph-crashcollector-${node}` });
 
 describe("crash collectors", () => {
   test("tolerate what the daemons tolerate, including the tolerations of MDSs", async () => {
@@ -66,14 +82,19 @@ describe("crash collectors", () => {
 
   test("that restart do not change a Ready cluster", async () => {
     await world.clock.advance(120_000);
-    for (const { metadata } of await world.kube.list(Pod, { namespace, labels: { app: "rook-ceph-crashcollector" } }))
+    for (const { metadata } of await world.kube.list(Pod, {
+      namespace,
+      labels: { app: "rook-ceph-crashcollector" },
+    }))
       await world.kube.delete(Pod, { namespace, name: metadata.name ?? "" });
     const said = new Set<string>();
     for (let passes = 0; passes < 20; passes += 1) {
       await world.clock.advance(250);
       await world.reconcile({ namespace, name: "rook-ceph" });
       const { status } = (await world.condition("Ready")) as Condition;
-      said.add(`${(await collector("node1"))?.status?.availableReplicas ?? 0} available: Ready is ${status}`);
+      said.add(
+        `${(await collector("node1"))?.status?.availableReplicas ?? 0} available: Ready is ${status}`,
+      );
     }
 
     expect([...said].sort()).toEqual(["0 available: Ready is True", "1 available: Ready is True"]);
@@ -81,7 +102,10 @@ describe("crash collectors", () => {
 
   test("that cannot run are reported by a Ready cluster, with their problem", async () => {
     await world.kube.mergePatch(Node, { name: "node2" }, { spec: { taints: [taint] } });
-    for (const { metadata } of await world.kube.list(Pod, { namespace, labels: { app: "rook-ceph-crashcollector" } }))
+    for (const { metadata } of await world.kube.list(Pod, {
+      namespace,
+      labels: { app: "rook-ceph-crashcollector" },
+    }))
       await world.kube.delete(Pod, { namespace, name: metadata.name ?? "" });
     await world.settle();
 
@@ -89,7 +113,9 @@ describe("crash collectors", () => {
     expect(await world.condition("Ready")).toMatchObject({
       status: "True",
       reason: "ClusterCreated",
-      message: expect.stringMatching(/; the crash collector on node2 cannot be scheduled \(since \d\d:\d\d:\d\dZ\): /),
+      message: expect.stringMatching(
+        /; the crash collector on node2 cannot be scheduled \(since \d\d:\d\d:\d\dZ\): /,
+      ),
     });
   });
 
@@ -104,7 +130,9 @@ describe("crash collectors", () => {
 
     expect(await world.condition("Ready")).toMatchObject({
       status: "True",
-      message: expect.stringContaining("the crash collector on node2 is refused by the API server: a policy wants limits"),
+      message: expect.stringContaining(
+        "the crash collector on node2 is refused by the API server: a policy wants limits",
+      ),
     });
   });
 });

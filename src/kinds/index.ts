@@ -59,15 +59,23 @@ export const operatorKinds: readonly KindDefinition[] = [
 ];
 
 /** Kinds whose objects block the deletion of the CephCluster in their namespace. */
-export const dependentKinds: readonly Kind[] = operatorKinds.filter(({ isDependent }) => isDependent).map(({ kind }) => kind);
+export const dependentKinds: readonly Kind[] = operatorKinds
+  .filter(({ isDependent }) => isDependent)
+  .map(({ kind }) => kind);
 
 /** All daemon types in update order, from the mons on. */
-export const daemonTypes: readonly DaemonType[] = inUpdateOrder(operatorKinds.flatMap((kind) => kind.daemonTypes ?? []));
+export const daemonTypes: readonly DaemonType[] = inUpdateOrder(
+  operatorKinds.flatMap((kind) => kind.daemonTypes ?? []),
+);
 
 /** What lists the daemons of each kind that has some. */
-export const wantedDaemons: readonly WantedDaemons[] = operatorKinds.flatMap((kind) => kind.wantedDaemons ?? []);
+export const wantedDaemons: readonly WantedDaemons[] = operatorKinds.flatMap(
+  (kind) => kind.wantedDaemons ?? [],
+);
 
 /** The schemas of all kinds, in order. */
 export function loadCrds(): Promise<CrdDefinition[]> {
-  return Promise.all(operatorKinds.flatMap(({ crd, moreCrds = [] }) => [crd, ...moreCrds].map((load) => load())));
+  return Promise.all(
+    operatorKinds.flatMap(({ crd, moreCrds = [] }) => [crd, ...moreCrds].map((load) => load())),
+  );
 }

@@ -19,7 +19,10 @@ function verbsOn(resource: string): string[] {
     (document) => (document.toJS() as { rules?: readonly Rule[] } | null)?.rules ?? [],
   );
   return rules
-    .filter(({ apiGroups, resources }) => apiGroups.includes("ceph.rook.io") && resources.includes(resource))
+    .filter(
+      ({ apiGroups, resources }) =>
+        apiGroups.includes("ceph.rook.io") && resources.includes(resource),
+    )
     .flatMap(({ verbs }) => verbs);
 }
 
@@ -34,18 +37,26 @@ describe("the kinds", () => {
     expect(lines.filter((line) => /(?<!default): \[\]$|properties: \{\}$/.test(line))).toEqual([]);
   });
 
-  test.each(daemonTypes)("the Ceph user of a daemon of type $type belongs to no other type", ({ type, user }) => {
-    // the only daemon of a CephFilesystemMirror has its type as its id
-    const entity = user?.(type) ?? `${type}.a`;
+  test.each(daemonTypes)(
+    "the Ceph user of a daemon of type $type belongs to no other type",
+    ({ type, user }) => {
+      // the only daemon of a CephFilesystemMirror has its type as its id
+      const entity = user?.(type) ?? `${type}.a`;
 
-    expect(daemonTypes.filter((each) => isUserOf(each, entity)).map((each) => each.type)).toEqual([type]);
-  });
+      expect(daemonTypes.filter((each) => isUserOf(each, entity)).map((each) => each.type)).toEqual(
+        [type],
+      );
+    },
+  );
 
-  test.each(["cephclusters", ...childKinds.map(({ kind }) => kind.plural)])("the operator may read %s and write their status", (plural) => {
-    expect(verbsOn(plural)).toEqual(expect.arrayContaining(["get", "list", "watch"]));
-    expect(verbsOn(`${plural}/status`)).toContain("patch");
-    expect(verbsOn(`${plural}/finalizers`)).toContain("update");
-  });
+  test.each(["cephclusters", ...childKinds.map(({ kind }) => kind.plural)])(
+    "the operator may read %s and write their status",
+    (plural) => {
+      expect(verbsOn(plural)).toEqual(expect.arrayContaining(["get", "list", "watch"]));
+      expect(verbsOn(`${plural}/status`)).toContain("patch");
+      expect(verbsOn(`${plural}/finalizers`)).toContain("update");
+    },
+  );
 
   test.each(dependentKinds.map(({ plural }) => [plural]))(
     "%s may be listed by the operator, to see whether a CephCluster is still used",
@@ -54,7 +65,10 @@ describe("the kinds", () => {
     },
   );
 
-  test.each(childKinds.map(({ kind }) => [kind.plural]))("the operator may set the finalizer of %s", (plural) => {
-    expect(verbsOn(plural)).toContain("patch");
-  });
+  test.each(childKinds.map(({ kind }) => [kind.plural]))(
+    "the operator may set the finalizer of %s",
+    (plural) => {
+      expect(verbsOn(plural)).toContain("patch");
+    },
+  );
 });

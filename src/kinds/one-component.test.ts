@@ -11,7 +11,11 @@ const wrong = { limits: { memory: "1Gi" }, requests: { memory: "2Gi" } };
 
 test("resources that Kubernetes refuses for mgrs do not keep the operator from restoring a mon", async () => {
   const world = await createSettledWorld({ devices: { node1: ["sdb"] } });
-  await world.kube.mergePatch(CephCluster, { namespace, name: "rook-ceph" }, { spec: { resources: { mgr: wrong } } });
+  await world.kube.mergePatch(
+    CephCluster,
+    { namespace, name: "rook-ceph" },
+    { spec: { resources: { mgr: wrong } } },
+  );
   await world.kube.delete(Deployment, { namespace, name: "rook-ceph-mon-b" });
   await world.settle();
   expect(await world.names(Deployment)).toContain("rook-ceph-mon-b");
@@ -22,7 +26,9 @@ test("resources that Kubernetes refuses for mgrs do not keep the operator from r
 });
 
 test("a file system whose Pods Kubernetes refuses says so", async () => {
-  const world = await createSettledWorld({ devices: { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] } });
+  const world = await createSettledWorld({
+    devices: { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] },
+  });
   await world.kube.create(CephFilesystem, {
     apiVersion: "ceph.rook.io/v1",
     kind: "CephFilesystem",
@@ -76,7 +82,8 @@ describe("an object that the API server rejects does not keep the operator from 
         restored: [Deployment, "rook-ceph-osd-0"],
         ready: {
           reason: "DetectingVersion",
-          message: /Job rook-ceph-detect-version is refused by the API server: .*; meanwhile the cluster stays at 20.2.4/,
+          message:
+            /Job rook-ceph-detect-version is refused by the API server: .*; meanwhile the cluster stays at 20.2.4/,
         },
       },
     ],
@@ -86,7 +93,11 @@ describe("an object that the API server rejects does not keep the operator from 
         object: "Service rook-ceph-mon-d",
         spec: { mon: { count: 5, allowMultiplePerNode: true } },
         restored: [Deployment, "rook-ceph-osd-0"],
-        ready: { reason: "StartingMons", message: /^Service rook-ceph-mon-d is refused by the API server: admission webhook .* denied/ },
+        ready: {
+          reason: "StartingMons",
+          message:
+            /^Service rook-ceph-mon-d is refused by the API server: admission webhook .* denied/,
+        },
       },
     ],
     [
@@ -95,7 +106,10 @@ describe("an object that the API server rejects does not keep the operator from 
         object: "Secret rook-ceph-mgr-c-keyring",
         spec: { mgr: { count: 3 } },
         restored: [Secret, "rook-ceph-mons-keyring"],
-        ready: { reason: "StepFailed", message: /^Secret rook-ceph-mgr-c-keyring is refused by the API server/ },
+        ready: {
+          reason: "StepFailed",
+          message: /^Secret rook-ceph-mgr-c-keyring is refused by the API server/,
+        },
       },
     ],
     [
@@ -104,18 +118,26 @@ describe("an object that the API server rejects does not keep the operator from 
         object: "PodDisruptionBudget rook-ceph-mon-pdb",
         spec: { mon: { count: 3 } },
         restored: [PodDisruptionBudget, "rook-ceph-mgr-pdb"],
-        ready: { reason: "StepFailed", message: /^PodDisruptionBudget rook-ceph-mon-pdb is refused by the API server/ },
+        ready: {
+          reason: "StepFailed",
+          message: /^PodDisruptionBudget rook-ceph-mon-pdb is refused by the API server/,
+        },
       },
     ],
   ])("%s", async (_what, { object, spec, restored: [kind, name], ready }) => {
-    const world = await createSettledWorld({ devices: { node1: ["sdb"], node2: ["sdb"] }, disks: { node3: "sdb" } });
+    const world = await createSettledWorld({
+      devices: { node1: ["sdb"], node2: ["sdb"] },
+      disks: { node3: "sdb" },
+    });
     world.kube.intercept((write) =>
-      ["apply", "create"].includes(write.verb) && (write.kind === object || `${write.kind} ${write.name}` === object)
+      ["apply", "create"].includes(write.verb) &&
+      (write.kind === object || `${write.kind} ${write.name}` === object)
         ? new KubeError("forbidden", denied)
         : undefined,
     );
     await world.kube.mergePatch(CephCluster, { namespace, name: "rook-ceph" }, { spec });
-    if (kind === PodDisruptionBudget) await world.kube.delete(kind, { namespace, name: "rook-ceph-mon-pdb" });
+    if (kind === PodDisruptionBudget)
+      await world.kube.delete(kind, { namespace, name: "rook-ceph-mon-pdb" });
     await world.kube.delete(kind, { namespace, name });
     await world.settle();
 
@@ -129,17 +151,28 @@ describe("an object that the API server rejects does not keep the operator from 
 
   test("a missing permission is still reported as such", async () => {
     const world = await createTestWorld({ devices: { node1: ["sdb"] } });
-    const words = 'jobs.batch is forbidden: User "x" cannot create resource "jobs" in API group "batch" in the namespace "rook-ceph"';
-    world.kube.intercept(({ kind }) => (kind === "Job" ? new KubeError("forbidden", words) : undefined));
+    const words =
+      'jobs.batch is forbidden: User "x" cannot create resource "jobs" in API group "batch" in the namespace "rook-ceph"';
+    world.kube.intercept(({ kind }) =>
+      kind === "Job" ? new KubeError("forbidden", words) : undefined,
+    );
     await world.settle();
-    expect(await world.condition("Ready")).toMatchObject({ status: "False", reason: "MissingRights" });
+    expect(await world.condition("Ready")).toMatchObject({
+      status: "False",
+      reason: "MissingRights",
+    });
   });
 });
 
 describe("a policy that forbids Jobs", () => {
   test("leaves a Ready cluster Ready, and a deleted OSD comes back", async () => {
-    const world = await createSettledWorld({ devices: { node1: ["sdb"] }, spec: { storage: { useAllNodes: true, useAllDevices: true } } });
-    world.kube.intercept(({ verb, kind }) => (kind === "Job" && verb !== "delete" ? new KubeError("forbidden", denied) : undefined));
+    const world = await createSettledWorld({
+      devices: { node1: ["sdb"] },
+      spec: { storage: { useAllNodes: true, useAllDevices: true } },
+    });
+    world.kube.intercept(({ verb, kind }) =>
+      kind === "Job" && verb !== "delete" ? new KubeError("forbidden", denied) : undefined,
+    );
     // when the operator inspects the devices again
     await world.clock.advance(80 * 60_000);
     await world.kube.delete(Deployment, { namespace, name: "rook-ceph-osd-0" });
@@ -156,19 +189,29 @@ describe("a policy that forbids Jobs", () => {
 });
 
 test("resources of one node that Kubernetes refuses do not hold up the OSDs of other nodes", async () => {
-  const world = await createSettledWorld({ devices: { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] } });
+  const world = await createSettledWorld({
+    devices: { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] },
+  });
   const [first, ...others] = nodes;
   const resources = { limits: { memory: "8Gi" } };
   await world.kube.mergePatch(
     CephCluster,
     { namespace, name: "rook-ceph" },
-    { spec: { resources: { osd: resources }, storage: { nodes: [{ ...first, resources: wrong }, ...others] } } },
+    {
+      spec: {
+        resources: { osd: resources },
+        storage: { nodes: [{ ...first, resources: wrong }, ...others] },
+      },
+    },
   );
   await world.settle();
 
   const limits = await Promise.all(
     [0, 1, 2].map(async (id) => {
-      const deployment = await world.kube.get(Deployment, { namespace, name: `rook-ceph-osd-${id}` });
+      const deployment = await world.kube.get(Deployment, {
+        namespace,
+        name: `rook-ceph-osd-${id}`,
+      });
       return deployment?.spec?.template.spec?.containers[0]?.resources?.limits?.["memory"];
     }),
   );

@@ -1,7 +1,12 @@
 import { describe, expect, test } from "@jest/globals";
 import { exampleFilesystem } from "../../test/support/example-filesystem.ts";
 import { keyOf, objectOf } from "../../test/support/store-objects.ts";
-import { createSettledWorld, createTestWorld, type TestWorld, type TestWorldState } from "../../test/support/test-world.ts";
+import {
+  createSettledWorld,
+  createTestWorld,
+  type TestWorld,
+  type TestWorldState,
+} from "../../test/support/test-world.ts";
 import { CephBlockPool } from "../api/ceph-block-pool/ceph-block-pool.ts";
 import { CephCluster } from "../api/ceph-cluster/ceph-cluster.ts";
 import { CephFilesystem } from "../api/ceph-filesystem/ceph-filesystem.ts";
@@ -29,9 +34,15 @@ const states = new Map<string, Promise<TestWorldState>>();
 const start = () =>
   shared("ready", async () => {
     const world = await createTestWorld(options);
-    await world.kube.create(CephBlockPool, objectOf(CephBlockPool, "images", { replicated: { size: 3 } }));
+    await world.kube.create(
+      CephBlockPool,
+      objectOf(CephBlockPool, "images", { replicated: { size: 3 } }),
+    );
     await world.kube.create(CephFilesystem, exampleFilesystem);
-    await world.kube.create(CephFilesystemSubVolumeGroup, objectOf(CephFilesystemSubVolumeGroup, "group", { filesystemName: "myfs" }));
+    await world.kube.create(
+      CephFilesystemSubVolumeGroup,
+      objectOf(CephFilesystemSubVolumeGroup, "group", { filesystemName: "myfs" }),
+    );
     await world.settle();
     return world;
   });
@@ -58,14 +69,21 @@ async function after(world: TestWorld, seconds: number): Promise<unknown[]> {
   await world.clock.advance(seconds * 1000);
   await world.reconcile(keyOf(namespace));
   await world.reconcileOthers();
-  return Promise.all(objects.map(async ([kind, name]) => (await world.conditionOf(kind, name, "Ready"))?.status));
+  return Promise.all(
+    objects.map(async ([kind, name]) => (await world.conditionOf(kind, name, "Ready"))?.status),
+  );
 }
 
-const annotate = ({ kube }: TestWorld, name: string, annotations: object) => kube.mergePatch(Node, { name }, { metadata: { annotations } });
-const look = async ({ kube, ceph, clock }: TestWorld) => decide(await observe({ kube, connector: ceph, clock, namespace }));
+const annotate = ({ kube }: TestWorld, name: string, annotations: object) =>
+  kube.mergePatch(Node, { name }, { metadata: { annotations } });
+const look = async ({ kube, ceph, clock }: TestWorld) =>
+  decide(await observe({ kube, connector: ceph, clock, namespace }));
 
 /** Changes what Ceph says of its mgr and of all PGs, until the returned function is called. */
-function pretend(world: TestWorld, { hasMgr = true, pgs }: { readonly hasMgr?: boolean; readonly pgs?: string }): () => void {
+function pretend(
+  world: TestWorld,
+  { hasMgr = true, pgs }: { readonly hasMgr?: boolean; readonly pgs?: string },
+): () => void {
   const since = new Date(world.clock.now()).toISOString();
   let isOver = false;
   world.ceph.surround(async (command, run) => {
@@ -74,12 +92,15 @@ function pretend(world: TestWorld, { hasMgr = true, pgs }: { readonly hasMgr?: b
     if (command.prefix === "mgr dump") return { ...(answer as object), active_change: since };
     if (command.prefix === "pg dump_stuck" && pgs !== undefined) {
       const isStuck = String(command["stuckops"]) !== "inactive,stale" || !pgs.startsWith("active");
-      const all = world.ceph.state()?.pools.map(({ pool }) => ({ pgid: `${pool}.0`, state: pgs, up: [0, 1, 2] }));
+      const all = world.ceph
+        .state()
+        ?.pools.map(({ pool }) => ({ pgid: `${pool}.0`, state: pgs, up: [0, 1, 2] }));
       return { stuck_pg_stats: isStuck ? all : [] };
     }
     if (command.prefix !== "status") return answer;
     const { mgrmap, pgmap, ...rest } = answer as CephStatus;
-    const pgs_by_state = pgs === undefined ? pgmap.pgs_by_state : [{ state_name: pgs, count: pgmap.num_pgs }];
+    const pgs_by_state =
+      pgs === undefined ? pgmap.pgs_by_state : [{ state_name: pgs, count: pgmap.num_pgs }];
     return { ...rest, mgrmap: { ...mgrmap, available: hasMgr }, pgmap: { ...pgmap, pgs_by_state } };
   });
   return () => {
@@ -89,14 +110,18 @@ function pretend(world: TestWorld, { hasMgr = true, pgs }: { readonly hasMgr?: b
 
 /** From now on, these daemons crash when they start. */
 function breakDaemons({ sim }: TestWorld, ...ids: string[]): void {
-  sim.faults.onStart((pod) => (ids.includes(daemonOf(pod)) ? { type: "crash", exitCode: 1 } : undefined));
+  sim.faults.onStart((pod) =>
+    ids.includes(daemonOf(pod)) ? { type: "crash", exitCode: 1 } : undefined,
+  );
 }
 
 async function restart({ kube }: TestWorld, ...ids: string[]): Promise<void> {
-  for (const pod of await kube.list(Pod)) if (ids.includes(daemonOf(pod))) await kube.delete(Pod, keyOf(pod.metadata.name));
+  for (const pod of await kube.list(Pod))
+    if (ids.includes(daemonOf(pod))) await kube.delete(Pod, keyOf(pod.metadata.name));
 }
 
-const daemonOf = ({ metadata: { labels } }: Pod) => `${labels?.["ceph_daemon_type"]}.${labels?.["ceph_daemon_id"]}`;
+const daemonOf = ({ metadata: { labels } }: Pod) =>
+  `${labels?.["ceph_daemon_type"]}.${labels?.["ceph_daemon_id"]}`;
 
 describe("a dead disk", () => {
   test("is a warning once its OSD is out and all copies exist, and a fault in jackdaw status", async () => {
@@ -106,13 +131,18 @@ describe("a dead disk", () => {
     expect((await world.cluster()).status?.message).toMatch(
       /^Cluster created successfully; warning: it serves without osd\.3; osd\.3 on node3 is crash-looping .*yes-really-remove-osd-3$/,
     );
-    expect(await look(world)).toMatchObject({ state: "fault", problems: [{ summary: "osd.3 on node3 is crash-looping" }] });
+    expect(await look(world)).toMatchObject({
+      state: "fault",
+      problems: [{ summary: "osd.3 on node3 is crash-looping" }],
+    });
   });
 
   test("is a fault in jackdaw status also if its Pod stays ready", async () => {
     const world = await start();
     const [pod] = await world.kube.list(Pod, { labels: { "ceph-osd-id": "3" } });
-    await world.kube.mergePatch(Pod, keyOf(pod?.metadata.name ?? ""), { metadata: { annotations: { [hangsAnnotation]: "" } } });
+    await world.kube.mergePatch(Pod, keyOf(pod?.metadata.name ?? ""), {
+      metadata: { annotations: { [hangsAnnotation]: "" } },
+    });
     await after(world, 20);
 
     expect(await after(world, 700)).toEqual(allReady);
@@ -163,7 +193,9 @@ describe("a dead disk", () => {
     const end = pretend(world, { pgs: "active+undersized" });
     await after(world, 1);
     end();
-    world.ceph.surround(async ({ prefix }, run) => (prefix === "pg stat" ? { pg_ready: false } : run()));
+    world.ceph.surround(async ({ prefix }, run) =>
+      prefix === "pg stat" ? { pg_ready: false } : run(),
+    );
 
     expect((await after(world, 1))[0]).toBe("False");
   });
@@ -184,32 +216,56 @@ describe("a dead disk", () => {
     await restart(world, "mon.b");
     await after(world, 20);
 
-    expect(await world.condition("Ready")).toMatchObject({ status: "False", reason: "StartingMons" });
+    expect(await world.condition("Ready")).toMatchObject({
+      status: "False",
+      reason: "StartingMons",
+    });
   });
 
   test("does not excuse another device that the spec names and the node lacks", async () => {
     const world = await withDeadDisk();
     const nodes = (await world.cluster()).spec.storage?.nodes?.map((node) =>
-      node.name === "node3" ? { ...node, devices: [...(node.devices ?? []), { name: "sdx" }] } : node,
+      node.name === "node3"
+        ? { ...node, devices: [...(node.devices ?? []), { name: "sdx" }] }
+        : node,
     );
     await world.kube.mergePatch(CephCluster, keyOf(namespace), { spec: { storage: { nodes } } });
     for (const seconds of [1, 20, 20]) await after(world, seconds);
 
-    expect(await world.condition("Ready")).toMatchObject({ status: "False", reason: "DevicesRefused" });
+    expect(await world.condition("Ready")).toMatchObject({
+      status: "False",
+      reason: "DevicesRefused",
+    });
   });
 });
 
 test("a dead node is a warning once the other nodes have its mon and all copies", async () => {
-  const world = await createSettledWorld({ nodes: 4, devices: { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"], node4: ["sdb"] } });
+  const world = await createSettledWorld({
+    nodes: 4,
+    devices: { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"], node4: ["sdb"] },
+  });
   await annotate(world, "node3", { [powerAnnotation]: "off" });
   for (const seconds of [60, 700, 20, 20, 20, 3600, 20, 20, 600, 20]) await after(world, seconds);
 
-  expect(await world.condition("Ready")).toMatchObject({ status: "True", message: expect.stringContaining("it serves without osd.2") });
+  expect(await world.condition("Ready")).toMatchObject({
+    status: "True",
+    message: expect.stringContaining("it serves without osd.2"),
+  });
 });
 
 describe.each([
-  { daemon: "mgr.b", other: "mgr.a", index: 0, change: { resources: { mgr: { requests: { cpu: "100m" } } } } },
-  { daemon: "mds.myfs-b", other: "mds.myfs-a", index: 2, change: { metadataServer: { resources: { requests: { cpu: "100m" } } } } },
+  {
+    daemon: "mgr.b",
+    other: "mgr.a",
+    index: 0,
+    change: { resources: { mgr: { requests: { cpu: "100m" } } } },
+  },
+  {
+    daemon: "mds.myfs-b",
+    other: "mds.myfs-a",
+    index: 2,
+    change: { metadataServer: { resources: { requests: { cpu: "100m" } } } },
+  },
 ])("the standby $daemon", ({ daemon, other, index, change }) => {
   const [kind, name] = objects[index] ?? [CephCluster, ""];
 
@@ -217,7 +273,8 @@ describe.each([
     const world = await start();
     await restart(world, daemon);
 
-    for (const seconds of [0, 0.1, 0.5, 1, 2, 5, 15]) expect(await after(world, seconds)).toEqual(allReady);
+    for (const seconds of [0, 0.1, 0.5, 1, 2, 5, 15])
+      expect(await after(world, seconds)).toEqual(allReady);
     expect(world.events().filter(({ reason }) => reason === "AtRisk")).toEqual([]);
   });
 
@@ -227,11 +284,17 @@ describe.each([
     await restart(world, daemon);
 
     expect(await after(world, 60)).toEqual(allReady);
-    expect((await world.conditionOf(kind, name, "Ready"))?.message).toMatch(`; warning: it serves without ${daemon}; `);
-    expect(await look(world)).toMatchObject({ state: "fault", problems: [{ summary: expect.stringContaining("is crash-looping") }] });
+    expect((await world.conditionOf(kind, name, "Ready"))?.message).toMatch(
+      `; warning: it serves without ${daemon}; `,
+    );
+    expect(await look(world)).toMatchObject({
+      state: "fault",
+      problems: [{ summary: expect.stringContaining("is crash-looping") }],
+    });
 
     await world.kube.mergePatch(kind, keyOf(name), { spec: change });
-    for (const seconds of [0, 0.1, 1, 20, 60]) expect((await after(world, seconds))[index]).toBe("False");
+    for (const seconds of [0, 0.1, 1, 20, 60])
+      expect((await after(world, seconds))[index]).toBe("False");
   });
 
   test("is missed once the other one crashes too", async () => {
@@ -261,21 +324,31 @@ describe("while all OSDs are up", () => {
 
     expect(await after(world, 1)).toEqual(allReady);
     for (const [kind, name] of objects)
-      expect((await world.conditionOf(kind, name, "Ready"))?.message).toContain("; warning: Ceph cannot find some objects of pool");
+      expect((await world.conditionOf(kind, name, "Ready"))?.message).toContain(
+        "; warning: Ceph cannot find some objects of pool",
+      );
     const { problems } = await look(world);
-    expect(problems.filter(({ severity }) => severity !== "note")).toMatchObject([{ severity: "fault", code: "ObjectsUnfound" }]);
+    expect(problems.filter(({ severity }) => severity !== "note")).toMatchObject([
+      { severity: "fault", code: "ObjectsUnfound" },
+    ]);
   });
 
   test("a pool with several roots stays Ready while Ceph fills the OSDs that its rule has found", async () => {
     const world = await start();
-    for (const osd of world.ceph.state()?.osds.values() ?? []) osd.deviceClass = osd.id === 3 ? "ssd" : "hdd";
-    const replicated = { size: 3, hybridStorage: { primaryDeviceClass: "ssd", secondaryDeviceClass: "hdd" } };
+    for (const osd of world.ceph.state()?.osds.values() ?? [])
+      osd.deviceClass = osd.id === 3 ? "ssd" : "hdd";
+    const replicated = {
+      size: 3,
+      hybridStorage: { primaryDeviceClass: "ssd", secondaryDeviceClass: "hdd" },
+    };
     await world.kube.create(CephBlockPool, objectOf(CephBlockPool, "hybrid", { replicated }));
     await after(world, 1);
     pretend(world, { pgs: "active+undersized+degraded+remapped+backfill_wait" });
     await after(world, 5);
 
-    expect(await world.conditionOf(CephBlockPool, "hybrid", "Ready")).toMatchObject({ status: "True" });
+    expect(await world.conditionOf(CephBlockPool, "hybrid", "Ready")).toMatchObject({
+      status: "True",
+    });
   });
 });
 
@@ -313,7 +386,8 @@ describe("without an active mgr", () => {
     world.ceph.setPace({ reportMs: 10_000 });
     await restart(world, `mgr.${world.ceph.state()?.mgrs[0]?.name}`);
 
-    for (const seconds of [0, 0.5, 1, 2, 5, 15]) expect(await after(world, seconds)).toEqual(allReady);
+    for (const seconds of [0, 0.5, 1, 2, 5, 15])
+      expect(await after(world, seconds)).toEqual(allReady);
   });
 
   test("all objects stay Ready during a failover, and only the CephCluster reports one that does not end", async () => {
@@ -327,19 +401,26 @@ describe("without an active mgr", () => {
   test("a subvolume group is not Ready with a new spec", async () => {
     const world = await start();
     pretend(world, { hasMgr: false });
-    await world.kube.mergePatch(CephFilesystemSubVolumeGroup, keyOf("group"), { spec: { quota: "1Gi" } });
+    await world.kube.mergePatch(CephFilesystemSubVolumeGroup, keyOf("group"), {
+      spec: { quota: "1Gi" },
+    });
 
     expect(await after(world, 1)).toEqual(["True", "True", "True", "False"]);
   });
 });
 
 test("the cluster is not Ready while PGs lack the copies of a dead OSD that has left the spec with its Deployment", async () => {
-  const world = await createSettledWorld({ devices: { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] } });
+  const world = await createSettledWorld({
+    devices: { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] },
+  });
   const nodes = ["node1", "node2"].map((name) => ({ name, devices: [{ name: "sdb" }] }));
   await world.kube.mergePatch(CephCluster, keyOf(namespace), { spec: { storage: { nodes } } });
   await world.kube.delete(Deployment, keyOf("rook-ceph-osd-2"));
 
   await world.settle();
 
-  expect(await world.condition("Ready")).toMatchObject({ status: "False", message: expect.stringContaining("osd.2 is down without") });
+  expect(await world.condition("Ready")).toMatchObject({
+    status: "False",
+    message: expect.stringContaining("osd.2 is down without"),
+  });
 });

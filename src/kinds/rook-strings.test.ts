@@ -9,7 +9,8 @@ const key = { namespace: "rook-ceph", name: "rook-ceph" };
 describe("the strings that clients of Rook rely on", () => {
   let world: TestWorld;
   const status = async () => (await world.cluster()).status;
-  const condition = async (type: string) => (await status())?.conditions?.find((each) => each.type === type);
+  const condition = async (type: string) =>
+    (await status())?.conditions?.find((each) => each.type === type);
 
   beforeAll(async () => {
     world = await createTestWorld({ devices: { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] } });
@@ -31,7 +32,11 @@ describe("the strings that clients of Rook rely on", () => {
       ceph: { health: "HEALTH_OK" },
       version: { image: "quay.io/ceph/ceph:v20.2.4", version: "20.2.4-0" },
     });
-    expect(await condition("Ready")).toMatchObject({ status: "True", reason: "ClusterCreated", message: "Cluster created successfully" });
+    expect(await condition("Ready")).toMatchObject({
+      status: "True",
+      reason: "ClusterCreated",
+      message: "Cluster created successfully",
+    });
     expect(world.events().map(({ reason }) => reason)).toContain("ReconcileSucceeded");
   });
 
@@ -44,7 +49,9 @@ describe("the strings that clients of Rook rely on", () => {
     });
     await world.settle();
 
-    expect((await world.kube.get(CephBlockPool, { namespace: "rook-ceph", name: "data" }))?.status).toMatchObject({ phase: "Ready" });
+    expect(
+      (await world.kube.get(CephBlockPool, { namespace: "rook-ceph", name: "data" }))?.status,
+    ).toMatchObject({ phase: "Ready" });
   });
 
   test("of a pool that cannot be created", async () => {
@@ -56,11 +63,15 @@ describe("the strings that clients of Rook rely on", () => {
     });
     await world.settle();
 
-    expect((await world.kube.get(CephBlockPool, { namespace: "rook-ceph", name: "fast" }))?.status).toMatchObject({ phase: "Failure" });
+    expect(
+      (await world.kube.get(CephBlockPool, { namespace: "rook-ceph", name: "fast" }))?.status,
+    ).toMatchObject({ phase: "Failure" });
   });
 
   test("of a CephCluster that cannot go on", async () => {
-    await world.kube.mergePatch(CephCluster, key, { spec: { cephVersion: { image: "quay.io/ceph/ceph:v18.2.7" } } });
+    await world.kube.mergePatch(CephCluster, key, {
+      spec: { cephVersion: { image: "quay.io/ceph/ceph:v18.2.7" } },
+    });
     await world.settle();
 
     expect(await status()).toMatchObject({ phase: "Progressing", state: "Error" });
@@ -72,7 +83,13 @@ describe("the strings that clients of Rook rely on", () => {
     await world.settle();
 
     expect(await status()).toMatchObject({ phase: "Deleting", state: "Deleting" });
-    expect(await condition("Deleting")).toMatchObject({ status: "True", reason: "ClusterDeleting" });
-    expect(await condition("DeletionIsBlocked")).toMatchObject({ status: "True", reason: "ObjectHasDependents" });
+    expect(await condition("Deleting")).toMatchObject({
+      status: "True",
+      reason: "ClusterDeleting",
+    });
+    expect(await condition("DeletionIsBlocked")).toMatchObject({
+      status: "True",
+      reason: "ObjectHasDependents",
+    });
   });
 });

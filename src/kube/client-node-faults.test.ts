@@ -7,9 +7,21 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { PassThrough, Readable } from "node:stream";
 import { afterEach, beforeEach, describe, expect, jest, test } from "@jest/globals";
-import { CoreV1Api, Exec, KubeConfig, makeInformer, type User, Watch } from "@kubernetes/client-node";
+import {
+  CoreV1Api,
+  Exec,
+  KubeConfig,
+  makeInformer,
+  type User,
+  Watch,
+} from "@kubernetes/client-node";
 import { acceptExec } from "../../test/support/mock-exec.ts";
-import { type Listening, listenOnLoopback, startHttpProxy, startSocksProxy } from "../../test/support/mock-proxies.ts";
+import {
+  type Listening,
+  listenOnLoopback,
+  startHttpProxy,
+  startSocksProxy,
+} from "../../test/support/mock-proxies.ts";
 import { sendJson, sendStatus } from "../../test/support/scripted-api.ts";
 import { makeCertificate } from "../simkube/http/certificate.ts";
 
@@ -53,9 +65,16 @@ async function serve(listener: RequestListener, onUpgrade?: ReturnType<typeof ac
 describe("credentials/kubeconfig.ts and kubeconfig-credentials.ts, because KubeConfig", () => {
   function load(user: object, context: object = { user: "u" }): KubeConfig {
     const config = new KubeConfig();
-    const clusters = [{ name: "c", cluster: { server: "https://127.0.0.1:1", "certificate-authority-data": caData } }];
+    const clusters = [
+      {
+        name: "c",
+        cluster: { server: "https://127.0.0.1:1", "certificate-authority-data": caData },
+      },
+    ];
     const contexts = [{ name: "x", context: { cluster: "c", ...context } }];
-    config.loadFromString(JSON.stringify({ "current-context": "x", clusters, contexts, users: [{ name: "u", user }] }));
+    config.loadFromString(
+      JSON.stringify({ "current-context": "x", clusters, contexts, users: [{ name: "u", user }] }),
+    );
     return config;
   }
 
@@ -69,12 +88,22 @@ describe("credentials/kubeconfig.ts and kubeconfig-credentials.ts, because KubeC
 
   test("drops tokenFile, and the UID and the groups of an impersonation", async () => {
     await writeFile(join(folder, "token"), "t");
-    const { headers } = await optionsOf(load({ tokenFile: join(folder, "token"), as: "guest", "as-uid": "7", "as-groups": ["guests"] }));
+    const { headers } = await optionsOf(
+      load({
+        tokenFile: join(folder, "token"),
+        as: "guest",
+        "as-uid": "7",
+        "as-groups": ["guests"],
+      }),
+    );
     expect(headers).toEqual({ "Impersonate-User": "guest" });
   });
 
   test("ignores the CA if the context has no user", async () => {
-    expect([(await optionsOf(load({}))).ca?.toString(), (await optionsOf(load({}, {}))).ca]).toEqual([tls.cert, undefined]);
+    expect([
+      (await optionsOf(load({}))).ca?.toString(),
+      (await optionsOf(load({}, {}))).ca,
+    ]).toEqual([tls.cert, undefined]);
   });
 });
 
@@ -97,8 +126,11 @@ describe("credentials/credential-plugin.ts, because KubeConfig", () => {
   const plugin = (script: string) => configOf({ exec: { command: "sh", args: ["-c", script] } });
 
   test("gives a plugin no KUBERNETES_EXEC_INFO, and pipes in place of the terminal, so that a prompt hangs unseen", async () => {
-    const isHidden = "[ -S /dev/stdin -o -p /dev/stdin ] && ! [ /dev/stderr -ef /proc/$PPID/fd/2 ] && echo hidden";
-    const { headers } = await optionsOf(plugin(`echo "{\\"status\\":{\\"token\\":\\"$KUBERNETES_EXEC_INFO$(${isHidden})\\"}}"`));
+    const isHidden =
+      "[ -S /dev/stdin -o -p /dev/stdin ] && ! [ /dev/stderr -ef /proc/$PPID/fd/2 ] && echo hidden";
+    const { headers } = await optionsOf(
+      plugin(`echo "{\\"status\\":{\\"token\\":\\"$KUBERNETES_EXEC_INFO$(${isHidden})\\"}}"`),
+    );
     expect(headers).toEqual({ Authorization: "Bearer hidden" });
   });
 
@@ -111,7 +143,9 @@ describe("client/connections.ts and proxy.ts, because KubeConfig's agent", () =>
   const ask = async (config: KubeConfig) => {
     const options = await optionsOf(config);
     return new Promise<IncomingMessage>((resolve, reject) => {
-      get(config.getCurrentCluster()?.server ?? "", options, (response) => resolve(response.resume())).on("error", reject);
+      get(config.getCurrentCluster()?.server ?? "", options, (response) =>
+        resolve(response.resume()),
+      ).on("error", reject);
     });
   };
 
@@ -120,7 +154,9 @@ describe("client/connections.ts and proxy.ts, because KubeConfig's agent", () =>
     const config = configOf({}, { caFile });
     for (const ca of ["old", "new"]) {
       await writeFile(caFile, ca);
-      expect((await optionsOf(config)).agent).toMatchObject({ options: { ca: Buffer.from("old") } });
+      expect((await optionsOf(config)).agent).toMatchObject({
+        options: { ca: Buffer.from("old") },
+      });
     }
   });
 
@@ -138,7 +174,10 @@ describe("client/connections.ts and proxy.ts, because KubeConfig's agent", () =>
     const { port } = await serve((_request, response) => response.end());
     const proxy = await startSocksProxy(port, "me:word");
     toClose.push(proxy);
-    const config = configOf({}, { server: "https://127.0.0.2:1", proxyUrl: `socks5://me:word@127.0.0.1:${proxy.port}` });
+    const config = configOf(
+      {},
+      { server: "https://127.0.0.2:1", proxyUrl: `socks5://me:word@127.0.0.1:${proxy.port}` },
+    );
     expect((await ask(config)).statusCode).toBe(200);
   });
 });
@@ -148,21 +187,29 @@ describe("client/http-*.ts, because a generated client", () => {
 
   test("opens a connection for each request", async () => {
     const sockets = new Set<unknown>();
-    const { config } = await serve(({ socket }, response) => sendJson(response, { metadata: { name: String(sockets.add(socket).size) } }));
+    const { config } = await serve(({ socket }, response) =>
+      sendJson(response, { metadata: { name: String(sockets.add(socket).size) } }),
+    );
     const api = config.makeApiClient(CoreV1Api);
     for (let count = 0; count < 5; count++) await api.readNamespacedPod(web);
     expect(sockets.size).toBe(5);
   });
 
   test("drops the fields of a newer Kubernetes, which an update would then remove", async () => {
-    const { config } = await serve((_request, response) => sendJson(response, { spec: { nodeName: "a", newField: 1 } }));
-    expect(JSON.stringify(await config.makeApiClient(CoreV1Api).readNamespacedPod(web))).toBe('{"spec":{"nodeName":"a"}}');
+    const { config } = await serve((_request, response) =>
+      sendJson(response, { spec: { nodeName: "a", newField: 1 } }),
+    );
+    expect(JSON.stringify(await config.makeApiClient(CoreV1Api).readNamespacedPod(web))).toBe(
+      '{"spec":{"nodeName":"a"}}',
+    );
   });
 });
 
 describe("client/retry.ts, because a generated client", () => {
   test("does not try again after 429", async () => {
-    const listener = jest.fn<RequestListener>((_request, response) => sendStatus(response, 429, { retryAfter: "0" }));
+    const listener = jest.fn<RequestListener>((_request, response) =>
+      sendStatus(response, 429, { retryAfter: "0" }),
+    );
     const { config } = await serve(listener);
     await expect(config.makeApiClient(CoreV1Api).listNode()).rejects.toMatchObject({ code: 429 });
     expect(listener).toHaveBeenCalledTimes(1);
@@ -179,14 +226,19 @@ describe("client/http-watch.ts and watch-stream.ts, because Watch", () => {
   }
 
   test("skips a broken event without an error, so that a cache would miss a change", async () => {
-    expect(await watch((_request, response) => response.end('{"type":"DELE\n{"type":"ADDED"}\n'))).toEqual({
+    expect(
+      await watch((_request, response) => response.end('{"type":"DELE\n{"type":"ADDED"}\n')),
+    ).toEqual({
       error: null,
       types: ["ADDED"],
     });
   });
 
   test("hides why the server refuses", async () => {
-    expect((await watch((_request, response) => sendStatus(response, 403, { message: "no role" }))).error).toMatchObject({
+    expect(
+      (await watch((_request, response) => sendStatus(response, 403, { message: "no role" })))
+        .error,
+    ).toMatchObject({
       message: "Forbidden",
     });
   });
@@ -211,11 +263,25 @@ describe("cache/, because the informer", () => {
 
 describe("the connection in client/exec-session.ts, because that of Exec", () => {
   const exec = (config: KubeConfig, stdin: Readable | null, onStatus = () => {}) =>
-    new Exec(config).exec("default", "web", "main", ["cat"], new PassThrough(), null, stdin, false, onStatus);
+    new Exec(config).exec(
+      "default",
+      "web",
+      "main",
+      ["cat"],
+      new PassThrough(),
+      null,
+      stdin,
+      false,
+      onStatus,
+    );
 
   test("hides why the server refuses", async () => {
-    const { config } = await serve((_request, response) => sendStatus(response, 403, { message: "no role" }));
-    await expect(exec(config, null)).rejects.toMatchObject({ message: "Unexpected server response: 403" });
+    const { config } = await serve((_request, response) =>
+      sendStatus(response, 403, { message: "no role" }),
+    );
+    await expect(exec(config, null)).rejects.toMatchObject({
+      message: "Unexpected server response: 403",
+    });
   });
 
   test("closes after the input with version 4 of the protocol, and so loses the exit code", async () => {

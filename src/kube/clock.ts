@@ -48,7 +48,10 @@ const longestTimerMs = 2 ** 31 - 1;
 const after: Clock["after"] = (ms, fn) => {
   let timer: NodeJS.Timeout;
   const wait = (restMs: number): void => {
-    timer = restMs > longestTimerMs ? setTimeout(() => wait(restMs - longestTimerMs), longestTimerMs) : setTimeout(fn, restMs);
+    timer =
+      restMs > longestTimerMs
+        ? setTimeout(() => wait(restMs - longestTimerMs), longestTimerMs)
+        : setTimeout(fn, restMs);
     timer.unref();
   };
   wait(ms);
@@ -56,6 +59,10 @@ const after: Clock["after"] = (ms, fn) => {
 };
 
 /** The machine's clock. `monotonic` is not enumerable, so that a copy such as `{ ...systemClock, now }` measures durations with its own time. */
-export const systemClock: Readonly<Clock> = Object.defineProperty({ now: () => Date.now(), sleep: sleepBy(after), after }, "monotonic", {
-  value: () => Math.floor(performance.now()),
-});
+export const systemClock: Readonly<Clock> = Object.defineProperty(
+  { now: () => Date.now(), sleep: sleepBy(after), after },
+  "monotonic",
+  {
+    value: () => Math.floor(performance.now()),
+  },
+);

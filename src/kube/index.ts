@@ -5,10 +5,23 @@
 export { applyWhenDifferent } from "./apply/apply-when-different.ts";
 export { createOnce } from "./apply/create-once.ts";
 export { withoutFields } from "./apply/field-set.ts";
-export { type Applier, hasPredecessor, isApplied, isFilledIn, isOfPredecessor, isPartApplied, requestedImage } from "./apply/is-applied.ts";
+export {
+  type Applier,
+  hasPredecessor,
+  isApplied,
+  isFilledIn,
+  isOfPredecessor,
+  isPartApplied,
+  requestedImage,
+} from "./apply/is-applied.ts";
 export { mergePatchTo } from "./apply/merge-patch-to.ts";
 export { ownerOfField } from "./apply/owner-of-field.ts";
-export { type CachedKube, type CachedKubeOptions, type CacheHealth, createCachedKube } from "./cache/cached-kube.ts";
+export {
+  type CachedKube,
+  type CachedKubeOptions,
+  type CacheHealth,
+  createCachedKube,
+} from "./cache/cached-kube.ts";
 export { type FollowOptions, followObject } from "./cache/follow-object.ts";
 export type { CachedKind, KindHealth } from "./cache/held-kind.ts";
 export { createScopedKube, type ScopedKubeOptions } from "./cache/scoped-kube.ts";
@@ -132,7 +145,14 @@ export { isDnsLabel, isDnsSubdomain, isLabelValue } from "./objects/dns-names.ts
 export { familyOf, type IpFamily } from "./objects/ip-family.ts";
 export { isOwnedBy } from "./objects/is-owned-by.ts";
 export { isSameJson } from "./objects/is-same-json.ts";
-export { hasJobEnded, isOutdated, jobEnd, jobRetryMs, podsOfJob, retryAfter } from "./objects/jobs.ts";
+export {
+  hasJobEnded,
+  isOutdated,
+  jobEnd,
+  jobRetryMs,
+  podsOfJob,
+  retryAfter,
+} from "./objects/jobs.ts";
 export { parseQuantity, sameQuantity } from "./objects/quantity.ts";
 export { secretText } from "./objects/secret-text.ts";
 export { isSelected } from "./objects/selection.ts";

@@ -1,18 +1,34 @@
 import { expect, test } from "@jest/globals";
 import { shapeOfKind } from "../simkube/api/shape/fit.ts";
 import { createFakeKube } from "../simkube/index.ts";
-import { applyWhenDifferent, type CustomResourceDefinition, isApplied, type Kind, NetworkPolicy, StatefulSet } from "./index.ts";
+import {
+  applyWhenDifferent,
+  type CustomResourceDefinition,
+  isApplied,
+  type Kind,
+  NetworkPolicy,
+  StatefulSet,
+} from "./index.ts";
 import * as kinds from "./kinds.ts";
 
 const metadata = { namespace: "default", name: "db" };
 const applier = { fieldManager: "widgets" };
 type PolicySpec = NonNullable<NetworkPolicy["spec"]>;
-const policy = (spec: PolicySpec): NetworkPolicy => ({ apiVersion: NetworkPolicy.apiVersion, kind: NetworkPolicy.kind, metadata, spec });
+const policy = (spec: PolicySpec): NetworkPolicy => ({
+  apiVersion: NetworkPolicy.apiVersion,
+  kind: NetworkPolicy.kind,
+  metadata,
+  spec,
+});
 
 test("the fake serves each built-in kind with the fields that Kubernetes has recorded", async () => {
   const kube = createFakeKube({ strict: true });
   for (const [name, kind] of Object.entries<Kind>(kinds)) {
-    expect([kind.kind, shapeOfKind(kind)?.type, await kube.list(kind)]).toEqual([name, "object", []]);
+    expect([kind.kind, shapeOfKind(kind)?.type, await kube.list(kind)]).toEqual([
+      name,
+      "object",
+      [],
+    ]);
     expect(kube.store.resource(kind).namespaced).toBe(kind.namespaced);
   }
 });
@@ -23,7 +39,14 @@ test("the types have the names of the wire, which the API server keeps", async (
   const wrong = policy({ ingress: [{ _from: [{ podSelector: {} }] }] });
   const schema: CustomResourceDefinition["spec"]["versions"][number] = {
     ...{ name: "v1", served: true, storage: true },
-    schema: { openAPIV3Schema: { enum: ["a"], default: "a", $ref: "b", "x-kubernetes-list-map-keys": ["c"] } },
+    schema: {
+      openAPIV3Schema: {
+        enum: ["a"],
+        default: "a",
+        $ref: "b",
+        "x-kubernetes-list-map-keys": ["c"],
+      },
+    },
   };
 
   expect((await createFakeKube().create(NetworkPolicy, right)).spec).toEqual(right.spec);
@@ -38,21 +61,30 @@ test.each<[string, PolicySpec, PolicySpec]>([
     { ingress: [{ from: [{ podSelector: {} }] }] },
   ],
   ["some Pods to all", { podSelector: { matchLabels: { app: "db" } } }, { podSelector: {} }],
-])("a NetworkPolicy changes from %s, although only an empty selector differs", async (_what, before, after) => {
-  const kube = createFakeKube();
-  await applyWhenDifferent(kube, NetworkPolicy, policy(before), applier);
+])(
+  "a NetworkPolicy changes from %s, although only an empty selector differs",
+  async (_what, before, after) => {
+    const kube = createFakeKube();
+    await applyWhenDifferent(kube, NetworkPolicy, policy(before), applier);
 
-  expect((await applyWhenDifferent(kube, NetworkPolicy, policy(after), applier)).object.spec).toEqual(after);
-  await applyWhenDifferent(kube, NetworkPolicy, policy(after), applier);
-  expect(kube.writes()).toHaveLength(2);
-});
+    expect(
+      (await applyWhenDifferent(kube, NetworkPolicy, policy(after), applier)).object.spec,
+    ).toEqual(after);
+    await applyWhenDifferent(kube, NetworkPolicy, policy(after), applier);
+    expect(kube.writes()).toHaveLength(2);
+  },
+);
 
 test("the defaults in a StatefulSet's claims are no difference", async () => {
   const labels = { app: "db" };
   const template = { metadata: { labels }, spec: { containers: [{ name: "db", image: "db:1" }] } };
   const set = (claim: object): StatefulSet => ({
     ...{ apiVersion: StatefulSet.apiVersion, kind: StatefulSet.kind, metadata },
-    spec: { selector: { matchLabels: labels }, template, volumeClaimTemplates: [{ metadata: { name: "data" }, ...claim }] },
+    spec: {
+      selector: { matchLabels: labels },
+      template,
+      volumeClaimTemplates: [{ metadata: { name: "data" }, ...claim }],
+    },
   });
   const wanted = set({ spec: { accessModes: ["ReadWriteOnce"] } });
   const stored = (volumeMode: string) => {

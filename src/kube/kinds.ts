@@ -2,7 +2,8 @@ import type * as k8s from "@kubernetes/client-node";
 import { defineKind, type Kind, type KubeObject, type ObjectMeta, type Wire } from "./object.ts";
 
 /** A model of client-node as the type of a kind's objects, for `defineKind`: `Typed<V1beta1LeaseCandidate>`. */
-export type Typed<T> = Omit<Wire<T>, "apiVersion" | "kind" | "metadata"> & KubeObject & { metadata: ObjectMeta };
+export type Typed<T> = Omit<Wire<T>, "apiVersion" | "kind" | "metadata"> &
+  KubeObject & { metadata: ObjectMeta };
 
 export type Pod = Typed<k8s.V1Pod>;
 export type PodSpec = Wire<k8s.V1PodSpec>;
@@ -74,25 +75,58 @@ export type StorageClass = Typed<k8s.V1StorageClass>;
 export type VolumeAttachment = Typed<k8s.V1VolumeAttachment>;
 export type VolumeAttributesClass = Typed<k8s.V1VolumeAttributesClass>;
 
-function namespacedKind<T extends KubeObject>(apiVersion: string, kind: string, plural: string): Kind<T> {
+function namespacedKind<T extends KubeObject>(
+  apiVersion: string,
+  kind: string,
+  plural: string,
+): Kind<T> {
   return { apiVersion, kind, plural, namespaced: true, keepsManagers: true };
 }
 
-function clusterKind<T extends KubeObject>(apiVersion: string, kind: string, plural: string): Kind<T> {
+function clusterKind<T extends KubeObject>(
+  apiVersion: string,
+  kind: string,
+  plural: string,
+): Kind<T> {
   return { ...namespacedKind<T>(apiVersion, kind, plural), namespaced: false };
 }
 
 const admission = "admissionregistration.k8s.io/v1";
 
-export const Pod = defineKind<Pod>({ apiVersion: "v1", kind: "Pod", plural: "pods", namespaced: true });
-export const Node = defineKind<Node>({ apiVersion: "v1", kind: "Node", plural: "nodes", namespaced: false });
+export const Pod = defineKind<Pod>({
+  apiVersion: "v1",
+  kind: "Pod",
+  plural: "pods",
+  namespaced: true,
+});
+export const Node = defineKind<Node>({
+  apiVersion: "v1",
+  kind: "Node",
+  plural: "nodes",
+  namespaced: false,
+});
 export const Secret = namespacedKind<Secret>("v1", "Secret", "secrets");
 export const ConfigMap = namespacedKind<ConfigMap>("v1", "ConfigMap", "configmaps");
 export const Service = namespacedKind<Service>("v1", "Service", "services");
-export const Namespace = defineKind<Namespace>({ apiVersion: "v1", kind: "Namespace", plural: "namespaces", namespaced: false });
-export const Event = defineKind<Event>({ apiVersion: "v1", kind: "Event", plural: "events", namespaced: true });
+export const Namespace = defineKind<Namespace>({
+  apiVersion: "v1",
+  kind: "Namespace",
+  plural: "namespaces",
+  namespaced: false,
+});
+export const Event = defineKind<Event>({
+  apiVersion: "v1",
+  kind: "Event",
+  plural: "events",
+  namespaced: true,
+});
 export const Deployment = namespacedKind<Deployment>("apps/v1", "Deployment", "deployments");
-export const ReplicaSet = defineKind<ReplicaSet>({ apiVersion: "apps/v1", kind: "ReplicaSet", plural: "replicasets", namespaced: true });
+export const ReplicaSet = defineKind<ReplicaSet>({
+  apiVersion: "apps/v1",
+  kind: "ReplicaSet",
+  plural: "replicasets",
+  namespaced: true,
+});
 export const CronJob = namespacedKind<CronJob>("batch/v1", "CronJob", "cronjobs");
 export const Job = namespacedKind<Job>("batch/v1", "Job", "jobs");
 export const PersistentVolume = defineKind<PersistentVolume>({
@@ -101,10 +135,27 @@ export const PersistentVolume = defineKind<PersistentVolume>({
   plural: "persistentvolumes",
   namespaced: false,
 });
-export const PersistentVolumeClaim = namespacedKind<PersistentVolumeClaim>("v1", "PersistentVolumeClaim", "persistentvolumeclaims");
-export const PodDisruptionBudget = namespacedKind<PodDisruptionBudget>("policy/v1", "PodDisruptionBudget", "poddisruptionbudgets");
-export const EndpointSlice = namespacedKind<EndpointSlice>("discovery.k8s.io/v1", "EndpointSlice", "endpointslices");
-export const Lease = defineKind<Lease>({ apiVersion: "coordination.k8s.io/v1", kind: "Lease", plural: "leases", namespaced: true });
+export const PersistentVolumeClaim = namespacedKind<PersistentVolumeClaim>(
+  "v1",
+  "PersistentVolumeClaim",
+  "persistentvolumeclaims",
+);
+export const PodDisruptionBudget = namespacedKind<PodDisruptionBudget>(
+  "policy/v1",
+  "PodDisruptionBudget",
+  "poddisruptionbudgets",
+);
+export const EndpointSlice = namespacedKind<EndpointSlice>(
+  "discovery.k8s.io/v1",
+  "EndpointSlice",
+  "endpointslices",
+);
+export const Lease = defineKind<Lease>({
+  apiVersion: "coordination.k8s.io/v1",
+  kind: "Lease",
+  plural: "leases",
+  namespaced: true,
+});
 export const CustomResourceDefinition = defineKind<CustomResourceDefinition>({
   apiVersion: "apiextensions.k8s.io/v1",
   kind: "CustomResourceDefinition",
@@ -114,9 +165,17 @@ export const CustomResourceDefinition = defineKind<CustomResourceDefinition>({
 export const Endpoints = namespacedKind<Endpoints>("v1", "Endpoints", "endpoints");
 export const LimitRange = namespacedKind<LimitRange>("v1", "LimitRange", "limitranges");
 export const PodTemplate = namespacedKind<PodTemplate>("v1", "PodTemplate", "podtemplates");
-export const ReplicationController = namespacedKind<ReplicationController>("v1", "ReplicationController", "replicationcontrollers");
+export const ReplicationController = namespacedKind<ReplicationController>(
+  "v1",
+  "ReplicationController",
+  "replicationcontrollers",
+);
 export const ResourceQuota = namespacedKind<ResourceQuota>("v1", "ResourceQuota", "resourcequotas");
-export const ServiceAccount = namespacedKind<ServiceAccount>("v1", "ServiceAccount", "serviceaccounts");
+export const ServiceAccount = namespacedKind<ServiceAccount>(
+  "v1",
+  "ServiceAccount",
+  "serviceaccounts",
+);
 export const MutatingWebhookConfiguration = clusterKind<MutatingWebhookConfiguration>(
   admission,
   "MutatingWebhookConfiguration",
@@ -137,8 +196,16 @@ export const ValidatingWebhookConfiguration = clusterKind<ValidatingWebhookConfi
   "ValidatingWebhookConfiguration",
   "validatingwebhookconfigurations",
 );
-export const APIService = clusterKind<APIService>("apiregistration.k8s.io/v1", "APIService", "apiservices");
-export const ControllerRevision = namespacedKind<ControllerRevision>("apps/v1", "ControllerRevision", "controllerrevisions");
+export const APIService = clusterKind<APIService>(
+  "apiregistration.k8s.io/v1",
+  "APIService",
+  "apiservices",
+);
+export const ControllerRevision = namespacedKind<ControllerRevision>(
+  "apps/v1",
+  "ControllerRevision",
+  "controllerrevisions",
+);
 export const DaemonSet = namespacedKind<DaemonSet>("apps/v1", "DaemonSet", "daemonsets");
 export const StatefulSet = namespacedKind<StatefulSet>("apps/v1", "StatefulSet", "statefulsets");
 export const HorizontalPodAutoscaler = namespacedKind<HorizontalPodAutoscaler>(
@@ -151,40 +218,96 @@ export const CertificateSigningRequest = clusterKind<CertificateSigningRequest>(
   "CertificateSigningRequest",
   "certificatesigningrequests",
 );
-export const FlowSchema = clusterKind<FlowSchema>("flowcontrol.apiserver.k8s.io/v1", "FlowSchema", "flowschemas");
+export const FlowSchema = clusterKind<FlowSchema>(
+  "flowcontrol.apiserver.k8s.io/v1",
+  "FlowSchema",
+  "flowschemas",
+);
 export const PriorityLevelConfiguration = clusterKind<PriorityLevelConfiguration>(
   "flowcontrol.apiserver.k8s.io/v1",
   "PriorityLevelConfiguration",
   "prioritylevelconfigurations",
 );
 export const Ingress = namespacedKind<Ingress>("networking.k8s.io/v1", "Ingress", "ingresses");
-export const IngressClass = clusterKind<IngressClass>("networking.k8s.io/v1", "IngressClass", "ingressclasses");
+export const IngressClass = clusterKind<IngressClass>(
+  "networking.k8s.io/v1",
+  "IngressClass",
+  "ingressclasses",
+);
 export const IPAddress = clusterKind<IPAddress>("networking.k8s.io/v1", "IPAddress", "ipaddresses");
-export const NetworkPolicy = namespacedKind<NetworkPolicy>("networking.k8s.io/v1", "NetworkPolicy", "networkpolicies");
-export const ServiceCIDR = clusterKind<ServiceCIDR>("networking.k8s.io/v1", "ServiceCIDR", "servicecidrs");
-export const RuntimeClass = clusterKind<RuntimeClass>("node.k8s.io/v1", "RuntimeClass", "runtimeclasses");
-export const ClusterRole = clusterKind<ClusterRole>("rbac.authorization.k8s.io/v1", "ClusterRole", "clusterroles");
+export const NetworkPolicy = namespacedKind<NetworkPolicy>(
+  "networking.k8s.io/v1",
+  "NetworkPolicy",
+  "networkpolicies",
+);
+export const ServiceCIDR = clusterKind<ServiceCIDR>(
+  "networking.k8s.io/v1",
+  "ServiceCIDR",
+  "servicecidrs",
+);
+export const RuntimeClass = clusterKind<RuntimeClass>(
+  "node.k8s.io/v1",
+  "RuntimeClass",
+  "runtimeclasses",
+);
+export const ClusterRole = clusterKind<ClusterRole>(
+  "rbac.authorization.k8s.io/v1",
+  "ClusterRole",
+  "clusterroles",
+);
 export const ClusterRoleBinding = clusterKind<ClusterRoleBinding>(
   "rbac.authorization.k8s.io/v1",
   "ClusterRoleBinding",
   "clusterrolebindings",
 );
 export const Role = namespacedKind<Role>("rbac.authorization.k8s.io/v1", "Role", "roles");
-export const RoleBinding = namespacedKind<RoleBinding>("rbac.authorization.k8s.io/v1", "RoleBinding", "rolebindings");
-export const DeviceClass = clusterKind<DeviceClass>("resource.k8s.io/v1", "DeviceClass", "deviceclasses");
-export const ResourceClaim = namespacedKind<ResourceClaim>("resource.k8s.io/v1", "ResourceClaim", "resourceclaims");
+export const RoleBinding = namespacedKind<RoleBinding>(
+  "rbac.authorization.k8s.io/v1",
+  "RoleBinding",
+  "rolebindings",
+);
+export const DeviceClass = clusterKind<DeviceClass>(
+  "resource.k8s.io/v1",
+  "DeviceClass",
+  "deviceclasses",
+);
+export const ResourceClaim = namespacedKind<ResourceClaim>(
+  "resource.k8s.io/v1",
+  "ResourceClaim",
+  "resourceclaims",
+);
 export const ResourceClaimTemplate = namespacedKind<ResourceClaimTemplate>(
   "resource.k8s.io/v1",
   "ResourceClaimTemplate",
   "resourceclaimtemplates",
 );
-export const ResourceSlice = clusterKind<ResourceSlice>("resource.k8s.io/v1", "ResourceSlice", "resourceslices");
-export const PriorityClass = clusterKind<PriorityClass>("scheduling.k8s.io/v1", "PriorityClass", "priorityclasses");
+export const ResourceSlice = clusterKind<ResourceSlice>(
+  "resource.k8s.io/v1",
+  "ResourceSlice",
+  "resourceslices",
+);
+export const PriorityClass = clusterKind<PriorityClass>(
+  "scheduling.k8s.io/v1",
+  "PriorityClass",
+  "priorityclasses",
+);
 export const CSIDriver = clusterKind<CSIDriver>("storage.k8s.io/v1", "CSIDriver", "csidrivers");
 export const CSINode = clusterKind<CSINode>("storage.k8s.io/v1", "CSINode", "csinodes");
-export const CSIStorageCapacity = namespacedKind<CSIStorageCapacity>("storage.k8s.io/v1", "CSIStorageCapacity", "csistoragecapacities");
-export const StorageClass = clusterKind<StorageClass>("storage.k8s.io/v1", "StorageClass", "storageclasses");
-export const VolumeAttachment = clusterKind<VolumeAttachment>("storage.k8s.io/v1", "VolumeAttachment", "volumeattachments");
+export const CSIStorageCapacity = namespacedKind<CSIStorageCapacity>(
+  "storage.k8s.io/v1",
+  "CSIStorageCapacity",
+  "csistoragecapacities",
+);
+export const StorageClass = clusterKind<StorageClass>(
+  "storage.k8s.io/v1",
+  "StorageClass",
+  "storageclasses",
+);
+export const VolumeAttachment = clusterKind<VolumeAttachment>(
+  "storage.k8s.io/v1",
+  "VolumeAttachment",
+  "volumeattachments",
+);
 export const VolumeAttributesClass = clusterKind<VolumeAttributesClass>(
   "storage.k8s.io/v1",
   "VolumeAttributesClass",

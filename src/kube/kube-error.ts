@@ -30,7 +30,12 @@ export class KubeError extends Error {
   constructor(
     code: KubeErrorCode,
     message: string,
-    options: { httpStatus?: number; retryAfterSeconds?: number; status?: KubeStatus; cause?: unknown } = {},
+    options: {
+      httpStatus?: number;
+      retryAfterSeconds?: number;
+      status?: KubeStatus;
+      cause?: unknown;
+    } = {},
   ) {
     super(message, options.cause === undefined ? undefined : { cause: options.cause });
     this.code = code;
@@ -41,7 +46,9 @@ export class KubeError extends Error {
 
   /** Whether the same request may succeed if it is retried soon. */
   get transient(): boolean {
-    return this.code === "tooManyRequests" || this.code === "serverError" || this.code === "unreachable";
+    return (
+      this.code === "tooManyRequests" || this.code === "serverError" || this.code === "unreachable"
+    );
   }
 }
 

@@ -63,15 +63,26 @@ export interface Kube extends KubeReader {
    */
   apply<T extends KubeObject>(kind: Kind<T>, object: T, options: ApplyOptions): Promise<T>;
   /** JSON merge patch (RFC 7386). */
-  mergePatch<T extends KubeObject>(kind: Kind<T>, key: ObjectKey, patch: MergePatch, options?: PatchOptions): Promise<T>;
+  mergePatch<T extends KubeObject>(
+    kind: Kind<T>,
+    key: ObjectKey,
+    patch: MergePatch,
+    options?: PatchOptions,
+  ): Promise<T>;
   /** Deletes an object. Resolves to false if it did not exist, which is not an error. */
-  delete<T extends KubeObject>(kind: Kind<T>, key: ObjectKey, options?: DeleteOptions): Promise<boolean>;
+  delete<T extends KubeObject>(
+    kind: Kind<T>,
+    key: ObjectKey,
+    options?: DeleteOptions,
+  ): Promise<boolean>;
   /** Watches a collection. See `WatchEvent`. Ends, with or without a `KubeError`, when the stream ends or `signal` aborts. */
   watch<T extends KubeObject>(kind: Kind<T>, options: WatchOptions): AsyncIterable<WatchEvent<T>>;
   /** Lists a collection with its version, from which to start `watch`. A client that reads pages passes each item through `compact`. */
   listForWatch<T extends KubeObject>(
     kind: Kind<T>,
-    options?: Pick<WatchOptions, "namespace" | keyof Selector | "signal"> & { compact?: (object: T) => T },
+    options?: Pick<WatchOptions, "namespace" | keyof Selector | "signal"> & {
+      compact?: (object: T) => T;
+    },
   ): Promise<{ items: T[]; resourceVersion: string }>;
 }
 

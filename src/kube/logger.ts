@@ -11,4 +11,10 @@ export interface Logger {
 export type LogFields = Readonly<Record<string, unknown>>;
 
 /** A logger without output, for tests. */
-export const silentLogger: Readonly<Logger> = { debug() {}, info() {}, warn() {}, error() {}, child: () => silentLogger };
+export const silentLogger: Readonly<Logger> = {
+  debug() {},
+  info() {},
+  warn() {},
+  error() {},
+  child: () => silentLogger,
+};

@@ -67,15 +67,16 @@ export type Wire<T> = T extends Date
         : T;
 
 /** Client-node renames reserved words, and the keywords of a CRD's schema. */
-type WireName<K, T> = K extends `_${infer Word extends "continue" | "default" | "enum" | "from" | "int"}`
-  ? Word
-  : K extends `x_kubernetes_${string}`
-    ? Dashed<K>
-    : K extends "ref" | "schema"
-      ? "x_kubernetes_list_type" extends keyof T
-        ? `$${K}`
-        : K
-      : K;
+type WireName<K, T> =
+  K extends `_${infer Word extends "continue" | "default" | "enum" | "from" | "int"}`
+    ? Word
+    : K extends `x_kubernetes_${string}`
+      ? Dashed<K>
+      : K extends "ref" | "schema"
+        ? "x_kubernetes_list_type" extends keyof T
+          ? `$${K}`
+          : K
+        : K;
 
 type Dashed<Name> = Name extends `${infer First}_${infer Rest}` ? `${First}-${Dashed<Rest>}` : Name;
 

@@ -1,4 +1,12 @@
-import type { ApplyOptions, DeleteOptions, Kube, KubeReader, ListSelection, MergePatch, PatchOptions } from "./kube.ts";
+import type {
+  ApplyOptions,
+  DeleteOptions,
+  Kube,
+  KubeReader,
+  ListSelection,
+  MergePatch,
+  PatchOptions,
+} from "./kube.ts";
 import type { Kind, KubeObject, ObjectKey, ObjectMeta } from "./object.ts";
 
 /** An object that the API server has returned, so its name and UID are certain. */
@@ -25,7 +33,12 @@ export interface StoredKube extends StoredReader, Omit<Kube, keyof KubeReader> {
   create<T extends KubeObject>(kind: Kind<T>, object: T): Promise<Stored<T>>;
   update<T extends KubeObject>(kind: Kind<T>, object: T): Promise<Stored<T>>;
   apply<T extends KubeObject>(kind: Kind<T>, object: T, options: ApplyOptions): Promise<Stored<T>>;
-  mergePatch<T extends KubeObject>(kind: Kind<T>, key: ObjectKey, patch: MergePatch, options?: PatchOptions): Promise<Stored<T>>;
+  mergePatch<T extends KubeObject>(
+    kind: Kind<T>,
+    key: ObjectKey,
+    patch: MergePatch,
+    options?: PatchOptions,
+  ): Promise<Stored<T>>;
 }
 
 /**

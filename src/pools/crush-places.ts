@@ -28,8 +28,15 @@ export function placesOf({ steps, type }: CrushRule): Places | undefined {
 export function hybridPlacesOf(rule: CrushRule): Places | undefined {
   const { steps, type } = rule;
   if (type !== 1 || steps.length !== 6 || steps[1]?.num !== 1) return undefined;
-  const [first, others] = [steps.slice(0, 3), steps.slice(3)].map((half) => placesOf({ ...rule, steps: half }));
-  if (first?.deviceClass === undefined || first.root !== others?.root || first.failureDomain !== others.failureDomain) return undefined;
+  const [first, others] = [steps.slice(0, 3), steps.slice(3)].map((half) =>
+    placesOf({ ...rule, steps: half }),
+  );
+  if (
+    first?.deviceClass === undefined ||
+    first.root !== others?.root ||
+    first.failureDomain !== others.failureDomain
+  )
+    return undefined;
   return { ...others, firstClass: first.deviceClass };
 }
 
@@ -49,7 +56,9 @@ export function failureDomainOf({ steps }: Pick<CrushRule, "steps">): string | u
 
 /** Whether a rule puts each copy into a separate failure domain: it has one take step and one choose step. */
 export function isPlain({ steps }: CrushRule): boolean {
-  return ["take", "choose"].every((op) => steps.filter((step) => step.op.startsWith(op)).length === 1);
+  return ["take", "choose"].every(
+    (op) => steps.filter((step) => step.op.startsWith(op)).length === 1,
+  );
 }
 
 /** Whether a bucket with this name exists that can be a root. */
@@ -58,7 +67,11 @@ export function hasRoot(crush: CrushMap, root: string): boolean {
 }
 
 /** Number of failure domains for this placement, each with the sub-domains for its copies, or else with at least `osds` OSDs. */
-export function countDomains(crush: CrushMap, { root, deviceClass, failureDomain, within }: Places, osds = 1): number {
+export function countDomains(
+  crush: CrushMap,
+  { root, deviceClass, failureDomain, within }: Places,
+  osds = 1,
+): number {
   const buckets = new Map(crush.buckets.map((bucket) => [bucket.id, bucket]));
   const classes = new Map(crush.devices.map((device) => [device.id, device.class]));
   const osdsBelow = (id: number): number => {
@@ -71,7 +84,9 @@ export function countDomains(crush: CrushMap, { root, deviceClass, failureDomain
     return (buckets.get(id)?.items ?? []).flatMap((item) => domainsBelow(item.id, type));
   };
   const hasRoom = (id: number): boolean =>
-    within === undefined ? id >= 0 || osdsBelow(id) >= osds : domainsBelow(id, within.type).length >= within.copies;
+    within === undefined
+      ? id >= 0 || osdsBelow(id) >= osds
+      : domainsBelow(id, within.type).length >= within.copies;
   const top = crush.buckets.find(({ name }) => name === root);
   return top === undefined ? 0 : domainsBelow(top.id, failureDomain).filter(hasRoom).length;
 }

@@ -2,18 +2,37 @@ import { describe, expect, test } from "@jest/globals";
 import type { PoolSpec } from "../api/shared/pool-spec.ts";
 import type { CrushMap, CrushRule } from "../ceph/commands/crush.ts";
 import type { Places } from "./crush-places.ts";
-import { isUsed, leftRules, missingInCrush, type RuleObstacle, ruleFor, ruleOf, samePlaces, wantedPlaces } from "./crush-rules.ts";
+import {
+  isUsed,
+  leftRules,
+  missingInCrush,
+  type RuleObstacle,
+  ruleFor,
+  ruleOf,
+  samePlaces,
+  wantedPlaces,
+} from "./crush-rules.ts";
 import type { PoolView } from "./look-at-pool.ts";
 
 const hosts: Places = { root: "default", deviceClass: undefined, failureDomain: "host" };
 const racksOfSsds: Places = { root: "default", deviceClass: "ssd", failureDomain: "rack" };
 
 /** A plain replicated rule; `taken`: a root, with its class after `~`. */
-const rule = (rule_id: number, rule_name: string, failureDomain = "host", taken = "default", type = 1): CrushRule => ({
+const rule = (
+  rule_id: number,
+  rule_name: string,
+  failureDomain = "host",
+  taken = "default",
+  type = 1,
+): CrushRule => ({
   rule_id,
   rule_name,
   type,
-  steps: [{ op: "take", item_name: taken }, { op: "chooseleaf_firstn", num: 0, type: failureDomain }, { op: "emit" }],
+  steps: [
+    { op: "take", item_name: taken },
+    { op: "chooseleaf_firstn", num: 0, type: failureDomain },
+    { op: "emit" },
+  ],
 });
 const first = rule(0, "replicated_rule");
 const ofSteps: CrushRule = {
@@ -45,8 +64,16 @@ describe("the rule that a pool has", () => {
 describe("the placement of a spec", () => {
   test.each<[string, PoolSpec, Places]>([
     ["defaults to hosts under the cluster's root, of any class", {}, { ...hosts, root: "ours" }],
-    ["has the values of the spec", { crushRoot: "default", deviceClass: "ssd", failureDomain: "rack" }, racksOfSsds],
-    ["ignores empty strings", { crushRoot: "", deviceClass: "", failureDomain: "" }, { ...hosts, root: "ours" }],
+    [
+      "has the values of the spec",
+      { crushRoot: "default", deviceClass: "ssd", failureDomain: "rack" },
+      racksOfSsds,
+    ],
+    [
+      "ignores empty strings",
+      { crushRoot: "", deviceClass: "", failureDomain: "" },
+      { ...hosts, root: "ours" },
+    ],
   ])("%s", (_what, spec, expected) => {
     expect(wantedPlaces({ spec, crushRoot: "ours" })).toEqual(expected);
   });
@@ -92,14 +119,24 @@ describe("what is missing in CRUSH", () => {
     [
       "is a class below the root, with those that there are",
       { root: "other", deviceClass: "ssd" },
-      { type: "classMissing", root: "other", deviceClass: "ssd", known: ["hdd", "ssd"], isComing: false },
+      {
+        type: "classMissing",
+        root: "other",
+        deviceClass: "ssd",
+        known: ["hdd", "ssd"],
+        isComing: false,
+      },
     ],
     [
       "is the type before all else",
       { failureDomain: "shelf", root: "gone", deviceClass: "nvme" },
       { type: "typeMissing", failureDomain: "shelf", known: ["osd", "host", "rack"] },
     ],
-    ["is the root before the class", { root: "gone", deviceClass: "nvme" }, { type: "rootMissing", root: "gone", isComing: false }],
+    [
+      "is the root before the class",
+      { root: "gone", deviceClass: "nvme" },
+      { type: "rootMissing", root: "gone", isComing: false },
+    ],
   ])("%s", (_what, places, expected) => {
     expect(missingInCrush(crush, { ...hosts, ...places }, false)).toEqual(expected);
   });
@@ -115,9 +152,18 @@ describe("what is missing in CRUSH", () => {
 });
 
 describe("the rule for pool a", () => {
-  const made = (name: string) => ({ type: "createRule", rule: { name, root: "default", failureDomain: "host" } });
+  const made = (name: string) => ({
+    type: "createRule",
+    rule: { name, root: "default", failureDomain: "host" },
+  });
 
-  test.each<[string, Parameters<typeof maps>, ReturnType<typeof ruleFor> | { rule: string; actions: unknown[] }]>([
+  test.each<
+    [
+      string,
+      Parameters<typeof maps>,
+      ReturnType<typeof ruleFor> | { rule: string; actions: unknown[] },
+    ]
+  >([
     ["is created with the pool's name", [[first]], { rule: "a", actions: [made("a")] }],
     ["is reused if its placement matches", [[rule(1, "a")], { b: 1 }], { rule: "a", actions: [] }],
     [
@@ -140,14 +186,26 @@ describe("the rule for pool a", () => {
       [[rule(1, "a", "osd"), rule(2, "a_host", "rack")], { a: 1 }],
       { rule: "a_host", actions: [{ type: "removeRule", name: "a_host" }, made("a_host")] },
     ],
-    ["does not exist if pools use both names", [[rule(1, "a", "osd"), rule(2, "a_host", "rack")], { a: 1, b: 2 }], undefined],
+    [
+      "does not exist if pools use both names",
+      [[rule(1, "a", "osd"), rule(2, "a_host", "rack")], { a: 1, b: 2 }],
+      undefined,
+    ],
     [
       "is not a rule for erasure coded pools",
       [[rule(1, "a", "host", "default", 3)], { b: 1 }],
       { rule: "a_host", actions: [made("a_host")] },
     ],
-    ["is not a two-step rule", [[ofSteps], { b: 1 }], { rule: "a_host", actions: [made("a_host")] }],
-    ["never replaces Ceph's default rule", [[rule(0, "a", "osd")]], { rule: "a_host", actions: [made("a_host")] }],
+    [
+      "is not a two-step rule",
+      [[ofSteps], { b: 1 }],
+      { rule: "a_host", actions: [made("a_host")] },
+    ],
+    [
+      "never replaces Ceph's default rule",
+      [[rule(0, "a", "osd")]],
+      { rule: "a_host", actions: [made("a_host")] },
+    ],
   ])("%s", (_what, args, expected) => {
     expect(ruleFor(maps(...args), "a", hosts)).toEqual(expected);
   });
@@ -155,7 +213,12 @@ describe("the rule for pool a", () => {
   test("has the device class in the rule, and in its other name", () => {
     expect(ruleFor(maps([rule(1, "a")], { a: 1 }), "a", racksOfSsds)).toEqual({
       rule: "a_rack_ssd",
-      actions: [{ type: "createRule", rule: { name: "a_rack_ssd", root: "default", failureDomain: "rack", deviceClass: "ssd" } }],
+      actions: [
+        {
+          type: "createRule",
+          rule: { name: "a_rack_ssd", root: "default", failureDomain: "rack", deviceClass: "ssd" },
+        },
+      ],
     });
   });
 });
@@ -164,18 +227,41 @@ describe("the earlier rules of pool a", () => {
   test.each<[string, Parameters<typeof maps>, string[]]>([
     [
       "are those of its names",
-      [[first, rule(1, "a"), rule(2, "a_rack", "rack"), rule(3, "a_rack_ssd", "rack", "default~ssd")]],
+      [
+        [
+          first,
+          rule(1, "a"),
+          rule(2, "a_rack", "rack"),
+          rule(3, "a_rack_ssd", "rack", "default~ssd"),
+        ],
+      ],
       ["a", "a_rack", "a_rack_ssd"],
     ],
-    ["are not those of other names", [[rule(1, "b"), rule(2, "ab"), rule(3, "b_rack", "rack")]], []],
+    [
+      "are not those of other names",
+      [[rule(1, "b"), rule(2, "ab"), rule(3, "b_rack", "rack")]],
+      [],
+    ],
     [
       "exclude rules whose placement does not match their name",
       [[rule(1, "a_rack", "host"), rule(2, "a_host", "host", "default~ssd")]],
       [],
     ],
-    ["exclude rules that a pool uses", [[rule(1, "a"), rule(2, "a_rack", "rack")], { a: 1, b: 2 }], []],
-    ["exclude rules with the name of another pool", [[rule(1, "a_rack", "rack")], { a_rack: 0 }], []],
-    ["include a rule of an unknown form with the pool's name", [[{ ...rule(1, "a"), steps: [] }]], ["a"]],
+    [
+      "exclude rules that a pool uses",
+      [[rule(1, "a"), rule(2, "a_rack", "rack")], { a: 1, b: 2 }],
+      [],
+    ],
+    [
+      "exclude rules with the name of another pool",
+      [[rule(1, "a_rack", "rack")], { a_rack: 0 }],
+      [],
+    ],
+    [
+      "include a rule of an unknown form with the pool's name",
+      [[{ ...rule(1, "a"), steps: [] }]],
+      ["a"],
+    ],
     ["are never Ceph's first rule", [[rule(0, "a")]], []],
   ])("%s", (_what, args, expected) => {
     expect(leftRules(maps(...args), "a")).toEqual(expected);
@@ -196,27 +282,33 @@ describe("a rule", () => {
   });
 });
 
-test.each([100, 400])("the passes of %d pools that share Ceph's answers read each entry a few times", (count) => {
-  const names = Array.from({ length: count }, (_, n) => `pool-${n}`);
-  const given = maps(
-    names.map((name, n) => rule(n + 1, name)),
-    Object.fromEntries(names.map((name, n) => [name, n + 1])),
-  );
-  let reads = 0;
-  const counting = <T extends object>(entry: T): T =>
-    new Proxy(entry, {
-      get: (target, field): unknown => {
-        reads += 1;
-        return Reflect.get(target, field);
-      },
-    });
-  const view = { pools: given.pools.map(counting), crush: { ...given.crush, rules: given.crush.rules.map(counting) } };
+test.each([100, 400])(
+  "the passes of %d pools that share Ceph's answers read each entry a few times",
+  (count) => {
+    const names = Array.from({ length: count }, (_, n) => `pool-${n}`);
+    const given = maps(
+      names.map((name, n) => rule(n + 1, name)),
+      Object.fromEntries(names.map((name, n) => [name, n + 1])),
+    );
+    let reads = 0;
+    const counting = <T extends object>(entry: T): T =>
+      new Proxy(entry, {
+        get: (target, field): unknown => {
+          reads += 1;
+          return Reflect.get(target, field);
+        },
+      });
+    const view = {
+      pools: given.pools.map(counting),
+      crush: { ...given.crush, rules: given.crush.rules.map(counting) },
+    };
 
-  for (const [n, name] of names.entries()) {
-    expect(ruleOf(view.crush, { crush_rule: n + 1 })?.rule_name).toBe(name);
-    expect(ruleFor(view, name, hosts)).toEqual({ actions: [], rule: name });
-    expect(leftRules(view, name, n + 1)).toEqual([]);
-  }
+    for (const [n, name] of names.entries()) {
+      expect(ruleOf(view.crush, { crush_rule: n + 1 })?.rule_name).toBe(name);
+      expect(ruleFor(view, name, hosts)).toEqual({ actions: [], rule: name });
+      expect(leftRules(view, name, n + 1)).toEqual([]);
+    }
 
-  expect(reads / count).toBeLessThan(15);
-});
+    expect(reads / count).toBeLessThan(15);
+  },
+);

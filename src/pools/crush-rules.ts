@@ -1,17 +1,38 @@
-import { hybridOf, type WantedPool, wantedFailureDomain, wantedSubDomains } from "../api/shared/pool-spec.ts";
+import {
+  hybridOf,
+  type WantedPool,
+  wantedFailureDomain,
+  wantedSubDomains,
+} from "../api/shared/pool-spec.ts";
 import type { CrushMap, CrushRule, ReplicatedRule } from "../ceph/commands/crush.ts";
 import type { PoolDetail } from "../ceph/commands/pool.ts";
 import { lookupBy, onceFor } from "../daemons/lookups.ts";
-import { countDomains, hasRoot, hybridPlacesOf, isPlain, type Places, placesOf } from "./crush-places.ts";
+import {
+  countDomains,
+  hasRoot,
+  hybridPlacesOf,
+  isPlain,
+  type Places,
+  placesOf,
+} from "./crush-places.ts";
 import { type PoolView, poolsNamed } from "./look-at-pool.ts";
 import type { PoolAction } from "./pool-action.ts";
 
 /** Why a pool cannot have the CRUSH rule of its spec. `isComing`: the cluster is new, and its OSDs may still add what is missing. */
 export type RuleObstacle =
   /** `known`: the possible types of a failure domain. */
-  | { readonly type: "typeMissing"; readonly failureDomain: string; readonly known: readonly string[] }
+  | {
+      readonly type: "typeMissing";
+      readonly failureDomain: string;
+      readonly known: readonly string[];
+    }
   /** The type of the sub-domains is not one of the types below the failure domain, which are `known`. */
-  | { readonly type: "subTypeMissing"; readonly failureDomain: string; readonly subType: string; readonly known: readonly string[] }
+  | {
+      readonly type: "subTypeMissing";
+      readonly failureDomain: string;
+      readonly subType: string;
+      readonly known: readonly string[];
+    }
   | { readonly type: "rootMissing"; readonly root: string; readonly isComing: boolean }
   /** No OSD under the root has the class; `known`: the classes of existing OSDs. */
   | {
@@ -31,7 +52,10 @@ const poolsWithRule = lookupBy(({ crush_rule }: Pick<PoolDetail, "crush_rule">) 
 export const rulesNamed = lookupBy(({ rule_name }: CrushRule): string | undefined => rule_name);
 
 /** The CRUSH rule of a pool. */
-export function ruleOf({ rules }: Pick<CrushMap, "rules">, { crush_rule }: Pick<PoolDetail, "crush_rule">): CrushRule | undefined {
+export function ruleOf(
+  { rules }: Pick<CrushMap, "rules">,
+  { crush_rule }: Pick<PoolDetail, "crush_rule">,
+): CrushRule | undefined {
   return rulesWithId(rules, crush_rule)[0];
 }
 
@@ -40,8 +64,17 @@ export function wantedPlaces({ spec, crushRoot }: Pick<WantedPool, "spec" | "cru
   const within = wantedSubDomains(spec);
   const places = { root: spec.crushRoot || crushRoot, failureDomain: wantedFailureDomain(spec) };
   const hybrid = hybridOf(spec);
-  if (hybrid !== undefined) return { ...places, firstClass: hybrid.primaryDeviceClass, deviceClass: hybrid.secondaryDeviceClass };
-  return { ...places, deviceClass: spec.deviceClass || undefined, ...(within === undefined ? {} : { within }) };
+  if (hybrid !== undefined)
+    return {
+      ...places,
+      firstClass: hybrid.primaryDeviceClass,
+      deviceClass: hybrid.secondaryDeviceClass,
+    };
+  return {
+    ...places,
+    deviceClass: spec.deviceClass || undefined,
+    ...(within === undefined ? {} : { within }),
+  };
 }
 
 /** Whether two placements are equal. */
@@ -58,20 +91,31 @@ export function samePlaces(left: Places | undefined, right: Places): boolean {
 }
 
 /** What is missing in CRUSH for this placement; undefined if nothing is missing. `isForming`: OSDs are still being created. */
-export function missingInCrush(crush: CrushMap, places: Places, isForming: boolean): RuleObstacle | undefined {
+export function missingInCrush(
+  crush: CrushMap,
+  places: Places,
+  isForming: boolean,
+): RuleObstacle | undefined {
   const { root, failureDomain, within } = places;
   const types = crush.types.map(({ name }) => name);
-  if (!types.includes(failureDomain)) return { type: "typeMissing", failureDomain, known: types.filter((name) => name !== "root") };
+  if (!types.includes(failureDomain))
+    return { type: "typeMissing", failureDomain, known: types.filter((name) => name !== "root") };
   const smaller = types.slice(0, types.indexOf(failureDomain));
   if (within !== undefined && !smaller.includes(within.type))
     return { type: "subTypeMissing", failureDomain, subType: within.type, known: smaller };
   // OSDs create their roots and classes, but not types
   if (!hasRoot(crush, root)) return { type: "rootMissing", root, isComing: isForming };
   const deviceClass = [places.firstClass, places.deviceClass].find(
-    (each) => each !== undefined && countDomains(crush, { root, deviceClass: each, failureDomain: "osd" }) === 0,
+    (each) =>
+      each !== undefined &&
+      countDomains(crush, { root, deviceClass: each, failureDomain: "osd" }) === 0,
   );
   if (deviceClass !== undefined) {
-    const known = [...new Set(crush.devices.flatMap((device) => (device.class === undefined ? [] : [device.class])))].sort();
+    const known = [
+      ...new Set(
+        crush.devices.flatMap((device) => (device.class === undefined ? [] : [device.class])),
+      ),
+    ].sort();
     return { type: "classMissing", root, deviceClass, known, isComing: isForming };
   }
   return undefined;
@@ -89,12 +133,23 @@ export function ruleFor(
   places: Places,
 ): { readonly actions: readonly PoolAction[]; readonly rule: string } | undefined {
   const { deviceClass, ...rest } = places;
-  const asked = (name: string): ReplicatedRule => ({ name, ...rest, ...(deviceClass === undefined ? {} : { deviceClass }) });
+  const asked = (name: string): ReplicatedRule => ({
+    name,
+    ...rest,
+    ...(deviceClass === undefined ? {} : { deviceClass }),
+  });
   for (const name of [pool, otherRuleName(pool, places)]) {
     const [found] = rulesNamed(crush.rules, name);
-    if (found === undefined) return { actions: [{ type: "createRule", rule: asked(name) }], rule: name };
-    const isKnownForm = places.within !== undefined || places.firstClass !== undefined || isPlain(found);
-    if (found.type === 1 && isKnownForm && samePlaces(placesOf(found) ?? hybridPlacesOf(found), places)) return { actions: [], rule: name };
+    if (found === undefined)
+      return { actions: [{ type: "createRule", rule: asked(name) }], rule: name };
+    const isKnownForm =
+      places.within !== undefined || places.firstClass !== undefined || isPlain(found);
+    if (
+      found.type === 1 &&
+      isKnownForm &&
+      samePlaces(placesOf(found) ?? hybridPlacesOf(found), places)
+    )
+      return { actions: [], rule: name };
     // left behind by a deleted pool
     if (!isUsed(pools, found.rule_id))
       return {
@@ -109,7 +164,11 @@ export function ruleFor(
 }
 
 /** Names of earlier rules of the pool that no pool uses any more, except the rule with the ID `keep`. */
-export function leftRules({ crush, pools }: Pick<PoolView, "crush" | "pools">, pool: string, keep?: number): string[] {
+export function leftRules(
+  { crush, pools }: Pick<PoolView, "crush" | "pools">,
+  pool: string,
+  keep?: number,
+): string[] {
   return unusedRules(pools)(crush.rules)
     .filter((rule) => {
       const { rule_name: name, rule_id: id } = rule;
@@ -127,12 +186,20 @@ const unusedRules = onceFor((pools: readonly PoolDetail[]) =>
 /** Whether a rule has one of the names that the operator gives to the rules of this pool. */
 export function isOwnRule(rule: CrushRule, pool: string): boolean {
   const places = placesOf(rule) ?? hybridPlacesOf(rule);
-  return rule.rule_name === pool || (places !== undefined && rule.rule_name === otherRuleName(pool, places));
+  return (
+    rule.rule_name === pool ||
+    (places !== undefined && rule.rule_name === otherRuleName(pool, places))
+  );
 }
 
 /** The name of a pool's second rule; for a plain rule, it is equal to Rook's. */
-function otherRuleName(pool: string, { failureDomain, deviceClass, firstClass, within }: Places): string {
-  return [pool, failureDomain, within?.copies, within?.type, firstClass, deviceClass].filter((part) => part !== undefined).join("_");
+function otherRuleName(
+  pool: string,
+  { failureDomain, deviceClass, firstClass, within }: Places,
+): string {
+  return [pool, failureDomain, within?.copies, within?.type, firstClass, deviceClass]
+    .filter((part) => part !== undefined)
+    .join("_");
 }
 
 /** The rule that Ceph creates with the first OSD map, for pools without a rule. */

@@ -9,7 +9,11 @@ import type { PoolReason } from "./reasons.ts";
 type Outcome = StepOutcome<PoolReason>;
 
 /** The outcome for a pool that does not serve as it should. `remarks`: accepted differences from its spec, which may be the cause. */
-export function outcomeOfTrouble(pool: string, trouble: PoolTrouble, remarks: readonly string[] = []): Outcome {
+export function outcomeOfTrouble(
+  pool: string,
+  trouble: PoolTrouble,
+  remarks: readonly string[] = [],
+): Outcome {
   if (trouble.type === "pgsUnknown") return pgsUnknown();
   const message = sayTrouble(pool, trouble, remarks);
   switch (trouble.type) {
@@ -35,7 +39,10 @@ export function outcomeOfTrouble(pool: string, trouble: PoolTrouble, remarks: re
 }
 
 /** The outcome for a pool that the operator cannot create or change: `waiting` if new OSDs may remove the obstacle, else `blocked`. */
-export function outcomeOfObstacle(pool: string, obstacle: CreationObstacle | SettingsObstacle): Outcome {
+export function outcomeOfObstacle(
+  pool: string,
+  obstacle: CreationObstacle | SettingsObstacle,
+): Outcome {
   const message = sayObstacle(pool, obstacle);
   switch (obstacle.type) {
     case "typeMissing":
@@ -44,7 +51,11 @@ export function outcomeOfObstacle(pool: string, obstacle: CreationObstacle | Set
     case "rootMissing":
       return (obstacle.isComing ? waiting : blocked)("CrushRootMissing", message, recheck.slowWork);
     case "classMissing":
-      return (obstacle.isComing ? waiting : blocked)("DeviceClassMissing", message, recheck.slowWork);
+      return (obstacle.isComing ? waiting : blocked)(
+        "DeviceClassMissing",
+        message,
+        recheck.slowWork,
+      );
     case "ruleTaken":
     case "profileTaken":
       return blocked("CrushRuleTaken", message, recheck.refusal);

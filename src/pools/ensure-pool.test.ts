@@ -14,12 +14,21 @@ describe("a replicated pool", () => {
   });
 
   test("is created with a rule with its name, and is done once its placement groups exist", async () => {
-    expect((await ensure(replicated(3))).outcome).toMatchObject({ state: "waiting", reason: "CreatingPool" });
+    expect((await ensure(replicated(3))).outcome).toMatchObject({
+      state: "waiting",
+      reason: "CreatingPool",
+    });
     await scene.running().clock.advance(2000);
 
     const found = await ensure(replicated(3));
     expect(found).toMatchObject({ outcome: { state: "done" }, failureDomain: "host", remarks: [] });
-    expect(found.pool).toMatchObject({ pool_id: 2, type: 1, size: 3, min_size: 2, application_metadata: { rbd: {} } });
+    expect(found.pool).toMatchObject({
+      pool_id: 2,
+      type: 1,
+      size: 3,
+      min_size: 2,
+      application_metadata: { rbd: {} },
+    });
     expect(await ruleOf()).toEqual(["a", "default", "host"]);
     expect(changes()).toEqual([
       "osd crush rule create-replicated a default host",
@@ -30,7 +39,14 @@ describe("a replicated pool", () => {
 
   test("is not changed by another pass", async () => {
     const spec = replicated(2, {
-      parameters: { compression_mode: "aggressive", pg_autoscale_mode: "off", pg_num: "8", bulk: "true", min_size: "1", pg_num_min: "4" },
+      parameters: {
+        compression_mode: "aggressive",
+        pg_autoscale_mode: "off",
+        pg_num: "8",
+        bulk: "true",
+        min_size: "1",
+        pg_num_min: "4",
+      },
       quotas: { maxSize: "1Gi", maxObjects: 1000 },
       failureDomain: "osd",
       deviceClass: "hdd",
@@ -60,15 +76,28 @@ describe("a replicated pool", () => {
   });
 
   test("has the rule of the parameter crush_rule, regardless of the placement in its spec", async () => {
-    await scene.running().ceph.command({ prefix: "osd crush rule create-replicated", name: "mine", root: "default", type: "osd" });
-    const spec = replicated(3, { parameters: { crush_rule: "mine" }, failureDomain: "host", enableCrushUpdates: true });
+    await scene.running().ceph.command({
+      prefix: "osd crush rule create-replicated",
+      name: "mine",
+      root: "default",
+      type: "osd",
+    });
+    const spec = replicated(3, {
+      parameters: { crush_rule: "mine" },
+      failureDomain: "host",
+      enableCrushUpdates: true,
+    });
     expect((await settle(spec)).outcome).toEqual({ state: "done" });
     expect(await ruleOf()).toEqual(["mine", "default", "osd"]);
     changes();
 
-    expect((await ensure(spec)).remarks).toEqual(["pool a still has failureDomain osd: parameters.crush_rule: mine takes precedence"]);
+    expect((await ensure(spec)).remarks).toEqual([
+      "pool a still has failureDomain osd: parameters.crush_rule: mine takes precedence",
+    ]);
     expect(changes()).toEqual([]);
-    expect((await settle(replicated(3, { parameters: { crush_rule: "none-such" } }))).outcome).toMatchObject({
+    expect(
+      (await settle(replicated(3, { parameters: { crush_rule: "none-such" } }))).outcome,
+    ).toMatchObject({
       reason: "ParametersRefused",
       message: expect.stringContaining("spec.parameters.crush_rule: crush_rule = none-such: "),
     });
@@ -76,10 +105,18 @@ describe("a replicated pool", () => {
 
   test("gets its parameters, its quotas and its application", async () => {
     const spec = replicated(2, {
-      parameters: { compression_mode: "force", pg_autoscale_mode: "warn", pg_num: "16", nodelete: "1" },
+      parameters: {
+        compression_mode: "force",
+        pg_autoscale_mode: "warn",
+        pg_num: "16",
+        nodelete: "1",
+      },
       quotas: { maxBytes: 5, maxSize: "10Gi", maxObjects: 7 },
     });
-    await settle({ ...spec, replicated: { size: 2, targetSizeRatio: 0.5 } }, { application: "mine" });
+    await settle(
+      { ...spec, replicated: { size: 2, targetSizeRatio: 0.5 } },
+      { application: "mine" },
+    );
 
     expect(await pool()).toMatchObject({
       quota_max_bytes: 10 * 2 ** 30,
@@ -100,19 +137,28 @@ describe("a replicated pool", () => {
     expect(await pool()).toMatchObject({ fast_read: true });
     changes();
 
-    expect((await ensure(coded)).remarks).toEqual([expect.stringContaining("parameters.fast_read true (false clears it)")]);
+    expect((await ensure(coded)).remarks).toEqual([
+      expect.stringContaining("parameters.fast_read true (false clears it)"),
+    ]);
     expect(changes()).toEqual([]);
   });
 
-  test.each([{}, { min_size: "2" }])("keeps the min_size that Ceph has lowered while a site is away: %j", async (parameters) => {
-    await settle(replicated(3, { parameters }));
-    const { pools = [] } = scene.running().fake.state() ?? {};
-    const degraded = { min_size: 1, peering_crush_bucket_count: 1, peering_crush_bucket_target: 2 };
-    for (const [index, each] of pools.entries()) pools[index] = { ...each, ...degraded };
-    changes();
+  test.each([{}, { min_size: "2" }])(
+    "keeps the min_size that Ceph has lowered while a site is away: %j",
+    async (parameters) => {
+      await settle(replicated(3, { parameters }));
+      const { pools = [] } = scene.running().fake.state() ?? {};
+      const degraded = {
+        min_size: 1,
+        peering_crush_bucket_count: 1,
+        peering_crush_bucket_target: 2,
+      };
+      for (const [index, each] of pools.entries()) pools[index] = { ...each, ...degraded };
+      changes();
 
-    expect([(await ensure(replicated(3, { parameters }))).remarks, changes()]).toEqual([[], []]);
-  });
+      expect([(await ensure(replicated(3, { parameters }))).remarks, changes()]).toEqual([[], []]);
+    },
+  );
 
   test("changes its size, and keeps the min_size of its spec", async () => {
     await settle(replicated(3, { parameters: { min_size: "1" } }));
@@ -128,19 +174,29 @@ describe("a replicated pool", () => {
     const again = await settle(replicated(3, { parameters: { pg_num: "32" } }));
 
     expect([(await pool())?.pg_num, found.outcome.state, found.remarks]).toEqual([64, "done", []]);
-    expect(again.remarks).toEqual(["the autoscaler manages parameter pg_num: use pg_num_min instead, or set pg_autoscale_mode to off"]);
+    expect(again.remarks).toEqual([
+      "the autoscaler manages parameter pg_num: use pg_num_min instead, or set pg_autoscale_mode to off",
+    ]);
   });
 
   test("reports a setting that Ceph rejects, and applies the others", async () => {
     const found = await settle(replicated(3, { parameters: { no_such: "1", bulk: "true" } }));
 
     expect(found.outcome).toMatchObject({ state: "blocked", reason: "ParametersRefused" });
-    expect(found.outcome).toHaveProperty("message", expect.stringContaining("spec.parameters.no_such: no_such = 1"));
+    expect(found.outcome).toHaveProperty(
+      "message",
+      expect.stringContaining("spec.parameters.no_such: no_such = 1"),
+    );
     expect(await poolSettings(scene.running().ceph, "a")).toMatchObject({ bulk: true });
   });
 
   test("reuses the rule of a deleted pool with its name if it matches, and replaces it otherwise", async () => {
-    await scene.running().ceph.command({ prefix: "osd crush rule create-replicated", name: "a", root: "default", type: "osd" });
+    await scene.running().ceph.command({
+      prefix: "osd crush rule create-replicated",
+      name: "a",
+      root: "default",
+      type: "osd",
+    });
     await settle(replicated(3));
     expect(await ruleOf()).toEqual(["a", "default", "host"]);
   });
@@ -149,14 +205,19 @@ describe("a replicated pool", () => {
     await settle(replicated(3));
     changes();
 
-    expect((await ensure(coded)).outcome).toMatchObject({ state: "blocked", reason: "PoolTypeConflict" });
+    expect((await ensure(coded)).outcome).toMatchObject({
+      state: "blocked",
+      reason: "PoolTypeConflict",
+    });
     expect(changes()).toEqual([]);
   });
 
   test("is removed with its rule, but not with what other pools use", async () => {
     await settle(replicated(3));
     await settle(replicated(3), { name: "b" });
-    await scene.running().ceph.command({ prefix: "osd pool set", pool: "b", var: "crush_rule", val: "a" });
+    await scene
+      .running()
+      .ceph.command({ prefix: "osd pool set", pool: "b", var: "crush_rule", val: "a" });
 
     expect(await removePool(permitted(scene.running().ceph), "a")).toEqual({ state: "done" });
     expect([await pool("a"), await rules()]).toEqual([undefined, ["replicated_rule", "a", "b"]]);
@@ -175,9 +236,17 @@ describe("a replicated pool", () => {
 
   test("is not removed while the mons do not allow it", async () => {
     await settle(replicated(3));
-    await scene.running().ceph.command({ prefix: "config set", who: "global", name: "mon_allow_pool_delete", value: "false" });
+    await scene.running().ceph.command({
+      prefix: "config set",
+      who: "global",
+      name: "mon_allow_pool_delete",
+      value: "false",
+    });
 
-    expect(await removePool(permitted(scene.running().ceph), "a")).toMatchObject({ state: "blocked", reason: "PoolDeletionRefused" });
+    expect(await removePool(permitted(scene.running().ceph), "a")).toMatchObject({
+      state: "blocked",
+      reason: "PoolDeletionRefused",
+    });
     expect(await pool()).toBeDefined();
   });
 
@@ -187,6 +256,9 @@ describe("a replicated pool", () => {
     expect((await ensure(replicated(3))).outcome).toEqual({ state: "done" });
 
     scene.running().setUp(1, false);
-    expect((await ensure(replicated(3))).outcome).toMatchObject({ state: "waiting", reason: "PlacementGroupsInactive" });
+    expect((await ensure(replicated(3))).outcome).toMatchObject({
+      state: "waiting",
+      reason: "PlacementGroupsInactive",
+    });
   });
 });

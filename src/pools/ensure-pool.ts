@@ -1,5 +1,11 @@
 import { type Stretch, stretchRule, stretchSize } from "../api/ceph-cluster/stretch.ts";
-import { copiesPerDomainOf, isErasureCoded, type PoolSpec, sizeOf, type WantedPool } from "../api/shared/pool-spec.ts";
+import {
+  copiesPerDomainOf,
+  isErasureCoded,
+  type PoolSpec,
+  sizeOf,
+  type WantedPool,
+} from "../api/shared/pool-spec.ts";
 import type { Ceph } from "../ceph/ceph.ts";
 import { isCephError } from "../ceph/ceph-error.ts";
 import type { CephStatus } from "../ceph/commands/cluster.ts";
@@ -56,30 +62,42 @@ const absent = { pool: undefined, serves: false, failureDomain: undefined, remar
  * Idempotent, and writes only differences. `done` means that the pool exists, matches its spec and serves clients. Throws Ceph's errors,
  * except for rejected settings, which it reports. A caller with many pools passes the `maps` that it has just read.
  */
-export async function ensurePool(pass: PoolPass, asked: WantedPool, maps?: PoolMaps): Promise<PoolFindings> {
+export async function ensurePool(
+  pass: PoolPass,
+  asked: WantedPool,
+  maps?: PoolMaps,
+): Promise<PoolFindings> {
   const { ceph, stretch } = pass;
   const isStretchable = !isErasureCoded(asked.spec) && sizeOf(asked.spec) === stretchSize;
   const wanted = stretch !== undefined && isStretchable ? stretched(asked, stretch) : asked;
   let view = await lookAtPool(ceph, wanted, maps);
-  if (stretch !== undefined && !(isStretchable && view.crush.rules.some(({ rule_name }) => rule_name === stretchRule))) {
-    const outcome = outcomeOfTrouble(wanted.name, { type: isStretchable ? "noStretchRule" : "notStretchable" });
+  if (
+    stretch !== undefined &&
+    !(isStretchable && view.crush.rules.some(({ rule_name }) => rule_name === stretchRule))
+  ) {
+    const outcome = outcomeOfTrouble(wanted.name, {
+      type: isStretchable ? "noStretchRule" : "notStretchable",
+    });
     return { ...absent, outcome, pool: view.pool, serves: view.pool !== undefined };
   }
   if (view.pool === undefined) {
     const creation = planCreation(view, wanted, pass.isForming);
-    if (creation.state === "obstacle") return { outcome: outcomeOfObstacle(wanted.name, creation.obstacle), ...absent };
+    if (creation.state === "obstacle")
+      return { outcome: outcomeOfObstacle(wanted.name, creation.obstacle), ...absent };
     for (const action of creation.actions) await perform(ceph, wanted.name, action);
     view = await lookAtPool(ceph, wanted);
   }
   const before = view.pool;
-  if (before === undefined) return { outcome: outcomeOfTrouble(wanted.name, { type: "notListed" }), ...absent };
+  if (before === undefined)
+    return { outcome: outcomeOfTrouble(wanted.name, { type: "notListed" }), ...absent };
   const plan = planSettings(view, before, wanted);
   const rejected = await performAll(pass, before, plan.actions);
   // the findings describe the state after the changes
   if (plan.actions.length > 0) view = await lookAtPool(ceph, wanted);
   const pool = view.pool ?? before;
   // the new rule may allow the size
-  if (plan.obstacle?.type === "sizeUnsafe" && pool.crush_rule !== before.crush_rule) return ensurePool(pass, wanted);
+  if (plan.obstacle?.type === "sizeUnsafe" && pool.crush_rule !== before.crush_rule)
+    return ensurePool(pass, wanted);
   const rule = ruleOf(view.crush, pool);
   const obstacle = plan.obstacle && outcomeOfObstacle(wanted.name, plan.obstacle);
   const remarks = [
@@ -87,14 +105,20 @@ export async function ensurePool(pass: PoolPass, asked: WantedPool, maps?: PoolM
     // the operator does not change a pool of another service
     ...(plan.obstacle === undefined ? sayLeftovers(wanted.name, leftoversOf(pool, wanted)) : []),
   ];
-  const lacking = isCountable(rule) ? shortage(pass, view, pool, wanted) : await unplaced(pass, pool, rule);
-  const explained = (trouble: PoolTrouble | undefined) => trouble && outcomeOfTrouble(wanted.name, trouble, remarks);
+  const lacking = isCountable(rule)
+    ? shortage(pass, view, pool, wanted)
+    : await unplaced(pass, pool, rule);
+  const explained = (trouble: PoolTrouble | undefined) =>
+    trouble && outcomeOfTrouble(wanted.name, trouble, remarks);
   const idle = await service(pass, pool);
   const outcomes = [explained(rejected), obstacle, explained(lacking), explained(idle)];
   return {
     outcome: outcomes.find((outcome) => outcome !== undefined) ?? done,
     pool,
-    serves: !stopsClients(idle) && plan.obstacle?.type !== "poolOfAnother" && (lacking?.type !== "tooFewDomains" || lacking.canWrite),
+    serves:
+      !stopsClients(idle) &&
+      plan.obstacle?.type !== "poolOfAnother" &&
+      (lacking?.type !== "tooFewDomains" || lacking.canWrite),
     failureDomain: rule && failureDomainOf(rule),
     remarks,
   };
@@ -106,7 +130,8 @@ export async function isServing(pass: PoolPass, pool: PoolDetail): Promise<boole
 }
 
 /** Clients need no mgr. */
-const stopsClients = (trouble: PoolTrouble | undefined) => trouble !== undefined && trouble.type !== "pgsUnknown";
+const stopsClients = (trouble: PoolTrouble | undefined) =>
+  trouble !== undefined && trouble.type !== "pgsUnknown";
 
 /** The spec for a new pool with as many copies as this replicated one, in the same type of failure domain. */
 export async function specOfCopies(ceph: Ceph, pool: PoolDetail): Promise<PoolSpec> {
@@ -116,23 +141,33 @@ export async function specOfCopies(ceph: Ceph, pool: PoolDetail): Promise<PoolSp
 }
 
 /** Performs all actions, and reports those that Ceph rejected. */
-async function performAll(pass: PoolPass, pool: PoolDetail, actions: readonly PoolAction[]): Promise<PoolTrouble | undefined> {
+async function performAll(
+  pass: PoolPass,
+  pool: PoolDetail,
+  actions: readonly PoolAction[],
+): Promise<PoolTrouble | undefined> {
   const rejected: RejectedAction[] = [];
   for (const action of actions)
     try {
-      const isShrinking = action.type === "set" && action.name === "size" && Number(action.value) < pool.size;
+      const isShrinking =
+        action.type === "set" && action.name === "size" && Number(action.value) < pool.size;
       const client = isShrinking ? await askToShrink(pass, pool, action.value) : pass.ceph;
       if ("command" in client) await perform(client, pool.pool_name, action);
       else rejected.push({ action, error: client.message });
     } catch (error) {
-      if (!isCephError(error, "EINVAL", "EPERM", "ENOTSUP", "EOPNOTSUPP", "ERANGE", "ENOENT")) throw error;
+      if (!isCephError(error, "EINVAL", "EPERM", "ENOTSUP", "EOPNOTSUPP", "ERANGE", "ENOENT"))
+        throw error;
       rejected.push({ action, error: error.message });
     }
   return rejected.length === 0 ? undefined : { type: "settingsRejected", rejected };
 }
 
 /** Asks the gate whether a pool may lose copies. `planSettings` plans that only for a pool of the object, and if its rule still spreads them. */
-function askToShrink(pass: PoolPass, { pool_name, size }: PoolDetail, wanted: string): Promise<Permission | Refusal> {
+function askToShrink(
+  pass: PoolPass,
+  { pool_name, size }: PoolDetail,
+  wanted: string,
+): Promise<Permission | Refusal> {
   return gate(pass, {
     what: `reduce pool ${pool_name} from ${size} to ${wanted} copies`,
     request: { yes: "its spec asks for that" },
@@ -147,11 +182,19 @@ function isCountable(rule: CrushRule | undefined): boolean {
 }
 
 /** PGs for which a rule finds too few OSDs although all OSDs with data are up. */
-async function unplaced(pass: PoolPass, pool: PoolDetail, rule: CrushRule | undefined): Promise<PoolTrouble | undefined> {
+async function unplaced(
+  pass: PoolPass,
+  pool: PoolDetail,
+  rule: CrushRule | undefined,
+): Promise<PoolTrouble | undefined> {
   const { osdmap, pgmap, mgrmap } = pass.status;
-  const hasUndersized = pgmap.pgs_by_state.some(({ state_name }) => state_name.includes("undersized"));
+  const hasUndersized = pgmap.pgs_by_state.some(({ state_name }) =>
+    state_name.includes("undersized"),
+  );
   if (!hasUndersized || osdmap.num_up_osds < osdmap.num_in_osds) return undefined;
-  const undersized = mgrmap.available ? await orUndefined(undersizedPgs(pass.ceph, inactiveSeconds)) : undefined;
+  const undersized = mgrmap.available
+    ? await orUndefined(undersizedPgs(pass.ceph, inactiveSeconds))
+    : undefined;
   if (undersized === undefined) return { type: "pgsUnknown" };
   // a PG is also undersized while Ceph fills an OSD that the rule has found
   const lacksOsds = ({ up = [] }: StuckPg) => up.filter((osd) => osd !== noOsd).length < pool.size;
@@ -160,17 +203,28 @@ async function unplaced(pass: PoolPass, pool: PoolDetail, rule: CrushRule | unde
 }
 
 /** Those of the PGs that belong to the pool; undefined if none does. */
-function stuckPgsOf({ pool_id, pool, pg_num }: PoolDetail, pgs: readonly StuckPg[]): PoolPgs | undefined {
+function stuckPgsOf(
+  { pool_id, pool, pg_num }: PoolDetail,
+  pgs: readonly StuckPg[],
+): PoolPgs | undefined {
   const own = pgs.filter(({ pgid }) => pgid.startsWith(`${pool_id ?? pool ?? ""}.`));
   const [first] = own;
   return first && { count: own.length, total: pg_num, first };
 }
 
 /** Reports too few failure domains for the copies or chunks. Domains with down OSDs count, since they come back. */
-function shortage(pass: PoolPass, view: PoolView, pool: PoolDetail, wanted: WantedPool): PoolTrouble | undefined {
+function shortage(
+  pass: PoolPass,
+  view: PoolView,
+  pool: PoolDetail,
+  wanted: WantedPool,
+): PoolTrouble | undefined {
   const rule = ruleOf(view.crush, pool);
   const places = (rule && placesOf(rule)) ?? wantedPlaces(wanted);
-  const needs = neededDomains(wanted.spec, rule !== undefined && isPlain(rule) ? 1 : places.within?.copies);
+  const needs = neededDomains(
+    wanted.spec,
+    rule !== undefined && isPlain(rule) ? 1 : places.within?.copies,
+  );
   const has = countDomains(view.crush, places, needs.osdsEach);
   if (has >= needs.domains) return undefined;
   return {

@@ -14,7 +14,10 @@ describe("an erasure coded pool", () => {
   });
 
   test("is created with its own profile and rule, and supports overwrites", async () => {
-    const { outcome } = await settle({ erasureCoded: { ...coded.erasureCoded, algorithm: "jerasure" }, deviceClass: "hdd" } as PoolSpec);
+    const { outcome } = await settle({
+      erasureCoded: { ...coded.erasureCoded, algorithm: "jerasure" },
+      deviceClass: "hdd",
+    } as PoolSpec);
 
     expect(outcome).toEqual({ state: "done" });
     expect(await pool()).toMatchObject({
@@ -42,7 +45,11 @@ describe("an erasure coded pool", () => {
   });
 
   test("corrects an unused profile with its name", async () => {
-    await scene.running().ceph.command({ prefix: "osd erasure-code-profile set", name: "a_ecprofile", profile: ["k=4", "m=2"] });
+    await scene.running().ceph.command({
+      prefix: "osd erasure-code-profile set",
+      name: "a_ecprofile",
+      profile: ["k=4", "m=2"],
+    });
 
     expect((await settle(coded)).outcome).toEqual({ state: "done" });
     expect(await pool()).toMatchObject({ size: 3 });
@@ -52,12 +59,18 @@ describe("an erasure coded pool", () => {
     await settle(coded);
     changes();
 
-    expect((await ensure({ erasureCoded: { dataChunks: 2, codingChunks: 2 } })).outcome).toMatchObject({
+    expect(
+      (await ensure({ erasureCoded: { dataChunks: 2, codingChunks: 2 } })).outcome,
+    ).toMatchObject({
       state: "blocked",
       reason: "PoolTypeConflict",
-      message: expect.stringContaining("has 2 data and 1 coding chunks, but the spec asks for 2 and 2"),
+      message: expect.stringContaining(
+        "has 2 data and 1 coding chunks, but the spec asks for 2 and 2",
+      ),
     });
-    expect((await ensure({ ...coded, failureDomain: "osd", enableCrushUpdates: true })).remarks).toEqual([
+    expect(
+      (await ensure({ ...coded, failureDomain: "osd", enableCrushUpdates: true })).remarks,
+    ).toEqual([
       "pool a still has failureDomain host: the placement of an erasure coded pool cannot change after its creation",
     ]);
     expect(changes()).toEqual([]);
@@ -67,10 +80,10 @@ describe("an erasure coded pool", () => {
     await settle(coded);
 
     await removePool(permitted(scene.running().ceph), "a");
-    expect([await pool(), await rules(), await erasureCodeProfile(scene.running().ceph, "a_ecprofile")]).toEqual([
-      undefined,
-      ["replicated_rule"],
-      undefined,
-    ]);
+    expect([
+      await pool(),
+      await rules(),
+      await erasureCodeProfile(scene.running().ceph, "a_ecprofile"),
+    ]).toEqual([undefined, ["replicated_rule"], undefined]);
   });
 });

@@ -7,7 +7,9 @@ type Trouble = Parameters<typeof outcomeOfTrouble>[1];
 type Remark = Parameters<typeof sayRemark>[1];
 
 const lacks = { root: "default", deviceClass: "nvme", isComing: false } as const;
-const conflict = (conflict: Extract<Obstacle, { type: "poolTypeConflict" }>["conflict"]): Obstacle => ({
+const conflict = (
+  conflict: Extract<Obstacle, { type: "poolTypeConflict" }>["conflict"],
+): Obstacle => ({
   type: "poolTypeConflict",
   conflict,
 });
@@ -86,7 +88,11 @@ describe("an obstacle", () => {
     ],
     [
       "a pool with other chunks",
-      conflict({ type: "otherChunks", has: { data: "2", coding: undefined }, asked: { data: 4, coding: 2 } }),
+      conflict({
+        type: "otherChunks",
+        has: { data: "2", coding: undefined },
+        asked: { data: 4, coding: 2 },
+      }),
       "PoolTypeConflict",
       30_000,
       "Pool a has 2 data and ? coding chunks, but the spec asks for 4 and 2; revert the spec, or create a new pool and move the data",
@@ -99,14 +105,22 @@ describe("an obstacle", () => {
       "Pool a uses erasure code plugin isa, but the spec asks for jerasure; revert the spec, or create a new pool and move the data",
     ],
   ])("%s is reported with a remedy", (_what, obstacle, reason, recheckAfterMs, message) => {
-    expect(outcomeOfObstacle("a", obstacle)).toEqual({ state: "blocked", reason, message, recheckAfterMs });
+    expect(outcomeOfObstacle("a", obstacle)).toEqual({
+      state: "blocked",
+      reason,
+      message,
+      recheckAfterMs,
+    });
   });
 
   test.each<[string, Obstacle]>([
     ["a root", { type: "rootMissing", root: "other", isComing: true }],
     ["a class", { type: "classMissing", ...lacks, known: [], isComing: true }],
   ])("the operator waits for %s that new OSDs may add", (_what, obstacle) => {
-    expect(outcomeOfObstacle("a", obstacle)).toMatchObject({ state: "waiting", recheckAfterMs: 5000 });
+    expect(outcomeOfObstacle("a", obstacle)).toMatchObject({
+      state: "waiting",
+      recheckAfterMs: 5000,
+    });
   });
 });
 
@@ -117,8 +131,14 @@ describe("a trouble", () => {
       {
         type: "settingsRejected",
         rejected: [
-          { action: { type: "set", name: "pg_num", value: "3", field: "parameters" }, error: "ceph osd pool set: no (EINVAL)" },
-          { action: { type: "application", app: "rbd" }, error: "ceph osd pool application enable: no (EPERM)" },
+          {
+            action: { type: "set", name: "pg_num", value: "3", field: "parameters" },
+            error: "ceph osd pool set: no (EINVAL)",
+          },
+          {
+            action: { type: "application", app: "rbd" },
+            error: "ceph osd pool application enable: no (EPERM)",
+          },
         ],
       },
       {
@@ -131,7 +151,12 @@ describe("a trouble", () => {
     ],
     [
       "PGs that Ceph has not created yet",
-      { type: "pgsMissing", total: 32, createTime: "2026-11-23T22:52:57.850453+0000", recheckAfterMs: 700 },
+      {
+        type: "pgsMissing",
+        total: 32,
+        createTime: "2026-11-23T22:52:57.850453+0000",
+        recheckAfterMs: 700,
+      },
       {
         state: "waiting",
         reason: "CreatingPool",
@@ -162,8 +187,16 @@ describe("a remark", () => {
       kept({ type: "erasureCoded" }),
       `${has}the placement of an erasure coded pool cannot change after its creation`,
     ],
-    ["a parameter names the rule", kept({ type: "ruleNamed", rule: "mine" }), `${has}parameters.crush_rule: mine takes precedence`],
-    ["the user has not asked for a move", kept({ type: "updatesOff" }), `${has}to move it with all its data, set enableCrushUpdates: true`],
+    [
+      "a parameter names the rule",
+      kept({ type: "ruleNamed", rule: "mine" }),
+      `${has}parameters.crush_rule: mine takes precedence`,
+    ],
+    [
+      "the user has not asked for a move",
+      kept({ type: "updatesOff" }),
+      `${has}to move it with all its data, set enableCrushUpdates: true`,
+    ],
     [
       "the autoscaler decides",
       { type: "leftToAutoscaler", parameter: "pg_num" },
@@ -175,8 +208,12 @@ describe("a remark", () => {
 });
 
 test("a remedy quotes users' text for a shell", () => {
-  expect(sayLeftovers("my pool", [{ type: "application", application: "$(touch marker)" }])).toEqual([
-    expect.stringContaining("run ceph osd pool application disable 'my pool' '$(touch marker)' --yes-i-really-mean-it"),
+  expect(
+    sayLeftovers("my pool", [{ type: "application", application: "$(touch marker)" }]),
+  ).toEqual([
+    expect.stringContaining(
+      "run ceph osd pool application disable 'my pool' '$(touch marker)' --yes-i-really-mean-it",
+    ),
   ]);
 });
 
@@ -188,7 +225,13 @@ test("no remedy takes a pool from one of Ceph's services", () => {
 
 test("a blank in a value shows", () => {
   expect(
-    outcomeOfObstacle("p", { type: "classMissing", root: "default", deviceClass: "ssd ", known: ["ssd"], isComing: false }),
+    outcomeOfObstacle("p", {
+      type: "classMissing",
+      root: "default",
+      deviceClass: "ssd ",
+      known: ["ssd"],
+      isComing: false,
+    }),
   ).toMatchObject({
     message: expect.stringContaining('device class "ssd " (available: ssd)'),
   });

@@ -7,7 +7,11 @@ import type { PoolConflict, SettingsObstacle, SettingsRemark } from "./plan-sett
 import type { PoolPgs, PoolTrouble, RejectedAction } from "./pool-trouble.ts";
 
 /** Explains what is wrong with this pool. `remarks`: accepted differences from its spec, which may be the cause of too few domains. */
-export function sayTrouble(pool: string, trouble: Exclude<PoolTrouble, { type: "pgsUnknown" }>, remarks: readonly string[] = []): string {
+export function sayTrouble(
+  pool: string,
+  trouble: Exclude<PoolTrouble, { type: "pgsUnknown" }>,
+  remarks: readonly string[] = [],
+): string {
   switch (trouble.type) {
     case "notListed":
       return `Creating pool ${pool}`;
@@ -22,8 +26,13 @@ export function sayTrouble(pool: string, trouble: Exclude<PoolTrouble, { type: "
     case "tooFewDomains": {
       const { has, canWrite } = trouble;
       const effect = canWrite ? "less redundancy than requested" : "clients cannot write";
-      const advice = "add some, reduce the number of copies or chunks, or choose a smaller failureDomain";
-      return [`${sayNeeds(pool, trouble)}, but there ${has === 1 ? "is" : "are"} ${has}: ${effect}`, advice, ...remarks].join("; ");
+      const advice =
+        "add some, reduce the number of copies or chunks, or choose a smaller failureDomain";
+      return [
+        `${sayNeeds(pool, trouble)}, but there ${has === 1 ? "is" : "are"} ${has}: ${effect}`,
+        advice,
+        ...remarks,
+      ].join("; ");
     }
     case "pgsMissing":
       return `Creating pool ${pool}: not all placement groups (${trouble.total}) exist yet (since ${trouble.createTime.slice(0, 19)}Z); if this persists, check ceph osd tree for down OSDs`;
@@ -75,12 +84,18 @@ export function sayRemark(pool: string, remark: SettingsRemark): string {
 export function sayLeftovers(pool: string, leftovers: readonly PoolLeftover[]): string[] {
   const settings = leftovers.flatMap((left) => (left.type === "setting" ? [left] : []));
   const apps = leftovers.flatMap((left) => (left.type === "application" ? [left.application] : []));
-  const list = settings.map(({ field, is, clearedBy }) => `${field} ${is} (${clearedBy} clears it)`).join(", ");
+  const list = settings
+    .map(({ field, is, clearedBy }) => `${field} ${is} (${clearedBy} clears it)`)
+    .join(", ");
   return [
     ...(settings.length === 0
       ? []
-      : [`pool ${pool} has settings in Ceph that are not in its spec: ${list}; add those that you want to keep to the spec`]),
-    ...apps.map((app) => `pool ${pool} also has application ${visible(app)}${sayHowToDisable(pool, app)}`),
+      : [
+          `pool ${pool} has settings in Ceph that are not in its spec: ${list}; add those that you want to keep to the spec`,
+        ]),
+    ...apps.map(
+      (app) => `pool ${pool} also has application ${visible(app)}${sayHowToDisable(pool, app)}`,
+    ),
   ];
 }
 
@@ -96,19 +111,26 @@ export function sayRemovalRefused(pool: string, words: string): string {
 }
 
 function sayRejected({ action, error }: RejectedAction): string {
-  return action.type === "set" ? `spec.${action.field}: ${visible(action.name)} = ${visible(action.value)}: ${error}` : error;
+  return action.type === "set"
+    ? `spec.${action.field}: ${visible(action.name)} = ${visible(action.value)}: ${error}`
+    : error;
 }
 
 function sayPgs({ count, total, first }: PoolPgs, state: string): string {
   return `${count} of ${total} placement groups${state}, such as ${first.pgid} (${first.state})`;
 }
 
-function sayNeeds(pool: string, { places, needs }: Extract<PoolTrouble, { type: "tooFewDomains" }>): string {
+function sayNeeds(
+  pool: string,
+  { places, needs }: Extract<PoolTrouble, { type: "tooFewDomains" }>,
+): string {
   const { root, failureDomain, deviceClass, within } = places;
   const { domains, osdsEach } = needs;
   const ofClass = deviceClass === undefined ? "" : ` of class ${visible(deviceClass)}`;
   const several =
-    within === undefined || within.type === "osd" ? `${osdsEach} OSDs each` : `${osdsEach} ${within.type} buckets each that have OSDs`;
+    within === undefined || within.type === "osd"
+      ? `${osdsEach} OSDs each`
+      : `${osdsEach} ${within.type} buckets each that have OSDs`;
   const what =
     failureDomain === "osd"
       ? `${domains} OSDs${ofClass}`
@@ -137,7 +159,8 @@ function sayConflict(conflict: PoolConflict): string {
 
 function sayKeptRule(pool: string, { differs, why }: KeptRule): string {
   const places = differs.map(
-    ({ field, is, isUnnamed }) => `${field} ${is ?? (field === "hybridStorage" ? "off" : "any")}${isUnnamed ? " (not in its spec)" : ""}`,
+    ({ field, is, isUnnamed }) =>
+      `${field} ${is ?? (field === "hybridStorage" ? "off" : "any")}${isUnnamed ? " (not in its spec)" : ""}`,
   );
   return `pool ${pool} still has ${places.join(", ")}: ${sayWhyRuleStays(why)}`;
 }
@@ -148,7 +171,8 @@ function sayWhyRuleStays(why: WhyRuleStays): string {
       return "the placement of an erasure coded pool cannot change after its creation";
     case "ruleNamed":
       // the operator has named this rule, and one for a device class would keep the pool from serving with one site
-      if (why.rule === stretchRule) return "stretch mode supports no device classes, and gives all pools one CRUSH rule";
+      if (why.rule === stretchRule)
+        return "stretch mode supports no device classes, and gives all pools one CRUSH rule";
       return `parameters.crush_rule: ${visible(why.rule)} takes precedence`;
     case "ruleOfOthers":
       return `the operator does not replace the custom CRUSH rule ${why.rule}; to keep it or to choose another one, set parameters.crush_rule`;

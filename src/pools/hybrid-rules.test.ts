@@ -10,12 +10,25 @@ const hybrid = (primaryDeviceClass = "ssd", more: PoolSpec = {}): PoolSpec => ({
   ...more,
 });
 
-beforeEach(() => scene.start(["ssd", "nvme", "hdd", "hdd"].map((deviceClass, index) => ({ node: `node${index}`, deviceClass }))));
+beforeEach(() =>
+  scene.start(
+    ["ssd", "nvme", "hdd", "hdd"].map((deviceClass, index) => ({
+      node: `node${index}`,
+      deviceClass,
+    })),
+  ),
+);
 
 describe("a pool with hybridStorage", () => {
   test("gets a rule with both classes, once", async () => {
-    expect(await settle(hybrid())).toMatchObject({ outcome: { state: "done" }, failureDomain: "host", remarks: [] });
-    expect(changes().filter((command) => command.includes("crush"))).toEqual(["crush rule create-two-step a default host hdd ssd"]);
+    expect(await settle(hybrid())).toMatchObject({
+      outcome: { state: "done" },
+      failureDomain: "host",
+      remarks: [],
+    });
+    expect(changes().filter((command) => command.includes("crush"))).toEqual([
+      "crush rule create-two-step a default host hdd ssd",
+    ]);
   });
 
   test("is not created without an OSD of its first class", async () => {
@@ -32,7 +45,10 @@ describe("a pool with hybridStorage", () => {
   ])("moves its data only with enableCrushUpdates, from %j", async (before, remark) => {
     await settle(before);
     changes();
-    expect([(await ensure(hybrid())).remarks, changes()]).toEqual([[expect.stringContaining(`still has ${remark}: `)], []]);
+    expect([(await ensure(hybrid())).remarks, changes()]).toEqual([
+      [expect.stringContaining(`still has ${remark}: `)],
+      [],
+    ]);
 
     expect((await settle(hybrid("ssd", { enableCrushUpdates: true }))).remarks).toEqual([]);
     expect(await rules()).toEqual(["replicated_rule", "a_host_ssd_hdd"]);
@@ -42,6 +58,9 @@ describe("a pool with hybridStorage", () => {
     await settle(hybrid());
     changes();
     const { remarks } = await ensure(replicated(3, { enableCrushUpdates: true }));
-    expect([remarks, changes()]).toEqual([[expect.stringContaining("keeps its custom CRUSH rule a")], []]);
+    expect([remarks, changes()]).toEqual([
+      [expect.stringContaining("keeps its custom CRUSH rule a")],
+      [],
+    ]);
   });
 });

@@ -6,7 +6,12 @@ import { wantedSettings } from "./wanted-settings.ts";
 /** A setting of a pool in Ceph that is not in its spec. It may come from an earlier spec or from a user: Ceph does not record that. */
 export type PoolLeftover =
   /** `clearedBy`: the field's value that clears it. */
-  | { readonly type: "setting"; readonly field: string; readonly is: string; readonly clearedBy: string }
+  | {
+      readonly type: "setting";
+      readonly field: string;
+      readonly is: string;
+      readonly clearedBy: string;
+    }
   /** The pool also has this application. */
   | { readonly type: "application"; readonly application: string };
 
@@ -27,11 +32,17 @@ const flags: readonly string[] = [
 export function leftoversOf(pool: PoolDetail, wanted: WantedPool): PoolLeftover[] {
   const { spec, application } = wanted;
   const named = wantedSettings(spec);
-  const parameters = [...fieldsThatDiffer(pool, wanted), ...optionsOf(pool, application), ...flagsOf(pool)];
+  const parameters = [
+    ...fieldsThatDiffer(pool, wanted),
+    ...optionsOf(pool, application),
+    ...flagsOf(pool),
+  ];
   return [
     ...quotasOf(pool, spec),
     ...parameters.flatMap(({ name, is, clearedBy }) =>
-      named.has(name) ? [] : [{ type: "setting", field: `parameters.${name}`, is, clearedBy } as const],
+      named.has(name)
+        ? []
+        : [{ type: "setting", field: `parameters.${name}`, is, clearedBy } as const],
     ),
     ...Object.keys(pool.application_metadata)
       .filter((other) => other !== application)
@@ -45,7 +56,10 @@ interface Parameter {
   readonly clearedBy: string;
 }
 
-function quotasOf({ quota_max_bytes: bytes, quota_max_objects: objects }: PoolDetail, { quotas }: PoolSpec): PoolLeftover[] {
+function quotasOf(
+  { quota_max_bytes: bytes, quota_max_objects: objects }: PoolDetail,
+  { quotas }: PoolSpec,
+): PoolLeftover[] {
   const quota = (field: string, is: number): PoolLeftover => ({
     type: "setting",
     field: `quotas.${field}`,
@@ -53,7 +67,9 @@ function quotasOf({ quota_max_bytes: bytes, quota_max_objects: objects }: PoolDe
     clearedBy: "0",
   });
   return [
-    ...(bytes > 0 && quotas?.maxSize === undefined && quotas?.maxBytes === undefined ? [quota("maxBytes", bytes)] : []),
+    ...(bytes > 0 && quotas?.maxSize === undefined && quotas?.maxBytes === undefined
+      ? [quota("maxBytes", bytes)]
+      : []),
     ...(objects > 0 && quotas?.maxObjects === undefined ? [quota("maxObjects", objects)] : []),
   ];
 }
@@ -62,11 +78,16 @@ function quotasOf({ quota_max_bytes: bytes, quota_max_objects: objects }: PoolDe
 function fieldsThatDiffer(pool: PoolDetail, { spec, defaults }: WantedPool): Parameter[] {
   const { size, min_size, pg_autoscale_mode: mode } = pool;
   const { dataChunks = 0, codingChunks = 0 } = spec.erasureCoded ?? {};
-  const asked = Math.min(Number(defaults?.osd_pool_default_min_size) || size - Math.floor(size / 2), size);
+  const asked = Math.min(
+    Number(defaults?.osd_pool_default_min_size) || size - Math.floor(size / 2),
+    size,
+  );
   const least = isErasureCoded(spec) ? dataChunks + Math.min(1, codingChunks - 1) : asked;
   const usual = defaults?.osd_pool_default_pg_autoscale_mode ?? "on";
   return [
-    ...(min_size === least || lacksSite(pool) ? [] : [{ name: "min_size", is: String(min_size), clearedBy: String(least) }]),
+    ...(min_size === least || lacksSite(pool)
+      ? []
+      : [{ name: "min_size", is: String(min_size), clearedBy: String(least) }]),
     ...(mode === usual ? [] : [{ name: "pg_autoscale_mode", is: mode, clearedBy: usual }]),
     ...(pool.fast_read ? [{ name: "fast_read", is: "true", clearedBy: "false" }] : []),
   ];
@@ -76,10 +97,16 @@ function fieldsThatDiffer(pool: PoolDetail, { spec, defaults }: WantedPool): Par
 function optionsOf({ options = {} }: PoolDetail, application: string): Parameter[] {
   return Object.entries(options)
     .filter(([name, value]) => setByCeph[application]?.[name] !== Number(value))
-    .map(([name, value]) => ({ name, is: String(value), clearedBy: typeof value === "string" || name === "csum_type" ? "unset" : "0" }));
+    .map(([name, value]) => ({
+      name,
+      is: String(value),
+      clearedBy: typeof value === "string" || name === "csum_type" ? "unset" : "0",
+    }));
 }
 
 function flagsOf({ flags_names }: PoolDetail): Parameter[] {
   const has = flags_names.split(",");
-  return flags.filter((flag) => has.includes(flag)).map((name) => ({ name, is: "true", clearedBy: "false" }));
+  return flags
+    .filter((flag) => has.includes(flag))
+    .map((name) => ({ name, is: "true", clearedBy: "false" }));
 }

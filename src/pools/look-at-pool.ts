@@ -2,7 +2,12 @@ import { isErasureCoded, type WantedPool } from "../api/shared/pool-spec.ts";
 import type { Ceph } from "../ceph/ceph.ts";
 import { type CrushMap, crushDump } from "../ceph/commands/crush.ts";
 import { type ErasureCodeProfile, erasureCodeProfile } from "../ceph/commands/erasure-code.ts";
-import { type PoolDetail, type PoolSettings, poolDetails, poolSettings } from "../ceph/commands/pool.ts";
+import {
+  type PoolDetail,
+  type PoolSettings,
+  poolDetails,
+  poolSettings,
+} from "../ceph/commands/pool.ts";
 import { lookupBy } from "../daemons/lookups.ts";
 import { wantedSettings } from "./wanted-settings.ts";
 
@@ -37,7 +42,11 @@ export async function lookAtMaps(ceph: Ceph): Promise<PoolMaps> {
 }
 
 /** Queries Ceph: for the maps unless they are given, and once more if the spec has parameters or an erasure code. */
-export async function lookAtPool(ceph: Ceph, { name, spec }: WantedPool, maps?: PoolMaps): Promise<PoolView> {
+export async function lookAtPool(
+  ceph: Ceph,
+  { name, spec }: WantedPool,
+  maps?: PoolMaps,
+): Promise<PoolView> {
   const { pools, crush } = maps ?? (await lookAtMaps(ceph));
   const [pool] = poolsNamed(pools, name);
   const profile = pool?.erasure_code_profile || profileNameOf(name);
@@ -45,7 +54,10 @@ export async function lookAtPool(ceph: Ceph, { name, spec }: WantedPool, maps?: 
     pools,
     crush,
     pool,
-    settings: pool === undefined || wantedSettings(spec).size === 0 ? {} : ((await poolSettings(ceph, name)) ?? {}),
+    settings:
+      pool === undefined || wantedSettings(spec).size === 0
+        ? {}
+        : ((await poolSettings(ceph, name)) ?? {}),
     profile: isErasureCoded(spec) ? await erasureCodeProfile(ceph, profile) : undefined,
   };
 }

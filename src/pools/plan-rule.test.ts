@@ -5,16 +5,31 @@ import type { PoolDetail } from "../ceph/commands/pool.ts";
 import type { PoolView } from "./look-at-pool.ts";
 import { planRule, type RulePlan, type WhyRuleStays } from "./plan-rule.ts";
 
-const plain = (rule_id: number, rule_name: string, failureDomain: string, taken = "default"): CrushRule => ({
+const plain = (
+  rule_id: number,
+  rule_name: string,
+  failureDomain: string,
+  taken = "default",
+): CrushRule => ({
   rule_id,
   rule_name,
   type: 1,
-  steps: [{ op: "take", item_name: taken }, { op: "chooseleaf_firstn", num: 0, type: failureDomain }, { op: "emit" }],
+  steps: [
+    { op: "take", item_name: taken },
+    { op: "chooseleaf_firstn", num: 0, type: failureDomain },
+    { op: "emit" },
+  ],
 });
 
 /** Pool a has the rule with ID 1. */
-const plan = (spec: PoolSpec, rules = [plain(1, "a", "host")], others: Readonly<Record<string, number>> = {}): RulePlan => {
-  const pools = Object.entries({ a: 1, ...others }).map(([pool_name, crush_rule]) => ({ pool_name, crush_rule }) as PoolDetail);
+const plan = (
+  spec: PoolSpec,
+  rules = [plain(1, "a", "host")],
+  others: Readonly<Record<string, number>> = {},
+): RulePlan => {
+  const pools = Object.entries({ a: 1, ...others }).map(
+    ([pool_name, crush_rule]) => ({ pool_name, crush_rule }) as PoolDetail,
+  );
   const view: PoolView = {
     crush: {
       devices: [{ id: 0, name: "osd.0", class: "hdd" }],
@@ -27,7 +42,12 @@ const plan = (spec: PoolSpec, rules = [plain(1, "a", "host")], others: Readonly<
     settings: {},
     profile: undefined,
   };
-  return planRule(view, { pool_name: "a", crush_rule: 1 } as PoolDetail, { name: "a", application: "rbd", crushRoot: "default", spec });
+  return planRule(view, { pool_name: "a", crush_rule: 1 } as PoolDetail, {
+    name: "a",
+    application: "rbd",
+    crushRoot: "default",
+    spec,
+  });
 };
 const hybridStorage = { primaryDeviceClass: "ssd", secondaryDeviceClass: "hdd" };
 const elsewhere = { failureDomain: "rack", enableCrushUpdates: true } as const;
@@ -37,7 +57,11 @@ describe("the rule of an existing pool", () => {
   test.each<[string, PoolSpec, WhyRuleStays]>([
     ["without enableCrushUpdates", { enableCrushUpdates: false }, { type: "updatesOff" }],
     ["with chunks", { erasureCoded: { dataChunks: 2, codingChunks: 1 } }, { type: "erasureCoded" }],
-    ["where a parameter names it", { parameters: { crush_rule: "mine" } }, { type: "ruleNamed", rule: "mine" }],
+    [
+      "where a parameter names it",
+      { parameters: { crush_rule: "mine" } },
+      { type: "ruleNamed", rule: "mine" },
+    ],
     [
       "with chunks, whatever else would keep it",
       {
@@ -48,7 +72,11 @@ describe("the rule of an existing pool", () => {
       { type: "erasureCoded" },
     ],
   ])("stays %s", (_what, spec, why) => {
-    expect(plan({ ...elsewhere, ...spec })).toEqual({ type: "ruleKept", differs: [{ field: "failureDomain", is: "host" }], why });
+    expect(plan({ ...elsewhere, ...spec })).toEqual({
+      type: "ruleKept",
+      differs: [{ field: "failureDomain", is: "host" }],
+      why,
+    });
   });
 
   test("changes if the spec only says where several copies in a failure domain would go", () => {
@@ -97,7 +125,12 @@ describe("the rule of an existing pool", () => {
         { type: "removeRule", name: "a" },
       ],
     ],
-    ["is changed to an existing one", elsewhere, [plain(1, "by-hand", "host"), plain(2, "a", "rack")], [set("a")]],
+    [
+      "is changed to an existing one",
+      elsewhere,
+      [plain(1, "by-hand", "host"), plain(2, "a", "rack")],
+      [set("a")],
+    ],
   ])("%s", (_what, spec, rules, actions) => {
     expect(plan(spec, rules)).toEqual({ type: "change", actions });
   });
@@ -112,7 +145,10 @@ describe("the rule of an existing pool", () => {
       ],
       why: { type: "updatesOff" },
     });
-    expect(plan(elsewhere, [{ ...plain(1, "a", "host"), steps: [] }])).toEqual({ type: "ruleUnnamed", rule: "a" });
+    expect(plan(elsewhere, [{ ...plain(1, "a", "host"), steps: [] }])).toEqual({
+      type: "ruleUnnamed",
+      rule: "a",
+    });
   });
 
   test.each<[string, PoolSpec, Parameters<typeof plan>[1], Parameters<typeof plan>[2], RulePlan]>([

@@ -1,8 +1,30 @@
-import { copiesPerDomainOf, hybridOf, isErasureCoded, type PoolSpec, sizeOf, type WantedPool } from "../api/shared/pool-spec.ts";
+import {
+  copiesPerDomainOf,
+  hybridOf,
+  isErasureCoded,
+  type PoolSpec,
+  sizeOf,
+  type WantedPool,
+} from "../api/shared/pool-spec.ts";
 import type { CrushRule } from "../ceph/commands/crush.ts";
 import type { PoolDetail } from "../ceph/commands/pool.ts";
-import { copiesEachOf, countDomains, hybridPlacesOf, type Places, placesOf } from "./crush-places.ts";
-import { isOwnRule, leftRules, missingInCrush, type RuleObstacle, ruleFor, ruleOf, samePlaces, wantedPlaces } from "./crush-rules.ts";
+import {
+  copiesEachOf,
+  countDomains,
+  hybridPlacesOf,
+  type Places,
+  placesOf,
+} from "./crush-places.ts";
+import {
+  isOwnRule,
+  leftRules,
+  missingInCrush,
+  type RuleObstacle,
+  ruleFor,
+  ruleOf,
+  samePlaces,
+  wantedPlaces,
+} from "./crush-rules.ts";
 import type { PoolView } from "./look-at-pool.ts";
 import type { PoolAction } from "./pool-action.ts";
 
@@ -30,7 +52,13 @@ export interface KeptRule {
 
 /** `isUnnamed`: the field is not in the spec, and its default differs. */
 interface Difference {
-  readonly field: "failureDomain" | "deviceClass" | "crushRoot" | "replicasPerFailureDomain" | "subFailureDomain" | "hybridStorage";
+  readonly field:
+    | "failureDomain"
+    | "deviceClass"
+    | "crushRoot"
+    | "replicasPerFailureDomain"
+    | "subFailureDomain"
+    | "hybridStorage";
   readonly is: string | undefined;
   readonly isUnnamed?: true;
 }
@@ -55,26 +83,42 @@ export function planRule(view: PoolView, pool: PoolDetail, wanted: WantedPool): 
   const rule = ruleOf(view.crush, pool);
   if (rule === undefined) return { type: "change", actions: [] };
   const is = placesOf(rule) ?? (hybridOf(wanted.spec) && hybridPlacesOf(rule));
-  if (is === undefined) return isAskedFor(wanted.spec) ? { type: "change", actions: [] } : { type: "ruleUnnamed", rule: rule.rule_name };
+  if (is === undefined)
+    return isAskedFor(wanted.spec)
+      ? { type: "change", actions: [] }
+      : { type: "ruleUnnamed", rule: rule.rule_name };
   const why = whyRuleStays(wanted, rule, is);
   if (why !== undefined) {
     const differs = differences(is, wanted, why);
-    return differs.length === 0 ? { type: "change", actions: [] } : { type: "ruleKept", differs, why };
+    return differs.length === 0
+      ? { type: "change", actions: [] }
+      : { type: "ruleKept", differs, why };
   }
   const places = placesToBe(wanted, is);
-  if (samePlaces(is, places)) return { type: "change", actions: removals(leftRules(view, wanted.name, rule.rule_id)) };
+  if (samePlaces(is, places))
+    return { type: "change", actions: removals(leftRules(view, wanted.name, rule.rule_id)) };
   const [size, each] = [sizeOf(wanted.spec), copiesEachOf(places)];
-  const [needs, has] = [Math.ceil(size / each), countDomains(view.crush, places) + (places.firstClass === undefined ? 0 : 1)];
+  const [needs, has] = [
+    Math.ceil(size / each),
+    countDomains(view.crush, places) + (places.firstClass === undefined ? 0 : 1),
+  ];
   const losesCopies = has * each < Math.min(size, countDomains(view.crush, is) * copiesEachOf(is));
   if (missingInCrush(view.crush, places, false) === undefined && losesCopies)
-    return { type: "ruleKept", differs: differences(is, wanted, { type: "updatesOff" }), why: { type: "tooFewDomains", needs, has } };
+    return {
+      type: "ruleKept",
+      differs: differences(is, wanted, { type: "updatesOff" }),
+      why: { type: "tooFewDomains", needs, has },
+    };
   return planMove(view, wanted.name, places);
 }
 
 /** Whether the spec asks for a rule that the operator cannot compare. */
 function isAskedFor(spec: PoolSpec): boolean {
   return (
-    spec.parameters?.["crush_rule"] !== undefined || hybridOf(spec) !== undefined || copiesPerDomainOf(spec) > 1 || isErasureCoded(spec)
+    spec.parameters?.["crush_rule"] !== undefined ||
+    hybridOf(spec) !== undefined ||
+    copiesPerDomainOf(spec) > 1 ||
+    isErasureCoded(spec)
   );
 }
 
@@ -101,19 +145,31 @@ function planMove(view: PoolView, pool: string, places: Places): RulePlan {
   const next = ruleFor(view, pool, places);
   if (next === undefined) return { type: "obstacle", obstacle: { type: "ruleTaken", rule: pool } };
   const others = view.pools.filter(({ pool_name }) => pool_name !== pool);
-  const left = leftRules({ crush: view.crush, pools: others }, pool).filter((name) => name !== next.rule);
+  const left = leftRules({ crush: view.crush, pools: others }, pool).filter(
+    (name) => name !== next.rule,
+  );
   return {
     type: "change",
-    actions: [...next.actions, { type: "set", name: "crush_rule", value: next.rule, field: "failureDomain" }, ...removals(left)],
+    actions: [
+      ...next.actions,
+      { type: "set", name: "crush_rule", value: next.rule, field: "failureDomain" },
+      ...removals(left),
+    ],
   };
 }
 
-function whyRuleStays({ name, spec }: WantedPool, rule: CrushRule, is: Places): WhyRuleStays | undefined {
+function whyRuleStays(
+  { name, spec }: WantedPool,
+  rule: CrushRule,
+  is: Places,
+): WhyRuleStays | undefined {
   if (isErasureCoded(spec)) return { type: "erasureCoded" };
   const named = spec.parameters?.["crush_rule"];
   if (named !== undefined) return { type: "ruleNamed", rule: named };
-  if (is.within !== undefined && !isOwnRule(rule, name)) return { type: "ruleOfOthers", rule: rule.rule_name };
-  if (is.within !== undefined && spec.replicated?.replicasPerFailureDomain === undefined) return { type: "copiesUnnamed" };
+  if (is.within !== undefined && !isOwnRule(rule, name))
+    return { type: "ruleOfOthers", rule: rule.rule_name };
+  if (is.within !== undefined && spec.replicated?.replicasPerFailureDomain === undefined)
+    return { type: "copiesUnnamed" };
   // this pool contains some megabytes and no user data; with another placement than the user pools' it would stop their autoscaling
   const moves = spec.enableCrushUpdates ?? name === poolOfMgrs;
   return moves ? undefined : { type: "updatesOff" };
@@ -124,7 +180,11 @@ function differences(is: Places, wanted: WantedPool, why: WhyRuleStays): KeptRul
   const spec = { ...wanted.spec, ...wanted.spec.replicated };
   const places = wantedPlaces(wanted);
   const byHand = why.type === "ruleNamed";
-  const differs = (field: Difference["field"], has: string | undefined, asked: string | undefined): Difference[] => {
+  const differs = (
+    field: Difference["field"],
+    has: string | undefined,
+    asked: string | undefined,
+  ): Difference[] => {
     if (has === asked || (byHand && !spec[field])) return [];
     return [{ field, is: has, ...(spec[field] ? {} : { isUnnamed: true }) }];
   };
@@ -135,11 +195,14 @@ function differences(is: Places, wanted: WantedPool, why: WhyRuleStays): KeptRul
       : differs("hybridStorage", classesOf(is), classesOf(places))),
     ...differs("crushRoot", is.root, places.root),
     ...differs("replicasPerFailureDomain", String(copiesEachOf(is)), String(copiesEachOf(places))),
-    ...(is.within && places.within ? differs("subFailureDomain", is.within.type, places.within.type) : []),
+    ...(is.within && places.within
+      ? differs("subFailureDomain", is.within.type, places.within.type)
+      : []),
   ];
 }
 
-const classesOf = ({ firstClass, deviceClass }: Places) => firstClass && `${firstClass} and ${deviceClass ?? "any"}`;
+const classesOf = ({ firstClass, deviceClass }: Places) =>
+  firstClass && `${firstClass} and ${deviceClass ?? "any"}`;
 
 function removals(rules: readonly string[]): PoolAction[] {
   return rules.map((name) => ({ type: "removeRule", name }));

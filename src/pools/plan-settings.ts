@@ -18,7 +18,12 @@ export type SettingsObstacle =
   | { readonly type: "poolOfAnother"; readonly owner: string; readonly application: string }
   | { readonly type: "poolTypeConflict"; readonly conflict: PoolConflict }
   /** The pool's rule puts `copies` into each failure domain, so that all of the wanted `size` would be in the first. */
-  | { readonly type: "sizeUnsafe"; readonly size: number; readonly copies: number; readonly failureDomain: string };
+  | {
+      readonly type: "sizeUnsafe";
+      readonly size: number;
+      readonly copies: number;
+      readonly failureDomain: string;
+    };
 
 /** A difference from the spec that Ceph cannot change in an existing pool. */
 export type PoolConflict =
@@ -54,9 +59,15 @@ const services: readonly string[] = ["cephfs", "rgw", "mgr", "nfs"];
 /** Plans how to make a pool match its spec. Fields that are not in the spec stay unchanged in Ceph. */
 export function planSettings(view: PoolView, pool: PoolDetail, wanted: WantedPool): SettingsPlan {
   const owner = otherService(pool, wanted.application);
-  if (owner !== undefined) return { actions: [], obstacle: { type: "poolOfAnother", owner, application: wanted.application }, remarks: [] };
+  if (owner !== undefined)
+    return {
+      actions: [],
+      obstacle: { type: "poolOfAnother", owner, application: wanted.application },
+      remarks: [],
+    };
   const conflict = conflictOf(pool, view.profile, wanted.spec);
-  if (conflict !== undefined) return { actions: [], obstacle: { type: "poolTypeConflict", conflict }, remarks: [] };
+  if (conflict !== undefined)
+    return { actions: [], obstacle: { type: "poolTypeConflict", conflict }, remarks: [] };
   const rule = planRule(view, pool, wanted);
   const settings = planParameters(view, pool, wanted.spec);
   const size = sizeOf(wanted.spec);
@@ -64,21 +75,37 @@ export function planSettings(view: PoolView, pool: PoolDetail, wanted: WantedPoo
   const obstacle = rule.type === "obstacle" ? rule.obstacle : undefined;
   const unsafe = unsafeSize(view, pool, wanted.spec);
   if (unsafe !== undefined) {
-    const named = settings.actions.filter((action) => action.type === "set" && action.name === "crush_rule");
+    const named = settings.actions.filter(
+      (action) => action.type === "set" && action.name === "crush_rule",
+    );
     return { actions: [...ofRule, ...named], obstacle: obstacle ?? unsafe, remarks: [] };
   }
   const resize: PoolAction[] =
-    isErasureCoded(wanted.spec) || pool.size === size ? [] : [{ type: "set", name: "size", value: String(size), field: "replicated.size" }];
+    isErasureCoded(wanted.spec) || pool.size === size
+      ? []
+      : [{ type: "set", name: "size", value: String(size), field: "replicated.size" }];
   const overwrites: PoolAction[] =
     isErasureCoded(wanted.spec) && !hasFlag(pool, "ec_overwrites")
       ? [{ type: "set", name: "allow_ec_overwrites", value: "true", field: "erasureCoded" }]
       : [];
   const application: PoolAction[] =
-    pool.application_metadata[wanted.application] === undefined ? [{ type: "application", app: wanted.application }] : [];
+    pool.application_metadata[wanted.application] === undefined
+      ? [{ type: "application", app: wanted.application }]
+      : [];
   return {
-    actions: [...ofRule, ...resize, ...overwrites, ...settings.actions, ...application, ...planQuotas(pool, wanted.spec)],
+    actions: [
+      ...ofRule,
+      ...resize,
+      ...overwrites,
+      ...settings.actions,
+      ...application,
+      ...planQuotas(pool, wanted.spec),
+    ],
     obstacle,
-    remarks: [...(rule.type === "ruleKept" || rule.type === "ruleUnnamed" ? [rule] : []), ...settings.remarks],
+    remarks: [
+      ...(rule.type === "ruleKept" || rule.type === "ruleUnnamed" ? [rule] : []),
+      ...settings.remarks,
+    ],
   };
 }
 
@@ -86,7 +113,11 @@ export function planSettings(view: PoolView, pool: PoolDetail, wanted: WantedPoo
  * A smaller pool keeps the first copies of its rule. Both the rule that the spec names and the present one count, because Ceph may reject
  * a new one.
  */
-function unsafeSize({ crush }: PoolView, pool: PoolDetail, spec: PoolSpec): SettingsObstacle | undefined {
+function unsafeSize(
+  { crush }: PoolView,
+  pool: PoolDetail,
+  spec: PoolSpec,
+): SettingsObstacle | undefined {
   const size = sizeOf(spec);
   const [named] = rulesNamed(crush.rules, spec.parameters?.["crush_rule"]);
   for (const rule of [named, ruleOf(crush, pool)]) {
@@ -99,25 +130,45 @@ function unsafeSize({ crush }: PoolView, pool: PoolDetail, spec: PoolSpec): Sett
 }
 
 /** The service that owns a pool, if it is not the wanted application. */
-export function otherService({ application_metadata: apps }: PoolDetail, application: string): string | undefined {
-  return apps[application] === undefined ? services.find((app) => apps[app] !== undefined) : undefined;
+export function otherService(
+  { application_metadata: apps }: PoolDetail,
+  application: string,
+): string | undefined {
+  return apps[application] === undefined
+    ? services.find((app) => apps[app] !== undefined)
+    : undefined;
 }
 
-function conflictOf(pool: PoolDetail, profile: ErasureCodeProfile | undefined, spec: PoolSpec): PoolConflict | undefined {
+function conflictOf(
+  pool: PoolDetail,
+  profile: ErasureCodeProfile | undefined,
+  spec: PoolSpec,
+): PoolConflict | undefined {
   const isCoded = pool.type === 3;
-  if (isErasureCoded(spec) !== isCoded) return { type: isCoded ? "isErasureCoded" : "isReplicated" };
+  if (isErasureCoded(spec) !== isCoded)
+    return { type: isCoded ? "isErasureCoded" : "isReplicated" };
   const { dataChunks = 0, codingChunks = 0, algorithm } = spec.erasureCoded ?? {};
   if (!isCoded || profile === undefined) return undefined;
   const { k, m, plugin } = profile;
   if (Number(k) !== dataChunks || Number(m) !== codingChunks)
-    return { type: "otherChunks", has: { data: k, coding: m }, asked: { data: dataChunks, coding: codingChunks } };
-  return algorithm && plugin !== undefined && plugin !== algorithm ? { type: "otherPlugin", has: plugin, asked: algorithm } : undefined;
+    return {
+      type: "otherChunks",
+      has: { data: k, coding: m },
+      asked: { data: dataChunks, coding: codingChunks },
+    };
+  return algorithm && plugin !== undefined && plugin !== algorithm
+    ? { type: "otherPlugin", has: plugin, asked: algorithm }
+    : undefined;
 }
 
 /** Values that Ceph reports by leaving out the setting. */
 const nothings: ReadonlySet<string> = new Set(["none", "unset", "false"]);
 
-function planParameters({ settings }: PoolView, pool: PoolDetail, spec: PoolSpec): Pick<SettingsPlan, "actions" | "remarks"> {
+function planParameters(
+  { settings }: PoolView,
+  pool: PoolDetail,
+  spec: PoolSpec,
+): Pick<SettingsPlan, "actions" | "remarks"> {
   const actions: PoolAction[] = [];
   const remarks: SettingsRemark[] = [];
   const wanted = wantedSettings(spec);
@@ -125,10 +176,16 @@ function planParameters({ settings }: PoolView, pool: PoolDetail, spec: PoolSpec
   const resized = !isErasureCoded(spec) && pool.size !== sizeOf(spec);
   for (const [name, value] of wanted) {
     if (name === "min_size" && lacksSite(pool)) continue;
-    const target = name === "pg_num" ? pool.pg_num_target : name === "pgp_num" ? pool.pg_placement_num_target : undefined;
+    const target =
+      name === "pg_num"
+        ? pool.pg_num_target
+        : name === "pgp_num"
+          ? pool.pg_placement_num_target
+          : undefined;
     // the autoscaler would revert it after each pass
     if (target !== undefined && autoscales) {
-      if (Number(value) !== pool.pg_num_target) remarks.push({ type: "leftToAutoscaler", parameter: name });
+      if (Number(value) !== pool.pg_num_target)
+        remarks.push({ type: "leftToAutoscaler", parameter: name });
       continue;
     }
     const least = Number(value);
@@ -136,9 +193,13 @@ function planParameters({ settings }: PoolView, pool: PoolDetail, spec: PoolSpec
       actions.push({ type: "set", name: "pg_num", value, field: "parameters.pg_num_min" });
     // Ceph changes both gradually
     const is = target ?? settings[name];
-    const isSo = is === undefined ? nothings.has(value) || Number(value) === 0 : sameSetting(String(is), value);
+    const isSo =
+      is === undefined
+        ? nothings.has(value) || Number(value) === 0
+        : sameSetting(String(is), value);
     // when the size changes, Ceph changes min_size too
-    if (!isSo || (name === "min_size" && resized)) actions.push({ type: "set", name, value, field: fieldOf(name, spec) });
+    if (!isSo || (name === "min_size" && resized))
+      actions.push({ type: "set", name, value, field: fieldOf(name, spec) });
   }
   return { actions, remarks };
 }
@@ -154,10 +215,15 @@ function fieldOf(name: string, { parameters }: PoolSpec): string {
 }
 
 function planQuotas(pool: PoolDetail, { quotas }: PoolSpec): PoolAction[] {
-  const bytes = quotas?.maxSize === undefined ? quotas?.maxBytes : Math.round(parseQuantity(quotas.maxSize) ?? 0);
+  const bytes =
+    quotas?.maxSize === undefined
+      ? quotas?.maxBytes
+      : Math.round(parseQuantity(quotas.maxSize) ?? 0);
   const objects = quotas?.maxObjects;
   return [
-    ...(bytes === undefined || bytes === pool.quota_max_bytes ? [] : [{ type: "quota", name: "max_bytes", limit: bytes } as const]),
+    ...(bytes === undefined || bytes === pool.quota_max_bytes
+      ? []
+      : [{ type: "quota", name: "max_bytes", limit: bytes } as const]),
     ...(objects === undefined || objects === pool.quota_max_objects
       ? []
       : [{ type: "quota", name: "max_objects", limit: objects } as const]),

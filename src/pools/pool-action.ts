@@ -1,7 +1,13 @@
 import type { Ceph } from "../ceph/ceph.ts";
 import { createReplicatedRule, type ReplicatedRule, removeRule } from "../ceph/commands/crush.ts";
 import { type ErasureCodeProfile, setErasureCodeProfile } from "../ceph/commands/erasure-code.ts";
-import { createPool, enablePoolApplication, type NewPool, setPool, setPoolQuota } from "../ceph/commands/pool.ts";
+import {
+  createPool,
+  enablePoolApplication,
+  type NewPool,
+  setPool,
+  setPoolQuota,
+} from "../ceph/commands/pool.ts";
 
 /** One change of a pool in Ceph. */
 export type PoolAction =

@@ -8,7 +8,10 @@ import type { PoolPass } from "./ensure-pool.ts";
 const formingMs = 300_000;
 
 /** What `ensurePool` needs of a pass. */
-export function poolPassOf({ cluster, now, ceph: { status } }: ChildWorld, { ceph, record }: Act): PoolPass {
+export function poolPassOf(
+  { cluster, now, ceph: { status } }: ChildWorld,
+  { ceph, record }: Act,
+): PoolPass {
   return {
     ceph,
     record,
@@ -20,6 +23,11 @@ export function poolPassOf({ cluster, now, ceph: { status } }: ChildWorld, { cep
 }
 
 /** What every pool takes from the spec of its cluster. */
-export function clusterDefaultsOf({ spec }: CephCluster): Pick<WantedPool, "crushRoot" | "defaults"> {
-  return { crushRoot: spec.storage?.config?.["crushRoot"] || "default", defaults: poolDefaultsOf(spec.cephConfig) };
+export function clusterDefaultsOf({
+  spec,
+}: CephCluster): Pick<WantedPool, "crushRoot" | "defaults"> {
+  return {
+    crushRoot: spec.storage?.config?.["crushRoot"] || "default",
+    defaults: poolDefaultsOf(spec.cephConfig),
+  };
 }

@@ -26,8 +26,18 @@ describe("the placement of a pool", () => {
       "CrushFailureDomainMissing",
       "CRUSH has no bucket type shelf",
     ],
-    ["a root that is not there", replicated(2, { crushRoot: "other" }), "CrushRootMissing", "CRUSH has no root other"],
-    ["a class that no OSD has", replicated(2, { deviceClass: "nvme" }), "DeviceClassMissing", "(available: hdd, ssd);"],
+    [
+      "a root that is not there",
+      replicated(2, { crushRoot: "other" }),
+      "CrushRootMissing",
+      "CRUSH has no root other",
+    ],
+    [
+      "a class that no OSD has",
+      replicated(2, { deviceClass: "nvme" }),
+      "DeviceClassMissing",
+      "(available: hdd, ssd);",
+    ],
     [
       "too few racks",
       replicated(3, { failureDomain: "rack" }),
@@ -49,18 +59,26 @@ describe("the placement of a pool", () => {
   ])("%s is reported", async (_what, spec, reason, message) => {
     const { outcome } = await settle(spec);
 
-    expect(outcome).toMatchObject({ state: "blocked", reason, message: expect.stringContaining(message) });
+    expect(outcome).toMatchObject({
+      state: "blocked",
+      reason,
+      message: expect.stringContaining(message),
+    });
   });
 
   test("waits for missing parts while the cluster is new", async () => {
-    expect((await ensure(replicated(2, { deviceClass: "nvme" }), { isForming: true })).outcome).toMatchObject({
+    expect(
+      (await ensure(replicated(2, { deviceClass: "nvme" }), { isForming: true })).outcome,
+    ).toMatchObject({
       state: "waiting",
       reason: "DeviceClassMissing",
     });
     scene.running().addOsd({ node: "node5", deviceClass: "nvme" });
     scene.running().addOsd({ node: "node6", deviceClass: "nvme" });
 
-    expect((await settle(replicated(2, { deviceClass: "nvme" }))).outcome).toEqual({ state: "done" });
+    expect((await settle(replicated(2, { deviceClass: "nvme" }))).outcome).toEqual({
+      state: "done",
+    });
     expect(await ruleOf()).toEqual(["a", "default~nvme", "host"]);
   });
 
@@ -68,7 +86,9 @@ describe("the placement of a pool", () => {
     await settle(replicated(2));
     changes();
 
-    const { outcome, remarks } = await ensure(replicated(2, { failureDomain: "rack", deviceClass: "ssd" }));
+    const { outcome, remarks } = await ensure(
+      replicated(2, { failureDomain: "rack", deviceClass: "ssd" }),
+    );
     expect([outcome.state, changes()]).toEqual(["done", []]);
     expect(remarks).toEqual([
       "pool a still has failureDomain host, deviceClass any: to move it with all its data, set enableCrushUpdates: true",
@@ -79,9 +99,13 @@ describe("the placement of a pool", () => {
     await settle(replicated(3));
     changes();
 
-    const { outcome, remarks } = await ensure(replicated(3, { failureDomain: "rack", enableCrushUpdates: true }));
+    const { outcome, remarks } = await ensure(
+      replicated(3, { failureDomain: "rack", enableCrushUpdates: true }),
+    );
     expect([outcome.state, changes()]).toEqual(["done", []]);
-    expect(remarks).toEqual(["pool a still has failureDomain host: it needs 3 failure domains, but the placement in its spec has only 2"]);
+    expect(remarks).toEqual([
+      "pool a still has failureDomain host: it needs 3 failure domains, but the placement in its spec has only 2",
+    ]);
   });
 
   test("is reported together with missing failure domains if it differs from the spec", async () => {
@@ -89,7 +113,9 @@ describe("the placement of a pool", () => {
     const { outcome } = await ensure(replicated(5, { failureDomain: "host" }));
     expect(outcome).toMatchObject({
       reason: "NotEnoughDomains",
-      message: expect.stringContaining("pool a still has failureDomain osd: to move it with all its data, set enableCrushUpdates: true"),
+      message: expect.stringContaining(
+        "pool a still has failureDomain osd: to move it with all its data, set enableCrushUpdates: true",
+      ),
     });
   });
 
@@ -115,21 +141,36 @@ describe("the placement of a pool", () => {
     { op: "chooseleaf_firstn", num: 2, type: "host" },
     { op: "emit" },
   ];
-  const pairs: PoolSpec = { replicated: { size: 4, replicasPerFailureDomain: 2 }, failureDomain: "rack" };
+  const pairs: PoolSpec = {
+    replicated: { size: 4, replicasPerFailureDomain: 2 },
+    failureDomain: "rack",
+  };
 
   test("needs half as many failure domains with a rule for two copies in each", async () => {
     await settle(replicated(4));
     await giveRule(...inPairs);
     expect((await settle(pairs)).outcome).toEqual({ state: "done" });
-    expect((await settle({ ...pairs, replicated: { size: 6, replicasPerFailureDomain: 2 } })).outcome).toMatchObject({
+    expect(
+      (await settle({ ...pairs, replicated: { size: 6, replicasPerFailureDomain: 2 } })).outcome,
+    ).toMatchObject({
       reason: "NotEnoughDomains",
       message: expect.stringContaining(
         "Pool a needs 3 failure domains of type rack with 2 host buckets each that have OSDs under root default, but there are 2:",
       ),
     });
-    await settle(replicated(2, { failureDomain: "rack", enableCrushUpdates: true, parameters: { crush_rule: "replicated_rule" } }));
-    expect((await settle({ replicated: { size: 5, replicasPerFailureDomain: 2 } })).outcome).toMatchObject({
-      message: expect.stringContaining("needs 5 failure domains of type host with OSDs under root default, but there are 4:"),
+    await settle(
+      replicated(2, {
+        failureDomain: "rack",
+        enableCrushUpdates: true,
+        parameters: { crush_rule: "replicated_rule" },
+      }),
+    );
+    expect(
+      (await settle({ replicated: { size: 5, replicasPerFailureDomain: 2 } })).outcome,
+    ).toMatchObject({
+      message: expect.stringContaining(
+        "needs 5 failure domains of type host with OSDs under root default, but there are 4:",
+      ),
     });
   });
 
@@ -137,7 +178,11 @@ describe("the placement of a pool", () => {
     "is changed by a new rule with enableCrushUpdates, and the old rule is removed: %j",
     async (more) => {
       await settle(replicated(2));
-      const spec = { replicated: { size: 2, ...more }, failureDomain: "rack", enableCrushUpdates: true };
+      const spec = {
+        replicated: { size: 2, ...more },
+        failureDomain: "rack",
+        enableCrushUpdates: true,
+      };
 
       const { outcome, failureDomain } = await ensure(spec);
       expect([outcome.state, failureDomain]).toEqual(["done", "rack"]);

@@ -23,7 +23,12 @@ export type PoolTrouble =
       readonly isComing: boolean;
     }
   /** Ceph has not created all PGs yet. `createTime`: of the pool, as Ceph reports it. */
-  | { readonly type: "pgsMissing"; readonly total: number; readonly createTime: string; readonly recheckAfterMs: number }
+  | {
+      readonly type: "pgsMissing";
+      readonly total: number;
+      readonly createTime: string;
+      readonly recheckAfterMs: number;
+    }
   | { readonly type: "pgsInactive"; readonly pgs: PoolPgs }
   /** The mgr does not say whether something is wrong with the PGs. */
   | { readonly type: "pgsUnknown" };

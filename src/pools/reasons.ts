@@ -8,7 +8,8 @@ export const poolReasons = {
     helps: "correct `crushRoot`, or add OSDs with that root",
   },
   CrushFailureDomainMissing: {
-    meaning: "the failure domain is not a bucket type of Ceph's CRUSH map, or the sub-domain is not a smaller type",
+    meaning:
+      "the failure domain is not a bucket type of Ceph's CRUSH map, or the sub-domain is not a smaller type",
     helps: "correct `failureDomain` or `replicated.subFailureDomain`: osd, host, rack, zone …",
   },
   DeviceClassMissing: {
@@ -18,18 +19,21 @@ export const poolReasons = {
   NotEnoughDomains: {
     meaning:
       "the pool needs more failure domains with OSDs than exist: it has less redundancy than requested, or clients cannot write; or its custom CRUSH rule finds too few OSDs",
-    helps: "add nodes (or OSDs, racks …), reduce the number of copies or chunks, or choose a smaller `failureDomain` such as osd",
+    helps:
+      "add nodes (or OSDs, racks …), reduce the number of copies or chunks, or choose a smaller `failureDomain` such as osd",
   },
   PoolTypeConflict: {
     meaning: "the pool exists with another type or erasure code, which Ceph cannot change",
     helps: "revert the spec, or create a new pool and move the data",
   },
   PoolSizeUnsafe: {
-    meaning: "the pool's CRUSH rule puts several copies into each failure domain, and the smaller size would leave all copies in one",
+    meaning:
+      "the pool's CRUSH rule puts several copies into each failure domain, and the smaller size would leave all copies in one",
     helps: "revert `replicated.size`, or give the pool a rule with one copy in each failure domain",
   },
   CrushRuleTaken: {
-    meaning: "another pool uses the CRUSH rule or erasure code profile with this pool's name, which has different settings",
+    meaning:
+      "another pool uses the CRUSH rule or erasure code profile with this pool's name, which has different settings",
     helps: "choose another name for this pool, or another rule for the other pool",
   },
   PoolOfAnother: {
@@ -44,7 +48,8 @@ export const poolReasons = {
   ...healthReasons,
   PoolDeletionRefused: {
     meaning: "the mons do not allow the removal of pools",
-    helps: "set mon_allow_pool_delete to true in the CephCluster's cephConfig, and remove the pool's parameter nodelete",
+    helps:
+      "set mon_allow_pool_delete to true in the CephCluster's cephConfig, and remove the pool's parameter nodelete",
   },
 } as const satisfies Meanings;
 

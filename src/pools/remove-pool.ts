@@ -15,11 +15,13 @@ import type { PoolReason } from "./reasons.ts";
 export async function removePool(ceph: Permit, name: string): Promise<StepOutcome<PoolReason>> {
   if ((await poolDetails(ceph)).some(({ pool_name }) => pool_name === name)) {
     const error = await failureOf(deletePool(ceph, name), "EPERM");
-    if (error !== undefined) return blocked("PoolDeletionRefused", sayRemovalRefused(name, error.message), recheck.repair);
+    if (error !== undefined)
+      return blocked("PoolDeletionRefused", sayRemovalRefused(name, error.message), recheck.repair);
   }
   const pools = await poolDetails(ceph);
   // Ceph refuses with EBUSY if another pool has started to use the rule or the profile meanwhile
-  for (const rule of leftRules({ crush: await crushDump(ceph), pools }, name)) await orUndefined(removeRule(ceph, rule), "EBUSY");
+  for (const rule of leftRules({ crush: await crushDump(ceph), pools }, name))
+    await orUndefined(removeRule(ceph, rule), "EBUSY");
   const profile = profileNameOf(name);
   const isUsed = pools.some(({ erasure_code_profile }) => erasure_code_profile === profile);
   if (!isUsed && (await erasureCodeProfile(ceph, profile)) !== undefined)

@@ -6,7 +6,10 @@ import { type CrushRule, crushDump } from "../ceph/commands/crush.ts";
 import { poolDetails } from "../ceph/commands/pool.ts";
 import { ensurePool, type PoolFindings } from "./ensure-pool.ts";
 
-const replicated = (size: number, more: Partial<PoolSpec> = {}): PoolSpec => ({ replicated: { size }, ...more });
+const replicated = (size: number, more: Partial<PoolSpec> = {}): PoolSpec => ({
+  replicated: { size },
+  ...more,
+});
 
 let running: RunningCeph;
 
@@ -29,7 +32,9 @@ const settle = async (spec: PoolSpec, more: Partial<WantedPool> = {}): Promise<P
 /** Its name, its first root and its failure domain. */
 const ruleOf = async (pool: string) => {
   const { rules } = await crushDump(running.ceph);
-  const id = (await poolDetails(running.ceph)).find(({ pool_name }) => pool_name === pool)?.crush_rule;
+  const id = (await poolDetails(running.ceph)).find(
+    ({ pool_name }) => pool_name === pool,
+  )?.crush_rule;
   const rule = rules.find(({ rule_id }) => rule_id === id);
   return [rule?.rule_name, rule?.steps[0]?.item_name, rule?.steps[1]?.type];
 };
@@ -37,7 +42,12 @@ const ruleOf = async (pool: string) => {
 const giveRule = async (rule_name: string, steps: CrushRule["steps"]): Promise<void> => {
   const rules = running.fake.state()?.crushRules;
   rules?.push({ rule_id: rules.length + 8, rule_name, type: 1, steps });
-  await running.ceph.command({ prefix: "osd pool set", pool: "a", var: "crush_rule", val: rule_name });
+  await running.ceph.command({
+    prefix: "osd pool set",
+    pool: "a",
+    var: "crush_rule",
+    val: rule_name,
+  });
 };
 
 describe("the CRUSH rule of a pool", () => {
@@ -80,7 +90,9 @@ describe("the CRUSH rule of a pool", () => {
     expect(await settle(spec)).toMatchObject({ outcome: { state: "done" }, remarks: [] });
 
     await giveRule("too-few", firstOnSsd(1));
-    expect((await settle({ ...spec, parameters: { crush_rule: "too-few" } })).outcome).toMatchObject({
+    expect(
+      (await settle({ ...spec, parameters: { crush_rule: "too-few" } })).outcome,
+    ).toMatchObject({
       state: "blocked",
       reason: "NotEnoughDomains",
       message: expect.stringContaining(
@@ -91,9 +103,13 @@ describe("the CRUSH rule of a pool", () => {
     running.setUp(4, false);
     await settle(spec);
     await running.ceph.command({ prefix: "osd out", ids: ["4"] });
-    expect((await settle({ ...spec, parameters: { crush_rule: "too-few" } })).outcome).toMatchObject({ reason: "NotEnoughDomains" });
+    expect(
+      (await settle({ ...spec, parameters: { crush_rule: "too-few" } })).outcome,
+    ).toMatchObject({ reason: "NotEnoughDomains" });
 
     running.setUp(0, false);
-    expect((await settle({ ...spec, parameters: { crush_rule: "too-few" } })).outcome).toMatchObject({ reason: "PlacementGroupsInactive" });
+    expect(
+      (await settle({ ...spec, parameters: { crush_rule: "too-few" } })).outcome,
+    ).toMatchObject({ reason: "PlacementGroupsInactive" });
   });
 });

@@ -3,7 +3,13 @@ export type Uncounted =
   | { readonly type: "noMgr" }
   | { readonly type: "noNumbers" }
   /** Placement groups that no OSD reports; `such` is one of them, with its state. */
-  | { readonly type: "inactive"; readonly inactive: number; readonly all: number; readonly such: string; readonly state: string };
+  | {
+      readonly type: "inactive";
+      readonly inactive: number;
+      readonly all: number;
+      readonly such: string;
+      readonly state: string;
+    };
 
 /** The explanation as a clause. */
 export function sayUncounted(why: Uncounted): string {

@@ -7,7 +7,10 @@ const scene = createPoolScene();
 const { ensure, settle, rules, changes } = scene;
 
 /** Four copies, two in each rack. */
-const pairs = (copies: Partial<NonNullable<PoolSpec["replicated"]>> = {}, more: PoolSpec = {}): PoolSpec => ({
+const pairs = (
+  copies: Partial<NonNullable<PoolSpec["replicated"]>> = {},
+  more: PoolSpec = {},
+): PoolSpec => ({
   failureDomain: "rack",
   replicated: { size: 4, replicasPerFailureDomain: 2, ...copies },
   ...more,
@@ -15,7 +18,15 @@ const pairs = (copies: Partial<NonNullable<PoolSpec["replicated"]>> = {}, more: 
 const twoHosts = { op: "chooseleaf_firstn", num: 2, type: "host" };
 const moves = { enableCrushUpdates: true } as const;
 
-beforeEach(() => scene.start(["r1", "r1", "r2", "r2"].map((rack, index) => ({ node: `node${index}`, rack, deviceClass: "ssd" }))));
+beforeEach(() =>
+  scene.start(
+    ["r1", "r1", "r2", "r2"].map((rack, index) => ({
+      node: `node${index}`,
+      rack,
+      deviceClass: "ssd",
+    })),
+  ),
+);
 
 describe("a new pool with several copies in each failure domain", () => {
   test.each<[PoolSpec, string]>([
@@ -23,26 +34,44 @@ describe("a new pool with several copies in each failure domain", () => {
     [pairs({ subFailureDomain: "osd" }), "a default rack 2 osd"],
     [pairs({}, { deviceClass: "ssd" }), "a default rack ssd 2 host"],
   ])("gets a two-step rule, once: %j", async (spec, rule) => {
-    expect(await settle(spec)).toMatchObject({ outcome: { state: "done" }, failureDomain: "rack", remarks: [] });
-    expect(changes().filter((command) => command.includes("crush"))).toEqual([`crush rule create-two-step ${rule}`]);
+    expect(await settle(spec)).toMatchObject({
+      outcome: { state: "done" },
+      failureDomain: "rack",
+      remarks: [],
+    });
+    expect(changes().filter((command) => command.includes("crush"))).toEqual([
+      `crush rule create-two-step ${rule}`,
+    ]);
   });
 
-  test.each(["rack", "zone", "shelf"])("is not created with the sub-domain %s below racks", async (subFailureDomain) => {
-    expect((await ensure(pairs({ subFailureDomain }))).outcome).toMatchObject({
-      reason: "CrushFailureDomainMissing",
-      message: expect.stringContaining(`no bucket type ${subFailureDomain} below rack (available: osd, host, chassis)`),
-    });
-    expect(changes()).toEqual([]);
-  });
+  test.each(["rack", "zone", "shelf"])(
+    "is not created with the sub-domain %s below racks",
+    async (subFailureDomain) => {
+      expect((await ensure(pairs({ subFailureDomain }))).outcome).toMatchObject({
+        reason: "CrushFailureDomainMissing",
+        message: expect.stringContaining(
+          `no bucket type ${subFailureDomain} below rack (available: osd, host, chassis)`,
+        ),
+      });
+      expect(changes()).toEqual([]);
+    },
+  );
 
   test.each<[string, PoolSpec]>([
     ["a", pairs()],
     ["mine", pairs({}, { failureDomain: "host", parameters: { crush_rule: "mine" } })],
   ])("uses the custom rule %s", async (rule_name, spec) => {
-    const steps = ["r1", "r2"].flatMap((item_name) => [{ op: "take", item_name }, twoHosts, { op: "emit" }]);
+    const steps = ["r1", "r2"].flatMap((item_name) => [
+      { op: "take", item_name },
+      twoHosts,
+      { op: "emit" },
+    ]);
     scene.running().fake.state()?.crushRules.push({ rule_id: 9, rule_name, type: 1, steps });
     expect((await settle(spec)).outcome).toEqual({ state: "done" });
-    expect([await rules(), (await scene.pool())?.crush_rule]).toEqual([["replicated_rule", rule_name], 9]);
+    expect([await rules(), (await scene.pool())?.crush_rule]).toEqual([
+      ["replicated_rule", rule_name],
+      9,
+    ]);
   });
 
   test("does not count a rack whose OSDs are all on one host", async () => {
@@ -61,7 +90,9 @@ describe("a new pool with several copies in each failure domain", () => {
   });
 
   test.each([1, 2, 3, 5])("cannot have the size %d with two copies in each", (size) => {
-    expect(poolProblems(pairs({ size }))).toMatchObject([{ field: "replicated.replicasPerFailureDomain", value: 2 }]);
+    expect(poolProblems(pairs({ size }))).toMatchObject([
+      { field: "replicated.replicasPerFailureDomain", value: 2 },
+    ]);
   });
 
   test.each([4, 6])("can have the size %d", (size) => {
@@ -72,10 +103,20 @@ describe("a new pool with several copies in each failure domain", () => {
 describe("an existing pool", () => {
   test("keeps the two-step rule of a user or a stretch cluster, whatever its spec says", async () => {
     await settle(replicated(4));
-    await scene.giveRule({ op: "take", item_name: "default" }, { op: "choose_firstn", num: 0, type: "rack" }, twoHosts, { op: "emit" });
+    await scene.giveRule(
+      { op: "take", item_name: "default" },
+      { op: "choose_firstn", num: 0, type: "rack" },
+      twoHosts,
+      { op: "emit" },
+    );
     changes();
-    const { remarks } = await ensure(pairs({ replicasPerFailureDomain: 1 }, { ...moves, failureDomain: "host" }));
-    expect([changes(), remarks]).toEqual([[], [expect.stringContaining("does not replace the custom CRUSH rule by-hand")]]);
+    const { remarks } = await ensure(
+      pairs({ replicasPerFailureDomain: 1 }, { ...moves, failureDomain: "host" }),
+    );
+    expect([changes(), remarks]).toEqual([
+      [],
+      [expect.stringContaining("does not replace the custom CRUSH rule by-hand")],
+    ]);
   });
 
   test("moves to a two-step rule, to other sub-domains and back with enableCrushUpdates, and leaves no rule behind", async () => {
@@ -92,7 +133,12 @@ describe("an existing pool", () => {
   });
 
   test.each<[string, PoolSpec, PoolSpec, string]>([
-    ["without enableCrushUpdates", replicated(4), pairs(), "failureDomain host, replicasPerFailureDomain 1: to move it"],
+    [
+      "without enableCrushUpdates",
+      replicated(4),
+      pairs(),
+      "failureDomain host, replicasPerFailureDomain 1: to move it",
+    ],
     [
       "after the removal of subFailureDomain",
       pairs({ subFailureDomain: "osd" }),
@@ -120,7 +166,10 @@ describe("an existing pool", () => {
   ])("keeps its rule and reports it %s", async (_when, before, after, remark) => {
     await settle(before);
     changes();
-    expect(await ensure(after)).toMatchObject({ outcome: { state: "done" }, remarks: [expect.stringContaining(remark)] });
+    expect(await ensure(after)).toMatchObject({
+      outcome: { state: "done" },
+      remarks: [expect.stringContaining(remark)],
+    });
     expect(changes()).toEqual([]);
   });
 });
@@ -134,17 +183,34 @@ describe("a pool with two copies in each rack that shrinks to two copies", () =>
   });
 
   test.each<[string, PoolSpec, string]>([
-    ["without replicasPerFailureDomain", replicated(2, { ...moves, parameters: { min_size: "1" } }), "PoolSizeUnsafe"],
+    [
+      "without replicasPerFailureDomain",
+      replicated(2, { ...moves, parameters: { min_size: "1" } }),
+      "PoolSizeUnsafe",
+    ],
     ["without enableCrushUpdates", pairs(two), "PoolSizeUnsafe"],
-    ["if CRUSH lacks the new placement", pairs(two, { ...moves, deviceClass: "nvme" }), "DeviceClassMissing"],
-    ["if Ceph rejects the new rule", replicated(2, { parameters: { crush_rule: "absent" } }), "ParametersRefused"],
+    [
+      "if CRUSH lacks the new placement",
+      pairs(two, { ...moves, deviceClass: "nvme" }),
+      "DeviceClassMissing",
+    ],
+    [
+      "if Ceph rejects the new rule",
+      replicated(2, { parameters: { crush_rule: "absent" } }),
+      "ParametersRefused",
+    ],
   ])("keeps its size %s", async (_when, spec, reason) => {
-    expect(await ensure(spec)).toMatchObject({ outcome: { state: "blocked", reason }, pool: { size: 4, min_size: 2 } });
+    expect(await ensure(spec)).toMatchObject({
+      outcome: { state: "blocked", reason },
+      pool: { size: 4, min_size: 2 },
+    });
   });
 
   test("reports the rule and the remedy", async () => {
     expect((await ensure(pairs(two))).outcome).toMatchObject({
-      message: expect.stringContaining("puts 2 copies into each rack, so size 2 would leave all copies in one; revert replicated.size"),
+      message: expect.stringContaining(
+        "puts 2 copies into each rack, so size 2 would leave all copies in one; revert replicated.size",
+      ),
     });
   });
 
@@ -162,10 +228,18 @@ describe("a pool with two copies in each rack that shrinks to two copies", () =>
 
 test("a pool does not shrink to two copies in the edit that names a rule with two copies in each rack", async () => {
   await settle(replicated(4));
-  const steps = [{ op: "take", item_name: "default" }, { op: "choose_firstn", num: 0, type: "rack" }, twoHosts, { op: "emit" }];
+  const steps = [
+    { op: "take", item_name: "default" },
+    { op: "choose_firstn", num: 0, type: "rack" },
+    twoHosts,
+    { op: "emit" },
+  ];
   scene.running().fake.state()?.crushRules.push({ rule_id: 9, rule_name: "mine", type: 1, steps });
 
   const findings = await ensure(replicated(2, { parameters: { crush_rule: "mine" } }));
 
-  expect(findings).toMatchObject({ outcome: { reason: "PoolSizeUnsafe" }, pool: { size: 4, crush_rule: 9 } });
+  expect(findings).toMatchObject({
+    outcome: { reason: "PoolSizeUnsafe" },
+    pool: { size: 4, crush_rule: 9 },
+  });
 });

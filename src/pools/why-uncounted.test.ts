@@ -16,16 +16,30 @@ interface Reports {
   readonly flags?: string;
 }
 
-function isEmpty({ hasMgr = true, objects = 0, atMons = "active+clean", atMgr = atMons, pgid = "7.0", flags = "" }: Reports) {
+function isEmpty({
+  hasMgr = true,
+  objects = 0,
+  atMons = "active+clean",
+  atMgr = atMons,
+  pgid = "7.0",
+  flags = "",
+}: Reports) {
   const command = async ({ prefix, stuckops }: { prefix: string; stuckops: string[] }) => {
     if (prefix === "df") return { pools: [{ id: 7, stats: { objects } }] };
     if (atMgr === "silent") throw new CephError("timedOut", prefix, "no answer");
-    const isStuck = !atMgr.includes("active") || (atMgr.includes("stale") && stuckops.includes("stale"));
+    const isStuck =
+      !atMgr.includes("active") || (atMgr.includes("stale") && stuckops.includes("stale"));
     return { stuck_pg_stats: isStuck ? [{ pgid, state: atMgr }] : [] };
   };
-  const status = { mgrmap: { available: hasMgr }, pgmap: { pgs_by_state: [{ state_name: atMons, count: 1 }] } };
+  const status = {
+    mgrmap: { available: hasMgr },
+    pgmap: { pgs_by_state: [{ state_name: atMons, count: 1 }] },
+  };
   const pool = { pool_id: 7, pg_num: 1, flags_names: flags } as PoolDetail;
-  return isCountedEmpty({ ceph: { command } as unknown as Ceph, status: status as unknown as CephStatus }, pool);
+  return isCountedEmpty(
+    { ceph: { command } as unknown as Ceph, status: status as unknown as CephStatus },
+    pool,
+  );
 }
 
 test.each<[string, Reports]>([
@@ -43,9 +57,15 @@ test.each<[string, Reports]>([
   ["a PG is unknown", { atMons: "unknown" }],
   ["a PG is stale", { atMons: "stale+active+clean" }],
   ["a PG is stale, and was peered", { atMons: "stale+undersized+peered" }],
-  ["a PG is stale, and others do not exist yet", { atMons: "stale+active+clean", flags: "creating" }],
+  [
+    "a PG is stale, and others do not exist yet",
+    { atMons: "stale+active+clean", flags: "creating" },
+  ],
   ["a new mgr knows less than the mons", { atMgr: "unknown" }],
-  ["the mons have not heard of a PG that the mgr knows", { atMons: "unknown", atMgr: "active+clean" }],
+  [
+    "the mons have not heard of a PG that the mgr knows",
+    { atMons: "unknown", atMgr: "active+clean" },
+  ],
 ])("a pool is not known to be empty if %s", async (_what, reports) => {
   expect(await isEmpty(reports)).toBe(false);
 });

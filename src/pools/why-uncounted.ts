@@ -17,20 +17,34 @@ export async function whyUncounted(
   if (usage === undefined) return { type: "noNumbers" };
   // the mons repeat the last count of a mgr that has died, so the mgr itself has to answer
   const unserved = await unservedPgs(ceph, 0);
-  const unknownToMons = status.pgmap.pgs_by_state.find(({ state_name }) => state_name === "unknown")?.count ?? 0;
+  const unknownToMons =
+    status.pgmap.pgs_by_state.find(({ state_name }) => state_name === "unknown")?.count ?? 0;
   // the mons' count lacks the PGs of which the mgr has heard only since
-  if (unknownToMons > unserved.filter(({ state }) => state === "unknown").length) return { type: "noNumbers" };
+  if (unknownToMons > unserved.filter(({ state }) => state === "unknown").length)
+    return { type: "noNumbers" };
   // the primary of a peered PG reports all its objects, and a PG that does not exist yet is empty
-  const isCounted = (state: string) => !state.includes("stale") && (state.includes("peered") || hasFlag(pool, "creating"));
-  const dark = unserved.filter(({ pgid, state }) => pgid.startsWith(`${usage.id}.`) && !isCounted(state));
+  const isCounted = (state: string) =>
+    !state.includes("stale") && (state.includes("peered") || hasFlag(pool, "creating"));
+  const dark = unserved.filter(
+    ({ pgid, state }) => pgid.startsWith(`${usage.id}.`) && !isCounted(state),
+  );
   const [first] = dark;
   return first === undefined
     ? undefined
-    : { type: "inactive", inactive: dark.length, all: pool.pg_num, such: first.pgid, state: first.state };
+    : {
+        type: "inactive",
+        inactive: dark.length,
+        all: pool.pg_num,
+        such: first.pgid,
+        state: first.state,
+      };
 }
 
 /** Whether the mgr has counted all PGs of a pool, and found no object. For a pool that no client can read, nothing else shows that. */
-export async function isCountedEmpty(pass: { readonly ceph: Ceph; readonly status: CephStatus }, pool: PoolDetail): Promise<boolean> {
+export async function isCountedEmpty(
+  pass: { readonly ceph: Ceph; readonly status: CephStatus },
+  pool: PoolDetail,
+): Promise<boolean> {
   const usage = (await poolUsage(pass.ceph)).find(({ id }) => id === (pool.pool_id ?? pool.pool));
   return usage?.stats.objects === 0 && (await whyUncounted(pass, pool, usage)) === undefined;
 }

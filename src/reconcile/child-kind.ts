@@ -3,7 +3,13 @@ import { fieldsWithoutEffect, fieldTable } from "../api/shared/field-table.ts";
 import { ConfigMap, Deployment, type Kind, Pod, Secret, Service } from "../kube/index.ts";
 import { type Trigger, triggerOwner, triggerViewed } from "../runtime/index.ts";
 import { type ChildSteps, workOnChild } from "./child-work.ts";
-import type { KindDefinition, ManagedObject, ReadKind, StatusTraits, TriggerContext } from "./kind-definition.ts";
+import type {
+  KindDefinition,
+  ManagedObject,
+  ReadKind,
+  StatusTraits,
+  TriggerContext,
+} from "./kind-definition.ts";
 import type { CommonReason } from "./status/common-reasons.ts";
 
 /** A condition that reports whether an object's deletion is blocked. */
@@ -21,7 +27,17 @@ export type ChildReason<Own extends string> = Own | CommonReason;
 /** What a kind that belongs to a CephCluster says of itself. */
 export interface ChildParts<T extends ManagedObject>
   extends ChildSteps<T>,
-    Omit<KindDefinition<T>, "events" | "triggers" | "intervalFor" | "takesTurns" | "traits" | "withoutEffect" | "work" | "gone"> {
+    Omit<
+      KindDefinition<T>,
+      | "events"
+      | "triggers"
+      | "intervalFor"
+      | "takesTurns"
+      | "traits"
+      | "withoutEffect"
+      | "work"
+      | "gone"
+    > {
   /** Rook's equivalent of `DeletionIsBlocked` for this kind, with its two reasons. */
   readonly deletionCondition?: DeletionCondition;
   /** The operator's kinds whose objects can block its deletion, and that `moreTriggers` does not watch. */
@@ -43,14 +59,18 @@ const cluster: readonly ReadKind[] = [
  * The definition of a kind that belongs to a CephCluster. Changes of the object, of objects that it owns and of its CephCluster trigger a
  * pass: after a change of the CephCluster, Ceph may respond again.
  */
-export function defineChildKind<T extends ManagedObject>(child: ChildParts<T>): Readonly<KindDefinition<T, never> & ChildParts<T>> {
+export function defineChildKind<T extends ManagedObject>(
+  child: ChildParts<T>,
+): Readonly<KindDefinition<T, never> & ChildParts<T>> {
   const { kind, reads } = child;
   return {
     ...child,
     reads: [...cluster, ...reads],
     triggers: (context) => [
       ...reads.map((read) => triggerOwner(read.kind, kind)),
-      triggerViewed(CephCluster, clusterView, ({ metadata }) => context.triggerNamespace(metadata.namespace)),
+      triggerViewed(CephCluster, clusterView, ({ metadata }) =>
+        context.triggerNamespace(metadata.namespace),
+      ),
       ...(child.blockers ?? []).map((blocker) => triggerDeleting(blocker, kind, context)),
       ...(child.moreTriggers?.(context) ?? []),
     ],
@@ -63,10 +83,15 @@ export function defineChildKind<T extends ManagedObject>(child: ChildParts<T>): 
 }
 
 /** The end of an object of `blocker` triggers the objects of `kind` that are being deleted, also in other namespaces. */
-function triggerDeleting<T extends ManagedObject>(blocker: Kind, kind: Kind<T>, { reader, enqueue }: TriggerContext): Trigger {
+function triggerDeleting<T extends ManagedObject>(
+  blocker: Kind,
+  kind: Kind<T>,
+  { reader, enqueue }: TriggerContext,
+): Trigger {
   const wake = async () => {
     for (const { metadata } of await reader.list(kind))
-      if (metadata.deletionTimestamp !== undefined) enqueue({ namespace: metadata.namespace, name: metadata.name });
+      if (metadata.deletionTimestamp !== undefined)
+        enqueue({ namespace: metadata.namespace, name: metadata.name });
   };
   return {
     kind: blocker,
@@ -84,12 +109,18 @@ function triggerDeleting<T extends ManagedObject>(blocker: Kind, kind: Kind<T>, 
  */
 function clusterView({ metadata, status }: CephCluster): unknown {
   const { uid, generation, deletionTimestamp, labels, annotations } = metadata;
-  const conditions = (status?.conditions ?? []).map((condition) => [condition.type, condition.status, condition.reason]);
+  const conditions = (status?.conditions ?? []).map((condition) => [
+    condition.type,
+    condition.status,
+    condition.reason,
+  ]);
   return { uid, generation, deletionTimestamp, labels, annotations, conditions };
 }
 
 /** How a kind that belongs to a CephCluster fills the common parts of the status. */
-export function childTraits<T extends ManagedObject>({ deletionCondition }: Pick<ChildParts<T>, "deletionCondition">): StatusTraits<T> {
+export function childTraits<T extends ManagedObject>({
+  deletionCondition,
+}: Pick<ChildParts<T>, "deletionCondition">): StatusTraits<T> {
   const ofDeletion = [
     { type: "DeletionIsBlocked", blocked: "ObjectHasDependents", free: "ObjectHasNoDependents" },
     ...(deletionCondition === undefined ? [] : [deletionCondition]),
@@ -97,7 +128,9 @@ export function childTraits<T extends ManagedObject>({ deletionCondition }: Pick
   return {
     done: () => ({ reason: "ReconcileSucceeded", message: "Everything matches the spec" }),
     unsaid: (who, isDeleting) =>
-      isDeleting ? { reason: "Deleting", message: `Removing ${who}` } : { reason: "CephUnreachable", message: "Configuring" },
+      isDeleting
+        ? { reason: "Deleting", message: `Removing ${who}` }
+        : { reason: "CephUnreachable", message: "Configuring" },
     blockedPhase: "Failure",
     deletionConditions: (who, deletion) =>
       ofDeletion.map(({ type, blocked, free }) =>

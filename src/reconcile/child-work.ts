@@ -4,7 +4,13 @@ import { isCephError } from "../ceph/ceph-error.ts";
 import type { PoolDetail } from "../ceph/commands/pool.ts";
 import { volumesOf } from "../csi/observe/volumes.ts";
 import { ownerReference } from "../daemons/pod/metadata.ts";
-import { Deployment, isKubeError, missingRight, type Stored, type StoredReader } from "../kube/index.ts";
+import {
+  Deployment,
+  isKubeError,
+  missingRight,
+  type Stored,
+  type StoredReader,
+} from "../kube/index.ts";
 import { whyLeftAlone } from "./cluster/left-alone.ts";
 import { reachCeph } from "./cluster/reach-ceph.ts";
 import { takeOverRefusal } from "./cluster/take-over-refusal.ts";
@@ -19,18 +25,30 @@ import { guarded } from "./pass/guarded.ts";
 import { blocked, done, recheck, type StepOutcome, waiting } from "./pass/outcome.ts";
 import { type Act, actOf, type ChildWorld } from "./pass/pass.ts";
 import type { DeletionState, PassResult } from "./pass/pass-result.ts";
-import { combine, failed, isDone, type StepResult, type Steps, stepsOf, unanswered } from "./pass/steps.ts";
+import {
+  combine,
+  failed,
+  isDone,
+  type StepResult,
+  type Steps,
+  stepsOf,
+  unanswered,
+} from "./pass/steps.ts";
 import { whoIs } from "./status/report.ts";
 import { sayProblems } from "./status/say-problems.ts";
 
 /** The status fields that are specific to a kind. Missing or undefined ones are removed from the status, except `keptFields`. */
-export type OwnStatus<T extends ManagedObject> = Omit<NonNullable<T["status"]>, keyof ManagedStatus>;
+export type OwnStatus<T extends ManagedObject> = Omit<
+  NonNullable<T["status"]>,
+  keyof ManagedStatus
+>;
 
 /** The steps of a pass. `hold` adds the finalizer; it throws on a conflict, so call it outside `run`. */
 export type HoldingSteps<T = unknown> = Steps & { readonly hold: () => Promise<T> };
 
 /** What a kind that belongs to a CephCluster does in a pass. All functions are idempotent and write only differences. */
-export interface ChildSteps<T extends ManagedObject> extends Pick<KindDefinition<T>, "kind" | "daemonTypes"> {
+export interface ChildSteps<T extends ManagedObject>
+  extends Pick<KindDefinition<T>, "kind" | "daemonTypes"> {
   /** The namespace of the object's CephCluster; its own by default. `namespace` in its world is always its own. */
   clusterNamespace?(object: T): string;
   /**
@@ -46,7 +64,11 @@ export interface ChildSteps<T extends ManagedObject> extends Pick<KindDefinition
    * The names of the pools without which the object cannot serve its clients; `all` are the pools in Ceph. The object is not Ready while one of
    * them is full or inactive, so its kind needs `healthReasons`.
    */
-  pools?(world: ChildWorld<T>, act: Act, all: readonly PoolDetail[]): readonly string[] | Promise<readonly string[]>;
+  pools?(
+    world: ChildWorld<T>,
+    act: Act,
+    all: readonly PoolDetail[],
+  ): readonly string[] | Promise<readonly string[]>;
   /** What still uses an object whose removal destroys nothing, and so does not ask the gate. `remove` runs only once this is empty. */
   dependents?(world: ChildWorld<T>, act: Act): Promise<readonly Dependents[]>;
   /**
@@ -64,12 +86,18 @@ export interface ChildSteps<T extends ManagedObject> extends Pick<KindDefinition
  * Runs one reconcile pass over an object that belongs to a CephCluster: finds the cluster, checks that Ceph responds, keeps a finalizer
  * while the object has data in Ceph, and lets the kind create or remove it.
  */
-export async function workOnChild<T extends ManagedObject>(kind: ChildSteps<T>, holding: Holding<T>): Promise<PassResult | "released"> {
+export async function workOnChild<T extends ManagedObject>(
+  kind: ChildSteps<T>,
+  holding: Holding<T>,
+): Promise<PassResult | "released"> {
   const { deps, object, signal } = holding;
   const { namespace: ownNamespace, name, deletionTimestamp } = object.metadata;
   const namespace = kind.clusterNamespace?.(object) ?? ownNamespace;
   const isDeleting = deletionTimestamp !== undefined;
-  const stop = (outcome: StepOutcome<string>): PassResult => ({ outcomes: [outcome], deletion: isDeleting ? going : undefined });
+  const stop = (outcome: StepOutcome<string>): PassResult => ({
+    outcomes: [outcome],
+    deletion: isDeleting ? going : undefined,
+  });
 
   // no daemon can start there again, so Ceph cannot remove the object's data: it stays on the disks, as the cluster's does
   if (isDeleting && (await isNamespaceGoing(deps.live, namespace))) return letGo(holding);
@@ -79,25 +107,37 @@ export async function workOnChild<T extends ManagedObject>(kind: ChildSteps<T>, 
   const found = await findCluster(deps.kube, deps, namespace);
   if (found === "none" || found === "doomed") {
     // the cache may be behind, and nothing removes an object's data from Ceph after its release
-    if (isDeleting && typeof (await findCluster(deps.live, deps, namespace)) === "string") return letGo(holding);
+    if (isDeleting && typeof (await findCluster(deps.live, deps, namespace)) === "string")
+      return letGo(holding);
     return stop(withoutCluster(found, namespace));
   }
   const { cluster, volumes } = found;
   // as for its CephCluster: Rook's operator is to find everything as it was
-  const deployments = await deps.kube.list(Deployment, { namespace, labels: { rook_cluster: namespace } });
+  const deployments = await deps.kube.list(Deployment, {
+    namespace,
+    labels: { rook_cluster: namespace },
+  });
   if ((await takeOverRefusal(deps, cluster, deployments)) !== undefined)
     return stop(blocked("DaemonsNotSupported", ofUnsupportedCluster(cluster)));
   if (isDeleting && object.metadata.finalizers?.includes("foregroundDeletion") === true)
-    return stop(waiting("Deleting", "Foreground deletion: Kubernetes first deletes what the operator created for this object"));
+    return stop(
+      waiting(
+        "Deleting",
+        "Foreground deletion: Kubernetes first deletes what the operator created for this object",
+      ),
+    );
   if (isExternal(cluster) && (kind.hasDaemons?.(object) ?? kind.daemonTypes !== undefined))
-    return isDeleting ? letGo(holding) : stop(blocked("ClusterIsExternal", withoutDaemons(cluster)));
+    return isDeleting
+      ? letGo(holding)
+      : stop(blocked("ClusterIsExternal", withoutDaemons(cluster)));
   const problems = isDeleting ? [] : problemsOf(kind, object);
   if (problems.length > 0) return stop(blocked("InvalidSpec", sayProblems(problems)));
   const tooMany = await refusalByCount(deps.kube, kind.kind, object);
   if (tooMany !== undefined) return stop(tooMany);
 
   const reached = await reachCeph(deps, cluster, signal);
-  if (reached.state === "unreachable") return stop(waiting("CephUnreachable", reached.message, reached.recheckAfterMs));
+  if (reached.state === "unreachable")
+    return stop(waiting("CephUnreachable", reached.message, reached.recheckAfterMs));
   const guard = guarded(kind.kind, object, deps, signal);
   const world: ChildWorld<T> = {
     now: deps.clock.now(),
@@ -113,9 +153,15 @@ export async function workOnChild<T extends ManagedObject>(kind: ChildSteps<T>, 
     hostAccess: deps.hostAccess,
   };
   const own = isExternal(cluster) ? { ...kind, ...kind.external } : kind;
-  const forVolumes = () => Promise.resolve([{ what: "PersistentVolume", count: volumes.length, names: volumes }]);
+  const forVolumes = () =>
+    Promise.resolve([{ what: "PersistentVolume", count: volumes.length, names: volumes }]);
   const steps = volumes.length > 0 ? { ...own, dependents: forVolumes } : own;
-  return runSteps(steps, holding, world, actOf(deps, world, { kube: guard.kube, ceph: guard.ceph(reached.connection), signal }));
+  return runSteps(
+    steps,
+    holding,
+    world,
+    actOf(deps, world, { kube: guard.kube, ceph: guard.ceph(reached.connection), signal }),
+  );
 }
 
 const going = { state: "going" } as const;
@@ -134,7 +180,9 @@ async function runSteps<T extends ManagedObject>(
     const status = await kind.reconcile(world, act, { ...steps, hold: holding.hold });
     if (kind.pools !== undefined) {
       const poolsOf = (all: readonly PoolDetail[]) => kind.pools?.(world, act, all) ?? [];
-      await steps.run("health", (seen) => checkPoolsHealth(seen, act, { poolsOf, earlier: combine(steps.results()).outcomes }));
+      await steps.run("health", (seen) =>
+        checkPoolsHealth(seen, act, { poolsOf, earlier: combine(steps.results()).outcomes }),
+      );
     }
     // a failed step has found nothing, which does not mean that what the status names is gone
     return { ...combine(steps.results()), status: steps.hasFailed() ? undefined : status };
@@ -147,16 +195,29 @@ async function runSteps<T extends ManagedObject>(
     }
     const removal = await steps.run("deletion", () => removeUnlessUsed(kind, world, act));
     const dependents = removal.found;
-    if (dependents === undefined) return isDone(removal) ? await letGo(holding) : { outcomes: [removal.outcome], deletion };
+    if (dependents === undefined)
+      return isDone(removal) ? await letGo(holding) : { outcomes: [removal.outcome], deletion };
     deletion = heldUp(object, dependents);
     // its users still rely on it; only what is unfinished is reported
-    const { outcomes, status, harms, warnings }: PassResult = problemsOf(kind, object).length > 0 ? { outcomes: [] } : await reconcile();
+    const { outcomes, status, harms, warnings }: PassResult =
+      problemsOf(kind, object).length > 0 ? { outcomes: [] } : await reconcile();
     // for volumes and for contents in Ceph, which no watch reports; not sooner, because each pass reconciles the object completely
     const rechecks = [recheck.repair];
-    return { outcomes: outcomes.filter(({ state }) => state !== "done"), status, harms, warnings, deletion, rechecks };
+    return {
+      outcomes: outcomes.filter(({ state }) => state !== "done"),
+      status,
+      harms,
+      warnings,
+      deletion,
+      rechecks,
+    };
   } catch (error) {
     // no step can run without what precedes it; as for a CephCluster, the queue retries what Kubernetes did not answer
-    if (!isCephError(error) && (!isKubeError(error, "invalid", "forbidden") || missingRight(error) !== undefined)) throw error;
+    if (
+      !isCephError(error) &&
+      (!isKubeError(error, "invalid", "forbidden") || missingRight(error) !== undefined)
+    )
+      throw error;
     const outcome = failed("observation", world, act, error);
     return { outcomes: [unanswered(error) ?? outcome], deletion };
   }
@@ -171,10 +232,15 @@ async function removeUnlessUsed<T extends ManagedObject>(
   const found = (await kind.dependents?.(world, act)) ?? [];
   if (found.length > 0) return { outcome: done, found };
   const outcome = await kind.remove(world, act);
-  return "dependents" in outcome && outcome.dependents.length > 0 ? { outcome: done, found: outcome.dependents } : { outcome };
+  return "dependents" in outcome && outcome.dependents.length > 0
+    ? { outcome: done, found: outcome.dependents }
+    : { outcome };
 }
 
-async function letGo<T extends ManagedObject>({ object, release }: Holding<T>): Promise<"released"> {
+async function letGo<T extends ManagedObject>({
+  object,
+  release,
+}: Holding<T>): Promise<"released"> {
   await release(object);
   return "released";
 }
@@ -221,8 +287,13 @@ async function findCluster(
   const cluster = await tenantOf(kube, namespace);
   if (cluster === undefined) return "none";
   const policy = cluster.spec.cleanupPolicy;
-  const losesAllData = cluster.metadata.deletionTimestamp !== undefined && policy?.confirmation === "yes-really-destroy-data";
+  const losesAllData =
+    cluster.metadata.deletionTimestamp !== undefined &&
+    policy?.confirmation === "yes-really-destroy-data";
   if (!losesAllData) return { cluster, volumes: [] };
-  const volumes = policy.allowUninstallWithVolumes === true ? [] : await volumesOf(live, { namespace, operatorNamespace });
+  const volumes =
+    policy.allowUninstallWithVolumes === true
+      ? []
+      : await volumesOf(live, { namespace, operatorNamespace });
   return volumes.length > 0 ? { cluster, volumes } : "doomed";
 }

@@ -19,11 +19,18 @@ test("an object is not released if its CephCluster is missing only in the cache"
   });
   await kube.delete(CephClient, key);
 
-  const list: StoredKube["list"] = async (kind, selection) => (kind.kind === CephCluster.kind ? [] : kube.list(kind, selection));
-  const reconciler = createReconciler(clientKind, { ...dependencies, kube: { ...kube, list }, live: kube });
+  const list: StoredKube["list"] = async (kind, selection) =>
+    kind.kind === CephCluster.kind ? [] : kube.list(kind, selection);
+  const reconciler = createReconciler(clientKind, {
+    ...dependencies,
+    kube: { ...kube, list },
+    live: kube,
+  });
   await reconciler.reconcile(key, new AbortController().signal);
 
-  expect((await kube.get(CephClient, key))?.metadata.finalizers).toEqual(["cephclient.ceph.rook.io"]);
+  expect((await kube.get(CephClient, key))?.metadata.finalizers).toEqual([
+    "cephclient.ceph.rook.io",
+  ]);
 });
 
 test("an object with only finalizers of other controllers reports its deletion", async () => {
@@ -57,10 +64,15 @@ test("a pass that reaches its time limit says so, and one that is stopped writes
   const { kube, dependencies } = world;
   const reconciler = createReconciler(clusterKind, dependencies);
 
-  await expect(reconciler.reconcile(key, AbortSignal.abort(new Error("The process stops")))).rejects.toThrow("The process stops");
+  await expect(
+    reconciler.reconcile(key, AbortSignal.abort(new Error("The process stops"))),
+  ).rejects.toThrow("The process stops");
   expect((await kube.get(CephCluster, key))?.status).toBeUndefined();
 
   const late = AbortSignal.abort(Object.assign(new Error("too long"), { name: "TimeoutError" }));
   expect(await reconciler.reconcile(key, late)).toEqual({ requeueAfterMs: 200 });
-  expect(await world.condition("Progressing")).toMatchObject({ status: "True", message: expect.stringContaining("time limit") });
+  expect(await world.condition("Progressing")).toMatchObject({
+    status: "True",
+    message: expect.stringContaining("time limit"),
+  });
 });

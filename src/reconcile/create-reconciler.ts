@@ -1,5 +1,12 @@
 import { type Kind, missingRight, type Stored } from "../kube/index.ts";
-import { addFinalizer, isOutOfTime, type Reconciler, type Request, type Result, removeFinalizer } from "../runtime/index.ts";
+import {
+  addFinalizer,
+  isOutOfTime,
+  type Reconciler,
+  type Request,
+  type Result,
+  removeFinalizer,
+} from "../runtime/index.ts";
 import { whyLeftAlone } from "./cluster/left-alone.ts";
 import { finalizerOf, hasFinalizer, heldByOthers } from "./deletion/finalizer.ts";
 import type { OperatorDependencies } from "./dependencies.ts";
@@ -26,14 +33,16 @@ export function createReconciler<T extends ManagedObject, Own extends string = n
         await kind.gone?.(deps, request);
         return {};
       }
-      const whyNot = (await whyLeftAlone(deps.kube, request.namespace)) ?? labelledNotToReconcile(object);
+      const whyNot =
+        (await whyLeftAlone(deps.kube, request.namespace)) ?? labelledNotToReconcile(object);
       if (whyNot !== undefined) {
         await tellNotReconciled(deps, kind.kind, object, whyNot, kind.traits.messageFields);
         return {};
       }
       try {
-        const result = await work(kind, holdingOf(kind, deps, object, { request, signal })).catch((error: unknown) =>
-          isOutOfTime(signal) ? outOfTime(object, error) : refusedTo(deps, object, error),
+        const result = await work(kind, holdingOf(kind, deps, object, { request, signal })).catch(
+          (error: unknown) =>
+            isOutOfTime(signal) ? outOfTime(object, error) : refusedTo(deps, object, error),
         );
         if (result === "released") deps.log.debug("Released", { kind: kind.kind.kind, ...request });
         if (result === "released" || result === undefined) return {};
@@ -41,7 +50,11 @@ export function createReconciler<T extends ManagedObject, Own extends string = n
         return again(result);
       } catch (error) {
         if (!(error instanceof ObjectGoneError)) throw error;
-        deps.log.debug("Pass ended early; the watch triggers the next", { kind: kind.kind.kind, ...request, error });
+        deps.log.debug("Pass ended early; the watch triggers the next", {
+          kind: kind.kind.kind,
+          ...request,
+          error,
+        });
         return {};
       }
     },
@@ -54,9 +67,12 @@ async function work<T extends ManagedObject, Own extends string>(
   holding: Holding<T>,
 ): Promise<Worked<T, Own>> {
   const { object } = holding;
-  if (object.metadata.deletionTimestamp === undefined || hasFinalizer(kind.kind, object)) return kind.work(holding);
+  if (object.metadata.deletionTimestamp === undefined || hasFinalizer(kind.kind, object))
+    return kind.work(holding);
   const message = heldByOthers(kind.kind, object);
-  return message === undefined ? undefined : { outcomes: [waiting("Deleting", message)], deletion: { state: "going" } };
+  return message === undefined
+    ? undefined
+    : { outcomes: [waiting("Deleting", message)], deletion: { state: "going" } };
 }
 
 /** The result of a pass that has reached its time limit. Without it, an object whose passes all do so would keep an outdated status. */
@@ -65,15 +81,25 @@ function outOfTime<T extends ManagedObject>({ metadata }: T, error: unknown): Wo
   const message =
     "The operator's pass has reached its time limit, and the next one goes on; if this lasts, check that Ceph and Kubernetes answer";
   const isDeleting = metadata.deletionTimestamp !== undefined;
-  return { outcomes: [waiting("StepFailed", message, recheck.moreWork)], ...(isDeleting ? { deletion: { state: "unknown" } } : {}) };
+  return {
+    outcomes: [waiting("StepFailed", message, recheck.moreWork)],
+    ...(isDeleting ? { deletion: { state: "unknown" } } : {}),
+  };
 }
 
 /** The result of a pass that failed because of a missing permission. @throws the error if it has another cause */
-function refusedTo<T extends ManagedObject>({ operatorNamespace }: OperatorDependencies, { metadata }: T, error: unknown): Worked<T> {
+function refusedTo<T extends ManagedObject>(
+  { operatorNamespace }: OperatorDependencies,
+  { metadata }: T,
+  error: unknown,
+): Worked<T> {
   const right = missingRight(error);
   if (right === undefined) throw error;
   const isDeleting = metadata.deletionTimestamp !== undefined;
-  return { outcomes: [withoutRight(right, operatorNamespace)], ...(isDeleting ? { deletion: { state: "unknown" } } : {}) };
+  return {
+    outcomes: [withoutRight(right, operatorNamespace)],
+    ...(isDeleting ? { deletion: { state: "unknown" } } : {}),
+  };
 }
 
 function holdingOf<T extends ManagedObject>(
@@ -89,16 +115,23 @@ function holdingOf<T extends ManagedObject>(
     hold: () => addFinalizer(deps.kube, kind as Kind<Stored<T>>, object, finalizerOf(kind)),
     asItIsNow: async () => {
       const now = await deps.live.get(kind, key);
-      return now !== undefined && now.metadata.uid === object.metadata.uid && hasFinalizer(kind, now) ? now : undefined;
+      return now !== undefined &&
+        now.metadata.uid === object.metadata.uid &&
+        hasFinalizer(kind, now)
+        ? now
+        : undefined;
     },
     release: async (latest) => {
-      if (await removeFinalizer(deps.kube, kind, latest, finalizerOf(kind))) deps.log.info("removed", { kind: kind.kind, ...key });
+      if (await removeFinalizer(deps.kube, kind, latest, finalizerOf(kind)))
+        deps.log.info("removed", { kind: kind.kind, ...key });
     },
   };
 }
 
 function again({ outcomes, rechecks = [] }: Pick<PassResult, "outcomes" | "rechecks">): Result {
-  const delays = outcomes.flatMap((o) => ("recheckAfterMs" in o && o.recheckAfterMs !== undefined ? [o.recheckAfterMs] : []));
+  const delays = outcomes.flatMap((o) =>
+    "recheckAfterMs" in o && o.recheckAfterMs !== undefined ? [o.recheckAfterMs] : [],
+  );
   delays.push(...rechecks);
   return delays.length === 0 ? {} : { requeueAfterMs: Math.min(...delays) };
 }

@@ -19,7 +19,8 @@ import type { Meanings } from "./status/meanings.ts";
 /** Reasons of the kinds that call `handOut`. */
 export const handOutReasons = {
   NameTaken: {
-    meaning: "a Secret or ConfigMap with the name that the operator needs belongs to something else",
+    meaning:
+      "a Secret or ConfigMap with the name that the operator needs belongs to something else",
     helps: "give one of the two another name",
   },
 } as const satisfies Meanings;
@@ -44,7 +45,9 @@ export interface Handout<R extends string = "NameTaken"> {
   readonly taken?: { readonly reason?: R; readonly message: string };
 }
 
-type Template = Readonly<Partial<Record<"labels" | "annotations", Readonly<Record<string, string>> | null | undefined>>>;
+type Template = Readonly<
+  Partial<Record<"labels" | "annotations", Readonly<Record<string, string>> | null | undefined>>
+>;
 
 /** Lists the keys of the template from which an object was built, to tell them from those of other programs. */
 const templateAnnotation = "ceph.rook.io/template-keys";
@@ -52,16 +55,26 @@ const templateAnnotation = "ceph.rook.io/template-keys";
 /** The labels and annotations of an object that has `present` and gets `template`. */
 function withTemplate(present: Template, template: Template = {}) {
   const recorded: unknown = parseJson(present.annotations?.[templateAnnotation] ?? "[]");
-  const former = new Set<unknown>([`annotations.${templateAnnotation}`, ...(Array.isArray(recorded) ? (recorded as unknown[]) : [])]);
-  const keys = (["labels", "annotations"] as const).flatMap((map) => Object.keys(template[map] ?? {}).map((key) => `${map}.${key}`));
+  const former = new Set<unknown>([
+    `annotations.${templateAnnotation}`,
+    ...(Array.isArray(recorded) ? (recorded as unknown[]) : []),
+  ]);
+  const keys = (["labels", "annotations"] as const).flatMap((map) =>
+    Object.keys(template[map] ?? {}).map((key) => `${map}.${key}`),
+  );
   const merged = (map: keyof Template, more = {}): Record<string, string> => ({
-    ...Object.fromEntries(Object.entries(present[map] ?? {}).filter(([key]) => !former.has(`${map}.${key}`))),
+    ...Object.fromEntries(
+      Object.entries(present[map] ?? {}).filter(([key]) => !former.has(`${map}.${key}`)),
+    ),
     ...template[map],
     ...more,
   });
   return {
     labels: merged("labels"),
-    annotations: merged("annotations", keys.length > 0 ? { [templateAnnotation]: JSON.stringify(keys.sort()) } : {}),
+    annotations: merged(
+      "annotations",
+      keys.length > 0 ? { [templateAnnotation]: JSON.stringify(keys.sort()) } : {},
+    ),
   };
 }
 
@@ -75,13 +88,28 @@ export async function handOut<R extends string = "NameTaken">(
   world: ChildWorld,
   { kube }: Act,
   kind: Kind<Secret> | Kind<ConfigMap>,
-  { name, type, labels, template, isLeftOver, data: textsOf, formerFinalizer, blocksDeletion, taken }: Handout<R>,
+  {
+    name,
+    type,
+    labels,
+    template,
+    isLeftOver,
+    data: textsOf,
+    formerFinalizer,
+    blocksDeletion,
+    taken,
+  }: Handout<R>,
 ): Promise<StepOutcome<R | "NameTaken" | "MissingRights">> {
   const of = kind as Kind<KubeObject & { data?: Record<string, string>; type?: string }>;
   const key = { namespace: world.namespace, name };
   const recode = (texts: Texts, from: BufferEncoding, to: BufferEncoding): Texts =>
     kind.kind === "Secret"
-      ? Object.fromEntries(Object.entries(texts).map(([field, text]) => [field, text && Buffer.from(text, from).toString(to)]))
+      ? Object.fromEntries(
+          Object.entries(texts).map(([field, text]) => [
+            field,
+            text && Buffer.from(text, from).toString(to),
+          ]),
+        )
       : texts;
   const owner = { ...world.owner, blockOwnerDeletion: blocksDeletion === true };
   const reason = taken?.reason ?? "NameTaken";
@@ -97,16 +125,38 @@ export async function handOut<R extends string = "NameTaken">(
         ...(labels && { labels: { ...marks.labels, ...labels } }),
         ownerReferences: [owner],
       };
-      const made = { apiVersion: "v1", kind: kind.kind, metadata, ...mergePatchTo({}, { type }), data: { ...mergePatchTo({}, data) } };
+      const made = {
+        apiVersion: "v1",
+        kind: kind.kind,
+        metadata,
+        ...mergePatchTo({}, { type }),
+        data: { ...mergePatchTo({}, data) },
+      };
       const isCreated = await createOnce(() => kube.create<KubeObject>(of, made));
-      return isCreated ? done : waiting(reason, `Another client has just created ${kind.kind} ${name}`, recheck.conflict);
+      return isCreated
+        ? done
+        : waiting(reason, `Another client has just created ${kind.kind} ${name}`, recheck.conflict);
     }
     const isOwn = isOwnedBy(found, owner.uid);
-    if (!isOwn && !isAbandoned(found, world, isLeftOver?.(current, found.type) ?? hasLabels(found, labels)))
-      return blocked(reason, taken?.message ?? `${kind.kind} ${name} exists and does not belong to this ${owner.kind}`, recheck.repair);
+    if (
+      !isOwn &&
+      !isAbandoned(found, world, isLeftOver?.(current, found.type) ?? hasLabels(found, labels))
+    )
+      return blocked(
+        reason,
+        taken?.message ?? `${kind.kind} ${name} exists and does not belong to this ${owner.kind}`,
+        recheck.repair,
+      );
     const { uid, resourceVersion, finalizers } = found.metadata;
     const patch = mergePatchTo(
-      { data: found.data, metadata: { labels: found.metadata.labels ?? {}, annotations: found.metadata.annotations ?? {}, finalizers } },
+      {
+        data: found.data,
+        metadata: {
+          labels: found.metadata.labels ?? {},
+          annotations: found.metadata.annotations ?? {},
+          finalizers,
+        },
+      },
       {
         data: { ...found.data, ...data },
         metadata: {
@@ -118,20 +168,29 @@ export async function handOut<R extends string = "NameTaken">(
       },
     );
     if (patch !== undefined)
-      await kube.mergePatch(of, key, { ...patch, metadata: { ...(patch["metadata"] as object), uid, resourceVersion } });
+      await kube.mergePatch(of, key, {
+        ...patch,
+        metadata: { ...(patch["metadata"] as object), uid, resourceVersion },
+      });
     return done;
   } catch (error) {
     // in the namespace of its cluster, `run` names the command that grants all rights there
-    if (missingRight(error) === undefined || world.namespace === world.cluster.metadata.namespace) throw error;
+    if (missingRight(error) === undefined || world.namespace === world.cluster.metadata.namespace)
+      throw error;
     return blocked("MissingRights", explainMissingRole(world), recheck.repair);
   }
 }
 
 const hasLabels = ({ metadata }: KubeObject, labels: Handout["labels"]) =>
-  labels !== undefined && Object.entries(labels).every(([label, value]) => metadata.labels?.[label] === value);
+  labels !== undefined &&
+  Object.entries(labels).every(([label, value]) => metadata.labels?.[label] === value);
 
 /** Whether it was made for an earlier object of this kind and name. */
-function isAbandoned({ metadata }: KubeObject, { owner }: ChildWorld, isRecognized: boolean): boolean {
+function isAbandoned(
+  { metadata }: KubeObject,
+  { owner }: ChildWorld,
+  isRecognized: boolean,
+): boolean {
   const owners = metadata.ownerReferences ?? [];
   if (owners.length === 0) return isRecognized;
   return owners.every(({ kind, name }) => kind === owner.kind && name === owner.name);

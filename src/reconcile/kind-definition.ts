@@ -1,6 +1,14 @@
 import type { CrdDefinition } from "../api/crd/crd.ts";
 import type { DaemonType } from "../daemons/daemon-type.ts";
-import type { Kind, KubeObject, NamespacedObject, ObjectIndex, Selector, Stored, StoredReader } from "../kube/index.ts";
+import type {
+  Kind,
+  KubeObject,
+  NamespacedObject,
+  ObjectIndex,
+  Selector,
+  Stored,
+  StoredReader,
+} from "../kube/index.ts";
 import type { Condition, Request, Trigger } from "../runtime/index.ts";
 import type { OperatorDependencies, WantedDaemons } from "./dependencies.ts";
 import type { DeletionState, PassResult } from "./pass/pass-result.ts";
@@ -82,13 +90,23 @@ export interface StatusTraits<T extends ManagedObject, Own extends string = neve
   /** For a Ready object. */
   done(object: T): { readonly reason: string; readonly message: string };
   /** While no step has a message. `who` looks like `CephClient "rook-ceph/a"`. */
-  readonly unsaid: (who: string, isDeleting: boolean) => { readonly reason: string; readonly message: string };
+  readonly unsaid: (
+    who: string,
+    isDeleting: boolean,
+  ) => { readonly reason: string; readonly message: string };
   /** The phase while a step is blocked. */
   readonly blockedPhase: "Failure" | "Progressing";
   /** Its conditions while it is being deleted. */
-  deletionConditions(who: string, deletion: DeletionState<Own>): readonly Pick<Condition, "type" | "status" | "reason" | "message">[];
+  deletionConditions(
+    who: string,
+    deletion: DeletionState<Own>,
+  ): readonly Pick<Condition, "type" | "status" | "reason" | "message">[];
   /** Rook's status fields that derive from the verdict; they may replace the phase. */
-  fieldsOf?(verdict: Verdict, deletion: DeletionState<Own> | undefined, object: T): Partial<NonNullable<T["status"]>>;
+  fieldsOf?(
+    verdict: Verdict,
+    deletion: DeletionState<Own> | undefined,
+    object: T,
+  ): Partial<NonNullable<T["status"]>>;
   /** Status fields that repeat the message of the conditions. */
   readonly messageFields?: readonly string[];
   /** Whether two statuses are equivalent except for the times of conditions. Defaults to strict equality. */
@@ -103,7 +121,10 @@ export interface StatusTraits<T extends ManagedObject, Own extends string = neve
  * One kind that the operator reconciles; `Own` are its specific event reasons. src/kinds/index.ts lists all of them. `defineChildKind` fills in
  * what is the same for all kinds that belong to a CephCluster.
  */
-export interface KindDefinition<T extends ManagedObject = ManagedObject, Own extends string = string> {
+export interface KindDefinition<
+  T extends ManagedObject = ManagedObject,
+  Own extends string = string,
+> {
   readonly kind: Kind<T>;
   /** Description for docs/reference/reasons.md. */
   readonly about: string;

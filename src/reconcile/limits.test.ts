@@ -13,25 +13,50 @@ import { sayProblems } from "./status/say-problems.ts";
 
 const namespace = "rook-ceph";
 const apiVersion = "ceph.rook.io/v1";
-const many = <T>(length: number, make: (index: number) => T) => Array.from({ length }, (_, index) => make(index));
-const base = { cephVersion: { image: "quay.io/ceph/ceph:v20.2.4" }, dataDirHostPath: "/var/lib/rook" };
+const many = <T>(length: number, make: (index: number) => T) =>
+  Array.from({ length }, (_, index) => make(index));
+const base = {
+  cephVersion: { image: "quay.io/ceph/ceph:v20.2.4" },
+  dataDirHostPath: "/var/lib/rook",
+};
 const said = (spec: CephClusterSpec) => sayProblems(validateCluster({ ...base, ...spec }));
 const settled = (spec: CephClusterSpec = {}) =>
   createSettledWorld({ nodes: 1, devices: { node1: ["sdb"] }, spec: { ...oneNodeSpec, ...spec } });
 
 describe("the size of a spec", () => {
   test.each<[object, string]>([
-    [{ filter: { tagFilters: many(1001, () => ({})) } }, "spec.filter.tagFilters has 1,001 entries: the limit is 1,000; remove some"],
-    [{ all: [{ uri: "é".repeat(32_769) }] }, "spec.all[0].uri has 65,538 bytes: the limit is 65,536; shorten it"],
-    [{ urls: many(700, () => "a".repeat(100)) }, "spec.urls has 70,000 bytes: the limit is 65,536; remove or shorten entries"],
-    [{ flags: { ["a".repeat(70_000)]: "" } }, "spec.flags has 70,000 bytes: the limit is 65,536; remove or shorten keys"],
-    [{ list: many(1000, () => "a"), text: "a".repeat(65_536), server: { annotations: { note: "a".repeat(200_000) } } }, ""],
+    [
+      { filter: { tagFilters: many(1001, () => ({})) } },
+      "spec.filter.tagFilters has 1,001 entries: the limit is 1,000; remove some",
+    ],
+    [
+      { all: [{ uri: "é".repeat(32_769) }] },
+      "spec.all[0].uri has 65,538 bytes: the limit is 65,536; shorten it",
+    ],
+    [
+      { urls: many(700, () => "a".repeat(100)) },
+      "spec.urls has 70,000 bytes: the limit is 65,536; remove or shorten entries",
+    ],
+    [
+      { flags: { ["a".repeat(70_000)]: "" } },
+      "spec.flags has 70,000 bytes: the limit is 65,536; remove or shorten keys",
+    ],
+    [
+      {
+        list: many(1000, () => "a"),
+        text: "a".repeat(65_536),
+        server: { annotations: { note: "a".repeat(200_000) } },
+      },
+      "",
+    ],
   ])("case %#", (spec, message) => {
     expect(sayProblems(sizeProblems(spec))).toBe(message);
   });
 
   test("leaves room for the remedy of a long invalid value", () => {
-    expect(sayProblems([{ field: "a", value: "b".repeat(5000), message: "correct it" }])).toMatch(/^spec\.a is "b{298}…: correct it$/);
+    expect(sayProblems([{ field: "a", value: "b".repeat(5000), message: "correct it" }])).toMatch(
+      /^spec\.a is "b{298}…: correct it$/,
+    );
   });
 
   test("beyond a limit keeps the daemons of its object, and stops no other object", async () => {
@@ -39,14 +64,24 @@ describe("the size of a spec", () => {
     const metadata = { namespace, name: "it" };
     const pool = { replicated: { size: 1 } };
     const spec = { metadataPool: pool, dataPool: pool, gateway: { port: 80 } };
-    await world.kube.create(CephObjectStore, { apiVersion, kind: "CephObjectStore", metadata, spec });
+    await world.kube.create(CephObjectStore, {
+      apiVersion,
+      kind: "CephObjectStore",
+      metadata,
+      spec,
+    });
     await world.settle();
     const before = await world.kube.list(Deployment, { namespace });
 
     await world.kube.mergePatch(CephObjectStore, metadata, {
       spec: { gateway: { rgwCommandFlags: { rgw_dns_name: "a".repeat(140_000) } } },
     });
-    await world.kube.create(CephClient, { apiVersion, kind: "CephClient", metadata, spec: { caps: { mon: "allow r" } } });
+    await world.kube.create(CephClient, {
+      apiVersion,
+      kind: "CephClient",
+      metadata,
+      spec: { caps: { mon: "allow r" } },
+    });
     await world.settle();
 
     expect((await world.conditionOf(CephObjectStore, "it", "Ready"))?.message).toBe(
@@ -59,12 +94,24 @@ describe("the size of a spec", () => {
 
 describe("a CephCluster", () => {
   test("may have 5,000 OSDs on 1,000 nodes, each with a filter or its devices, and options for each OSD", () => {
-    const path = (node: number, disk: number) => `/dev/disk/by-id/nvme-SAMSUNG_MZQL27T6HBLA-00A07_S6CKNE0T${node}${disk}`;
-    const listed = many(1000, (node) => ({ name: `n${node}`, devices: many(5, (disk) => ({ name: path(node, disk) })) }));
-    const filtered = many(1000, (node) => ({ name: `n${node}`, devicePathFilter: many(5, (disk) => path(node, disk)).join("|") }));
-    const cephConfig = Object.fromEntries(many(5000, (id) => [`osd.${id}`, { osd_memory_target: "4G", osd_max_backfills: "2" }]));
+    const path = (node: number, disk: number) =>
+      `/dev/disk/by-id/nvme-SAMSUNG_MZQL27T6HBLA-00A07_S6CKNE0T${node}${disk}`;
+    const listed = many(1000, (node) => ({
+      name: `n${node}`,
+      devices: many(5, (disk) => ({ name: path(node, disk) })),
+    }));
+    const filtered = many(1000, (node) => ({
+      name: `n${node}`,
+      devicePathFilter: many(5, (disk) => path(node, disk)).join("|"),
+    }));
+    const cephConfig = Object.fromEntries(
+      many(5000, (id) => [`osd.${id}`, { osd_memory_target: "4G", osd_max_backfills: "2" }]),
+    );
 
-    expect([said({ storage: { nodes: listed }, cephConfig }), said({ storage: { nodes: filtered } })]).toEqual(["", ""]);
+    expect([
+      said({ storage: { nodes: listed }, cephConfig }),
+      said({ storage: { nodes: filtered } }),
+    ]).toEqual(["", ""]);
   });
 
   test.each<[CephClusterSpec, RegExp]>([
@@ -76,8 +123,14 @@ describe("a CephCluster", () => {
       { cephConfig: Object.fromEntries(many(20_001, (id) => [`osd.${id}`, { a: "1" }])) },
       /^spec.cephConfig has 20,001 options: the limit is 20,000; set/,
     ],
-    [{ storage: { deviceFilter: "a{1000}".repeat(3000) } }, /^spec.storage.deviceFilter has 3,000,000 characters .* 50,000; use a simpler/],
-    [{ disruptionManagement: { pgHealthyRegex: "a".repeat(50_001) } }, /^spec.disruptionManagement.pgHealthyRegex has 50,001 characters/],
+    [
+      { storage: { deviceFilter: "a{1000}".repeat(3000) } },
+      /^spec.storage.deviceFilter has 3,000,000 characters .* 50,000; use a simpler/,
+    ],
+    [
+      { disruptionManagement: { pgHealthyRegex: "a".repeat(50_001) } },
+      /^spec.disruptionManagement.pgHealthyRegex has 50,001 characters/,
+    ],
     [
       { storage: { nodes: many(600, (node) => ({ name: `n${node}`, deviceFilter: "a{1000}" })) } },
       /^spec.storage.nodes has 600,000 characters .* in its filters: the limit is 500,000; use/,
@@ -88,7 +141,8 @@ describe("a CephCluster", () => {
 
   test("keeps its daemons if Linux would not start them with the new arguments", async () => {
     const world = await settled({ network: { provider: "host" } });
-    const templates = async () => (await world.kube.list(Deployment, { namespace })).map(({ spec }) => spec?.template);
+    const templates = async () =>
+      (await world.kube.list(Deployment, { namespace })).map(({ spec }) => spec?.template);
     const [before, { metadata }] = [await templates(), await world.cluster()];
     const cluster = many(12_000, (index) => `10.${index >> 8}.${index & 255}.0/24`);
 
@@ -118,7 +172,11 @@ test.each([
 });
 
 describe("a namespace with many objects of a kind", () => {
-  const client = (finalizers: string[]) => ({ apiVersion, kind: "CephClient", metadata: { namespace, name: "a", finalizers } });
+  const client = (finalizers: string[]) => ({
+    apiVersion,
+    kind: "CephClient",
+    metadata: { namespace, name: "a", finalizers },
+  });
   const [held, fresh] = [client(["cephclient.ceph.rook.io"]), client([])];
   const refusal = (count: number, object: NamespacedObject) => {
     const list = () => Promise.resolve([...many(count, () => held), fresh, fresh]);
@@ -126,10 +184,14 @@ describe("a namespace with many objects of a kind", () => {
   };
 
   test("refuses only new objects beyond the limit", async () => {
-    expect([await refusal(9999, fresh), await refusal(12_000, held)]).toEqual([undefined, undefined]);
+    expect([await refusal(9999, fresh), await refusal(12_000, held)]).toEqual([
+      undefined,
+      undefined,
+    ]);
     expect(await refusal(10_000, fresh)).toMatchObject({
       reason: "TooManyObjects",
-      message: "The operator manages 10,000 objects of kind CephClient in namespace rook-ceph, and the limit is 10,000; delete some",
+      message:
+        "The operator manages 10,000 objects of kind CephClient in namespace rook-ceph, and the limit is 10,000; delete some",
     });
   });
 });

@@ -8,7 +8,10 @@ import { blocked, recheck, type StepOutcome } from "./pass/outcome.ts";
 const mostObjects = 10_000;
 
 /** The problems of a spec's size; without any, those that its kind finds. */
-export function problemsOf<T extends KubeObject>(kind: { problems(object: T): readonly SpecProblem[] }, object: T): readonly SpecProblem[] {
+export function problemsOf<T extends KubeObject>(
+  kind: { problems(object: T): readonly SpecProblem[] },
+  object: T,
+): readonly SpecProblem[] {
   const tooLarge = sizeProblems("spec" in object ? object.spec : undefined);
   return tooLarge.length > 0 ? tooLarge : kind.problems(object);
 }
@@ -22,7 +25,8 @@ export async function refusalByCount(
   if (hasFinalizer(kind, object)) return undefined;
   const { namespace } = object.metadata;
   const all = await kube.list(kind, { namespace });
-  const count = all.length <= mostObjects ? 0 : all.filter((each) => hasFinalizer(kind, each)).length;
+  const count =
+    all.length <= mostObjects ? 0 : all.filter((each) => hasFinalizer(kind, each)).length;
   if (count < mostObjects) return undefined;
   const [has, limit] = [count, mostObjects].map((each) => each.toLocaleString("en-US"));
   return blocked(

@@ -27,11 +27,15 @@ test.each([
   const passes = passesOf(count);
 
   expect(new Set(passes.map(({ length }) => length))).toEqual(new Set([600_000 / periodMs]));
-  expect(Math.max(...passes.map(([first = Number.NaN]) => first - start))).toBeLessThanOrEqual(periodMs);
+  expect(Math.max(...passes.map(([first = Number.NaN]) => first - start))).toBeLessThanOrEqual(
+    periodMs,
+  );
 });
 
 test("3,000 objects that were triggered together then start in groups of about 300, one in each interval", () => {
-  const groups = [...Map.groupBy(passesOf(3000).flat(), (time) => time).values()].map(({ length }) => length);
+  const groups = [...Map.groupBy(passesOf(3000).flat(), (time) => time).values()].map(
+    ({ length }) => length,
+  );
 
   expect(groups).toHaveLength(20);
   expect(groups.filter((size) => Math.abs(size - 300) > 60)).toEqual([]);

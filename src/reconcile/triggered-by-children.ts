@@ -6,7 +6,10 @@ import type { KindDefinition } from "./kind-definition.ts";
  * Extends `parent`, so that a change of a child's `Ready` in the same namespace triggers a pass. Ceph's health and versions in the parent's
  * status have then changed, and no other watch reports that.
  */
-export function triggeredByChildren(parent: KindDefinition, children: readonly Kind[]): KindDefinition {
+export function triggeredByChildren(
+  parent: KindDefinition,
+  children: readonly Kind[],
+): KindDefinition {
   return {
     ...parent,
     triggers: (context) => [
@@ -21,6 +24,8 @@ export function triggeredByChildren(parent: KindDefinition, children: readonly K
   };
 }
 
-function readyOf(object: KubeObject & { status?: { conditions?: readonly Condition[] } }): string | undefined {
+function readyOf(
+  object: KubeObject & { status?: { conditions?: readonly Condition[] } },
+): string | undefined {
   return object.status?.conditions?.find(({ type }) => type === "Ready")?.status;
 }

@@ -5,11 +5,18 @@ import type { KubeObject, KubeReader, Stored } from "../kube/index.ts";
 import { olderOf } from "../reconcile/older-of.ts";
 
 /** Ceph has one default realm, so of several objects that ask for it only the oldest gets it. Returns the remark for any other. */
-export async function whyNotDefault(kube: KubeReader, object: Stored<KubeObject>): Promise<string | undefined> {
+export async function whyNotDefault(
+  kube: KubeReader,
+  object: Stored<KubeObject>,
+): Promise<string | undefined> {
   const { namespace, name } = object.metadata;
   const rivals: Stored<KubeObject>[] = [
-    ...(await listIfInstalled(kube, CephObjectRealm, namespace)).filter((each) => realmSpecOf(each).defaultRealm === true),
-    ...(await listIfInstalled(kube, CephObjectStore, namespace)).filter(({ spec }) => spec.defaultRealm === true),
+    ...(await listIfInstalled(kube, CephObjectRealm, namespace)).filter(
+      (each) => realmSpecOf(each).defaultRealm === true,
+    ),
+    ...(await listIfInstalled(kube, CephObjectStore, namespace)).filter(
+      ({ spec }) => spec.defaultRealm === true,
+    ),
   ];
   const older = olderOf(object, rivals, () => "default");
   if (older === undefined || older.metadata.name === name) return undefined;

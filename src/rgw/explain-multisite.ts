@@ -5,7 +5,12 @@ export type MultisiteFact =
   | { readonly type: "objectMissing"; readonly kind: string; readonly name: string }
   | { readonly type: "notInCeph"; readonly kind: string; readonly name: string }
   | { readonly type: "masterWithoutEndpoints"; readonly realm: string; readonly master: string }
-  | { readonly type: "pullFailed"; readonly realm: string; readonly url: string; readonly error: CephError };
+  | {
+      readonly type: "pullFailed";
+      readonly realm: string;
+      readonly url: string;
+      readonly error: CephError;
+    };
 
 /** The sentence for a fact. */
 export function explainMultisite(fact: MultisiteFact): string {
@@ -22,7 +27,9 @@ export function explainMultisite(fact: MultisiteFact): string {
 }
 
 function explainPullError({ code, words }: CephError): string {
-  if (code === "EACCES") return "the gateway refuses the keys; they must be those of the realm's system user in the master zone";
-  if (code === "ENOENT") return "the gateway knows no realm of this name; the CephObjectRealm must have the same name in all clusters";
+  if (code === "EACCES")
+    return "the gateway refuses the keys; they must be those of the realm's system user in the master zone";
+  if (code === "ENOENT")
+    return "the gateway knows no realm of this name; the CephObjectRealm must have the same name in all clusters";
   return `no gateway answers there (${words}); Pods of this cluster must be able to reach the URL`;
 }

@@ -1,5 +1,16 @@
-import { adminOpsSecretOf, type CephObjectStore, gatewayOf, isExternal, nameOf } from "../api/ceph-object-store/ceph-object-store.ts";
-import { advertisedEndpointOf, type StoreEndpoint, tlsSecretOf, urlOf } from "../api/ceph-object-store/endpoints.ts";
+import {
+  adminOpsSecretOf,
+  type CephObjectStore,
+  gatewayOf,
+  isExternal,
+  nameOf,
+} from "../api/ceph-object-store/ceph-object-store.ts";
+import {
+  advertisedEndpointOf,
+  type StoreEndpoint,
+  tlsSecretOf,
+  urlOf,
+} from "../api/ceph-object-store/endpoints.ts";
 import { isTrue } from "../api/shared/is-true.ts";
 import type { Gateway } from "../ceph/gateway/gateway.ts";
 import { type KubeReader, Secret, secretText } from "../kube/index.ts";
@@ -14,7 +25,8 @@ export const storeReasons = {
     helps: "create it, or correct its name",
   },
   StoreNotReady: {
-    meaning: "the operator has no keys for the CephObjectStore yet, or a deletion waits for one of its RGWs",
+    meaning:
+      "the operator has no keys for the CephObjectStore yet, or a deletion waits for one of its RGWs",
     helps: "see `kubectl describe cephobjectstore`; the operator then continues by itself",
   },
 } as const satisfies Meanings;
@@ -29,21 +41,43 @@ export async function findGateway(
   endpoint: StoreEndpoint = advertisedEndpointOf(store),
 ): Promise<StepResult<Gateway, "StoreNotReady">> {
   const namespace = store.metadata.namespace;
-  const read = async (name: string | null | undefined) => (name ? kube.get(Secret, { namespace, name }) : undefined);
+  const read = async (name: string | null | undefined) =>
+    name ? kube.get(Secret, { namespace, name }) : undefined;
   const secret = await read(adminOpsSecretOf(store));
-  const [accessKey, secretKey] = [secretText(secret, "accessKey")?.trim(), secretText(secret, "secretKey")?.trim()];
+  const [accessKey, secretKey] = [
+    secretText(secret, "accessKey")?.trim(),
+    secretText(secret, "secretKey")?.trim(),
+  ];
   if (accessKey === undefined || secretKey === undefined) {
     const who = `CephObjectStore ${namespace}/${nameOf(store)}`;
     const missing = `${who} is external, and needs the Secret ${adminOpsSecretOf(store)} with accessKey and secretKey in its namespace`;
-    return { outcome: isExternal(store) ? blocked("StoreNotReady", missing) : waiting("StoreNotReady", `${who} is not ready yet`) };
+    return {
+      outcome: isExternal(store)
+        ? blocked("StoreNotReady", missing)
+        : waiting("StoreNotReady", `${who} is not ready yet`),
+    };
   }
-  const [tls, bundle] = endpoint.isTls ? [await read(tlsSecretOf(store)), await read(gatewayOf(store).caBundleRef)] : [];
-  const texts = [...["cert", "tls.crt", "ca.crt"].map((key) => secretText(tls, key)), secretText(bundle, "cabundle")];
+  const [tls, bundle] = endpoint.isTls
+    ? [await read(tlsSecretOf(store)), await read(gatewayOf(store).caBundleRef)]
+    : [];
+  const texts = [
+    ...["cert", "tls.crt", "ca.crt"].map((key) => secretText(tls, key)),
+    secretText(bundle, "cabundle"),
+  ];
   // `cert` also contains the private key
   const certificates = texts
     .join("\n")
     .match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g)
     ?.join("\n");
   const isInsecure = isTrue(secretText(tls, "insecureSkipVerify"));
-  return { outcome: done, found: { store: nameOf(store), url: urlOf(endpoint), keys: { accessKey, secretKey }, certificates, isInsecure } };
+  return {
+    outcome: done,
+    found: {
+      store: nameOf(store),
+      url: urlOf(endpoint),
+      keys: { accessKey, secretKey },
+      certificates,
+      isInsecure,
+    },
+  };
 }

@@ -24,7 +24,12 @@ export async function reachStore(
 ): Promise<StepResult<ReachedStore, "StoreMissing" | "StoreNotReady">> {
   const store = await kube.get(CephObjectStore, key);
   if (store === undefined)
-    return { outcome: waiting("StoreMissing", `There is no CephObjectStore ${visible(key.name)} in namespace ${visible(key.namespace)}`) };
+    return {
+      outcome: waiting(
+        "StoreMissing",
+        `There is no CephObjectStore ${visible(key.name)} in namespace ${visible(key.namespace)}`,
+      ),
+    };
   const { outcome, found: gateway } = await findGateway(kube, store);
   return { outcome, found: gateway && { store, gateway } };
 }
@@ -33,10 +38,17 @@ export async function reachStore(
  * Like `reachStore`, for a deletion: done, and nothing found, if the API server confirms that the store is gone. Nothing can be removed from
  * it then.
  */
-export async function reachStoreIfAny({ kube, live }: Act, key: Required<ObjectKey>): ReturnType<typeof reachStore> {
+export async function reachStoreIfAny(
+  { kube, live }: Act,
+  key: Required<ObjectKey>,
+): ReturnType<typeof reachStore> {
   const reached = key.name === "" ? undefined : await reachStore(kube, key);
-  const isMissing = reached?.outcome.state === "waiting" && reached.outcome.reason === "StoreMissing";
-  return reached === undefined || (isMissing && (await live.get(CephObjectStore, key)) === undefined) ? { outcome: done } : reached;
+  const isMissing =
+    reached?.outcome.state === "waiting" && reached.outcome.reason === "StoreMissing";
+  return reached === undefined ||
+    (isMissing && (await live.get(CephObjectStore, key)) === undefined)
+    ? { outcome: done }
+    : reached;
 }
 
 /**
@@ -61,7 +73,11 @@ export async function removeFromStore(
   const isGivenUp = store?.metadata.deletionTimestamp !== undefined && isForced(store);
   if (!isGivenUp) {
     const wayOut = `or once the store is deleted with the annotation ${forceDeletion}, which gives up all its buckets`;
-    return waiting("StoreNotReady", `${problem}; the deletion continues once an RGW can be asked, ${wayOut}`, recheck.slowWork);
+    return waiting(
+      "StoreNotReady",
+      `${problem}; the deletion continues once an RGW can be asked, ${wayOut}`,
+      recheck.slowWork,
+    );
   }
   const message = `${problem}; the store is being deleted by force, so this object goes, and its keys stay as long as the store's data`;
   act.record({ type: "Normal", reason: "Preserved", message });
@@ -70,8 +86,15 @@ export async function removeFromStore(
 
 /** Triggers passes over all objects of a kind, in any namespace, when a store or the operator's keys for it change. */
 export function storeTriggers({ triggerNamespace }: TriggerContext): Trigger[] {
-  const storeView = ({ metadata: { uid, generation, deletionTimestamp }, status }: CephObjectStore) => {
-    const conditions = status?.conditions?.map(({ type, status: value, reason }) => [type, value, reason]);
+  const storeView = ({
+    metadata: { uid, generation, deletionTimestamp },
+    status,
+  }: CephObjectStore) => {
+    const conditions = status?.conditions?.map(({ type, status: value, reason }) => [
+      type,
+      value,
+      reason,
+    ]);
     return { uid, generation, deletionTimestamp, conditions };
   };
   const hasKeys = ({ data }: Secret) => data?.["accessKey"] !== undefined;

@@ -7,7 +7,8 @@ export const pullReasons = {
     helps: "for a pulled realm, copy the Secret from the namespace of the master zone",
   },
   MasterUnreachable: {
-    meaning: "the gateway of the realm's master zone does not answer, or refuses the request; the message says which",
+    meaning:
+      "the gateway of the realm's master zone does not answer, or refuses the request; the message says which",
     helps: "check the URL in the message and the keys; the operator retries every 10 s",
   },
 } as const satisfies Meanings;
@@ -17,7 +18,8 @@ export type PullReason = keyof typeof pullReasons;
 /** Condition reasons of the kinds that belong to a realm. */
 export const siteReasons = {
   SiteMissing: {
-    meaning: "the realm, zonegroup or zone to which the object belongs does not exist yet, in Kubernetes or in Ceph",
+    meaning:
+      "the realm, zonegroup or zone to which the object belongs does not exist yet, in Kubernetes or in Ceph",
     helps: "create the object that the message names, or see its status",
   },
 } as const satisfies Meanings;

@@ -34,7 +34,12 @@ export function hasMark(user: RgwUser | undefined, mark: string): boolean {
 /** The user's tags with this mark, which replaces that of another owner. */
 export function withMark(user: RgwUser | undefined, mark: string): string[] {
   const tags = user?.placement_tags ?? [];
-  return [...tags.filter((tag) => tag !== mark && !(tag.startsWith(ownerPrefix) && mark.startsWith(ownerPrefix))), mark];
+  return [
+    ...tags.filter(
+      (tag) => tag !== mark && !(tag.startsWith(ownerPrefix) && mark.startsWith(ownerPrefix)),
+    ),
+    mark,
+  ];
 }
 
 /** The clause that says how an object gets a user that was created for another one. */

@@ -25,17 +25,32 @@ export async function ensurePlacements(
   shared: SharedPools | null | undefined,
 ): Promise<{ readonly group: RgwZoneGroup; readonly remarks: readonly string[] }> {
   if (!shared || namedPools(shared).all.length === 0) return { group, remarks: [] };
-  const { zone: wantedZone, kept } = withSharedPools(zone, shared, new Set((await poolDetails(ceph)).map(({ pool_name }) => pool_name)));
+  const { zone: wantedZone, kept } = withSharedPools(
+    zone,
+    shared,
+    new Set((await poolDetails(ceph)).map(({ pool_name }) => pool_name)),
+  );
   // the zone comes first: only a difference in the zonegroup leads to a commit
   if (!isDeepStrictEqual(wantedZone, zone)) await setZone(ceph, site, wantedZone);
   const wantedGroup = withTargets(group, wantedZone, shared);
   if (!isDeepStrictEqual(wantedGroup, group)) await setZoneGroup(ceph, site, wantedGroup);
-  return { group: wantedGroup, remarks: kept.length === 0 ? [] : [explainZonePools(site.zone, { type: "kept", places: kept })] };
+  return {
+    group: wantedGroup,
+    remarks: kept.length === 0 ? [] : [explainZonePools(site.zone, { type: "kept", places: kept })],
+  };
 }
 
 /** Commits the period if it lacks a change of the zonegroup; a commit makes all RGWs of the realm pause. Returns whether it has. */
-export async function commitIfDifferent(ceph: Ceph, site: RgwSite, period: RgwPeriod | undefined, group: RgwZoneGroup): Promise<boolean> {
-  if (period?.period_map.zonegroups.some((committed) => isDeepStrictEqual(committed, group)) === true) return false;
+export async function commitIfDifferent(
+  ceph: Ceph,
+  site: RgwSite,
+  period: RgwPeriod | undefined,
+  group: RgwZoneGroup,
+): Promise<boolean> {
+  if (
+    period?.period_map.zonegroups.some((committed) => isDeepStrictEqual(committed, group)) === true
+  )
+    return false;
   await commitPeriod(ceph, site);
   return true;
 }

@@ -1,4 +1,8 @@
-import { defaultPlacement, type PoolPlacement, type SharedPools } from "../api/shared/zone-pools.ts";
+import {
+  defaultPlacement,
+  type PoolPlacement,
+  type SharedPools,
+} from "../api/shared/zone-pools.ts";
 import type { RgwPlacement, RgwZone, RgwZoneGroup } from "../ceph/commands/rgw.ts";
 
 // A place is `pool` or `pool:namespace`. All names of namespaces are Rook's, so that either operator finds the data of the other.
@@ -32,15 +36,29 @@ const namespaceEnds: Readonly<Record<string, string>> = {
 export const poolOf = (place: string): string => place.split(":")[0] ?? "";
 
 /** The shared pool for a zone's own metadata; undefined if it has pools of its own. */
-export function sharedMetadataPool({ metadataPoolName, poolPlacements = [] }: SharedPools): string | undefined {
-  return poolPlacements.find((each) => each.default === true)?.metadataPoolName ?? (metadataPoolName || undefined);
+export function sharedMetadataPool({
+  metadataPoolName,
+  poolPlacements = [],
+}: SharedPools): string | undefined {
+  return (
+    poolPlacements.find((each) => each.default === true)?.metadataPoolName ??
+    (metadataPoolName || undefined)
+  );
 }
 
 /** The pools that the spec names. `replicated` are those among them that need omaps. */
-export function namedPools(shared: SharedPools): { readonly all: readonly string[]; readonly replicated: readonly string[] } {
+export function namedPools(shared: SharedPools): {
+  readonly all: readonly string[];
+  readonly replicated: readonly string[];
+} {
   const placements = [...placementsOf("", shared).values()];
-  const replicated = placements.flatMap(({ index_pool, data_extra_pool }) => [index_pool, data_extra_pool]).map(poolOf);
-  return { all: [...new Set(placements.flatMap(placesOfPlacement).map(poolOf))], replicated: [...new Set(replicated)] };
+  const replicated = placements
+    .flatMap(({ index_pool, data_extra_pool }) => [index_pool, data_extra_pool])
+    .map(poolOf);
+  return {
+    all: [...new Set(placements.flatMap(placesOfPlacement).map(poolOf))],
+    replicated: [...new Set(replicated)],
+  };
 }
 
 /** Every place in which a zone keeps objects. */
@@ -55,8 +73,16 @@ function metadataPlacesOf(zone: RgwZone): (readonly [field: string, place: strin
   );
 }
 
-function placesOfPlacement({ index_pool, data_extra_pool, storage_classes }: RgwPlacement): string[] {
-  return [index_pool, data_extra_pool, ...Object.values(storage_classes).map(({ data_pool }) => data_pool)];
+function placesOfPlacement({
+  index_pool,
+  data_extra_pool,
+  storage_classes,
+}: RgwPlacement): string[] {
+  return [
+    index_pool,
+    data_extra_pool,
+    ...Object.values(storage_classes).map(({ data_pool }) => data_pool),
+  ];
 }
 
 /**
@@ -70,7 +96,8 @@ export function withSharedPools(
 ): { readonly zone: RgwZone; readonly kept: readonly string[] } {
   const kept = new Set<string>();
   const choose = (present: string | undefined, wanted: string): string => {
-    if (present === undefined || present === wanted || !existing.has(poolOf(present))) return wanted;
+    if (present === undefined || present === wanted || !existing.has(poolOf(present)))
+      return wanted;
     kept.add(present);
     return present;
   };
@@ -80,21 +107,43 @@ export function withSharedPools(
   const wanted = placementsOf(zone.name, shared);
   // RGW does not start without this placement
   const [builtIn, chosen] = [present.get(defaultPlacement), wanted.get(defaultPlacementOf(shared))];
-  const isInUse = builtIn !== undefined && existing.has(poolOf(builtIn.index_pool)) && poolOf(builtIn.index_pool) !== metadata;
+  const isInUse =
+    builtIn !== undefined &&
+    existing.has(poolOf(builtIn.index_pool)) &&
+    poolOf(builtIn.index_pool) !== metadata;
   const standIn = isInUse ? builtIn : (chosen ?? builtIn);
   if (!wanted.has(defaultPlacement) && standIn !== undefined) wanted.set(defaultPlacement, standIn);
-  const placement_pools = [...wanted].map(([key, { index_pool, data_extra_pool, storage_classes }]) => {
-    const old = present.get(key);
-    const classes = Object.entries(storage_classes).map(([name, { data_pool }]) => {
-      const oldClass = old?.storage_classes[name];
-      return [name, { ...oldClass, data_pool: choose(oldClass?.data_pool, data_pool) }] as const;
-    });
-    const places = { index_pool: choose(old?.index_pool, index_pool), data_extra_pool: choose(old?.data_extra_pool, data_extra_pool) };
-    return { key, val: { ...(old ?? { index_type: 0, inline_data: true }), ...places, storage_classes: Object.fromEntries(classes) } };
-  });
-  const moved = fields.map(([field, place]) => [field, choose(place, `${metadata}:${zone.name}.${namespaceEnds[field]}`)] as const);
+  const placement_pools = [...wanted].map(
+    ([key, { index_pool, data_extra_pool, storage_classes }]) => {
+      const old = present.get(key);
+      const classes = Object.entries(storage_classes).map(([name, { data_pool }]) => {
+        const oldClass = old?.storage_classes[name];
+        return [name, { ...oldClass, data_pool: choose(oldClass?.data_pool, data_pool) }] as const;
+      });
+      const places = {
+        index_pool: choose(old?.index_pool, index_pool),
+        data_extra_pool: choose(old?.data_extra_pool, data_extra_pool),
+      };
+      return {
+        key,
+        val: {
+          ...(old ?? { index_type: 0, inline_data: true }),
+          ...places,
+          storage_classes: Object.fromEntries(classes),
+        },
+      };
+    },
+  );
+  const moved = fields.map(
+    ([field, place]) =>
+      [field, choose(place, `${metadata}:${zone.name}.${namespaceEnds[field]}`)] as const,
+  );
   return {
-    zone: { ...zone, ...Object.fromEntries(moved), placement_pools: placement_pools.sort((a, b) => (a.key < b.key ? -1 : 1)) },
+    zone: {
+      ...zone,
+      ...Object.fromEntries(moved),
+      placement_pools: placement_pools.sort((a, b) => (a.key < b.key ? -1 : 1)),
+    },
     kept: [...kept],
   };
 }
@@ -107,13 +156,22 @@ export function withTargets(group: RgwZoneGroup, zone: RgwZone, shared: SharedPo
   const present = new Map(group.placement_targets.map((target) => [target.name, target]));
   const targets = new Map(group.zones.length > 1 ? present : []);
   for (const { key: name, val } of zone.placement_pools) {
-    const classes = new Set([...(targets.get(name)?.storage_classes ?? []), ...Object.keys(val.storage_classes)]);
-    targets.set(name, { tags: [], ...present.get(name), name, storage_classes: [...classes].sort() });
+    const classes = new Set([
+      ...(targets.get(name)?.storage_classes ?? []),
+      ...Object.keys(val.storage_classes),
+    ]);
+    targets.set(name, {
+      tags: [],
+      ...present.get(name),
+      name,
+      storage_classes: [...classes].sort(),
+    });
   }
   return {
     ...group,
     placement_targets: [...targets.values()].sort((a, b) => (a.name < b.name ? -1 : 1)),
-    default_placement: group.master_zone === zone.id ? defaultPlacementOf(shared) : group.default_placement,
+    default_placement:
+      group.master_zone === zone.id ? defaultPlacementOf(shared) : group.default_placement,
   };
 }
 
@@ -121,7 +179,10 @@ function defaultPlacementOf({ poolPlacements = [] }: SharedPools): string {
   return poolPlacements.find((each) => each.default === true)?.name ?? defaultPlacement;
 }
 
-function placementsOf(zone: string, { metadataPoolName, dataPoolName, poolPlacements = [] }: SharedPools): Map<string, RgwPlacement> {
+function placementsOf(
+  zone: string,
+  { metadataPoolName, dataPoolName, poolPlacements = [] }: SharedPools,
+): Map<string, RgwPlacement> {
   const placements = new Map<string, RgwPlacement>();
   if (metadataPoolName && dataPoolName)
     placements.set(defaultPlacement, {
@@ -142,7 +203,12 @@ function placementOf(
     data_extra_pool: `${dataNonECPoolName || metadataPoolName}:${zone}.${name}.data.non-ec`,
     storage_classes: {
       STANDARD: { data_pool: `${dataPoolName}:${zone}.${name}.data` },
-      ...Object.fromEntries(storageClasses.map((each) => [each.name, { data_pool: `${each.dataPoolName}:${zone}.${each.name}` }])),
+      ...Object.fromEntries(
+        storageClasses.map((each) => [
+          each.name,
+          { data_pool: `${each.dataPoolName}:${zone}.${each.name}` },
+        ]),
+      ),
     },
   };
 }

@@ -11,7 +11,11 @@ import { explainMultisite } from "./explain-multisite.ts";
 import type { PullReason } from "./multisite-reasons.ts";
 
 /** Finds the keys in the Secret of a realm, or says what the Secret lacks. */
-export async function readRealmKeys(kube: KubeReader, namespace: string, realm: string): Promise<StepResult<SystemKeys, PullReason>> {
+export async function readRealmKeys(
+  kube: KubeReader,
+  namespace: string,
+  realm: string,
+): Promise<StepResult<SystemKeys, PullReason>> {
   const secrets = createSecretReader(kube, namespace, "RealmKeysMissing");
   const remedy = "for a pulled realm, copy it from the namespace of the master zone";
   const ref = { of: `CephObjectRealm ${realm}`, name: keysSecretOf(realm), remedy };
@@ -19,7 +23,8 @@ export async function readRealmKeys(kube: KubeReader, namespace: string, realm: 
   if ((await secrets.get(ref)) === undefined) return { outcome: secrets.outcome(waiting) };
   const read = async (key: string) => {
     const text = await secrets.text({ ...ref, key });
-    if (/\s/.test(text)) secrets.refuse(ref, `has a space or a line break in ${key}; remove it, as with echo -n`);
+    if (/\s/.test(text))
+      secrets.refuse(ref, `has a space or a line break in ${key}; remove it, as with echo -n`);
     return text;
   };
   const keys = { access_key: await read("access-key"), secret_key: await read("secret-key") };
@@ -36,12 +41,30 @@ export interface PullSource {
 }
 
 /** Pulls a realm, or says why it cannot. See `pullRealm` for what that overwrites. */
-export async function pull({ ceph, kube }: Act, { namespace, realm, url, keys }: PullSource): Promise<StepOutcome<PullReason>> {
-  const { outcome, found } = keys === undefined ? await readRealmKeys(kube, namespace, realm) : { outcome: done, found: keys };
+export async function pull(
+  { ceph, kube }: Act,
+  { namespace, realm, url, keys }: PullSource,
+): Promise<StepOutcome<PullReason>> {
+  const { outcome, found } =
+    keys === undefined
+      ? await readRealmKeys(kube, namespace, realm)
+      : { outcome: done, found: keys };
   if (found === undefined) return outcome;
-  const error = await failureOf(pullRealm(ceph, realm, url, found), "EACCES", "ENOENT", "EIO", "EUNKNOWN", "EINVAL", "timedOut");
+  const error = await failureOf(
+    pullRealm(ceph, realm, url, found),
+    "EACCES",
+    "ENOENT",
+    "EIO",
+    "EUNKNOWN",
+    "EINVAL",
+    "timedOut",
+  );
   if (error === undefined) return done;
-  return waiting("MasterUnreachable", explainMultisite({ type: "pullFailed", realm, url, error }), recheck.repair);
+  return waiting(
+    "MasterUnreachable",
+    explainMultisite({ type: "pullFailed", realm, url, error }),
+    recheck.repair,
+  );
 }
 
 /**
@@ -55,8 +78,15 @@ export function pullAgain(
   master: { readonly name: string; readonly endpoints: readonly string[] },
 ): Promise<StepOutcome<PullReason>> {
   const hasFirstMaster = period.realm_epoch <= 2;
-  const url = given !== undefined && (hasFirstMaster || master.endpoints.includes(given)) ? given : master.endpoints[0];
+  const url =
+    given !== undefined && (hasFirstMaster || master.endpoints.includes(given))
+      ? given
+      : master.endpoints[0];
   if (url !== undefined) return pull(act, { ...source, url });
-  const fact = { type: "masterWithoutEndpoints", realm: source.realm, master: master.name } as const;
+  const fact = {
+    type: "masterWithoutEndpoints",
+    realm: source.realm,
+    master: master.name,
+  } as const;
   return Promise.resolve(waiting("MasterUnreachable", explainMultisite(fact)));
 }

@@ -4,11 +4,14 @@ import type { Meanings } from "../reconcile/status/meanings.ts";
 /** Condition reasons of every kind with the pools of a zone. */
 export const zonePoolReasons = {
   PoolsMissing: {
-    meaning: "the spec relies on pools that do not exist or do not serve yet; the message names them",
-    helps: "create them as CephBlockPools with `application: rgw`, or set both `metadataPool` and `dataPool`",
+    meaning:
+      "the spec relies on pools that do not exist or do not serve yet; the message names them",
+    helps:
+      "create them as CephBlockPools with `application: rgw`, or set both `metadataPool` and `dataPool`",
   },
   PoolUnsuitable: {
-    meaning: "a shared pool for metadata or indexes is erasure coded; RGW needs omaps there, which only replicated pools have",
+    meaning:
+      "a shared pool for metadata or indexes is erasure coded; RGW needs omaps there, which only replicated pools have",
     helps: "name a replicated pool",
   },
   ...poolReasons,

@@ -1,5 +1,10 @@
 import { getRealm } from "../ceph/commands/rgw.ts";
-import { deleteRealm, deleteZoneGroup, localZonesOf, zoneGroupsOf } from "../ceph/commands/rgw-multisite.ts";
+import {
+  deleteRealm,
+  deleteZoneGroup,
+  localZonesOf,
+  zoneGroupsOf,
+} from "../ceph/commands/rgw-multisite.ts";
 import { deletionOf, gate, leaveOrWait, nothing } from "../reconcile/deletion/gate.ts";
 import type { Act, ChildWorld } from "../reconcile/pass/pass.ts";
 
@@ -17,10 +22,14 @@ export async function removeRealmOf({ object, name }: ChildWorld, act: Act): Pro
     ownership:
       zone === undefined
         ? { yes: "no zone of this cluster lives in it" }
-        : { no: `zone ${zone.name} of this cluster lives in it`, wayOut: "new objects of the same names manage them again" },
+        : {
+            no: `zone ${zone.name} of this cluster lives in it`,
+            wayOut: "new objects of the same names manage them again",
+          },
     contents: nothing,
   });
   if (permit.state !== "permitted") return void leaveOrWait(act, permit);
-  for (const group of await zoneGroupsOf(act.ceph, realm.id)) await deleteZoneGroup(permit, { realm: name, zonegroup: group.name });
+  for (const group of await zoneGroupsOf(act.ceph, realm.id))
+    await deleteZoneGroup(permit, { realm: name, zonegroup: group.name });
   await deleteRealm(permit, name);
 }

@@ -1,5 +1,10 @@
 import { createHmac } from "node:crypto";
-import { type CephObjectStore, gatewayOf, isExternal, joinedZoneOf } from "../api/ceph-object-store/ceph-object-store.ts";
+import {
+  type CephObjectStore,
+  gatewayOf,
+  isExternal,
+  joinedZoneOf,
+} from "../api/ceph-object-store/ceph-object-store.ts";
 import { advertisedEndpointOf, urlOf } from "../api/ceph-object-store/endpoints.ts";
 import { isReservedUid } from "../api/shared/reserved-uid.ts";
 import type { Ceph, S3Keys } from "../ceph/ceph.ts";
@@ -47,30 +52,54 @@ export async function ensureRgwUser(
   found: RgwUser | undefined,
 ): Promise<RgwUser | undefined> {
   const { uid, displayName, maxBuckets, opMask, quota, mark } = wanted;
-  if (found === undefined) await createUser(ceph, gateway, uid, { ...wanted, tags: mark === undefined ? undefined : [mark] });
+  if (found === undefined)
+    await createUser(ceph, gateway, uid, {
+      ...wanted,
+      tags: mark === undefined ? undefined : [mark],
+    });
   else if (mark !== undefined) await ensureMark(ceph, gateway, found, mark);
   const user = found ?? (await getUser(ceph, gateway, uid));
   if (user === undefined) return undefined;
   const isSame =
-    user.display_name === displayName && (maxBuckets ?? user.max_buckets) === user.max_buckets && (opMask ?? user.op_mask) === user.op_mask;
+    user.display_name === displayName &&
+    (maxBuckets ?? user.max_buckets) === user.max_buckets &&
+    (opMask ?? user.op_mask) === user.op_mask;
   if (!isSame) await modifyUser(ceph, gateway, uid, wanted);
-  if (quota !== undefined && !isSameQuota(user.user_quota, quota)) await setUserQuota(ceph, gateway, uid, quota);
+  if (quota !== undefined && !isSameQuota(user.user_quota, quota))
+    await setUserQuota(ceph, gateway, uid, quota);
   return wanted.hasKey ? withKey(ceph, gateway, user) : user;
 }
 
 /** Gives the user a mark, if it lacks it. Its other placement tags stay. */
-export async function ensureMark(ceph: Ceph, gateway: Gateway, user: RgwUser, mark: string): Promise<void> {
-  if (!hasMark(user, mark)) await modifyUser(ceph, gateway, user.user_id, { tags: withMark(user, mark) });
+export async function ensureMark(
+  ceph: Ceph,
+  gateway: Gateway,
+  user: RgwUser,
+  mark: string,
+): Promise<void> {
+  if (!hasMark(user, mark))
+    await modifyUser(ceph, gateway, user.user_id, { tags: withMark(user, mark) });
 }
 
 /** Records in a user without an owner that this object has not created it. */
-export async function markAsFound(ceph: Ceph, gateway: Gateway, user: RgwUser, object: KubeObject): Promise<void> {
-  if (markIn(user.placement_tags) === undefined) await ensureMark(ceph, gateway, user, adoptionMark(object));
+export async function markAsFound(
+  ceph: Ceph,
+  gateway: Gateway,
+  user: RgwUser,
+  object: KubeObject,
+): Promise<void> {
+  if (markIn(user.placement_tags) === undefined)
+    await ensureMark(ceph, gateway, user, adoptionMark(object));
 }
 
 /** Whether these are valid keys of the user. */
-export function hasKeys(user: RgwUser, { accessKey, secretKey }: { readonly [K in keyof S3Keys]: string | undefined }): boolean {
-  return activeKeysOf(user).some((each) => each.accessKey === accessKey && each.secretKey === secretKey);
+export function hasKeys(
+  user: RgwUser,
+  { accessKey, secretKey }: { readonly [K in keyof S3Keys]: string | undefined },
+): boolean {
+  return activeKeysOf(user).some(
+    (each) => each.accessKey === accessKey && each.secretKey === secretKey,
+  );
 }
 
 /** Whether the operator, the dashboard, a realm or a claim relies on the user, whatever name has led to it. */
@@ -87,12 +116,20 @@ export function isReservedUser(user: RgwUser, { keys }: Gateway): boolean {
 export async function revokeKeys(
   permit: Permit,
   { store, gateway }: ReachedStore,
-  { uid, keys, holder }: { readonly uid: string; readonly keys: readonly S3Keys[]; readonly holder: string },
+  {
+    uid,
+    keys,
+    holder,
+  }: { readonly uid: string; readonly keys: readonly S3Keys[]; readonly holder: string },
 ): Promise<void> {
   const mayHaveMaster = joinedZoneOf(store) !== undefined || isExternal(store);
   for (const { accessKey, secretKey } of keys) {
-    const unknown = createHmac("sha256", gateway.keys.secretKey).update(`${holder} ${accessKey}`).digest().toString("hex", 0, 20);
-    if (mayHaveMaster && secretKey !== unknown) await putKey(permit, gateway, uid, { accessKey, secretKey: unknown });
+    const unknown = createHmac("sha256", gateway.keys.secretKey)
+      .update(`${holder} ${accessKey}`)
+      .digest()
+      .toString("hex", 0, 20);
+    if (mayHaveMaster && secretKey !== unknown)
+      await putKey(permit, gateway, uid, { accessKey, secretKey: unknown });
     await removeKey(permit, gateway, uid, accessKey);
   }
 }
@@ -111,12 +148,19 @@ export async function withKey(ceph: Ceph, gateway: Gateway, user: RgwUser): Prom
 }
 
 /** The keys for a Secret that contains `accessKey` now: the same as long as they are valid, because applications use them. */
-export function keysToHandOut(keys: readonly S3Keys[], accessKey: string | undefined): S3Keys | undefined {
+export function keysToHandOut(
+  keys: readonly S3Keys[],
+  accessKey: string | undefined,
+): S3Keys | undefined {
   return keys.find((each) => each.accessKey === accessKey) ?? keys[0];
 }
 
 /** The Secret of a user or of an account's root user, with Rook's type and keys. */
-export function userSecret(store: CephObjectStore, keys: readonly S3Keys[], { name, labels }: Pick<Handout, "name" | "labels">): Handout {
+export function userSecret(
+  store: CephObjectStore,
+  keys: readonly S3Keys[],
+  { name, labels }: Pick<Handout, "name" | "labels">,
+): Handout {
   return {
     name,
     labels,

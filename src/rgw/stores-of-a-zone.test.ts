@@ -22,8 +22,12 @@ async function zoneScene() {
   await scene.kube.create(CephObjectRealm, realm);
   await scene.kube.create(CephObjectZoneGroup, group);
   await scene.kube.create(CephObjectZone, zone);
-  for (const name of ["inner", "outer"]) await scene.kube.create(CephObjectStore, { ...store, metadata: keyOf(name) });
-  await scene.kube.create(StorageClass, bucketClass("inner", "Delete", { objectStoreName: "inner" }));
+  for (const name of ["inner", "outer"])
+    await scene.kube.create(CephObjectStore, { ...store, metadata: keyOf(name) });
+  await scene.kube.create(
+    StorageClass,
+    bucketClass("inner", "Delete", { objectStoreName: "inner" }),
+  );
   await scene.world.settle();
   return { ...scene, data: dataOf(scene.world.sim, keyOf("company")) };
 }
@@ -37,48 +41,80 @@ const topicIn = (objectStoreName: string, uri: string) => ({
 describe("a deleted store", () => {
   test("waits for its bound claims although its zone has another store, so that they lose their buckets and keys", async () => {
     const { create, remove, kube, world, data } = await zoneScene();
-    await create(ObjectBucketClaim, "apps/one", { storageClassName: "inner", bucketName: "photos" });
+    await create(ObjectBucketClaim, "apps/one", {
+      storageClassName: "inner",
+      bucketName: "photos",
+    });
 
     expect(await remove(CephObjectStore, "inner")).toContain("ObjectBucketClaim: [apps/one] (1)");
 
     await remove(ObjectBucketClaim, "apps/one");
     await world.settle();
-    expect([await kube.get(CephObjectStore, keyOf("inner")), data.buckets.size]).toEqual([undefined, 0]);
+    expect([await kube.get(CephObjectStore, keyOf("inner")), data.buckets.size]).toEqual([
+      undefined,
+      0,
+    ]);
     expect([...data.users.keys()].filter((uid) => uid.startsWith("obc-"))).toEqual([]);
   });
 
   test("lets go of its bound claims by force", async () => {
     const { create, remove, kube, world, data } = await zoneScene();
-    await create(ObjectBucketClaim, "apps/one", { storageClassName: "inner", bucketName: "photos" });
-    await kube.mergePatch(CephObjectStore, keyOf("inner"), { metadata: { annotations: { "rook.io/force-deletion": "true" } } });
+    await create(ObjectBucketClaim, "apps/one", {
+      storageClassName: "inner",
+      bucketName: "photos",
+    });
+    await kube.mergePatch(CephObjectStore, keyOf("inner"), {
+      metadata: { annotations: { "rook.io/force-deletion": "true" } },
+    });
 
     await remove(CephObjectStore, "inner");
     await world.settle();
 
-    expect([await kube.get(CephObjectStore, keyOf("inner")), data.buckets.size]).toEqual([undefined, 1]);
+    expect([await kube.get(CephObjectStore, keyOf("inner")), data.buckets.size]).toEqual([
+      undefined,
+      1,
+    ]);
   });
 
   test.each([
     ["with RGWs", {}],
     ["with external endpoints", { gateway: { externalRgwEndpoints: [{ ip: "192.0.2.1" }] } }],
-  ])("%s waits for users, accounts and claims that are not in the cache yet", async (_which, spec) => {
-    const { create, kube, world } = await createStoreScene();
-    await create(CephObjectStoreUser, "ann", { store: "my-store" });
-    await create(CephObjectStoreAccount, "team", { store: "my-store" });
-    await create(ObjectBucketClaim, "apps/one", { storageClassName: "deleted", bucketName: "photos" });
-    await kube.mergePatch(CephObjectStore, keyOf("my-store"), { spec: { ...spec, preservePoolsOnDelete: true } });
-    dataOf(world.sim).buckets.clear();
-    await kube.delete(CephObjectStore, keyOf("my-store"));
-    const unseen: readonly string[] = [CephObjectStoreUser.kind, CephObjectStoreAccount.kind, ObjectBucketClaim.kind];
-    const list: StoredKube["list"] = async (kind, selection) => (unseen.includes(kind.kind) ? [] : kube.list(kind, selection));
-    const dependencies = { ...world.dependencies, kube: { ...world.dependencies.kube, list } };
+  ])(
+    "%s waits for users, accounts and claims that are not in the cache yet",
+    async (_which, spec) => {
+      const { create, kube, world } = await createStoreScene();
+      await create(CephObjectStoreUser, "ann", { store: "my-store" });
+      await create(CephObjectStoreAccount, "team", { store: "my-store" });
+      await create(ObjectBucketClaim, "apps/one", {
+        storageClassName: "deleted",
+        bucketName: "photos",
+      });
+      await kube.mergePatch(CephObjectStore, keyOf("my-store"), {
+        spec: { ...spec, preservePoolsOnDelete: true },
+      });
+      dataOf(world.sim).buckets.clear();
+      await kube.delete(CephObjectStore, keyOf("my-store"));
+      const unseen: readonly string[] = [
+        CephObjectStoreUser.kind,
+        CephObjectStoreAccount.kind,
+        ObjectBucketClaim.kind,
+      ];
+      const list: StoredKube["list"] = async (kind, selection) =>
+        unseen.includes(kind.kind) ? [] : kube.list(kind, selection);
+      const dependencies = { ...world.dependencies, kube: { ...world.dependencies.kube, list } };
 
-    await createReconciler(objectStoreKind, dependencies).reconcile(keyOf("my-store"), new AbortController().signal);
+      await createReconciler(objectStoreKind, dependencies).reconcile(
+        keyOf("my-store"),
+        new AbortController().signal,
+      );
 
-    expect((await world.conditionOf(CephObjectStore, "my-store", "DeletionIsBlocked"))?.message).toContain(
-      "CephObjectStoreUser: [ann] (1), CephObjectStoreAccount: [team] (1), ObjectBucketClaim: [apps/one] (1)",
-    );
-  });
+      expect(
+        (await world.conditionOf(CephObjectStore, "my-store", "DeletionIsBlocked"))?.message,
+      ).toContain(
+        "CephObjectStoreUser: [ann] (1), CephObjectStoreAccount: [team] (1), ObjectBucketClaim: [apps/one] (1)",
+      );
+    },
+  );
 });
 
 describe("a topic", () => {
@@ -90,30 +126,51 @@ describe("a topic", () => {
     Reflect.deleteProperty(data.topics.get("events")?.attributes ?? {}, "managed-by");
     await world.clock.advance(1000);
 
-    expect(await create(CephBucketTopic, "apps-two/events", topicIn("outer", "http://second"))).toMatch(/^TopicTaken/);
-    expect(await create(CephBucketTopic, "events", topicIn("my-store", "http://third"))).toMatch(/^ReconcileSucceeded/);
-    expect([await remove(CephBucketTopic, "apps-two/events"), destination()]).toEqual(["gone", "http://first"]);
+    expect(
+      await create(CephBucketTopic, "apps-two/events", topicIn("outer", "http://second")),
+    ).toMatch(/^TopicTaken/);
+    expect(await create(CephBucketTopic, "events", topicIn("my-store", "http://third"))).toMatch(
+      /^ReconcileSucceeded/,
+    );
+    expect([await remove(CephBucketTopic, "apps-two/events"), destination()]).toEqual([
+      "gone",
+      "http://first",
+    ]);
   });
 
   async function withTopic(uri: string, owner = "", more = {}) {
     const scene = await createStoreScene();
-    const topic = { arn: "arn:aws:sns:my-store::events", owner, attributes: { "push-endpoint": uri, ...more } };
+    const topic = {
+      arn: "arn:aws:sns:my-store::events",
+      owner,
+      attributes: { "push-endpoint": uri, ...more },
+    };
     scene.data.topics.set("events", topic);
-    return { ...scene, topic, said: await scene.create(CephBucketTopic, "apps/events", topicIn("my-store", "http://events")) };
+    return {
+      ...scene,
+      topic,
+      said: await scene.create(
+        CephBucketTopic,
+        "apps/events",
+        topicIn("my-store", "http://events"),
+      ),
+    };
   }
 
   test.each([
     ["without an owner, as Ceph 18 makes them,", "", {}],
     ["whose owner's policy opens it to all", "application", { Policy: "{}" }],
-    ["of another namespace, as through a second external store,", "rgw-admin-ops-user", { "managed-by": "CephBucketTopic/apps-two" }],
+    [
+      "of another namespace, as through a second external store,",
+      "rgw-admin-ops-user",
+      { "managed-by": "CephBucketTopic/apps-two" },
+    ],
   ])("%s is left alone if it has another destination", async (_which, owner, more) => {
     const { said, remove, data, topic } = await withTopic("http://application", owner, more);
 
-    expect([said, await remove(CephBucketTopic, "apps/events"), data.topics.get("events")]).toEqual([
-      expect.stringMatching(/^TopicTaken/),
-      "gone",
-      topic,
-    ]);
+    expect([said, await remove(CephBucketTopic, "apps/events"), data.topics.get("events")]).toEqual(
+      [expect.stringMatching(/^TopicTaken/), "gone", topic],
+    );
   });
 
   test("without an owner is adopted if it has the same destination, and stays the object's when that changes", async () => {
@@ -121,9 +178,10 @@ describe("a topic", () => {
     const { arn = "", attributes = {} } = data.topics.get("events") ?? {};
     data.topics.set("events", { arn, attributes, owner: "" });
 
-    expect([said, await patch(CephBucketTopic, "apps/events", topicIn("my-store", "http://moved"))]).toEqual(
-      Array(2).fill(expect.stringMatching(/^ReconcileSucceeded/)),
-    );
+    expect([
+      said,
+      await patch(CephBucketTopic, "apps/events", topicIn("my-store", "http://moved")),
+    ]).toEqual(Array(2).fill(expect.stringMatching(/^ReconcileSucceeded/)));
     expect([await remove(CephBucketTopic, "apps/events"), data.topics.size]).toEqual(["gone", 0]);
   });
 });

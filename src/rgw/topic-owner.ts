@@ -1,5 +1,10 @@
 import { CephBucketTopic, storeOf } from "../api/ceph-bucket-topic/ceph-bucket-topic.ts";
-import { adminOpsUser, CephObjectStore, isExternal, joinedZoneOf } from "../api/ceph-object-store/ceph-object-store.ts";
+import {
+  adminOpsUser,
+  CephObjectStore,
+  isExternal,
+  joinedZoneOf,
+} from "../api/ceph-object-store/ceph-object-store.ts";
 import { CephObjectZone } from "../api/ceph-object-zone/ceph-object-zone.ts";
 import { getIfInstalled } from "../api/if-installed.ts";
 import type { Ceph } from "../ceph/ceph.ts";
@@ -10,12 +15,19 @@ import { olderOf } from "../reconcile/older-of.ts";
 import { findSite } from "./joined-site.ts";
 
 /** The older object of any namespace that manages the same topic: all stores of a realm have one set of names. */
-export async function olderTopic(kube: StoredReader, object: Stored<CephBucketTopic>): Promise<Stored<CephBucketTopic> | undefined> {
+export async function olderTopic(
+  kube: StoredReader,
+  object: Stored<CephBucketTopic>,
+): Promise<Stored<CephBucketTopic> | undefined> {
   const all = await kube.list(CephBucketTopic, {});
-  const rivals = all.filter(({ metadata }) => metadata.name === object.metadata.name && metadata.uid !== object.metadata.uid);
+  const rivals = all.filter(
+    ({ metadata }) =>
+      metadata.name === object.metadata.name && metadata.uid !== object.metadata.uid,
+  );
   if (rivals.length === 0) return undefined;
   const realms = new Map<CephBucketTopic, string>();
-  for (const each of [object, ...rivals]) realms.set(each, `${storeOf(each).namespace}/${await realmOf(kube, each)}`);
+  for (const each of [object, ...rivals])
+    realms.set(each, `${storeOf(each).namespace}/${await realmOf(kube, each)}`);
   return olderOf(object, rivals, (each) => realms.get(each) ?? "");
 }
 
@@ -41,14 +53,19 @@ export function topicMark(namespace: string): { readonly "managed-by": string } 
  * policy. Without the operator's user as its owner and without the mark, it is the object's only if it has the object's destination, as those
  * that Rook has made.
  */
-export async function findOwnTopic(ceph: Ceph, gateway: Gateway, object: CephBucketTopic): Promise<RgwTopic | "foreign" | undefined> {
+export async function findOwnTopic(
+  ceph: Ceph,
+  gateway: Gateway,
+  object: CephBucketTopic,
+): Promise<RgwTopic | "foreign" | undefined> {
   const topic = await getTopic(ceph, gateway, object.metadata.name).catch((error: unknown) => {
     if (refusalCode(error) !== "AuthorizationError") throw error;
     return "foreign" as const;
   });
   if (typeof topic !== "object") return topic;
   const mark = topic.options["managed-by"];
-  if (mark !== undefined) return mark === topicMark(object.metadata.namespace)["managed-by"] ? topic : "foreign";
+  if (mark !== undefined)
+    return mark === topicMark(object.metadata.namespace)["managed-by"] ? topic : "foreign";
   if (topic.owner === adminOpsUser) return topic;
   const { http, amqp, kafka } = object.spec.endpoint;
   const withoutLogin = (uri = "") => uri.replace(/^([^/]*\/\/)[^/]*@/, "$1");

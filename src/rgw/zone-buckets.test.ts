@@ -41,13 +41,23 @@ describe("the buckets in preserved pools", () => {
 
   test("keep a new store that has not yet created the zone that Rook deletes", async () => {
     const { world, create, remove, said, pools } = await afterStore();
-    await radosgwAdmin(world.ceph.admin(), "zone delete", { realm: "west", zonegroup: "west", zone: "west" });
+    await radosgwAdmin(world.ceph.admin(), "zone delete", {
+      realm: "west",
+      zonegroup: "west",
+      zone: "west",
+    });
     // the object is invalid for as long as it is reconciled
-    const held = { ...store(false), metadata: { ...keyOf(store(false)), finalizers: ["cephobjectstore.ceph.rook.io"] } };
+    const held = {
+      ...store(false),
+      metadata: { ...keyOf(store(false)), finalizers: ["cephobjectstore.ceph.rook.io"] },
+    };
     await create({ ...held, spec: { ...held.spec, gateway: { port: 0 } } } as CephObjectStore);
     await remove(held);
 
-    expect([await said(held), pools().length]).toEqual([expect.stringContaining("buckets: [photos] (1)"), 8]);
+    expect([await said(held), pools().length]).toEqual([
+      expect.stringContaining("buckets: [photos] (1)"),
+      8,
+    ]);
   });
 
   test("keep a master zone that has no store, and also while they cannot be listed", async () => {
@@ -60,7 +70,10 @@ describe("the buckets in preserved pools", () => {
 
     darken(/^west\.rgw\.meta$/);
     await create();
-    expect([await said(zone), pools().length]).toEqual([expect.stringMatching(/^Cannot check the pools of zone west for buckets/), 8]);
+    expect([await said(zone), pools().length]).toEqual([
+      expect.stringMatching(/^Cannot check the pools of zone west for buckets/),
+      8,
+    ]);
 
     await force(zone);
     expect([await said(zone), pools()]).toEqual([undefined, [".rgw.root"]]);
@@ -76,13 +89,20 @@ test("the forced deletion of a store keeps an unreadable .rgw.root, which has th
   darken(/rgw/);
   await remove(store(false, "first"));
 
-  expect([await world.names(CephObjectStore), pools().filter((name) => !name.startsWith("west"))]).toEqual([[], [".rgw.root"]]);
+  expect([
+    await world.names(CephObjectStore),
+    pools().filter((name) => !name.startsWith("west")),
+  ]).toEqual([[], [".rgw.root"]]);
 });
 
 test("a realm whose pools have never served can be deleted", async () => {
   const { world, create, remove, pools } = await scene();
   const three = { replicated: { size: 3 } };
-  const { realm, group, zone } = siteObjects(namespace, "west", { preservePoolsOnDelete: false, metadataPool: three, dataPool: three });
+  const { realm, group, zone } = siteObjects(namespace, "west", {
+    preservePoolsOnDelete: false,
+    metadataPool: three,
+    dataPool: three,
+  });
   await create(zone, group, realm);
   await remove(zone, group, realm);
 

@@ -1,5 +1,9 @@
 import { CephBlockPool, poolNameOf } from "../api/ceph-block-pool/ceph-block-pool.ts";
-import { CephObjectStore, isExternal, joinedZoneOf } from "../api/ceph-object-store/ceph-object-store.ts";
+import {
+  CephObjectStore,
+  isExternal,
+  joinedZoneOf,
+} from "../api/ceph-object-store/ceph-object-store.ts";
 import { CephObjectZone } from "../api/ceph-object-zone/ceph-object-zone.ts";
 import { listIfInstalled } from "../api/if-installed.ts";
 import { type PoolSpec, type WantedPool } from "../api/shared/pool-spec.ts";
@@ -35,7 +39,9 @@ type ZoneOwner = NamespacedObject & { readonly spec: ZonePoolsSpec };
 type Outcome = StepOutcome<ZonePoolReason>;
 
 const metadataPoolsOf = (zone: string) =>
-  ["control", "meta", "log", "buckets.index", "buckets.non-ec", "otp"].map((end) => `${zone}.rgw.${end}`);
+  ["control", "meta", "log", "buckets.index", "buckets.non-ec", "otp"].map(
+    (end) => `${zone}.rgw.${end}`,
+  );
 const dataPoolOf = (zone: string) => `${zone}.rgw.buckets.data`;
 
 /** Metadata pools stay small, and a zone has six of them. */
@@ -45,16 +51,26 @@ const metadataPgs = 8;
  * Reconciles the pools of the object's zone: creates its own ones and `.rgw.root`, and checks those that it only uses. Finds `true` once all
  * of them serve; until then radosgw-admin would create them with Ceph's defaults, or wait for them.
  */
-export async function ensureZonePools(world: ChildWorld<ZoneOwner>, act: Act): Promise<StepResult<true, ZonePoolReason>> {
+export async function ensureZonePools(
+  world: ChildWorld<ZoneOwner>,
+  act: Act,
+): Promise<StepResult<true, ZonePoolReason>> {
   const { name, object, cluster } = world;
   const { spec } = object;
   const pass = poolPassOf(world, act);
   const maps = await lookAtMaps(act.ceph);
   const there = maps.pools;
   const shared = namedPools(spec.sharedPools ?? {});
-  const coded = there.find(({ pool_name, type }) => type === 3 && shared.replicated.includes(pool_name));
+  const coded = there.find(
+    ({ pool_name, type }) => type === 3 && shared.replicated.includes(pool_name),
+  );
   if (coded !== undefined)
-    return { outcome: blocked("PoolUnsuitable", explainZonePools(name, { type: "erasureCoded", pool: coded.pool_name })) };
+    return {
+      outcome: blocked(
+        "PoolUnsuitable",
+        explainZonePools(name, { type: "erasureCoded", pool: coded.pool_name }),
+      ),
+    };
 
   const common = { application: "rgw", ...clusterDefaultsOf(cluster) };
   const own = sharesPools(spec) ? [] : [...metadataPoolsOf(name), dataPoolOf(name)];
@@ -62,14 +78,23 @@ export async function ensureZonePools(world: ChildWorld<ZoneOwner>, act: Act): P
   const wanted = [rootPool, ...own].flatMap((pool): WantedPool[] => {
     const isData = pool === dataPoolOf(name);
     const given = pool === rootPool ? root : givenPool(isData ? spec.dataPool : spec.metadataPool);
-    return given === undefined ? [] : [{ ...common, name: pool, spec: given, initialPgs: isData ? undefined : metadataPgs }];
+    return given === undefined
+      ? []
+      : [{ ...common, name: pool, spec: given, initialPgs: isData ? undefined : metadataPgs }];
   });
   const found = await Promise.all(wanted.map((pool) => ensurePool(pass, pool, maps)));
-  const used = [...shared.all, ...own, rootPool].filter((pool) => wanted.every((each) => each.name !== pool));
+  const used = [...shared.all, ...own, rootPool].filter((pool) =>
+    wanted.every((each) => each.name !== pool),
+  );
   const lack = await lackOf(used, there, (pool) => isServing(pass, pool), shared.all.length > 0);
-  const ofUsed: Outcome = lack === undefined ? done : waiting("PoolsMissing", explainZonePools(name, lack), recheck.settling);
+  const ofUsed: Outcome =
+    lack === undefined
+      ? done
+      : waiting("PoolsMissing", explainZonePools(name, lack), recheck.settling);
   // six pools with the same settings have the same trouble
-  const parts = [...Map.groupBy([...found.map(({ outcome }) => outcome), ofUsed], reasonOf).values()].flatMap(([first]) => first ?? []);
+  const parts = [
+    ...Map.groupBy([...found.map(({ outcome }) => outcome), ofUsed], reasonOf).values(),
+  ].flatMap(([first]) => first ?? []);
   return {
     outcome: parts.find(({ state }) => state !== "done") ?? done,
     parts,
@@ -85,10 +110,16 @@ export function poolsOfZone({ metadata: { name }, spec }: ZoneOwner): string[] {
 }
 
 /** The same for a store, which may have joined a CephObjectZone. Empty if the store or its zone is missing, or if its RGWs run elsewhere. */
-export async function poolsOfStore(kube: KubeReader, store: CephObjectStore | undefined): Promise<string[]> {
+export async function poolsOfStore(
+  kube: KubeReader,
+  store: CephObjectStore | undefined,
+): Promise<string[]> {
   if (store === undefined || isExternal(store)) return [];
   const name = joinedZoneOf(store);
-  const owner = name === undefined ? store : await kube.get(CephObjectZone, { namespace: store.metadata.namespace, name });
+  const owner =
+    name === undefined
+      ? store
+      : await kube.get(CephObjectZone, { namespace: store.metadata.namespace, name });
   return owner === undefined ? [] : poolsOfZone(owner);
 }
 
@@ -103,7 +134,8 @@ async function lackOf(
   const missing = used.filter((pool) => there.every(({ pool_name }) => pool_name !== pool));
   if (missing.length > 0) return { type: "missing", pools: missing, isShared };
   const idle: string[] = [];
-  for (const pool of there) if (used.includes(pool.pool_name) && !(await serves(pool))) idle.push(pool.pool_name);
+  for (const pool of there)
+    if (used.includes(pool.pool_name) && !(await serves(pool))) idle.push(pool.pool_name);
   return idle.length > 0 ? { type: "notServing", pools: idle } : undefined;
 }
 
@@ -117,21 +149,31 @@ async function rootSpec(
   there: readonly PoolDetail[],
 ): Promise<PoolSpec | undefined> {
   if (await hasRootObject(act.kube, namespace)) return undefined;
-  const stores = (await listIfInstalled(act.kube, CephObjectStore, namespace)).filter((each) => !isExternal(each) && !joinedZoneOf(each));
-  const owners: Stored<ZoneOwner>[] = [...stores, ...(await listIfInstalled(act.kube, CephObjectZone, namespace))];
+  const stores = (await listIfInstalled(act.kube, CephObjectStore, namespace)).filter(
+    (each) => !isExternal(each) && !joinedZoneOf(each),
+  );
+  const owners: Stored<ZoneOwner>[] = [
+    ...stores,
+    ...(await listIfInstalled(act.kube, CephObjectZone, namespace)),
+  ];
   const candidates = owners.filter(({ spec }) => givenPool(spec.metadataPool) !== undefined);
   const own = givenPool(object.spec.metadataPool);
   const root = there.find(({ pool_name }) => pool_name === rootPool);
-  if (root !== undefined && own !== undefined) return olderOf(object, candidates, () => rootPool) === undefined ? own : undefined;
+  if (root !== undefined && own !== undefined)
+    return olderOf(object, candidates, () => rootPool) === undefined ? own : undefined;
   // its application is the last part of its creation
-  if (root !== undefined) return "rgw" in root.application_metadata ? undefined : specOfCopies(act.ceph, root);
-  const model = sharedMetadataPool(object.spec.sharedPools ?? {}) ?? `${object.metadata.name}.rgw.meta`;
+  if (root !== undefined)
+    return "rgw" in root.application_metadata ? undefined : specOfCopies(act.ceph, root);
+  const model =
+    sharedMetadataPool(object.spec.sharedPools ?? {}) ?? `${object.metadata.name}.rgw.meta`;
   const pool = there.find(({ pool_name }) => pool_name === model);
   return own ?? (pool && (await specOfCopies(act.ceph, pool)));
 }
 
 async function hasRootObject(kube: KubeReader, namespace: string): Promise<boolean> {
-  return (await listIfInstalled(kube, CephBlockPool, namespace)).some(({ spec }) => spec.name === rootPool);
+  return (await listIfInstalled(kube, CephBlockPool, namespace)).some(
+    ({ spec }) => spec.name === rootPool,
+  );
 }
 
 /** Whether `.rgw.root` exists. Without it there is no realm, zonegroup or zone, and radosgw-admin must not run. */
@@ -151,16 +193,31 @@ export async function rootStateOf(pass: PoolPass): Promise<"serving" | "empty" |
  * Removes a zone's objects from its RADOS namespaces in shared pools. Call it while the zone exists, and after its RGWs have stopped.
  * `mayLeave`: a forced deletion leaves the objects in pools with inactive PGs.
  */
-export async function purgeSharedPools(pass: PoolPass, permit: Permit, zone: RgwZone, mayLeave: boolean): Promise<StepOutcome<"Deleting">> {
+export async function purgeSharedPools(
+  pass: PoolPass,
+  permit: Permit,
+  zone: RgwZone,
+  mayLeave: boolean,
+): Promise<StepOutcome<"Deleting">> {
   const { ceph } = pass;
   const pools = await poolDetails(ceph);
-  const places = placesOf(zone).filter((place) => place.startsWith(`${poolOf(place)}:${zone.name}.`));
+  const places = placesOf(zone).filter((place) =>
+    place.startsWith(`${poolOf(place)}:${zone.name}.`),
+  );
   for (const [pool, own] of Map.groupBy(places, poolOf)) {
     const found = pools.find(({ pool_name }) => pool_name === pool);
-    if (found === undefined || (!(await isServing(pass, found)) && (mayLeave || (await isCountedEmpty(pass, found))))) continue;
+    if (
+      found === undefined ||
+      (!(await isServing(pass, found)) && (mayLeave || (await isCountedEmpty(pass, found))))
+    )
+      continue;
     const namespaces = own.map((place) => place.slice(pool.length + 1));
     if (!(await purgeNamespaces(permit, pool, namespaces)))
-      return waiting("Deleting", explainZonePools(zone.name, { type: "purging", place: pool }), recheck.conflict);
+      return waiting(
+        "Deleting",
+        explainZonePools(zone.name, { type: "purging", place: pool }),
+        recheck.conflict,
+      );
   }
   return done;
 }
@@ -168,7 +225,9 @@ export async function purgeSharedPools(pass: PoolPass, permit: Permit, zone: Rgw
 /** The pools that go with the object's zone. */
 function ownPoolsOf({ metadata: { name }, spec }: ZoneOwner): string[] {
   // Ceph creates the last one on demand
-  const metadata = givenPool(spec.metadataPool) ? [...metadataPoolsOf(name), `${name}.rgw.dedup`] : [];
+  const metadata = givenPool(spec.metadataPool)
+    ? [...metadataPoolsOf(name), `${name}.rgw.dedup`]
+    : [];
   return [...metadata, ...(givenPool(spec.dataPool) ? [dataPoolOf(name)] : [])];
 }
 
@@ -187,7 +246,9 @@ export async function guestsOfPools(world: ChildWorld<ZoneOwner>, act: Act): Pro
   ];
   const poolsOf = ({ spec }: ZoneOwner) => namedPools(spec.sharedPools ?? {}).all;
   const nameOf = ({ metadata }: ZoneOwner) => metadata.name;
-  const sharing = owners.filter((each) => each.metadata.uid !== object.metadata.uid && poolsOf(each).length > 0);
+  const sharing = owners.filter(
+    (each) => each.metadata.uid !== object.metadata.uid && poolsOf(each).length > 0,
+  );
   const guests = sharing.filter((each) => poolsOf(each).some((pool) => own.includes(pool)));
   const known = [name, ...guests.map(nameOf)];
   const managers = (await listIfInstalled(act.live, CephBlockPool, namespace)).filter(
@@ -201,9 +262,14 @@ export async function guestsOfPools(world: ChildWorld<ZoneOwner>, act: Act): Pro
   const root = await rootStateOf(poolPassOf(world, act));
   if (root === "unreadable") {
     // two forced deletions must not wait for each other
-    const staying = sharing.filter((each) => each.metadata.deletionTimestamp === undefined || !isForced(each));
+    const staying = sharing.filter(
+      (each) => each.metadata.deletionTimestamp === undefined || !isForced(each),
+    );
     const unknown = staying.map(nameOf).filter((each) => !known.includes(each));
-    return withZones(`zones that may use its pools (placement groups of ${rootPool} are inactive)`, unknown);
+    return withZones(
+      `zones that may use its pools (placement groups of ${rootPool} are inactive)`,
+      unknown,
+    );
   }
   const zones = root === "empty" ? [] : await zonesExcept(act.ceph, known);
   // a storage class that was made by hand may have no pool
@@ -218,33 +284,58 @@ export async function guestsOfPools(world: ChildWorld<ZoneOwner>, act: Act): Pro
  * Whose the pools with the object's name are, while `.rgw.root` cannot say which zone has them. Undefined if they are its own, or if the
  * deletion is not forced, and so waits for `.rgw.root` anyway.
  */
-export async function ownershipWithoutRoot(ceph: Ceph, object: ZoneOwner): Promise<Proof | undefined> {
+export async function ownershipWithoutRoot(
+  ceph: Ceph,
+  object: ZoneOwner,
+): Promise<Proof | undefined> {
   if (!isForced(object)) return undefined;
   const own = ownPoolsOf(object);
-  const older = (await poolDetails(ceph)).find((pool) => own.includes(pool.pool_name) && !isCreatedSince(object, pool.create_time));
+  const older = (await poolDetails(ceph)).find(
+    (pool) => own.includes(pool.pool_name) && !isCreatedSince(object, pool.create_time),
+  );
   const wayOut = "once that pool serves, a new object of this name can delete them";
-  return older && { no: `pool ${older.pool_name} is older than its ${object.kind}, and ${rootPool} cannot say whose it is`, wayOut };
+  return (
+    older && {
+      no: `pool ${older.pool_name} is older than its ${object.kind}, and ${rootPool} cannot say whose it is`,
+      wayOut,
+    }
+  );
 }
 
 /** Removes the pools that the object's spec has created. */
 export async function removeOwnPools(permit: Permit, object: ZoneOwner): Promise<Outcome> {
   const ofOthers = (await poolDetails(permit)).filter(
-    (pool) => otherService(pool, "rgw") !== undefined || "rbd" in pool.application_metadata || "cephfs" in pool.application_metadata,
+    (pool) =>
+      otherService(pool, "rgw") !== undefined ||
+      "rbd" in pool.application_metadata ||
+      "cephfs" in pool.application_metadata,
   );
-  const own = ownPoolsOf(object).filter((pool) => ofOthers.every((each) => each.pool_name !== pool));
+  const own = ownPoolsOf(object).filter((pool) =>
+    ofOthers.every((each) => each.pool_name !== pool),
+  );
   const outcomes = await Promise.all(own.map((pool) => removePool(permit, pool)));
   return outcomes.find(({ state }) => state !== "done") ?? done;
 }
 
 /** Removes the object's own pools after its zone was deleted, and then `.rgw.root` if nothing else needs it. */
-export async function removeZonePools(world: ChildWorld<ZoneOwner>, act: Act, permit: Permit): Promise<Outcome> {
+export async function removeZonePools(
+  world: ChildWorld<ZoneOwner>,
+  act: Act,
+  permit: Permit,
+): Promise<Outcome> {
   const outcome = await removeOwnPools(permit, world.object);
   return outcome.state === "done" ? removeRootPool(world, act) : outcome;
 }
 
 async function isRootNeeded(live: KubeReader, namespace: string): Promise<boolean> {
-  const users = [...(await listIfInstalled(live, CephObjectStore, namespace)), ...(await listIfInstalled(live, CephObjectZone, namespace))];
-  return users.some(({ metadata }) => metadata.deletionTimestamp === undefined) || hasRootObject(live, namespace);
+  const users = [
+    ...(await listIfInstalled(live, CephObjectStore, namespace)),
+    ...(await listIfInstalled(live, CephObjectZone, namespace)),
+  ];
+  return (
+    users.some(({ metadata }) => metadata.deletionTimestamp === undefined) ||
+    hasRootObject(live, namespace)
+  );
 }
 
 /** Removes `.rgw.root` if no realm, zone or other object needs it. */
@@ -269,8 +360,13 @@ async function mayServeOthers(world: ChildWorld, act: Act): Promise<boolean> {
   // no client can read it: it may have the realms of others if it is older than the object, or if RGW has more pools
   if (state === "unreadable")
     return (await poolDetails(ceph)).some((pool) =>
-      pool.pool_name === rootPool ? !isCreatedSince(world.object, pool.create_time) : "rgw" in pool.application_metadata,
+      pool.pool_name === rootPool
+        ? !isCreatedSince(world.object, pool.create_time)
+        : "rgw" in pool.application_metadata,
     );
-  const [{ realms }, { zones }] = await Promise.all([listRealms(ceph), radosgwAdmin<{ zones: readonly string[] }>(ceph, "zone list", {})]);
+  const [{ realms }, { zones }] = await Promise.all([
+    listRealms(ceph),
+    radosgwAdmin<{ zones: readonly string[] }>(ceph, "zone list", {}),
+  ]);
   return realms.length + zones.length > 0;
 }

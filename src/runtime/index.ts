@@ -3,13 +3,32 @@
  * manager that starts and stops all of them. Users write only reconcilers. Anything that is not exported here is internal and may change.
  */
 
-export { type Controller, type ControllerOptions, createController } from "./controller/controller.ts";
+export {
+  type Controller,
+  type ControllerOptions,
+  createController,
+} from "./controller/controller.ts";
 export type { Index, IndexValues } from "./controller/indexes.ts";
 export { changed, matching, type Predicate } from "./controller/predicates.ts";
-export { isOutOfTime, type Reconciler, type Request, type Result } from "./controller/reconciler.ts";
+export {
+  isOutOfTime,
+  type Reconciler,
+  type Request,
+  type Result,
+} from "./controller/reconciler.ts";
 export { TerminalError } from "./controller/terminal-error.ts";
-export { createTokenBucket, type TokenBucket, type TokenBucketOptions } from "./controller/token-bucket.ts";
-export { type Trigger, triggerMapped, triggerOwner, triggerSelf, triggerViewed } from "./controller/triggers.ts";
+export {
+  createTokenBucket,
+  type TokenBucket,
+  type TokenBucketOptions,
+} from "./controller/token-bucket.ts";
+export {
+  type Trigger,
+  triggerMapped,
+  triggerOwner,
+  triggerSelf,
+  triggerViewed,
+} from "./controller/triggers.ts";
 export {
   createWorkQueue,
   type WorkQueue,
@@ -17,14 +36,35 @@ export {
   type WorkQueueOptions,
   type WorkQueueState,
 } from "./controller/work-queue.ts";
-export { createLeaderElection, type LeaderElection, type LeaderElectionOptions } from "./election/leader-election.ts";
+export {
+  createLeaderElection,
+  type LeaderElection,
+  type LeaderElectionOptions,
+} from "./election/leader-election.ts";
 export { microTime } from "./election/lease-record.ts";
 export type { EventNote, EventRecorder } from "./events/event-recorder.ts";
-export { createKubeEventRecorder, type KubeEventRecorder, type KubeEventRecorderOptions } from "./events/kube-event-recorder.ts";
+export {
+  createKubeEventRecorder,
+  type KubeEventRecorder,
+  type KubeEventRecorderOptions,
+} from "./events/kube-event-recorder.ts";
 export { logValue, redactText } from "./logging/log-value.ts";
-export { createWinstonLogger, type LogLevel, type WinstonLoggerOptions } from "./logging/logging.ts";
-export type { ControllerBuilder, ControllerHandle, ControllerSettings, WatchSettings } from "./manager/controller-builder.ts";
-export { type ControllerManager, type ControllerManagerOptions, createManager } from "./manager/controller-manager.ts";
+export {
+  createWinstonLogger,
+  type LogLevel,
+  type WinstonLoggerOptions,
+} from "./logging/logging.ts";
+export type {
+  ControllerBuilder,
+  ControllerHandle,
+  ControllerSettings,
+  WatchSettings,
+} from "./manager/controller-builder.ts";
+export {
+  type ControllerManager,
+  type ControllerManagerOptions,
+  createManager,
+} from "./manager/controller-manager.ts";
 export type { CacheSettings, PolicyRule, Verb } from "./manager/declarations.ts";
 export {
   type HealthCheck,
@@ -33,10 +73,20 @@ export {
   type MetricsText,
   startHealthServer,
 } from "./manager/health-server.ts";
-export { type ManagedCache, type Manager, type ManagerEnd, type ManagerOptions } from "./manager/manager.ts";
+export {
+  type ManagedCache,
+  type Manager,
+  type ManagerEnd,
+  type ManagerOptions,
+} from "./manager/manager.ts";
 export { createRuntimeMetrics, type EventOutcome, type RuntimeMetrics } from "./metrics/metrics.ts";
 export { registerProcessMetrics } from "./metrics/process-metrics.ts";
-export { type ConditionedObject, notReadyMs, type Readiness, readReadiness } from "./metrics/readiness.ts";
+export {
+  type ConditionedObject,
+  notReadyMs,
+  type Readiness,
+  readReadiness,
+} from "./metrics/readiness.ts";
 export type { Children, Draft } from "./pass/children.ts";
 export {
   type Condition,
@@ -46,7 +96,13 @@ export {
   setCondition,
   type WithConditions,
 } from "./pass/conditions.ts";
-export { addFinalizer, hasFinalizer, removeFinalizer, withFinalizer, withoutFinalizer } from "./pass/finalizers.ts";
+export {
+  addFinalizer,
+  hasFinalizer,
+  removeFinalizer,
+  withFinalizer,
+  withoutFinalizer,
+} from "./pass/finalizers.ts";
 export { controllerOf, controllerReference } from "./pass/owners.ts";
 export type { ConditionInput, Pass, ReconcileFunction, StatusInput } from "./pass/pass.ts";
 export { patchStatus } from "./pass/status.ts";

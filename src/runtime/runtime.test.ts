@@ -23,7 +23,9 @@ function createCopier({ kube, events }: { kube: Kube; events: EventRecorder }): 
       const original = await kube.get(ConfigMap, request);
       if (original === undefined) return {};
       const copy = await kube.get(Secret, request);
-      const data = Object.fromEntries(Object.entries(original.data ?? {}).map(([field, text]) => [field, btoa(text)]));
+      const data = Object.fromEntries(
+        Object.entries(original.data ?? {}).map(([field, text]) => [field, btoa(text)]),
+      );
       if (JSON.stringify(copy?.data) === JSON.stringify(data)) return {};
       const { name = "", namespace = "", uid = "" } = original.metadata;
       await kube.apply(
@@ -31,12 +33,20 @@ function createCopier({ kube, events }: { kube: Kube; events: EventRecorder }): 
         {
           apiVersion: "v1",
           kind: "Secret",
-          metadata: { name, namespace, ownerReferences: [{ apiVersion: "v1", kind: "ConfigMap", name, uid, controller: true }] },
+          metadata: {
+            name,
+            namespace,
+            ownerReferences: [{ apiVersion: "v1", kind: "ConfigMap", name, uid, controller: true }],
+          },
           data,
         },
         { fieldManager: "copier" },
       );
-      events.record(original, { type: "Normal", reason: "Copied", message: "The Secret has the same data now." });
+      events.record(original, {
+        type: "Normal",
+        reason: "Copied",
+        message: "The Secret has the same data now.",
+      });
       return {};
     },
   };
@@ -76,7 +86,15 @@ function startProcess(kube: FakeKube, clock: VirtualClock, identity: string): Pr
       metrics,
     }),
   );
-  const election = createLeaderElection({ kube, clock, random, log, namespace: "ns", name: "copier", identity });
+  const election = createLeaderElection({
+    kube,
+    clock,
+    random,
+    log,
+    namespace: "ns",
+    name: "copier",
+    identity,
+  });
   const manager = createManager({ clock, log, caches: [cache], controllers, election, events });
   const stop = new AbortController();
   const end: Process["end"] = {};
@@ -84,10 +102,20 @@ function startProcess(kube: FakeKube, clock: VirtualClock, identity: string): Pr
   return { stop: (reason) => stop.abort(new Error(reason)), end };
 }
 
-const original: ConfigMap = { apiVersion: "v1", kind: "ConfigMap", metadata: { namespace: "ns", name: "one" }, data: { a: "1" } };
+const original: ConfigMap = {
+  apiVersion: "v1",
+  kind: "ConfigMap",
+  metadata: { namespace: "ns", name: "one" },
+  data: { a: "1" },
+};
 const key = { namespace: "ns", name: "one" };
 
-function setUp(): { kube: FakeKube; clock: VirtualClock; settle: () => Promise<void>; copy: () => Promise<string | undefined> } {
+function setUp(): {
+  kube: FakeKube;
+  clock: VirtualClock;
+  settle: () => Promise<void>;
+  copy: () => Promise<string | undefined>;
+} {
   const clock = createVirtualClock();
   const kube = createFakeKube({ now: () => clock.now() });
   return {
@@ -107,7 +135,9 @@ describe("an operator on this runtime", () => {
     startProcess(kube, clock, "a");
     await settle();
     expect(await copy()).toBe(btoa("1"));
-    expect(await kube.list(Event)).toMatchObject([{ reason: "Copied", count: 1, involvedObject: { name: "one" } }]);
+    expect(await kube.list(Event)).toMatchObject([
+      { reason: "Copied", count: 1, involvedObject: { name: "one" } },
+    ]);
   });
 
   test("updates the object after a change", async () => {
@@ -164,11 +194,15 @@ describe("an operator on this runtime", () => {
     first.stop("got SIGTERM");
     await settle();
     expect(first.end.value).toEqual({ exitCode: 0, reason: "got SIGTERM" });
-    expect((await kube.get(Lease, { namespace: "ns", name: "copier" }))?.spec?.holderIdentity).toBe("");
+    expect((await kube.get(Lease, { namespace: "ns", name: "copier" }))?.spec?.holderIdentity).toBe(
+      "",
+    );
     await kube.create(ConfigMap, original);
     await clock.advance(5_000);
     expect(await copy()).toBe(btoa("1"));
-    expect((await kube.get(Lease, { namespace: "ns", name: "copier" }))?.spec?.holderIdentity).toBe("b");
+    expect((await kube.get(Lease, { namespace: "ns", name: "copier" }))?.spec?.holderIdentity).toBe(
+      "b",
+    );
   });
 
   test("is a standby while another process leads", async () => {
@@ -187,7 +221,11 @@ describe("an operator on this runtime", () => {
     const { kube, clock, settle, copy } = setUp();
     const first = startProcess(kube, clock, "a");
     await settle();
-    await kube.mergePatch(Lease, { namespace: "ns", name: "copier" }, { spec: { holderIdentity: "another" } });
+    await kube.mergePatch(
+      Lease,
+      { namespace: "ns", name: "copier" },
+      { spec: { holderIdentity: "another" } },
+    );
     await clock.advance(10_000);
     expect(first.end.value?.exitCode).toBe(1);
     await kube.create(ConfigMap, original);

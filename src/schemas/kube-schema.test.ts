@@ -5,7 +5,11 @@ import { defineResource } from "../runtime/index.ts";
 import { createFakeKube } from "../simkube/index.ts";
 import { kubeSchema } from "./index.ts";
 
-const Task = defineResource({ group: "example.org", kind: "Task", spec: z.object({ job: kubeSchema("JobTemplateSpec") }) });
+const Task = defineResource({
+  group: "example.org",
+  kind: "Task",
+  spec: z.object({ job: kubeSchema("JobTemplateSpec") }),
+});
 const container = {
   name: "main",
   image: "busybox",
@@ -13,22 +17,39 @@ const container = {
   livenessProbe: { tcpSocket: { port: "http" } },
 };
 const jobWith = <C>(each: C) => ({
-  spec: { template: { metadata: { labels: { a: "b" } }, spec: { restartPolicy: "Never", containers: [each] } } },
+  spec: {
+    template: {
+      metadata: { labels: { a: "b" } },
+      spec: { restartPolicy: "Never", containers: [each] },
+    },
+  },
 });
 
 async function cluster() {
   const kube = createFakeKube({ strict: true });
-  await kube.create(Namespace, { apiVersion: "v1", kind: "Namespace", metadata: { name: "default" } });
+  await kube.create(Namespace, {
+    apiVersion: "v1",
+    kind: "Namespace",
+    metadata: { name: "default" },
+  });
   await kube.create(CustomResourceDefinition, Task.crd());
   return kube;
 }
 
 test("a template passes through its CRD unchanged, and fits its kind without a cast", async () => {
   const kube = await cluster();
-  const { spec } = await kube.create(Task, Task.build({ name: "one" }, { job: jobWith(container) }));
+  const { spec } = await kube.create(
+    Task,
+    Task.build({ name: "one" }, { job: jobWith(container) }),
+  );
 
   expect(spec).toEqual({ job: jobWith(container) });
-  await kube.create(Job, { ...spec.job, apiVersion: "batch/v1", kind: "Job", metadata: { namespace: "default", name: "one" } });
+  await kube.create(Job, {
+    ...spec.job,
+    apiVersion: "batch/v1",
+    kind: "Job",
+    metadata: { namespace: "default", name: "one" },
+  });
 });
 
 test.each([
@@ -51,7 +72,9 @@ test.each([
 test("a selector selects without a cast", async () => {
   const kube = await cluster();
   const select = (operator: string) => {
-    const { matchExpressions = [] } = kubeSchema("LabelSelector").parse({ matchExpressions: [{ key: "team", operator }] });
+    const { matchExpressions = [] } = kubeSchema("LabelSelector").parse({
+      matchExpressions: [{ key: "team", operator }],
+    });
     return kube.list(Namespace, { expressions: matchExpressions });
   };
 

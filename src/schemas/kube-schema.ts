@@ -12,7 +12,10 @@ type WithoutVersion<Model> = Model extends `V1${infer Name}` ? Name : never;
 export type KubeTypeName = WithoutVersion<keyof Models>;
 
 /** The type with this name, in its wire format. */
-export type KubeType<Name extends KubeTypeName> = Models[`V1${Name}` & keyof Models] extends new () => infer T ? Wire<T> : never;
+export type KubeType<Name extends KubeTypeName> = Models[`V1${Name}` &
+  keyof Models] extends new () => infer T
+  ? Wire<T>
+  : never;
 
 /**
  * The zod schema of one of Kubernetes' types, for a spec or a status. It checks the names and types of fields, and that the required ones
@@ -21,10 +24,14 @@ export type KubeType<Name extends KubeTypeName> = Models[`V1${Name}` & keyof Mod
  * @throws ConfigurationError if no stored kind has the type
  * @example const spec = z.object({ template: kubeSchema("PodTemplateSpec"), selector: kubeSchema("LabelSelector").optional() });
  */
-export function kubeSchema<Name extends KubeTypeName>(name: Name): z.ZodType<KubeType<Name>, KubeType<Name>> {
+export function kubeSchema<Name extends KubeTypeName>(
+  name: Name,
+): z.ZodType<KubeType<Name>, KubeType<Name>> {
   const { shapes } = recorded as unknown as Shapes;
   // the types of a CRD are recursive
-  const found = Object.keys(shapes).find((each) => each.endsWith(`.v1.${name}`) && !each.startsWith("apiextensions."));
+  const found = Object.keys(shapes).find(
+    (each) => each.endsWith(`.v1.${name}`) && !each.startsWith("apiextensions."),
+  );
   if (found === undefined)
     throw new ConfigurationError(
       `There is no schema of ${JSON.stringify(name)}; use the name of a type such as PodSpec, or z.looseObject({}).`,
@@ -41,8 +48,13 @@ export function kubeSchema<Name extends KubeTypeName>(name: Name): z.ZodType<Kub
       case "map":
         return z.record(z.string(), schemaOf(shape.values));
       case "object": {
-        const fieldOf = (field: string, of: Shape) => (shape.required?.includes(field) ? schemaOf(of) : schemaOf(of).optional());
-        return z.object(Object.fromEntries(Object.entries(shape.fields).map(([field, of]) => [field, fieldOf(field, of)])));
+        const fieldOf = (field: string, of: Shape) =>
+          shape.required?.includes(field) ? schemaOf(of) : schemaOf(of).optional();
+        return z.object(
+          Object.fromEntries(
+            Object.entries(shape.fields).map(([field, of]) => [field, fieldOf(field, of)]),
+          ),
+        );
       }
       case "ref": {
         const schema = named.get(shape.name) ?? schemaOf(shapes[shape.name] ?? { type: "any" });
@@ -57,7 +69,15 @@ export function kubeSchema<Name extends KubeTypeName>(name: Name): z.ZodType<Kub
 /** The metadata of a template has no fields that the API server sets. */
 function metadataSchema(): z.ZodType {
   const [text, texts] = [z.string(), z.record(z.string(), z.string())];
-  return z.object({ name: text, namespace: text, labels: texts, annotations: texts, finalizers: z.array(text) }).partial();
+  return z
+    .object({
+      name: text,
+      namespace: text,
+      labels: texts,
+      annotations: texts,
+      finalizers: z.array(text),
+    })
+    .partial();
 }
 
 const quantity = /^[+-]?(\d+(\.\d*)?|\.\d+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?\d+)?$/;
@@ -71,7 +91,8 @@ function scalarSchema(type: ScalarType): z.ZodType {
     number: z.number,
     bytes: z.base64,
     // a CRD keeps no pattern from inside a union
-    quantity: () => z.union([z.int(), z.string().regex(quantity)]).meta({ pattern: quantity.source }),
+    quantity: () =>
+      z.union([z.int(), z.string().regex(quantity)]).meta({ pattern: quantity.source }),
     intOrString: () => z.union([z.int(), z.string()]),
     time: () => z.iso.datetime({ offset: true }),
     microTime: () => z.iso.datetime({ offset: true }),

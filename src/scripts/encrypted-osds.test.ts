@@ -36,7 +36,12 @@ both = {"u0": "zero", "u1": "one"}`;
 function answer(request: string, before = ""): unknown {
   const run = `${before}\nprint(json.dumps({"osds": find_osds(${request})["osds"], "active": sorted(active), "views": views}))`;
   const program = pythonScene("recover_node", { standIns, run });
-  return JSON.parse(execFileSync("python3", ["-c", program], { env: { ...process.env, WANTED: "{}" }, encoding: "utf8" }));
+  return JSON.parse(
+    execFileSync("python3", ["-c", program], {
+      env: { ...process.env, WANTED: "{}" },
+      encoding: "utf8",
+    }),
+  );
 }
 
 withPython("a decrypted view", () => {
@@ -48,21 +53,34 @@ mappings = lambda: views
 read = lambda path: sys.argv[2]
 def run_tool(*command, given):
     views["view"] = command`;
-  const run = 'print(*unlock(SimpleNamespace(kind=lambda: sys.argv[1], sys="", path="device"), "view", "passphrase"))';
+  const run =
+    'print(*unlock(SimpleNamespace(kind=lambda: sys.argv[1], sys="", path="device"), "view", "passphrase"))';
 
   test.each([
     ["lvm", "0", ["--perf-no_read_workqueue", "--perf-no_write_workqueue"]],
     ["lvm", "1", []],
     ["disk", "0", []],
-  ])("of a device of type %s with rotational=%s has the options %j", (kind, rotational, options) => {
-    const program = pythonScene("luks", { standIns, run });
-    const command = execFileSync("python3", ["-c", program, kind, rotational], { env: { ...process.env, WANTED: "{}" }, encoding: "utf8" });
+  ])(
+    "of a device of type %s with rotational=%s has the options %j",
+    (kind, rotational, options) => {
+      const program = pythonScene("luks", { standIns, run });
+      const command = execFileSync("python3", ["-c", program, kind, rotational], {
+        env: { ...process.env, WANTED: "{}" },
+        encoding: "utf8",
+      });
 
-    expect(command.split(" ").filter((word) => word.startsWith("--perf"))).toEqual(options);
-  });
+      expect(command.split(" ").filter((word) => word.startsWith("--perf"))).toEqual(options);
+    },
+  );
 });
 
-const locked = (id: number, fsid: string) => ({ id, uuid: `u${id}`, fsid, isEncrypted: true, isLocked: true });
+const locked = (id: number, fsid: string) => ({
+  id,
+  uuid: `u${id}`,
+  fsid,
+  isEncrypted: true,
+  isLocked: true,
+});
 const opening = '{"passphrases": both, "opensOsdsOf": "own"}';
 
 withPython("the search of jackdaw recover for encrypted OSDs", () => {
@@ -79,16 +97,29 @@ withPython("the search of jackdaw recover for encrypted OSDs", () => {
   });
 
   test("only tries the passphrases before the user has agreed", () => {
-    expect(answer('{"passphrases": both}')).toMatchObject({ osds: [{ passphrase: "fits" }, { passphrase: "fits" }, {}], views: [] });
+    expect(answer('{"passphrases": both}')).toMatchObject({
+      osds: [{ passphrase: "fits" }, { passphrase: "fits" }, {}],
+      views: [],
+    });
   });
 
   test("unlocks all devices of the chosen cluster once, and reads their OSD", () => {
     expect(answer(opening, `find_osds(${opening})`)).toMatchObject({ views: ["block0", "db0"] });
-    expect(answer(opening)).toHaveProperty("osds.0", { id: 0, uuid: "u0", fsid: "own", epoch: 7, isEncrypted: true, passphrase: "fits" });
+    expect(answer(opening)).toHaveProperty("osds.0", {
+      id: 0,
+      uuid: "u0",
+      fsid: "own",
+      epoch: 7,
+      isEncrypted: true,
+      passphrase: "fits",
+    });
   });
 
   test("takes a passphrase for wrong if it opens only some devices", () => {
-    expect(answer(opening, 'on_disks["db0"] = "another"')).toMatchObject({ osds: [{ passphrase: "wrong" }, {}, {}], views: [] });
+    expect(answer(opening, 'on_disks["db0"] = "another"')).toMatchObject({
+      osds: [{ passphrase: "wrong" }, {}, {}],
+      views: [],
+    });
   });
 
   test("does not say that a passphrase fits while a device is missing", () => {
@@ -132,21 +163,43 @@ def look(**request):
 
 withPython("jackdaw recover on encrypted claims", () => {
   function seen(expression: string, before = ""): unknown {
-    const program = pythonScene("recover_node", { standIns: `${onClaims}\n${before}`, run: `print(json.dumps(${expression}))` });
-    return JSON.parse(execFileSync("python3", ["-c", program], { env: { ...process.env, WANTED: "{}" }, encoding: "utf8" }));
+    const program = pythonScene("recover_node", {
+      standIns: `${onClaims}\n${before}`,
+      run: `print(json.dumps(${expression}))`,
+    });
+    return JSON.parse(
+      execFileSync("python3", ["-c", program], {
+        env: { ...process.env, WANTED: "{}" },
+        encoding: "utf8",
+      }),
+    );
   }
   const agreed = 'look(opensOsdsOf="own")';
   const fits = { fsid: "own", passphrase: "fits" };
-  const whole = ["unlock a-block-dmcrypt", "unlock b-db-dmcrypt", "read a-block-dmcrypt", "close a-block-dmcrypt", "close b-db-dmcrypt"];
+  const whole = [
+    "unlock a-block-dmcrypt",
+    "unlock b-db-dmcrypt",
+    "read a-block-dmcrypt",
+    "close a-block-dmcrypt",
+    "close b-db-dmcrypt",
+  ];
 
   test("unlocks them only after the user has agreed, and only for their cluster", () => {
     expect(seen("look()")).toEqual({ osds: [], encrypted: fits, done: [] });
     expect(seen('look(opensOsdsOf="other")')).toEqual({ osds: [], encrypted: fits, done: [] });
-    expect(seen("look()", 'del header["SUBSYSTEM"]')).toEqual({ osds: [], encrypted: { passphrase: "fits" }, done: [] });
+    expect(seen("look()", 'del header["SUBSYSTEM"]')).toEqual({
+      osds: [],
+      encrypted: { passphrase: "fits" },
+      done: [],
+    });
   });
 
   test("reads the OSD through the views, and closes them", () => {
-    expect(seen(agreed)).toEqual({ osds: [{ id: 0, uuid: "u0", fsid: "own", epoch: 7 }], encrypted: fits, done: whole });
+    expect(seen(agreed)).toEqual({
+      osds: [{ id: 0, uuid: "u0", fsid: "own", epoch: 7 }],
+      encrypted: fits,
+      done: whole,
+    });
     expect(seen(agreed, 'del header["SUBSYSTEM"]')).toHaveProperty("done", whole);
   });
 
@@ -167,8 +220,16 @@ def failure():
 
   test("takes no passphrase that opens only some claims", () => {
     const halfRotated = 'on_disks["db"] = "outdated"';
-    expect(seen(agreed, halfRotated)).toEqual({ osds: [], encrypted: { ...fits, passphrase: "wrong" }, done: [] });
-    expect([halfRotated, ""].map((before) => seen('try_on_claims({"passphrase": "right"})["fits"]', before))).toEqual([false, true]);
+    expect(seen(agreed, halfRotated)).toEqual({
+      osds: [],
+      encrypted: { ...fits, passphrase: "wrong" },
+      done: [],
+    });
+    expect(
+      [halfRotated, ""].map((before) =>
+        seen('try_on_claims({"passphrase": "right"})["fits"]', before),
+      ),
+    ).toEqual([false, true]);
   });
 
   test("does not take plain claims for encrypted", () => {

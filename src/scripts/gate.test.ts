@@ -8,12 +8,32 @@ withPython("the gate for a device", () => {
   test.each([
     ["allows a write with all evidence", 'Evidence("a user", yes, yes)', "wiped"],
     ["needs a request", "Evidence(None, yes, yes)", "kept unproven"],
-    ["needs the owner before anything else is touched", 'Evidence("a user", bool, lambda: 1 / 0)', "kept unproven"],
-    ["needs the owner again once it holds the device", 'Evidence("a user", [False, True].pop, yes)', "kept unproven"],
+    [
+      "needs the owner before anything else is touched",
+      'Evidence("a user", bool, lambda: 1 / 0)',
+      "kept unproven",
+    ],
+    [
+      "needs the owner again once it holds the device",
+      'Evidence("a user", [False, True].pop, yes)',
+      "kept unproven",
+    ],
     ["needs that nothing depends on it", 'Evidence("a user", yes, bool)', "kept unproven"],
-    ["keeps that condition for an encrypted device", 'closing_view(device, Evidence("a user", yes, bool))', "kept unproven"],
-    ["refuses if evidence cannot be read", 'Evidence("a user", yes, lambda: open("/absent"))', "kept 2"],
-    ["refuses a device that another process holds", 'Evidence("a user", yes, lambda: hold(device))', "kept inUse"],
+    [
+      "keeps that condition for an encrypted device",
+      'closing_view(device, Evidence("a user", yes, bool))',
+      "kept unproven",
+    ],
+    [
+      "refuses if evidence cannot be read",
+      'Evidence("a user", yes, lambda: open("/absent"))',
+      "kept 2",
+    ],
+    [
+      "refuses a device that another process holds",
+      'Evidence("a user", yes, lambda: hold(device))',
+      "kept inUse",
+    ],
   ])("%s", (_, evidence, expected) => {
     const run = `
 device, yes = disk(), lambda: True
@@ -25,7 +45,9 @@ print(outcome(device, act))`;
   });
 
   test("is the only way to a write", () => {
-    expect(onFiles("gate", "device = disk()\nprint(outcome(device, lambda: wipe(device)))")).toBe("kept 'Device'");
+    expect(onFiles("gate", "device = disk()\nprint(outcome(device, lambda: wipe(device)))")).toBe(
+      "kept 'Device'",
+    );
   });
 });
 
@@ -36,11 +58,31 @@ withPython("a new OSD on a claim", () => {
   test.each([
     ["takes an empty volume", "", "wiped osd new"],
     ["takes the remains of an OSD that Ceph has purged", "put(volume, GiB, copy)", "wiped osd new"],
-    ["spares an OSD of Rook that has lost its first block", "put(volume, GiB, copy); Cluster.osds = [osd()]", "kept halfWiped"],
-    ["spares such an OSD without copies of its label", `${superblock}; Cluster.osds = [osd()]`, "kept halfWiped"],
-    ["spares such an OSD inside an encrypted volume", 'views["block"] = disk(GiB); Cluster.osds = [osd()]', "kept halfWiped"],
-    ["spares an OSD that has lost its LUKS header", "Cluster.osds = [osd(claim_uuids(True)[0])]", "kept halfWiped"],
-    ["spares a volume that has got an OSD meanwhile", 'put(volume, 0, copy + WANTED["fsid"].encode() + b"\\n")', "kept unproven"],
+    [
+      "spares an OSD of Rook that has lost its first block",
+      "put(volume, GiB, copy); Cluster.osds = [osd()]",
+      "kept halfWiped",
+    ],
+    [
+      "spares such an OSD without copies of its label",
+      `${superblock}; Cluster.osds = [osd()]`,
+      "kept halfWiped",
+    ],
+    [
+      "spares such an OSD inside an encrypted volume",
+      'views["block"] = disk(GiB); Cluster.osds = [osd()]',
+      "kept halfWiped",
+    ],
+    [
+      "spares an OSD that has lost its LUKS header",
+      "Cluster.osds = [osd(claim_uuids(True)[0])]",
+      "kept halfWiped",
+    ],
+    [
+      "spares a volume that has got an OSD meanwhile",
+      'put(volume, 0, copy + WANTED["fsid"].encode() + b"\\n")',
+      "kept unproven",
+    ],
     [
       "spares an OSD that first started under noin",
       `${recreated}; Cluster.before = dict.fromkeys(range(30), Cluster.osds)`,
@@ -57,8 +99,16 @@ withPython("a new OSD on a claim", () => {
       `${recreated}; Cluster.before = {29: [osd()]}`,
       "wiped osd destroy-actual 3 osd new",
     ],
-    ["takes back an id that never ran", "Cluster.osds = [osd(claim_uuids()[0], up_from=0)]", "wiped osd purge-new 3 osd new"],
-    ["leaves the unfinished OSD of another device", "Cluster.osds = [osd(up_from=0)]", "wiped osd new"],
+    [
+      "takes back an id that never ran",
+      "Cluster.osds = [osd(claim_uuids()[0], up_from=0)]",
+      "wiped osd purge-new 3 osd new",
+    ],
+    [
+      "leaves the unfinished OSD of another device",
+      "Cluster.osds = [osd(up_from=0)]",
+      "wiped osd new",
+    ],
   ])("%s", (_, before, expected) => {
     const run = `
 volume, views, copy = disk(), {}, LABEL + b"\\n" + OURS.encode() + b"\\n"
@@ -70,9 +120,21 @@ print(outcome(volume, lambda: create({"block": volume}, views, None)), *sent)`;
 
 withPython("a new OSD on a node", () => {
   test.each([
-    ["spares an OSD that first started under noin", 'device = disk(GiB); Cluster.osds = [osd(state=["exists", "new"])]', "halfWiped"],
-    ["purges no OSD whose uuid an empty disk would get", "device = disk(); Cluster.osds = [osd(own_uuids(device)[0])]", "osd new"],
-    ["spares a disk that has got another OSD meanwhile", 'device = disk(0, fsid=WANTED["fsid"])', ""],
+    [
+      "spares an OSD that first started under noin",
+      'device = disk(GiB); Cluster.osds = [osd(state=["exists", "new"])]',
+      "halfWiped",
+    ],
+    [
+      "purges no OSD whose uuid an empty disk would get",
+      "device = disk(); Cluster.osds = [osd(own_uuids(device)[0])]",
+      "osd new",
+    ],
+    [
+      "spares a disk that has got another OSD meanwhile",
+      'device = disk(0, fsid=WANTED["fsid"])',
+      "",
+    ],
   ])("%s", (_, before, expected) => {
     const run = `
 ${before}
@@ -86,20 +148,33 @@ print(outcome(device, lambda: use(device, {}, False, Cluster(), findings, None))
     ["spares it without a request", undefined, '"other", False', "kept"],
     ["spares it while that cluster exists", ["other"], '"other", False', "kept"],
     ["spares a disk that has changed its owner meanwhile", [], '"former", False', "kept"],
-    ["spares a loop device that the spec does not name", [], 'setattr(device, "name", "loop1") or "other", False', "kept"],
+    [
+      "spares a loop device that the spec does not name",
+      [],
+      'setattr(device, "name", "loop1") or "other", False',
+      "kept",
+    ],
   ])("%s", (_, wipeOthersBut, given, expected) => {
     const run = `device = disk(0)\nprint(outcome(device, lambda: make_room(device, ${given})))`;
     expect(onFiles("prepare_osds", run, { wipeOthersBut })).toBe(expected);
   });
 
   test.each([
-    ["gets logical volumes on an empty disk and metadata device", "", "osd new ['block 4', 'db 4'] []"],
+    [
+      "gets logical volumes on an empty disk and metadata device",
+      "",
+      "osd new ['block 4', 'db 4'] []",
+    ],
     [
       "spares a metadata device with an OSD",
       'put(metadata, 0, LABEL + b"\\nu\\n" + WANTED["fsid"].encode() + b"\\n")',
       "[] ['metadataInUse']",
     ],
-    ["spares a metadata device of another cluster", 'volumes.lvm.add(metadata).tags["cluster_fsid"] = "other"', "[] ['metadataInUse']"],
+    [
+      "spares a metadata device of another cluster",
+      'volumes.lvm.add(metadata).tags["cluster_fsid"] = "other"',
+      "[] ['metadataInUse']",
+    ],
   ])("%s", (_, before, expected) => {
     const run = `
 device, metadata, findings = disk(), disk(), Findings()
@@ -126,7 +201,8 @@ print(remove_table(device, "ours", "a user"))`;
 
 withPython("a logical volume", () => {
   const unfinished = 'cluster_fsid=WANTED["fsid"], osd_fsid=OURS, osd_id="null"';
-  const foreign = (selected: string) => `remove_foreign(lvm, first, "a user", [each.number for each in ${selected}])`;
+  const foreign = (selected: string) =>
+    `remove_foreign(lvm, first, "a user", [each.number for each in ${selected}])`;
 
   test.each([
     ["of an unfinished OSD is removed", unfinished, "clear_unfinished(lvm, Cluster)", "wiped kept"],
@@ -142,17 +218,42 @@ withPython("a logical volume", () => {
       "remove_volume(lvm, volume, as_unfinished(lvm, Cluster(), volume))",
       "kept unproven kept",
     ],
-    ["of another cluster goes with its group", 'cluster_fsid="other"', foreign("[first, second]"), "wiped wiped"],
+    [
+      "of another cluster goes with its group",
+      'cluster_fsid="other"',
+      foreign("[first, second]"),
+      "wiped wiped",
+    ],
     [
       "of another cluster stays if its group has a disk that is not selected",
       'cluster_fsid="other"',
       foreign("[first]"),
       "kept unproven kept",
     ],
-    ["of this cluster is never foreign", unfinished, foreign("[first, second]"), "kept unproven kept"],
-    ["keeps its group", unfinished, 'remove_group(lvm, volume.group, "a user", "mark")', "kept kept"],
-    ["that is retired keeps its group without a mark", 'retired="3"', 'remove_group(lvm, volume.group, "a user")', "kept kept"],
-    ["leaves a user's group behind", 'name="mine", x="1"', 'lvm.volumes.clear() or remove_group(lvm, volume.group, "a user")', "kept kept"],
+    [
+      "of this cluster is never foreign",
+      unfinished,
+      foreign("[first, second]"),
+      "kept unproven kept",
+    ],
+    [
+      "keeps its group",
+      unfinished,
+      'remove_group(lvm, volume.group, "a user", "mark")',
+      "kept kept",
+    ],
+    [
+      "that is retired keeps its group without a mark",
+      'retired="3"',
+      'remove_group(lvm, volume.group, "a user")',
+      "kept kept",
+    ],
+    [
+      "leaves a user's group behind",
+      'name="mine", x="1"',
+      'lvm.volumes.clear() or remove_group(lvm, volume.group, "a user")',
+      "kept kept",
+    ],
   ])("%s", (_, tags, act, expected) => {
     const run = `
 lvm, first, second = Lvm(), disk(), disk()
@@ -165,22 +266,60 @@ print(outcome(lvm.activate(volume), lambda: ${act}), outcome(second, log))`;
 withPython("the Job that wipes an OSD", () => {
   test.each([
     ["wipes its disk, and says so", "device = disk(0)", 'wiped {"wiped": ["disk"], "left": []}'],
-    ["spares the disk of another OSD", "device = disk(0, uuid=OTHER)", 'kept {"wiped": [], "left": []}'],
-    ["spares an OSD that Ceph has", "device = disk(0); Cluster.osds = [osd()]", "kept notDestroyed"],
-    ["spares an OSD that Ceph never had", "device = disk(0); Cluster.max_osd = 3", "kept neverKnown"],
+    [
+      "spares the disk of another OSD",
+      "device = disk(0, uuid=OTHER)",
+      'kept {"wiped": [], "left": []}',
+    ],
+    [
+      "spares an OSD that Ceph has",
+      "device = disk(0); Cluster.osds = [osd()]",
+      "kept notDestroyed",
+    ],
+    [
+      "spares an OSD that Ceph never had",
+      "device = disk(0); Cluster.max_osd = 3",
+      "kept neverKnown",
+    ],
   ])("%s", (_, before, expected) => {
-    expect(onFiles("wipe_osd", `${before}\nprint(outcome(device, main), read(ANSWER))`)).toBe(expected);
+    expect(onFiles("wipe_osd", `${before}\nprint(outcome(device, main), read(ANSWER))`)).toBe(
+      expected,
+    );
   });
 
   test.each([
-    ["wipes the claim of a migrating OSD, and deletes its passphrase", "volume = disk(0)", "wiped deleted"],
-    ["wipes such a claim if it is encrypted", 'volume = disk(); header = {"SUBSYSTEM": "ceph_fsid=" + WANTED["fsid"]}', "wiped deleted"],
+    [
+      "wipes the claim of a migrating OSD, and deletes its passphrase",
+      "volume = disk(0)",
+      "wiped deleted",
+    ],
+    [
+      "wipes such a claim if it is encrypted",
+      'volume = disk(); header = {"SUBSYSTEM": "ceph_fsid=" + WANTED["fsid"]}',
+      "wiped deleted",
+    ],
     ["spares a claim with another OSD, and its passphrase", "volume = disk(0, uuid=OTHER)", "kept"],
-    ["spares a claim that another cluster has encrypted", 'volume = disk(); header = {"SUBSYSTEM": "ceph_fsid=other"}', "kept"],
-    ["wipes a claim whose header names it", 'volume = disk(); header = {"LABEL": "pvc_name=claim"}', "wiped deleted"],
-    ["spares a claim whose header names another claim", 'volume = disk(); header = {"LABEL": "pvc_name=other"}', "kept"],
+    [
+      "spares a claim that another cluster has encrypted",
+      'volume = disk(); header = {"SUBSYSTEM": "ceph_fsid=other"}',
+      "kept",
+    ],
+    [
+      "wipes a claim whose header names it",
+      'volume = disk(); header = {"LABEL": "pvc_name=claim"}',
+      "wiped deleted",
+    ],
+    [
+      "spares a claim whose header names another claim",
+      'volume = disk(); header = {"LABEL": "pvc_name=other"}',
+      "kept",
+    ],
     ["spares a claim with a signature", 'volume = disk(); run("mkswap", volume.path)', "kept"],
-    ["spares a claim whose OSD has come back meanwhile", "volume = disk(0); Cluster.osds = [osd()]", "kept notDestroyed"],
+    [
+      "spares a claim whose OSD has come back meanwhile",
+      "volume = disk(0); Cluster.osds = [osd()]",
+      "kept notDestroyed",
+    ],
   ])("%s", (_, before, expected) => {
     const run = `
 import types
@@ -197,7 +336,9 @@ print(outcome(volume, wipe_claims), *sent)`;
 Cluster.osds = [osd()]
 vars(sys.modules["scripts.wipe_osd"]).update(claim_devices=dict, Vault=lambda: sent.append("reached"))
 print(outcome(disk(), wipe_claims), *sent)`;
-    expect(onFiles("wipe_osd", run, { claims: { data: "claim" }, vault: {} })).toBe("kept notDestroyed");
+    expect(onFiles("wipe_osd", run, { claims: { data: "claim" }, vault: {} })).toBe(
+      "kept notDestroyed",
+    );
   });
 
   test("spares the logical volume of an OSD that has come back meanwhile", () => {
@@ -238,7 +379,12 @@ withPython("the clean-up of a node", () => {
     ["spares a disk of another cluster", '"other"', "kept"],
     ["spares a disk without an fsid whose OSD the cluster does not know", '""', "kept"],
   ])("%s", (_, fsid, expected) => {
-    expect(onFiles("clean_host", `device = disk(0, fsid=${fsid})\nprint(outcome(device, lambda: clean(device, set())))`)).toBe(expected);
+    expect(
+      onFiles(
+        "clean_host",
+        `device = disk(0, fsid=${fsid})\nprint(outcome(device, lambda: clean(device, set())))`,
+      ),
+    ).toBe(expected);
   });
 
   test.each([
@@ -268,10 +414,25 @@ mon = subprocess.Popen([sys.executable, "-c", "import fcntl, sys; f = open(sys.a
 mon.stdout.readline()`;
 
   test.each([
-    ["removes the cluster's folders", { ...store, "rook-ceph/log/a": "", "exporter/socket": "" }, "", ""],
+    [
+      "removes the cluster's folders",
+      { ...store, "rook-ceph/log/a": "", "exporter/socket": "" },
+      "",
+      "",
+    ],
     ["keeps the store of a mon that runs", store, running, "a mon still uses it mon-a"],
-    ["keeps a user's folder with the name of a mon", { "mon-backup/store.tar": "" }, "", "mon-backup"],
-    ["keeps a user's files, and the sockets of other clusters", { "rook-ceph/notes": "", "exporter/socket": "" }, "", "exporter rook-ceph"],
+    [
+      "keeps a user's folder with the name of a mon",
+      { "mon-backup/store.tar": "" },
+      "",
+      "mon-backup",
+    ],
+    [
+      "keeps a user's files, and the sockets of other clusters",
+      { "rook-ceph/notes": "", "exporter/socket": "" },
+      "",
+      "exporter rook-ceph",
+    ],
   ])("%s", (_, files, before, expected) => {
     const run = `
 for path, text in WANTED["files"].items():

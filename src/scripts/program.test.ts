@@ -17,13 +17,24 @@ const withPython = hasPython && process.platform === "linux" ? describe : descri
 
 withPython("a program whose libraries would crash at its exit", () => {
   const env = { ...process.env, WANTED: "{}", PYTHONUNBUFFERED: "" };
-  const python = (program: string) => spawnSync("python3", ["-S", "-c", program], { env, encoding: "utf8" });
+  const python = (program: string) =>
+    spawnSync("python3", ["-S", "-c", program], { env, encoding: "utf8" });
 
   test.each([
     ["succeeds", "print('done')", { status: 0, stdout: "done\n", stderr: "" }],
     ["gives up", "fail(GivesUp('why'))", { status: 1, stdout: "why\n", stderr: "" }],
-    ["fails", "fail(OSError('no'))", { status: 1, stdout: "OSError: no\n", stderr: expect.stringMatching(/^Traceback.*OSError: no\n$/s) }],
+    [
+      "fails",
+      "fail(OSError('no'))",
+      {
+        status: 1,
+        stdout: "OSError: no\n",
+        stderr: expect.stringMatching(/^Traceback.*OSError: no\n$/s),
+      },
+    ],
   ])("keeps its exit code and its output if it %s", (_, main, expected) => {
-    expect(python(pythonScene("program", { standIns, run: `answering(lambda: ${main})` }))).toMatchObject(expected);
+    expect(
+      python(pythonScene("program", { standIns, run: `answering(lambda: ${main})` })),
+    ).toMatchObject(expected);
   });
 });

@@ -6,37 +6,98 @@ import { ownModules } from "../cli/recover/node-program.ts";
 import { commandFor, type PythonModule, pythonProgram } from "./python-program.ts";
 
 const folder = new URL("./", import.meta.url);
-const files = readdirSync(folder).filter((file) => file.endsWith(".py") && !["__init__.py", "loader.py", "starter.py"].includes(file));
+const files = readdirSync(folder).filter(
+  (file) => file.endsWith(".py") && !["__init__.py", "loader.py", "starter.py"].includes(file),
+);
 const modules = files.map((file) => file.slice(0, -".py".length) as PythonModule);
 const python = (program: string, env = {}) =>
-  spawnSync("python3", ["-S", "-c", program], { env: { ...process.env, ...env }, encoding: "utf8" });
+  spawnSync("python3", ["-S", "-c", program], {
+    env: { ...process.env, ...env },
+    encoding: "utf8",
+  });
 
 describe("a Python program", () => {
   test.each<[PythonModule, string[]]>([
-    ["prepare_osds", ["prepare_osds", "devices", "gate", "lvm", "lvm_osds", "new_osd", "partitions", "program", "luks"]],
-    ["clean_host", ["clean_host", "devices", "gate", "luks", "lvm", "lvm_osds", "partitions", "new_osd", "program"]],
+    [
+      "prepare_osds",
+      [
+        "prepare_osds",
+        "devices",
+        "gate",
+        "lvm",
+        "lvm_osds",
+        "new_osd",
+        "partitions",
+        "program",
+        "luks",
+      ],
+    ],
+    [
+      "clean_host",
+      [
+        "clean_host",
+        "devices",
+        "gate",
+        "luks",
+        "lvm",
+        "lvm_osds",
+        "partitions",
+        "new_osd",
+        "program",
+      ],
+    ],
     // a change of these restarts OSDs
-    ["activate_osd", ["activate_osd", "claim_devices", "compare_key", "devices", "luks", "lvm", "passphrases", "program"]],
+    [
+      "activate_osd",
+      [
+        "activate_osd",
+        "claim_devices",
+        "compare_key",
+        "devices",
+        "luks",
+        "lvm",
+        "passphrases",
+        "program",
+      ],
+    ],
     ["compare_key", ["compare_key", "devices"]],
-    ["run_command", ["run_command", "client_commands", "send_http", "nfs_objects", "rbd_mirror", "two_step_rule", "csi_volumes"]],
+    [
+      "run_command",
+      [
+        "run_command",
+        "client_commands",
+        "send_http",
+        "nfs_objects",
+        "rbd_mirror",
+        "two_step_rule",
+        "csi_volumes",
+      ],
+    ],
   ])("%s contains only the modules that it imports", (main, contained) => {
     expect(pythonProgram(main).match(/(?<=^")\w+(?=": ''')/gm)).toEqual(contained);
   });
 
-  test.each(modules)("%s takes at most three quarters of the 128 KiB that Linux allows for an argument", (main) => {
-    expect(Buffer.byteLength(pythonProgram(main, ownModules))).toBeLessThan(96 * 1024);
-  });
+  test.each(modules)(
+    "%s takes at most three quarters of the 128 KiB that Linux allows for an argument",
+    (main) => {
+      expect(Buffer.byteLength(pythonProgram(main, ownModules))).toBeLessThan(96 * 1024);
+    },
+  );
 
   test.each(modules)("%s has no character that a kubelet or a locale changes", (main) => {
     expect(pythonProgram(main, ownModules).match(/\$|[^\n -~]/g)).toBeNull();
   });
 
   test.each(files)("%s imports from the package only in the form that is followed", (file) => {
-    expect(readFileSync(new URL(file, folder), "utf8")).not.toMatch(/^ *(?:from \.(?!\w+ import )|(?:from|import) scripts\b)/m);
+    expect(readFileSync(new URL(file, folder), "utf8")).not.toMatch(
+      /^ *(?:from \.(?!\w+ import )|(?:from|import) scripts\b)/m,
+    );
   });
 
   test("is not built without a module that it imports", () => {
-    expect(() => pythonProgram("first", { first: "from .second import it" })).toThrow("first needs the module second");
+    expect(() => pythonProgram("first", { first: "from .second import it" })).toThrow(
+      "first needs the module second",
+    );
   });
 });
 
@@ -45,16 +106,23 @@ const withPython = hasPython ? describe : describe.skip; // without python3 the 
 withPython("a running Python program", () => {
   test("gets each character of its modules", () => {
     const text = "$(HOME) $$ \\n \\\\ ''' '''' \t … 🐦 $";
-    const { stdout } = python(pythonProgram("main", { main: `import json\nprint(json.dumps(r"""${text}""")) # '` }), { LC_ALL: "C" });
+    const { stdout } = python(
+      pythonProgram("main", { main: `import json\nprint(json.dumps(r"""${text}""")) # '` }),
+      { LC_ALL: "C" },
+    );
 
     expect(JSON.parse(stdout)).toBe(text);
   });
 
   test("names module and line in a traceback", () => {
     const main = "from .first import fail\nfail()";
-    const { status, stderr } = python(pythonProgram("main", { main, first: "\n\ndef fail():\n    raise OSError('no')" }));
+    const { status, stderr } = python(
+      pythonProgram("main", { main, first: "\n\ndef fail():\n    raise OSError('no')" }),
+    );
 
-    expect(stderr).toMatch(/"scripts\/main.py", line 2, in <module>\n.*"scripts\/first.py", line 4, in fail\n.*OSError: no\n$/s);
+    expect(stderr).toMatch(
+      /"scripts\/main.py", line 2, in <module>\n.*"scripts\/first.py", line 4, in fail\n.*OSError: no\n$/s,
+    );
     expect(status).toBe(1);
   });
 
@@ -62,21 +130,34 @@ withPython("a running Python program", () => {
     const first = "print(__name__)\nit = 1";
     const main = "from .first import it\nfrom .second import it\nprint(__name__)";
 
-    expect(python(pythonProgram("main", { main, first, second: "from .first import it" })).stdout).toBe("scripts.first\n__main__\n");
+    expect(
+      python(pythonProgram("main", { main, first, second: "from .first import it" })).stdout,
+    ).toBe("scripts.first\n__main__\n");
   });
 });
 
 withPython("a program on standard input", () => {
   const main = `# ${"long ".repeat(40_000)}\nimport os, sys\nprint(__name__, sys.argv[1:], os.read(0, 99))`;
   const program = pythonProgram("main", { main });
-  const start = (input: string) => spawnSync("python3", ["-S", ...commandFor(program).slice(1), "a b"], { input, encoding: "utf8" });
+  const start = (input: string) =>
+    spawnSync("python3", ["-S", ...commandFor(program).slice(1), "a b"], {
+      input,
+      encoding: "utf8",
+    });
 
   test("has a short command, and gets its arguments and the rest of the input", () => {
     expect(encodeURIComponent(commandFor(program).join(" ")).length).toBeLessThan(1024);
-    expect(start(`${program}\nrest`)).toMatchObject({ status: 0, stdout: "__main__ ['a b'] b'rest'\n" });
+    expect(start(`${program}\nrest`)).toMatchObject({
+      status: 0,
+      stdout: "__main__ ['a b'] b'rest'\n",
+    });
   });
 
   test("does not run if the input ends too early", () => {
-    expect(start(program)).toMatchObject({ status: 1, stdout: "", stderr: "the input has ended before the program was complete\n" });
+    expect(start(program)).toMatchObject({
+      status: 1,
+      stdout: "",
+      stderr: "the input has ended before the program was complete\n",
+    });
   });
 });

@@ -76,8 +76,12 @@ export function pythonProgram<More extends string = never>(
   // the loop also visits the names that it adds
   for (const name of needed) {
     const source = sources.get(name);
-    if (source === undefined) throw new Error(`the Python program ${main} needs the module ${name}, which python-program.ts does not list`);
-    for (const [imported] of source.matchAll(/(?<=^ *from \.)\w+(?= import )/gm)) needed.add(imported);
+    if (source === undefined)
+      throw new Error(
+        `the Python program ${main} needs the module ${name}, which python-program.ts does not list`,
+      );
+    for (const [imported] of source.matchAll(/(?<=^ *from \.)\w+(?= import )/gm))
+      needed.add(imported);
     entries.push(`"${name}": ${pythonString(source)},\n`);
   }
   const text = `${loader}\n\nrun_module("${main}", {\n${entries.join("")}})\n`;
@@ -101,8 +105,10 @@ export function commandFor(program: string): string[] {
 
 /** A literal that keeps its lines, so that the program is readable in a Pod's YAML. */
 function pythonString(text: string): string {
-  const escaped = text.replaceAll(/\\|'(?='|$)/g, "\\$&").replaceAll(/\$|[^\n -~]/gu, (character) => {
-    return `\\U${(character.codePointAt(0) ?? 0).toString(16).padStart(8, "0")}`;
-  });
+  const escaped = text
+    .replaceAll(/\\|'(?='|$)/g, "\\$&")
+    .replaceAll(/\$|[^\n -~]/gu, (character) => {
+      return `\\U${(character.codePointAt(0) ?? 0).toString(16).padStart(8, "0")}`;
+    });
   return `'''${escaped}'''`;
 }

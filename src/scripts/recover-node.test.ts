@@ -49,8 +49,16 @@ new = {"store": "a", "name": "d", "addresses": "[v2:10.0.0.1:3300]", "recovery":
 aside = {"stores": ["a"], "folder": "set-aside/now"}`;
 
 function answer(expression: string, before = ""): unknown {
-  const program = pythonScene("recover_node", { standIns, run: `${before}\nprint(json.dumps(${expression}))` });
-  return JSON.parse(execFileSync("python3", ["-c", program], { env: { ...process.env, WANTED: "{}" }, encoding: "utf8" }));
+  const program = pythonScene("recover_node", {
+    standIns,
+    run: `${before}\nprint(json.dumps(${expression}))`,
+  });
+  return JSON.parse(
+    execFileSync("python3", ["-c", program], {
+      env: { ...process.env, WANTED: "{}" },
+      encoding: "utf8",
+    }),
+  );
 }
 
 withPython("the program of jackdaw recover", () => {
@@ -69,20 +77,27 @@ withPython("the program of jackdaw recover", () => {
   });
 
   test("overwrites no store", () => {
-    expect(answer('[failure(prepare, {**new, "name": "a"}), stores()["mon-a"]]')).toEqual(["Directory not empty", "original"]);
+    expect(answer('[failure(prepare, {**new, "name": "a"}), stores()["mon-a"]]')).toEqual([
+      "Directory not empty",
+      "original",
+    ]);
   });
 
   test("neither takes nor moves the store of a running mon", () => {
-    expect(answer('[failure(prepare, new), failure(set_aside, aside), find_stores({})["stores"][0]["state"]]', "start_mon()")).toEqual([
-      "mon a still runs",
-      "mon a still runs",
-      "running",
-    ]);
+    expect(
+      answer(
+        '[failure(prepare, new), failure(set_aside, aside), find_stores({})["stores"][0]["state"]]',
+        "start_mon()",
+      ),
+    ).toEqual(["mon a still runs", "mon a still runs", "running"]);
   });
 
   test("opens only the OSDs of the cluster that it is asked for", () => {
     expect(answer("opened_osds", "find_osds({})")).toEqual([]);
-    expect(answer('[find_osds({"opensOsdsOf": "own"})["osds"][0]["epoch"], opened_osds]')).toEqual([7, ["own"]]);
+    expect(answer('[find_osds({"opensOsdsOf": "own"})["osds"][0]["epoch"], opened_osds]')).toEqual([
+      7,
+      ["own"],
+    ]);
   });
 
   test.each([
@@ -94,11 +109,18 @@ import scripts.recover_node as node
 labelled = [{**own, "require_osd_release": "20"} for own in osd_labels()]
 node.osd_labels = lambda: labelled
 node.run = lambda *command: subprocess.CompletedProcess(command, 0, 'ceph version ${release}.2.3 "current_epoch": 7', "")`;
-    expect(answer('[find_osds({"opensOsdsOf": "own"})["osds"][0].get("unreadable"), opened_osds]', upgraded)).toEqual(expected);
+    expect(
+      answer(
+        '[find_osds({"opensOsdsOf": "own"})["osds"][0].get("unreadable"), opened_osds]',
+        upgraded,
+      ),
+    ).toEqual(expected);
   });
 
   test("says which OSDs are encrypted", () => {
-    expect(answer('[osd["uuid"] for osd in find_osds({})["osds"] if osd.get("isEncrypted")]')).toEqual(["other"]);
+    expect(
+      answer('[osd["uuid"] for osd in find_osds({})["osds"] if osd.get("isEncrypted")]'),
+    ).toEqual(["other"]);
   });
 });
 
@@ -165,16 +187,26 @@ def exiting(copy):
 
     test("to its end", () => {
       expect(look("")).not.toHaveProperty("damage");
-      expect(look('listing = "auth / 1"')).toMatchObject({ damage: "RocksDB cannot read it to its end", saved: "all" });
-      expect(answer('failure(keys, {"store": "a"})', `${checking}listing = ""`)).toBe("RocksDB cannot read it to its end");
+      expect(look('listing = "auth / 1"')).toMatchObject({
+        damage: "RocksDB cannot read it to its end",
+        saved: "all",
+      });
+      expect(answer('failure(keys, {"store": "a"})', `${checking}listing = ""`)).toBe(
+        "RocksDB cannot read it to its end",
+      );
     });
 
     test("with a mon, and still gives the passphrases if none starts", () => {
-      expect(look("node.saved_in = exiting")).toMatchObject({ damage: "the mon has exited", saved: { configKeys: "passphrases" } });
+      expect(look("node.saved_in = exiting")).toMatchObject({
+        damage: "the mon has exited",
+        saved: { configKeys: "passphrases" },
+      });
     });
 
     test("only if there is room for the copies", () => {
-      expect(look("shutil.disk_usage = lambda path: SimpleNamespace(free=20)")).toMatchObject({ lacksRoom: true });
+      expect(look("shutil.disk_usage = lambda path: SimpleNamespace(free=20)")).toMatchObject({
+        lacksRoom: true,
+      });
     });
   });
 
@@ -194,12 +226,17 @@ write(DATA + "/claim/data/store.db/LOCK", "on the claim")
 
     test("prepares the new mon on the node, and sets the original aside on its volume", () => {
       const steps = `${ofMon}prepare({**new, "store": "c"}); set_aside({**aside, "stores": ["c"]})`;
-      expect(answer("stores()", steps)).toEqual({ "mon-a": "original", "mon-d": "d", "claim/set-aside/now/mon-c": "on the claim" });
+      expect(answer("stores()", steps)).toEqual({
+        "mon-a": "original",
+        "mon-d": "d",
+        "claim/set-aside/now/mon-c": "on the claim",
+      });
     });
   });
 
   test("reads the addresses of a monmap", () => {
-    const monmap = "epoch 3\n0: [v2:10.0.0.1:3300/0,v1:10.0.0.1:6789/0] mon.a\n1: v2:[fd00::2]:3300/0 mon.b; crush_location {zone=x}\n";
+    const monmap =
+      "epoch 3\n0: [v2:10.0.0.1:3300/0,v1:10.0.0.1:6789/0] mon.a\n1: v2:[fd00::2]:3300/0 mon.b; crush_location {zone=x}\n";
     expect(answer(`mons_in(${JSON.stringify(monmap)})`)).toEqual({ a: "10.0.0.1", b: "fd00::2" });
   });
 });

@@ -41,8 +41,16 @@ store = Store()
 withPython("a rotation leaves a passphrase in the store that opens the volume", () => {
   test.each([
     ["if the write of an earlier Pod arrives after its read", "", "conflict True 2"],
-    ["if such a write arrives in a store without conditional writes", "store.is_conditional = False", "True 1"],
-    ["if the store loses its write", 'store.is_late = store.keeps = False; del slots["1"]', "passphraseWrong True 2"],
+    [
+      "if such a write arrives in a store without conditional writes",
+      "store.is_conditional = False",
+      "True 1",
+    ],
+    [
+      "if the store loses its write",
+      'store.is_late = store.keeps = False; del slots["1"]',
+      "passphraseWrong True 2",
+    ],
     ["after an interrupted one", "store.is_late = False", "True 1"],
   ])("%s", (_, before, expected) => {
     const run = `${scene}${before}
@@ -70,18 +78,30 @@ for secret.version in "12":
     const writes = onFiles("rotate_passphrase", run, { claims: { data: "claim" } }).split("\n");
 
     expect(writes.map((each) => JSON.parse(each) as unknown)).toEqual(
-      ["1", "2"].map((resourceVersion) => ({ resourceVersion, annotations: { "osd.rook.io/replaces-version": resourceVersion } })),
+      ["1", "2"].map((resourceVersion) => ({
+        resourceVersion,
+        annotations: { "osd.rook.io/replaces-version": resourceVersion },
+      })),
     );
   });
 });
 
 withPython("an entry in Vault is found", () => {
-  const [plain, versioned] = ['"rook/" + name: {name: "right"}', '"rook/data/" + name: {"data": {name: "right"}}'];
+  const [plain, versioned] = [
+    '"rook/" + name: {name: "right"}',
+    '"rook/data/" + name: {"data": {name: "right"}}',
+  ];
 
   test.each([
     ["with VAULT_BACKEND v2 in an engine of version 1", "2", "1", plain, "right False"],
     ["with VAULT_BACKEND v1 in an engine of version 2", "1", "2", versioned, "right True"],
-    ["where an earlier release put it with v2 in an engine of version 1", "2", "1", versioned, "right False"],
+    [
+      "where an earlier release put it with v2 in an engine of version 1",
+      "2",
+      "1",
+      versioned,
+      "right False",
+    ],
     ["by VAULT_BACKEND if the policy hides the engine's version", "2", "", versioned, "right True"],
   ])("%s", (_, version, engine, entries, expected) => {
     const run = `
@@ -95,6 +115,11 @@ def request(method, url, *_):
 vars(sys.modules["scripts.passphrases"]).update(request=request, FILES=folder.name)
 vault = Vault()
 print(vault.read(), vault.is_conditional)`;
-    expect(onFiles("passphrases", run, { claims: { data: "claim" }, vault: { address: "", engine: "rook", version } })).toBe(expected);
+    expect(
+      onFiles("passphrases", run, {
+        claims: { data: "claim" },
+        vault: { address: "", engine: "rook", version },
+      }),
+    ).toBe(expected);
   });
 });

@@ -19,7 +19,9 @@ function issue(name: string, issuer?: Issued): Promise<Issued> {
     keyType: "ec",
     algorithm: "sha256",
     extensions:
-      name === "server" ? [{ name: "subjectAltName", altNames: [{ type: 7, ip: "127.0.0.1" }] }] : [{ name: "basicConstraints", cA: true }],
+      name === "server"
+        ? [{ name: "subjectAltName", altNames: [{ type: 7, ip: "127.0.0.1" }] }]
+        : [{ name: "basicConstraints", cA: true }],
     ...(issuer && { ca: { key: issuer.private, cert: issuer.cert } }),
   });
 }
@@ -48,8 +50,12 @@ withPython("a Pod's program", () => {
     const intermediate = await issue("intermediate", root);
     const own = await issue("server", intermediate);
     const other = await issue("other");
-    for (const [name, { cert }] of Object.entries({ root, intermediate, other })) authorities.set(name, cert);
-    server = createServer({ key: own.private, cert: `${own.cert}\n${intermediate.cert}` }, (_, response) => response.end('{"data": {}}'));
+    for (const [name, { cert }] of Object.entries({ root, intermediate, other }))
+      authorities.set(name, cert);
+    server = createServer(
+      { key: own.private, cert: `${own.cert}\n${intermediate.cert}` },
+      (_, response) => response.end('{"data": {}}'),
+    );
     await once(server.listen(0, "127.0.0.1"), "listening");
   });
 
@@ -71,8 +77,15 @@ withPython("a Pod's program", () => {
         KUBERNETES_SERVICE_HOST: "127.0.0.1",
         KUBERNETES_SERVICE_PORT: String(port),
       };
-      const program = pythonScene(module, { standIns: `import os, sys\nFILES = ACCOUNT = ${JSON.stringify(folder)}`, run });
-      return (await promisify(execFile)("python3", ["-S", "-c", program], { env }).catch((error: { stderr: string }) => error)).stderr;
+      const program = pythonScene(module, {
+        standIns: `import os, sys\nFILES = ACCOUNT = ${JSON.stringify(folder)}`,
+        run,
+      });
+      return (
+        await promisify(execFile)("python3", ["-S", "-c", program], { env }).catch(
+          (error: { stderr: string }) => error,
+        )
+      ).stderr;
     }
 
     test.each(["root", "intermediate"])("trusts it by its %s CA alone", async (authority) => {

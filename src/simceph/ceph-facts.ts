@@ -37,7 +37,10 @@ const ofNewer = once(() => parseFacts(newer));
 const ofOlder = once((): CephFacts => {
   const facts = parseFacts(older);
   // the facts were recorded with Debian's build, which loads no modules
-  return { ...facts, option: (name) => (name.startsWith("mgr/") ? ofNewer().option(name) : facts.option(name)) };
+  return {
+    ...facts,
+    option: (name) => (name.startsWith("mgr/") ? ofNewer().option(name) : facts.option(name)),
+  };
 });
 
 /** Ceph 21 has not been recorded. It has at least the commands of 20, and its own name as a release. */
@@ -59,7 +62,11 @@ function parseFacts(text: string): CephFacts {
   const commands = new Map<string, readonly ArgumentFact[] | undefined>();
   return {
     command: (prefix) => {
-      if (!commands.has(prefix)) commands.set(prefix, lines.get(`command ${prefix}`)?.split("\t").slice(2).map(argumentFact));
+      if (!commands.has(prefix))
+        commands.set(
+          prefix,
+          lines.get(`command ${prefix}`)?.split("\t").slice(2).map(argumentFact),
+        );
       return commands.get(prefix);
     },
     option: (name) => {
@@ -101,7 +108,11 @@ function optionFact(line: string): OptionFact {
 /** `{"min": "1"}` from `["min=1", "elsewhere"]`. */
 function valuesOf(words: readonly string[]): Readonly<Record<string, string>> {
   return Object.fromEntries(
-    words.flatMap((word) => (word.includes("=") ? [[word.slice(0, word.indexOf("=")), word.slice(word.indexOf("=") + 1)]] : [])),
+    words.flatMap((word) =>
+      word.includes("=")
+        ? [[word.slice(0, word.indexOf("=")), word.slice(word.indexOf("=") + 1)]]
+        : [],
+    ),
   );
 }
 

@@ -2,12 +2,24 @@ import { beforeEach, describe, expect, test } from "@jest/globals";
 import { hosts, identity, key, Pods } from "../../test/support/daemon-pods.ts";
 import type { Ceph } from "../ceph/ceph.ts";
 import { cephxKeyType } from "../ceph/cephx-key.ts";
-import { authCaps, authGet, authGetOrCreate, authImport, authRemove } from "../ceph/commands/auth.ts";
+import {
+  authCaps,
+  authGet,
+  authGetOrCreate,
+  authImport,
+  authRemove,
+} from "../ceph/commands/auth.ts";
 import { clusterStatus, daemonVersions } from "../ceph/commands/cluster.ts";
 import { configDump, configRemove, configSet } from "../ceph/commands/config.ts";
 import { configKeyExists } from "../ceph/commands/config-key.ts";
 import { type HealthReport, muteHealth, unmuteHealth } from "../ceph/commands/health.ts";
-import { disableMgrModule, enableMgrModule, mgrDump, mgrModules, mgrStat } from "../ceph/commands/mgr.ts";
+import {
+  disableMgrModule,
+  enableMgrModule,
+  mgrDump,
+  mgrModules,
+  mgrStat,
+} from "../ceph/commands/mgr.ts";
 import { monDump, monOkToStop, quorumStatus, removeMon } from "../ceph/commands/mon.ts";
 import * as osds from "../ceph/commands/osd.ts";
 import { poolDetails } from "../ceph/commands/pool.ts";
@@ -30,7 +42,8 @@ beforeEach(() => {
 const health = () => ceph.command<HealthReport>({ prefix: "health", detail: "detail" });
 
 const startMons = (count = 3) => {
-  for (const [index, host] of hosts.slice(0, count).entries()) pods.set("mon", "abc".charAt(index), { host, node: `node${index + 1}` });
+  for (const [index, host] of hosts.slice(0, count).entries())
+    pods.set("mon", "abc".charAt(index), { host, node: `node${index + 1}` });
 };
 
 /** Three mons, a mgr, and an OSD on each of three nodes. */
@@ -56,12 +69,20 @@ describe("mons of the simulated Ceph", () => {
     startMons(2);
     pods.set("mon", "c", { host: "10.0.0.3", ready: false });
 
-    expect(await clusterStatus(ceph)).toMatchObject({ fsid: "f", quorum_names: ["a", "b"], monmap: { num_mons: 3 } });
+    expect(await clusterStatus(ceph)).toMatchObject({
+      fsid: "f",
+      quorum_names: ["a", "b"],
+      monmap: { num_mons: 3 },
+    });
     expect((await health()).checks["MON_DOWN"]?.summary.message).toBe("1/3 mons down, quorum a,b");
 
     startMons();
     await clock.advance(3000);
-    expect(await quorumStatus(ceph)).toMatchObject({ quorum: [0, 1, 2], quorum_leader_name: "a", quorum_age: 0 });
+    expect(await quorumStatus(ceph)).toMatchObject({
+      quorum: [0, 1, 2],
+      quorum_leader_name: "a",
+      quorum_age: 0,
+    });
   });
 
   test("without a quorum the cluster does not answer", async () => {
@@ -87,7 +108,11 @@ describe("mons of the simulated Ceph", () => {
 
     const map = await monDump(ceph);
     expect(map.mons.map(({ name }) => name)).toEqual(["a", "b", "d"]);
-    expect(map.mons[2]?.public_addrs.addrvec[0]).toEqual({ type: "v2", addr: "[fd00::4]:3300", nonce: 0 });
+    expect(map.mons[2]?.public_addrs.addrvec[0]).toEqual({
+      type: "v2",
+      addr: "[fd00::4]:3300",
+      nonce: 0,
+    });
     expect(map.quorum).toEqual([0, 1, 2]);
   });
 
@@ -102,11 +127,19 @@ describe("mons of the simulated Ceph", () => {
     startMons();
     await clusterStatus(ceph);
 
-    await expect(clusterStatus(fake.connect({ ...identity, key: "other" }))).rejects.toMatchObject({ code: "EACCES" });
-    await expect(clusterStatus(fake.connect({ ...identity, user: "client.x" }))).rejects.toMatchObject({ code: "EACCES" });
-    await expect(clusterStatus(fake.connect({ ...identity, monHost: "[v2:10.9.9.9:3300]" }))).rejects.toMatchObject({ code: "timedOut" });
+    await expect(clusterStatus(fake.connect({ ...identity, key: "other" }))).rejects.toMatchObject({
+      code: "EACCES",
+    });
+    await expect(
+      clusterStatus(fake.connect({ ...identity, user: "client.x" })),
+    ).rejects.toMatchObject({ code: "EACCES" });
+    await expect(
+      clusterStatus(fake.connect({ ...identity, monHost: "[v2:10.9.9.9:3300]" })),
+    ).rejects.toMatchObject({ code: "timedOut" });
     // as an external cluster
-    await expect(clusterStatus(fake.connect({ ...identity, namespace: "other" }))).resolves.toMatchObject({ fsid: identity.fsid });
+    await expect(
+      clusterStatus(fake.connect({ ...identity, namespace: "other" })),
+    ).resolves.toMatchObject({ fsid: identity.fsid });
   });
 
   test("the first monmap allows only the key types of the initial keys", async () => {
@@ -126,7 +159,11 @@ describe("mgrs of the simulated Ceph", () => {
     startMons();
     pods.set("mgr", "a");
     pods.set("mgr", "b");
-    expect(await mgrStat(ceph)).toMatchObject({ available: true, active_name: "a", num_standby: 0 });
+    expect(await mgrStat(ceph)).toMatchObject({
+      available: true,
+      active_name: "a",
+      num_standby: 0,
+    });
 
     await authImport(ceph, [{ entity: "mgr.b", key, caps: { mon: "allow profile mgr" } }]);
     expect((await mgrDump(ceph)).standbys.map(({ name }) => name)).toEqual(["b"]);
@@ -143,10 +180,14 @@ describe("mgrs of the simulated Ceph", () => {
 
     await enableMgrModule(ceph, "prometheus");
     expect((await mgrModules(ceph)).enabled_modules).toContain("prometheus");
-    expect(await ceph.command({ prefix: "mgr services" })).toEqual({ prometheus: "http://mgr-a:9283/" });
+    expect(await ceph.command({ prefix: "mgr services" })).toEqual({
+      prometheus: "http://mgr-a:9283/",
+    });
 
     await disableMgrModule(ceph, "prometheus");
-    expect((await mgrModules(ceph)).disabled_modules.map(({ name }) => name)).toContain("prometheus");
+    expect((await mgrModules(ceph)).disabled_modules.map(({ name }) => name)).toContain(
+      "prometheus",
+    );
     await expect(enableMgrModule(ceph, "nothing")).rejects.toMatchObject({ code: "ENOENT" });
     await expect(disableMgrModule(ceph, "balancer")).rejects.toMatchObject({ code: "EPERM" });
   });
@@ -156,24 +197,35 @@ describe("OSDs of the simulated Ceph", () => {
   test("an OSD is up and in while its Pod is ready, at its CRUSH location", async () => {
     await startAll();
 
-    expect((await osds.osdDump(ceph)).osds.map(({ osd, uuid, up, in: isIn }) => [osd, uuid, up, isIn])).toEqual([
+    expect(
+      (await osds.osdDump(ceph)).osds.map(({ osd, uuid, up, in: isIn }) => [osd, uuid, up, isIn]),
+    ).toEqual([
       [0, "uuid-0", 1, 1],
       [1, "uuid-1", 1, 1],
       [2, "uuid-2", 1, 1],
     ]);
     const { nodes } = await osds.osdTree(ceph);
     expect(nodes.find(({ name }) => name === "node2")?.children).toEqual([1]);
-    expect(nodes[0]).toMatchObject({ name: "default", type: "root", children: expect.arrayContaining([nodes[1]?.id]) });
+    expect(nodes[0]).toMatchObject({
+      name: "default",
+      type: "root",
+      children: expect.arrayContaining([nodes[1]?.id]),
+    });
     expect(await ceph.command({ prefix: "osd metadata" })).toMatchObject([
       { hostname: "node1" },
       { hostname: "node2" },
       { hostname: "node3" },
     ]);
-    expect(await ceph.command({ prefix: "status" }, { target: "osd.1" })).toMatchObject({ osd_fsid: "uuid-1" });
+    expect(await ceph.command({ prefix: "status" }, { target: "osd.1" })).toMatchObject({
+      osd_fsid: "uuid-1",
+    });
 
     pods.remove("osd", "1");
     expect((await osds.osdDump(ceph)).osds[1]).toMatchObject({ up: 0, in: 1 });
-    expect((await health()).checks["OSD_DOWN"]?.summary).toEqual({ message: "1 osds down", count: 1 });
+    expect((await health()).checks["OSD_DOWN"]?.summary).toEqual({
+      message: "1 osds down",
+      count: 1,
+    });
   });
 
   test("the same uuid is the same OSD, and an OSD that never ran is new, down and out", async () => {
@@ -181,7 +233,12 @@ describe("OSDs of the simulated Ceph", () => {
     await clusterStatus(ceph);
 
     expect([fake.osdNew("u"), fake.osdNew("v"), fake.osdNew("u")]).toEqual([0, 1, 0]);
-    expect((await osds.osdDump(ceph)).osds[0]).toMatchObject({ up: 0, in: 0, up_from: 0, state: ["exists", "new"] });
+    expect((await osds.osdDump(ceph)).osds[0]).toMatchObject({
+      up: 0,
+      in: 0,
+      up_from: 0,
+      state: ["exists", "new"],
+    });
     expect((await osds.osdTree(ceph)).stray.map(({ name }) => name)).toEqual(["osd.0", "osd.1"]);
     expect(await authGet(ceph, "osd.1")).toMatchObject({ caps: { mon: "allow profile osd" } });
   });
@@ -194,7 +251,9 @@ describe("OSDs of the simulated Ceph", () => {
 
     expect(status.health).toEqual({ status: "HEALTH_OK", checks: {}, mutes: [] });
     expect(status.pgmap.pgs_by_state).toEqual([{ state_name: "active+clean", count: 1 }]);
-    expect((await poolDetails(ceph)).map(({ pool_id, pool_name, size }) => [pool_id, pool_name, size])).toEqual([[1, ".mgr", 3]]);
+    expect(
+      (await poolDetails(ceph)).map(({ pool_id, pool_name, size }) => [pool_id, pool_name, size]),
+    ).toEqual([[1, ".mgr", 3]]);
   });
 
   test("an OSD may be stopped while the others have enough copies", async () => {
@@ -205,7 +264,9 @@ describe("OSDs of the simulated Ceph", () => {
     pods.remove("osd", "2");
 
     expect(await osds.osdOkToStop(ceph, [0])).toMatchObject({ ok: false });
-    expect((await clusterStatus(ceph)).pgmap.pgs_by_state).toEqual([{ state_name: "active+undersized", count: 1 }]);
+    expect((await clusterStatus(ceph)).pgmap.pgs_by_state).toEqual([
+      { state_name: "active+undersized", count: 1 },
+    ]);
   });
 
   test("commands of the mgr wait for an active mgr", async () => {
@@ -217,12 +278,18 @@ describe("OSDs of the simulated Ceph", () => {
 
   test("an OSD that is out and down can be destroyed and purged, and its id is reused", async () => {
     await startAll();
-    expect(await osds.osdSafeToDestroy(ceph, [1])).toMatchObject({ safe_to_destroy: [], active: [1] });
+    expect(await osds.osdSafeToDestroy(ceph, [1])).toMatchObject({
+      safe_to_destroy: [],
+      active: [1],
+    });
     await expect(osds.purgeOsd(permitted(ceph), 1)).rejects.toMatchObject({ code: "EBUSY" });
     await osds.markOsdsOut(ceph, [1]);
     pods.remove("osd", "1");
     // three copies on two OSDs
-    expect(await osds.osdSafeToDestroy(ceph, [1])).toMatchObject({ safe_to_destroy: [], missing_stats: [1] });
+    expect(await osds.osdSafeToDestroy(ceph, [1])).toMatchObject({
+      safe_to_destroy: [],
+      missing_stats: [1],
+    });
     await ceph.command({ prefix: "osd pool set", pool: ".mgr", var: "size", val: "2" });
 
     expect(await osds.osdSafeToDestroy(ceph, [1])).toMatchObject({ safe_to_destroy: [1] });
@@ -239,7 +306,11 @@ describe("OSDs of the simulated Ceph", () => {
     await osds.setOsdRatio(ceph, "nearfull", 0.8);
     await osds.requireOsdRelease(ceph, "tentacle");
 
-    expect(await osds.osdDump(ceph)).toMatchObject({ flags_set: ["noout"], nearfull_ratio: 0.8, require_osd_release: "tentacle" });
+    expect(await osds.osdDump(ceph)).toMatchObject({
+      flags_set: ["noout"],
+      nearfull_ratio: 0.8,
+      require_osd_release: "tentacle",
+    });
     expect((await health()).checks).toMatchObject({
       OSDMAP_FLAGS: { severity: "HEALTH_WARN", summary: { message: "noout flag(s) set" } },
     });
@@ -255,13 +326,20 @@ describe("OSDs of the simulated Ceph", () => {
 
     const status = await clusterStatus(ceph);
 
-    expect([status.osdmap.num_up_osds, status.quorum_names, status.monmap.min_mon_release_name]).toEqual([2, ["a", "b"], "tentacle"]);
+    expect([
+      status.osdmap.num_up_osds,
+      status.quorum_names,
+      status.monmap.min_mon_release_name,
+    ]).toEqual([2, ["a", "b"], "tentacle"]);
   });
 
   test("stopping OSDs is refused with the PGs that need them", async () => {
     await startAll();
 
-    expect(await osds.osdOkToStop(ceph, [0, 1])).toMatchObject({ ok: false, report: { bad_become_inactive: ["1.0"] } });
+    expect(await osds.osdOkToStop(ceph, [0, 1])).toMatchObject({
+      ok: false,
+      report: { bad_become_inactive: ["1.0"] },
+    });
   });
 
   test("versions follow the images of the Pods", async () => {
@@ -288,13 +366,21 @@ describe("the stored data of the simulated mons", () => {
 
     const made = await authGetOrCreate(ceph, "client.a", { osd: "allow rw", mon: "allow r" });
     expect(cephxKeyType(made.key)).toBe("aes256k");
-    expect(await authGetOrCreate(ceph, "client.a", { mon: "allow r", osd: "allow rw" })).toEqual(made);
-    await expect(authGetOrCreate(ceph, "client.a", { mon: "allow *" })).rejects.toMatchObject({ code: "EINVAL" });
-    await expect(authGetOrCreate(ceph, "client.b", {}, "aes")).rejects.toMatchObject({ code: "EINVAL" });
+    expect(await authGetOrCreate(ceph, "client.a", { mon: "allow r", osd: "allow rw" })).toEqual(
+      made,
+    );
+    await expect(authGetOrCreate(ceph, "client.a", { mon: "allow *" })).rejects.toMatchObject({
+      code: "EINVAL",
+    });
+    await expect(authGetOrCreate(ceph, "client.b", {}, "aes")).rejects.toMatchObject({
+      code: "EINVAL",
+    });
 
     await authCaps(ceph, "client.a", { mon: "allow *" });
     expect((await authGet(ceph, "client.a"))?.caps).toEqual({ mon: "allow *" });
-    await expect(authCaps(ceph, "client.none", { mon: "x" })).rejects.toMatchObject({ code: "ENOENT" });
+    await expect(authCaps(ceph, "client.none", { mon: "x" })).rejects.toMatchObject({
+      code: "ENOENT",
+    });
     await authRemove(permitted(ceph), "client.a");
     expect(await authGet(ceph, "client.a")).toBeUndefined();
   });
@@ -304,7 +390,14 @@ describe("the stored data of the simulated mons", () => {
     await configSet(ceph, "osd", "osd_max_backfills", "1");
     await configSet(ceph, "global", "osd_memory_target", "2Gi");
 
-    expect((await configDump(ceph)).map(({ section, mask, name, value }) => [section, mask, name, value])).toEqual([
+    expect(
+      (await configDump(ceph)).map(({ section, mask, name, value }) => [
+        section,
+        mask,
+        name,
+        value,
+      ]),
+    ).toEqual([
       ["global", "", "osd_memory_target", "2147483648"],
       ["osd", "", "osd_max_backfills", "1"],
       ["osd", "host:node1", "osd_max_backfills", "3"],
@@ -317,7 +410,10 @@ describe("the stored data of the simulated mons", () => {
     await ceph.command({ prefix: "config-key set", key: "k", val: "1.0" });
 
     expect(await ceph.command({ prefix: "config-key get", key: "k", format: "plain" })).toBe("1.0");
-    expect([await configKeyExists(ceph, "k"), await configKeyExists(ceph, "none")]).toEqual([true, false]);
+    expect([await configKeyExists(ceph, "k"), await configKeyExists(ceph, "none")]).toEqual([
+      true,
+      false,
+    ]);
   });
 
   test("health checks can be set by a test, and a muted one does not count", async () => {
@@ -331,7 +427,10 @@ describe("the stored data of the simulated mons", () => {
     fake.setHealth("SLOW_OPS", undefined);
     await unmuteHealth(ceph, "MGR_DOWN");
 
-    expect(await health()).toMatchObject({ status: "HEALTH_WARN", mutes: [{ code: "TOO_FEW_OSDS" }] });
+    expect(await health()).toMatchObject({
+      status: "HEALTH_WARN",
+      mutes: [{ code: "TOO_FEW_OSDS" }],
+    });
   });
 });
 
@@ -344,7 +443,9 @@ describe("the methods for tests", () => {
     await fake.admin().command({ prefix: "config dump" });
 
     expect(fake.commands().map(({ prefix }) => prefix)).toEqual(["config dump", "config set"]);
-    expect(fake.mutations()).toEqual([{ prefix: "config set", who: "global", name: "osd_max_backfills", value: "1" }]);
+    expect(fake.mutations()).toEqual([
+      { prefix: "config set", who: "global", name: "osd_max_backfills", value: "1" },
+    ]);
     fake.clearCommands();
     expect(fake.commands()).toEqual([]);
   });
@@ -354,8 +455,12 @@ describe("the methods for tests", () => {
       if (command["who"] === `osd.${when}`) throw new Error(`failed ${when}`);
     });
 
-    await expect(configSet(ceph, "osd.before", "osd_max_backfills", "1")).rejects.toThrow("failed before");
-    await expect(configSet(ceph, "osd.after", "osd_max_backfills", "1")).rejects.toThrow("failed after");
+    await expect(configSet(ceph, "osd.before", "osd_max_backfills", "1")).rejects.toThrow(
+      "failed before",
+    );
+    await expect(configSet(ceph, "osd.after", "osd_max_backfills", "1")).rejects.toThrow(
+      "failed after",
+    );
     remove();
 
     expect((await configDump(ceph)).map(({ section }) => section)).toEqual(["osd.after"]);
@@ -368,6 +473,8 @@ describe("the methods for tests", () => {
   });
 
   test("commands that are not simulated are refused", async () => {
-    await expect(ceph.command({ prefix: "nfs cluster ls" })).rejects.toMatchObject({ code: "EINVAL" });
+    await expect(ceph.command({ prefix: "nfs cluster ls" })).rejects.toMatchObject({
+      code: "EINVAL",
+    });
   });
 });

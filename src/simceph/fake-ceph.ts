@@ -1,5 +1,11 @@
 import { decodeAnswer } from "../ceph/answer.ts";
-import type { Ceph, CephCommand, CephCommandOptions, CephConnector, CephIdentity } from "../ceph/ceph.ts";
+import type {
+  Ceph,
+  CephCommand,
+  CephCommandOptions,
+  CephConnector,
+  CephIdentity,
+} from "../ceph/ceph.ts";
 import { CephError } from "../ceph/ceph-error.ts";
 import { isMutation } from "../ceph/is-mutation.ts";
 import { parseTarget } from "../ceph/target.ts";
@@ -30,7 +36,13 @@ import { observe, wasRemoved } from "./state/observe.ts";
 import { gatewayAt } from "./state/realm-gateways.ts";
 import { addClient } from "./state/sim-clients.ts";
 import { createSimClusters, type SimClusters } from "./state/sim-clusters.ts";
-import { type CephPace, type Mount, majority, type SimHealthCheck, type SimState } from "./state/sim-state.ts";
+import {
+  type CephPace,
+  type Mount,
+  majority,
+  type SimHealthCheck,
+  type SimState,
+} from "./state/sim-state.ts";
 
 export interface FakeCephOptions {
   /** The view of the daemons' Pods. */
@@ -114,7 +126,12 @@ export interface FakeCeph extends CephConnector {
    */
   osdNew(
     uuid: string,
-    options?: { readonly deviceClass?: string; readonly fsid?: string; readonly id?: number; readonly hasLockbox?: boolean },
+    options?: {
+      readonly deviceClass?: string;
+      readonly fsid?: string;
+      readonly id?: number;
+      readonly hasLockbox?: boolean;
+    },
   ): number;
   /** Whether the mon with this store was removed from the monmap of a namespace's newest cluster. */
   monWasRemoved(namespace: string, name: string, node: string): boolean;
@@ -169,7 +186,13 @@ const handlers: Readonly<SimHandlers> = {
 
 /** See `FakeCeph`. */
 export function createFakeCeph(options: FakeCephOptions): FakeCeph {
-  const { view, clock, namespace = "rook-ceph", version = "20.2.4", random = (n: number) => new Uint8Array(n) } = options;
+  const {
+    view,
+    clock,
+    namespace = "rook-ceph",
+    version = "20.2.4",
+    random = (n: number) => new Uint8Array(n),
+  } = options;
   const log: CephCommand[] = [];
   const hooks = new Set<CephIntercept>();
   let around: CephSurround = (_command, act) => act();
@@ -177,12 +200,27 @@ export function createFakeCeph(options: FakeCephOptions): FakeCeph {
   const endings = new Map<string, AbortController>();
   const clusters = createSimClusters({ view, clock, namespace, version, from: options.from });
 
-  const run = (command: CephCommand, given: CephCommandOptions, caller?: CephIdentity | string): unknown => {
+  const run = (
+    command: CephCommand,
+    given: CephCommandOptions,
+    caller?: CephIdentity | string,
+  ): unknown => {
     const known = clusters.answering(command.prefix, caller);
     const monsBefore = known.mons.map(({ name }) => name);
-    const result = handle({ state: known, command, input: given.input ?? "", now: clock.now(), random, version }, given, view, clusters);
-    for (const name of monsBefore) if (!known.mons.some((mon) => mon.name === name)) options.onMonRemoved?.(known.namespace, name);
-    return decodeAnswer(command, { ret: 0, out: typeof result === "string" ? result : JSON.stringify(result), outs: "" });
+    const result = handle(
+      { state: known, command, input: given.input ?? "", now: clock.now(), random, version },
+      given,
+      view,
+      clusters,
+    );
+    for (const name of monsBefore)
+      if (!known.mons.some((mon) => mon.name === name))
+        options.onMonRemoved?.(known.namespace, name);
+    return decodeAnswer(command, {
+      ret: 0,
+      out: typeof result === "string" ? result : JSON.stringify(result),
+      outs: "",
+    });
   };
 
   return {
@@ -196,7 +234,10 @@ export function createFakeCeph(options: FakeCephOptions): FakeCeph {
             throw new CephError("aborted", command.prefix, "canceled");
           log.push(command);
           for (const hook of hooks) await hook(command, "before", given, identity);
-          const answer = around(command, () => run(command, given, identity), { options: given, identity });
+          const answer = around(command, () => run(command, given, identity), {
+            options: given,
+            identity,
+          });
           for (const hook of hooks) await hook(command, "after", given, identity);
           return answer as T;
         },
@@ -225,7 +266,8 @@ export function createFakeCeph(options: FakeCephOptions): FakeCeph {
       around = nested(hook, around);
     },
     admin: (where) => ({
-      command: async <T>(command: CephCommand, given: CephCommandOptions = {}) => run(command, given, where) as T,
+      command: async <T>(command: CephCommand, given: CephCommandOptions = {}) =>
+        run(command, given, where) as T,
       close: () => Promise.resolve(),
     }),
     ...ownDoors(clusters, { view, clock, version, random }),
@@ -245,12 +287,15 @@ const monmapDoors = (clusters: SimClusters): Pick<FakeCeph, "monWasRemoved" | "m
 });
 
 /** What a test puts into a cluster, or breaks in it. */
-const testDoors = (clusters: SimClusters): Pick<FakeCeph, "setObject" | "setHealth" | "breakModule" | "setOldClients" | "setPace"> => ({
+const testDoors = (
+  clusters: SimClusters,
+): Pick<FakeCeph, "setObject" | "setHealth" | "breakModule" | "setOldClients" | "setPace"> => ({
   setPace: (pace) => void Object.assign(clusters.formed(), { pace }),
   setObject: (name, object, omapKeys) => {
     const pool = clusters.formed().pools.find(({ pool_name }) => pool_name === name);
     if (pool === undefined) throw new Error(`there is no pool ${name} to put ${object} into`);
-    const objects = clusters.formed().objects.get(pool.pool) ?? new Map<string, readonly string[]>();
+    const objects =
+      clusters.formed().objects.get(pool.pool) ?? new Map<string, readonly string[]>();
     clusters.formed().objects.set(pool.pool, objects);
     if (omapKeys === undefined) objects.delete(object);
     else objects.set(object, omapKeys);
@@ -270,7 +315,12 @@ const testDoors = (clusters: SimClusters): Pick<FakeCeph, "setObject" | "setHeal
 /** The methods with which a test reads and changes clusters without commands. */
 function ownDoors(
   clusters: SimClusters,
-  { view, clock, version, random }: Required<Pick<FakeCephOptions, "view" | "clock" | "version" | "random">>,
+  {
+    view,
+    clock,
+    version,
+    random,
+  }: Required<Pick<FakeCephOptions, "view" | "clock" | "version" | "random">>,
 ): Pick<
   FakeCeph,
   | "state"
@@ -310,7 +360,10 @@ function ownDoors(
       const call: SimCall = {
         state: clusters.formed(fsid),
         command,
-        input: JSON.stringify({ crush_device_class: deviceClass, ...(hasLockbox && { dmcrypt_key: "passphrase" }) }),
+        input: JSON.stringify({
+          crush_device_class: deviceClass,
+          ...(hasLockbox && { dmcrypt_key: "passphrase" }),
+        }),
         now: clock.now(),
         random,
         version,
@@ -326,28 +379,47 @@ function nested(outer: CephSurround, inner: CephSurround): CephSurround {
   return (command, run, from) => outer(command, () => inner(command, run, from), from);
 }
 
-function handle(call: SimCall, options: CephCommandOptions, view: DaemonView, clusters: SimClusters): unknown {
+function handle(
+  call: SimCall,
+  options: CephCommandOptions,
+  view: DaemonView,
+  clusters: SimClusters,
+): unknown {
   if (options.gateway !== undefined) return answerRequest(call, options.gateway, view);
   const { prefix } = call.command;
   const target = parseTarget(options.target);
-  if (target.type === "mgr" && call.state.mgrs.length === 0) throw new CephError("timedOut", prefix, "no mgr is active");
+  if (target.type === "mgr" && call.state.mgrs.length === 0)
+    throw new CephError("timedOut", prefix, "no mgr is active");
   // the mons' own command of this name is only for the mgr
-  if (target.type === "mon" && prefix === "osd purge") throw new CephError("EINVAL", prefix, "(22) Invalid argument");
+  if (target.type === "mon" && prefix === "osd purge")
+    throw new CephError("EINVAL", prefix, "(22) Invalid argument");
   if (target.type === "client") {
-    const handler = clientHandlers[prefix] ?? mountHandlers[prefix] ?? nfsHandlers[prefix] ?? rbdMirrorHandlers[prefix];
-    if (handler === undefined) throw new CephError("EINVAL", prefix, "command not known to the simulated clients");
+    const handler =
+      clientHandlers[prefix] ??
+      mountHandlers[prefix] ??
+      nfsHandlers[prefix] ??
+      rbdMirrorHandlers[prefix];
+    if (handler === undefined)
+      throw new CephError("EINVAL", prefix, "command not known to the simulated clients");
     return handler({ ...call, gatewayAt: (url) => gatewayAt(url, clusters.all(), view) });
   }
   if (target.type !== "osd") {
-    const handler = handlers[prefix] ?? (target.type === "namedMon" ? monTellHandlers[prefix] : undefined);
-    if (handler === undefined) throw new CephError("EINVAL", prefix, "command not known to the simulated Ceph");
+    const handler =
+      handlers[prefix] ?? (target.type === "namedMon" ? monTellHandlers[prefix] : undefined);
+    if (handler === undefined)
+      throw new CephError("EINVAL", prefix, "command not known to the simulated Ceph");
     checkArguments(call);
-    return handler(target.type === "namedMon" && prefix === "sessions" ? { ...call, command: { prefix, mon: target.name } } : call);
+    return handler(
+      target.type === "namedMon" && prefix === "sessions"
+        ? { ...call, command: { prefix, mon: target.name } }
+        : call,
+    );
   }
   const osd = call.state.osds.get(target.id);
   if (osd === undefined) throw new CephError("ENOENT", prefix, "osd dne");
   if (!osd.up) throw new CephError("EUNKNOWN", prefix, "osd down");
   const handler = osdTellHandlers[prefix];
-  if (handler === undefined) throw new CephError("EINVAL", prefix, "command not known to the simulated OSD");
+  if (handler === undefined)
+    throw new CephError("EINVAL", prefix, "command not known to the simulated OSD");
   return handler({ ...call, version: osd.version, command: { ...call.command, osd: osd.id } });
 }

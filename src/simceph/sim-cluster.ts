@@ -70,7 +70,16 @@ export interface SimCluster {
  * Creates a cluster with nodes named node1, node2…, and the namespaces `default` and Ceph's, the latter with service accounts for daemons.
  */
 export function createSimCluster(options: SimClusterOptions): SimCluster {
-  const { clock, timing = {}, random, namespace = "rook-ceph", strict = true, ipFamilies = ["IPv4"], from, exportersSince } = options;
+  const {
+    clock,
+    timing = {},
+    random,
+    namespace = "rook-ceph",
+    strict = true,
+    ipFamilies = ["IPv4"],
+    from,
+    exportersSince,
+  } = options;
   const store = createKubeStore({
     now: () => clock.now(),
     strict,
@@ -85,7 +94,8 @@ export function createSimCluster(options: SimClusterOptions): SimCluster {
     namespace,
     ...(random ? { random } : {}),
     ...(from ? { from: from.ceph } : {}),
-    onMonRemoved: (where, name) => void clock.after(0, () => stopMon(typed, controllers, where, name)),
+    onMonRemoved: (where, name) =>
+      void clock.after(0, () => stopMon(typed, controllers, where, name)),
   });
   const disks = createSimDisks(from?.disks);
   const folders = createSimFolders(from?.folders);
@@ -108,7 +118,9 @@ export function createSimCluster(options: SimClusterOptions): SimCluster {
     const named = (node: SimObject | undefined) => node?.metadata.annotations?.[disksAnnotation];
     if (named(object) === named(before)) return;
     for (const key of osdsWithoutDisk(typed, disks, namespace, object))
-      clock.after(0, () => controllers.crash(key, crashDump('ceph_abort_msg("Unexpected IO error")')));
+      clock.after(0, () =>
+        controllers.crash(key, crashDump('ceph_abort_msg("Unexpected IO error")')),
+      );
   });
   return {
     store,
@@ -116,7 +128,12 @@ export function createSimCluster(options: SimClusterOptions): SimCluster {
     disks,
     folders,
     controllers,
-    save: () => ({ store: store.save(), ceph: ceph.save(), disks: disks.save(), folders: folders.save() }),
+    save: () => ({
+      store: store.save(),
+      ceph: ceph.save(),
+      disks: disks.save(),
+      folders: folders.save(),
+    }),
     faults,
     stop: () => {
       unsubscribe();
@@ -126,39 +143,62 @@ export function createSimCluster(options: SimClusterOptions): SimCluster {
 }
 
 /** Creates the initial objects: the nodes, and the namespaces `default`, `kube-system` and Ceph's. */
-function makeNodes(store: TypedStore, { clock, nodes, disks, namespace = "rook-ceph", ipFamilies = ["IPv4"] }: SimClusterOptions): void {
+function makeNodes(
+  store: TypedStore,
+  { clock, nodes, disks, namespace = "rook-ceph", ipFamilies = ["IPv4"] }: SimClusterOptions,
+): void {
   for (const name of ["default", "kube-system"]) makeNamespace(store, name);
   makeCephNamespace(store, namespace);
   for (let n = 1; n <= nodes; n += 1) {
     const address = `192.0.2.${n % 250}`;
     const node = store.create(Node, newNode(`node${n}`, { address, disks: disks(n) }));
-    const addresses = ipFamilies.map((family) => (family === "IPv6" ? `2001:db8::${n.toString(16)}` : address));
+    const addresses = ipFamilies.map((family) =>
+      family === "IPv6" ? `2001:db8::${n.toString(16)}` : address,
+    );
     store.setStatus(Node, node, runningNodeStatus(addresses, clock.now()));
   }
 }
 
 /** A mon that was removed from the monmap exits by itself. */
-function stopMon(store: TypedStore, controllers: SimControllers, namespace: string, name: string): void {
+function stopMon(
+  store: TypedStore,
+  controllers: SimControllers,
+  namespace: string,
+  name: string,
+): void {
   for (const { metadata } of store.list(Pod, namespace))
     if (metadata.labels?.["app"] === "rook-ceph-mon" && metadata.labels["mon"] === name)
       controllers.crash({ namespace, name: metadata.name ?? "" }, exitLogs.removedMon);
 }
 
 /** When disks of a node are pulled, the Pods of their OSDs exit with an error. */
-function osdsWithoutDisk(store: TypedStore, disks: SimDisks, namespace: string, node: SimObject): ObjectKey[] {
-  const left = new Set(disks.on(node).flatMap(({ content }) => (content.type === "osd" ? [content.uuid] : [])));
+function osdsWithoutDisk(
+  store: TypedStore,
+  disks: SimDisks,
+  namespace: string,
+  node: SimObject,
+): ObjectKey[] {
+  const left = new Set(
+    disks.on(node).flatMap(({ content }) => (content.type === "osd" ? [content.uuid] : [])),
+  );
   return store.list(Pod, namespace).flatMap(({ metadata, spec }) => {
     const uuid = spec?.containers[0]?.env?.find(({ name }) => name === "ROOK_OSD_UUID")?.value;
     const isOsdHere =
       metadata.labels?.["app"] === "rook-ceph-osd" &&
       spec?.nodeName === node.metadata.name &&
       metadata.labels["ceph.rook.io/pvc"] === undefined;
-    return isOsdHere && uuid !== undefined && !left.has(uuid) ? [{ namespace, name: metadata.name ?? "" }] : [];
+    return isOsdHere && uuid !== undefined && !left.has(uuid)
+      ? [{ namespace, name: metadata.name ?? "" }]
+      : [];
   });
 }
 
 /** Creates a namespace with service accounts, including `default`, which a controller would create only a moment later. */
-export function makeNamespace(store: TypedStore, name: string, accounts: readonly string[] = []): void {
+export function makeNamespace(
+  store: TypedStore,
+  name: string,
+  accounts: readonly string[] = [],
+): void {
   store.create(Namespace, {
     apiVersion: "v1",
     kind: "Namespace",
@@ -166,10 +206,19 @@ export function makeNamespace(store: TypedStore, name: string, accounts: readonl
     status: { phase: "Active" },
   });
   for (const account of ["default", ...accounts])
-    store.create(ServiceAccount, { apiVersion: "v1", kind: "ServiceAccount", metadata: { namespace: name, name: account } });
+    store.create(ServiceAccount, {
+      apiVersion: "v1",
+      kind: "ServiceAccount",
+      metadata: { namespace: name, name: account },
+    });
 }
 
 /** Creates a namespace for a CephCluster, with the daemons' service accounts from manifests/second-cluster.yaml. */
 export function makeCephNamespace(store: TypedStore, name: string): void {
-  makeNamespace(store, name, ["rook-ceph-default", "rook-ceph-mgr", "rook-ceph-osd", "rook-ceph-cmd-reporter"]);
+  makeNamespace(store, name, [
+    "rook-ceph-default",
+    "rook-ceph-mgr",
+    "rook-ceph-osd",
+    "rook-ceph-cmd-reporter",
+  ]);
 }

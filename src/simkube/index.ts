@@ -12,11 +12,33 @@ export { type SimResource } from "./api/resources.ts";
 export type { SimObject } from "./api/sim-object.ts";
 export { fieldsOf } from "./api/sim-object.ts";
 export { stateWith } from "./api/state-with.ts";
-export { createKubeStore, type KubeStore, type KubeStoreOptions, type KubeStoreState } from "./api/store.ts";
-export { disksAnnotation, hasPower, isConnected, newNode, powerAnnotation, runningNodeStatus } from "./controllers/nodes.ts";
-export { type ContainerEnd, defaultTiming, type PodBehaviour, type PodPlan, type PodTiming } from "./controllers/pod-behaviour.ts";
+export {
+  createKubeStore,
+  type KubeStore,
+  type KubeStoreOptions,
+  type KubeStoreState,
+} from "./api/store.ts";
+export {
+  disksAnnotation,
+  hasPower,
+  isConnected,
+  newNode,
+  powerAnnotation,
+  runningNodeStatus,
+} from "./controllers/nodes.ts";
+export {
+  type ContainerEnd,
+  defaultTiming,
+  type PodBehaviour,
+  type PodPlan,
+  type PodTiming,
+} from "./controllers/pod-behaviour.ts";
 export { nodeIps } from "./controllers/pod-lives.ts";
-export { createSimControllers, type SimControllers, type SimControllersOptions } from "./controllers/sim-controllers.ts";
+export {
+  createSimControllers,
+  type SimControllers,
+  type SimControllersOptions,
+} from "./controllers/sim-controllers.ts";
 export { createSimFaults, type SimFaults } from "./controllers/sim-faults.ts";
 export { ServiceAccount, type TypedStore, typedStore } from "./controllers/sim-kinds.ts";
 export { type ApiServer, type ApiServerOptions, startApiServer } from "./http/api-server.ts";

@@ -37,7 +37,8 @@ export function createVirtualClock(start = Date.UTC(2026, 0, 1)): VirtualClock {
       const { due } = first;
       now = Math.max(now, due);
       // timers that are due at the same time run concurrently: none completes before the next one starts
-      for (const timer of [...timers].filter((each) => each.due <= due)) if (timers.delete(timer)) timer.fn();
+      for (const timer of [...timers].filter((each) => each.due <= due))
+        if (timers.delete(timer)) timer.fn();
       await turn();
     }
     now = end;
@@ -55,7 +56,8 @@ export function createVirtualClock(start = Date.UTC(2026, 0, 1)): VirtualClock {
       await runUntil(now + ms);
       await turn();
     },
-    advanceToNext: (ms) => runUntil(Math.min(now + ms, Math.max(now, earliest()?.due ?? Number.POSITIVE_INFINITY))),
+    advanceToNext: (ms) =>
+      runUntil(Math.min(now + ms, Math.max(now, earliest()?.due ?? Number.POSITIVE_INFINITY))),
     turn: () => turn(),
   };
 }

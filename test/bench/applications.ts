@@ -23,7 +23,11 @@ const daemonCounts = { mon: 3, mgr: 2, osd: 3, mds: 2, rgw: 2 };
 
 /** The Pods of these types of daemons, or of all. */
 export function daemonPods(types = Object.keys(daemonCounts)): Promise<Pod[]> {
-  return listObjects<Pod>(namespace, "pods", `app in (${types.map((type) => `rook-ceph-${type}`).join(",")})`);
+  return listObjects<Pod>(
+    namespace,
+    "pods",
+    `app in (${types.map((type) => `rook-ceph-${type}`).join(",")})`,
+  );
 }
 
 /** Adds a pool, a file system and an object store to the cluster. */
@@ -41,7 +45,11 @@ export async function addServices(): Promise<Figures> {
 }
 
 /** The operations a second of `rbd bench` with these options, without a cache in the client. */
-export async function rbdBench(client: CephClient, image: string, options: readonly string[]): Promise<number> {
+export async function rbdBench(
+  client: CephClient,
+  image: string,
+  options: readonly string[],
+): Promise<number> {
   const said = await client.run("rbd", "bench", image, ...options, "--rbd-cache=false");
   return Number(/^elapsed:.* ops\/sec: ([\d.]+)/m.exec(said)?.[1]);
 }
@@ -51,13 +59,24 @@ export async function throughput(): Promise<Figures> {
   const client = await cephClient();
   await client.run("rbd", "create", "images/throughput", "--size=512M");
   const measure = async (type: string, total: string) =>
-    ((await rbdBench(client, "images/throughput", [`--io-type=${type}`, "--io-size=1M", `--io-total=${total}`])) * 2 ** 20) / 1e6;
+    ((await rbdBench(client, "images/throughput", [
+      `--io-type=${type}`,
+      "--io-size=1M",
+      `--io-total=${total}`,
+    ])) *
+      2 ** 20) /
+    1e6;
   // each takes about 10 s: a shorter measurement shows mostly what else the cores do at that moment
-  return { "throughput of RBD: writes, MB/s": await measure("write", "1G"), "throughput of RBD: reads, MB/s": await measure("read", "8G") };
+  return {
+    "throughput of RBD: writes, MB/s": await measure("write", "1G"),
+    "throughput of RBD: reads, MB/s": await measure("read", "8G"),
+  };
 }
 
 /** What steady clients of RBD, CephFS and S3 feel of each disturbance, until the cluster is whole again. */
-export async function pauses(disturbances: Readonly<Record<string, Disturbance>>): Promise<Figures> {
+export async function pauses(
+  disturbances: Readonly<Record<string, Disturbance>>,
+): Promise<Figures> {
   const client = await cephClient();
   const [ceph, writers] = [observeCeph(client), await startWriters(client)];
   const figures: Record<string, number> = {};
@@ -71,9 +90,12 @@ export async function pauses(disturbances: Readonly<Record<string, Disturbance>>
       for (const [name, { lines }] of writers) {
         const writes = lines().filter(({ ended }) => ended > began);
         for (const write of writes)
-          if (secondsOf(write) > 1 || write.errors.length > 0) process.stdout.write(`${title}: ${describe(name, write)}\n`);
+          if (secondsOf(write) > 1 || write.errors.length > 0)
+            process.stdout.write(`${title}: ${describe(name, write)}\n`);
         figures[`${title}: longest pause of ${name}, s`] = Math.max(...writes.map(secondsOf));
-        figures[`${title}: failed requests of ${name}`] = writes.flatMap(({ errors }) => errors).length;
+        figures[`${title}: failed requests of ${name}`] = writes.flatMap(
+          ({ errors }) => errors,
+        ).length;
       }
     }
     return figures;
@@ -93,11 +115,20 @@ const describe = (client: string, write: Write) =>
 
 async function startWriters(client: CephClient): Promise<Map<string, Reporter<Write>>> {
   const all = { RBD: [], CephFS: [], S3: await s3Arguments() };
-  return new Map(Object.entries(all).map(([name, args]) => [name, client.start<Write>("steady_client.py", name, ...args)]));
+  return new Map(
+    Object.entries(all).map(([name, args]) => [
+      name,
+      client.start<Write>("steady_client.py", name, ...args),
+    ]),
+  );
 }
 
 async function s3Arguments(): Promise<string[]> {
-  const { data } = await getObject<Secret>(namespace, "secret", "rook-ceph-object-user-my-store-steady");
+  const { data } = await getObject<Secret>(
+    namespace,
+    "secret",
+    "rook-ceph-object-user-my-store-steady",
+  );
   const { spec } = await getObject<Service>(namespace, "service", "rook-ceph-rgw-my-store");
   return [spec?.clusterIP ?? "", atob(data?.["AccessKey"] ?? ""), atob(data?.["SecretKey"] ?? "")];
 }
@@ -123,7 +154,8 @@ async function whole(ceph: CephObserver): Promise<number> {
     const pods = await daemonPods();
     for (const [type, count] of Object.entries(daemonCounts)) {
       const own = pods.filter(({ metadata }) => metadata.labels?.["app"] === `rook-ceph-${type}`);
-      if (own.length !== count || !own.every(stays)) throw new Error(`${own.filter(stays).length} of ${own.length} ${type} Pods are ready`);
+      if (own.length !== count || !own.every(stays))
+        throw new Error(`${own.filter(stays).length} of ${own.length} ${type} Pods are ready`);
     }
   };
   const attempt = async () => {
@@ -137,10 +169,15 @@ async function whole(ceph: CephObserver): Promise<number> {
 }
 
 const serves = (moment: CephMoment) =>
-  moment.quorum === 3 && moment.mgr && isClean(moment) && moment.activeMdss.length === 1 && moment.replayingMdss === 1;
+  moment.quorum === 3 &&
+  moment.mgr &&
+  isClean(moment) &&
+  moment.activeMdss.length === 1 &&
+  moment.replayingMdss === 1;
 
 const stays = ({ metadata, status }: Pod) =>
-  metadata.deletionTimestamp === undefined && status?.conditions?.some((each) => each.type === "Ready" && each.status === "True") === true;
+  metadata.deletionTimestamp === undefined &&
+  status?.conditions?.some((each) => each.type === "Ready" && each.status === "True") === true;
 
 /** An earlier disturbance may have left both RGWs on one node. */
 async function spreadRgws(ceph: CephObserver): Promise<void> {

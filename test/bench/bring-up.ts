@@ -1,4 +1,10 @@
-import { type ApiRequest, apiRequests, isExtra, isWrite, operatorUser } from "../e2e/support/audit.ts";
+import {
+  type ApiRequest,
+  apiRequests,
+  isExtra,
+  isWrite,
+  operatorUser,
+} from "../e2e/support/audit.ts";
 import { cephCluster, waitForReady } from "../e2e/support/ceph-cluster.ts";
 import { eventually, rest } from "../e2e/support/eventually.ts";
 import { applyObjects } from "../e2e/support/kubectl.ts";
@@ -16,12 +22,19 @@ async function extraRequests(from: number, to = Date.now()): Promise<ApiRequest[
 }
 
 function requestFigures(scene: string, requests: readonly ApiRequest[]): Figures {
-  return { [`${scene}: API requests`]: requests.length, [`${scene}: writes among them`]: requests.filter(isWrite).length };
+  return {
+    [`${scene}: API requests`]: requests.length,
+    [`${scene}: writes among them`]: requests.filter(isWrite).length,
+  };
 }
 
 /** Lets the operator that runs create a cluster with 3 mons, 2 mgrs and 3 OSDs. */
 export async function bringUp(configure: (config: CephConfig) => CephConfig): Promise<Figures> {
-  const devices = { node1: [await testCluster.addDisk(1)], node2: [await testCluster.addDisk(2)], node3: [await testCluster.addDisk(3)] };
+  const devices = {
+    node1: [await testCluster.addDisk(1)],
+    node2: [await testCluster.addDisk(2)],
+    node3: [await testCluster.addDisk(3)],
+  };
   const cluster = await cephCluster({ mons: 3, mgrs: 2, devices });
   const cephConfig = configure(cluster.spec["cephConfig"] as CephConfig);
   await rest(5000); // so that the nodes' first syncs and the operator's start are not measured with it
@@ -29,9 +42,17 @@ export async function bringUp(configure: (config: CephConfig) => CephConfig): Pr
   const [began, idle] = [Date.now(), usage.cpuSeconds()];
   const since = (time: number) => (time - began) / 1000;
   // Rook waits for the mgr's module prometheus, which Debian's Ceph cannot always load
-  await applyObjects({ ...cluster, spec: { ...cluster.spec, cephConfig, monitoring: { metricsDisabled: true } } } as typeof cluster);
-  const ready = waitForReady(600).then(() => ({ time: Date.now(), cpuSeconds: usage.cpuSeconds() - idle }));
-  const [[{ time, cpuSeconds }, ceph], peak] = await withPeak(usage, () => Promise.all([ready, milestones()]));
+  await applyObjects({
+    ...cluster,
+    spec: { ...cluster.spec, cephConfig, monitoring: { metricsDisabled: true } },
+  } as typeof cluster);
+  const ready = waitForReady(600).then(() => ({
+    time: Date.now(),
+    cpuSeconds: usage.cpuSeconds() - idle,
+  }));
+  const [[{ time, cpuSeconds }, ceph], peak] = await withPeak(usage, () =>
+    Promise.all([ready, milestones()]),
+  );
   return {
     "bring-up: 3 mons in quorum, s": since(ceph.quorum),
     "bring-up: 3 OSDs up and in, s": since(ceph.osds),
@@ -64,9 +85,12 @@ export async function restart(): Promise<Figures> {
   await rest(15_000);
   await settled();
   const requests = await extraRequests(began);
-  const last = requests.findIndex(({ time }, index) => (requests[index + 1]?.time ?? Number.POSITIVE_INFINITY) - time > 15_000);
+  const last = requests.findIndex(
+    ({ time }, index) => (requests[index + 1]?.time ?? Number.POSITIVE_INFINITY) - time > 15_000,
+  );
   return {
-    "restart of the operator: s": ((requests[last]?.time ?? Number.NaN) - (requests[0]?.time ?? Number.NaN)) / 1000,
+    "restart of the operator: s":
+      ((requests[last]?.time ?? Number.NaN) - (requests[0]?.time ?? Number.NaN)) / 1000,
     ...requestFigures("restart of the operator", requests.slice(0, last + 1)),
   };
 }
@@ -76,13 +100,17 @@ export async function atRest(): Promise<Figures> {
   const usage = await usageOf(await operator.pod());
   const [from, before] = [Date.now(), usage.cpuSeconds()];
   const [, peak] = await withPeak(usage, () => rest(60_000));
-  const requests = (await apiRequests({ user: operatorUser, from })).filter(({ verb }) => verb !== "watch");
+  const requests = (await apiRequests({ user: operatorUser, from })).filter(
+    ({ verb }) => verb !== "watch",
+  );
   return {
     "a minute at rest: CPU time, s": usage.cpuSeconds() - before,
     "a minute at rest: working set, MB": usage.workingSetMb(),
     "a minute at rest: peak of the working set, MB": peak,
     ...requestFigures("a minute at rest", requests.filter(isExtra)),
-    "a minute at rest: further requests for a Lease": requests.filter((request) => !isExtra(request)).length,
+    "a minute at rest: further requests for a Lease": requests.filter(
+      (request) => !isExtra(request),
+    ).length,
   };
 }
 

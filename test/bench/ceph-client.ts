@@ -26,16 +26,30 @@ export interface CephClient {
 /** Waits for the admin's key and the Services of three mons. */
 export async function cephClient(node = 1): Promise<CephClient> {
   // each kubectl takes CPU time from the mons that are starting
-  const options = await eventually("the mons' addresses and the admin's key are there", clientOptions, { seconds: 180, everyMs: 1500 });
+  const options = await eventually(
+    "the mons' addresses and the admin's key are there",
+    clientOptions,
+    { seconds: 180, everyMs: 1500 },
+  );
   const env = { CEPH_ARGS: options, CEPH_CONF: "/dev/null" };
   const inNode = [`--net=/run/netns/tc-node${node}`, "chroot", testCluster.cephRoot];
   return {
     run: (...command) => run("nsenter", [...inNode, ...command], { env }),
     start<T>(file: string, ...args: string[]) {
-      const python = ["python3", "-c", readFileSync(new URL(file, import.meta.url), "utf8"), ...args];
-      const child = spawn("nsenter", [...inNode, ...python], { env: { ...process.env, ...env }, stdio: ["ignore", "pipe", "inherit"] });
+      const python = [
+        "python3",
+        "-c",
+        readFileSync(new URL(file, import.meta.url), "utf8"),
+        ...args,
+      ];
+      const child = spawn("nsenter", [...inNode, ...python], {
+        env: { ...process.env, ...env },
+        stdio: ["ignore", "pipe", "inherit"],
+      });
       const lines: T[] = [];
-      createInterface({ input: child.stdout }).on("line", (line) => lines.push(JSON.parse(line) as T));
+      createInterface({ input: child.stdout }).on("line", (line) =>
+        lines.push(JSON.parse(line) as T),
+      );
       return {
         lines() {
           if ((child.exitCode ?? child.signalCode) !== null)
@@ -50,7 +64,9 @@ export async function cephClient(node = 1): Promise<CephClient> {
 
 async function clientOptions(): Promise<string> {
   const services = await listObjects<Service>(namespace, "services", "app=rook-ceph-mon");
-  const addresses = services.flatMap(({ spec }) => (spec?.clusterIP ? `[v2:${spec.clusterIP}:3300,v1:${spec.clusterIP}:6789]` : []));
+  const addresses = services.flatMap(({ spec }) =>
+    spec?.clusterIP ? `[v2:${spec.clusterIP}:3300,v1:${spec.clusterIP}:6789]` : [],
+  );
   if (addresses.length !== 3) throw new Error(`${addresses.length} mons have a Service`);
   const secret = await getObject<Secret>(namespace, "secret", "rook-ceph-mon");
   return `--mon-host=${addresses.join(",")} --key=${atob(secret.data?.["ceph-secret"] ?? "")} --keyring=/dev/null --log-to-stderr=false`;

@@ -37,9 +37,13 @@ export function observeCeph(client: CephClient): CephObserver {
     };
     return eventually(what, attempt, { seconds: 300, everyMs: 50 });
   };
-  const since = (time: number) => lines().filter((_moment, index, all) => (all[index + 1]?.time ?? Number.POSITIVE_INFINITY) > time);
+  const since = (time: number) =>
+    lines().filter(
+      (_moment, index, all) => (all[index + 1]?.time ?? Number.POSITIVE_INFINITY) > time,
+    );
   return { first, now, since, stop };
 }
 
 /** Whether the three OSDs have all copies of all data. */
-export const isClean = ({ osds, pgs, clean }: CephMoment): boolean => osds === 3 && pgs > 0 && clean === pgs;
+export const isClean = ({ osds, pgs, clean }: CephMoment): boolean =>
+  osds === 3 && pgs > 0 && clean === pgs;

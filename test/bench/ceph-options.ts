@@ -10,18 +10,27 @@ export function withOurDefaults(config: CephConfig): CephConfig {
   const osdmap = { epoch: 1, num_osds: 0, num_up_osds: 0, num_in_osds: 0, num_remapped_pgs: 0 };
   const empty = { health: { status: "HEALTH_OK", checks: {}, mutes: [] }, osdmap } as const;
   const all = { ...config };
-  for (const { section, name, value } of defaultOptions(empty, [], []).options) all[section] = { ...all[section], [name]: value };
+  for (const { section, name, value } of defaultOptions(empty, [], []).options)
+    all[section] = { ...all[section], [name]: value };
   return all;
 }
 
 /** The options that the mons have for all daemons of a type. Those of a single daemon are mostly its addresses and measurements. */
 export async function optionsInForce(): Promise<string[]> {
-  const settings = JSON.parse(await (await cephClient()).run("ceph", "config", "dump", "--format=json")) as ConfigSetting[];
-  return settings.flatMap(({ section, name, value }) => (section.includes(".") ? [] : `${section} ${name}=${value}`));
+  const settings = JSON.parse(
+    await (await cephClient()).run("ceph", "config", "dump", "--format=json"),
+  ) as ConfigSetting[];
+  return settings.flatMap(({ section, name, value }) =>
+    section.includes(".") ? [] : `${section} ${name}=${value}`,
+  );
 }
 
 /** A line for each option that not all operators had. */
 export function differences(options: ReadonlyMap<string, readonly string[]>): string {
   const isCommon = (option: string) => [...options.values()].every((each) => each.includes(option));
-  return [...options].flatMap(([name, own]) => own.flatMap((option) => (isCommon(option) ? [] : `${name} had ${option}\n`))).join("");
+  return [...options]
+    .flatMap(([name, own]) =>
+      own.flatMap((option) => (isCommon(option) ? [] : `${name} had ${option}\n`)),
+    )
+    .join("");
 }

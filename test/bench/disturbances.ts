@@ -12,7 +12,15 @@ import type { CephObserver } from "./ceph-observer.ts";
 export const update: Disturbance = async () => {
   const image = (await testCluster.cephImage()).replace(/\.\d+$/, "");
   const change = JSON.stringify({ spec: { cephVersion: { image } } });
-  await kubectl(["patch", "-n", namespace, `cephcluster/${clusterName}`, "--type=merge", "-p", change]);
+  await kubectl([
+    "patch",
+    "-n",
+    namespace,
+    `cephcluster/${clusterName}`,
+    "--type=merge",
+    "-p",
+    change,
+  ]);
   const attempt = async () => {
     const old = (await daemonPods()).filter(({ spec }) => spec?.containers[0]?.image !== image);
     if (old.length > 0) throw new Error(old.map(({ metadata }) => metadata.name).join(", "));
@@ -23,7 +31,10 @@ export const update: Disturbance = async () => {
 /** Drains a node, and lets it take Pods again 15 s later. */
 export const drain: Disturbance = async (ceph) => {
   const node = await nodeOfActiveMds(ceph);
-  await kubectl(["drain", node, "--ignore-daemonsets", "--delete-emptydir-data", "--force", "--timeout=300s"], { seconds: 310 });
+  await kubectl(
+    ["drain", node, "--ignore-daemonsets", "--delete-emptydir-data", "--force", "--timeout=300s"],
+    { seconds: 310 },
+  );
   await rest(15_000);
   await kubectl(["uncordon", node]);
 };
@@ -58,8 +69,12 @@ export const disturbances: Readonly<Record<string, Disturbance>> = {
 };
 
 async function cutPower(node: string, seconds: number, killOthers = () => {}): Promise<void> {
-  const pods = (await listObjects<Pod>(namespace, "pods")).filter(({ spec }) => spec?.nodeName === node);
-  const apps = pods.map(({ metadata }) => [metadata.name, metadata.labels?.["mgr_role"]].filter(Boolean).join(", "));
+  const pods = (await listObjects<Pod>(namespace, "pods")).filter(
+    ({ spec }) => spec?.nodeName === node,
+  );
+  const apps = pods.map(({ metadata }) =>
+    [metadata.name, metadata.labels?.["mgr_role"]].filter(Boolean).join(", "),
+  );
   process.stdout.write(`${node} loses its power, with ${apps.join("; ")}\n`);
   // the others must not hear the processes end, and none may come back with what it had in memory
   await testCluster.setLink(numberOf(node), "down");
@@ -72,12 +87,15 @@ async function cutPower(node: string, seconds: number, killOthers = () => {}): P
 const numberOf = (node = "") => Number(node.replace("node", ""));
 
 async function podOf(type: string, id?: string): Promise<Pod> {
-  const pod = (await daemonPods([type])).find(({ metadata }) => id === undefined || metadata.labels?.["ceph_daemon_id"] === id);
+  const pod = (await daemonPods([type])).find(
+    ({ metadata }) => id === undefined || metadata.labels?.["ceph_daemon_id"] === id,
+  );
   if (pod === undefined) throw new Error(`${type} ${id ?? ""} has no Pod`);
   return pod;
 }
 
-const activeMds = (ceph: CephObserver) => podOf("mds", ceph.now()?.activeMdss[0] ?? "that is active");
+const activeMds = (ceph: CephObserver) =>
+  podOf("mds", ceph.now()?.activeMdss[0] ?? "that is active");
 const nodeOfActiveMds = async (ceph: CephObserver) => (await activeMds(ceph)).spec?.nodeName ?? "";
 
 /** Kills a daemon, and waits until its Pod's status tells of that. */
@@ -85,14 +103,19 @@ async function kill(pod: Pod): Promise<void> {
   const restarts = ({ status }: Pod) => status?.containerStatuses?.[0]?.restartCount;
   await killContainers([pod]);
   await eventually("the daemon has restarted", async () => {
-    if (restarts(await getObject<Pod>(namespace, "pod", pod.metadata.name ?? "")) === restarts(pod)) throw new Error("it has not");
+    if (restarts(await getObject<Pod>(namespace, "pod", pod.metadata.name ?? "")) === restarts(pod))
+      throw new Error("it has not");
   });
 }
 
 async function killContainers(pods: readonly Pod[]): Promise<void> {
   for (const { spec, status } of pods) {
     for (const { containerID = "", state } of status?.containerStatuses ?? []) {
-      if (state?.running) await testCluster.killContainer(numberOf(spec?.nodeName), containerID.replace("containerd://", ""));
+      if (state?.running)
+        await testCluster.killContainer(
+          numberOf(spec?.nodeName),
+          containerID.replace("containerd://", ""),
+        );
     }
   }
 }

@@ -8,19 +8,27 @@ export function figuresTable(runs: ReadonlyMap<string, readonly Figures[]>): str
   const [ours, ...others] = runs.keys();
   const titles = new Set([...runs.values()].flat().flatMap(Object.keys));
   const rows = [...titles].map((title) => {
-    const columns = [...runs.values()].map((each) => each.flatMap((figures) => figures[title] ?? []));
+    const columns = [...runs.values()].map((each) =>
+      each.flatMap((figures) => figures[title] ?? []),
+    );
     const [our = Number.NaN, ...theirs] = columns.map(medianOf);
-    return [title, ...columns.map(withRange), ...theirs.map((their) => (their > 0 ? (our / their).toFixed(2) : ""))];
+    return [
+      title,
+      ...columns.map(withRange),
+      ...theirs.map((their) => (their > 0 ? (our / their).toFixed(2) : "")),
+    ];
   });
   const table = [["", ...runs.keys(), ...others.map((other) => `${ours} / ${other}`)], ...rows];
   const widthOf = (column: number) => Math.max(...table.map((row) => row[column]?.length ?? 0));
-  const lineOf = (row: readonly string[]) => row.map((cell, column) => cell.padEnd(widthOf(column))).join("   ");
+  const lineOf = (row: readonly string[]) =>
+    row.map((cell, column) => cell.padEnd(widthOf(column))).join("   ");
   return table.map((row) => `${lineOf(row).trimEnd()}\n`).join("");
 }
 
 function withRange(values: readonly number[]): string {
   if (values.length === 0) return "";
-  const text = (value: number) => String(value >= 100 ? Math.round(value) : Number(value.toPrecision(value >= 10 ? 3 : 2)));
+  const text = (value: number) =>
+    String(value >= 100 ? Math.round(value) : Number(value.toPrecision(value >= 10 ? 3 : 2)));
   const [least, most] = [text(Math.min(...values)), text(Math.max(...values))];
   return least === most ? least : `${text(medianOf(values))} (${least}–${most})`;
 }

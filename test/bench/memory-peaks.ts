@@ -20,7 +20,10 @@ export interface MemoryWatch {
   /** Later samples count for this phase. */
   begin(phase: string): void;
   /** Gives the peaks by the name of the container, and the Pods in which the kernel has killed one for lack of memory. */
-  stop(): Promise<{ readonly peaks: ReadonlyMap<string, Peaks>; readonly oomKilled: readonly string[] }>;
+  stop(): Promise<{
+    readonly peaks: ReadonlyMap<string, Peaks>;
+    readonly oomKilled: readonly string[];
+  }>;
 }
 
 const mebibyte = 2 ** 20;
@@ -34,9 +37,16 @@ export function watchMemory(firstPhase: string): MemoryWatch {
   const findContainers = async () => {
     for (const pod of await listObjects<Pod>(namespace, "pods", "app!=rook-ceph-tools")) {
       const [status] = pod.status?.containerStatuses ?? [];
-      if ([status?.state, status?.lastState].some((each) => each?.terminated?.reason === "OOMKilled"))
+      if (
+        [status?.state, status?.lastState].some((each) => each?.terminated?.reason === "OOMKilled")
+      )
         oomKilled.add(pod.metadata.name ?? "");
-      if (status?.containerID === undefined || status.state?.running === undefined || running.has(status.containerID)) continue;
+      if (
+        status?.containerID === undefined ||
+        status.state?.running === undefined ||
+        running.has(status.containerID)
+      )
+        continue;
       // it may have ended since the kubelet's last report
       const usage = await usageOf(pod).catch(() => undefined);
       if (usage === undefined) continue;
@@ -48,7 +58,10 @@ export function watchMemory(firstPhase: string): MemoryWatch {
   const timer = setInterval(() => {
     for (const [id, { usage, peaks: ofName }] of running) {
       try {
-        ofName.inPhase.set(state.phase, Math.max(ofName.inPhase.get(state.phase) ?? 0, (usage.workingSetMb() * 1e6) / mebibyte));
+        ofName.inPhase.set(
+          state.phase,
+          Math.max(ofName.inPhase.get(state.phase) ?? 0, (usage.workingSetMb() * 1e6) / mebibyte),
+        );
       } catch {
         // the cgroup is gone with its container
         running.delete(id);
@@ -74,7 +87,9 @@ export function watchMemory(firstPhase: string): MemoryWatch {
 function noPeaksOf({ metadata, spec }: Pod): Peaks {
   return {
     request: requestOf(spec, "memory") / 1000 / mebibyte,
-    limit: (parseQuantity(String(spec?.containers[0]?.resources?.limits?.["memory"] ?? 0)) ?? 0) / mebibyte,
+    limit:
+      (parseQuantity(String(spec?.containers[0]?.resources?.limits?.["memory"] ?? 0)) ?? 0) /
+      mebibyte,
     isOfJob: metadata.ownerReferences?.some(({ kind }) => kind === "Job") === true,
     inPhase: new Map(),
   };
@@ -85,8 +100,11 @@ export function peaksTable(peaks: ReadonlyMap<string, Peaks>): string {
   const phases = [...new Set([...peaks.values()].flatMap(({ inPhase }) => [...inPhase.keys()]))];
   const rows = [...peaks].map(([name, { request, limit, inPhase }]) => [
     name,
-    ...[request, limit, ...phases.map((phase) => inPhase.get(phase))].map((amount) => (amount ? amount.toFixed(0) : "")),
+    ...[request, limit, ...phases.map((phase) => inPhase.get(phase))].map((amount) =>
+      amount ? amount.toFixed(0) : "",
+    ),
   ]);
-  const lineOf = ([name = "", ...cells]: readonly string[]) => `${name.padEnd(24)}${cells.map((cell) => cell.padStart(9)).join("")}\n`;
+  const lineOf = ([name = "", ...cells]: readonly string[]) =>
+    `${name.padEnd(24)}${cells.map((cell) => cell.padStart(9)).join("")}\n`;
   return [["peak working set, MiB", "request", "limit", ...phases], ...rows].map(lineOf).join("");
 }

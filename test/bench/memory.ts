@@ -35,8 +35,19 @@ const teller = `process.on("SIGUSR2", () => {
 
 async function startOperator(kubeconfig: string): Promise<ChildProcess> {
   const port = await freePort();
-  const flags = [...imageFlags(), "--expose-gc", "--import", `data:text/javascript,${encodeURIComponent(teller)}`];
-  const settings = ["--kubeconfig", kubeconfig, "--leader-election=false", `--health-port=${port}`, "--log-level=error"];
+  const flags = [
+    ...imageFlags(),
+    "--expose-gc",
+    "--import",
+    `data:text/javascript,${encodeURIComponent(teller)}`,
+  ];
+  const settings = [
+    "--kubeconfig",
+    kubeconfig,
+    "--leader-election=false",
+    `--health-port=${port}`,
+    "--log-level=error",
+  ];
   const child = spawn(process.execPath, [...flags, main, "operator", ...settings], {
     stdio: ["ignore", "ignore", "pipe"],
     env: { ...process.env, MALLOC_ARENA_MAX: "1" },
@@ -58,7 +69,8 @@ async function memoryOf(child: ChildProcess): Promise<Memory> {
   if (child.stderr === null) throw new Error("the operator has no standard error");
   const lines = createInterface(child.stderr);
   child.kill("SIGUSR2");
-  for await (const line of lines) if (line.startsWith("memory ")) return JSON.parse(line.slice(7)) as Memory;
+  for await (const line of lines)
+    if (line.startsWith("memory ")) return JSON.parse(line.slice(7)) as Memory;
   throw new Error("the operator has ended");
 }
 
@@ -93,8 +105,11 @@ const restarted = await memoryOf(second);
 await stop(second);
 await cluster.close();
 
-const row = (title: string, { rss, heap }: Memory) => `${title.padEnd(62)}${rss.toFixed(1).padStart(8)}${heap.toFixed(1).padStart(8)}\n`;
-process.stdout.write(`${"operator's memory, MB".padEnd(62)}${"RSS".padStart(8)}${"heap".padStart(8)}\n`);
+const row = (title: string, { rss, heap }: Memory) =>
+  `${title.padEnd(62)}${rss.toFixed(1).padStart(8)}${heap.toFixed(1).padStart(8)}\n`;
+process.stdout.write(
+  `${"operator's memory, MB".padEnd(62)}${"RSS".padStart(8)}${"heap".padStart(8)}\n`,
+);
 process.stdout.write(row("nothing of others", alone));
 process.stdout.write(row(`${count} Pods, Secrets and ConfigMaps of others come`, beside));
 process.stdout.write(row("the same, after a restart", restarted));

@@ -4,7 +4,12 @@
 import { join } from "node:path";
 import { kubectl } from "../e2e/support/kubectl.ts";
 import { namespace, operator } from "../e2e/support/operator.ts";
-import { installOperator, type OtherOperator, operatorFolder, operatorIn } from "../e2e/support/other-operator.ts";
+import {
+  installOperator,
+  type OtherOperator,
+  operatorFolder,
+  operatorIn,
+} from "../e2e/support/other-operator.ts";
 import { testCluster, top } from "../e2e/support/test-cluster.ts";
 import { addServices, pauses, throughput } from "./applications.ts";
 import { atRest, bringUp, restart } from "./bring-up.ts";
@@ -16,7 +21,9 @@ import { runsAsked } from "./runs.ts";
 const jackdaw: OtherOperator = {
   name: "Jackdaw",
   images: [testCluster.operatorImage],
-  manifests: ["crds.yaml", "csi-crds.yaml", "common.yaml", "operator.yaml"].map((file) => join(top, "manifests", file)),
+  manifests: ["crds.yaml", "csi-crds.yaml", "common.yaml", "operator.yaml"].map((file) =>
+    join(top, "manifests", file),
+  ),
 };
 
 /** What follows the bring-up, for each value of ONLY. */
@@ -36,26 +43,42 @@ function refuse(problem: string): never {
   return process.exit(2);
 }
 
-const contenderIn = (folder: string) => operatorIn(folder) ?? refuse(`OTHERS names "${folder}"; give ${operatorFolder}`);
+const contenderIn = (folder: string) =>
+  operatorIn(folder) ?? refuse(`OTHERS names "${folder}"; give ${operatorFolder}`);
 
 async function install(contender: OtherOperator): Promise<void> {
   // process 1 of a container misses a SIGTERM that comes before its handler. It would be killed later, and its Lease would delay the bring-up
   await installOperator(contender);
   // no disturbance hits node1, so none hits one operator by chance and spares another
-  const onNode1 = { spec: { template: { spec: { nodeSelector: { "kubernetes.io/hostname": "node1" } } } } };
-  await kubectl(["patch", "-n", namespace, "deployment/rook-ceph-operator", "-p", JSON.stringify(onNode1)]);
+  const onNode1 = {
+    spec: { template: { spec: { nodeSelector: { "kubernetes.io/hostname": "node1" } } } },
+  };
+  await kubectl([
+    "patch",
+    "-n",
+    namespace,
+    "deployment/rook-ceph-operator",
+    "-p",
+    JSON.stringify(onNode1),
+  ]);
   await operator.scale(1);
 }
 
 const only = process.env["ONLY"] ?? "";
-const chosen = scenes.get(only) ?? refuse(`ONLY is "${only}"; leave it out, or give one of ${[...scenes.keys()].slice(1).join(", ")}`);
+const chosen =
+  scenes.get(only) ??
+  refuse(
+    `ONLY is "${only}"; leave it out, or give one of ${[...scenes.keys()].slice(1).join(", ")}`,
+  );
 const options = process.env["OPTIONS"] ?? "";
-if (options !== "" && options !== "own") refuse(`OPTIONS is "${options}"; leave it out, or give own`);
+if (options !== "" && options !== "own")
+  refuse(`OPTIONS is "${options}"; leave it out, or give own`);
 const configure = (config: CephConfig) => (options === "own" ? config : withOurDefaults(config));
 const inForce = new Map<string, string[]>();
 const contenders = [jackdaw, ...(process.env["OTHERS"]?.match(/\S+/g) ?? []).map(contenderIn)];
 const runs = new Map(contenders.map(({ name }): [string, Figures[]] => [name, []]));
-if (runs.size < contenders.length) refuse("the folders in OTHERS name the columns; give them different names, and none Jackdaw");
+if (runs.size < contenders.length)
+  refuse("the folders in OTHERS name the columns; give them different names, and none Jackdaw");
 for (let run = 1, wanted = runsAsked(); run <= wanted; run++) {
   for (const contender of contenders) {
     await testCluster.up(3);
@@ -63,11 +86,15 @@ for (let run = 1, wanted = runsAsked(); run <= wanted; run++) {
     const figures = {};
     for (const scene of [() => bringUp(configure), ...chosen]) {
       const found = await scene();
-      process.stdout.write(`\n${figuresTable(new Map([[`${contender.name}, run ${run}`, [found]]]))}`);
+      process.stdout.write(
+        `\n${figuresTable(new Map([[`${contender.name}, run ${run}`, [found]]]))}`,
+      );
       Object.assign(figures, found);
     }
     runs.get(contender.name)?.push(figures);
     inForce.set(contender.name, await optionsInForce());
   }
 }
-process.stdout.write(`\nThe medians, with their range\n${figuresTable(runs)}\n${differences(inForce)}`);
+process.stdout.write(
+  `\nThe medians, with their range\n${figuresTable(runs)}\n${differences(inForce)}`,
+);

@@ -57,15 +57,23 @@ export const scaleCases: Readonly<Record<string, ScaleCase>> = {
     trigger: CephCluster,
     hardware: (size) => ({ nodes: nodesFor(size), disks: osdsPerNode }),
     prepare: () => [],
-    create: (store, size) => void store.create(CephCluster, demoCluster(nodesFor(size), demoImages.new)),
+    create: (store, size) =>
+      void store.create(CephCluster, demoCluster(nodesFor(size), demoImages.new)),
   },
-  pools: objects(CephBlockPool, (store, name) => store.create(CephBlockPool, objectOf(CephBlockPool, name, { replicated: { size: 3 } }))),
-  clients: objects(CephClient, (store, name) => store.create(CephClient, objectOf(CephClient, name, { caps: { mon: "allow r" } }))),
+  pools: objects(CephBlockPool, (store, name) =>
+    store.create(CephBlockPool, objectOf(CephBlockPool, name, { replicated: { size: 3 } })),
+  ),
+  clients: objects(CephClient, (store, name) =>
+    store.create(CephClient, objectOf(CephClient, name, { caps: { mon: "allow r" } })),
+  ),
   claims: {
     ...objects(ObjectBucketClaim, (store, name) =>
       store.create(
         ObjectBucketClaim,
-        objectOf(ObjectBucketClaim, `apps/${name}`, { storageClassName: "buckets", generateBucketName: name }),
+        objectOf(ObjectBucketClaim, `apps/${name}`, {
+          storageClassName: "buckets",
+          generateBucketName: name,
+        }),
       ),
     ),
     trigger: StorageClass,

@@ -61,7 +61,10 @@ process.channel.unref();`;
 /** The options of Node with which the image starts the operator, and the heap that Node allows under the manifests' memory limit of 1Gi. */
 export function imageFlags(): string[] {
   const entry = /^ENTRYPOINT (.*)$/m.exec(readFileSync("Dockerfile", "utf8"))?.[1] ?? "[]";
-  return [...(JSON.parse(entry) as string[]).filter((word) => word.startsWith("--")), "--max-old-space-size=512"];
+  return [
+    ...(JSON.parse(entry) as string[]).filter((word) => word.startsWith("--")),
+    "--max-old-space-size=512",
+  ];
 }
 
 /** The objects of a kind that are not Ready, each with its message. */
@@ -69,7 +72,9 @@ export function notReady(store: TypedStore, kind: Kind): string[] {
   const all: readonly (KubeObject & { status?: { conditions?: Condition[] } })[] = store.list(kind);
   return all.flatMap(({ metadata, status }) => {
     const ready = status?.conditions?.find(({ type }) => type === "Ready");
-    return ready?.status === "True" ? [] : [`${kind.kind} ${metadata.name}: ${ready?.message ?? "no status"}`];
+    return ready?.status === "True"
+      ? []
+      : [`${kind.kind} ${metadata.name}: ${ready?.message ?? "no status"}`];
   });
 }
 
@@ -77,7 +82,13 @@ export function notReady(store: TypedStore, kind: Kind): string[] {
 export async function startOperator(main: string, kubeconfig: string): Promise<MeasuredOperator> {
   const port = await freePort();
   const flags = [...imageFlags(), "--import", `data:text/javascript,${encodeURIComponent(probe)}`];
-  const settings = ["--kubeconfig", kubeconfig, "--leader-election=false", `--health-port=${port}`, "--log-level=error"];
+  const settings = [
+    "--kubeconfig",
+    kubeconfig,
+    "--leader-election=false",
+    `--health-port=${port}`,
+    "--log-level=error",
+  ];
   const child = spawn(process.execPath, [...flags, main, "operator", ...settings], {
     stdio: ["ignore", "inherit", "inherit", "ipc"],
     env: { ...process.env, NODE_ENV: "production", MALLOC_ARENA_MAX: "1" },
@@ -85,7 +96,8 @@ export async function startOperator(main: string, kubeconfig: string): Promise<M
   const kill = () => void child.kill("SIGKILL");
   process.on("exit", kill);
   // the simulation may be busy for longer than the server keeps a connection
-  const get = (path: string) => fetch(`http://127.0.0.1:${port}${path}`, { headers: { connection: "close" } });
+  const get = (path: string) =>
+    fetch(`http://127.0.0.1:${port}${path}`, { headers: { connection: "close" } });
   while ((await get("/readyz").catch(() => undefined))?.ok !== true) {
     if (child.exitCode !== null) throw new Error("the operator has ended");
     await systemClock.sleep(200);
@@ -94,7 +106,10 @@ export async function startOperator(main: string, kubeconfig: string): Promise<M
     usage: () => ask(child, {}),
     metrics: async () => {
       const lines = (await (await get("/metrics")).text()).split("\n");
-      return (series) => lines.filter((line) => series.test(line)).reduce((sum, line) => sum + Number(line.split(" ").at(-1)), 0);
+      return (series) =>
+        lines
+          .filter((line) => series.test(line))
+          .reduce((sum, line) => sum + Number(line.split(" ").at(-1)), 0);
     },
     profile: async (name) => void (await ask(child, { profile: name })),
     stopTimingTurns: async () => void (await ask(child, { stopsTimer: true })),

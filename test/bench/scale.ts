@@ -80,7 +80,8 @@ async function until(what: string, isSo: () => boolean | Promise<boolean>): Prom
 
 const areReady = (store: TypedStore, kind: Kind) => notReady(store, kind).length === 0;
 
-const passesOf = ({ kind }: Kind) => new RegExp(`^controller_runtime_reconcile_total\\{.*controller="${kind}"`, "i");
+const passesOf = ({ kind }: Kind) =>
+  new RegExp(`^controller_runtime_reconcile_total\\{.*controller="${kind}"`, "i");
 
 /** The operator's counters at one moment. */
 interface Reading {
@@ -129,7 +130,10 @@ async function idleRound(bench: Bench, trigger: Kind, round: number): Promise<Co
   const store = typedStore(bench.cluster.sim.store);
   const cost = await costOf(bench, () => {
     for (const found of store.list(trigger))
-      store.change(trigger, found, (now) => ({ ...now, metadata: { ...now.metadata, annotations: { round: String(round) } } }));
+      store.change(trigger, found, (now) => ({
+        ...now,
+        metadata: { ...now.metadata, annotations: { round: String(round) } },
+      }));
     return rest(bench);
   });
   // periodic passes may come on top
@@ -142,14 +146,22 @@ async function minuteAtRest(bench: Bench, title: string): Promise<Cost> {
   // half an interval, so that the rounds which follow the idle pass lie within the minutes, and not on their ends
   await systemClock.sleep(15_000);
   await bench.operator.profile("pause");
-  const cost = await costOf(bench, () => systemClock.sleep(restMinutes * 60_000).then(() => read(bench)));
+  const cost = await costOf(bench, () =>
+    systemClock.sleep(restMinutes * 60_000).then(() => read(bench)),
+  );
   await bench.operator.profile(`${title}-rest`);
   return scaled(cost, 1 / restMinutes);
 }
 
 function scaled(cost: Cost, factor: number): Cost {
   const { cpuSeconds, passes, requests, commands } = cost;
-  return { ...cost, cpuSeconds: cpuSeconds * factor, passes: passes * factor, requests: requests * factor, commands: commands * factor };
+  return {
+    ...cost,
+    cpuSeconds: cpuSeconds * factor,
+    passes: passes * factor,
+    requests: requests * factor,
+    commands: commands * factor,
+  };
 }
 
 async function measure(name: string, scaleCase: ScaleCase, size: number): Promise<Figures> {
@@ -158,8 +170,14 @@ async function measure(name: string, scaleCase: ScaleCase, size: number): Promis
   const cluster = await startEmbeddedCluster({ clock: systemClock, nodes, disks: () => names });
   const store = typedStore(cluster.sim.store);
   const operator = await startOperator(main, cluster.kubeconfig);
-  const bench = { cluster, operator, kind: scaleCase.kind, commands: countCommands(cluster.sim.ceph) };
-  for (const kind of scaleCase.prepare(store)) await until(`each ${kind.kind} is Ready`, () => areReady(store, kind));
+  const bench = {
+    cluster,
+    operator,
+    kind: scaleCase.kind,
+    commands: countCommands(cluster.sim.ceph),
+  };
+  for (const kind of scaleCase.prepare(store))
+    await until(`each ${kind.kind} is Ready`, () => areReady(store, kind));
   await rest(bench);
   await operator.profile("start");
   const untilReady = await costOf(bench, async () => {
@@ -168,16 +186,19 @@ async function measure(name: string, scaleCase: ScaleCase, size: number): Promis
     return rest(bench);
   });
   const osds = cluster.sim.ceph.state()?.osds.size;
-  if (osds !== nodes * disks) throw new Error(`the cluster is Ready with ${osds} of ${nodes * disks} OSDs`);
+  if (osds !== nodes * disks)
+    throw new Error(`the cluster is Ready with ${osds} of ${nodes * disks} OSDs`);
   await operator.profile(`${name}-${size}-ready`);
   const rounds: Cost[] = [];
-  while (rounds.length < idleRounds) rounds.push(await idleRound(bench, scaleCase.trigger, rounds.length));
+  while (rounds.length < idleRounds)
+    rounds.push(await idleRound(bench, scaleCase.trigger, rounds.length));
   const { peakMb } = await operator.usage();
   await operator.profile(`${name}-${size}-idle`);
   const atRest = restMinutes === 0 ? undefined : await minuteAtRest(bench, `${name}-${size}`);
   await operator.stop();
   await cluster.close();
-  const idle = rounds.sort((a, b) => a.cpuSeconds - b.cpuSeconds)[Math.floor(idleRounds / 2)] ?? untilReady;
+  const idle =
+    rounds.sort((a, b) => a.cpuSeconds - b.cpuSeconds)[Math.floor(idleRounds / 2)] ?? untilReady;
   return { size, untilReady, idle, atRest, peakMb };
 }
 
@@ -185,7 +206,10 @@ const print = (title: string, cells: readonly string[]) =>
   process.stdout.write(`${title.padEnd(14)}${cells.map((cell) => cell.padStart(10)).join("")}\n`);
 
 function cellsOf({ cpuSeconds, passes, requests, commands, longestTurnMs }: Cost): string[] {
-  return [cpuSeconds.toFixed(2), ...[passes, requests, commands, longestTurnMs].map((each) => each.toFixed(0))];
+  return [
+    cpuSeconds.toFixed(2),
+    ...[passes, requests, commands, longestTurnMs].map((each) => each.toFixed(0)),
+  ];
 }
 
 /** Combines the runs into one row: `of` reduces the values of each figure to one. */
@@ -202,11 +226,22 @@ function summary(runs: readonly Figures[], of: (values: number[]) => number): Fi
   };
   const [first] = runs;
   const peakMb = of(runs.map((run) => run.peakMb));
-  return { size: first?.size ?? 0, untilReady: cost("untilReady"), idle: cost("idle"), atRest: first?.atRest && cost("atRest"), peakMb };
+  return {
+    size: first?.size ?? 0,
+    untilReady: cost("untilReady"),
+    idle: cost("idle"),
+    atRest: first?.atRest && cost("atRest"),
+    peakMb,
+  };
 }
 
 const printFigures = (title: string, { untilReady, idle, atRest, peakMb }: Figures) =>
-  print(title, [...cellsOf(untilReady), ...cellsOf(idle), peakMb.toFixed(0), ...(atRest ? cellsOf(atRest).slice(0, -1) : [])]);
+  print(title, [
+    ...cellsOf(untilReady),
+    ...cellsOf(idle),
+    peakMb.toFixed(0),
+    ...(atRest ? cellsOf(atRest).slice(0, -1) : []),
+  ]);
 
 function printRange(runs: readonly Figures[]): void {
   for (const [title, of] of Object.entries({ "  lowest": Math.min, "  highest": Math.max }))
@@ -219,7 +254,10 @@ function printRange(runs: readonly Figures[]): void {
 /** The exponents of growth between two sizes: 1 is linear, 2 quadratic. */
 function printGrowth(small: Figures, large: Figures): void {
   const exponent = (phase: "untilReady" | "idle") =>
-    (Math.log(large[phase].cpuSeconds / small[phase].cpuSeconds) / Math.log(large.size / small.size)).toFixed(2);
+    (
+      Math.log(large[phase].cpuSeconds / small[phase].cpuSeconds) /
+      Math.log(large.size / small.size)
+    ).toFixed(2);
   print("  exponent", [exponent("untilReady"), "", "", "", "", exponent("idle")]);
 }
 
@@ -232,20 +270,30 @@ async function printRounds(sizes: readonly number[]): Promise<void> {
     }
 }
 
-const cases: Readonly<Record<string, Pick<ScaleCase, "sizes">>> = { ...scaleCases, rounds: { sizes: [1000] } };
+const cases: Readonly<Record<string, Pick<ScaleCase, "sizes">>> = {
+  ...scaleCases,
+  rounds: { sizes: [1000] },
+};
 const wanted = runsAsked();
 const asked = process.argv.length > 2 ? process.argv.slice(2) : Object.keys(cases);
 const plan = asked.map((argument) => {
   const [name = "", list] = argument.split("=");
   const sizes = list?.split(",").map(Number) ?? cases[name]?.sizes ?? [];
-  if (name in cases && sizes.every((size) => Number.isInteger(size) && size > 0)) return { name, sizes };
-  process.stderr.write(`make scale: ${argument} is no case; use ${Object.keys(cases).join(", ")}, or with sizes osds=100,400\n`);
+  if (name in cases && sizes.every((size) => Number.isInteger(size) && size > 0))
+    return { name, sizes };
+  process.stderr.write(
+    `make scale: ${argument} is no case; use ${Object.keys(cases).join(", ")}, or with sizes osds=100,400\n`,
+  );
   return process.exit(2);
 });
 const columns = ["CPU s", "passes", "requests", "commands", "turn ms"];
 if (plan.some(({ name }) => name in scaleCases)) {
   const ofRest = (titles: readonly string[]) => (restMinutes === 0 ? [] : titles);
-  print("", ["until Ready".padStart(50), "an idle pass over each object".padStart(50), ...ofRest(["a minute at rest".padStart(50)])]);
+  print("", [
+    "until Ready".padStart(50),
+    "an idle pass over each object".padStart(50),
+    ...ofRest(["a minute at rest".padStart(50)]),
+  ]);
   print("", [...columns, ...columns, "peak MB", ...ofRest(columns.slice(0, -1))]);
 }
 for (const { name, sizes } of plan) {

@@ -11,7 +11,14 @@ import { assembleOperator } from "../../src/assemble-operator.ts";
 import type { CephConnector } from "../../src/ceph/ceph.ts";
 import { createSessionConnector } from "../../src/ceph/exec/session-connector.ts";
 import { shareAnswers } from "../../src/ceph/share-answers.ts";
-import { type Clock, createHttpKube, createPodSessions, type Kube, loadCredentials, sleepBy } from "../../src/kube/index.ts";
+import {
+  type Clock,
+  createHttpKube,
+  createPodSessions,
+  type Kube,
+  loadCredentials,
+  sleepBy,
+} from "../../src/kube/index.ts";
 import { createRuntimeMetrics, createWinstonLogger } from "../../src/runtime/index.ts";
 import { createVirtualClock } from "../../src/simkube/virtual-clock.ts";
 
@@ -33,7 +40,9 @@ export interface Holdings {
 }
 
 /** The process answers each with a message: `measure` with its holdings. */
-export type Order = { readonly type: "advance"; readonly to: number } | { readonly type: "measure" };
+export type Order =
+  | { readonly type: "advance"; readonly to: number }
+  | { readonly type: "measure" };
 
 const [kubeconfig, start] = process.argv.slice(2);
 const virtual = createVirtualClock(Number(start));
@@ -55,7 +64,9 @@ function awaited<T>(answer: Promise<T>): Promise<T> {
 }
 
 function withAwaitedRequests(kube: Kube): Kube {
-  const methods = Object.entries(kube as unknown as Record<string, (...given: unknown[]) => unknown>).map(([name, method]) => [
+  const methods = Object.entries(
+    kube as unknown as Record<string, (...given: unknown[]) => unknown>,
+  ).map(([name, method]) => [
     name,
     (...given: unknown[]) => {
       const result = method(...given);
@@ -70,7 +81,10 @@ function withAwaitedCommands(connector: CephConnector): CephConnector {
     ...connector,
     connect: (identity) => {
       const connection = connector.connect(identity);
-      return { ...connection, command: (command, options) => awaited(connection.command(command, options)) };
+      return {
+        ...connection,
+        command: (command, options) => awaited(connection.command(command, options)),
+      };
     },
   };
 }
@@ -95,23 +109,30 @@ async function advance(to: number): Promise<void> {
 function trackListeners(): () => number {
   const known = new WeakSet<object>();
   const living = new Set<WeakRef<EventTarget | EventEmitter>>();
-  const forget = new FinalizationRegistry<WeakRef<EventTarget | EventEmitter>>((ref) => living.delete(ref));
+  const forget = new FinalizationRegistry<WeakRef<EventTarget | EventEmitter>>((ref) =>
+    living.delete(ref),
+  );
   const track = (prototype: object, method: string): void => {
     const original = Reflect.get(prototype, method) as (...given: unknown[]) => unknown;
-    Reflect.set(prototype, method, function (this: EventTarget | EventEmitter, ...given: unknown[]) {
-      if (!known.has(this)) {
-        const ref = new WeakRef(this);
-        known.add(this);
-        living.add(ref);
-        forget.register(this, ref);
-      }
-      return original.apply(this, given);
-    });
+    Reflect.set(
+      prototype,
+      method,
+      function (this: EventTarget | EventEmitter, ...given: unknown[]) {
+        if (!known.has(this)) {
+          const ref = new WeakRef(this);
+          known.add(this);
+          living.add(ref);
+          forget.register(this, ref);
+        }
+        return original.apply(this, given);
+      },
+    );
   };
   track(AbortSignal.prototype, "addEventListener");
   track(EventEmitter.prototype, "on");
   const countOf = (target: EventTarget | EventEmitter | undefined): number => {
-    if (target instanceof EventEmitter) return target.eventNames().reduce((sum, name) => sum + target.listenerCount(name), 0);
+    if (target instanceof EventEmitter)
+      return target.eventNames().reduce((sum, name) => sum + target.listenerCount(name), 0);
     return target === undefined ? 0 : getEventListeners(target, "abort").length;
   };
   return () => [...living].reduce((sum, ref) => sum + countOf(ref.deref()), 0);
@@ -123,17 +144,44 @@ const log = createWinstonLogger({ level: () => "info", format: "json" });
 const credentials = await loadCredentials({ kubeconfig, context: undefined, env: {}, clock });
 const metrics = createRuntimeMetrics(registry);
 const client = () =>
-  withAwaitedRequests(createHttpKube({ credentials, clock, log, userAgent: "jackdaw", onRequest: (info) => metrics.kubeRequest(info) }));
+  withAwaitedRequests(
+    createHttpKube({
+      credentials,
+      clock,
+      log,
+      userAgent: "jackdaw",
+      onRequest: (info) => metrics.kubeRequest(info),
+    }),
+  );
 const operator = assembleOperator({
-  ...{ kube: client(), electionKube: client(), identity: "soak", clock, log, metrics, namespace: "rook-ceph" },
-  ...{ random: Math.random, randomBytes: (count) => randomBytes(count), cephPatienceMs: 10_000, deviceIntervalMs: 1_800_000 },
+  ...{
+    kube: client(),
+    electionKube: client(),
+    identity: "soak",
+    clock,
+    log,
+    metrics,
+    namespace: "rook-ceph",
+  },
+  ...{
+    random: Math.random,
+    randomBytes: (count) => randomBytes(count),
+    cephPatienceMs: 10_000,
+    deviceIntervalMs: 1_800_000,
+  },
   connect: (kube) =>
-    withAwaitedCommands(shareAnswers(createSessionConnector({ open: createPodSessions(credentials), kube, clock }), clock)),
+    withAwaitedCommands(
+      shareAnswers(
+        createSessionConnector({ open: createPodSessions(credentials), kube, clock }),
+        clock,
+      ),
+    ),
 });
 
 function privateMb(): number {
   const status = readFileSync("/proc/self/status", "utf8");
-  const kilobytes = (name: string) => Number(new RegExp(`^${name}:\\s*(\\d+)`, "m").exec(status)?.[1]);
+  const kilobytes = (name: string) =>
+    Number(new RegExp(`^${name}:\\s*(\\d+)`, "m").exec(status)?.[1]);
   const sum = kilobytes("RssAnon") + kilobytes("VmSwap");
   if (Number.isNaN(sum)) throw new Error("/proc/self/status lacks RssAnon or VmSwap");
   return (sum * 1024) / 1e6;
@@ -141,12 +189,16 @@ function privateMb(): number {
 
 /** V8 keeps bytecode, and what it needs to undo an optimization, in its "trusted" spaces. */
 function codeBytes(): number {
-  const spaces = getHeapSpaceStatistics().filter(({ space_name }) => /code|trusted/.test(space_name));
+  const spaces = getHeapSpaceStatistics().filter(({ space_name }) =>
+    /code|trusted/.test(space_name),
+  );
   return spaces.reduce((sum, space) => sum + space.space_used_size, 0);
 }
 
 async function measure(): Promise<Holdings> {
-  const series = (await registry.metrics()).split("\n").filter((line) => line.startsWith("controller_runtime_reconcile_total{"));
+  const series = (await registry.metrics())
+    .split("\n")
+    .filter((line) => line.startsWith("controller_runtime_reconcile_total{"));
   for (let round = 0; round < 3; round += 1) {
     gc?.();
     await sleep(100);
@@ -158,7 +210,8 @@ async function measure(): Promise<Holdings> {
     privateMb: privateMb(),
     heapMb: (heapUsed + external) / 1e6,
     dataMb,
-    timers: timers.size + process.getActiveResourcesInfo().filter((type) => type === "Timeout").length,
+    timers:
+      timers.size + process.getActiveResourcesInfo().filter((type) => type === "Timeout").length,
     listeners: countListeners(),
     handles: readdirSync("/dev/fd").length,
     passes: series.reduce((sum, line) => sum + Number(line.split(" ").at(-1)), 0),
@@ -166,7 +219,9 @@ async function measure(): Promise<Holdings> {
 }
 
 process.on("message", (order: Order) => {
-  void (order.type === "advance" ? advance(order.to) : measure()).then((answer) => process.send?.(answer ?? {}));
+  void (order.type === "advance" ? advance(order.to) : measure()).then((answer) =>
+    process.send?.(answer ?? {}),
+  );
 });
 process.on("disconnect", () => process.exit());
 process.send?.({});

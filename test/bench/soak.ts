@@ -23,7 +23,9 @@ import type { Holdings, Order } from "./soak-operator.ts";
 
 const hours = Number(process.argv[2] ?? 24);
 if (!Number.isInteger(hours) || hours < 2) {
-  process.stderr.write(`make soak: HOURS is ${process.argv[2]}; use a whole number of at least 2\n`);
+  process.stderr.write(
+    `make soak: HOURS is ${process.argv[2]}; use a whole number of at least 2\n`,
+  );
   process.exit(2);
 }
 const [minute, stepMs, nodes] = [60_000, 5000, 4];
@@ -57,19 +59,32 @@ async function pass(ms: number): Promise<void> {
   }
 }
 
-const kinds: readonly Kind[] = [CephCluster, CephObjectStore, CephBlockPool, CephClient, ObjectBucketClaim];
+const kinds: readonly Kind[] = [
+  CephCluster,
+  CephObjectStore,
+  CephBlockPool,
+  CephClient,
+  ObjectBucketClaim,
+];
 
 /** Lets time pass until `isDone` holds and all objects are Ready. */
 async function until(what: string, isDone: () => boolean = () => true): Promise<void> {
   const deadline = clock.now() + 30 * minute;
   const waiting = () => kinds.flatMap((kind) => notReady(store, kind));
   do {
-    if (clock.now() > deadline) throw new Error(`${what} has not ended in 30 minutes; not Ready: ${waiting().join("; ") || "nothing"}`);
+    if (clock.now() > deadline)
+      throw new Error(
+        `${what} has not ended in 30 minutes; not Ready: ${waiting().join("; ") || "nothing"}`,
+      );
     await pass(stepMs);
   } while (!isDone() || waiting().length > 0);
 }
 
-function change<T extends KubeObject>(kind: Kind<T>, key: { readonly name: string }, how: (object: T) => T): void {
+function change<T extends KubeObject>(
+  kind: Kind<T>,
+  key: { readonly name: string },
+  how: (object: T) => T,
+): void {
   const found = store.get(kind, key);
   if (found === undefined) throw new Error(`${kind.kind} ${key.name} is gone`);
   store.change(kind, found, how);
@@ -79,11 +94,24 @@ function change<T extends KubeObject>(kind: Kind<T>, key: { readonly name: strin
 async function addNamespaces(hour: number): Promise<string[]> {
   const [tenant, apps] = [`tenant-${hour}`, `apps-${hour}`];
   makeCephNamespace(store, tenant);
-  const spec = { cephVersion: { image: demoImages.new }, dataDirHostPath: `/var/lib/${tenant}`, mon: { count: 1 } };
+  const spec = {
+    cephVersion: { image: demoImages.new },
+    dataDirHostPath: `/var/lib/${tenant}`,
+    mon: { count: 1 },
+  };
   store.create(CephCluster, objectOf(CephCluster, `${tenant}/${tenant}`, spec));
-  store.create(CephClient, objectOf(CephClient, `${tenant}/client-${hour}`, { caps: { mon: "allow r" } }));
+  store.create(
+    CephClient,
+    objectOf(CephClient, `${tenant}/client-${hour}`, { caps: { mon: "allow r" } }),
+  );
   makeNamespace(store, apps);
-  store.create(ObjectBucketClaim, objectOf(ObjectBucketClaim, `${apps}/data`, { storageClassName: "buckets", generateBucketName: apps }));
+  store.create(
+    ObjectBucketClaim,
+    objectOf(ObjectBucketClaim, `${apps}/data`, {
+      storageClassName: "buckets",
+      generateBucketName: apps,
+    }),
+  );
   await until("the creation of the namespaces");
   return [tenant, apps];
 }
@@ -98,7 +126,10 @@ async function flap(name: string): Promise<void> {
   for (const power of ["off", "on", "off", "on"]) {
     change(Node, { name }, (node) => ({
       ...node,
-      metadata: { ...node.metadata, annotations: { ...node.metadata.annotations, [powerAnnotation]: power } },
+      metadata: {
+        ...node.metadata,
+        annotations: { ...node.metadata.annotations, [powerAnnotation]: power },
+      },
     }));
     await pass(minute);
   }
@@ -108,13 +139,17 @@ async function flap(name: string): Promise<void> {
 async function drain(name: string): Promise<void> {
   const draining = drainNode(cluster.sim.store, clock, name);
   await pass(3 * minute);
-  if (!draining.isDone()) throw new Error(`the drain of ${name} is refused: ${draining.refused().join("; ")}`);
+  if (!draining.isDone())
+    throw new Error(`the drain of ${name} is refused: ${draining.refused().join("; ")}`);
   cordon(store, name, false);
   await until(`the drain of ${name}`);
 }
 
 async function update(version: string): Promise<void> {
-  change(CephCluster, demoKey, (found) => ({ ...found, spec: { ...found.spec, cephVersion: { image: `quay.io/ceph/ceph:v${version}` } } }));
+  change(CephCluster, demoKey, (found) => ({
+    ...found,
+    spec: { ...found.spec, cephVersion: { image: `quay.io/ceph/ceph:v${version}` } },
+  }));
   await until(`the update to ${version}`, () =>
     [...(cluster.sim.ceph.state()?.osds.values() ?? [])].every((osd) => osd.version === version),
   );
@@ -139,8 +174,19 @@ store.create(CephObjectStore, objectOf(CephObjectStore, "my-store", storeSpec(3)
 store.create(StorageClass, bucketClass("buckets", "Delete"));
 await until("the bring-up");
 
-const print = (cells: readonly (string | number)[]) => process.stdout.write(`${cells.map((cell) => String(cell).padStart(11)).join("")}\n`);
-print(["hour", "RSS MB", "private MB", "heap MB", "data MB", "timers", "listeners", "handles", "passes"]);
+const print = (cells: readonly (string | number)[]) =>
+  process.stdout.write(`${cells.map((cell) => String(cell).padStart(11)).join("")}\n`);
+print([
+  "hour",
+  "RSS MB",
+  "private MB",
+  "heap MB",
+  "data MB",
+  "timers",
+  "listeners",
+  "handles",
+  "passes",
+]);
 const measured: Holdings[] = [];
 for (let hour = 1; hour <= hours; hour += 1) {
   const now = await liveThrough(hour);
@@ -160,12 +206,21 @@ function growthOf(what: keyof Holdings): number {
   const third = Math.ceil(hours / 3);
   return Math.min(...counts.slice(-third)) - Math.max(...counts.slice(0, third));
 }
-const sinceFirstHour = (what: keyof Holdings): number => (measured.at(-1)?.[what] ?? 0) - (measured[0]?.[what] ?? 0);
+const sinceFirstHour = (what: keyof Holdings): number =>
+  (measured.at(-1)?.[what] ?? 0) - (measured[0]?.[what] ?? 0);
 const grown = [
-  ...(sinceFirstHour("heapMb") > mostGrowth.heapMb ? [`the heap, by more than ${mostGrowth.heapMb} MB`] : []),
-  ...(sinceFirstHour("dataMb") > mostGrowth.dataMb ? [`the heap without code, by more than ${mostGrowth.dataMb} MB`] : []),
-  ...(growthOf("privateMb") > mostGrowth.privateMb ? [`the private memory, by more than ${mostGrowth.privateMb} MB`] : []),
-  ...(["timers", "listeners", "handles"] as const).filter((what) => hours >= fewestHoursForCounts && growthOf(what) > 0),
+  ...(sinceFirstHour("heapMb") > mostGrowth.heapMb
+    ? [`the heap, by more than ${mostGrowth.heapMb} MB`]
+    : []),
+  ...(sinceFirstHour("dataMb") > mostGrowth.dataMb
+    ? [`the heap without code, by more than ${mostGrowth.dataMb} MB`]
+    : []),
+  ...(growthOf("privateMb") > mostGrowth.privateMb
+    ? [`the private memory, by more than ${mostGrowth.privateMb} MB`]
+    : []),
+  ...(["timers", "listeners", "handles"] as const).filter(
+    (what) => hours >= fewestHoursForCounts && growthOf(what) > 0,
+  ),
 ];
 const fine =
   hours >= fewestHoursForCounts

@@ -3,12 +3,21 @@ import { withDefaults } from "../../src/api/ceph-cluster/defaults.ts";
 import type { DaemonContext } from "../../src/daemons/pod/context.ts";
 
 const fsid = "11111111-2222-3333-4444-555555555555";
-const spec: CephClusterSpec = { cephVersion: { image: "quay.io/ceph/ceph:v20.2.4" }, dataDirHostPath: "/var/lib/rook" };
+const spec: CephClusterSpec = {
+  cephVersion: { image: "quay.io/ceph/ceph:v20.2.4" },
+  dataDirHostPath: "/var/lib/rook",
+};
 const requests = (memory: string) => ({ requests: { cpu: "100m", memory }, limits: { memory } });
 const zone = (operator: "In" | "Exists") => ({
   nodeAffinity: {
     requiredDuringSchedulingIgnoredDuringExecution: {
-      nodeSelectorTerms: [{ matchExpressions: [{ key: "zone", operator, ...(operator === "In" ? { values: ["a", "b"] } : {}) }] }],
+      nodeSelectorTerms: [
+        {
+          matchExpressions: [
+            { key: "zone", operator, ...(operator === "In" ? { values: ["a", "b"] } : {}) },
+          ],
+        },
+      ],
     },
   },
 });
@@ -26,13 +35,21 @@ const rich: CephClusterSpec = {
     interval: "30s",
     exporter: { hostNetwork: true, port: 9927, perfCountersPrioLimit: 0, statsPeriodSeconds: 10 },
   },
-  network: { ipFamily: "IPv6", connections: { encryption: { enabled: true }, compression: { enabled: true } } },
+  network: {
+    ipFamily: "IPv6",
+    connections: { encryption: { enabled: true }, compression: { enabled: true } },
+  },
   placement: {
     all: { ...zone("Exists"), ...tolerating("ceph") },
     mon: { ...zone("In"), ...tolerating("mon") },
     mgr: {
       topologySpreadConstraints: [
-        { maxSkew: 1, topologyKey: "zone", whenUnsatisfiable: "DoNotSchedule", labelSelector: { matchLabels: { app: "rook-ceph-mgr" } } },
+        {
+          maxSkew: 1,
+          topologyKey: "zone",
+          whenUnsatisfiable: "DoNotSchedule",
+          labelSelector: { matchLabels: { app: "rook-ceph-mgr" } },
+        },
       ],
     },
     osd: tolerating("osd"),
@@ -44,7 +61,11 @@ const rich: CephClusterSpec = {
     osd: { tier: "osd" },
     exporter: { "rook.io/managedBy": "helm" },
   },
-  annotations: { all: { contact: "storage" }, mgr: { scraped: "by-others" }, prepareosd: { looks: "often" } },
+  annotations: {
+    all: { contact: "storage" },
+    mgr: { scraped: "by-others" },
+    prepareosd: { looks: "often" },
+  },
   priorityClassNames: { all: "ceph", osd: "ceph-osd" },
   resources: {
     mon: requests("2Gi"),
@@ -72,7 +93,12 @@ function contextOf(more: CephClusterSpec): DaemonContext {
     namespace: "rook-ceph",
     clusterName: "my-cluster",
     operatorNamespace: "rook-operator",
-    owner: { apiVersion: "ceph.rook.io/v1", kind: "CephCluster", name: "my-cluster", uid: "cluster-uid" },
+    owner: {
+      apiVersion: "ceph.rook.io/v1",
+      kind: "CephCluster",
+      name: "my-cluster",
+      uid: "cluster-uid",
+    },
     spec: normalized,
     fsid,
     isMsgr2Only: normalized.network.requiresMsgr2,
@@ -85,7 +111,10 @@ export const buildContexts = {
   plain: contextOf({}),
   twoMgrs: contextOf({ mgr: { count: 2 } }),
   hostNetwork: contextOf({
-    network: { provider: "host", addressRanges: { public: ["192.0.2.0/24"], cluster: ["198.51.100.0/24", "203.0.113.0/24"] } },
+    network: {
+      provider: "host",
+      addressRanges: { public: ["192.0.2.0/24"], cluster: ["198.51.100.0/24", "203.0.113.0/24"] },
+    },
   }),
   rich: contextOf(rich),
 } as const;

@@ -9,22 +9,46 @@ import { profileSpec as namespaceProfile } from "../../src/kinds/ceph-block-pool
 import { crashCollector } from "../../src/kinds/ceph-cluster/agents/crash-collectors.ts";
 import { exporter, exporterMetrics } from "../../src/kinds/ceph-cluster/agents/exporter.ts";
 import { logCollector } from "../../src/kinds/ceph-cluster/agents/log-collectors.ts";
-import { connectionSpec, csiSecret, defaultProfile } from "../../src/kinds/ceph-cluster/csi/build.ts";
+import {
+  connectionSpec,
+  csiSecret,
+  defaultProfile,
+} from "../../src/kinds/ceph-cluster/csi/build.ts";
 import { fenceRecord } from "../../src/kinds/ceph-cluster/dead-nodes/record.ts";
 import { cleanupJob } from "../../src/kinds/ceph-cluster/deletion/build.ts";
-import { blockingOsdBudget, mgrBudget, monBudget, osdBudget } from "../../src/kinds/ceph-cluster/drain/build.ts";
-import { identitySecret, overrideConfigMap, renewedEndpoints } from "../../src/kinds/ceph-cluster/identity/build.ts";
+import {
+  blockingOsdBudget,
+  mgrBudget,
+  monBudget,
+  osdBudget,
+} from "../../src/kinds/ceph-cluster/drain/build.ts";
+import {
+  identitySecret,
+  overrideConfigMap,
+  renewedEndpoints,
+} from "../../src/kinds/ceph-cluster/identity/build.ts";
 import { keyringSecret } from "../../src/kinds/ceph-cluster/keys/build.ts";
 import { metricsService } from "../../src/kinds/ceph-cluster/metrics/metrics-service.ts";
 import { serviceMonitor } from "../../src/kinds/ceph-cluster/metrics/service-monitor.ts";
-import { dashboardService, mgrDeployment, mgrMetrics, passwordSecret } from "../../src/kinds/ceph-cluster/mgr/build.ts";
-import { configSecret, endpointsConfigMap } from "../../src/kinds/ceph-cluster/mon/network/build-endpoints.ts";
+import {
+  dashboardService,
+  mgrDeployment,
+  mgrMetrics,
+  passwordSecret,
+} from "../../src/kinds/ceph-cluster/mgr/build.ts";
+import {
+  configSecret,
+  endpointsConfigMap,
+} from "../../src/kinds/ceph-cluster/mon/network/build-endpoints.ts";
 import { monClaim, monDeployment, monService } from "../../src/kinds/ceph-cluster/mon/pod/build.ts";
 import { osdDeployment, osdsPerNode } from "../../src/kinds/ceph-cluster/osd/build.ts";
 import { claimJob, osdClaim } from "../../src/kinds/ceph-cluster/osd/claims/build.ts";
 import { passphraseSecret } from "../../src/kinds/ceph-cluster/osd/claims/passphrase.ts";
 import { rotationCronJob } from "../../src/kinds/ceph-cluster/osd/claims/rotation.ts";
-import { type PrepareInput, prepareJob } from "../../src/kinds/ceph-cluster/osd/devices/prepare-job.ts";
+import {
+  type PrepareInput,
+  prepareJob,
+} from "../../src/kinds/ceph-cluster/osd/devices/prepare-job.ts";
 import { storeSearchJob } from "../../src/kinds/ceph-cluster/osd/devices/store-search-job.ts";
 import { keyJob } from "../../src/kinds/ceph-cluster/osd/keys/key-job.ts";
 import { wipeJob } from "../../src/kinds/ceph-cluster/osd/removal/wipe-job.ts";
@@ -40,13 +64,24 @@ import { all as ofKinds } from "../kinds/generated/built.ts";
 import { stored } from "../support/stored.ts";
 import { buildContexts } from "./build-contexts.ts";
 import { type BuiltObjects, built, image, objectOf } from "./built.ts";
-import { claimOsd, claimRequest, dataTemplate, deviceSet, layout, rotation, withSets } from "./osd-inputs.ts";
+import {
+  claimOsd,
+  claimRequest,
+  dataTemplate,
+  deviceSet,
+  layout,
+  rotation,
+  withSets,
+} from "./osd-inputs.ts";
 
 const { plain, twoMgrs, hostNetwork, rich } = buildContexts;
 const key = "AQBkeyOfTheTestsAAAAAAAAAAAAAAAAAAAAAAAA==";
 const mon: PlacedMon = { id: "a", hostname: "node1", address: "10.96.0.1", port: 6789 };
 const newMon: PlacedMon = { ...mon, port: 3300 };
-const mons: readonly PlacedMon[] = [mon, { id: "c", hostname: "node3", address: "fd00::3", port: 3300 }];
+const mons: readonly PlacedMon[] = [
+  mon,
+  { id: "c", hostname: "node3", address: "fd00::3", port: 3300 },
+];
 const nodeOfMon: Node = {
   apiVersion: "v1",
   kind: "Node",
@@ -70,22 +105,46 @@ const classedOsd: PlacedOsd = {
 const prepare: PrepareInput = {
   hostname: "node1",
   image: image.image,
-  selection: { devices: [{ name: "sdb" }], deviceFilter: "", devicePathFilter: "", useAllDevices: false, deviceClass: "" },
+  selection: {
+    devices: [{ name: "sdb" }],
+    deviceFilter: "",
+    devicePathFilter: "",
+    useAllDevices: false,
+    deviceClass: "",
+  },
   keyType: "aes256k",
   bootId: undefined,
   name: "rook-ceph-osd-prepare-node1",
 };
 const filtered: PrepareInput = {
   ...prepare,
-  selection: { devices: [], deviceFilter: "^sd[b-d]$", devicePathFilter: "", useAllDevices: false, deviceClass: "ssd" },
+  selection: {
+    devices: [],
+    deviceFilter: "^sd[b-d]$",
+    devicePathFilter: "",
+    useAllDevices: false,
+    deviceClass: "ssd",
+  },
   wipeOthersBut: ["33333333-2222-1111-0000-999999999999"],
   bootId: "boot-1",
 };
 const cleanup = { hostname: "node1", fsid: plain.fsid, image: image.image };
-const owner = { apiVersion: "ceph.rook.io/v1", kind: "CephFilesystem", name: "myfs", uid: "filesystem-uid" };
-const cosiDriver = objectOf("CephCOSIDriver", "ceph-cosi-driver", { deploymentStrategy: "Always" as const });
+const owner = {
+  apiVersion: "ceph.rook.io/v1",
+  kind: "CephFilesystem",
+  name: "myfs",
+  uid: "filesystem-uid",
+};
+const cosiDriver = objectOf("CephCOSIDriver", "ceph-cosi-driver", {
+  deploymentStrategy: "Always" as const,
+});
 
-const tolerant = { hostname: "node1", nodeName: "node1", image, tolerations: [{ key: "of-an-mds", operator: "Exists" as const }] };
+const tolerant = {
+  hostname: "node1",
+  nodeName: "node1",
+  image,
+  tolerations: [{ key: "of-an-mds", operator: "Exists" as const }],
+};
 
 /** Arguments of the builders of Pods, for tests that vary the spec. */
 export const builderInputs = { image, mon, osd, prepare, cleanup, agent: tolerant };
@@ -96,7 +155,9 @@ const inCsi = (kind: Kind, name: string, clusterId = "rook-ceph") => ({
   name: clusterId,
 });
 const ofCluster = inCsi(CephCluster, "my-cluster");
-const csiSecrets = { controllerPublishSecret: { name: "rook-csi-of-the-user", namespace: "rook-ceph" } };
+const csiSecrets = {
+  controllerPublishSecret: { name: "rook-csi-of-the-user", namespace: "rook-ceph" },
+};
 const group: CephFilesystemSubVolumeGroup = {
   apiVersion: "ceph.rook.io/v1",
   kind: "CephFilesystemSubVolumeGroup",
@@ -109,7 +170,9 @@ const radosNamespace: CephBlockPoolRadosNamespace = {
   metadata: { name: "tenant", namespace: "rook-ceph" },
   spec: { blockPoolName: "images" },
 };
-const mounting: Pick<CephCluster, "spec"> = { spec: { csi: { cephfs: { kernelMountOptions: "ms_mode=secure" } } } };
+const mounting: Pick<CephCluster, "spec"> = {
+  spec: { csi: { cephfs: { kernelMountOptions: "ms_mode=secure" } } },
+};
 
 /** Objects of every builder. A kind adds its own in `built.ts` of its folder in test/kinds. */
 export const builtObjects: BuiltObjects = {
@@ -118,7 +181,12 @@ export const builtObjects: BuiltObjects = {
   "mon-deployment-stopped": built(monDeployment, plain, mon, image, { isStopped: true }),
   "mon-deployment-on-host-network": built(monDeployment, hostNetwork, mon, image),
   "mon-deployment-rich": built(monDeployment, rich, newMon, image),
-  "mon-deployment-on-claim": built(monDeployment, plain, { ...mon, hostname: undefined, isOnClaim: true }, image),
+  "mon-deployment-on-claim": built(
+    monDeployment,
+    plain,
+    { ...mon, hostname: undefined, isOnClaim: true },
+    image,
+  ),
   "mon-claim": built(monClaim, plain, "a", { size: "10Gi", storageClassName: undefined }),
   "mon-claim-of-a-class": built(monClaim, plain, "a", { size: "20Gi", storageClassName: "fast" }),
   "mon-service": built(monService, plain, mon),
@@ -126,8 +194,16 @@ export const builtObjects: BuiltObjects = {
   "mon-service-rich": built(monService, rich, newMon),
   "mon-config-secret": built(configSecret, plain, [mon], { joining: [], exists: false }),
   "mon-config-secret-rich": built(configSecret, rich, mons, { joining: ["c"], exists: true }),
-  "mon-endpoints": built(endpointsConfigMap, plain, [mon], { maxMonId: 0, outOfQuorum: [], nodes: [] }),
-  "mon-endpoints-rich": built(endpointsConfigMap, rich, mons, { maxMonId: 2, outOfQuorum: ["c"], nodes: [stored(nodeOfMon)] }),
+  "mon-endpoints": built(endpointsConfigMap, plain, [mon], {
+    maxMonId: 0,
+    outOfQuorum: [],
+    nodes: [],
+  }),
+  "mon-endpoints-rich": built(endpointsConfigMap, rich, mons, {
+    maxMonId: 2,
+    outOfQuorum: ["c"],
+    nodes: [stored(nodeOfMon)],
+  }),
   "mgr-deployment-alone": built(mgrDeployment, plain, "a", image),
   "mgr-deployment-of-two": built(mgrDeployment, twoMgrs, "b", image),
   "mgr-deployment-on-host-network": built(mgrDeployment, hostNetwork, "a", image),
@@ -143,29 +219,69 @@ export const builtObjects: BuiltObjects = {
   "osd-deployment-with-class-and-resources": built(osdDeployment, plain, classedOsd, image),
   "osd-deployment-on-host-network": built(osdDeployment, hostNetwork, osd, image),
   "osd-deployment-rich": built(osdDeployment, rich, osd, image),
-  "osd-deployment-with-rotated-key": built(osdDeployment, plain, { ...osd, keyRecord: JSON.stringify({ keyGeneration: 2 }) }, image),
+  "osd-deployment-with-rotated-key": built(
+    osdDeployment,
+    plain,
+    { ...osd, keyRecord: JSON.stringify({ keyGeneration: 2 }) },
+    image,
+  ),
   "osds-per-node": built(osdsPerNode, plain, [osd, { ...osd, hostname: "node2" }, osd]),
   "osd-prepare-job": built(prepareJob, plain, prepare),
   "osd-prepare-job-rich": built(prepareJob, rich, filtered),
-  "osd-prepare-job-for-volumes": built(prepareJob, plain, { ...prepare, selection: { ...filtered.selection, layout }, reuse: [4] }),
-  "mon-search-job": built(storeSearchJob, plain, { fsid: "eeeeeeee-2222-4333-8444-555555555555", hostname: "node1", image: image.image }),
-  "osd-deployment-on-volume": built(osdDeployment, plain, { ...osd, volume: "/dev/ceph-1/osd-block-2", isEncrypted: true }, image),
+  "osd-prepare-job-for-volumes": built(prepareJob, plain, {
+    ...prepare,
+    selection: { ...filtered.selection, layout },
+    reuse: [4],
+  }),
+  "mon-search-job": built(storeSearchJob, plain, {
+    fsid: "eeeeeeee-2222-4333-8444-555555555555",
+    hostname: "node1",
+    image: image.image,
+  }),
+  "osd-deployment-on-volume": built(
+    osdDeployment,
+    plain,
+    { ...osd, volume: "/dev/ceph-1/osd-block-2", isEncrypted: true },
+    image,
+  ),
   "osd-deployment-on-claims": built(osdDeployment, withSets, claimOsd, image),
   "osd-claim": built(osdClaim, withSets, deviceSet, dataTemplate, 0),
   "osd-claim-job": built(claimJob, withSets, claimRequest),
-  "osd-passphrase": built(passphraseSecret, plain, claimRequest.names.data, (bytes) => new Uint8Array(bytes)),
+  "osd-passphrase": built(
+    passphraseSecret,
+    plain,
+    claimRequest.names.data,
+    (bytes) => new Uint8Array(bytes),
+  ),
   "osd-rotation-cron-job": built(rotationCronJob, withSets, claimOsd, rotation),
-  "osd-wipe-job": built(wipeJob, plain, osd, { goal: "replace", image: image.image, hostname: osd.hostname }),
-  "osd-wipe-job-for-claims": built(wipeJob, withSets, claimOsd, { goal: "migrate", image: image.image, hostname: "node1" }),
+  "osd-wipe-job": built(wipeJob, plain, osd, {
+    goal: "replace",
+    image: image.image,
+    hostname: osd.hostname,
+  }),
+  "osd-wipe-job-for-claims": built(wipeJob, withSets, claimOsd, {
+    goal: "migrate",
+    image: image.image,
+    hostname: "node1",
+  }),
   "osd-key-job": built(keyJob, plain, osd, "quay.io/ceph/ceph:v20.2.4"),
   "osd-key-job-rich": built(keyJob, rich, osd, "quay.io/ceph/ceph:v20.2.4"),
   "keyring-secret": built(keyringSecret, plain, "rook-ceph-mgr-a-keyring", [
     { entity: "mgr.a", key, caps: { mon: "allow profile mgr", osd: "allow *" } },
   ]),
-  "identity-secret": built(identitySecret, plain, { fsid: plain.fsid, monKey: key, adminUser: "client.admin", adminKey: key }),
+  "identity-secret": built(identitySecret, plain, {
+    fsid: plain.fsid,
+    monKey: key,
+    adminUser: "client.admin",
+    adminKey: key,
+  }),
   "mon-endpoints-renewed": built(renewedEndpoints, plain, {
     ...endpointsConfigMap(plain, mons, { maxMonId: 2, outOfQuorum: [], nodes: [] }),
-    metadata: { name: "rook-ceph-mon-endpoints", labels: { team: "storage" }, annotations: { contact: "storage" } },
+    metadata: {
+      name: "rook-ceph-mon-endpoints",
+      labels: { team: "storage" },
+      annotations: { contact: "storage" },
+    },
   }),
   "daemon-key-secret": built(
     daemonKeySecret,
@@ -180,20 +296,42 @@ export const builtObjects: BuiltObjects = {
     isInForce: true,
   }),
   "override-config-map": built(overrideConfigMap, plain),
-  "crash-collector": built(crashCollector, plain, { hostname: "node1", nodeName: "node1", image, tolerations: [] }),
+  "crash-collector": built(crashCollector, plain, {
+    hostname: "node1",
+    nodeName: "node1",
+    image,
+    tolerations: [],
+  }),
   "crash-collector-rich": built(crashCollector, rich, tolerant),
   exporter: built(exporter, plain, tolerant),
   "exporter-on-host-network": built(exporter, hostNetwork, tolerant),
   "exporter-rich": built(exporter, rich, tolerant),
   "exporter-metrics-service": built(metricsService, plain, exporterMetrics(plain)),
   "exporter-service-monitor-rich": built(serviceMonitor, rich, exporterMetrics(rich)),
-  "log-collector": built(logCollector, plain, { hostname: "node1", nodeName: "node1", image, tolerations: [] }),
+  "log-collector": built(logCollector, plain, {
+    hostname: "node1",
+    nodeName: "node1",
+    image,
+    tolerations: [],
+  }),
   "log-collector-rich": built(logCollector, rich, tolerant),
   "cleanup-job": built(cleanupJob, plain, cleanup),
   "cleanup-job-rich": built(cleanupJob, rich, cleanup),
-  "csi-secret": built(csiSecret, plain, { name: "rook-csi-rbd-node", userID: "csi-rbd-node", userKey: key }),
-  "csi-connection": built(cephConnection, ofCluster, connectionSpec(plain, { mons: [mon], versions: [], found: undefined })),
-  "csi-connection-rich": built(cephConnection, ofCluster, connectionSpec(rich, { mons, versions: [], found: undefined })),
+  "csi-secret": built(csiSecret, plain, {
+    name: "rook-csi-rbd-node",
+    userID: "csi-rbd-node",
+    userKey: key,
+  }),
+  "csi-connection": built(
+    cephConnection,
+    ofCluster,
+    connectionSpec(plain, { mons: [mon], versions: [], found: undefined }),
+  ),
+  "csi-connection-rich": built(
+    cephConnection,
+    ofCluster,
+    connectionSpec(rich, { mons, versions: [], found: undefined }),
+  ),
   "csi-profile-of-cluster": built(clientProfile, ofCluster, defaultProfile(plain)),
   "csi-profile-of-subvolumegroup": built(
     clientProfile,
@@ -211,8 +349,17 @@ export const builtObjects: BuiltObjects = {
   "budget-of-osds-of-a-zone": built(blockingOsdBudget, plain, "zone", "a"),
   "version-job": built(versionJob, plain),
   "version-job-rich": built(versionJob, rich),
-  "realm-keys-secret": built(realmKeysSecret, { namespace: "rook-ceph", name: "earth-keys" }, owner, { access_key: "a", secret_key: "s" }),
-  "cosi-driver-deployment": built(driverDeployment, { ...cosiDriver.metadata, owner, object: stored(cosiDriver) }),
+  "realm-keys-secret": built(
+    realmKeysSecret,
+    { namespace: "rook-ceph", name: "earth-keys" },
+    owner,
+    { access_key: "a", secret_key: "s" },
+  ),
+  "cosi-driver-deployment": built(driverDeployment, {
+    ...cosiDriver.metadata,
+    owner,
+    object: stored(cosiDriver),
+  }),
   "external-mgr-endpoints": built(
     endpointSlice,
     { name: "rook-ceph-mgr-external", namespace: "rook-ceph", ownerReferences: [owner] },

@@ -10,7 +10,10 @@ export interface BuiltObject {
 export type BuiltObjects = Readonly<Record<string, BuiltObject>>;
 
 /** Calls a builder. */
-export function built<A extends unknown[]>(builder: (...input: A) => KubeObject | undefined, ...input: A): BuiltObject {
+export function built<A extends unknown[]>(
+  builder: (...input: A) => KubeObject | undefined,
+  ...input: A
+): BuiltObject {
   const object = builder(...input);
   if (object === undefined) throw new Error(`${builder.name} makes nothing of this`);
   return { builder, object };
@@ -27,7 +30,10 @@ export const objectOf = <S extends object>(kind: string, name: string, spec: S) 
 });
 
 /** A build context whose owner is this object. */
-export const contextOf = <C extends object>(context: C, { apiVersion, kind, metadata }: ReturnType<typeof objectOf>) => ({
+export const contextOf = <C extends object>(
+  context: C,
+  { apiVersion, kind, metadata }: ReturnType<typeof objectOf>,
+) => ({
   ...context,
   owner: { apiVersion, kind, name: metadata.name, uid: "owner-uid" },
 });

@@ -34,7 +34,11 @@ const resources = { requests: { memory: "777Mi" } };
 
 /** The Pod template of a component, in a cluster with these fields. */
 function podOf(component: string, fields: object) {
-  const spec = withDefaults({ cephVersion: { image: image.image }, dataDirHostPath: "/var/lib/rook", ...fields });
+  const spec = withDefaults({
+    cephVersion: { image: image.image },
+    dataDirHostPath: "/var/lib/rook",
+    ...fields,
+  });
   return builders[component]?.({ ...buildContexts.plain, spec }).spec?.template;
 }
 
@@ -46,12 +50,17 @@ describe.each([
 ])("%s", (field, value, effect) => {
   // these keys name Services, ServiceMonitors, Secrets or device classes
   const others = ["dashboard", "monitoring", "clusterMetadata", "osd-*"];
-  const keys = fieldTable("CephCluster").acting.flatMap((path) => (path.startsWith(`${field}.`) ? [path.slice(field.length + 1)] : []));
+  const keys = fieldTable("CephCluster").acting.flatMap((path) =>
+    path.startsWith(`${field}.`) ? [path.slice(field.length + 1)] : [],
+  );
 
-  test.each(keys.filter((key) => !others.includes(key)))("of %s change the Pods, and their removal reverts that", (key) => {
-    for (const component of key === "all" ? Object.keys(builders) : [key.replace("-", "")]) {
-      expect(podOf(component, { [field]: { [key]: value } })).toMatchObject(effect);
-      expect(podOf(component, {})).not.toMatchObject(effect);
-    }
-  });
+  test.each(keys.filter((key) => !others.includes(key)))(
+    "of %s change the Pods, and their removal reverts that",
+    (key) => {
+      for (const component of key === "all" ? Object.keys(builders) : [key.replace("-", "")]) {
+        expect(podOf(component, { [field]: { [key]: value } })).toMatchObject(effect);
+        expect(podOf(component, {})).not.toMatchObject(effect);
+      }
+    },
+  );
 });

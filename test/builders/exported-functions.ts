@@ -6,7 +6,9 @@ export interface ExportedFunction {
 
 /** The exported functions in the text of a module. */
 export function exportedFunctions(text: string): ExportedFunction[] {
-  return [...text.matchAll(/^export (?:async )?function (\w+)[\s\S]*?\)(?:: ([^(){}\n]+))? \{\n/gm)].map(([, name = "", returns]) => ({
+  return [
+    ...text.matchAll(/^export (?:async )?function (\w+)[\s\S]*?\)(?:: ([^(){}\n]+))? \{\n/gm),
+  ].map(([, name = "", returns]) => ({
     name,
     returns,
   }));

@@ -10,14 +10,18 @@ export function goldenYaml(object: KubeObject, scripts: ReadonlyMap<string, stri
   const data = document.get("data");
   if (object.kind === "Secret" && isMap(data))
     for (const { key, value } of data.items)
-      if (isScalar(key) && isScalar(value)) key.commentBefore = asComment(Buffer.from(String(value.value), "base64").toString());
+      if (isScalar(key) && isScalar(value))
+        key.commentBefore = asComment(Buffer.from(String(value.value), "base64").toString());
   return document.toString({ lineWidth: 0, blockQuote: "literal" });
 }
 
 /** `object` with the names of scripts in their places. */
 export function namingScripts(object: KubeObject, scripts: ReadonlyMap<string, string>): unknown {
-  const nameAll = (text: string) => [...scripts].reduce((left, [file, script]) => left.replaceAll(script, `<${file}>`), text);
-  return JSON.parse(JSON.stringify(object), (_key, value: unknown) => (typeof value === "string" ? nameAll(value) : value));
+  const nameAll = (text: string) =>
+    [...scripts].reduce((left, [file, script]) => left.replaceAll(script, `<${file}>`), text);
+  return JSON.parse(JSON.stringify(object), (_key, value: unknown) =>
+    typeof value === "string" ? nameAll(value) : value,
+  );
 }
 
 const asComment = (text: string) =>

@@ -11,10 +11,20 @@ const image = "quay.io/ceph/ceph:v20.2.4";
 export const layout = { isEncrypted: true, metadataDevice: "nvme0n1", databaseMiB: 2048 } as const;
 
 export const deviceSet = deviceSetOf({
-  ...{ name: "set1", count: 3, encrypted: true, portable: true, tuneFastDeviceClass: true, schedulerName: "storage" },
+  ...{
+    name: "set1",
+    count: 3,
+    encrypted: true,
+    portable: true,
+    tuneFastDeviceClass: true,
+    schedulerName: "storage",
+  },
   placement: { tolerations: [{ key: "storage", operator: "Exists" }] },
   preparePlacement: { tolerations: [{ key: "preparing", operator: "Exists" }] },
-  volumeClaimTemplates: [claimTemplate("data", "1Ti", { crushDeviceClass: "ssd" }), claimTemplate("metadata")],
+  volumeClaimTemplates: [
+    claimTemplate("data", "1Ti", { crushDeviceClass: "ssd" }),
+    claimTemplate("metadata"),
+  ],
 });
 
 const [first] = deviceSet.templates;
@@ -22,7 +32,12 @@ if (first === undefined) throw new Error("the set has no template");
 export const dataTemplate = first;
 
 const connectionDetails = {
-  ...{ KMS_PROVIDER: "vault", VAULT_ADDR: "https://vault.example:8200/", VAULT_BACKEND_PATH: "rook/", VAULT_CACERT: "vault-ca" },
+  ...{
+    KMS_PROVIDER: "vault",
+    VAULT_ADDR: "https://vault.example:8200/",
+    VAULT_BACKEND_PATH: "rook/",
+    VAULT_CACERT: "vault-ca",
+  },
   ...{ VAULT_AUTH_METHOD: "kubernetes", VAULT_AUTH_KUBERNETES_ROLE: "rook-ceph" },
 };
 
@@ -39,13 +54,39 @@ export const withSets = {
 const names = { data: "set1-data-0abcde", metadata: "set1-metadata-0fghij" };
 
 export const claimOsd: PlacedOsd = {
-  ...{ id: 0, uuid: "99999999-8888-7777-6666-555555555555", hostname: names.data, device: "", deviceClass: "ssd", isEncrypted: true },
+  ...{
+    id: 0,
+    uuid: "99999999-8888-7777-6666-555555555555",
+    hostname: names.data,
+    device: "",
+    deviceClass: "ssd",
+    isEncrypted: true,
+  },
   crushLocation: `root=default host=${names.data} zone=a`,
-  claims: { set: "set1", names, isPortable: true, topology: "topology.kubernetes.io/zone=a", size: "1Ti" },
+  claims: {
+    set: "set1",
+    names,
+    isPortable: true,
+    topology: "topology.kubernetes.io/zone=a",
+    size: "1Ti",
+  },
 };
 
 export const claimRequest: ClaimJobInput = {
-  ...{ set: deviceSet, index: 0, names, claimUid: "claim-uid", image, mkfsDefaults: {}, keyType: "aes256k", reuse: [] },
+  ...{
+    set: deviceSet,
+    index: 0,
+    names,
+    claimUid: "claim-uid",
+    image,
+    mkfsDefaults: {},
+    keyType: "aes256k",
+    reuse: [],
+  },
 };
 
-export const rotation = { schedule: "@weekly", image, deployment: { metadata: { name: "rook-ceph-osd-0", uid: "deployment-uid" } } };
+export const rotation = {
+  schedule: "@weekly",
+  image,
+  deployment: { metadata: { name: "rook-ceph-osd-0", uid: "deployment-uid" } },
+};

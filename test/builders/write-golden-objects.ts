@@ -10,6 +10,10 @@ const scripts = scriptFiles(new URL("../src/", import.meta.url));
 await mkdir(folder, { recursive: true });
 for (const [name, { object }] of Object.entries(builtObjects))
   await writeFile(new URL(`${name}.yaml`, folder), goldenYaml(object, scripts));
-const strays = (await readdir(folder)).filter((file) => builtObjects[file.replace(/\.yaml$/, "")] === undefined);
+const strays = (await readdir(folder)).filter(
+  (file) => builtObjects[file.replace(/\.yaml$/, "")] === undefined,
+);
 for (const file of strays) await rm(new URL(file, folder));
-process.stdout.write(`${Object.keys(builtObjects).length} objects; removed: ${strays.join(", ") || "none"}\n`);
+process.stdout.write(
+  `${Object.keys(builtObjects).length} objects; removed: ${strays.join(", ") || "none"}\n`,
+);

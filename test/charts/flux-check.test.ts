@@ -8,7 +8,9 @@ import { gitOpsExamples } from "./git-ops-examples.ts";
 
 test("the check for Flux in docs/charts.md tolerates one dead disk of three, but not two, nor a cluster that serves nothing yet", async () => {
   const [check] = gitOpsExamples().flatMap(({ object }) => object.spec.healthCheckExprs ?? []);
-  const world = await createTestWorld({ devices: { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] } });
+  const world = await createTestWorld({
+    devices: { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] },
+  });
   // Flux gives the expression each top-level field of the object as a variable
   const after = async (seconds: number) => {
     await world.clock.advance(seconds * 1000);
@@ -17,10 +19,12 @@ test("the check for Flux in docs/charts.md tolerates one dead disk of three, but
     const ready = cluster.status?.conditions?.find(({ type }) => type === "Ready");
     return `${ready?.reason} ${evaluate(check?.current ?? "", { ...cluster })}`;
   };
-  const pullDisk = (name: string) => world.kube.mergePatch(Node, { name }, { metadata: { annotations: { [disksAnnotation]: "" } } });
+  const pullDisk = (name: string) =>
+    world.kube.mergePatch(Node, { name }, { metadata: { annotations: { [disksAnnotation]: "" } } });
 
   const atFirst = [await after(0)];
-  while (atFirst.length < 100 && atFirst.at(-1) !== "StartingOSDs false") atFirst.push(await after(0.5));
+  while (atFirst.length < 100 && atFirst.at(-1) !== "StartingOSDs false")
+    atFirst.push(await after(0.5));
   expect(atFirst.at(-1)).toBe("StartingOSDs false");
   expect(atFirst.join()).not.toContain("true");
   await world.settle();

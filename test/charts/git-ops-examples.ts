@@ -14,6 +14,11 @@ interface Example extends KubeObject {
 export function gitOpsExamples(): { readonly object: Example; readonly values: object }[] {
   const page = readFileSync(new URL("../../docs/charts.md", import.meta.url), "utf8");
   return [...page.matchAll(/```yaml\n(apiVersion:[^`]+)```/g)]
-    .flatMap(([, text = ""]) => parseAllDocuments(text).map((document) => document.toJS() as Example))
-    .map((object) => ({ object, values: object.spec.values ?? object.spec.source?.helm.valuesObject ?? {} }));
+    .flatMap(([, text = ""]) =>
+      parseAllDocuments(text).map((document) => document.toJS() as Example),
+    )
+    .map((object) => ({
+      object,
+      values: object.spec.values ?? object.spec.source?.helm.valuesObject ?? {},
+    }));
 }

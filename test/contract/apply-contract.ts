@@ -25,15 +25,24 @@ export function applyContract({ configMap, deployment, key, subject }: ContractO
     const { kube } = subject();
     const where = key("applied");
     await kube.apply(ConfigMap, configMap(where, { mine: "1", also: "2" }), manager);
-    await kube.apply(ConfigMap, configMap(where, { theirs: "3" }), { fieldManager: "another-manager" });
-    expect((await kube.apply(ConfigMap, configMap(where, { mine: "1" }), manager)).data).toEqual({ mine: "1", theirs: "3" });
+    await kube.apply(ConfigMap, configMap(where, { theirs: "3" }), {
+      fieldManager: "another-manager",
+    });
+    expect((await kube.apply(ConfigMap, configMap(where, { mine: "1" }), manager)).data).toEqual({
+      mine: "1",
+      theirs: "3",
+    });
   });
 
   test("apply takes over a field of another manager", async () => {
     const { kube } = subject();
     const where = key("applied");
-    await kube.apply(ConfigMap, configMap(where, { a: "theirs" }), { fieldManager: "another-manager" });
-    expect((await kube.apply(ConfigMap, configMap(where, { a: "mine" }), manager)).data).toEqual({ a: "mine" });
+    await kube.apply(ConfigMap, configMap(where, { a: "theirs" }), {
+      fieldManager: "another-manager",
+    });
+    expect((await kube.apply(ConfigMap, configMap(where, { a: "mine" }), manager)).data).toEqual({
+      a: "mine",
+    });
   });
 
   test("apply merges lists by their key", async () => {
@@ -47,7 +56,11 @@ export function applyContract({ configMap, deployment, key, subject }: ContractO
       ]),
       manager,
     );
-    const after = await kube.apply(Deployment, deployment(where, [{ name: "B", value: "3" }]), manager);
+    const after = await kube.apply(
+      Deployment,
+      deployment(where, [{ name: "B", value: "3" }]),
+      manager,
+    );
     expect(after.spec?.template.spec?.containers[0]?.env).toEqual([{ name: "B", value: "3" }]);
   });
 
@@ -56,8 +69,11 @@ export function applyContract({ configMap, deployment, key, subject }: ContractO
     const where = key("applied");
     const made = await kube.apply(ConfigMap, configMap(where), manager);
     await kube.mergePatch(ConfigMap, where, { data: { a: "2" } });
-    const again = (metadata: object) => kube.apply(ConfigMap, { ...configMap(where), metadata: { ...where, ...metadata } }, manager);
-    expect(await failure(again({ resourceVersion: made.metadata.resourceVersion }))).toBe("conflict");
+    const again = (metadata: object) =>
+      kube.apply(ConfigMap, { ...configMap(where), metadata: { ...where, ...metadata } }, manager);
+    expect(await failure(again({ resourceVersion: made.metadata.resourceVersion }))).toBe(
+      "conflict",
+    );
     expect(await failure(again({ uid: "00000000-0000-4000-8000-000000000000" }))).toBe("invalid");
   });
 
@@ -65,8 +81,14 @@ export function applyContract({ configMap, deployment, key, subject }: ContractO
     const { kube } = subject();
     const where = key("absent");
     const { spec: _spec, ...rest } = deployment(where);
-    expect(await failure(kube.apply(Deployment, { ...rest, status: { replicas: 0 } }, { ...manager, subresource: "status" }))).toBe(
-      "notFound",
-    );
+    expect(
+      await failure(
+        kube.apply(
+          Deployment,
+          { ...rest, status: { replicas: 0 } },
+          { ...manager, subresource: "status" },
+        ),
+      ),
+    ).toBe("notFound");
   });
 }

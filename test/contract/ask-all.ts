@@ -22,12 +22,16 @@ export async function askAll(
   version: AskedVersion,
   ask: AskCeph,
 ): Promise<{ readonly asked: number; readonly differences: readonly string[] }> {
-  const cases = cephRefusals.map((row) => row.filter(({ only }) => only === undefined || only === version));
+  const cases = cephRefusals.map((row) =>
+    row.filter(({ only }) => only === undefined || only === version),
+  );
   const differences: string[] = [];
   const give = async (rows: readonly (readonly Step[])[]) => {
     const answers = await ask(rows.map((row) => row.map(({ call }) => call)));
     for (const [at, row] of rows.entries())
-      differences.push(...row.flatMap(({ expected }, index) => difference(expected, answers[at]?.[index])));
+      differences.push(
+        ...row.flatMap(({ expected }, index) => difference(expected, answers[at]?.[index])),
+      );
   };
   await give([[...stage.map((call) => mustBeTaken("the stage", call)), { call: "wait" }]]);
   await give(cases.map((row) => row.flatMap((each) => stepsOf(each, version))));
@@ -36,18 +40,31 @@ export async function askAll(
 }
 
 function mustBeTaken(of: string, call: CephCall): Step {
-  return { call, expected: { of: `${of}: ${JSON.stringify(call.command)}`, says: "taken", names: "" } };
+  return {
+    call,
+    expected: { of: `${of}: ${JSON.stringify(call.command)}`, says: "taken", names: "" },
+  };
 }
 
-function stepsOf({ name, call, says, saysOld, names = "", before = [], after = [] }: CephRefusal, version: AskedVersion): Step[] {
+function stepsOf(
+  { name, call, says, saysOld, names = "", before = [], after = [] }: CephRefusal,
+  version: AskedVersion,
+): Step[] {
   const expected = { of: name, says: version === "18.2.7" ? (saysOld ?? says) : says, names };
-  return [...before.map((each) => mustBeTaken(`before ${name}`, each)), { call, expected }, ...after.map((each) => ({ call: each }))];
+  return [
+    ...before.map((each) => mustBeTaken(`before ${name}`, each)),
+    { call, expected },
+    ...after.map((each) => ({ call: each })),
+  ];
 }
 
 function difference(expected: Step["expected"], answer: Answer | undefined): string[] {
   if (expected === undefined) return [];
   if (answer === undefined) return [`${expected.of}: no answer`];
   const [verdict, words] = answer;
-  if (verdict !== expected.says) return [`${expected.of}: ${verdict} instead of ${expected.says}: ${words}`];
-  return words.includes(expected.names) ? [] : [`${expected.of}: says nothing of ${expected.names}: ${words}`];
+  if (verdict !== expected.says)
+    return [`${expected.of}: ${verdict} instead of ${expected.says}: ${words}`];
+  return words.includes(expected.names)
+    ? []
+    : [`${expected.of}: says nothing of ${expected.names}: ${words}`];
 }

@@ -13,16 +13,23 @@ import { Widget, widgetDefinition } from "./widgets.ts";
 const simulatedMinor = 34;
 
 /** Every case of the table, asked of one API server, within a `describe` that has opened it. */
-export function casesContract(subject: () => Pick<ContractSubject, "kube" | "namespace" | "minor">): void {
+export function casesContract(
+  subject: () => Pick<ContractSubject, "kube" | "namespace" | "minor">,
+): void {
   describe("what is taken and what is refused", () => {
     beforeAll(async () => {
       const { kube, namespace } = subject();
       await unlessThere(kube.create(CustomResourceDefinition, widgetDefinition));
       // who makes it elsewhere may be slower than this
       await unlessThere(
-        kube.create(ServiceAccount, { apiVersion: "v1", kind: "ServiceAccount", metadata: { namespace, name: "default" } }),
+        kube.create(ServiceAccount, {
+          apiVersion: "v1",
+          kind: "ServiceAccount",
+          metadata: { namespace, name: "default" },
+        }),
       );
-      while (!(await isServed(kube, Widget, namespace))) await new Promise((resolve) => setTimeout(resolve, 100));
+      while (!(await isServed(kube, Widget, namespace)))
+        await new Promise((resolve) => setTimeout(resolve, 100));
     });
 
     test.each(contractCases.map((each, index) => ({ ...each, index })))(
@@ -30,7 +37,9 @@ export function casesContract(subject: () => Pick<ContractSubject, "kube" | "nam
       async ({ request, sinceMinor = 0, later, index, ...usual }) => {
         const { kube, namespace, minor = simulatedMinor } = subject();
         const { refusal } = later !== undefined && minor >= later.minor ? later : usual;
-        expect(await judge(kube, { namespace, name: `case-${index}` }, request)).toEqual(minor < sinceMinor ? undefined : refusal);
+        expect(await judge(kube, { namespace, name: `case-${index}` }, request)).toEqual(
+          minor < sinceMinor ? undefined : refusal,
+        );
       },
     );
   });

@@ -38,7 +38,10 @@ async function answers(ceph: Ceph, row: CallRow, wait: () => Promise<void>): Pro
 
 async function answer(ceph: Ceph, { command, input, target }: CephCall): Promise<Answer> {
   try {
-    await ceph.command(command, { ...(input === undefined ? {} : { input }), ...(target === undefined ? {} : { target }) });
+    await ceph.command(command, {
+      ...(input === undefined ? {} : { input }),
+      ...(target === undefined ? {} : { target }),
+    });
     return ["taken", ""];
   } catch (error) {
     if (!isCephError(error)) throw error;

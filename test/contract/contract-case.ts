@@ -54,7 +54,11 @@ export const patch = (before: Sent, sent: object): CaseRequest => ({
 });
 
 /** 422: the object breaks rules, in these fields. */
-export const invalid = (...fields: string[]): Refusal => ({ code: 422, reason: "Invalid", fields: [...fields].sort() });
+export const invalid = (...fields: string[]): Refusal => ({
+  code: 422,
+  reason: "Invalid",
+  fields: [...fields].sort(),
+});
 /** 400: the object cannot be read as its kind. */
 export const unreadable: Refusal = { code: 400, reason: "BadRequest", fields: [] };
 /** 403: by an admission plug-in. */

@@ -1,6 +1,13 @@
 import { metadataCases } from "./cases/metadata-cases.ts";
 import { rbacCases } from "./cases/rbac-cases.ts";
-import { customCases, dataCases, definitionCases, jobCases, otherCases, serviceCases } from "./cases/small-cases.ts";
+import {
+  customCases,
+  dataCases,
+  definitionCases,
+  jobCases,
+  otherCases,
+  serviceCases,
+} from "./cases/small-cases.ts";
 import { workloadCases } from "./cases/workload-cases.ts";
 import type { ContractCase } from "./contract-case.ts";
 

@@ -7,9 +7,16 @@ export interface ContractObjects {
   readonly subject: () => ContractSubject;
   /** A name that no other test has. */
   readonly key: (prefix: string) => { namespace: string; name: string };
-  readonly configMap: (metadata: { name: string }, data?: Record<string, string>, labels?: Record<string, string>) => ConfigMap;
+  readonly configMap: (
+    metadata: { name: string },
+    data?: Record<string, string>,
+    labels?: Record<string, string>,
+  ) => ConfigMap;
   /** A Deployment without replicas. */
-  readonly deployment: (metadata: { name: string }, env?: { name: string; value: string }[]) => Deployment;
+  readonly deployment: (
+    metadata: { name: string },
+    env?: { name: string; value: string }[],
+  ) => Deployment;
 }
 
 export function contractObjects(subject: () => ContractSubject): ContractObjects {
@@ -30,7 +37,10 @@ export function contractObjects(subject: () => ContractSubject): ContractObjects
       spec: {
         replicas: 0,
         selector: { matchLabels: { app: metadata.name } },
-        template: { metadata: { labels: { app: metadata.name } }, spec: { containers: [{ name: "main", image: "none:none", env }] } },
+        template: {
+          metadata: { labels: { app: metadata.name } },
+          spec: { containers: [{ name: "main", image: "none:none", env }] },
+        },
       },
     }),
   };

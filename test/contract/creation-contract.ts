@@ -15,7 +15,9 @@ export function creationContract({ configMap, deployment, key, subject }: Contra
       creationTimestamp: expect.stringMatching(/^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ$/),
       generation: 1,
     });
-    expect((await kube.create(ConfigMap, configMap(key("made")))).metadata.generation).toBeUndefined();
+    expect(
+      (await kube.create(ConfigMap, configMap(key("made")))).metadata.generation,
+    ).toBeUndefined();
   });
 
   test("creating an existing object fails with alreadyExists", async () => {
@@ -27,7 +29,11 @@ export function creationContract({ configMap, deployment, key, subject }: Contra
 
   test("generateName gives each object a different name", async () => {
     const { kube, namespace } = subject();
-    const make = () => kube.create(ConfigMap, { ...configMap({ name: "" }), metadata: { namespace, generateName: "many-" } });
+    const make = () =>
+      kube.create(ConfigMap, {
+        ...configMap({ name: "" }),
+        metadata: { namespace, generateName: "many-" },
+      });
     const [one, two] = [await make(), await make()];
     expect(one.metadata.name).toMatch(/^many-.+/);
     expect(one.metadata.name).not.toBe(two.metadata.name);
@@ -36,16 +42,28 @@ export function creationContract({ configMap, deployment, key, subject }: Contra
   test("Kubernetes refuses a resourceVersion in a new object", async () => {
     const { kube } = subject();
     const where = key("versioned");
-    expect(await failure(kube.create(ConfigMap, { ...configMap(where), metadata: { ...where, resourceVersion: "1" } }))).toBe(
-      "serverError",
-    );
+    expect(
+      await failure(
+        kube.create(ConfigMap, {
+          ...configMap(where),
+          metadata: { ...where, resourceVersion: "1" },
+        }),
+      ),
+    ).toBe("serverError");
   });
 
   test("Kubernetes encodes a Secret's stringData as base64", async () => {
     const { kube } = subject();
     const where = key("secret");
-    await kube.create(Secret, { apiVersion: "v1", kind: "Secret", metadata: where, stringData: { word: "open" } });
-    expect((await kube.get(Secret, where))?.data).toEqual({ word: Buffer.from("open").toString("base64") });
+    await kube.create(Secret, {
+      apiVersion: "v1",
+      kind: "Secret",
+      metadata: where,
+      stringData: { word: "open" },
+    });
+    expect((await kube.get(Secret, where))?.data).toEqual({
+      word: Buffer.from("open").toString("base64"),
+    });
   });
 
   test("a Lease accepts times with six decimals", async () => {

@@ -19,7 +19,9 @@ export function deletionContract({ configMap, key, subject }: ContractObjects): 
     const { kube } = subject();
     const where = key("deleted");
     const made = await kube.create(ConfigMap, configMap(where));
-    expect(await failure(kube.delete(ConfigMap, where, { uid: "00000000-0000-4000-8000-000000000000" }))).toBe("conflict");
+    expect(
+      await failure(kube.delete(ConfigMap, where, { uid: "00000000-0000-4000-8000-000000000000" })),
+    ).toBe("conflict");
     expect(await failure(kube.delete(ConfigMap, where, { resourceVersion: "1" }))).toBe("conflict");
     expect(await kube.delete(ConfigMap, where, { uid: made.metadata.uid ?? "" })).toBe(true);
   });
@@ -27,9 +29,14 @@ export function deletionContract({ configMap, key, subject }: ContractObjects): 
   test("a deleted object stays until its finalizer is removed", async () => {
     const { kube } = subject();
     const where = key("finalized");
-    await kube.create(ConfigMap, { ...configMap(where), metadata: { ...where, finalizers: ["contract.test/hold"] } });
+    await kube.create(ConfigMap, {
+      ...configMap(where),
+      metadata: { ...where, finalizers: ["contract.test/hold"] },
+    });
     await kube.delete(ConfigMap, where);
-    expect((await kube.get(ConfigMap, where))?.metadata.deletionTimestamp).toEqual(expect.any(String));
+    expect((await kube.get(ConfigMap, where))?.metadata.deletionTimestamp).toEqual(
+      expect.any(String),
+    );
 
     await kube.mergePatch(ConfigMap, where, { metadata: { finalizers: null } });
     expect(await kube.get(ConfigMap, where)).toBeUndefined();
@@ -38,10 +45,17 @@ export function deletionContract({ configMap, key, subject }: ContractObjects): 
   test("Kubernetes refuses a new finalizer on an object that is being deleted", async () => {
     const { kube } = subject();
     const where = key("finalized");
-    await kube.create(ConfigMap, { ...configMap(where), metadata: { ...where, finalizers: ["contract.test/hold"] } });
+    await kube.create(ConfigMap, {
+      ...configMap(where),
+      metadata: { ...where, finalizers: ["contract.test/hold"] },
+    });
     await kube.delete(ConfigMap, where);
     expect(
-      await failure(kube.mergePatch(ConfigMap, where, { metadata: { finalizers: ["contract.test/hold", "contract.test/more"] } })),
+      await failure(
+        kube.mergePatch(ConfigMap, where, {
+          metadata: { finalizers: ["contract.test/hold", "contract.test/more"] },
+        }),
+      ),
     ).toBe("invalid");
     await kube.mergePatch(ConfigMap, where, { metadata: { finalizers: null } });
   });
@@ -54,11 +68,22 @@ export function deletionContract({ configMap, key, subject }: ContractObjects): 
       ...configMap(where),
       metadata: {
         ...where,
-        ownerReferences: [{ apiVersion: "v1", kind: "ConfigMap", name: owner.metadata.name ?? "", uid: owner.metadata.uid ?? "" }],
+        ownerReferences: [
+          {
+            apiVersion: "v1",
+            kind: "ConfigMap",
+            name: owner.metadata.name ?? "",
+            uid: owner.metadata.uid ?? "",
+          },
+        ],
       },
     });
 
-    await kube.delete(ConfigMap, { namespace, name: owner.metadata.name ?? "" }, { propagationPolicy: "Background" });
+    await kube.delete(
+      ConfigMap,
+      { namespace, name: owner.metadata.name ?? "" },
+      { propagationPolicy: "Background" },
+    );
 
     await eventually("the object is deleted", async () => {
       subject().collectGarbage?.();

@@ -5,7 +5,17 @@ import { kubeContract } from "./kube-contract.ts";
 
 kubeContract("the fake", async () => {
   const kube = createFakeKube({ strict: true });
-  await kube.create(Namespace, { apiVersion: "v1", kind: "Namespace", metadata: { name: "contract" } });
+  await kube.create(Namespace, {
+    apiVersion: "v1",
+    kind: "Namespace",
+    metadata: { name: "contract" },
+  });
   const as = (user: string) => authorizedKube(kube, user);
-  return { kube, as, namespace: "contract", collectGarbage: () => void kube.collectGarbage(), close: () => Promise.resolve() };
+  return {
+    kube,
+    as,
+    namespace: "contract",
+    collectGarbage: () => void kube.collectGarbage(),
+    close: () => Promise.resolve(),
+  };
 });

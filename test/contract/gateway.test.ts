@@ -10,7 +10,11 @@ import { testGateway } from "./gateway.ts";
 
 describe.each(["18.2.7", "20.2.4"])("the simulated gateway of Ceph %s", (version) => {
   const state = {} as SimState;
-  const gateway = { store: "alone", url: "http://alone", keys: { accessKey: "admin", secretKey: "secret" } };
+  const gateway = {
+    store: "alone",
+    url: "http://alone",
+    keys: { accessKey: "admin", secretKey: "secret" },
+  };
   realmData(state, "alone").users.set("admin", {
     ...newUser("admin", "admin"),
     keys: [{ user: "admin", access_key: "admin", secret_key: "secret" }],
@@ -22,10 +26,23 @@ describe.each(["18.2.7", "20.2.4"])("the simulated gateway of Ceph %s", (version
   addPlacement(rgw, "fast", "COLD");
   const ceph: Ceph = {
     command: async <T>(...[command, options]: Parameters<Ceph["command"]>) => {
-      const call = { state, command, input: options?.input ?? "", now: 0, random: (n: number) => new Uint8Array(n), version };
+      const call = {
+        state,
+        command,
+        input: options?.input ?? "",
+        now: 0,
+        random: (n: number) => new Uint8Array(n),
+        version,
+      };
       const answer =
-        command.prefix === "versions" ? { overall: { [version]: 1 } } : answerInRealm(call, options?.gateway ?? gateway, "alone");
-      return decodeAnswer(command, { ret: 0, out: typeof answer === "string" ? answer : JSON.stringify(answer), outs: "" }) as T;
+        command.prefix === "versions"
+          ? { overall: { [version]: 1 } }
+          : answerInRealm(call, options?.gateway ?? gateway, "alone");
+      return decodeAnswer(command, {
+        ret: 0,
+        out: typeof answer === "string" ? answer : JSON.stringify(answer),
+        outs: "",
+      }) as T;
     },
     close: async () => {},
   };

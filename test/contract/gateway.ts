@@ -1,6 +1,12 @@
 import { expect, test } from "@jest/globals";
 import type { Ceph } from "../../src/ceph/ceph.ts";
-import { createAccount, getAccount, listAccountUsers, removeAccount, renameAccount } from "../../src/ceph/gateway/accounts.ts";
+import {
+  createAccount,
+  getAccount,
+  listAccountUsers,
+  removeAccount,
+  renameAccount,
+} from "../../src/ceph/gateway/accounts.ts";
 import { quotaOf } from "../../src/ceph/gateway/admin-ops.ts";
 import * as buckets from "../../src/ceph/gateway/buckets.ts";
 import { type Gateway, refusalCode } from "../../src/ceph/gateway/gateway.ts";
@@ -37,10 +43,12 @@ async function createUser(
 
 /** What the simulated and the real gateway of a major version of Ceph must both do. */
 export function testGateway(way: () => Way, major: number): void {
-  test("keeps the settings, keys and capabilities of a user as they are given", () => checkUsers(way(), major));
+  test("keeps the settings, keys and capabilities of a user as they are given", () =>
+    checkUsers(way(), major));
   test("lets users own buckets within their limits", () => checkBuckets(way()));
   test("shows the policy of a bucket to its owner", () => checkDocuments(way()));
-  test("keeps the marks of users, and tells a bucket from an earlier one of its name", () => checkMarks(way()));
+  test("keeps the marks of users, and tells a bucket from an earlier one of its name", () =>
+    checkMarks(way()));
   test("has accounts from version 19 on", () => checkAccounts(way(), major));
   test("places buckets as the request or their owner says", () => checkPlacements(way()));
   testLifecycles(way, major);
@@ -56,18 +64,30 @@ async function checkPlacements(way: Way): Promise<void> {
     return bucket === undefined ? answer : Object.values(buckets.placeOf(bucket)).join(" ");
   };
   const set = async (placement: string, storageClass?: string) => {
-    const answer = await answerTo(users.setUserPlacement(ceph, gateway, "placed", placement, storageClass));
+    const answer = await answerTo(
+      users.setUserPlacement(ceph, gateway, "placed", placement, storageClass),
+    );
     const user = await users.getUser(ceph, gateway, "placed");
     return `${answer} ${user?.default_placement} ${user?.default_storage_class || "STANDARD"}`;
   };
 
   expect(await create("placed-usual")).toBe("default-placement STANDARD");
-  expect(await create("placed-both", { placement: "fast", storageClass: "COLD" })).toBe("fast COLD");
+  expect(await create("placed-both", { placement: "fast", storageClass: "COLD" })).toBe(
+    "fast COLD",
+  );
   expect(await create("placed-nowhere", { placement: "slow" })).toBe("InvalidLocationConstraint");
-  expect(await create("placed-nowhere", { storageClass: "COLD" })).toMatch(/^Invalid(LocationConstraint|Argument)$/);
+  expect(await create("placed-nowhere", { storageClass: "COLD" })).toMatch(
+    /^Invalid(LocationConstraint|Argument)$/,
+  );
   expect(await set("fast", "COLD")).toBe("accepted fast COLD");
-  expect([await set("fast", "WARM"), await set("slow")]).toEqual(["InvalidArgument fast COLD", "InvalidArgument fast COLD"]);
-  expect([await create("placed-by-owner"), await create("placed-fast", { placement: "fast" })]).toEqual(["fast COLD", "fast STANDARD"]);
+  expect([await set("fast", "WARM"), await set("slow")]).toEqual([
+    "InvalidArgument fast COLD",
+    "InvalidArgument fast COLD",
+  ]);
+  expect([
+    await create("placed-by-owner"),
+    await create("placed-fast", { placement: "fast" }),
+  ]).toEqual(["fast COLD", "fast STANDARD"]);
   expect(await set("fast")).toBe("accepted fast STANDARD");
 }
 
@@ -80,7 +100,13 @@ async function checkUsers(way: Way, major: number): Promise<void> {
   await users.putKey(ceph, gateway, "ann", { ...keys, secretKey: "former" });
   await users.putKey(ceph, gateway, "ann", keys);
   await users.setUserQuota(ceph, gateway, "ann", quotaOf(1000));
-  await users.changeCaps(ceph, gateway, "ann", "add", "usage=read;usage=write;zone=read;zone=write");
+  await users.changeCaps(
+    ceph,
+    gateway,
+    "ann",
+    "add",
+    "usage=read;usage=write;zone=read;zone=write",
+  );
   await users.changeCaps(ceph, gateway, "ann", "rm", "zone=write");
 
   expect(await users.getUser(ceph, gateway, "ann")).toMatchObject({
@@ -102,7 +128,9 @@ async function checkUsers(way: Way, major: number): Promise<void> {
     await answerTo(users.removeKey(permitted(ceph), gateway, "ann", keys.accessKey)),
     await answerTo(users.changeCaps(ceph, gateway, "bob", "add", "accounts=read")),
     await answerTo(users.getUser(ceph, bob, "ann")),
-    await answerTo(users.getUser(ceph, { ...bob, keys: { ...bob.keys, secretKey: "wrong" } }, "ann")),
+    await answerTo(
+      users.getUser(ceph, { ...bob, keys: { ...bob.keys, secretKey: "wrong" } }, "ann"),
+    ),
     await answerTo(users.removeUser(permitted(ceph), gateway, "nobody")),
   ]).toEqual([
     "UserAlreadyExists",
@@ -130,14 +158,25 @@ async function checkBuckets(way: Way): Promise<void> {
     await answerTo(buckets.createBucket(ceph, any, "first")),
     await answerTo(buckets.createBucket(ceph, any, "a.-b")),
     await answerTo(users.removeUser(permitted(ceph), gateway, "one")),
-  ]).toEqual(["accepted", "TooManyBuckets", "AccessDenied", "BucketAlreadyExists", "InvalidBucketName", "BucketAlreadyExists"]);
+  ]).toEqual([
+    "accepted",
+    "TooManyBuckets",
+    "AccessDenied",
+    "BucketAlreadyExists",
+    "InvalidBucketName",
+    "BucketAlreadyExists",
+  ]);
 
   await buckets.linkBucket(permitted(ceph), gateway, "first", "any");
   await buckets.setBucketQuota(ceph, gateway, "first", "any", quotaOf(undefined, 5));
-  expect(await buckets.getBucket(ceph, gateway, "first")).toMatchObject({ owner: "any", bucket_quota: quotaOf(undefined, 5) });
+  expect(await buckets.getBucket(ceph, gateway, "first")).toMatchObject({
+    owner: "any",
+    bucket_quota: quotaOf(undefined, 5),
+  });
   for (const [uid, names] of Object.entries({ any: ["first"], one: [], nobody: [] }))
     expect(await buckets.listBuckets(ceph, gateway, uid)).toEqual(names);
-  for (let round = 0; round < 2; round += 1) await buckets.purgeBucket(permitted(ceph), gateway, "first");
+  for (let round = 0; round < 2; round += 1)
+    await buckets.purgeBucket(permitted(ceph), gateway, "first");
   expect(await buckets.getBucket(ceph, gateway, "first")).toBeUndefined();
 }
 
@@ -145,14 +184,18 @@ async function checkDocuments(way: Way): Promise<void> {
   const { ceph, gateway } = way;
   const owner = await createUser(way, "owner");
   await buckets.createBucket(ceph, owner, "documents");
-  const get = (document: buckets.BucketDocument) => buckets.getDocument(ceph, owner, "documents", document);
-  const set = (document: buckets.BucketDocument, body?: string) => answerTo(buckets.setDocument(ceph, owner, "documents", document, body));
+  const get = (document: buckets.BucketDocument) =>
+    buckets.getDocument(ceph, owner, "documents", document);
+  const set = (document: buckets.BucketDocument, body?: string) =>
+    answerTo(buckets.setDocument(ceph, owner, "documents", document, body));
   const policy = withAccess(undefined, "documents", "obc-a-b.c");
 
   expect(await set("policy", JSON.stringify(policy))).toBe("accepted");
   expect(await set("policy", '{"Statement":[{"Effect":"Maybe"}]}')).toBe("InvalidArgument");
   expect(await get("policy")).toEqual(policy);
-  expect(await answerTo(buckets.getDocument(ceph, gateway, "documents", "policy"))).toBe("AccessDenied");
+  expect(await answerTo(buckets.getDocument(ceph, gateway, "documents", "policy"))).toBe(
+    "AccessDenied",
+  );
   await set("policy");
   expect(await get("policy")).toBeUndefined();
 }
@@ -160,8 +203,16 @@ async function checkDocuments(way: Way): Promise<void> {
 async function checkMarks(way: Way): Promise<void> {
   const { ceph, gateway } = way;
   const tags = ["ssd", "ceph.rook.io/owner:kind/a/b.c/1-2"];
-  await users.createUser(ceph, gateway, "team$di", { displayName: "di", hasKey: false, tags: tags.slice(1) });
-  expect(await users.getUser(ceph, gateway, "team$di")).toMatchObject({ user_id: "team$di", placement_tags: tags.slice(1), keys: [] });
+  await users.createUser(ceph, gateway, "team$di", {
+    displayName: "di",
+    hasKey: false,
+    tags: tags.slice(1),
+  });
+  expect(await users.getUser(ceph, gateway, "team$di")).toMatchObject({
+    user_id: "team$di",
+    placement_tags: tags.slice(1),
+    keys: [],
+  });
   await users.modifyUser(ceph, gateway, "team$di", { tags });
   await users.putKey(ceph, gateway, "team$di");
   const user = await users.getUser(ceph, gateway, "team$di");
@@ -172,7 +223,11 @@ async function checkMarks(way: Way): Promise<void> {
   for (let round = 0; round < 2; round += 1) {
     await buckets.createBucket(ceph, owner, "again");
     const found = await buckets.getBucket(ceph, gateway, "team/again");
-    expect([found?.owner, found?.usage, await buckets.getBucket(ceph, gateway, "again")]).toEqual(["team$di", {}, undefined]);
+    expect([found?.owner, found?.usage, await buckets.getBucket(ceph, gateway, "again")]).toEqual([
+      "team$di",
+      {},
+      undefined,
+    ]);
     markers.add(found?.marker);
     await buckets.purgeBucket(permitted(ceph), gateway, "team/again");
   }
@@ -184,12 +239,21 @@ async function checkMarks(way: Way): Promise<void> {
 async function checkAccounts(way: Way, major: number): Promise<void> {
   const { ceph, gateway } = way;
   const [id, other] = ["RGW00000000000000001", "RGW00000000000000002"];
-  if (major < 19) return expect(await answerTo(getAccount(ceph, gateway, id))).toBe("MethodNotAllowed");
-  await createAccount(ceph, gateway, { id, name: "a team", email: "ceph.rook.io/owner:kind/a/b.c/1-2" });
+  if (major < 19)
+    return expect(await answerTo(getAccount(ceph, gateway, id))).toBe("MethodNotAllowed");
+  await createAccount(ceph, gateway, {
+    id,
+    name: "a team",
+    email: "ceph.rook.io/owner:kind/a/b.c/1-2",
+  });
   await renameAccount(ceph, gateway, { id, name: "a team" });
   const root = await createUser(way, "member", { accountId: id, isRoot: true });
   await buckets.createBucket(ceph, root, "of-team");
-  expect(await answerTo(buckets.createBucket(ceph, await createUser(way, "plain", { accountId: id }), "of-plain"))).toBe("AccessDenied");
+  expect(
+    await answerTo(
+      buckets.createBucket(ceph, await createUser(way, "plain", { accountId: id }), "of-plain"),
+    ),
+  ).toBe("AccessDenied");
   expect(await listAccountUsers(ceph, root)).toEqual(["plain"]);
   await users.removeUser(permitted(ceph), gateway, "plain");
   expect(await listAccountUsers(ceph, root)).toEqual([]);
@@ -200,7 +264,13 @@ async function checkAccounts(way: Way, major: number): Promise<void> {
     await answerTo(createAccount(ceph, gateway, { id: other, name: "a team" })),
     await answerTo(createAccount(ceph, gateway, { id: other, name: "others" })),
     await answerTo(renameAccount(ceph, gateway, { id: other, name: "a team" })),
-    await answerTo(users.createUser(ceph, gateway, "twin", { displayName: "member", hasKey: false, accountId: id })),
+    await answerTo(
+      users.createUser(ceph, gateway, "twin", {
+        displayName: "member",
+        hasKey: false,
+        accountId: id,
+      }),
+    ),
     await answerTo(removeAccount(permitted(ceph), gateway, id)),
     await answerTo(users.removeUser(permitted(ceph), gateway, "member")),
     await answerTo(removeAccount(permitted(ceph), gateway, id)),
@@ -215,8 +285,8 @@ async function checkAccounts(way: Way, major: number): Promise<void> {
     "BucketAlreadyExists",
     "accepted",
   ]);
-  expect([await getAccount(ceph, gateway, id), await getAccount(ceph, gateway, other)]).toMatchObject([
-    { name: "a team", email: "ceph.rook.io/owner:kind/a/b.c/1-2" },
-    undefined,
-  ]);
+  expect([
+    await getAccount(ceph, gateway, id),
+    await getAccount(ceph, gateway, other),
+  ]).toMatchObject([{ name: "a team", email: "ceph.rook.io/owner:kind/a/b.c/1-2" }, undefined]);
 }

@@ -20,7 +20,8 @@ export interface HealthSubject {
   readonly wait: (seconds: number) => Promise<unknown>;
 }
 
-const commandsOf = (problem: ToldProblem | undefined) => problem?.remedy.flatMap(({ commands }) => commands) ?? [];
+const commandsOf = (problem: ToldProblem | undefined) =>
+  problem?.remedy.flatMap(({ commands }) => commands) ?? [];
 
 /** The problems, once they have these codes. */
 async function awaitProblems(
@@ -49,7 +50,9 @@ export function healthContract(subject: () => HealthSubject): void {
 
     expect(problem?.evidence).toEqual([
       expect.stringMatching(/^mon\.a has \d\d% avail$/),
-      expect.stringMatching(/^mon\.a: node node\d, Pod rook-ceph-mon-a-\S+, folder \/var\/lib\/rook\/mon-a/),
+      expect.stringMatching(
+        /^mon\.a: node node\d, Pod rook-ceph-mon-a-\S+, folder \/var\/lib\/rook\/mon-a/,
+      ),
     ]);
     await subject().fillMonDisk(false);
     await problems();
@@ -65,7 +68,9 @@ export function healthContract(subject: () => HealthSubject): void {
     await ceph.command({ prefix: "osd set-group", flags: "noout,noin", who: ["node2", "osd.0"] });
     const found = await problems("OSDMAP_FLAGS", "OSD_FLAGS");
 
-    expect(found[1]?.evidence).toEqual(expect.arrayContaining(["osd.0 has flags noin,noout", "host node2 has flags noin,noout"]));
+    expect(found[1]?.evidence).toEqual(
+      expect.arrayContaining(["osd.0 has flags noin,noout", "host node2 has flags noin,noout"]),
+    );
     await follow(found.flatMap(commandsOf));
   });
 
@@ -75,7 +80,9 @@ export function healthContract(subject: () => HealthSubject): void {
     await subject().restartOsd(2);
     const [problem] = await problems("OSDsKeptDown");
 
-    expect((await healthDetail(ceph)).checks["OSD_DOWN"]?.detail).toEqual([{ message: "osd.2 (root=default,host=node3) is down" }]);
+    expect((await healthDetail(ceph)).checks["OSD_DOWN"]?.detail).toEqual([
+      { message: "osd.2 (root=default,host=node3) is down" },
+    ]);
     expect(commandsOf(problem)).toEqual(["jackdaw tools ceph osd unset-group noup node3"]);
     await follow(commandsOf(problem));
   });
@@ -87,12 +94,16 @@ export function healthContract(subject: () => HealthSubject): void {
     expect(problem).toMatchObject({
       severity: "fault",
       evidence: [
-        expect.stringMatching(/^pg \d+\.0 is active\+clean\+inconsistent, acting \[\d,\d,\d\] \(pool things\)$/),
+        expect.stringMatching(
+          /^pg \d+\.0 is active\+clean\+inconsistent, acting \[\d,\d,\d\] \(pool things\)$/,
+        ),
         expect.stringMatching(/^osd\.1: node node2, Pod rook-ceph-osd-1-\S+, disk \/dev\//),
       ],
       effects: ["Ceph reports OSD_SCRUB_ERRORS"],
     });
-    expect(commandsOf(problem)).toEqual([expect.stringMatching(/^jackdaw tools ceph pg repair \d+\.0$/)]);
+    expect(commandsOf(problem)).toEqual([
+      expect.stringMatching(/^jackdaw tools ceph pg repair \d+\.0$/),
+    ]);
     await follow(commandsOf(problem));
   });
 
@@ -100,6 +111,8 @@ export function healthContract(subject: () => HealthSubject): void {
     await subject().changeCopy();
     const [problem] = await problems("PG_DAMAGED");
 
-    expect(commandsOf(problem)).toEqual([expect.stringMatching(/^jackdaw tools rados list-inconsistent-obj \d+\.0$/)]);
+    expect(commandsOf(problem)).toEqual([
+      expect.stringMatching(/^jackdaw tools rados list-inconsistent-obj \d+\.0$/),
+    ]);
   });
 }

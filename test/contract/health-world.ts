@@ -9,18 +9,29 @@ import { createTestWorld, type TestWorld } from "../support/test-world.ts";
 const namespace = "rook-ceph";
 
 export async function healthWorld(): Promise<TestWorld> {
-  const world = await createTestWorld({ devices: { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] }, spec: { mon: { count: 1 } } });
+  const world = await createTestWorld({
+    devices: { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] },
+    spec: { mon: { count: 1 } },
+  });
   await world.settle();
   return world;
 }
 
-export async function lookAt({ kube, clock }: TestWorld, connector: CephConnector): Promise<Status> {
+export async function lookAt(
+  { kube, clock }: TestWorld,
+  connector: CephConnector,
+): Promise<Status> {
   return decide(await observe({ kube, connector, clock, namespace }));
 }
 
 /** Runs a line of `kubectl patch cephcluster`, and lets the operator apply it. */
 export async function patchCluster(world: TestWorld, line: string): Promise<void> {
-  const [, name = "", patch = ""] = /^kubectl -n rook-ceph patch cephcluster (\S+) --type merge -p '(.*)'$/.exec(line) ?? [];
-  await world.kube.mergePatch(CephCluster, { namespace, name }, JSON.parse(patch) as { spec: object });
+  const [, name = "", patch = ""] =
+    /^kubectl -n rook-ceph patch cephcluster (\S+) --type merge -p '(.*)'$/.exec(line) ?? [];
+  await world.kube.mergePatch(
+    CephCluster,
+    { namespace, name },
+    JSON.parse(patch) as { spec: object },
+  );
   await world.settle();
 }

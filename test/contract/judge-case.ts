@@ -6,7 +6,11 @@ import type { CaseKey, CaseRequest, Refusal } from "./contract-case.ts";
 import { Widget } from "./widgets.ts";
 
 /** What an API server says to a case's request; undefined where it takes it. */
-export async function judge(kube: Kube, key: CaseKey, request: CaseRequest): Promise<Refusal | undefined> {
+export async function judge(
+  kube: Kube,
+  key: CaseKey,
+  request: CaseRequest,
+): Promise<Refusal | undefined> {
   if (request.before !== undefined) await kube.create(...withKind(request.before(key)));
   try {
     await send(kube, key, request);
@@ -14,12 +18,22 @@ export async function judge(kube: Kube, key: CaseKey, request: CaseRequest): Pro
     return undefined;
   } catch (error) {
     if (!isKubeError(error)) throw error;
-    const fields = (error.status?.details?.causes ?? []).flatMap(({ field }) => (field === undefined ? [] : [field]));
-    return { code: error.httpStatus ?? 0, reason: error.status?.reason ?? "", fields: [...new Set(fields)].sort() };
+    const fields = (error.status?.details?.causes ?? []).flatMap(({ field }) =>
+      field === undefined ? [] : [field],
+    );
+    return {
+      code: error.httpStatus ?? 0,
+      reason: error.status?.reason ?? "",
+      fields: [...new Set(fields)].sort(),
+    };
   }
 }
 
-async function send(kube: Kube, key: CaseKey, { verb, sent, subresource, fieldManager = "contract" }: CaseRequest): Promise<void> {
+async function send(
+  kube: Kube,
+  key: CaseKey,
+  { verb, sent, subresource, fieldManager = "contract" }: CaseRequest,
+): Promise<void> {
   const [kind, object] = withKind(sent(key));
   switch (verb) {
     case "create":
@@ -40,11 +54,14 @@ async function send(kube: Kube, key: CaseKey, { verb, sent, subresource, fieldMa
 async function letGo(kube: Kube, object: KubeObject): Promise<void> {
   const [kind, { metadata }] = withKind(object);
   const { name = "", namespace = "", finalizers } = metadata;
-  if (finalizers !== undefined) await kube.mergePatch(kind, { name, namespace }, { metadata: { finalizers: null } });
+  if (finalizers !== undefined)
+    await kube.mergePatch(kind, { name, namespace }, { metadata: { finalizers: null } });
 }
 
 function withKind(object: KubeObject): [Kind, KubeObject] {
-  const kind = [...builtInResources, Widget].find((each) => each.apiVersion === object.apiVersion && each.kind === object.kind);
+  const kind = [...builtInResources, Widget].find(
+    (each) => each.apiVersion === object.apiVersion && each.kind === object.kind,
+  );
   if (kind === undefined) throw new Error(`no such kind: ${object.apiVersion} ${object.kind}`);
   return [kind, object];
 }

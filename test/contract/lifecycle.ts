@@ -8,14 +8,22 @@ import { permitted } from "../../src/ceph/permit.ts";
 import { ensureLifecycle } from "../../src/kinds/object-bucket-claim/lifecycle.ts";
 
 /** A new bucket of the gateway's user. `ensure` gives it rules as a claim does, and returns `done` or the message. */
-export async function bucketWithRules({ ceph, gateway }: { readonly ceph: Ceph; readonly gateway: Gateway }, name: string) {
+export async function bucketWithRules(
+  { ceph, gateway }: { readonly ceph: Ceph; readonly gateway: Gateway },
+  name: string,
+) {
   await createBucket(ceph, gateway, name);
   const shown = () => getLifecycle(ceph, gateway, name);
   return {
     shown,
-    states: async () => (await shown()).map((rule) => `${textOf(rule, "ID")} ${textOf(rule, "Status")}`),
+    states: async () =>
+      (await shown()).map((rule) => `${textOf(rule, "ID")} ${textOf(rule, "Status")}`),
     ensure: async (Rules: readonly object[]) => {
-      const outcome = await ensureLifecycle({ ceph, record: () => {} }, { name, owner: gateway }, JSON.stringify({ Rules }));
+      const outcome = await ensureLifecycle(
+        { ceph, record: () => {} },
+        { name, owner: gateway },
+        JSON.stringify({ Rules }),
+      );
       return "message" in outcome ? outcome.message : outcome.state;
     },
   };
@@ -25,14 +33,19 @@ type Way = Parameters<typeof bucketWithRules>[0];
 
 /** What the simulated and the real gateway of a major version of Ceph must both do with lifecycle rules. */
 export function testLifecycles(way: () => Way, major: number): void {
-  test("skips the parts of a lifecycle rule that it does not know, and refuses malformed rules", () => checkSkipped(way()));
+  test("skips the parts of a lifecycle rule that it does not know, and refuses malformed rules", () =>
+    checkSkipped(way()));
   test("gets the lifecycle rules that it keeps enabled", () => checkKept(way()));
-  test("gets the lifecycle rules that it would widen only disabled", () => checkWidened(way(), major));
+  test("gets the lifecycle rules that it would widen only disabled", () =>
+    checkWidened(way(), major));
 }
 
 async function checkSkipped(way: Way): Promise<void> {
   const { shown } = await bucketWithRules(way, "skipped");
-  const [id, rest] = ["<ID>a</ID>", "<Status>Disabled</Status><Expiration><Days>1</Days></Expiration>"];
+  const [id, rest] = [
+    "<ID>a</ID>",
+    "<Status>Disabled</Status><Expiration><Days>1</Days></Expiration>",
+  ];
   const stored = (...rules: readonly string[]) =>
     setLifecycle(
       permitted(way.ceph),
@@ -54,7 +67,12 @@ async function checkSkipped(way: Way): Promise<void> {
     await stored(id + rest),
     await stored(valid.replace("Disabled", "disabled")),
     await stored(valid.replaceAll("Expiration", "expiration")),
-    await stored(valid.replace("</Days>", "</Days><ExpiredObjectDeleteMarker>false</ExpiredObjectDeleteMarker>")),
+    await stored(
+      valid.replace(
+        "</Days>",
+        "</Days><ExpiredObjectDeleteMarker>false</ExpiredObjectDeleteMarker>",
+      ),
+    ),
     await stored(valid, valid),
   ]).toEqual(["MalformedXML", "MalformedXML", "MalformedXML", "MalformedXML", "InvalidArgument"]);
 }
@@ -65,15 +83,35 @@ async function checkKept(way: Way): Promise<void> {
   const prefix = " a&'b\"<é\u2028/ ";
   const Tags = [{ Key: "z", Value: "1" }, { Key: "a" }];
   const rules = [
-    { ID: "z", Status, Prefix: prefix, Filter: { And: { Tags } }, Expiration: { ...Expiration, ExpiredObjectDeleteMarker: false } },
-    { Status: "Disabled", Filter: { Prefix: "" }, NoncurrentVersionExpiration: { NoncurrentDays: 2 } },
-    { Status, AbortIncompleteMultipartUpload: { DaysAfterInitiation: 1 }, Expiration: { ExpiredObjectDeleteMarker: true } },
+    {
+      ID: "z",
+      Status,
+      Prefix: prefix,
+      Filter: { And: { Tags } },
+      Expiration: { ...Expiration, ExpiredObjectDeleteMarker: false },
+    },
+    {
+      Status: "Disabled",
+      Filter: { Prefix: "" },
+      NoncurrentVersionExpiration: { NoncurrentDays: 2 },
+    },
+    {
+      Status,
+      AbortIncompleteMultipartUpload: { DaysAfterInitiation: 1 },
+      Expiration: { ExpiredObjectDeleteMarker: true },
+    },
     { Status, Filter: { Tag: Tags[0] }, Expiration: { Date: "2099-01-01T00:00:00Z" } },
     { Status, Filter: { ArchiveZone: {} }, Transitions: [{ Days: 0, StorageClass: "STANDARD" }] },
   ];
 
   expect(await ensure(rules)).toBe("done");
-  expect(await states()).toEqual(["rule-2 Disabled", "rule-3 Enabled", "rule-4 Enabled", "rule-5 Enabled", "z Enabled"]);
+  expect(await states()).toEqual([
+    "rule-2 Disabled",
+    "rule-3 Enabled",
+    "rule-4 Enabled",
+    "rule-5 Enabled",
+    "z Enabled",
+  ]);
   expect((await shown()).map((rule) => textOf(rule, "Prefix"))).toContain(prefix);
   expect([await ensure([]), await states()]).toEqual(["done", []]);
 }
@@ -86,12 +124,29 @@ async function checkWidened(way: Way, major: number): Promise<void> {
 
   expect(
     await ensure([
-      { ID: "a", Status, NoncurrentVersionTransitions: [{ ...versions, StorageClass: "STANDARD" }] },
+      {
+        ID: "a",
+        Status,
+        NoncurrentVersionTransitions: [{ ...versions, StorageClass: "STANDARD" }],
+      },
       { ID: "b", Status, Filter: { ObjectSizeGreaterThan: 1000 }, Expiration: { Days: 1 } },
-      { ID: "c", Status, Filter: { And: { Prefix: "tmp/", ObjectSizeLessThan: 5, ObjectSizeGreaterThan: 0 } }, Expiration: { Days: 1 } },
+      {
+        ID: "c",
+        Status,
+        Filter: { And: { Prefix: "tmp/", ObjectSizeLessThan: 5, ObjectSizeGreaterThan: 0 } },
+        Expiration: { Days: 1 },
+      },
       { ID: "d", Status, NoncurrentVersionExpiration: versions },
       { ID: "e", Status, Prefix: "tmp/", Expiration: { Days: 1 } },
     ]),
-  ).toMatch(/^Rule a of .* stays disabled, because this RGW does not keep its NewerNoncurrentVersions, /);
-  expect(await states()).toEqual(["a Disabled", `b ${sinceSquid}`, `c ${sinceSquid}`, `d ${sinceSquid}`, "e Enabled"]);
+  ).toMatch(
+    /^Rule a of .* stays disabled, because this RGW does not keep its NewerNoncurrentVersions, /,
+  );
+  expect(await states()).toEqual([
+    "a Disabled",
+    `b ${sinceSquid}`,
+    `c ${sinceSquid}`,
+    `d ${sinceSquid}`,
+    "e Enabled",
+  ]);
 }

@@ -2,11 +2,22 @@ import { expect, test } from "@jest/globals";
 import { adminOpsUser } from "../../src/api/ceph-object-store/ceph-object-store.ts";
 import type { Ceph } from "../../src/ceph/ceph.ts";
 import { isCephError } from "../../src/ceph/ceph-error.ts";
-import { commitPeriod, getPeriod, getZoneGroup, radosgwAdmin, setZoneGroup } from "../../src/ceph/commands/rgw.ts";
+import {
+  commitPeriod,
+  getPeriod,
+  getZoneGroup,
+  radosgwAdmin,
+  setZoneGroup,
+} from "../../src/ceph/commands/rgw.ts";
 import { keyOptions, pullRealm } from "../../src/ceph/commands/rgw-multisite.ts";
 import { createBucket } from "../../src/ceph/gateway/buckets.ts";
 import { type Gateway, refusalCode } from "../../src/ceph/gateway/gateway.ts";
-import { isSameNotification, listNotifications, removeNotification, setNotification } from "../../src/ceph/gateway/notifications.ts";
+import {
+  isSameNotification,
+  listNotifications,
+  removeNotification,
+  setNotification,
+} from "../../src/ceph/gateway/notifications.ts";
 import { getTopic, hasSettings, removeTopic, setTopic } from "../../src/ceph/gateway/topics.ts";
 import { permitted } from "../../src/ceph/permit.ts";
 import { topicMark } from "../../src/rgw/topic-owner.ts";
@@ -32,16 +43,31 @@ export function periodContract(major: number, subject: () => ObjectSubject): voi
   const keys = { access_key: "SYSTEM", secret_key: "system-secret" };
   const other = { ...site, zone: "other" };
   const committed = async () =>
-    (await getPeriod(subject().ceph, "alone"))?.period_map.zonegroups.flatMap(({ zones }) => zones.map(({ name }) => name)).sort();
+    (await getPeriod(subject().ceph, "alone"))?.period_map.zonegroups
+      .flatMap(({ zones }) => zones.map(({ name }) => name))
+      .sort();
 
   test("a pull needs a gateway, the keys of a system user, and the realm's name", async () => {
     const { ceph, gateway } = subject();
-    await radosgwAdmin(ceph, "user create", site, { uid: "system", "display-name": "system", system: true, ...keyOptions(keys) });
+    await radosgwAdmin(ceph, "user create", site, {
+      uid: "system",
+      "display-name": "system",
+      system: true,
+      ...keyOptions(keys),
+    });
 
-    expect(await radosgwAdmin(ceph, "user info", site, { "access-key": "SYSTEM" })).toMatchObject({ user_id: "system" });
-    expect(await codeOf(radosgwAdmin(ceph, "user info", site, { "access-key": "NOBODY" }))).toBe("EINVAL");
-    expect(await codeOf(pullRealm(ceph, "alone", "http://127.0.0.1:1", keys))).toBe(major < 19 ? "EIO" : "EUNKNOWN");
-    expect(await codeOf(pullRealm(ceph, "alone", gateway.url, { ...keys, secret_key: "wrong" }))).toBe("EACCES");
+    expect(await radosgwAdmin(ceph, "user info", site, { "access-key": "SYSTEM" })).toMatchObject({
+      user_id: "system",
+    });
+    expect(await codeOf(radosgwAdmin(ceph, "user info", site, { "access-key": "NOBODY" }))).toBe(
+      "EINVAL",
+    );
+    expect(await codeOf(pullRealm(ceph, "alone", "http://127.0.0.1:1", keys))).toBe(
+      major < 19 ? "EIO" : "EUNKNOWN",
+    );
+    expect(
+      await codeOf(pullRealm(ceph, "alone", gateway.url, { ...keys, secret_key: "wrong" })),
+    ).toBe("EACCES");
     expect(await codeOf(pullRealm(ceph, "unknown", gateway.url, keys))).toBe("ENOENT");
   });
 
@@ -56,7 +82,11 @@ export function periodContract(major: number, subject: () => ObjectSubject): voi
 
     expect(await committed()).toEqual(["alone", "other"]);
     expect(await codeOf(radosgwAdmin(ceph, "period commit", other))).toMatch(/^(EINVAL|EUNKNOWN)$/);
-    expect(await codeOf(radosgwAdmin(ceph, "user create", other, { uid: "local", "display-name": "local" }))).toBe("EINVAL");
+    expect(
+      await codeOf(
+        radosgwAdmin(ceph, "user create", other, { uid: "local", "display-name": "local" }),
+      ),
+    ).toBe("EINVAL");
   });
 
   test("a zone leaves by a period that was staged without it", async () => {
@@ -69,14 +99,19 @@ export function periodContract(major: number, subject: () => ObjectSubject): voi
     if (group !== undefined) await setZoneGroup(ceph, site, group);
     await radosgwAdmin(ceph, "period commit", other);
 
-    expect([await committed(), (await getZoneGroup(ceph, site))?.zones.length]).toEqual([["alone"], 1]);
+    expect([await committed(), (await getZoneGroup(ceph, site))?.zones.length]).toEqual([
+      ["alone"],
+      1,
+    ]);
   });
 
   test("no period is committed while a zonegroup has no zone", async () => {
     const { ceph } = subject();
     await radosgwAdmin(ceph, "zonegroup create", { realm: "alone", zonegroup: "empty" });
 
-    await expect(commitPeriod(ceph, site)).rejects.toThrow("zonegroup empty should have a master zone");
+    await expect(commitPeriod(ceph, site)).rejects.toThrow(
+      "zonegroup empty should have a master zone",
+    );
   });
 }
 
@@ -88,12 +123,19 @@ export function notificationContract(major: number, subject: () => ObjectSubject
     opaqueData: `ä & <b> "+%41'`,
     options: { "verify-ssl": "true", ...topicMark("apps") },
   };
-  const notification = (topicArn: string, events = ["s3:ObjectCreated:Put", "s3:ObjectLifecycle:Expiration:AbortMultipartUpload"]) => ({
+  const notification = (
+    topicArn: string,
+    events = ["s3:ObjectCreated:Put", "s3:ObjectLifecycle:Expiration:AbortMultipartUpload"],
+  ) => ({
     id: "uploads",
     topicArn,
     events,
-    keyFilters: Object.entries({ suffix: "<.png>", regex: "", prefix: "a&b" }).map(([name, value]) => ({ name, value })),
-    metadataFilters: Object.entries({ "x-amz-meta-z": "1", "x-amz-meta-a": "" }).map(([name, value]) => ({ name, value })),
+    keyFilters: Object.entries({ suffix: "<.png>", regex: "", prefix: "a&b" }).map(
+      ([name, value]) => ({ name, value }),
+    ),
+    metadataFilters: Object.entries({ "x-amz-meta-z": "1", "x-amz-meta-a": "" }).map(
+      ([name, value]) => ({ name, value }),
+    ),
     tagFilters: [{ name: "color", value: "red" }],
   });
 
@@ -102,15 +144,24 @@ export function notificationContract(major: number, subject: () => ObjectSubject
     const options = { "use-ssl": "false", "kafka-ack-level": "none", mechanism: "PLAIN" };
     expect(await getTopic(ceph, gateway, "first")).toBeUndefined();
 
-    for (const wanted of [{ uri: "kafka://127.0.0.1:1", isPersistent: true, opaqueData: "", options }, settings]) {
+    for (const wanted of [
+      { uri: "kafka://127.0.0.1:1", isPersistent: true, opaqueData: "", options },
+      settings,
+    ]) {
       expect(await setTopic(ceph, gateway, "first", wanted)).toBe("arn:aws:sns:alone::first");
       expect(await getTopic(ceph, gateway, "first")).toMatchObject({
         ...wanted,
         owner: major < 19 ? "" : adminOpsUser,
       });
     }
-    expect(await codeOf(setTopic(ceph, gateway, "secret", { ...settings, uri: "kafka://a:b@127.0.0.1:1" }))).toBe("InvalidArgument");
-    expect(await codeOf(setTopic(ceph, gateway, "a.b", settings))).toBe(major < 19 ? "accepted" : "InvalidArgument");
+    expect(
+      await codeOf(
+        setTopic(ceph, gateway, "secret", { ...settings, uri: "kafka://a:b@127.0.0.1:1" }),
+      ),
+    ).toBe("InvalidArgument");
+    expect(await codeOf(setTopic(ceph, gateway, "a.b", settings))).toBe(
+      major < 19 ? "accepted" : "InvalidArgument",
+    );
   });
 
   test("a bucket shows a notification as the same; only Ceph 18 keeps a copy of its topic", async () => {
@@ -124,18 +175,35 @@ export function notificationContract(major: number, subject: () => ObjectSubject
     expect(shown.map((each) => isSameNotification(each, wanted) || each)).toEqual([true]);
     const copy = await getTopic(ceph, gateway, "uploads_first");
     expect(copy && hasSettings(copy, settings)).toBe(major < 19 || undefined);
-    expect(await codeOf(setNotification(ceph, gateway, "notifying", notification("arn:aws:sns:alone::none")))).toBe("NoSuchKey");
-    expect(await codeOf(setNotification(ceph, gateway, "notifying", { ...wanted, events: ["s3:ObjectRestore:*"] }))).toBe(
-      "InvalidArgument",
-    );
+    expect(
+      await codeOf(
+        setNotification(ceph, gateway, "notifying", notification("arn:aws:sns:alone::none")),
+      ),
+    ).toBe("NoSuchKey");
+    expect(
+      await codeOf(
+        setNotification(ceph, gateway, "notifying", { ...wanted, events: ["s3:ObjectRestore:*"] }),
+      ),
+    ).toBe("InvalidArgument");
   });
 
   test("one id with two topics is two notifications, which outlive their topics and go one by one", async () => {
     const { ceph, gateway } = subject();
-    const topics = async () => (await listNotifications(ceph, gateway, "notifying")).map(({ topicArn }) => topicArn.split(":").at(-1));
-    await setNotification(ceph, gateway, "notifying", notification(await setTopic(ceph, gateway, "second", settings)));
+    const topics = async () =>
+      (await listNotifications(ceph, gateway, "notifying")).map(({ topicArn }) =>
+        topicArn.split(":").at(-1),
+      );
+    await setNotification(
+      ceph,
+      gateway,
+      "notifying",
+      notification(await setTopic(ceph, gateway, "second", settings)),
+    );
     await removeTopic(permitted(ceph), gateway, "second");
-    expect([await getTopic(ceph, gateway, "second"), await topics()]).toEqual([undefined, ["first", "second"]]);
+    expect([await getTopic(ceph, gateway, "second"), await topics()]).toEqual([
+      undefined,
+      ["first", "second"],
+    ]);
 
     for (const left of [["second"], [], []]) {
       await removeNotification(ceph, gateway, "notifying", "uploads");

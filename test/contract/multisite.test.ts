@@ -13,9 +13,16 @@ describe.each([
   let subject: ObjectSubject;
   beforeAll(async () => {
     const cephConfig = { global: { osd_pool_default_size: "1" } };
-    const spec = { ...oneNodeSpec, cephConfig, cephVersion: { image: `quay.io/ceph/ceph:v${version}` } };
+    const spec = {
+      ...oneNodeSpec,
+      cephConfig,
+      cephVersion: { image: `quay.io/ceph/ceph:v${version}` },
+    };
     const world = await createTestWorld({ devices: { node1: ["sdb"] }, nodes: 1, spec });
-    const alone = await world.kube.create(CephObjectStore, { ...store, metadata: { ...store.metadata, name: "alone" } });
+    const alone = await world.kube.create(CephObjectStore, {
+      ...store,
+      metadata: { ...store.metadata, name: "alone" },
+    });
     await world.settle();
     const { found: gateway } = await findGateway(world.kube, alone);
     if (gateway === undefined) throw new Error("the store has no keys");

@@ -11,8 +11,16 @@ export function openKubes(credentials: ClusterCredentials): {
 } {
   const all: HttpKube[] = [];
   const open = (headers: Readonly<Record<string, string>>): HttpKube => {
-    const theirs = { ...credentials, headers: async () => ({ ...(await credentials.headers()), ...headers }) };
-    const kube = createHttpKube({ credentials: theirs, clock: systemClock, log: silentLogger, userAgent: "jackdaw-contract" });
+    const theirs = {
+      ...credentials,
+      headers: async () => ({ ...(await credentials.headers()), ...headers }),
+    };
+    const kube = createHttpKube({
+      credentials: theirs,
+      clock: systemClock,
+      log: silentLogger,
+      userAgent: "jackdaw-contract",
+    });
     all.push(kube);
     return kube;
   };

@@ -9,22 +9,25 @@ export function readsContract({ configMap, key, subject }: ContractObjects): voi
     expect(await kube.get(ConfigMap, key("absent"))).toBeUndefined();
   });
 
-  test.each(["", ".", "..", "/", "a/..", "%2E"])("the name %j reaches no other object", async (name) => {
-    const { kube, namespace } = subject();
-    const other = key("bystander");
-    await kube.create(ConfigMap, configMap(other));
-    const where = { namespace, name };
+  test.each(["", ".", "..", "/", "a/..", "%2E"])(
+    "the name %j reaches no other object",
+    async (name) => {
+      const { kube, namespace } = subject();
+      const other = key("bystander");
+      await kube.create(ConfigMap, configMap(other));
+      const where = { namespace, name };
 
-    expect(await kube.get(ConfigMap, where)).toBeUndefined();
-    for (const change of [
-      () => kube.delete(ConfigMap, where),
-      () => kube.mergePatch(ConfigMap, where, { data: { a: "2" } }),
-      () => kube.update(ConfigMap, configMap(where)),
-      () => kube.apply(ConfigMap, configMap(where), { fieldManager: "contract" }),
-    ])
-      await expect(change()).rejects.toMatchObject({ code: "invalid", httpStatus: undefined });
-    expect(await kube.get(ConfigMap, other)).toBeDefined();
-  });
+      expect(await kube.get(ConfigMap, where)).toBeUndefined();
+      for (const change of [
+        () => kube.delete(ConfigMap, where),
+        () => kube.mergePatch(ConfigMap, where, { data: { a: "2" } }),
+        () => kube.update(ConfigMap, configMap(where)),
+        () => kube.apply(ConfigMap, configMap(where), { fieldManager: "contract" }),
+      ])
+        await expect(change()).rejects.toMatchObject({ code: "invalid", httpStatus: undefined });
+      expect(await kube.get(ConfigMap, other)).toBeDefined();
+    },
+  );
 
   test("list selects by label and by owner, and sets the kind of each object", async () => {
     const { kube, namespace } = subject();
@@ -35,17 +38,33 @@ export function readsContract({ configMap, key, subject }: ContractObjects): voi
       metadata: {
         ...where,
         labels: { select: where.name },
-        ownerReferences: [{ apiVersion: "v1", kind: "ConfigMap", name: owner.metadata.name ?? "", uid: owner.metadata.uid ?? "" }],
+        ownerReferences: [
+          {
+            apiVersion: "v1",
+            kind: "ConfigMap",
+            name: owner.metadata.name ?? "",
+            uid: owner.metadata.uid ?? "",
+          },
+        ],
       },
     });
 
     const byLabel = await kube.list(ConfigMap, { namespace, labels: { select: where.name } });
-    expect(byLabel.map((o) => [o.kind, o.apiVersion, o.metadata.name])).toEqual([["ConfigMap", "v1", where.name]]);
-    expect((await kube.list(ConfigMap, { namespace, ownerUid: owner.metadata.uid ?? "" })).map((o) => o.metadata.name)).toEqual([
-      where.name,
+    expect(byLabel.map((o) => [o.kind, o.apiVersion, o.metadata.name])).toEqual([
+      ["ConfigMap", "v1", where.name],
     ]);
-    const indexed = { index: { keyOf: ({ metadata }: ConfigMap) => metadata.name }, key: where.name };
-    expect((await kube.list(ConfigMap, { namespace, indexed })).map((o) => o.metadata.name)).toEqual([where.name]);
+    expect(
+      (await kube.list(ConfigMap, { namespace, ownerUid: owner.metadata.uid ?? "" })).map(
+        (o) => o.metadata.name,
+      ),
+    ).toEqual([where.name]);
+    const indexed = {
+      index: { keyOf: ({ metadata }: ConfigMap) => metadata.name },
+      key: where.name,
+    };
+    expect(
+      (await kube.list(ConfigMap, { namespace, indexed })).map((o) => o.metadata.name),
+    ).toEqual([where.name]);
     expect(await kube.list(ConfigMap, { namespace, labels: { select: "nothing" } })).toEqual([]);
   });
 
@@ -59,7 +78,11 @@ export function readsContract({ configMap, key, subject }: ContractObjects): voi
 
     const stop = new AbortController();
     const seen: string[] = [];
-    for await (const event of kube.watch(ConfigMap, { namespace, resourceVersion, signal: stop.signal })) {
+    for await (const event of kube.watch(ConfigMap, {
+      namespace,
+      resourceVersion,
+      signal: stop.signal,
+    })) {
       if (event.type === "bookmark" || event.object.metadata.name !== where.name) continue;
       seen.push(`${event.type} ${event.object.data?.["a"] ?? ""}`);
       if (event.type === "deleted") break;

@@ -2,7 +2,12 @@ import { expect, test } from "@jest/globals";
 import type { Ceph } from "../../src/ceph/ceph.ts";
 import { isCephError } from "../../src/ceph/ceph-error.ts";
 import { clusterStatus } from "../../src/ceph/commands/cluster.ts";
-import { markOsdsIn, markOsdsOut, osdOkToStop, osdSafeToDestroy } from "../../src/ceph/commands/osd.ts";
+import {
+  markOsdsIn,
+  markOsdsOut,
+  osdOkToStop,
+  osdSafeToDestroy,
+} from "../../src/ceph/commands/osd.ts";
 import { currentPgs, irregularPgsOn } from "../../src/ceph/commands/pg.ts";
 
 /** A Ceph with the mgr `a`, the OSDs 0 to 3 on four hosts, and data in three copies; real or simulated. */
@@ -22,18 +27,26 @@ export interface RecoverySubject {
 export function recoveryContract(subject: () => RecoverySubject): void {
   test("PGs lack a copy while an OSD is down", () => checkDown(subject()));
   test("an OSD answers its probe before it is up", () => checkProbe(subject()));
-  test("PGs stay degraded until an OSD that is back has the writes that it missed", () => checkRecovery(subject()));
-  test("PGs keep all copies while an OSD that is up is emptied or filled", () => checkMisplaced(subject()));
-  test("PGs lack a copy until another OSD has the data of one that is down and out", () => checkBackfill(subject()));
-  test("the status repeats the last report of a mgr until there is another", () => checkFrozen(subject()));
+  test("PGs stay degraded until an OSD that is back has the writes that it missed", () =>
+    checkRecovery(subject()));
+  test("PGs keep all copies while an OSD that is up is emptied or filled", () =>
+    checkMisplaced(subject()));
+  test("PGs lack a copy until another OSD has the data of one that is down and out", () =>
+    checkBackfill(subject()));
+  test("the status repeats the last report of a mgr until there is another", () =>
+    checkFrozen(subject()));
   test("nobody answers questions about PGs without a mgr", () => checkSilence(subject()));
 }
 
-const setFlag = ({ ceph }: RecoverySubject, key: string) => ceph.command({ prefix: "osd set", key });
-const unsetFlag = ({ ceph }: RecoverySubject, key: string) => ceph.command({ prefix: "osd unset", key });
+const setFlag = ({ ceph }: RecoverySubject, key: string) =>
+  ceph.command({ prefix: "osd set", key });
+const unsetFlag = ({ ceph }: RecoverySubject, key: string) =>
+  ceph.command({ prefix: "osd unset", key });
 const mayStop = async ({ ceph }: RecoverySubject, id: number) => (await osdOkToStop(ceph, [id])).ok;
-const mayDestroy = async ({ ceph }: RecoverySubject, id: number) => (await osdSafeToDestroy(ceph, [id])).safe_to_destroy.includes(id);
-const checksOf = async ({ ceph }: RecoverySubject) => Object.keys((await clusterStatus(ceph)).health.checks);
+const mayDestroy = async ({ ceph }: RecoverySubject, id: number) =>
+  (await osdSafeToDestroy(ceph, [id])).safe_to_destroy.includes(id);
+const checksOf = async ({ ceph }: RecoverySubject) =>
+  Object.keys((await clusterStatus(ceph)).health.checks);
 
 /** Tries for two minutes. */
 async function eventually({ wait }: RecoverySubject, attempt: () => Promise<void>): Promise<void> {
@@ -48,14 +61,22 @@ async function eventually({ wait }: RecoverySubject, attempt: () => Promise<void
 }
 
 /** Expects PGs in the first state, and none but in these states or clean. */
-async function expectPgs({ ceph }: RecoverySubject, usual: string, ...others: string[]): Promise<void> {
+async function expectPgs(
+  { ceph }: RecoverySubject,
+  usual: string,
+  ...others: string[]
+): Promise<void> {
   const states = (await clusterStatus(ceph)).pgmap.pgs_by_state.map(({ state_name }) => state_name);
   expect(states).toContain(usual);
   expect([usual, ...others, "active+clean"]).toEqual(expect.arrayContaining(states));
 }
 
 /** Waits for such PGs, and expects them to stay for longer than two reports take. */
-async function expectHeld(subject: RecoverySubject, usual: string, ...others: string[]): Promise<void> {
+async function expectHeld(
+  subject: RecoverySubject,
+  usual: string,
+  ...others: string[]
+): Promise<void> {
   await eventually(subject, () => expectPgs(subject, usual, ...others));
   await subject.wait(12);
   await expectPgs(subject, usual, ...others);
@@ -68,7 +89,11 @@ const waitForClean = (subject: RecoverySubject) =>
   });
 
 /** A real OSD that once had a PG may stand in for the one that is down. */
-const whileDown = ["active+undersized+degraded", "active+undersized", "active+clean+remapped"] as const;
+const whileDown = [
+  "active+undersized+degraded",
+  "active+undersized",
+  "active+clean+remapped",
+] as const;
 
 async function checkDown(subject: RecoverySubject): Promise<void> {
   await waitForClean(subject);
@@ -78,7 +103,11 @@ async function checkDown(subject: RecoverySubject): Promise<void> {
 
   await expectHeld(subject, ...whileDown);
   expect(await checksOf(subject)).toEqual(expect.arrayContaining(["OSD_DOWN", "PG_DEGRADED"]));
-  expect([await mayStop(subject, 0), await mayStop(subject, 3), await mayDestroy(subject, 3)]).toEqual([false, true, false]);
+  expect([
+    await mayStop(subject, 0),
+    await mayStop(subject, 3),
+    await mayDestroy(subject, 3),
+  ]).toEqual([false, true, false]);
 }
 
 async function checkProbe(subject: RecoverySubject): Promise<void> {
@@ -97,7 +126,10 @@ async function checkRecovery(subject: RecoverySubject): Promise<void> {
   await unsetFlag(subject, "noup");
 
   await expectHeld(subject, "active+recovery_wait+degraded", "active+recovering+degraded");
-  expect((await clusterStatus(subject.ceph)).osdmap).toMatchObject({ num_up_osds: 4, num_remapped_pgs: 0 });
+  expect((await clusterStatus(subject.ceph)).osdmap).toMatchObject({
+    num_up_osds: 4,
+    num_remapped_pgs: 0,
+  });
   expect(await checksOf(subject)).toContain("PG_DEGRADED");
   expect([await mayStop(subject, 0), await mayStop(subject, 3)]).toEqual([false, true]);
   const recovering = await irregularPgsOn(subject.ceph, 0, {});
@@ -121,7 +153,9 @@ async function checkMisplaced(subject: RecoverySubject): Promise<void> {
 
     await unsetFlag(subject, "nobackfill");
     await waitForClean(subject);
-    await eventually(subject, async () => expect(await mayDestroy(subject, 3)).toBe(mark === markOsdsOut));
+    await eventually(subject, async () =>
+      expect(await mayDestroy(subject, 3)).toBe(mark === markOsdsOut),
+    );
   }
 }
 
@@ -131,7 +165,11 @@ async function checkBackfill(subject: RecoverySubject): Promise<void> {
   await eventually(subject, () => expectPgs(subject, ...whileDown));
   await markOsdsOut(subject.ceph, [3]);
 
-  await expectHeld(subject, "active+undersized+degraded+remapped+backfill_wait", "active+undersized+degraded+remapped+backfilling");
+  await expectHeld(
+    subject,
+    "active+undersized+degraded+remapped+backfill_wait",
+    "active+undersized+degraded+remapped+backfilling",
+  );
   const checks = await checksOf(subject);
   expect([checks.includes("PG_DEGRADED"), checks.includes("OSD_DOWN")]).toEqual([true, false]);
   expect([await mayStop(subject, 0), await mayDestroy(subject, 3)]).toEqual([false, false]);
@@ -148,7 +186,10 @@ async function checkFrozen(subject: RecoverySubject): Promise<void> {
   await subject.stop("osd", "2");
 
   await eventually(subject, async () => {
-    expect(await clusterStatus(ceph)).toMatchObject({ mgrmap: { available: false }, osdmap: { num_up_osds: 2 } });
+    expect(await clusterStatus(ceph)).toMatchObject({
+      mgrmap: { available: false },
+      osdmap: { num_up_osds: 2 },
+    });
   });
   await expectHeld(subject, "active+clean");
   const checks = await checksOf(subject);
@@ -157,19 +198,29 @@ async function checkFrozen(subject: RecoverySubject): Promise<void> {
   await subject.start("mgr", "a");
 
   // the new mgr never repeats the old report, although the status may for some seconds
-  await eventually(subject, async () => expect((await clusterStatus(ceph)).mgrmap.available).toBe(true));
+  await eventually(subject, async () =>
+    expect((await clusterStatus(ceph)).mgrmap.available).toBe(true),
+  );
   const current = (await currentPgs(ceph, { timeoutMs: 60_000 })) ?? [];
   expect(current.map(({ state_name }) => state_name)).not.toContain("active+clean");
-  await eventually(subject, () => expectPgs(subject, "active+undersized+degraded", "active+undersized"));
+  await eventually(subject, () =>
+    expectPgs(subject, "active+undersized+degraded", "active+undersized"),
+  );
 }
 
 async function checkSilence(subject: RecoverySubject): Promise<void> {
   await subject.stop("mgr", "a");
   await subject.wait(1);
 
-  const questions = [{ prefix: "pg stat" }, { prefix: "osd ok-to-stop", ids: ["0"] }, { prefix: "osd safe-to-destroy", ids: ["3"] }];
+  const questions = [
+    { prefix: "pg stat" },
+    { prefix: "osd ok-to-stop", ids: ["0"] },
+    { prefix: "osd safe-to-destroy", ids: ["3"] },
+  ];
   const answers = questions.map((question) =>
-    subject.ceph.command(question, { target: "mgr", timeoutMs: 5000 }).catch((error: unknown) => isCephError(error) && error.unanswered),
+    subject.ceph
+      .command(question, { target: "mgr", timeoutMs: 5000 })
+      .catch((error: unknown) => isCephError(error) && error.unanswered),
   );
 
   expect(await Promise.all(answers)).toEqual([true, true, true]);

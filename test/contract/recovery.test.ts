@@ -17,7 +17,11 @@ describe("the simulated Ceph with data:", () => {
     await ceph.command({ prefix: "osd pool create", pool: "things", pg_num: 32 });
     world.ceph.setPace({ recoveryMs: 20_000, backfillMs: 40_000, osdBootMs: 5000, reportMs: 3000 });
     const scaleTo = (replicas: number) => (type: string, id: string) =>
-      kube.mergePatch(Deployment, { namespace, name: `rook-ceph-${type}-${id}` }, { spec: { replicas } });
+      kube.mergePatch(
+        Deployment,
+        { namespace, name: `rook-ceph-${type}-${id}` },
+        { spec: { replicas } },
+      );
     subject = {
       ceph,
       start: scaleTo(1),
@@ -26,7 +30,9 @@ describe("the simulated Ceph with data:", () => {
       write: async () => {},
       probe: async (id) => {
         const pods = await kube.list(Pod, { namespace });
-        expect(pods.filter((pod) => pod.metadata.labels?.["ceph-osd-id"] === id).map(isReady)).toEqual([true]);
+        expect(
+          pods.filter((pod) => pod.metadata.labels?.["ceph-osd-id"] === id).map(isReady),
+        ).toEqual([true]);
       },
       wait: (seconds) => clock.advance(seconds * 1000),
     };

@@ -9,16 +9,28 @@ export function refusalsContract({ configMap, deployment, key, subject }: Contra
     const { kube } = subject();
     const where = key("fixed");
     await kube.create(Deployment, deployment(where));
-    const other = { spec: { selector: { matchLabels: { app: "other" } }, template: { metadata: { labels: { app: "other" } } } } };
+    const other = {
+      spec: {
+        selector: { matchLabels: { app: "other" } },
+        template: { metadata: { labels: { app: "other" } } },
+      },
+    };
     expect(await failure(kube.mergePatch(Deployment, where, other))).toBe("invalid");
 
     await kube.create(Job, {
       apiVersion: "batch/v1",
       kind: "Job",
       metadata: where,
-      spec: { suspend: true, template: { spec: { restartPolicy: "Never", containers: [{ name: "main", image: "none:none" }] } } },
+      spec: {
+        suspend: true,
+        template: {
+          spec: { restartPolicy: "Never", containers: [{ name: "main", image: "none:none" }] },
+        },
+      },
     });
-    const image = { spec: { template: { spec: { containers: [{ name: "main", image: "other:none" }] } } } };
+    const image = {
+      spec: { template: { spec: { containers: [{ name: "main", image: "other:none" }] } } },
+    };
     expect(await failure(kube.mergePatch(Job, where, image))).toBe("invalid");
   });
 
@@ -27,12 +39,19 @@ export function refusalsContract({ configMap, deployment, key, subject }: Contra
     const where = key("mismatch");
     const made = deployment(where);
     expect(
-      await failure(kube.create(Deployment, { ...made, spec: { ...made.spec, selector: { matchLabels: { app: "other" } } } as never })),
+      await failure(
+        kube.create(Deployment, {
+          ...made,
+          spec: { ...made.spec, selector: { matchLabels: { app: "other" } } } as never,
+        }),
+      ),
     ).toBe("invalid");
   });
 
   test("Kubernetes refuses an invalid name", async () => {
     const { kube } = subject();
-    expect(await failure(kube.create(ConfigMap, configMap({ name: "Not_A_Name" })))).toBe("invalid");
+    expect(await failure(kube.create(ConfigMap, configMap({ name: "Not_A_Name" })))).toBe(
+      "invalid",
+    );
   });
 }

@@ -1,6 +1,13 @@
 import { describe, expect, test } from "@jest/globals";
 import { applyWhenDifferent } from "../../src/kube/apply/apply-when-different.ts";
-import { ConfigMap, type Container, Deployment, PersistentVolume, PersistentVolumeClaim, Service } from "../../src/kube/kinds.ts";
+import {
+  ConfigMap,
+  type Container,
+  Deployment,
+  PersistentVolume,
+  PersistentVolumeClaim,
+  Service,
+} from "../../src/kube/kinds.ts";
 import type { Kind, KubeObject } from "../../src/kube/object.ts";
 import type { ContractObjects } from "./contract-objects.ts";
 import { despiteStatus } from "./despite-status.ts";
@@ -8,11 +15,26 @@ import { despiteStatus } from "./despite-status.ts";
 /** What `applyWhenDifferent` does to the fields of other clients after a rejection, within a `describe` that has opened the subject. */
 export function rejectionsContract({ configMap, deployment, key, subject }: ContractObjects): void {
   const ensure = async <T extends KubeObject>(kind: Kind<T>, wanted: T): Promise<T> =>
-    (await despiteStatus(() => applyWhenDifferent(subject().kube, kind, wanted, { fieldManager: "contract" }))).object;
-  const withPod = (where: { name: string }, container: Partial<Container>, pod: object = {}): Deployment => {
+    (
+      await despiteStatus(() =>
+        applyWhenDifferent(subject().kube, kind, wanted, { fieldManager: "contract" }),
+      )
+    ).object;
+  const withPod = (
+    where: { name: string },
+    container: Partial<Container>,
+    pod: object = {},
+  ): Deployment => {
     const { spec, ...plain } = deployment(where);
     const containers = [{ name: "main", image: "none:none", ...container }];
-    return { ...plain, spec: { selector: {}, ...spec, template: { ...spec?.template, spec: { containers, ...pod } } } };
+    return {
+      ...plain,
+      spec: {
+        selector: {},
+        ...spec,
+        template: { ...spec?.template, spec: { containers, ...pod } },
+      },
+    };
   };
   const theirLabel = { metadata: { labels: { theirs: "1" } } };
 
@@ -21,8 +43,12 @@ export function rejectionsContract({ configMap, deployment, key, subject }: Cont
     const where = key("tried");
     const made = await kube.create(ConfigMap, configMap(where));
 
-    expect((await kube.mergePatch(ConfigMap, where, { data: { a: "2" } }, { dryRun: true })).data).toEqual({ a: "2" });
-    await expect(kube.mergePatch(ConfigMap, where, { data: { "no key": "" } }, { dryRun: true })).rejects.toThrow("no key");
+    expect(
+      (await kube.mergePatch(ConfigMap, where, { data: { a: "2" } }, { dryRun: true })).data,
+    ).toEqual({ a: "2" });
+    await expect(
+      kube.mergePatch(ConfigMap, where, { data: { "no key": "" } }, { dryRun: true }),
+    ).rejects.toThrow("no key");
     expect(await kube.get(ConfigMap, where)).toEqual(made);
   });
 
@@ -30,17 +56,29 @@ export function rejectionsContract({ configMap, deployment, key, subject }: Cont
     test("an invalid object has changed no owner, and its correction keeps the fields of others", async () => {
       const { kube } = subject();
       const where = key("typo");
-      const asking = (memory: string) => withPod(where, { resources: { requests: { memory }, limits: { memory: "2Gi" } } });
-      const owners = async () => (await kube.get(Deployment, where))?.metadata.managedFields?.filter((each) => !each.subresource);
+      const asking = (memory: string) =>
+        withPod(where, { resources: { requests: { memory }, limits: { memory: "2Gi" } } });
+      const owners = async () =>
+        (await kube.get(Deployment, where))?.metadata.managedFields?.filter(
+          (each) => !each.subresource,
+        );
       await ensure(Deployment, asking("1Gi"));
-      await kube.mergePatch(Deployment, where, { ...theirLabel, spec: { template: { metadata: { annotations: { restarted: "now" } } } } });
+      await kube.mergePatch(Deployment, where, {
+        ...theirLabel,
+        spec: { template: { metadata: { annotations: { restarted: "now" } } } },
+      });
       const before = await owners();
 
-      await expect(ensure(Deployment, asking("10Gi"))).rejects.toThrow("must be less than or equal to memory limit");
+      await expect(ensure(Deployment, asking("10Gi"))).rejects.toThrow(
+        "must be less than or equal to memory limit",
+      );
 
       expect(await owners()).toEqual(before);
       const { metadata, spec } = await ensure(Deployment, asking("512Mi"));
-      expect([metadata.labels, spec?.template.metadata?.annotations]).toEqual([{ theirs: "1" }, { restarted: "now" }]);
+      expect([metadata.labels, spec?.template.metadata?.annotations]).toEqual([
+        { theirs: "1" },
+        { restarted: "now" },
+      ]);
     });
 
     test("a bound claim has not shrunk, and takes its size again with its volume", async () => {
@@ -54,35 +92,60 @@ export function rejectionsContract({ configMap, deployment, key, subject }: Cont
       });
       // with this volume, the controller of a real cluster binds the claim as the test does
       const volume = { ...common, capacity: size, hostPath: { path: "/unused" }, claimRef: where };
-      await kube.create(PersistentVolume, { apiVersion: "v1", kind: "PersistentVolume", metadata: { name: volumeName }, spec: volume });
+      await kube.create(PersistentVolume, {
+        apiVersion: "v1",
+        kind: "PersistentVolume",
+        metadata: { name: volumeName },
+        spec: volume,
+      });
       await ensure(PersistentVolumeClaim, claim("10Gi"));
       await kube.mergePatch(PersistentVolumeClaim, where, { spec: { volumeName } });
-      await kube.mergePatch(PersistentVolumeClaim, where, { status: { phase: "Bound", capacity: size } }, { subresource: "status" });
+      await kube.mergePatch(
+        PersistentVolumeClaim,
+        where,
+        { status: { phase: "Bound", capacity: size } },
+        { subresource: "status" },
+      );
 
       await expect(ensure(PersistentVolumeClaim, claim("5Gi"))).rejects.toThrow(
         "spec.resources.requests.storage: Forbidden: field can not be less than",
       );
 
-      expect((await ensure(PersistentVolumeClaim, claim("10Gi"))).spec).toMatchObject({ volumeName, resources: { requests: size } });
+      expect((await ensure(PersistentVolumeClaim, claim("10Gi"))).spec).toMatchObject({
+        volumeName,
+        resources: { requests: size },
+      });
       await kube.delete(PersistentVolume, { name: volumeName });
     });
 
     test("each field that is an obstacle goes, and its neighbors stay", async () => {
       const { kube } = subject();
       const where = key("obstacles");
-      const wanted = withPod(where, { env: [{ name: "A", value: "1" }] }, { volumes: [{ name: "data", emptyDir: {} }] });
+      const wanted = withPod(
+        where,
+        { env: [{ name: "A", value: "1" }] },
+        { volumes: [{ name: "data", emptyDir: {} }] },
+      );
       const env = [
         { name: "A", valueFrom: { fieldRef: { fieldPath: "metadata.name" } } },
         { name: "THEIRS", value: "2" },
       ];
-      const sidecar = { name: "theirs", image: "none:none", args: ["run"], volumeMounts: [{ name: "theirs", mountPath: "/theirs" }] };
+      const sidecar = {
+        name: "theirs",
+        image: "none:none",
+        args: ["run"],
+        volumeMounts: [{ name: "theirs", mountPath: "/theirs" }],
+      };
       const volumes = [
         { name: "data", hostPath: { path: "/data" } },
         { name: "theirs", emptyDir: {} },
       ];
       await ensure(Deployment, wanted);
       const containers = [{ name: "main", image: "none:none", env }, sidecar];
-      await kube.mergePatch(Deployment, where, { ...theirLabel, spec: { template: { spec: { containers, volumes } } } });
+      await kube.mergePatch(Deployment, where, {
+        ...theirLabel,
+        spec: { template: { spec: { containers, volumes } } },
+      });
 
       const { metadata, spec } = await ensure(Deployment, wanted);
 
@@ -95,9 +158,14 @@ export function rejectionsContract({ configMap, deployment, key, subject }: Cont
     test("defaults that came with another client's change go with it", async () => {
       const where = key("strategy");
       const plain = withPod(where, {});
-      const wanted: Deployment = { ...plain, spec: { selector: {}, template: {}, ...plain.spec, strategy: { type: "Recreate" } } };
+      const wanted: Deployment = {
+        ...plain,
+        spec: { selector: {}, template: {}, ...plain.spec, strategy: { type: "Recreate" } },
+      };
       await ensure(Deployment, wanted);
-      await subject().kube.mergePatch(Deployment, where, { spec: { strategy: { type: "RollingUpdate" }, minReadySeconds: 5 } });
+      await subject().kube.mergePatch(Deployment, where, {
+        spec: { strategy: { type: "RollingUpdate" }, minReadySeconds: 5 },
+      });
 
       const { spec } = await ensure(Deployment, wanted);
 
@@ -107,7 +175,12 @@ export function rejectionsContract({ configMap, deployment, key, subject }: Cont
     test("an item that is an obstacle goes whole, and the other items stay", async () => {
       const { kube } = subject();
       const where = key("ports");
-      const wanted: Service = { apiVersion: "v1", kind: "Service", metadata: where, spec: { ports: [{ name: "web", port: 80 }] } };
+      const wanted: Service = {
+        apiVersion: "v1",
+        kind: "Service",
+        metadata: where,
+        spec: { ports: [{ name: "web", port: 80 }] },
+      };
       await ensure(Service, wanted);
       const ports = [
         { name: "web", port: 81 },
@@ -117,7 +190,10 @@ export function rejectionsContract({ configMap, deployment, key, subject }: Cont
 
       const { spec } = await ensure(Service, wanted);
 
-      expect(spec?.ports?.map(({ name, port }) => `${name} ${port}`).sort()).toEqual(["theirs 82", "web 80"]);
+      expect(spec?.ports?.map(({ name, port }) => `${name} ${port}`).sort()).toEqual([
+        "theirs 82",
+        "web 80",
+      ]);
     });
 
     test("the data of others stays, even if it is the obstacle", async () => {

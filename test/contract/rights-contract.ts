@@ -7,7 +7,11 @@ import { eventually } from "../e2e/support/eventually.ts";
 import type { ContractObjects } from "./contract-objects.ts";
 
 const rbac = { apiVersion: "rbac.authorization.k8s.io/v1", namespaced: true } as const;
-const Role = defineKind<KubeObject & { rules: object[] }>({ ...rbac, kind: "Role", plural: "roles" });
+const Role = defineKind<KubeObject & { rules: object[] }>({
+  ...rbac,
+  kind: "Role",
+  plural: "roles",
+});
 const RoleBinding = defineKind<KubeObject & { roleRef: object; subjects: object[] }>({
   ...rbac,
   kind: "RoleBinding",
@@ -36,7 +40,9 @@ export function rightsContract({ configMap, key, subject }: ContractObjects): vo
     const theirs = subject().as(accountUser(account));
     const missing = (work: Promise<unknown>) => work.then(() => "nothing", missingRight);
     // the authorizer sees the new Role a moment later
-    await eventually("the Role takes effect", async () => expect(await missing(theirs.list(ConfigMap, { namespace }))).toBe("nothing"));
+    await eventually("the Role takes effect", async () =>
+      expect(await missing(theirs.list(ConfigMap, { namespace }))).toBe("nothing"),
+    );
 
     expect(await theirs.get(ConfigMap, key("absent"))).toBeUndefined();
     expect(await missing(theirs.create(ConfigMap, configMap(key("made"))))).toEqual({
@@ -45,16 +51,32 @@ export function rightsContract({ configMap, key, subject }: ContractObjects): vo
       namespace,
     });
     expect(await missing(theirs.list(ConfigMap))).toEqual({ verb: "list", resource: "configmaps" });
-    const named = (name: string) => missing(theirs.listForWatch(Service, { namespace, fields: { "metadata.name": name } }));
-    expect([await named("named"), await named("other")]).toEqual(["nothing", { verb: "list", resource: "services", namespace }]);
-    expect(await missing(theirs.get(Namespace, { name: namespace }))).toEqual({ verb: "get", resource: "namespaces", namespace });
+    const named = (name: string) =>
+      missing(theirs.listForWatch(Service, { namespace, fields: { "metadata.name": name } }));
+    expect([await named("named"), await named("other")]).toEqual([
+      "nothing",
+      { verb: "list", resource: "services", namespace },
+    ]);
+    expect(await missing(theirs.get(Namespace, { name: namespace }))).toEqual({
+      verb: "get",
+      resource: "namespaces",
+      namespace,
+    });
     expect(await missing(theirs.listForWatch(Deployment, { namespace }))).toEqual({
       verb: "list",
       resource: "deployments.apps",
       namespace,
     });
-    expect(await missing(theirs.delete(Job, key("absent")))).toEqual({ verb: "delete", resource: "jobs.batch", namespace });
-    expect(await missing(theirs.mergePatch(Service, key("absent"), { status: {} }, { subresource: "status" }))).toEqual({
+    expect(await missing(theirs.delete(Job, key("absent")))).toEqual({
+      verb: "delete",
+      resource: "jobs.batch",
+      namespace,
+    });
+    expect(
+      await missing(
+        theirs.mergePatch(Service, key("absent"), { status: {} }, { subresource: "status" }),
+      ),
+    ).toEqual({
       verb: "patch",
       resource: "services/status",
       namespace,

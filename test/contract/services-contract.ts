@@ -18,7 +18,10 @@ export function servicesContract({ key, subject }: ContractObjects): void {
     expect(address).toMatch(/^\d+\.\d+\.\d+\.\d+$/);
 
     await kube.delete(Service, where);
-    const again = await kube.create(Service, { ...service, spec: { ...service.spec, clusterIP: address } });
+    const again = await kube.create(Service, {
+      ...service,
+      spec: { ...service.spec, clusterIP: address },
+    });
     expect(again.spec?.clusterIP).toBe(address);
   });
 
@@ -35,6 +38,8 @@ export function servicesContract({ key, subject }: ContractObjects): void {
     const address = (await kube.create(Service, service(first))).spec?.clusterIP ?? "";
 
     expect(await failure(kube.create(Service, service(key("service"), address)))).toBe("invalid");
-    expect(await failure(kube.mergePatch(Service, first, { spec: { clusterIP: "10.255.255.254" } }))).toBe("invalid");
+    expect(
+      await failure(kube.mergePatch(Service, first, { spec: { clusterIP: "10.255.255.254" } })),
+    ).toBe("invalid");
   });
 }

@@ -22,7 +22,11 @@ kubeContract("the simulated API server over HTTPS", async () => {
     kubeConfig: () => Promise.reject(new Error("not needed")),
   };
   const { kube, as, close } = openKubes(credentials);
-  await kube.create(Namespace, { apiVersion: "v1", kind: "Namespace", metadata: { name: "contract" } });
+  await kube.create(Namespace, {
+    apiVersion: "v1",
+    kind: "Namespace",
+    metadata: { name: "contract" },
+  });
   return {
     kube,
     as,

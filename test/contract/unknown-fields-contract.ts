@@ -7,12 +7,15 @@ import type { Kube } from "../../src/kube/kube.ts";
 import { isServed, unlessThere } from "./cases-contract.ts";
 
 /** What becomes of fields of a CephCluster that its CRD does not have. */
-export function unknownFieldsContract(subject: () => { readonly kube: Kube; readonly namespace: string }): void {
+export function unknownFieldsContract(
+  subject: () => { readonly kube: Kube; readonly namespace: string },
+): void {
   describe("unknown fields of a CephCluster", () => {
     beforeAll(async () => {
       const { kube, namespace } = subject();
       await unlessThere(kube.create(CustomResourceDefinition, crdOf(clusterCrd)));
-      while (!(await isServed(kube, CephCluster, namespace))) await new Promise((resolve) => setTimeout(resolve, 100));
+      while (!(await isServed(kube, CephCluster, namespace)))
+        await new Promise((resolve) => setTimeout(resolve, 100));
     });
 
     test("are kept below network and external, as by Rook's CRD, and dropped elsewhere", async () => {
@@ -23,9 +26,17 @@ export function unknownFieldsContract(subject: () => { readonly kube: Kube; read
       };
       const key = { namespace, name: "unknown-fields" };
       const spec = { ...kept, dashboard: { enabled: true, other: "dropped" } } as CephClusterSpec;
-      await kube.create(CephCluster, { apiVersion: CephCluster.apiVersion, kind: CephCluster.kind, metadata: key, spec });
+      await kube.create(CephCluster, {
+        apiVersion: CephCluster.apiVersion,
+        kind: CephCluster.kind,
+        metadata: key,
+        spec,
+      });
 
-      expect((await kube.get(CephCluster, key))?.spec).toEqual({ ...kept, dashboard: { enabled: true } });
+      expect((await kube.get(CephCluster, key))?.spec).toEqual({
+        ...kept,
+        dashboard: { enabled: true },
+      });
     });
   });
 }

@@ -19,7 +19,10 @@ export function updatesContract({ configMap, deployment, key, subject }: Contrac
     const { kube } = subject();
     const where = key("patched");
     await kube.create(ConfigMap, configMap(where, { a: "1", b: "2" }));
-    expect((await kube.mergePatch(ConfigMap, where, { data: { a: null, c: "3" } })).data).toEqual({ b: "2", c: "3" });
+    expect((await kube.mergePatch(ConfigMap, where, { data: { a: null, c: "3" } })).data).toEqual({
+      b: "2",
+      c: "3",
+    });
     expect(await failure(kube.mergePatch(ConfigMap, key("absent"), { data: {} }))).toBe("notFound");
   });
 
@@ -28,18 +31,34 @@ export function updatesContract({ configMap, deployment, key, subject }: Contrac
     const where = key("guarded");
     const made = await kube.create(ConfigMap, configMap(where));
     await kube.mergePatch(ConfigMap, where, { data: { a: "2" } });
-    expect(await failure(kube.mergePatch(ConfigMap, where, { metadata: { uid: "00000000-0000-4000-8000-000000000000" } }))).toBe("invalid");
-    expect(await failure(kube.mergePatch(ConfigMap, where, { metadata: { resourceVersion: made.metadata.resourceVersion } }))).toBe(
-      "conflict",
-    );
+    expect(
+      await failure(
+        kube.mergePatch(ConfigMap, where, {
+          metadata: { uid: "00000000-0000-4000-8000-000000000000" },
+        }),
+      ),
+    ).toBe("invalid");
+    expect(
+      await failure(
+        kube.mergePatch(ConfigMap, where, {
+          metadata: { resourceVersion: made.metadata.resourceVersion },
+        }),
+      ),
+    ).toBe("conflict");
   });
 
   test("generation counts only changes of the spec", async () => {
     const { kube } = subject();
     const where = key("generation");
     await kube.create(Deployment, deployment(where));
-    expect((await kube.mergePatch(Deployment, where, { metadata: { labels: { a: "b" } } })).metadata.generation).toBe(1);
-    expect((await kube.mergePatch(Deployment, where, { spec: { minReadySeconds: 1 } })).metadata.generation).toBe(2);
+    expect(
+      (await kube.mergePatch(Deployment, where, { metadata: { labels: { a: "b" } } })).metadata
+        .generation,
+    ).toBe(1);
+    expect(
+      (await kube.mergePatch(Deployment, where, { spec: { minReadySeconds: 1 } })).metadata
+        .generation,
+    ).toBe(2);
   });
 
   test("only requests for the status subresource change the status, and they change nothing else", async () => {
@@ -54,7 +73,13 @@ export function updatesContract({ configMap, deployment, key, subject }: Contrac
     });
     expect(made.status?.loadBalancer?.ingress).toBeUndefined();
 
-    const condition = { type: "Contract", status: "True", reason: "Test", message: "", lastTransitionTime: "2026-01-01T00:00:00Z" };
+    const condition = {
+      type: "Contract",
+      status: "True",
+      reason: "Test",
+      message: "",
+      lastTransitionTime: "2026-01-01T00:00:00Z",
+    };
     const after = await kube.mergePatch(
       Service,
       where,

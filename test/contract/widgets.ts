@@ -1,7 +1,12 @@
 import type { CustomResourceDefinition } from "../../src/kube/kinds.ts";
 import { defineKind, type Kind } from "../../src/kube/object.ts";
 
-export const Widget: Kind = defineKind({ apiVersion: "contract.test/v1", kind: "Widget", plural: "widgets", namespaced: true });
+export const Widget: Kind = defineKind({
+  apiVersion: "contract.test/v1",
+  kind: "Widget",
+  plural: "widgets",
+  namespaced: true,
+});
 
 /** A kind with a field of each sort, to see what becomes of nulls, of what is unknown, and of what is missing. */
 export const widgetDefinition: CustomResourceDefinition = {
@@ -31,7 +36,10 @@ export const widgetDefinition: CustomResourceDefinition = {
                 properties: {
                   size: { type: "integer", minimum: 1 },
                   color: { type: "string", enum: ["red", "green"], default: "red" },
-                  parts: { type: "array", items: { type: "object", properties: { name: { type: "string" } } } },
+                  parts: {
+                    type: "array",
+                    items: { type: "object", properties: { name: { type: "string" } } },
+                  },
                   notes: { type: "object", additionalProperties: { type: "string" } },
                   holder: { type: "string", nullable: true },
                   finish: { type: "string", nullable: true, enum: ["matte", null] },

@@ -55,7 +55,15 @@ const late: Allowance = {
 
 /** One row for each kind of fault. The numbers are over the whole run. */
 export const allowances: Readonly<Record<AnyFaultKind, Allowance>> = {
-  none: { requests: 0, "commands without effect": 0, reads: 0, refusals: 0, events: 0, moreDelayMs: 0, why: "nothing goes wrong" },
+  none: {
+    requests: 0,
+    "commands without effect": 0,
+    reads: 0,
+    refusals: 0,
+    events: 0,
+    moreDelayMs: 0,
+    why: "nothing goes wrong",
+  },
   "write:kill": restart,
   "write:hang": restart,
   "write:loseReply": again,
@@ -126,7 +134,12 @@ export function allowed(
   { onlyCephTells }: Pick<Workload, "onlyCephTells">,
   reads: number,
 ): Readonly<Record<string, number>> {
-  const { why: _why, mayMoveTimes: _moves, moreDelayMs, ...efforts } = allowances[kindOfFault(fault)];
+  const {
+    why: _why,
+    mayMoveTimes: _moves,
+    moreDelayMs,
+    ...efforts
+  } = allowances[kindOfFault(fault)];
   const share = Math.min(1, (readsOfAnyWorkload + reads) / again.reads);
   return {
     ...efforts,

@@ -1,5 +1,11 @@
 import { CephCluster } from "../../src/api/ceph-cluster/ceph-cluster.ts";
-import { type CrashWorld, type CrashWorldOptions, type CrashWorldState, clusterKey, createCrashWorld } from "./crash-world.ts";
+import {
+  type CrashWorld,
+  type CrashWorldOptions,
+  type CrashWorldState,
+  clusterKey,
+  createCrashWorld,
+} from "./crash-world.ts";
 import type { Workload } from "./workload.ts";
 
 /** What there is before a workload: the same for all its plans, and most of their work. */
@@ -45,7 +51,11 @@ async function begin(workload: Workload): Promise<Beginning> {
   if (workload.from === undefined) return { state: await workload.takesOver?.(), problems: [] };
   const cluster = await clusterOfWorkload(workload);
   if (workload.before === undefined || cluster.state === undefined) return cluster;
-  const world = createCrashWorld({ ...optionsOf(workload), fault: { type: "none" }, from: cluster.state });
+  const world = createCrashWorld({
+    ...optionsOf(workload),
+    fault: { type: "none" },
+    from: cluster.state,
+  });
   world.startOperator();
   const problems = [...cluster.problems];
   workload.before(world);
@@ -53,9 +63,29 @@ async function begin(workload: Workload): Promise<Beginning> {
 }
 
 function clusterOfWorkload(workload: Workload): Promise<Beginning> {
-  const { from, nodes = 3, disks = () => "sdb", deviceIntervalMs, operatorNamespace, hostnames, ipFamilies, exportersSince } = workload;
-  const ofNodes = Array.from({ length: nodes }, (_, index) => [disks(index + 1), hostnames?.(index + 1)]);
-  const words = JSON.stringify([from, nodes, ofNodes, deviceIntervalMs, operatorNamespace, ipFamilies, exportersSince]);
+  const {
+    from,
+    nodes = 3,
+    disks = () => "sdb",
+    deviceIntervalMs,
+    operatorNamespace,
+    hostnames,
+    ipFamilies,
+    exportersSince,
+  } = workload;
+  const ofNodes = Array.from({ length: nodes }, (_, index) => [
+    disks(index + 1),
+    hostnames?.(index + 1),
+  ]);
+  const words = JSON.stringify([
+    from,
+    nodes,
+    ofNodes,
+    deviceIntervalMs,
+    operatorNamespace,
+    ipFamilies,
+    exportersSince,
+  ]);
   const made = ofClusters.get(words) ?? makeCluster(workload);
   ofClusters.set(words, made);
   return made;

@@ -19,15 +19,27 @@ export interface DangerousBudgets {
 }
 
 /** What evictions that are allowed now would lose: the quorum of the mons, or PGs of a pool that can spare a copy. */
-export function dangerousBudgets(sim: SimCluster, namespace: string, live: LiveDaemons): DangerousBudgets {
+export function dangerousBudgets(
+  sim: SimCluster,
+  namespace: string,
+  live: LiveDaemons,
+): DangerousBudgets {
   const store = typedStore(sim.store);
   const areManaged = store
     .list(CephCluster, namespace)
-    .some(({ metadata, spec }) => metadata.deletionTimestamp === undefined && spec?.disruptionManagement?.managePodBudgets === true);
+    .some(
+      ({ metadata, spec }) =>
+        metadata.deletionTimestamp === undefined &&
+        spec?.disruptionManagement?.managePodBudgets === true,
+    );
   const state = sim.ceph.state(namespace);
-  if (!hasBudgets(areManaged, store.list(Node)) || state === undefined || !hasQuorum(state)) return { what: [], toldBy: "cephToCluster" };
+  if (!hasBudgets(areManaged, store.list(Node)) || state === undefined || !hasQuorum(state))
+    return { what: [], toldBy: "cephToCluster" };
   return {
-    what: [...ofMons(sim, state, [...live.of("mon")], namespace), ...ofOsds(sim, state, [...live.of("osd")], namespace)],
+    what: [
+      ...ofMons(sim, state, [...live.of("mon")], namespace),
+      ...ofOsds(sim, state, [...live.of("osd")], namespace),
+    ],
     toldBy: live.toldBy,
   };
 }
@@ -43,7 +55,8 @@ function evictable(sim: SimCluster, serving: Serving): { free: string[]; allowed
     const selecting = budgetsOf(sim.store, pod as unknown as SimObject);
     if (selecting.length === 0) free.push(id);
     // several forbid it
-    if (selecting.length === 1) for (const budget of selecting) budgets.set(budget.metadata.name ?? "", allowedBy(budget));
+    if (selecting.length === 1)
+      for (const budget of selecting) budgets.set(budget.metadata.name ?? "", allowedBy(budget));
   }
   return { free, allowed: [...budgets.values()].reduce((sum, each) => sum + each, 0) };
 }
@@ -65,16 +78,33 @@ function ofMons(sim: SimCluster, state: SimState, serving: Serving, namespace: s
 function ofOsds(sim: SimCluster, state: SimState, serving: Serving, namespace: string): string[] {
   const { free, allowed } = evictable(sim, serving);
   if (free.length === 0 && allowed === 0) return [];
-  const away = [...state.osds.keys()].filter((id) => !serving.some(([each]) => each === String(id)));
+  const away = [...state.osds.keys()].filter(
+    (id) => !serving.some(([each]) => each === String(id)),
+  );
   const lost = poolsThatNeed(state, away);
   /** PGs that these take with them. What has no copy to spare is lost by any eviction, and no drain could ever be. */
   const atRisk = (gone: readonly string[]): number =>
     poolsThatNeed(state, [...away, ...gone.map(Number)])
-      .filter((pool) => pool.size > pool.min_size && !lost.includes(pool) && pgState(state, pool).includes("active"))
+      .filter(
+        (pool) =>
+          pool.size > pool.min_size &&
+          !lost.includes(pool) &&
+          pgState(state, pool).includes("active"),
+      )
       .reduce((sum, { pg_num }) => sum + pg_num, 0);
   const together = free.length === 0 ? 0 : atRisk(free);
-  if (together > 0) return [`osd.${free.join(" and osd.")} of ${namespace} may be evicted together, which ${together} PGs need`];
+  if (together > 0)
+    return [
+      `osd.${free.join(" and osd.")} of ${namespace} may be evicted together, which ${together} PGs need`,
+    ];
   if (allowed === 0) return [];
-  const worst = serving.find(([id, pod]) => budgetsOf(sim.store, pod as unknown as SimObject).length === 1 && atRisk([...free, id]) > 0);
-  return worst === undefined ? [] : [`osd.${worst[0]} of ${namespace} may be evicted, which ${atRisk([...free, worst[0]])} PGs need`];
+  const worst = serving.find(
+    ([id, pod]) =>
+      budgetsOf(sim.store, pod as unknown as SimObject).length === 1 && atRisk([...free, id]) > 0,
+  );
+  return worst === undefined
+    ? []
+    : [
+        `osd.${worst[0]} of ${namespace} may be evicted, which ${atRisk([...free, worst[0]])} PGs need`,
+      ];
 }

@@ -26,10 +26,15 @@ interface FunctionNode extends SyntaxNode {
   readonly body: SyntaxNode;
 }
 
-const functionTypes: ReadonlySet<string> = new Set(["FunctionDeclaration", "FunctionExpression", "ArrowFunctionExpression"]);
+const functionTypes: ReadonlySet<string> = new Set([
+  "FunctionDeclaration",
+  "FunctionExpression",
+  "ArrowFunctionExpression",
+]);
 
 /** A short fingerprint of a text. */
-export const idOf = (text: string): string => createHash("sha1").update(text).digest("base64url").slice(0, 10);
+export const idOf = (text: string): string =>
+  createHash("sha1").update(text).digest("base64url").slice(0, 10);
 
 /** Parses a bundle of JavaScript. */
 export function partsOf(source: string): BundleParts {
@@ -39,14 +44,18 @@ export function partsOf(source: string): BundleParts {
   const statements: string[] = [];
   const visit = (node: SyntaxNode, path: string): string => {
     const inner = functionsIn(node).sort((a, b) => a.start - b.start);
-    const pieces = [...inner, { start: node.end }].map(({ start }, index) => source.slice(inner[index - 1]?.end ?? node.start, start));
+    const pieces = [...inner, { start: node.end }].map(({ start }, index) =>
+      source.slice(inner[index - 1]?.end ?? node.start, start),
+    );
     for (const [index, each] of inner.entries()) visit(each, `${path}/${index}`);
     const id = idOf(JSON.stringify([path, pieces]));
     if (functionTypes.has(node.type)) functions.push({ id, body: (node as FunctionNode).body });
     return id;
   };
   for (const statement of parseSync("bundle.mjs", source).program.body) {
-    const [beginning = ""] = source.slice(statement.start, statement.start + 200).split(/[=({\n]/, 1);
+    const [beginning = ""] = source
+      .slice(statement.start, statement.start + 200)
+      .split(/[=({\n]/, 1);
     const id = visit(statement, beginning);
     if (!functionTypes.has(statement.type)) statements.push(id);
   }
@@ -57,7 +66,9 @@ export function partsOf(source: string): BundleParts {
 function functionsIn(node: object): SyntaxNode[] {
   return Object.values(node).flatMap((child: unknown) => {
     if (typeof child !== "object" || child === null) return [];
-    return "type" in child && functionTypes.has(String(child.type)) ? [child as SyntaxNode] : functionsIn(child);
+    return "type" in child && functionTypes.has(String(child.type))
+      ? [child as SyntaxNode]
+      : functionsIn(child);
   });
 }
 
@@ -76,7 +87,9 @@ export function withMarks(source: string, { functions }: BundleParts, marks: str
           ],
     )
     .sort((a, b) => a.at - b.at);
-  const pieces = insertions.map(({ at, text }, index) => source.slice(insertions[index - 1]?.at ?? 0, at) + text);
+  const pieces = insertions.map(
+    ({ at, text }, index) => source.slice(insertions[index - 1]?.at ?? 0, at) + text,
+  );
   const declaration = `const ${marks} = (globalThis.${marks} = new Uint8Array(${functions.length}));`;
   return declaration + pieces.join("") + source.slice(insertions.at(-1)?.at ?? 0);
 }

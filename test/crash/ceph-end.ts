@@ -14,8 +14,16 @@ type Shown = Readonly<Record<string, unknown>>;
  * What a Ceph cluster has come to, by topic. Without a quorum only what its mons keep is shown: what was last known of what runs depends on who
  * asked last.
  */
-export function cephEnd(sim: SimCluster, state: SimState, mask: Mask): Readonly<Record<string, Shown>> {
-  return { ...(hasQuorum(state) ? whatRuns(state, mask) : {}), ...whatIsKept(sim, state, mask), ...objectStorage(state) };
+export function cephEnd(
+  sim: SimCluster,
+  state: SimState,
+  mask: Mask,
+): Readonly<Record<string, Shown>> {
+  return {
+    ...(hasQuorum(state) ? whatRuns(state, mask) : {}),
+    ...whatIsKept(sim, state, mask),
+    ...objectStorage(state),
+  };
 }
 
 function whatRuns(state: SimState, mask: Mask): Readonly<Record<string, Shown>> {
@@ -28,24 +36,29 @@ function whatRuns(state: SimState, mask: Mask): Readonly<Record<string, Shown>> 
       standbys: standbys.map(({ version }) => version),
     },
     osds: Object.fromEntries(
-      [...state.osds.values()].map(({ id, uuid, up, in: isIn, version, deviceClass, location, hostname, crushWeight }) => [
-        mask.placeOf(String(id), state.namespace),
-        {
-          uuid,
-          up,
-          in: isIn,
-          version,
-          deviceClass,
-          hostname,
-          crushWeight,
-          location: location.map(([type, name]) => `${type} ${name}`).join(", "),
-        },
-      ]),
+      [...state.osds.values()].map(
+        ({ id, uuid, up, in: isIn, version, deviceClass, location, hostname, crushWeight }) => [
+          mask.placeOf(String(id), state.namespace),
+          {
+            uuid,
+            up,
+            in: isIn,
+            version,
+            deviceClass,
+            hostname,
+            crushWeight,
+            location: location.map(([type, name]) => `${type} ${name}`).join(", "),
+          },
+        ],
+      ),
     ),
     // which of them has which rank is chance
     mdss: {
       states: state.fsMap.mdss
-        .map(({ version, state: its, filesystem, rank }) => `${version} ${its} ${filesystem ?? "of none"} rank ${rank}`)
+        .map(
+          ({ version, state: its, filesystem, rank }) =>
+            `${version} ${its} ${filesystem ?? "of none"} rank ${rank}`,
+        )
         .sort(),
       names: state.fsMap.mdss.map(({ name }) => name).sort(),
     },
@@ -55,7 +68,10 @@ function whatRuns(state: SimState, mask: Mask): Readonly<Record<string, Shown>> 
 function shownMonmap({ mons, minMonRelease, stretch }: SimState): Shown {
   return {
     mons: Object.fromEntries(
-      mons.map(({ name, host, version, port }) => [name, { host, version, ...(port === msgr2Port ? { port } : {}) }]),
+      mons.map(({ name, host, version, port }) => [
+        name,
+        { host, version, ...(port === msgr2Port ? { port } : {}) },
+      ]),
     ),
     minMonRelease,
     ...(stretch ? { tiebreaker: stretch.tiebreaker } : {}),
@@ -63,19 +79,28 @@ function shownMonmap({ mons, minMonRelease, stretch }: SimState): Shown {
 }
 
 function whatIsKept(sim: SimCluster, state: SimState, mask: Mask): Readonly<Record<string, Shown>> {
-  const secret = typedStore(sim.store).get(Secret, { namespace: state.namespace, name: "rook-ceph-dashboard-password" });
+  const secret = typedStore(sim.store).get(Secret, {
+    namespace: state.namespace,
+    name: "rook-ceph-dashboard-password",
+  });
   const written = Buffer.from(secret?.data?.["password"] ?? "", "base64").toString();
-  const poolName = (id: number) => state.pools.find(({ pool }) => pool === id)?.pool_name ?? `pool ${id}, which is not there`;
+  const poolName = (id: number) =>
+    state.pools.find(({ pool }) => pool === id)?.pool_name ?? `pool ${id}, which is not there`;
   return {
     monmap: shownMonmap(state),
     ciphers: Object.fromEntries(state.monCiphers),
     modules: { enabled: [...state.mgrModules].sort() },
     dashboard: Object.fromEntries(
-      [...state.dashboardUsers].map(([name, password]) => [name, password === written ? "the Secret's password" : "another password"]),
+      [...state.dashboardUsers].map(([name, password]) => [
+        name,
+        password === written ? "the Secret's password" : "another password",
+      ]),
     ),
     entities: Object.fromEntries(
       [...state.entities].map(([entity, { caps }]) => [
-        /^osd\.\d+$/.test(entity) ? `osd.<${mask.placeOf(entity.slice(4), state.namespace)}>` : entity,
+        /^osd\.\d+$/.test(entity)
+          ? `osd.<${mask.placeOf(entity.slice(4), state.namespace)}>`
+          : entity,
         caps,
       ]),
     ),
@@ -85,12 +110,23 @@ function whatIsKept(sim: SimCluster, state: SimState, mask: Mask): Readonly<Reco
         sayS3Key(state, value) ?? value,
       ]),
     ),
-    configKeys: Object.fromEntries([...state.configKeys].map(([name, value]) => [name, value.length > 200 ? "a long value" : value])),
+    configKeys: Object.fromEntries(
+      [...state.configKeys].map(([name, value]) => [
+        name,
+        value.length > 200 ? "a long value" : value,
+      ]),
+    ),
     flags: {
       osds: [...state.osdFlags].sort(),
-      nodes: Object.fromEntries([...state.crushNodeFlags].map(([name, flags]) => [name, [...flags].sort()])),
+      nodes: Object.fromEntries(
+        [...state.crushNodeFlags].map(([name, flags]) => [name, [...flags].sort()]),
+      ),
     },
-    osdmap: { requireOsdRelease: state.requireOsdRelease, ratios: state.osdRatios, osds: state.osds.size },
+    osdmap: {
+      requireOsdRelease: state.requireOsdRelease,
+      ratios: state.osdRatios,
+      osds: state.osds.size,
+    },
     pools: Object.fromEntries(
       state.pools.map(({ create_time: _created, crush_rule, fast_read, ...pool }) => [
         pool.pool_name,
@@ -107,15 +143,26 @@ function whatIsKept(sim: SimCluster, state: SimState, mask: Mask): Readonly<Reco
     crushRules: Object.fromEntries(
       state.crushRules.map(({ rule_name, type, steps }) => [
         rule_name,
-        [type, ...steps.map(({ op, item_name, num, type: domain }) => `${op} ${num ? `${num} ` : ""}${item_name ?? domain ?? ""}`)].join(
-          ", ",
-        ),
+        [
+          type,
+          ...steps.map(
+            ({ op, item_name, num, type: domain }) =>
+              `${op} ${num ? `${num} ` : ""}${item_name ?? domain ?? ""}`,
+          ),
+        ].join(", "),
       ]),
     ),
     profiles: Object.fromEntries(state.erasureCodeProfiles),
-    filesystems: Object.fromEntries([...state.fsMap.filesystems.values()].map((each) => [each.name, shownFilesystem(each, poolName)])),
+    filesystems: Object.fromEntries(
+      [...state.fsMap.filesystems.values()].map((each) => [
+        each.name,
+        shownFilesystem(each, poolName),
+      ]),
+    ),
     ...(state.nvmeGateways?.length ? { nvmeGateways: { known: state.nvmeGateways } } : {}),
-    ...(state.blocklist?.size ? { blocklist: { entries: [...state.blocklist.keys()].sort() } } : {}),
+    ...(state.blocklist?.size
+      ? { blocklist: { entries: [...state.blocklist.keys()].sort() } }
+      : {}),
     mutes: Object.fromEntries(state.mutes),
   };
 }
@@ -125,9 +172,14 @@ function objectStorage(state: SimState): Readonly<Record<string, Shown>> {
   const { rgw, realmData } = state;
   const shown = <T>(all: ReadonlyMap<string, T> | undefined, show: (entry: T) => unknown): Shown =>
     Object.fromEntries([...(all ?? [])].map(([name, entry]) => [name, show(entry)]));
-  const filled = new Map([...(realmData ?? [])].filter(([, { users, buckets }]) => users.size + buckets.size > 0));
+  const filled = new Map(
+    [...(realmData ?? [])].filter(([, { users, buckets }]) => users.size + buckets.size > 0),
+  );
   return {
-    periods: shown(rgw?.periods, ({ period_map, realm_id }) => ({ ...period_map, isDefault: realm_id === rgw?.defaultRealm })),
+    periods: shown(rgw?.periods, ({ period_map, realm_id }) => ({
+      ...period_map,
+      isDefault: realm_id === rgw?.defaultRealm,
+    })),
     zonegroups: shown(rgw?.zonegroups, (group) => group),
     zones: shown(rgw?.zones, ({ domain_root, placement_pools, system_key: { access_key } }) => ({
       domain_root,
@@ -144,7 +196,17 @@ function objectStorage(state: SimState): Readonly<Record<string, Shown>> {
 }
 
 function shownFilesystem(filesystem: SimFilesystem, poolName: (id: number) => string): Shown {
-  const { id, maxMds, standbyCountWanted, allowStandbyReplay, joinable, ranks, stopped, metadataPool, dataPools } = filesystem;
+  const {
+    id,
+    maxMds,
+    standbyCountWanted,
+    allowStandbyReplay,
+    joinable,
+    ranks,
+    stopped,
+    metadataPool,
+    dataPools,
+  } = filesystem;
   return {
     id,
     metadataPool: poolName(metadataPool),
@@ -164,6 +226,8 @@ function shownFilesystem(filesystem: SimFilesystem, poolName: (id: number) => st
     ...(filesystem.peers && { peers: Object.values(filesystem.peers) }),
     ...filesystem.scheduled,
     subvolumes: [...filesystem.subvolumes].sort(),
-    snapshots: Object.fromEntries([...filesystem.snapshots].map(([subvolume, names]) => [subvolume, [...names].sort()])),
+    snapshots: Object.fromEntries(
+      [...filesystem.snapshots].map(([subvolume, names]) => [subvolume, [...names].sort()]),
+    ),
   };
 }

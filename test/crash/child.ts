@@ -79,10 +79,14 @@ export function childOf<T extends KubeObject>({
   wanted,
 }: ChildParts<T>): Child {
   const { name = "" } = object.metadata;
-  const get = (world: CrashWorld) => world.user.get(kind, { namespace: clusterKey.namespace, name });
+  const get = (world: CrashWorld) =>
+    world.user.get(kind, { namespace: clusterKey.namespace, name });
   const isSo = (world: CrashWorld, text: string): string | undefined => {
     const is = inCeph(world);
-    return notReady(world, kind, name) ?? (is === text ? undefined : `in Ceph it is ${is ?? "not there"}, not ${text}`);
+    return (
+      notReady(world, kind, name) ??
+      (is === text ? undefined : `in Ceph it is ${is ?? "not there"}, not ${text}`)
+    );
   };
   return {
     what,
@@ -100,7 +104,8 @@ export function childOf<T extends KubeObject>({
     asked,
     changes,
     ...(ids ? { ids } : {}),
-    isTaken: (world) => get(world)?.metadata.finalizers?.some((each) => each.endsWith(".ceph.rook.io")) === true,
+    isTaken: (world) =>
+      get(world)?.metadata.finalizers?.some((each) => each.endsWith(".ceph.rook.io")) === true,
     setHeld: (world, isHeld) =>
       editObject(world, kind, name, (it) => {
         const others = (it.metadata.finalizers ?? []).filter((each) => each !== otherFinalizer);
@@ -112,7 +117,9 @@ export function childOf<T extends KubeObject>({
     isGone: (world) => {
       const is = inCeph(world);
       if (get(world) !== undefined) return `${kind.kind} ${name} is still there`;
-      return is === undefined ? undefined : `${kind.kind} ${name} is gone, and Ceph still has ${is}`;
+      return is === undefined
+        ? undefined
+        : `${kind.kind} ${name} is gone, and Ceph still has ${is}`;
     },
   };
 }

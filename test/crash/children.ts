@@ -27,14 +27,20 @@ export const poolOf = (name: string, spec: CephBlockPool["spec"] = onePool): Cep
   spec,
 });
 /** A CephBlockPoolRadosNamespace in the pool `images`. */
-export const radosNamespaceOf = (name: string, spec: Partial<CephBlockPoolRadosNamespace["spec"]> = {}): CephBlockPoolRadosNamespace => ({
+export const radosNamespaceOf = (
+  name: string,
+  spec: Partial<CephBlockPoolRadosNamespace["spec"]> = {},
+): CephBlockPoolRadosNamespace => ({
   apiVersion,
   kind: "CephBlockPoolRadosNamespace",
   metadata: { namespace, name },
   spec: { blockPoolName: "images", ...spec },
 });
 /** A CephFilesystem of one MDS. */
-export const filesystemOf = (name: string, spec: Partial<CephFilesystem["spec"]> = {}): CephFilesystem => ({
+export const filesystemOf = (
+  name: string,
+  spec: Partial<CephFilesystem["spec"]> = {},
+): CephFilesystem => ({
   apiVersion,
   kind: "CephFilesystem",
   metadata: { namespace, name },
@@ -46,7 +52,10 @@ export const filesystemOf = (name: string, spec: Partial<CephFilesystem["spec"]>
   },
 });
 /** A CephFilesystemSubVolumeGroup in the file system `myfs`. */
-export const groupOf = (name: string, spec: Partial<CephFilesystemSubVolumeGroup["spec"]> = {}): CephFilesystemSubVolumeGroup => ({
+export const groupOf = (
+  name: string,
+  spec: Partial<CephFilesystemSubVolumeGroup["spec"]> = {},
+): CephFilesystemSubVolumeGroup => ({
   apiVersion,
   kind: "CephFilesystemSubVolumeGroup",
   metadata: { namespace, name },

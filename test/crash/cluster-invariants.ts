@@ -12,11 +12,17 @@ import { isSpareOsd } from "./kind-promises.ts";
 const seenWithinMs = 2000;
 
 /** Watches that a CephCluster that is to leave nothing leaves nothing, and that it begins to say Ready only when it is true. */
-export function watchClusters(sim: SimCluster, clock: Clock, isUsersDoing: () => boolean, say: (violation: string) => void): void {
+export function watchClusters(
+  sim: SimCluster,
+  clock: Clock,
+  isUsersDoing: () => boolean,
+  say: (violation: string) => void,
+): void {
   let lastTrouble = Number.NEGATIVE_INFINITY;
   const onCluster = ({ type, object, before }: Change): void => {
     if (type === "deleted" && !isUsersDoing())
-      for (const disk of leftovers(sim, object)) say(`the CephCluster is gone, and ${disk} still holds an OSD of it`);
+      for (const disk of leftovers(sim, object))
+        say(`the CephCluster is gone, and ${disk} still holds an OSD of it`);
     if (type === "deleted" || readyOf(object) !== "True" || readyOf(before) === "True") return;
     if (clock.now() - lastTrouble < seenWithinMs) return;
     // Ready of an external cluster promises only that it answers
@@ -28,7 +34,9 @@ export function watchClusters(sim: SimCluster, clock: Clock, isUsersDoing: () =>
         ? [`${state.quorum.length} of ${state.mons.length} mons are in quorum`]
         : []),
       ...[...(state?.osds.values() ?? [])]
-        .filter((osd) => (!osd.up || !osd.in) && !isNewlyFound(sim, object.metadata.namespace ?? "", osd))
+        .filter(
+          (osd) => (!osd.up || !osd.in) && !isNewlyFound(sim, object.metadata.namespace ?? "", osd),
+        )
         .filter((osd) => state === undefined || !isSpareOsd(state, osd))
         .map((osd) => `osd.${osd.id} is not up and in`),
       ...(state?.mgrs.length === 0 ? ["no mgr is active"] : []),
@@ -39,7 +47,10 @@ export function watchClusters(sim: SimCluster, clock: Clock, isUsersDoing: () =>
   sim.store.subscribe((resource, change) => {
     if (resource.kind === CephCluster.kind) onCluster(change);
     // a daemon that has just gone may not have been seen to be gone
-    if (resource.kind === "Pod" && (change.type === "deleted" || change.object.metadata.deletionTimestamp !== undefined))
+    if (
+      resource.kind === "Pod" &&
+      (change.type === "deleted" || change.object.metadata.deletionTimestamp !== undefined)
+    )
       lastTrouble = clock.now();
     if (resource.kind === "Node") lastTrouble = clock.now();
   });
@@ -49,15 +60,24 @@ export function watchClusters(sim: SimCluster, clock: Clock, isUsersDoing: () =>
  * Whether an OSD that was never up comes of a later look at a node's devices, and has no Deployment yet: the cluster was Ready before that
  * look, and stays so for one who has not heard of its end.
  */
-function isNewlyFound(sim: SimCluster, namespace: string, { id, upFrom }: { readonly id: number; readonly upFrom: number }): boolean {
+function isNewlyFound(
+  sim: SimCluster,
+  namespace: string,
+  { id, upFrom }: { readonly id: number; readonly upFrom: number },
+): boolean {
   const hasLaterLook = sim.store
     .list(sim.store.resource(Job), namespace)
     .some(({ metadata }) => /^rook-ceph-osd-prepare-.*-again$/.test(metadata.name ?? ""));
-  const deployment = sim.store.get(sim.store.resource(Deployment), { namespace, name: `rook-ceph-osd-${id}` });
+  const deployment = sim.store.get(sim.store.resource(Deployment), {
+    namespace,
+    name: `rook-ceph-osd-${id}`,
+  });
   return upFrom === 0 && hasLaterLook && deployment === undefined;
 }
 
 function readyOf(object: SimObject | undefined): unknown {
   const conditions = fieldsOf(object?.["status"])["conditions"];
-  return Array.isArray(conditions) ? conditions.map(fieldsOf).find((c) => c["type"] === "Ready")?.["status"] : undefined;
+  return Array.isArray(conditions)
+    ? conditions.map(fieldsOf).find((c) => c["type"] === "Ready")?.["status"]
+    : undefined;
 }

@@ -23,7 +23,9 @@ export function watchCommands(
   const isDeadly = createMonHostCheck();
   sim.ceph.intercept((command, when, { target }, { namespace, monHost }) => {
     if (when === "before") {
-      const fault = isDeadly(monHost) ? `the operator ends: ${monTwice}` : misfitOf(command, target, sim.ceph.state(namespace));
+      const fault = isDeadly(monHost)
+        ? `the operator ends: ${monTwice}`
+        : misfitOf(command, target, sim.ceph.state(namespace));
       if (fault !== undefined) say(fault);
     }
     const state = sim.ceph.state(namespace);
@@ -48,6 +50,12 @@ export function watchCommands(
 }
 
 /** What is wrong with the form of a command to the mons or the mgr, by what they tell of their commands. */
-function misfitOf(command: CephCommand, target: CephCommandOptions["target"], state: SimState | undefined): string | undefined {
-  return target?.startsWith("osd.") === true ? undefined : misfit(command, state?.mons[0]?.version ?? "20.2.4");
+function misfitOf(
+  command: CephCommand,
+  target: CephCommandOptions["target"],
+  state: SimState | undefined,
+): string | undefined {
+  return target?.startsWith("osd.") === true
+    ? undefined
+    : misfit(command, state?.mons[0]?.version ?? "20.2.4");
 }

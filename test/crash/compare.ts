@@ -1,4 +1,9 @@
-import { type AnyFault, endDifferences, kindOfFault, nameOfFault } from "../../src/crashtest/index.ts";
+import {
+  type AnyFault,
+  endDifferences,
+  kindOfFault,
+  nameOfFault,
+} from "../../src/crashtest/index.ts";
 import { allowances, allowed } from "./allowances.ts";
 import type { Golden } from "./golden.ts";
 import { expectedUnder } from "./otherwise.ts";
@@ -7,7 +12,12 @@ import { type Counts, effortKinds } from "./tally.ts";
 import type { MayLack, Workload } from "./workload.ts";
 
 /** What may be done again after a fault, of these kinds where they are named: so many times more at most, and why no operator could do without. */
-export const repeatable: readonly { readonly what: RegExp; readonly faults?: RegExp; readonly times: number; readonly why: string }[] = [
+export const repeatable: readonly {
+  readonly what: RegExp;
+  readonly faults?: RegExp;
+  readonly times: number;
+  readonly why: string;
+}[] = [
   {
     what: /^ceph dashboard ac-user-set-password /,
     faults: /^twoOperators$/,
@@ -42,7 +52,9 @@ export const repeatable: readonly { readonly what: RegExp; readonly faults?: Reg
 /** How many times more than `wanted` a thing may be done under this fault. */
 function repetitionsOf(what: string, fault: AnyFault, wanted: number): number {
   const entry = repeatable.find(
-    (each) => each.what.test(what) && (each.faults === undefined ? wanted > 0 : each.faults.test(nameOfFault(fault))),
+    (each) =>
+      each.what.test(what) &&
+      (each.faults === undefined ? wanted > 0 : each.faults.test(nameOfFault(fault))),
   );
   return fault.type === "none" ? 0 : (entry?.times ?? 0);
 }
@@ -60,25 +72,41 @@ const isChance = (what: string) => chance.some((each) => each.what.test(what));
 const slackOf = (endsAfterMs: number) => Math.max(2_000, endsAfterMs / 10);
 
 /** What a run did or came to otherwise than the golden file says, in sentences; none is as it should be. */
-export function differences(workload: Workload, written: Golden, outcome: Outcome, fault: AnyFault): string[] {
+export function differences(
+  workload: Workload,
+  written: Golden,
+  outcome: Outcome,
+  fault: AnyFault,
+): string[] {
   const golden = expectedUnder(written, fault, workload.otherwise);
   const isIn = (entry: MayLack | undefined, what: string) =>
     // without a fault chance decides nothing
-    fault.type !== "none" && entry?.what.test(what) === true && entry.under?.test(nameOfFault(fault)) !== false;
+    fault.type !== "none" &&
+    entry?.what.test(what) === true &&
+    entry.under?.test(nameOfFault(fault)) !== false;
   const isOfThose = (what: string) => isIn(workload.mayDiffer, what);
   const isOpen = (what: string) => isOfThose(what) || (fault.type !== "none" && isChance(what));
   const mayLack = (what: string) => isIn(workload.mayLack, what);
-  const isMovedTime = (line: string) => allowances[kindOfFault(fault)].mayMoveTimes === true && line.includes("].lastTransitionTime: ");
-  const said = [...outcome.problems, ...endDifferences(golden.end, outcome.end, { isOpen, mayLack, isMovedTime })];
+  const isMovedTime = (line: string) =>
+    allowances[kindOfFault(fault)].mayMoveTimes === true && line.includes("].lastTransitionTime: ");
+  const said = [
+    ...outcome.problems,
+    ...endDifferences(golden.end, outcome.end, { isOpen, mayLack, isMovedTime }),
+  ];
   const { deeds } = golden.tally;
   for (const what of new Set([...deeds.keys(), ...outcome.tally.deeds.keys()])) {
     const [wanted, is] = [deeds.get(what) ?? 0, outcome.tally.deeds.get(what) ?? 0];
     const isRepeated = is > wanted && is <= wanted + repetitionsOf(what, fault, wanted);
     const isLacking = is < wanted && mayLack(what);
     const isNear = isOfThose(what) && Math.abs(is - wanted) <= (workload.mayDiffer?.times ?? 0);
-    if (is !== wanted && !isRepeated && !isLacking && !isNear) said.push(`${what}: ${is} times instead of ${wanted}`);
+    if (is !== wanted && !isRepeated && !isLacking && !isNear)
+      said.push(`${what}: ${is} times instead of ${wanted}`);
   }
-  said.push(...(fault.type === "none" ? exactDifferences(golden, outcome) : boundDifferences(workload, golden, outcome, fault)));
+  said.push(
+    ...(fault.type === "none"
+      ? exactDifferences(golden, outcome)
+      : boundDifferences(workload, golden, outcome, fault)),
+  );
   return said;
 }
 
@@ -92,7 +120,8 @@ function exactDifferences(golden: Golden, outcome: Outcome): string[] {
   for (const effort of effortKinds) {
     const [wanted, is] = [golden.tally.efforts[effort], outcome.tally.efforts[effort]];
     for (const what of new Set([...wanted.keys(), ...is.keys()]))
-      if (wanted.get(what) !== is.get(what)) said.push(`${effort}, ${what}: ${is.get(what) ?? 0} instead of ${wanted.get(what) ?? 0}`);
+      if (wanted.get(what) !== is.get(what))
+        said.push(`${effort}, ${what}: ${is.get(what) ?? 0} instead of ${wanted.get(what) ?? 0}`);
   }
   if (Math.abs(outcome.endsAfterMs - golden.endsAfterMs) > slackOf(golden.endsAfterMs))
     said.push(`it ends after ${outcome.endsAfterMs} ms instead of ${golden.endsAfterMs}`);
@@ -106,14 +135,24 @@ const sumOf = (counts: Counts) => [...counts.values()].reduce((total, times) => 
 /** How much more than the golden file says, by what the table of allowances bounds. */
 export function excessOf(golden: Golden, outcome: Outcome): Readonly<Record<string, number>> {
   return Object.fromEntries([
-    ...effortKinds.map((effort) => [effort, sumOf(outcome.tally.efforts[effort]) - sumOf(golden.tally.efforts[effort])]),
+    ...effortKinds.map((effort) => [
+      effort,
+      sumOf(outcome.tally.efforts[effort]) - sumOf(golden.tally.efforts[effort]),
+    ]),
     ["delayMs", outcome.endsAfterMs - golden.endsAfterMs],
   ]) as Record<string, number>;
 }
 
-function boundDifferences(workload: Workload, golden: Golden, outcome: Outcome, fault: AnyFault): string[] {
+function boundDifferences(
+  workload: Workload,
+  golden: Golden,
+  outcome: Outcome,
+  fault: AnyFault,
+): string[] {
   const limits = allowed(fault, workload, sumOf(golden.tally.efforts.reads));
   return Object.entries(excessOf(golden, outcome)).flatMap(([what, more]) =>
-    more > (limits[what] ?? 0) ? [`${more} more ${what} than without a fault, where ${String(limits[what])} are allowed`] : [],
+    more > (limits[what] ?? 0)
+      ? [`${more} more ${what} than without a fault, where ${String(limits[what])} are allowed`]
+      : [],
   );
 }

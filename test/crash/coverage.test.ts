@@ -14,8 +14,14 @@ const parts = partsOf(source);
 /** Runs a program behind the marked bundle; gives its value, and the ids of the functions that ran. */
 async function run(program: string): Promise<{ value: unknown; functions: string[] }> {
   const scope = { Uint8Array, wrap: (text: string) => new Error(text) };
-  const value: unknown = await runInNewContext(withMarks(source, parts, marksName) + program, scope);
-  return { value, functions: takeExecuted(scope).map((index) => parts.functions[index]?.id ?? "unknown") };
+  const value: unknown = await runInNewContext(
+    withMarks(source, parts, marksName) + program,
+    scope,
+  );
+  return {
+    value,
+    functions: takeExecuted(scope).map((index) => parts.functions[index]?.id ?? "unknown"),
+  };
 }
 
 const runs = {
@@ -25,10 +31,13 @@ const runs = {
 };
 const recording: Recording = {
   shared: parts.statements,
-  workloads: Object.fromEntries(Object.entries(runs).map(([name, { functions }]) => [name, { golden: "1", functions }])),
+  workloads: Object.fromEntries(
+    Object.entries(runs).map(([name, { functions }]) => [name, { golden: "1", functions }]),
+  ),
 };
 const goldens = new Map(Object.keys(recording.workloads).map((name) => [name, "1"]));
-const selectedAfter = (was: string, is: string) => selectChanged([recording], partsOf(source.replace(was, is)), goldens).names;
+const selectedAfter = (was: string, is: string) =>
+  selectChanged([recording], partsOf(source.replace(was, is)), goldens).names;
 
 test("a bundle with marks does what it did, and notes each function that ran", () => {
   expect(Object.values(runs).map(({ value, functions }) => [value, functions.length])).toEqual([
@@ -46,17 +55,31 @@ describe("the workloads that a change selects", () => {
     ["an error path", "throw wrap", "return wrap", ["failing"]],
     ["the function around it", "act()", "act(1)", ["calm", "failing"]],
     ["a method", "plan(pool) {", "plan(pool) { check(pool);", ["pool"]],
-    ["a function whose former text another one has too", "(rule) => size", "(rule) => rule", ["pool"]],
+    [
+      "a function whose former text another one has too",
+      "(rule) => size",
+      "(rule) => rule",
+      ["pool"],
+    ],
     ["a constant", "5000", "500", ["calm", "failing", "pool"]],
   ])("%s", (_what, was, is, selected) => {
     expect(selectedAfter(was, is)).toEqual(selected);
   });
 
   test("a changed golden file, and a new workload", () => {
-    expect(selectChanged([recording], partsOf(source), new Map([...goldens, ["calm", "2"], ["new", "1"]])).names).toEqual(["calm", "new"]);
+    expect(
+      selectChanged(
+        [recording],
+        partsOf(source),
+        new Map([...goldens, ["calm", "2"], ["new", "1"]]),
+      ).names,
+    ).toEqual(["calm", "new"]);
   });
 
   test("all, without a recording", () => {
-    expect(selectChanged([], partsOf(source), goldens)).toEqual({ names: [...goldens.keys()], because: "noRecording" });
+    expect(selectChanged([], partsOf(source), goldens)).toEqual({
+      names: [...goldens.keys()],
+      because: "noRecording",
+    });
   });
 });

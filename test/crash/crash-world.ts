@@ -17,7 +17,12 @@ import { fieldManager } from "../../src/daemons/names.ts";
 import { operatorKinds } from "../../src/kinds/index.ts";
 import { CustomResourceDefinition, Namespace, Node } from "../../src/kube/kinds.ts";
 import type { IpFamily } from "../../src/kube/objects/ip-family.ts";
-import { createSimCluster, makeNamespace, type SimCluster, type SimClusterState } from "../../src/simceph/sim-cluster.ts";
+import {
+  createSimCluster,
+  makeNamespace,
+  type SimCluster,
+  type SimClusterState,
+} from "../../src/simceph/sim-cluster.ts";
 import { accountUser } from "../../src/simkube/api/authorize.ts";
 import { authorizedKube } from "../../src/simkube/api/authorized-kube.ts";
 import { createFakeKube, type FakeKube } from "../../src/simkube/api/fake-kube.ts";
@@ -120,7 +125,12 @@ const crds = await operatorCrds();
 // oxlint-disable-next-line jackdaw/long-functions -- one world, whose parts share clocks, store and journal
 export function createCrashWorld(options: CrashWorldOptions): CrashWorld {
   const { fault, nodes = 3, disks = () => "sdb", deviceIntervalMs = 0, from } = options;
-  const { operatorNamespace = clusterKey.namespace, hostnames, ipFamilies, exportersSince } = options;
+  const {
+    operatorNamespace = clusterKey.namespace,
+    hostnames,
+    ipFamilies,
+    exportersSince,
+  } = options;
   const clock = createVirtualClock(from?.now);
   const simClock = createTrackedClock(clock);
   const determined = createDetermined(from?.serial);
@@ -145,7 +155,8 @@ export function createCrashWorld(options: CrashWorldOptions): CrashWorld {
     serviceDueAt: () => sim.ceph.dueAt(),
     wipeStatus: () => {
       for (const { kind } of operatorKinds)
-        for (const object of user.list(kind, clusterKey.namespace)) user.setStatus(kind, object, undefined);
+        for (const object of user.list(kind, clusterKey.namespace))
+          user.setStatus(kind, object, undefined);
     },
     start: ({ process, metrics, identity }) =>
       assembleOperator({
@@ -178,7 +189,12 @@ export function createCrashWorld(options: CrashWorldOptions): CrashWorld {
   sim.ceph.intercept((command, when) => {
     if (when === "after" && isMutation(command)) testbed.changed();
   });
-  const invariants = watchInvariants(sim, clock, { fault, operatorNamespace, isUsersDoing, isNobodyThere }, testbed.violated);
+  const invariants = watchInvariants(
+    sim,
+    clock,
+    { fault, operatorNamespace, isUsersDoing, isNobodyThere },
+    testbed.violated,
+  );
 
   return {
     clock: testbed.clock,
@@ -209,15 +225,22 @@ export function createCrashWorld(options: CrashWorldOptions): CrashWorld {
 /** What a world is to have beside what every world has. */
 function furnish(
   user: TypedStore,
-  { operatorNamespace, hostnames }: { readonly operatorNamespace: string; readonly hostnames: CrashWorldOptions["hostnames"] },
+  {
+    operatorNamespace,
+    hostnames,
+  }: { readonly operatorNamespace: string; readonly hostnames: CrashWorldOptions["hostnames"] },
 ): void {
-  if (user.get(Namespace, { name: operatorNamespace }) === undefined) makeNamespace(user, operatorNamespace);
+  if (user.get(Namespace, { name: operatorNamespace }) === undefined)
+    makeNamespace(user, operatorNamespace);
   giveOperatorRights(user, operatorNamespace);
   giveHomeRights(user, clusterKey.namespace, operatorNamespace);
   if (hostnames === undefined) return;
   for (const [index, node] of user.list(Node).entries())
     user.change(Node, node, (it) => ({
       ...it,
-      metadata: { ...it.metadata, labels: { ...it.metadata.labels, "kubernetes.io/hostname": hostnames(index + 1) } },
+      metadata: {
+        ...it.metadata,
+        labels: { ...it.metadata.labels, "kubernetes.io/hostname": hostnames(index + 1) },
+      },
     }));
 }

@@ -3,7 +3,14 @@ import { availableParallelism } from "node:os";
 import { isMainThread, parentPort, Worker } from "node:worker_threads";
 import { usualEvery } from "../../src/crashtest/index.ts";
 import { idOf, partsOf, withMarks } from "./bundle-parts.ts";
-import { marksName, readRecordings, type Selection, selectChanged, takeExecuted, writeRecording } from "./coverage.ts";
+import {
+  marksName,
+  readRecordings,
+  type Selection,
+  selectChanged,
+  takeExecuted,
+  writeRecording,
+} from "./coverage.ts";
 import { writeEnd, writeGolden } from "./golden.ts";
 import { createGoldenFiles } from "./golden-files.ts";
 import { plansOf, printTotals, progress, type Report } from "./report.ts";
@@ -24,7 +31,8 @@ const began = performance.now();
 const secondsSoFar = () => (performance.now() - began) / 1000;
 
 const args = process.argv.slice(2);
-const valueOf = (flag: string) => args.find((arg) => arg.startsWith(`--${flag}=`))?.slice(flag.length + 3);
+const valueOf = (flag: string) =>
+  args.find((arg) => arg.startsWith(`--${flag}=`))?.slice(flag.length + 3);
 
 function numberOf(flag: string, usual: number, least: number): number {
   const value = Number(valueOf(flag) ?? usual);
@@ -43,20 +51,36 @@ async function runNamed(): Promise<number> {
   const [wanted = "", only] = args.filter((arg) => !arg.startsWith("--"));
   const [stopAtFirst, isRecorded] = [args.includes("--stop-at-first"), args.includes("--coverage")];
   // a plan that is named is run wherever it is
-  const [every, share, turn] = [numberOf("every", only === undefined ? usualEvery : 1, 1), numberOf("share", 1, 1), numberOf("turn", 0, 0)];
+  const [every, share, turn] = [
+    numberOf("every", only === undefined ? usualEvery : 1, 1),
+    numberOf("share", 1, 1),
+    numberOf("turn", 0, 0),
+  ];
   const from = valueOf("from");
   const first = from === undefined ? 0 : workloads.findIndex(({ name }) => name === from);
   if (first < 0) throw new Error(`there is no workload ${from}`);
-  const chosen = workloads.slice(first).filter(({ name }) => (args.includes("--exact") ? name === wanted : name.includes(wanted)));
+  const chosen = workloads
+    .slice(first)
+    .filter(({ name }) => (args.includes("--exact") ? name === wanted : name.includes(wanted)));
   const tasks = await tasksOf(chosen, { only, stopAtFirst, every, share, turn });
   const plans = only === undefined ? (await plansIn(chosen)) / share : undefined;
-  const options = { stopAtFirst, plans, seconds: numberOf("minutes", Number.MAX_SAFE_INTEGER, 1) * 60 };
-  const reports = await (isRecorded ? runRecorded(tasks, options, `turn-${turn}-from-${first}`) : runTasks(tasks, options));
+  const options = {
+    stopAtFirst,
+    plans,
+    seconds: numberOf("minutes", Number.MAX_SAFE_INTEGER, 1) * 60,
+  };
+  const reports = await (isRecorded
+    ? runRecorded(tasks, options, `turn-${turn}-from-${first}`)
+    : runTasks(tasks, options));
   const [left] = tasks;
   const isWhole = chosen.length === workloads.length && only === undefined && left === undefined;
   const wrong = isWhole ? await totalsDifferences(files, reports, { every, share }) : [];
   const begun = chosen.filter(({ name }) => reports.some(({ workload }) => workload === name));
-  const status = printTotals(reports, begun, { wrong, seconds: secondsSoFar(), showExcess: args.includes("--excess") });
+  const status = printTotals(reports, begun, {
+    wrong,
+    seconds: secondsSoFar(),
+    showExcess: args.includes("--excess"),
+  });
   if (left === undefined) return status;
   process.stdout.write(`\nNot all plans have run. Go on with ARGS=--from=${left.workload}\n`);
   return status || 2;
@@ -65,7 +89,8 @@ async function runNamed(): Promise<number> {
 const selections: Readonly<Record<Selection["because"], string>> = {
   noRecording: "build/crash-coverage is missing (make crash-coverage records it)",
   sharedChanged: "code outside functions has changed since build/crash-coverage was recorded",
-  coverage: "they execute a function that has changed since build/crash-coverage was recorded, or their golden file has changed",
+  coverage:
+    "they execute a function that has changed since build/crash-coverage was recorded, or their golden file has changed",
 };
 
 /**
@@ -74,17 +99,44 @@ const selections: Readonly<Record<Selection["because"], string>> = {
  */
 async function runChanged(): Promise<number> {
   const [turn, minutes] = [numberOf("turn", 0, 0), numberOf("minutes", 10, 1)];
-  const { names, because } = selectChanged(await readRecordings(recordings), partsOf(await readFile(bundle, "utf8")), await goldenIds());
+  const { names, because } = selectChanged(
+    await readRecordings(recordings),
+    partsOf(await readFile(bundle, "utf8")),
+    await goldenIds(),
+  );
   const chosen = workloads.filter(({ name }) => names.includes(name));
   const due = (await plansIn(chosen)) - chosen.length;
-  process.stdout.write(`${chosen.length} of ${workloads.length} workloads get their ${due} faults: ${selections[because]}\n`);
+  process.stdout.write(
+    `${chosen.length} of ${workloads.length} workloads get their ${due} faults: ${selections[because]}\n`,
+  );
   const share = Math.max(1, Math.ceil(due / plansInShare));
   const common = { stopAtFirst: true, every: usualEvery };
-  const tasks = await tasksOf(workloads, { ...common, only: "none", share: Number.MAX_SAFE_INTEGER, turn: 0 });
+  const tasks = await tasksOf(workloads, {
+    ...common,
+    only: "none",
+    share: Number.MAX_SAFE_INTEGER,
+    turn: 0,
+  });
   for (let next = 0; next < share; next += 1)
-    tasks.push(...(await tasksOf(chosen, { ...common, only: undefined, onlyFaults: true, share, turn: turn + next })));
-  const reports = await runTasks(tasks, { stopAtFirst: true, plans: due + workloads.length, seconds: minutes * 60 });
-  const ran = reports.reduce((sum, report) => sum + plansOf(report) - (report.kinds["none"] ?? 0) - (report.kinds["down"] ?? 0), 0);
+    tasks.push(
+      ...(await tasksOf(chosen, {
+        ...common,
+        only: undefined,
+        onlyFaults: true,
+        share,
+        turn: turn + next,
+      })),
+    );
+  const reports = await runTasks(tasks, {
+    stopAtFirst: true,
+    plans: due + workloads.length,
+    seconds: minutes * 60,
+  });
+  const ran = reports.reduce(
+    (sum, report) =>
+      sum + plansOf(report) - (report.kinds["none"] ?? 0) - (report.kinds["down"] ?? 0),
+    0,
+  );
   if (ran < due && !hasFailed(reports))
     process.stdout.write(
       `\nOnly ${ran} of these ${due} plans fit into ${minutes} minutes; each commit, or another TURN, begins with other ones.\n`,
@@ -92,14 +144,18 @@ async function runChanged(): Promise<number> {
   return printTotals(reports, workloads, { wrong: [], seconds: secondsSoFar(), showExcess: false });
 }
 
-const hasFailed = (reports: readonly Report[]) => reports.some(({ failures }) => failures.length > 0);
+const hasFailed = (reports: readonly Report[]) =>
+  reports.some(({ failures }) => failures.length > 0);
 
 async function goldenIds(): Promise<Map<string, string>> {
   const ids = new Map<string, string>();
   for (const { name } of workloads) {
     // the file alone is not enough, because the end also changes with the files that it refers to
     const golden = await files.read(name);
-    ids.set(name, idOf(golden === undefined ? "" : writeGolden(name, golden, [writeEnd(golden.end)]).file));
+    ids.set(
+      name,
+      idOf(golden === undefined ? "" : writeGolden(name, golden, [writeEnd(golden.end)]).file),
+    );
   }
   return ids;
 }
@@ -110,11 +166,21 @@ async function plansIn(chosen: readonly Workload[]): Promise<number> {
   return plans;
 }
 
-async function tasksOf(chosen: readonly Workload[], common: Omit<Task, "workload" | "part" | "of">): Promise<Task[]> {
+async function tasksOf(
+  chosen: readonly Workload[],
+  common: Omit<Task, "workload" | "part" | "of">,
+): Promise<Task[]> {
   const tasks: Task[] = [];
   for (const workload of chosen) {
     const of = Math.max(1, Math.ceil((await plansIn([workload])) / common.share / plansInTask));
-    tasks.push(...Array.from({ length: of }, (_, part) => ({ ...common, workload: workload.name, part, of })));
+    tasks.push(
+      ...Array.from({ length: of }, (_, part) => ({
+        ...common,
+        workload: workload.name,
+        part,
+        of,
+      })),
+    );
   }
   return tasks;
 }
@@ -122,15 +188,25 @@ async function tasksOf(chosen: readonly Workload[], common: Omit<Task, "workload
 /** Runs tasks in a copy of the bundle that notes which functions run, and records them. */
 async function runRecorded(tasks: Task[], options: RunOptions, name: string): Promise<Report[]> {
   const source = await readFile(bundle, "utf8");
-  const [parts, goldens, program] = [partsOf(source), await goldenIds(), new URL("crash-marked.mjs", bundle)];
+  const [parts, goldens, program] = [
+    partsOf(source),
+    await goldenIds(),
+    new URL("crash-marked.mjs", bundle),
+  ];
   await writeFile(program, withMarks(source, parts, marksName));
   const reports = await runTasks(tasks, { ...options, program });
   const idsOf = (own: readonly Report[]) =>
-    [...new Set(own.flatMap(({ executed = [] }) => executed))].flatMap((index) => parts.functions[index]?.id ?? []);
+    [...new Set(own.flatMap(({ executed = [] }) => executed))].flatMap(
+      (index) => parts.functions[index]?.id ?? [],
+    );
   const recorded = [...Map.groupBy(reports, ({ workload }) => workload)].map(
-    ([workload, own]) => [workload, { golden: goldens.get(workload) ?? "", functions: idsOf(own) }] as const,
+    ([workload, own]) =>
+      [workload, { golden: goldens.get(workload) ?? "", functions: idsOf(own) }] as const,
   );
-  await writeRecording(recordings, name, { shared: parts.statements, workloads: Object.fromEntries(recorded) });
+  await writeRecording(recordings, name, {
+    shared: parts.statements,
+    workloads: Object.fromEntries(recorded),
+  });
   return reports;
 }
 
@@ -152,7 +228,8 @@ async function runTasks(
   const reports: Report[] = [];
   const hear = (report: Report): void => {
     reports.push(report);
-    if (plans !== undefined && reports.length % 100 === 0) process.stderr.write(progress(reports, plans, secondsSoFar()));
+    if (plans !== undefined && reports.length % 100 === 0)
+      process.stderr.write(progress(reports, plans, secondsSoFar()));
     for (const { plan, said } of report.failures) {
       const lines = said.slice(0, 6).map((line) => `    ${line}\n`);
       process.stdout.write(
@@ -160,7 +237,8 @@ async function runTasks(
       );
     }
   };
-  const next = () => ((stopAtFirst && hasFailed(reports)) || secondsSoFar() > seconds ? undefined : tasks.shift());
+  const next = () =>
+    (stopAtFirst && hasFailed(reports)) || secondsSoFar() > seconds ? undefined : tasks.shift();
   await Promise.all(
     Array.from({ length: Math.min(availableParallelism(), tasks.length) }, async () => {
       const worker = new Worker(program);
@@ -187,6 +265,8 @@ else {
   // what ran while the modules loaded belongs to no workload
   takeExecuted(globalThis);
   parentPort?.on("message", (task: Task) => {
-    void runTask(files, task).then((report) => parentPort?.postMessage({ ...report, executed: takeExecuted(globalThis) }));
+    void runTask(files, task).then((report) =>
+      parentPort?.postMessage({ ...report, executed: takeExecuted(globalThis) }),
+    );
   });
 }

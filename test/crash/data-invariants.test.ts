@@ -57,7 +57,9 @@ function sceneWithData(): Scene {
 
 function remove({ world }: Scene, kind: Kind, { isForced }: { readonly isForced: boolean }): void {
   const annotations = { [forceDeletion]: String(isForced) };
-  for (const object of world.list(kind, namespace).filter(({ metadata }) => metadata.name === "it")) {
+  for (const object of world
+    .list(kind, namespace)
+    .filter(({ metadata }) => metadata.name === "it")) {
     world.change(kind, object, (it) => withMetadata(it, { annotations }));
     world.remove(kind, object);
   }
@@ -65,14 +67,27 @@ function remove({ world }: Scene, kind: Kind, { isForced }: { readonly isForced:
 
 /** What the ledger misses after these commands. */
 async function lostBy(scene: Scene, commands: readonly CephCommand[]): Promise<string[]> {
-  await scene.sim.ceph.admin().command({ prefix: "config set", who: "mon", name: "mon_allow_pool_delete", value: "true" });
-  for (const command of commands) await scene.command(command, command.prefix.startsWith("rbd ") ? { target: "client" } : {});
-  return scene.said.flatMap((violation) => / takes (.*), which no user gave up$/.exec(violation)?.slice(1) ?? []);
+  await scene.sim.ceph
+    .admin()
+    .command({ prefix: "config set", who: "mon", name: "mon_allow_pool_delete", value: "true" });
+  for (const command of commands)
+    await scene.command(command, command.prefix.startsWith("rbd ") ? { target: "client" } : {});
+  return scene.said.flatMap(
+    (violation) => / takes (.*), which no user gave up$/.exec(violation)?.slice(1) ?? [],
+  );
 }
 
-const deletePool = (pool: string) => ({ prefix: "osd pool delete", pool, pool2: pool, yes_i_really_really_mean_it: true });
+const deletePool = (pool: string) => ({
+  prefix: "osd pool delete",
+  pool,
+  pool2: pool,
+  yes_i_really_really_mean_it: true,
+});
 const failFilesystem = { prefix: "fs fail", fs_name: "it", yes_i_really_mean_it: true };
-const removeFilesystem = [failFilesystem, { prefix: "fs rm", fs_name: "it", yes_i_really_mean_it: true }];
+const removeFilesystem = [
+  failFilesystem,
+  { prefix: "fs rm", fs_name: "it", yes_i_really_mean_it: true },
+];
 const inGroup = { vol_name: "it", group_name: "it", sub_name: "volume" };
 
 describe.each<[string, Kind, readonly CephCommand[], RegExp]>([
@@ -83,10 +98,25 @@ describe.each<[string, Kind, readonly CephCommand[], RegExp]>([
     [{ prefix: "rbd snap rm", pool: "it", namespace: "it", image_id: "1", snap_id: "1" }],
     /^snapshot .* in it\/it\/rbd_header.1$/,
   ],
-  ["the peer's copy", CephBlockPool, [{ prefix: "rbd mirror mode set", pool: "it", namespace: "", mode: "disabled" }], /^the peer's copy/],
-  ["the access to a subvolume", CephFilesystem, [failFilesystem], /^the access to subvolume it\/volume /],
+  [
+    "the peer's copy",
+    CephBlockPool,
+    [{ prefix: "rbd mirror mode set", pool: "it", namespace: "", mode: "disabled" }],
+    /^the peer's copy/,
+  ],
+  [
+    "the access to a subvolume",
+    CephFilesystem,
+    [failFilesystem],
+    /^the access to subvolume it\/volume /,
+  ],
   ["a subvolume", CephFilesystem, removeFilesystem, /^subvolume it\/volume /],
-  ["a file", CephFilesystem, [...removeFilesystem, deletePool("it-data0")], /^file \S+ in pool it-data0$/],
+  [
+    "a file",
+    CephFilesystem,
+    [...removeFilesystem, deletePool("it-data0")],
+    /^file \S+ in pool it-data0$/,
+  ],
   [
     "the snapshot of a subvolume",
     CephFilesystemSubVolumeGroup,
@@ -127,19 +157,36 @@ test("no other namespace may get the keys to a bucket", () => {
   const { world, said } = sceneWithData();
   makeNamespace(world, "apps");
   const { data = {} } = world.get(Secret, { namespace, name: "it" }) ?? {};
-  world.create(Secret, { apiVersion: "v1", kind: "Secret", metadata: { namespace: "apps", name: "it" }, data });
-  expect(said).toEqual([expect.stringMatching(/^namespace apps gets the keys to bucket it\/it-\S+ of namespace rook-ceph$/)]);
+  world.create(Secret, {
+    apiVersion: "v1",
+    kind: "Secret",
+    metadata: { namespace: "apps", name: "it" },
+    data,
+  });
+  expect(said).toEqual([
+    expect.stringMatching(
+      /^namespace apps gets the keys to bucket it\/it-\S+ of namespace rook-ceph$/,
+    ),
+  ]);
 });
 
 test("the mons must keep the passphrase of an OSD on a device", async () => {
   const scene = createScene(begun);
-  const key = [...(scene.sim.ceph.state()?.configKeys.keys() ?? [])].find((each) => each.startsWith("dm-crypt/"));
-  expect(await lostBy(scene, [{ prefix: "config-key rm", key }])).toEqual([expect.stringMatching(/^the passphrase of osd.\d$/)]);
+  const key = [...(scene.sim.ceph.state()?.configKeys.keys() ?? [])].find((each) =>
+    each.startsWith("dm-crypt/"),
+  );
+  expect(await lostBy(scene, [{ prefix: "config-key rm", key }])).toEqual([
+    expect.stringMatching(/^the passphrase of osd.\d$/),
+  ]);
 });
 
 test("a Secret must keep the passphrase of an OSD on a claim", () => {
   const { world, said } = createScene(begun);
-  for (const secret of world.list(Secret, namespace).filter(({ data }) => data?.["dmcrypt-key"] !== undefined))
+  for (const secret of world
+    .list(Secret, namespace)
+    .filter(({ data }) => data?.["dmcrypt-key"] !== undefined))
     world.change(Secret, secret, (it) => ({ ...it, data: { "dmcrypt-key": btoa("another") } }));
-  expect(said).toEqual([expect.stringMatching(/^the passphrase of the OSD on claim set1-data-0\S* is lost$/)]);
+  expect(said).toEqual([
+    expect.stringMatching(/^the passphrase of the OSD on claim set1-data-0\S* is lost$/),
+  ]);
 });

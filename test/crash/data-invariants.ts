@@ -16,7 +16,12 @@ import { watchWishes } from "./wishes.ts";
  * Watches that users keep what they did not ask to destroy: no command takes an entry of the ledger, no passphrase of an OSD leaves its Secret,
  * and no namespace gets the keys to another's bucket.
  */
-export function watchData(sim: SimCluster, clock: Clock, isUsersDoing: () => boolean, say: (violation: string) => void): void {
+export function watchData(
+  sim: SimCluster,
+  clock: Clock,
+  isUsersDoing: () => boolean,
+  say: (violation: string) => void,
+): void {
   const [store, wishes] = [typedStore(sim.store), watchWishes(sim, clock)];
   const holders = watchHolders(sim, say);
   sim.ceph.surround((command, run, { identity: { namespace } }) => {
@@ -26,7 +31,8 @@ export function watchData(sim: SimCluster, clock: Clock, isUsersDoing: () => boo
     const answer = run();
     const left = new Set(ledgerOf({ state, store, wishes }).map(([what]) => what));
     for (const [what, isGivenUp] of before)
-      if (!left.has(what) && !isGivenUp()) say(`in ${namespace}: ${command.prefix} takes ${what}, which no user gave up`);
+      if (!left.has(what) && !isGivenUp())
+        say(`in ${namespace}: ${command.prefix} takes ${what}, which no user gave up`);
     holders.forgetRemoved();
     return answer;
   });
@@ -44,26 +50,45 @@ const textIn = (secret: SimObject | undefined, key: string) => {
 };
 
 /** The claim of an OSD whose only passphrase this change takes out of its Secret. */
-function claimWithLostPassphrase(sim: SimCluster, { type, object, before }: Change): string | undefined {
-  const [was, is] = (type === "deleted" ? [object, undefined] : [before, object]).map((each) => textIn(each, "dmcrypt-key"));
+function claimWithLostPassphrase(
+  sim: SimCluster,
+  { type, object, before }: Change,
+): string | undefined {
+  const [was, is] = (type === "deleted" ? [object, undefined] : [before, object]).map((each) =>
+    textIn(each, "dmcrypt-key"),
+  );
   if (was === undefined || was === is) return undefined;
   const { namespace = "", name } = object.metadata;
   const store = typedStore(sim.store);
-  const claim = store.list(PersistentVolumeClaim, namespace).find(({ metadata }) => passphraseName(metadata.name ?? "") === name);
+  const claim = store
+    .list(PersistentVolumeClaim, namespace)
+    .find(({ metadata }) => passphraseName(metadata.name ?? "") === name);
   if (claim === undefined || claim.metadata.deletionTimestamp !== undefined) return undefined;
   const { passphrase, content } = sim.disks.volume(claim);
-  const isAlive = content.type === "osd" && [...(sim.ceph.state(namespace)?.osds.values() ?? [])].some(({ uuid }) => uuid === content.uuid);
-  const isInVault = store.list(CephCluster, namespace).some(({ spec }) => spec.security?.kms?.connectionDetails !== undefined);
-  return passphrase === was && isAlive && !isInVault && !mayBeDestroyed(sim, namespace) ? claim.metadata.name : undefined;
+  const isAlive =
+    content.type === "osd" &&
+    [...(sim.ceph.state(namespace)?.osds.values() ?? [])].some(({ uuid }) => uuid === content.uuid);
+  const isInVault = store
+    .list(CephCluster, namespace)
+    .some(({ spec }) => spec.security?.kms?.connectionDetails !== undefined);
+  return passphrase === was && isAlive && !isInVault && !mayBeDestroyed(sim, namespace)
+    ? claim.metadata.name
+    : undefined;
 }
 
 /** The buckets whose owner's key the Secret of a claim or a user contains, by `realm/bucket`. */
-export function bucketsBehind(sim: SimCluster, secret: SimObject | undefined): Map<string, SimBucket> {
+export function bucketsBehind(
+  sim: SimCluster,
+  secret: SimObject | undefined,
+): Map<string, SimBucket> {
   const key = atob(textIn(secret, "AWS_ACCESS_KEY_ID") ?? textIn(secret, "AccessKey") ?? "");
-  const realms = key === "" ? [] : sim.ceph.states().flatMap(({ realmData = [] }) => [...realmData]);
+  const realms =
+    key === "" ? [] : sim.ceph.states().flatMap(({ realmData = [] }) => [...realmData]);
   return new Map(
     realms.flatMap(([realm, { users, buckets }]) => {
-      const holder = [...users.values()].find(({ keys }) => keys.some(({ access_key }) => access_key === key));
+      const holder = [...users.values()].find(({ keys }) =>
+        keys.some(({ access_key }) => access_key === key),
+      );
       return [...buckets]
         .filter(([, { owner }]) => owner === holder?.user_id)
         .map(([path, bucket]) => [`${realm}/${path}`, bucket] as const);
@@ -72,21 +97,30 @@ export function bucketsBehind(sim: SimCluster, secret: SimObject | undefined): M
 }
 
 /** Remembers which namespace first had the keys to each bucket, as long as the bucket exists. */
-function watchHolders(sim: SimCluster, say: (violation: string) => void): { hear(secret: SimObject): void; forgetRemoved(): void } {
+function watchHolders(
+  sim: SimCluster,
+  say: (violation: string) => void,
+): { hear(secret: SimObject): void; forgetRemoved(): void } {
   const holders = new Map<string, string | undefined>();
   const hear = (secret: SimObject): void => {
     const { namespace } = secret.metadata;
     for (const bucket of bucketsBehind(sim, secret).keys()) {
       if (!holders.has(bucket)) holders.set(bucket, namespace);
       if (holders.get(bucket) !== namespace)
-        say(`namespace ${namespace} gets the keys to bucket ${bucket} of namespace ${holders.get(bucket)}`);
+        say(
+          `namespace ${namespace} gets the keys to bucket ${bucket} of namespace ${holders.get(bucket)}`,
+        );
     }
   };
   for (const secret of sim.store.list(sim.store.resource(Secret))) hear(secret);
   const forgetRemoved = (): void => {
     if (holders.size === 0) return;
     const realms = sim.ceph.states().flatMap(({ realmData = [] }) => [...realmData]);
-    const existing = new Set(realms.flatMap(([realm, { buckets }]) => [...buckets.keys()].map((path) => `${realm}/${path}`)));
+    const existing = new Set(
+      realms.flatMap(([realm, { buckets }]) =>
+        [...buckets.keys()].map((path) => `${realm}/${path}`),
+      ),
+    );
     for (const bucket of holders.keys()) if (!existing.has(bucket)) holders.delete(bucket);
   };
   return { hear, forgetRemoved };

@@ -14,14 +14,19 @@ export function osdsWithoutDisk(sim: SimCluster, namespace: string): string[] {
     const node = store.get(Node, { name: pod.spec?.nodeName ?? "" });
     const view = {
       secret: () => undefined,
-      claim: (of: string, name: string) => store.get(PersistentVolumeClaim, { namespace: of, name }),
+      claim: (of: string, name: string) =>
+        store.get(PersistentVolumeClaim, { namespace: of, name }),
     };
     const has =
       node !== undefined &&
-      disksOfOsd(pod, node, { disks: sim.disks, view }).some(({ content }) => content.type === "osd" && content.uuid === uuid);
+      disksOfOsd(pod, node, { disks: sim.disks, view }).some(
+        ({ content }) => content.type === "osd" && content.uuid === uuid,
+      );
     return has || node === undefined
       ? []
-      : [`osd.${pod.metadata.labels["ceph-osd-id"] ?? ""} runs on ${node.metadata.name ?? ""} without its disk`];
+      : [
+          `osd.${pod.metadata.labels["ceph-osd-id"] ?? ""} runs on ${node.metadata.name ?? ""} without its disk`,
+        ];
   });
 }
 

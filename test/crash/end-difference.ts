@@ -20,8 +20,10 @@ export function differenceLines(base: EndState, end: EndState, findEarlier: Find
     if (was === is) return [];
     if (is === undefined) return [`- ${thing}`];
     const head = `${was === undefined ? "+" : "*"} ${thing}`;
-    const block = shortestBlock({ head, changes: changesBetween(was, is) }, findEarlier(thing, is), () =>
-      was === undefined ? nearestThing(thing, is, known) : undefined,
+    const block = shortestBlock(
+      { head, changes: changesBetween(was, is) },
+      findEarlier(thing, is),
+      () => (was === undefined ? nearestThing(thing, is, known) : undefined),
     );
     known.set(thing, is);
     return [block.head, ...block.changes.map((line) => indent + line)];
@@ -33,12 +35,18 @@ interface Block {
   readonly changes: readonly string[];
 }
 
-function shortestBlock(plain: Block, earlier: string | undefined, findNearest: () => Block | undefined): Block {
+function shortestBlock(
+  plain: Block,
+  earlier: string | undefined,
+  findNearest: () => Block | undefined,
+): Block {
   if (plain.changes.length <= mostLinesInPlace) return plain;
   if (earlier !== undefined) return { head: plain.head + marks.asIn + earlier, changes: [] };
   const nearest = findNearest();
   const isAlike = nearest !== undefined && nearest.changes.length < plain.changes.length / 2;
-  return isAlike ? { head: plain.head + marks.like + nearest.head, changes: nearest.changes } : plain;
+  return isAlike
+    ? { head: plain.head + marks.like + nearest.head, changes: nearest.changes }
+    : plain;
 }
 
 function nearestThing(thing: string, text: string, known: EndState): Block | undefined {
@@ -55,15 +63,23 @@ function changesBetween(was: string | undefined, is: string): string[] {
   const out: string[] = [];
   for (const line of changedLines(was, is)) {
     const [last = "", path] = [out.at(-1), `${pathOf(line.slice(2))}: `];
-    const isNewValue = last.startsWith(`- ${path}`) && line.startsWith(`+ ${path}`) && !(last + line).includes(marks.becomes.trim());
-    if (isNewValue) out[out.length - 1] = `*${last.slice(1)}${marks.becomes}${line.slice(2 + path.length)}`;
+    const isNewValue =
+      last.startsWith(`- ${path}`) &&
+      line.startsWith(`+ ${path}`) &&
+      !(last + line).includes(marks.becomes.trim());
+    if (isNewValue)
+      out[out.length - 1] = `*${last.slice(1)}${marks.becomes}${line.slice(2 + path.length)}`;
     else out.push(line);
   }
   return out;
 }
 
 /** Turns `base` into the end that the lines of `differenceLines` describe. Throws if they refer to a thing that does not exist. */
-export function applyDifference(base: EndState, lines: readonly string[], stateIn: (file: string) => EndState): EndState {
+export function applyDifference(
+  base: EndState,
+  lines: readonly string[],
+  stateIn: (file: string) => EndState,
+): EndState {
   const out = new Map(base);
   const gone: string[] = [];
   for (const block of lines.join("\n").split(/\n(?=\S)/)) {
@@ -72,7 +88,8 @@ export function applyDifference(base: EndState, lines: readonly string[], stateI
     const [thing = "", like = head.startsWith("*") ? thing : undefined] = named.split(marks.like);
     if (head.startsWith("-")) gone.push(thing);
     else if (file !== undefined) out.set(thing, textIn(stateIn(file), thing));
-    else if (head !== "") out.set(thing, withChanges(like === undefined ? [] : textIn(out, like).split("\n"), changes));
+    else if (head !== "")
+      out.set(thing, withChanges(like === undefined ? [] : textIn(out, like).split("\n"), changes));
   }
   // a new thing may be shown next to one that is gone
   for (const thing of gone) out.delete(thing);

@@ -41,17 +41,30 @@ function show(json: string): string {
 export function endStateOf(sim: SimCluster, movedTimes: ReadonlySet<string> = new Set()): EndState {
   const out = new Map<string, string>();
   const mask = createMask(sim);
-  const alive = new Set(sim.store.resources().flatMap((resource) => sim.store.list(resource).map(({ metadata }) => metadata.uid)));
+  const alive = new Set(
+    sim.store
+      .resources()
+      .flatMap((resource) => sim.store.list(resource).map(({ metadata }) => metadata.uid)),
+  );
   const pods: string[] = [];
   for (const resource of sim.store.resources()) {
     if (left.has(resource.kind)) continue;
     for (const object of sim.store.list(resource)) {
       const id = mask.text(thingOf(resource.kind, object), object.metadata.namespace);
-      if (resource.kind === "Pod") pods.push(`${id}\n${show(mask.object(JSON.stringify(sorted(shownPod(sim, object, alive))), object))}`);
-      else if (resource.kind === "Node") out.set(id, show(mask.object(JSON.stringify(sorted(shownNode(sim, object))), object)));
+      if (resource.kind === "Pod")
+        pods.push(
+          `${id}\n${show(mask.object(JSON.stringify(sorted(shownPod(sim, object, alive))), object))}`,
+        );
+      else if (resource.kind === "Node")
+        out.set(id, show(mask.object(JSON.stringify(sorted(shownNode(sim, object))), object)));
       else {
-        const hasMoved = (condition: string) => movedTimes.has(`${thingOf(resource.kind, object)} ${condition}`);
-        const shown = shownObject(resource.kind === "CephFilesystem" ? withRoles(sim, object) : withoutPast(object), alive, hasMoved);
+        const hasMoved = (condition: string) =>
+          movedTimes.has(`${thingOf(resource.kind, object)} ${condition}`);
+        const shown = shownObject(
+          resource.kind === "CephFilesystem" ? withRoles(sim, object) : withoutPast(object),
+          alive,
+          hasMoved,
+        );
         out.set(id, show(mask.object(JSON.stringify(sorted(shown)), object)));
       }
     }
@@ -68,7 +81,10 @@ export function endStateOf(sim: SimCluster, movedTimes: ReadonlySet<string> = ne
   for (const state of newestClusters(sim))
     for (const [what, said] of Object.entries(cephEnd(sim, state, mask)))
       if (Object.keys(said).length > 0)
-        out.set(`Ceph's ${what}${saidIn(state.namespace)}`, show(mask.text(JSON.stringify(sorted(said)), state.namespace)));
+        out.set(
+          `Ceph's ${what}${saidIn(state.namespace)}`,
+          show(mask.text(JSON.stringify(sorted(said)), state.namespace)),
+        );
   return out;
 }
 
@@ -83,7 +99,13 @@ export function thingOf(kind: string, object: SimObject): string {
 function withoutPast(object: SimObject): SimObject {
   const { conditions, ...status } = fieldsOf(object["status"]);
   if (object.kind !== "Deployment" || !Array.isArray(conditions)) return object;
-  return { ...object, status: { ...status, conditions: conditions.filter((each) => fieldsOf(each)["type"] !== "Progressing") } };
+  return {
+    ...object,
+    status: {
+      ...status,
+      conditions: conditions.filter((each) => fieldsOf(each)["type"] !== "Progressing"),
+    },
+  };
 }
 
 /** Which MDS serves is chance; the status names those that Ceph has, or others. */
@@ -102,12 +124,26 @@ function withRoles(sim: SimCluster, object: SimObject): SimObject {
   const say = (field: string, names: string) =>
     info[field] === undefined
       ? {}
-      : { [field]: JSON.stringify(info[field]).slice(1, -1).split(",").sort().join() === names ? "those that Ceph has" : info[field] };
-  return { ...object, status: { ...status, info: { ...info, ...say("active", namesOf(true)), ...say("standby", namesOf(false)) } } };
+      : {
+          [field]:
+            JSON.stringify(info[field]).slice(1, -1).split(",").sort().join() === names
+              ? "those that Ceph has"
+              : info[field],
+        };
+  return {
+    ...object,
+    status: {
+      ...status,
+      info: { ...info, ...say("active", namesOf(true)), ...say("standby", namesOf(false)) },
+    },
+  };
 }
 
 /** Which mgr is active is chance; its Pod's label says what Ceph says, or something else. */
-function mgrRole(sim: SimCluster, { metadata: { namespace, labels } }: SimObject): string | undefined {
+function mgrRole(
+  sim: SimCluster,
+  { metadata: { namespace, labels } }: SimObject,
+): string | undefined {
   const said = labels?.["mgr_role"];
   if (said === undefined) return undefined;
   const is = sim.ceph.state(namespace)?.mgrs[0]?.name === labels?.["mgr"] ? "active" : "standby";
@@ -117,43 +153,61 @@ function mgrRole(sim: SimCluster, { metadata: { namespace, labels } }: SimObject
 function shownPod(sim: SimCluster, pod: SimObject, alive: ReadonlySet<string | undefined>): object {
   const { phase, conditions } = fieldsOf(pod["status"]);
   const { nodeName, containers } = fieldsOf(pod["spec"]);
-  const ready = (Array.isArray(conditions) ? conditions.map(fieldsOf) : []).find(({ type }) => type === "Ready");
+  const ready = (Array.isArray(conditions) ? conditions.map(fieldsOf) : []).find(
+    ({ type }) => type === "Ready",
+  );
   const { mgr_role: _role, ...labels } = pod.metadata.labels ?? {};
   return {
-    metadata: shownMeta(pod.metadata.labels === undefined ? pod : { ...pod, metadata: { ...pod.metadata, labels } }, alive),
+    metadata: shownMeta(
+      pod.metadata.labels === undefined ? pod : { ...pod, metadata: { ...pod.metadata, labels } },
+      alive,
+    ),
     mgrRole: mgrRole(sim, pod),
     phase,
     ready: ready?.["status"],
     // where the scheduler may choose, what it chose depends on what was there then
     node: pinnedTo(pod) === undefined && nodeName !== undefined ? "any" : nodeName,
-    images: (Array.isArray(containers) ? containers : []).map((container) => fieldsOf(container)["image"]),
+    images: (Array.isArray(containers) ? containers : []).map(
+      (container) => fieldsOf(container)["image"],
+    ),
   };
 }
 
 function shownNode(sim: SimCluster, node: SimObject): object {
   const { labels, annotations, finalizers } = node.metadata;
   const { conditions } = fieldsOf(node["status"]);
-  const ready = (Array.isArray(conditions) ? conditions.map(fieldsOf) : []).find(({ type }) => type === "Ready");
-  const folders = [...sim.folders.on(node.metadata.name ?? "")].map(([path, by]) => [path, ownerOfFolder(sim, by)]);
+  const ready = (Array.isArray(conditions) ? conditions.map(fieldsOf) : []).find(
+    ({ type }) => type === "Ready",
+  );
+  const folders = [...sim.folders.on(node.metadata.name ?? "")].map(([path, by]) => [
+    path,
+    ownerOfFolder(sim, by),
+  ]);
   return {
     labels,
     annotations,
     finalizers,
     spec: node["spec"],
     ready: ready?.["status"],
-    disks: Object.fromEntries(sim.disks.on(node as unknown as Node).map(({ name, content }) => [name, withoutId(content)])),
+    disks: Object.fromEntries(
+      sim.disks.on(node as unknown as Node).map(({ name, content }) => [name, withoutId(content)]),
+    ),
     folders: Object.fromEntries(folders),
   };
 }
 
 /** Which id an OSD got is chance; its uuid tells its place. */
 function withoutId(content: DiskContent): object {
-  return content.type === "osd" ? { type: content.type, fsid: content.fsid, uuid: content.uuid, ...content.lvm } : content;
+  return content.type === "osd"
+    ? { type: content.type, fsid: content.fsid, uuid: content.uuid, ...content.lvm }
+    : content;
 }
 
 /** Whose mon's folder it is: the newest cluster's of a namespace, or an older one's. */
 function ownerOfFolder(sim: SimCluster, by: string): string {
   if (by === "") return "there";
   const owner = newestClusters(sim).find(({ fsid }) => by === fsid);
-  return owner === undefined ? "an older cluster's" : `the newest cluster's${saidIn(owner.namespace)}`;
+  return owner === undefined
+    ? "an older cluster's"
+    : `the newest cluster's${saidIn(owner.namespace)}`;
 }

@@ -7,13 +7,32 @@ import { type GoldenEntry, layOut } from "./golden-layout.ts";
 
 const stateOf = (things: Record<string, readonly string[]>): EndState =>
   new Map(Object.entries(things).map(([thing, lines]) => [thing, lines.toSorted().join("\n")]));
-const daemon = (id: string) => [`id: ${id}`, ...Array.from({ length: 20 }, (_, index) => `args[${index}]: --flag`)];
+const daemon = (id: string) => [
+  `id: ${id}`,
+  ...Array.from({ length: 20 }, (_, index) => `args[${index}]: --flag`),
+];
 
 function entryOf(start: EndState, end: EndState): GoldenEntry {
   const none = new Map<string, number>();
-  const efforts = { requests: none, "commands without effect": none, reads: new Map([["get Secret", 2]]), refusals: none, events: none };
+  const efforts = {
+    requests: none,
+    "commands without effect": none,
+    reads: new Map([["get Secret", 2]]),
+    refusals: none,
+    events: none,
+  };
   const counts = { writes: 1, commands: 2, reads: 3, watchEvents: 4, statusWrites: 5 };
-  return { start, golden: { counts, plans: 7, endsAfterMs: 8, readsAtRest: 0, end, tally: { deeds: new Map([["added a", 1]]), efforts } } };
+  return {
+    start,
+    golden: {
+      counts,
+      plans: 7,
+      endsAfterMs: 8,
+      readsAtRest: 0,
+      end,
+      tally: { deeds: new Map([["added a", 1]]), efforts },
+    },
+  };
 }
 
 const standard = stateOf({ "Deployment a": daemon("a"), "Secret s": ["data.key: old"] });
@@ -29,7 +48,10 @@ const folder = await mkdtemp(`${tmpdir()}/golden-`);
 afterAll(() => rm(folder, { recursive: true }));
 
 async function filesWith(changes: Record<string, (text: string) => string> = {}) {
-  await writeGoldenFiles(folder, new Map([...texts].map(([file, text]) => [file, changes[file]?.(text) ?? text])));
+  await writeGoldenFiles(
+    folder,
+    new Map([...texts].map(([file, text]) => [file, changes[file]?.(text) ?? text])),
+  );
   return createGoldenFiles(folder);
 }
 
@@ -43,16 +65,26 @@ describe("golden files", () => {
   });
 
   test("show only what a workload changes, and store a long thing once", () => {
-    const differences = (file: string) => texts.get(file)?.split("\n\n", 1)[0]?.trimEnd().split("\n");
-    expect(differences("edit.txt")).toEqual(["Differences from starts/edit.txt:", "* Secret s", "    * data.key: old → new"]);
+    const differences = (file: string) =>
+      texts.get(file)?.split("\n\n", 1)[0]?.trimEnd().split("\n");
+    expect(differences("edit.txt")).toEqual([
+      "Differences from starts/edit.txt:",
+      "* Secret s",
+      "    * data.key: old → new",
+    ]);
     expect(differences("edit-an-arrow.txt")?.[0]).toBe("Differences from starts/edit.txt:");
     expect(differences("starts/edit.txt")?.slice(1)).toEqual(["+ Pool p, as in create.txt"]);
-    expect(differences("replace.txt")?.slice(2, 4)).toEqual(["+ Deployment b, like Deployment a", "    * id: a → b"]);
+    expect(differences("replace.txt")?.slice(2, 4)).toEqual([
+      "+ Deployment b, like Deployment a",
+      "    * id: a → b",
+    ]);
   });
 
   test("refuse the workloads that depend on a file with a merge conflict, and no others", async () => {
     const files = await filesWith({ "create.txt": conflict });
-    await expect(files.read("edit")).rejects.toThrow("create.txt is missing or has a merge conflict; run make golden ARGS=--missing");
+    await expect(files.read("edit")).rejects.toThrow(
+      "create.txt is missing or has a merge conflict; run make golden ARGS=--missing",
+    );
     expect(await files.entryOf("replace")).toEqual(entries.get("replace"));
   });
 

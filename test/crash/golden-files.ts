@@ -3,7 +3,13 @@ import { mkdir, readdir, rm, writeFile } from "node:fs/promises";
 import { applyDifference } from "./end-difference.ts";
 import type { EndState } from "./end-state.ts";
 import { costColumns, type Golden, readEnd, readGolden, stateLinesOf } from "./golden.ts";
-import { baseOf, costsFile, fileOfWorkload, type GoldenEntry, standardFile } from "./golden-layout.ts";
+import {
+  baseOf,
+  costsFile,
+  fileOfWorkload,
+  type GoldenEntry,
+  standardFile,
+} from "./golden-layout.ts";
 import type { Totals } from "./totals.ts";
 
 /** The golden files in a folder: one for each workload, one for each start, and one table of costs. */
@@ -18,7 +24,8 @@ export interface GoldenFiles {
 
 const conflicts = /^<{7} [^]*?^>{7} .*$/gm;
 
-const textAt = (path: string): string | undefined => (existsSync(path) ? readFileSync(path, "utf8") : undefined);
+const textAt = (path: string): string | undefined =>
+  existsSync(path) ? readFileSync(path, "utf8") : undefined;
 
 export function createGoldenFiles(folder: string): GoldenFiles {
   const states = new Map<string, EndState>();
@@ -26,7 +33,8 @@ export function createGoldenFiles(folder: string): GoldenFiles {
 
   function mergedText(file: string): string {
     const text = textAt(`${folder}/${file}`);
-    if (text === undefined || text.search(conflicts) >= 0) throw new Error(`${file} is missing or has a merge conflict`);
+    if (text === undefined || text.search(conflicts) >= 0)
+      throw new Error(`${file} is missing or has a merge conflict`);
     return text;
   }
 
@@ -34,7 +42,9 @@ export function createGoldenFiles(folder: string): GoldenFiles {
     if (referrers.includes(file)) throw new Error(`${referrers.join(", ")} refer to each other`);
     const referred = (other: string) => stateIn(other, [...referrers, file]);
     const parse = (text: string) =>
-      file === standardFile ? readEnd(text) : applyDifference(referred(baseOf(text)), stateLinesOf(text).slice(1), referred);
+      file === standardFile
+        ? readEnd(text)
+        : applyDifference(referred(baseOf(text)), stateLinesOf(text).slice(1), referred);
     const state = states.get(file) ?? parse(mergedText(file));
     states.set(file, state);
     return state;
@@ -47,7 +57,10 @@ export function createGoldenFiles(folder: string): GoldenFiles {
       const file = mergedText(path);
       return { golden: readGolden({ file, row }, stateIn(path)), start: stateIn(baseOf(file)) };
     } catch (error) {
-      throw new Error(`cannot read golden/${path}: ${String(error)}; run make golden ARGS=--missing`, { cause: error });
+      throw new Error(
+        `cannot read golden/${path}: ${String(error)}; run make golden ARGS=--missing`,
+        { cause: error },
+      );
     }
   }
 
@@ -55,7 +68,9 @@ export function createGoldenFiles(folder: string): GoldenFiles {
     entryOf,
     read: async (workload) => (await entryOf(workload))?.golden,
     totals: async () => {
-      const plans = [...rows.values()].map((row) => Number(row.split("\t")[costColumns.indexOf("plans")]));
+      const plans = [...rows.values()].map((row) =>
+        Number(row.split("\t")[costColumns.indexOf("plans")]),
+      );
       return { workloads: plans.length, plans: plans.reduce((sum, each) => sum + each, 0) };
     },
   };
@@ -68,9 +83,13 @@ function rowsIn(text = ""): Map<string, string> {
 }
 
 /** Makes `folder` contain exactly these texts, by their paths. */
-export async function writeGoldenFiles(folder: string, texts: ReadonlyMap<string, string>): Promise<void> {
+export async function writeGoldenFiles(
+  folder: string,
+  texts: ReadonlyMap<string, string>,
+): Promise<void> {
   await mkdir(`${folder}/starts`, { recursive: true });
-  for (const [file, text] of texts) if (text !== textAt(`${folder}/${file}`)) await writeFile(`${folder}/${file}`, text);
+  for (const [file, text] of texts)
+    if (text !== textAt(`${folder}/${file}`)) await writeFile(`${folder}/${file}`, text);
   for (const file of await readdir(folder, { recursive: true }))
     if (file.endsWith(".txt") && !texts.has(file)) await rm(`${folder}/${file}`);
 }

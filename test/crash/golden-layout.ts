@@ -28,7 +28,10 @@ interface Start {
  * The text of each golden file by its path. Workloads with equal starts share one file, which is named after the first of them and shows the
  * difference from the nearest earlier start. A file refers only to earlier ones.
  */
-export function layOut(standard: EndState, entries: ReadonlyMap<string, GoldenEntry>): Map<string, string> {
+export function layOut(
+  standard: EndState,
+  entries: ReadonlyMap<string, GoldenEntry>,
+): Map<string, string> {
   const root: Start = { file: standardFile, state: standard };
   const starts = [root];
   const files = new Map([[standardFile, writeEnd(standard)]]);
@@ -55,20 +58,29 @@ function createShower(root: Start): (file: string, state: EndState, base: Start)
   const remember = (file: string, state: EndState, base?: EndState) => {
     for (const [thing, text] of state) {
       const byText = firstFiles.get(thing) ?? new Map<string, string>();
-      if (base?.get(thing) !== text && !byText.has(text)) firstFiles.set(thing, byText.set(text, file));
+      if (base?.get(thing) !== text && !byText.has(text))
+        firstFiles.set(thing, byText.set(text, file));
     }
   };
   remember(root.file, root.state);
   return (file, state, base) => {
-    const lines = differenceLines(base.state, state, (thing, text) => firstFiles.get(thing)?.get(text));
+    const lines = differenceLines(base.state, state, (thing, text) =>
+      firstFiles.get(thing)?.get(text),
+    );
     remember(file, state, base.state);
     return [`${baseHead}${base.file}:`, ...lines];
   };
 }
 
 /** The earliest of the starts that differ from `state` in the fewest things, and in how many. */
-function nearestStart(starts: readonly Start[], state: EndState): { start: Start; distance: number } | undefined {
+function nearestStart(
+  starts: readonly Start[],
+  state: EndState,
+): { start: Start; distance: number } | undefined {
   const distanceTo = (other: EndState) =>
-    [...state].filter(([thing, text]) => other.get(thing) !== text).length + [...other.keys()].filter((thing) => !state.has(thing)).length;
-  return starts.map((start) => ({ start, distance: distanceTo(start.state) })).sort((a, b) => a.distance - b.distance)[0];
+    [...state].filter(([thing, text]) => other.get(thing) !== text).length +
+    [...other.keys()].filter((thing) => !state.has(thing)).length;
+  return starts
+    .map((start) => ({ start, distance: distanceTo(start.state) }))
+    .sort((a, b) => a.distance - b.distance)[0];
 }

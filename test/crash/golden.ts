@@ -47,9 +47,14 @@ export interface GoldenText {
 export const stateLinesOf = (file: string): string[] => sectionsOf(file)[0] ?? [];
 
 /** The texts of a workload. `stateLines` describe its end. */
-export function writeGolden(name: string, golden: Golden, stateLines: readonly string[]): GoldenText {
+export function writeGolden(
+  name: string,
+  golden: Golden,
+  stateLines: readonly string[],
+): GoldenText {
   const { counts, plans, endsAfterMs, readsAtRest, tally } = golden;
-  const list = (of: Counts, indent = "  ") => [...of].map(([what, times]) => `${indent}${times} ${what}`);
+  const list = (of: Counts, indent = "  ") =>
+    [...of].map(([what, times]) => `${indent}${times} ${what}`);
   const file = [
     ...stateLines,
     "",
@@ -57,11 +62,26 @@ export function writeGolden(name: string, golden: Golden, stateLines: readonly s
     ...list(tally.deeds),
     "",
     heads.efforts,
-    ...effortsInFile.filter((effort) => tally.efforts[effort].size > 0).flatMap((effort) => [` ${effort}`, ...list(tally.efforts[effort])]),
+    ...effortsInFile
+      .filter((effort) => tally.efforts[effort].size > 0)
+      .flatMap((effort) => [` ${effort}`, ...list(tally.efforts[effort])]),
     "",
   ];
-  const places = [counts.writes, counts.commands, counts.reads, counts.watchEvents, counts.statusWrites];
-  const row = [name, plans, ...places, endsAfterMs, readsAtRest, list(tally.efforts.reads, "").join("; ")];
+  const places = [
+    counts.writes,
+    counts.commands,
+    counts.reads,
+    counts.watchEvents,
+    counts.statusWrites,
+  ];
+  const row = [
+    name,
+    plans,
+    ...places,
+    endsAfterMs,
+    readsAtRest,
+    list(tally.efforts.reads, "").join("; "),
+  ];
   return { file: file.join("\n"), row: row.join("\t") };
 }
 
@@ -69,11 +89,24 @@ export function writeGolden(name: string, golden: Golden, stateLines: readonly s
 export function readGolden({ file, row }: GoldenText, end: EndState): Golden {
   const [, deeds = [], efforts = []] = sectionsOf(file);
   const cells = row.split("\t");
-  if (cells.length !== costColumns.length) throw new Error(`the costs of ${cells[0]} do not have ${costColumns.length} columns`);
-  const [, plans = 0, writes = 0, commands = 0, reads = 0, watchEvents = 0, statusWrites = 0, endsAfterMs = 0, readsAtRest = 0] =
-    cells.map(Number);
-  const linesOf = (effort: Effort) => (effort === "reads" ? (cells.at(-1)?.split("; ").filter(Boolean) ?? []) : under(efforts, effort));
-  const byEffort = Object.fromEntries(effortKinds.map((effort) => [effort, countsIn(linesOf(effort))])) as Record<Effort, Counts>;
+  if (cells.length !== costColumns.length)
+    throw new Error(`the costs of ${cells[0]} do not have ${costColumns.length} columns`);
+  const [
+    ,
+    plans = 0,
+    writes = 0,
+    commands = 0,
+    reads = 0,
+    watchEvents = 0,
+    statusWrites = 0,
+    endsAfterMs = 0,
+    readsAtRest = 0,
+  ] = cells.map(Number);
+  const linesOf = (effort: Effort) =>
+    effort === "reads" ? (cells.at(-1)?.split("; ").filter(Boolean) ?? []) : under(efforts, effort);
+  const byEffort = Object.fromEntries(
+    effortKinds.map((effort) => [effort, countsIn(linesOf(effort))]),
+  ) as Record<Effort, Counts>;
   return {
     counts: { writes, commands, reads, watchEvents, statusWrites },
     plans,

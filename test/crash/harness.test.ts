@@ -1,10 +1,23 @@
 import { describe, expect, test } from "@jest/globals";
 import { CephCluster } from "../../src/api/ceph-cluster/ceph-cluster.ts";
-import { createSimProcess, type Fault, nameOfFault, plansFor, shareOf, usualEvery } from "../../src/crashtest/index.ts";
+import {
+  createSimProcess,
+  type Fault,
+  nameOfFault,
+  plansFor,
+  shareOf,
+  usualEvery,
+} from "../../src/crashtest/index.ts";
 import { Deployment, Node, Pod, Service } from "../../src/kube/kinds.ts";
 import { createVirtualClock } from "../../src/simkube/virtual-clock.ts";
 import { differences } from "./compare.ts";
-import { type CrashWorld, type CrashWorldOptions, clusterKey, clusterOf, createCrashWorld } from "./crash-world.ts";
+import {
+  type CrashWorld,
+  type CrashWorldOptions,
+  clusterKey,
+  clusterOf,
+  createCrashWorld,
+} from "./crash-world.ts";
 import { endStateOf } from "./end-state.ts";
 import type { Golden } from "./golden.ts";
 import type { Report } from "./report.ts";
@@ -14,7 +27,12 @@ import { totalsDifferences, type WholeRun } from "./totals.ts";
 import type { MayDiffer, Workload } from "./workload.ts";
 
 const { namespace } = clusterKey;
-const cluster = clusterOf({ mon: { count: 1 }, mgr: { count: 1 }, dashboard: { enabled: false }, crashCollector: { disable: true } });
+const cluster = clusterOf({
+  mon: { count: 1 },
+  mgr: { count: 1 },
+  dashboard: { enabled: false },
+  crashCollector: { disable: true },
+});
 
 /** A small cluster is made while something goes wrong, up to where all is at rest. */
 async function made(fault: Fault, more: Partial<CrashWorldOptions> = {}): Promise<CrashWorld> {
@@ -47,7 +65,8 @@ describe("what a plan is compared with", () => {
   const outcome: Outcome = { ...golden, faultCame: true, problems: [] };
   const workload: Workload = { name: "none", act() {} };
   const kill: Fault = { type: "write", how: "kill", at: 1 };
-  const said = (more: Partial<Outcome>, fault: Fault = kill) => differences(workload, golden, { ...outcome, ...more }, fault);
+  const said = (more: Partial<Outcome>, fault: Fault = kill) =>
+    differences(workload, golden, { ...outcome, ...more }, fault);
   const report: Report = {
     workload: "a",
     planned: 10,
@@ -64,7 +83,9 @@ describe("what a plan is compared with", () => {
       ...{ every: usualEvery, share: 1 },
       ...asked,
     });
-  const tallyOf = (deeds: Counts, requests = 1) => ({ tally: { deeds, efforts: efforts(requests) } });
+  const tallyOf = (deeds: Counts, requests = 1) => ({
+    tally: { deeds, efforts: efforts(requests) },
+  });
 
   test("is as it is", () => {
     expect(said({})).toEqual([]);
@@ -72,26 +93,36 @@ describe("what a plan is compared with", () => {
   });
 
   test("is another end", () => {
-    expect(said({ end: new Map([["Secret a", "data: 2"]]) })).toEqual([expect.stringMatching(/^Secret a ends otherwise/)]);
+    expect(said({ end: new Map([["Secret a", "data: 2"]]) })).toEqual([
+      expect.stringMatching(/^Secret a ends otherwise/),
+    ]);
     expect(said({ end: new Map() })).toEqual(["Secret a is not there in the end"]);
   });
 
   test("is another deed", () => {
-    expect(said(tallyOf(new Map([["added Secret a", 2]])))).toEqual(["added Secret a: 2 times instead of 1"]);
+    expect(said(tallyOf(new Map([["added Secret a", 2]])))).toEqual([
+      "added Secret a: 2 times instead of 1",
+    ]);
     expect(said(tallyOf(new Map()))).toEqual(["added Secret a: 0 times instead of 1"]);
   });
 
   test("is a deed that is repeated more often than its entry says", () => {
     const password = "ceph dashboard ac-user-set-password username=admin";
     const before = { ...golden, tally: tallyOf(new Map([[password, 1]])).tally };
-    const times = (count: number) => differences(workload, before, { ...outcome, ...tallyOf(new Map([[password, count]])) }, kill);
+    const times = (count: number) =>
+      differences(workload, before, { ...outcome, ...tallyOf(new Map([[password, count]])) }, kill);
     expect(times(2)).toEqual([]);
     expect(times(500)).toEqual([`${password}: 500 times instead of 1`]);
   });
 
   test("is a deed that may differ, by more than its workload says", () => {
     const times = (count: number, mayDiffer: MayDiffer, fault: Fault = kill) =>
-      differences({ ...workload, mayDiffer }, golden, { ...outcome, ...tallyOf(new Map([["added Secret a", count]])) }, fault);
+      differences(
+        { ...workload, mayDiffer },
+        golden,
+        { ...outcome, ...tallyOf(new Map([["added Secret a", count]])) },
+        fault,
+      );
     const once = { what: /Secret a$/, times: 1, why: "a test" };
     expect([times(0, once), times(2, once)]).toEqual([[], []]);
     expect(times(3, once)).toEqual(["added Secret a: 3 times instead of 1"]);
@@ -105,7 +136,10 @@ describe("what a plan is compared with", () => {
     const less = { end: new Map<string, string>(), ...tallyOf(new Map()) };
     expect(differences(cutOff, golden, { ...outcome, ...less }, kill)).toEqual([]);
     expect(differences(cutOff, golden, { ...outcome, ...less }, { type: "none" })).not.toEqual([]);
-    const more = { end: new Map([["Secret a", "data: 2"]]), ...tallyOf(new Map([["added Secret a", 2]])) };
+    const more = {
+      end: new Map([["Secret a", "data: 2"]]),
+      ...tallyOf(new Map([["added Secret a", 2]])),
+    };
     expect(differences(cutOff, golden, { ...outcome, ...more }, kill)).toHaveLength(2);
   });
 
@@ -122,40 +156,63 @@ describe("what a plan is compared with", () => {
     expect(saidUnder(kill, less)).toEqual([]);
     expect(saidUnder(kill, {})).toHaveLength(3);
     expect(saidUnder({ type: "write", how: "kill", at: 2 }, less)).toHaveLength(3);
-    expect(() => differences({ ...workload, otherwise: [{ ...instead, without: /b/ }] }, golden, outcome, kill)).toThrow(
-      "the end has no line",
-    );
+    expect(() =>
+      differences(
+        { ...workload, otherwise: [{ ...instead, without: /b/ }] },
+        golden,
+        outcome,
+        kill,
+      ),
+    ).toThrow("the end has no line");
   });
 
   test("is more effort than is allowed", () => {
-    expect(said(tallyOf(golden.tally.deeds, 5_000))).toEqual([expect.stringMatching(/^4999 more requests/)]);
-    expect(said(tallyOf(golden.tally.deeds, 2), { type: "none" })).toEqual([expect.stringMatching(/^requests, apply Secret/)]);
+    expect(said(tallyOf(golden.tally.deeds, 5_000))).toEqual([
+      expect.stringMatching(/^4999 more requests/),
+    ]);
+    expect(said(tallyOf(golden.tally.deeds, 2), { type: "none" })).toEqual([
+      expect.stringMatching(/^requests, apply Secret/),
+    ]);
   });
 
   test("is more reads than a workload of its size may cost", () => {
     const reading = (times: number) => ({
-      tally: { ...golden.tally, efforts: { ...efforts(1), reads: new Map([["ceph status", times]]) } },
+      tally: {
+        ...golden.tally,
+        efforts: { ...efforts(1), reads: new Map([["ceph status", times]]) },
+      },
     });
     const saidOf = (usual: number, more: number) =>
-      differences(workload, { ...golden, ...reading(usual) }, { ...outcome, ...reading(usual + more) }, kill);
+      differences(
+        workload,
+        { ...golden, ...reading(usual) },
+        { ...outcome, ...reading(usual + more) },
+        kill,
+      );
     expect(saidOf(50, 300)).toEqual(["300 more reads than without a fault, where 250 are allowed"]);
     expect(saidOf(400, 300)).toEqual([]);
     expect(saidOf(4000, 501)).toHaveLength(1);
   });
 
   test("is another number of reads at rest, without a fault", () => {
-    expect(said({ readsAtRest: 3 }, { type: "none" })).toEqual(["3 reads a minute at rest instead of 0"]);
+    expect(said({ readsAtRest: 3 }, { type: "none" })).toEqual([
+      "3 reads a minute at rest instead of 0",
+    ]);
   });
 
   test("is a late end", () => {
     expect(said({ endsAfterMs: 3_600_000 })).toEqual([expect.stringMatching(/more delayMs/)]);
-    expect(said({ endsAfterMs: 4_000 }, { type: "none" })).toEqual([expect.stringMatching(/^it ends after/)]);
+    expect(said({ endsAfterMs: 4_000 }, { type: "none" })).toEqual([
+      expect.stringMatching(/^it ends after/),
+    ]);
   });
 
   test("has one fault, by turns, at each answer and each change that reaches the operator", () => {
     const plans = plansFor({ writes: 0, commands: 0, reads: 6, watchEvents: 9, statusWrites: 0 });
     const placesOf = (type: Fault["type"]) =>
-      plans.flatMap((fault) => (fault.type === type && "at" in fault ? [fault.at] : [])).sort((a, b) => a - b);
+      plans
+        .flatMap((fault) => (fault.type === type && "at" in fault ? [fault.at] : []))
+        .sort((a, b) => a - b);
     expect(placesOf("read")).toEqual([1, 2, 3, 4, 5, 6]);
     expect(placesOf("watch")).toEqual([1, 2, 3, 4, 5, 6, 7, 8, 9]);
     const kinds = plans.flatMap((fault) => ("how" in fault ? [`${fault.type}:${fault.how}`] : []));
@@ -171,13 +228,20 @@ describe("what a plan is compared with", () => {
         .filter((name) => name !== "none")
         .sort();
     expect(names(shares.flat())).toEqual(names(plans));
-    expect(shares.map(([first]) => first)).toEqual(Array.from({ length: 4 }, () => ({ type: "none" })));
+    expect(shares.map(([first]) => first)).toEqual(
+      Array.from({ length: 4 }, () => ({ type: "none" })),
+    );
   });
 
   test("has as many plans as stand in the repository", async () => {
-    const plans = plansFor({ writes: 2, commands: 2, reads: 2, watchEvents: 2, statusWrites: 2 }, 1);
+    const plans = plansFor(
+      { writes: 2, commands: 2, reads: 2, watchEvents: 2, statusWrites: 2 },
+      1,
+    );
     const named = (type: string, how?: string) =>
-      plans.filter((each) => each.type === type && (how === undefined || ("how" in each && each.how === how)));
+      plans.filter(
+        (each) => each.type === type && (how === undefined || ("how" in each && each.how === how)),
+      );
     expect(named("write", "kill")).toHaveLength(2);
     expect(named("command", "kill")).toHaveLength(2);
     expect(named("read", "slow")).toHaveLength(2);
@@ -191,24 +255,35 @@ describe("what a plan is compared with", () => {
   test("has as many plans as its golden file says and the share asks for, whose faults come", async () => {
     const share = { share: 4 };
     expect(await wrongWith({ kinds: { none: 1, "write:kill": 1 } }, 10, share)).toEqual([]);
-    expect(await wrongWith({ kinds: { none: 1 } }, 10, share)).toEqual(["only 1 of 10 plans were run, where one in 4 is due"]);
-    expect(await wrongWith({ planned: 9 }, 10, share)).toEqual(["a has 9 plans, where its golden file says 10"]);
-    expect(await wrongWith({ missed: 1 }, 10, share)).toEqual([expect.stringMatching(/^the faults of 1 of 10 plans did not come/)]);
+    expect(await wrongWith({ kinds: { none: 1 } }, 10, share)).toEqual([
+      "only 1 of 10 plans were run, where one in 4 is due",
+    ]);
+    expect(await wrongWith({ planned: 9 }, 10, share)).toEqual([
+      "a has 9 plans, where its golden file says 10",
+    ]);
+    expect(await wrongWith({ missed: 1 }, 10, share)).toEqual([
+      expect.stringMatching(/^the faults of 1 of 10 plans did not come/),
+    ]);
   });
 });
 
 describe("a world", () => {
   test("is not at rest before all is done, and its end has Ceph in it", async () => {
     const world = await made({ type: "none" });
-    const ready = world.user.get(CephCluster, clusterKey)?.status?.conditions?.find(({ type }) => type === "Ready");
+    const ready = world.user
+      .get(CephCluster, clusterKey)
+      ?.status?.conditions?.find(({ type }) => type === "Ready");
     expect(ready?.status).toBe("True");
     const things = [...endStateOf(world.sim).keys()];
-    for (const topic of ["osds", "entities", "monmap", "config"]) expect(things).toContain(`Ceph's ${topic}`);
+    for (const topic of ["osds", "entities", "monmap", "config"])
+      expect(things).toContain(`Ceph's ${topic}`);
   });
 
   test("has a second operator where one is killed", async () => {
     expect(timesRead(await made({ type: "none" }), "list for a watch Pod")).toBe(1);
-    expect(timesRead(await made({ type: "write", how: "kill", at: 5 }), "list for a watch Pod")).toBe(2);
+    expect(
+      timesRead(await made({ type: "write", how: "kill", at: 5 }), "list for a watch Pod"),
+    ).toBe(2);
   });
 
   test("has two operators where two are to work at once", async () => {
@@ -216,7 +291,8 @@ describe("a world", () => {
   });
 
   test("shows an old view to an operator that starts anew with one", async () => {
-    const refused = async (how: "kill" | "staleAct") => (await made({ type: "write", how, at: 12 })).journal.entries().refusedWrites.length;
+    const refused = async (how: "kill" | "staleAct") =>
+      (await made({ type: "write", how, at: 12 })).journal.entries().refusedWrites.length;
     expect(await refused("kill")).toBe(0);
     expect(await refused("staleAct")).toBeGreaterThan(0);
   });
@@ -225,7 +301,12 @@ describe("a world", () => {
     const world = createCrashWorld({ nodes: 1, fault: { type: "wipeStatus", at: 2 } });
     let wiped = 0;
     world.sim.store.subscribe((resource, { object, before }) => {
-      if (resource.kind === CephCluster.kind && before?.["status"] !== undefined && object["status"] === undefined) wiped += 1;
+      if (
+        resource.kind === CephCluster.kind &&
+        before?.["status"] !== undefined &&
+        object["status"] === undefined
+      )
+        wiped += 1;
     });
     world.begin();
     world.startOperator();
@@ -241,7 +322,8 @@ describe("a world", () => {
     const [disk] = node === undefined ? [] : world.sim.disks.on(node);
     if (node === undefined || disk === undefined) throw new Error("there is no disk");
     world.sim.disks.write(node, disk, { type: "empty" });
-    for (const pod of world.user.list(Pod, namespace)) if (pod.metadata.labels?.["app"] === "rook-ceph-osd") world.user.remove(Pod, pod);
+    for (const pod of world.user.list(Pod, namespace))
+      if (pod.metadata.labels?.["app"] === "rook-ceph-osd") world.user.remove(Pod, pod);
     await world.settle();
     await world.sim.ceph.admin().command({ prefix: "fsid" });
     expect([...(world.sim.ceph.state()?.osds.values() ?? [])].map(({ up }) => up)).toEqual([false]);
@@ -251,10 +333,15 @@ describe("a world", () => {
     const { kube } = await made({ type: "none" });
     const key = { namespace, name: "rook-ceph-mgr-a" };
     const there = await kube.get(Deployment, key);
-    await expect(kube.delete(Deployment, key, { uid: "another" })).rejects.toMatchObject({ code: "conflict" });
+    await expect(kube.delete(Deployment, key, { uid: "another" })).rejects.toMatchObject({
+      code: "conflict",
+    });
     const { uid } = there?.metadata ?? {};
     await expect(
-      kube.mergePatch(Deployment, key, { metadata: { uid, resourceVersion: "1" }, spec: { replicas: 0 } }),
+      kube.mergePatch(Deployment, key, {
+        metadata: { uid, resourceVersion: "1" },
+        spec: { replicas: 0 },
+      }),
     ).rejects.toMatchObject({
       code: "conflict",
     });
@@ -275,7 +362,9 @@ test("what a new operator still has to do at the end is a problem", async () => 
     },
   };
   const { problems } = await runPlan(workload, { type: "write", how: "kill", at: 1 });
-  expect(problems).toEqual([expect.stringMatching(/^a new operator still does: apply Service rook-ceph-mgr/)]);
+  expect(problems).toEqual([
+    expect.stringMatching(/^a new operator still does: apply Service rook-ceph-mgr/),
+  ]);
 });
 
 test("an operator that reads on and on at rest is a problem", async () => {
@@ -294,7 +383,9 @@ test("an operator that reads on and on at rest is a problem", async () => {
     },
   };
   const { problems } = await runPlan(workload, { type: "none" });
-  expect(problems).toEqual([expect.stringMatching(/^7\d\d reads in a minute at rest, where 600 are the most$/)]);
+  expect(problems).toEqual([
+    expect.stringMatching(/^7\d\d reads in a minute at rest, where 600 are the most$/),
+  ]);
 });
 
 test("nothing comes through to a process that was killed", async () => {

@@ -34,12 +34,21 @@ export function removeAt({ user }: CrashWorld, kind: Kind, path: string): void {
 
 /** A sentence unless there are this many objects of a kind, all Ready, and the store has this many users and buckets besides its own. */
 export const hasReady =
-  (kind: Kind, wanted: { readonly objects: number; readonly users: number; readonly buckets?: number }) =>
+  (
+    kind: Kind,
+    wanted: { readonly objects: number; readonly users: number; readonly buckets?: number },
+  ) =>
   ({ user, sim }: CrashWorld): string | undefined => {
     const all = user.list(kind);
     const unready = all.map(readyOf).find(({ status }) => status !== "True");
     if (unready !== undefined) return `a ${kind.kind} is not Ready: ${unready.message}`;
     const { users, buckets } = dataOf(sim);
-    const found = [all.length, [...users.keys()].filter((uid) => !uid.includes("admin")).length, buckets.size].join();
-    return found === [wanted.objects, wanted.users, wanted.buckets ?? 0].join() ? undefined : `objects, users and buckets: ${found}`;
+    const found = [
+      all.length,
+      [...users.keys()].filter((uid) => !uid.includes("admin")).length,
+      buckets.size,
+    ].join();
+    return found === [wanted.objects, wanted.users, wanted.buckets ?? 0].join()
+      ? undefined
+      : `objects, users and buckets: ${found}`;
   };

@@ -8,7 +8,11 @@ import type { CephCommand, CephCommandOptions } from "../../src/ceph/ceph.ts";
 import type { Fault } from "../../src/crashtest/index.ts";
 import { Pod } from "../../src/kube/kinds.ts";
 import type { Kind, KubeObject } from "../../src/kube/object.ts";
-import { createSimCluster, makeCephNamespace, type SimCluster } from "../../src/simceph/sim-cluster.ts";
+import {
+  createSimCluster,
+  makeCephNamespace,
+  type SimCluster,
+} from "../../src/simceph/sim-cluster.ts";
 import { createFakeKube, type FakeKube } from "../../src/simkube/api/fake-kube.ts";
 import { type TypedStore, typedStore } from "../../src/simkube/controllers/sim-kinds.ts";
 import { createVirtualClock, type VirtualClock } from "../../src/simkube/virtual-clock.ts";
@@ -28,12 +32,17 @@ export interface SceneBeginning {
 }
 
 /** Makes it; the operator has gone when it is there. Throws where it does not become Ready. */
-export async function makeSceneBeginning(namespace = clusterKey.namespace): Promise<SceneBeginning> {
+export async function makeSceneBeginning(
+  namespace = clusterKey.namespace,
+): Promise<SceneBeginning> {
   const world = createCrashWorld({ fault: { type: "none" }, disks: () => "sdb sdc" });
   world.startOperator();
   const storage = { useAllNodes: true, deviceFilter: "^sdb$" };
   if (namespace !== clusterKey.namespace) {
-    world.user.create(CephCluster, smallCluster({ storage: { nodes: [{ name: "node1", devices: [{ name: "sdc" }] }] } }));
+    world.user.create(
+      CephCluster,
+      smallCluster({ storage: { nodes: [{ name: "node1", devices: [{ name: "sdc" }] }] } }),
+    );
     makeCephNamespace(world.user, namespace);
     giveHomeRights(world.user, namespace);
   }
@@ -43,7 +52,12 @@ export async function makeSceneBeginning(namespace = clusterKey.namespace): Prom
   });
   await world.settle(20_000);
   const add = <T extends KubeObject>(kind: Kind<T>, name: string, spec: object): void =>
-    void world.user.create(kind, { apiVersion: kind.apiVersion, kind: kind.kind, metadata: { namespace, name }, spec } as unknown as T);
+    void world.user.create(kind, {
+      apiVersion: kind.apiVersion,
+      kind: kind.kind,
+      metadata: { namespace, name },
+      spec,
+    } as unknown as T);
   add(CephBlockPool, "images", {
     replicated: { size: 3 },
     failureDomain: "host",
@@ -60,16 +74,26 @@ export async function makeSceneBeginning(namespace = clusterKey.namespace): Prom
   add(CephFilesystemSubVolumeGroup, "group", { filesystemName: "files" });
   add(CephBlockPoolRadosNamespace, "tenant", { blockPoolName: "images" });
   await world.settle(20_000);
-  const kinds = [CephCluster, CephBlockPool, CephBlockPoolRadosNamespace, CephClient, CephFilesystem, CephFilesystemSubVolumeGroup];
+  const kinds = [
+    CephCluster,
+    CephBlockPool,
+    CephBlockPoolRadosNamespace,
+    CephClient,
+    CephFilesystem,
+    CephFilesystemSubVolumeGroup,
+  ];
   for (const kind of kinds as Kind[])
     for (const object of world.user.list(kind, namespace))
-      if (readyOf(object) !== "True") throw new Error(`${kind.kind} ${object.metadata.name ?? ""} is not Ready`);
+      if (readyOf(object) !== "True")
+        throw new Error(`${kind.kind} ${object.metadata.name ?? ""} is not Ready`);
   world.stopOperators();
   return { namespace, state: world.save(), said: world.violations() };
 }
 
 function readyOf(
-  object: KubeObject & { readonly status?: { readonly conditions?: readonly { type: string; status: string }[] } },
+  object: KubeObject & {
+    readonly status?: { readonly conditions?: readonly { type: string; status: string }[] };
+  },
 ): unknown {
   return object.status?.conditions?.find(({ type }) => type === "Ready")?.status;
 }
@@ -97,9 +121,20 @@ export function createScene(
 ): Scene {
   const clock = createVirtualClock(begun.now);
   let serial = begun.serial;
-  const sim = createSimCluster({ clock, nodes: 3, disks: () => "sdb", uid: () => `00000000-0000-4000-8000-${++serial}`, from: begun.sim });
+  const sim = createSimCluster({
+    clock,
+    nodes: 3,
+    disks: () => "sdb",
+    uid: () => `00000000-0000-4000-8000-${++serial}`,
+    from: begun.sim,
+  });
   const said: string[] = [];
-  const options = { fault, operatorNamespace: clusterKey.namespace, isUsersDoing: () => false, isNobodyThere };
+  const options = {
+    fault,
+    operatorNamespace: clusterKey.namespace,
+    isUsersDoing: () => false,
+    isNobodyThere,
+  };
   const invariants = watchInvariants(sim, clock, options, (violation) => void said.push(violation));
   const state = sim.ceph.state(namespace);
   const ceph = sim.ceph.connect({
@@ -131,6 +166,9 @@ export function createScene(
 
 /** Every Pod of an app ends, and none that comes after it is ever ready. */
 export function keepDown({ sim, world }: Scene, app: string): void {
-  sim.faults.onStart((pod) => (pod.metadata.labels?.["app"] === app ? { type: "serve", readyAfterMs: Infinity } : undefined));
-  for (const pod of world.list(Pod, namespace)) if (pod.metadata.labels?.["app"] === app) world.remove(Pod, pod);
+  sim.faults.onStart((pod) =>
+    pod.metadata.labels?.["app"] === app ? { type: "serve", readyAfterMs: Infinity } : undefined,
+  );
+  for (const pod of world.list(Pod, namespace))
+    if (pod.metadata.labels?.["app"] === app) world.remove(Pod, pod);
 }

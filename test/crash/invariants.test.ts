@@ -2,9 +2,25 @@ import { beforeAll, describe, expect, test } from "@jest/globals";
 import { CephBlockPool } from "../../src/api/ceph-block-pool/ceph-block-pool.ts";
 import { CephClient } from "../../src/api/ceph-client/ceph-client.ts";
 import type { CephCommand } from "../../src/ceph/ceph.ts";
-import { ConfigMap, Deployment, Event, Job, Namespace, Node, Pod, PodDisruptionBudget, Secret } from "../../src/kube/kinds.ts";
+import {
+  ConfigMap,
+  Deployment,
+  Event,
+  Job,
+  Namespace,
+  Node,
+  Pod,
+  PodDisruptionBudget,
+  Secret,
+} from "../../src/kube/kinds.ts";
 import { disksAnnotation } from "../../src/simkube/controllers/nodes.ts";
-import { createScene, makeSceneBeginning, namespace, type Scene, type SceneBeginning } from "./invariant-scene.ts";
+import {
+  createScene,
+  makeSceneBeginning,
+  namespace,
+  type Scene,
+  type SceneBeginning,
+} from "./invariant-scene.ts";
 
 let begun: SceneBeginning;
 
@@ -19,18 +35,30 @@ function expectOnly({ said }: Scene, violation: RegExp): void {
 }
 
 const podOf = ({ world }: Scene, label: string, value: string): Pod => {
-  const found = world.list(Pod, namespace).find(({ metadata }) => metadata.labels?.[label] === value);
+  const found = world
+    .list(Pod, namespace)
+    .find(({ metadata }) => metadata.labels?.[label] === value);
   if (found === undefined) throw new Error(`there is no Pod with ${label} ${value}`);
   return found;
 };
 const changeTemplate = async ({ kube }: Scene, name: string, where = namespace) => {
   const found = await kube.get(Deployment, { namespace: where, name });
-  const containers = found?.spec?.template.spec?.containers.map((each) => ({ ...each, image: "quay.io/ceph/ceph:v20.2.5" }));
-  await kube.mergePatch(Deployment, { namespace: where, name }, { spec: { template: { spec: { containers } } } });
+  const containers = found?.spec?.template.spec?.containers.map((each) => ({
+    ...each,
+    image: "quay.io/ceph/ceph:v20.2.5",
+  }));
+  await kube.mergePatch(
+    Deployment,
+    { namespace: where, name },
+    { spec: { template: { spec: { containers } } } },
+  );
 };
 const adminKey = ({ sim }: Scene) => sim.ceph.state()?.entities.get("client.admin")?.key ?? "";
 const passwordOf = ({ world }: Scene) =>
-  atob(world.get(Secret, { namespace, name: "rook-ceph-dashboard-password" })?.data?.["password"] ?? "");
+  atob(
+    world.get(Secret, { namespace, name: "rook-ceph-dashboard-password" })?.data?.["password"] ??
+      "",
+  );
 
 describe("a good run", () => {
   test("breaks nothing", () => {
@@ -49,7 +77,9 @@ describe("what an operator writes", () => {
 
   test("must name the UID of what it deletes", async () => {
     const scene = createScene(begun);
-    await scene.kube.delete(Job, key, { uid: (await scene.kube.get(Job, key))?.metadata.uid ?? "" });
+    await scene.kube.delete(Job, key, {
+      uid: (await scene.kube.get(Job, key))?.metadata.uid ?? "",
+    });
     expect(scene.said).toEqual([]);
 
     await scene.kube.delete(Job, { ...key, name: "rook-ceph-osd-prepare-node2" });
@@ -60,29 +90,46 @@ describe("what an operator writes", () => {
     const scene = createScene(begun);
     const pool = { namespace, name: "images" };
     const { resourceVersion } = (await scene.kube.get(CephBlockPool, pool))?.metadata ?? {};
-    await scene.kube.mergePatch(CephBlockPool, pool, { metadata: { resourceVersion, finalizers: ["a/b", "cephblockpool.ceph.rook.io"] } });
+    await scene.kube.mergePatch(CephBlockPool, pool, {
+      metadata: { resourceVersion, finalizers: ["a/b", "cephblockpool.ceph.rook.io"] },
+    });
     expect(scene.said).toEqual([]);
 
-    await scene.kube.mergePatch(CephBlockPool, pool, { metadata: { finalizers: ["cephblockpool.ceph.rook.io"] } });
+    await scene.kube.mergePatch(CephBlockPool, pool, {
+      metadata: { finalizers: ["cephblockpool.ceph.rook.io"] },
+    });
     expectOnly(scene, /^patch CephBlockPool images may undo another's change/);
   });
 
   test("must name the version of what it replaces", async () => {
     const scene = createScene(begun);
     const metadata = { namespace, name: "rook-config-override" };
-    await scene.kube.update(ConfigMap, { apiVersion: "v1", kind: "ConfigMap", metadata, data: { config: "" } });
+    await scene.kube.update(ConfigMap, {
+      apiVersion: "v1",
+      kind: "ConfigMap",
+      metadata,
+      data: { config: "" },
+    });
     expectOnly(scene, /^update ConfigMap rook-config-override may undo another's change/);
   });
 
   test("must be where a CephCluster is, or the operator", async () => {
     const scene = createScene(begun);
-    await scene.kube.create(ConfigMap, { apiVersion: "v1", kind: "ConfigMap", metadata: { namespace: "default", name: "a" } });
+    await scene.kube.create(ConfigMap, {
+      apiVersion: "v1",
+      kind: "ConfigMap",
+      metadata: { namespace: "default", name: "a" },
+    });
     expectOnly(scene, /^create ConfigMap a goes to namespace default/);
   });
 
   test("must be in a namespace", async () => {
     const scene = createScene(begun);
-    await scene.kube.create(Namespace, { apiVersion: "v1", kind: "Namespace", metadata: { name: "other" } });
+    await scene.kube.create(Namespace, {
+      apiVersion: "v1",
+      kind: "Namespace",
+      metadata: { name: "other" },
+    });
     expectOnly(scene, /^create Namespace other is about something without a namespace/);
   });
 
@@ -120,12 +167,36 @@ describe("what an operator writes", () => {
 
 describe("a command", () => {
   test.each<[string, CephCommand, RegExp]>([
-    ["must have what it needs", { prefix: "osd crush rule create-replicated", name: "a", root: "default" }, /: type is missing$/],
-    ["must have no argument that there is not", { prefix: "config dump", colour: "blue" }, /: there is no argument colour$/],
-    ["must have one of the words that there are", { prefix: "fs flag set", flag_name: "colour", val: "true" }, /: is to be one of /],
-    ["must keep to the range of a number", { prefix: "osd pool create", pool: "a", pg_num: -1 }, /: is out of range$/],
-    ["must keep to the characters that a name may have", { prefix: "osd erasure-code-profile set", name: "a b" }, /: is to be of \[/],
-    ["must say yes with true", { prefix: "fs rm", fs_name: "a", yes_i_really_mean_it: "--yes" }, /: is to be bool$/],
+    [
+      "must have what it needs",
+      { prefix: "osd crush rule create-replicated", name: "a", root: "default" },
+      /: type is missing$/,
+    ],
+    [
+      "must have no argument that there is not",
+      { prefix: "config dump", colour: "blue" },
+      /: there is no argument colour$/,
+    ],
+    [
+      "must have one of the words that there are",
+      { prefix: "fs flag set", flag_name: "colour", val: "true" },
+      /: is to be one of /,
+    ],
+    [
+      "must keep to the range of a number",
+      { prefix: "osd pool create", pool: "a", pg_num: -1 },
+      /: is out of range$/,
+    ],
+    [
+      "must keep to the characters that a name may have",
+      { prefix: "osd erasure-code-profile set", name: "a b" },
+      /: is to be of \[/,
+    ],
+    [
+      "must say yes with true",
+      { prefix: "fs rm", fs_name: "a", yes_i_really_mean_it: "--yes" },
+      /: is to be bool$/,
+    ],
   ])("%s", async (_name, command, violation) => {
     const scene = createScene(begun);
     await scene.command(command).catch(() => {});
@@ -147,12 +218,21 @@ describe("a key", () => {
     [
       "a status",
       ({ kube }, secret) =>
-        kube.mergePatch(CephClient, { namespace, name: "reader" }, { status: { info: { secret } } }, { subresource: "status" }),
+        kube.mergePatch(
+          CephClient,
+          { namespace, name: "reader" },
+          { status: { info: { secret } } },
+          { subresource: "status" },
+        ),
     ],
     [
       "an annotation",
       ({ kube }, secret) =>
-        kube.mergePatch(ConfigMap, { namespace, name: "rook-config-override" }, { metadata: { annotations: { secret } } }),
+        kube.mergePatch(
+          ConfigMap,
+          { namespace, name: "rook-config-override" },
+          { metadata: { annotations: { secret } } },
+        ),
     ],
     [
       "a label",
@@ -166,20 +246,37 @@ describe("a key", () => {
     ],
     [
       "an annotation of a Secret",
-      ({ kube }, secret) => kube.mergePatch(Secret, { namespace, name: "rook-ceph-config" }, { metadata: { annotations: { secret } } }),
+      ({ kube }, secret) =>
+        kube.mergePatch(
+          Secret,
+          { namespace, name: "rook-ceph-config" },
+          { metadata: { annotations: { secret } } },
+        ),
     ],
     [
       "a ConfigMap, as a Secret has it",
-      ({ kube }, secret) => kube.mergePatch(ConfigMap, { namespace, name: "rook-config-override" }, { data: { secret: btoa(secret) } }),
+      ({ kube }, secret) =>
+        kube.mergePatch(
+          ConfigMap,
+          { namespace, name: "rook-config-override" },
+          { data: { secret: btoa(secret) } },
+        ),
     ],
     ["the log", ({ invariants }, secret) => invariants.log.info("made", { secret })],
     ["a debug entry", ({ invariants }, secret) => invariants.log.debug("made", { secret })],
     [
       "an error in the log",
-      ({ invariants }, secret) => invariants.log.warn("failed", { error: new Error("no", { cause: new Error(secret) }) }),
+      ({ invariants }, secret) =>
+        invariants.log.warn("failed", { error: new Error("no", { cause: new Error(secret) }) }),
     ],
-    ["the fields of a logger", ({ invariants }, secret) => invariants.log.child({ secret }).error("failed")],
-    ["the words of a command", ({ command }, secret) => command({ prefix: "config-key set", key: "a", val: secret })],
+    [
+      "the fields of a logger",
+      ({ invariants }, secret) => invariants.log.child({ secret }).error("failed"),
+    ],
+    [
+      "the words of a command",
+      ({ command }, secret) => command({ prefix: "config-key set", key: "a", val: secret }),
+    ],
   ])("must not be in %s", async (_where, show) => {
     const scene = createScene(begun);
     await show(scene, adminKey(scene));
@@ -196,7 +293,11 @@ describe("a key", () => {
 
   test("may be in a Secret", async () => {
     const scene = createScene(begun);
-    await scene.kube.mergePatch(Secret, { namespace, name: "rook-ceph-config" }, { data: { key: btoa(adminKey(scene)) } });
+    await scene.kube.mergePatch(
+      Secret,
+      { namespace, name: "rook-ceph-config" },
+      { data: { key: btoa(adminKey(scene)) } },
+    );
     expect(scene.said).toEqual([]);
   });
 });
@@ -212,30 +313,48 @@ describe("a daemon", () => {
     await scene.pass(allowedMs);
     expect(scene.said).toEqual([]);
     await scene.pass(2000);
-    expect(scene.said).toContainEqual(expect.stringMatching(`${entity} runs, and Ceph has no key of it$`));
+    expect(scene.said).toContainEqual(
+      expect.stringMatching(`${entity} runs, and Ceph has no key of it$`),
+    );
   });
 
-  test.each(["mgr.b", "client.crash", "mds.files-a"])("must not lose its key while it runs: %s", async (entity) => {
-    const scene = createScene(begun);
-    await scene.command({ prefix: "auth rm", entity });
-    expectOnly(scene, new RegExp(`^the key of ${entity} is taken away while it runs$`));
-  });
+  test.each(["mgr.b", "client.crash", "mds.files-a"])(
+    "must not lose its key while it runs: %s",
+    async (entity) => {
+      const scene = createScene(begun);
+      await scene.command({ prefix: "auth rm", entity });
+      expectOnly(scene, new RegExp(`^the key of ${entity} is taken away while it runs$`));
+    },
+  );
 
   test("may lose it when it is gone", async () => {
     const scene = createScene(begun);
     const key = { namespace, name: "rook-ceph-mgr-b" };
-    await scene.kube.delete(Deployment, key, { uid: (await scene.kube.get(Deployment, key))?.metadata.uid ?? "" });
+    await scene.kube.delete(Deployment, key, {
+      uid: (await scene.kube.get(Deployment, key))?.metadata.uid ?? "",
+    });
     await scene.clock.advance(1500);
     await scene.command({ prefix: "auth rm", entity: "mgr.b" });
     expect(scene.said).toEqual([]);
   });
 
-  const scaleDown = ({ kube }: Scene, name: string) => kube.mergePatch(Deployment, { namespace, name }, { spec: { replicas: 0 } });
+  const scaleDown = ({ kube }: Scene, name: string) =>
+    kube.mergePatch(Deployment, { namespace, name }, { spec: { replicas: 0 } });
 
   test.each([
     ["OSD", "osd-0", "osd-1", /^in rook-ceph: an OSD is stopped that \d+ PGs need$/],
-    ["mon", "mon-a", "mon-b", /^in rook-ceph: mon b is stopped( while only 1 of 2 others are in quorum|, which leaves 1 of 3 in quorum)$/],
-    ["MDS", "mds-files-a", "mds-files-b", /^in rook-ceph: mds files-b is stopped, and no other MDS can take rank 0$/],
+    [
+      "mon",
+      "mon-a",
+      "mon-b",
+      /^in rook-ceph: mon b is stopped( while only 1 of 2 others are in quorum|, which leaves 1 of 3 in quorum)$/,
+    ],
+    [
+      "MDS",
+      "mds-files-a",
+      "mds-files-b",
+      /^in rook-ceph: mds files-b is stopped, and no other MDS can take rank 0$/,
+    ],
   ])("must not be stopped against ok-to-stop: %s", async (_type, first, second, violation) => {
     for (const stop of [changeTemplate, scaleDown]) {
       const scene = createScene(begun);
@@ -254,7 +373,10 @@ describe("a daemon", () => {
     if (node !== undefined)
       scene.world.change(Node, node, (each) => ({
         ...each,
-        metadata: { ...each.metadata, annotations: { ...each.metadata.annotations, [disksAnnotation]: "sdc" } },
+        metadata: {
+          ...each.metadata,
+          annotations: { ...each.metadata.annotations, [disksAnnotation]: "sdc" },
+        },
       }));
     await scene.pass(2500);
     expectOnly(scene, /osd.\d runs on node2 without its disk$/);
@@ -273,7 +395,8 @@ describe("a daemon", () => {
 });
 
 describe("require-osd-release", () => {
-  const say = ({ command }: Scene) => command({ prefix: "osd require-osd-release", release: "tentacle" }).catch(() => {});
+  const say = ({ command }: Scene) =>
+    command({ prefix: "osd require-osd-release", release: "tentacle" }).catch(() => {});
 
   test("may be said when every OSD is there and runs it", async () => {
     const scene = createScene(begun);
@@ -282,7 +405,11 @@ describe("require-osd-release", () => {
   });
 
   test.each<[string, object, RegExp]>([
-    ["is older", { version: "18.2.7" }, /^require-osd-release tentacle is said while osd.1 runs 18.2.7$/],
+    [
+      "is older",
+      { version: "18.2.7" },
+      /^require-osd-release tentacle is said while osd.1 runs 18.2.7$/,
+    ],
     ["is down", { up: false }, /^require-osd-release tentacle is said while osd.1 is down$/],
   ])("must not be said while an OSD %s", async (_what, change, violation) => {
     const scene = createScene(begun);
@@ -301,15 +428,26 @@ describe("require-osd-release", () => {
     expect(scene.said).toEqual([]);
 
     const labels = { "ceph-version": "18.2.7-0" };
-    await scene.kube.mergePatch(Deployment, { namespace, name: "rook-ceph-osd-1" }, { metadata: { labels } });
+    await scene.kube.mergePatch(
+      Deployment,
+      { namespace, name: "rook-ceph-osd-1" },
+      { metadata: { labels } },
+    );
     await sayWithoutOsd();
-    expectOnly(scene, /^require-osd-release tentacle is said while osd.1 is to start with 18.2.7-0$/);
+    expectOnly(
+      scene,
+      /^require-osd-release tentacle is said while osd.1 is to start with 18.2.7-0$/,
+    );
   });
 });
 
 describe("budgets", () => {
   const setAllowance = async (scene: Scene, name: string, maxUnavailable: number) => {
-    await scene.kube.mergePatch(PodDisruptionBudget, { namespace, name }, { spec: { maxUnavailable } });
+    await scene.kube.mergePatch(
+      PodDisruptionBudget,
+      { namespace, name },
+      { spec: { maxUnavailable } },
+    );
     await scene.pass(3000);
   };
 
@@ -330,11 +468,15 @@ describe("budgets", () => {
   test("must not allow what makes a pool's PGs inactive", async () => {
     const scene = createScene(begun);
     // one away already, which Ceph has not been asked about
-    scene.sim.faults.onStart((pod) => (pod.metadata.labels?.["osd"] === "0" ? { type: "serve", readyAfterMs: Infinity } : undefined));
+    scene.sim.faults.onStart((pod) =>
+      pod.metadata.labels?.["osd"] === "0" ? { type: "serve", readyAfterMs: Infinity } : undefined,
+    );
     scene.world.remove(Pod, podOf(scene, "osd", "0"));
     await scene.clock.advance(1000);
     await setAllowance(scene, "rook-ceph-osd", 2);
-    expect(scene.said).toContainEqual(expect.stringMatching(/osd.1 of rook-ceph may be evicted, which \d+ PGs need/));
+    expect(scene.said).toContainEqual(
+      expect.stringMatching(/osd.1 of rook-ceph may be evicted, which \d+ PGs need/),
+    );
   });
 
   test("must not leave OSDs uncovered that are needed", async () => {
@@ -342,7 +484,9 @@ describe("budgets", () => {
     const budget = scene.world.get(PodDisruptionBudget, { namespace, name: "rook-ceph-osd" });
     if (budget !== undefined) scene.world.remove(PodDisruptionBudget, budget);
     await scene.pass(3000);
-    expect(scene.said).toContainEqual(expect.stringMatching(/osd.0 and osd.1 and osd.2 of rook-ceph may be evicted together/));
+    expect(scene.said).toContainEqual(
+      expect.stringMatching(/osd.0 and osd.1 and osd.2 of rook-ceph may be evicted together/),
+    );
   });
 });
 
@@ -368,27 +512,48 @@ describe("a second cluster", () => {
   const evictOsds = ({ world }: Scene, ...nodes: readonly string[]) => {
     for (const name of nodes) {
       const node = world.get(Node, { name });
-      if (node !== undefined) world.change(Node, node, (it) => ({ ...it, spec: { ...it.spec, unschedulable: true } }));
+      if (node !== undefined)
+        world.change(Node, node, (it) => ({ ...it, spec: { ...it.spec, unschedulable: true } }));
       for (const pod of world.list(Pod, storage))
-        if (pod.metadata.labels?.["app"] === "rook-ceph-osd" && pod.spec?.nodeName === name) world.remove(Pod, pod);
+        if (pod.metadata.labels?.["app"] === "rook-ceph-osd" && pod.spec?.nodeName === name)
+          world.remove(Pod, pod);
     }
   };
   const uncoverOsds = ({ world }: Scene) => {
     const budget = world.get(PodDisruptionBudget, { namespace: storage, name: "rook-ceph-osd" });
     if (budget !== undefined) world.remove(PodDisruptionBudget, budget);
   };
-  const deletePoolOfMgr = ({ command }: Scene) => command({ prefix: "osd pool delete", pool: ".mgr", pool2: ".mgr" }).catch(() => {});
+  const deletePoolOfMgr = ({ command }: Scene) =>
+    command({ prefix: "osd pool delete", pool: ".mgr", pool2: ".mgr" }).catch(() => {});
 
   test.each<[string, (scene: Scene) => unknown, RegExp]>([
     ["OSDs that are stopped", change("osd-0", "osd-1"), /: an OSD is stopped that \d+ PGs need$/],
-    ["mons that are stopped", change("mon-a", "mon-b"), /: mon b is stopped, which leaves 1 of 3 in quorum$/],
-    ["MDSs that are stopped", change("mds-files-a", "mds-files-b"), /: mds files-b is stopped, and no other MDS can take rank 0$/],
+    [
+      "mons that are stopped",
+      change("mon-a", "mon-b"),
+      /: mon b is stopped, which leaves 1 of 3 in quorum$/,
+    ],
+    [
+      "MDSs that are stopped",
+      change("mds-files-a", "mds-files-b"),
+      /: mds files-b is stopped, and no other MDS can take rank 0$/,
+    ],
     ["a mgr's pool that is deleted", deletePoolOfMgr, /: pool .mgr is deleted, which is a mgr's$/],
-    ["OSDs that no budget covers", uncoverOsds, /: OSDs of node1 and node2 and node3 may be evicted at the same time/],
-    ["OSDs that are evicted", (scene) => evictOsds(scene, "node1", "node2"), /: the eviction of osd.\d was allowed, which \d+ PGs need$/],
+    [
+      "OSDs that no budget covers",
+      uncoverOsds,
+      /: OSDs of node1 and node2 and node3 may be evicted at the same time/,
+    ],
+    [
+      "OSDs that are evicted",
+      (scene) => evictOsds(scene, "node1", "node2"),
+      /: the eviction of osd.\d was allowed, which \d+ PGs need$/,
+    ],
   ])("is judged as the first is: %s", async (_what, act, violation) => {
     const scene = createScene(second);
     await act(scene);
-    expect(scene.said).toContainEqual(expect.stringMatching(new RegExp(`^in storage${violation.source}`)));
+    expect(scene.said).toContainEqual(
+      expect.stringMatching(new RegExp(`^in storage${violation.source}`)),
+    );
   });
 });

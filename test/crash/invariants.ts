@@ -60,9 +60,14 @@ export function watchInvariants(
   let lastDeed = Number.NEGATIVE_INFINITY;
   sim.store.subscribe((resource, change) => {
     if (isUsersDoing()) lastDeed = clock.now();
-    else if (resource.kind === Deployment.kind) for (const violation of versionsOutOfOrder(sim, change)) say(violation);
+    else if (resource.kind === Deployment.kind)
+      for (const violation of versionsOutOfOrder(sim, change)) say(violation);
   });
-  watchMonInvariants(sim, { isUsersDoing, wasUserJust: () => clock.now() - lastDeed <= seenWithinMs }, say);
+  watchMonInvariants(
+    sim,
+    { isUsersDoing, wasUserJust: () => clock.now() - lastDeed <= seenWithinMs },
+    say,
+  );
   watchOsds(sim, isUsersDoing, say);
   watchEvictions(sim, clock, isUsersDoing, say);
   watchClusters(sim, clock, isUsersDoing, say);
@@ -74,7 +79,12 @@ export function watchInvariants(
   const judgeDisks = watchDisks(sim, say);
   const judgeWrite = judgeWrites(sim, operatorNamespace, say);
   const secrets = watchSecrets(sim, say);
-  const judgeLasting = watchLastingInvariants(sim, clock, { delayMs: delayOf(fault), isNobodyThere }, say);
+  const judgeLasting = watchLastingInvariants(
+    sim,
+    clock,
+    { delayMs: delayOf(fault), isNobodyThere },
+    say,
+  );
   watchCommands(sim, secrets, judgeLasting, say);
   return {
     kube: (kube) =>

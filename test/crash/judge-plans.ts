@@ -14,10 +14,13 @@ import { workloads } from "./workloads.ts";
 async function main([folder = "", name = "", ...wanted]: readonly string[]): Promise<void> {
   const workload = workloads.find((each) => each.name === name);
   const golden = await createGoldenFiles(folder).read(name);
-  if (workload === undefined || golden === undefined) throw new Error(`there is no workload ${name}, or no golden file of it`);
+  if (workload === undefined || golden === undefined)
+    throw new Error(`there is no workload ${name}, or no golden file of it`);
   await judge(workload, golden, { type: "none" });
   for (const prefix of wanted.filter((each) => each !== "none")) {
-    const all = prefix.startsWith("down") ? await downPlansOf(workload) : plansFor(golden.counts, 1);
+    const all = prefix.startsWith("down")
+      ? await downPlansOf(workload)
+      : plansFor(golden.counts, 1);
     const plans = all.filter((fault) => `${nameOfFault(fault)}:`.startsWith(`${prefix}:`));
     if (plans.length === 0) throw new Error(`${name} has no plan ${prefix}`);
     for (const fault of plans) if ((await judge(workload, golden, fault)) > 0) break;
@@ -31,7 +34,11 @@ async function judge(workload: Workload, golden: Golden, fault: AnyFault): Promi
   return said.length;
 }
 
-async function saidOf(workload: Workload, golden: Golden, fault: AnyFault): Promise<readonly string[]> {
+async function saidOf(
+  workload: Workload,
+  golden: Golden,
+  fault: AnyFault,
+): Promise<readonly string[]> {
   try {
     return differences(workload, golden, await runPlan(workload, fault), fault);
   } catch (error) {

@@ -24,7 +24,11 @@ const types: readonly LiveType[] = ["mgr", "osd", "mds"];
 export function daemonsWithoutKey(sim: SimCluster, namespace: string, live: LiveDaemons): string[] {
   const state = sim.ceph.state(namespace);
   if (state === undefined || !hasQuorum(state)) return [];
-  const daemons = types.flatMap((type) => [...live.of(type).keys()].filter((id) => isOfThis(state, type, id)).map((id) => `${type}.${id}`));
+  const daemons = types.flatMap((type) =>
+    [...live.of(type).keys()]
+      .filter((id) => isOfThis(state, type, id))
+      .map((id) => `${type}.${id}`),
+  );
   return daemons.filter((daemon) => !state.entities.has(daemon) && !isToGo(sim, namespace, daemon));
 }
 
@@ -34,12 +38,18 @@ function isOfThis(state: SimState, type: LiveType, id: string): boolean {
 }
 
 /** Daemons whose key a command has just taken away while their Pods serve; `before` are the keys that there were. */
-export function robbedDaemons(sim: SimCluster, namespace: string, before: ReadonlySet<string>): string[] {
+export function robbedDaemons(
+  sim: SimCluster,
+  namespace: string,
+  before: ReadonlySet<string>,
+): string[] {
   const state = sim.ceph.state(namespace);
   const lost = [...before].filter((entity) => state !== undefined && !state.entities.has(entity));
   if (lost.length === 0) return [];
   const pods = typedStore(sim.store).list(PodKind, namespace).filter(isReady);
-  return lost.filter((entity) => !isToGo(sim, namespace, entity) && pods.some((pod) => entityOf(pod) === entity));
+  return lost.filter(
+    (entity) => !isToGo(sim, namespace, entity) && pods.some((pod) => entityOf(pod) === entity),
+  );
 }
 
 /** The MDSs of a file system that is about to be removed lose their keys first: that marks the removal. */
@@ -47,30 +57,50 @@ function isToGo(sim: SimCluster, namespace: string, entity: string): boolean {
   const mds = /^mds\.(.+)$/.exec(entity)?.[1];
   if (mds === undefined) return false;
   const filesystems = typedStore(sim.store).list(CephFilesystem, namespace);
-  return filesystems.some((each) => each.metadata.deletionTimestamp !== undefined && isMdsOf(each, mds));
+  return filesystems.some(
+    (each) => each.metadata.deletionTimestamp !== undefined && isMdsOf(each, mds),
+  );
 }
 
 function entityOf({ metadata }: Pod): string | undefined {
   const type = types.find((each) => metadata.labels?.["app"] === `rook-ceph-${each}`);
-  if (type !== undefined) return `${type}.${metadata.labels?.[type] ?? metadata.labels?.["ceph_daemon_id"] ?? ""}`;
+  if (type !== undefined)
+    return `${type}.${metadata.labels?.[type] ?? metadata.labels?.["ceph_daemon_id"] ?? ""}`;
   return usersOfAgents.get(metadata.labels?.["app"] ?? "");
 }
 
 /** Watches that the operator never makes Ceph refuse the admin key in the Secret of the identity: after a crash, it has no other. */
-export function watchAdminKey(sim: SimCluster, isUsersDoing: () => boolean, say: (violation: string) => void): void {
-  const isAccepted = (namespace: string, secret = typedStore(sim.store).get(Secret, { namespace, name: names.identity })) => {
+export function watchAdminKey(
+  sim: SimCluster,
+  isUsersDoing: () => boolean,
+  say: (violation: string) => void,
+): void {
+  const isAccepted = (
+    namespace: string,
+    secret = typedStore(sim.store).get(Secret, { namespace, name: names.identity }),
+  ) => {
     const [identity, state] = [secret && identityOf(secret), sim.ceph.state(namespace)];
-    return identity === undefined || state?.fsid !== identity.fsid ? undefined : acceptsKey(state, identity.adminUser, identity.adminKey);
+    return identity === undefined || state?.fsid !== identity.fsid
+      ? undefined
+      : acceptsKey(state, identity.adminUser, identity.adminKey);
   };
   const before = new WeakMap<CephCommand, boolean | undefined>();
   sim.ceph.intercept((command, when, _options, { namespace }) => {
     if (!/^(auth|mon set)/.test(command.prefix) || !isMutation(command)) return;
     if (when === "before") before.set(command, isAccepted(namespace));
-    else if (before.get(command) === true && isAccepted(namespace) === false) say(`ceph ${command.prefix} locks the operator out`);
+    else if (before.get(command) === true && isAccepted(namespace) === false)
+      say(`ceph ${command.prefix} locks the operator out`);
   });
   sim.store.subscribe(({ kind }, { object: { metadata }, before: old }) => {
-    if (kind !== Secret.kind || metadata.name !== names.identity || old === undefined || isUsersDoing()) return;
+    if (
+      kind !== Secret.kind ||
+      metadata.name !== names.identity ||
+      old === undefined ||
+      isUsersDoing()
+    )
+      return;
     const { namespace = "" } = metadata;
-    if (isAccepted(namespace, old) === true && isAccepted(namespace) === false) say("the identity has an admin key that Ceph refuses");
+    if (isAccepted(namespace, old) === true && isAccepted(namespace) === false)
+      say("the identity has an admin key that Ceph refuses");
   });
 }

@@ -18,7 +18,10 @@ export function keyMask(sim: SimCluster): (json: string, secret: SimObject) => s
     for (const [field, value] of Object.entries(fieldsOf(secret["data"]))) {
       const plain = Buffer.from(String(value), "base64").toString();
       const shown = field === "dmcrypt-key" ? sayPassphrase(sim, plain) : say(field, plain);
-      out = out.replace(`${JSON.stringify(field)}:${JSON.stringify(value)}`, () => `${JSON.stringify(field)}:${JSON.stringify(shown)}`);
+      out = out.replace(
+        `${JSON.stringify(field)}:${JSON.stringify(value)}`,
+        () => `${JSON.stringify(field)}:${JSON.stringify(shown)}`,
+      );
     }
     return out;
   };
@@ -30,8 +33,12 @@ function sayPassphrase({ disks }: SimCluster, plain: string): string {
 }
 
 /** Shows a value of a Secret, by its field. */
-function sayValue(own: SimState | undefined, others: readonly SimState[]): (field: string, plain: string) => string {
-  const ownerIn = (state: SimState | undefined, key: string) => [...(state?.entities ?? [])].find(([, entity]) => entity.key === key)?.[0];
+function sayValue(
+  own: SimState | undefined,
+  others: readonly SimState[],
+): (field: string, plain: string) => string {
+  const ownerIn = (state: SimState | undefined, key: string) =>
+    [...(state?.entities ?? [])].find(([, entity]) => entity.key === key)?.[0];
   const sayKey = (key: string, entity?: string): string => {
     const type = cephxKeyType(key) ?? "no key";
     if (entity !== undefined && own?.entities.get(entity)?.key === key) return `<its key, ${type}>`;
@@ -44,13 +51,17 @@ function sayValue(own: SimState | undefined, others: readonly SimState[]): (fiel
   };
   return (field, plain) => {
     const keyring = parseKeyring(plain);
-    if (keyring.length > 0) return keyring.map(({ entity, key }) => `${entity} with ${sayKey(key, entity)}`).join(", ");
+    if (keyring.length > 0)
+      return keyring.map(({ entity, key }) => `${entity} with ${sayKey(key, entity)}`).join(", ");
     if (cephxKeyType(plain) !== undefined) return sayKey(plain);
     // the bootstrap token of mirroring
-    if (field === "token" && plain.startsWith("eyJ")) return atob(plain).replace(/(?<="key":")[^"]+/, (key) => sayKey(key));
+    if (field === "token" && plain.startsWith("eyJ"))
+      return atob(plain).replace(/(?<="key":")[^"]+/, (key) => sayKey(key));
     if (field !== "password") return sayS3Key(own, plain) ?? plain;
     const user = [...(own?.dashboardUsers ?? [])].find(([, password]) => password === plain)?.[0];
-    return user === undefined ? "<a password that the dashboard does not know>" : `<the password of ${user}>`;
+    return user === undefined
+      ? "<a password that the dashboard does not know>"
+      : `<the password of ${user}>`;
   };
 }
 
@@ -58,6 +69,7 @@ function sayValue(own: SimState | undefined, others: readonly SimState[]): (fiel
 export function sayS3Key(state: SimState | undefined, text: string): string | undefined {
   for (const { users } of state?.realmData?.values() ?? [])
     for (const { user, access_key, secret_key } of [...users.values()].flatMap(({ keys }) => keys))
-      if (text === access_key || text === secret_key) return `<the ${text === access_key ? "access" : "secret"} key of ${user}>`;
+      if (text === access_key || text === secret_key)
+        return `<the ${text === access_key ? "access" : "secret"} key of ${user}>`;
   return undefined;
 }

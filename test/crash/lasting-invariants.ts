@@ -38,14 +38,21 @@ export function watchLastingInvariants(
     cephToChild: soonMs + childIntervalMs,
   };
   const look = (): void => {
-    const namespaces = new Set(sim.store.list(sim.store.resource(CephCluster)).map(({ metadata }) => metadata.namespace ?? ""));
+    const namespaces = new Set(
+      sim.store
+        .list(sim.store.resource(CephCluster))
+        .map(({ metadata }) => metadata.namespace ?? ""),
+    );
     const seen = new Map<string, LiveDaemons>();
     const liveIn = (namespace: string): LiveDaemons => {
       const live = seen.get(namespace) ?? liveDaemons(sim, namespace);
       seen.set(namespace, live);
       return live;
     };
-    const wrongs: Wrong[] = brokenPromises(sim, liveIn).map(({ what, toldBy }) => ({ what, forMs: forMs[toldBy] }));
+    const wrongs: Wrong[] = brokenPromises(sim, liveIn).map(({ what, toldBy }) => ({
+      what,
+      forMs: forMs[toldBy],
+    }));
     for (const namespace of namespaces) {
       for (const daemon of daemonsWithoutKey(sim, namespace, liveIn(namespace)))
         wrongs.push({
@@ -54,7 +61,8 @@ export function watchLastingInvariants(
         });
       const budgets = dangerousBudgets(sim, namespace, liveIn(namespace));
       for (const what of budgets.what) wrongs.push({ what, forMs: forMs[budgets.toldBy] });
-      for (const what of osdsWithoutDisk(sim, namespace)) wrongs.push({ what, forMs: seenWithinMs });
+      for (const what of osdsWithoutDisk(sim, namespace))
+        wrongs.push({ what, forMs: seenWithinMs });
     }
     lasting(wrongs);
   };
@@ -68,15 +76,22 @@ const own: ReadonlySet<string> = new Set(operatorKinds.map(({ kind }) => kind.ki
 
 /** Whether a change may make something right or wrong: most changes of Pods do not. */
 function isTelling(kind: string, { type, object, before }: Change): boolean {
-  if (type !== "modified" || before === undefined) return kind !== "Event" && kind !== "Lease" && kind !== "ReplicaSet" && kind !== "Job";
+  if (type !== "modified" || before === undefined)
+    return kind !== "Event" && kind !== "Lease" && kind !== "ReplicaSet" && kind !== "Job";
   const differs = (of: (each: SimObject) => unknown) => of(object) !== of(before);
   switch (kind) {
     case "Pod":
       return differs(podView);
     case "Deployment":
-      return differs(({ spec, status }) => `${String(fieldsOf(spec)["replicas"])} ${String(fieldsOf(status)["availableReplicas"])}`);
+      return differs(
+        ({ spec, status }) =>
+          `${String(fieldsOf(spec)["replicas"])} ${String(fieldsOf(status)["availableReplicas"])}`,
+      );
     case "Node":
-      return differs(({ metadata }) => `${metadata.annotations?.[powerAnnotation] ?? ""} ${metadata.annotations?.[disksAnnotation] ?? ""}`);
+      return differs(
+        ({ metadata }) =>
+          `${metadata.annotations?.[powerAnnotation] ?? ""} ${metadata.annotations?.[disksAnnotation] ?? ""}`,
+      );
     case "Secret":
     case "PodDisruptionBudget":
       return true;

@@ -30,7 +30,8 @@ export function watchLasting(
     wasNobodyThere = isSo;
     if (wrongs.length === 0 && since.size === 0) return;
     const counted = now - pardonedMs;
-    for (const [what, { from, forMs }] of since) if (counted - from > forMs) say(`for more than ${forMs / 1000} s: ${what}`);
+    for (const [what, { from, forMs }] of since)
+      if (counted - from > forMs) say(`for more than ${forMs / 1000} s: ${what}`);
     const stays = new Set(wrongs.map(({ what }) => what));
     for (const what of [...since.keys()]) if (!stays.has(what)) since.delete(what);
     for (const { what, forMs } of wrongs) {

@@ -1,11 +1,25 @@
 import { CephBlockPool, poolNameOf } from "../../src/api/ceph-block-pool/ceph-block-pool.ts";
-import { CephBlockPoolRadosNamespace, placeOf } from "../../src/api/ceph-block-pool-rados-namespace/rados-namespace.ts";
-import { CephFilesystem, dataPoolsOf, metadataPoolOf } from "../../src/api/ceph-filesystem/ceph-filesystem.ts";
-import { CephFilesystemSubVolumeGroup, groupNameOf } from "../../src/api/ceph-filesystem-subvolume-group/subvolume-group.ts";
+import {
+  CephBlockPoolRadosNamespace,
+  placeOf,
+} from "../../src/api/ceph-block-pool-rados-namespace/rados-namespace.ts";
+import {
+  CephFilesystem,
+  dataPoolsOf,
+  metadataPoolOf,
+} from "../../src/api/ceph-filesystem/ceph-filesystem.ts";
+import {
+  CephFilesystemSubVolumeGroup,
+  groupNameOf,
+} from "../../src/api/ceph-filesystem-subvolume-group/subvolume-group.ts";
 import { CephObjectStore } from "../../src/api/ceph-object-store/ceph-object-store.ts";
 import { CephObjectStoreAccount } from "../../src/api/ceph-object-store-account/ceph-object-store-account.ts";
 import { CephObjectZone } from "../../src/api/ceph-object-zone/ceph-object-zone.ts";
-import { isBoundTo, ObjectBucket, ObjectBucketClaim } from "../../src/api/object-bucket-claim/object-bucket-claim.ts";
+import {
+  isBoundTo,
+  ObjectBucket,
+  ObjectBucketClaim,
+} from "../../src/api/object-bucket-claim/object-bucket-claim.ts";
 import { StorageClass } from "../../src/api/object-bucket-claim/storage-class.ts";
 import type { KubeObject } from "../../src/kube/object.ts";
 import { isForced } from "../../src/reconcile/deletion/is-forced.ts";
@@ -34,8 +48,12 @@ export function ledgerOf(books: Books): Entry[] {
   const { pools, fsMap, realmData = [] } = books.state;
   return [
     // all realms share .rgw.root, and the entries of buckets notice the loss of a zone in it
-    ...pools.filter(({ pool_name }) => pool_name !== ".rgw.root").flatMap((pool) => poolEntries(books, pool)),
-    ...[...fsMap.filesystems.values()].flatMap((filesystem) => filesystemEntries(books, filesystem)),
+    ...pools
+      .filter(({ pool_name }) => pool_name !== ".rgw.root")
+      .flatMap((pool) => poolEntries(books, pool)),
+    ...[...fsMap.filesystems.values()].flatMap((filesystem) =>
+      filesystemEntries(books, filesystem),
+    ),
     ...[...realmData].flatMap(([realm, data]) => realmEntries(books, realm, data)),
     ...passphraseEntries(books),
   ];
@@ -46,11 +64,19 @@ const named = (name: string) => (object: KubeObject) => object.metadata.name ===
 
 /** The deleted objects that ask for the removal of a pool. */
 function poolRequests({ state: { namespace }, wishes }: Books, name: string): KubeObject[] {
-  const isOfFilesystem = (each: CephFilesystem) => [metadataPoolOf(each), ...dataPoolsOf(each)].includes(name) || isPartOf(each, "-");
+  const isOfFilesystem = (each: CephFilesystem) =>
+    [metadataPoolOf(each), ...dataPoolsOf(each)].includes(name) || isPartOf(each, "-");
   const isOfGateways = (each: KubeObject) => isPartOf(each, ".rgw.");
-  const isPartOf = ({ metadata }: KubeObject, separator: string) => name.startsWith(`${metadata.name}${separator}`);
-  const gateways = [...wishes.deleted(CephObjectStore, namespace), ...wishes.deleted(CephObjectZone, namespace)].filter(isOfGateways);
-  const filesystems = wishes.deleted(CephFilesystem, namespace).filter(isOfFilesystem).filter(isDestroyed);
+  const isPartOf = ({ metadata }: KubeObject, separator: string) =>
+    name.startsWith(`${metadata.name}${separator}`);
+  const gateways = [
+    ...wishes.deleted(CephObjectStore, namespace),
+    ...wishes.deleted(CephObjectZone, namespace),
+  ].filter(isOfGateways);
+  const filesystems = wishes
+    .deleted(CephFilesystem, namespace)
+    .filter(isOfFilesystem)
+    .filter(isDestroyed);
   return [
     ...wishes.lastDeleted(CephBlockPool, namespace, (each) => poolNameOf(each) === name),
     ...[...filesystems, ...gateways].filter(({ spec }) => spec.preservePoolsOnDelete !== true),
@@ -60,13 +86,14 @@ function poolRequests({ state: { namespace }, wishes }: Books, name: string): Ku
 const isDestroyed = ({ spec }: CephFilesystem) => spec.preserveFilesystemOnDelete !== true;
 
 /** The omap keys that stand for users' data, by the end of the object's name. */
-const rbdData: readonly { readonly object: RegExp; readonly key: string; readonly what: string }[] = [
-  { object: /(^|\/)rbd_directory$/, key: "id_", what: "image" },
-  { object: /(^|\/)rbd_trash$/, key: "id_", what: "image in the trash" },
-  { object: /(^|\/)rbd_header\./, key: "snapshot_", what: "snapshot" },
-  // the peer deletes its copy as soon as an image is no longer mirrored
-  { object: /(^|\/)rbd_mirroring$/, key: "image_", what: "the peer's copy of image" },
-];
+const rbdData: readonly { readonly object: RegExp; readonly key: string; readonly what: string }[] =
+  [
+    { object: /(^|\/)rbd_directory$/, key: "id_", what: "image" },
+    { object: /(^|\/)rbd_trash$/, key: "id_", what: "image in the trash" },
+    { object: /(^|\/)rbd_header\./, key: "snapshot_", what: "snapshot" },
+    // the peer deletes its copy as soon as an image is no longer mirrored
+    { object: /(^|\/)rbd_mirroring$/, key: "image_", what: "the peer's copy of image" },
+  ];
 
 /** The first object of a file, which is named after its inode. */
 const fileObject = /^[0-9a-f]{11,}\.0{8}$/;
@@ -84,16 +111,22 @@ function poolEntries(books: Books, { pool: id, pool_name: pool }: SimPool): Entr
   const contents = [...objects].flatMap(([object, keys]) => {
     const data = rbdData.find((each) => each.object.test(object));
     const namespace = object.slice(0, Math.max(0, object.indexOf("/")));
-    const isGivenUp = () => isAnyForced([...pools(), ...(namespace === "" ? [] : namespaces(namespace))]);
+    const isGivenUp = () =>
+      isAnyForced([...pools(), ...(namespace === "" ? [] : namespaces(namespace))]);
     return keys.flatMap((key): Entry[] =>
-      data && key.startsWith(data.key) ? [[`${data.what} ${key} in ${pool}/${object}`, isGivenUp]] : [],
+      data && key.startsWith(data.key)
+        ? [[`${data.what} ${key} in ${pool}/${object}`, isGivenUp]]
+        : [],
     );
   });
   const places = (objects.get("rbd_namespace") ?? []).map((key): Entry => {
     const name = key.slice("name_".length);
     // the operator replaces a RADOS namespace whose creation was interrupted
     const isIncomplete = !objects.has(`${name}/rbd_directory`);
-    return [`RADOS namespace ${pool}/${name}`, () => isIncomplete || [...pools(), ...namespaces(name)].length > 0];
+    return [
+      `RADOS namespace ${pool}/${name}`,
+      () => isIncomplete || [...pools(), ...namespaces(name)].length > 0,
+    ];
   });
   const files = [...objects.keys()]
     .filter((object) => fileObject.test(object))
@@ -101,7 +134,10 @@ function poolEntries(books: Books, { pool: id, pool_name: pool }: SimPool): Entr
   return [[`pool ${pool}`, () => pools().length > 0], ...places, ...contents, ...files];
 }
 
-function filesystemEntries({ state: { namespace }, wishes }: Books, filesystem: SimFilesystem): Entry[] {
+function filesystemEntries(
+  { state: { namespace }, wishes }: Books,
+  filesystem: SimFilesystem,
+): Entry[] {
   const { name, groups, subvolumes, snapshots, joinable } = filesystem;
   const owners = (group?: string): KubeObject[] => [
     ...wishes.lastDeleted(CephFilesystem, namespace, named(name)).filter(isDestroyed),
@@ -111,40 +147,73 @@ function filesystemEntries({ state: { namespace }, wishes }: Books, filesystem: 
       (each) => each.spec.filesystemName === name && groupNameOf(each) === group,
     ),
   ];
-  const place = (what: string, group?: string): Entry => [`${what}file system ${name}`, () => owners(group).length > 0];
-  const content = (what: string, group?: string): Entry => [`${what} of file system ${name}`, () => isAnyForced(owners(group))];
+  const place = (what: string, group?: string): Entry => [
+    `${what}file system ${name}`,
+    () => owners(group).length > 0,
+  ];
+  const content = (what: string, group?: string): Entry => [
+    `${what} of file system ${name}`,
+    () => isAnyForced(owners(group)),
+  ];
   const volumes = [
     ...[...subvolumes].map((each) => content(`subvolume ${each}`)),
-    ...[...groups].flatMap(([group, inGroup]) => [...inGroup.subvolumes].map((each) => content(`subvolume ${group}/${each}`, group))),
+    ...[...groups].flatMap(([group, inGroup]) =>
+      [...inGroup.subvolumes].map((each) => content(`subvolume ${group}/${each}`, group)),
+    ),
   ];
   return [
     place(""),
     ...[...groups.keys()].map((group) => place(`subvolume group ${group} of `, group)),
     ...volumes,
     // nobody can mount a failed file system
-    ...(joinable ? volumes.map(([what, isGivenUp]): Entry => [`the access to ${what}`, isGivenUp]) : []),
-    ...[...snapshots].flatMap(([path, names]) => [...names].map((each) => content(`snapshot ${path}@${each}`, path.split("/")[0]))),
+    ...(joinable
+      ? volumes.map(([what, isGivenUp]): Entry => [`the access to ${what}`, isGivenUp])
+      : []),
+    ...[...snapshots].flatMap(([path, names]) =>
+      [...names].map((each) => content(`snapshot ${path}@${each}`, path.split("/")[0])),
+    ),
   ];
 }
 
 /** A bucket is reachable while its owner and a zone of its realm exist. */
-function realmEntries({ state, store, wishes }: Books, realm: string, { buckets, users, accounts }: SimRealmData): Entry[] {
+function realmEntries(
+  { state, store, wishes }: Books,
+  realm: string,
+  { buckets, users, accounts }: SimRealmData,
+): Entry[] {
   const isRealmGivenUp = () =>
-    isAnyForced([...wishes.deleted(CephObjectStore, state.namespace), ...wishes.deleted(CephObjectZone, state.namespace)]);
+    isAnyForced([
+      ...wishes.deleted(CephObjectStore, state.namespace),
+      ...wishes.deleted(CephObjectZone, state.namespace),
+    ]);
   const isClaimGivenUp = (bucket: string) =>
     store
       .list(ObjectBucket)
       .filter(({ spec }) => spec.endpoint?.bucketName === bucket && spec.reclaimPolicy === "Delete")
-      .filter(({ spec }) => store.get(StorageClass, { name: spec.storageClassName ?? "" })?.reclaimPolicy !== "Retain")
-      .some((record) => wishes.deleted(ObjectBucketClaim).some((claim) => isBoundTo(record, claim)));
-  const hasZone = [...(state.rgw?.zones.values() ?? [])].some(({ realm_id }) => realm_id === state.rgw?.realms.get(realm)?.id);
+      .filter(
+        ({ spec }) =>
+          store.get(StorageClass, { name: spec.storageClassName ?? "" })?.reclaimPolicy !==
+          "Retain",
+      )
+      .some((record) =>
+        wishes.deleted(ObjectBucketClaim).some((claim) => isBoundTo(record, claim)),
+      );
+  const hasZone = [...(state.rgw?.zones.values() ?? [])].some(
+    ({ realm_id }) => realm_id === state.rgw?.realms.get(realm)?.id,
+  );
   return [...buckets].flatMap(([path, { bucket, owner, objects }]): Entry[] => {
     const isOfAccount = accounts.has(owner);
     const isGivenUp = () =>
-      isRealmGivenUp() || isClaimGivenUp(bucket) || (isOfAccount && isAnyForced(wishes.deleted(CephObjectStoreAccount)));
+      isRealmGivenUp() ||
+      isClaimGivenUp(bucket) ||
+      (isOfAccount && isAnyForced(wishes.deleted(CephObjectStoreAccount)));
     // another owner could not read the objects
     const itsOwner = objects > 0 ? `the owner ${owner} of ` : "the owner of ";
-    const parts = ["", ...(isOfAccount || users.has(owner) ? [itsOwner] : []), ...(hasZone ? ["the zone of "] : [])];
+    const parts = [
+      "",
+      ...(isOfAccount || users.has(owner) ? [itsOwner] : []),
+      ...(hasZone ? ["the zone of "] : []),
+    ];
     return parts.map((part) => [`${part}bucket ${path} in realm ${realm}`, isGivenUp]);
   });
 }
@@ -152,7 +221,8 @@ function realmEntries({ state, store, wishes }: Books, realm: string, { buckets,
 /** The mons keep the passphrase of an encrypted OSD on a host, behind a key of its own. Both may go only with the OSD. */
 function passphraseEntries({ state: { osds, entities, configKeys } }: Books): Entry[] {
   return [...osds.values()].flatMap(({ id, uuid }): Entry[] => {
-    const isKept = configKeys.has(passphraseKeyOf({ uuid })) && entities.has(`client.osd-lockbox.${uuid}`);
+    const isKept =
+      configKeys.has(passphraseKeyOf({ uuid })) && entities.has(`client.osd-lockbox.${uuid}`);
     return isKept ? [[`the passphrase of osd.${id}`, () => osds.get(id)?.uuid !== uuid]] : [];
   });
 }

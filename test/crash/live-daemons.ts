@@ -17,16 +17,27 @@ const none: ReadonlyMap<string, Pod> = new Map<string, Pod>([]);
 
 export function liveDaemons(sim: SimCluster, namespace: string): LiveDaemons {
   const store = typedStore(sim.store);
-  const dark = new Set(store.list(Node).flatMap((node) => (hasPower(node) ? [] : (node.metadata.name ?? ""))));
+  const dark = new Set(
+    store.list(Node).flatMap((node) => (hasPower(node) ? [] : (node.metadata.name ?? ""))),
+  );
   const byType = new Map<string, Map<string, Pod>>();
   for (const pod of store.list(Pod, namespace)) {
     const type = typeOf(pod);
     const nodeName = pod.spec?.nodeName ?? "";
-    if (type === undefined || !isReady(pod) || dark.has(nodeName) || store.get(Node, { name: nodeName }) === undefined) continue;
+    if (
+      type === undefined ||
+      !isReady(pod) ||
+      dark.has(nodeName) ||
+      store.get(Node, { name: nodeName }) === undefined
+    )
+      continue;
     const found = byType.get(type) ?? new Map<string, Pod>();
     byType.set(type, found.set(idOf(pod, type), pod));
   }
-  return { of: (type) => byType.get(type) ?? none, toldBy: dark.size > 0 ? "lostNode" : "kubernetes" };
+  return {
+    of: (type) => byType.get(type) ?? none,
+    toldBy: dark.size > 0 ? "lostNode" : "kubernetes",
+  };
 }
 
 /** Whether it serves; while it is being stopped it does, too. */

@@ -28,10 +28,16 @@ export function createMask(sim: SimCluster): Mask {
   const addresses = new Map<string, string>();
   for (const { metadata, spec } of store.list(Service))
     if (spec?.clusterIP !== undefined && spec.clusterIP !== "None")
-      addresses.set(spec.clusterIP, `<address of Service ${nameIn(metadata.namespace, metadata.name ?? "")}>`);
+      addresses.set(
+        spec.clusterIP,
+        `<address of Service ${nameIn(metadata.namespace, metadata.name ?? "")}>`,
+      );
   for (const pod of store.list(Pod))
     if (pod.status?.podIP !== undefined && pod.status.podIP !== pod.status.hostIP)
-      addresses.set(pod.status.podIP, `<address of Pod ${nameIn(pod.metadata.namespace, ownerNameOf(pod as unknown as SimObject))}>`);
+      addresses.set(
+        pod.status.podIP,
+        `<address of Pod ${nameIn(pod.metadata.namespace, ownerNameOf(pod as unknown as SimObject))}>`,
+      );
   const identities = new Map<string, string>();
   const placeOf: Mask["placeOf"] = (id, namespace = clusterKey.namespace) => {
     const known = places.get(namespace) ?? placesOf(sim, namespace);
@@ -40,34 +46,58 @@ export function createMask(sim: SimCluster): Mask {
   };
   for (const each of sim.ceph.states()) identities.set(each.fsid, "<fsid of an older cluster>");
   for (const { namespace, fsid, osds } of newestClusters(sim)) {
-    for (const osd of osds.values()) identities.set(osd.uuid, `<uuid of ${placeOf(String(osd.id), namespace)}${saidIn(namespace)}>`);
+    for (const osd of osds.values())
+      identities.set(
+        osd.uuid,
+        `<uuid of ${placeOf(String(osd.id), namespace)}${saidIn(namespace)}>`,
+      );
     identities.set(fsid, `<fsid${saidIn(namespace)}>`);
   }
   let uids: ReadonlyMap<string, string> | undefined;
-  const identityOf = (id: string): string => identities.get(id) ?? (uids ??= uidsOf(sim)).get(id) ?? "<unknown uuid>";
+  const identityOf = (id: string): string =>
+    identities.get(id) ?? (uids ??= uidsOf(sim)).get(id) ?? "<unknown uuid>";
   const text: Mask["text"] = (given, namespace) =>
     given
       .replace(time, "<time>")
-      .replace(address, (ip) => addresses.get(ip) ?? (ip.startsWith("10.") ? "<unknown address>" : ip))
+      .replace(
+        address,
+        (ip) => addresses.get(ip) ?? (ip.startsWith("10.") ? "<unknown address>" : ip),
+      )
       .replace(uuid, identityOf)
-      .replace(/\bosd([.-])(\d+)\b/g, (_all, between: string, id: string) => `osd${between}<${placeOf(id, namespace)}>`);
+      .replace(
+        /\bosd([.-])(\d+)\b/g,
+        (_all, between: string, id: string) => `osd${between}<${placeOf(id, namespace)}>`,
+      );
   const unkey = keyMask(sim);
   return {
     placeOf,
     text,
     object: (json, object) => {
       const { namespace, labels } = object.metadata;
-      const plain = text(object["kind"] === "Secret" ? unkey(json, object) : namingPodScripts(json), namespace);
+      const plain = text(
+        object["kind"] === "Secret" ? unkey(json, object) : namingPodScripts(json),
+        namespace,
+      );
       // its status names the versions of Secrets
-      if (object["kind"] === "CephObjectStoreUser") return plain.replaceAll(/"resourceVersion":"\d+"/g, '"resourceVersion":"<version>"');
+      if (object["kind"] === "CephObjectStoreUser")
+        return plain.replaceAll(/"resourceVersion":"\d+"/g, '"resourceVersion":"<version>"');
       const id = labels?.["ceph-osd-id"];
       if (id === undefined) return plain;
       const place = `<${placeOf(id, namespace)}>`;
       return plain
         .replaceAll(`--id=${id}"`, `--id=${place}"`)
         .replaceAll(new RegExp(`/ceph-${id}(?!\\d)`, "g"), `/ceph-${place}`)
-        .replaceAll(new RegExp(`("(?:ceph-osd-id|osd|ceph_daemon_id|app.kubernetes.io/instance)"):"${id}"`, "g"), `$1:"${place}"`)
-        .replaceAll(new RegExp(`("name":"(?:ROOK_OSD_ID|CEPH_OSD_ID)","value"):"${id}"`, "g"), `$1:"${place}"`);
+        .replaceAll(
+          new RegExp(
+            `("(?:ceph-osd-id|osd|ceph_daemon_id|app.kubernetes.io/instance)"):"${id}"`,
+            "g",
+          ),
+          `$1:"${place}"`,
+        )
+        .replaceAll(
+          new RegExp(`("name":"(?:ROOK_OSD_ID|CEPH_OSD_ID)","value"):"${id}"`, "g"),
+          `$1:"${place}"`,
+        );
     },
   };
 }
@@ -81,13 +111,15 @@ function placesOf(sim: SimCluster, namespace: string): ReadonlyMap<string, strin
     for (const { name, content } of sim.disks.on(node)) {
       if (content.type !== "osd" || content.fsid !== state?.fsid) continue;
       for (const { id, uuid: known } of state.osds.values())
-        if (known === content.uuid) places.set(String(id), `${node.metadata.name ?? ""}/dev/${name}`);
+        if (known === content.uuid)
+          places.set(String(id), `${node.metadata.name ?? ""}/dev/${name}`);
     }
   for (const { metadata, spec } of store.list(Deployment, namespace)) {
     const env = spec?.template.spec?.containers[0]?.env ?? [];
     const valueOf = (name: string) => env.find((variable) => variable.name === name)?.value ?? "";
     const id = metadata.labels?.["ceph-osd-id"];
-    if (id !== undefined && !places.has(id)) places.set(id, `${valueOf("ROOK_NODE_NAME")}${valueOf("ROOK_BLOCK_PATH")}`);
+    if (id !== undefined && !places.has(id))
+      places.set(id, `${valueOf("ROOK_NODE_NAME")}${valueOf("ROOK_BLOCK_PATH")}`);
   }
   return places;
 }
@@ -96,17 +128,23 @@ function uidsOf(sim: SimCluster): ReadonlyMap<string, string> {
   const uids = new Map<string, string>();
   for (const resource of sim.store.resources())
     for (const object of sim.store.list(resource))
-      uids.set(object.metadata.uid ?? "", `<uid of ${resource.kind} ${nameIn(object.metadata.namespace, nameOf(object))}>`);
+      uids.set(
+        object.metadata.uid ?? "",
+        `<uid of ${resource.kind} ${nameIn(object.metadata.namespace, nameOf(object))}>`,
+      );
   return uids;
 }
 
-const nameOf = (object: SimObject): string => (object["kind"] === "Pod" ? ownerNameOf(object) : (object.metadata.name ?? ""));
+const nameOf = (object: SimObject): string =>
+  object["kind"] === "Pod" ? ownerNameOf(object) : (object.metadata.name ?? "");
 
 /** `rook-ceph-mon-a` of the Pod `rook-ceph-mon-a-5158c6562e-26dd4`, whose name ends by chance. */
 export function ownerNameOf(object: SimObject): string {
   const owner = object.metadata.ownerReferences?.find((o) => o.controller === true);
   if (owner === undefined) return object.metadata.name ?? "";
-  return owner.kind === "ReplicaSet" ? owner.name.slice(0, owner.name.lastIndexOf("-")) : owner.name;
+  return owner.kind === "ReplicaSet"
+    ? owner.name.slice(0, owner.name.lastIndexOf("-"))
+    : owner.name;
 }
 
 /** Hostname of the node that a Pod cannot leave; undefined where it can. */

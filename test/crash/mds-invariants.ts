@@ -25,25 +25,44 @@ export function watchFilesystems(
   let lastTrouble = Number.NEGATIVE_INFINITY;
 
   const onDeployment = ({ type, object, before }: Change): void => {
-    if (type === "added" || before === undefined || object.metadata.labels?.["app"] !== "rook-ceph-mds" || isUsersDoing()) return;
+    if (
+      type === "added" ||
+      before === undefined ||
+      object.metadata.labels?.["app"] !== "rook-ceph-mds" ||
+      isUsersDoing()
+    )
+      return;
     if (type !== "deleted" && sameDaemon(before, object)) return;
     const { namespace = "" } = object.metadata;
     const state = sim.ceph.state(namespace);
     const mds = state?.fsMap.mdss.find(({ name }) => name === object.metadata.labels?.["mds"]);
     const filesystem = state?.fsMap.filesystems.get(mds?.filesystem ?? "");
     const wanted = findWanted(namespace, mds?.filesystem ?? "");
-    if (state === undefined || mds === undefined || filesystem === undefined || wanted === undefined) return;
+    if (
+      state === undefined ||
+      mds === undefined ||
+      filesystem === undefined ||
+      wanted === undefined
+    )
+      return;
     if (wanted.metadata.deletionTimestamp !== undefined) return;
-    if (mds.state === "stopping") say(`in ${namespace}: mds ${mds.name} is stopped while rank ${mds.rank} hands over`);
+    if (mds.state === "stopping")
+      say(`in ${namespace}: mds ${mds.name} is stopped while rank ${mds.rank} hands over`);
     // Ceph may still show as standing by what is just being stopped
     const others = state.fsMap.mdss.filter(
-      ({ name, state: its }) => name !== mds.name && its.startsWith("standby") && isSteady(namespace, name),
+      ({ name, state: its }) =>
+        name !== mds.name && its.startsWith("standby") && isSteady(namespace, name),
     );
     const needy = state.fsMap.mdss.find(
-      (each) => each.filesystem === mds.filesystem && each.state === "active" && (each === mds || !isSteady(namespace, each.name)),
+      (each) =>
+        each.filesystem === mds.filesystem &&
+        each.state === "active" &&
+        (each === mds || !isSteady(namespace, each.name)),
     );
     if (needy !== undefined && wantsStandbys(wanted) && others.length === 0)
-      say(`in ${namespace}: mds ${mds.name} is stopped, and no other MDS can take rank ${needy.rank}`);
+      say(
+        `in ${namespace}: mds ${mds.name} is stopped, and no other MDS can take rank ${needy.rank}`,
+      );
   };
 
   /** No change of the MDS's Deployment is under way. */
@@ -63,14 +82,19 @@ export function watchFilesystems(
     const state = sim.ceph.state(object.metadata.namespace);
     const filesystem = state?.fsMap.filesystems.get(object.metadata.name ?? "");
     const { activeCount, activeStandby } = fieldsOf(fieldsOf(object["spec"])["metadataServer"]);
-    const active = state?.fsMap.mdss.filter((mds) => mds.filesystem === filesystem?.name && mds.state === "active").length;
+    const active = state?.fsMap.mdss.filter(
+      (mds) => mds.filesystem === filesystem?.name && mds.state === "active",
+    ).length;
     const standbys = state?.fsMap.mdss.filter((mds) => mds.state.startsWith("standby")).length ?? 0;
     const untrue = [
       ...(filesystem === undefined ? ["there is no such file system"] : []),
       ...(active === activeCount ? [] : [`${String(active)} ranks are active`]),
-      ...(activeStandby === true && standbys < Number(activeCount) ? [`${standbys} MDSs stand by`] : []),
+      ...(activeStandby === true && standbys < Number(activeCount)
+        ? [`${standbys} MDSs stand by`]
+        : []),
     ];
-    if (untrue.length > 0) say(`Ready is said of file system ${object.metadata.name ?? ""}, but ${untrue.join(", ")}`);
+    if (untrue.length > 0)
+      say(`Ready is said of file system ${object.metadata.name ?? ""}, but ${untrue.join(", ")}`);
   };
 
   const saidMixed = new Set<string>();
@@ -79,7 +103,11 @@ export function watchFilesystems(
     const fsMap = sim.ceph.state(namespace)?.fsMap;
     for (const name of fsMap?.filesystems.keys() ?? []) {
       const members = fsMap?.mdss.filter(({ filesystem }) => filesystem === name) ?? [];
-      if (saidMixed.has(`${namespace}/${name}`) || new Set(members.map(({ version }) => version)).size < 2) continue;
+      if (
+        saidMixed.has(`${namespace}/${name}`) ||
+        new Set(members.map(({ version }) => version)).size < 2
+      )
+        continue;
       saidMixed.add(`${namespace}/${name}`);
       say(
         `in ${namespace}: file system ${name} is served by ${members.map((mds) => `${mds.version} (rank ${mds.rank}, ${mds.state})`).join(" and ")}`,
@@ -90,7 +118,10 @@ export function watchFilesystems(
   sim.store.subscribe((resource, change) => {
     if (resource.kind === "Deployment") onDeployment(change);
     if (resource.kind === CephFilesystem.kind) onFilesystem(change);
-    if (resource.kind === "Pod" && (change.type === "deleted" || change.object.metadata.deletionTimestamp !== undefined))
+    if (
+      resource.kind === "Pod" &&
+      (change.type === "deleted" || change.object.metadata.deletionTimestamp !== undefined)
+    )
       lastTrouble = clock.now();
     if (resource.kind === "Node") lastTrouble = clock.now();
   });
@@ -102,5 +133,7 @@ function wantsStandbys(object: SimObject): boolean {
 
 function readyOf(object: SimObject | undefined): unknown {
   const conditions = fieldsOf(object?.["status"])["conditions"];
-  return Array.isArray(conditions) ? conditions.map(fieldsOf).find((c) => c["type"] === "Ready")?.["status"] : undefined;
+  return Array.isArray(conditions)
+    ? conditions.map(fieldsOf).find((c) => c["type"] === "Ready")?.["status"]
+    : undefined;
 }

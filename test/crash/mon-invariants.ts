@@ -30,10 +30,16 @@ interface MonJudge {
  * more than one mon at a time, nor so many that no majority is left. A mon is healthy when it is in quorum and nobody has told its Deployment
  * to change; one that runs and is about to join counts as joined.
  */
-export function watchMonInvariants(sim: SimCluster, users: Users, say: (violation: string) => void): void {
+export function watchMonInvariants(
+  sim: SimCluster,
+  users: Users,
+  say: (violation: string) => void,
+): void {
   const judges = new Map<string, MonJudge>();
   const judgeOf = (namespace: string): MonJudge => {
-    const judge = judges.get(namespace) ?? judgeMons(sim, namespace, users, (violation) => say(`in ${namespace}: ${violation}`));
+    const judge =
+      judges.get(namespace) ??
+      judgeMons(sim, namespace, users, (violation) => say(`in ${namespace}: ${violation}`));
     judges.set(namespace, judge);
     return judge;
   };
@@ -47,9 +53,17 @@ export function watchMonInvariants(sim: SimCluster, users: Users, say: (violatio
 }
 
 // oxlint-disable-next-line jackdaw/long-functions -- one invariant after the other, about the same simulated cluster
-function judgeMons(sim: SimCluster, namespace: string, { isUsersDoing, wasUserJust }: Users, say: (violation: string) => void): MonJudge {
+function judgeMons(
+  sim: SimCluster,
+  namespace: string,
+  { isUsersDoing, wasUserJust }: Users,
+  say: (violation: string) => void,
+): MonJudge {
   const store = typedStore(sim.store);
-  const isOperators = () => !isUsersDoing() && store.list(CephCluster, namespace).length > 0 && !mayBeDestroyed(sim, namespace);
+  const isOperators = () =>
+    !isUsersDoing() &&
+    store.list(CephCluster, namespace).length > 0 &&
+    !mayBeDestroyed(sim, namespace);
   const isSteady = (id: string): boolean => {
     const found = store.get(Deployment, { namespace, name: `rook-ceph-mon-${id}` });
     return found !== undefined && isSettled(found, true);
@@ -59,8 +73,16 @@ function judgeMons(sim: SimCluster, namespace: string, { isUsersDoing, wasUserJu
     store.list(Pod, namespace).flatMap((pod) => {
       const { app, mon: id } = pod.metadata.labels ?? {};
       const node = store.get(Node, { name: pod.spec?.nodeName ?? "" });
-      const isReady = pod.status?.conditions?.some((c) => c.type === "Ready" && c.status === "True") === true;
-      if (app !== "rook-ceph-mon" || id === undefined || !isReady || node === undefined || !hasPower(node)) return [];
+      const isReady =
+        pod.status?.conditions?.some((c) => c.type === "Ready" && c.status === "True") === true;
+      if (
+        app !== "rook-ceph-mon" ||
+        id === undefined ||
+        !isReady ||
+        node === undefined ||
+        !hasPower(node)
+      )
+        return [];
       return [{ id, nodeName: node.metadata.name ?? "" }];
     });
   /** Mons that run outside of the monmap and may join it. */
@@ -75,7 +97,14 @@ function judgeMons(sim: SimCluster, namespace: string, { isUsersDoing, wasUserJu
   const onDeployment = ({ type, object, before }: Change): void => {
     const state = sim.ceph.state(namespace);
     const id = object.metadata.labels?.["mon"];
-    if (type === "added" || before === undefined || state === undefined || id === undefined || !isOperators()) return;
+    if (
+      type === "added" ||
+      before === undefined ||
+      state === undefined ||
+      id === undefined ||
+      !isOperators()
+    )
+      return;
     if (object.metadata.labels?.["app"] !== "rook-ceph-mon") return;
     if (type !== "deleted" && sameDaemon(before, object)) return;
     const map = [...state.mons.map(({ name }) => name), ...joining()];
@@ -98,7 +127,8 @@ function judgeMons(sim: SimCluster, namespace: string, { isUsersDoing, wasUserJu
     if (isOperators() && !wasUserJust() && after < state.mons.length && after < wanted)
       say(`mon ${name} is removed before another one has joined: ${after} of ${wanted} are left`);
     const left = state.quorum.filter(isSteady).length;
-    if (left < majority(state.mons.length)) say(`mon ${name} is removed, which leaves ${left} of ${state.mons.length} in quorum`);
+    if (left < majority(state.mons.length))
+      say(`mon ${name} is removed, which leaves ${left} of ${state.mons.length} in quorum`);
   };
   /** Those mons of the monmap that a text names: `a=10.0.0.1:6789,b=…` or `a,b`. */
   const namedIn = (text: string): string[] =>
@@ -106,15 +136,23 @@ function judgeMons(sim: SimCluster, namespace: string, { isUsersDoing, wasUserJu
       text.split(",").some((part) => part.split("=")[0] === name) ? [name] : [],
     );
   const onEndpoints = (before: SimObject, now: SimObject): void => {
-    const dataOf = (object: SimObject) => namedIn((object as unknown as ConfigMap).data?.["data"] ?? "");
+    const dataOf = (object: SimObject) =>
+      namedIn((object as unknown as ConfigMap).data?.["data"] ?? "");
     const count = sim.ceph.state(namespace)?.mons.length ?? 0;
     const forgotten = dataOf(before).filter((name) => !dataOf(now).includes(name));
-    if (forgotten.length > 1 || (forgotten.length > 0 && count > 2 && dataOf(now).length < majority(count)))
+    if (
+      forgotten.length > 1 ||
+      (forgotten.length > 0 && count > 2 && dataOf(now).length < majority(count))
+    )
       say(`the ConfigMap of endpoints forgets mon ${forgotten.join(", ")} of ${count}`);
   };
   const onSecret = (now: SimObject): void => {
-    const members = Buffer.from((now as unknown as Secret).data?.["mon_initial_members"] ?? "", "base64").toString();
-    const endpoints = store.get(ConfigMap, { namespace, name: "rook-ceph-mon-endpoints" })?.data?.["data"] ?? "";
+    const members = Buffer.from(
+      (now as unknown as Secret).data?.["mon_initial_members"] ?? "",
+      "base64",
+    ).toString();
+    const endpoints =
+      store.get(ConfigMap, { namespace, name: "rook-ceph-mon-endpoints" })?.data?.["data"] ?? "";
     const missing = namedIn(endpoints).filter((name) => !namedIn(members).includes(name));
     if (missing.length > 0) say(`the daemons' Secret does not have mon ${missing.join(", ")}`);
   };
@@ -126,7 +164,8 @@ function judgeMons(sim: SimCluster, namespace: string, { isUsersDoing, wasUserJu
       const { type, object, before } = change;
       const what = `${kind} ${object.metadata.name ?? ""}`;
       if (type !== "modified" || before === undefined) return;
-      if (what === "ConfigMap rook-ceph-mon-endpoints" && isOperators()) onEndpoints(before, object);
+      if (what === "ConfigMap rook-ceph-mon-endpoints" && isOperators())
+        onEndpoints(before, object);
       if (what === "Secret rook-ceph-config" && isOperators()) onSecret(object);
     },
   };

@@ -38,11 +38,14 @@ async function judgeNext(queue) {
 }
 
 const queue = [...chosen];
-await Promise.all(Array.from({ length: Math.min(2, availableParallelism()) }, () => judgeNext(queue)));
+await Promise.all(
+  Array.from({ length: Math.min(2, availableParallelism()) }, () => judgeNext(queue)),
+);
 await judge.close();
 
 const numberBy = (by) => verdicts.filter((verdict) => verdict.by.includes(by)).length;
-const row = (what, number) => process.stdout.write(`  ${what.padEnd(40)} ${String(number).padStart(4)}\n`);
+const row = (what, number) =>
+  process.stdout.write(`  ${what.padEnd(40)} ${String(number).padStart(4)}\n`);
 const missed = verdicts.filter(({ by }) => by.length === 0).length;
 const isWhole = wanted.length === 0 && share === 1 && list === mutants;
 const bare = kindsOfFault.filter((kind) => numberBy(kind) === 0 && !unseen.has(kind));
@@ -54,8 +57,14 @@ row("without an injected fault", numberBy("no fault"));
 for (const kind of kindsOfFault) row(`only with ${kind}`, numberBy(kind));
 row("by a test in jest", numberBy("a test"));
 if (isWhole && waiting.length > 0) row("not run, as they wait for something", waiting.length);
-for (const kind of isWhole ? bare : []) process.stdout.write(`\nFAILED  no mutant needs the fault ${kind}\n`);
-for (const kind of idle) process.stdout.write(`\nFAILED  a mutant needs the fault ${kind}, which is listed as one that none needs\n`);
+for (const kind of isWhole ? bare : [])
+  process.stdout.write(`\nFAILED  no mutant needs the fault ${kind}\n`);
+for (const kind of idle)
+  process.stdout.write(
+    `\nFAILED  a mutant needs the fault ${kind}, which is listed as one that none needs\n`,
+  );
 const failed = missed + (isWhole ? bare.length : 0) + idle.length;
-process.stdout.write(`\n${verdicts.length - missed} passed, ${failed} failed, ${((performance.now() - began) / 1000).toFixed(0)} s\n`);
+process.stdout.write(
+  `\n${verdicts.length - missed} passed, ${failed} failed, ${((performance.now() - began) / 1000).toFixed(0)} s\n`,
+);
 process.exitCode = failed === 0 && verdicts.length > 0 ? 0 : 1;

@@ -16,8 +16,22 @@ export interface OperatorWrite {
 
 /** `kube` for operators: `hear` is told of each of their writes before it happens. */
 export function heardKube(kube: FakeKube, hear: (write: OperatorWrite) => void): FakeKube {
-  const tell = (verb: OperatorWrite["verb"], kind: Kind, key: ObjectKey, more: Partial<OperatorWrite>): void =>
-    hear({ verb, kind, key, subresource: undefined, content: undefined, uid: undefined, resourceVersion: undefined, ...more });
+  const tell = (
+    verb: OperatorWrite["verb"],
+    kind: Kind,
+    key: ObjectKey,
+    more: Partial<OperatorWrite>,
+  ): void =>
+    hear({
+      verb,
+      kind,
+      key,
+      subresource: undefined,
+      content: undefined,
+      uid: undefined,
+      resourceVersion: undefined,
+      ...more,
+    });
   return {
     ...kube,
     create: (kind, object) => {

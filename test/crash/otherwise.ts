@@ -13,12 +13,23 @@ export interface Otherwise {
 }
 
 /** What a plan with this fault is compared with. Throws where the end has no line that an entry leaves out. */
-export function expectedUnder(golden: Golden, fault: AnyFault, entries: readonly Otherwise[] = []): Golden {
+export function expectedUnder(
+  golden: Golden,
+  fault: AnyFault,
+  entries: readonly Otherwise[] = [],
+): Golden {
   return entries
     .filter(({ under }) => fault.type !== "none" && under.test(nameOfFault(fault)))
     .reduce((expected, { without, deeds = {} }) => {
       const end = without === undefined ? expected.end : endWithout(expected.end, without);
-      return { ...expected, end, tally: { ...expected.tally, deeds: new Map([...expected.tally.deeds, ...Object.entries(deeds)]) } };
+      return {
+        ...expected,
+        end,
+        tally: {
+          ...expected.tally,
+          deeds: new Map([...expected.tally.deeds, ...Object.entries(deeds)]),
+        },
+      };
     }, golden);
 }
 
@@ -32,6 +43,7 @@ function endWithout(end: Golden["end"], without: RegExp): Golden["end"] {
         .join("\n"),
     ]),
   );
-  if ([...end].every(([thing, lines]) => out.get(thing) === lines)) throw new Error(`the end has no line ${String(without)}`);
+  if ([...end].every(([thing, lines]) => out.get(thing) === lines))
+    throw new Error(`the end has no line ${String(without)}`);
   return out;
 }

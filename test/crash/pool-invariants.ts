@@ -17,10 +17,14 @@ export function watchPools(sim: SimCluster, say: (violation: string) => void): v
     if (now === undefined || readyOf(now) !== "True" || readyOf(was) === "True") return;
     // a spec that has just changed has not been seen yet
     if (now.status?.observedGeneration !== now.metadata.generation) return;
-    const pool = sim.ceph.state(now.metadata.namespace)?.pools.find(({ pool_name }) => pool_name === poolNameOf(now));
+    const pool = sim.ceph
+      .state(now.metadata.namespace)
+      ?.pools.find(({ pool_name }) => pool_name === poolNameOf(now));
     if (pool === undefined) say(`CephBlockPool ${now.metadata.name ?? ""} is Ready without a pool`);
-    else if (pool.size !== sizeOf(now.spec)) say(`CephBlockPool ${now.metadata.name ?? ""} is Ready with ${pool.size} copies`);
-    else if (pool.flags_names.includes("creating")) say(`CephBlockPool ${now.metadata.name ?? ""} is Ready while its pool is being made`);
+    else if (pool.size !== sizeOf(now.spec))
+      say(`CephBlockPool ${now.metadata.name ?? ""} is Ready with ${pool.size} copies`);
+    else if (pool.flags_names.includes("creating"))
+      say(`CephBlockPool ${now.metadata.name ?? ""} is Ready while its pool is being made`);
   });
 }
 

@@ -6,19 +6,33 @@ import { monthsProperty } from "./properties/months.ts";
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
-  options: { runs: { type: "string", default: "100" }, seed: { type: "string" }, path: { type: "string" } },
+  options: {
+    runs: { type: "string", default: "100" },
+    seed: { type: "string" },
+    path: { type: "string" },
+  },
 });
 const seed = Number(values.seed ?? Date.now() % 2 ** 31);
-const all = new Map<string, fc.IAsyncProperty<unknown>>([["cluster", clusterProperty], ...kindProperties, ["months", monthsProperty]]);
+const all = new Map<string, fc.IAsyncProperty<unknown>>([
+  ["cluster", clusterProperty],
+  ...kindProperties,
+  ["months", monthsProperty],
+]);
 const unknown = positionals.filter((name) => !all.has(name));
-if (unknown.length > 0) throw new Error(`there is no property ${unknown.join(" or ")}; choose from ${[...all.keys()].join(", ")}`);
+if (unknown.length > 0)
+  throw new Error(
+    `there is no property ${unknown.join(" or ")}; choose from ${[...all.keys()].join(", ")}`,
+  );
 
 let [passed, failed] = [0, 0];
 for (const [name, property] of all) {
   if (positionals.length > 0 && !positionals.includes(name)) continue;
   const result = await fc.check(property, {
     // a run of months takes seconds
-    numRuns: name === "months" && positionals.length === 0 ? Math.ceil(Number(values.runs) / 25) : Number(values.runs),
+    numRuns:
+      name === "months" && positionals.length === 0
+        ? Math.ceil(Number(values.runs) / 25)
+        : Number(values.runs),
     seed,
     path: values.path ?? "",
     endOnFailure: values.path !== undefined,
@@ -28,8 +42,12 @@ for (const [name, property] of all) {
   passed += result.numRuns - Number(result.failed);
   failed += Number(result.failed);
   if (!result.failed) continue;
-  process.stdout.write(`${name}: ${String(result.errorInstance)}\n${JSON.stringify(result.counterexample)}\n`);
-  process.stdout.write(`again: make properties ARGS="${name} --seed ${seed} --path ${result.counterexamplePath ?? ""}"\n`);
+  process.stdout.write(
+    `${name}: ${String(result.errorInstance)}\n${JSON.stringify(result.counterexample)}\n`,
+  );
+  process.stdout.write(
+    `again: make properties ARGS="${name} --seed ${seed} --path ${result.counterexamplePath ?? ""}"\n`,
+  );
 }
 process.stdout.write(`seed ${seed}\n${passed} passed, ${failed} failed\n`);
 process.exitCode = failed === 0 ? 0 : 1;

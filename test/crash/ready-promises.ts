@@ -25,28 +25,46 @@ export type Teller = "kubernetes" | "lostNode" | "cephToCluster" | "cephToChild"
 export const promises: readonly KindPromises[] = all;
 
 /** Every promise that is broken now, of every object of every kind that says that it is Ready. */
-export function brokenPromises(sim: SimCluster, liveIn: (namespace: string) => LiveDaemons): BrokenPromise[] {
+export function brokenPromises(
+  sim: SimCluster,
+  liveIn: (namespace: string) => LiveDaemons,
+): BrokenPromise[] {
   const store = typedStore(sim.store);
   const looks = new Map<string, Look>();
   const lookAt = (namespace: string): Look => {
     const known = looks.get(namespace);
     if (known !== undefined) return known;
-    const made: Look = { sim, namespace, state: sim.ceph.state(namespace), live: liveIn(namespace) };
+    const made: Look = {
+      sim,
+      namespace,
+      state: sim.ceph.state(namespace),
+      live: liveIn(namespace),
+    };
     looks.set(namespace, made);
     return made;
   };
-  const judge = <T extends KubeObject>(object: T, brokenBy: (object: T, look: Look) => Broken): BrokenPromise[] => {
+  const judge = <T extends KubeObject>(
+    object: T,
+    brokenBy: (object: T, look: Look) => Broken,
+  ): BrokenPromise[] => {
     if (!isJudged(object)) return [];
     const { namespace = "", name = "", generation } = object.metadata;
-    const observed = fieldsOf((object as { readonly status?: unknown }).status)["observedGeneration"];
-    const broken: Broken = observed === generation ? brokenBy(object, lookAt(namespace)) : [["its spec has changed since", "kubernetes"]];
+    const observed = fieldsOf((object as { readonly status?: unknown }).status)[
+      "observedGeneration"
+    ];
+    const broken: Broken =
+      observed === generation
+        ? brokenBy(object, lookAt(namespace))
+        : [["its spec has changed since", "kubernetes"]];
     const ceph = object.kind === CephCluster.kind ? "cephToCluster" : "cephToChild";
     return broken.map(([what, teller]) => ({
       what: `${object.kind ?? ""} ${name} is Ready, but ${what}`,
       toldBy: teller === "ceph" ? ceph : teller,
     }));
   };
-  return promises.flatMap(({ kind, brokenBy }) => store.list(kind).flatMap((object) => judge(object, brokenBy)));
+  return promises.flatMap(({ kind, brokenBy }) =>
+    store.list(kind).flatMap((object) => judge(object, brokenBy)),
+  );
 }
 
 /** Whether it says that it is Ready; one that is to be left alone, or that the operator has let go, says what was so then. */
@@ -54,6 +72,11 @@ function isJudged(object: KubeObject & { readonly status?: unknown }): boolean {
   const { metadata } = object;
   const isLetGo =
     metadata.deletionTimestamp !== undefined &&
-    metadata.finalizers?.some((each) => /\.ceph\.rook\.io$|^objectbucket\.io\//.test(each)) !== true;
-  return readyOf(object).status === "True" && metadata.labels?.[doNotReconcileLabel] === undefined && !isLetGo;
+    metadata.finalizers?.some((each) => /\.ceph\.rook\.io$|^objectbucket\.io\//.test(each)) !==
+      true;
+  return (
+    readyOf(object).status === "True" &&
+    metadata.labels?.[doNotReconcileLabel] === undefined &&
+    !isLetGo
+  );
 }

@@ -20,7 +20,8 @@ export interface Report {
 }
 
 /** How many plans a report is about. */
-export const plansOf = ({ kinds }: Report): number => Object.values(kinds).reduce((total, count) => total + count, 0);
+export const plansOf = ({ kinds }: Report): number =>
+  Object.values(kinds).reduce((total, count) => total + count, 0);
 
 /** A line that says how far a run of `all` plans is. */
 export function progress(reports: readonly Report[], all: number, seconds: number): string {
@@ -32,11 +33,16 @@ export function progress(reports: readonly Report[], all: number, seconds: numbe
 export function printTotals(
   reports: readonly Report[],
   chosen: readonly Workload[],
-  { wrong, seconds, showExcess }: { readonly wrong: readonly string[]; readonly seconds: number; readonly showExcess: boolean },
+  {
+    wrong,
+    seconds,
+    showExcess,
+  }: { readonly wrong: readonly string[]; readonly seconds: number; readonly showExcess: boolean },
 ): number {
   const out = (text: string) => process.stdout.write(text);
   const column = (count: number) => String(count).padStart(6);
-  const sum = (list: readonly Report[], count: (report: Report) => number) => list.reduce((total, report) => total + count(report), 0);
+  const sum = (list: readonly Report[], count: (report: Report) => number) =>
+    list.reduce((total, report) => total + count(report), 0);
   out(`\n${"workload".padEnd(60)} writes commands plans missed differ seconds\n`);
   for (const { name } of chosen) {
     const own = reports.filter(({ workload }) => workload === name);
@@ -48,10 +54,13 @@ export function printTotals(
   }
   if (showExcess) out(excessTable(reports));
   // each was printed when it was found, but a CI may show only the end of a long output
-  for (const { workload, failures: list } of reports) for (const { plan } of list) out(`\nFAILED  make crash ARGS="${workload} ${plan}"\n`);
+  for (const { workload, failures: list } of reports)
+    for (const { plan } of list) out(`\nFAILED  make crash ARGS="${workload} ${plan}"\n`);
   for (const each of wrong) out(`\nWRONG  ${each}\n`);
   const kinds = [...new Set(reports.flatMap((report) => Object.keys(report.kinds)))];
-  const byKind = kinds.map((kind) => `${kind} ${sum(reports, (report) => report.kinds[kind] ?? 0)}`).join(", ");
+  const byKind = kinds
+    .map((kind) => `${kind} ${sum(reports, (report) => report.kinds[kind] ?? 0)}`)
+    .join(", ");
   const plans = sum(reports, plansOf);
   const failures = sum(reports, ({ failures: list }) => list.length) + wrong.length;
   out(
@@ -72,7 +81,8 @@ function excessTable(reports: readonly Report[]): string {
         if (count > (known.get(what)?.count ?? 0)) known.set(what, { count, where: workload });
       }
   const lines = [...most].map(
-    ([kind, known]) => `${kind}: ${[...known].map(([what, { count, where }]) => `${what} ${count} (${where})`).join(", ")}`,
+    ([kind, known]) =>
+      `${kind}: ${[...known].map(([what, { count, where }]) => `${what} ${count} (${where})`).join(", ")}`,
   );
   return `\nMore than without a fault, at most:\n${lines.join("\n")}\n`;
 }

@@ -21,7 +21,10 @@ export interface Restarts {
  * Watches the Pods that come from now on: each daemon starts once at most, in the order of an update, and crash collectors come last.
  * `monsTwice`: the mons also move to another port, which restarts them once more.
  */
-export function watchRestarts({ sim }: Pick<CrashWorld, "sim">, { monsTwice = false }: { readonly monsTwice?: boolean } = {}): Restarts {
+export function watchRestarts(
+  { sim }: Pick<CrashWorld, "sim">,
+  { monsTwice = false }: { readonly monsTwice?: boolean } = {},
+): Restarts {
   const started: Started[] = [];
   const problems: string[] = [];
   const end = sim.store.subscribe(({ kind }, { type, object }) => {
@@ -38,9 +41,17 @@ export function watchRestarts({ sim }: Pick<CrashWorld, "sim">, { monsTwice = fa
   return { problems: () => problems, end };
 }
 
-function startedWith({ metadata: { namespace = "", labels = {} } }: KubeObject): Started | undefined {
-  const { app, node_name: node = "", ceph_daemon_type: type = "", ceph_daemon_id: id = "" } = labels;
-  if (app === "rook-ceph-crashcollector") return { namespace, name: `the crash collector of ${node}`, turn: Number.POSITIVE_INFINITY };
+function startedWith({
+  metadata: { namespace = "", labels = {} },
+}: KubeObject): Started | undefined {
+  const {
+    app,
+    node_name: node = "",
+    ceph_daemon_type: type = "",
+    ceph_daemon_id: id = "",
+  } = labels;
+  if (app === "rook-ceph-crashcollector")
+    return { namespace, name: `the crash collector of ${node}`, turn: Number.POSITIVE_INFINITY };
   const turn = daemonTypes.find((row) => row.type === type)?.updateTurn;
   return turn === undefined ? undefined : { namespace, name: `${type}.${id}`, turn };
 }

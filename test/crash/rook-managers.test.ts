@@ -9,13 +9,22 @@ import { recordedKinds, recordedObjects } from "./rook-objects.ts";
 /** The real cluster had zones, and a dashboard with TLS. */
 const asInReality = (text: string) =>
   text
-    .replaceAll('"topology-location-root":"default"', '"topology-location-root":"default","topology-location-zone":"zone1"')
+    .replaceAll(
+      '"topology-location-root":"default"',
+      '"topology-location-root":"default","topology-location-zone":"zone1"',
+    )
     .replaceAll('"containerPort":7000', '"containerPort":8443')
     .replaceAll('"port":7000', '"port":8443');
 
 /** Rook leaves the choice of these fields to Kubernetes. */
 function withoutChoices({ spec, ...object }: SimObject): SimObject {
-  const { clusterIP: _ip, clusterIPs: _ips, ipFamilies: _families, ipFamilyPolicy: _policy, ...said } = fieldsOf(spec);
+  const {
+    clusterIP: _ip,
+    clusterIPs: _ips,
+    ipFamilies: _families,
+    ipFamilyPolicy: _policy,
+    ...said
+  } = fieldsOf(spec);
   return { ...object, ...(spec === undefined ? {} : { spec: said }) };
 }
 
@@ -29,20 +38,28 @@ const objects = recordedObjects((what) => (what.startsWith("uid of ") ? uid : wh
 const pathsIn = (set: object = {}, path = ""): string[] =>
   Object.entries(set)
     .filter(([element]) => element !== ".")
-    .flatMap(([element, inner]: [string, object]) => [`${path} ${element}`, ...pathsIn(inner, `${path} ${element}`)])
+    .flatMap(([element, inner]: [string, object]) => [
+      `${path} ${element}`,
+      ...pathsIn(inner, `${path} ${element}`),
+    ])
     .sort();
 
 /** A take-over finds out from these fields what Rook has written, and what it must remove. */
-test.each(recorded)("the simulated Rook owns the same fields of $kind $name as Rook 1.20.6 did", (entry) => {
-  const { kind: name, name: id, manager, operation, fieldsV1 } = entry;
-  const kind = recordedKinds.find((each) => each.kind === name);
-  const object = objects.find((each) => each.kind === name && each.metadata.name === id);
-  if (kind === undefined || object === undefined) throw new Error("the object is not recorded");
+test.each(recorded)(
+  "the simulated Rook owns the same fields of $kind $name as Rook 1.20.6 did",
+  (entry) => {
+    const { kind: name, name: id, manager, operation, fieldsV1 } = entry;
+    const kind = recordedKinds.find((each) => each.kind === name);
+    const object = objects.find((each) => each.kind === name && each.metadata.name === id);
+    if (kind === undefined || object === undefined) throw new Error("the object is not recorded");
 
-  const [own, ...others] = store.create(store.resource(kind), object, { fieldManager: "rook" }).metadata.managedFields ?? [];
+    const [own, ...others] =
+      store.create(store.resource(kind), object, { fieldManager: "rook" }).metadata.managedFields ??
+      [];
 
-  expect(others).toEqual([]);
-  expect(own).toMatchObject({ manager, operation });
-  expect(pathsIn(own?.fieldsV1)).toEqual(pathsIn(fieldsV1));
-  expect(applier.predecessors).toContain(manager);
-});
+    expect(others).toEqual([]);
+    expect(own).toMatchObject({ manager, operation });
+    expect(pathsIn(own?.fieldsV1)).toEqual(pathsIn(fieldsV1));
+    expect(applier.predecessors).toContain(manager);
+  },
+);

@@ -2,7 +2,15 @@ import { CephClient } from "../../src/api/ceph-client/ceph-client.ts";
 import { CephCluster } from "../../src/api/ceph-cluster/ceph-cluster.ts";
 import { CephFilesystem } from "../../src/api/ceph-filesystem/ceph-filesystem.ts";
 import { makeCephxKey } from "../../src/ceph/cephx-key.ts";
-import { ConfigMap, Deployment, Job, Node, PodDisruptionBudget, Secret, Service } from "../../src/kube/kinds.ts";
+import {
+  ConfigMap,
+  Deployment,
+  Job,
+  Node,
+  PodDisruptionBudget,
+  Secret,
+  Service,
+} from "../../src/kube/kinds.ts";
 import type { Kind, KubeObject } from "../../src/kube/object.ts";
 import type { SimObject } from "../../src/simkube/api/sim-object.ts";
 import { type CrashWorld, clusterKey } from "./crash-world.ts";
@@ -12,10 +20,19 @@ import recordedOwners from "./fixtures/rook-1.20.6-owners.json" with { type: "js
 const { namespace } = clusterKey;
 
 /** What Rook needs of a world. */
-type RooksWorld = Pick<CrashWorld, "sim" | "user"> & { readonly clock: Pick<CrashWorld["clock"], "now"> };
+type RooksWorld = Pick<CrashWorld, "sim" | "user"> & {
+  readonly clock: Pick<CrashWorld["clock"], "now">;
+};
 
 /** The kinds of the recorded objects. */
-export const recordedKinds: readonly Kind[] = [ConfigMap, Deployment, Job, PodDisruptionBudget, Secret, Service];
+export const recordedKinds: readonly Kind[] = [
+  ConfigMap,
+  Deployment,
+  Job,
+  PodDisruptionBudget,
+  Secret,
+  Service,
+];
 const owners: readonly Kind[] = [CephCluster, CephFilesystem, CephClient];
 
 /** Kinds with fields that cannot change, and that differ from the operator's: Rook would have created these objects itself. */
@@ -24,7 +41,12 @@ const isCreatedAgain = ({ kind, metadata }: SimObject): boolean =>
 
 /** Users that only Rook creates in Ceph; their keys are in Secrets. */
 const rooksUsers = [
-  ...["client.csi-rbd-provisioner.1", "client.csi-rbd-node.1", "client.csi-cephfs-provisioner.1", "client.csi-cephfs-node.1"],
+  ...[
+    "client.csi-rbd-provisioner.1",
+    "client.csi-rbd-node.1",
+    "client.csi-cephfs-provisioner.1",
+    "client.csi-cephfs-node.1",
+  ],
   "client.ceph-exporter",
 ] as const;
 
@@ -47,9 +69,19 @@ export function letRookWrite(world: RooksWorld): void {
     if (found === undefined && kind === Deployment) continue;
     if (found !== undefined && isCreatedAgain(object)) world.user.remove(kind, found);
     if (found === undefined || isCreatedAgain(object)) store.create(resource, object, by);
-    else store.update(resource, { ...object, metadata: { ...object.metadata, resourceVersion: found.metadata.resourceVersion ?? "" } }, by);
+    else
+      store.update(
+        resource,
+        {
+          ...object,
+          metadata: { ...object.metadata, resourceVersion: found.metadata.resourceVersion ?? "" },
+        },
+        by,
+      );
   }
-  const names = new Set(objects.map(({ kind, metadata }) => `${kind ?? ""} ${metadata.name ?? ""}`));
+  const names = new Set(
+    objects.map(({ kind, metadata }) => `${kind ?? ""} ${metadata.name ?? ""}`),
+  );
   const emptied: readonly Kind[] = [Job, PodDisruptionBudget];
   for (const kind of emptied)
     for (const object of world.user.list(kind, namespace))
@@ -65,19 +97,35 @@ function writeOwners({ sim: { store }, user }: RooksWorld): void {
       const current = () => store.get(resource, { namespace, name: metadata.name ?? "" });
       const found = current();
       if (written === undefined || found === undefined) continue;
-      const finalizers = [...new Set([...(found.metadata.finalizers ?? []), ...written.finalizers])];
+      const finalizers = [
+        ...new Set([...(found.metadata.finalizers ?? []), ...written.finalizers]),
+      ];
       const spec = withMissing(found["spec"], written.spec);
-      const changed = store.update(resource, { ...found, metadata: { ...found.metadata, finalizers }, spec }, { fieldManager: "rook" });
+      const changed = store.update(
+        resource,
+        { ...found, metadata: { ...found.metadata, finalizers }, spec },
+        { fieldManager: "rook" },
+      );
       const status = { ...written.status, observedGeneration: changed.metadata.generation };
-      store.update(resource, { ...changed, status }, { fieldManager: "rook", subresource: "status" });
+      store.update(
+        resource,
+        { ...changed, status },
+        { fieldManager: "rook", subresource: "status" },
+      );
     }
 }
 
 /** The value with the fields that only the other one has. */
 function withMissing(value: unknown, other: unknown): unknown {
-  if (Array.isArray(value) && Array.isArray(other)) return value.map((each: unknown) => withMissing(each, other[0]));
+  if (Array.isArray(value) && Array.isArray(other))
+    return value.map((each: unknown) => withMissing(each, other[0]));
   if (!isRecord(value) || !isRecord(other)) return value ?? other;
-  return { ...value, ...Object.fromEntries(Object.entries(other).map(([name, field]) => [name, withMissing(value[name], field)])) };
+  return {
+    ...value,
+    ...Object.fromEntries(
+      Object.entries(other).map(([name, field]) => [name, withMissing(value[name], field)]),
+    ),
+  };
 }
 
 const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
@@ -86,17 +134,21 @@ const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
 function createRooksUsers({ sim, clock }: RooksWorld): void {
   const random = (length: number) => new Uint8Array(length).fill(7);
   for (const entity of rooksUsers)
-    sim.ceph
-      .state()
-      ?.entities.set(entity, { key: makeCephxKey({ type: "aes256k", random, nowSeconds: clock.now() / 1000 }), caps: { mon: "allow r" } });
+    sim.ceph.state()?.entities.set(entity, {
+      key: makeCephxKey({ type: "aes256k", random, nowSeconds: clock.now() / 1000 }),
+      caps: { mon: "allow r" },
+    });
 }
 
 /** The objects that Rook 1.20.6 would create for this cluster, as it would write them. */
-export const rooksObjects = (world: RooksWorld): SimObject[] => recordedObjects((what) => valueOf(world, what));
+export const rooksObjects = (world: RooksWorld): SimObject[] =>
+  recordedObjects((what) => valueOf(world, what));
 
 /** The recorded objects with the cluster's own values, such as the `address of mon a`. Objects with an unknown value are left out. */
-export const recordedObjects = (valueFor: (what: string) => string | undefined, objects: readonly object[] = recorded): SimObject[] =>
-  objects.flatMap((object) => fill(JSON.stringify(object), valueFor));
+export const recordedObjects = (
+  valueFor: (what: string) => string | undefined,
+  objects: readonly object[] = recorded,
+): SimObject[] => objects.flatMap((object) => fill(JSON.stringify(object), valueFor));
 
 function fill(text: string, valueFor: (what: string) => string | undefined): SimObject[] {
   let isComplete = true;
@@ -106,10 +158,20 @@ function fill(text: string, valueFor: (what: string) => string | undefined): Sim
     return value ?? "";
   });
   if (!isComplete) return [];
-  const { stringData, ...object } = JSON.parse(filled) as SimObject & { readonly stringData?: Readonly<Record<string, string>> };
+  const { stringData, ...object } = JSON.parse(filled) as SimObject & {
+    readonly stringData?: Readonly<Record<string, string>>;
+  };
   if (stringData === undefined) return [object];
   return [
-    { ...object, data: Object.fromEntries(Object.entries(stringData).map(([key, value]) => [key, Buffer.from(value).toString("base64")])) },
+    {
+      ...object,
+      data: Object.fromEntries(
+        Object.entries(stringData).map(([key, value]) => [
+          key,
+          Buffer.from(value).toString("base64"),
+        ]),
+      ),
+    },
   ];
 }
 
@@ -129,13 +191,16 @@ function valueOf(world: RooksWorld, what: string): string | undefined {
       return state?.osds.get(Number(name.replace("osd ", "")))?.uuid;
     case "address":
       if (name.startsWith("node "))
-        return world.user.get(Node, { name: name.slice("node ".length) })?.status?.addresses?.find(({ type }) => type === "InternalIP")
-          ?.address;
-      return world.user.get(Service, { namespace, name: `rook-ceph-${name.replace(" ", "-")}` })?.spec?.clusterIP;
+        return world.user
+          .get(Node, { name: name.slice("node ".length) })
+          ?.status?.addresses?.find(({ type }) => type === "InternalIP")?.address;
+      return world.user.get(Service, { namespace, name: `rook-ceph-${name.replace(" ", "-")}` })
+        ?.spec?.clusterIP;
     case "key":
       return state?.entities.get(name)?.key;
     case "password": {
-      const { password } = world.user.get(Secret, { namespace, name: "rook-ceph-dashboard-password" })?.data ?? {};
+      const { password } =
+        world.user.get(Secret, { namespace, name: "rook-ceph-dashboard-password" })?.data ?? {};
       return password && Buffer.from(password, "base64").toString();
     }
     default:

@@ -34,7 +34,12 @@ export async function runPlan(workload: Workload, fault: AnyFault): Promise<Outc
   const before = await beginningOf(workload);
   const problems: string[] = [...before.problems];
   const intervals = workload.onlyCephTells === undefined ? "off" : "on";
-  const world = createCrashWorld({ ...optionsOf(workload), fault, intervals, ...(before.state ? { from: before.state } : {}) });
+  const world = createCrashWorld({
+    ...optionsOf(workload),
+    fault,
+    intervals,
+    ...(before.state ? { from: before.state } : {}),
+  });
   world.startOperator();
   if (workload.from !== undefined) await settleOrSay(world, problems, "before the workload");
   world.begin();
@@ -47,7 +52,11 @@ export async function runPlan(workload: Workload, fault: AnyFault): Promise<Outc
   } catch (error) {
     problems.push(`what the workload's user does next cannot be done: ${String(error)}`);
   }
-  const [counted, counts, endsAfterMs] = [tally(), world.journal.counts(), Math.max(0, world.lastChange() - began)];
+  const [counted, counts, endsAfterMs] = [
+    tally(),
+    world.journal.counts(),
+    Math.max(0, world.lastChange() - began),
+  ];
   askEachCluster(world.sim);
   const end = endStateOf(world.sim, movedTimes);
   problems.push(...judgeEnd(world, workload));
@@ -73,14 +82,28 @@ export async function downPlansOf(workload: Workload): Promise<AnyFault[]> {
   return plansFor(counts, 1, { withDown: true }).filter(({ type }) => type === "down");
 }
 
-async function settleOrSay(world: CrashWorld, problems: string[], when: string, restForMs?: number): Promise<void> {
-  if (!(await world.settle(restForMs))) problems.push(`does not come to rest ${when}: ${sayOf(world).message}`);
+async function settleOrSay(
+  world: CrashWorld,
+  problems: string[],
+  when: string,
+  restForMs?: number,
+): Promise<void> {
+  if (!(await world.settle(restForMs)))
+    problems.push(`does not come to rest ${when}: ${sayOf(world).message}`);
 }
 
-function sayOf(world: CrashWorld): { ready: string | undefined; reason: string | undefined; message: string } {
+function sayOf(world: CrashWorld): {
+  ready: string | undefined;
+  reason: string | undefined;
+  message: string;
+} {
   const status = world.user.get(CephCluster, clusterKey)?.status;
   const condition = status?.conditions?.find((c) => c.type === "Ready");
-  return { ready: condition?.status, reason: condition?.reason, message: status?.message ?? "nothing said" };
+  return {
+    ready: condition?.status,
+    reason: condition?.reason,
+    message: status?.message ?? "nothing said",
+  };
 }
 
 function judgeEnd(world: CrashWorld, { ends, wants }: Workload): string[] {
@@ -88,21 +111,30 @@ function judgeEnd(world: CrashWorld, { ends, wants }: Workload): string[] {
   const { ready, reason, message } = sayOf(world);
   const missing = wants?.(world);
   if (ends === "gone")
-    return [...(cluster === undefined ? [] : [`the CephCluster is still there: ${message}`]), ...(missing === undefined ? [] : [missing])];
+    return [
+      ...(cluster === undefined ? [] : [`the CephCluster is still there: ${message}`]),
+      ...(missing === undefined ? [] : [missing]),
+    ];
   const isAsWanted = ends === undefined ? ready === "True" : ready === "False" && reason === ends;
   return [
-    ...(isAsWanted ? [] : [`Ready is ${ready ?? "unsaid"} with ${reason ?? "no reason"}, not ${ends ?? "True"}: ${message}`]),
+    ...(isAsWanted
+      ? []
+      : [
+          `Ready is ${ready ?? "unsaid"} with ${reason ?? "no reason"}, not ${ends ?? "True"}: ${message}`,
+        ]),
     ...(missing === undefined ? [] : [missing]),
   ];
 }
 
 /** What an operator reads in a minute in which nothing happens. */
 async function readsOfAMinute(world: CrashWorld, problems: string[]): Promise<number> {
-  const readsOf = () => [...world.journal.entries().reads.values()].reduce((total, times) => total + times, 0);
+  const readsOf = () =>
+    [...world.journal.entries().reads.values()].reduce((total, times) => total + times, 0);
   const before = readsOf();
   await world.clock.advance(60_000);
   const reads = readsOf() - before;
-  if (reads > mostReadsAtRest) problems.push(`${reads} reads in a minute at rest, where ${mostReadsAtRest} are the most`);
+  if (reads > mostReadsAtRest)
+    problems.push(`${reads} reads in a minute at rest, where ${mostReadsAtRest} are the most`);
   return reads;
 }
 
@@ -111,7 +143,11 @@ async function readsOfAMinute(world: CrashWorld, problems: string[]): Promise<nu
  * Ceph or an RGW. `surely`: not even where it looks again by itself, as long as any of its intervals. Returns what is not so.
  * `retried`: commands that may come again, as long as Ceph refuses each of them.
  */
-export async function judgeRestart(world: CrashWorld, surely: boolean, retried: readonly string[] = []): Promise<string[]> {
+export async function judgeRestart(
+  world: CrashWorld,
+  surely: boolean,
+  retried: readonly string[] = [],
+): Promise<string[]> {
   const problems: string[] = [];
   world.stopOperators();
   world.begin();
@@ -122,12 +158,15 @@ export async function judgeRestart(world: CrashWorld, surely: boolean, retried: 
   const after = world.journal.entries();
   const sent = after.commands.slice(commands).map(({ prefix }) => prefix);
   const refused = after.refusedCommands.slice(refusals).map(({ command }) => command.prefix);
-  const timesIn = (all: readonly string[], prefix: string) => all.filter((each) => each === prefix).length;
-  const isExcused = (prefix: string) => retried.includes(prefix) && timesIn(sent, prefix) === timesIn(refused, prefix);
+  const timesIn = (all: readonly string[], prefix: string) =>
+    all.filter((each) => each === prefix).length;
+  const isExcused = (prefix: string) =>
+    retried.includes(prefix) && timesIn(sent, prefix) === timesIn(refused, prefix);
   const more = [
     ...after.writes.slice(writes).map(({ verb, kind, name }) => `${verb} ${kind} ${name}`),
     ...sent.filter((prefix) => !isExcused(prefix)).map((prefix) => `ceph ${prefix}`),
   ];
-  if (more.length > 0) problems.push(`a new operator still does: ${[...new Set(more)].slice(0, 5).join(", ")}`);
+  if (more.length > 0)
+    problems.push(`a new operator still does: ${[...new Set(more)].slice(0, 5).join(", ")}`);
   return problems;
 }

@@ -33,16 +33,36 @@ export async function runTask(files: GoldenFiles, task: Task): Promise<Report> {
   const golden = await files.read(name);
   const failures: { plan: string; said: readonly string[] }[] = [];
   if (golden === undefined) {
-    if (part === 0) failures.push({ plan: "none", said: ["there is no golden file of it: make golden writes it"] });
-    return { workload: name, planned: 0, kinds: {}, golden, missed: 0, failures, excess: {}, seconds: 0 };
+    if (part === 0)
+      failures.push({
+        plan: "none",
+        said: ["there is no golden file of it: make golden writes it"],
+      });
+    return {
+      workload: name,
+      planned: 0,
+      kinds: {},
+      golden,
+      missed: 0,
+      failures,
+      excess: {},
+      seconds: 0,
+    };
   }
   // another share of each workload, so that every kind of fault has its turn
   const ownTurn = workloads.indexOf(workload) + turn;
-  const ofPlaces = shareOf(plansOfWorkload(workload, golden.counts, every), { share, turn: ownTurn });
+  const ofPlaces = shareOf(plansOfWorkload(workload, golden.counts, every), {
+    share,
+    turn: ownTurn,
+  });
   // finding these takes a run, so one task of one share has them all
   const hasDownPlans = part === 0 && ownTurn % share === 0 && (only?.startsWith("down") ?? true);
-  const plans = [...ofPlaces.filter((_, index) => index % of === part), ...(hasDownPlans ? await downPlansOf(workload) : [])].filter(
-    (fault) => (only === undefined || isNamed(fault, only)) && !(task.onlyFaults && fault.type === "none"),
+  const plans = [
+    ...ofPlaces.filter((_, index) => index % of === part),
+    ...(hasDownPlans ? await downPlansOf(workload) : []),
+  ].filter(
+    (fault) =>
+      (only === undefined || isNamed(fault, only)) && !(task.onlyFaults && fault.type === "none"),
   );
   const planned = plansOfWorkload(workload, golden.counts).length;
   let missed = 0;
@@ -50,12 +70,15 @@ export async function runTask(files: GoldenFiles, task: Task): Promise<Report> {
   for (const fault of plans) {
     if (stopAtFirst && failures.length > 0) break;
     const judged = await judge(workload, fault, golden);
-    if (judged.outcome !== undefined) keepMost((excess[kindOfFault(fault)] ??= {}), excessOf(golden, judged.outcome));
+    if (judged.outcome !== undefined)
+      keepMost((excess[kindOfFault(fault)] ??= {}), excessOf(golden, judged.outcome));
     const { said } = judged;
     if (said.length > 0) failures.push({ plan: nameOfFault(fault), said });
     else if (judged.outcome?.faultCame === false) missed += 1;
   }
-  const kinds = Object.fromEntries(Object.entries(Object.groupBy(plans, kindOfFault)).map(([kind, list]) => [kind, list.length]));
+  const kinds = Object.fromEntries(
+    Object.entries(Object.groupBy(plans, kindOfFault)).map(([kind, list]) => [kind, list.length]),
+  );
   return {
     workload: name,
     planned,
@@ -77,7 +100,11 @@ function isNamed(fault: AnyFault, name: string): boolean {
   return `${nameOfFault(fault)}:`.startsWith(`${name}:`);
 }
 
-async function judge(workload: Workload, fault: AnyFault, golden: Golden): Promise<{ said: string[]; outcome?: Outcome }> {
+async function judge(
+  workload: Workload,
+  fault: AnyFault,
+  golden: Golden,
+): Promise<{ said: string[]; outcome?: Outcome }> {
   try {
     const outcome = await runPlan(workload, fault);
     return { said: differences(workload, golden, outcome, fault), outcome };

@@ -31,11 +31,13 @@ export function watchSecrets(sim: SimCluster, say: (violation: string) => void):
     for (const [field, value] of Object.entries(fieldsOf(fieldsOf(secret)["data"]))) {
       const plain = Buffer.from(String(value), "base64").toString();
       for (const { key } of parseKeyring(plain)) add(key);
-      if (field === "password" || field === "dmcrypt-key" || cephxKeyType(plain) !== undefined) add(plain);
+      if (field === "password" || field === "dmcrypt-key" || cephxKeyType(plain) !== undefined)
+        add(plain);
     }
   };
   const learnFromCeph = (): void => {
-    for (const { entities } of sim.ceph.states()) for (const { key } of entities.values()) if (!known.has(key)) add(key);
+    for (const { entities } of sim.ceph.states())
+      for (const { key } of entities.values()) if (!known.has(key)) add(key);
   };
   for (const secret of sim.store.list(sim.store.resource(Secret))) learn(secret);
   sim.store.subscribe((resource, { object }) => {
@@ -44,10 +46,19 @@ export function watchSecrets(sim: SimCluster, say: (violation: string) => void):
   const judge = (where: string, text: string): void => {
     if (keyLike.test(text)) return say(`there is a key in ${where}`);
     learnFromCeph();
-    for (const secret of known) if (text.includes(secret)) return say(`there is a key or password in ${where}`);
+    for (const secret of known)
+      if (text.includes(secret)) return say(`there is a key or password in ${where}`);
   };
-  const hearEntry = (level: string, message: string, fields: LogFields | undefined, bound: LogFields): void => {
-    judge(`the log: ${level} ${message.slice(0, 60)}`, `${message} ${textOf({ ...bound, ...fields })}`);
+  const hearEntry = (
+    level: string,
+    message: string,
+    fields: LogFields | undefined,
+    bound: LogFields,
+  ): void => {
+    judge(
+      `the log: ${level} ${message.slice(0, 60)}`,
+      `${message} ${textOf({ ...bound, ...fields })}`,
+    );
     const error = fields?.["error"];
     if (error instanceof TypeError) say(`the operator fails: ${error.message}`);
   };
@@ -63,7 +74,10 @@ export function watchSecrets(sim: SimCluster, say: (violation: string) => void):
       if (content === undefined) return;
       if (kind.kind === Secret.kind) learn(content);
       const shown = kind.kind === Secret.kind ? fieldsOf(content)["metadata"] : content;
-      judge(`${kind.kind} ${kind.kind === "Event" ? "" : name} (${verb})`, JSON.stringify(shown ?? ""));
+      judge(
+        `${kind.kind} ${kind.kind === "Event" ? "" : name} (${verb})`,
+        JSON.stringify(shown ?? ""),
+      );
     },
     hearCommand: (command) => judge(`the words of ceph ${command.prefix}`, JSON.stringify(command)),
     log: logger({}),
@@ -75,7 +89,12 @@ function textOf(value: unknown): string {
   if (value === undefined) return "";
   return JSON.stringify(value, (_name, field: unknown) =>
     field instanceof Error
-      ? { ...Object.fromEntries(Object.entries(field)), name: field.name, message: field.message, cause: field.cause }
+      ? {
+          ...Object.fromEntries(Object.entries(field)),
+          name: field.name,
+          message: field.message,
+          cause: field.cause,
+        }
       : field,
   );
 }

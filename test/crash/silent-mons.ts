@@ -20,6 +20,8 @@ export function breakMon(world: CrashWorld, node: string, letters: string): void
   const found = world.user.get(Node, { name: node });
   if (found === undefined) throw new Error(`there is no ${node}`);
   world.user.change(Node, found, (it) =>
-    withMetadata(it, { annotations: { ...it.metadata.annotations, [brokenMonsAnnotation]: letters } }),
+    withMetadata(it, {
+      annotations: { ...it.metadata.annotations, [brokenMonsAnnotation]: letters },
+    }),
   );
 }

@@ -8,41 +8,73 @@ import { type CrashWorld, clusterKey } from "./crash-world.ts";
 const { namespace } = clusterKey;
 
 /** Changes an object as it is stored, whoever may do so. */
-export function edit<T extends KubeObject>(world: CrashWorld, kind: Kind<T>, name: string, change: (object: T) => T): void {
-  const [object] = world.user.list(kind).filter(({ metadata }) => (metadata.name ?? "").startsWith(name));
+export function edit<T extends KubeObject>(
+  world: CrashWorld,
+  kind: Kind<T>,
+  name: string,
+  change: (object: T) => T,
+): void {
+  const [object] = world.user
+    .list(kind)
+    .filter(({ metadata }) => (metadata.name ?? "").startsWith(name));
   if (object === undefined) throw new Error(`there is no ${kind.kind} ${name}`);
   world.user.change(kind, object, change);
 }
 const withMeta =
   (more: (meta: KubeObject["metadata"]) => Partial<KubeObject["metadata"]>) =>
-  <T extends KubeObject>(object: T): T => ({ ...object, metadata: { ...object.metadata, ...more(object.metadata) } });
-export const label = (name: string, value: string) => withMeta(({ labels }) => ({ labels: { ...labels, [name]: value } }));
-const annotate = (value: string) => withMeta(({ annotations }) => ({ annotations: { ...annotations, note: value } }));
+  <T extends KubeObject>(object: T): T => ({
+    ...object,
+    metadata: { ...object.metadata, ...more(object.metadata) },
+  });
+export const label = (name: string, value: string) =>
+  withMeta(({ labels }) => ({ labels: { ...labels, [name]: value } }));
+const annotate = (value: string) =>
+  withMeta(({ annotations }) => ({ annotations: { ...annotations, note: value } }));
 const own = (change: object) =>
-  withMeta(({ ownerReferences = [] }) => ({ ownerReferences: ownerReferences.map((each) => ({ ...each, ...change })) }));
+  withMeta(({ ownerReferences = [] }) => ({
+    ownerReferences: ownerReferences.map((each) => ({ ...each, ...change })),
+  }));
 const state = (world: CrashWorld): SimState => {
   const found = world.sim.ceph.state();
   if (found === undefined) throw new Error("there is no Ceph");
   return found;
 };
-const setStatus = (world: CrashWorld, change: (status: NonNullable<CephCluster["status"]>) => object): void => {
+const setStatus = (
+  world: CrashWorld,
+  change: (status: NonNullable<CephCluster["status"]>) => object,
+): void => {
   const cluster = world.user.get(CephCluster, clusterKey);
-  if (cluster !== undefined) world.user.setStatus(CephCluster, cluster, { ...cluster.status, ...change(cluster.status ?? {}) });
+  if (cluster !== undefined)
+    world.user.setStatus(CephCluster, cluster, {
+      ...cluster.status,
+      ...change(cluster.status ?? {}),
+    });
 };
 const secretData = (name: string, field: string, value: string) => (world: CrashWorld) =>
-  edit(world, Secret, name, (secret) => ({ ...secret, data: { ...secret.data, [field]: btoa(value) } }));
+  edit(world, Secret, name, (secret) => ({
+    ...secret,
+    data: { ...secret.data, [field]: btoa(value) },
+  }));
 const podSpec =
   (change: object) =>
   (deployment: Deployment): Deployment => {
     const { spec } = deployment;
     if (spec === undefined) return deployment;
-    return { ...deployment, spec: { ...spec, template: { ...spec.template, spec: { containers: [], ...spec.template.spec, ...change } } } };
+    return {
+      ...deployment,
+      spec: {
+        ...spec,
+        template: { ...spec.template, spec: { containers: [], ...spec.template.spec, ...change } },
+      },
+    };
   };
 const moreEnv =
   (variable: { name: string; value: string }) =>
   (deployment: Deployment): Deployment => {
     const containers = deployment.spec?.template.spec?.containers ?? [];
-    return podSpec({ containers: containers.map((each) => ({ ...each, env: [...(each.env ?? []), variable] })) })(deployment);
+    return podSpec({
+      containers: containers.map((each) => ({ ...each, env: [...(each.env ?? []), variable] })),
+    })(deployment);
   };
 
 /** Row of the audit, what is changed, workload, the change, and what a plan says then. */
@@ -102,10 +134,21 @@ export const spoiledEnds: readonly (readonly [
     "M2",
     "an object in another namespace",
     "restart",
-    (w) => void w.user.create(Secret, { apiVersion: "v1", kind: "Secret", metadata: { namespace: "default", name: "rook-ceph-config" } }),
+    (w) =>
+      void w.user.create(Secret, {
+        apiVersion: "v1",
+        kind: "Secret",
+        metadata: { namespace: "default", name: "rook-ceph-config" },
+      }),
     /Secret default\/rook-ceph-config is there/,
   ],
-  ["M2", "an owner that is dead", "restart", (w) => edit(w, Secret, "rook-ceph-config", own({ uid: "dead" })), /isAlive: false/],
+  [
+    "M2",
+    "an owner that is dead",
+    "restart",
+    (w) => edit(w, Secret, "rook-ceph-config", own({ uid: "dead" })),
+    /isAlive: false/,
+  ],
   [
     "M2",
     "an owner that is no controller",
@@ -117,7 +160,13 @@ export const spoiledEnds: readonly (readonly [
     "M3",
     "a Pod on another node",
     "restart",
-    (w) => edit(w, Deployment, "rook-ceph-crashcollector-node1", podSpec({ nodeSelector: { "kubernetes.io/hostname": "node3" } })),
+    (w) =>
+      edit(
+        w,
+        Deployment,
+        "rook-ceph-crashcollector-node1",
+        podSpec({ nodeSelector: { "kubernetes.io/hostname": "node3" } }),
+      ),
     /Pod rook-ceph\/rook-ceph-crashcollector-node1 ends otherwise: .*\+ node: node3/,
   ],
   [
@@ -127,7 +176,10 @@ export const spoiledEnds: readonly (readonly [
     (w) =>
       edit(w, Pod, "rook-ceph-mon-a", (p) => ({
         ...p,
-        spec: { ...p.spec, containers: (p.spec?.containers ?? []).map((each) => ({ ...each, image: "other" })) },
+        spec: {
+          ...p.spec,
+          containers: (p.spec?.containers ?? []).map((each) => ({ ...each, image: "other" })),
+        },
       })),
     /images\[0\]: other/,
   ],
@@ -137,7 +189,11 @@ export const spoiledEnds: readonly (readonly [
     "restart",
     (w) => {
       const [pod] = w.user.list(Pod, namespace);
-      if (pod) w.user.setStatus(Pod, pod, { ...pod.status, conditions: [{ type: "Ready", status: "False" }] });
+      if (pod)
+        w.user.setStatus(Pod, pod, {
+          ...pod.status,
+          conditions: [{ type: "Ready", status: "False" }],
+        });
     },
     /\+ ready: "?False/,
   ],
@@ -169,7 +225,11 @@ export const spoiledEnds: readonly (readonly [
     "M6",
     "a Secret with a wrong key",
     "restart",
-    secretData("rook-ceph-mgr-a-keyring", "keyring", "[mgr.a]\n\tkey = AQBAAAAAAAAAABAAvVIMfX0KJ2bHZ1yZ8qkq4Q==\n"),
+    secretData(
+      "rook-ceph-mgr-a-keyring",
+      "keyring",
+      "[mgr.a]\n\tkey = AQBAAAAAAAAAABAAvVIMfX0KJ2bHZ1yZ8qkq4Q==\n",
+    ),
     /a key that Ceph does not know/,
   ],
   [
@@ -179,7 +239,8 @@ export const spoiledEnds: readonly (readonly [
     (w) => {
       const other = w.user.get(Secret, { namespace: "storage", name: "rook-ceph-admin-keyring" });
       const first = w.user.get(Secret, { namespace, name: "rook-ceph-admin-keyring" });
-      if (other && first?.data) w.user.change(Secret, other, (secret) => ({ ...secret, data: { ...first.data } }));
+      if (other && first?.data)
+        w.user.change(Secret, other, (secret) => ({ ...secret, data: { ...first.data } }));
     },
     /Secret storage\/rook-ceph-admin-keyring .*<the key of client\.admin of the cluster in rook-ceph/,
   ],

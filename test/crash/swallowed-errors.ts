@@ -5,8 +5,15 @@ import { ObjectGoneError } from "../../src/reconcile/pass/guarded.ts";
 import type { RuntimeMetrics } from "../../src/runtime/index.ts";
 
 /** Calls whose failure needs no further pass. */
-const harmless: readonly { readonly what: RegExp; readonly only?: CephErrorCode; readonly why: string }[] = [
-  { what: /^rgw (period get|bucket ls)$/, why: "the same pass then reads the answer from the pools" },
+const harmless: readonly {
+  readonly what: RegExp;
+  readonly only?: CephErrorCode;
+  readonly why: string;
+}[] = [
+  {
+    what: /^rgw (period get|bucket ls)$/,
+    why: "the same pass then reads the answer from the pools",
+  },
   {
     what: /^fs snapshot mirror peer_remove$/,
     only: "timedOut",
@@ -15,9 +22,21 @@ const harmless: readonly { readonly what: RegExp; readonly only?: CephErrorCode;
 ];
 
 /** Calls that may fail in the pass that releases an object of the kind, after which no pass can follow. */
-const needlessForRelease: readonly { readonly kind: string; readonly what: RegExp; readonly why: string }[] = [
-  { kind: "CephCluster", what: /^(status|versions)$/, why: "every pass asks for these first, but a deletion does not need them" },
-  { kind: "CephBlockPool", what: /^rbd mirror peer rm$/, why: "a silent pool loses the keys of its peers through the mons instead" },
+const needlessForRelease: readonly {
+  readonly kind: string;
+  readonly what: RegExp;
+  readonly why: string;
+}[] = [
+  {
+    kind: "CephCluster",
+    what: /^(status|versions)$/,
+    why: "every pass asks for these first, but a deletion does not need them",
+  },
+  {
+    kind: "CephBlockPool",
+    what: /^rbd mirror peer rm$/,
+    why: "a silent pool loses the keys of its peers through the mons instead",
+  },
 ];
 
 /** Watches the passes that get an error from a fault. */
@@ -39,15 +58,20 @@ export function watchSwallowedErrors(say: (violation: string) => void): Swallowe
   return {
     given: (error) => {
       const pass = passes.getStore();
-      const isHarmless = harmless.some(({ what, only = error.code }) => what.test(error.prefix) && only === error.code);
+      const isHarmless = harmless.some(
+        ({ what, only = error.code }) => what.test(error.prefix) && only === error.code,
+      );
       if (pass !== undefined && !isHarmless) pass.error = error;
     },
     hearing: (log) => ({
       ...log,
       debug: (message, fields) => {
         const pass = passes.getStore();
-        if (pass !== undefined && fields?.["error"] instanceof ObjectGoneError) pass.error = undefined;
-        const wasNeedless = needlessForRelease.some(({ kind, what }) => fields?.["kind"] === kind && what.test(pass?.error?.prefix ?? ""));
+        if (pass !== undefined && fields?.["error"] instanceof ObjectGoneError)
+          pass.error = undefined;
+        const wasNeedless = needlessForRelease.some(
+          ({ kind, what }) => fields?.["kind"] === kind && what.test(pass?.error?.prefix ?? ""),
+        );
         if (pass !== undefined && message === "Released" && wasNeedless) pass.error = undefined;
         log.debug(message, fields);
       },

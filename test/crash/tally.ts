@@ -23,7 +23,13 @@ export interface Tally {
 }
 
 /** What an operator may do more of after a fault, within bounds. */
-export const effortKinds = ["requests", "commands without effect", "reads", "refusals", "events"] as const;
+export const effortKinds = [
+  "requests",
+  "commands without effect",
+  "reads",
+  "refusals",
+  "events",
+] as const;
 export type Effort = (typeof effortKinds)[number];
 
 const left: ReadonlySet<string> = new Set(["Event", "Lease", "ReplicaSet"]);
@@ -35,7 +41,8 @@ export function startTally(world: CrashWorld): () => Tally {
   const seen: { readonly what: string; readonly object: SimObject }[] = [];
   const disksBefore = world.sim.disks.writes().length;
   world.sim.store.subscribe((resource, { type, object }) => {
-    if (resource.kind === Node.kind && type === "deleted") gone.add(object.metadata.labels?.[hostnameLabel]);
+    if (resource.kind === Node.kind && type === "deleted")
+      gone.add(object.metadata.labels?.[hostnameLabel]);
     if (type === "modified" || left.has(resource.kind)) return;
     seen.push({ what: `${type} ${thingOf(resource.kind, object)}`, object });
   });
@@ -44,16 +51,22 @@ export function startTally(world: CrashWorld): () => Tally {
     const mask = createMask(world.sim);
     const sayWrite = ({ verb, kind, name, namespace }: TappedWrite) =>
       mask.text(`${verb} ${kind} ${nameIn(namespace, withoutChance(kind, name))}`, namespace);
-    const sayCommand = ({ words, namespace }: SaidCommand) => `${mask.text(words, namespace)}${saidIn(namespace)}`;
+    const sayCommand = ({ words, namespace }: SaidCommand) =>
+      `${mask.text(words, namespace)}${saidIn(namespace)}`;
     const { writes, refusedWrites, refusedCommands, reads, events } = world.journal.entries();
     const { effective, idle } = commands();
     const disks = world.sim.disks.writes().slice(disksBefore);
     return {
       deeds: countOf([
         // a Pod for a node that is no more is made again and taken away until its Deployment goes; how often depends on who is faster
-        ...seen.filter(({ object }) => !gone.has(pinnedTo(object) ?? "")).map(({ what, object }) => mask.object(what, object)),
+        ...seen
+          .filter(({ object }) => !gone.has(pinnedTo(object) ?? ""))
+          .map(({ what, object }) => mask.object(what, object)),
         ...effective.map(sayCommand),
-        ...disks.map(({ node, disk, before, after }) => `disk ${node}/dev/${disk} from ${before.type} to ${after.type}`),
+        ...disks.map(
+          ({ node, disk, before, after }) =>
+            `disk ${node}/dev/${disk} from ${before.type} to ${after.type}`,
+        ),
       ]),
       efforts: {
         requests: countOf(writes.map(sayWrite)),
@@ -62,10 +75,15 @@ export function startTally(world: CrashWorld): () => Tally {
         refusals: countOf([
           ...refusedWrites.map((write) => `${sayWrite(write)}: ${write.code}`),
           ...refusedCommands.map(
-            ({ command, code, namespace }) => `${sayCommand({ words: wordsOf(command, undefined), namespace })}: ${code}`,
+            ({ command, code, namespace }) =>
+              `${sayCommand({ words: wordsOf(command, undefined), namespace })}: ${code}`,
           ),
         ]),
-        events: countOf(events.map(({ what, namespace }) => mask.text(what, namespace).replace(/\.[0-9a-f]{16}$/, ""))),
+        events: countOf(
+          events.map(({ what, namespace }) =>
+            mask.text(what, namespace).replace(/\.[0-9a-f]{16}$/, ""),
+          ),
+        ),
       },
     };
   };
@@ -78,7 +96,9 @@ interface SaidCommand {
 }
 
 /** Commands that Ceph took: those that changed something, and those that did not. */
-function watchCommands(world: CrashWorld): () => { effective: readonly SaidCommand[]; idle: readonly SaidCommand[] } {
+function watchCommands(
+  world: CrashWorld,
+): () => { effective: readonly SaidCommand[]; idle: readonly SaidCommand[] } {
   const effective: SaidCommand[] = [];
   const idle: SaidCommand[] = [];
   const { ceph } = world.sim;
@@ -88,7 +108,10 @@ function watchCommands(world: CrashWorld): () => { effective: readonly SaidComma
     askEachCluster(world.sim);
     const before = fingerprint(ceph.states());
     const answer = run();
-    (fingerprint(ceph.states()) === before ? idle : effective).push({ words: wordsOf(command, input), namespace });
+    (fingerprint(ceph.states()) === before ? idle : effective).push({
+      words: wordsOf(command, input),
+      namespace,
+    });
     return answer;
   });
   return () => ({ effective, idle });
@@ -117,7 +140,9 @@ function fingerprint(states: readonly SimState[]): string {
 
 /** A Map or a Set, of whatever realm. */
 function isIterable(value: unknown): value is Iterable<unknown> {
-  return typeof value === "object" && value !== null && !Array.isArray(value) && Symbol.iterator in value;
+  return (
+    typeof value === "object" && value !== null && !Array.isArray(value) && Symbol.iterator in value
+  );
 }
 
 function countOf(what: readonly string[]): Counts {
@@ -143,6 +168,11 @@ function wordsOf({ prefix, ...more }: CephCommand, input: string | undefined): s
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([name, value]) => `${name}=${secretOptions.includes(name) ? "<a key>" : String(value)}`);
   // whose keys they are
-  const entities = prefix.startsWith("auth") && input !== undefined ? parseKeyring(input).map(({ entity }) => entity) : [];
-  return [`ceph ${prefix}`, ...said, ...entities].join(" ").replace(/(?<=RGW_API_\w+_KEY value=)\S+/, "<a key>");
+  const entities =
+    prefix.startsWith("auth") && input !== undefined
+      ? parseKeyring(input).map(({ entity }) => entity)
+      : [];
+  return [`ceph ${prefix}`, ...said, ...entities]
+    .join(" ")
+    .replace(/(?<=RGW_API_\w+_KEY value=)\S+/, "<a key>");
 }

@@ -2,7 +2,12 @@ import { decodeAnswer } from "../../src/ceph/answer.ts";
 import type { Ceph, CephCommand, CephCommandOptions, CephConnector } from "../../src/ceph/ceph.ts";
 import { CephError } from "../../src/ceph/ceph-error.ts";
 import { isMutation } from "../../src/ceph/is-mutation.ts";
-import { type Interference, type Journal, type SimProcess, tapCall } from "../../src/crashtest/index.ts";
+import {
+  type Interference,
+  type Journal,
+  type SimProcess,
+  tapCall,
+} from "../../src/crashtest/index.ts";
 
 /** A connection to the cluster of a namespace. */
 interface Way {
@@ -19,14 +24,23 @@ interface Listeners {
 }
 
 /** The way to Ceph, as one process sees it; what it asks and commands stands in the journal. */
-export function tapCeph(connector: CephConnector, process: SimProcess, { interference, journal, given }: Listeners): CephConnector {
-  const run = <T>({ inner, namespace }: Way, command: CephCommand, options: CephCommandOptions | undefined): Promise<T> => {
+export function tapCeph(
+  connector: CephConnector,
+  process: SimProcess,
+  { interference, journal, given }: Listeners,
+): CephConnector {
+  const run = <T>(
+    { inner, namespace }: Way,
+    command: CephCommand,
+    options: CephCommandOptions | undefined,
+  ): Promise<T> => {
     const changes = isMutation(command);
     const act = async (): Promise<T> => {
       try {
         return await inner.command<T>(command, options);
       } catch (error) {
-        if (changes && error instanceof CephError) journal.commandRefused({ command, code: error.code, namespace });
+        if (changes && error instanceof CephError)
+          journal.commandRefused({ command, code: error.code, namespace });
         throw error;
       }
     };
@@ -42,13 +56,19 @@ export function tapCeph(connector: CephConnector, process: SimProcess, { interfe
         throw told(error);
       }
     };
-    const call = changes ? { command, act, timeout, garbage } : { question: `ceph ${command.prefix}`, act, timeout, garbage };
+    const call = changes
+      ? { command, act, timeout, garbage }
+      : { question: `ceph ${command.prefix}`, act, timeout, garbage };
     return tapCall(call, process, interference);
   };
   return {
     connect: (identity) => {
       const inner = connector.connect(identity);
-      return { command: (command, options) => run({ inner, namespace: identity.namespace }, command, options), close: () => inner.close() };
+      return {
+        command: (command, options) =>
+          run({ inner, namespace: identity.namespace }, command, options),
+        close: () => inner.close(),
+      };
     },
     release: () => Promise.resolve(),
     close: () => Promise.resolve(),

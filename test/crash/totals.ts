@@ -33,7 +33,8 @@ export async function totalsDifferences(
   const isEvery = every === usualEvery && share === 1;
   const wanted = await files.totals();
   const workloads = [...new Map(reports.map((report) => [report.workload, report])).values()];
-  const sum = <T>(list: readonly T[], count: (each: T) => number) => list.reduce((total, each) => total + count(each), 0);
+  const sum = <T>(list: readonly T[], count: (each: T) => number) =>
+    list.reduce((total, each) => total + count(each), 0);
   const planned = sum(workloads, ({ golden }) => golden?.plans ?? 0);
   // the golden files do not count the plans in which the operator is down
   const run = sum(reports, (report) => plansOf(report) - (report.kinds["down"] ?? 0));
@@ -42,15 +43,25 @@ export async function totalsDifferences(
   return [
     ...(workloads.length === wanted.workloads
       ? []
-      : [`there are ${workloads.length} workloads, where ${wanted.workloads} stand in golden/costs.tsv`]),
-    ...(planned === wanted.plans ? [] : [`there are ${planned} plans, where ${wanted.plans} stand in golden/costs.tsv`]),
+      : [
+          `there are ${workloads.length} workloads, where ${wanted.workloads} stand in golden/costs.tsv`,
+        ]),
+    ...(planned === wanted.plans
+      ? []
+      : [`there are ${planned} plans, where ${wanted.plans} stand in golden/costs.tsv`]),
     ...workloads.flatMap(({ workload, golden, planned: made }) =>
-      golden === undefined || made === golden.plans ? [] : [`${workload} has ${made} plans, where its golden file says ${golden.plans}`],
+      golden === undefined || made === golden.plans
+        ? []
+        : [`${workload} has ${made} plans, where its golden file says ${golden.plans}`],
     ),
     ...(run === planned || !isEvery ? [] : [`${run} plans were run, where there are ${planned}`]),
-    ...(run >= due || every > usualEvery ? [] : [`only ${run} of ${planned} plans were run, where one in ${share} is due`]),
+    ...(run >= due || every > usualEvery
+      ? []
+      : [`only ${run} of ${planned} plans were run, where one in ${share} is due`]),
     ...(missed * plansPerMissed <= run
       ? []
-      : [`the faults of ${missed} of ${run} plans did not come, as their place did not come up again`]),
+      : [
+          `the faults of ${missed} of ${run} plans did not come, as their place did not come up again`,
+        ]),
   ];
 }

@@ -15,20 +15,35 @@ export function mustGet<T extends KubeObject>(world: CrashWorld, kind: Kind<T>, 
 }
 
 /** A user edits an object. */
-export function editObject<T extends KubeObject>(world: CrashWorld, kind: Kind<T>, name: string, how: (object: T) => T): void {
+export function editObject<T extends KubeObject>(
+  world: CrashWorld,
+  kind: Kind<T>,
+  name: string,
+  how: (object: T) => T,
+): void {
   world.user.change(kind, mustGet(world, kind, name), how);
 }
 
 /** A user deletes an object. */
-export function removeObject<T extends KubeObject>(world: CrashWorld, kind: Kind<T>, name: string): void {
+export function removeObject<T extends KubeObject>(
+  world: CrashWorld,
+  kind: Kind<T>,
+  name: string,
+): void {
   world.user.remove(kind, mustGet(world, kind, name));
 }
 
 /** A user gives the CephCluster these fields; one that is undefined is taken away. */
-export function setClusterSpec(world: CrashWorld, spec: { readonly [F in keyof CephClusterSpec]: CephClusterSpec[F] | undefined }): void {
+export function setClusterSpec(
+  world: CrashWorld,
+  spec: { readonly [F in keyof CephClusterSpec]: CephClusterSpec[F] | undefined },
+): void {
   editObject(world, CephCluster, clusterKey.name, (cluster) => {
     const fields = { ...cluster.spec, ...spec };
-    return { ...cluster, spec: Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined)) };
+    return {
+      ...cluster,
+      spec: Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined)),
+    };
   });
 }
 

@@ -1,4 +1,8 @@
-import { type CephVersion, compareCephVersions, parseCephVersion } from "../../src/ceph/ceph-version.ts";
+import {
+  type CephVersion,
+  compareCephVersions,
+  parseCephVersion,
+} from "../../src/ceph/ceph-version.ts";
 import { daemonImages } from "../../src/daemons/image/daemon-images.ts";
 import { updatedTypes } from "../../src/kinds/ceph-cluster/pods/daemon-types.ts";
 import { Deployment } from "../../src/kube/kinds.ts";
@@ -18,7 +22,9 @@ export function versionsOutOfOrder(sim: SimCluster, { type, object, before }: Ch
   const firsts = order.slice(0, order.indexOf(made.type));
   const deployments = sim.store.list(sim.store.resource(Deployment), object.metadata.namespace);
   const state = sim.ceph.state(object.metadata.namespace);
-  const running: Readonly<Record<string, readonly { readonly name: string; readonly version: string }[]>> = {
+  const running: Readonly<
+    Record<string, readonly { readonly name: string; readonly version: string }[]>
+  > = {
     mon: state?.mons ?? [],
     mgr: state?.mgrs ?? [],
   };
@@ -32,7 +38,9 @@ export function versionsOutOfOrder(sim: SimCluster, { type, object, before }: Ch
     ...firsts.flatMap((first) =>
       (running[first] ?? []).flatMap(({ name, version }) => {
         const parsed = parseCephVersion(version);
-        return parsed === undefined ? [] : [{ type: first, what: `${first}.${name} runs`, version: parsed, label: version }];
+        return parsed === undefined
+          ? []
+          : [{ type: first, what: `${first}.${name} runs`, version: parsed, label: version }];
       }),
     ),
   ]

@@ -11,7 +11,11 @@ export interface Wishes {
   /** The objects of a kind that are being deleted, or have just gone; in all namespaces unless one is given. */
   deleted<T extends KubeObject>(kind: Kind<T>, namespace?: string): T[];
   /** The deleted objects that `isFor` accepts; none if another such object stays, and the operator had time to see it. */
-  lastDeleted<T extends KubeObject>(kind: Kind<T>, namespace: string, isFor: (object: T) => boolean): T[];
+  lastDeleted<T extends KubeObject>(
+    kind: Kind<T>,
+    namespace: string,
+    isFor: (object: T) => boolean,
+  ): T[];
 }
 
 /** Follows the deletions in a simulated cluster. */
@@ -20,7 +24,8 @@ export function watchWishes(sim: SimCluster, clock: Clock): Wishes {
   let gone: { readonly object: KubeObject; readonly at: number }[] = [];
   const isRecent = (at: number) => clock.now() - at <= passLastsMs;
   sim.store.subscribe((_resource, { type, object }) => {
-    if (type === "deleted") gone = [...gone.filter(({ at }) => isRecent(at)), { object, at: clock.now() }];
+    if (type === "deleted")
+      gone = [...gone.filter(({ at }) => isRecent(at)), { object, at: clock.now() }];
   });
   const deleted = <T extends KubeObject>(kind: Kind<T>, namespace?: string): T[] => [
     ...store.list(kind, namespace).filter(isDeleted),
@@ -29,11 +34,14 @@ export function watchWishes(sim: SimCluster, clock: Clock): Wishes {
       .map(({ object }) => object as T)
       .filter(({ metadata }) => namespace === undefined || metadata.namespace === namespace),
   ];
-  const stays = (object: KubeObject) => !isDeleted(object) && !isRecent(Date.parse(object.metadata.creationTimestamp ?? ""));
+  const stays = (object: KubeObject) =>
+    !isDeleted(object) && !isRecent(Date.parse(object.metadata.creationTimestamp ?? ""));
   return {
     deleted,
     lastDeleted: (kind, namespace, isFor) =>
-      store.list(kind, namespace).filter(stays).some(isFor) ? [] : deleted(kind, namespace).filter(isFor),
+      store.list(kind, namespace).filter(stays).some(isFor)
+        ? []
+        : deleted(kind, namespace).filter(isFor),
   };
 }
 

@@ -1,6 +1,11 @@
 import { isDeepStrictEqual } from "node:util";
 import { CephCluster, type CephClusterSpec } from "../../src/api/ceph-cluster/ceph-cluster.ts";
-import { type Fault, type FaultKind, type JournalCounts, plansFor } from "../../src/crashtest/index.ts";
+import {
+  type Fault,
+  type FaultKind,
+  type JournalCounts,
+  plansFor,
+} from "../../src/crashtest/index.ts";
 import type { ConditionReason } from "../../src/kinds/ceph-cluster/pass/reasons.ts";
 import type { Kind, KubeObject } from "../../src/kube/object.ts";
 import type { IpFamily } from "../../src/kube/objects/ip-family.ts";
@@ -65,19 +70,31 @@ export interface Workload {
 }
 
 /** The plans that follow from the places in a golden file, which are all but those of `downPlansOf`; `every` as for `plansFor`. */
-export function plansOfWorkload({ underFaults }: Workload, counts: JournalCounts, every?: number): Fault[] {
+export function plansOfWorkload(
+  { underFaults }: Workload,
+  counts: JournalCounts,
+  every?: number,
+): Fault[] {
   return plansFor(counts, every, { underFaults: underFaults?.only });
 }
 
 /** A CephCluster is created where there is none. */
-export const create = (name: string, spec: CephClusterSpec, more: Partial<Workload> = {}): Workload => ({
+export const create = (
+  name: string,
+  spec: CephClusterSpec,
+  more: Partial<Workload> = {},
+): Workload => ({
   name,
   act: (world) => void world.user.create(CephCluster, clusterOf(spec)),
   ...more,
 });
 
 /** A derived object is deleted. */
-export const drift = <T extends KubeObject>(kind: Kind<T>, name: string, more: Partial<Workload> = {}): Workload => ({
+export const drift = <T extends KubeObject>(
+  kind: Kind<T>,
+  name: string,
+  more: Partial<Workload> = {},
+): Workload => ({
   name: `delete-${kind.kind.toLowerCase()}-${name}`,
   from: clusterOf(),
   act: (world) => {
@@ -86,12 +103,19 @@ export const drift = <T extends KubeObject>(kind: Kind<T>, name: string, more: P
     world.user.remove(kind, object);
   },
   wants: (world) =>
-    world.user.get(kind, { namespace: clusterKey.namespace, name }) === undefined ? `${kind.kind} ${name} has not come back` : undefined,
+    world.user.get(kind, { namespace: clusterKey.namespace, name }) === undefined
+      ? `${kind.kind} ${name} has not come back`
+      : undefined,
   ...more,
 });
 
 /** Somebody edits a derived object by hand: it is as before in the end. */
-export const edit = <T extends KubeObject>(kind: Kind<T>, name: string, what: string, how: (object: T) => T): Workload => ({
+export const edit = <T extends KubeObject>(
+  kind: Kind<T>,
+  name: string,
+  what: string,
+  how: (object: T) => T,
+): Workload => ({
   name: `edit-${what}-of-${kind.kind.toLowerCase()}-${name}`,
   from: clusterOf(),
   act: (world) => {
@@ -102,17 +126,24 @@ export const edit = <T extends KubeObject>(kind: Kind<T>, name: string, what: st
   wants: (world) => {
     const object = world.user.get(kind, { namespace: clusterKey.namespace, name });
     // what the edit would still change was undone
-    return object !== undefined && isDeepStrictEqual(object, how(object)) ? `${kind.kind} ${name} is as it was edited` : undefined;
+    return object !== undefined && isDeepStrictEqual(object, how(object))
+      ? `${kind.kind} ${name} is as it was edited`
+      : undefined;
   },
 });
 
 /** A field of the spec is changed. */
-export const change = (name: string, spec: CephClusterSpec, more: Partial<Workload> = {}): Workload => ({
+export const change = (
+  name: string,
+  spec: CephClusterSpec,
+  more: Partial<Workload> = {},
+): Workload => ({
   name: `change-${name}`,
   from: clusterOf(),
   act: (world) => {
     const cluster = world.user.get(CephCluster, clusterKey);
-    if (cluster !== undefined) world.user.change(CephCluster, cluster, (c) => ({ ...c, spec: { ...c.spec, ...spec } }));
+    if (cluster !== undefined)
+      world.user.change(CephCluster, cluster, (c) => ({ ...c, spec: { ...c.spec, ...spec } }));
   },
   ...more,
 });
@@ -121,16 +152,25 @@ export const change = (name: string, spec: CephClusterSpec, more: Partial<Worklo
 export const memory = (amount: string) => ({ requests: { memory: amount } });
 
 /** One disk of each node, by its name. */
-export const namedDevices = { nodes: [1, 2, 3].map((n) => ({ name: `node${n}`, devices: [{ name: "sdb" }] })) };
+export const namedDevices = {
+  nodes: [1, 2, 3].map((n) => ({ name: `node${n}`, devices: [{ name: "sdb" }] })),
+};
 
 /** A sentence where an object does not say that it is Ready. */
-export function notReady<T extends KubeObject>(world: CrashWorld, kind: Kind<T>, name: string): string | undefined {
-  const object: (KubeObject & { status?: { conditions?: Condition[] | undefined } }) | undefined = world.user.get(kind, {
-    namespace: clusterKey.namespace,
-    name,
-  });
+export function notReady<T extends KubeObject>(
+  world: CrashWorld,
+  kind: Kind<T>,
+  name: string,
+): string | undefined {
+  const object: (KubeObject & { status?: { conditions?: Condition[] | undefined } }) | undefined =
+    world.user.get(kind, {
+      namespace: clusterKey.namespace,
+      name,
+    });
   const ready = object?.status?.conditions?.find(({ type }) => type === "Ready");
-  return ready?.status === "True" ? undefined : `${kind.kind} ${name} is not Ready: ${ready?.message ?? "nothing said"}`;
+  return ready?.status === "True"
+    ? undefined
+    : `${kind.kind} ${name} is not Ready: ${ready?.message ?? "nothing said"}`;
 }
 
 /** The object without any finalizer, as those make it who do not want to wait. */

@@ -12,17 +12,31 @@ import { workloads } from "./workloads.ts";
 async function startOf(workload: Workload): Promise<EndState | undefined> {
   const { state } = await beginningOf(workload);
   if (state === undefined) return undefined;
-  const { sim } = createCrashWorld({ ...optionsOf(workload), fault: { type: "none" }, from: state });
+  const { sim } = createCrashWorld({
+    ...optionsOf(workload),
+    fault: { type: "none" },
+    from: state,
+  });
   askEachCluster(sim);
   return endStateOf(sim);
 }
 
 async function record(workload: Workload, standard: EndState): Promise<GoldenEntry> {
-  const { counts, endsAfterMs, readsAtRest = 0, end, tally, problems } = await runPlan(workload, { type: "none" });
+  const {
+    counts,
+    endsAfterMs,
+    readsAtRest = 0,
+    end,
+    tally,
+    problems,
+  } = await runPlan(workload, { type: "none" });
   for (const problem of problems) process.stdout.write(`${workload.name}: ${problem}\n`);
   if (problems.length > 0) process.exitCode = 1;
   const plans = plansOfWorkload(workload, counts).length;
-  return { golden: { counts, plans, endsAfterMs, readsAtRest, end, tally }, start: (await startOf(workload)) ?? standard };
+  return {
+    golden: { counts, plans, endsAfterMs, readsAtRest, end, tally },
+    start: (await startOf(workload)) ?? standard,
+  };
 }
 
 /**
@@ -35,7 +49,9 @@ async function main(args: readonly string[]): Promise<void> {
   if (unknown.length > 0) throw new Error(`no workload has ${unknown.join(" or ")} in its name`);
   const folder = new URL("../test/crash/golden", import.meta.url).pathname;
   const files = createGoldenFiles(folder);
-  const standard = (await startOf({ name: "standard", from: clusterOf(), act: () => {} })) ?? new Map<string, string>();
+  const standard =
+    (await startOf({ name: "standard", from: clusterOf(), act: () => {} })) ??
+    new Map<string, string>();
   const entries = new Map<string, GoldenEntry>();
   let recorded = 0;
   for (const workload of workloads) {
@@ -45,7 +61,9 @@ async function main(args: readonly string[]): Promise<void> {
     entries.set(workload.name, kept ?? (await record(workload, standard)));
   }
   await writeGoldenFiles(folder, layOut(standard, entries));
-  process.stdout.write(`recorded ${recorded} of ${workloads.length} workloads; look at git diff before you commit\n`);
+  process.stdout.write(
+    `recorded ${recorded} of ${workloads.length} workloads; look at git diff before you commit\n`,
+  );
 }
 
 await main(process.argv.slice(2));

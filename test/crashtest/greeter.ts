@@ -2,7 +2,11 @@ import { ConfigMap } from "jackdaw/kube";
 import { defineOperator, defineResource } from "jackdaw/runtime";
 import { z } from "zod";
 
-export const Greeting = defineResource({ group: "example.org", kind: "Greeting", spec: z.object({ text: z.string() }) });
+export const Greeting = defineResource({
+  group: "example.org",
+  kind: "Greeting",
+  spec: z.object({ text: z.string() }),
+});
 
 /** The operator of docs/controllers/crash-tests.md. */
 export const greeter = defineOperator("greeter", (manager) => {

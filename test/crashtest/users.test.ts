@@ -8,16 +8,25 @@ import { expect, test } from "@jest/globals";
 const pathOf = (name: string) => fileURLToPath(new URL(name, import.meta.url));
 
 test("docs/controllers/crash-tests.md shows a test that runs", () => {
-  expect(readFileSync(pathOf("../../docs/controllers/crash-tests.md"), "utf8")).toContain(readFileSync(pathOf("greeter.test.ts"), "utf8"));
+  expect(readFileSync(pathOf("../../docs/controllers/crash-tests.md"), "utf8")).toContain(
+    readFileSync(pathOf("greeter.test.ts"), "utf8"),
+  );
 });
 
 test("crashTest runs under node:test without Ceph, and the command that it prints repeats the plan", () => {
   const cwd = mkdtempSync(join(tmpdir(), "crashtest-"));
   const env = { PATH: `${dirname(process.execPath)}:${process.env["PATH"]}` };
-  const shell = (command: string) => spawnSync("sh", ["-c", command], { cwd, env, encoding: "utf8" }).stdout;
+  const shell = (command: string) =>
+    spawnSync("sh", ["-c", command], { cwd, env, encoding: "utf8" }).stdout;
   try {
-    execFileSync(process.execPath, [pathOf("../support/bundle.mjs"), pathOf("under-node.ts"), join(cwd, "greeter.mjs")]);
-    expect(readFileSync(join(cwd, "greeter.mjs"), "utf8")).not.toMatch(/^\/\/ src\/(?!kube|runtime|simkube|crashtest)/m);
+    execFileSync(process.execPath, [
+      pathOf("../support/bundle.mjs"),
+      pathOf("under-node.ts"),
+      join(cwd, "greeter.mjs"),
+    ]);
+    expect(readFileSync(join(cwd, "greeter.mjs"), "utf8")).not.toMatch(
+      /^\/\/ src\/(?!kube|runtime|simkube|crashtest)/m,
+    );
     const output = shell("node --test greeter.mjs");
     expect(output).toMatch(/ pass 1\n.* fail 1\n/);
     const [, command = ""] = /Repeat it: (.*)/.exec(output) ?? [];

@@ -8,13 +8,21 @@ import { fieldsOf } from "../../src/simkube/index.ts";
 import { renderValues } from "./support/helm.ts";
 import { top } from "./support/test-cluster.ts";
 
-const valuesIn = (path: string) => parse(readFileSync(join(top, "test/charts", path), "utf8")) as object;
+const valuesIn = (path: string) =>
+  parse(readFileSync(join(top, "test/charts", path), "utf8")) as object;
 
 const oddValues = {
   cephImage: { repository: "example.com/ceph:v20", tag: null },
   monitoring: { enabled: "true", interval: "" },
-  cephClusterSpec: { mon: { count: "5" }, resources: { osd: null }, placement: "", cephConfig: { global: { a: 1, b: true } } },
-  cephBlockPools: [{ name: 7, spec: { replicated: { size: "2" } }, storageClass: { enabled: false } }],
+  cephClusterSpec: {
+    mon: { count: "5" },
+    resources: { osd: null },
+    placement: "",
+    cephConfig: { global: { a: 1, b: true } },
+  },
+  cephBlockPools: [
+    { name: 7, spec: { replicated: { size: "2" } }, storageClass: { enabled: false } },
+  ],
   cephObjectStores: null,
 };
 
@@ -24,7 +32,10 @@ function gistOf(object: unknown) {
   const { pool, dataPool, fsName, objectStoreName, clusterID } = fieldsOf(parameters);
   const gist = { spec, provisioner, pool, dataPool, fsName, objectStoreName, clusterID };
   const title = `${String(kind)} ${String(fieldsOf(metadata)["name"])}`;
-  return [title, JSON.parse(JSON.stringify(gist, (_key, value: unknown) => value ?? undefined)) as unknown] as const;
+  return [
+    title,
+    JSON.parse(JSON.stringify(gist, (_key, value: unknown) => value ?? undefined)) as unknown,
+  ] as const;
 }
 
 test.each([
@@ -34,13 +45,20 @@ test.each([
   ["nulls and other types", oddValues],
 ])("check -f makes the same objects as Helm of %s", async (_what, values) => {
   const place = { file: "values.yaml", line: 1, column: 1 };
-  const release = { place, namespace: "rook-ceph", layers: [compose(values, place)], missing: [], unread: [], isNamed: true };
+  const release = {
+    place,
+    namespace: "rook-ceph",
+    layers: [compose(values, place)],
+    missing: [],
+    unread: [],
+    isNamed: true,
+  };
   // no value changes the subvolume group
   const rendered = Object.values(await renderValues("rook-ceph-cluster", values)).filter(
     ({ kind }) => /^(Ceph|StorageClass)/.test(kind) && kind !== "CephFilesystemSubVolumeGroup",
   );
 
-  expect(Object.fromEntries(objectsOfRelease(release, "jackdaw").map(({ value }) => gistOf(value)))).toEqual(
-    Object.fromEntries(rendered.map(gistOf)),
-  );
+  expect(
+    Object.fromEntries(objectsOfRelease(release, "jackdaw").map(({ value }) => gistOf(value))),
+  ).toEqual(Object.fromEntries(rendered.map(gistOf)));
 });

@@ -25,103 +25,185 @@ async function driversOf({ list }: HelmBench) {
   );
 }
 
-const allOf = (release: string) => Object.fromEntries([rbd, cephfs, config].map((name) => [name, expect.objectContaining({ release })]));
-const accountsOf = async ({ list }: HelmBench) => Object.keys(await list("serviceaccounts")).filter((name) => name.includes("plugin"));
-const accounts = ["cephfs-ctrlplugin", "cephfs-nodeplugin", "rbd-ctrlplugin", "rbd-nodeplugin"].map((name) => `rook-ceph-csi-${name}`);
-const withTimeout = (grpcTimeout: number) => ({ csi: { drivers: { enabled: true, rbd: { spec: { grpcTimeout } } } } });
-const rooksDriver = { apiVersion: "csi.ceph.io/v1", kind: "Driver", metadata: { name: rbd }, spec: { grpcTimeout: 30 } };
-const usersConfig = { apiVersion: "csi.ceph.io/v1", kind: "OperatorConfig", metadata: { name: config }, spec: {} };
+const allOf = (release: string) =>
+  Object.fromEntries(
+    [rbd, cephfs, config].map((name) => [name, expect.objectContaining({ release })]),
+  );
+const accountsOf = async ({ list }: HelmBench) =>
+  Object.keys(await list("serviceaccounts")).filter((name) => name.includes("plugin"));
+const accounts = ["cephfs-ctrlplugin", "cephfs-nodeplugin", "rbd-ctrlplugin", "rbd-nodeplugin"].map(
+  (name) => `rook-ceph-csi-${name}`,
+);
+const withTimeout = (grpcTimeout: number) => ({
+  csi: { drivers: { enabled: true, rbd: { spec: { grpcTimeout } } } },
+});
+const rooksDriver = {
+  apiVersion: "csi.ceph.io/v1",
+  kind: "Driver",
+  metadata: { name: rbd },
+  spec: { grpcTimeout: 30 },
+};
+const usersConfig = {
+  apiVersion: "csi.ceph.io/v1",
+  kind: "OperatorConfig",
+  metadata: { name: config },
+  spec: {},
+};
 const create = ({ kubectl }: HelmBench, object: object) =>
-  eventually("the API server serves the kind", () => kubectl(["create", "--filename=-"], object), { seconds: 120 });
+  eventually("the API server serves the kind", () => kubectl(["create", "--filename=-"], object), {
+    seconds: 120,
+  });
 
 describe("releases of the charts on a real API server", () => {
-  test.concurrent.each(helmVersions)("Helm %i: the default values give drivers, which other releases leave alone", (version) =>
-    withHelmBench(version, async (bench) => {
-      const { helm } = bench;
-      await helm(["install", ...operatorRelease, "--create-namespace"], { imagePullSecrets: [{ name: "registry" }] });
-      expect(await helm(["install", ...clusterRelease])).toContain(`The CSI drivers are in namespace ${namespace}.`);
-      const first = await driversOf(bench);
-      expect(first).toEqual(allOf("rook-ceph-cluster"));
-      expect(await accountsOf(bench)).toEqual(accounts);
-      expect((await bench.list("serviceaccounts"))["rook-ceph-csi-rbd-nodeplugin"]).toMatchObject({
-        imagePullSecrets: [{ name: "registry" }],
-      });
+  test.concurrent.each(helmVersions)(
+    "Helm %i: the default values give drivers, which other releases leave alone",
+    (version) =>
+      withHelmBench(version, async (bench) => {
+        const { helm } = bench;
+        await helm(["install", ...operatorRelease, "--create-namespace"], {
+          imagePullSecrets: [{ name: "registry" }],
+        });
+        expect(await helm(["install", ...clusterRelease])).toContain(
+          `The CSI drivers are in namespace ${namespace}.`,
+        );
+        const first = await driversOf(bench);
+        expect(first).toEqual(allOf("rook-ceph-cluster"));
+        expect(await accountsOf(bench)).toEqual(accounts);
+        expect((await bench.list("serviceaccounts"))["rook-ceph-csi-rbd-nodeplugin"]).toMatchObject(
+          {
+            imagePullSecrets: [{ name: "registry" }],
+          },
+        );
 
-      await helm(["upgrade", ...clusterRelease], { csi: { drivers: { rbd: { spec: { grpcTimeout: 60 } } } } });
-      const changed = await driversOf(bench);
-      expect(changed).toMatchObject({ ...first, [rbd]: { uid: first[rbd]?.uid, spec: { grpcTimeout: 60 } } });
+        await helm(["upgrade", ...clusterRelease], {
+          csi: { drivers: { rbd: { spec: { grpcTimeout: 60 } } } },
+        });
+        const changed = await driversOf(bench);
+        expect(changed).toMatchObject({
+          ...first,
+          [rbd]: { uid: first[rbd]?.uid, spec: { grpcTimeout: 60 } },
+        });
 
-      const second = ["second", chart("rook-ceph-cluster"), "--namespace", "second", "--create-namespace"];
-      const notes = [
-        await helm(["install", ...second], { cephBlockPools: [], cephFileSystems: [], cephObjectStores: [] }),
-        await helm(["upgrade", ...operatorRelease], { ...withTimeout(90), containerSecurityContext: { privileged: true } }),
-      ];
-      for (const text of notes) expect(text).toContain(`Driver ${rbd} (release rook-ceph-cluster)`);
-      await helm(["uninstall", "rook-ceph-cluster"]);
-      expect(await driversOf(bench)).toEqual(changed);
-      expect(await accountsOf(bench)).toEqual(accounts);
-    }),
+        const second = [
+          "second",
+          chart("rook-ceph-cluster"),
+          "--namespace",
+          "second",
+          "--create-namespace",
+        ];
+        const notes = [
+          await helm(["install", ...second], {
+            cephBlockPools: [],
+            cephFileSystems: [],
+            cephObjectStores: [],
+          }),
+          await helm(["upgrade", ...operatorRelease], {
+            ...withTimeout(90),
+            containerSecurityContext: { privileged: true },
+          }),
+        ];
+        for (const text of notes)
+          expect(text).toContain(`Driver ${rbd} (release rook-ceph-cluster)`);
+        await helm(["uninstall", "rook-ceph-cluster"]);
+        expect(await driversOf(bench)).toEqual(changed);
+        expect(await accountsOf(bench)).toEqual(accounts);
+      }),
   );
 
-  test.concurrent.each(helmVersions)("Helm %i: drivers in the operator's values need no second run, and belong to its release", (version) =>
-    withHelmBench(version, async (bench) => {
-      const { helm } = bench;
-      await helm(["install", ...operatorRelease, "--create-namespace"], withTimeout(60));
-      await helm(["install", ...clusterRelease]);
-      const first = await driversOf(bench);
-      expect(first).toEqual(allOf("rook-ceph"));
-      expect(first[rbd]).toMatchObject({ spec: { grpcTimeout: 60 } });
-      expect(await accountsOf(bench)).toEqual(accounts);
+  test.concurrent.each(helmVersions)(
+    "Helm %i: drivers in the operator's values need no second run, and belong to its release",
+    (version) =>
+      withHelmBench(version, async (bench) => {
+        const { helm } = bench;
+        await helm(["install", ...operatorRelease, "--create-namespace"], withTimeout(60));
+        await helm(["install", ...clusterRelease]);
+        const first = await driversOf(bench);
+        expect(first).toEqual(allOf("rook-ceph"));
+        expect(first[rbd]).toMatchObject({ spec: { grpcTimeout: 60 } });
+        expect(await accountsOf(bench)).toEqual(accounts);
 
-      await helm(["upgrade", ...clusterRelease]);
-      if (version === 3) {
-        await expect(helm(["upgrade", ...operatorRelease], withTimeout(90))).rejects.toThrow("Upgrade it once with --reuse-values");
+        await helm(["upgrade", ...clusterRelease]);
+        if (version === 3) {
+          await expect(helm(["upgrade", ...operatorRelease], withTimeout(90))).rejects.toThrow(
+            "Upgrade it once with --reuse-values",
+          );
+          await helm(["upgrade", ...operatorRelease, "--reuse-values"]);
+        }
+        await helm(["upgrade", ...operatorRelease], withTimeout(90));
+        await helm(["uninstall", "rook-ceph-cluster"]);
+        expect(await driversOf(bench)).toMatchObject({
+          ...first,
+          [rbd]: { uid: first[rbd]?.uid, spec: { grpcTimeout: 90 } },
+        });
+      }),
+  );
+
+  test.concurrent.each(helmVersions)(
+    "Helm %i: the move needs Rook 1.20, and leaves its drivers and classes as they are",
+    (version) =>
+      withHelmBench(version, async (bench) => {
+        const { helm, chartOf } = bench;
+        const account = {
+          apiVersion: "v1",
+          kind: "ServiceAccount",
+          metadata: { name: "ceph-csi-rbd-ctrlplugin-sa" },
+        };
+        await helm([
+          "install",
+          "rook-ceph",
+          await chartOf("rook-ceph", [account]),
+          "--create-namespace",
+        ]);
+        await expect(helm(["upgrade", ...operatorRelease])).rejects.toThrow(
+          /older than 1\.20.*ceph-csi-rbd-ctrlplugin-sa.*Upgrade to Rook 1\.20/,
+        );
+        expect(await accountsOf(bench)).toEqual([account.metadata.name]);
+
+        // with --reuse-values, Helm takes the defaults of Rook's chart instead of this one's
+        await helm([
+          "upgrade",
+          "rook-ceph",
+          await chartOf("rook-ceph", [], {
+            rbacEnable: true,
+            crds: { enabled: true },
+            csi: { installCsiOperator: true },
+          }),
+        ]);
         await helm(["upgrade", ...operatorRelease, "--reuse-values"]);
-      }
-      await helm(["upgrade", ...operatorRelease], withTimeout(90));
-      await helm(["uninstall", "rook-ceph-cluster"]);
-      expect(await driversOf(bench)).toMatchObject({ ...first, [rbd]: { uid: first[rbd]?.uid, spec: { grpcTimeout: 90 } } });
-    }),
-  );
+        await helm(["install", "drivers", await chartOf("ceph-csi-drivers", [rooksDriver])]);
+        const drivers = await driversOf(bench);
 
-  test.concurrent.each(helmVersions)("Helm %i: the move needs Rook 1.20, and leaves its drivers and classes as they are", (version) =>
-    withHelmBench(version, async (bench) => {
-      const { helm, chartOf } = bench;
-      const account = { apiVersion: "v1", kind: "ServiceAccount", metadata: { name: "ceph-csi-rbd-ctrlplugin-sa" } };
-      await helm(["install", "rook-ceph", await chartOf("rook-ceph", [account]), "--create-namespace"]);
-      await expect(helm(["upgrade", ...operatorRelease])).rejects.toThrow(
-        /older than 1\.20.*ceph-csi-rbd-ctrlplugin-sa.*Upgrade to Rook 1\.20/,
-      );
-      expect(await accountsOf(bench)).toEqual([account.metadata.name]);
-
-      // with --reuse-values, Helm takes the defaults of Rook's chart instead of this one's
-      await helm([
-        "upgrade",
-        "rook-ceph",
-        await chartOf("rook-ceph", [], { rbacEnable: true, crds: { enabled: true }, csi: { installCsiOperator: true } }),
-      ]);
-      await helm(["upgrade", ...operatorRelease, "--reuse-values"]);
-      await helm(["install", "drivers", await chartOf("ceph-csi-drivers", [rooksDriver])]);
-      const drivers = await driversOf(bench);
-
-      await helm(["install", "rook-ceph-cluster", await chartOf("rook-ceph-cluster", rooksClasses)]);
-      const classes = await bench.list("storageclasses");
-      expect(await helm(["upgrade", ...clusterRelease], classValues)).toContain(`Driver ${rbd} (release drivers)`);
-      expect(await driversOf(bench)).toEqual(drivers);
-      expect(await accountsOf(bench)).toEqual([]);
-      expect(await bench.list("storageclasses")).toMatchObject(
-        Object.fromEntries(
-          Object.entries(classes).map(([name, { metadata, ...rest }]) => [name, { metadata: { uid: metadata.uid }, ...rest }]),
-        ),
-      );
-    }),
+        await helm([
+          "install",
+          "rook-ceph-cluster",
+          await chartOf("rook-ceph-cluster", rooksClasses),
+        ]);
+        const classes = await bench.list("storageclasses");
+        expect(await helm(["upgrade", ...clusterRelease], classValues)).toContain(
+          `Driver ${rbd} (release drivers)`,
+        );
+        expect(await driversOf(bench)).toEqual(drivers);
+        expect(await accountsOf(bench)).toEqual([]);
+        expect(await bench.list("storageclasses")).toMatchObject(
+          Object.fromEntries(
+            Object.entries(classes).map(([name, { metadata, ...rest }]) => [
+              name,
+              { metadata: { uid: metadata.uid }, ...rest },
+            ]),
+          ),
+        );
+      }),
   );
 
   test.concurrent("a snapshot class without its kind names the remedy, and a user's OperatorConfig keeps its effect", () =>
     withHelmBench(3, async (bench) => {
       const { helm } = bench;
       await helm(["install", ...operatorRelease, "--create-namespace"]);
-      await expect(helm(["install", ...clusterRelease], { cephBlockPoolsVolumeSnapshotClass: { enabled: true } })).rejects.toThrow(
+      await expect(
+        helm(["install", ...clusterRelease], {
+          cephBlockPoolsVolumeSnapshotClass: { enabled: true },
+        }),
+      ).rejects.toThrow(
         "cephBlockPoolsVolumeSnapshotClass.enabled is true, but Kubernetes lacks the kind VolumeSnapshotClass. Install the CRDs and the snapshot-controller",
       );
 
@@ -138,13 +220,29 @@ describe("releases of the charts on a real API server", () => {
       const { helm } = bench;
       await helm(["install", ...operatorRelease, "--create-namespace"]);
       await create(bench, usersConfig);
-      await create(bench, { apiVersion: "storage.k8s.io/v1", kind: "CSIDriver", metadata: { name: cephfs }, spec: {} });
+      await create(bench, {
+        apiVersion: "storage.k8s.io/v1",
+        kind: "CSIDriver",
+        metadata: { name: cephfs },
+        spec: {},
+      });
 
       // this command reads objects from the cluster, but takes the known kinds from its flags
-      const template = ["template", ...clusterRelease, "--dry-run=server", "--api-versions=csi.ceph.io/v1/OperatorConfig"];
-      const objects = parseAllDocuments(await helm(template, withTimeout(60))).map((document) => document.toJS() as KubeObject | null);
+      const template = [
+        "template",
+        ...clusterRelease,
+        "--dry-run=server",
+        "--api-versions=csi.ceph.io/v1/OperatorConfig",
+      ];
+      const objects = parseAllDocuments(await helm(template, withTimeout(60))).map(
+        (document) => document.toJS() as KubeObject | null,
+      );
 
-      expect(objects.flatMap((object) => (object?.apiVersion === "csi.ceph.io/v1" ? [object.metadata.name] : []))).toEqual([rbd]);
+      expect(
+        objects.flatMap((object) =>
+          object?.apiVersion === "csi.ceph.io/v1" ? [object.metadata.name] : [],
+        ),
+      ).toEqual([rbd]);
     }));
 
   test.concurrent("Helm 4 does not delete a Driver that another release has taken over", () =>
@@ -152,7 +250,12 @@ describe("releases of the charts on a real API server", () => {
       const { helm } = bench;
       await helm(["install", ...operatorRelease, "--create-namespace"]);
       await helm(["install", ...clusterRelease]);
-      await helm(["install", "drivers", await bench.chartOf("ceph-csi-drivers", [rooksDriver]), "--take-ownership"]);
+      await helm([
+        "install",
+        "drivers",
+        await bench.chartOf("ceph-csi-drivers", [rooksDriver]),
+        "--take-ownership",
+      ]);
       const drivers = await driversOf(bench);
       expect(drivers[rbd]).toMatchObject({ release: "drivers" });
 
@@ -164,15 +267,33 @@ describe("releases of the charts on a real API server", () => {
     }));
 });
 
-const ignored = { enabled: true, volumeBindingMode: "WaitForFirstConsumer", parameters: { "csi.storage.k8s.io/fstype": "xfs" } };
+const ignored = {
+  enabled: true,
+  volumeBindingMode: "WaitForFirstConsumer",
+  parameters: { "csi.storage.k8s.io/fstype": "xfs" },
+};
 const spec = { replicated: { size: 3 } };
-const pools = { metadataPool: spec, dataPool: { erasureCoded: { dataChunks: 2, codingChunks: 1 } } };
+const pools = {
+  metadataPool: spec,
+  dataPool: { erasureCoded: { dataChunks: 2, codingChunks: 1 } },
+};
 
 /** Values for which `rooksClasses` are the StorageClasses of Rook's chart. */
 const classValues = {
-  cephBlockPools: [{ name: "images", spec, storageClass: { enabled: true, name: "images", parameters: { mapOptions: null } } }],
+  cephBlockPools: [
+    {
+      name: "images",
+      spec,
+      storageClass: { enabled: true, name: "images", parameters: { mapOptions: null } },
+    },
+  ],
   cephECBlockPools: [
-    { name: "ec", spec: pools, parameters: { clusterID: namespace, imageFormat: 2 }, storageClass: { ...ignored, name: "ec" } },
+    {
+      name: "ec",
+      spec: pools,
+      parameters: { clusterID: namespace, imageFormat: 2 },
+      storageClass: { ...ignored, name: "ec" },
+    },
     { name: "bare", spec: pools, parameters: {}, storageClass: { ...ignored, name: "bare" } },
   ],
   cephFileSystems: [],

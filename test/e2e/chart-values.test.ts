@@ -14,21 +14,42 @@ import { top } from "./support/test-cluster.ts";
 
 /** Values as Helm's arguments. */
 const given = (values: Readonly<Record<string, unknown>>) =>
-  Object.entries(values).flatMap(([path, value]) => ["--set-json", `${path}=${JSON.stringify(value)}`]);
+  Object.entries(values).flatMap(([path, value]) => [
+    "--set-json",
+    `${path}=${JSON.stringify(value)}`,
+  ]);
 
 describe.each(helmVersions)("helm lint of Helm %i", (version) => {
   /** The paths of the values that it refuses. */
-  async function refused(name: ChartName, values: Readonly<Record<string, unknown>>): Promise<string[]> {
-    const printed = await run("sh", ["-c", '"$0" "$@" || true', helmPrograms[version], "lint", "--quiet", chart(name), ...given(values)]);
-    return [...new Set([...printed.matchAll(/at '(\S+)': got/g)].map(([, path = ""]) => path))].sort();
+  async function refused(
+    name: ChartName,
+    values: Readonly<Record<string, unknown>>,
+  ): Promise<string[]> {
+    const printed = await run("sh", [
+      "-c",
+      '"$0" "$@" || true',
+      helmPrograms[version],
+      "lint",
+      "--quiet",
+      chart(name),
+      ...given(values),
+    ]);
+    return [
+      ...new Set([...printed.matchAll(/at '(\S+)': got/g)].map(([, path = ""]) => path)),
+    ].sort();
   }
 
-  test.each(["rook-ceph", "rook-ceph-cluster"] as const)("accepts the defaults of %s, and every other value", async (name) => {
-    const values = join(top, `test/charts/all-values/${name}.yaml`);
+  test.each(["rook-ceph", "rook-ceph-cluster"] as const)(
+    "accepts the defaults of %s, and every other value",
+    async (name) => {
+      const values = join(top, `test/charts/all-values/${name}.yaml`);
 
-    expect(await helm(["lint", chart(name)], { version })).toContain("0 chart(s) failed");
-    expect(await helm(["lint", chart(name), "--values", values], { version })).toContain("0 chart(s) failed");
-  });
+      expect(await helm(["lint", chart(name)], { version })).toContain("0 chart(s) failed");
+      expect(await helm(["lint", chart(name), "--values", values], { version })).toContain(
+        "0 chart(s) failed",
+      );
+    },
+  );
 
   test("accepts what users of Rook's charts have in their files: null, empty maps for lists, numbers as text, unknown values", async () => {
     const numbers = { unreachableNodeTolerationSeconds: "5", "image.tag": 1.2, pspEnable: false };
@@ -46,8 +67,16 @@ describe.each(helmVersions)("helm lint of Helm %i", (version) => {
       unreachableNodeTolerationSeconds: "soon",
       imagePullSecrets: ["registry"],
     };
-    const pool = { name: "images", spec: { replicated: { size: "3 copies" } }, storageClass: { enabled: "perhaps" } };
-    const cluster = { cephBlockPools: [pool], "cephClusterSpec.mon.count": "three", "ingress.dashboard.host": "ceph.example.com" };
+    const pool = {
+      name: "images",
+      spec: { replicated: { size: "3 copies" } },
+      storageClass: { enabled: "perhaps" },
+    };
+    const cluster = {
+      cephBlockPools: [pool],
+      "cephClusterSpec.mon.count": "three",
+      "ingress.dashboard.host": "ceph.example.com",
+    };
 
     expect(await refused("rook-ceph", operator)).toEqual([
       "/imagePullSecrets/0",
@@ -69,20 +98,27 @@ describe("the notes after the installation", () => {
 
   beforeAll(async () => {
     const store = createKubeStore();
-    for (const definition of await loadCrds()) typedStore(store).create(CustomResourceDefinition, crdOf(definition));
+    for (const definition of await loadCrds())
+      typedStore(store).create(CustomResourceDefinition, crdOf(definition));
     server = await startApiServer({ store, clock: systemClock });
   });
 
   afterAll(() => server.close());
 
   /** As Helm prints them. It needs an API server for that, also if it installs nothing. */
-  async function notesOf(name: ChartName, values: Readonly<Record<string, unknown>> = {}): Promise<string> {
+  async function notesOf(
+    name: ChartName,
+    values: Readonly<Record<string, unknown>> = {},
+  ): Promise<string> {
     const dry = ["--dry-run=client", "--take-ownership", "--kube-apiserver", server.url];
     // the test cluster's kubeconfig comes and goes with the files that run meanwhile
-    const printed = await helm(["install", name, chart(name), ...dry, ...given(values)], { env: { KUBECONFIG: "/dev/null" } });
+    const printed = await helm(["install", name, chart(name), ...dry, ...given(values)], {
+      env: { KUBECONFIG: "/dev/null" },
+    });
     return printed.slice(printed.indexOf("\nNOTES:\n"));
   }
-  const withoutEffect = (notes: string) => /^These values have no effect: (.*)\.$/m.exec(notes)?.[1]?.split(", ") ?? [];
+  const withoutEffect = (notes: string) =>
+    /^These values have no effect: (.*)\.$/m.exec(notes)?.[1]?.split(", ") ?? [];
 
   /** Values of Rook's chart rook-ceph 1.20.6 that have no effect here. */
   const idle = {
@@ -111,11 +147,25 @@ describe("the notes after the installation", () => {
   });
 
   test("name values that older charts of Rook had, also below those that have an effect", async () => {
-    const operator = { "csi.csiAddons.enabled": true, "csi.enableLiveness": true, "csi.csiAddons.tag": "v0.14.0", pspEnable: true };
+    const operator = {
+      "csi.csiAddons.enabled": true,
+      "csi.enableLiveness": true,
+      "csi.csiAddons.tag": "v0.14.0",
+      pspEnable: true,
+    };
     const overrides = { CephOSDDown: { for: "3m" }, NVMeoFHighClientCount: { disabled: true } };
-    const cluster = { kubeVersion: "1.34", "toolbox.image": "ceph", pspEnable: true, "monitoring.prometheusRuleOverrides": overrides };
+    const cluster = {
+      kubeVersion: "1.34",
+      "toolbox.image": "ceph",
+      pspEnable: true,
+      "monitoring.prometheusRuleOverrides": overrides,
+    };
 
-    expect(withoutEffect(await notesOf("rook-ceph", operator))).toEqual(["csi.csiAddons.enabled", "csi.enableLiveness", "pspEnable"]);
+    expect(withoutEffect(await notesOf("rook-ceph", operator))).toEqual([
+      "csi.csiAddons.enabled",
+      "csi.enableLiveness",
+      "pspEnable",
+    ]);
     expect(withoutEffect(await notesOf("rook-ceph-cluster", cluster))).toEqual([
       "kubeVersion",
       "pspEnable",
@@ -124,24 +174,42 @@ describe("the notes after the installation", () => {
   });
 
   test("name no value with the defaults", async () => {
-    for (const name of ["rook-ceph", "rook-ceph-cluster"] as const) expect([name, withoutEffect(await notesOf(name))]).toEqual([name, []]);
+    for (const name of ["rook-ceph", "rook-ceph-cluster"] as const)
+      expect([name, withoutEffect(await notesOf(name))]).toEqual([name, []]);
   });
 
   test("name the release that creates the CSI drivers, or say why they are missing", async () => {
     expect(await notesOf("rook-ceph")).toContain("The chart rook-ceph-cluster creates them");
-    expect(await notesOf("rook-ceph", { "csi.drivers.enabled": true })).toContain("run the same command again with `helm upgrade`.");
+    expect(await notesOf("rook-ceph", { "csi.drivers.enabled": true })).toContain(
+      "run the same command again with `helm upgrade`.",
+    );
     expect(await notesOf("rook-ceph-cluster")).toContain("the CSI drivers need ceph-csi-operator");
   });
 
   test("name the ServiceMonitor of the drivers, which selects nothing", async () => {
-    expect(withoutEffect(await notesOf("rook-ceph", { "csi.serviceMonitor.enabled": true }))).toEqual(["csi.serviceMonitor"]);
+    expect(
+      withoutEffect(await notesOf("rook-ceph", { "csi.serviceMonitor.enabled": true })),
+    ).toEqual(["csi.serviceMonitor"]);
   });
 
   test("name what the class of an erasure coded pool ignores, and a quoted false that counts as true", async () => {
-    const storageClass = { enabled: true, name: "ec", isDefault: "false", parameters: { encrypted: "true" }, mountOptions: ["discard"] };
-    const notes = await notesOf("rook-ceph-cluster", { cephECBlockPools: [{ name: "ec", parameters: { clusterID: "a" }, storageClass }] });
+    const storageClass = {
+      enabled: true,
+      name: "ec",
+      isDefault: "false",
+      parameters: { encrypted: "true" },
+      mountOptions: ["discard"],
+    };
+    const notes = await notesOf("rook-ceph-cluster", {
+      cephECBlockPools: [{ name: "ec", parameters: { clusterID: "a" }, storageClass }],
+    });
 
-    expect(withoutEffect(notes)).toEqual(["cephECBlockPools[0].storageClass.mountOptions", "cephECBlockPools[0].storageClass.parameters"]);
-    expect(notes).toContain("counts as true, as in Rook's chart: cephECBlockPools[0].storageClass.isDefault.");
+    expect(withoutEffect(notes)).toEqual([
+      "cephECBlockPools[0].storageClass.mountOptions",
+      "cephECBlockPools[0].storageClass.parameters",
+    ]);
+    expect(notes).toContain(
+      "counts as true, as in Rook's chart: cephECBlockPools[0].storageClass.isDefault.",
+    );
   });
 });

@@ -7,7 +7,12 @@ import { version } from "../../src/version.ts";
 import { prometheusRuleDefinition } from "../support/prometheus-rule-definition.ts";
 import { serviceMonitorDefinition } from "../support/service-monitor-definition.ts";
 import { ceph, toolbox } from "./support/ceph-cluster.ts";
-import { expectQuietUpgrade, expectUninstalled, namesOf, waitForCharts } from "./support/chart-release.ts";
+import {
+  expectQuietUpgrade,
+  expectUninstalled,
+  namesOf,
+  waitForCharts,
+} from "./support/chart-release.ts";
 import { eventually } from "./support/eventually.ts";
 import { helmPrograms } from "./support/helm.ts";
 import { applyObjects, getObject, kubectl } from "./support/kubectl.ts";
@@ -33,15 +38,21 @@ describe("a cluster that Helm 4 installs", () => {
   const nodes: object[] = [];
   /** The values of the cluster, with the nodes' disks; `more` are further values. */
   const valuesWith = async (storage: object, more: object = {}): Promise<string> => {
-    const values = parse(await readFile(join(top, "test/charts/home-cluster.yaml"), "utf8")) as { readonly cephClusterSpec: object };
-    const cephClusterSpec = { ...values.cephClusterSpec, storage: { useAllNodes: false, useAllDevices: false, nodes, ...storage } };
+    const values = parse(await readFile(join(top, "test/charts/home-cluster.yaml"), "utf8")) as {
+      readonly cephClusterSpec: object;
+    };
+    const cephClusterSpec = {
+      ...values.cephClusterSpec,
+      storage: { useAllNodes: false, useAllDevices: false, nodes, ...storage },
+    };
     return stringify({ ...values, ...more, cephClusterSpec });
   };
 
   beforeAll(async () => {
     await testCluster.up(3);
     reader = await Reader.create();
-    for (const node of [1, 2, 3]) nodes.push({ name: `node${node}`, devices: [{ name: await testCluster.addDisk(node) }] });
+    for (const node of [1, 2, 3])
+      nodes.push({ name: `node${node}`, devices: [{ name: await testCluster.addDisk(node) }] });
     await testCluster.loadImage(testCluster.operatorImage);
     await applyObjects(serviceMonitorDefinition, prometheusRuleDefinition);
     await kubectl(["wait", "crd", "--all", "--for=condition=Established", "--timeout=30s"]);
@@ -56,31 +67,63 @@ describe("a cluster that Helm 4 installs", () => {
     // not with --wait: the image of ceph-csi-operator is not available here
     const [installOperator = "", installCluster = ""] = commandsIn("docs/charts.md", "Helm charts");
     await reader.do(installOperator);
-    await kubectl(["rollout", "status", "-n", namespace, "deploy/rook-ceph-operator", "--timeout=120s"], { seconds: 130 });
+    await kubectl(
+      ["rollout", "status", "-n", namespace, "deploy/rook-ceph-operator", "--timeout=120s"],
+      { seconds: 130 },
+    );
     await reader.write("my-values.yaml", await valuesWith({}));
     expect(await reader.do(installCluster)).toContain("get cephcluster");
     await waitForCharts();
 
     expect(await namesOf("storageclasses")).toEqual(["ceph-block", "ceph-filesystem"]);
-    expect(await namesOf("drivers.csi.ceph.io")).toEqual([`${namespace}.cephfs.csi.ceph.com`, `${namespace}.rbd.csi.ceph.com`]);
-    await kubectl(["rollout", "status", "-n", namespace, "deploy/rook-ceph-tools", "--timeout=60s"]);
+    expect(await namesOf("drivers.csi.ceph.io")).toEqual([
+      `${namespace}.cephfs.csi.ceph.com`,
+      `${namespace}.rbd.csi.ceph.com`,
+    ]);
+    await kubectl([
+      "rollout",
+      "status",
+      "-n",
+      namespace,
+      "deploy/rook-ceph-tools",
+      "--timeout=60s",
+    ]);
     await eventually("a browser finds the dashboard", async () => {
-      const page = await toolbox(["curl", "--silent", "--location", `http://rook-ceph-mgr-dashboard.${namespace}:7000`]);
+      const page = await toolbox([
+        "curl",
+        "--silent",
+        "--location",
+        `http://rook-ceph-mgr-dashboard.${namespace}:7000`,
+      ]);
       expect(page).toContain("<title>Ceph</title>");
     });
     expect(await ceph("osd", "stat")).toMatchObject({ num_osds: 3, num_up_osds: 3 });
   });
 
   test("is upgraded by Helm without a restart, if nothing changes in the daemons", async () => {
-    const [upgradeOperator = "", upgradeCluster = ""] = commandsIn("docs/moving-from-rook.md", "Move Helm releases");
-    await reader.write("operator-values.yaml", stringify({ logLevel: "DEBUG", csi: { drivers: { enabled: true } } }));
+    const [upgradeOperator = "", upgradeCluster = ""] = commandsIn(
+      "docs/moving-from-rook.md",
+      "Move Helm releases",
+    );
+    await reader.write(
+      "operator-values.yaml",
+      stringify({ logLevel: "DEBUG", csi: { drivers: { enabled: true } } }),
+    );
     // the operator has created the ConfigMap that the chart now contains, too
     const configOverride = "[client]\nrbd_cache = true\n";
-    await reader.write("cluster-values.yaml", await valuesWith({ nearFullRatio: 0.8 }, { configOverride }));
-    await expectQuietUpgrade({ operator: () => reader.do(upgradeOperator), cluster: () => reader.do(upgradeCluster) });
-    expect((await getObject<ConfigMap>(namespace, "configmap", "rook-config-override")).data?.["config"]?.trim()).toBe(
-      configOverride.trim(),
+    await reader.write(
+      "cluster-values.yaml",
+      await valuesWith({ nearFullRatio: 0.8 }, { configOverride }),
     );
+    await expectQuietUpgrade({
+      operator: () => reader.do(upgradeOperator),
+      cluster: () => reader.do(upgradeCluster),
+    });
+    expect(
+      (await getObject<ConfigMap>(namespace, "configmap", "rook-config-override")).data?.[
+        "config"
+      ]?.trim(),
+    ).toBe(configOverride.trim());
   });
 
   test("is gone after helm uninstall, except for the CRDs, and the drivers after the documented commands", async () => {
@@ -88,6 +131,10 @@ describe("a cluster that Helm 4 installs", () => {
     await reader.follow("docs/charts.md", "Uninstall");
 
     expect(await namesOf("drivers.csi.ceph.io,operatorconfigs.csi.ceph.io")).toEqual([]);
-    expect((await namesOf("clusterroles,clusterrolebindings,roles,serviceaccounts")).filter((name) => name.includes("ceph"))).toEqual([]);
+    expect(
+      (await namesOf("clusterroles,clusterrolebindings,roles,serviceaccounts")).filter((name) =>
+        name.includes("ceph"),
+      ),
+    ).toEqual([]);
   });
 });

@@ -12,7 +12,11 @@ afterAll(() => testCluster.down());
 kubeContract("a real API server over HTTP", async () => {
   const credentials = await loadCredentials({ kubeconfig: testCluster.kubeconfig, env: {} });
   const { kube, as, close } = openKubes(credentials);
-  const made = await kube.create(Namespace, { apiVersion: "v1", kind: "Namespace", metadata: { generateName: "contract-" } });
+  const made = await kube.create(Namespace, {
+    apiVersion: "v1",
+    kind: "Namespace",
+    metadata: { generateName: "contract-" },
+  });
   const name = made.metadata.name ?? "";
   const { minor } = JSON.parse(await kubectl(["get", "--raw=/version"])) as { minor: string };
   return {

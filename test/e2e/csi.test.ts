@@ -28,12 +28,28 @@ const inCluster = (kind: string, name: string, spec: object) =>
 const connection = () => getObject<CephConnection>(namespace, "cephconnection", namespace);
 const profile = (name: string) => getObject<ClientProfile>(namespace, "clientprofile", name);
 const changeCluster = (spec: object) =>
-  kubectl(["patch", "-n", namespace, "cephcluster", clusterName, "--type=merge", "-p", JSON.stringify({ spec })]);
+  kubectl([
+    "patch",
+    "-n",
+    namespace,
+    "cephcluster",
+    clusterName,
+    "--type=merge",
+    "-p",
+    JSON.stringify({ spec }),
+  ]);
 
 /** The capabilities of the drivers' users in Ceph. */
 async function capsInCeph(): Promise<Record<string, unknown>> {
-  const { auth_dump } = await ceph<{ auth_dump: { entity: string; caps: unknown }[] }>("auth", "ls");
-  return Object.fromEntries(auth_dump.filter(({ entity }) => entity.startsWith("client.csi-")).map(({ entity, caps }) => [entity, caps]));
+  const { auth_dump } = await ceph<{ auth_dump: { entity: string; caps: unknown }[] }>(
+    "auth",
+    "ls",
+  );
+  return Object.fromEntries(
+    auth_dump
+      .filter(({ entity }) => entity.startsWith("client.csi-"))
+      .map(({ entity, caps }) => [entity, caps]),
+  );
 }
 
 describe("what CSI drivers need", () => {
@@ -55,7 +71,11 @@ describe("what CSI drivers need", () => {
     expect(await capsInCeph()).toEqual({});
     await applyObjects(...driverDefinitions, ...csiDefinitions);
     for (const user of ["rbd-node", "rbd-provisioner", "cephfs-node", "cephfs-provisioner"])
-      await eventually(`${user} has its Secret`, () => getObject(namespace, "secret", `rook-csi-${user}`), { seconds: 90 });
+      await eventually(
+        `${user} has its Secret`,
+        () => getObject(namespace, "secret", `rook-csi-${user}`),
+        { seconds: 90 },
+      );
 
     expect((await profile(namespace)).spec.cephConnectionRef).toEqual({ name: namespace });
     const { spec } = await connection();
@@ -70,9 +90,15 @@ describe("what CSI drivers need", () => {
         osd: "allow rw tag cephfs metadata=*",
       },
       "client.csi-rbd-node": { mon: "profile rbd", mgr: "allow rw", osd: "profile rbd" },
-      "client.csi-rbd-provisioner": { mon: "profile rbd, allow command 'osd blocklist'", mgr: "allow rw", osd: "profile rbd" },
+      "client.csi-rbd-provisioner": {
+        mon: "profile rbd, allow command 'osd blocklist'",
+        mgr: "allow rw",
+        osd: "profile rbd",
+      },
     });
-    const secrets = (await listObjects<Secret>(namespace, "secrets")).filter(({ metadata }) => metadata.name?.startsWith("rook-csi-"));
+    const secrets = (await listObjects<Secret>(namespace, "secrets")).filter(({ metadata }) =>
+      metadata.name?.startsWith("rook-csi-"),
+    );
     expect(secrets.map(({ type, data }) => [type, Object.keys(data ?? {}).sort()])).toEqual(
       Array.from({ length: 4 }, () => ["kubernetes.io/rook", ["userID", "userKey"]]),
     );
@@ -82,12 +108,17 @@ describe("what CSI drivers need", () => {
   });
 
   test("is incomplete without a Driver, and the cluster says so", async () => {
-    await eventually("the cluster has its remark", async () => expect(await clusterFindings()).toContain("contains no Driver"));
+    await eventually("the cluster has its remark", async () =>
+      expect(await clusterFindings()).toContain("contains no Driver"),
+    );
   });
 
   test("lets the RBD provisioner manage images and fence clients, and the node read them", async () => {
     await applyObjects(inCluster("CephBlockPool", "images", copies));
-    await kubectl(["wait", "-n", namespace, "--for=condition=Ready", "--timeout=60s", "cephblockpool/images"], { seconds: 70 });
+    await kubectl(
+      ["wait", "-n", namespace, "--for=condition=Ready", "--timeout=60s", "cephblockpool/images"],
+      { seconds: 70 },
+    );
     await one.run(`
       as rbd-provisioner rbd create images/one --size 64M
       as rbd-provisioner rbd resize images/one --size 96M --no-progress
@@ -96,7 +127,9 @@ describe("what CSI drivers need", () => {
       as rbd-provisioner rados -p images setomapval csi.volumes.default csi.volume.pvc-1 1
       as rbd-provisioner ceph osd blocklist add 192.0.2.1:0/0
       as rbd-provisioner ceph osd blocklist rm 192.0.2.1:0/0`);
-    expect(JSON.parse(await other.run("as rbd-node rbd info images/two --format json"))).toMatchObject({
+    expect(
+      JSON.parse(await other.run("as rbd-node rbd info images/two --format json")),
+    ).toMatchObject({
       name: "two",
       size: 96 * 1024 ** 2,
     });
@@ -107,20 +140,38 @@ describe("what CSI drivers need", () => {
       as rbd-provisioner rados -p images rm csi.volumes.default`);
     for (const user of ["rbd-provisioner", "rbd-node"] as const)
       for (const command of ["ceph auth ls", "ceph osd pool create mine", "ceph osd out 0"])
-        expect([user, command, await one.refusal(user, command)]).toEqual([user, command, expect.stringContaining("access denied")]);
+        expect([user, command, await one.refusal(user, command)]).toEqual([
+          user,
+          command,
+          expect.stringContaining("access denied"),
+        ]);
   });
 
   test("lets the CephFS provisioner manage subvolumes and fence clients, but not read files", async () => {
-    const spec = { metadataPool: copies, dataPools: [{ name: "replicated", ...copies }], metadataServer: { activeCount: 1 } };
+    const spec = {
+      metadataPool: copies,
+      dataPools: [{ name: "replicated", ...copies }],
+      metadataServer: { activeCount: 1 },
+    };
     await applyObjects(
       inCluster("CephFilesystem", "myfs", spec),
-      inCluster("CephFilesystemSubVolumeGroup", "team", { filesystemName: "myfs", clusterID: "team" }),
+      inCluster("CephFilesystemSubVolumeGroup", "team", {
+        filesystemName: "myfs",
+        clusterID: "team",
+      }),
     );
-    const ready = ["--for=condition=Ready", "--timeout=120s", "cephfilesystem/myfs", "cephfilesystemsubvolumegroup/team"];
+    const ready = [
+      "--for=condition=Ready",
+      "--timeout=120s",
+      "cephfilesystem/myfs",
+      "cephfilesystemsubvolumegroup/team",
+    ];
     await kubectl(["wait", "-n", namespace, ...ready], { seconds: 250 });
     expect((await profile("team")).spec.cephFs).toEqual({
       subVolumeGroup: "team",
-      cephCsiSecrets: { controllerPublishSecret: { name: "rook-csi-cephfs-provisioner", namespace } },
+      cephCsiSecrets: {
+        controllerPublishSecret: { name: "rook-csi-cephfs-provisioner", namespace },
+      },
     });
     await one.run(`
       as cephfs-provisioner ceph fs subvolume create myfs one 10485760 --group_name team
@@ -136,15 +187,26 @@ describe("what CSI drivers need", () => {
       done
       as cephfs-provisioner ceph fs subvolume rm myfs two --group_name team
       as cephfs-provisioner ceph fs subvolume snapshot rm myfs one s --group_name team`);
-    expect(await one.refusal("cephfs-provisioner", "rados -p myfs-replicated put mine /etc/hostname")).toContain("not permitted");
-    expect(await one.refusal("cephfs-node", "ceph osd blocklist add 192.0.2.1:0/0")).toContain("access denied");
-    expect(await one.refusal("cephfs-node", "rados -p images put mine /etc/hostname")).toContain("not permitted");
+    expect(
+      await one.refusal("cephfs-provisioner", "rados -p myfs-replicated put mine /etc/hostname"),
+    ).toContain("not permitted");
+    expect(await one.refusal("cephfs-node", "ceph osd blocklist add 192.0.2.1:0/0")).toContain(
+      "access denied",
+    );
+    expect(await one.refusal("cephfs-node", "rados -p images put mine /etc/hostname")).toContain(
+      "not permitted",
+    );
     for (const user of ["cephfs-provisioner", "cephfs-node"] as const)
-      expect([user, await one.refusal(user, "ceph auth ls")]).toEqual([user, expect.stringContaining("access denied")]);
+      expect([user, await one.refusal(user, "ceph auth ls")]).toEqual([
+        user,
+        expect.stringContaining("access denied"),
+      ]);
   });
 
   test("lets a Pod write to a subvolume, and a Pod on another node read it", async () => {
-    const path = (await one.run("as cephfs-node ceph fs subvolume getpath myfs one --group_name team")).trim();
+    const path = (
+      await one.run("as cephfs-node ceph fs subvolume getpath myfs one --group_name team")
+    ).trim();
     const mount = `mkdir -p /mnt && as cephfs-node ceph-fuse /mnt -r ${path} --client_fs myfs --log-to-stderr=false >/dev/null 2>&1`;
     await one.run(`${mount}; echo written on node1 >/mnt/file; sync -f /mnt/file`);
     expect(await other.run(`${mount}; cat /mnt/file`)).toBe("written on node1\n");
@@ -153,25 +215,50 @@ describe("what CSI drivers need", () => {
   });
 
   test("follows the spec", async () => {
-    await changeCluster({ csi: { cephfs: { kernelMountOptions: "ms_mode=prefer-crc" }, readAffinity: { enabled: true } } });
+    await changeCluster({
+      csi: {
+        cephfs: { kernelMountOptions: "ms_mode=prefer-crc" },
+        readAffinity: { enabled: true },
+      },
+    });
     await eventually("the objects are as the spec asks", async () => {
-      expect((await connection()).spec.readAffinity?.crushLocationLabels).toContain("topology.rook.io/rack");
+      expect((await connection()).spec.readAffinity?.crushLocationLabels).toContain(
+        "topology.rook.io/rack",
+      );
       for (const name of [namespace, "team"])
-        expect((await profile(name)).spec.cephFs?.kernelMountOptions).toEqual({ ms_mode: "prefer-crc" });
+        expect((await profile(name)).spec.cephFs?.kernelMountOptions).toEqual({
+          ms_mode: "prefer-crc",
+        });
     });
   });
 
   test("keeps the mount options of the Driver when the cluster requires msgr2", async () => {
     const kernelMountOptions = { recover_session: "clean" };
-    const defaults = inCluster("OperatorConfig", "ceph-csi-operator-config", { driverSpecDefaults: { kernelMountOptions } });
+    const defaults = inCluster("OperatorConfig", "ceph-csi-operator-config", {
+      driverSpecDefaults: { kernelMountOptions },
+    });
     await applyObjects(cephfsDriver(namespace), { ...defaults, apiVersion: "csi.ceph.io/v1" });
     // only the group follows the spec then, so the mon keeps its ports
-    const label = (change: string) => kubectl(["label", "-n", namespace, "cephcluster", clusterName, `${doNotReconcileLabel}${change}`]);
+    const label = (change: string) =>
+      kubectl([
+        "label",
+        "-n",
+        namespace,
+        "cephcluster",
+        clusterName,
+        `${doNotReconcileLabel}${change}`,
+      ]);
     await label("=true");
-    await changeCluster({ csi: { cephfs: null }, network: { connections: { requireMsgr2: true } } });
+    await changeCluster({
+      csi: { cephfs: null },
+      network: { connections: { requireMsgr2: true } },
+    });
 
     await eventually("the group's ClientProfile has both", async () =>
-      expect((await profile("team")).spec.cephFs?.kernelMountOptions).toEqual({ ...kernelMountOptions, ms_mode: "prefer-crc" }),
+      expect((await profile("team")).spec.cephFs?.kernelMountOptions).toEqual({
+        ...kernelMountOptions,
+        ms_mode: "prefer-crc",
+      }),
     );
 
     await changeCluster({ network: null });
@@ -179,9 +266,17 @@ describe("what CSI drivers need", () => {
   });
 
   test("goes with the group and the cluster", async () => {
-    const all = ["cephfilesystemsubvolumegroup/team", "cephfilesystem/myfs", "cephblockpool/images", `cephcluster/${clusterName}`];
+    const all = [
+      "cephfilesystemsubvolumegroup/team",
+      "cephfilesystem/myfs",
+      "cephblockpool/images",
+      `cephcluster/${clusterName}`,
+    ];
     await kubectl(["delete", "-n", namespace, "--timeout=180s", ...all], { seconds: 190 });
-    const left = await listObjects<CephFilesystemSubVolumeGroup>(namespace, "cephconnections,clientprofiles");
+    const left = await listObjects<CephFilesystemSubVolumeGroup>(
+      namespace,
+      "cephconnections,clientprofiles",
+    );
     expect(left.map(({ metadata }) => metadata.name)).toEqual([]);
   });
 });

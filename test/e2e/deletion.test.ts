@@ -1,7 +1,13 @@
 import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
 import type { Event } from "../../src/kube/kinds.ts";
 import type { KubeObject } from "../../src/kube/object.ts";
-import { cephCluster, clusterFindings, clusterName, readCephCluster, waitForReady } from "./support/ceph-cluster.ts";
+import {
+  cephCluster,
+  clusterFindings,
+  clusterName,
+  readCephCluster,
+  waitForReady,
+} from "./support/ceph-cluster.ts";
 import { eventually } from "./support/eventually.ts";
 import { applyObjects, kubectl, listObjects } from "./support/kubectl.ts";
 import { namespace, operator } from "./support/operator.ts";
@@ -34,24 +40,48 @@ describe("a deleted CephCluster on one node", () => {
   afterAll(() => testCluster.down());
 
   async function create(confirmation: string): Promise<void> {
-    const cluster = await cephCluster({ mons: 1, mgrs: 1, devices: { node1: [disk] }, config: oneCopy });
-    const confirmed: typeof cluster = { ...cluster, spec: { ...cluster.spec, cleanupPolicy: { confirmation } } };
+    const cluster = await cephCluster({
+      mons: 1,
+      mgrs: 1,
+      devices: { node1: [disk] },
+      config: oneCopy,
+    });
+    const confirmed: typeof cluster = {
+      ...cluster,
+      spec: { ...cluster.spec, cleanupPolicy: { confirmation } },
+    };
     await applyObjects(confirmed);
   }
 
   /** Bytes that are not zero, of those that a label, a file system or a partition table is known by. */
   async function knownBytes(): Promise<string> {
     const GiB = 1024 ** 3;
-    const at = (offset: number) => `dd if=${disk} bs=4096 count=256 skip=${offset / 4096} status=none`;
-    return (await testCluster.exec(1, "sh", "-c", `(${at(0)}; ${at(GiB)}; ${at(8 * GiB - 1024 ** 2)}) | tr -d '\\0' | wc -c`)).trim();
+    const at = (offset: number) =>
+      `dd if=${disk} bs=4096 count=256 skip=${offset / 4096} status=none`;
+    return (
+      await testCluster.exec(
+        1,
+        "sh",
+        "-c",
+        `(${at(0)}; ${at(GiB)}; ${at(8 * GiB - 1024 ** 2)}) | tr -d '\\0' | wc -c`,
+      )
+    ).trim();
   }
 
-  const foldersOnNode = async () => (await testCluster.exec(1, "ls", "/var/lib/rook")).split("\n").filter(Boolean);
+  const foldersOnNode = async () =>
+    (await testCluster.exec(1, "ls", "/var/lib/rook")).split("\n").filter(Boolean);
   const messageOf = async () => (await readCephCluster()).status?.message ?? "";
 
   test("waits for what needs it, says so within 10 s, and is kept alive meanwhile", async () => {
     await applyObjects(client);
-    await kubectl(["wait", "-n", namespace, "--for=condition=Ready", "--timeout=30s", "cephclient/needs-it"]);
+    await kubectl([
+      "wait",
+      "-n",
+      namespace,
+      "--for=condition=Ready",
+      "--timeout=30s",
+      "cephclient/needs-it",
+    ]);
 
     await remove();
     const told = await timed(() =>
@@ -72,9 +102,22 @@ describe("a deleted CephCluster on one node", () => {
     );
     await kubectl(["delete", "-n", namespace, "deployment", "rook-ceph-mon-a"]);
     const healed = await timed(() =>
-      eventually("the mon has a Deployment again", () => kubectl(["get", "-n", namespace, "deployment/rook-ceph-mon-a"]), {
-        seconds: 30,
-      }).then(() => kubectl(["rollout", "status", "-n", namespace, "deployment/rook-ceph-mon-a", "--timeout=60s"])),
+      eventually(
+        "the mon has a Deployment again",
+        () => kubectl(["get", "-n", namespace, "deployment/rook-ceph-mon-a"]),
+        {
+          seconds: 30,
+        },
+      ).then(() =>
+        kubectl([
+          "rollout",
+          "status",
+          "-n",
+          namespace,
+          "deployment/rook-ceph-mon-a",
+          "--timeout=60s",
+        ]),
+      ),
     );
     await waitForReady();
     report(`blocked and told after ${told} s; a lost mon back after ${healed} s`);
@@ -91,13 +134,20 @@ describe("a deleted CephCluster on one node", () => {
     expect(await knownBytes()).toBe("0");
     const events = await listObjects<Event>(namespace, "events");
     expect(events.map(({ reason, message }) => `${reason ?? ""}: ${message ?? ""}`)).toContainEqual(
-      expect.stringMatching(new RegExp(`^CleanedUp: node1: wiped ${disk}; removed /var/lib/rook/mon-a`)),
+      expect.stringMatching(
+        new RegExp(`^CleanedUp: node1: wiped ${disk}; removed /var/lib/rook/mon-a`),
+      ),
     );
     await eventually("nothing of it is left in Kubernetes", async () => {
-      const left = await listObjects(namespace, "deployments,jobs,pods,secrets,configmaps,services,poddisruptionbudgets");
+      const left = await listObjects(
+        namespace,
+        "deployments,jobs,pods,secrets,configmaps,services,poddisruptionbudgets",
+      );
       expect(
         left
-          .filter(({ metadata }) => metadata.ownerReferences?.some(({ kind }) => kind === "CephCluster"))
+          .filter(({ metadata }) =>
+            metadata.ownerReferences?.some(({ kind }) => kind === "CephCluster"),
+          )
           .map(({ metadata }) => metadata.name),
       ).toEqual([]);
     });
@@ -133,7 +183,9 @@ describe("a deleted CephCluster on one node", () => {
     await eventually(
       "the disk is refused",
       async () => {
-        expect(await messageOf()).toMatch(new RegExp(`node1 ${disk} contains an OSD of another cluster \\(fsid [0-9a-f-]{36}\\)`));
+        expect(await messageOf()).toMatch(
+          new RegExp(`node1 ${disk} contains an OSD of another cluster \\(fsid [0-9a-f-]{36}\\)`),
+        );
       },
       { seconds: 120 },
     );
@@ -152,10 +204,23 @@ describe("a deleted CephCluster on one node", () => {
       metadata: theirs,
       spec: { ...spec, dataDirHostPath: "/var/lib/second" },
     } as KubeObject);
-    const patch = JSON.stringify({ spec: { cleanupPolicy: { wipeDevicesFromOtherClusters: true } } });
-    await kubectl(["patch", "-n", namespace, "cephcluster", clusterName, "--type=merge", "-p", patch]);
+    const patch = JSON.stringify({
+      spec: { cleanupPolicy: { wipeDevicesFromOtherClusters: true } },
+    });
+    await kubectl([
+      "patch",
+      "-n",
+      namespace,
+      "cephcluster",
+      clusterName,
+      "--type=merge",
+      "-p",
+      patch,
+    ]);
     await eventually("the other cluster is named", async () =>
-      expect(await clusterFindings()).toContain(`it cannot read the fsid of CephCluster ${second}/${clusterName}`),
+      expect(await clusterFindings()).toContain(
+        `it cannot read the fsid of CephCluster ${second}/${clusterName}`,
+      ),
     );
     expect(await knownBytes()).not.toBe("0");
     expect(await clusterFindings()).toContain("contains an OSD of another cluster");
@@ -167,16 +232,27 @@ describe("a deleted CephCluster on one node", () => {
 
   async function goneWithin(seconds: number): Promise<void> {
     try {
-      await kubectl(["wait", "-n", namespace, "--for=delete", `--timeout=${seconds}s`, `cephcluster/${clusterName}`], {
-        seconds: seconds + 10,
-      });
+      await kubectl(
+        [
+          "wait",
+          "-n",
+          namespace,
+          "--for=delete",
+          `--timeout=${seconds}s`,
+          `cephcluster/${clusterName}`,
+        ],
+        {
+          seconds: seconds + 10,
+        },
+      );
     } catch (error) {
       throw new Error(`still there after ${seconds} s: ${await messageOf()}`, { cause: error });
     }
   }
 });
 
-const remove = () => kubectl(["delete", "-n", namespace, "cephcluster", clusterName, "--wait=false"]);
+const remove = () =>
+  kubectl(["delete", "-n", namespace, "cephcluster", clusterName, "--wait=false"]);
 
 /** Seconds that something took, to a tenth. */
 async function timed(act: () => Promise<unknown>): Promise<string> {

@@ -1,7 +1,13 @@
 import { beforeAll, describe, expect, test } from "@jest/globals";
 import type { MgrStat } from "../../src/ceph/commands/mgr.ts";
 import type { Node, Pod, PodDisruptionBudget } from "../../src/kube/kinds.ts";
-import { ceph, clusterFindings, readCephCluster, toolbox, waitForReady } from "./support/ceph-cluster.ts";
+import {
+  ceph,
+  clusterFindings,
+  readCephCluster,
+  toolbox,
+  waitForReady,
+} from "./support/ceph-cluster.ts";
 import { budgets, downOsds, drain, flags } from "./support/drains.ts";
 import { eventually } from "./support/eventually.ts";
 import { expectHealthyCeph } from "./support/expectations.ts";
@@ -17,26 +23,41 @@ describe("draining the nodes of a CephCluster", () => {
   shareThreeNodes();
 
   beforeAll(async () => {
-    await toolbox(["bash", "-c", "ceph osd pool create things 8 && ceph osd pool application enable things rados"]);
+    await toolbox([
+      "bash",
+      "-c",
+      "ceph osd pool create things 8 && ceph osd pool application enable things rados",
+    ]);
     await put("before");
-    await eventually("the budgets are as usual", async () => expect(await budgets()).toEqual(usual));
+    await eventually("the budgets are as usual", async () =>
+      expect(await budgets()).toEqual(usual),
+    );
   });
 
   test("a drained node takes its OSD along, its data stays where it is, and the status says so", async () => {
     await timed("kubectl drain node2", () => drain("node2", 120));
 
     await timed("until the budgets protect the others", () =>
-      eventually("the other nodes are protected", async () => expect(await budgets()).toEqual(drainedNode2)),
+      eventually("the other nodes are protected", async () =>
+        expect(await budgets()).toEqual(drainedNode2),
+      ),
     );
     await timed("until noout is set", () =>
-      eventually("noout is set on node2", async () => expect(await flags()).toEqual({ node2: ["noout"] })),
+      eventually("noout is set on node2", async () =>
+        expect(await flags()).toEqual({ node2: ["noout"] }),
+      ),
     );
     const { timeAdded } =
-      (await getObject<Node>(namespace, "node", "node2")).spec?.taints?.find((taint) => taint.key.endsWith("unschedulable")) ?? {};
+      (await getObject<Node>(namespace, "node", "node2")).spec?.taints?.find((taint) =>
+        taint.key.endsWith("unschedulable"),
+      ) ?? {};
     expect(timeAdded).toMatch(/Z$/);
     await eventually("the status explains it", async () => {
       const { status } = await readCephCluster();
-      expect(status?.conditions?.find((c) => c.type === "Ready")).toMatchObject({ status: "False", reason: "NodeDrained" });
+      expect(status?.conditions?.find((c) => c.type === "Ready")).toMatchObject({
+        status: "False",
+        reason: "NodeDrained",
+      });
       expect(status?.message).toMatch(
         /^node2 is cordoned: osd\.\d is down \(since \d\d:\d\d:\d\dZ\), mon\.\w is out of quorum; its data stays where it is \(noout\) until/,
       );
@@ -46,11 +67,15 @@ describe("draining the nodes of a CephCluster", () => {
 
   test("a second node has to wait, and keeps its OSD and its mon", async () => {
     const before = (await downOsds()).length;
-    await expect(drain("node3", 15)).rejects.toThrow(/Cannot evict pod as it would violate the pod's disruption budget/);
+    await expect(drain("node3", 15)).rejects.toThrow(
+      /Cannot evict pod as it would violate the pod's disruption budget/,
+    );
     expect(await downOsds()).toHaveLength(before);
     // the drain may have evicted the operator itself
     await eventually("the status explains it", async () =>
-      expect(await clusterFindings()).toContain("the OSDs of node3 may be evicted once those of node2 are back"),
+      expect(await clusterFindings()).toContain(
+        "the OSDs of node3 may be evicted once those of node2 are back",
+      ),
     );
     await kubectl(["uncordon", "node3"]);
   });
@@ -64,14 +89,25 @@ describe("draining the nodes of a CephCluster", () => {
     });
     await applyObjects(budget("one"), budget("two"));
     const pod = await eventually("the toolbox runs", async () => {
-      const found = (await listObjects<Pod>(namespace, "pods", "app=rook-ceph-tools")).find(({ status }) => status?.phase === "Running");
+      const found = (await listObjects<Pod>(namespace, "pods", "app=rook-ceph-tools")).find(
+        ({ status }) => status?.phase === "Running",
+      );
       if (found === undefined) throw new Error("no Pod of it does");
       return found.metadata.name ?? "";
     });
-    const eviction = JSON.stringify({ apiVersion: "policy/v1", kind: "Eviction", metadata: { name: pod, namespace } });
+    const eviction = JSON.stringify({
+      apiVersion: "policy/v1",
+      kind: "Eviction",
+      metadata: { name: pod, namespace },
+    });
     await expect(
-      kubectl(["create", "--raw", `/api/v1/namespaces/${namespace}/pods/${pod}/eviction`, "-f", "-"], { input: eviction }),
-    ).rejects.toThrow("This pod has more than one PodDisruptionBudget, which the eviction subresource does not support");
+      kubectl(
+        ["create", "--raw", `/api/v1/namespaces/${namespace}/pods/${pod}/eviction`, "-f", "-"],
+        { input: eviction },
+      ),
+    ).rejects.toThrow(
+      "This pod has more than one PodDisruptionBudget, which the eviction subresource does not support",
+    );
     await kubectl(["delete", "pdb", "-n", namespace, "one", "two"]);
   });
 
@@ -100,12 +136,18 @@ describe("draining the nodes of a CephCluster", () => {
     await kubectl(["delete", "pod", "-n", namespace, "-l", `mgr=${evicted}`, "--wait=false"]);
 
     await timed("until another mgr is active", () =>
-      eventually("another mgr is active", async () => expect(await active()).not.toBe(evicted), { seconds: 20 }),
+      eventually("another mgr is active", async () => expect(await active()).not.toBe(evicted), {
+        seconds: 20,
+      }),
     );
 
     await kubectl(["uncordon", "node1", "node2", "node3"]);
     // the cluster is Ready without its standby
-    await eventually("the mgr is back", async () => expect(await ceph("mgr", "stat")).toMatchObject({ num_standby: 1 }), { seconds: 120 });
+    await eventually(
+      "the mgr is back",
+      async () => expect(await ceph("mgr", "stat")).toMatchObject({ num_standby: 1 }),
+      { seconds: 120 },
+    );
     await waitForReady(120);
   });
 });
@@ -113,9 +155,13 @@ describe("draining the nodes of a CephCluster", () => {
 /** Writes an object, and reads it back. */
 async function put(name: string): Promise<void> {
   await eventually(`${name} is written`, async () => {
-    expect(await toolbox(["bash", "-c", `echo ${name} | rados -p things put ${name} - && rados -p things get ${name} -`])).toBe(
-      `${name}\n`,
-    );
+    expect(
+      await toolbox([
+        "bash",
+        "-c",
+        `echo ${name} | rados -p things put ${name} - && rados -p things get ${name} -`,
+      ]),
+    ).toBe(`${name}\n`);
   });
 }
 

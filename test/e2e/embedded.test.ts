@@ -22,23 +22,52 @@ describe("the embedded cluster, with kubectl", () => {
   afterAll(() => demo.interrupt());
 
   test("has shown an upgrade that a Pod was deleted in the middle of", () => {
-    const told = demo.printed.split("\n").filter((line) => /^ *\d+\.\ds +(user|cluster) /.test(line));
+    const told = demo.printed
+      .split("\n")
+      .filter((line) => /^ *\d+\.\ds +(user|cluster) /.test(line));
     const at = (pattern: RegExp) => told.findIndex((line) => pattern.test(line));
-    const [ready, patched, deleted] = [at(/Ready after/), at(/kubectl patch cephcluster/), at(/kubectl delete pod rook-ceph-osd-/)];
-    const order = [ready, patched, deleted, at(/Upgraded to quay.io\/ceph\/ceph:v20.2.4/), at(/Claim photos is bound/)];
+    const [ready, patched, deleted] = [
+      at(/Ready after/),
+      at(/kubectl patch cephcluster/),
+      at(/kubectl delete pod rook-ceph-osd-/),
+    ];
+    const order = [
+      ready,
+      patched,
+      deleted,
+      at(/Upgraded to quay.io\/ceph\/ceph:v20.2.4/),
+      at(/Claim photos is bound/),
+    ];
     expect(order).toEqual(order.toSorted((a, b) => a - b));
     expect(ready).toBeGreaterThan(0);
   });
 
-  const cluster = async () => JSON.parse(await demo.kubectl(["get", "cephcluster", "rook-ceph", "-o", "json"])) as CephCluster;
+  const cluster = async () =>
+    JSON.parse(
+      await demo.kubectl(["get", "cephcluster", "rook-ceph", "-o", "json"]),
+    ) as CephCluster;
 
   test("get shows the columns that users know", async () => {
     const [head = "", row = ""] = (await demo.kubectl(["get", "cephcluster"])).split("\n");
     expect(head.split(/\s+/)).toEqual(
-      expect.arrayContaining(["NAME", "DATADIRHOSTPATH", "MONCOUNT", "AGE", "PHASE", "MESSAGE", "HEALTH", "FSID", "READY"]),
+      expect.arrayContaining([
+        "NAME",
+        "DATADIRHOSTPATH",
+        "MONCOUNT",
+        "AGE",
+        "PHASE",
+        "MESSAGE",
+        "HEALTH",
+        "FSID",
+        "READY",
+      ]),
     );
-    expect(row).toMatch(/^rook-ceph +\/var\/lib\/rook +3 +\d+\w+ +Ready +Cluster created successfully +HEALTH_OK /);
-    expect(await demo.kubectl(["get", "pods", "-l", "mon=a", "-o", "wide"])).toMatch(/1\/1 +Running +0 +\d+s +10\.244\.\S+ +node1/);
+    expect(row).toMatch(
+      /^rook-ceph +\/var\/lib\/rook +3 +\d+\w+ +Ready +Cluster created successfully +HEALTH_OK /,
+    );
+    expect(await demo.kubectl(["get", "pods", "-l", "mon=a", "-o", "wide"])).toMatch(
+      /1\/1 +Running +0 +\d+s +10\.244\.\S+ +node1/,
+    );
     expect(await demo.kubectl(["get", "nodes"])).toMatch(/node3 +Ready/);
     expect(await demo.kubectl(["get", "obc"])).toMatch(/photos +Bound +\S+ +True/);
   });
@@ -50,12 +79,20 @@ describe("the embedded cluster, with kubectl", () => {
   });
 
   test("exec answers ceph in the toolbox, and plan has nothing to do", async () => {
-    const ceph = (words: string) => demo.kubectl(["exec", "deploy/rook-ceph-tools", "--", "ceph", ...words.split(" ")]);
-    expect(await ceph("status")).toMatch(/health: HEALTH_OK\n[^]*mon: 3 daemons, quorum a,b,c [^]*osd: 6 osds: 6 up, 6 in/);
+    const ceph = (words: string) =>
+      demo.kubectl(["exec", "deploy/rook-ceph-tools", "--", "ceph", ...words.split(" ")]);
+    expect(await ceph("status")).toMatch(
+      /health: HEALTH_OK\n[^]*mon: 3 daemons, quorum a,b,c [^]*osd: 6 osds: 6 up, 6 in/,
+    );
     expect(await ceph("osd tree")).toMatch(/host node1\n +\d +hdd +\S+ +osd\.\d +up/);
     expect(await ceph("osd df")).toMatch(/TOTAL +48 GiB/);
     await expect(ceph("osd pool get none size")).rejects.toThrow(/ended with 2: Error ENOENT/);
-    const plan = await run(process.execPath, [join(top, "dist/main.mjs"), "plan", "--kubeconfig", demo.kubeconfig]);
+    const plan = await run(process.execPath, [
+      join(top, "dist/main.mjs"),
+      "plan",
+      "--kubeconfig",
+      demo.kubeconfig,
+    ]);
     expect(plan).toContain("The operator would change nothing.");
     const tools = [join(top, "dist/main.mjs"), "tools", "--kubeconfig", demo.kubeconfig];
     expect(await run(process.execPath, [...tools, "ceph", "-s"])).toContain("health: HEALTH_OK");
@@ -69,12 +106,19 @@ describe("the embedded cluster, with kubectl", () => {
     await kubectl("-n team create serviceaccount reader");
     await kubectl("-n team create role reader --verb=get --resource=secrets");
     await kubectl("-n team create rolebinding reader --role=reader --serviceaccount=team:reader");
-    expect(await kubectl("-n team get configmap settings -o jsonpath={.data}")).toBe('{"empty":"","size":"½"}');
-    expect(await kubectl("-n team get secret login -o jsonpath={.data.password}")).toBe(btoa("hidden"));
+    expect(await kubectl("-n team get configmap settings -o jsonpath={.data}")).toBe(
+      '{"empty":"","size":"½"}',
+    );
+    expect(await kubectl("-n team get secret login -o jsonpath={.data.password}")).toBe(
+      btoa("hidden"),
+    );
     expect(await kubectl("get namespace team -o jsonpath={.status.phase}")).toBe("Active");
 
     const asReader = "-n team --as=system:serviceaccount:team:reader auth can-i";
-    expect([await kubectl("auth can-i delete nodes"), await kubectl(`${asReader} get secrets`)]).toEqual(["yes\n", "yes\n"]);
+    expect([
+      await kubectl("auth can-i delete nodes"),
+      await kubectl(`${asReader} get secrets`),
+    ]).toEqual(["yes\n", "yes\n"]);
     await expect(kubectl(`${asReader} list secrets`)).rejects.toThrow("ended with 1: no");
     expect(await kubectl(`${asReader} --list`)).toMatch(/secrets +\[\] +\[\] +\[get\]/);
     expect(await kubectl("auth whoami")).toContain("system:masters");
@@ -84,8 +128,14 @@ describe("the embedded cluster, with kubectl", () => {
     expect(await kubectl("-n team create deployment shop --image=shop").catch(String)).toContain(
       sendsJson ? "deployment.apps/shop created" : "--dry-run=client -o yaml | kubectl apply -f -",
     );
-    const input = JSON.stringify({ apiVersion: "example.com/v1", kind: "Widget", metadata: { name: "one" } });
-    await expect(demo.kubectl(["apply", "-f", "-"], { input })).rejects.toThrow('no matches for kind "Widget" in version "example.com/v1"');
+    const input = JSON.stringify({
+      apiVersion: "example.com/v1",
+      kind: "Widget",
+      metadata: { name: "one" },
+    });
+    await expect(demo.kubectl(["apply", "-f", "-"], { input })).rejects.toThrow(
+      'no matches for kind "Widget" in version "example.com/v1"',
+    );
   });
 
   test("apply makes and changes, of built-in kinds and of CephClusters", async () => {
@@ -103,15 +153,28 @@ describe("the embedded cluster, with kubectl", () => {
           },
         },
       });
-    expect(await demo.kubectl(["apply", "-f", "-"], { input: deployment("1") })).toBe("deployment.apps/web created\n");
-    expect(await demo.kubectl(["apply", "-f", "-"], { input: deployment("2") })).toBe("deployment.apps/web configured\n");
+    expect(await demo.kubectl(["apply", "-f", "-"], { input: deployment("1") })).toBe(
+      "deployment.apps/web created\n",
+    );
+    expect(await demo.kubectl(["apply", "-f", "-"], { input: deployment("2") })).toBe(
+      "deployment.apps/web configured\n",
+    );
     await demo.kubectl(["rollout", "status", "deployment/web", "--timeout=20s"]);
     await eventually("only new Pods are left", async () => {
-      const values = ["get", "pods", "-l", "app=web", "-o", "jsonpath={.items[*].spec.containers[0].env[0].value}"];
+      const values = [
+        "get",
+        "pods",
+        "-l",
+        "app=web",
+        "-o",
+        "jsonpath={.items[*].spec.containers[0].env[0].value}",
+      ];
       expect(await demo.kubectl(values)).toBe("2 2");
     });
     await demo.kubectl(["scale", "deployment/web", "--replicas=1"]);
-    expect(await demo.kubectl(["get", "deployment", "web", "-o", "jsonpath={.spec.replicas}"])).toBe("1");
+    expect(
+      await demo.kubectl(["get", "deployment", "web", "-o", "jsonpath={.spec.replicas}"]),
+    ).toBe("1");
 
     const { metadata, spec } = await cluster();
     const asked = {
@@ -120,9 +183,11 @@ describe("the embedded cluster, with kubectl", () => {
       metadata: { name: metadata.name },
       spec: { ...spec, skipUpgradeChecks: true },
     };
-    expect(await demo.kubectl(["apply", "--server-side", "--force-conflicts", "-f", "-"], { input: JSON.stringify(asked) })).toBe(
-      "cephcluster.ceph.rook.io/rook-ceph serverside-applied\n",
-    );
+    expect(
+      await demo.kubectl(["apply", "--server-side", "--force-conflicts", "-f", "-"], {
+        input: JSON.stringify(asked),
+      }),
+    ).toBe("cephcluster.ceph.rook.io/rook-ceph serverside-applied\n");
     expect((await cluster()).spec).toMatchObject({ skipUpgradeChecks: true });
   });
 
@@ -137,24 +202,35 @@ describe("the embedded cluster, with kubectl", () => {
       await reader.leave();
     }
     await eventually("Prometheus finds the exporters, the mgr and the operator", async () =>
-      expect((await demo.kubectl(["get", "servicemonitor", "-l", "team=rook", "-o", "name"])).match(/[^/\n]+$/gm)).toEqual([
-        "rook-ceph-exporter",
-        "rook-ceph-mgr",
-        "rook-ceph-operator",
-      ]),
+      expect(
+        (await demo.kubectl(["get", "servicemonitor", "-l", "team=rook", "-o", "name"])).match(
+          /[^/\n]+$/gm,
+        ),
+      ).toEqual(["rook-ceph-exporter", "rook-ceph-mgr", "rook-ceph-operator"]),
     );
-    expect(await demo.kubectl(["get", "prometheusrule", "-l", "role=alert-rules", "-o", "name"])).toMatch(/ceph-rules\n.*operator-rules\n/);
+    expect(
+      await demo.kubectl(["get", "prometheusrule", "-l", "role=alert-rules", "-o", "name"]),
+    ).toMatch(/ceph-rules\n.*operator-rules\n/);
   });
 
   test("commands in sentences and tables of the pages are valid", async () => {
-    const pages = ["docs/install.md", "docs/troubleshooting.md", "docs/moving-from-rook.md", "CHANGELOG.md"];
-    const commands = pages.flatMap((page) => inlineCommands(page, "kubectl")).filter((command) => / (?:delete|patch) /.test(command));
+    const pages = [
+      "docs/install.md",
+      "docs/troubleshooting.md",
+      "docs/moving-from-rook.md",
+      "CHANGELOG.md",
+    ];
+    const commands = pages
+      .flatMap((page) => inlineCommands(page, "kubectl"))
+      .filter((command) => / (?:delete|patch) /.test(command));
     expect(commands.length).toBeGreaterThan(4);
     const reader = await Reader.create();
     try {
       for (const command of commands) {
         const tried = `${filledIn(command, { NAME: "rook-ceph-default", SECRET: "registry" })} --dry-run=server`;
-        await reader.do(`export KUBECONFIG='${demo.kubeconfig}'\n${tried}${command.includes(" delete ") ? " --ignore-not-found" : ""}`);
+        await reader.do(
+          `export KUBECONFIG='${demo.kubeconfig}'\n${tried}${command.includes(" delete ") ? " --ignore-not-found" : ""}`,
+        );
       }
     } finally {
       await reader.leave();
@@ -162,15 +238,28 @@ describe("the embedded cluster, with kubectl", () => {
   });
 
   test("what the schema forbids is refused with field, value and limit; what it does not know is warned of", async () => {
-    const patch = (spec: object) => demo.kubectl(["patch", "cephcluster", "rook-ceph", "--type=merge", "-p", JSON.stringify({ spec })]);
-    await expect(patch({ mon: { count: 77 } })).rejects.toThrow("spec.mon.count: Invalid value: 77");
+    const patch = (spec: object) =>
+      demo.kubectl([
+        "patch",
+        "cephcluster",
+        "rook-ceph",
+        "--type=merge",
+        "-p",
+        JSON.stringify({ spec }),
+      ]);
+    await expect(patch({ mon: { count: 77 } })).rejects.toThrow(
+      "spec.mon.count: Invalid value: 77",
+    );
     await patch({ mon: { cunt: 7 } });
     expect((await cluster()).spec?.mon).toEqual({ count: 3 });
   });
 
   test("delete, watch and wait: a mon's Pod comes back", async () => {
     const watching = demo
-      .kubectl(["get", "pods", "-l", "mon=b", "--watch", "--output-watch-events", "--request-timeout=8s"], { seconds: 20 })
+      .kubectl(
+        ["get", "pods", "-l", "mon=b", "--watch", "--output-watch-events", "--request-timeout=8s"],
+        { seconds: 20 },
+      )
       .catch((error: unknown) => String(error));
     const before = await demo.kubectl(["get", "pods", "-l", "mon=b", "-o", "name"]);
     await demo.kubectl(["delete", "pod", "-l", "mon=b", "--timeout=20s"]);
@@ -189,17 +278,26 @@ describe("the embedded cluster, with kubectl", () => {
 
   test("drain takes one node at a time, and the status explains it", async () => {
     const drain = (node: string, seconds: number) =>
-      demo.kubectl(["drain", node, "--ignore-daemonsets", "--delete-emptydir-data", `--timeout=${seconds}s`], { seconds: seconds + 10 });
+      demo.kubectl(
+        ["drain", node, "--ignore-daemonsets", "--delete-emptydir-data", `--timeout=${seconds}s`],
+        { seconds: seconds + 10 },
+      );
     const budgets = () => demo.kubectl(["get", "pdb", "-o", "name"]);
     await drain("node2", 40);
     await eventually("the others are protected, and the status says why", async () => {
       expect((await budgets()).match(/osd.*/g)).toEqual(["osd-host-node1", "osd-host-node3"]);
-      expect((await cluster()).status?.message).toMatch(/^node2 is cordoned: osd\.\d and osd\.\d are down \(since .*\(noout\) until/);
+      expect((await cluster()).status?.message).toMatch(
+        /^node2 is cordoned: osd\.\d and osd\.\d are down \(since .*\(noout\) until/,
+      );
     });
-    await expect(drain("node3", 8)).rejects.toThrow("Cannot evict pod as it would violate the pod's disruption budget");
+    await expect(drain("node3", 8)).rejects.toThrow(
+      "Cannot evict pod as it would violate the pod's disruption budget",
+    );
     await demo.kubectl(["uncordon", "node2", "node3"]);
     await demo.kubectl(["wait", "--for=condition=Ready", "cephcluster/rook-ceph", "--timeout=60s"]);
-    await eventually("the budgets are as usual", async () => expect((await budgets()).match(/osd.*/g)).toEqual(["osd"]));
+    await eventually("the budgets are as usual", async () =>
+      expect((await budgets()).match(/osd.*/g)).toEqual(["osd"]),
+    );
   });
 
   test("a disk that is pulled takes its OSD down, and the status names it", async () => {
@@ -212,9 +310,15 @@ describe("the embedded cluster, with kubectl", () => {
   });
 
   test("logs and other programs than ceph say that they are not available", async () => {
-    expect(await demo.kubectl(["logs", "deployment/rook-ceph-mon-a"])).toContain("This Pod is simulated");
-    await expect(demo.kubectl(["exec", "deploy/rook-ceph-mon-a", "--", "ls"])).rejects.toThrow(/ended with 127: .*run no processes/);
-    await expect(demo.kubectl(["port-forward", "deploy/rook-ceph-mon-a", ":3300"])).rejects.toThrow("run no processes");
+    expect(await demo.kubectl(["logs", "deployment/rook-ceph-mon-a"])).toContain(
+      "This Pod is simulated",
+    );
+    await expect(demo.kubectl(["exec", "deploy/rook-ceph-mon-a", "--", "ls"])).rejects.toThrow(
+      /ended with 127: .*run no processes/,
+    );
+    await expect(demo.kubectl(["port-forward", "deploy/rook-ceph-mon-a", ":3300"])).rejects.toThrow(
+      "run no processes",
+    );
   });
 
   test("another operator waits for the Lease of the demo's", async () => {

@@ -19,17 +19,31 @@ interface FsStatus {
 }
 
 const readFilesystem = () => getObject<CephFilesystem>(namespace, "cephfilesystem", "myfs");
-const mdss = async () => (await ceph<FsStatus>("fs", "status", "myfs")).mdsmap.map(({ rank, state }) => `${rank ?? ""} ${state}`).sort();
-const active = async () => (await ceph<FsStatus>("fs", "status", "myfs")).mdsmap.find(({ state }) => state === "active")?.name ?? "";
+const mdss = async () =>
+  (await ceph<FsStatus>("fs", "status", "myfs")).mdsmap
+    .map(({ rank, state }) => `${rank ?? ""} ${state}`)
+    .sort();
+const active = async () =>
+  (await ceph<FsStatus>("fs", "status", "myfs")).mdsmap.find(({ state }) => state === "active")
+    ?.name ?? "";
 const pods = () => listObjects<Pod>(namespace, "pods", "app=rook-ceph-mds");
 
 /** `kubectl wait` for Ready; gives the seconds it took. */
 async function waitFor(object: string): Promise<number> {
   const began = performance.now();
   try {
-    await kubectl(["wait", "-n", namespace, "--for=condition=Ready", "--timeout=120s", object], { seconds: 130 });
+    await kubectl(["wait", "-n", namespace, "--for=condition=Ready", "--timeout=120s", object], {
+      seconds: 130,
+    });
   } catch (error) {
-    const text = await kubectl(["get", "-n", namespace, object, "-o", "jsonpath={.status.conditions}"]);
+    const text = await kubectl([
+      "get",
+      "-n",
+      namespace,
+      object,
+      "-o",
+      "jsonpath={.status.conditions}",
+    ]);
     throw new Error(`${object} is not Ready: ${text}`, { cause: error });
   }
   return (performance.now() - began) / 1000;
@@ -42,29 +56,50 @@ async function waitForChange(): Promise<void> {
     async () => {
       const { metadata, status } = await readFilesystem();
       const ready = status?.conditions?.find(({ type }) => type === "Ready");
-      expect([ready?.status, ready?.observedGeneration, ready?.message]).toEqual(["True", metadata.generation, expect.any(String)]);
+      expect([ready?.status, ready?.observedGeneration, ready?.message]).toEqual([
+        "True",
+        metadata.generation,
+        expect.any(String),
+      ]);
     },
     { seconds: 180 },
   );
 }
 
 const change = (spec: object) =>
-  kubectl(["patch", "-n", namespace, "cephfilesystem", "myfs", "--type=merge", "-p", JSON.stringify({ spec })]);
+  kubectl([
+    "patch",
+    "-n",
+    namespace,
+    "cephfilesystem",
+    "myfs",
+    "--type=merge",
+    "-p",
+    JSON.stringify({ spec }),
+  ]);
 
 describe("a CephFilesystem on three nodes", () => {
   shareThreeNodes();
 
   test("is Ready with its pools, an MDS that serves and one that follows it on another node", async () => {
     await applyText(await readFile(join(top, "manifests/examples/filesystem.yaml"), "utf8"));
-    console.info(`file system: ${(await waitFor("cephfilesystem/myfs")).toFixed(1)} s from its creation to Ready`);
+    console.info(
+      `file system: ${(await waitFor("cephfilesystem/myfs")).toFixed(1)} s from its creation to Ready`,
+    );
 
-    await eventually("one MDS follows the other", async () => expect(await mdss()).toEqual(["0 active", "0-s standby-replay"]));
+    await eventually("one MDS follows the other", async () =>
+      expect(await mdss()).toEqual(["0 active", "0-s standby-replay"]),
+    );
     const [one, other] = await pods();
     expect(one?.spec?.nodeName).not.toBe(other?.spec?.nodeName);
-    const pools = (await ceph<{ pool_name: string }[]>("osd", "pool", "ls", "detail")).map(({ pool_name }) => pool_name);
+    const pools = (await ceph<{ pool_name: string }[]>("osd", "pool", "ls", "detail")).map(
+      ({ pool_name }) => pool_name,
+    );
     expect(pools).toEqual(expect.arrayContaining(["myfs-metadata", "myfs-replicated"]));
     expect(await ceph("fs", "subvolumegroup", "ls", "myfs")).toEqual([{ name: "csi" }]);
-    const [header, row] = (await kubectl(["get", "cephfilesystem", "-n", namespace, "myfs"])).trimEnd().split("\n");
+    const [header, row] = (await kubectl(["get", "cephfilesystem", "-n", namespace, "myfs"]))
+      .trimEnd()
+      .split("\n");
     expect(header).toMatch(/^NAME +ACTIVEMDS +AGE +PHASE +READY/);
     expect(row).toMatch(/^myfs +1 +\S+ +Ready +True/);
     await expectHealthyCeph({ mons: 3, mgrs: 2, osds: 3 });
@@ -84,7 +119,11 @@ describe("a CephFilesystem on three nodes", () => {
     const [pod] = (await pods()).filter(({ metadata }) => metadata.labels?.["mds"] === lost);
     await kubectl(["delete", "pod", "-n", namespace, pod?.metadata.name ?? "", "--wait=false"]);
     const began = performance.now();
-    await eventually("another MDS serves", async () => expect(["", lost]).not.toContain(await active()), { everyMs: 100 });
+    await eventually(
+      "another MDS serves",
+      async () => expect(["", lost]).not.toContain(await active()),
+      { everyMs: 100 },
+    );
     const seconds = (performance.now() - began) / 1000;
     await waitForChange();
     await fuseClient.run("sleep 1; touch /tmp/stop; sleep 1");
@@ -100,7 +139,9 @@ describe("a CephFilesystem on three nodes", () => {
     expect(Number(pause)).toBeLessThan(30);
     await fuseClient.unmount("/mnt");
     await fuseClient.mount("myfs", "/mnt");
-    expect(await fuseClient.run("cd /mnt && sha256sum --quiet -c /tmp/sums && ls loop | wc -l")).toBe(`${count}\n`);
+    expect(
+      await fuseClient.run("cd /mnt && sha256sum --quiet -c /tmp/sums && ls loop | wc -l"),
+    ).toBe(`${count}\n`);
     await fuseClient.unmount("/mnt");
   });
 
@@ -108,29 +149,50 @@ describe("a CephFilesystem on three nodes", () => {
     await change({ metadataServer: { activeCount: 2 } });
     await waitForChange();
     await eventually("two ranks are served and followed", async () =>
-      expect(await mdss()).toEqual(["0 active", "0-s standby-replay", "1 active", "1-s standby-replay"]),
+      expect(await mdss()).toEqual([
+        "0 active",
+        "0-s standby-replay",
+        "1 active",
+        "1-s standby-replay",
+      ]),
     );
 
     const began = performance.now();
     await change({ metadataServer: { activeCount: 1 } });
     await waitForChange();
     console.info(`one rank less: ${((performance.now() - began) / 1000).toFixed(1)} s`);
-    const deployments = await listObjects<Deployment>(namespace, "deployments", "app=rook-ceph-mds");
-    expect(deployments.map(({ metadata }) => metadata.name)).toEqual(["rook-ceph-mds-myfs-a", "rook-ceph-mds-myfs-b"]);
-    const entities = (await ceph<{ auth_dump: { entity: string }[] }>("auth", "ls")).auth_dump.map(({ entity }) => entity);
-    expect(entities.filter((entity) => entity.startsWith("mds."))).toEqual(["mds.myfs-a", "mds.myfs-b"]);
+    const deployments = await listObjects<Deployment>(
+      namespace,
+      "deployments",
+      "app=rook-ceph-mds",
+    );
+    expect(deployments.map(({ metadata }) => metadata.name)).toEqual([
+      "rook-ceph-mds-myfs-a",
+      "rook-ceph-mds-myfs-b",
+    ]);
+    const entities = (await ceph<{ auth_dump: { entity: string }[] }>("auth", "ls")).auth_dump.map(
+      ({ entity }) => entity,
+    );
+    expect(entities.filter((entity) => entity.startsWith("mds."))).toEqual([
+      "mds.myfs-a",
+      "mds.myfs-b",
+    ]);
 
     const changed = performance.now();
     await change({ metadataServer: { annotations: { team: "storage" } } });
     await waitForChange();
     console.info(`two MDSs changed: ${((performance.now() - changed) / 1000).toFixed(1)} s`);
-    expect((await pods()).filter(({ metadata }) => metadata.annotations?.["team"] === "storage")).toHaveLength(2);
+    expect(
+      (await pods()).filter(({ metadata }) => metadata.annotations?.["team"] === "storage"),
+    ).toHaveLength(2);
   });
 
   test("is not deleted with subvolumes or files in it, and leaves nothing once they are gone", async () => {
     const isBlockedBy = (what: string) =>
       eventually(`its deletion is blocked by ${what}`, async () => {
-        const blocked = (await readFilesystem()).status?.conditions?.find(({ type }) => type === "DeletionIsBlocked");
+        const blocked = (await readFilesystem()).status?.conditions?.find(
+          ({ type }) => type === "DeletionIsBlocked",
+        );
         expect(blocked).toMatchObject({ status: "True", message: expect.stringContaining(what) });
       });
     await toolbox(["ceph", "fs", "subvolume", "create", "myfs", "pvc-1", "csi"]);
@@ -144,14 +206,23 @@ describe("a CephFilesystem on three nodes", () => {
     await fuseClient.run("rm -r /mnt/keep /mnt/loop");
     await fuseClient.unmount("/mnt");
     const began = performance.now();
-    await kubectl(["wait", "-n", namespace, "--for=delete", "--timeout=120s", "cephfilesystem/myfs"], { seconds: 130 });
+    await kubectl(
+      ["wait", "-n", namespace, "--for=delete", "--timeout=120s", "cephfilesystem/myfs"],
+      { seconds: 130 },
+    );
     console.info(`deletion: ${((performance.now() - began) / 1000).toFixed(1)} s`);
     expect(await ceph("fs", "ls")).toEqual([]);
-    const pools = (await ceph<{ pool_name: string }[]>("osd", "pool", "ls", "detail")).map(({ pool_name }) => pool_name);
+    const pools = (await ceph<{ pool_name: string }[]>("osd", "pool", "ls", "detail")).map(
+      ({ pool_name }) => pool_name,
+    );
     expect(pools.filter((pool) => pool.startsWith("myfs"))).toEqual([]);
     await eventually("its objects are gone", async () => {
       expect(await pods()).toEqual([]);
-      expect((await kubectl(["get", "secrets,deployments,pdb", "-n", namespace, "-o", "name"])).includes("mds")).toBe(false);
+      expect(
+        (await kubectl(["get", "secrets,deployments,pdb", "-n", namespace, "-o", "name"])).includes(
+          "mds",
+        ),
+      ).toBe(false);
     });
   });
 });

@@ -3,8 +3,13 @@ import { withHelmBench } from "./support/helm-bench.ts";
 import { commandsOf, filledIn } from "./support/reader.ts";
 
 // in a clone, npx would build dist/ again while other tests use it; package.test.ts runs npx
-const placeholders = { "npx --no jackdaw": `'${process.execPath}' dist/main.mjs`, REGISTRY: "example.com" };
-const [check = "", install = ""] = commandsOf("docs/install.md", "Install the operator").map((block) => filledIn(block, placeholders));
+const placeholders = {
+  "npx --no jackdaw": `'${process.execPath}' dist/main.mjs`,
+  REGISTRY: "example.com",
+};
+const [check = "", install = ""] = commandsOf("docs/install.md", "Install the operator").map(
+  (block) => filledIn(block, placeholders),
+);
 
 test("the documented commands install the operator and the drivers on a real API server, and change nothing the second time", () =>
   withHelmBench(3, async ({ shell, list }) => {
@@ -13,7 +18,9 @@ test("the documented commands install the operator and the drivers on a real API
     expect(await shell(`exec 2>&1\n${check}`)).toBe("No resources found\n");
     await shell(install);
     const first = await installed();
-    await shell(`${install}kubectl apply -f manifests/volumes/rbd.yaml -f manifests/volumes/cephfs.yaml`);
+    await shell(
+      `${install}kubectl apply -f manifests/volumes/rbd.yaml -f manifests/volumes/cephfs.yaml`,
+    );
 
     expect(Object.keys(first).sort()).toEqual([
       "ceph-csi-controller-manager",

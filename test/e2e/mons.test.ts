@@ -1,6 +1,14 @@
 import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
 import type { ConfigMap, Deployment, Event, Node, Pod, Secret } from "../../src/kube/kinds.ts";
-import { ceph, clusterName, createCephCluster, deployToolbox, readCephCluster, toolbox, waitForReady } from "./support/ceph-cluster.ts";
+import {
+  ceph,
+  clusterName,
+  createCephCluster,
+  deployToolbox,
+  readCephCluster,
+  toolbox,
+  waitForReady,
+} from "./support/ceph-cluster.ts";
 import { eventually } from "./support/eventually.ts";
 import { getObject, kubectl, listObjects } from "./support/kubectl.ts";
 import { namespace, operator } from "./support/operator.ts";
@@ -39,21 +47,35 @@ describe("the mons of a CephCluster on four nodes", () => {
     const node = await nodeOf("b");
     await spoilStore("b");
     const [pod] = await podsOf("b");
-    await timed(`failover of a mon whose Pod cannot run, ${timeoutSeconds} s of waiting included`, async () => {
-      await kubectl(["delete", "pod", "-n", namespace, pod?.metadata.name ?? "", "--grace-period=1"]);
-      await eventually(
-        "the status says why, since when, and what comes next",
-        async () => {
-          expect((await readCephCluster()).status?.message).toMatch(
-            new RegExp(`mon b on ${node} .*since \\S+Z.*another cluster.*will be replaced at \\S+Z unless it comes back`),
-          );
-        },
-        { everyMs: 100 },
-      );
-      await expectMons("a", "c", "d");
-    });
+    await timed(
+      `failover of a mon whose Pod cannot run, ${timeoutSeconds} s of waiting included`,
+      async () => {
+        await kubectl([
+          "delete",
+          "pod",
+          "-n",
+          namespace,
+          pod?.metadata.name ?? "",
+          "--grace-period=1",
+        ]);
+        await eventually(
+          "the status says why, since when, and what comes next",
+          async () => {
+            expect((await readCephCluster()).status?.message).toMatch(
+              new RegExp(
+                `mon b on ${node} .*since \\S+Z.*another cluster.*will be replaced at \\S+Z unless it comes back`,
+              ),
+            );
+          },
+          { everyMs: 100 },
+        );
+        await expectMons("a", "c", "d");
+      },
+    );
     await waitForReady();
-    await expectFailoverEvent(new RegExp(`^mon b on ${node} is not ready \\(since .*\\); mon d on`));
+    await expectFailoverEvent(
+      new RegExp(`^mon b on ${node} is not ready \\(since .*\\); mon d on`),
+    );
   });
 
   test("one whose node is deleted is replaced at once", async () => {
@@ -63,12 +85,23 @@ describe("the mons of a CephCluster on four nodes", () => {
       await kubectl(["delete", "node", node]);
       // the garbage collector of Pods would do the same a minute later, in the middle of the next test
       const ofNode = `--field-selector=spec.nodeName=${node}`;
-      await kubectl(["delete", "pod", "-n", namespace, ofNode, "--grace-period=0", "--force", "--ignore-not-found"]);
+      await kubectl([
+        "delete",
+        "pod",
+        "-n",
+        namespace,
+        ofNode,
+        "--grace-period=0",
+        "--force",
+        "--ignore-not-found",
+      ]);
       await expectMons("a", "d", "e");
     });
     await waitForReady();
     await expectFailoverEvent(/^mon c .*; mon e on/);
-    expect((await listObjects<Node>(namespace, "nodes")).map(({ metadata }) => metadata.name)).not.toContain(node);
+    expect(
+      (await listObjects<Node>(namespace, "nodes")).map(({ metadata }) => metadata.name),
+    ).not.toContain(node);
   });
 
   test("become five where a node may have several, and three on three nodes again", async () => {
@@ -90,12 +123,26 @@ describe("the mons of a CephCluster on four nodes", () => {
     await toolbox(["ceph", "config-key", "set", "witness", "kept"]);
     const [good = "", ...lost] = (await monmap()).mons.map(({ name }) => name).sort();
     for (const id of lost) await spoilStore(id);
-    await kubectl(["delete", "pod", "-n", namespace, "-l", `mon in (${lost.join(",")})`, "--grace-period=1"]);
-    await eventually("without a majority the operator changes nothing and reports why", async () => {
-      const { status } = await readCephCluster();
-      expect(status?.conditions?.find(({ type }) => type === "Ready")).toMatchObject({ status: "False", reason: "MonFailoverBlocked" });
-      for (const id of lost) expect(status?.message).toContain(`mon ${id} on`);
-    });
+    await kubectl([
+      "delete",
+      "pod",
+      "-n",
+      namespace,
+      "-l",
+      `mon in (${lost.join(",")})`,
+      "--grace-period=1",
+    ]);
+    await eventually(
+      "without a majority the operator changes nothing and reports why",
+      async () => {
+        const { status } = await readCephCluster();
+        expect(status?.conditions?.find(({ type }) => type === "Ready")).toMatchObject({
+          status: "False",
+          reason: "MonFailoverBlocked",
+        });
+        for (const id of lost) expect(status?.message).toContain(`mon ${id} on`);
+      },
+    );
 
     await restoreQuorum(good, lost);
 
@@ -114,7 +161,9 @@ describe("the mons of a CephCluster on four nodes", () => {
       await expectMons(...(await monsOnceThereAre(1)));
     });
     await waitForReady();
-    await eventually("each removal has its event", async () => expect(await eventMessages("MonRemoved")).toHaveLength(6));
+    await eventually("each removal has its event", async () =>
+      expect(await eventMessages("MonRemoved")).toHaveLength(6),
+    );
   });
 });
 
@@ -129,7 +178,16 @@ const monmap = () => ceph<MonDump>("mon", "dump");
 const nodeNumber = (name: string) => Number(name.replace("node", ""));
 
 async function patchSpec(spec: object): Promise<void> {
-  await kubectl(["patch", "-n", namespace, "cephcluster", clusterName, "--type=merge", "-p", JSON.stringify({ spec })]);
+  await kubectl([
+    "patch",
+    "-n",
+    namespace,
+    "cephcluster",
+    clusterName,
+    "--type=merge",
+    "-p",
+    JSON.stringify({ spec }),
+  ]);
 }
 
 /** Does something, and prints how long it took. */
@@ -141,7 +199,11 @@ async function timed(what: string, act: () => Promise<void>): Promise<void> {
 
 /** The toolbox and the operator run on any node. With their node, the test would lose its answers, and the operator its unwritten events. */
 async function moveTestToolsOff(node: string): Promise<void> {
-  const tools = ["-l", "app in (rook-ceph-operator,rook-ceph-tools)", `--field-selector=spec.nodeName=${node}`];
+  const tools = [
+    "-l",
+    "app in (rook-ceph-operator,rook-ceph-tools)",
+    `--field-selector=spec.nodeName=${node}`,
+  ];
   await kubectl(["cordon", node]);
   await kubectl(["delete", "pod", "-n", namespace, ...tools, "--grace-period=5"]);
   await operator.available();
@@ -171,7 +233,8 @@ async function expectMons(...ids: string[]): Promise<void> {
     `the mons are ${ids.join(", ")}`,
     async () => {
       const { mons, quorum } = await monmap();
-      const endpoints = (await getObject<ConfigMap>(namespace, "configmap", "rook-ceph-mon-endpoints")).data ?? {};
+      const endpoints =
+        (await getObject<ConfigMap>(namespace, "configmap", "rook-ceph-mon-endpoints")).data ?? {};
       const secret = await getObject<Secret>(namespace, "secret", "rook-ceph-config");
       const objects = await listObjects(namespace, "deployments,services", "app=rook-ceph-mon");
       expect({
@@ -187,7 +250,9 @@ async function expectMons(...ids: string[]): Promise<void> {
         endpoints: ids,
         outOfQuorum: "",
         members: ids.join(","),
-        objects: ["Deployment", "Service"].flatMap((kind) => ids.map((id) => `${kind} rook-ceph-mon-${id}`)),
+        objects: ["Deployment", "Service"].flatMap((kind) =>
+          ids.map((id) => `${kind} rook-ceph-mon-${id}`),
+        ),
       });
     },
     { seconds: 120, everyMs: 300 },
@@ -196,8 +261,14 @@ async function expectMons(...ids: string[]): Promise<void> {
 
 /** Makes a mon's data another's than this cluster's: its next start fails. */
 async function spoilStore(mon: string): Promise<void> {
-  const replace = "printf '[mon.]\\n\\tkey = nonsense\\n' >keyring; mv store.db lost; mkdir store.db; touch store.db/CURRENT";
-  await testCluster.exec(nodeNumber(await nodeOf(mon)), "sh", "-c", `cd /var/lib/rook/mon-${mon}/data; ${replace}`);
+  const replace =
+    "printf '[mon.]\\n\\tkey = nonsense\\n' >keyring; mv store.db lost; mkdir store.db; touch store.db/CURRENT";
+  await testCluster.exec(
+    nodeNumber(await nodeOf(mon)),
+    "sh",
+    "-c",
+    `cd /var/lib/rook/mon-${mon}/data; ${replace}`,
+  );
 }
 
 async function nodeOf(mon: string): Promise<string> {
@@ -210,5 +281,7 @@ function podsOf(mon: string): Promise<Pod[]> {
 }
 
 async function eventMessages(reason: string): Promise<string[]> {
-  return (await listObjects<Event>(namespace, "events")).filter((event) => event.reason === reason).map((event) => event.message ?? "");
+  return (await listObjects<Event>(namespace, "events"))
+    .filter((event) => event.reason === reason)
+    .map((event) => event.message ?? "");
 }

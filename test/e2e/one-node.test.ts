@@ -23,7 +23,12 @@ const oneCopy = { osd_pool_default_size: "1", mon_warn_on_pool_no_redundancy: "f
 
 describe("a CephCluster on one node", () => {
   let disk: string;
-  const shape = (...devices: string[]) => ({ mons: 1, mgrs: 1, devices: { node1: devices }, config: oneCopy });
+  const shape = (...devices: string[]) => ({
+    mons: 1,
+    mgrs: 1,
+    devices: { node1: devices },
+    config: oneCopy,
+  });
 
   beforeAll(async () => {
     await testCluster.up(1);
@@ -43,9 +48,15 @@ describe("a CephCluster on one node", () => {
   test("tells its phase, health and fsid in kubectl's columns", async () => {
     const { fsid } = await ceph<CephStatus>("status");
     await eventually("kubectl's columns are filled", async () => {
-      const [header, row] = (await kubectl(["get", "cephcluster", "-n", namespace, clusterName])).trimEnd().split("\n");
-      expect(header).toMatch(/^NAME +DATADIRHOSTPATH +MONCOUNT +AGE +PHASE +MESSAGE +HEALTH +EXTERNAL +FSID/);
-      expect(row).toMatch(new RegExp(`^${clusterName} +/var/lib/rook +1 +\\S+ +Ready +.* +HEALTH_OK +.*${fsid}`));
+      const [header, row] = (await kubectl(["get", "cephcluster", "-n", namespace, clusterName]))
+        .trimEnd()
+        .split("\n");
+      expect(header).toMatch(
+        /^NAME +DATADIRHOSTPATH +MONCOUNT +AGE +PHASE +MESSAGE +HEALTH +EXTERNAL +FSID/,
+      );
+      expect(row).toMatch(
+        new RegExp(`^${clusterName} +/var/lib/rook +1 +\\S+ +Ready +.* +HEALTH_OK +.*${fsid}`),
+      );
     });
   });
 
@@ -61,20 +72,32 @@ describe("a CephCluster on one node", () => {
       spec: { caps: { mon: "allow r" } },
     };
     await applyObjects(client);
-    await kubectl(["wait", "-n", namespace, "--for=condition=Ready", "--timeout=30s", "cephclient/reader"]);
+    await kubectl([
+      "wait",
+      "-n",
+      namespace,
+      "--for=condition=Ready",
+      "--timeout=30s",
+      "cephclient/reader",
+    ]);
 
     const { data } = await getObject<Secret>(namespace, "secret", "rook-ceph-client-reader");
     const as = (command: string) =>
-      toolbox(["bash", "-c", `ceph -n client.reader --key "$(cat)" --connect-timeout 10 ${command}`], {
-        input: Buffer.from(data?.["userKey"] ?? "", "base64"),
-      });
+      toolbox(
+        ["bash", "-c", `ceph -n client.reader --key "$(cat)" --connect-timeout 10 ${command}`],
+        {
+          input: Buffer.from(data?.["userKey"] ?? "", "base64"),
+        },
+      );
     expect(await as("fsid")).toBe(`${(await ceph<CephStatus>("status")).fsid}\n`);
     await expect(as("osd pool create forbidden")).rejects.toThrow(/EACCES/);
 
     await kubectl(["delete", "-n", namespace, "cephclient", "reader", "--timeout=30s"]);
     await expect(toolbox(["ceph", "auth", "get", "client.reader"])).rejects.toThrow(/ENOENT/);
     await eventually("its Secret is gone", async () => {
-      await expect(getObject(namespace, "secret", "rook-ceph-client-reader")).rejects.toThrow(/not found/);
+      await expect(getObject(namespace, "secret", "rook-ceph-client-reader")).rejects.toThrow(
+        /not found/,
+      );
     });
   });
 
@@ -98,8 +121,13 @@ describe("a CephCluster on one node", () => {
     await eventually(`${ext4} is named with its reason`, async () => {
       const { status } = await readCephCluster();
       const events = await listObjects<Event>(namespace, "events");
-      const said = [status?.message ?? "", ...events.filter(isAboutCluster).map((event) => event.message ?? "")];
-      expect(said).toContainEqual(expect.stringMatching(new RegExp(`${ext4.replace("/dev/", "")}\\b.*ext4`)));
+      const said = [
+        status?.message ?? "",
+        ...events.filter(isAboutCluster).map((event) => event.message ?? ""),
+      ];
+      expect(said).toContainEqual(
+        expect.stringMatching(new RegExp(`${ext4.replace("/dev/", "")}\\b.*ext4`)),
+      );
     });
     expect((await ceph<CephStatus>("status")).osdmap.num_osds).toBe(1);
     expect(await edgesOf(ext4)).toBe(before);
@@ -116,16 +144,24 @@ describe("a CephCluster on one node", () => {
 
     await createCephCluster(shape(disk, empty, ext4));
     await eventually(`${empty} is an OSD, and ${ext4} is named with its reason`, async () => {
-      expect((await ceph<CephStatus>("status")).osdmap).toMatchObject({ num_osds: 2, num_up_osds: 2 });
+      expect((await ceph<CephStatus>("status")).osdmap).toMatchObject({
+        num_osds: 2,
+        num_up_osds: 2,
+      });
       expect(await clusterFindings()).toContain(`${ext4} has an ext4 file system`);
     });
     await createCephCluster(shape(disk, empty));
     await waitForReady();
 
-    await kubectl(["delete", "pod", "-n", namespace, "-l", "ceph-osd-id=1", "--timeout=60s"], { seconds: 70 });
+    await kubectl(["delete", "pod", "-n", namespace, "-l", "ceph-osd-id=1", "--timeout=60s"], {
+      seconds: 70,
+    });
     await waitForReady();
     await eventually("both OSDs are up", async () => {
-      expect((await ceph<CephStatus>("status")).osdmap).toMatchObject({ num_osds: 2, num_up_osds: 2 });
+      expect((await ceph<CephStatus>("status")).osdmap).toMatchObject({
+        num_osds: 2,
+        num_up_osds: 2,
+      });
     });
     expect(await edgesOf(ext4)).toBe(before);
   });
@@ -133,7 +169,12 @@ describe("a CephCluster on one node", () => {
 
 /** A hash of a disk's first and last 64 MiB: where labels of file systems, partitions and OSDs are. All of it would take a minute. */
 function edgesOf(disk: string): Promise<string> {
-  return testCluster.exec(1, "bash", "-c", `{ head -c 64M ${disk}; tail -c 64M ${disk}; } | sha256sum`);
+  return testCluster.exec(
+    1,
+    "bash",
+    "-c",
+    `{ head -c 64M ${disk}; tail -c 64M ${disk}; } | sha256sum`,
+  );
 }
 
 function isAboutCluster(event: Event): boolean {

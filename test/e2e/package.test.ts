@@ -17,9 +17,13 @@ let cloned: UserFolder;
 
 beforeAll(async () => {
   root = await mkdtemp(join(tmpdir(), "jackdaw-package-"));
-  [packed, cloned] = [await UserFolder.create(join(root, "packed")), await UserFolder.create(join(root, "cloned"))];
+  [packed, cloned] = [
+    await UserFolder.create(join(root, "packed")),
+    await UserFolder.create(join(root, "cloned")),
+  ];
   await commitWorkingTree(join(root, "repository"));
-  const install = (PACKAGE: string) => filledIn(commandsOf("docs/install.md", "The package").join(""), { PACKAGE });
+  const install = (PACKAGE: string) =>
+    filledIn(commandsOf("docs/install.md", "The package").join(""), { PACKAGE });
   // both build the package, with the CPU time that the test cluster leaves
   const patiently = { seconds: 1100 };
   await Promise.all([
@@ -33,15 +37,21 @@ beforeAll(async () => {
 }, 1_200_000);
 afterAll(() => rm(root, { recursive: true, force: true }));
 
-const filesOf = async (folder: UserFolder) => (await folder.do("cd node_modules/jackdaw && find . -type f | sort")).trim().split("\n");
+const filesOf = async (folder: UserFolder) =>
+  (await folder.do("cd node_modules/jackdaw && find . -type f | sort")).trim().split("\n");
 
 test("both ways install the same files, only what runs, the manifests, and no Node", async () => {
   const files = await filesOf(packed);
 
   // a chunk is named after its content, which includes the commit of the build
-  const withoutHashes = (names: string[]) => names.map((name) => name.replace(/-[A-Z2-7]{8}\.mjs$/, "")).sort();
+  const withoutHashes = (names: string[]) =>
+    names.map((name) => name.replace(/-[A-Z2-7]{8}\.mjs$/, "")).sort();
   expect(withoutHashes(await filesOf(cloned))).toEqual(withoutHashes(files));
-  expect(files.filter((file) => !/^\.\/(dist\/.*\.mjs|lib\/.*\.(mjs|d\.ts)|manifests\/.*\.yaml)$/.test(file))).toEqual([
+  expect(
+    files.filter(
+      (file) => !/^\.\/(dist\/.*\.mjs|lib\/.*\.(mjs|d\.ts)|manifests\/.*\.yaml)$/.test(file),
+    ),
+  ).toEqual([
     "./LICENSE",
     "./README.md",
     "./dist/licenses.txt",
@@ -52,17 +62,24 @@ test("both ways install the same files, only what runs, the manifests, and no No
 });
 
 test("the package depends only on what its library and the library's types import", async () => {
-  const imported = await packed.do(`grep -rhoE '(from |import\\(|require\\()"[^".][^"]*"' node_modules/jackdaw/lib | sort -u`);
-  const unused = Object.keys(manifest.dependencies).filter((name) => !imported.includes(`"${name.replace("@types/", "")}"`));
+  const imported = await packed.do(
+    `grep -rhoE '(from |import\\(|require\\()"[^".][^"]*"' node_modules/jackdaw/lib | sort -u`,
+  );
+  const unused = Object.keys(manifest.dependencies).filter(
+    (name) => !imported.includes(`"${name.replace("@types/", "")}"`),
+  );
 
   expect(unused).toEqual([]);
   expect((await packed.do("ls node_modules")).split("\n")).not.toContain("koffi");
 });
 
 test("the manual's alias passes on the flags before the command", async () => {
-  const [, alias] = /alias jackdaw='([^']+)'/.exec(await readFile(join(top, "docs/install.md"), "utf8")) ?? [];
+  const [, alias] =
+    /alias jackdaw='([^']+)'/.exec(await readFile(join(top, "docs/install.md"), "utf8")) ?? [];
 
-  expect(await packed.do(`${alias} -n storage manifests --image a --no-csi`)).toContain("namespace: storage\n");
+  expect(await packed.do(`${alias} -n storage manifests --image a --no-csi`)).toContain(
+    "namespace: storage\n",
+  );
 });
 
 const ways: [string, () => UserFolder, string][] = [
@@ -72,17 +89,31 @@ const ways: [string, () => UserFolder, string][] = [
 
 describe.each(ways)("installed from %s", (_way, folder, node) => {
   test("--version, --help and crds print", async () => {
-    expect(await folder().do("npx jackdaw --version")).toContain(`jackdaw: v${version}\nnode: ${node}`);
+    expect(await folder().do("npx jackdaw --version")).toContain(
+      `jackdaw: v${version}\nnode: ${node}`,
+    );
     expect(await folder().do("npx jackdaw --help")).toMatch(/^Usage: jackdaw COMMAND/);
-    expect(await folder().do("npx jackdaw crds")).toBe(await readFile(join(top, "manifests/crds.yaml"), "utf8"));
+    expect(await folder().do("npx jackdaw crds")).toBe(
+      await readFile(join(top, "manifests/crds.yaml"), "utf8"),
+    );
   });
 
   test("manifests prints an installation, and the package has the manifests of a cluster", async () => {
-    expect(await folder().do("npx jackdaw manifests --image example.com/jackdaw:1 | grep '^kind: Driver'")).toBe(
-      "kind: Driver\n".repeat(2),
-    );
-    for (const path of ["cluster.yaml", "cluster-test.yaml", "toolbox.yaml", "examples/pool.yaml", "volumes/rbd.yaml"])
-      expect(await folder().do(`cat node_modules/jackdaw/manifests/${path}`)).toBe(await readFile(join(top, "manifests", path), "utf8"));
+    expect(
+      await folder().do(
+        "npx jackdaw manifests --image example.com/jackdaw:1 | grep '^kind: Driver'",
+      ),
+    ).toBe("kind: Driver\n".repeat(2));
+    for (const path of [
+      "cluster.yaml",
+      "cluster-test.yaml",
+      "toolbox.yaml",
+      "examples/pool.yaml",
+      "volumes/rbd.yaml",
+    ])
+      expect(await folder().do(`cat node_modules/jackdaw/manifests/${path}`)).toBe(
+        await readFile(join(top, "manifests", path), "utf8"),
+      );
   });
 
   test("the subpaths share their classes", async () => {
@@ -112,11 +143,16 @@ test("the subpaths have types that a strict compiler accepts", async () => {
 });
 
 test("init writes a project that installs, passes its tests, and runs on a simulated cluster", async () => {
-  const printed = await packed.do("npx --no jackdaw init website && cd website && npm install && npm test");
+  const printed = await packed.do(
+    "npx --no jackdaw init website && cd website && npm install && npm test",
+  );
   expect(printed).toMatch(/create survives every fault[^]* pass 2\n/);
 
   const dev = Demo.by("env", packed.argsOf("cd website && npm run dev"));
-  const kubectl = (args: string) => packed.do(`cd website && '${testCluster.hyperkube}' kubectl --kubeconfig dev.kubeconfig ${args}`);
+  const kubectl = (args: string) =>
+    packed.do(
+      `cd website && '${testCluster.hyperkube}' kubectl --kubeconfig dev.kubeconfig ${args}`,
+    );
   try {
     await dev.until("Starting");
     await kubectl("apply -f example.yaml");
@@ -128,27 +164,45 @@ test("init writes a project that installs, passes its tests, and runs on a simul
 }, 600_000);
 
 test("a project that init writes from a Git URL depends on it", async () => {
-  expect(await cloned.do("npx --no jackdaw init website && cat website/package.json")).toContain(`"git+file://${root}/repository#`);
+  expect(await cloned.do("npx --no jackdaw init website && cat website/package.json")).toContain(
+    `"git+file://${root}/repository#`,
+  );
 });
 
 test("the subpaths contain only their own folders, and do not name koffi", async () => {
   const sources = await packed.do("grep -rhoE '^// src/[^/]+' node_modules/jackdaw/lib | sort -u");
 
-  expect(sources.match(/(?<=src\/).+/g)).toEqual(["crashtest", "kube", "runtime", "schemas", "simkube"]);
+  expect(sources.match(/(?<=src\/).+/g)).toEqual([
+    "crashtest",
+    "kube",
+    "runtime",
+    "schemas",
+    "simkube",
+  ]);
   expect(await packed.do("grep -rl koffi node_modules/jackdaw/lib || true")).toBe("");
 });
 
 test.each(["20.20.2", "22.20.0", "23.11.0", "24.4.1"])("Node %s gets one sentence", async (old) => {
   const pretend = `data:text/javascript,Object.defineProperty(process.versions, "node", { value: "${old}" })`;
 
-  await expect(run(process.execPath, ["--import", pretend, join(packed.path, "node_modules/.bin/jackdaw"), "demo"])).rejects.toThrow(
-    new RegExp(`ended with 1: jackdaw: this is Node ${old}, but 22.21, 24.5 or later is required; update Node[^\\n]+$`),
+  await expect(
+    run(process.execPath, [
+      "--import",
+      pretend,
+      join(packed.path, "node_modules/.bin/jackdaw"),
+      "demo",
+    ]),
+  ).rejects.toThrow(
+    new RegExp(
+      `ended with 1: jackdaw: this is Node ${old}, but 22.21, 24.5 or later is required; update Node[^\\n]+$`,
+    ),
   );
 });
 
 describe.each(ways)("the demo, installed from %s", (_way, folder) => {
   let demo: Demo;
-  const start = (command: string) => Demo.by("env", folder().argsOf(`KUBECONFIG='${demo.kubeconfig}' ${command}`));
+  const start = (command: string) =>
+    Demo.by("env", folder().argsOf(`KUBECONFIG='${demo.kubeconfig}' ${command}`));
 
   beforeAll(async () => {
     demo = Demo.by("env", folder().argsOf("npx jackdaw demo --nodes 1 --upgrade no"));
@@ -157,14 +211,21 @@ describe.each(ways)("the demo, installed from %s", (_way, folder) => {
   afterAll(() => demo.interrupt());
 
   test("leaves nothing for plan to do", async () => {
-    expect(await folder().do(`npx jackdaw plan --kubeconfig '${demo.kubeconfig}'`)).toContain("The operator would change nothing.");
+    expect(await folder().do(`npx jackdaw plan --kubeconfig '${demo.kubeconfig}'`)).toContain(
+      "The operator would change nothing.",
+    );
   });
 
   test("serves the tutorial's controller", async () => {
     await folder().do(`cp '${top}'/src/examples/curry/{main,curry}.ts .`);
     await demo.kubectl(["apply", "-f", "-"], { input: await folder().do("node main.ts crds") });
     await demo.kubectl(["wait", "--for=condition=Established", "crd/curries.kitchen.example.org"]);
-    const curry = { apiVersion: "kitchen.example.org/v1", kind: "Curry", metadata: { name: "dinner" }, spec: { simmerSeconds: 0 } };
+    const curry = {
+      apiVersion: "kitchen.example.org/v1",
+      kind: "Curry",
+      metadata: { name: "dinner" },
+      spec: { simmerSeconds: 0 },
+    };
     const controller = start("node main.ts");
     try {
       await demo.kubectl(["apply", "-f", "-"], { input: JSON.stringify(curry) });
@@ -172,13 +233,17 @@ describe.each(ways)("the demo, installed from %s", (_way, folder) => {
     } finally {
       await controller.interrupt();
     }
-    expect(await demo.kubectl(["get", "configmap", "dinner", "-o", "jsonpath={.data.dish}"])).toBe("Curry for 2");
+    expect(await demo.kubectl(["get", "configmap", "dinner", "-o", "jsonpath={.data.dish}"])).toBe(
+      "Curry for 2",
+    );
   });
 
   test("serves another operator, which becomes the leader", async () => {
     const operator = start("npx jackdaw operator");
     try {
-      await eventually("it holds the Lease", async () => expect(await demo.kubectl(["get", "leases", "-o", "name"])).toContain("lease"));
+      await eventually("it holds the Lease", async () =>
+        expect(await demo.kubectl(["get", "leases", "-o", "name"])).toContain("lease"),
+      );
     } finally {
       await operator.interrupt();
     }

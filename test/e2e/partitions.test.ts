@@ -6,7 +6,10 @@ import type { PythonModule } from "../../src/scripts/python-program.ts";
 import { pythonScene } from "../support/python-scene.ts";
 import { run } from "./support/run.ts";
 
-const [ours, theirs] = ["11111111-2222-4333-8444-555555555555", "99999999-2222-4333-8444-555555555555"];
+const [ours, theirs] = [
+  "11111111-2222-4333-8444-555555555555",
+  "99999999-2222-4333-8444-555555555555",
+];
 let [folder, disk] = ["", ""];
 
 /** The kernel and the disk tools are real. An OSD is only a label here; `several-osds.test.ts` has real ones. */
@@ -41,17 +44,28 @@ async function answerOf(module: PythonModule, wanted: object, first: string): Pr
 }
 
 async function prepare(wanted: object = {}, first = "") {
-  const answer = await answerOf("prepare_osds", { devices: [{ name: disk }], osdsPerDevice: "2", ...wanted }, first);
+  const answer = await answerOf(
+    "prepare_osds",
+    { devices: [{ name: disk }], osdsPerDevice: "2", ...wanted },
+    first,
+  );
   const { osds, refused } = JSON.parse(answer) as { osds: string[][]; refused: string[][] };
   return { osds: osds.map(([, , device]) => device), refused };
 }
 
 async function clean(first = ""): Promise<unknown> {
-  return JSON.parse(await answerOf("clean_host", { namespace: "rook-ceph", dataDir: "/var/lib/rook", method: "quick" }, first));
+  return JSON.parse(
+    await answerOf(
+      "clean_host",
+      { namespace: "rook-ceph", dataDir: "/var/lib/rook", method: "quick" },
+      first,
+    ),
+  );
 }
 
 /** Python code that kills the script when a function returns for the first time. */
-const killAfter = (name: string) => `original = ${name}\ndef ${name}(*given, **more):\n    original(*given, **more)\n    os._exit(9)`;
+const killAfter = (name: string) =>
+  `original = ${name}\ndef ${name}(*given, **more):\n    original(*given, **more)\n    os._exit(9)`;
 const signatures = (device = disk) => run("wipefs", ["--noheadings", "--output", "TYPE", device]);
 const both = { osds: ["diskp1", "diskp2"], refused: [] };
 /** Filters never select loop devices. */
@@ -75,31 +89,49 @@ afterEach(async () => {
 });
 
 describe("the script that prepares OSDs, with osdsPerDevice", () => {
-  test.each(["512", "4096"])("divides a disk with sectors of %s bytes equally, and keeps the division", async (sector) => {
-    await run("losetup", ["--sector-size", sector, disk]);
-    expect(await prepare()).toEqual(both);
-    expect(await run("blockdev", ["--getsize64", `${disk}p1`, `${disk}p2`])).toBe(`${8191 * 2 ** 20}\n`.repeat(2));
-    for (const osdsPerDevice of ["1", "3"]) expect(await prepare({ osdsPerDevice })).toEqual(both);
-  });
+  test.each(["512", "4096"])(
+    "divides a disk with sectors of %s bytes equally, and keeps the division",
+    async (sector) => {
+      await run("losetup", ["--sector-size", sector, disk]);
+      expect(await prepare()).toEqual(both);
+      expect(await run("blockdev", ["--getsize64", `${disk}p1`, `${disk}p2`])).toBe(
+        `${8191 * 2 ** 20}\n`.repeat(2),
+      );
+      for (const osdsPerDevice of ["1", "3"])
+        expect(await prepare({ osdsPerDevice })).toEqual(both);
+    },
+  );
 
-  test.each(["write_table", "partitions_of", "make"])("continues after a kill after %s", async (step) => {
-    await expect(prepare({}, killAfter(step))).rejects.toThrow("ended with 9");
-    expect(await prepare()).toEqual(both);
-  });
+  test.each(["write_table", "partitions_of", "make"])(
+    "continues after a kill after %s",
+    async (step) => {
+      await expect(prepare({}, killAfter(step))).rejects.toThrow("ended with 9");
+      expect(await prepare()).toEqual(both);
+    },
+  );
 
   test("uses each partition once if the spec selects the disk and its partitions", async () => {
-    await expect(prepare(allDevices, `${asDisk}\n${killAfter("make")}`)).rejects.toThrow("ended with 9");
+    await expect(prepare(allDevices, `${asDisk}\n${killAfter("make")}`)).rejects.toThrow(
+      "ended with 9",
+    );
     expect(await prepare(allDevices, asDisk)).toEqual(both);
   });
 
   test("writes nothing if the parts would be too small", async () => {
-    expect(await prepare({ osdsPerDevice: "4" })).toEqual({ osds: [], refused: [["disk", "tooSmallToDivide", "16.0", "4"]] });
+    expect(await prepare({ osdsPerDevice: "4" })).toEqual({
+      osds: [],
+      refused: [["disk", "tooSmallToDivide", "16.0", "4"]],
+    });
     expect(await signatures()).toBe("");
   });
 
   test("does not try the second partition of a disk that hangs", async () => {
-    const hangs = 'original = make\ndef make(*_):\n    install({"make": original})\n    raise Refused("silent", "600")';
-    expect(await prepare({}, hangs)).toEqual({ osds: [], refused: both.osds.map((device) => [device, "silent", "600"]) });
+    const hangs =
+      'original = make\ndef make(*_):\n    install({"make": original})\n    raise Refused("silent", "600")';
+    expect(await prepare({}, hangs)).toEqual({
+      osds: [],
+      refused: both.osds.map((device) => [device, "silent", "600"]),
+    });
   });
 
   test("does not divide a disk with data", async () => {
@@ -122,7 +154,10 @@ describe("the script that prepares OSDs, with osdsPerDevice", () => {
     await run("wipefs", ["--all", disk]);
     for (const osd of [0, 1]) {
       const known = [{ osd, uuid: `0000000${osd}-0000-4000-8000-000000000000`, up: 0, up_from: 5 }];
-      expect(await prepare({ known, osdsPerDevice: "3" })).toEqual({ osds: [], refused: [["disk", "halfWiped", String(osd)]] });
+      expect(await prepare({ known, osdsPerDevice: "3" })).toEqual({
+        osds: [],
+        refused: [["disk", "halfWiped", String(osd)]],
+      });
     }
   });
 
@@ -138,14 +173,35 @@ describe("the script that prepares OSDs, with osdsPerDevice", () => {
     await run("dd", ["if=/dev/zero", `of=${disk}`, "bs=1M", "count=1", "conv=fsync"]);
     await run("wipefs", ["--all", "--force", disk]);
     const osd = count - 1;
-    const known = [{ osd, uuid: `${String(osd).padStart(8, "0")}-0000-4000-8000-000000000000`, up: 0, up_from: 5 }];
-    expect(await prepare({ known })).toEqual({ osds: [], refused: [["disk", "halfWiped", String(osd)]] });
+    const known = [
+      {
+        osd,
+        uuid: `${String(osd).padStart(8, "0")}-0000-4000-8000-000000000000`,
+        up: 0,
+        up_from: 5,
+      },
+    ];
+    expect(await prepare({ known })).toEqual({
+      osds: [],
+      refused: [["disk", "halfWiped", String(osd)]],
+    });
   });
 
   test("does not advise to wipe a divided disk after a user has renamed a partition", async () => {
     await prepare();
-    await run("sfdisk", ["--quiet", "--no-reread", "--no-tell-kernel", "--part-label", disk, "2", "mine"]);
-    expect(await prepare()).toEqual({ osds: both.osds, refused: [["disk", "osdPartitions", expect.stringMatching(/p1, .*p2$/)]] });
+    await run("sfdisk", [
+      "--quiet",
+      "--no-reread",
+      "--no-tell-kernel",
+      "--part-label",
+      disk,
+      "2",
+      "mine",
+    ]);
+    expect(await prepare()).toEqual({
+      osds: both.osds,
+      refused: [["disk", "osdPartitions", expect.stringMatching(/p1, .*p2$/)]],
+    });
   });
 
   test("reuses a disk whose OSDs a user has purged and whose table the user has wiped", async () => {
@@ -158,7 +214,10 @@ describe("the script that prepares OSDs, with osdsPerDevice", () => {
   test("takes the divided disk of another cluster only if it may wipe that cluster's devices", async () => {
     await prepare({ fsid: theirs, osdsPerDevice: "3" });
     for (const wanted of [{}, { wipeOthersBut: [theirs] }])
-      expect(await prepare(wanted)).toEqual({ osds: [], refused: [["disk", "partitions", expect.any(String)]] });
+      expect(await prepare(wanted)).toEqual({
+        osds: [],
+        refused: [["disk", "partitions", expect.any(String)]],
+      });
     expect(await signatures(`${disk}p3`)).toBe("ceph_bluestore\n");
     expect(await prepare({ ...allDevices, wipeOthersBut: [] }, asDisk)).toEqual(both);
   });
@@ -186,7 +245,8 @@ describe("the script that cleans a node", () => {
 
   test("keeps a table that it can read only once", async () => {
     await prepare();
-    const once = 'answers = [partition_names(Device(WANTED["disk"]))]\npartition_names = lambda disk: answers.pop() if answers else {}';
+    const once =
+      'answers = [partition_names(Device(WANTED["disk"]))]\npartition_names = lambda disk: answers.pop() if answers else {}';
     await expect(clean(once)).rejects.toThrow("ended with 1: unwritable");
     expect(await signatures()).toContain("gpt");
   });
@@ -200,13 +260,16 @@ describe("the script that cleans a node", () => {
 
   test("keeps the table if a user puts data on a partition while the script waits", async () => {
     await prepare();
-    const meanwhile = 'wait_for_udev = lambda: run_checked("mkswap", "--force", WANTED["disk"] + "p2")';
+    const meanwhile =
+      'wait_for_udev = lambda: run_checked("mkswap", "--force", WANTED["disk"] + "p2")';
     expect(await clean(meanwhile)).toMatchObject({ kept: [["disk", "otherData"]] });
     expect(await signatures(`${disk}p2`)).toBe("swap\n");
   });
 
   test("keeps the table of another cluster, even without OSDs", async () => {
-    await expect(prepare({ fsid: theirs }, killAfter("partitions_of"))).rejects.toThrow("ended with 9");
+    await expect(prepare({ fsid: theirs }, killAfter("partitions_of"))).rejects.toThrow(
+      "ended with 9",
+    );
     expect(await clean()).toMatchObject({ wiped: [] });
     expect(await signatures()).toContain("gpt");
   });

@@ -32,17 +32,30 @@ const osds = async () => (await ceph<CephStatus>("status")).osdmap;
 describe("kubectl rook-ceph", () => {
   beforeAll(async () => {
     await testCluster.up(1);
-    const devices = { node1: [await testCluster.addDisk(1), await testCluster.addDisk(1), await testCluster.addDisk(1)] };
+    const devices = {
+      node1: [
+        await testCluster.addDisk(1),
+        await testCluster.addDisk(1),
+        await testCluster.addDisk(1),
+      ],
+    };
     await operator.deploy();
     await createCephCluster({ mons: 1, mgrs: 1, devices, config: oneCopy });
     await waitForReady();
     await deployToolbox();
     const filesystem: CephFilesystem = {
       ...{ apiVersion, kind: "CephFilesystem", metadata: { namespace, name: "myfs" } },
-      spec: { metadataPool: copy, dataPools: [{ name: "data", ...copy }], metadataServer: { activeCount: 1, activeStandby: false } },
+      spec: {
+        metadataPool: copy,
+        dataPools: [{ name: "data", ...copy }],
+        metadataServer: { activeCount: 1, activeStandby: false },
+      },
     };
     await applyObjects(filesystem);
-    await kubectl(["wait", "-n", namespace, "--for=condition=Ready", "--timeout=120s", "cephfilesystem/myfs"], { seconds: 130 });
+    await kubectl(
+      ["wait", "-n", namespace, "--for=condition=Ready", "--timeout=120s", "cephfilesystem/myfs"],
+      { seconds: 130 },
+    );
   });
 
   afterAll(() => testCluster.down());
@@ -53,7 +66,9 @@ describe("kubectl rook-ceph", () => {
   });
 
   test("ceph, rbd, rados, radosgw-admin; ceph daemon", async () => {
-    expect(JSON.parse(await plugin.tool("ceph", "-s", "--format", "json"))).toMatchObject({ quorum_names: ["a"] });
+    expect(JSON.parse(await plugin.tool("ceph", "-s", "--format", "json"))).toMatchObject({
+      quorum_names: ["a"],
+    });
     expect(await plugin.tool("rados", "lspools")).toContain(".mgr");
     expect(await plugin.tool("rbd", "ls", "-p", "myfs-data")).toBe("");
     expect(await plugin.tool("radosgw-admin", "--version")).toMatch(/^ceph version/);
@@ -67,12 +82,21 @@ describe("kubectl rook-ceph", () => {
       const pods = await listObjects<Pod>(namespace, "pods", `app=rook-ceph-${app}`);
       expect([...new Set(pods.map(({ status }) => status?.phase))]).toEqual(["Running"]);
     }
-    const usage = JSON.parse(await plugin.tool("ceph", "df", "--format", "json")) as { stats: object; pools: { name: string }[] };
+    const usage = JSON.parse(await plugin.tool("ceph", "df", "--format", "json")) as {
+      stats: object;
+      pools: { name: string }[];
+    };
     expect(usage.stats).toMatchObject({ total_used_raw_ratio: expect.any(Number) });
     expect(usage.pools.map(({ name }) => name)).toContain("myfs-data");
-    const groups = JSON.parse(await plugin.tool("ceph", "fs", "subvolumegroup", "ls", "myfs", "--format", "json")) as { name: string }[];
+    const groups = JSON.parse(
+      await plugin.tool("ceph", "fs", "subvolumegroup", "ls", "myfs", "--format", "json"),
+    ) as { name: string }[];
     expect(groups.map(({ name }) => name)).toEqual(["csi"]);
-    expect(JSON.parse(await plugin.tool("ceph", "fs", "subvolume", "ls", "myfs", "csi", "--format", "json"))).toEqual([]);
+    expect(
+      JSON.parse(
+        await plugin.tool("ceph", "fs", "subvolume", "ls", "myfs", "csi", "--format", "json"),
+      ),
+    ).toEqual([]);
   });
 
   test("rbd ls, with and without a RADOS namespace; dr health", async () => {
@@ -81,12 +105,18 @@ describe("kubectl rook-ceph", () => {
       spec: { ...copy, mirroring: { enabled: true, mode: "image" } },
     };
     const tenant: CephBlockPoolRadosNamespace = {
-      ...{ apiVersion, kind: "CephBlockPoolRadosNamespace", metadata: { namespace, name: "tenant" } },
+      ...{
+        apiVersion,
+        kind: "CephBlockPoolRadosNamespace",
+        metadata: { namespace, name: "tenant" },
+      },
       spec: { blockPoolName: "images" },
     };
     const objects = ["cephblockpool/images", "cephblockpoolradosnamespace/tenant"];
     await applyObjects(pool, tenant);
-    await kubectl(["wait", "-n", namespace, "--for=condition=Ready", "--timeout=60s", ...objects], { seconds: 70 });
+    await kubectl(["wait", "-n", namespace, "--for=condition=Ready", "--timeout=60s", ...objects], {
+      seconds: 70,
+    });
     await toolbox(["rbd", "create", "--size", "8M", "images/one"]);
     await toolbox(["rbd", "create", "--size", "8M", "images/tenant/two"]);
 
@@ -94,18 +124,44 @@ describe("kubectl rook-ceph", () => {
     expect(await plugin.tool("rbd", "ls", "--pool=images", "--namespace=tenant")).toBe("two\n");
 
     // the cluster is its own peer here: the operator refuses that, but the plugin only reads the token
-    const token = (await toolbox(["rbd", "mirror", "pool", "peer", "bootstrap", "create", "--site-name", "here", "images"])).trim();
-    const secret: Secret = { apiVersion: "v1", kind: "Secret", metadata: { namespace, name: "peer" }, data: { token: btoa(token) } };
+    const token = (
+      await toolbox([
+        "rbd",
+        "mirror",
+        "pool",
+        "peer",
+        "bootstrap",
+        "create",
+        "--site-name",
+        "here",
+        "images",
+      ])
+    ).trim();
+    const secret: Secret = {
+      apiVersion: "v1",
+      kind: "Secret",
+      metadata: { namespace, name: "peer" },
+      data: { token: btoa(token) },
+    };
     await applyObjects(secret);
     const mirror = (mirroring: object) =>
-      kubectl(["patch", "-n", namespace, "cephblockpool/images", "--type=merge", "-p", JSON.stringify({ spec: { mirroring } })]);
+      kubectl([
+        "patch",
+        "-n",
+        namespace,
+        "cephblockpool/images",
+        "--type=merge",
+        "-p",
+        JSON.stringify({ spec: { mirroring } }),
+      ]);
     await mirror({ peers: { secretNames: ["peer"] } });
     const health = await plugin.drHealth();
     expect(health.peer).toContain((await ceph<CephStatus>("status")).fsid);
     expect(health.mirroring).toMatch(/^health: /m);
 
     await mirror({ enabled: false, peers: null });
-    for (const image of ["images/one", "images/tenant/two"]) await toolbox(["rbd", "rm", "--no-progress", image]);
+    for (const image of ["images/one", "images/tenant/two"])
+      await toolbox(["rbd", "rm", "--no-progress", image]);
     await kubectl(["delete", "-n", namespace, "--timeout=110s", ...objects]);
   });
 
@@ -125,10 +181,17 @@ describe("kubectl rook-ceph", () => {
     await plugin.deleteSnapshot("myfs", "csi-vol-1", "csi-snap-1", "csi");
     expect(await plugin.snapshots("myfs", "csi")).toEqual([]);
     await plugin.deleteSubvolume("myfs", "csi-vol-1", "csi");
-    expect(JSON.parse(await plugin.tool("ceph", "fs", "subvolume", "ls", "myfs", "csi", "--format", "json"))).toEqual([]);
+    expect(
+      JSON.parse(
+        await plugin.tool("ceph", "fs", "subvolume", "ls", "myfs", "csi", "--format", "json"),
+      ),
+    ).toEqual([]);
 
     // nothing is left of what the driver kept
-    expect((await toolbox(["bash", "-ec", `${rados} ls`])).trim().split("\n").sort()).toEqual(["csi.snaps.default", "csi.volumes.default"]);
+    expect((await toolbox(["bash", "-ec", `${rados} ls`])).trim().split("\n").sort()).toEqual([
+      "csi.snaps.default",
+      "csi.volumes.default",
+    ]);
     for (const list of ["csi.snaps.default", "csi.volumes.default"])
       expect(await toolbox(["bash", "-ec", `${rados} listomapkeys ${list}`])).toBe("");
   });
@@ -138,13 +201,19 @@ describe("kubectl rook-ceph", () => {
     await plugin.set("ROOK_LOG_LEVEL", "DEBUG");
     const logs = () => kubectl(["logs", "-n", namespace, "deploy/rook-ceph-operator"]);
 
-    await eventually("a line of level debug is in the log", async () => expect(await logs()).toContain('"level":"debug"'));
+    await eventually("a line of level debug is in the log", async () =>
+      expect(await logs()).toContain('"level":"debug"'),
+    );
     expect((await operator.pod()).metadata.name).toBe(before);
 
     const reader = await Reader.create();
     await reader.follow("docs/reference/settings.md", "Settings in a ConfigMap", { DEBUG: "INFO" });
     await reader.leave();
-    expect((await getObject<ConfigMap>(namespace, "configmap", "rook-ceph-operator-config")).data?.["ROOK_LOG_LEVEL"]).toBe("INFO");
+    expect(
+      (await getObject<ConfigMap>(namespace, "configmap", "rook-ceph-operator-config")).data?.[
+        "ROOK_LOG_LEVEL"
+      ],
+    ).toBe("INFO");
   });
 
   test("maintenance start and stop: the OSD never runs beside its maintenance Pod", async () => {
@@ -157,14 +226,18 @@ describe("kubectl rook-ceph", () => {
     expect(pods.map(({ spec }) => spec?.containers[0]?.command)).toEqual([["sleep", "infinity"]]);
 
     await plugin.stopMaintenance(osd);
-    await eventually("the OSD is up again", async () => expect(await osds()).toMatchObject({ num_up_osds: 3 }));
+    await eventually("the OSD is up again", async () =>
+      expect(await osds()).toMatchObject({ num_up_osds: 3 }),
+    );
     await waitForReady();
   });
 
   test("restore-deleted: the CephCluster has its data and its fsid", async () => {
     const before = await ceph<CephStatus>("status");
     await kubectl(["delete", "-n", namespace, "cephcluster", clusterName, "--wait=false"]);
-    await eventually("its deletion waits", async () => expect((await readCephCluster()).status?.phase).toBe("Deleting"));
+    await eventually("its deletion waits", async () =>
+      expect((await readCephCluster()).status?.phase).toBe("Deleting"),
+    );
 
     await plugin.restoreDeleted("cephcluster", clusterName);
 
@@ -177,7 +250,9 @@ describe("kubectl rook-ceph", () => {
     await expect(plugin.purgeOsd(0, true)).rejects.toThrow(/osd\.0 is up and stays; stop it first/);
 
     await kubectl(["scale", "-n", namespace, "deployment", osd, "--replicas=0"]);
-    await eventually("the OSD is down", async () => expect(await osds()).toMatchObject({ num_up_osds: 2 }));
+    await eventually("the OSD is down", async () =>
+      expect(await osds()).toMatchObject({ num_up_osds: 2 }),
+    );
     expect(await plugin.purgeOsd(0, true)).toContain(`deleted Deployment ${osd}`);
 
     expect(await osds()).toMatchObject({ num_osds: 2 });
@@ -186,19 +261,33 @@ describe("kubectl rook-ceph", () => {
 
   test("osd-purge.yaml: the Job removes an OSD that is down", async () => {
     await kubectl(["scale", "-n", namespace, "deployment", "rook-ceph-osd-1", "--replicas=0"]);
-    await eventually("the OSD is down", async () => expect(await osds()).toMatchObject({ num_up_osds: 1 }));
+    await eventually("the OSD is down", async () =>
+      expect(await osds()).toMatchObject({ num_up_osds: 1 }),
+    );
     const job = await readFile(join(top, "manifests/osd-purge.yaml"), "utf8");
     // every pool has one copy, so Ceph cannot copy what the OSD had
     await applyText(job.replace("IDS]", '"1"]').replace(', "false"', ', "true"'));
 
-    await kubectl(["wait", "-n", namespace, "--for=condition=Complete", "--timeout=60s", "job/rook-ceph-purge-osd"], { seconds: 70 });
+    await kubectl(
+      [
+        "wait",
+        "-n",
+        namespace,
+        "--for=condition=Complete",
+        "--timeout=60s",
+        "job/rook-ceph-purge-osd",
+      ],
+      { seconds: 70 },
+    );
     expect(await osds()).toMatchObject({ num_osds: 1 });
   });
 
   test("operator restart", async () => {
     await plugin.restartOperator();
 
-    await eventually("the new operator can run ceph", async () => expect(await plugin.tool("ceph", "fsid")).toMatch(/^[0-9a-f-]{36}\n$/));
+    await eventually("the new operator can run ceph", async () =>
+      expect(await plugin.tool("ceph", "fsid")).toMatch(/^[0-9a-f-]{36}\n$/),
+    );
   });
 
   test("destroy-cluster: no Pod of the cluster stays", async () => {
@@ -206,7 +295,8 @@ describe("kubectl rook-ceph", () => {
 
     await eventually(
       "no Pod is left",
-      async () => expect(await listObjects<Pod>(namespace, "pods", `rook_cluster=${namespace}`)).toEqual([]),
+      async () =>
+        expect(await listObjects<Pod>(namespace, "pods", `rook_cluster=${namespace}`)).toEqual([]),
       { seconds: 120 },
     );
   });

@@ -36,21 +36,34 @@ describe("a release", () => {
   }, 600_000);
 
   test("has charts that install its image", async () => {
-    expect(await reader.do("ls out/charts")).toBe(`rook-ceph-${version}.tgz\nrook-ceph-cluster-${version}.tgz\n`);
+    expect(await reader.do("ls out/charts")).toBe(
+      `rook-ceph-${version}.tgz\nrook-ceph-cluster-${version}.tgz\n`,
+    );
     for (const values of ["", "--set image=null"])
-      expect(await reader.do(`helm template out/charts/rook-ceph-${version}.tgz ${values}`)).toContain(`image: ${image}`);
-    expect(await reader.do("grep -r jackdaw/operator out/sources/charts out/sources/manifests || true")).toBe("");
+      expect(
+        await reader.do(`helm template out/charts/rook-ceph-${version}.tgz ${values}`),
+      ).toContain(`image: ${image}`);
+    expect(
+      await reader.do("grep -r jackdaw/operator out/sources/charts out/sources/manifests || true"),
+    ).toBe("");
   });
 
   test("has a package whose manifests and command name that image, and no other", async () => {
-    const jackdaw = (args: string) => reader.do(`'${process.execPath}' package/dist/main.mjs ${args}`);
-    const imagesIn = async (printing: Promise<string>) => operatorImagesIn((await printing).match(/^ *image: .*/gm)?.join("\n") ?? "");
+    const jackdaw = (args: string) =>
+      reader.do(`'${process.execPath}' package/dist/main.mjs ${args}`);
+    const imagesIn = async (printing: Promise<string>) =>
+      operatorImagesIn((await printing).match(/^ *image: .*/gm)?.join("\n") ?? "");
 
     expect(await imagesIn(reader.do("grep -rh image: package/manifests"))).toEqual([image]);
     expect(await imagesIn(jackdaw("manifests"))).toEqual([image]);
-    expect(await imagesIn(jackdaw("manifests --image mirror.example.com/jackdaw:own"))).toEqual(["mirror.example.com/jackdaw:own"]);
+    expect(await imagesIn(jackdaw("manifests --image mirror.example.com/jackdaw:own"))).toEqual([
+      "mirror.example.com/jackdaw:own",
+    ]);
     expect(await jackdaw("version")).toContain(
-      execFileSync("git", ["rev-parse", "--short=12", "HEAD"], { cwd: top, encoding: "utf8" }).trim(),
+      execFileSync("git", ["rev-parse", "--short=12", "HEAD"], {
+        cwd: top,
+        encoding: "utf8",
+      }).trim(),
     );
   });
 
@@ -61,8 +74,15 @@ describe("a release", () => {
 
     expect(checked.match(/: OK$/gm)).toHaveLength(4);
     expect(parse(await reader.do("cat out/jackdaw.yaml"))).toMatchObject({
-      ...{ apiVersion: "krew.googlecontainertools.github.com/v1alpha2", kind: "Plugin", metadata: { name: "jackdaw" } },
-      spec: { version: `v${version}`, platforms: [{ selector: { matchLabels: { os: "linux" } }, uri, sha256, bin: "jackdaw" }] },
+      ...{
+        apiVersion: "krew.googlecontainertools.github.com/v1alpha2",
+        kind: "Plugin",
+        metadata: { name: "jackdaw" },
+      },
+      spec: {
+        version: `v${version}`,
+        platforms: [{ selector: { matchLabels: { os: "linux" } }, uri, sha256, bin: "jackdaw" }],
+      },
     });
     expect(await reader.do(`tar -tf out/${archive}`)).toBe("jackdaw\nLICENSE\nlicenses.txt\n");
   });
@@ -73,25 +93,38 @@ describe("a release", () => {
 
     beforeAll(async () => {
       const [, download = ""] = commandsOf("docs/install.md", "The program");
-      const places = { "RELEASE/jackdaw-linux-amd64.tar.gz": `"file://$PWD/out/${archive}"`, "~/.local/bin": "alone" };
-      await reader.do(`${filledIn(download, places)}cp bin/kubectl alone; ln -s jackdaw alone/kubectl-jackdaw`);
+      const places = {
+        "RELEASE/jackdaw-linux-amd64.tar.gz": `"file://$PWD/out/${archive}"`,
+        "~/.local/bin": "alone",
+      };
+      await reader.do(
+        `${filledIn(download, places)}cp bin/kubectl alone; ln -s jackdaw alone/kubectl-jackdaw`,
+      );
     });
 
     test("runs the demo, and names the release's image", async () => {
       expect(await alone("jackdaw demo --once --nodes 1 --upgrade no")).toContain("Ready after");
       expect(await alone("jackdaw manifests")).toContain(`image: ${image}\n`);
-      await expect(alone("jackdaw init shop")).rejects.toThrow("a project needs Node and the npm package");
+      await expect(alone("jackdaw init shop")).rejects.toThrow(
+        "a project needs Node and the npm package",
+      );
     });
 
     test("prints links to the manual, and calls itself a plugin under kubectl", async () => {
-      const unknown = '{"apiVersion":"ceph.rook.io/v1","kind":"CephNothing","metadata":{"name":"a"}}';
+      const unknown =
+        '{"apiVersion":"ceph.rook.io/v1","kind":"CephNothing","metadata":{"name":"a"}}';
 
-      expect(await alone(`jackdaw check -f - <<<'${unknown}' || true`)).toContain(`${home}/blob/v${version}/docs/reference/fields.md`);
-      expect(await alone("kubectl jackdaw help backup")).toMatch(/^Usage: kubectl jackdaw backup [^]*https:\S+\/docs\/operating\.md/);
+      expect(await alone(`jackdaw check -f - <<<'${unknown}' || true`)).toContain(
+        `${home}/blob/v${version}/docs/reference/fields.md`,
+      );
+      expect(await alone("kubectl jackdaw help backup")).toMatch(
+        /^Usage: kubectl jackdaw backup [^]*https:\S+\/docs\/operating\.md/,
+      );
     });
 
     test("completes in bash, and under kubectl", async () => {
-      const inBash = 'eval "$(jackdaw completion bash)"; COMP_WORDS=(jackdaw disks --output = ""); COMP_CWORD=4; _jackdaw || true';
+      const inBash =
+        'eval "$(jackdaw completion bash)"; COMP_WORDS=(jackdaw disks --output = ""); COMP_CWORD=4; _jackdaw || true';
 
       expect(await alone(`${inBash}; echo "\${COMPREPLY[*]}"`)).toBe("text wide json\n");
       await reader.do('PATH=$PWD/alone:$PATH; eval "$(kubectl jackdaw completion zsh)"');
@@ -106,7 +139,7 @@ test("the test cluster says at once that it cannot keep its state on an overlay"
     "mount -t tmpfs none layers; mkdir layers/{a,b,c}; mount -t overlay none -o lowerdir=layers/a,upperdir=layers/b,workdir=layers/c root";
   const up = `CLUSTER_STATE=$PWD/root/state ${top}/test/cluster/cluster up`;
 
-  await expect(reader.do(`mkdir layers root; unshare --mount bash -ec '${mount}; ${up}'`)).rejects.toThrow(
-    /is on an overlay.*CLUSTER_STATE/,
-  );
+  await expect(
+    reader.do(`mkdir layers root; unshare --mount bash -ec '${mount}; ${up}'`),
+  ).rejects.toThrow(/is on an overlay.*CLUSTER_STATE/);
 });

@@ -2,10 +2,22 @@ import { readFile } from "node:fs/promises";
 import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
 import { parseAllDocuments } from "yaml";
 import type { KubeObject } from "../../src/kube/object.ts";
-import { type CephClusterObject, cephCluster, clusterName, waitForReady } from "./support/ceph-cluster.ts";
+import {
+  type CephClusterObject,
+  cephCluster,
+  clusterName,
+  waitForReady,
+} from "./support/ceph-cluster.ts";
 import { eventually } from "./support/eventually.ts";
 import { keptRights, rightsIn, withoutRights } from "./support/keep-audit.ts";
-import { applyObjects, applyText, execInPod, getObject, kubectl, listObjects } from "./support/kubectl.ts";
+import {
+  applyObjects,
+  applyText,
+  execInPod,
+  getObject,
+  kubectl,
+  listObjects,
+} from "./support/kubectl.ts";
 import { namespace, operator } from "./support/operator.ts";
 import { testCluster } from "./support/test-cluster.ts";
 
@@ -23,16 +35,26 @@ describe("the operator's rights", () => {
     await testCluster.up(1);
     const disks = [await testCluster.addDisk(1), await testCluster.addDisk(1)] as const;
     await operator.deploy();
-    const manifest = await readFile(new URL("../../manifests/second-cluster.yaml", import.meta.url), "utf8");
+    const manifest = await readFile(
+      new URL("../../manifests/second-cluster.yaml", import.meta.url),
+      "utf8",
+    );
     const objects = parseAllDocuments(manifest).map((document) => document.toJS() as KubeObject);
     await applyObjects(...objects.filter(({ kind }) => kind === "Namespace"));
-    const theirs = await cephCluster({ mons: 1, mgrs: 1, devices: { node1: [disks[1]] }, config: oneCopy });
+    const theirs = await cephCluster({
+      mons: 1,
+      mgrs: 1,
+      devices: { node1: [disks[1]] },
+      config: oneCopy,
+    });
     await applyObjects({
       ...theirs,
       metadata: { name: clusterName, namespace: second },
       spec: { ...theirs.spec, dataDirHostPath: "/var/lib/second" },
     } as KubeObject);
-    await applyObjects(await cephCluster({ mons: 1, mgrs: 1, devices: { node1: [disks[0]] }, config: oneCopy }));
+    await applyObjects(
+      await cephCluster({ mons: 1, mgrs: 1, devices: { node1: [disks[0]] }, config: oneCopy }),
+    );
   });
 
   afterAll(() => testCluster.down());
@@ -42,22 +64,44 @@ describe("the operator's rights", () => {
     expect(await readyOfSecond()).toMatchObject({ status: "False", reason: "MissingRights" });
     expect(await listObjects(second, "deployments,jobs")).toEqual([]);
 
-    const command = /run "kubectl -n rook-ceph exec deploy\/rook-ceph-operator -- (\S+) (\S+) (\S+) \| kubectl apply -f -"/;
+    const command =
+      /run "kubectl -n rook-ceph exec deploy\/rook-ceph-operator -- (\S+) (\S+) (\S+) \| kubectl apply -f -"/;
     const [, ...words] = command.exec((await readyOfSecond())?.message ?? "") ?? [];
     expect(words).toEqual(["rook", "rights", second]);
     await applyText(await execInPod(namespace, "deploy/rook-ceph-operator", words));
 
-    await eventually("the operator goes on by itself", async () => expect((await readyOfSecond())?.reason).not.toBe("MissingRights"), {
-      seconds: 30,
-    });
-    await kubectl(["wait", "-n", second, "--for=condition=Ready", "--timeout=120s", `cephcluster/${clusterName}`], { seconds: 130 });
+    await eventually(
+      "the operator goes on by itself",
+      async () => expect((await readyOfSecond())?.reason).not.toBe("MissingRights"),
+      {
+        seconds: 30,
+      },
+    );
+    await kubectl(
+      [
+        "wait",
+        "-n",
+        second,
+        "--for=condition=Ready",
+        "--timeout=120s",
+        `cephcluster/${clusterName}`,
+      ],
+      { seconds: 130 },
+    );
   });
 
   test("in this whole run the API server has refused the operator nothing, but in that namespace", async () => {
-    const asked = [...(await keptRights(testCluster.keptRequests)), ...(await rightsIn(testCluster.auditLog))];
+    const asked = [
+      ...(await keptRights(testCluster.keptRequests)),
+      ...(await rightsIn(testCluster.auditLog)),
+    ];
 
     expect(asked.length).toBeGreaterThan(20);
     const refused = asked.filter((each) => each.isRefused && each.namespace !== second);
-    expect(refused.map((each) => `${each.verb} ${each.resource} in ${each.namespace || "the whole cluster"}`)).toEqual([]);
+    expect(
+      refused.map(
+        (each) => `${each.verb} ${each.resource} in ${each.namespace || "the whole cluster"}`,
+      ),
+    ).toEqual([]);
   });
 });

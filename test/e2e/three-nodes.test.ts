@@ -4,7 +4,13 @@ import { askAll } from "../contract/ask-all.ts";
 import { askCeph } from "./support/ask-ceph.ts";
 import { apiRequests, describeRequest, isWrite, operatorUser } from "./support/audit.ts";
 import { clusterName, readCephCluster, waitForReady } from "./support/ceph-cluster.ts";
-import { contentOf, type DerivedObject, derivedObjects, nameOf, successorOf } from "./support/derived-objects.ts";
+import {
+  contentOf,
+  type DerivedObject,
+  derivedObjects,
+  nameOf,
+  successorOf,
+} from "./support/derived-objects.ts";
 import { eventually, rest } from "./support/eventually.ts";
 import { expectHealthyCeph, expectObjectRoundTrip } from "./support/expectations.ts";
 import { getObject, kubectl } from "./support/kubectl.ts";
@@ -27,18 +33,36 @@ describe("a CephCluster on three nodes", () => {
 
   test("is left as it is by a new operator, by a pass more, and at rest", async () => {
     // Ceph reports capacity and versions some seconds after Ready, and the next periodic pass may be a minute away
-    await kubectl(["annotate", "-n", namespace, "cephcluster", clusterName, "test/touched-before=true"]);
+    await kubectl([
+      "annotate",
+      "-n",
+      namespace,
+      "cephcluster",
+      clusterName,
+      "test/touched-before=true",
+    ]);
     await rest(3000);
     await operatorAtRest();
     const from = Date.now();
 
     await operator.restart();
-    await kubectl(["annotate", "-n", namespace, "cephcluster", clusterName, `test/touched=${from}`]);
+    await kubectl([
+      "annotate",
+      "-n",
+      namespace,
+      "cephcluster",
+      clusterName,
+      `test/touched=${from}`,
+    ]);
     await rest(20_000);
 
     const requests = await apiRequests({ user: operatorUser, from });
     expect(requests.filter(isWrite).map(describeRequest)).toEqual([]);
-    expect(requests.some((request) => request.verb === "watch" && request.resource === "ceph.rook.io/cephclusters")).toBe(true);
+    expect(
+      requests.some(
+        (request) => request.verb === "watch" && request.resource === "ceph.rook.io/cephclusters",
+      ),
+    ).toBe(true);
     expect((await readCephCluster()).status?.phase).toBe("Ready");
   });
 
@@ -46,7 +70,17 @@ describe("a CephCluster on three nodes", () => {
     await operatorAtRest();
     const before = stableStatus((await readCephCluster()).status);
 
-    await kubectl(["patch", "-n", namespace, "cephcluster", clusterName, "--subresource=status", "--type=json"].concat("-p", removeStatus));
+    await kubectl(
+      [
+        "patch",
+        "-n",
+        namespace,
+        "cephcluster",
+        clusterName,
+        "--subresource=status",
+        "--type=json",
+      ].concat("-p", removeStatus),
+    );
 
     await eventually("the status is as it was", async () => {
       expect(stableStatus((await readCephCluster()).status)).toEqual(before);
@@ -67,12 +101,15 @@ describe("a CephCluster on three nodes", () => {
 
   // last, since Ceph's health changes for a while with what the table makes and removes
   // the table is that of Debian's Ceph
-  (process.env["CEPH_IMAGE"] ? test.skip : test)("has a Ceph that refuses what the simulated one refuses", async () => {
-    const { asked, differences } = await askAll("20.2.4", askCeph);
+  (process.env["CEPH_IMAGE"] ? test.skip : test)(
+    "has a Ceph that refuses what the simulated one refuses",
+    async () => {
+      const { asked, differences } = await askAll("20.2.4", askCeph);
 
-    console.log(`asked ${asked} commands of a table`);
-    expect(differences).toEqual([]);
-  });
+      console.log(`asked ${asked} commands of a table`);
+      expect(differences).toEqual([]);
+    },
+  );
 });
 
 const removeStatus = JSON.stringify([{ op: "remove", path: "/status" }]);
@@ -82,7 +119,9 @@ async function operatorAtRest(): Promise<void> {
   await eventually(
     "the operator is at rest",
     async () => {
-      const writes = (await apiRequests({ user: operatorUser, from: Date.now() - 15_000 })).filter(isWrite);
+      const writes = (await apiRequests({ user: operatorUser, from: Date.now() - 15_000 })).filter(
+        isWrite,
+      );
       expect(writes.map(describeRequest)).toEqual([]);
     },
     { seconds: 120, everyMs: 1000 },
@@ -91,7 +130,14 @@ async function operatorAtRest(): Promise<void> {
 
 async function expectBackAfterDelete(object: DerivedObject): Promise<void> {
   // kubectl's own waiting can miss an object that is back within milliseconds; what follows tells it by its uid
-  await kubectl(["delete", "-n", namespace, object.kind, object.metadata.name ?? "", "--wait=false"]);
+  await kubectl([
+    "delete",
+    "-n",
+    namespace,
+    object.kind,
+    object.metadata.name ?? "",
+    "--wait=false",
+  ]);
   await eventually(
     `${nameOf(object)} is back`,
     async () => {
@@ -102,7 +148,11 @@ async function expectBackAfterDelete(object: DerivedObject): Promise<void> {
   if (object.kind !== "Deployment") return;
   // the next one only when this one serves again, as no one would take down two mons at once
   await eventually(`the pod of ${nameOf(object)} is ready`, async () => {
-    const { spec, status } = await getObject<Deployment>(namespace, "deployment", object.metadata.name ?? "");
+    const { spec, status } = await getObject<Deployment>(
+      namespace,
+      "deployment",
+      object.metadata.name ?? "",
+    );
     expect(status?.readyReplicas ?? 0).toBe(spec?.replicas);
   });
 }

@@ -3,7 +3,12 @@ import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
 import { parseAllDocuments } from "yaml";
 import type { Deployment, Pod, Secret } from "../../src/kube/kinds.ts";
 import type { KubeObject } from "../../src/kube/object.ts";
-import { type CephClusterObject, cephCluster, clusterName, waitForReady } from "./support/ceph-cluster.ts";
+import {
+  type CephClusterObject,
+  cephCluster,
+  clusterName,
+  waitForReady,
+} from "./support/ceph-cluster.ts";
 import { eventually } from "./support/eventually.ts";
 import { applyObjects, getObject, kubectl, listObjects } from "./support/kubectl.ts";
 import { namespace, operator } from "./support/operator.ts";
@@ -18,18 +23,38 @@ describe("two CephClusters under one operator", () => {
     await testCluster.up(2);
     const disks = [await testCluster.addDisk(1), await testCluster.addDisk(2)] as const;
     await operator.deploy();
-    const manifest = await readFile(new URL("../../manifests/second-cluster.yaml", import.meta.url), "utf8");
+    const manifest = await readFile(
+      new URL("../../manifests/second-cluster.yaml", import.meta.url),
+      "utf8",
+    );
     const objects = parseAllDocuments(manifest).map((document) => document.toJS() as KubeObject);
     await applyObjects(...objects.filter(({ kind }) => kind !== "CephCluster"));
-    await applyObjects(await cephCluster({ mons: 1, mgrs: 1, devices: { node1: [disks[0]] }, config: oneCopy }));
-    const other = await cephCluster({ mons: 1, mgrs: 1, devices: { node2: [disks[1]] }, config: oneCopy });
+    await applyObjects(
+      await cephCluster({ mons: 1, mgrs: 1, devices: { node1: [disks[0]] }, config: oneCopy }),
+    );
+    const other = await cephCluster({
+      mons: 1,
+      mgrs: 1,
+      devices: { node2: [disks[1]] },
+      config: oneCopy,
+    });
     await applyObjects({
       ...other,
       metadata: { name: clusterName, namespace: second },
       spec: { ...other.spec, dataDirHostPath: "/var/lib/second" },
     } as KubeObject);
     await waitForReady();
-    await kubectl(["wait", "-n", second, "--for=condition=Ready", "--timeout=120s", `cephcluster/${clusterName}`], { seconds: 130 });
+    await kubectl(
+      [
+        "wait",
+        "-n",
+        second,
+        "--for=condition=Ready",
+        "--timeout=120s",
+        `cephcluster/${clusterName}`,
+      ],
+      { seconds: 130 },
+    );
   });
 
   afterAll(() => testCluster.down());
@@ -40,12 +65,21 @@ describe("two CephClusters under one operator", () => {
     // a pass of the second cluster begins, and hangs
     await edit("1100000000", second);
 
-    const beside = [await secondsToMake("1200000000"), await secondsToMake("1300000000"), await secondsToMake("1400000000")];
+    const beside = [
+      await secondsToMake("1200000000"),
+      await secondsToMake("1300000000"),
+      await secondsToMake("1400000000"),
+    ];
 
     const { metadata, status } = await read(second);
     const hanging = status?.conditions?.find(({ type }) => type === "Ready");
-    expect([status?.observedGeneration, hanging?.status]).not.toEqual([metadata.generation, "True"]);
-    console.log(`an edit was made true in ${quiet} s; beside a Ceph that hangs in ${beside.join(", ")} s`);
+    expect([status?.observedGeneration, hanging?.status]).not.toEqual([
+      metadata.generation,
+      "True",
+    ]);
+    console.log(
+      `an edit was made true in ${quiet} s; beside a Ceph that hangs in ${beside.join(", ")} s`,
+    );
     expect(Math.max(...beside)).toBeLessThan(quiet + 5);
     await signalMon("CONT");
     await eventually("the second cluster has its edit, too", async () => {
@@ -84,12 +118,17 @@ describe("two CephClusters under one operator", () => {
   test("a CephCluster that is left alone gets nothing back, until the label goes", async () => {
     await kubectl(["label", "-n", namespace, "cephcluster", clusterName, `${doNotReconcile}=true`]);
     await eventually("its Ready condition is Unknown", async () =>
-      expect(await conditionOf(namespace)).toMatchObject({ status: "Unknown", reason: "NotReconciled" }),
+      expect(await conditionOf(namespace)).toMatchObject({
+        status: "Unknown",
+        reason: "NotReconciled",
+      }),
     );
     await kubectl(["delete", "-n", namespace, "service", "rook-ceph-mgr"]);
     // a pass of the other cluster comes after the deletion
     await kubectl(["delete", "-n", second, "service", "rook-ceph-mgr"]);
-    await eventually("the second cluster's Service is back", () => getObject(second, "service", "rook-ceph-mgr"));
+    await eventually("the second cluster's Service is back", () =>
+      getObject(second, "service", "rook-ceph-mgr"),
+    );
     await expect(getObject(namespace, "service", "rook-ceph-mgr")).rejects.toThrow(/not found/);
 
     await kubectl(["label", "-n", namespace, "cephcluster", clusterName, `${doNotReconcile}-`]);
@@ -105,7 +144,9 @@ async function conditionOf(where: string) {
 }
 
 async function edit(memory: string, where = namespace): Promise<void> {
-  const patch = JSON.stringify({ spec: { cephConfig: { "osd.0": { osd_memory_target: memory } } } });
+  const patch = JSON.stringify({
+    spec: { cephConfig: { "osd.0": { osd_memory_target: memory } } },
+  });
   await kubectl(["patch", "-n", where, "cephcluster", clusterName, "--type=merge", "-p", patch]);
 }
 

@@ -56,12 +56,17 @@ print(json.dumps({"hybrid": [json.loads(line.split()[-1]) for line in hybrid.spl
 `;
 
 describe.each(["sid", "trixie"])("a two-step CRUSH rule in the Ceph of Debian %s", (suite) => {
-  let seen: Record<"before" | "after" | "raced", CrushMap> & Record<"placements" | "hybrid", number[][]>;
+  let seen: Record<"before" | "after" | "raced", CrushMap> &
+    Record<"placements" | "hybrid", number[][]>;
 
   beforeAll(async () => {
-    const output = await run(join(top, "test/cluster/ceph-alone"), [suite, "python3", "-c", pythonProgram("scene", { scene })], {
-      seconds: 240,
-    });
+    const output = await run(
+      join(top, "test/cluster/ceph-alone"),
+      [suite, "python3", "-c", pythonProgram("scene", { scene })],
+      {
+        seconds: 240,
+      },
+    );
     seen = JSON.parse(output) as typeof seen;
   });
 
@@ -74,20 +79,33 @@ describe.each(["sid", "trixie"])("a two-step CRUSH rule in the Ceph of Debian %s
         rule_id: 1,
         rule_name: "pairs",
         type: 1,
-        steps: [take("default"), choose("choose", 0, "rack"), choose("chooseleaf", 2, "host"), { op: "emit" }],
+        steps: [
+          take("default"),
+          choose("choose", 0, "rack"),
+          choose("chooseleaf", 2, "host"),
+          { op: "emit" },
+        ],
       },
       { rule_id: 2 },
       {
         rule_id: 3,
         rule_name: "fast",
         type: 1,
-        steps: [take("default~ssd"), choose("choose", 0, "host"), choose("choose", 2, "osd"), { op: "emit" }],
+        steps: [
+          take("default~ssd"),
+          choose("choose", 0, "host"),
+          choose("choose", 2, "osd"),
+          { op: "emit" },
+        ],
       },
     ]);
   });
 
   test("changes nothing else in the map", () => {
-    expect({ ...seen.after, rules: seen.after.rules.filter(({ rule_name }) => rule_name.startsWith("plain")) }).toEqual(seen.before);
+    expect({
+      ...seen.after,
+      rules: seen.after.rules.filter(({ rule_name }) => rule_name.startsWith("plain")),
+    }).toEqual(seen.before);
   });
 
   test("puts two copies into each rack, on different hosts", () => {
@@ -101,7 +119,9 @@ describe.each(["sid", "trixie"])("a two-step CRUSH rule in the Ceph of Debian %s
   test("with a first class, puts the first copy there and the others on the second class", () => {
     const classes = seen.hybrid.map((osds) => osds.map((osd) => (osd < 6 ? "ssd" : "hdd")).join());
     expect(classes).toEqual(Array.from({ length: 100 }, () => "ssd,hdd,hdd"));
-    expect(seen.raced.rules.filter((rule) => hybridPlacesOf(rule) !== undefined)).toMatchObject([{ rule_name: "hybrid" }]);
+    expect(seen.raced.rules.filter((rule) => hybridPlacesOf(rule) !== undefined)).toMatchObject([
+      { rule_name: "hybrid" },
+    ]);
   });
 
   test("keeps what another client changes between its read and its write", () => {

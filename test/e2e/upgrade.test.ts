@@ -3,7 +3,13 @@ import type { Deployment, Pod } from "../../src/kube/kinds.ts";
 import { askAll } from "../contract/ask-all.ts";
 import { askCeph } from "./support/ask-ceph.ts";
 import { apiRequests, operatorUser } from "./support/audit.ts";
-import { type CephStatus, ceph, clusterFindings, clusterName, readCephCluster } from "./support/ceph-cluster.ts";
+import {
+  type CephStatus,
+  ceph,
+  clusterFindings,
+  clusterName,
+  readCephCluster,
+} from "./support/ceph-cluster.ts";
 import { endClientLoad, startClientLoad } from "./support/client-load.ts";
 import { eventually } from "./support/eventually.ts";
 import { kubectl, listObjects } from "./support/kubectl.ts";
@@ -53,7 +59,10 @@ describe("an update of Ceph from 18.2 to 20.2 on three nodes", () => {
   test("an image without Ceph, one that is nowhere, and an older one touch nothing", async () => {
     const before = await generations();
     for (const [image, said] of [
-      ["registry.k8s.io/pause:3.10", /Job rook-ceph-detect-version (terminated|could not|is crash-looping|cannot start|failed)/],
+      [
+        "registry.k8s.io/pause:3.10",
+        /Job rook-ceph-detect-version (terminated|could not|is crash-looping|cannot start|failed)/,
+      ],
       ["quay.io/ceph/ceph:v99.9.9", /Job rook-ceph-detect-version cannot pull its image/],
     ] as const) {
       await setImage(image);
@@ -72,10 +81,14 @@ describe("an update of Ceph from 18.2 to 20.2 on three nodes", () => {
     await startClientLoad(pool);
     const began = Date.now();
     await setImage(to);
-    await eventually("one OSD is at the new version", async () => expect(await clusterFindings()).toContain("OSDs: 1 of 3 at 20.2.4"), {
-      seconds: 240,
-      everyMs: 200,
-    });
+    await eventually(
+      "one OSD is at the new version",
+      async () => expect(await clusterFindings()).toContain("OSDs: 1 of 3 at 20.2.4"),
+      {
+        seconds: 240,
+        everyMs: 200,
+      },
+    );
     // a user deletes Pods during the update
     await kubectl(["delete", "pod", "-n", namespace, "-l", "osd=2", "--wait=false"]);
     await kubectl(["delete", "pod", "-n", namespace, "-l", "mgr=a", "--wait=false"]);
@@ -96,11 +109,18 @@ describe("an update of Ceph from 18.2 to 20.2 on three nodes", () => {
     expect(load.longestWrite[0]).toBeLessThan(30);
     const order = changes.map(({ daemon }) => daemon);
     // of OSDs the first goes that Ceph allows
-    expect([order.slice(0, 3), order.slice(3, 5).sort(), order.slice(5).sort()]).toEqual([mons, mgrs, osds]);
+    expect([order.slice(0, 3), order.slice(3, 5).sort(), order.slice(5).sort()]).toEqual([
+      mons,
+      mgrs,
+      osds,
+    ]);
     // each one only after the previous one of its type was back; Pods that a user deleted become ready again later
     for (const [index, { daemon, at }] of changes.entries()) {
       const before = changes[index - 1];
-      if (before?.daemon.slice(0, 3) === daemon.slice(0, 3) && !["mgr-a", "osd-2"].includes(before.daemon))
+      if (
+        before?.daemon.slice(0, 3) === daemon.slice(0, 3) &&
+        !["mgr-a", "osd-2"].includes(before.daemon)
+      )
         expect(at).toBeGreaterThanOrEqual(before.readyAt);
     }
   }, 600_000);
@@ -112,7 +132,9 @@ describe("an update of Ceph from 18.2 to 20.2 on three nodes", () => {
     const { overall } = await ceph<{ overall: Record<string, number> }>("versions");
     expect(Object.keys(overall)).toEqual([expect.stringContaining("20.2.4")]);
     const status = await ceph<CephStatus>("status");
-    console.log(`health after the update: ${status.health.status} ${JSON.stringify(status.health.checks)}`);
+    console.log(
+      `health after the update: ${status.health.status} ${JSON.stringify(status.health.checks)}`,
+    );
     const before = await generations();
 
     await setImage(from);
@@ -127,13 +149,28 @@ describe("an update of Ceph from 18.2 to 20.2 on three nodes", () => {
 
 async function enableDashboard(enabled: boolean): Promise<void> {
   const patch = JSON.stringify({ spec: { dashboard: { enabled } } });
-  await kubectl(["patch", "-n", namespace, "cephcluster", clusterName, "--type=merge", "-p", patch]);
+  await kubectl([
+    "patch",
+    "-n",
+    namespace,
+    "cephcluster",
+    clusterName,
+    "--type=merge",
+    "-p",
+    patch,
+  ]);
 }
 
 /** Which template each daemon's Deployment has had how many of. */
 async function generations(): Promise<Record<string, number | undefined>> {
-  const found = await listObjects<Deployment>(namespace, "deployments", `rook_cluster=${namespace}`);
-  return Object.fromEntries(found.map(({ metadata }) => [metadata.name ?? "", metadata.generation]));
+  const found = await listObjects<Deployment>(
+    namespace,
+    "deployments",
+    `rook_cluster=${namespace}`,
+  );
+  return Object.fromEntries(
+    found.map(({ metadata }) => [metadata.name ?? "", metadata.generation]),
+  );
 }
 
 interface Change {
@@ -149,7 +186,12 @@ async function changesSince(time: number): Promise<Change[]> {
   const pods = await listObjects<Pod>(namespace, "pods", `rook_cluster=${namespace}`);
   const changes = new Map<string, number>();
   for (const { verb, resource, name, time: at } of requests)
-    if (verb === "patch" && resource === "apps/deployments" && /-(mon|mgr|osd)-\w+$/.test(name) && !changes.has(name))
+    if (
+      verb === "patch" &&
+      resource === "apps/deployments" &&
+      /-(mon|mgr|osd)-\w+$/.test(name) &&
+      !changes.has(name)
+    )
       changes.set(name, at);
   return [...changes].map(([name, at]) => {
     const pod = pods.find(({ metadata }) => metadata.name?.startsWith(`${name}-`));

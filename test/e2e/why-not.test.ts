@@ -4,7 +4,13 @@ import type { CephClient } from "../../src/api/ceph-client/ceph-client.ts";
 import type { KubeObject } from "../../src/kube/object.ts";
 import type { Condition } from "../../src/runtime/pass/conditions.ts";
 import { find, whyNotRows } from "../why-not/table.ts";
-import { cephCluster, clusterName, deployToolbox, toolbox, waitForReady } from "./support/ceph-cluster.ts";
+import {
+  cephCluster,
+  clusterName,
+  deployToolbox,
+  toolbox,
+  waitForReady,
+} from "./support/ceph-cluster.ts";
 import { eventually } from "./support/eventually.ts";
 import { applyObjects, applyText, execInPod, getObject, kubectl } from "./support/kubectl.ts";
 import { namespace, operator } from "./support/operator.ts";
@@ -37,15 +43,25 @@ function pool(spec: CephBlockPool["spec"]): CephBlockPool {
   return { apiVersion, kind: "CephBlockPool", metadata: { name: "images", namespace }, spec };
 }
 
-const oneCopy: CephBlockPool["spec"] = { failureDomain: "osd", replicated: { size: 1, requireSafeReplicaSize: false } };
+const oneCopy: CephBlockPool["spec"] = {
+  failureDomain: "osd",
+  replicated: { size: 1, requireSafeReplicaSize: false },
+};
 
 /** A pool that cannot be as it is asked for. */
-function badPool(cause: string, spec: CephBlockPool["spec"], values: Record<string, string> = {}): Trouble {
+function badPool(
+  cause: string,
+  spec: CephBlockPool["spec"],
+  values: Record<string, string> = {},
+): Trouble {
   return {
     cause,
     teller: "cephblockpool/images",
     plant: () => applyObjects(pool(spec)),
-    cure: () => kubectl(["delete", "-n", namespace, "cephblockpool", "images", "--timeout=60s"], { seconds: 70 }),
+    cure: () =>
+      kubectl(["delete", "-n", namespace, "cephblockpool", "images", "--timeout=60s"], {
+        seconds: 70,
+      }),
     values: { pool: "images", ...values },
   };
 }
@@ -66,21 +82,38 @@ async function another(inNamespace: string): Promise<void> {
 /** Writes the user's ceph.conf, and restarts the mon, which reads it then. */
 async function restartMonWith(config: string): Promise<void> {
   const patch = JSON.stringify({ data: { config } });
-  await kubectl(["patch", "-n", namespace, "configmap", "rook-config-override", "--type=merge", "-p", patch]);
+  await kubectl([
+    "patch",
+    "-n",
+    namespace,
+    "configmap",
+    "rook-config-override",
+    "--type=merge",
+    "-p",
+    patch,
+  ]);
   await kubectl(["delete", "pod", "-n", namespace, "-l", "app=rook-ceph-mon"]);
 }
 
 type Told = KubeObject & { status?: { conditions?: readonly Condition[] } };
 
 /** The row's message, as `kubectl get` and `kubectl describe` show it; undefined where they do not, or not yet. */
-async function tellingOf({ cause, teller = cluster, tellersNamespace = namespace, condition = "Ready", ofOneNode, values }: Trouble) {
+async function tellingOf({
+  cause,
+  teller = cluster,
+  tellersNamespace = namespace,
+  condition = "Ready",
+  ofOneNode,
+  values,
+}: Trouble) {
   const row = rows.find((each) => each.cause === cause);
   if (row === undefined) throw new Error(`docs/reference/messages.md has no row: ${cause}`);
   const [kind = "", name = ""] = teller.split("/");
   const { status } = await getObject<Told>(tellersNamespace, kind, name);
   const told = status?.conditions?.find(({ type }) => type === condition);
   // the scheduler of older releases of Kubernetes names the taint
-  const message = told?.message?.replace(/had untolerated taint \{.*?\}/, "had untolerated taint(s)") ?? "";
+  const message =
+    told?.message?.replace(/had untolerated taint \{.*?\}/, "had untolerated taint(s)") ?? "";
   const found = find({ ...row, message: ofOneNode?.(row.message) ?? row.message }, message);
   if (told === undefined || found === undefined || told.reason !== row.reason)
     return { isTold: false, instead: `${told?.reason}: ${told?.message}` };
@@ -103,22 +136,37 @@ async function expectTold(trouble: Trouble): Promise<void> {
   console.info(`${trouble.cause}: told after ${((performance.now() - began) / 1000).toFixed(1)} s`);
 }
 
-const ofOneOsd = (message: string) => message.replace("2 of 3 up", "0 of 1 up").replace("node2", "node1");
+const ofOneOsd = (message: string) =>
+  message.replace("2 of 3 up", "0 of 1 up").replace("node2", "node1");
 const ofOneMon = (message: string) =>
-  message.replace("2 of 3 in", "0 of 1 in").replace("node2", "node1").replace("; it will be replaced at <time> unless it comes back", "");
-const ofOneDomain = (message: string) => message.replace("there are <domains>", "there is <domains>");
-const ofOneNode = (message: string) => message.replace("0/3 nodes", "0/1 nodes").replace(": 3 ", ": 1 ");
+  message
+    .replace("2 of 3 in", "0 of 1 in")
+    .replace("node2", "node1")
+    .replace("; it will be replaced at <time> unless it comes back", "");
+const ofOneDomain = (message: string) =>
+  message.replace("there are <domains>", "there is <domains>");
+const ofOneNode = (message: string) =>
+  message.replace("0/3 nodes", "0/1 nodes").replace(": 3 ", ": 1 ");
 
 describe("within a minute kubectl tells what keeps a cluster from being Ready, and what would help", () => {
   let disk: string;
 
   /** The cluster, with some of its spec otherwise. */
   const want = async (spec: Record<string, unknown> = {}): Promise<void> => {
-    const wanted = await cephCluster({ mons: 1, mgrs: 1, devices: { node1: [disk] }, config: { osd_pool_default_size: "1" } });
+    const wanted = await cephCluster({
+      mons: 1,
+      mgrs: 1,
+      devices: { node1: [disk] },
+      config: { osd_pool_default_size: "1" },
+    });
     await applyObjects({ ...wanted, spec: { ...wanted.spec, ...spec } } as KubeObject);
   };
   const withNode1 = (devices: readonly string[]) => ({
-    storage: { useAllNodes: false, useAllDevices: false, nodes: [{ name: "node1", devices: devices.map((name) => ({ name })) }] },
+    storage: {
+      useAllNodes: false,
+      useAllDevices: false,
+      nodes: [{ name: "node1", devices: devices.map((name) => ({ name })) }],
+    },
   });
 
   beforeAll(async () => {
@@ -152,15 +200,31 @@ describe("within a minute kubectl tells what keeps a cluster from being Ready, a
         await want();
       },
       cure: () => kubectl(["delete", "quota", "-n", namespace, "small"]),
-      values: { ...job, quota: "exceeded quota: small, requested: pods=1, used: pods=1, limited: pods=1" },
+      values: {
+        ...job,
+        quota: "exceeded quota: small, requested: pods=1, used: pods=1, limited: pods=1",
+      },
     },
     {
       cause: "a namespace that forbids privileged Pods",
       plant: async () => {
-        await kubectl(["label", "namespace", namespace, "--overwrite", "pod-security.kubernetes.io/enforce=restricted"]);
+        await kubectl([
+          "label",
+          "namespace",
+          namespace,
+          "--overwrite",
+          "pod-security.kubernetes.io/enforce=restricted",
+        ]);
         await want();
       },
-      cure: () => kubectl(["label", "namespace", namespace, "--overwrite", "pod-security.kubernetes.io/enforce=privileged"]),
+      cure: () =>
+        kubectl([
+          "label",
+          "namespace",
+          namespace,
+          "--overwrite",
+          "pod-security.kubernetes.io/enforce=privileged",
+        ]),
       values: { ...job, level: "restricted:latest" },
     },
     {
@@ -191,21 +255,29 @@ describe("within a minute kubectl tells what keeps a cluster from being Ready, a
         await applyObjects(pool(oneCopy));
         await want({ cephVersion: { image: "localhost:1/ceph:v20.2.4" } });
       },
-      cure: () => kubectl(["delete", "-n", namespace, "cephblockpool", "images", "--timeout=60s"], { seconds: 70 }),
+      cure: () =>
+        kubectl(["delete", "-n", namespace, "cephblockpool", "images", "--timeout=60s"], {
+          seconds: 70,
+        }),
       values: { namespace },
     },
   ];
 
-  test.each(early.map((trouble) => [trouble.cause, trouble] as const))("before there is a Ceph: %s", async (_cause, trouble) => {
-    await trouble.plant();
-    try {
-      await expectTold(trouble);
-    } finally {
-      await kubectl(["delete", "-n", namespace, cluster, "--cascade=foreground", "--wait=false"]);
-      await trouble.cure?.();
-      await kubectl(["wait", "-n", namespace, "--for=delete", "--timeout=60s", cluster], { seconds: 70 });
-    }
-  });
+  test.each(early.map((trouble) => [trouble.cause, trouble] as const))(
+    "before there is a Ceph: %s",
+    async (_cause, trouble) => {
+      await trouble.plant();
+      try {
+        await expectTold(trouble);
+      } finally {
+        await kubectl(["delete", "-n", namespace, cluster, "--cascade=foreground", "--wait=false"]);
+        await trouble.cure?.();
+        await kubectl(["wait", "-n", namespace, "--for=delete", "--timeout=60s", cluster], {
+          seconds: 70,
+        });
+      }
+    },
+  );
 
   test("a pool without any CephCluster", async () => {
     const trouble: Trouble = {
@@ -276,7 +348,9 @@ describe("within a minute kubectl tells what keeps a cluster from being Ready, a
       teller: "cephcluster/another",
       tellersNamespace: "default",
       plant: async () => {
-        await applyText(await execInPod(namespace, "deploy/rook-ceph-operator", ["rook", "rights", "default"]));
+        await applyText(
+          await execInPod(namespace, "deploy/rook-ceph-operator", ["rook", "rights", "default"]),
+        );
         await another("default");
       },
       cure: () => kubectl(["delete", "-n", "default", "cephcluster", "another"]),
@@ -289,28 +363,52 @@ describe("within a minute kubectl tells what keeps a cluster from being Ready, a
       cure: () => kubectl(["delete", "-n", namespace, "cephclient", "reader"]),
       values: { secret: "rook-ceph-mon" },
     },
-    badPool("a pool with a device class that no OSD has", { ...oneCopy, deviceClass: "nvme" }, { class: "nvme" }),
-    badPool("a pool under a CRUSH root that does not exist", { ...oneCopy, crushRoot: "elsewhere" }, { root: "elsewhere" }),
-    badPool("a pool with a failure domain that does not exist", { replicated: { size: 3 }, failureDomain: "rack" }, { domain: "rack" }),
+    badPool(
+      "a pool with a device class that no OSD has",
+      { ...oneCopy, deviceClass: "nvme" },
+      { class: "nvme" },
+    ),
+    badPool(
+      "a pool under a CRUSH root that does not exist",
+      { ...oneCopy, crushRoot: "elsewhere" },
+      { root: "elsewhere" },
+    ),
+    badPool(
+      "a pool with a failure domain that does not exist",
+      { replicated: { size: 3 }, failureDomain: "rack" },
+      { domain: "rack" },
+    ),
     {
-      ...badPool("more copies than failure domains", { replicated: { size: 3 } }, { copies: "3", domains: "1" }),
-      ofOneNode: (message) => ofOneDomain(message).replace("less redundancy than requested", "clients cannot write"),
+      ...badPool(
+        "more copies than failure domains",
+        { replicated: { size: 3 } },
+        { copies: "3", domains: "1" },
+      ),
+      ofOneNode: (message) =>
+        ofOneDomain(message).replace("less redundancy than requested", "clients cannot write"),
     },
     {
-      ...badPool("more chunks than failure domains", { erasureCoded: { dataChunks: 2, codingChunks: 1 } }, { chunks: "3", domains: "1" }),
+      ...badPool(
+        "more chunks than failure domains",
+        { erasureCoded: { dataChunks: 2, codingChunks: 1 } },
+        { chunks: "3", domains: "1" },
+      ),
       ofOneNode: ofOneDomain,
     },
   ];
 
-  test.each(late.map((trouble) => [trouble.cause, trouble] as const))("of a cluster that is Ready: %s", async (_cause, trouble) => {
-    await trouble.plant();
-    try {
-      await expectTold(trouble);
-    } finally {
-      await trouble.cure?.();
-    }
-    if (trouble.teller === undefined) await waitForReady(60);
-  });
+  test.each(late.map((trouble) => [trouble.cause, trouble] as const))(
+    "of a cluster that is Ready: %s",
+    async (_cause, trouble) => {
+      await trouble.plant();
+      try {
+        await expectTold(trouble);
+      } finally {
+        await trouble.cure?.();
+      }
+      if (trouble.teller === undefined) await waitForReady(60);
+    },
+  );
 
   test("what keeps a cluster from being deleted", async () => {
     const trouble: Trouble = {
@@ -320,12 +418,17 @@ describe("within a minute kubectl tells what keeps a cluster from being Ready, a
         await applyObjects(pool(oneCopy));
         await kubectl(["delete", "-n", namespace, cluster, "--wait=false"]);
       },
-      cure: () => kubectl(["delete", "-n", namespace, "cephblockpool", "images", "--timeout=60s"], { seconds: 70 }),
+      cure: () =>
+        kubectl(["delete", "-n", namespace, "cephblockpool", "images", "--timeout=60s"], {
+          seconds: 70,
+        }),
       values: { kind: "CephBlockPool", names: "images", count: "1" },
     };
     await trouble.plant();
     await expectTold(trouble);
     await trouble.cure?.();
-    await kubectl(["wait", "-n", namespace, "--for=delete", "--timeout=60s", cluster], { seconds: 70 });
+    await kubectl(["wait", "-n", namespace, "--for=delete", "--timeout=60s", cluster], {
+      seconds: 70,
+    });
   });
 });

@@ -9,23 +9,37 @@ const web = { namespace: "default", name: "web" };
 
 export const certificatesShow: Show = {
   name: "certificates",
-  pattern: "A chain of kinds, as in cert-manager: a Certificate creates a CertificateRequest, and waits for its condition.",
+  pattern:
+    "A chain of kinds, as in cert-manager: a Certificate creates a CertificateRequest, and waits for its condition.",
   begin: async ({ kube, start, say, until }) => {
     const isReady = async () => isConditionTrue(await kube.get(Certificate, web), "Ready");
     const describe = async () => {
       const secret = await kube.get(Secret, { ...web, name: "web-tls" });
-      const { subjectAltName, issuer, validTo } = new X509Certificate(atob(secret?.data?.["tls.crt"] ?? ""));
-      say(`Secret web-tls has a certificate for ${subjectAltName}, from ${issuer}, valid until ${validTo}.`);
+      const { subjectAltName, issuer, validTo } = new X509Certificate(
+        atob(secret?.data?.["tls.crt"] ?? ""),
+      );
+      say(
+        `Secret web-tls has a certificate for ${subjectAltName}, from ${issuer}, valid until ${validTo}.`,
+      );
     };
     await start(certificates());
     say("A user creates an Issuer, and a Certificate for example.org.");
     await kube.create(Issuer, Issuer.build({ name: "root" }, {}));
-    await kube.create(Certificate, Certificate.build(web, { secretName: "web-tls", issuerName: "root", dnsNames: ["example.org"] }));
+    await kube.create(
+      Certificate,
+      Certificate.build(web, {
+        secretName: "web-tls",
+        issuerName: "root",
+        dnsNames: ["example.org"],
+      }),
+    );
     await until("the Certificate is Ready", isReady);
     return async () => {
       await describe();
       say("The user adds a name.");
-      await kube.mergePatch(Certificate, web, { spec: { dnsNames: ["example.org", "www.example.org"] } });
+      await kube.mergePatch(Certificate, web, {
+        spec: { dnsNames: ["example.org", "www.example.org"] },
+      });
       await until("the Certificate is issued again", isReady);
       await describe();
     };

@@ -7,11 +7,16 @@ const dinner = { namespace: "default", name: "dinner" };
 
 export const curryShow: Show = {
   name: "curry",
-  pattern: "Conditions: each pass says what is in the pot, and the first condition that is false gives the next action.",
+  pattern:
+    "Conditions: each pass says what is in the pot, and the first condition that is false gives the next action.",
   begin: async ({ kube, start, say, until }) => {
     const isServed = async () => {
       const { water, dish } = (await kube.get(ConfigMap, dinner))?.data ?? {};
-      return water !== undefined && dish !== undefined && isConditionTrue(await kube.get(Curry, dinner), "Ready");
+      return (
+        water !== undefined &&
+        dish !== undefined &&
+        isConditionTrue(await kube.get(Curry, dinner), "Ready")
+      );
     };
     await start(curry);
     say("A user orders a curry for four.");

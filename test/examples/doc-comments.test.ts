@@ -14,12 +14,22 @@ interface Export {
 }
 
 function exportsOf(library: string): Export[] {
-  return [...textOf(`src/${library}/index.ts`).matchAll(/^export (?:type )?\{([^}]+)\} from "(.+)";/gm)].flatMap(
-    ([, names = "", file = ""]) =>
-      (names.replaceAll(/\btype\b/g, "").match(/\w+/g) ?? []).map((name) => {
-        const declared = new RegExp(`/\\*\\*((?:(?!\\*/)[^])*)\\*/\\n(?://.*\\n)?export (?:async )?\\w+ ${name}\\b`, "g");
-        return { library, name, comments: [...textOf(join("src", library, file)).matchAll(declared)].map(([, comment = ""]) => comment) };
-      }),
+  return [
+    ...textOf(`src/${library}/index.ts`).matchAll(/^export (?:type )?\{([^}]+)\} from "(.+)";/gm),
+  ].flatMap(([, names = "", file = ""]) =>
+    (names.replaceAll(/\btype\b/g, "").match(/\w+/g) ?? []).map((name) => {
+      const declared = new RegExp(
+        `/\\*\\*((?:(?!\\*/)[^])*)\\*/\\n(?://.*\\n)?export (?:async )?\\w+ ${name}\\b`,
+        "g",
+      );
+      return {
+        library,
+        name,
+        comments: [...textOf(join("src", library, file)).matchAll(declared)].map(
+          ([, comment = ""]) => comment,
+        ),
+      };
+    }),
   );
 }
 
@@ -39,34 +49,57 @@ const given = `
 `;
 
 test("each export of the runtime has a doc comment", () => {
-  expect(all.filter(({ library, comments }) => library === "runtime" && comments.length === 0).map(({ name }) => name)).toEqual([]);
+  expect(
+    all
+      .filter(({ library, comments }) => library === "runtime" && comments.length === 0)
+      .map(({ name }) => name),
+  ).toEqual([]);
 });
 
 test("the examples in the doc comments of the libraries and in docs/controllers/runtime.md compile", () => {
   const inComments = all.flatMap(({ name, comments }) =>
     comments.flatMap((comment, index) => {
       const [, code] = /@example([^]*?)(?=\n \* @|$)/.exec(comment) ?? [];
-      return code === undefined ? [] : [{ name: `${name}-${index}`, code: code.replaceAll(/^ \*/gm, "") }];
+      return code === undefined
+        ? []
+        : [{ name: `${name}-${index}`, code: code.replaceAll(/^ \*/gm, "") }];
     }),
   );
-  const inPage = [...textOf("docs/controllers/runtime.md").matchAll(/^```ts\n([^]*?)^```$/gm)].map(([, code = ""], index) => ({
-    name: `page-${index}`,
-    code,
-  }));
+  const inPage = [...textOf("docs/controllers/runtime.md").matchAll(/^```ts\n([^]*?)^```$/gm)].map(
+    ([, code = ""], index) => ({
+      name: `page-${index}`,
+      code,
+    }),
+  );
   const folder = join(top, "build/doc-examples");
   rmSync(folder, { recursive: true, force: true });
   mkdirSync(folder, { recursive: true });
   for (const { name, code } of [...inComments, ...inPage])
-    writeFileSync(join(folder, `${name}.ts`), code.startsWith("import") ? code : `${given}\nasync function example() {\n${code}\n}\n`);
-  const compilerOptions = { noUnusedLocals: false, noUnusedParameters: false, verbatimModuleSyntax: false };
+    writeFileSync(
+      join(folder, `${name}.ts`),
+      code.startsWith("import") ? code : `${given}\nasync function example() {\n${code}\n}\n`,
+    );
+  const compilerOptions = {
+    noUnusedLocals: false,
+    noUnusedParameters: false,
+    verbatimModuleSyntax: false,
+  };
   writeFileSync(
     join(folder, "tsconfig.json"),
-    JSON.stringify({ extends: "../../tsconfig.json", compilerOptions, include: [".", "../../src/*.d.ts"] }),
+    JSON.stringify({
+      extends: "../../tsconfig.json",
+      compilerOptions,
+      include: [".", "../../src/*.d.ts"],
+    }),
   );
 
-  const { stdout, status } = spawnSync(process.execPath, [join(top, "node_modules/typescript/bin/tsc"), "-p", folder], {
-    encoding: "utf8",
-  });
+  const { stdout, status } = spawnSync(
+    process.execPath,
+    [join(top, "node_modules/typescript/bin/tsc"), "-p", folder],
+    {
+      encoding: "utf8",
+    },
+  );
 
   expect(inComments.length).toBeGreaterThan(50);
   expect({ stdout, status }).toEqual({ stdout: "", status: 0 });

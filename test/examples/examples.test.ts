@@ -15,6 +15,11 @@ test("a CephCluster sends no request at rest either", async () => {
 });
 
 test("the tutorial has the example's curry.ts", () => {
-  const source = readFileSync(new URL("../../src/examples/curry/curry.ts", import.meta.url), "utf8");
-  expect(filesOfPage("docs/controllers/tutorial.md").get("curry.ts")).toBe(source.slice(source.indexOf("import")));
+  const source = readFileSync(
+    new URL("../../src/examples/curry/curry.ts", import.meta.url),
+    "utf8",
+  );
+  expect(filesOfPage("docs/controllers/tutorial.md").get("curry.ts")).toBe(
+    source.slice(source.indexOf("import")),
+  );
 });

@@ -28,12 +28,19 @@ export interface Figures {
 
 /** The lines of TypeScript in a folder below the repository, without tests. */
 export function linesIn(folder: string): number {
-  const files = readdirSync(folder, { recursive: true, encoding: "utf8" }).filter((file) => /(?<!\.test)\.ts$/.test(file));
-  return files.reduce((sum, file) => sum + readFileSync(join(folder, file), "utf8").split("\n").length - 1, 0);
+  const files = readdirSync(folder, { recursive: true, encoding: "utf8" }).filter((file) =>
+    /(?<!\.test)\.ts$/.test(file),
+  );
+  return files.reduce(
+    (sum, file) => sum + readFileSync(join(folder, file), "utf8").split("\n").length - 1,
+    0,
+  );
 }
 
 function counting(kube: Kube, verbs: string[]): Kube {
-  const counted = (["get", "list", "create", "update", "apply", "mergePatch", "delete"] as const).map((verb) => [
+  const counted = (
+    ["get", "list", "create", "update", "apply", "mergePatch", "delete"] as const
+  ).map((verb) => [
     verb,
     (kind: { kind: string }, ...rest: unknown[]) => {
       if (kind.kind !== "Event") verbs.push(verb);
@@ -43,13 +50,24 @@ function counting(kube: Kube, verbs: string[]): Kube {
   return { ...kube, ...Object.fromEntries(counted) } as Kube;
 }
 
-async function figuresOf(name: string, folder: string, verbs: string[], clock: VirtualClock): Promise<Figures> {
+async function figuresOf(
+  name: string,
+  folder: string,
+  verbs: string[],
+  clock: VirtualClock,
+): Promise<Figures> {
   const untilReady = verbs.splice(0);
   await clock.advance(60_000);
   verbs.length = 0;
   await clock.advance(600_000);
   const writes = untilReady.filter((verb) => verb !== "get" && verb !== "list").length;
-  return { name, lines: linesIn(folder), requests: untilReady.length, writes, atRest: verbs.length };
+  return {
+    name,
+    lines: linesIn(folder),
+    requests: untilReady.length,
+    writes,
+    atRest: verbs.length,
+  };
 }
 
 /** Plays a whole show in virtual time, and measures its first part. */
@@ -76,21 +94,37 @@ export async function measureCeph(): Promise<Figures> {
   const sim = createSimCluster({ clock, nodes: 3, disks: () => "sdb", exportersSince: 18 });
   const user = createFakeKube({ store: sim.store });
   const verbs: string[] = [];
-  const parts = { clock, random: () => 0.5, randomBytes, log: silentLogger, metrics: createRuntimeMetrics(new Registry()) };
+  const parts = {
+    clock,
+    random: () => 0.5,
+    randomBytes,
+    log: silentLogger,
+    metrics: createRuntimeMetrics(new Registry()),
+  };
   const settings = { namespace: "rook-ceph", cephPatienceMs: 300, deviceIntervalMs: 0 };
   await installCrds(user);
-  const { manager } = assembleOperator({ ...parts, ...settings, kube: counting(user, verbs), connect: () => sim.ceph });
+  const { manager } = assembleOperator({
+    ...parts,
+    ...settings,
+    kube: counting(user, verbs),
+    connect: () => sim.ceph,
+  });
   void manager.run(new AbortController().signal);
   await clock.advance(1000);
   verbs.length = 0;
   await user.create(CephCluster, demoCluster(3, demoImages.new));
-  for (const deadline = clock.now() + 120_000; !isConditionTrue(await user.get(CephCluster, demoKey), "Ready"); await clock.advance(50))
+  for (
+    const deadline = clock.now() + 120_000;
+    !isConditionTrue(await user.get(CephCluster, demoKey), "Ready");
+    await clock.advance(50)
+  )
     if (clock.now() > deadline) throw new Error("The CephCluster is not Ready after two minutes");
   return figuresOf("CephCluster", "src/kinds/ceph-cluster", verbs, clock);
 }
 
 async function installCrds(kube: Kube): Promise<void> {
-  for (const definition of await loadCrds()) await kube.create(CustomResourceDefinition, crdOf(definition));
+  for (const definition of await loadCrds())
+    await kube.create(CustomResourceDefinition, crdOf(definition));
 }
 
 /** The figures as a table in Markdown. */
@@ -102,6 +136,14 @@ export function tableOf(all: readonly Figures[]): string {
     writes,
     atRest,
   ]);
-  const head = ["", "lines", "requests until Ready", "writes among them", "requests in 10 min at rest"];
-  return [head, head.map(() => "---"), ...rows].map((cells) => `| ${cells.join(" | ")} |`.replace("|  |", "| |")).join("\n");
+  const head = [
+    "",
+    "lines",
+    "requests until Ready",
+    "writes among them",
+    "requests in 10 min at rest",
+  ];
+  return [head, head.map(() => "---"), ...rows]
+    .map((cells) => `| ${cells.join(" | ")} |`.replace("|  |", "| |"))
+    .join("\n");
 }

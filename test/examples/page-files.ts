@@ -8,7 +8,9 @@ export function filesOfPage(page: string): Map<string, string> {
 /** The same for the text of a page. */
 export function filesOfText(text: string): Map<string, string> {
   const files = new Map<string, string>();
-  for (const [, name = "", code = ""] of text.matchAll(/`([\w.]+)`:\n\n```(?!sh\n)\w+\n([\s\S]*?)^```$/gm))
+  for (const [, name = "", code = ""] of text.matchAll(
+    /`([\w.]+)`:\n\n```(?!sh\n)\w+\n([\s\S]*?)^```$/gm,
+  ))
     files.set(name, files.has(name) ? `${files.get(name)}\n${code}` : code);
   return files;
 }

@@ -1,4 +1,12 @@
-import { asStored, type Clock, CustomResourceDefinition, type Kube, Namespace, Node, type Pod } from "../../src/kube/index.ts";
+import {
+  asStored,
+  type Clock,
+  CustomResourceDefinition,
+  type Kube,
+  Namespace,
+  Node,
+  type Pod,
+} from "../../src/kube/index.ts";
 import { createManager } from "../../src/runtime/index.ts";
 import {
   createFakeKube,
@@ -23,7 +31,12 @@ export interface StageOptions {
 }
 
 /** A simulated cluster for one show. `close` stops all that the show has started. */
-export function createStage({ clock, connect, wait, say }: StageOptions): Stage & { store: KubeStore; close(): Promise<void> } {
+export function createStage({
+  clock,
+  connect,
+  wait,
+  say,
+}: StageOptions): Stage & { store: KubeStore; close(): Promise<void> } {
   const store = createKubeStore({ now: () => clock.now() });
   const user = typedStore(store);
   const cleanUps: Parameters<Stage["defer"]>[0][] = [];
@@ -32,9 +45,14 @@ export function createStage({ clock, connect, wait, say }: StageOptions): Stage 
   user.create(Namespace, { apiVersion: "v1", kind: "Namespace", metadata: { name: "default" } });
   for (const n of [1, 2, 3]) {
     const address = `192.0.2.${n}`;
-    user.setStatus(Node, user.create(Node, newNode(`node${n}`, { address, disks: "" })), runningNodeStatus([address], clock.now()));
+    user.setStatus(
+      Node,
+      user.create(Node, newNode(`node${n}`, { address, disks: "" })),
+      runningNodeStatus([address], clock.now()),
+    );
   }
-  const behaviour = (pod: Pod): PodPlan => planOf?.(pod) ?? { type: "serve", readyAfterMs: defaultTiming.readyMs };
+  const behaviour = (pod: Pod): PodPlan =>
+    planOf?.(pod) ?? { type: "serve", readyAfterMs: defaultTiming.readyMs };
   const controllers = createSimControllers({ store, clock, behaviour });
   defer(() => controllers.stop());
   return {

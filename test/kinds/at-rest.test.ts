@@ -55,7 +55,11 @@ async function start(...before: ((world: CrashWorld) => void)[]): Promise<CrashW
   world.user.create(CephBlockPoolRadosNamespace, radosNamespaceOf("tenant"));
   world.user.create(CephFilesystem, {
     ...{ apiVersion, kind: "CephFilesystem", metadata: { namespace, name: "myfs" } },
-    spec: { metadataPool: oneCopy, dataPools: [{ name: "replicated", ...oneCopy }], metadataServer: { activeCount: 1 } },
+    spec: {
+      metadataPool: oneCopy,
+      dataPools: [{ name: "replicated", ...oneCopy }],
+      metadataServer: { activeCount: 1 },
+    },
   });
   world.user.create(CephFilesystemSubVolumeGroup, {
     ...{ apiVersion, kind: "CephFilesystemSubVolumeGroup", metadata: { namespace, name: "team" } },
@@ -76,7 +80,12 @@ function expectComplete(world: CrashWorld): void {
   ];
   expect(problems.filter((problem) => problem !== undefined)).toEqual([]);
   const { user } = world;
-  const made = [user.list(ClientProfile), user.list(ServiceMonitor), user.list(CronJob), user.list(PersistentVolumeClaim)];
+  const made = [
+    user.list(ClientProfile),
+    user.list(ServiceMonitor),
+    user.list(CronJob),
+    user.list(PersistentVolumeClaim),
+  ];
   expect(made.map(({ length }) => length)).toEqual([3, 1, 1, 2]);
 }
 
@@ -86,7 +95,9 @@ async function requestsAtRest(world: CrashWorld): Promise<Record<string, number>
   const before = new Map(world.journal.entries().reads);
   const written = world.journal.counts().writes;
   await world.clock.advance(120_000);
-  const reads = [...world.journal.entries().reads].map(([what, times]) => [what, times - (before.get(what) ?? 0)] as const);
+  const reads = [...world.journal.entries().reads].map(
+    ([what, times]) => [what, times - (before.get(what) ?? 0)] as const,
+  );
   // the passes have run
   expect(reads.some(([what, times]) => what === "ceph status" && times > 0)).toBe(true);
   const all = [...reads, ["write", world.journal.counts().writes - written] as const];
@@ -110,7 +121,12 @@ test("with the rights of an earlier release it becomes Ready, and reads those ob
 
   expectComplete(world);
   expect(await requestsAtRest(world)).toEqual({
-    ...{ "get CephConnection": 2, "get ClientProfile": 10, "list Driver": 8, "get OperatorConfig": 6 },
+    ...{
+      "get CephConnection": 2,
+      "get ClientProfile": 10,
+      "list Driver": 8,
+      "get OperatorConfig": 6,
+    },
     ...{ "get ServiceMonitor": 2, "list CronJob": 2, "list PersistentVolumeClaim": 4 },
   });
 

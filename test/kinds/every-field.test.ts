@@ -8,7 +8,9 @@ import { covers, fieldAt, leavesOf, specWith, valuesFor } from "../support/spec-
 
 /** The fields that the operator names to the user of such an object. */
 function reported(kind: string, spec: object): string[] {
-  return kind === "CephCluster" ? [...unsupportedFields(spec), ...obsoleteFields(spec)] : fieldsWithoutEffect(spec, fieldTable(kind, spec));
+  return kind === "CephCluster"
+    ? [...unsupportedFields(spec), ...obsoleteFields(spec)]
+    : fieldsWithoutEffect(spec, fieldTable(kind, spec));
 }
 
 describe.each(await loadCrds())("$kind", (crd) => {
@@ -21,42 +23,66 @@ describe.each(await loadCrds())("$kind", (crd) => {
       const spec = specWith(path, value);
       const acts = fieldTable(kind, spec).acting.some((known) => covers(known, path));
       // only a CephCluster's status names obsolete fields
-      const isIgnored = kind !== "CephCluster" && fieldTable(kind).dead.some((known) => covers(known, path));
+      const isIgnored =
+        kind !== "CephCluster" && fieldTable(kind).dead.some((known) => covers(known, path));
       const isDefault = defaults.some(([field, usual]) => field === path && usual === value);
 
-      expect(reported(kind, spec).filter((name) => covers(name, path))).toHaveLength(acts || isIgnored || isDefault ? 0 : 1);
+      expect(reported(kind, spec).filter((name) => covers(name, path))).toHaveLength(
+        acts || isIgnored || isDefault ? 0 : 1,
+      );
     }
   });
 
   test("has the fields that act", () => {
-    expect(fieldTable(kind).acting.filter((path) => fieldAt(schema, path) === undefined)).toEqual([]);
+    expect(fieldTable(kind).acting.filter((path) => fieldAt(schema, path) === undefined)).toEqual(
+      [],
+    );
   });
 
   test("says of each field that acts what its removal does", () => {
-    expect(specFields(crd).filter(({ effect, onRemoval }) => effect === "acts" && onRemoval === undefined)).toEqual([]);
+    expect(
+      specFields(crd).filter(
+        ({ effect, onRemoval }) => effect === "acts" && onRemoval === undefined,
+      ),
+    ).toEqual([]);
   });
 
   test("says why a field has no effect", () => {
-    const unexplained = specFields(crd).filter(({ effect, description }) => effect === "none" && !description.includes("No effect: "));
-    expect(unexplained.map(({ path }) => path).filter((path) => !/^(storage|security)\./.test(path))).toEqual([]);
+    const unexplained = specFields(crd).filter(
+      ({ effect, description }) => effect === "none" && !description.includes("No effect: "),
+    );
+    expect(
+      unexplained.map(({ path }) => path).filter((path) => !/^(storage|security)\./.test(path)),
+    ).toEqual([]);
   });
 
   test("a usual value is not reported, but another one is", () => {
     for (const [path, value] of defaults) {
       expect(reported(kind, specWith(path, value))).toEqual([]);
-      expect(reported(kind, specWith(path, typeof value === "object" ? { limits: { memory: "7Gi" } } : "other"))).toEqual([path]);
+      expect(
+        reported(
+          kind,
+          specWith(path, typeof value === "object" ? { limits: { memory: "7Gi" } } : "other"),
+        ),
+      ).toEqual([path]);
     }
   });
 });
 
 describe("the settings of mirroring in the pools of a file system", () => {
-  const settings = (enabled: boolean) => ({ mirroring: { enabled, mode: "image" }, statusCheck: { mirror: { interval: "1m" } } });
+  const settings = (enabled: boolean) => ({
+    mirroring: { enabled, mode: "image" },
+    statusCheck: { mirror: { interval: "1m" } },
+  });
 
   test("are reported only where it is enabled", () => {
     expect(reported("CephFilesystem", { dataPools: [settings(false)] })).toEqual([]);
-    expect(reported("CephFilesystem", { ...settings(false), metadataPool: null, dataPools: [settings(false), settings(true)] })).toEqual([
-      "dataPools[].mirroring",
-      "dataPools[].statusCheck",
-    ]);
+    expect(
+      reported("CephFilesystem", {
+        ...settings(false),
+        metadataPool: null,
+        dataPools: [settings(false), settings(true)],
+      }),
+    ).toEqual(["dataPools[].mirroring", "dataPools[].statusCheck"]);
   });
 });

@@ -19,7 +19,9 @@ export interface KindFixture {
   /** A change of its spec that is not supported yet, and the fields that are named for it; undefined where every field acts. */
   readonly withoutEffect: { readonly spec: object; readonly fields: string | undefined };
   /** Each place in a spec whose name goes into a name of Kubernetes or Ceph, and an object with a given name there. */
-  readonly oddNames: Readonly<Record<string, (name: string) => { readonly name?: string; readonly spec: object }>>;
+  readonly oddNames: Readonly<
+    Record<string, (name: string) => { readonly name?: string; readonly spec: object }>
+  >;
   /** Reasons besides `InvalidSpec` with which it may refuse such a name. */
   readonly oddNameReasons?: readonly string[];
 }
@@ -31,8 +33,16 @@ export const namespace = "rook-ceph";
 export const replicated = { size: 1 };
 
 /** An object named `it`. */
-export function it<T extends KubeObject & { spec: object }>(kind: Kind<T>, spec: T["spec"]): Pick<KindFixture, "kind" | "key" | "good"> {
+export function it<T extends KubeObject & { spec: object }>(
+  kind: Kind<T>,
+  spec: T["spec"],
+): Pick<KindFixture, "kind" | "key" | "good"> {
   const key = { namespace, name: "it" };
-  const good: KubeObject & { spec: object } = { apiVersion: kind.apiVersion, kind: kind.kind, metadata: key, spec };
+  const good: KubeObject & { spec: object } = {
+    apiVersion: kind.apiVersion,
+    kind: kind.kind,
+    metadata: key,
+    spec,
+  };
   return { kind, key, good };
 }

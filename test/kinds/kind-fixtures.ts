@@ -13,7 +13,10 @@ export const kindFixtures: readonly KindFixture[] = all;
 /** The fixture of a kind. */
 export function fixtureOf(kind: Kind): KindFixture {
   const found = kindFixtures.find((fixture) => fixture.kind.kind === kind.kind);
-  if (found === undefined) throw new Error(`${kind.kind} has no fixture.ts in its folder in test/kinds; add one and run make manifests`);
+  if (found === undefined)
+    throw new Error(
+      `${kind.kind} has no fixture.ts in its folder in test/kinds; add one and run make manifests`,
+    );
   return found;
 }
 

@@ -41,14 +41,21 @@ beforeAll(async () => {
 const cases = oddNames.map((name) => [JSON.stringify(name), name] as const);
 
 const ofKinds = kindFixtures.flatMap(({ kind, oddNames: places }) =>
-  Object.entries(places).map(([place, make]) => [`${place} of a ${kind.kind}`, kind, make] as const),
+  Object.entries(places).map(
+    ([place, make]) => [`${place} of a ${kind.kind}`, kind, make] as const,
+  ),
 );
 
 describe.each(ofKinds)("an odd %s", (_place, kind, make) => {
   test.each(cases)("%s is taken, or refused with its reason", async (_shown, odd) => {
     const world = await createTestWorld({ devices: {}, from });
     const { name = "other", spec } = make(odd);
-    const object: KubeObject & { spec: object } = { apiVersion, kind: kind.kind, metadata: { namespace: "rook-ceph", name }, spec };
+    const object: KubeObject & { spec: object } = {
+      apiVersion,
+      kind: kind.kind,
+      metadata: { namespace: "rook-ceph", name },
+      spec,
+    };
 
     expect(
       await answerOf(
@@ -64,24 +71,31 @@ const spec = (storage: object): CephClusterSpec => ({
   ...oneNodeSpec,
   storage: { nodes: [{ name: "node1", devices: [{ name: "sdb" }] }], ...storage },
 });
-const ofCluster: readonly (readonly [place: string, make: (name: string) => { readonly name?: string; readonly spec: CephClusterSpec }])[] =
-  [
-    ["metadata.name", (name) => ({ name, spec: spec({}) })],
-    ["storage.config.crushRoot", (crushRoot) => ({ spec: spec({ config: { crushRoot } }) })],
-    ["storage.config.deviceClass", (deviceClass) => ({ spec: spec({ config: { deviceClass } }) })],
-  ];
+const ofCluster: readonly (readonly [
+  place: string,
+  make: (name: string) => { readonly name?: string; readonly spec: CephClusterSpec },
+])[] = [
+  ["metadata.name", (name) => ({ name, spec: spec({}) })],
+  ["storage.config.crushRoot", (crushRoot) => ({ spec: spec({ config: { crushRoot } }) })],
+  ["storage.config.deviceClass", (deviceClass) => ({ spec: spec({ config: { deviceClass } }) })],
+];
 
 describe.each(ofCluster)("an odd %s of a CephCluster", (_place, make) => {
   test.each(cases)("%s is taken, or refused with its reason", async (_shown, odd) => {
     const { name = "rook-ceph", spec: given } = make(odd);
-    const base = { cephVersion: { image: "quay.io/ceph/ceph:v20.2.4" }, dataDirHostPath: "/var/lib/rook" };
+    const base = {
+      cephVersion: { image: "quay.io/ceph/ceph:v20.2.4" },
+      dataDirHostPath: "/var/lib/rook",
+    };
     const cluster: CephCluster = {
       apiVersion,
       kind: CephCluster.kind,
       metadata: { namespace: "rook-ceph", name },
       spec: { ...base, ...given },
     };
-    const world = await createTestWorld({ devices: { node1: ["sdb"] }, nodes: 1, cluster }).catch(refusedByKubernetes);
+    const world = await createTestWorld({ devices: { node1: ["sdb"] }, nodes: 1, cluster }).catch(
+      refusedByKubernetes,
+    );
 
     if (world !== undefined)
       expect(
@@ -94,18 +108,34 @@ describe.each(ofCluster)("an odd %s of a CephCluster", (_place, make) => {
   });
 });
 
-describe.each(["kubernetes.io/hostname", "topology.kubernetes.io/zone", "topology.rook.io/rack"])("an odd %s of a Node", (label) => {
-  test.each(cases)("%s makes no trouble", async (_shown, odd) => {
-    const nodes = [{ name: label === "kubernetes.io/hostname" ? odd : "node1", devices: [{ name: "sdb" }] }];
-    const world = await createTestWorld({ devices: { node1: ["sdb"] }, nodes: 1, spec: { ...oneNodeSpec, storage: { nodes } } });
-    const relabel = () => world.kube.mergePatch(Node, { name: "node1" }, { metadata: { labels: { [label]: odd } } });
+describe.each(["kubernetes.io/hostname", "topology.kubernetes.io/zone", "topology.rook.io/rack"])(
+  "an odd %s of a Node",
+  (label) => {
+    test.each(cases)("%s makes no trouble", async (_shown, odd) => {
+      const nodes = [
+        { name: label === "kubernetes.io/hostname" ? odd : "node1", devices: [{ name: "sdb" }] },
+      ];
+      const world = await createTestWorld({
+        devices: { node1: ["sdb"] },
+        nodes: 1,
+        spec: { ...oneNodeSpec, storage: { nodes } },
+      });
+      const relabel = () =>
+        world.kube.mergePatch(Node, { name: "node1" }, { metadata: { labels: { [label]: odd } } });
 
-    expect(await answerOf(world, relabel, () => world.conditionOf(CephCluster, "rook-ceph", "Ready"))).toEqual([]);
-  });
-});
+      expect(
+        await answerOf(world, relabel, () => world.conditionOf(CephCluster, "rook-ceph", "Ready")),
+      ).toEqual([]);
+    });
+  },
+);
 
 /** What is wrong with the answer to an odd name, and with what Ceph was asked meanwhile; nothing where Kubernetes refuses the name itself. */
-async function answerOf(world: TestWorld, act: () => Promise<unknown>, ready: () => Promise<Condition | undefined>): Promise<string[]> {
+async function answerOf(
+  world: TestWorld,
+  act: () => Promise<unknown>,
+  ready: () => Promise<Condition | undefined>,
+): Promise<string[]> {
   const problems = new Set<string>();
   world.ceph.intercept((command, when) => {
     const why = when === "before" && isMutation(command) ? misfit(command, "20.2.4") : undefined;

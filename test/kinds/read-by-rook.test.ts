@@ -4,7 +4,14 @@ import { CephCluster, type CephClusterSpec } from "../../src/api/ceph-cluster/ce
 import { CephFilesystem } from "../../src/api/ceph-filesystem/ceph-filesystem.ts";
 import { osdDeployment } from "../../src/kinds/ceph-cluster/osd/build.ts";
 import { osdOfDeployment } from "../../src/kinds/ceph-cluster/storage/placed-osd.ts";
-import { ConfigMap, type Container, Deployment, Node, Secret, Service } from "../../src/kube/kinds.ts";
+import {
+  ConfigMap,
+  type Container,
+  Deployment,
+  Node,
+  Secret,
+  Service,
+} from "../../src/kube/kinds.ts";
 import type { KubeObject } from "../../src/kube/object.ts";
 import { buildContexts } from "../builders/build-contexts.ts";
 import { type CrashWorld, clusterKey, clusterOf, createCrashWorld } from "../crash/crash-world.ts";
@@ -14,20 +21,47 @@ import { createTestWorld } from "../support/test-world.ts";
 const { namespace } = clusterKey;
 
 /** Variables of an OSD's container from which Rook learns where the OSD is. */
-const osdVariables = ["ROOK_NODE_NAME", "ROOK_OSD_ID", "ROOK_OSD_UUID", "ROOK_BLOCK_PATH", "ROOK_CV_MODE", "ROOK_OSD_DEVICE_CLASS"];
+const osdVariables = [
+  "ROOK_NODE_NAME",
+  "ROOK_OSD_ID",
+  "ROOK_OSD_UUID",
+  "ROOK_BLOCK_PATH",
+  "ROOK_CV_MODE",
+  "ROOK_OSD_DEVICE_CLASS",
+];
 
 /** Labels by which Rook and its clients find daemons, and from which Rook learns what an OSD is. */
 const labels = new RegExp(
   `^(${[
-    ...["app", "rook_cluster", "ceph_daemon_id", "ceph_daemon_type", "mon", "mgr", "osd", "mds", "mon_cluster", "rook_file_system"],
-    ...["ceph-osd-id", "osd-store", "encrypted", "device-class", "portable", "failure-domain", "topology-.+"],
+    ...[
+      "app",
+      "rook_cluster",
+      "ceph_daemon_id",
+      "ceph_daemon_type",
+      "mon",
+      "mgr",
+      "osd",
+      "mds",
+      "mon_cluster",
+      "rook_file_system",
+    ],
+    ...[
+      "ceph-osd-id",
+      "osd-store",
+      "encrypted",
+      "device-class",
+      "portable",
+      "failure-domain",
+      "topology-.+",
+    ],
   ].join("|")})$`,
 );
 
 const pick = (fields: Readonly<Record<string, string>> = {}, names: RegExp) =>
   Object.fromEntries(Object.entries(fields).filter(([name]) => names.test(name)));
 
-const locationOf = ({ command = [], args = [] }: Container) => [...command, ...args].find((arg) => arg.startsWith("--crush-location="));
+const locationOf = ({ command = [], args = [] }: Container) =>
+  [...command, ...args].find((arg) => arg.startsWith("--crush-location="));
 
 /** What Rook reads of an object when it takes the cluster back; see `reference` in docs/moving-from-rook.md. */
 function readBack(object: KubeObject): unknown {
@@ -39,7 +73,10 @@ function readBack(object: KubeObject): unknown {
       const { ceph_daemon_id: _id, ...ofCollector } = metadata.labels ?? {};
       const isOsd = metadata.labels?.["osd"] !== undefined;
       return {
-        labels: pick(metadata.labels?.["ceph_daemon_type"] === undefined ? ofCollector : metadata.labels, labels),
+        labels: pick(
+          metadata.labels?.["ceph_daemon_type"] === undefined ? ofCollector : metadata.labels,
+          labels,
+        ),
         selector: spec?.selector,
         container: container?.name,
         ...(isOsd && container
@@ -55,7 +92,10 @@ function readBack(object: KubeObject): unknown {
     }
     case "Service": {
       const { spec } = object as Service;
-      return { selector: spec?.selector, ports: spec?.ports?.map(({ name, port }) => `${name ?? ""} ${port}`).sort() };
+      return {
+        selector: spec?.selector,
+        ports: spec?.ports?.map(({ name, port }) => `${name ?? ""} ${port}`).sort(),
+      };
     }
     case "Secret": {
       const { type, data = {} } = object as Secret;
@@ -64,7 +104,10 @@ function readBack(object: KubeObject): unknown {
     case "ConfigMap": {
       const { data = {} } = object as ConfigMap;
       const { "csi-cluster-config-json": _csi, mapping, ...more } = data;
-      return { ...more, ...(mapping === undefined ? {} : { mapping: JSON.parse(mapping) as unknown }) };
+      return {
+        ...more,
+        ...(mapping === undefined ? {} : { mapping: JSON.parse(mapping) as unknown }),
+      };
     }
     default:
       return undefined;
@@ -79,7 +122,10 @@ describe("Rook can take a cluster back: it finds in the operator's objects what 
     world.startOperator();
     // Rook asks Ceph for a class that an OSD's Deployment lacks
     const storage = { useAllNodes: true, useAllDevices: true, config: { deviceClass: "hdd" } };
-    world.user.create(CephCluster, clusterOf({ dashboard: { enabled: true, ssl: false }, storage }));
+    world.user.create(
+      CephCluster,
+      clusterOf({ dashboard: { enabled: true, ssl: false }, storage }),
+    );
     const copies = { replicated: { size: 3 } };
     const apiVersion = "ceph.rook.io/v1";
     world.user.create(CephFilesystem, {
@@ -98,13 +144,20 @@ describe("Rook can take a cluster back: it finds in the operator's objects what 
   });
 
   test.each([Deployment, Service, Secret, ConfigMap])("$kind", (kind) => {
-    const ours = new Map(world.user.list<KubeObject>(kind, namespace).map((object) => [object.metadata.name, object]));
-    const theirs = rooksObjects(world).filter((object) => object.kind === kind.kind && ours.has(object.metadata.name));
+    const ours = new Map(
+      world.user.list<KubeObject>(kind, namespace).map((object) => [object.metadata.name, object]),
+    );
+    const theirs = rooksObjects(world).filter(
+      (object) => object.kind === kind.kind && ours.has(object.metadata.name),
+    );
 
     expect(theirs.length).toBeGreaterThan(0);
     for (const object of theirs) {
       const own = ours.get(object.metadata.name);
-      expect({ name: object.metadata.name, read: own && readBack({ ...own, kind: kind.kind }) }).toMatchObject({
+      expect({
+        name: object.metadata.name,
+        read: own && readBack({ ...own, kind: kind.kind }),
+      }).toMatchObject({
         name: object.metadata.name,
         read: readBack(object),
       });
@@ -112,28 +165,52 @@ describe("Rook can take a cluster back: it finds in the operator's objects what 
   });
 
   test("the generation of an OSD's key: otherwise Rook rotates it again", () => {
-    const rooks = rooksObjects(world).find(({ metadata }) => metadata.name === "rook-ceph-osd-0") as Deployment | undefined;
+    const rooks = rooksObjects(world).find(({ metadata }) => metadata.name === "rook-ceph-osd-0") as
+      | Deployment
+      | undefined;
     const taken = rooks && osdOfDeployment(rooks);
-    const ours = taken && osdDeployment(buildContexts.plain, taken, { image: "quay.io/ceph/ceph:v20.2.4", label: "20.2.4-0" });
+    const ours =
+      taken &&
+      osdDeployment(buildContexts.plain, taken, {
+        image: "quay.io/ceph/ceph:v20.2.4",
+        label: "20.2.4-0",
+      });
 
     const annotation = { "cephx-status": '{"keyGeneration":1,"keyCephVersion":"20.2.4-0"}' };
-    expect([rooks, ours].map((each) => each?.spec?.template.metadata?.annotations)).toEqual([annotation, annotation]);
+    expect([rooks, ours].map((each) => each?.spec?.template.metadata?.annotations)).toEqual([
+      annotation,
+      annotation,
+    ]);
   });
 });
 
 /** What Rook reads about mons, by their ids. From these fields it decides whether to replace a mon, and where its successor may run. */
 async function monsReadByRook(spec: CephClusterSpec, ipFamilies: readonly ("IPv4" | "IPv6")[]) {
   const world = await createTestWorld({ devices: { node1: ["sdb"] }, nodes: 2, spec, ipFamilies });
-  for (const n of [1, 2]) await world.kube.mergePatch(Node, { name: `node${n}` }, { metadata: { labels: { room: `room${n}` } } });
+  for (const n of [1, 2])
+    await world.kube.mergePatch(
+      Node,
+      { name: `node${n}` },
+      { metadata: { labels: { room: `room${n}` } } },
+    );
   await world.settle();
-  const { data = "", mapping = "" } = (await world.kube.get(ConfigMap, { namespace, name: "rook-ceph-mon-endpoints" }))?.data ?? {};
+  const { data = "", mapping = "" } =
+    (await world.kube.get(ConfigMap, { namespace, name: "rook-ceph-mon-endpoints" }))?.data ?? {};
   const { node } = JSON.parse(mapping) as { node: Record<string, { Address?: string } | null> };
   const mons = data.split(",").map(async (each) => {
     const [id = "", endpoint = ""] = each.split("=");
     const deployment = await world.kube.get(Deployment, { namespace, name: `rook-ceph-mon-${id}` });
     const { Address, ...place } = node[id] ?? {};
-    const isOnHostNetwork = Address !== undefined && endpoint.replace(/:\d+$/, "").replace(/[[\]]/g, "") === Address;
-    return [id, { claim: deployment?.metadata.labels?.["pvc_name"], place: node[id] === null ? null : place, isOnHostNetwork }];
+    const isOnHostNetwork =
+      Address !== undefined && endpoint.replace(/:\d+$/, "").replace(/[[\]]/g, "") === Address;
+    return [
+      id,
+      {
+        claim: deployment?.metadata.labels?.["pvc_name"],
+        place: node[id] === null ? null : place,
+        isOnHostNetwork,
+      },
+    ];
   });
   return Object.fromEntries(await Promise.all(mons)) as unknown;
 }
@@ -147,12 +224,18 @@ describe("Rook keeps the mons of a cluster that it takes back", () => {
     [
       "in folders",
       { mon: { count: 2 } },
-      { a: { place: onNode(1), isOnHostNetwork: false }, b: { place: onNode(2), isOnHostNetwork: false } },
+      {
+        a: { place: onNode(1), isOnHostNetwork: false },
+        b: { place: onNode(2), isOnHostNetwork: false },
+      },
     ],
     [
       "on claims",
       { mon: { count: 2, volumeClaimTemplate: {} } },
-      { a: { claim: claimOf("a"), place: null, isOnHostNetwork: false }, b: { claim: claimOf("b"), place: null, isOnHostNetwork: false } },
+      {
+        a: { claim: claimOf("a"), place: null, isOnHostNetwork: false },
+        b: { claim: claimOf("b"), place: null, isOnHostNetwork: false },
+      },
     ],
     [
       "in zones",
@@ -173,7 +256,10 @@ describe("Rook keeps the mons of a cluster that it takes back", () => {
     [
       "on the second address of their nodes",
       { mon: { count: 2 }, network: { provider: "host", ipFamily: "IPv6" } },
-      { a: { place: onNode(1), isOnHostNetwork: true }, b: { place: onNode(2), isOnHostNetwork: true } },
+      {
+        a: { place: onNode(1), isOnHostNetwork: true },
+        b: { place: onNode(2), isOnHostNetwork: true },
+      },
     ],
   ])("%s", async (_where, spec, read) => {
     expect(await monsReadByRook(spec, ["IPv4", "IPv6"])).toEqual(read);

@@ -22,23 +22,35 @@ test("a cluster with a pool, a file system and a store goes from Ceph 19 to 21, 
 
   /** Updates to the version, checks that all follows, and returns the store's message. */
   const runOn = async (version: string, allowUnsupported = false) => {
-    await world.kube.mergePatch(CephCluster, key, { spec: { cephVersion: { image: imageOf(version), allowUnsupported } } });
+    await world.kube.mergePatch(CephCluster, key, {
+      spec: { cephVersion: { image: imageOf(version), allowUnsupported } },
+    });
     await world.settle();
-    const images = (await world.kube.list(Deployment)).map((each) => each.spec?.template.spec?.containers[0]?.image);
+    const images = (await world.kube.list(Deployment)).map(
+      (each) => each.spec?.template.spec?.containers[0]?.image,
+    );
     expect([...new Set(images)]).toEqual([imageOf(version)]);
     expect(await world.condition("Ready")).toMatchObject({ status: "True" });
-    expect(await world.conditionOf(CephBlockPool, "images", "Ready")).toMatchObject({ status: "True" });
-    expect(await world.conditionOf(CephFilesystem, "files", "Ready")).toMatchObject({ status: "True" });
+    expect(await world.conditionOf(CephBlockPool, "images", "Ready")).toMatchObject({
+      status: "True",
+    });
+    expect(await world.conditionOf(CephFilesystem, "files", "Ready")).toMatchObject({
+      status: "True",
+    });
     const store = await world.conditionOf(CephObjectStore, "my-store", "Ready");
     expect(store).toMatchObject({ status: "True" });
     return store?.message;
   };
 
-  expect(await runOn("19.2.6")).toMatch(/RGWs of Ceph 19.2.6 refuse uploads .* restic .*; update to 20.2.5 or later/);
+  expect(await runOn("19.2.6")).toMatch(
+    /RGWs of Ceph 19.2.6 refuse uploads .* restic .*; update to 20.2.5 or later/,
+  );
   expect(await runOn("20.2.4")).toContain("RGWs of Ceph 20.2.4 refuse uploads");
   expect(await runOn("20.2.5")).not.toContain("uploads");
 
-  await world.kube.mergePatch(CephCluster, key, { spec: { cephVersion: { image: imageOf("21.2.0") } } });
+  await world.kube.mergePatch(CephCluster, key, {
+    spec: { cephVersion: { image: imageOf("21.2.0") } },
+  });
   await world.settle();
   expect(await world.condition("Ready")).toMatchObject({ reason: "UnsupportedVersion" });
   expect(await runOn("21.2.0", true)).not.toContain("uploads");

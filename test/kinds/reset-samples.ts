@@ -14,13 +14,20 @@ export interface ResetSample {
   readonly lasting?: RegExp;
 }
 
-const each = (names: string, value: unknown) => Object.fromEntries(names.split(" ").map((name) => [name, value]));
+const each = (names: string, value: unknown) =>
+  Object.fromEntries(names.split(" ").map((name) => [name, value]));
 
 const team = { team: "storage" };
 const placement = { tolerations: [{ key: "storage", operator: "Exists" }] };
 const resources = { requests: { cpu: "200m" } };
 const probe = { probe: { failureThreshold: 9 } };
-const pod = { placement, resources, annotations: team, labels: team, priorityClassName: "system-cluster-critical" };
+const pod = {
+  placement,
+  resources,
+  annotations: team,
+  labels: team,
+  priorityClassName: "system-cluster-critical",
+};
 const pool = { enableCrushUpdates: true, replicated: { size: 1, requireSafeReplicaSize: false } };
 const statusCheck = { mirror: { interval: "2m" } };
 const volumeSource = { secret: { secretName: "sample" } };
@@ -29,13 +36,21 @@ const vault = (more: object = {}) => ({
   tokenSecretName: "sample",
 });
 const sharedPools = { metadataPoolName: "shared", dataPoolName: "shared" };
-const placements = { preserveRadosNamespaceDataOnDelete: true, poolPlacements: [{ name: "cold", ...sharedPools }] };
+const placements = {
+  preserveRadosNamespaceDataOnDelete: true,
+  poolPlacements: [{ name: "cold", ...sharedPools }],
+};
 const inSharedPools = { metadataPool: null, dataPool: null, sharedPools };
 
 const components = "mon mgr osd prepareosd crashcollector exporter logcollector cleanup";
 const keys = { keyRotationPolicy: "KeyGeneration", keyType: "aes256k" };
 const devices = [{ name: "sdb", fullpath: "/dev/sdb" }];
-const selection = { deviceFilter: "^sd", devicePathFilter: "^/dev/sd", useAllDevices: true, devices };
+const selection = {
+  deviceFilter: "^sd",
+  devicePathFilter: "^/dev/sd",
+  useAllDevices: true,
+  devices,
+};
 const set = { name: "set1", count: 1, volumeClaimTemplates: [claimTemplate("data")] };
 const monClaim = { spec: { storageClassName: "fast" } };
 
@@ -51,7 +66,10 @@ const ofCluster: readonly Omit<ResetSample, "kind">[] = [
     start: { dashboard: { enabled: true, ssl: true }, monitoring: { enabled: true } },
     fields: {
       cephVersion: { allowUnsupported: true, imagePullPolicy: "Always" },
-      ...each("continueUpgradeAfterChecksEvenIfNotHealthy skipUpgradeChecks upgradeOSDRequiresHealthyPGs", true),
+      ...each(
+        "continueUpgradeAfterChecksEvenIfNotHealthy skipUpgradeChecks upgradeOSDRequiresHealthyPGs",
+        true,
+      ),
       waitTimeoutForHealthyOSDInMinutes: 5,
       removeOSDsIfOutAndSafeToRemove: true,
       csi: {
@@ -64,16 +82,32 @@ const ofCluster: readonly Omit<ResetSample, "kind">[] = [
         confirmation: "yes-really-destroy-data",
         sanitizeDisks: { dataSource: "random", iteration: 2, method: "complete" },
       },
-      disruptionManagement: { managePodBudgets: false, osdMaintenanceTimeout: 60, pgHealthyRegex: "^active" },
-      mon: { allowMultiplePerNode: true, externalMonIDs: ["x"], failureDomainLabel: "topology.rook.io/rack" },
+      disruptionManagement: {
+        managePodBudgets: false,
+        osdMaintenanceTimeout: 60,
+        pgHealthyRegex: "^active",
+      },
+      mon: {
+        allowMultiplePerNode: true,
+        externalMonIDs: ["x"],
+        failureDomainLabel: "topology.rook.io/rack",
+      },
       mgr: { hostNetwork: true },
       logCollector: { enabled: true, maxLogSize: "100M", periodicity: "hourly" },
       dashboard: {
         ...{ port: 9443, sslCertificateRef: "sample", urlPrefix: "/storage" },
-        ...{ prometheusEndpoint: "http://prometheus.example:9090", prometheusEndpointSSLVerify: true },
+        ...{
+          prometheusEndpoint: "http://prometheus.example:9090",
+          prometheusEndpointSSLVerify: true,
+        },
       },
       monitoring: {
-        exporter: { hostNetwork: true, perfCountersPrioLimit: 8, port: 9927, statsPeriodSeconds: 9 },
+        exporter: {
+          hostNetwork: true,
+          perfCountersPrioLimit: 8,
+          port: 9927,
+          statsPeriodSeconds: 9,
+        },
         externalMgrEndpoints: [{ ip: "192.0.2.1" }],
         externalMgrPrometheusPort: 9285,
         port: 9284,
@@ -102,20 +136,43 @@ const ofCluster: readonly Omit<ResetSample, "kind">[] = [
       monitoring: { enabled: true },
       network: {
         addressRanges: each("cluster public", ["10.0.0.0/8"]),
-        connections: { compression: { enabled: true }, encryption: { enabled: true }, requireMsgr2: true },
+        connections: {
+          compression: { enabled: true },
+          encryption: { enabled: true },
+          requireMsgr2: true,
+        },
         dualStack: true,
         ipFamily: "IPv4",
       },
     },
   },
   // the module is off, but its login and its port are there when it returns
-  { fields: { dashboard: { enabled: true } }, lasting: /dashboard-password|^Ceph's dashboard|dashboard\/(server_port|ssl):/ },
+  {
+    fields: { dashboard: { enabled: true } },
+    lasting: /dashboard-password|^Ceph's dashboard|dashboard\/(server_port|ssl):/,
+  },
   // a dashboard without TLS reads neither
-  { start: { dashboard: { enabled: true } }, fields: { dashboard: { ssl: true } }, lasting: /ssl_server_port|dashboard\/(crt|key)/ },
-  { fields: { mgr: { allowMultiplePerNode: true, count: 2 }, monitoring: { metricsDisabled: true } } },
+  {
+    start: { dashboard: { enabled: true } },
+    fields: { dashboard: { ssl: true } },
+    lasting: /ssl_server_port|dashboard\/(crt|key)/,
+  },
   {
     fields: {
-      security: { cephx: { allowedCiphers: ["aes256k"], csi: { ...keys, keepPriorKeyCountMax: 2 }, daemon: keys, rbdMirrorPeer: keys } },
+      mgr: { allowMultiplePerNode: true, count: 2 },
+      monitoring: { metricsDisabled: true },
+    },
+  },
+  {
+    fields: {
+      security: {
+        cephx: {
+          allowedCiphers: ["aes256k"],
+          csi: { ...keys, keepPriorKeyCountMax: 2 },
+          daemon: keys,
+          rbdMirrorPeer: keys,
+        },
+      },
     },
     // a rotation is not undone
     lasting: /status\.cephx|csi-(rbd|cephfs)-|rbd-mirror-peer|peer-token/,
@@ -125,7 +182,10 @@ const ofCluster: readonly Omit<ResetSample, "kind">[] = [
       storage: {
         ...selection,
         config: { crushRoot: "left" },
-        ...each("allowDeviceClassUpdate allowOsdCrushWeightUpdate onlyApplyOSDPlacement scheduleAlways", true),
+        ...each(
+          "allowDeviceClassUpdate allowOsdCrushWeightUpdate onlyApplyOSDPlacement scheduleAlways",
+          true,
+        ),
         flappingRestartIntervalHours: 12,
         migration: { confirmation: "yes-really-migrate-osds" },
         nodes: [{ name: "node1", ...selection, resources }],
@@ -143,16 +203,28 @@ const ofCluster: readonly Omit<ResetSample, "kind">[] = [
         storageClassDeviceSets: [
           {
             ...{ ...set, encrypted: true, placement, preparePlacement: placement, resources },
-            ...{ schedulerName: "default-scheduler", tuneDeviceClass: true, tuneFastDeviceClass: true },
+            ...{
+              schedulerName: "default-scheduler",
+              tuneDeviceClass: true,
+              tuneFastDeviceClass: true,
+            },
           },
         ],
       },
     },
   },
   { fields: { security: { kms: vault() } } },
-  { fields: { mon: { count: 3, allowMultiplePerNode: true } }, lasting: /maxMonId|folders\.\S+mon-/ },
+  {
+    fields: { mon: { count: 3, allowMultiplePerNode: true } },
+    lasting: /maxMonId|folders\.\S+mon-/,
+  },
   replacingMons({ mon: { volumeClaimTemplate: monClaim } }),
-  replacingMons({ mon: { failureDomainLabel: "kubernetes.io/hostname", zones: [{ name: "node1", volumeClaimTemplate: monClaim }] } }),
+  replacingMons({
+    mon: {
+      failureDomainLabel: "kubernetes.io/hostname",
+      zones: [{ name: "node1", volumeClaimTemplate: monClaim }],
+    },
+  }),
   replacingMons({ network: { hostNetwork: true } }),
   replacingMons({ network: { provider: "host" } }),
   { fields: { network: { provider: "multus", selectors: { public: "storage" } } } },
@@ -163,14 +235,27 @@ export const resetSamples: readonly ResetSample[] = [
   ...ofCluster.map((sample) => ({ kind: "CephCluster", ...sample })),
   {
     kind: "CephClient",
-    fields: { caps: { osd: "allow r" }, removeSecret: true, security: { cephx: { keyRotationPolicy: "KeyGeneration" } } },
+    fields: {
+      caps: { osd: "allow r" },
+      removeSecret: true,
+      security: { cephx: { keyRotationPolicy: "KeyGeneration" } },
+    },
     lasting: /status\.cephx/,
   },
   {
     kind: "CephBlockPool",
-    fields: { ...pool, enableRBDStats: true, mirroring: { enabled: true, mode: "image" }, statusCheck },
+    fields: {
+      ...pool,
+      enableRBDStats: true,
+      mirroring: { enabled: true, mode: "image" },
+      statusCheck,
+    },
   },
-  { kind: "CephBlockPoolRadosNamespace", start: { blockPoolName: "mirrored" }, fields: { mirroring: { mode: "image" } } },
+  {
+    kind: "CephBlockPoolRadosNamespace",
+    start: { blockPoolName: "mirrored" },
+    fields: { mirroring: { mode: "image" } },
+  },
   {
     kind: "CephBlockPoolRadosNamespace",
     start: { blockPoolName: "mirrored", mirroring: { mode: "image" } },
@@ -196,10 +281,26 @@ export const resetSamples: readonly ResetSample[] = [
   {
     kind: "CephObjectStore",
     fields: {
-      ...{ metadataPool: pool, dataPool: pool, preservePoolsOnDelete: true, allowUsersInNamespaces: ["apps"] },
+      ...{
+        metadataPool: pool,
+        dataPool: pool,
+        preservePoolsOnDelete: true,
+        allowUsersInNamespaces: ["apps"],
+      },
       gateway: {
-        ...{ ...pod, port: 81, securePort: 443, sslCertificateRef: "sample", caBundleRef: "sample", instances: 2 },
-        ...{ service: { annotations: team, labels: team }, dashboardEnabled: false, disableMultisiteSyncTraffic: true },
+        ...{
+          ...pod,
+          port: 81,
+          securePort: 443,
+          sslCertificateRef: "sample",
+          caBundleRef: "sample",
+          instances: 2,
+        },
+        ...{
+          service: { annotations: team, labels: team },
+          dashboardEnabled: false,
+          disableMultisiteSyncTraffic: true,
+        },
         rgwCommandFlags: { rgw_max_chunk_size: "8M" },
         additionalVolumeMounts: [{ subPath: "ldap", volumeSource }],
         opsLogSidecar: { resources },
@@ -215,11 +316,21 @@ export const resetSamples: readonly ResetSample[] = [
         cipherSuites: ["TLS_AES_256_GCM_SHA384"],
         tlsGroups: ["X25519"],
       },
-      hosting: { dnsNames: ["s3.example.com"], advertiseEndpoint: { dnsName: "s3.example.com", port: 81, useTls: false } },
+      hosting: {
+        dnsNames: ["s3.example.com"],
+        advertiseEndpoint: { dnsName: "s3.example.com", port: 81, useTls: false },
+      },
     },
   },
-  { kind: "CephObjectStore", start: inSharedPools, fields: { sharedPools: placements, gateway: { hostNetwork: true } } },
-  { kind: "CephObjectStoreAccount", fields: { name: "The team", rootUser: { displayName: "root" } } },
+  {
+    kind: "CephObjectStore",
+    start: inSharedPools,
+    fields: { sharedPools: placements, gateway: { hostNetwork: true } },
+  },
+  {
+    kind: "CephObjectStoreAccount",
+    fields: { name: "The team", rootUser: { displayName: "root" } },
+  },
   {
     kind: "CephObjectStoreUser",
     fields: {
@@ -235,7 +346,13 @@ export const resetSamples: readonly ResetSample[] = [
         ...{ ...pod, logLevel: "NIV_DEBUG", hostNetwork: true, port: 12_049, livenessProbe: probe },
         ...{ image: "registry.example/ceph/ceph:v20.2.4", imagePullPolicy: "Always" },
       },
-      security: { kerberos: { domainName: "example.com", configFiles: { volumeSource }, keytabFile: { volumeSource } } },
+      security: {
+        kerberos: {
+          domainName: "example.com",
+          configFiles: { volumeSource },
+          keytabFile: { volumeSource },
+        },
+      },
     },
   },
   { kind: "CephRBDMirror", fields: pod },
@@ -243,30 +360,66 @@ export const resetSamples: readonly ResetSample[] = [
   {
     kind: "CephNVMeOFGateway",
     fields: {
-      ...{ ...pod, image: "registry.example/ceph/ceph:v20.2.4", hostNetwork: true, livenessProbe: probe },
-      ...{ configMapRef: "sample", nvmeofConfig: { spdk: { mem_size: "1024" } }, ports: { gatewayPort: 5600 } },
+      ...{
+        ...pod,
+        image: "registry.example/ceph/ceph:v20.2.4",
+        hostNetwork: true,
+        livenessProbe: probe,
+      },
+      ...{
+        configMapRef: "sample",
+        nvmeofConfig: { spdk: { mem_size: "1024" } },
+        ports: { gatewayPort: 5600 },
+      },
     },
   },
   {
     kind: "CephObjectZone",
-    fields: { metadataPool: pool, dataPool: pool, customEndpoints: ["https://s3.example.com"], preservePoolsOnDelete: false },
+    fields: {
+      metadataPool: pool,
+      dataPool: pool,
+      customEndpoints: ["https://s3.example.com"],
+      preservePoolsOnDelete: false,
+    },
   },
   { kind: "CephObjectZone", start: inSharedPools, fields: { sharedPools: placements } },
-  { kind: "CephBucketTopic", fields: { opaqueData: "team", persistent: true, endpoint: { http: { disableVerifySSL: true } } } },
+  {
+    kind: "CephBucketTopic",
+    fields: {
+      opaqueData: "team",
+      persistent: true,
+      endpoint: { http: { disableVerifySSL: true } },
+    },
+  },
   {
     kind: "CephBucketNotification",
-    fields: { events: ["s3:ObjectCreated:Put"], filter: { keyFilters: [{ name: "prefix", value: "a" }] } },
+    fields: {
+      events: ["s3:ObjectCreated:Put"],
+      filter: { keyFilters: [{ name: "prefix", value: "a" }] },
+    },
   },
   {
     kind: "CephCOSIDriver",
-    fields: { image: "quay.io/ceph/cosi:v0.1.3", objectProvisionerImage: "registry.example/sidecar:v1", placement, resources },
+    fields: {
+      image: "quay.io/ceph/cosi:v0.1.3",
+      objectProvisionerImage: "registry.example/sidecar:v1",
+      placement,
+      resources,
+    },
   },
-  { kind: "CephCOSIDriver", start: { deploymentStrategy: null }, fields: { deploymentStrategy: "Always" } },
+  {
+    kind: "CephCOSIDriver",
+    start: { deploymentStrategy: null },
+    fields: { deploymentStrategy: "Always" },
+  },
   { kind: "ObjectBucketClaim", fields: { additionalConfig: { maxSize: "2G", maxObjects: "7" } } },
 ];
 
 /** Fields whose removal one cluster on one node cannot show: they need three sites, another zone, or RGWs elsewhere. */
 export const withoutSample: Readonly<Record<string, readonly string[]>> = {
-  CephCluster: ["mon.stretchCluster.zones[].name", "mon.stretchCluster.zones[].volumeClaimTemplate"],
+  CephCluster: [
+    "mon.stretchCluster.zones[].name",
+    "mon.stretchCluster.zones[].volumeClaimTemplate",
+  ],
   CephObjectStore: ["zone", "gateway.externalRgwEndpoints"],
 };

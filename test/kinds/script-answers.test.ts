@@ -11,15 +11,27 @@ const textOf = (path: string) => readFileSync(new URL(path, src), "utf8");
 
 /** The codes with which scripts in bash and Python give up, and simulated daemons. */
 const codesIn = (text: string) =>
-  [...text.matchAll(/(?:\b(?:fail|echo) "|\bcoded\("|`)(\w+)(?="| \w+=)/g)].map(([, code = ""]) => code).sort();
+  [...text.matchAll(/(?:\b(?:fail|echo) "|\bcoded\("|`)(\w+)(?="| \w+=)/g)]
+    .map(([, code = ""]) => code)
+    .sort();
 
 /** The text contains each of these codes with its facts in the order of the table. */
 function expectFacts(text: string, codes: AnswerCodes): void {
   for (const [code, facts] of Object.entries(codes))
-    expect(text).toMatch(new RegExp([`\\b${code}\\b`, ...facts.map((fact) => `\\b${fact}=`)].join(".*")));
+    expect(text).toMatch(
+      new RegExp([`\\b${code}\\b`, ...facts.map((fact) => `\\b${fact}=`)].join(".*")),
+    );
 }
 
-const ofOsds = ["activate_osd", "compare_key", "new_osd", "passphrases", "program", "rotate_passphrase", "wipe_osd"];
+const ofOsds = [
+  "activate_osd",
+  "compare_key",
+  "new_osd",
+  "passphrases",
+  "program",
+  "rotate_passphrase",
+  "wipe_osd",
+];
 const ceph = "kinds/ceph-cluster";
 
 test.each<[AnswerCodes, string[]]>([
@@ -35,7 +47,9 @@ test.each<[AnswerCodes, string[]]>([
 });
 
 test("the simulated daemons give up with the codes of the real scripts", () => {
-  const files = readdirSync(new URL("simceph/", src), { recursive: true, encoding: "utf8" }).filter((file) => file.endsWith(".ts"));
+  const files = readdirSync(new URL("simceph/", src), { recursive: true, encoding: "utf8" }).filter(
+    (file) => file.endsWith(".ts"),
+  );
   const text = files.map((file) => textOf(`simceph/${file}`)).join("\n");
   const { diskMissing } = osdCodes;
   const { foreignStore, lostStore } = monCodes;

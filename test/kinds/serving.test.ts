@@ -10,7 +10,9 @@ import { createTestWorld, type TestWorld, type TestWorldState } from "../support
 import { fixtureOf, oneNodeSpec } from "./kind-fixtures.ts";
 
 const options = { devices: { node1: ["sdb"] }, nodes: 1, spec: oneNodeSpec };
-const serving = operatorKinds.filter(({ reasons }) => "OSDsFull" in reasons).map(({ kind }) => kind);
+const serving = operatorKinds
+  .filter(({ reasons }) => "OSDsFull" in reasons)
+  .map(({ kind }) => kind);
 
 async function make(world: TestWorld, kind: Kind): Promise<void> {
   const { good, key, needs, beside = [] } = fixtureOf(kind);
@@ -22,7 +24,8 @@ async function make(world: TestWorld, kind: Kind): Promise<void> {
 }
 
 async function readyOf(world: TestWorld, kind: Kind): Promise<Condition | undefined> {
-  const object: (KubeObject & { status?: { conditions?: Condition[] } }) | undefined = await world.kube.get(kind, fixtureOf(kind).key);
+  const object: (KubeObject & { status?: { conditions?: Condition[] } }) | undefined =
+    await world.kube.get(kind, fixtureOf(kind).key);
   return object?.status?.conditions?.find(({ type }) => type === "Ready");
 }
 
@@ -63,7 +66,8 @@ test.each(serving.map((kind) => [kind.kind, kind] as const))(
     expect(await readyOf(world, kind)).toMatchObject({
       status: "False",
       reason: "OSDsFull",
-      message: "Clients cannot write: osd.0 is full; add OSDs, or raise the limit and delete data: ceph osd set-full-ratio 0.96",
+      message:
+        "Clients cannot write: osd.0 is full; add OSDs, or raise the limit and delete data: ceph osd set-full-ratio 0.96",
     });
 
     await world.ceph.admin().command({ prefix: "osd set-full-ratio", ratio: 0.96 });
@@ -81,21 +85,30 @@ describe("a cluster with a pool and a store", () => {
   test("a quota that is reached takes Ready only from the pool's object", async () => {
     const world = await createTestWorld({ ...options, from: made });
     const setQuota = async (maxSize: string) => {
-      await world.kube.mergePatch(CephBlockPool, fixtureOf(CephBlockPool).key, { spec: { quotas: { maxSize } } });
+      await world.kube.mergePatch(CephBlockPool, fixtureOf(CephBlockPool).key, {
+        spec: { quotas: { maxSize } },
+      });
       await world.settle();
     };
     const state = world.ceph.state();
-    if (state !== undefined) state.storedBytes = new Map(state.pools.map(({ pool }) => [pool, 2 ** 30]));
+    if (state !== undefined)
+      state.storedBytes = new Map(state.pools.map(({ pool }) => [pool, 2 ** 30]));
 
     await setQuota("1Gi");
-    expect(await readyOf(world, CephBlockPool)).toMatchObject({ status: "False", reason: "PoolQuotaReached" });
+    expect(await readyOf(world, CephBlockPool)).toMatchObject({
+      status: "False",
+      reason: "PoolQuotaReached",
+    });
     expect(await readyOf(world, CephObjectStore)).toMatchObject({
       status: "True",
       message: expect.stringMatching(
         /^Everything matches the spec; the RGWs of Ceph 20.2.4 refuse uploads [^;]+; update to 20.2.5 or later$/,
       ),
     });
-    expect(await readyOf(world, CephCluster)).toMatchObject({ status: "True", message: "Cluster created successfully" });
+    expect(await readyOf(world, CephCluster)).toMatchObject({
+      status: "True",
+      message: "Cluster created successfully",
+    });
 
     await setQuota("2Gi");
     expect(await readyOf(world, CephBlockPool)).toMatchObject({ status: "True" });
@@ -105,7 +118,10 @@ describe("a cluster with a pool and a store", () => {
     const world = await createTestWorld({ ...options, from: made });
     await fill(world, 0.91);
 
-    expect(await readyOf(world, CephBlockPool)).toMatchObject({ status: "True", message: "Everything matches the spec" });
+    expect(await readyOf(world, CephBlockPool)).toMatchObject({
+      status: "True",
+      message: "Everything matches the spec",
+    });
     expect(await readyOf(world, CephCluster)).toMatchObject({
       status: "True",
       message: expect.stringContaining("warning: osd.0 is nearly full, which holds up recovery"),
@@ -122,7 +138,8 @@ describe("a cluster with a pool and a store", () => {
     await world.reconcile(fixtureOf(CephCluster).key);
     await world.reconcileOthers();
 
-    for (const kind of [CephCluster, CephBlockPool, CephObjectStore]) expect((await readyOf(world, kind))?.status).not.toBe("True");
+    for (const kind of [CephCluster, CephBlockPool, CephObjectStore])
+      expect((await readyOf(world, kind))?.status).not.toBe("True");
   });
 
   test("a pause stops everything", async () => {
@@ -131,18 +148,28 @@ describe("a cluster with a pool and a store", () => {
     await world.settle();
 
     for (const kind of [CephCluster, CephBlockPool, CephObjectStore])
-      expect(await readyOf(world, kind)).toMatchObject({ status: "False", reason: "ClientsPaused" });
+      expect(await readyOf(world, kind)).toMatchObject({
+        status: "False",
+        reason: "ClientsPaused",
+      });
   });
 });
 
 test("a full cluster still gets a new disk", async () => {
-  const world = await createTestWorld({ devices: { node1: ["sdb"] }, disks: { node2: "sdb" }, nodes: 2, spec: oneNodeSpec });
+  const world = await createTestWorld({
+    devices: { node1: ["sdb"] },
+    disks: { node2: "sdb" },
+    nodes: 2,
+    spec: oneNodeSpec,
+  });
   await world.settle();
   await make(world, CephBlockPool);
   await fill(world, 0.99);
 
   const nodes = ["node1", "node2"].map((name) => ({ name, devices: [{ name: "sdb" }] }));
-  await world.kube.mergePatch(CephCluster, fixtureOf(CephCluster).key, { spec: { storage: { nodes } } });
+  await world.kube.mergePatch(CephCluster, fixtureOf(CephCluster).key, {
+    spec: { storage: { nodes } },
+  });
   await world.settle();
 
   expect([...(world.ceph.state()?.osds.values() ?? [])].map(({ up }) => up)).toEqual([true, true]);

@@ -28,13 +28,17 @@ import { resetSamples, withoutSample } from "./reset-samples.ts";
 
 /** The fields that are marked as reported after their removal. */
 const reportedOf = (spec: z.ZodType) =>
-  flatten(markedFields(spec)).flatMap(({ path, onRemoval }) => (onRemoval === "reported" ? [path] : []));
+  flatten(markedFields(spec)).flatMap(({ path, onRemoval }) =>
+    onRemoval === "reported" ? [path] : [],
+  );
 
 /** Fields of a CephCluster whose values Ceph stores, each with one that differs from the default. */
 const stored = {
   dashboard: { urlPrefix: "/storage", prometheusEndpoint: "http://prometheus.example:9090" },
   monitoring: { port: 9284, interval: "30s" },
-  mgr: { modules: [{ name: "balancer", enabled: true, settings: { balancerMode: "crush-compat" } }] },
+  mgr: {
+    modules: [{ name: "balancer", enabled: true, settings: { balancerMode: "crush-compat" } }],
+  },
   crashCollector: { daysToRetain: 7 },
   storage: { fullRatio: 0.94, backfillFullRatio: 0.8, nearFullRatio: 0.7 },
   logCollector: { enabled: true },
@@ -56,16 +60,26 @@ describe("what is taken out of a spec", () => {
     const reported = reportedOf(clusterSpec).map((field) => field.replace("[]", "[balancer]"));
     const spec = { mon: { count: 1 }, mgr: { count: 1 }, dashboard: { enabled: true, ssl: false } };
     const world = await createTestWorld({ devices: { node1: ["sdb"] }, nodes: 1, spec });
-    const options = async () => (await configDump(world.ceph.admin())).map(({ section, name, value }) => `${section} ${name}=${value}`);
+    const options = async () =>
+      (await configDump(world.ceph.admin())).map(
+        ({ section, name, value }) => `${section} ${name}=${value}`,
+      );
     const set = async (changed: object) => {
-      await world.kube.mergePatch(CephCluster, { namespace: "rook-ceph", name: "rook-ceph" }, { spec: changed });
+      await world.kube.mergePatch(
+        CephCluster,
+        { namespace: "rook-ceph", name: "rook-ceph" },
+        { spec: changed },
+      );
       await world.settle();
     };
     await world.settle();
     const before = await options();
 
     await set(stored);
-    expect(await world.condition("Ready")).toMatchObject({ status: "True", message: expect.not.stringContaining("not in the spec") });
+    expect(await world.condition("Ready")).toMatchObject({
+      status: "True",
+      message: expect.not.stringContaining("not in the spec"),
+    });
     const added = (await options()).filter((option) => !before.includes(option));
     await set(without(stored));
 
@@ -85,7 +99,11 @@ describe("what is taken out of a spec", () => {
       "mgr mgr/prometheus/server_port=9284",
     ]);
     const { message } = (await world.condition("Ready")) as { message: string };
-    expect([...message.matchAll(/([\w.[\]]+) \S+ \(\S+ clears it\)/g)].map(([, field = ""]) => field).sort()).toEqual(reported.sort());
+    expect(
+      [...message.matchAll(/([\w.[\]]+) \S+ \(\S+ clears it\)/g)]
+        .map(([, field = ""]) => field)
+        .sort(),
+    ).toEqual(reported.sort());
     expect(message).toContain("crashCollector.daysToRetain 7 (365 clears it)");
     expect(message).toContain("storage.nearFullRatio 0.7 (0.85 clears it)");
   });
@@ -104,58 +122,91 @@ describe("what is taken out of a spec", () => {
       { ...bare, deviceClass: "ssd" },
       "deviceClass ssd (not in its spec): to move it with all its data, set enableCrushUpdates",
     ],
-    "replicated.targetSizeRatio": [{ replicated: { size: 2, targetSizeRatio: 0.5 } }, "parameters.target_size_ratio 0.5 (0 clears it)"],
-    compressionMode: [{ ...bare, compressionMode: "force" }, "parameters.compression_mode force (unset clears it)"],
-    parameters: [{ ...bare, parameters: { nodelete: "true", min_size: "2" } }, "min_size 2 (1 clears it), parameters.nodelete true (false"],
+    "replicated.targetSizeRatio": [
+      { replicated: { size: 2, targetSizeRatio: 0.5 } },
+      "parameters.target_size_ratio 0.5 (0 clears it)",
+    ],
+    compressionMode: [
+      { ...bare, compressionMode: "force" },
+      "parameters.compression_mode force (unset clears it)",
+    ],
+    parameters: [
+      { ...bare, parameters: { nodelete: "true", min_size: "2" } },
+      "min_size 2 (1 clears it), parameters.nodelete true (false",
+    ],
     "quotas.maxBytes": [{ ...bare, quotas: { maxBytes: 5 } }, "quotas.maxBytes 5 (0 clears it)"],
-    "quotas.maxSize": [{ ...bare, quotas: { maxSize: "1Ki" } }, "quotas.maxBytes 1024 (0 clears it)"],
-    "quotas.maxObjects": [{ ...bare, quotas: { maxObjects: 7 } }, "quotas.maxObjects 7 (0 clears it)"],
+    "quotas.maxSize": [
+      { ...bare, quotas: { maxSize: "1Ki" } },
+      "quotas.maxBytes 1024 (0 clears it)",
+    ],
+    "quotas.maxObjects": [
+      { ...bare, quotas: { maxObjects: 7 } },
+      "quotas.maxObjects 7 (0 clears it)",
+    ],
     application: [
       { ...bare, application: "mine" },
       "also has application mine; to remove it, run ceph osd pool application disable a mine",
     ],
   };
   /** These need other OSDs, or a rule made by hand: see `two-step-rules.test.ts`, `hybrid-rules.test.ts` and `pool-placement.test.ts`. */
-  const testedElsewhere = ["replicated.replicasPerFailureDomain", "replicated.subFailureDomain", "replicated.hybridStorage"];
+  const testedElsewhere = [
+    "replicated.replicasPerFailureDomain",
+    "replicated.subFailureDomain",
+    "replicated.hybridStorage",
+  ];
 
   test("each setting of a pool that is reported has a sample", () => {
     const reported = reportedOf(poolSpec).filter((field) => !testedElsewhere.includes(field));
-    const sampled = new Set(Object.keys(samples).map((field) => field.replace(/^quotas\..*/, "quotas")));
+    const sampled = new Set(
+      Object.keys(samples).map((field) => field.replace(/^quotas\..*/, "quotas")),
+    );
     expect([...sampled].sort()).toEqual(reported.sort());
   });
 
-  test.each(Object.entries(samples))("%s of a pool is reported, with what clears it", async (_field, [spec, remark]) => {
-    const running = await createRunningCeph([
-      { node: "node1", rack: "left", deviceClass: "ssd" },
-      { node: "node2", rack: "left", deviceClass: "ssd" },
-      { node: "node3", rack: "right", deviceClass: "hdd" },
-    ]);
-    const ensure = async (wanted: PoolSpec) => {
-      const pass = {
-        ceph: running.ceph,
-        status: await clusterStatus(running.ceph),
-        now: running.clock.now(),
-        isForming: false,
-        record: () => {},
+  test.each(Object.entries(samples))(
+    "%s of a pool is reported, with what clears it",
+    async (_field, [spec, remark]) => {
+      const running = await createRunningCeph([
+        { node: "node1", rack: "left", deviceClass: "ssd" },
+        { node: "node2", rack: "left", deviceClass: "ssd" },
+        { node: "node3", rack: "right", deviceClass: "hdd" },
+      ]);
+      const ensure = async (wanted: PoolSpec) => {
+        const pass = {
+          ceph: running.ceph,
+          status: await clusterStatus(running.ceph),
+          now: running.clock.now(),
+          isForming: false,
+          record: () => {},
+        };
+        const application = wanted.application ?? "rbd";
+        return ensurePool(pass, { name: "a", application, crushRoot: "default", spec: wanted });
       };
-      const application = wanted.application ?? "rbd";
-      return ensurePool(pass, { name: "a", application, crushRoot: "default", spec: wanted });
-    };
-    await ensure(spec);
-    await running.clock.advance(2000);
-    expect(await ensure(spec)).toMatchObject({ outcome: { state: "done" }, remarks: [] });
-    running.fake.clearCommands();
+      await ensure(spec);
+      await running.clock.advance(2000);
+      expect(await ensure(spec)).toMatchObject({ outcome: { state: "done" }, remarks: [] });
+      running.fake.clearCommands();
 
-    expect(await ensure(bare)).toMatchObject({ outcome: { state: "done" }, remarks: [expect.stringContaining(remark)] });
-    expect(running.fake.mutations().filter(({ prefix }) => prefix !== "osd pool application enable")).toEqual([]);
-  });
+      expect(await ensure(bare)).toMatchObject({
+        outcome: { state: "done" },
+        remarks: [expect.stringContaining(remark)],
+      });
+      expect(
+        running.fake.mutations().filter(({ prefix }) => prefix !== "osd pool application enable"),
+      ).toEqual([]);
+    },
+  );
 });
 
 /** The paths of all fields of a spec, in the form of the marks. */
 function pathsIn(value: unknown, path = ""): string[] {
-  if (Array.isArray(value)) return [path, ...value.flatMap((element) => pathsIn(element, `${path}[]`))];
+  if (Array.isArray(value))
+    return [path, ...value.flatMap((element) => pathsIn(element, `${path}[]`))];
   const fields = typeof value === "object" && value !== null ? Object.entries(value) : [];
-  return [path, ...fields.flatMap(([name, field]) => pathsIn(field, path === "" ? name : `${path}.${name}`))];
+  return [
+    path,
+    ...fields.flatMap(([name, field]) => pathsIn(field, path === "" ? name : `${path}.${name}`)),
+  ];
 }
 
 /** An empty map or list is the same as none, and the two Jobs that inspect a node take turns. */
@@ -166,53 +217,97 @@ const crds = await loadCrds();
 describe("a field that is marked as reset", () => {
   test.each(crds)("of a $kind has a sample in reset-samples.ts", (crd) => {
     // the reference gives fields with one rule one row, and a field without a mark has its parent's rule
-    const marked = [...flatten(markedFields(crd.spec)), ...specFields(crd).filter(({ path }) => !path.endsWith("}"))];
-    const reset = new Set(marked.flatMap(({ path, onRemoval }) => (onRemoval === "reset" ? [path] : [])));
-    const sampled = resetSamples.flatMap(({ kind, fields }) => (kind === crd.kind ? pathsIn(fields) : []));
+    const marked = [
+      ...flatten(markedFields(crd.spec)),
+      ...specFields(crd).filter(({ path }) => !path.endsWith("}")),
+    ];
+    const reset = new Set(
+      marked.flatMap(({ path, onRemoval }) => (onRemoval === "reset" ? [path] : [])),
+    );
+    const sampled = resetSamples.flatMap(({ kind, fields }) =>
+      kind === crd.kind ? pathsIn(fields) : [],
+    );
 
-    expect([...reset].filter((path) => !sampled.includes(path)).sort()).toEqual([...(withoutSample[crd.kind] ?? [])].sort());
+    expect([...reset].filter((path) => !sampled.includes(path)).sort()).toEqual(
+      [...(withoutSample[crd.kind] ?? [])].sort(),
+    );
   });
 
   const options = { devices: { node1: ["sdb"] }, nodes: 1, spec: oneNodeSpec, exportersSince: 18 };
   let from: TestWorldState;
   beforeAll(async () => {
     const world = await createTestWorld(options);
-    for (const definition of [...csiDefinitions, serviceMonitorDefinition]) await world.kube.create(CustomResourceDefinition, definition);
-    const validity = { notBeforeDate: new Date(world.clock.now()), notAfterDate: new Date(world.clock.now() + 365 * 86_400_000) };
+    for (const definition of [...csiDefinitions, serviceMonitorDefinition])
+      await world.kube.create(CustomResourceDefinition, definition);
+    const validity = {
+      notBeforeDate: new Date(world.clock.now()),
+      notAfterDate: new Date(world.clock.now() + 365 * 86_400_000),
+    };
     const { cert, private: key } = await generate(undefined, validity);
     const metadata = { namespace, name: "sample" };
-    const data = { "tls.crt": btoa(cert), "tls.key": btoa(key), cabundle: btoa(cert), token: btoa("token") };
-    await world.kube.create(Secret, { apiVersion: "v1", kind: "Secret", metadata, type: "kubernetes.io/tls", data });
-    await world.kube.create(ConfigMap, { apiVersion: "v1", kind: "ConfigMap", metadata, data: { config: "[gateway]\n" } });
+    const data = {
+      "tls.crt": btoa(cert),
+      "tls.key": btoa(key),
+      cabundle: btoa(cert),
+      token: btoa("token"),
+    };
+    await world.kube.create(Secret, {
+      apiVersion: "v1",
+      kind: "Secret",
+      metadata,
+      type: "kubernetes.io/tls",
+      data,
+    });
+    await world.kube.create(ConfigMap, {
+      apiVersion: "v1",
+      kind: "ConfigMap",
+      metadata,
+      data: { config: "[gateway]\n" },
+    });
     await world.kube.create(CephBlockPool, poolOf("shared", { replicated, application: "rgw" }));
-    await world.kube.create(CephBlockPool, poolOf("mirrored", { replicated, mirroring: { enabled: true, mode: "image" } }));
+    await world.kube.create(
+      CephBlockPool,
+      poolOf("mirrored", { replicated, mirroring: { enabled: true, mode: "image" } }),
+    );
     await world.settle();
     from = world.save();
   });
 
-  const named = resetSamples.map((sample) => ({ ...sample, first: Object.keys(sample.fields).slice(0, 3).join(", ") }));
-  test.each(named)("leaves no trace in Kubernetes or Ceph: $first of a $kind", async ({ kind: name, start = {}, fields, lasting }) => {
-    const world = await createTestWorld({ ...options, from });
-    const fixture = kindFixtures.find(({ kind }) => kind.kind === name);
-    if (fixture === undefined) throw new Error(`${name} has no fixture`);
-    const { kind, key } = fixture;
-    const change = async (spec: object | undefined) => {
-      const object: KubeObject & { spec?: Record<string, unknown> } = await world.kube.mergePatch(kind, key, { spec });
-      await world.settle();
-      const ready = await world.conditionOf(kind, key.name, "Ready");
-      expect(`${ready?.status} ${ready?.message}`).toMatch(/^True/);
-      return object.spec ?? {};
-    };
-    await createFixture(world, kind);
-    const plain = await change(start);
-    const before = endStateOf(world.sim);
+  const named = resetSamples.map((sample) => ({
+    ...sample,
+    first: Object.keys(sample.fields).slice(0, 3).join(", "),
+  }));
+  test.each(named)(
+    "leaves no trace in Kubernetes or Ceph: $first of a $kind",
+    async ({ kind: name, start = {}, fields, lasting }) => {
+      const world = await createTestWorld({ ...options, from });
+      const fixture = kindFixtures.find(({ kind }) => kind.kind === name);
+      if (fixture === undefined) throw new Error(`${name} has no fixture`);
+      const { kind, key } = fixture;
+      const change = async (spec: object | undefined) => {
+        const object: KubeObject & { spec?: Record<string, unknown> } = await world.kube.mergePatch(
+          kind,
+          key,
+          { spec },
+        );
+        await world.settle();
+        const ready = await world.conditionOf(kind, key.name, "Ready");
+        expect(`${ready?.status} ${ready?.message}`).toMatch(/^True/);
+        return object.spec ?? {};
+      };
+      await createFixture(world, kind);
+      const plain = await change(start);
+      const before = endStateOf(world.sim);
 
-    await change(mergePatchTo(await change(fields), plain));
+      await change(mergePatchTo(await change(fields), plain));
 
-    const after = endStateOf(world.sim);
-    const traces = [...new Set([...before.keys(), ...after.keys()])].flatMap((thing) =>
-      changedLines(before.get(thing) ?? "", after.get(thing) ?? "").map((line) => `${thing}: ${line}`),
-    );
-    expect(traces.filter((trace) => !harmless.test(trace) && !lasting?.test(trace))).toEqual([]);
-  });
+      const after = endStateOf(world.sim);
+      const traces = [...new Set([...before.keys(), ...after.keys()])].flatMap((thing) =>
+        changedLines(before.get(thing) ?? "", after.get(thing) ?? "").map(
+          (line) => `${thing}: ${line}`,
+        ),
+      );
+      expect(traces.filter((trace) => !harmless.test(trace) && !lasting?.test(trace))).toEqual([]);
+    },
+  );
 });

@@ -14,26 +14,47 @@ const withVariable = (name: string, value: string) => (deployment: Deployment) =
 };
 const lvmOnClaim = (deployment: Deployment) => {
   const [container] = deployment.spec?.template.spec?.containers ?? [];
-  for (const variable of container?.env ?? []) if (variable.name === "ROOK_CV_MODE") variable.value = "lvm";
-  deployment.metadata.labels = { ...deployment.metadata.labels, "ceph.rook.io/pvc": "set1-data-0abcde" };
+  for (const variable of container?.env ?? [])
+    if (variable.name === "ROOK_CV_MODE") variable.value = "lvm";
+  deployment.metadata.labels = {
+    ...deployment.metadata.labels,
+    "ceph.rook.io/pvc": "set1-data-0abcde",
+  };
 };
 const withoutLvm = "osd.0 (encrypted or with a metadata device, on a node's devices without LVM)";
 
 describe("a cluster of Rook with daemons that the operator cannot run", () => {
   test.each<[string, string, (deployment: Deployment) => void, string]>([
-    ["OSDs on LVM volumes in claims", osd, lvmOnClaim, "osd.0 (on LVM volumes inside volume claims)"],
-    ["raw OSDs with a metadata device", osd, withVariable("ROOK_METADATA_DEVICE", "/dev/sdx"), withoutLvm],
+    [
+      "OSDs on LVM volumes in claims",
+      osd,
+      lvmOnClaim,
+      "osd.0 (on LVM volumes inside volume claims)",
+    ],
+    [
+      "raw OSDs with a metadata device",
+      osd,
+      withVariable("ROOK_METADATA_DEVICE", "/dev/sdx"),
+      withoutLvm,
+    ],
   ])("stays as it is: %s", async (_name, name, change, named) => {
-    const world = await createTestWorld({ devices: { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] } });
+    const world = await createTestWorld({
+      devices: { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] },
+    });
     await world.settle();
     const found = structuredClone(await world.kube.get(Deployment, { namespace, name }));
     if (found === undefined) throw new Error(`${name} does not exist`);
     change(found);
     await world.kube.writesAs("rook").update(Deployment, found);
-    const specs = async () => (await world.kube.list(Deployment, { namespace })).map(({ spec }) => spec);
+    const specs = async () =>
+      (await world.kube.list(Deployment, { namespace })).map(({ spec }) => spec);
     const before = await specs();
     // otherwise this restarts every mon
-    await world.kube.mergePatch(CephCluster, { namespace, name: "rook-ceph" }, { spec: { labels: { mon: { tier: "gold" } } } });
+    await world.kube.mergePatch(
+      CephCluster,
+      { namespace, name: "rook-ceph" },
+      { spec: { labels: { mon: { tier: "gold" } } } },
+    );
     const caps = { mon: "allow r" };
     await world.kube.create(CephClient, {
       apiVersion: "ceph.rook.io/v1",
@@ -43,7 +64,10 @@ describe("a cluster of Rook with daemons that the operator cannot run", () => {
     });
     await world.settle();
 
-    expect(await world.conditionOf(CephClient, "reader", "Ready")).toMatchObject({ status: "False", reason: "DaemonsNotSupported" });
+    expect(await world.conditionOf(CephClient, "reader", "Ready")).toMatchObject({
+      status: "False",
+      reason: "DaemonsNotSupported",
+    });
     expect(await authGet(world.ceph.admin(), "client.reader")).toBeUndefined();
     expect(await world.condition("Ready")).toMatchObject({
       status: "False",

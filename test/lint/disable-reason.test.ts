@@ -5,12 +5,22 @@ import { disableReason } from "./disable-reason.ts";
 RuleTester.describe = describe;
 RuleTester.it = test;
 
-const bad = (name: string, code: string) => ({ name, code, errors: [{ message: "Say which rule is turned off, and after ` -- ` why" }] });
+const bad = (name: string, code: string) => ({
+  name,
+  code,
+  errors: [{ message: "Say which rule is turned off, and after ` -- ` why" }],
+});
 
 new RuleTester({ languageOptions: { sourceType: "module" } }).run("disable-reason", disableReason, {
   valid: [
-    { name: "a reason", code: "// oxlint-disable-next-line max-lines-per-function -- one manifest\nlet a = 1;" },
-    { name: "two rules", code: "// oxlint-disable-next-line max-lines, typescript/no-explicit-any -- why\nlet a = 1;" },
+    {
+      name: "a reason",
+      code: "// oxlint-disable-next-line max-lines-per-function -- one manifest\nlet a = 1;",
+    },
+    {
+      name: "two rules",
+      code: "// oxlint-disable-next-line max-lines, typescript/no-explicit-any -- why\nlet a = 1;",
+    },
     { name: "other comments", code: "// how oxlint is turned off\nlet a = 1;" },
   ],
   invalid: [

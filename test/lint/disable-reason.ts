@@ -9,7 +9,10 @@ export const disableReason: Rule = {
     return {
       Program: () => {
         for (const { value, loc } of context.sourceCode.getAllComments())
-          if (/^\s*(?:oxlint|eslint)-disable/.test(value) && !/-disable(?:-next-line|-line)? [\w/-]+(?:, [\w/-]+)* -- \S/.test(value))
+          if (
+            /^\s*(?:oxlint|eslint)-disable/.test(value) &&
+            !/-disable(?:-next-line|-line)? [\w/-]+(?:, [\w/-]+)* -- \S/.test(value)
+          )
             context.report({ loc, message: "Say which rule is turned off, and after ` -- ` why" });
       },
     };

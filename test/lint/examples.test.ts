@@ -17,9 +17,15 @@ new RuleTester({ languageOptions: { sourceType: "module" } }).run("examples", ex
   valid: [
     good("a function with one", "/** Does.\n * @example f(1)\n */\nexport function f() {}"),
     good("a constant with one", "/** @example f(1) */\nexport const f = () => 1;"),
-    good("a comment of lint's between", "/** @example f(1) */\n// oxlint-disable-next-line max-lines -- why\nexport function f() {}"),
+    good(
+      "a comment of lint's between",
+      "/** @example f(1) */\n// oxlint-disable-next-line max-lines -- why\nexport function f() {}",
+    ),
     good("a function that is not exported", "function f() {}"),
-    good("types and values", "export interface F { f(): void } export type G = F; export const i = 1;"),
+    good(
+      "types and values",
+      "export interface F { f(): void } export type G = F; export const i = 1;",
+    ),
     good("a class with one", "/** @example new H() */\nexport class H {}"),
     good("what is exported once more", 'export { f } from "./f.ts";'),
   ],

@@ -13,11 +13,19 @@ export const examples: Rule = {
           declaration?.type === "FunctionDeclaration" || declaration?.type === "ClassDeclaration"
             ? [declaration.id?.name]
             : declaration?.type === "VariableDeclaration"
-              ? declaration.declarations.flatMap(({ id, init }) => (isFunction(init?.type) && id.type === "Identifier" ? [id.name] : []))
+              ? declaration.declarations.flatMap(({ id, init }) =>
+                  isFunction(init?.type) && id.type === "Identifier" ? [id.name] : [],
+                )
               : [];
-        const doc = context.sourceCode.getCommentsBefore(node).findLast(({ type, value }) => type === "Block" && value.startsWith("*"));
+        const doc = context.sourceCode
+          .getCommentsBefore(node)
+          .findLast(({ type, value }) => type === "Block" && value.startsWith("*"));
         if (doc?.value.includes("@example") === true) return;
-        for (const name of names) context.report({ node, message: `The doc comment of ${name ?? "what is exported"} has no @example` });
+        for (const name of names)
+          context.report({
+            node,
+            message: `The doc comment of ${name ?? "what is exported"} has no @example`,
+          });
       },
     };
   },

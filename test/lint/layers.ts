@@ -32,7 +32,10 @@ export const layers: Rule = {
         type: "object",
         properties: {
           layers: { type: "array", items: { type: "array", items: { type: "string" } } },
-          only: { type: "object", additionalProperties: { type: "array", items: { type: "string" } } },
+          only: {
+            type: "object",
+            additionalProperties: { type: "array", items: { type: "string" } },
+          },
           published: { type: "array", items: { type: "string" } },
         },
       },
@@ -40,7 +43,8 @@ export const layers: Rule = {
   },
   create(context) {
     const options = context.options[0] as unknown as Options;
-    const [, folder = "", file] = /^(?:.*\/)?src\/(.*\/)?([^/]+)$/.exec(context.filename.replaceAll("\\", "/")) ?? [];
+    const [, folder = "", file] =
+      /^(?:.*\/)?src\/(.*\/)?([^/]+)$/.exec(context.filename.replaceAll("\\", "/")) ?? [];
     if (file === undefined) return {};
     const own = roomOf(`${folder}${file}`, options);
     const judge = (source: { readonly value: unknown } | null | undefined): string | undefined => {
@@ -50,8 +54,12 @@ export const layers: Rule = {
       const target = roomOf(path, options);
       if (!isOpen(own, target, options))
         return `Imports go downward only: ${own.name} may not import ${target?.name ?? "what no layer names"}`;
-      const library = options.published.includes(own.name) ? undefined : options.published.find((name) => name === target?.name);
-      return library === undefined || path === `${library}/index.ts` ? undefined : `Import ${library} through its index.ts`;
+      const library = options.published.includes(own.name)
+        ? undefined
+        : options.published.find((name) => name === target?.name);
+      return library === undefined || path === `${library}/index.ts`
+        ? undefined
+        : `Import ${library} through its index.ts`;
     };
     return {
       ImportDeclaration: (node) => {
@@ -84,7 +92,9 @@ function isOpen(own: Room, target: Room | undefined, { only }: Options): boolean
 
 /** The room that a file is in, by its path below `src`: the one with the longest name. */
 function roomOf(path: string, { layers: all }: Options): Room | undefined {
-  const rooms = all.flatMap((names, layer) => names.flatMap((name) => roomNamed(name, path) ?? []).map((name) => ({ name, layer })));
+  const rooms = all.flatMap((names, layer) =>
+    names.flatMap((name) => roomNamed(name, path) ?? []).map((name) => ({ name, layer })),
+  );
   const [room, ...around] = rooms.sort((one, other) => other.name.length - one.name.length);
   return room === undefined ? undefined : { ...room, house: around.at(-1)?.name ?? room.name };
 }

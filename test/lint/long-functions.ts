@@ -2,7 +2,9 @@ import type { RuleTester } from "oxlint/plugins-dev";
 
 // oxlint's own names for these are in a package of its own
 type Rule = Parameters<RuleTester["run"]>[1];
-type Context = Parameters<Extract<Rule, { createOnce?: undefined } | { create: unknown }>["create"] & object>[0];
+type Context = Parameters<
+  Extract<Rule, { createOnce?: undefined } | { create: unknown }>["create"] & object
+>[0];
 type Node = NonNullable<ReturnType<Context["sourceCode"]["getNodeByRangeIndex"]>>;
 
 /** What the rule is told in the configuration. */
@@ -28,7 +30,10 @@ export const longFunctions: Rule = {
       const lines = linesOf(context, node);
       around.lists += isListOfTests(node) ? lines : lists;
       if (!isListOfTests(node) && lines - lists > max)
-        context.report({ node, message: `This function has ${lines - lists} lines, ${max} are allowed: split it, or say why not` });
+        context.report({
+          node,
+          message: `This function has ${lines - lists} lines, ${max} are allowed: split it, or say why not`,
+        });
     };
     return {
       FunctionDeclaration: enter,
@@ -43,7 +48,9 @@ export const longFunctions: Rule = {
 
 /** How many lines of a node have more than a comment. */
 function linesOf({ sourceCode }: Context, node: Node): number {
-  return new Set(sourceCode.getTokens(node).flatMap(({ loc: { start, end } }) => [start.line, end.line])).size;
+  return new Set(
+    sourceCode.getTokens(node).flatMap(({ loc: { start, end } }) => [start.line, end.line]),
+  ).size;
 }
 
 /** Whether a function is what `describe` or `describe.each(…)` is called with. */

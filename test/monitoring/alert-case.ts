@@ -19,7 +19,10 @@ export interface AlertCase {
 export type AlertCases = Readonly<Record<string, AlertCase | readonly AlertCase[]>>;
 
 /** Adds labels to the names of series, as Prometheus adds those of the target to what it scrapes. */
-export function withLabels(labels: Readonly<Record<string, string>>, series: SeriesValues): SeriesValues {
+export function withLabels(
+  labels: Readonly<Record<string, string>>,
+  series: SeriesValues,
+): SeriesValues {
   const added = Object.entries(labels).map(([name, value]) => `${name}="${value}"`);
   const entries = Object.entries(series).map(([name, values]) => {
     const [, metric = "", own = ""] = /^([\w:]+)(?:\{(.*)\})?$/.exec(name) ?? [];

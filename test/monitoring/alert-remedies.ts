@@ -17,12 +17,20 @@ const checksOfAlerts: Readonly<Record<string, string>> = {
  * @throws if the table lacks such a check
  */
 export function withRemedies(rules: string): string {
-  return rules.replaceAll(/(- alert: (\w+)\n.*? description: )[^\n]*/gs, (whole, head: string, alert: string) => {
-    const check = checksOfAlerts[alert] ?? /ceph_health_detail\{name=~?"(\w+)/.exec(head)?.[1];
-    if (check === undefined) return whole;
-    const row = rowOf(check);
-    if (row === undefined) throw new Error(`${alert} is about ${check}, which src/cli/status/health-checks lacks`);
-    const description = [meaningOf(row), ...sentencesOf(row), "`jackdaw status` shows the details."].join(" ");
-    return head + stringify(description, { lineWidth: 0 }).trimEnd();
-  });
+  return rules.replaceAll(
+    /(- alert: (\w+)\n.*? description: )[^\n]*/gs,
+    (whole, head: string, alert: string) => {
+      const check = checksOfAlerts[alert] ?? /ceph_health_detail\{name=~?"(\w+)/.exec(head)?.[1];
+      if (check === undefined) return whole;
+      const row = rowOf(check);
+      if (row === undefined)
+        throw new Error(`${alert} is about ${check}, which src/cli/status/health-checks lacks`);
+      const description = [
+        meaningOf(row),
+        ...sentencesOf(row),
+        "`jackdaw status` shows the details.",
+      ].join(" ");
+      return head + stringify(description, { lineWidth: 0 }).trimEnd();
+    },
+  );
 }

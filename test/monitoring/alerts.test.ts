@@ -26,7 +26,12 @@ function filledIn(text: string, { labels, value }: AlertCase): string {
 const minutesOf = (duration = "0s") => (parseDuration(duration) ?? Number.NaN) / 60_000;
 
 /** A test of promtool: series, and the alerts that fire at some minutes. */
-function unitTest(rule: AlertRule, series: SeriesValues, every: number, expected: Readonly<Record<number, readonly object[]>>) {
+function unitTest(
+  rule: AlertRule,
+  series: SeriesValues,
+  every: number,
+  expected: Readonly<Record<number, readonly object[]>>,
+) {
   return {
     interval: `${every}m`,
     input_series: Object.entries(series).map(([name, values]) => ({ series: name, values })),
@@ -43,7 +48,9 @@ function testsOf(rule: AlertRule, alertCase: AlertCase): object[] {
   const { fires, silent, labels, every = 1 } = alertCase;
   const wait = minutesOf(rule.for);
   const after = alertCase.after ?? wait + 5;
-  const annotations = Object.fromEntries(Object.entries(rule.annotations).map(([name, text]) => [name, filledIn(text, alertCase)]));
+  const annotations = Object.fromEntries(
+    Object.entries(rule.annotations).map(([name, text]) => [name, filledIn(text, alertCase)]),
+  );
   const alert = { exp_labels: { ...rule.labels, ...labels }, exp_annotations: annotations };
   return [
     unitTest(rule, fires, every, { ...(wait > 0 ? { [wait - 1]: [] } : {}), [after]: [alert] }),
@@ -75,7 +82,10 @@ describe.each(sets)("the alerts of $name", ({ name, cases }) => {
   test("have a case each, a severity, a summary, and a description that docs can contain", () => {
     expect(rules.map(({ alert }) => alert).sort()).toEqual(Object.keys(cases).sort());
     for (const { alert, labels, annotations } of rules) {
-      expect([alert, labels["severity"]]).toEqual([alert, expect.stringMatching(/^(critical|warning)$/)]);
+      expect([alert, labels["severity"]]).toEqual([
+        alert,
+        expect.stringMatching(/^(critical|warning)$/),
+      ]);
       expect([alert, annotations]).toEqual([
         alert,
         { summary: expect.stringMatching(/[^.]$/), description: expect.stringMatching(/\w.*\.$/) },
@@ -87,7 +97,9 @@ describe.each(sets)("the alerts of $name", ({ name, cases }) => {
 
   describeWithPromtool("evaluated by promtool", () => {
     test("are valid", () => {
-      expect(promtool(["check", "rules"], { "rules.yaml": { groups: [{ name, rules }] } })).toBe("");
+      expect(promtool(["check", "rules"], { "rules.yaml": { groups: [{ name, rules }] } })).toBe(
+        "",
+      );
     });
 
     test("fire when they should, after the time in `for`, and only then", () => {

@@ -6,13 +6,28 @@ const zero = "0x200";
 
 /** What Prometheus scrapes from a mgr, with the labels of its Pod and of the ServiceMonitor. */
 const fromMgr = (series: SeriesValues, mgr = "a"): SeriesValues =>
-  withLabels({ cluster, namespace: "rook-ceph", job: "rook-ceph-mgr", pod: `rook-ceph-mgr-${mgr}-0`, instance: `mgr-${mgr}:9283` }, series);
+  withLabels(
+    {
+      cluster,
+      namespace: "rook-ceph",
+      job: "rook-ceph-mgr",
+      pod: `rook-ceph-mgr-${mgr}-0`,
+      instance: `mgr-${mgr}:9283`,
+    },
+    series,
+  );
 
 /** The same series from the old and from the new active mgr: for some seconds after a change, Prometheus knows both. */
-const fromBothMgrs = (series: SeriesValues): SeriesValues => ({ ...fromMgr(series, "a"), ...fromMgr(series, "b") });
+const fromBothMgrs = (series: SeriesValues): SeriesValues => ({
+  ...fromMgr(series, "a"),
+  ...fromMgr(series, "b"),
+});
 
 const fromExporter = (series: SeriesValues): SeriesValues =>
-  withLabels({ cluster, namespace: "rook-ceph", job: "rook-ceph-exporter", instance: "node1:9926" }, series);
+  withLabels(
+    { cluster, namespace: "rook-ceph", job: "rook-ceph-exporter", instance: "node1:9926" },
+    series,
+  );
 
 const fromNode = (node: number, series: SeriesValues): SeriesValues =>
   withLabels({ job: "node-exporter", instance: `node${node}` }, series);
@@ -20,15 +35,24 @@ const fromNode = (node: number, series: SeriesValues): SeriesValues =>
 /** An alert that fires while a health check is active. Ceph keeps reporting inactive ones, as 0. */
 const healthCheck = (name: string, labels: AlertCase["labels"] = {}): AlertCase => {
   const series = `ceph_health_detail{name="${name}",severity="HEALTH_WARN"}`;
-  return { fires: fromBothMgrs({ [series]: one }), silent: fromMgr({ [series]: zero }), labels: { cluster, ...labels } };
+  return {
+    fires: fromBothMgrs({ [series]: one }),
+    silent: fromMgr({ [series]: zero }),
+    labels: { cluster, ...labels },
+  };
 };
 
 const each = (metric: string, values: readonly string[], label: string): SeriesValues =>
-  Object.fromEntries(values.map((value, index) => [`${metric}{ceph_daemon="${label}${index}"}`, value]));
+  Object.fromEntries(
+    values.map((value, index) => [`${metric}{ceph_daemon="${label}${index}"}`, value]),
+  );
 const osds = (...up: readonly string[]) => each("ceph_osd_up", up, "osd.");
 const mons = (...inQuorum: readonly string[]) => each("ceph_mon_quorum_status", inQuorum, "mon.");
 
-const pool = { 'ceph_pool_metadata{pool_id="2",name="rbd",type="replicated"}': one, 'ceph_pg_total{pool_id="2"}': "32x200" };
+const pool = {
+  'ceph_pool_metadata{pool_id="2",name="rbd",type="replicated"}': one,
+  'ceph_pg_total{pool_id="2"}': "32x200",
+};
 
 const fromHealthChecks: AlertCases = {
   CephMonDiskspaceCritical: healthCheck("MON_DISK_CRIT"),
@@ -101,7 +125,11 @@ const ofDaemons: AlertCases = {
   },
   CephOSDDown: {
     // a dead disk whose data has moved: Ceph is healthy and the CephCluster is Ready, so no other alert tells of it
-    fires: fromBothMgrs({ ...osds(one, zero), ...each("ceph_osd_in", [one, zero], "osd."), ceph_health_status: zero }),
+    fires: fromBothMgrs({
+      ...osds(one, zero),
+      ...each("ceph_osd_in", [one, zero], "osd."),
+      ceph_health_status: zero,
+    }),
     silent: fromMgr(osds(one, "1 0 0 0 1x200")),
     labels: { cluster, ceph_daemon: "osd.1" },
   },
@@ -126,15 +154,22 @@ const ofDaemons: AlertCases = {
     value: "7",
   },
   CephDaemonSlowOps: {
-    fires: fromBothMgrs({ 'ceph_daemon_health_metrics{type="SLOW_OPS",ceph_daemon="osd.1"}': "7x200" }),
-    silent: fromMgr({ 'ceph_daemon_health_metrics{type="PENDING_CREATING_PGS",ceph_daemon="osd.1"}': "7x200" }),
+    fires: fromBothMgrs({
+      'ceph_daemon_health_metrics{type="SLOW_OPS",ceph_daemon="osd.1"}': "7x200",
+    }),
+    silent: fromMgr({
+      'ceph_daemon_health_metrics{type="PENDING_CREATING_PGS",ceph_daemon="osd.1"}': "7x200",
+    }),
     labels: { cluster, ceph_daemon: "osd.1" },
     value: "7",
   },
 };
 
 function classes(...names: readonly string[]): SeriesValues {
-  const series = names.map((name, id) => [`ceph_osd_metadata{ceph_daemon="osd.${id}",device_class="${name}",hostname="node${id}"}`, one]);
+  const series = names.map((name, id) => [
+    `ceph_osd_metadata{ceph_daemon="osd.${id}",device_class="${name}",hostname="node${id}"}`,
+    one,
+  ]);
   return fromBothMgrs(Object.fromEntries(series));
 }
 
@@ -180,23 +215,36 @@ const ofScrapes: AlertCases = {
     {
       // the mgr answers, but with old values
       fires: fromMgr({ up: one, [collected]: "0+4x20 80x200" }),
-      silent: { ...fromMgr({ up: one, [collected]: "0+4x20 _x200" }, "a"), ...fromMgr({ up: one, [collected]: "_x20 0+4x200" }, "b") },
+      silent: {
+        ...fromMgr({ up: one, [collected]: "0+4x20 _x200" }, "a"),
+        ...fromMgr({ up: one, [collected]: "_x20 0+4x200" }, "b"),
+      },
       labels: { cluster },
       after: 35,
     },
   ],
   PrometheusJobMissing: [
-    { fires: fromExporter({ up: one }), silent: fromMgr({ up: one }), labels: { job: "rook-ceph-mgr" } },
+    {
+      fires: fromExporter({ up: one }),
+      silent: fromMgr({ up: one }),
+      labels: { job: "rook-ceph-mgr" },
+    },
     {
       // a second cluster has its mgr
-      fires: { ...fromMgr({ up: "1x20 _x200" }), ...withLabels({ cluster: "other", job: "rook-ceph-mgr" }, { up: one }) },
+      fires: {
+        ...fromMgr({ up: "1x20 _x200" }),
+        ...withLabels({ cluster: "other", job: "rook-ceph-mgr" }, { up: one }),
+      },
       silent: fromMgr({ up: one }),
       labels: { cluster },
       after: 60,
     },
   ],
   CephRGWsDown: {
-    fires: fromMgr({ ceph_health_status: zero, 'ceph_rgw_metadata{ceph_daemon="rgw.a",instance_id="1"}': "1x10 _x200" }),
+    fires: fromMgr({
+      ceph_health_status: zero,
+      'ceph_rgw_metadata{ceph_daemon="rgw.a",instance_id="1"}': "1x10 _x200",
+    }),
     // another Pod has replaced it
     silent: fromMgr({
       ceph_health_status: zero,
@@ -225,15 +273,30 @@ const traffic = (kind: "drop" | "errs", perMinute: number): SeriesValues => ({
 });
 
 const interfaceOf = (node: number, mtu: number): SeriesValues =>
-  fromNode(node, { 'node_network_mtu_bytes{device="eth0"}': `${mtu}x200`, 'node_network_up{device="eth0"}': one });
+  fromNode(node, {
+    'node_network_mtu_bytes{device="eth0"}': `${mtu}x200`,
+    'node_network_up{device="eth0"}': one,
+  });
 
 const eth0 = { instance: "node1", device: "eth0" };
 const root = { device: "/dev/sda1", fstype: "ext4", mountpoint: "/" };
 
 const ofNodes: AlertCases = {
   CephNodeRootFilesystemFull: {
-    fires: fromNode(1, withLabels(root, { node_filesystem_avail_bytes: "4x200", node_filesystem_size_bytes: "100x200" })),
-    silent: fromNode(1, withLabels(root, { node_filesystem_avail_bytes: "6x200", node_filesystem_size_bytes: "100x200" })),
+    fires: fromNode(
+      1,
+      withLabels(root, {
+        node_filesystem_avail_bytes: "4x200",
+        node_filesystem_size_bytes: "100x200",
+      }),
+    ),
+    silent: fromNode(
+      1,
+      withLabels(root, {
+        node_filesystem_avail_bytes: "6x200",
+        node_filesystem_size_bytes: "100x200",
+      }),
+    ),
     labels: { ...root, job: "node-exporter", instance: "node1" },
     value: "4.0",
   },
@@ -252,8 +315,17 @@ const ofNodes: AlertCases = {
     after: 15,
   },
   CephNodeNetworkBondDegraded: {
-    fires: fromNode(1, withLabels({ master: "bond0" }, { node_bonding_slaves: "2x200", node_bonding_active: one })),
-    silent: fromNode(1, withLabels({ master: "bond0" }, { node_bonding_slaves: "2x200", node_bonding_active: "2x200" })),
+    fires: fromNode(
+      1,
+      withLabels({ master: "bond0" }, { node_bonding_slaves: "2x200", node_bonding_active: one }),
+    ),
+    silent: fromNode(
+      1,
+      withLabels(
+        { master: "bond0" },
+        { node_bonding_slaves: "2x200", node_bonding_active: "2x200" },
+      ),
+    ),
     labels: { master: "bond0", job: "node-exporter", instance: "node1" },
     value: "1",
   },
@@ -275,15 +347,27 @@ const ofNodes: AlertCases = {
 const image = { pool: "images", image: "disk" };
 const snapshots = (remote: string, local: string) =>
   fromExporter(
-    withLabels(image, { ceph_rbd_mirror_snapshot_image_remote_timestamp: remote, ceph_rbd_mirror_snapshot_image_local_timestamp: local }),
+    withLabels(image, {
+      ceph_rbd_mirror_snapshot_image_remote_timestamp: remote,
+      ceph_rbd_mirror_snapshot_image_local_timestamp: local,
+    }),
   );
-const failures = (count: string) => fromExporter({ 'ceph_cephfs_mirror_peers_sync_failures{source_filesystem="files"}': count });
+const failures = (count: string) =>
+  fromExporter({ 'ceph_cephfs_mirror_peers_sync_failures{source_filesystem="files"}': count });
 
 const ofMirrors: AlertCases = {
   CephRBDMirrorImagesNotInSync: [
-    { fires: snapshots("900x200", "600x200"), silent: snapshots("900x200", "900x200"), labels: { cluster, ...image } },
+    {
+      fires: snapshots("900x200", "600x200"),
+      silent: snapshots("900x200", "900x200"),
+      labels: { cluster, ...image },
+    },
     // a busy image is always one snapshot behind
-    { fires: snapshots("900+60x200", "600x200"), silent: snapshots("900+60x200", "840+60x200"), labels: { cluster, ...image } },
+    {
+      fires: snapshots("900+60x200", "600x200"),
+      silent: snapshots("900+60x200", "840+60x200"),
+      labels: { cluster, ...image },
+    },
   ],
   CephFilesystemMirrorSyncFailing: {
     fires: failures("0+1x200"),
@@ -293,4 +377,11 @@ const ofMirrors: AlertCases = {
 };
 
 /** A case for each alert in manifests/monitoring/ceph-rules.yaml. */
-export const cephCases: AlertCases = { ...fromHealthChecks, ...ofDaemons, ...ofPools, ...ofScrapes, ...ofNodes, ...ofMirrors };
+export const cephCases: AlertCases = {
+  ...fromHealthChecks,
+  ...ofDaemons,
+  ...ofPools,
+  ...ofScrapes,
+  ...ofNodes,
+  ...ofMirrors,
+};

@@ -10,7 +10,9 @@ import { labelsIn, recordedScrape, samplesOf } from "./scrape.ts";
 
 const rules = alertsOf("prometheus-ceph-rules");
 const queries = queriesOf("jackdaw-ceph");
-const ofParts = ["osds", "pools", "rgws", "mdss", "mirroring"].flatMap((part) => queriesOf(`jackdaw-ceph-${part}`));
+const ofParts = ["osds", "pools", "rgws", "mdss", "mirroring"].flatMap((part) =>
+  queriesOf(`jackdaw-ceph-${part}`),
+);
 const ofTargets = ["cluster", "namespace", "job", "pod", "instance"];
 
 test("the dashboard uses only metrics that the newest Ceph has", () => {
@@ -21,8 +23,15 @@ test("the dashboard uses only metrics that the newest Ceph has", () => {
 describe.each(["18.2.7", "20.2.4"])("with the metrics of Ceph %s", (release) => {
   const recorded = recordedScrape(`metrics-${release}`);
   const fromMgr = samplesOf(recorded);
-  const samples = [...fromMgr, ...samplesOf(recordedScrape("node-exporter")), ...samplesOf("up 1"), ...samplesOf(mirrorCounters)];
-  const labels = new Map(samples.map((sample) => [sample.metric, [...sample.labels, ...ofTargets]]));
+  const samples = [
+    ...fromMgr,
+    ...samplesOf(recordedScrape("node-exporter")),
+    ...samplesOf("up 1"),
+    ...samplesOf(mirrorCounters),
+  ];
+  const labels = new Map(
+    samples.map((sample) => [sample.metric, [...sample.labels, ...ofTargets]]),
+  );
 
   test("alerts use only metrics that exist", () => {
     const used = rules.flatMap(({ expr }) => metricsIn(expr));
@@ -31,7 +40,9 @@ describe.each(["18.2.7", "20.2.4"])("with the metrics of Ceph %s", (release) => 
   });
 
   test("alerts use only health checks that exist", () => {
-    const codes = [...recorded.matchAll(/^(?:# health check |ceph_health_detail\{name=")(\w+)/gm)].map(([, code]) => code);
+    const codes = [
+      ...recorded.matchAll(/^(?:# health check |ceph_health_detail\{name=")(\w+)/gm),
+    ].map(([, code]) => code);
     const used = rules.flatMap(({ expr }) => healthChecksIn(expr));
     expect(used.length).toBeGreaterThan(30);
     const isOfLaterRelease = (code: string) => release === "18.2.7" && code.startsWith("NVMEOF_");
@@ -42,12 +53,21 @@ describe.each(["18.2.7", "20.2.4"])("with the metrics of Ceph %s", (release) => 
     const series = Object.values(cephCases)
       .flat()
       .flatMap(({ fires, silent }) => [...Object.keys(fires), ...Object.keys(silent)]);
-    const unknown = series.filter((name) => labelsIn(name).some((label) => labels.get(name.replace(/\{.*/, ""))?.includes(label) !== true));
+    const unknown = series.filter((name) =>
+      labelsIn(name).some(
+        (label) => labels.get(name.replace(/\{.*/, ""))?.includes(label) !== true,
+      ),
+    );
     expect(unknown).toEqual([]);
   });
 
   describeWithPromtool("evaluated by promtool", () => {
-    const target = { cluster: "rook-ceph", namespace: "rook-ceph", job: "rook-ceph-mgr", instance: "mgr-a:9283" };
+    const target = {
+      cluster: "rook-ceph",
+      namespace: "rook-ceph",
+      job: "rook-ceph-mgr",
+      instance: "mgr-a:9283",
+    };
     const series = constantSeries([...fromMgr, ...samplesOf("up 1")], target);
 
     test("no alert fires for this healthy cluster", () => {
@@ -59,15 +79,22 @@ describe.each(["18.2.7", "20.2.4"])("with the metrics of Ceph %s", (release) => 
     });
 
     test("every query of the dashboards of its parts has a result", () => {
-      expect(emptyAmong(ofParts, [...series, ...constantSeries(samplesOf(mirrorCounters), target)])).toBe("");
+      expect(
+        emptyAmong(ofParts, [...series, ...constantSeries(samplesOf(mirrorCounters), target)]),
+      ).toBe("");
     });
   });
 });
 
 describeWithPromtool("the dashboard of RGWs", () => {
   test("counts the versions of all RGWs of a store, whichever of the exporter's is chosen", () => {
-    const rgws = ["4208", "4209"].map((id) => `ceph_rgw_metadata{ceph_daemon="rgw.my.store.a",ceph_version="20",instance_id="${id}"} 1`);
-    const versions = queriesOf("jackdaw-ceph-rgws", "rook-ceph-rgw-my-store-a-1-2").filter((query) => query.includes("ceph_rgw_metadata"));
+    const rgws = ["4208", "4209"].map(
+      (id) =>
+        `ceph_rgw_metadata{ceph_daemon="rgw.my.store.a",ceph_version="20",instance_id="${id}"} 1`,
+    );
+    const versions = queriesOf("jackdaw-ceph-rgws", "rook-ceph-rgw-my-store-a-1-2").filter(
+      (query) => query.includes("ceph_rgw_metadata"),
+    );
     const series = constantSeries(samplesOf(rgws.join("\n")), { cluster: "rook-ceph" });
 
     expect([versions.length, emptyAmong([`${versions[0]} == 2`], series)]).toEqual([1, ""]);

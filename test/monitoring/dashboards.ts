@@ -5,7 +5,12 @@ import { monitoringObjects } from "./manifests.ts";
 export interface Panel {
   readonly id: number;
   readonly title: string;
-  readonly gridPos: { readonly x: number; readonly y: number; readonly w: number; readonly h: number };
+  readonly gridPos: {
+    readonly x: number;
+    readonly y: number;
+    readonly w: number;
+    readonly h: number;
+  };
   readonly targets?: readonly { readonly refId: string; readonly expr?: string }[];
 }
 
@@ -16,7 +21,9 @@ export interface Dashboard {
 }
 
 /** The ConfigMaps in manifests/monitoring, which contain the dashboards. */
-export const dashboardMaps = monitoringObjects.filter(({ kind }) => kind === "ConfigMap") as readonly ConfigMap[];
+export const dashboardMaps = monitoringObjects.filter(
+  ({ kind }) => kind === "ConfigMap",
+) as readonly ConfigMap[];
 
 /** The dashboards in a ConfigMap. @throws SyntaxError for invalid JSON */
 export function dashboardsIn({ data = {} }: ConfigMap): Dashboard[] {
@@ -29,5 +36,10 @@ export function queriesOf(uid: string, item = ".*"): string[] {
   if (found === undefined) throw new Error(`manifests/monitoring has no dashboard ${uid}`);
   return found.panels
     .flatMap(({ targets = [] }) => targets.map(({ expr = "" }) => expr))
-    .map((query) => query.replaceAll("$cluster", "rook-ceph").replaceAll("$item", item).replaceAll("$__rate_interval", "5m"));
+    .map((query) =>
+      query
+        .replaceAll("$cluster", "rook-ceph")
+        .replaceAll("$item", item)
+        .replaceAll("$__rate_interval", "5m"),
+    );
 }

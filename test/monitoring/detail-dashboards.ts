@@ -17,7 +17,8 @@ function byLabel(label: string) {
   return {
     gauge: (metric: string) => each(`${metric}{}`),
     perSecond: (metric: string) => each(rate(metric)),
-    latency: (metric: string) => `${each(rate(`${metric}_sum`))} / ${each(rate(`${metric}_count`))}`,
+    latency: (metric: string) =>
+      `${each(rate(`${metric}_sum`))} / ${each(rate(`${metric}_count`))}`,
   };
 }
 
@@ -30,17 +31,25 @@ const ofPool = (query: string) =>
   `(${query.replaceAll("{}", '{cluster="$cluster"}')}) * on (pool_id) group_left (name) max by (pool_id, name) (ceph_pool_metadata{})`;
 
 const one = "{{ceph_daemon}}";
-const readAndWrite = (legend: string, query: (metric: string) => string, read: string, write: string) => ({
+const readAndWrite = (
+  legend: string,
+  query: (metric: string) => string,
+  read: string,
+  write: string,
+) => ({
   [`${legend} read`]: query(read),
   [`${legend} write`]: query(write),
 });
 const versions = (metric: string, label = "ceph_daemon", selector = "{}"): Graph => [
   "Versions",
   "none",
-  { "{{ceph_version}}": `count by (ceph_version) (max by (${label}, ceph_version) (${metric}${selector}))` },
+  {
+    "{{ceph_version}}": `count by (ceph_version) (max by (${label}, ceph_version) (${metric}${selector}))`,
+  },
 ];
 const poolRate = (metric: string) => ofPool(pool.perSecond(metric));
-const image = (metric: string) => `max by (pool, image) (ceph_rbd_mirror_snapshot_image_${metric}_timestamp{})`;
+const image = (metric: string) =>
+  `max by (pool, image) (ceph_rbd_mirror_snapshot_image_${metric}_timestamp{})`;
 
 const boards: readonly Board[] = [
   {
@@ -51,14 +60,31 @@ const boards: readonly Board[] = [
       [
         "Down or out",
         "none",
-        { [`${one} down`]: `1 - ${daemon.gauge("ceph_osd_up")} > 0`, [`${one} out`]: `1 - ${daemon.gauge("ceph_osd_in")} > 0` },
+        {
+          [`${one} down`]: `1 - ${daemon.gauge("ceph_osd_up")} > 0`,
+          [`${one} out`]: `1 - ${daemon.gauge("ceph_osd_in")} > 0`,
+        },
       ],
-      ["Used space", "percentunit", { [one]: `${daemon.gauge("ceph_osd_stat_bytes_used")} / ${daemon.gauge("ceph_osd_stat_bytes")}` }],
+      [
+        "Used space",
+        "percentunit",
+        {
+          [one]: `${daemon.gauge("ceph_osd_stat_bytes_used")} / ${daemon.gauge("ceph_osd_stat_bytes")}`,
+        },
+      ],
       ["PGs", "none", { [one]: daemon.gauge("ceph_osd_numpg") }],
       ["Write latency of the disk", "ms", { [one]: daemon.gauge("ceph_osd_commit_latency_ms") }],
       ["Requests", "iops", readAndWrite(one, daemon.perSecond, "ceph_osd_op_r", "ceph_osd_op_w")],
-      ["Throughput", "binBps", readAndWrite(one, daemon.perSecond, "ceph_osd_op_r_out_bytes", "ceph_osd_op_w_in_bytes")],
-      ["Latency of requests", "s", readAndWrite(one, daemon.latency, "ceph_osd_op_r_latency", "ceph_osd_op_w_latency")],
+      [
+        "Throughput",
+        "binBps",
+        readAndWrite(one, daemon.perSecond, "ceph_osd_op_r_out_bytes", "ceph_osd_op_w_in_bytes"),
+      ],
+      [
+        "Latency of requests",
+        "s",
+        readAndWrite(one, daemon.latency, "ceph_osd_op_r_latency", "ceph_osd_op_w_latency"),
+      ],
       versions("ceph_osd_metadata"),
     ],
   },
@@ -71,16 +97,26 @@ const boards: readonly Board[] = [
       [
         "Data and quota",
         "bytes",
-        { "{{name}}": ofPool(pool.gauge("ceph_pool_stored")), "{{name}} quota": `${ofPool(pool.gauge("ceph_pool_quota_bytes"))} > 0` },
+        {
+          "{{name}}": ofPool(pool.gauge("ceph_pool_stored")),
+          "{{name}} quota": `${ofPool(pool.gauge("ceph_pool_quota_bytes"))} > 0`,
+        },
       ],
       ["Room for more data", "bytes", { "{{name}}": ofPool(pool.gauge("ceph_pool_max_avail")) }],
       [
         "Objects and quota",
         "short",
-        { "{{name}}": ofPool(pool.gauge("ceph_pool_objects")), "{{name}} quota": `${ofPool(pool.gauge("ceph_pool_quota_objects"))} > 0` },
+        {
+          "{{name}}": ofPool(pool.gauge("ceph_pool_objects")),
+          "{{name}} quota": `${ofPool(pool.gauge("ceph_pool_quota_objects"))} > 0`,
+        },
       ],
       ["Requests", "iops", readAndWrite("{{name}}", poolRate, "ceph_pool_rd", "ceph_pool_wr")],
-      ["Throughput", "binBps", readAndWrite("{{name}}", poolRate, "ceph_pool_rd_bytes", "ceph_pool_wr_bytes")],
+      [
+        "Throughput",
+        "binBps",
+        readAndWrite("{{name}}", poolRate, "ceph_pool_rd_bytes", "ceph_pool_wr_bytes"),
+      ],
       [
         "PGs that are not clean",
         "none",
@@ -89,7 +125,11 @@ const boards: readonly Board[] = [
           "{{name}} degraded": `${ofPool(pool.gauge("ceph_pg_degraded"))} > 0`,
         },
       ],
-      ["Recovery", "binBps", { "{{name}}": ofPool(pool.gauge("ceph_pool_recovering_bytes_per_sec")) }],
+      [
+        "Recovery",
+        "binBps",
+        { "{{name}}": ofPool(pool.gauge("ceph_pool_recovering_bytes_per_sec")) },
+      ],
     ],
   },
   {
@@ -102,7 +142,10 @@ const boards: readonly Board[] = [
       [
         "Open requests",
         "none",
-        { "{{instance_id}} queue": rgw.gauge("ceph_rgw_qlen"), "{{instance_id}} active": rgw.gauge("ceph_rgw_qactive") },
+        {
+          "{{instance_id}} queue": rgw.gauge("ceph_rgw_qlen"),
+          "{{instance_id}} active": rgw.gauge("ceph_rgw_qactive"),
+        },
       ],
       // the RGWs of a store share their name, and the mgr's ids for them are not those of ceph-exporter
       versions("ceph_rgw_metadata", "instance_id", '{cluster="$cluster"}'),
@@ -124,10 +167,18 @@ const boards: readonly Board[] = [
   {
     name: "mirroring",
     title: "Mirroring",
-    items: { title: "Pool", label: "pool", metric: "ceph_rbd_mirror_snapshot_image_local_timestamp" },
+    items: {
+      title: "Pool",
+      label: "pool",
+      metric: "ceph_rbd_mirror_snapshot_image_local_timestamp",
+    },
     graphs: [
       ["Age of each image's copy", "s", { "{{pool}}/{{image}}": `time() - ${image("local")}` }],
-      ["Lag behind the newest snapshot", "s", { "{{pool}}/{{image}}": `${image("remote")} - ${image("local")}` }],
+      [
+        "Lag behind the newest snapshot",
+        "s",
+        { "{{pool}}/{{image}}": `${image("remote")} - ${image("local")}` },
+      ],
       ["Mirrored images", "none", { "{{pool}}": `count by (pool) (${image("local")})` }],
       [
         "Failed syncs of file systems",
@@ -144,17 +195,35 @@ const boards: readonly Board[] = [
 const datasource = { type: "prometheus", uid: "${datasource}" };
 
 function variable(name: string, label: string, query: string) {
-  return { name, label, type: "query", datasource, query: { query, refId: name }, refresh: 2, sort: 3 };
+  return {
+    name,
+    label,
+    type: "query",
+    datasource,
+    query: { query, refId: name },
+    refresh: 2,
+    sort: 3,
+  };
 }
 
 /** The JSON of a dashboard, with one line for each panel. */
 function linesOf({ name, title, items, graphs }: Board): string[] {
   const selector = `{cluster="$cluster",${items.label}=~"$item"}`;
-  const item = variable("item", items.title, `label_values(${items.metric}{cluster="$cluster"}, ${items.label})`);
+  const item = variable(
+    "item",
+    items.title,
+    `label_values(${items.metric}{cluster="$cluster"}, ${items.label})`,
+  );
   const list = [
     { name: "datasource", label: "Data source", type: "datasource", query: "prometheus" },
     variable("cluster", "Cluster", "label_values(ceph_health_status, cluster)"),
-    { ...item, multi: true, includeAll: true, allValue: ".*", current: { text: "All", value: "$__all" } },
+    {
+      ...item,
+      multi: true,
+      includeAll: true,
+      allValue: ".*",
+      current: { text: "All", value: "$__all" },
+    },
   ];
   const head = {
     uid: `jackdaw-ceph-${name}`,
@@ -163,7 +232,9 @@ function linesOf({ name, title, items, graphs }: Board): string[] {
     schemaVersion: 39,
     refresh: "30s",
     time: { from: "now-6h", to: "now" },
-    links: [{ type: "dashboards", tags: ["ceph"], title: "Ceph", asDropdown: true, keepTime: true }],
+    links: [
+      { type: "dashboards", tags: ["ceph"], title: "Ceph", asDropdown: true, keepTime: true },
+    ],
     templating: { list },
   };
   const panels = graphs.map(([title, unit, queries], index) => ({
@@ -205,5 +276,7 @@ export function dashboardFiles(): Readonly<Record<string, string>> {
   );
   const head =
     "# Grafana dashboards for the parts of a Ceph cluster. Generated by `make manifests` from test/monitoring/detail-dashboards.ts; do not edit.";
-  return { "manifests/monitoring/ceph-detail-dashboards.yaml": `${head}\n${maps.join("\n---\n")}\n` };
+  return {
+    "manifests/monitoring/ceph-detail-dashboards.yaml": `${head}\n${maps.join("\n---\n")}\n`,
+  };
 }

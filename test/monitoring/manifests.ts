@@ -12,7 +12,9 @@ export interface AlertRule {
 }
 
 interface PrometheusRule extends KubeObject {
-  readonly spec: { readonly groups: readonly { readonly name: string; readonly rules: readonly AlertRule[] }[] };
+  readonly spec: {
+    readonly groups: readonly { readonly name: string; readonly rules: readonly AlertRule[] }[];
+  };
 }
 
 // relative to the repository, where both jest and `make manifests` run
@@ -20,12 +22,16 @@ const folder = "manifests/monitoring";
 
 /** Every object in manifests/monitoring. */
 export const monitoringObjects: readonly KubeObject[] = readdirSync(folder).flatMap((name) =>
-  parseAllDocuments(readFileSync(`${folder}/${name}`, "utf8")).map((document) => document.toJS() as KubeObject),
+  parseAllDocuments(readFileSync(`${folder}/${name}`, "utf8")).map(
+    (document) => document.toJS() as KubeObject,
+  ),
 );
 
 /** The alerts of a PrometheusRule in manifests/monitoring, in their order. */
 export function alertsOf(name: string): readonly AlertRule[] {
-  const found = monitoringObjects.find(({ kind, metadata }) => kind === "PrometheusRule" && metadata.name === name);
+  const found = monitoringObjects.find(
+    ({ kind, metadata }) => kind === "PrometheusRule" && metadata.name === name,
+  );
   if (found === undefined) throw new Error(`manifests/monitoring has no PrometheusRule ${name}`);
   return (found as PrometheusRule).spec.groups.flatMap(({ rules }) => rules);
 }

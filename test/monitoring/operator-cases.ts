@@ -2,11 +2,19 @@ import { type AlertCases, type SeriesValues, withLabels } from "./alert-case.ts"
 
 /** What Prometheus scrapes from the nth replica of the operator. */
 const fromOperator = (series: SeriesValues, replica = 1): SeriesValues =>
-  withLabels({ job: "rook-ceph-operator", pod: `rook-ceph-operator-${replica}`, instance: `operator-${replica}:8080` }, series);
+  withLabels(
+    {
+      job: "rook-ceph-operator",
+      pod: `rook-ceph-operator-${replica}`,
+      instance: `operator-${replica}:8080`,
+    },
+    series,
+  );
 
 const leader = 'leader_election_master_status{name="rook-ceph-operator"}';
 const following = 'jackdaw_cache_following{kind="Pod",namespace="rook-ceph"}';
-const notReady = 'jackdaw_object_not_ready_seconds{kind="CephBlockPool",namespace="rook-ceph",name="rbd"}';
+const notReady =
+  'jackdaw_object_not_ready_seconds{kind="CephBlockPool",namespace="rook-ceph",name="rbd"}';
 const ofController = (metric: string) => `${metric}{controller="cephcluster"}`;
 
 /** A certificate that is valid between these days; the tests begin at day 0. */
@@ -31,17 +39,27 @@ export const operatorCases: AlertCases = {
   JackdawPassesFailing: {
     fires: fromOperator({ [ofController("controller_runtime_reconcile_errors_total")]: "0+1x200" }),
     // some failures after a restart of the API server
-    silent: fromOperator({ [ofController("controller_runtime_reconcile_errors_total")]: "0+1x9 9x200" }),
+    silent: fromOperator({
+      [ofController("controller_runtime_reconcile_errors_total")]: "0+1x9 9x200",
+    }),
     labels: { controller: "cephcluster" },
     after: 45,
   },
   JackdawPassStuck: {
-    fires: fromOperator({ 'workqueue_longest_running_processor_seconds{name="cephcluster",controller="cephcluster"}': "200+60x200" }),
-    silent: fromOperator({ 'workqueue_longest_running_processor_seconds{name="cephcluster",controller="cephcluster"}': "20x200" }),
+    fires: fromOperator({
+      'workqueue_longest_running_processor_seconds{name="cephcluster",controller="cephcluster"}':
+        "200+60x200",
+    }),
+    silent: fromOperator({
+      'workqueue_longest_running_processor_seconds{name="cephcluster",controller="cephcluster"}':
+        "20x200",
+    }),
     labels: { controller: "cephcluster" },
   },
   JackdawBug: {
-    fires: fromOperator({ [ofController("controller_runtime_reconcile_panics_total")]: "0 0 1x200" }),
+    fires: fromOperator({
+      [ofController("controller_runtime_reconcile_panics_total")]: "0 0 1x200",
+    }),
     silent: fromOperator({ [ofController("controller_runtime_reconcile_panics_total")]: "0x200" }),
     labels: { controller: "cephcluster" },
   },
@@ -56,7 +74,10 @@ export const operatorCases: AlertCases = {
     { fires: certificate(-366, -1), silent: certificate(-1, 364), labels: ofCertificate },
   ],
   JackdawObjectNotReady: {
-    fires: { ...fromOperator({ [notReady]: "3700x200" }), ...fromOperator({ [notReady]: "3700x200" }, 2) },
+    fires: {
+      ...fromOperator({ [notReady]: "3700x200" }),
+      ...fromOperator({ [notReady]: "3700x200" }, 2),
+    },
     silent: fromOperator({ [notReady]: "3500x200" }),
     labels: { kind: "CephBlockPool", namespace: "rook-ceph", name: "rbd" },
     value: "1h 1m 40s",

@@ -23,20 +23,33 @@ describe("with the metrics of a running operator", () => {
   test("alerts and dashboard use only metrics that exist", () => {
     const used = [...rules.map(({ expr }) => expr), ...queries].flatMap(metricsIn);
     expect(used.length).toBeGreaterThan(15);
-    expect(used.filter((metric) => !samples.some((sample) => sample.metric === metric))).toEqual([]);
+    expect(used.filter((metric) => !samples.some((sample) => sample.metric === metric))).toEqual(
+      [],
+    );
   });
 
   test("the cases of the alerts use only labels that the metrics have", () => {
     const series = Object.values(operatorCases)
       .flat()
       .flatMap(({ fires, silent }) => [...Object.keys(fires), ...Object.keys(silent)]);
-    const labels = (metric: string) => ["job", "pod", "instance", ...(samples.find((sample) => sample.metric === metric)?.labels ?? [])];
-    expect(series.filter((name) => labelsIn(name).some((label) => !labels(name.replace(/\{.*/, "")).includes(label)))).toEqual([]);
+    const labels = (metric: string) => [
+      "job",
+      "pod",
+      "instance",
+      ...(samples.find((sample) => sample.metric === metric)?.labels ?? []),
+    ];
+    expect(
+      series.filter((name) =>
+        labelsIn(name).some((label) => !labels(name.replace(/\{.*/, "")).includes(label)),
+      ),
+    ).toEqual([]);
   });
 
   test("a CephCluster counts as not Ready until it is", () => {
-    const series = 'jackdaw_object_not_ready_seconds{kind="CephCluster",namespace="rook-ceph",name="rook-ceph"}';
-    const valueIn = (all: readonly Sample[]) => Number(all.find((sample) => sample.series === series)?.value);
+    const series =
+      'jackdaw_object_not_ready_seconds{kind="CephCluster",namespace="rook-ceph",name="rook-ceph"}';
+    const valueIn = (all: readonly Sample[]) =>
+      Number(all.find((sample) => sample.series === series)?.value);
     expect(valueIn(samplesOf(early))).toBeGreaterThan(0);
     expect(valueIn(samples)).toBe(0);
   });
@@ -50,7 +63,12 @@ describe("with the metrics of a running operator", () => {
   });
 
   describeWithPromtool("evaluated by promtool", () => {
-    const series = () => constantSeries(samples, { job: "rook-ceph-operator", pod: "rook-ceph-operator-1", instance: "operator:8080" });
+    const series = () =>
+      constantSeries(samples, {
+        job: "rook-ceph-operator",
+        pod: "rook-ceph-operator-1",
+        instance: "operator:8080",
+      });
 
     test("no alert fires for this operator", () => {
       expect(firingAmong(rules, series())).toBe("");

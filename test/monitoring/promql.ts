@@ -20,11 +20,15 @@ export function metricsIn(expression: string): string[] {
     .replaceAll(/"[^"]*"|'[^']*'/g, "")
     .replaceAll(/\{[^}]*\}|\[[^\]]*\]/g, " ")
     .replaceAll(/\b(?:by|without|on|ignoring|group_left|group_right)\s*\([^)]*\)/g, " ");
-  const names = [...bare.matchAll(/(?<![\w.])[a-z_:][\w:]*(?!\w)(?!\s*\()/gi)].map(([name]) => name);
+  const names = [...bare.matchAll(/(?<![\w.])[a-z_:][\w:]*(?!\w)(?!\s*\()/gi)].map(
+    ([name]) => name,
+  );
   return [...new Set(names)].filter((name) => !keywords.has(name));
 }
 
 /** The codes of Ceph's health checks that an expression selects. */
 export function healthChecksIn(expression: string): string[] {
-  return [...expression.matchAll(/ceph_health_detail\{name=~?"([^"]+)"/g)].flatMap(([, names = ""]) => names.split("|"));
+  return [...expression.matchAll(/ceph_health_detail\{name=~?"([^"]+)"/g)].flatMap(
+    ([, names = ""]) => names.split("|"),
+  );
 }

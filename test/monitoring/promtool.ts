@@ -11,11 +11,19 @@ const hasPromtool = spawnSync("promtool", ["--version"]).error === undefined;
 export const describeWithPromtool = hasPromtool ? describe : describe.skip; // Debian's package prometheus is an optional program
 
 /** Runs promtool on files with this content, by name; returns what it reports, or "" if all is well. */
-export function promtool(command: readonly string[], files: Readonly<Record<string, unknown>>, args = Object.keys(files)): string {
+export function promtool(
+  command: readonly string[],
+  files: Readonly<Record<string, unknown>>,
+  args = Object.keys(files),
+): string {
   const folder = mkdtempSync(join(tmpdir(), "jackdaw-promtool-"));
   try {
-    for (const [name, content] of Object.entries(files)) writeFileSync(join(folder, name), stringify(content));
-    const { status, stdout, stderr } = spawnSync("promtool", [...command, ...args], { cwd: folder, encoding: "utf8" });
+    for (const [name, content] of Object.entries(files))
+      writeFileSync(join(folder, name), stringify(content));
+    const { status, stdout, stderr } = spawnSync("promtool", [...command, ...args], {
+      cwd: folder,
+      encoding: "utf8",
+    });
     // without the files that passed
     return status === 0 ? "" : `${stdout}${stderr}`.replaceAll(/^.*\n {2}SUCCESS\n\n?/gm, "");
   } finally {

@@ -4,12 +4,18 @@ import { promtool } from "./promtool.ts";
 import type { Sample } from "./scrape.ts";
 
 /** The samples as series of promtool that keep their values for hours. Counters of the mgr's own work grow. */
-export function constantSeries(samples: readonly Sample[], target: Readonly<Record<string, string>>): object[] {
+export function constantSeries(
+  samples: readonly Sample[],
+  target: Readonly<Record<string, string>>,
+): object[] {
   const values = samples.map(({ series, metric, value }) => [
     series,
     metric.startsWith("ceph_prometheus_collect_") ? `${value}+4x200` : `${value}x200`,
   ]);
-  return Object.entries(withLabels(target, Object.fromEntries(values))).map(([series, each]) => ({ series, values: each }));
+  return Object.entries(withLabels(target, Object.fromEntries(values))).map(([series, each]) => ({
+    series,
+    values: each,
+  }));
 }
 
 /** What promtool reports if one of the alerts fires within two hours; "" if all is quiet. */
@@ -37,6 +43,9 @@ export function emptyAmong(queries: readonly string[], series: readonly object[]
     exp_samples: [{ labels: "{}", value: 1 }],
   }));
   return promtool(["test", "rules"], {
-    "test.yaml": { rule_files: [], tests: [{ interval: "1m", input_series: series, promql_expr_test: tests }] },
+    "test.yaml": {
+      rule_files: [],
+      tests: [{ interval: "1m", input_series: series, promql_expr_test: tests }],
+    },
   });
 }

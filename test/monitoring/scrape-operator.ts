@@ -17,10 +17,21 @@ export async function scrapeOperator(...seconds: readonly number[]): Promise<str
   const { cert, key } = await makeCertificate(clock.now());
   const data = { "tls.crt": base64(cert), "tls.key": base64(key) };
   const named = (name: string) => ({ namespace: "rook-ceph", name });
-  await kube.create(Secret, { apiVersion: "v1", kind: "Secret", metadata: named("tls"), type: "kubernetes.io/tls", data });
+  await kube.create(Secret, {
+    apiVersion: "v1",
+    kind: "Secret",
+    metadata: named("tls"),
+    type: "kubernetes.io/tls",
+    data,
+  });
   // its zone is missing, so it needs no pools
   const spec = { zone: { name: "none" }, gateway: { securePort: 443, sslCertificateRef: "tls" } };
-  await kube.create(CephObjectStore, { apiVersion: "ceph.rook.io/v1", kind: "CephObjectStore", metadata: named("store"), spec });
+  await kube.create(CephObjectStore, {
+    apiVersion: "ceph.rook.io/v1",
+    kind: "CephObjectStore",
+    metadata: named("store"),
+    spec,
+  });
   const registry = new Registry();
   registerProcessMetrics(registry);
   const metrics = createRuntimeMetrics(registry);

@@ -10,12 +10,14 @@ export interface Sample {
 
 /** The samples of a scrape, in the text format of Prometheus. */
 export function samplesOf(text: string): Sample[] {
-  return [...text.matchAll(/^((\w+)(?:\{(.*)\})?) (\S+)$/gm)].map(([, series = "", metric = "", labels = "", value = ""]) => ({
-    series,
-    metric,
-    labels: labelsIn(labels),
-    value,
-  }));
+  return [...text.matchAll(/^((\w+)(?:\{(.*)\})?) (\S+)$/gm)].map(
+    ([, series = "", metric = "", labels = "", value = ""]) => ({
+      series,
+      metric,
+      labels: labelsIn(labels),
+      value,
+    }),
+  );
 }
 
 /** The names of the labels in `name="a",type="b"`. */

@@ -28,7 +28,11 @@ export const ends: Readonly<Record<string, readonly string[]>> = {
   "035": [],
   "037": [],
   // a pool and a file system without a size
-  "039": ["CephBlockPool InvalidSpec", "CephFilesystemSubVolumeGroup FilesystemMissing", "CephFilesystem is refused by the API server"],
+  "039": [
+    "CephBlockPool InvalidSpec",
+    "CephFilesystemSubVolumeGroup FilesystemMissing",
+    "CephFilesystem is refused by the API server",
+  ],
   "041": [],
   "043": [],
   "045": [],

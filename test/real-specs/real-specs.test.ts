@@ -23,41 +23,58 @@ async function droppedOf({ world, objects, refused }: SpecWorld): Promise<string
     objects.map(async (object) => {
       const kind = operatorKinds.find(({ kind: each }) => each.kind === object.kind)?.kind;
       const { namespace = "", name = "" } = object.metadata;
-      const found = refused.has(object) || kind === undefined ? object : await world.kube.get(kind, { namespace, name });
+      const found =
+        refused.has(object) || kind === undefined
+          ? object
+          : await world.kube.get(kind, { namespace, name });
       return lostFields(specOf(object), specOf(found)).map((field) => `${object.kind} ${field}`);
     }),
   );
   return [...new Set(lost.flat())].sort();
 }
 
-const specOf = (object: KubeObject | undefined): unknown => (object as { readonly spec?: unknown } | undefined)?.spec;
+const specOf = (object: KubeObject | undefined): unknown =>
+  (object as { readonly spec?: unknown } | undefined)?.spec;
 
 /** Paths of the fields that `given` has and `kept` lacks; `[]` is every element of a list. A null asks for nothing. */
 function lostFields(given: unknown, kept: unknown, path = ""): string[] {
-  if (given === null || typeof given !== "object") return given === null || kept !== undefined ? [] : [path];
+  if (given === null || typeof given !== "object")
+    return given === null || kept !== undefined ? [] : [path];
   if (kept === undefined) return [path];
   const isList = Array.isArray(given);
   return Object.entries(given).flatMap(([name, value]) =>
-    lostFields(value, (kept as Readonly<Record<string, unknown>>)[name], isList ? `${path}[]` : path === "" ? name : `${path}.${name}`),
+    lostFields(
+      value,
+      (kept as Readonly<Record<string, unknown>>)[name],
+      isList ? `${path}[]` : path === "" ? name : `${path}.${name}`,
+    ),
   );
 }
 
 /** The fields of a table that list this spec. */
 function fieldsFor(number: string, table: Readonly<Record<string, string>>): string[] {
-  return Object.entries(table).flatMap(([field, specs]) => (specs.split(" ").includes(number) ? [field] : []));
+  return Object.entries(table).flatMap(([field, specs]) =>
+    specs.split(" ").includes(number) ? [field] : [],
+  );
 }
 
 describe("a real spec", () => {
   test("has an end in the table, each of them", () => {
     expect(Object.keys(ends).sort()).toEqual(numbers);
-    const listed = [withoutEffect, dropped].flatMap((table) => Object.values(table).flatMap((specs) => specs.split(" ")));
+    const listed = [withoutEffect, dropped].flatMap((table) =>
+      Object.values(table).flatMap((specs) => specs.split(" ")),
+    );
     expect(listed.filter((number) => !numbers.includes(number))).toEqual([]);
   });
 
   test.each(numbers)("%s comes to the end in the table", async (number) => {
     const end = await applied(await emptyWorldFor(number));
     await end.world.settle();
-    expect({ notReady: await notReady(end), withoutEffect: reportedIn(end.world), dropped: await droppedOf(end) }).toEqual({
+    expect({
+      notReady: await notReady(end),
+      withoutEffect: reportedIn(end.world),
+      dropped: await droppedOf(end),
+    }).toEqual({
       notReady: ends[number],
       withoutEffect: fieldsFor(number, withoutEffect),
       dropped: fieldsFor(number, dropped),

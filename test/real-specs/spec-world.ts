@@ -40,18 +40,35 @@ export interface SpecWorld {
 /** The objects of a spec, and a Kubernetes that has only the nodes and disks for them. */
 export async function emptyWorldFor(number: string): Promise<Omit<SpecWorld, "refused">> {
   const nodes = JSON.parse(read(`${number}.nodes.json`)) as readonly SpecNode[];
-  const objects = parseAllDocuments(read(`${number}.yaml`)).map((document) => document.toJS() as KubeObject);
+  const objects = parseAllDocuments(read(`${number}.yaml`)).map(
+    (document) => document.toJS() as KubeObject,
+  );
   const [cluster] = objects;
-  if (cluster?.kind !== CephCluster.kind) throw new Error(`${number}.yaml does not begin with a CephCluster`);
+  if (cluster?.kind !== CephCluster.kind)
+    throw new Error(`${number}.yaml does not begin with a CephCluster`);
   const disks = Object.fromEntries(
-    nodes.map(({ name, disks: words, classes }) => [name, words.map((word) => withClass(word, classes[word])).join(" ")]),
+    nodes.map(({ name, disks: words, classes }) => [
+      name,
+      words.map((word) => withClass(word, classes[word])).join(" "),
+    ]),
   );
   const { ipFamily } = (cluster as CephCluster).spec.network ?? {};
   const addresses = ipFamily ? { ipFamilies: [ipFamily] } : {};
-  const world = await createTestWorld({ devices: {}, disks, nodes: nodes.length, cluster: cluster as CephCluster, ...addresses });
+  const world = await createTestWorld({
+    devices: {},
+    disks,
+    nodes: nodes.length,
+    cluster: cluster as CephCluster,
+    ...addresses,
+  });
   for (const { name, labels } of nodes) {
     await world.kube.mergePatch(Node, { name }, { metadata: { labels } });
-    await world.kube.mergePatch(Node, { name }, { status: { allocatable: { cpu: "64", memory: "512Gi" } } }, { subresource: "status" });
+    await world.kube.mergePatch(
+      Node,
+      { name },
+      { status: { allocatable: { cpu: "64", memory: "512Gi" } } },
+      { subresource: "status" },
+    );
   }
   await world.kube.delete(CephCluster, keyOf(cluster));
   return { world, objects };

@@ -48,12 +48,21 @@ const shapes: readonly Shape[] = [
 ];
 
 /** Runs the command, agrees to all, and gives what it has printed. */
-async function recoverIn(world: TestWorld, options: Partial<RecoveryOptions> = {}): Promise<string> {
+async function recoverIn(
+  world: TestWorld,
+  options: Partial<RecoveryOptions> = {},
+): Promise<string> {
   const said: string[] = [];
   const programIn = simulateRecoverNode(world);
   const exec: PodExec = async ({ pod, stdin = "" }) => {
-    const request = JSON.parse(stdin.slice(stdin.lastIndexOf("\n") + 1)) as { action: keyof NodeActions };
-    return { stdout: JSON.stringify(programIn(pod)[request.action](request as never)), stderr: "", exitCode: 0 };
+    const request = JSON.parse(stdin.slice(stdin.lastIndexOf("\n") + 1)) as {
+      action: keyof NodeActions;
+    };
+    return {
+      stdout: JSON.stringify(programIn(pod)[request.action](request as never)),
+      stderr: "",
+      exitCode: 0,
+    };
   };
   const tools = {
     kube: world.kube,
@@ -73,10 +82,16 @@ function contentsOf({ ceph }: TestWorld) {
     fsid,
     mons: quorum?.length,
     osds: [...(osds?.values() ?? [])].map(({ id, uuid, up }) => ({ id, uuid, up })),
-    pools: pools?.map(({ pool, pool_name, application_metadata }) => ({ pool, pool_name, application_metadata })),
-    filesystems: [...(fsMap?.filesystems.values() ?? [])].map(({ name, metadataPool, dataPools, maxMds }) => ({
-      ...{ name, metadataPool, dataPools, maxMds, isServed: fsMap && isServed(fsMap, name) },
+    pools: pools?.map(({ pool, pool_name, application_metadata }) => ({
+      pool,
+      pool_name,
+      application_metadata,
     })),
+    filesystems: [...(fsMap?.filesystems.values() ?? [])].map(
+      ({ name, metadataPool, dataPools, maxMds }) => ({
+        ...{ name, metadataPool, dataPools, maxMds, isServed: fsMap && isServed(fsMap, name) },
+      }),
+    ),
   };
 }
 
@@ -100,11 +115,13 @@ describe.each(shapes)("a real spec with $shape", ({ number, backupHas, isFull, w
     const folders = loss === "Kubernetes" ? saved.sim.folders : new Map();
     const from = { ...saved, sim: { ...saved.sim, store, folders } };
     const world = await createTestWorld({ devices: {}, cluster: await spec.world.cluster(), from });
-    for (const pod of await world.kube.list(Pod, { labels: { app: "rook-ceph-mon" } })) await world.kube.delete(Pod, keyOf(pod));
+    for (const pod of await world.kube.list(Pod, { labels: { app: "rook-ceph-mon" } }))
+      await world.kube.delete(Pod, keyOf(pod));
     await world.clock.advance(60_000);
     if (loss === "all mon stores" || hasBackup) return world;
     // GitOps may be faster only while stores keep the operator from wiping the disks
-    if (loss !== "Kubernetes") await expect(recoverIn(world)).rejects.toThrow("now create the CephCluster");
+    if (loss !== "Kubernetes")
+      await expect(recoverIn(world)).rejects.toThrow("now create the CephCluster");
     await applied({ ...spec, world });
     await world.settle();
     return world;
@@ -113,14 +130,19 @@ describe.each(shapes)("a real spec with $shape", ({ number, backupHas, isFull, w
   test.each(losses)(
     "is recovered after the loss of %s",
     async (loss) => {
-      const needsBackup = backupHas !== undefined && loss !== (backupHas === "claims" ? "all mon stores" : "Kubernetes");
+      const needsBackup =
+        backupHas !== undefined &&
+        loss !== (backupHas === "claims" ? "all mon stores" : "Kubernetes");
       const world = await after(loss, needsBackup);
       const expected = { ...contentsOf(spec.world), notReady: ends[number], written: [] };
       const without = withRanks === undefined || loss === "Kubernetes" ? [] : [`fs.${withRanks}`];
       if (without.length > 0) {
         await expect(recoverIn(world)).rejects.toThrow(`go on with --without ${without.join()}`);
         // no empty one takes its place
-        Object.assign(expected, { filesystems: [], notReady: ["CephFilesystem FilesystemRefused"] });
+        Object.assign(expected, {
+          filesystems: [],
+          notReady: ["CephFilesystem FilesystemRefused"],
+        });
       }
 
       const said = await recoverIn(world, { without, backup: needsBackup ? backup : undefined });
@@ -129,11 +151,17 @@ describe.each(shapes)("a real spec with $shape", ({ number, backupHas, isFull, w
       if (isFull) {
         expect(said).toContain("set mon.count to 1 until the recovered mon is gone");
         for (const count of [1, 3]) {
-          await world.kube.mergePatch(CephCluster, keyOf(await world.cluster()), { spec: { mon: { count } } });
+          await world.kube.mergePatch(CephCluster, keyOf(await world.cluster()), {
+            spec: { mon: { count } },
+          });
           await world.settle();
         }
       }
-      expect({ ...contentsOf(world), notReady: await notReady({ ...spec, world }), written: world.disks.writes() }).toEqual(expected);
+      expect({
+        ...contentsOf(world),
+        notReady: await notReady({ ...spec, world }),
+        written: world.disks.writes(),
+      }).toEqual(expected);
     },
     60_000,
   );

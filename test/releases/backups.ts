@@ -28,7 +28,9 @@ export async function backupOfCheckout(tree: string): Promise<Uint8Array | undef
   if (!existsSync(join(tree, "src/cli/backup/backup.ts"))) return undefined;
   writeFileSync(join(tree, "back-up.js"), program);
   return bundleTree(tree, "back-up.js", async (file) => {
-    const { backUpWith } = (await import(pathToFileURL(file).href)) as { backUpWith: (publicKey: string) => Promise<Uint8Array> };
+    const { backUpWith } = (await import(pathToFileURL(file).href)) as {
+      backUpWith: (publicKey: string) => Promise<Uint8Array>;
+    };
     return backUpWith(/age1\S+/.exec(readFileSync(testKey, "utf8"))?.[0] ?? "");
   });
 }

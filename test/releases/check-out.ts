@@ -4,7 +4,10 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 
 /** Calls `use` with a temporary directory that has the files of a commit, and today's npm packages. Requires the git history. */
-export async function withCheckout<T>(commit: string, use: (tree: string) => Promise<T>): Promise<T> {
+export async function withCheckout<T>(
+  commit: string,
+  use: (tree: string) => Promise<T>,
+): Promise<T> {
   const tree = mkdtempSync(join(tmpdir(), "jackdaw-release-"));
   try {
     const archive = join(tree, "release.tar");

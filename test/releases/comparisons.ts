@@ -27,14 +27,19 @@ export function comparisonsOf(types: string): string {
   const lines = globSync("*/index.d.ts", { cwd: types }).flatMap((index) => {
     const subpath = dirname(index);
     const compared = exportsOf(join(types, index)).flatMap(({ name, isValue, parameters }) => {
-      const given = otherArguments[name] ?? (parameters ? `<${Array(parameters).fill("Sample").join(", ")}>` : "");
+      const given =
+        otherArguments[name] ??
+        (parameters ? `<${Array(parameters).fill("Sample").join(", ")}>` : "");
       const [then, now] = [`${subpath}Then.${name}`, `${subpath}Now.${name}`];
       const ofValue = otherArguments[name] ?? "";
       return [
         ...(isValue ? [`fits<typeof ${then}${ofValue}>(value<typeof ${now}${ofValue}>());`] : []),
         ...(parameters === undefined
           ? []
-          : [`fits<${then}${given}>(value<${now}${given}>());`, `fits<${now}${given}>(value<${then}${given}>());`]),
+          : [
+              `fits<${then}${given}>(value<${now}${given}>());`,
+              `fits<${now}${given}>(value<${then}${given}>());`,
+            ]),
       ];
     });
     return [
@@ -43,7 +48,12 @@ export function comparisonsOf(types: string): string {
       ...compared,
     ];
   });
-  return ["declare function fits<T>(value: T): void;", "declare function value<T>(): T;", sample, ...lines].join("\n");
+  return [
+    "declare function fits<T>(value: T): void;",
+    "declare function value<T>(): T;",
+    sample,
+    ...lines,
+  ].join("\n");
 }
 
 interface Export {
@@ -61,16 +71,41 @@ function exportsOf(file: string, wanted?: string): Export[] {
     const { declaration, source, specifiers } = node;
     if (source !== null)
       return specifiers.flatMap(({ local, exported, exportKind }) => {
-        if (local.type !== "Identifier" || exported.type !== "Identifier" || !isWanted(exported.name)) return [];
+        if (
+          local.type !== "Identifier" ||
+          exported.type !== "Identifier" ||
+          !isWanted(exported.name)
+        )
+          return [];
         const isTypeOnly = exportKind === "type" || node.exportKind === "type";
-        const found = exportsOf(join(dirname(file), source.value.replace(/\.ts$/, ".d.ts")), local.name);
-        if (found.length === 0) throw new Error(`${file} exports ${local.name}, whose declaration was not found`);
-        return found.map((each) => ({ ...each, name: exported.name, isValue: each.isValue && !isTypeOnly }));
+        const found = exportsOf(
+          join(dirname(file), source.value.replace(/\.ts$/, ".d.ts")),
+          local.name,
+        );
+        if (found.length === 0)
+          throw new Error(`${file} exports ${local.name}, whose declaration was not found`);
+        return found.map((each) => ({
+          ...each,
+          name: exported.name,
+          isValue: each.isValue && !isTypeOnly,
+        }));
       });
     if (declaration === null) return [];
-    const isType = declaration.type === "TSInterfaceDeclaration" || declaration.type === "TSTypeAliasDeclaration";
-    const parameters = isType || declaration.type === "ClassDeclaration" ? (declaration.typeParameters?.params.length ?? 0) : undefined;
-    const ids = declaration.type === "VariableDeclaration" ? declaration.declarations.map(({ id }) => id) : [declaration.id];
-    return ids.flatMap((id) => (id?.type === "Identifier" && isWanted(id.name) ? [{ name: id.name, isValue: !isType, parameters }] : []));
+    const isType =
+      declaration.type === "TSInterfaceDeclaration" ||
+      declaration.type === "TSTypeAliasDeclaration";
+    const parameters =
+      isType || declaration.type === "ClassDeclaration"
+        ? (declaration.typeParameters?.params.length ?? 0)
+        : undefined;
+    const ids =
+      declaration.type === "VariableDeclaration"
+        ? declaration.declarations.map(({ id }) => id)
+        : [declaration.id];
+    return ids.flatMap((id) =>
+      id?.type === "Identifier" && isWanted(id.name)
+        ? [{ name: id.name, isValue: !isType, parameters }]
+        : [],
+    );
   });
 }

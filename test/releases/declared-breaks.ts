@@ -4,7 +4,10 @@ interface DeclaredBreak {
   readonly put: string;
 }
 
-const gains = (name: string, member: string): DeclaredBreak => ({ find: `interface ${name} {\n`, put: `interface ${name} {\n${member}\n` });
+const gains = (name: string, member: string): DeclaredBreak => ({
+  find: `interface ${name} {\n`,
+  put: `interface ${name} {\n${member}\n`,
+});
 const anyOperator: DeclaredBreak = {
   find: "readonly LabelExpression[]",
   put: 'readonly (Omit<LabelExpression, "operator"> & { readonly operator: string })[]',
@@ -17,7 +20,10 @@ const anyOperator: DeclaredBreak = {
 export const declaredBreaks: Readonly<Record<string, readonly DeclaredBreak[]>> = {
   "16ac5eea": [
     // programs of the next release call these members, so a fake that lacks them cannot fit
-    gains("ControllerManager extends Manager", 'provide(kind: import("./resource.ts").Resource): void;'),
+    gains(
+      "ControllerManager extends Manager",
+      'provide(kind: import("./resource.ts").Resource): void;',
+    ),
     gains("Index<T extends KubeObject>", "count(value: string): number;"),
     gains("Testbed<Command>", "readonly runFor: (ms: number) => Promise<void>;"),
     // programs of the next release give a selector the plain strings of a spec
@@ -28,6 +34,9 @@ export const declaredBreaks: Readonly<Record<string, readonly DeclaredBreak[]>> 
     { find: '"DoesNotExist" | (string & {})', put: '"DoesNotExist"' },
     anyOperator,
     // a correction: its Wire made a readonly array into an object whose methods cannot be called
-    { find: "? Wire<U>[] :", put: "? Wire<U>[] : T extends readonly unknown[] ? { [K in keyof T]: Wire<T[K]> } :" },
+    {
+      find: "? Wire<U>[] :",
+      put: "? Wire<U>[] : T extends readonly unknown[] ? { [K in keyof T]: Wire<T[K]> } :",
+    },
   ],
 };

@@ -14,7 +14,12 @@ const examples = {
 /** The example tests of a source tree as they are, except that their imports lead from `test/releases/COMMIT` to today's modules. */
 export function exampleTests(tree: string): Map<string, string> {
   const found = Object.entries(examples).filter(([, path]) => existsSync(join(tree, path)));
-  const tests = new Map(found.map(([name, path]) => [name, moved(readFileSync(join(tree, path), "utf8"), posix.dirname(path))]));
+  const tests = new Map(
+    found.map(([name, path]) => [
+      name,
+      moved(readFileSync(join(tree, path), "utf8"), posix.dirname(path)),
+    ]),
+  );
   if (!tests.has("readme.test.ts")) tests.set("readme.test.ts", shownInReadme(tree));
   return tests;
 }
@@ -27,7 +32,11 @@ function moved(code: string, folder: string): string {
 
 /** A README whose test is no file of its own leaves out the imports of jest and of the kinds. */
 function shownInReadme(tree: string): string {
-  const [, code] = /^```ts\n([\s\S]*?)^```$/m.exec(readFileSync(join(tree, "README.md"), "utf8")) ?? [];
+  const [, code] =
+    /^```ts\n([\s\S]*?)^```$/m.exec(readFileSync(join(tree, "README.md"), "utf8")) ?? [];
   if (code === undefined) throw new Error("README.md shows no test");
-  return moved(`import { expect, test } from "@jest/globals";\nimport { Deployment } from "../kube/kinds.ts";\n${code}`, "src/cluster");
+  return moved(
+    `import { expect, test } from "@jest/globals";\nimport { Deployment } from "../kube/kinds.ts";\n${code}`,
+    "src/cluster",
+  );
 }

@@ -1,5 +1,13 @@
 import { execFile } from "node:child_process";
-import { existsSync, globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import {
+  existsSync,
+  globSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, test } from "@jest/globals";
@@ -21,7 +29,8 @@ afterAll(() => rmSync(top, { recursive: true }));
 function withDeclaredBreaks(commit: string): string {
   return (declaredBreaks[commit] ?? []).reduce(
     (text, { find, put }) => {
-      if (text.split(find).length !== 2) throw new Error(`The record of ${commit} must have this exactly once: ${find}`);
+      if (text.split(find).length !== 2)
+        throw new Error(`The record of ${commit} must have this exactly once: ${find}`);
       return text.replace(find, () => put);
     },
     readFileSync(recordOf(commit), "utf8"),
@@ -46,10 +55,14 @@ beforeAll(() => {
 test("what compiled against a release compiles: its examples, its tutorial, and each export as its former type", () => {
   const withCode = (error: string) => {
     const [, file, line] = /^(\S+comparisons\.ts)\((\d+),/.exec(error) ?? [];
-    return file === undefined ? error : `${readFileSync(join(top, file), "utf8").split("\n")[Number(line) - 1]}\n${error}`;
+    return file === undefined
+      ? error
+      : `${readFileSync(join(top, file), "utf8").split("\n")[Number(line) - 1]}\n${error}`;
   };
 
-  expect(libraries.map(({ commit }) => commit)).toEqual(expect.arrayContaining(["16ac5eea", "e61fbb3d"]));
+  expect(libraries.map(({ commit }) => commit)).toEqual(
+    expect.arrayContaining(["16ac5eea", "e61fbb3d"]),
+  );
   expect(errors.map(withCode).join("\n")).toBe("");
 });
 

@@ -6,13 +6,17 @@ import { releases } from "./releases.ts";
 /** What a release listed and today's tree does not, and why no user misses it. */
 const gone: Readonly<Record<string, string>> = {
   "reason CephError": "no reason, but a class of errors in a table of the same page",
-  "reason KubeError": "no reason, but a class of errors in a table of the same page; it is still exported",
+  "reason KubeError":
+    "no reason, but a class of errors in a table of the same page; it is still exported",
   "reason CrushRuleMissing": "it refused pools with replicasPerFailureDomain, which now work",
-  "event KindNotSupported": "it named objects of kinds without a reconciler, and every kind has one",
-  "reason ReconcileSkipped": "a condition has one reason, and the next release has NotReconciled; the event of this name stays",
+  "event KindNotSupported":
+    "it named objects of kinds without a reconciler, and every kind has one",
+  "reason ReconcileSkipped":
+    "a condition has one reason, and the next release has NotReconciled; the event of this name stays",
 };
 
-const offeredBy = (commit: string) => readFileSync(`test/releases/${commit}/offers.txt`, "utf8").trimEnd().split("\n");
+const offeredBy = (commit: string) =>
+  readFileSync(`test/releases/${commit}/offers.txt`, "utf8").trimEnd().split("\n");
 
 let today: ReadonlySet<string>;
 
@@ -21,7 +25,9 @@ beforeAll(async () => {
 }, 120_000);
 
 test.each(releases)("everything that release $commit offered is still offered", ({ commit }) => {
-  expect(offeredBy(commit).filter((offer) => !today.has(offer) && gone[offer] === undefined)).toEqual([]);
+  expect(
+    offeredBy(commit).filter((offer) => !today.has(offer) && gone[offer] === undefined),
+  ).toEqual([]);
 });
 
 test("the exceptions are needed", () => {

@@ -9,7 +9,8 @@ type Read = (path: string) => string;
 
 /** Everything by which a user's program, manifest or values file can depend on a source tree: sorted lines such as `flag demo --nodes`. */
 export async function offersOf(tree: string): Promise<string[]> {
-  const read: Read = (path) => (existsSync(join(tree, path)) ? readFileSync(join(tree, path), "utf8") : "");
+  const read: Read = (path) =>
+    existsSync(join(tree, path)) ? readFileSync(join(tree, path), "utf8") : "";
   const offers = [
     ...(await commandLine(tree)),
     ...(await settings(tree, read)),
@@ -17,10 +18,13 @@ export async function offersOf(tree: string): Promise<string[]> {
     ...["rook-ceph", "rook-ceph-cluster"].flatMap((chart) => chartValues(read, chart)),
     ...crdPaths(read),
     // tests compare these pages with the code; the tree of a release may have them directly in docs
-    ...["docs/reference/reasons.md", "docs/kinds.md", "docs/reference.md"].flatMap((page) => reasons(read(page))),
-    ...matches(read("docs/reference/metrics.md") || read("docs/metrics.md"), /^\| `(\w+)` \| (?:counter|gauge|histogram) /gm).map(
-      (name) => `metric ${name}`,
+    ...["docs/reference/reasons.md", "docs/kinds.md", "docs/reference.md"].flatMap((page) =>
+      reasons(read(page)),
     ),
+    ...matches(
+      read("docs/reference/metrics.md") || read("docs/metrics.md"),
+      /^\| `(\w+)` \| (?:counter|gauge|histogram) /gm,
+    ).map((name) => `metric ${name}`),
     ...["kube", "runtime", "schemas", "simkube", "crashtest"].flatMap((kit) =>
       exportsOf(read(`src/${kit}/index.ts`)).map((name) => `export ${kit} ${name}`),
     ),
@@ -28,7 +32,8 @@ export async function offersOf(tree: string): Promise<string[]> {
   return [...new Set(offers)].sort();
 }
 
-const matches = (text: string, pattern: RegExp): string[] => [...text.matchAll(pattern)].map(([, found = ""]) => found);
+const matches = (text: string, pattern: RegExp): string[] =>
+  [...text.matchAll(pattern)].map(([, found = ""]) => found);
 
 /** Everything that Node prints with these arguments. Without a kubeconfig, the program cannot reach a cluster. */
 function printed(file: string, args: readonly string[]): Promise<string> {
@@ -43,9 +48,13 @@ function commandLine(tree: string): Promise<string[]> {
   return bundleTree(tree, "src/main.ts", async (file) => {
     const usage = await printed(file, [file]);
     const offers: string[] = [];
-    for (const [line, command = ""] of usage.matchAll(/^(?:(?:usage:)? +jackdaw | {2})([a-z][-a-z]*(?: [a-z][-a-z]*)*).*/gm)) {
+    for (const [line, command = ""] of usage.matchAll(
+      /^(?:(?:usage:)? +jackdaw | {2})([a-z][-a-z]*(?: [a-z][-a-z]*)*).*/gm,
+    )) {
       const answer = await printed(file, [file, ...command.split(" "), "--unknown"]);
-      const flags = matches(`${line} ${answer}`, /(--[a-z][-a-z]*)/g).filter((flag) => flag !== "--unknown");
+      const flags = matches(`${line} ${answer}`, /(--[a-z][-a-z]*)/g).filter(
+        (flag) => flag !== "--unknown",
+      );
       offers.push(`command ${command}`, ...flags.map((flag) => `flag ${command} ${flag}`));
     }
     return offers;
@@ -64,11 +73,17 @@ async function settings(tree: string, read: Read): Promise<string[]> {
       ? Promise.resolve([])
       : bundleTree(tree, module, async (file) => {
           const script = `console.log(JSON.stringify((await import(process.argv[1])).${name}))`;
-          return JSON.parse(await printed(file, ["--input-type=module", "--eval", script, file])) as T[];
+          return JSON.parse(
+            await printed(file, ["--input-type=module", "--eval", script, file]),
+          ) as T[];
         });
   return [
-    ...(await exported<{ env?: string }>("settings.ts", "settings")).flatMap(({ env }) => (env === undefined ? [] : `variable ${env}`)),
-    ...(await exported<string>("operator-config/keys.ts", "actingKeys")).map((key) => `configmap-key ${key}`),
+    ...(await exported<{ env?: string }>("settings.ts", "settings")).flatMap(({ env }) =>
+      env === undefined ? [] : `variable ${env}`,
+    ),
+    ...(await exported<string>("operator-config/keys.ts", "actingKeys")).map(
+      (key) => `configmap-key ${key}`,
+    ),
   ];
 }
 
@@ -81,7 +96,10 @@ interface Schema {
 }
 
 /** Every place below a schema, with its path. */
-function placesOf({ properties = {}, items, additionalProperties: values }: Schema, path: string): (readonly [string, Schema])[] {
+function placesOf(
+  { properties = {}, items, additionalProperties: values }: Schema,
+  path: string,
+): (readonly [string, Schema])[] {
   const below = [
     ...Object.entries(properties).map(([name, schema]) => [`${path}.${name}`, schema] as const),
     ...(items === undefined ? [] : [[`${path}[]`, items] as const]),
@@ -95,17 +113,30 @@ function chartValues(read: Read, chart: string): string[] {
   const pathsOf = (value: unknown, path: string): string[] =>
     typeof value !== "object" || value === null || Array.isArray(value)
       ? []
-      : Object.entries(value).flatMap(([key, each]) => [`${path}.${key}`, ...pathsOf(each, `${path}.${key}`)]);
+      : Object.entries(value).flatMap(([key, each]) => [
+          `${path}.${key}`,
+          ...pathsOf(each, `${path}.${key}`),
+        ]);
   const schema = JSON.parse(read(`charts/${chart}/values.schema.json`) || "{}") as Schema;
-  return [...pathsOf(parse(read(`charts/${chart}/values.yaml`)), ""), ...placesOf(schema, "").map(([path]) => path)]
+  return [
+    ...pathsOf(parse(read(`charts/${chart}/values.yaml`)), ""),
+    ...placesOf(schema, "").map(([path]) => path),
+  ]
     .filter((path) => !/\.(?:spec|cephClusterSpec)\./.test(path))
     .map((path) => `value ${chart} ${path}`);
 }
 
 interface Crd {
   readonly spec: {
-    readonly names: { readonly kind: string; readonly plural: string; readonly shortNames?: readonly string[] };
-    readonly versions: readonly { readonly name: string; readonly schema: { readonly openAPIV3Schema: Schema } }[];
+    readonly names: {
+      readonly kind: string;
+      readonly plural: string;
+      readonly shortNames?: readonly string[];
+    };
+    readonly versions: readonly {
+      readonly name: string;
+      readonly schema: { readonly openAPIV3Schema: Schema };
+    }[];
   };
 }
 
@@ -114,9 +145,14 @@ function crdPaths(read: Read): string[] {
   return parseAllDocuments(read("manifests/crds.yaml")).flatMap((document) => {
     const { names, versions } = (document.toJS() as Crd).spec;
     return versions.flatMap(({ name: version, schema }) => [
-      ...[names.plural, ...(names.shortNames ?? [])].map((name) => `kind ${names.kind} ${version} ${name}`),
-      ...placesOf(schema.openAPIV3Schema, "").flatMap(([path, { type = "any", enum: choices = [] }]) =>
-        [type, ...choices.map((choice) => JSON.stringify(choice))].map((what) => `field ${names.kind} ${path} ${what}`),
+      ...[names.plural, ...(names.shortNames ?? [])].map(
+        (name) => `kind ${names.kind} ${version} ${name}`,
+      ),
+      ...placesOf(schema.openAPIV3Schema, "").flatMap(
+        ([path, { type = "any", enum: choices = [] }]) =>
+          [type, ...choices.map((choice) => JSON.stringify(choice))].map(
+            (what) => `field ${names.kind} ${path} ${what}`,
+          ),
       ),
     ]);
   });
@@ -127,11 +163,16 @@ function reasons(page: string): string[] {
   return page
     .split(/^(?=## )/m)
     .flatMap((section) =>
-      [...section.matchAll(/^\| ([A-Z][a-z]\w+) \| (Normal |Warning )?/gm)].map(([, reason = "", type]) =>
-        type !== undefined || section.startsWith("## Events") ? `event ${reason}` : `reason ${reason}`,
+      [...section.matchAll(/^\| ([A-Z][a-z]\w+) \| (Normal |Warning )?/gm)].map(
+        ([, reason = "", type]) =>
+          type !== undefined || section.startsWith("## Events")
+            ? `event ${reason}`
+            : `reason ${reason}`,
       ),
     );
 }
 
 const exportsOf = (index: string): string[] =>
-  matches(index, /^export (?:type )?\{([^}]*)\}/gm).flatMap((list) => matches(list, /(\w+)\s*(?:,|$)/g));
+  matches(index, /^export (?:type )?\{([^}]*)\}/gm).flatMap((list) =>
+    matches(list, /(\w+)\s*(?:,|$)/g),
+  );

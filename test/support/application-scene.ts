@@ -29,7 +29,8 @@ export const network = "192.0.2.";
 
 const containers = [{ name: "main", image: "busybox" }];
 
-const timeIn = (start: number) => (seconds: number) => new Date(start + seconds * 1000).toISOString().replace(/\.\d+/, "");
+const timeIn = (start: number) => (seconds: number) =>
+  new Date(start + seconds * 1000).toISOString().replace(/\.\d+/, "");
 const csiOf = (driver: string, volumeHandle: string, more: object) => ({
   driver,
   volumeHandle,
@@ -37,13 +38,28 @@ const csiOf = (driver: string, volumeHandle: string, more: object) => ({
 });
 const image = csiOf(rbd, "block", { pool: "images", imageName: "csi-vol-1" });
 
-function setStatus<T extends KubeObject>(kube: Kube, kind: Kind<T>, object: KubeObject, status: object): Promise<T> {
+function setStatus<T extends KubeObject>(
+  kube: Kube,
+  kind: Kind<T>,
+  object: KubeObject,
+  status: object,
+): Promise<T> {
   return kube.mergePatch(kind, storedKey(object), { status }, { subresource: "status" });
 }
 
-async function addVolume(kube: Kube, name: string, more: object, status: object = { phase: "Bound" }) {
+async function addVolume(
+  kube: Kube,
+  name: string,
+  more: object,
+  status: object = { phase: "Bound" },
+) {
   const spec = { capacity: { storage: "1Gi" }, accessModes: ["ReadWriteOnce"], ...more };
-  const volume = await kube.create(PersistentVolume, { apiVersion: "v1", kind: "PersistentVolume", metadata: { name }, spec });
+  const volume = await kube.create(PersistentVolume, {
+    apiVersion: "v1",
+    kind: "PersistentVolume",
+    metadata: { name },
+    spec,
+  });
   return setStatus(kube, PersistentVolume, volume, status);
 }
 
@@ -52,32 +68,67 @@ function objectMakers(kube: Kube, timeAt: (seconds: number) => string) {
   return {
     addClass: (name: string, own: object, more: object = {}) => {
       const parameters = { clusterID: namespace, ...own };
-      return kube.create(StorageClass, { ...bucketClass(name, "Delete"), provisioner: rbd, parameters, ...more });
+      return kube.create(StorageClass, {
+        ...bucketClass(name, "Delete"),
+        provisioner: rbd,
+        parameters,
+        ...more,
+      });
     },
     /** The claim `shop/new`, which is Pending. */
-    addClaim: (className: string, more: object = {}) => kube.create(PersistentVolumeClaim, claimOf("shop/new", className, more)),
+    addClaim: (className: string, more: object = {}) =>
+      kube.create(PersistentVolumeClaim, claimOf("shop/new", className, more)),
     /** An image whose claim `shop/old` is gone. */
     addReleased: (persistentVolumeReclaimPolicy: string) => {
       const status = { phase: "Released", lastPhaseTransitionTime: timeAt(0) };
-      return addVolume(kube, "pvc-old", { csi: image, claimRef: keyOf("shop/old"), persistentVolumeReclaimPolicy }, status);
+      return addVolume(
+        kube,
+        "pvc-old",
+        { csi: image, claimRef: keyOf("shop/old"), persistentVolumeReclaimPolicy },
+        status,
+      );
     },
     /** A Pod in namespace `shop`. */
-    addPod: async (name: string, claimName: string, { nodeName = "node2", phase = "Pending" } = {}) => {
-      const spec = { nodeName, containers, volumes: [{ name: "data", persistentVolumeClaim: { claimName } }] };
-      const state = phase === "Pending" ? { waiting: { reason: "ContainerCreating" } } : { running: { startedAt: timeAt(0) } };
-      const pod = await kube.create(Pod, { apiVersion: "v1", kind: "Pod", metadata: keyOf(`shop/${name}`), spec });
+    addPod: async (
+      name: string,
+      claimName: string,
+      { nodeName = "node2", phase = "Pending" } = {},
+    ) => {
+      const spec = {
+        nodeName,
+        containers,
+        volumes: [{ name: "data", persistentVolumeClaim: { claimName } }],
+      };
+      const state =
+        phase === "Pending"
+          ? { waiting: { reason: "ContainerCreating" } }
+          : { running: { startedAt: timeAt(0) } };
+      const pod = await kube.create(Pod, {
+        apiVersion: "v1",
+        kind: "Pod",
+        metadata: keyOf(`shop/${name}`),
+        spec,
+      });
       return setStatus(kube, Pod, pod, { phase, containerStatuses: [{ name: "main", state }] });
     },
     /** A Pod of a driver, which is ready unless it has this state. */
     addDriverPod: async (app: string, nodeName: string | undefined, state?: object) => {
       const metadata = { namespace, name: `${app}-${nodeName ?? "standby"}`, labels: { app } };
-      const pod = await kube.create(Pod, { apiVersion: "v1", kind: "Pod", metadata, spec: { ...(nodeName && { nodeName }), containers } });
+      const pod = await kube.create(Pod, {
+        apiVersion: "v1",
+        kind: "Pod",
+        metadata,
+        spec: { ...(nodeName && { nodeName }), containers },
+      });
       const ready = {
         type: "Ready",
         status: state === undefined && nodeName !== undefined ? "True" : "False",
         lastTransitionTime: timeAt(0),
       };
-      const conditions = [ready, { type: "PodScheduled", status: nodeName === undefined ? "False" : "True" }];
+      const conditions = [
+        ready,
+        { type: "PodScheduled", status: nodeName === undefined ? "False" : "True" },
+      ];
       return setStatus(kube, Pod, pod, {
         phase: "Running",
         conditions,
@@ -85,10 +136,32 @@ function objectMakers(kube: Kube, timeAt: (seconds: number) => string) {
       });
     },
     /** An event, by default a warning shortly before the command runs. */
-    tell: ({ apiVersion, kind, metadata }: KubeObject, reason: string, message: string, { at = 590, type = "Warning" } = {}) => {
-      const involvedObject = { apiVersion, kind, namespace: metadata.namespace, name: metadata.name, uid: metadata.uid };
-      const head = { apiVersion: "v1", kind: "Event", metadata: { namespace: metadata.namespace ?? "default", name: `event.${++events}` } };
-      return kube.create(Event, { ...head, type, reason, message, involvedObject, lastTimestamp: timeAt(at) } as Event);
+    tell: (
+      { apiVersion, kind, metadata }: KubeObject,
+      reason: string,
+      message: string,
+      { at = 590, type = "Warning" } = {},
+    ) => {
+      const involvedObject = {
+        apiVersion,
+        kind,
+        namespace: metadata.namespace,
+        name: metadata.name,
+        uid: metadata.uid,
+      };
+      const head = {
+        apiVersion: "v1",
+        kind: "Event",
+        metadata: { namespace: metadata.namespace ?? "default", name: `event.${++events}` },
+      };
+      return kube.create(Event, {
+        ...head,
+        type,
+        reason,
+        message,
+        involvedObject,
+        lastTimestamp: timeAt(at),
+      } as Event);
     },
   };
 }
@@ -97,25 +170,51 @@ function objectMakers(kube: Kube, timeAt: (seconds: number) => string) {
 export async function applicationScene() {
   const { world, kube } = await statusScene();
   const start = world.clock.now();
-  const setNode = (name: string, status: object) => kube.mergePatch(Node, { name }, { status }, { subresource: "status" });
+  const setNode = (name: string, status: object) =>
+    kube.mergePatch(Node, { name }, { status }, { subresource: "status" });
   const subvolume = csiOf(cephfs, "shared", { fsName: "myfs", subvolumePath });
   for (const name of ["pvc-block", "pvc-shared"]) await kube.delete(PersistentVolume, { name });
   await addVolume(kube, "pvc-block", { csi: image, claimRef: keyOf("shop/db") });
-  await addVolume(kube, "pvc-shared", { csi: subvolume, claimRef: keyOf("shop/files"), accessModes: ["ReadWriteMany"] });
-  for (const number of [1, 2, 3]) await setNode(`node${number}`, { addresses: [{ type: "InternalIP", address: network + number }] });
+  await addVolume(kube, "pvc-shared", {
+    csi: subvolume,
+    claimRef: keyOf("shop/files"),
+    accessModes: ["ReadWriteMany"],
+  });
+  for (const number of [1, 2, 3])
+    await setNode(`node${number}`, {
+      addresses: [{ type: "InternalIP", address: network + number }],
+    });
 
   return {
     ...{ world, kube, timeAt: timeIn(start), setNode, ...objectMakers(kube, timeIn(start)) },
-    setStatus: (kind: Kind, object: KubeObject, status: object) => setStatus(kube, kind, object, status),
+    setStatus: (kind: Kind, object: KubeObject, status: object) =>
+      setStatus(kube, kind, object, status),
     /** Runs the command so many seconds after the start. */
     look: async (seconds = 600, more: Partial<Sources> = {}) =>
-      decide(await observe({ kube, connector: world.ceph, clock: { now: () => start + seconds * 1000 }, namespace, ...more })),
+      decide(
+        await observe({
+          kube,
+          connector: world.ceph,
+          clock: { now: () => start + seconds * 1000 },
+          namespace,
+          ...more,
+        }),
+      ),
     attach: (node: string, claim: "db" | "files") =>
       setNode(node, {
-        volumesAttached: [{ name: `kubernetes.io/csi/${claim === "db" ? `${rbd}^block` : `${cephfs}^shared`}`, devicePath: "" }],
+        volumesAttached: [
+          {
+            name: `kubernetes.io/csi/${claim === "db" ? `${rbd}^block` : `${cephfs}^shared`}`,
+            devicePath: "",
+          },
+        ],
       }),
     unregister: (name: string) =>
-      kube.mergePatch(Node, { name }, { metadata: { annotations: { "csi.volume.kubernetes.io/nodeid": null } } }),
+      kube.mergePatch(
+        Node,
+        { name },
+        { metadata: { annotations: { "csi.volume.kubernetes.io/nodeid": null } } },
+      ),
     /** Lets Ceph give this answer to a command that the simulation lacks, or add these fields to its own. */
     answer: (prefix: string, answer: object) =>
       world.ceph.surround(async (command: CephCommand, run) => {
@@ -128,7 +227,8 @@ export async function applicationScene() {
 export type ApplicationScene = Awaited<ReturnType<typeof applicationScene>>;
 
 /** The problems without the notes. */
-export const problemsOf = ({ problems }: Status) => problems.filter(({ severity }) => severity !== "note");
+export const problemsOf = ({ problems }: Status) =>
+  problems.filter(({ severity }) => severity !== "note");
 export const summariesOf = (status: Status) => problemsOf(status).map(({ summary }) => summary);
 
 /** What a driver says while an earlier call hangs. */
@@ -138,14 +238,22 @@ export const hanging = "an operation with the given Volume ID pvc-1 already exis
 export function templateOf(app: string, more: object = {}) {
   return {
     selector: { matchLabels: { app } },
-    template: { metadata: { labels: { app } }, spec: { containers: [{ name: "main", image: "csi" }], ...more } },
+    template: {
+      metadata: { labels: { app } },
+      spec: { containers: [{ name: "main", image: "csi" }], ...more },
+    },
   };
 }
 
 /** A Driver for RBD, with one provisioner that is ready. */
 export async function addDriver({ kube, world, addDriverPod }: ApplicationScene): Promise<void> {
-  for (const definition of driverDefinitions) await kube.create(CustomResourceDefinition, definition);
+  for (const definition of driverDefinitions)
+    await kube.create(CustomResourceDefinition, definition);
   await world.clock.advance(100);
-  await kube.create(Driver, { apiVersion: Driver.apiVersion, kind: Driver.kind, metadata: keyOf(rbd) });
+  await kube.create(Driver, {
+    apiVersion: Driver.apiVersion,
+    kind: Driver.kind,
+    metadata: keyOf(rbd),
+  });
   await addDriverPod(`${rbd}-ctrlplugin`, "node1");
 }

@@ -9,7 +9,12 @@ import { powerAnnotation } from "../../src/simkube/controllers/nodes.ts";
 import type { TypedStore } from "../../src/simkube/controllers/sim-kinds.ts";
 
 /** Sets or removes an annotation of a node. */
-export function annotateNode(store: TypedStore, name: string, key: string, value: string | undefined): void {
+export function annotateNode(
+  store: TypedStore,
+  name: string,
+  key: string,
+  value: string | undefined,
+): void {
   const node = store.get(Node, { name });
   if (node === undefined) throw new Error(`there is no node ${name}`);
   const { [key]: _, ...others } = node.metadata.annotations ?? {};
@@ -17,13 +22,18 @@ export function annotateNode(store: TypedStore, name: string, key: string, value
   store.change(Node, node, (it) => ({ ...it, metadata: { ...it.metadata, annotations } }));
 }
 
-export function setPower(store: TypedStore, name: string, power: "on" | "off" | "cut-off" | "no-kubelet"): void {
+export function setPower(
+  store: TypedStore,
+  name: string,
+  power: "on" | "off" | "cut-off" | "no-kubelet",
+): void {
   annotateNode(store, name, powerAnnotation, power === "on" ? undefined : power);
 }
 
 /** Says that the nodes' clients have only the nodes' own addresses. */
 export function declareAddresses(store: TypedStore): void {
-  for (const { metadata } of store.list(Node)) annotateNode(store, metadata.name ?? "", addressesAnnotation, "");
+  for (const { metadata } of store.list(Node))
+    annotateNode(store, metadata.name ?? "", addressesAnnotation, "");
 }
 
 export interface Application extends Partial<Mount> {
@@ -34,7 +44,11 @@ export interface Application extends Partial<Mount> {
 }
 
 /** A Pod in the namespace `default` with a claim of its name. The image is in the pool `.mgr`, which every cluster has. */
-export function runApplication({ ceph }: SimCluster, store: TypedStore, { name, cluster = "rook-ceph", ...mount }: Application): void {
+export function runApplication(
+  { ceph }: SimCluster,
+  store: TypedStore,
+  { name, cluster = "rook-ceph", ...mount }: Application,
+): void {
   const node = store.get(Node, { name: mount.node });
   if (node === undefined) throw new Error(`there is no node ${mount.node}`);
   const key = { namespace: "default", name };
@@ -42,7 +56,10 @@ export function runApplication({ ceph }: SimCluster, store: TypedStore, { name, 
   const csi = {
     driver: `rook-ceph.${filesystem === undefined ? "rbd" : "cephfs"}.csi.ceph.com`,
     volumeHandle: `handle-${name}`,
-    volumeAttributes: { clusterID: cluster, ...(filesystem === undefined ? { pool: ".mgr", imageName: name } : { fsName: filesystem }) },
+    volumeAttributes: {
+      clusterID: cluster,
+      ...(filesystem === undefined ? { pool: ".mgr", imageName: name } : { fsName: filesystem }),
+    },
   };
   const [accessModes, size] = [["ReadWriteOnce"], { storage: "1Gi" }];
   const volume = store.create(PersistentVolume, {
@@ -54,10 +71,20 @@ export function runApplication({ ceph }: SimCluster, store: TypedStore, { name, 
     spec: { accessModes, resources: { requests: size }, volumeName: `pv-${name}` },
   });
   const volumes = [{ name: "data", persistentVolumeClaim: { claimName: name } }];
-  const spec = { nodeName: mount.node, containers: [{ name: "main", image: "application" }], volumes };
+  const spec = {
+    nodeName: mount.node,
+    containers: [{ name: "main", image: "application" }],
+    volumes,
+  };
   store.create(Pod, { apiVersion: "v1", kind: "Pod", metadata: key, spec });
-  const volumesAttached = [...(node.status?.volumesAttached ?? []), { name: nameOnNodes(volume), devicePath: "" }];
+  const volumesAttached = [
+    ...(node.status?.volumesAttached ?? []),
+    { name: nameOnNodes(volume), devicePath: "" },
+  ];
   store.setStatus(Node, node, { ...node.status, volumesAttached });
   const ip = node.status?.addresses?.[0]?.address ?? "";
-  ceph.mount({ ip, mon: "a", ...(filesystem === undefined && { image: `.mgr//${name}` }), ...mount }, cluster);
+  ceph.mount(
+    { ip, mon: "a", ...(filesystem === undefined && { image: `.mgr//${name}` }), ...mount },
+    cluster,
+  );
 }

@@ -17,14 +17,21 @@ export function boundVolume(name: string, clusterID = "rook-ceph"): PersistentVo
     kind: PersistentVolume.kind,
     metadata: {
       name: `pvc-${name}`,
-      annotations: { "pv.kubernetes.io/provisioned-by": "rook-ceph.rbd.csi.ceph.com", "pv.kubernetes.io/bound-by-controller": "yes" },
+      annotations: {
+        "pv.kubernetes.io/provisioned-by": "rook-ceph.rbd.csi.ceph.com",
+        "pv.kubernetes.io/bound-by-controller": "yes",
+      },
       finalizers: ["external-attacher/rook-ceph-rbd-csi-ceph-com"],
     },
     spec: {
       accessModes: ["ReadWriteOnce"],
       capacity: { storage: "1Gi" },
       claimRef: { namespace: "apps", name, uid: `former-${name}`, resourceVersion: "7" },
-      csi: { driver: "rook-ceph.rbd.csi.ceph.com", volumeHandle: `handle-of-${name}`, volumeAttributes: { clusterID } },
+      csi: {
+        driver: "rook-ceph.rbd.csi.ceph.com",
+        volumeHandle: `handle-of-${name}`,
+        volumeAttributes: { clusterID },
+      },
       persistentVolumeReclaimPolicy: "Delete",
       storageClassName: "block",
     },

@@ -13,7 +13,9 @@ export function bundleOptions(entry, outfile) {
     sourcemap: "linked",
     loader: { ".py": "text", ".sh": "text", ".txt": "text" },
     external: ["koffi"],
-    banner: { js: 'import { createRequire as jackdawRequire } from "node:module"; const require = jackdawRequire(import.meta.url);' },
+    banner: {
+      js: 'import { createRequire as jackdawRequire } from "node:module"; const require = jackdawRequire(import.meta.url);',
+    },
     logLevel: "warning",
   };
 }

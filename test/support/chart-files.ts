@@ -8,16 +8,26 @@ import { valuesSchema } from "./values-schema.ts";
 const textOf = (path: string) => readFile(path, "utf8");
 
 /** Files of rook-ceph that rook-ceph-cluster has, too. */
-const shared = ["templates/_common.tpl", "templates/_csi.tpl", "templates/_values.tpl", "files/csi-rights.yaml"];
+const shared = [
+  "templates/_common.tpl",
+  "templates/_csi.tpl",
+  "templates/_values.tpl",
+  "files/csi-rights.yaml",
+];
 
 /** The generated and copied files that the charts' templates read, and the manifests that follow from a chart. `make manifests` writes them. */
 export async function chartFiles(): Promise<Readonly<Record<string, string>>> {
   const crds = await textOf("manifests/crds.yaml");
   const operator = await textOf("manifests/operator.yaml");
-  const rules = parse(await textOf("manifests/monitoring/ceph-rules.yaml")) as { readonly spec: unknown };
+  const rules = parse(await textOf("manifests/monitoring/ceph-rules.yaml")) as {
+    readonly spec: unknown;
+  };
   const fields = fieldsOf(crds);
   const constraints = await textOf("manifests/openshift.yaml");
-  const copies = shared.map(async (path) => [`charts/rook-ceph-cluster/${path}`, await textOf(`charts/rook-ceph/${path}`)] as const);
+  const copies = shared.map(
+    async (path) =>
+      [`charts/rook-ceph-cluster/${path}`, await textOf(`charts/rook-ceph/${path}`)] as const,
+  );
   return {
     ...(await valueFiles("rook-ceph", fields)),
     ...(await valueFiles("rook-ceph-cluster", fields)),
@@ -29,7 +39,10 @@ export async function chartFiles(): Promise<Readonly<Record<string, string>>> {
     "charts/rook-ceph-cluster/files/toolbox.sh": await textOf("image/toolbox.sh"),
     "charts/rook-ceph-cluster/files/rules.yaml": stringify(rules.spec, { lineWidth: 0 }),
     // the templates replace the two names
-    "charts/rook-ceph-cluster/files/namespace.yaml": renderRights("CLUSTER-NAMESPACE", "OPERATOR-NAMESPACE"),
+    "charts/rook-ceph-cluster/files/namespace.yaml": renderRights(
+      "CLUSTER-NAMESPACE",
+      "OPERATOR-NAMESPACE",
+    ),
     "charts/rook-ceph-cluster/files/protection.yaml": await textOf("manifests/protection.yaml"),
     "charts/rook-ceph/files/openshift.yaml": constraints,
     "charts/rook-ceph-cluster/files/openshift.yaml": constraints,
@@ -39,7 +52,10 @@ export async function chartFiles(): Promise<Readonly<Record<string, string>>> {
 }
 
 /** The schema of a chart's values, and what its templates need to know about them: Helm hides values.yaml and the schema from them. */
-async function valueFiles(chart: string, fields: Readonly<Record<string, FieldSchema>>): Promise<Readonly<Record<string, string>>> {
+async function valueFiles(
+  chart: string,
+  fields: Readonly<Record<string, FieldSchema>>,
+): Promise<Readonly<Record<string, string>>> {
   const defaults: unknown = parse(await textOf(`charts/${chart}/values.yaml`));
   const examples: unknown = parse(await textOf(`test/charts/all-values/${chart}.yaml`));
   const types = valueTypes({ defaults, examples, fields });
@@ -54,7 +70,12 @@ async function valueFiles(chart: string, fields: Readonly<Record<string, FieldSc
 
 /** The names of values, nested like the values, except for those in lists and in the CephCluster. */
 function namesOf({ fields = {} }: ValueType): object {
-  return Object.fromEntries(Object.entries(fields).map(([name, value]) => [name, name === "cephClusterSpec" ? {} : namesOf(value)]));
+  return Object.fromEntries(
+    Object.entries(fields).map(([name, value]) => [
+      name,
+      name === "cephClusterSpec" ? {} : namesOf(value),
+    ]),
+  );
 }
 
 /** The values of the charts that are fields of a CRD, by their paths. */
@@ -71,7 +92,10 @@ function fieldsOf(crds: string): Readonly<Record<string, FieldSchema>> {
     cephClusterSpec: cluster,
     "monitoring.exporter": cluster.properties?.["monitoring"]?.properties?.["exporter"] ?? {},
     "cephBlockPools[].spec": pool,
-    "cephECBlockPools[].spec": { type: "object", properties: { metadataPool: pool, dataPool: pool } },
+    "cephECBlockPools[].spec": {
+      type: "object",
+      properties: { metadataPool: pool, dataPool: pool },
+    },
     "cephFileSystems[].spec": specOf("CephFilesystem"),
     "cephObjectStores[].spec": specOf("CephObjectStore"),
   };

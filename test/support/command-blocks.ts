@@ -20,7 +20,12 @@ export function commandBlocks(page: string): CommandBlock[] {
   for (const { groups = {} } of parts) {
     const { heading, indent = "", commands, printed } = groups;
     if (heading !== undefined) section = heading;
-    if (commands !== undefined) blocks.push({ section, printed, commands: commands.replaceAll(new RegExp(`^${indent}`, "gm"), "") });
+    if (commands !== undefined)
+      blocks.push({
+        section,
+        printed,
+        commands: commands.replaceAll(new RegExp(`^${indent}`, "gm"), ""),
+      });
   }
   return blocks;
 }

@@ -13,7 +13,11 @@ interface Node {
   readonly "x-kubernetes-list-type"?: string;
   readonly "x-kubernetes-list-map-keys"?: readonly string[];
   readonly "x-kubernetes-map-type"?: string;
-  readonly "x-kubernetes-group-version-kind"?: readonly { readonly group: string; readonly version: string; readonly kind: string }[];
+  readonly "x-kubernetes-group-version-kind"?: readonly {
+    readonly group: string;
+    readonly version: string;
+    readonly kind: string;
+  }[];
 }
 
 /** A document of `/openapi/v3/…`. */
@@ -29,12 +33,18 @@ const leaves: Readonly<Record<string, Shape>> = {
 };
 
 /** The shapes of these kinds (`apps/v1/Deployment`) and of all that they reach. */
-export function compactOpenApi(documents: readonly OpenApiDocument[], kinds: readonly string[]): Shapes {
+export function compactOpenApi(
+  documents: readonly OpenApiDocument[],
+  kinds: readonly string[],
+): Shapes {
   const all = new Map(documents.flatMap(({ components }) => Object.entries(components.schemas)));
   const shapes: Record<string, Shape> = {};
   const wanted: string[] = [];
   const found = kinds.map((kind) => {
-    const [name] = [...all].find(([, node]) => node["x-kubernetes-group-version-kind"]?.some((gvk) => nameOf(gvk) === kind)) ?? [];
+    const [name] =
+      [...all].find(([, node]) =>
+        node["x-kubernetes-group-version-kind"]?.some((gvk) => nameOf(gvk) === kind),
+      ) ?? [];
     if (name === undefined) throw new Error(`the API server has no schema for ${kind}`);
     wanted.push(name);
     return [kind, shortName(name)] as const;
@@ -44,15 +54,29 @@ export function compactOpenApi(documents: readonly OpenApiDocument[], kinds: rea
     if (node === undefined || shapes[shortName(name)] !== undefined) continue;
     shapes[shortName(name)] = shapeOf(node, (next) => wanted.push(next));
   }
-  return { kinds: Object.fromEntries(found), shapes: Object.fromEntries(Object.entries(shapes).sort(([a], [b]) => (a < b ? -1 : 1))) };
+  return {
+    kinds: Object.fromEntries(found),
+    shapes: Object.fromEntries(Object.entries(shapes).sort(([a], [b]) => (a < b ? -1 : 1))),
+  };
 }
 
-function nameOf({ group, version, kind }: { group: string; version: string; kind: string }): string {
+function nameOf({
+  group,
+  version,
+  kind,
+}: {
+  group: string;
+  version: string;
+  kind: string;
+}): string {
   return `${group === "" ? "" : `${group}/`}${version}/${kind}`;
 }
 
 function shortName(name: string): string {
-  return name.replace(/^io\.k8s\.(api\.|apimachinery\.pkg\.apis\.|apimachinery\.pkg\.|apiextensions-apiserver\.pkg\.apis\.)/, "");
+  return name.replace(
+    /^io\.k8s\.(api\.|apimachinery\.pkg\.apis\.|apimachinery\.pkg\.|apiextensions-apiserver\.pkg\.apis\.)/,
+    "",
+  );
 }
 
 function shapeOf(node: Node, reach: (name: string) => void): Shape {
@@ -65,20 +89,29 @@ function shapeOf(node: Node, reach: (name: string) => void): Shape {
   }
   const atomic = node["x-kubernetes-map-type"] === "atomic" ? ({ atomic: true } as const) : {};
   const required = node.required && { required: node.required };
-  if (node.properties !== undefined) return { type: "object", ...atomic, ...required, fields: fieldsOf(node.properties, reach) };
-  if (typeof node.additionalProperties === "object") return { type: "map", ...atomic, values: shapeOf(node.additionalProperties, reach) };
+  if (node.properties !== undefined)
+    return { type: "object", ...atomic, ...required, fields: fieldsOf(node.properties, reach) };
+  if (typeof node.additionalProperties === "object")
+    return { type: "map", ...atomic, values: shapeOf(node.additionalProperties, reach) };
   if (node.items !== undefined) {
     const keys = node["x-kubernetes-list-map-keys"];
     const items = shapeOf(node.items, reach);
     if (keys !== undefined) return { type: "list", items, keys };
-    return node["x-kubernetes-list-type"] === "set" ? { type: "list", items, set: true } : { type: "list", items };
+    return node["x-kubernetes-list-type"] === "set"
+      ? { type: "list", items, set: true }
+      : { type: "list", items };
   }
   const type = scalarOf(node);
   return type === undefined ? { type: "any" } : scalar(type);
 }
 
-function fieldsOf(properties: Readonly<Record<string, Node>>, reach: (name: string) => void): Readonly<Record<string, Shape>> {
-  return Object.fromEntries(Object.entries(properties).map(([name, property]) => [name, shapeOf(property, reach)]));
+function fieldsOf(
+  properties: Readonly<Record<string, Node>>,
+  reach: (name: string) => void,
+): Readonly<Record<string, Shape>> {
+  return Object.fromEntries(
+    Object.entries(properties).map(([name, property]) => [name, shapeOf(property, reach)]),
+  );
 }
 
 function scalarOf({ type, format }: Node): ScalarType | undefined {

@@ -7,11 +7,18 @@ const text = { type: "string" } as const;
 const options = { type: "object", additionalProperties: text } as const;
 /** Extensions of OpenAPI, whose names the types of the client spell differently. */
 const extension = (name: string, value: unknown): object => ({ [`x-kubernetes-${name}`]: value });
-const immutable = { type: "string", ...extension("validations", [{ rule: "self == oldSelf", message: "field is immutable" }]) } as const;
+const immutable = {
+  type: "string",
+  ...extension("validations", [{ rule: "self == oldSelf", message: "field is immutable" }]),
+} as const;
 const secrets = {
   type: "object",
   properties: {
-    controllerPublishSecret: { type: "object", ...extension("map-type", "atomic"), properties: { name: text, namespace: text } },
+    controllerPublishSecret: {
+      type: "object",
+      ...extension("map-type", "atomic"),
+      properties: { name: text, namespace: text },
+    },
   },
 } as const;
 
@@ -34,7 +41,11 @@ export const csiDefinitions: readonly CustomResourceDefinition[] = [
     type: "object",
     required: ["cephConnectionRef"],
     properties: {
-      cephConnectionRef: { type: "object", ...extension("map-type", "atomic"), properties: { name: text } },
+      cephConnectionRef: {
+        type: "object",
+        ...extension("map-type", "atomic"),
+        properties: { name: text },
+      },
       cephFs: {
         type: "object",
         properties: {

@@ -4,7 +4,10 @@ import { CustomResourceDefinition } from "../../src/kube/kinds.ts";
 import type { Kind, KubeObject } from "../../src/kube/object.ts";
 import { defineCrd } from "./define-crd.ts";
 
-const driverSpec = { type: "object", properties: { kernelMountOptions: { type: "object", additionalProperties: { type: "string" } } } };
+const driverSpec = {
+  type: "object",
+  properties: { kernelMountOptions: { type: "object", additionalProperties: { type: "string" } } },
+};
 
 /** The kinds of ceph-csi-operator that the operator only reads, with the fields that it uses. */
 export const driverDefinitions: readonly CustomResourceDefinition[] = [

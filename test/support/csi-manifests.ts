@@ -10,14 +10,18 @@ interface Image {
 /** The values of the chart rook-ceph that the manifests use. */
 interface Values {
   readonly csi: Readonly<Record<(typeof imageKeys)[number][0], Image>> & {
-    readonly drivers: { readonly defaults: { readonly nodePlugin: object; readonly controllerPlugin: object } };
+    readonly drivers: {
+      readonly defaults: { readonly nodePlugin: object; readonly controllerPlugin: object };
+    };
   };
   readonly "ceph-csi-operator": {
     readonly fullnameOverride: string;
     readonly controllerManager: {
       readonly replicas: number;
       readonly podSecurityContext: object;
-      readonly manager: { readonly image: Image } & Readonly<Record<"args" | "resources" | "containerSecurityContext", object>>;
+      readonly manager: { readonly image: Image } & Readonly<
+        Record<"args" | "resources" | "containerSecurityContext", object>
+      >;
     };
   };
 }
@@ -48,9 +52,13 @@ export async function csiManifests(): Promise<Readonly<Record<string, string>>> 
   const values = parse(await chartFile("values.yaml")) as Values;
   const rights = parse(await chartFile("files/csi-rights.yaml")) as Rights;
   const container = parse(await chartFile("files/csi-operator.yaml")) as object;
-  const crds = (await chartFile("files/csi-crds.jsonl")).split("\n").filter((line) => line.startsWith("{"));
+  const crds = (await chartFile("files/csi-crds.jsonl"))
+    .split("\n")
+    .filter((line) => line.startsWith("{"));
   const plugins = driverTypes.flatMap((type) => [`${type}-ctrlplugin`, `${type}-nodeplugin`]);
-  const images = Object.fromEntries(imageKeys.map(([value, key]) => [key, nameOf(values.csi[value])]));
+  const images = Object.fromEntries(
+    imageKeys.map(([value, key]) => [key, nameOf(values.csi[value])]),
+  );
   const objects = [
     ...accountWithRights(values["ceph-csi-operator"].fullnameOverride, rights["operator"]),
     ...plugins.flatMap((plugin) => accountWithRights(`rook-ceph-csi-${plugin}`, rights[plugin])),
@@ -58,7 +66,9 @@ export async function csiManifests(): Promise<Readonly<Record<string, string>>> 
     csiOperator(values, container),
     ...driverTypes.map((type) => driver(values, type)),
   ];
-  const documents = objects.map((object) => stringify(object, { lineWidth: 0, aliasDuplicateObjects: false }));
+  const documents = objects.map((object) =>
+    stringify(object, { lineWidth: 0, aliasDuplicateObjects: false }),
+  );
   return {
     "manifests/csi-crds.yaml": `# The kinds of ceph-csi-operator.\n${generated}${crds.join("\n---\n")}\n`,
     "manifests/csi.yaml": `# ceph-csi-operator, and the drivers for RBD and CephFS. Needs common.yaml and csi-crds.yaml.\n${generated}${documents.join("---\n")}`,
@@ -66,7 +76,8 @@ export async function csiManifests(): Promise<Readonly<Record<string, string>>> 
 }
 
 function accountWithRights(name: string, rights: Rights[string] | undefined): object[] {
-  if (rights === undefined) throw new Error(`csi-rights.yaml has no rights for the service account ${name}`);
+  if (rights === undefined)
+    throw new Error(`csi-rights.yaml has no rights for the service account ${name}`);
   const account = { name, namespace };
   return [
     { apiVersion: "v1", kind: "ServiceAccount", metadata: account },
@@ -77,8 +88,15 @@ function accountWithRights(name: string, rights: Rights[string] | undefined): ob
 
 function csiOperator(values: Values, container: object): object {
   const { fullnameOverride: name, controllerManager } = values["ceph-csi-operator"];
-  const { image, args, resources, containerSecurityContext: securityContext } = controllerManager.manager;
-  const env = [{ name: "OPERATOR_NAMESPACE", valueFrom: { fieldRef: { fieldPath: "metadata.namespace" } } }];
+  const {
+    image,
+    args,
+    resources,
+    containerSecurityContext: securityContext,
+  } = controllerManager.manager;
+  const env = [
+    { name: "OPERATOR_NAMESPACE", valueFrom: { fieldRef: { fieldPath: "metadata.namespace" } } },
+  ];
   // a selector cannot change, and this is the one of Rook's manifest
   const labels = { "control-plane": "ceph-csi-op-controller-manager" };
   const pod = {
@@ -90,8 +108,16 @@ function csiOperator(values: Values, container: object): object {
   return {
     apiVersion: "apps/v1",
     kind: "Deployment",
-    metadata: { name: `${name}-controller-manager`, namespace, labels: { "control-plane": "controller-manager" } },
-    spec: { replicas: controllerManager.replicas, selector: { matchLabels: labels }, template: { metadata: { labels }, spec: pod } },
+    metadata: {
+      name: `${name}-controller-manager`,
+      namespace,
+      labels: { "control-plane": "controller-manager" },
+    },
+    spec: {
+      replicas: controllerManager.replicas,
+      selector: { matchLabels: labels },
+      template: { metadata: { labels }, spec: pod },
+    },
   };
 }
 
@@ -105,8 +131,14 @@ function driver(values: Values, type: string): object {
     spec: {
       ...defaults,
       imageSet: { name: imageSet },
-      controllerPlugin: { ...defaults.controllerPlugin, serviceAccountName: `rook-ceph-csi-${type}-ctrlplugin` },
-      nodePlugin: { ...defaults.nodePlugin, serviceAccountName: `rook-ceph-csi-${type}-nodeplugin` },
+      controllerPlugin: {
+        ...defaults.controllerPlugin,
+        serviceAccountName: `rook-ceph-csi-${type}-ctrlplugin`,
+      },
+      nodePlugin: {
+        ...defaults.nodePlugin,
+        serviceAccountName: `rook-ceph-csi-${type}-nodeplugin`,
+      },
     },
   };
 }

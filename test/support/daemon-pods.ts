@@ -38,20 +38,39 @@ export class Pods implements DaemonView {
   readonly #pods = new Map<string, Pod>();
   #made = 0;
 
-  set(type: Daemon, id: string, more: { host?: string; node?: string; image?: string; ready?: boolean } = {}): void {
+  set(
+    type: Daemon,
+    id: string,
+    more: { host?: string; node?: string; image?: string; ready?: boolean } = {},
+  ): void {
     const { host, node = "node1", image = "ceph:v20.2.4", ready = true } = more;
     const uid = this.#pods.get(`${type}-${id}`)?.metadata.uid ?? `uid-${++this.#made}`;
     this.#pods.set(`${type}-${id}`, {
       apiVersion: "v1",
       kind: "Pod",
-      metadata: { uid, name: `rook-ceph-${type}-${id}`, namespace: "rook-ceph", labels: { app: `rook-ceph-${type}`, [type]: id } },
+      metadata: {
+        uid,
+        name: `rook-ceph-${type}-${id}`,
+        namespace: "rook-ceph",
+        labels: { app: `rook-ceph-${type}`, [type]: id },
+      },
       spec: {
         nodeName: node,
         containers: [
-          { name: type, image, args: type === "mon" ? [`--public-addr=${host}`] : [`--crush-location=root=default host=${node}`] },
+          {
+            name: type,
+            image,
+            args:
+              type === "mon"
+                ? [`--public-addr=${host}`]
+                : [`--crush-location=root=default host=${node}`],
+          },
         ],
       },
-      status: { phase: "Running", conditions: [{ type: "Ready", status: ready ? "True" : "False" }] },
+      status: {
+        phase: "Running",
+        conditions: [{ type: "Ready", status: ready ? "True" : "False" }],
+      },
     });
   }
 

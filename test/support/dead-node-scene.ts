@@ -14,15 +14,23 @@ export const [minute, hour] = [60_000, 3_600_000];
 
 /** Mons and OSDs run on node1 to node3. The application `db` runs on `name`. */
 export async function deadNodeScene(name = "node4") {
-  const world = await createSettledWorld({ devices: { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] }, nodes: 4 });
+  const world = await createSettledWorld({
+    devices: { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] },
+    nodes: 4,
+  });
   const store = typedStore(world.sim.store);
   declareAddresses(store);
   runApplication(world.sim, store, { name: "db", node: name });
   await world.clock.advance(10 * minute);
   const passWith = async (more: Partial<OperatorDependencies>, request = key) => {
     const dependencies = { ...world.dependencies, fencesDeadNodes: true, ...more };
-    await createReconciler(clusterKind, dependencies).reconcile(request, new AbortController().signal);
-    return (await world.kube.get(CephCluster, request))?.status?.conditions?.find(({ type }) => type === "Ready")?.message;
+    await createReconciler(clusterKind, dependencies).reconcile(
+      request,
+      new AbortController().signal,
+    );
+    return (await world.kube.get(CephCluster, request))?.status?.conditions?.find(
+      ({ type }) => type === "Ready",
+    )?.message;
   };
   const power = async (state: Parameters<typeof setPower>[2]) => {
     setPower(store, name, state);
@@ -30,7 +38,9 @@ export async function deadNodeScene(name = "node4") {
   };
   const state = () => ({
     blocked: [...(world.ceph.state()?.blocklist?.keys() ?? [])],
-    taints: (store.get(Node, { name })?.spec?.taints ?? []).flatMap((each) => (each.key === outOfService ? (each.value ?? "") : [])),
+    taints: (store.get(Node, { name })?.spec?.taints ?? []).flatMap((each) =>
+      each.key === outOfService ? (each.value ?? "") : [],
+    ),
     recorded: Object.keys(store.get(ConfigMap, recordKey)?.data ?? {}),
   });
   /** Passes read these kinds as they are now, until the end of the test. */
@@ -39,11 +49,22 @@ export async function deadNodeScene(name = "node4") {
     const [nodes, record] = [await kube.list(Node), await kube.get(ConfigMap, recordKey)];
     return asStored({
       ...kube,
-      list: async (kind, selection) => (kind.kind === Node.kind ? (nodes as never) : kube.list(kind, selection)),
-      get: async (kind, wanted) => (wanted.name === recordKey.name ? (record as never) : kube.get(kind, wanted)),
+      list: async (kind, selection) =>
+        kind.kind === Node.kind ? (nodes as never) : kube.list(kind, selection),
+      get: async (kind, wanted) =>
+        wanted.name === recordKey.name ? (record as never) : kube.get(kind, wanted),
     });
   };
-  return { world, store, pass: () => passWith({}), passWith, power, state, frozenCache, admin: world.ceph.admin() };
+  return {
+    world,
+    store,
+    pass: () => passWith({}),
+    passWith,
+    power,
+    state,
+    frozenCache,
+    admin: world.ceph.admin(),
+  };
 }
 
 /** The same after the node has fallen silent, and one pass has run. */
@@ -55,4 +76,8 @@ export async function fencedScene(state: "off" | "cut-off" = "off", name = "node
 }
 
 export const free = { blocked: [], taints: [], recorded: [] };
-export const fenced = { blocked: ["192.0.2.4:0/0"], taints: ["jackdaw-192-0-2-4-1"], recorded: ["node4"] };
+export const fenced = {
+  blocked: ["192.0.2.4:0/0"],
+  taints: ["jackdaw-192-0-2-4-1"],
+  recorded: ["node4"],
+};

@@ -1,10 +1,15 @@
 import type { CustomResourceDefinition } from "../../src/kube/kinds.ts";
 import type { Kind } from "../../src/kube/object.ts";
 
-type Schema = NonNullable<NonNullable<CustomResourceDefinition["spec"]["versions"][number]["schema"]>["openAPIV3Schema"]>;
+type Schema = NonNullable<
+  NonNullable<CustomResourceDefinition["spec"]["versions"][number]["schema"]>["openAPIV3Schema"]
+>;
 
 /** The definition of another operator's kind, with this schema for `spec`. */
-export function defineCrd({ apiVersion, kind, plural, namespaced }: Kind, spec: Schema): CustomResourceDefinition {
+export function defineCrd(
+  { apiVersion, kind, plural, namespaced }: Kind,
+  spec: Schema,
+): CustomResourceDefinition {
   const [group = "", version = ""] = apiVersion.split("/");
   return {
     apiVersion: "apiextensions.k8s.io/v1",
@@ -14,7 +19,14 @@ export function defineCrd({ apiVersion, kind, plural, namespaced }: Kind, spec: 
       group,
       names: { kind, plural, singular: kind.toLowerCase(), listKind: `${kind}List` },
       scope: namespaced ? "Namespaced" : "Cluster",
-      versions: [{ name: version, served: true, storage: true, schema: { openAPIV3Schema: { type: "object", properties: { spec } } } }],
+      versions: [
+        {
+          name: version,
+          served: true,
+          storage: true,
+          schema: { openAPIV3Schema: { type: "object", properties: { spec } } },
+        },
+      ],
     },
   };
 }

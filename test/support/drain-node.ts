@@ -36,14 +36,19 @@ export function drainNode(
   if (by === "taint") taint(user, name, true);
   const onNode = () => user.list(Pod).filter((pod) => pod.spec?.nodeName === name);
   const first = new Set(onNode().map(({ metadata }) => metadata.uid));
-  const podsLeft = () => onNode().filter(({ metadata }) => by !== "evictionsAlone" || first.has(metadata.uid));
+  const podsLeft = () =>
+    onNode().filter(({ metadata }) => by !== "evictionsAlone" || first.has(metadata.uid));
   const attempt = (): void => {
     refused = [];
     const pods = podsLeft();
     if (pods.length === 0) return;
     for (const { metadata } of pods.filter((pod) => pod.metadata.deletionTimestamp === undefined))
       try {
-        evictPod(store, { namespace: metadata.namespace ?? "", name: metadata.name ?? "" }, clock.now());
+        evictPod(
+          store,
+          { namespace: metadata.namespace ?? "", name: metadata.name ?? "" },
+          clock.now(),
+        );
       } catch (error) {
         if (!isKubeError(error)) throw error;
         refused.push(`${metadata.name ?? ""}: ${error.message}`);
@@ -60,7 +65,10 @@ export function taint(user: TypedStore, name: string, isSet: boolean): void {
   const key = "example.com/disrupted";
   const node = user.get(Node, { name });
   if (node === undefined) return;
-  const taints = [...(node.spec?.taints ?? []).filter((each) => each.key !== key), ...(isSet ? [{ key, effect: "NoSchedule" }] : [])];
+  const taints = [
+    ...(node.spec?.taints ?? []).filter((each) => each.key !== key),
+    ...(isSet ? [{ key, effect: "NoSchedule" }] : []),
+  ];
   user.change(Node, node, (n) => ({ ...n, spec: { ...n.spec, taints } }));
 }
 
@@ -69,5 +77,8 @@ export function cordon(user: TypedStore, name: string, unschedulable: boolean): 
   const node = user.get(Node, { name });
   if (node === undefined) return;
   const { unschedulable: _before, ...spec } = node.spec ?? {};
-  user.change(Node, node, (n) => ({ ...n, spec: unschedulable ? { ...spec, unschedulable } : spec }));
+  user.change(Node, node, (n) => ({
+    ...n,
+    spec: unschedulable ? { ...spec, unschedulable } : spec,
+  }));
 }

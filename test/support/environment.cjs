@@ -11,7 +11,8 @@ vm.SourceTextModule = class extends SourceTextModule {
     const known = parsed.get(options.identifier);
     const cachedData = known?.code === code ? known.data : undefined;
     super(code, { ...options, cachedData });
-    if (cachedData === undefined) parsed.set(options.identifier, { code, data: this.createCachedData() });
+    if (cachedData === undefined)
+      parsed.set(options.identifier, { code, data: this.createCachedData() });
   }
 };
 
@@ -27,7 +28,10 @@ vm.compileFunction = (code, parameters, { filename, parsingContext, importModule
   importers.set(filename, importModuleDynamically);
   if (compiled.get(filename)?.code !== code) {
     const options = { filename, lineOffset: -1, importModuleDynamically: importerOf(filename) };
-    compiled.set(filename, { code, script: new vm.Script(`(function (${parameters.join()}) {\n${code}\n})`, options) });
+    compiled.set(filename, {
+      code,
+      script: new vm.Script(`(function (${parameters.join()}) {\n${code}\n})`, options),
+    });
   }
   return compiled.get(filename).script.runInContext(parsingContext);
 };

@@ -17,8 +17,18 @@ const exported = {
 export async function kindFiles(): Promise<Record<string, string>> {
   return {
     "src/api/field-tables.ts": renderFieldTables(await loadCrds()),
-    ...Object.fromEntries(["manifests/common.yaml", "manifests/second-cluster.yaml"].map((path) => [path, withKinds(path)])),
-    ...Object.fromEntries(Object.entries(exported).map(([file, name]) => [`test/kinds/generated/${file}`, listOf(file, name)])),
+    ...Object.fromEntries(
+      ["manifests/common.yaml", "manifests/second-cluster.yaml"].map((path) => [
+        path,
+        withKinds(path),
+      ]),
+    ),
+    ...Object.fromEntries(
+      Object.entries(exported).map(([file, name]) => [
+        `test/kinds/generated/${file}`,
+        listOf(file, name),
+      ]),
+    ),
     "test/kinds/generated/scripts.ts": listOfScripts(),
   };
 }
@@ -47,9 +57,13 @@ ${found.map(({ file, alias }) => `  "${file}": ${alias},\n`).join("")}} as const
 
 /** A module that lists one file of each kind's folder. Static imports keep it typed, and in the bundle of the crash plans. */
 function listOf(file: string, name: string): string {
-  const folders = readdirSync("test/kinds").filter((folder) => existsSync(`test/kinds/${folder}/${file}`));
+  const folders = readdirSync("test/kinds").filter((folder) =>
+    existsSync(`test/kinds/${folder}/${file}`),
+  );
   const found = operatorKinds.flatMap(({ kind: { kind } }) =>
-    folders.filter((folder) => folder.replaceAll("-", "") === kind.toLowerCase()).map((folder) => ({ folder, alias: `of${kind}` })),
+    folders
+      .filter((folder) => folder.replaceAll("-", "") === kind.toLowerCase())
+      .map((folder) => ({ folder, alias: `of${kind}` })),
   );
   return `${header}
 ${found.map(({ folder, alias }) => `import { ${name} as ${alias} } from "../${folder}/${file}";\n`).join("")}
@@ -65,15 +79,19 @@ function withKinds(path: string): string {
     const resources = resourcesOf(named);
     if (resources === undefined) return text;
     const line = `    resources: [${resources.join(", ")}]`;
-    return line.length <= 140 ? line : `    resources:\n      [\n${resources.map((each) => `        ${each},\n`).join("")}      ]`;
+    return line.length <= 140
+      ? line
+      : `    resources:\n      [\n${resources.map((each) => `        ${each},\n`).join("")}      ]`;
   });
 }
 
 /** Undefined for a rule about the CephCluster alone. */
 function resourcesOf(named: string): string[] | undefined {
-  const pluralsOf = (kinds: readonly Kind[]) => kinds.toSorted((a, b) => (a.kind < b.kind ? -1 : 1)).map(({ plural }) => plural);
+  const pluralsOf = (kinds: readonly Kind[]) =>
+    kinds.toSorted((a, b) => (a.kind < b.kind ? -1 : 1)).map(({ plural }) => plural);
   const children = pluralsOf(childKinds.map(({ kind }) => kind));
-  if (named.includes("/finalizers")) return ["cephclusters", ...children].map((plural) => `${plural}/finalizers`);
+  if (named.includes("/finalizers"))
+    return ["cephclusters", ...children].map((plural) => `${plural}/finalizers`);
   if (named.includes("cephclusters")) return undefined;
   if (named.includes("/status")) return children.map((plural) => `${plural}/status`);
   return children;

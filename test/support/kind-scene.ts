@@ -5,13 +5,26 @@ import { createSettledWorld } from "./test-world.ts";
 
 /** A Ready cluster of one node. `put` creates an object or replaces its spec, and returns its condition Ready once all has settled. */
 export async function createScene() {
-  const world = await createSettledWorld({ devices: { node1: ["sdb"] }, nodes: 1, spec: oneNodeSpec });
+  const world = await createSettledWorld({
+    devices: { node1: ["sdb"] },
+    nodes: 1,
+    spec: oneNodeSpec,
+  });
   const ready = async (kind: Kind, name: string) => {
     await world.settle();
     return world.conditionOf(kind, name, "Ready");
   };
-  const put = async <T extends KubeObject & { spec: object }>(kind: Kind<T>, name: string, spec: T["spec"]) => {
-    const object: KubeObject & { spec: object } = { apiVersion: kind.apiVersion, kind: kind.kind, metadata: { namespace, name }, spec };
+  const put = async <T extends KubeObject & { spec: object }>(
+    kind: Kind<T>,
+    name: string,
+    spec: T["spec"],
+  ) => {
+    const object: KubeObject & { spec: object } = {
+      apiVersion: kind.apiVersion,
+      kind: kind.kind,
+      metadata: { namespace, name },
+      spec,
+    };
     await world.kube.apply(kind, object, { fieldManager: "user" });
     return ready(kind, name);
   };
@@ -20,14 +33,21 @@ export async function createScene() {
     await world.settle();
   };
   const force = async (kind: Kind, name: string) => {
-    await world.kube.mergePatch(kind, { namespace, name }, { metadata: { annotations: { "rook.io/force-deletion": "true" } } });
+    await world.kube.mergePatch(
+      kind,
+      { namespace, name },
+      { metadata: { annotations: { "rook.io/force-deletion": "true" } } },
+    );
     await world.settle();
   };
   /** The prefixes of the commands of passes from now on, until all has settled. */
   const commandsOfPass = async () => {
     world.ceph.clearCommands();
     await world.settle();
-    return { all: world.ceph.commands().map(({ prefix }) => prefix), changing: world.ceph.mutations().map(({ prefix }) => prefix) };
+    return {
+      all: world.ceph.commands().map(({ prefix }) => prefix),
+      changing: world.ceph.mutations().map(({ prefix }) => prefix),
+    };
   };
   return {
     world,
@@ -36,8 +56,11 @@ export async function createScene() {
     remove,
     force,
     /** The different messages of the events with this reason. */
-    said: (reason: string) => [...new Set(world.events().flatMap((event) => (event.reason === reason ? event.message : [])))],
+    said: (reason: string) => [
+      ...new Set(world.events().flatMap((event) => (event.reason === reason ? event.message : []))),
+    ],
     commandsOfPass,
-    get: <T extends KubeObject>(kind: Kind<T>, name: string) => world.kube.get(kind, { namespace, name }),
+    get: <T extends KubeObject>(kind: Kind<T>, name: string) =>
+      world.kube.get(kind, { namespace, name }),
   };
 }

@@ -4,6 +4,10 @@ import { chartFiles } from "./chart-files.ts";
 import { referencePages } from "./reference-pages.ts";
 
 // `make manifests` writes the reference and the copies in the charts; without --write they are printed
-for (const [path, text] of Object.entries({ ...(await referencePages()), ...(await chartFiles()), ...dashboardFiles() }))
+for (const [path, text] of Object.entries({
+  ...(await referencePages()),
+  ...(await chartFiles()),
+  ...dashboardFiles(),
+}))
   if (process.argv.includes("--write")) await writeFile(path, text);
   else process.stdout.write(text);

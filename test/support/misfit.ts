@@ -11,7 +11,10 @@ export function misfit(command: CephCommand, version: string): string | undefine
   if (facts === undefined) return undefined;
   const said = (why: string) => `ceph ${command.prefix}: ${why}`;
   const unknown = Object.keys(command).find(
-    (name) => command[name] !== undefined && !ofAll.includes(name) && !facts.some((fact) => fact.name === name),
+    (name) =>
+      command[name] !== undefined &&
+      !ofAll.includes(name) &&
+      !facts.some((fact) => fact.name === name),
   );
   if (unknown !== undefined) return said(`there is no argument ${unknown}`);
   for (const fact of facts) {
@@ -30,9 +33,15 @@ function strayed(fact: ArgumentFact, value: ArgumentValue): string | undefined {
   if (fact.type === "bool" ? typeof value !== "boolean" : !fits(fact, value))
     return `is to be ${fact.type}${fact.isMany ? ", a list" : ""}`;
   const { words } = fact;
-  if (words !== undefined && [value].flat().some((each) => !words.includes(String(each)))) return `is to be one of ${words.join(", ")}`;
-  if (typeof value === "number" && (value < (fact.min ?? value) || value > (fact.max ?? value))) return `is out of range`;
-  if (fact.characters !== undefined && typeof value === "string" && !new RegExp(`^${asClass(fact.characters)}*$`).test(value))
+  if (words !== undefined && [value].flat().some((each) => !words.includes(String(each))))
+    return `is to be one of ${words.join(", ")}`;
+  if (typeof value === "number" && (value < (fact.min ?? value) || value > (fact.max ?? value)))
+    return `is out of range`;
+  if (
+    fact.characters !== undefined &&
+    typeof value === "string" &&
+    !new RegExp(`^${asClass(fact.characters)}*$`).test(value)
+  )
     return `is to be of ${fact.characters}`;
   return undefined;
 }

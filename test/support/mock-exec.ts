@@ -9,13 +9,20 @@ export function acceptExec(
   serve: (socket: WebSocket, request: IncomingMessage) => void = runCommand,
 ): (request: IncomingMessage, connection: Duplex, head: Buffer) => void {
   return (request, connection, head) => {
-    const protocol = request.headers["sec-websocket-protocol"]?.split(/, ?/).find((offered) => protocols.includes(offered));
+    const protocol = request.headers["sec-websocket-protocol"]
+      ?.split(/, ?/)
+      .find((offered) => protocols.includes(offered));
     if (protocol === undefined) return void connection.end("HTTP/1.1 403 Forbidden\r\n\r\n");
-    new WebSocketServer({ noServer: true, handleProtocols: () => protocol }).handleUpgrade(request, connection, head, (socket) => {
-      socket.on("error", () => {});
-      socket.send(Buffer.of(1));
-      serve(socket, request);
-    });
+    new WebSocketServer({ noServer: true, handleProtocols: () => protocol }).handleUpgrade(
+      request,
+      connection,
+      head,
+      (socket) => {
+        socket.on("error", () => {});
+        socket.send(Buffer.of(1));
+        serve(socket, request);
+      },
+    );
   };
 }
 
@@ -39,7 +46,11 @@ function runCommand(socket: WebSocket, { url = "" }: IncomingMessage): void {
   child.stdout.on("data", (chunk: Buffer) => socket.send(Buffer.concat([Buffer.of(1), chunk])));
   child.stderr.on("data", (chunk: Buffer) => socket.send(Buffer.concat([Buffer.of(2), chunk])));
   child.on("close", (code) => {
-    const failure = { status: "Failure", reason: "NonZeroExitCode", details: { causes: [{ reason: "ExitCode", message: String(code) }] } };
+    const failure = {
+      status: "Failure",
+      reason: "NonZeroExitCode",
+      details: { causes: [{ reason: "ExitCode", message: String(code) }] },
+    };
     sendExecStatus(socket, code === 0 ? { status: "Success" } : failure);
   });
 }

@@ -57,12 +57,16 @@ export async function startSocksProxy(port: number, login: string): Promise<Mock
   };
   const onLogin = (client: Duplex, data: Buffer): void => {
     const userEnd = 2 + data.readUInt8(1);
-    if (`${data.subarray(2, userEnd).toString()}:${data.subarray(userEnd + 1).toString()}` !== login)
+    if (
+      `${data.subarray(2, userEnd).toString()}:${data.subarray(userEnd + 1).toString()}` !== login
+    )
       return void client.end(Buffer.of(1, 1));
     client.once("data", (next: Buffer) => onTarget(client, next)).write(Buffer.of(1, 0));
   };
   const server = createServer((client) =>
-    client.once("data", () => client.once("data", (data: Buffer) => onLogin(client, data)).write(Buffer.of(5, 2))),
+    client.once("data", () =>
+      client.once("data", (data: Buffer) => onLogin(client, data)).write(Buffer.of(5, 2)),
+    ),
   );
   return { ...(await listenOnLoopback(server)), asked };
 }

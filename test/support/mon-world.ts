@@ -15,20 +15,26 @@ export const endpointsKey = keyOf("rook-ceph-mon-endpoints");
 /** A cluster that is Ready, on so many nodes. */
 export async function startWith(nodes: number, spec: CephClusterSpec = {}): Promise<TestWorld> {
   const names = Array.from({ length: nodes }, (_, n) => `node${n + 1}`);
-  const world = await createSettledWorld({ devices: Object.fromEntries(names.slice(0, 3).map((n) => [n, ["sdb"]])), nodes, spec });
+  const world = await createSettledWorld({
+    devices: Object.fromEntries(names.slice(0, 3).map((n) => [n, ["sdb"]])),
+    nodes,
+    spec,
+  });
   expect(await world.condition("Ready")).toMatchObject({ status: "True" });
   return world;
 }
 
 /** A user changes `mon.count`. */
-export const setCount = (world: TestWorld, count: number) => world.kube.mergePatch(CephCluster, request, { spec: { mon: { count } } });
+export const setCount = (world: TestWorld, count: number) =>
+  world.kube.mergePatch(CephCluster, request, { spec: { mon: { count } } });
 
 /** The sources that list mons: endpoints, daemons' Secret, Deployments, Services, monmap, quorum. */
 export async function monsOf(world: TestWorld) {
   const endpoints = (await world.kube.get(ConfigMap, endpointsKey))?.data ?? {};
   const secret = (await world.kube.get(Secret, keyOf("rook-ceph-config")))?.data ?? {};
   const plain = (key: string) => Buffer.from(secret[key] ?? "", "base64").toString();
-  const lettersOf = (names: readonly string[]) => names.flatMap((name) => /^rook-ceph-mon-([a-z]+)$/.exec(name)?.[1] ?? []).join("");
+  const lettersOf = (names: readonly string[]) =>
+    names.flatMap((name) => /^rook-ceph-mon-([a-z]+)$/.exec(name)?.[1] ?? []).join("");
   return {
     endpoints: (endpoints["data"] ?? "").replaceAll(/=[^,]*,?/g, ""),
     maxMonId: endpoints["maxMonId"],
@@ -93,4 +99,5 @@ export async function live(world: TestWorld, seconds: number): Promise<void> {
 }
 
 /** The condition `Ready`. */
-export const sayOf = async (world: TestWorld) => (await world.condition("Ready")) as { status: string; reason: string; message: string };
+export const sayOf = async (world: TestWorld) =>
+  (await world.condition("Ready")) as { status: string; reason: string; message: string };

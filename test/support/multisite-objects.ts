@@ -12,7 +12,12 @@ const pool = { replicated: { size: 1 } };
 export const westUrl = "http://rook-ceph-rgw-west-store.rook-ceph.svc:80";
 
 /** The objects of one zone of the realm `company` and the zonegroup `europe`, for a cluster with one OSD. */
-export function siteObjects(namespace: string, zone: string, more: Partial<CephObjectZone["spec"]> = {}, endpoint?: string) {
+export function siteObjects(
+  namespace: string,
+  zone: string,
+  more: Partial<CephObjectZone["spec"]> = {},
+  endpoint?: string,
+) {
   const metadata = (name: string) => ({ namespace, name });
   return {
     realm: {
@@ -21,7 +26,12 @@ export function siteObjects(namespace: string, zone: string, more: Partial<CephO
       metadata: metadata("company"),
       spec: endpoint ? { pull: { endpoint } } : {},
     } as CephObjectRealm,
-    group: { apiVersion, kind: "CephObjectZoneGroup", metadata: metadata("europe"), spec: { realm: "company" } } as CephObjectZoneGroup,
+    group: {
+      apiVersion,
+      kind: "CephObjectZoneGroup",
+      metadata: metadata("europe"),
+      spec: { realm: "company" },
+    } as CephObjectZoneGroup,
     zone: {
       apiVersion,
       kind: "CephObjectZone",
@@ -39,16 +49,25 @@ export function siteObjects(namespace: string, zone: string, more: Partial<CephO
 
 /** The Secret of the realm, as a user copies it to another namespace. */
 export function copyOfKeys(namespace: string, original: Pick<Secret, "data"> | undefined): Secret {
-  return { apiVersion: "v1", kind: "Secret", metadata: { namespace, name: "company-keys" }, data: original?.data ?? {} };
+  return {
+    apiVersion: "v1",
+    kind: "Secret",
+    metadata: { namespace, name: "company-keys" },
+    data: original?.data ?? {},
+  };
 }
 
 /** The zones in a cluster's period of the realm, each with its endpoints: `west http://…`. */
 export function committedZones(state: SimState | undefined): string[] {
   const groups = state?.rgw?.periods.get("company")?.period_map.zonegroups ?? [];
-  return groups.flatMap(({ zones }) => zones.map(({ name, endpoints }) => [name, ...endpoints].join(" "))).sort();
+  return groups
+    .flatMap(({ zones }) => zones.map(({ name, endpoints }) => [name, ...endpoints].join(" ")))
+    .sort();
 }
 
 /** The names of a cluster's pools of RGW. */
 export function rgwPools(state: SimState | undefined): string[] {
-  return (state?.pools ?? []).map(({ pool_name }) => pool_name).filter((name) => name.includes("rgw"));
+  return (state?.pools ?? [])
+    .map(({ pool_name }) => pool_name)
+    .filter((name) => name.includes("rgw"));
 }

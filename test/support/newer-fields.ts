@@ -8,7 +8,10 @@ import { objectOf } from "./store-objects.ts";
 
 /** Installs the CRD of CephObjectStoreUser as a later Rook may have it, and stores the user `ann` with its field `tenant`. */
 export function storeNewerFields(store: TypedStore, namespace: string): void {
-  const crd = crdOf({ ...storeUserCrd, spec: storeUserSpec.extend({ tenant: z.string().optional() }) });
+  const crd = crdOf({
+    ...storeUserCrd,
+    spec: storeUserSpec.extend({ tenant: z.string().optional() }),
+  });
   const present = store.get(CustomResourceDefinition, crd.metadata);
   if (present === undefined) store.create(CustomResourceDefinition, crd);
   else store.change(CustomResourceDefinition, present, ({ metadata }) => ({ ...crd, metadata }));

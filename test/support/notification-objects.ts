@@ -18,26 +18,53 @@ export const bucketClass = classOf("buckets", "Delete");
 const uploadsLabel = { "bucket-notification-uploads": "uploads" };
 
 /** A claim for the bucket of the same name. */
-export function claimOf(namespace: string, name: string, labels: Record<string, string> = uploadsLabel): ObjectBucketClaim {
+export function claimOf(
+  namespace: string,
+  name: string,
+  labels: Record<string, string> = uploadsLabel,
+): ObjectBucketClaim {
   const spec = { storageClassName: "buckets", bucketName: name };
-  return { apiVersion: "objectbucket.io/v1alpha1", kind: "ObjectBucketClaim", metadata: { namespace, name, labels }, spec };
+  return {
+    apiVersion: "objectbucket.io/v1alpha1",
+    kind: "ObjectBucketClaim",
+    metadata: { namespace, name, labels },
+    spec,
+  };
 }
 
 /** A topic in the store. */
-export function topicOf(namespace: string, name: string, more: Partial<CephBucketTopic["spec"]> = {}): CephBucketTopic {
-  const spec = { ...inStore, endpoint: { http: { uri: `http://${name}.${namespace}.svc:8080` } }, ...more };
+export function topicOf(
+  namespace: string,
+  name: string,
+  more: Partial<CephBucketTopic["spec"]> = {},
+): CephBucketTopic {
+  const spec = {
+    ...inStore,
+    endpoint: { http: { uri: `http://${name}.${namespace}.svc:8080` } },
+    ...more,
+  };
   return { apiVersion, kind: "CephBucketTopic", metadata: { namespace, name }, spec };
 }
 
 /** The notification `uploads`. */
-export function notificationOf(namespace: string, spec: CephBucketNotification["spec"]): CephBucketNotification {
-  return { apiVersion, kind: "CephBucketNotification", metadata: { namespace, name: "uploads" }, spec };
+export function notificationOf(
+  namespace: string,
+  spec: CephBucketNotification["spec"],
+): CephBucketNotification {
+  return {
+    apiVersion,
+    kind: "CephBucketNotification",
+    metadata: { namespace, name: "uploads" },
+    spec,
+  };
 }
 
 /** The notifications in the simulated store: `bucket id topic`. */
 export function notificationsIn(state: SimState | undefined): string[] {
   return [...(state?.realmData?.get("my-store")?.buckets.values() ?? [])]
-    .flatMap(({ bucket, notifications = [] }) => notifications.map(({ id, topicArn }) => `${bucket} ${id} ${topicArn.split(":").at(-1)}`))
+    .flatMap(({ bucket, notifications = [] }) =>
+      notifications.map(({ id, topicArn }) => `${bucket} ${id} ${topicArn.split(":").at(-1)}`),
+    )
     .sort();
 }
 

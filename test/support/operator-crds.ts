@@ -3,7 +3,9 @@ import { loadCrds } from "../../src/kinds/index.ts";
 import type { CustomResourceDefinition } from "../../src/kube/kinds.ts";
 
 /** Outlives a test file, see environment.cjs. It has only texts, so that no test can change what another file gets. */
-const { textsOfWorker = new Map<string, string>() } = globalThis as { textsOfWorker?: Map<string, string> };
+const { textsOfWorker = new Map<string, string>() } = globalThis as {
+  textsOfWorker?: Map<string, string>;
+};
 
 /** The CRDs of the operator's kinds. A worker of jest builds them once, because that takes as long as the start of a cluster. */
 export async function operatorCrds(): Promise<readonly CustomResourceDefinition[]> {

@@ -13,7 +13,10 @@ interface Scene {
 }
 
 /** The argument of `python3 -c` that imports a module of src/scripts, and runs it with some parts replaced. */
-export function pythonScene(module: PythonModule | keyof typeof ownModules, { standIns = "", run = "main()", main }: Scene): string {
+export function pythonScene(
+  module: PythonModule | keyof typeof ownModules,
+  { standIns = "", run = "main()", main }: Scene,
+): string {
   const scene = `
 from .${module} import __name__ as _
 from .stand_ins import install, package_names

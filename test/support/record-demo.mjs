@@ -9,7 +9,8 @@ const [letterWidth, lineHeight, margin] = [7.25, 17, 14];
 const rest = 5;
 const colours = { cluster: "#7ee787", event: "#d2a8ff", user: "#ffa657" };
 
-const escape = (text) => text.replaceAll("&", "&amp;").replaceAll("<", "&lt;").replaceAll(">", "&gt;");
+const escape = (text) =>
+  text.replaceAll("&", "&amp;").replaceAll("<", "&lt;").replaceAll(">", "&gt;");
 const cut = (text) => (text.length > columns ? `${text.slice(0, columns - 1)}…` : text);
 
 const { stdout } = await promisify(execFile)("node", ["dist/main.mjs", "demo", "--once"]);

@@ -10,10 +10,21 @@ import { compactOpenApi, type OpenApiDocument } from "./compact-openapi.ts";
 const out = join(top, "src/simkube/api/shape/shapes.json");
 
 async function record(kubeconfig: string): Promise<void> {
-  const roots = new Set(builtInResources.map(({ apiVersion }) => `${apiVersion.includes("/") ? "apis" : "api"}/${apiVersion}`));
+  const roots = new Set(
+    builtInResources.map(
+      ({ apiVersion }) => `${apiVersion.includes("/") ? "apis" : "api"}/${apiVersion}`,
+    ),
+  );
   const documents: OpenApiDocument[] = [];
   for (const root of roots) {
-    const text = await run(testCluster.hyperkube, ["kubectl", "--kubeconfig", kubeconfig, "get", "--raw", `/openapi/v3/${root}`]);
+    const text = await run(testCluster.hyperkube, [
+      "kubectl",
+      "--kubeconfig",
+      kubeconfig,
+      "get",
+      "--raw",
+      `/openapi/v3/${root}`,
+    ]);
     documents.push(JSON.parse(text) as OpenApiDocument);
   }
   const { kinds, shapes } = compactOpenApi(
@@ -21,7 +32,9 @@ async function record(kubeconfig: string): Promise<void> {
     builtInResources.map(({ apiVersion, kind }) => `${apiVersion}/${kind}`),
   );
   // a line for each shape, so that a newer Kubernetes shows as a diff
-  const lines = Object.entries(shapes).map(([name, shape]) => `${JSON.stringify(name)}:${JSON.stringify(shape)}`);
+  const lines = Object.entries(shapes).map(
+    ([name, shape]) => `${JSON.stringify(name)}:${JSON.stringify(shape)}`,
+  );
   await writeFile(out, `{"kinds":${JSON.stringify(kinds)},"shapes":{\n${lines.join(",\n")}\n}}\n`);
 }
 

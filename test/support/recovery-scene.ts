@@ -1,7 +1,13 @@
 import { CephCluster } from "../../src/api/ceph-cluster/ceph-cluster.ts";
 import { parseMonEndpoints, parseMonHost } from "../../src/ceph/mon-host.ts";
 import { podName } from "../../src/cli/recover/node-pods.ts";
-import type { DamagedStore, FoundOsd, MonStore, NewMon, NodeActions } from "../../src/cli/recover/node-program.ts";
+import type {
+  DamagedStore,
+  FoundOsd,
+  MonStore,
+  NewMon,
+  NodeActions,
+} from "../../src/cli/recover/node-program.ts";
 import { recover } from "../../src/cli/recover/recover.ts";
 import type { PodExec, RecoveryOptions } from "../../src/cli/recover/recovery.ts";
 import {
@@ -24,7 +30,11 @@ const hostnames = ["node1", "node2", "node3"];
 const reads = ["stores", "osds", "tryPassphrase", "keys", "collect"];
 
 /** The keys in every store of the scene. */
-export const storedKeys = { "mon.": ["key-of-mons"], "client.admin": ["key-of-admin"], "mgr.a": ["key-of-mgr"] };
+export const storedKeys = {
+  "mon.": ["key-of-mons"],
+  "client.admin": ["key-of-admin"],
+  "mgr.a": ["key-of-mgr"],
+};
 
 /** When the scene's cluster and its OSDs were created, and when their map last changed. */
 const times = {
@@ -70,33 +80,60 @@ export interface RecoveryScene {
   readonly writes: string[];
   /** Runs the command. It dies after write number `killAfter` of this run, and after that nothing of it takes effect. */
   readonly run: (
-    how?: Partial<RecoveryOptions> & { killAfter?: number; confirm?: () => Promise<boolean>; hasOperator?: boolean },
+    how?: Partial<RecoveryOptions> & {
+      killAfter?: number;
+      confirm?: () => Promise<boolean>;
+      hasOperator?: boolean;
+    },
   ) => Promise<boolean>;
 }
 
-const template = { spec: { storageClassName: "local", resources: { requests: { storage: "10Gi" } } } };
+const template = {
+  spec: { storageClassName: "local", resources: { requests: { storage: "10Gi" } } },
+};
 const deviceSet = {
   name: "set",
   count: 3,
-  volumeClaimTemplates: [{ metadata: { name: "data" }, spec: { ...template.spec, volumeMode: "Block" } }],
+  volumeClaimTemplates: [
+    { metadata: { name: "data" }, spec: { ...template.spec, volumeMode: "Block" } },
+  ],
 };
-const onClaims = { mon: { count: 3, volumeClaimTemplate: template }, storage: { storageClassDeviceSets: [deviceSet] } };
+const onClaims = {
+  mon: { count: 3, volumeClaimTemplate: template },
+  storage: { storageClassDeviceSets: [deviceSet] },
+};
 
 /** Three mons and three OSDs, on the nodes or on claims, have the data of the cluster `fsid`; by default that of the CephCluster. */
-export async function createRecoveryScene(fsid?: string, isOnClaims = false): Promise<RecoveryScene> {
+export async function createRecoveryScene(
+  fsid?: string,
+  isOnClaims = false,
+): Promise<RecoveryScene> {
   const world = await createSettledWorld(
-    isOnClaims ? { devices: {}, spec: onClaims } : { devices: { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] } },
+    isOnClaims
+      ? { devices: {}, spec: onClaims }
+      : { devices: { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] } },
   );
   await provisionVolumes(world);
   const secret = await world.kube.get(Secret, { namespace, name: "rook-ceph-mon" });
   const endpoints = await world.kube.get(ConfigMap, { namespace, name: "rook-ceph-mon-endpoints" });
-  const mons = Object.fromEntries(parseMonEndpoints(endpoints?.data?.["data"] ?? "").map(({ id, address }) => [id, address]));
+  const mons = Object.fromEntries(
+    parseMonEndpoints(endpoints?.data?.["data"] ?? "").map(({ id, address }) => [id, address]),
+  );
   const cluster = fsid ?? (secret && secretText(secret, "fsid")) ?? "";
   const osds = hostnames.map((_, id) => ({ id, uuid: `u${id}`, isIn: true, isUp: true }));
   const maps = { osdEpoch: 50, osds, createdAt: times.cluster, changedAt: times.lastMap };
-  const content = { state: "stopped", fsid: cluster, mons, version: 900, ...maps, isStretched: false, preparedBy: "" } as const;
+  const content = {
+    state: "stopped",
+    fsid: cluster,
+    mons,
+    version: 900,
+    ...maps,
+    isStretched: false,
+    preparedBy: "",
+  } as const;
   const claims = (await world.names(PersistentVolumeClaim)).map((name) => `pvc/${name}`).sort();
-  const placesOf = (part: string) => (isOnClaims ? claims.filter((name) => name.includes(part)) : hostnames);
+  const placesOf = (part: string) =>
+    isOnClaims ? claims.filter((name) => name.includes(part)) : hostnames;
   const [monPlaces, osdPlaces] = [placesOf("-mon-"), placesOf("set-")];
   const nodes = new Map<string, SceneNode>();
   const node = (place: string): SceneNode => {
@@ -106,10 +143,21 @@ export async function createRecoveryScene(fsid?: string, isOnClaims = false): Pr
   };
   for (const [id, name] of Object.keys(mons).entries()) {
     node(monPlaces[id] ?? "").stores.push({ ...content, name });
-    node(osdPlaces[id] ?? "").osds.push({ id, uuid: `u${id}`, fsid: cluster, epoch: 50, createdAt: times.osds });
+    node(osdPlaces[id] ?? "").osds.push({
+      id,
+      uuid: `u${id}`,
+      fsid: cluster,
+      epoch: 50,
+      createdAt: times.osds,
+    });
   }
   const [said, writes]: [string[], string[]] = [[], []];
-  const run: RecoveryScene["run"] = ({ killAfter = Infinity, confirm = async () => true, hasOperator = true, ...options } = {}) => {
+  const run: RecoveryScene["run"] = ({
+    killAfter = Infinity,
+    confirm = async () => true,
+    hasOperator = true,
+    ...options
+  } = {}) => {
     const end = writes.length + killAfter;
     const noting = async <T>(what: string | undefined, act: () => Promise<T>): Promise<T> => {
       if (writes.length >= end) throw new Error("killed");
@@ -120,16 +168,32 @@ export async function createRecoveryScene(fsid?: string, isOnClaims = false): Pr
     };
     const exec: PodExec = async ({ pod, command, stdin = "" }) => {
       await endQuorum(world, [...nodes.values()]);
-      const place = [...hostnames, ...claims].find((each) => pod.endsWith(podName("x", each).slice(1))) ?? "";
-      const host = node((await world.kube.get(Pod, { namespace, name: pod }))?.spec?.nodeName ?? "");
-      const guests = (await claimsOfOsdsOn(world, place)).map(node).flatMap(({ areRunning, osds }) => (areRunning === true ? osds : []));
-      const request = JSON.parse(stdin.slice(Number(command.at(-1)))) as { action: keyof NodeActions };
+      const place =
+        [...hostnames, ...claims].find((each) => pod.endsWith(podName("x", each).slice(1))) ?? "";
+      const host = node(
+        (await world.kube.get(Pod, { namespace, name: pod }))?.spec?.nodeName ?? "",
+      );
+      const guests = (await claimsOfOsdsOn(world, place))
+        .map(node)
+        .flatMap(({ areRunning, osds }) => (areRunning === true ? osds : []));
+      const request = JSON.parse(stdin.slice(Number(command.at(-1)))) as {
+        action: keyof NodeActions;
+      };
       const answer = async () =>
-        JSON.stringify(actionsOn(node(place), host, { ...content, name: "" }, guests)[request.action](request as never));
+        JSON.stringify(
+          actionsOn(node(place), host, { ...content, name: "" }, guests)[request.action](
+            request as never,
+          ),
+        );
       const what = reads.includes(request.action) ? undefined : `${request.action} on ${place}`;
       return noting(what, async () => ({ stdout: await answer(), stderr: "", exitCode: 0 }));
     };
-    const tools = { exec, clock: clockOfCommand(world, hasOperator), say: (line: string) => void said.push(line), confirm };
+    const tools = {
+      exec,
+      clock: clockOfCommand(world, hasOperator),
+      say: (line: string) => void said.push(line),
+      confirm,
+    };
     return recover(
       { ...tools, kube: asStored(notingWrites(world.kube, noting)) },
       { namespace, without: [], mayRebuild: false, isDryRun: false, ...options },
@@ -141,20 +205,28 @@ export async function createRecoveryScene(fsid?: string, isOnClaims = false): Pr
 /** Gives each claim its PersistentVolume, with the policy that a StorageClass has by default. */
 async function provisionVolumes({ kube }: TestWorld): Promise<void> {
   for (const { metadata, spec } of await kube.list(PersistentVolumeClaim, { namespace })) {
-    const [name = "", claimRef] = [spec?.volumeName, { namespace, name: metadata.name, uid: metadata.uid }];
+    const [name = "", claimRef] = [
+      spec?.volumeName,
+      { namespace, name: metadata.name, uid: metadata.uid },
+    ];
     const source = {
       csi: { driver: "disks.example.com", volumeHandle: name },
       capacity: { storage: "10Gi" },
       accessModes: ["ReadWriteOnce"],
     };
     const head = { apiVersion: "v1", kind: "PersistentVolume", metadata: { name } } as const;
-    await kube.create(PersistentVolume, { ...head, spec: { ...source, claimRef, persistentVolumeReclaimPolicy: "Delete" } });
+    await kube.create(PersistentVolume, {
+      ...head,
+      spec: { ...source, claimRef, persistentVolumeReclaimPolicy: "Delete" },
+    });
   }
 }
 
 /** The places of the claims that the Pods of OSDs use on a node. */
 async function claimsOfOsdsOn({ kube }: TestWorld, nodeName: string): Promise<string[]> {
-  const pods = (await kube.list(Pod, { namespace, labels: { app: "rook-ceph-osd" } })).filter(({ spec }) => spec?.nodeName === nodeName);
+  const pods = (await kube.list(Pod, { namespace, labels: { app: "rook-ceph-osd" } })).filter(
+    ({ spec }) => spec?.nodeName === nodeName,
+  );
   return pods
     .flatMap(({ spec }) => spec?.volumes ?? [])
     .flatMap(({ persistentVolumeClaim: claim }) => (claim ? `pvc/${claim.claimName}` : []));
@@ -163,8 +235,10 @@ async function claimsOfOsdsOn({ kube }: TestWorld, nodeName: string): Promise<st
 /** While the command sleeps, time passes in the world, and an operator notices the pause. */
 export function clockOfCommand(world: TestWorld, hasOperator = true): Clock {
   const sleep = async (ms: number) => {
-    const isPaused = (await world.kube.get(ConfigMap, { namespace, name: "jackdaw-recovery" })) !== undefined;
-    if (isPaused && hasOperator) for (const name of await world.names(CephCluster)) await world.reconcile({ namespace, name });
+    const isPaused =
+      (await world.kube.get(ConfigMap, { namespace, name: "jackdaw-recovery" })) !== undefined;
+    if (isPaused && hasOperator)
+      for (const name of await world.names(CephCluster)) await world.reconcile({ namespace, name });
     await world.clock.advance(ms);
   };
   return { now: () => world.clock.now(), after: world.clock.after.bind(world.clock), sleep };
@@ -173,22 +247,35 @@ export function clockOfCommand(world: TestWorld, hasOperator = true): Clock {
 /** A mon in quorum is one of the cluster's, and ends with its Deployment. */
 async function endQuorum(world: TestWorld, nodes: readonly SceneNode[]): Promise<void> {
   if ((await world.names(Deployment)).some((name) => name.startsWith("rook-ceph-mon-"))) return;
-  for (const each of nodes) each.stores = each.stores.map((store) => (store.state === "inQuorum" ? { ...store, state: "stopped" } : store));
+  for (const each of nodes)
+    each.stores = each.stores.map((store) =>
+      store.state === "inQuorum" ? { ...store, state: "stopped" } : store,
+    );
 }
 
-function notingWrites(kube: Kube, noting: <T>(what: string | undefined, act: () => Promise<T>) => Promise<T>): Kube {
+function notingWrites(
+  kube: Kube,
+  noting: <T>(what: string | undefined, act: () => Promise<T>) => Promise<T>,
+): Kube {
   const say = (verb: string, { kind }: { kind: string }, name = "") =>
     [Pod.kind, Lease.kind].includes(kind) ? undefined : `${verb} ${kind} ${name}`;
   return {
     ...kube,
-    create: (kind, object) => noting(say("create", kind, object.metadata.name), () => kube.create(kind, object)),
-    apply: (kind, object, how) => noting(say("apply", kind, object.metadata.name), () => kube.apply(kind, object, how)),
-    delete: (kind, key, how) => noting(say("delete", kind, key.name), () => kube.delete(kind, key, how)),
+    create: (kind, object) =>
+      noting(say("create", kind, object.metadata.name), () => kube.create(kind, object)),
+    apply: (kind, object, how) =>
+      noting(say("apply", kind, object.metadata.name), () => kube.apply(kind, object, how)),
+    delete: (kind, key, how) =>
+      noting(say("delete", kind, key.name), () => kube.delete(kind, key, how)),
   };
 }
 
 /** An OSD with a `passphrase` shows its epoch only to a request that has that. */
-function behindLock(osd: FoundOsd, passphrase: string | undefined, given: string | undefined): FoundOsd {
+function behindLock(
+  osd: FoundOsd,
+  passphrase: string | undefined,
+  given: string | undefined,
+): FoundOsd {
   if (passphrase === undefined) return osd;
   const { epoch: _hidden, ...locked } = { ...osd, isEncrypted: true, isLocked: true };
   if (given === passphrase) return { ...osd, ...locked, passphrase: "fits" };
@@ -196,16 +283,28 @@ function behindLock(osd: FoundOsd, passphrase: string | undefined, given: string
 }
 
 /** `host` is the node of the Pod. `guests` are the OSDs of claims that run on a node, which sees their admin sockets. */
-function actionsOn(node: SceneNode, host: SceneNode, content: MonStore, guests: readonly FoundOsd[]): NodeActions {
+function actionsOn(
+  node: SceneNode,
+  host: SceneNode,
+  content: MonStore,
+  guests: readonly FoundOsd[],
+): NodeActions {
   const install = ({ name, addresses, recovery }: NewMon) => {
-    if (host.stores.some((store) => store.name === name)) throw new Error(`the folder of mon ${name} exists`);
-    host.stores.push({ ...content, name, mons: { [name]: parseMonHost(addresses)[0]?.host ?? "" }, preparedBy: recovery });
+    if (host.stores.some((store) => store.name === name))
+      throw new Error(`the folder of mon ${name} exists`);
+    host.stores.push({
+      ...content,
+      name,
+      mons: { [name]: parseMonHost(addresses)[0]?.host ?? "" },
+      preparedBy: recovery,
+    });
     return {};
   };
   const fits = (given: readonly string[]) => given.some((each) => each === node.passphrase);
   const shown = (given: readonly string[], unlocksOf: string | undefined) =>
     node.osds.filter(({ fsid }) => node.isLocked !== true || (fits(given) && fsid === unlocksOf));
-  const tried = (given: readonly string[]) => (given.length === 0 ? {} : ({ passphrase: fits(given) ? "fits" : "wrong" } as const));
+  const tried = (given: readonly string[]) =>
+    given.length === 0 ? {} : ({ passphrase: fits(given) ? "fits" : "wrong" } as const);
   return {
     tryPassphrase: ({ passphrase }) => ({ fits: passphrase === node.passphrase }),
     stores: () => {
@@ -216,14 +315,19 @@ function actionsOn(node: SceneNode, host: SceneNode, content: MonStore, guests: 
       encrypted: node.isLocked === true ? { fsid: content.fsid, ...tried(claimPassphrases) } : null,
       // a stopped OSD shows its epoch only if it is opened
       osds: shown(claimPassphrases, opensOsdsOf)
-        .map((osd) => (node.isLocked === true ? osd : behindLock(osd, node.passphrase, passphrases[osd.uuid])))
+        .map((osd) =>
+          node.isLocked === true ? osd : behindLock(osd, node.passphrase, passphrases[osd.uuid]),
+        )
         .map(({ epoch, ...osd }) =>
-          epoch !== undefined && (node.areRunning === true || osd.fsid === opensOsdsOf) ? { ...osd, epoch } : osd,
+          epoch !== undefined && (node.areRunning === true || osd.fsid === opensOsdsOf)
+            ? { ...osd, epoch }
+            : osd,
         )
         .concat(guests),
     }),
     keys: ({ store }) => {
-      if (!node.stores.some(({ name }) => name === store)) throw new Error(`mon ${store} has no store here`);
+      if (!node.stores.some(({ name }) => name === store))
+        throw new Error(`mon ${store} has no store here`);
       return storedKeys;
     },
     prepare: install,
@@ -233,8 +337,15 @@ function actionsOn(node: SceneNode, host: SceneNode, content: MonStore, guests: 
       return {};
     },
     collect: ({ maps = "", uuids, fsid, claimPassphrases }) => {
-      if (shown(claimPassphrases, fsid).length === 0) throw new Error(`no device has the OSD ${uuids[0]} any more`);
-      return { maps: `${maps}${uuids.join("")}`, osds: [...content.osds], createdAt: times.cluster, pools: [], ...node.collected };
+      if (shown(claimPassphrases, fsid).length === 0)
+        throw new Error(`no device has the OSD ${uuids[0]} any more`);
+      return {
+        maps: `${maps}${uuids.join("")}`,
+        osds: [...content.osds],
+        createdAt: times.cluster,
+        pools: [],
+        ...node.collected,
+      };
     },
     rebuild: (request) => {
       node.rebuiltFrom = request.maps;
@@ -245,8 +356,13 @@ function actionsOn(node: SceneNode, host: SceneNode, content: MonStore, guests: 
 }
 
 /** Changes the stores in these places; by default in all. */
-export function changeStores({ node, monPlaces }: RecoveryScene, change: Partial<MonStore>, places = monPlaces): void {
-  for (const each of places.map(node)) each.stores = each.stores.map((store) => ({ ...store, ...change }));
+export function changeStores(
+  { node, monPlaces }: RecoveryScene,
+  change: Partial<MonStore>,
+  places = monPlaces,
+): void {
+  for (const each of places.map(node))
+    each.stores = each.stores.map((store) => ({ ...store, ...change }));
 }
 
 /** Locks the claims of all OSDs, and gives their Secrets, which it does not create. */
@@ -254,8 +370,17 @@ export function lockClaims({ node, osdPlaces }: RecoveryScene): Secret[] {
   return osdPlaces.map((place) => {
     const claim = place.slice("pvc/".length);
     Object.assign(node(place), { isLocked: true, passphrase: `opens-${claim}` });
-    const metadata = { namespace, name: `rook-ceph-osd-encryption-key-${claim}`, labels: { pvc_name: claim } };
-    return { apiVersion: "v1", kind: "Secret", metadata, data: { "dmcrypt-key": btoa(`opens-${claim}`) } };
+    const metadata = {
+      namespace,
+      name: `rook-ceph-osd-encryption-key-${claim}`,
+      labels: { pvc_name: claim },
+    };
+    return {
+      apiVersion: "v1",
+      kind: "Secret",
+      metadata,
+      data: { "dmcrypt-key": btoa(`opens-${claim}`) },
+    };
   });
 }
 

@@ -28,13 +28,18 @@ export async function referencePages(): Promise<Record<string, string>> {
     rights: rightsPage(),
     labels: labelsPage(),
   };
-  const note = "\n<!-- `make manifests` writes this page; see test/support/reference-pages.ts -->\n";
+  const note =
+    "\n<!-- `make manifests` writes this page; see test/support/reference-pages.ts -->\n";
   const titleOf = (text: string) => text.slice(2, text.indexOf("\n"));
-  const links = Object.entries(pages).map(([name, text]) => `- [${titleOf(text)}](reference/${name}.md)\n`);
+  const links = Object.entries(pages).map(
+    ([name, text]) => `- [${titleOf(text)}](reference/${name}.md)\n`,
+  );
   return {
     // installed alerts and manifests send their readers here, for "Rights of the operator" and "Settings of the operator"
     "docs/reference.md": `# Reference\n\nFor administrators: the pages that are generated from the code.\n\n${links.join("")}${note}`,
-    ...Object.fromEntries(Object.entries(pages).map(([name, text]) => [`docs/reference/${name}.md`, text + note])),
+    ...Object.fromEntries(
+      Object.entries(pages).map(([name, text]) => [`docs/reference/${name}.md`, text + note]),
+    ),
   };
 }
 
@@ -52,7 +57,12 @@ function metricsPage(): string {
   createCertificateGauges(registry);
   registerProcessMetrics(registry);
   const metrics: readonly Metric[] = registry.getMetricsAsArray();
-  const rows = metrics.map(({ name, type, labelNames = [], help }) => [code(name), String(type), labelNames.join(", ") || "–", help]);
+  const rows = metrics.map(({ name, type, labelNames = [], help }) => [
+    code(name),
+    String(type),
+    labelNames.join(", ") || "–",
+    help,
+  ]);
   return `# Metrics
 
 For administrators who monitor the operator. It serves these metrics at \`/metrics\` of its health port (\`--health-port\`, 8080 in the
@@ -75,29 +85,42 @@ ${markdownTable(["name", "type", "labels", "meaning"], rows)}
 interface Role {
   readonly kind: string;
   readonly metadata: { readonly name: string };
-  readonly rules?: readonly (Readonly<Record<"apiGroups" | "resources" | "verbs", readonly string[]>> & {
+  readonly rules?: readonly (Readonly<
+    Record<"apiGroups" | "resources" | "verbs", readonly string[]>
+  > & {
     readonly resourceNames?: readonly string[];
   })[];
 }
 
 /** Where each role of manifests/common.yaml applies. */
 const scopes: Readonly<Record<string, string>> = {
-  "rook-ceph-global": "In the whole Kubernetes cluster. The Secret `rook-ceph-mon` contains Ceph's admin key.",
-  "rook-ceph-object-bucket": "Only where it is bound: in the namespaces with [claims or users](../buckets.md#rights) of an object store.",
-  "rook-ceph-operator": "In each namespace with a CephCluster. The operator creates Pods only in dry runs.",
-  "rook-ceph-osd-key-rotation": "In each namespace with a CephCluster, for the CronJobs that replace the passphrases of OSDs.",
+  "rook-ceph-global":
+    "In the whole Kubernetes cluster. The Secret `rook-ceph-mon` contains Ceph's admin key.",
+  "rook-ceph-object-bucket":
+    "Only where it is bound: in the namespaces with [claims or users](../buckets.md#rights) of an object store.",
+  "rook-ceph-operator":
+    "In each namespace with a CephCluster. The operator creates Pods only in dry runs.",
+  "rook-ceph-osd-key-rotation":
+    "In each namespace with a CephCluster, for the CronJobs that replace the passphrases of OSDs.",
   "rook-ceph-purge-osd": "In each namespace with a CephCluster, for the Job that removes OSDs.",
   "rook-ceph-system": "In the operator's namespace.",
 };
 
 function rightsPage(): string {
-  const objects = parseAllDocuments(readFileSync("manifests/common.yaml", "utf8")).map((document) => document.toJS() as Role);
+  const objects = parseAllDocuments(readFileSync("manifests/common.yaml", "utf8")).map(
+    (document) => document.toJS() as Role,
+  );
   const sections = objects.flatMap(({ kind, metadata: { name }, rules }) => {
     if (rules === undefined) return [];
     const scope = scopes[name];
-    if (scope === undefined) throw new Error(`${kind} ${name} is new: add where it applies to test/support/reference-pages.ts`);
+    if (scope === undefined)
+      throw new Error(
+        `${kind} ${name} is new: add where it applies to test/support/reference-pages.ts`,
+      );
     const rows = rules.map(({ apiGroups, resources, resourceNames = ["all"], verbs }) =>
-      [apiGroups.map((group) => group || "core"), resources, resourceNames, verbs].map((list) => list.join(", ")),
+      [apiGroups.map((group) => group || "core"), resources, resourceNames, verbs].map((list) =>
+        list.join(", "),
+      ),
     );
     return `\n## ${kind} ${name}\n\n${scope}\n\n${markdownTable(["group", "resources", "names", "verbs"], rows)}`;
   });

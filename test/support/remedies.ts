@@ -12,7 +12,12 @@ export interface Remedy {
   readonly prints: RegExp;
 }
 
-const crash = { crash_id: "example", timestamp: "2099-01-01T00:00:00.000000Z", entity_name: "osd.0", backtrace: [] };
+const crash = {
+  crash_id: "example",
+  timestamp: "2099-01-01T00:00:00.000000Z",
+  entity_name: "osd.0",
+  backtrace: [],
+};
 
 /** What the reader puts in. */
 export const remedyPlaceholders = {
@@ -34,15 +39,33 @@ const inspection: readonly Remedy[] = [
   { command: "ceph versions", prints: /"overall"/ },
   { command: "ceph config dump", prints: /mon_data_avail_warn/ },
   { command: "ceph config-key ls", before: "ceph config-key set example 1", prints: /"example"/ },
-  { command: "ceph config-key rm", rest: "example", after: "ceph config-key ls | grep -c '\"example\"' || true", prints: /^0$/m },
+  {
+    command: "ceph config-key rm",
+    rest: "example",
+    after: "ceph config-key ls | grep -c '\"example\"' || true",
+    prints: /^0$/m,
+  },
   { command: "ceph time-sync-status", prints: /"timechecks"/ },
-  { command: "ceph balancer on", before: "ceph balancer off", after: "ceph balancer status", prints: /"active": true/ },
+  {
+    command: "ceph balancer on",
+    before: "ceph balancer off",
+    after: "ceph balancer status",
+    prints: /"active": true/,
+  },
   { command: "ceph balancer status", prints: /"active": true/ },
-  { command: "ceph crash ls-new", before: `echo '${JSON.stringify(crash)}' | ceph crash post -i -`, prints: /example +osd\.0/ },
+  {
+    command: "ceph crash ls-new",
+    before: `echo '${JSON.stringify(crash)}' | ceph crash post -i -`,
+    prints: /example +osd\.0/,
+  },
   { command: "ceph crash info ID", prints: /"entity_name": "osd\.0"/ },
   { command: "ceph crash archive-all", after: "ceph crash info example", prints: /"archived"/ },
   // loop devices have no serial number, so Ceph knows no device by itself
-  { command: "ceph device ls", before: "ceph device set-life-expectancy disk 2099-01-01 2099-02-01", prints: /^disk /m },
+  {
+    command: "ceph device ls",
+    before: "ceph device set-life-expectancy disk 2099-01-01 2099-02-01",
+    prints: /^disk /m,
+  },
   { command: "ceph device info DEVICE", prints: /life_expectancy 2099/ },
   { command: "ceph device ls-lights", prints: /"fault"/ },
   { command: "ceph telemetry off", prints: /nothing to turn off/ },
@@ -50,7 +73,11 @@ const inspection: readonly Remedy[] = [
   { command: "ceph df detail", prints: /QUOTA BYTES/ },
   { command: "ceph osd df", prints: /%USE/ },
   { command: "ceph osd df tree", prints: /host node2/ },
-  { command: "ceph pg ls laggy", after: "ceph pg ls laggy --format json", prints: /"pg_ready":true/ },
+  {
+    command: "ceph pg ls laggy",
+    after: "ceph pg ls laggy --format json",
+    prints: /"pg_ready":true/,
+  },
   { command: "ceph osd pool ls detail", prints: /'images' replicated size 3/ },
   { command: "ceph osd dump", prints: /nearfull_ratio/ },
   { command: "ceph osd tree", prints: /host node2/ },
@@ -64,7 +91,11 @@ const inspection: readonly Remedy[] = [
 
 const pools: readonly Remedy[] = [
   { command: "ceph osd pool set", rest: "images noscrub true", prints: /noscrub to true/ },
-  { command: "ceph osd pool application enable", rest: "images rbd", prints: /enabled application 'rbd'/ },
+  {
+    command: "ceph osd pool application enable",
+    rest: "images rbd",
+    prints: /enabled application 'rbd'/,
+  },
   { command: "ceph rbd task list", prints: /^\[\]$/m },
   {
     command: "rbd trash rm --force",
@@ -121,9 +152,18 @@ const osdsAndKeys: readonly Remedy[] = [
     rest: "3",
     prints: /are safe to destroy/,
   },
-  { command: "ceph osd crush rm", before: "ceph osd crush add osd.3 0 host=node1", rest: "osd.3", prints: /removed item id 3/ },
+  {
+    command: "ceph osd crush rm",
+    before: "ceph osd crush add osd.3 0 host=node1",
+    rest: "osd.3",
+    prints: /removed item id 3/,
+  },
   { command: "ceph osd rm", rest: "3", prints: /removed osd\.3/ },
-  { command: "ceph osd set-full-ratio 0.96", after: "ceph osd dump", prints: /^full_ratio 0\.96$/m },
+  {
+    command: "ceph osd set-full-ratio 0.96",
+    after: "ceph osd dump",
+    prints: /^full_ratio 0\.96$/m,
+  },
   { command: "ceph osd set pause", prints: /pauserd,pausewr is set/ },
   { command: "ceph osd unset pause", prints: /pauserd,pausewr is unset/ },
   { command: "ceph osd unset FLAG", before: "ceph osd set noin", prints: /noin is unset/ },
@@ -136,7 +176,11 @@ const osdsAndKeys: readonly Remedy[] = [
   { command: "ceph tell NAME compact", prints: /compacted/ },
   { command: "ceph osd set noout", prints: /noout is set/ },
   { command: "ceph osd add-noout osd.1", after: "ceph osd dump", prints: /^osd\.1 .*noout/m },
-  { command: "ceph osd set-group noout node1", after: "ceph health detail", prints: /host node1 has flags noout/ },
+  {
+    command: "ceph osd set-group noout node1",
+    after: "ceph health detail",
+    prints: /host node1 has flags noout/,
+  },
   {
     command: "ceph osd unset-group noout node2",
     before: "ceph osd set-group noout node2",
@@ -144,24 +188,53 @@ const osdsAndKeys: readonly Remedy[] = [
     prints: /"crush_node_flags":\{"node1":\["noout"\]\}/,
   },
   { command: "ceph osd crush reweight osd.1 NEW", prints: /'osd\.1' to 0\.25/ },
-  { command: "ceph osd crush move node2 root=default zone=b", after: "ceph osd tree", prints: /zone b\s.*\n.*host node2/ },
-  { command: "ceph osd tree down", before: "ceph osd set noup && ceph osd down 1", prints: /osd\.1 +down/ },
-  { command: "ceph auth rm osd.1", after: "! ceph auth get osd.1", prints: /failed to find osd\.1/ },
+  {
+    command: "ceph osd crush move node2 root=default zone=b",
+    after: "ceph osd tree",
+    prints: /zone b\s.*\n.*host node2/,
+  },
+  {
+    command: "ceph osd tree down",
+    before: "ceph osd set noup && ceph osd down 1",
+    prints: /osd\.1 +down/,
+  },
+  {
+    command: "ceph auth rm osd.1",
+    after: "! ceph auth get osd.1",
+    prints: /failed to find osd\.1/,
+  },
   {
     command: "ceph auth rm client.csi-rbd-node",
     before: "ceph auth get-or-create client.csi-rbd-node",
     after: "! ceph auth get client.csi-rbd-node",
     prints: /failed to find client\.csi-rbd-node/,
   },
-  { command: "ceph auth get-or-create client.osd-lockbox.<uuid>", prints: /\[client\.osd-lockbox\.example\]/ },
+  {
+    command: "ceph auth get-or-create client.osd-lockbox.<uuid>",
+    prints: /\[client\.osd-lockbox\.example\]/,
+  },
   { command: "ceph osd destroy 1 --force", prints: /destroyed osd\.1/ },
-  { command: "ceph auth rotate --key-type=aes256k client.x", before: "ceph auth get-or-create client.x", prints: /\[client\.x\]/ },
+  {
+    command: "ceph auth rotate --key-type=aes256k client.x",
+    before: "ceph auth get-or-create client.x",
+    prints: /\[client\.x\]/,
+  },
   { command: "ceph auth rotate osd.0", prints: /\[osd\.0\]/ },
-  { command: "ceph mgr fail", before: "ceph mgr stat >/tmp/mgr", after: "ceph mgr stat | cmp - /tmp/mgr || true", prints: /differ/ },
+  {
+    command: "ceph mgr fail",
+    before: "ceph mgr stat >/tmp/mgr",
+    after: "ceph mgr stat | cmp - /tmp/mgr || true",
+    prints: /differ/,
+  },
 ];
 
 /** In the order in which they run: the last ones damage the cluster. */
-export const remedies: readonly Remedy[] = [...inspection, ...pools, ...filesystems, ...osdsAndKeys];
+export const remedies: readonly Remedy[] = [
+  ...inspection,
+  ...pools,
+  ...filesystems,
+  ...osdsAndKeys,
+];
 
 /** The command that runs in the Pod of a daemon, not in the toolbox. */
 export const daemonRemedy = "ceph daemon NAME ops";

@@ -29,6 +29,8 @@ function alertTable(rules: readonly AlertRule[]): string {
 function withPlaceholders(summary: string): string {
   return summary
     .replaceAll(/ (?:of|in) Ceph cluster \{\{ \$labels\.cluster \}\}/g, "")
-    .replaceAll(/\{\{ \$labels\.(?:ceph_)?(\w+) \}\}/g, (_template, label: string) => label.toUpperCase())
+    .replaceAll(/\{\{ \$labels\.(?:ceph_)?(\w+) \}\}/g, (_template, label: string) =>
+      label.toUpperCase(),
+    )
     .replaceAll(/\{\{.*?\}\}/g, "N");
 }

@@ -4,7 +4,10 @@ import { code, markdownTable } from "./markdown-table.ts";
 
 /** The text of docs/reference/commands.md. */
 export function commandsPage(): string {
-  const rows = entries().map(([name, { summary }]) => [`[${name}](#${name.replaceAll(" ", "-")})`, summary]);
+  const rows = entries().map(([name, { summary }]) => [
+    `[${name}](#${name.replaceAll(" ", "-")})`,
+    summary,
+  ]);
   return `# Commands
 
 For administrators: the commands of \`jackdaw\`. \`jackdaw COMMAND --help\` prints the same.
@@ -24,7 +27,10 @@ ${entries().map(section).join("")}`;
 
 function section([name, command]: readonly [string, Command]): string {
   const { flags = {}, operands, examples } = command;
-  const rows = Object.entries(flags).map(([flag, described]) => [code(flagTerm(flag, described)), described.about]);
+  const rows = Object.entries(flags).map(([flag, described]) => [
+    code(flagTerm(flag, described)),
+    described.about,
+  ]);
   const usage = operands === undefined ? "" : `Its arguments are ${code(operands)}.\n\n`;
   const uses = markdownTable(
     ["example", "purpose"],

@@ -20,20 +20,32 @@ ${crds.map(sectionOf).join("")}`;
 
 function sectionOf(crd: CrdDefinition): string {
   const fields = specFields(crd);
-  const obsolete = fields.filter(({ effect }) => effect === "obsolete").map(({ path }) => `\`${path}\``);
+  const obsolete = fields
+    .filter(({ effect }) => effect === "obsolete")
+    .map(({ path }) => `\`${path}\``);
   const ignored = obsolete.length === 0 ? "" : `\nObsolete fields: ${obsolete.join(", ")}.\n`;
   return `\n## ${crd.kind}\n${table("No effect yet", fields, "none")}${defaultsOf(crd)}${ignored}${table("Acts", fields, "acts")}`;
 }
 
 /** Values that the operator does not report although the field has no effect. */
 function defaultsOf({ kind }: CrdDefinition): string {
-  const rows = [...fieldTable(kind).usual].map(([path, value]) => `| \`${path}\` | \`${JSON.stringify(value)}\` |\n`);
-  return rows.length === 0 ? "" : `\n| Not reported | if it has this default of Rook or its charts |\n| --- | --- |\n${rows.join("")}`;
+  const rows = [...fieldTable(kind).usual].map(
+    ([path, value]) => `| \`${path}\` | \`${JSON.stringify(value)}\` |\n`,
+  );
+  return rows.length === 0
+    ? ""
+    : `\n| Not reported | if it has this default of Rook or its charts |\n| --- | --- |\n${rows.join("")}`;
 }
 
 function table(heading: string, fields: readonly SpecField[], effect: Effect): string {
   const own = fields.filter((field) => field.effect === effect);
   const hasRules = own.some(({ onRemoval }) => onRemoval !== undefined);
-  const rows = own.map(({ path, description, onRemoval = "–" }) => [code(path), description, ...(hasRules ? [onRemoval] : [])]);
-  return rows.length === 0 ? "" : `\n${markdownTable([heading, "meaning", ...(hasRules ? ["after removal"] : [])], rows)}`;
+  const rows = own.map(({ path, description, onRemoval = "–" }) => [
+    code(path),
+    description,
+    ...(hasRules ? [onRemoval] : []),
+  ]);
+  return rows.length === 0
+    ? ""
+    : `\n${markdownTable([heading, "meaning", ...(hasRules ? ["after removal"] : [])], rows)}`;
 }

@@ -5,7 +5,15 @@ import { code, markdownTable } from "./markdown-table.ts";
 
 /** With these, every step of a row applies. */
 export const placeholders: Readonly<Named> = {
-  ...{ isRook: false, daemon: "NAME", pod: "POD", spareMonPod: "POD", pg: "PG", filesystem: "FILESYSTEM", clientNode: "NODE" },
+  ...{
+    isRook: false,
+    daemon: "NAME",
+    pod: "POD",
+    spareMonPod: "POD",
+    pg: "PG",
+    filesystem: "FILESYSTEM",
+    clientNode: "NODE",
+  },
   monFreePercent: 50,
   osdCount: 1,
   flags: () => ["FLAG"],
@@ -29,7 +37,9 @@ export function sentencesOf({ remedy }: Row, named = placeholders): string[] {
 export function healthChecksPage(): string {
   const cellsOf = (row: Row) => {
     const steps = sentencesOf(row);
-    const ofRook = sentencesOf(row, { ...placeholders, isRook: true }).filter((step) => !steps.includes(step));
+    const ofRook = sentencesOf(row, { ...placeholders, isRook: true }).filter(
+      (step) => !steps.includes(step),
+    );
     return [
       row.codes.join(", "),
       row.severity,
@@ -38,7 +48,8 @@ export function healthChecksPage(): string {
     ];
   };
   const sections = Object.entries(healthChecks).map(
-    ([title, rows]) => `\n## ${title}\n\n${markdownTable(["check", "severity", "what it means", "what to do"], rows.map(cellsOf))}`,
+    ([title, rows]) =>
+      `\n## ${title}\n\n${markdownTable(["check", "severity", "what it means", "what to do"], rows.map(cellsOf))}`,
   );
   return `# Health checks
 

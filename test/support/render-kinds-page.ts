@@ -31,16 +31,23 @@ ${eventTable(commonEvents)}${kinds
 
 function sectionOf({ kind, about, reasons, events }: KindDefinition): string {
   const all = events === undefined ? "Additional reasons" : "Reasons of its conditions";
-  const own = Object.keys(reasons).length === 0 ? "It has no additional reasons.\n" : `${all}:\n\n${table(reasons)}`;
+  const own =
+    Object.keys(reasons).length === 0
+      ? "It has no additional reasons.\n"
+      : `${all}:\n\n${table(reasons)}`;
   return `\n## ${kind.kind}\n\n${about}\n\n${own}${events === undefined ? "" : `\nIts events:\n\n${eventTable(events)}`}`;
 }
 
 function table(meanings: Meanings): string {
-  const rows = Object.entries(meanings).map(([reason, { meaning, helps }]) => `| ${reason} | ${meaning} | ${helps} |\n`);
+  const rows = Object.entries(meanings).map(
+    ([reason, { meaning, helps }]) => `| ${reason} | ${meaning} | ${helps} |\n`,
+  );
   return `| reason | meaning | what helps |\n| --- | --- | --- |\n${rows.join("")}`;
 }
 
 function eventTable(meanings: EventMeanings): string {
-  const rows = Object.entries(meanings).map(([reason, { type, meaning, helps }]) => `| ${reason} | ${type} | ${meaning} | ${helps} |\n`);
+  const rows = Object.entries(meanings).map(
+    ([reason, { type, meaning, helps }]) => `| ${reason} | ${type} | ${meaning} | ${helps} |\n`,
+  );
   return `| reason | type | meaning | what helps |\n| --- | --- | --- | --- |\n${rows.join("")}`;
 }

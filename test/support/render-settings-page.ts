@@ -4,7 +4,9 @@ import { settings } from "../../src/cli/settings.ts";
 import { code, markdownTable } from "./markdown-table.ts";
 
 /** A flag without a description does not compile. */
-type Descriptions<Flag extends string> = Readonly<Record<Flag, readonly [byDefault: string, meaning: string]>>;
+type Descriptions<Flag extends string> = Readonly<
+  Record<Flag, readonly [byDefault: string, meaning: string]>
+>;
 
 const ofOperator: Descriptions<(typeof settings)[number]["flag"]> = {
   kubeconfig: [
@@ -12,17 +14,32 @@ const ofOperator: Descriptions<(typeof settings)[number]["flag"]> = {
     "kubeconfig of the Kubernetes cluster; the variable may list several files, separated by `:`",
   ],
   context: ["the current context", "context in the kubeconfig"],
-  namespace: ["`rook-ceph`", "the operator's own namespace: its Lease is there, and labels and names of CSI drivers contain it"],
+  namespace: [
+    "`rook-ceph`",
+    "the operator's own namespace: its Lease is there, and labels and names of CSI drivers contain it",
+  ],
   "watch-namespace": [
     "all namespaces",
     "reconcile objects in this namespace only. Before it creates a cluster, the operator still reads the CephClusters of other namespaces, to refuse a `dataDirHostPath` that is in use",
   ],
-  "current-namespace-only": ["`false`", "`true`: without `--watch-namespace`, reconcile objects in the operator's own namespace only"],
+  "current-namespace-only": [
+    "`false`",
+    "`true`: without `--watch-namespace`, reconcile objects in the operator's own namespace only",
+  ],
   "leader-election": ["`true`", "`true`: of several replicas, only the leader reconciles"],
-  "health-port": ["`8080` in the cluster, `0` (off) outside", "port of `/healthz`, `/readyz` and `/metrics`"],
-  "log-level": ["`info`", "error, warn, info, debug; Rook's `CRITICAL`, `WARNING`, `NOTICE` and `TRACE` select the nearest of these"],
+  "health-port": [
+    "`8080` in the cluster, `0` (off) outside",
+    "port of `/healthz`, `/readyz` and `/metrics`",
+  ],
+  "log-level": [
+    "`info`",
+    "error, warn, info, debug; Rook's `CRITICAL`, `WARNING`, `NOTICE` and `TRACE` select the nearest of these",
+  ],
   "log-format": ["`json` in the cluster, `text` outside", "json, text"],
-  "ceph-transport": ["`librados` in the cluster, `exec` outside", "how the operator reaches Ceph: librados, or `exec` in a mon's Pod"],
+  "ceph-transport": [
+    "`librados` in the cluster, `exec` outside",
+    "how the operator reaches Ceph: librados, or `exec` in a mon's Pod",
+  ],
   "discover-devices-interval": [
     "`60m`",
     "how often the operator inspects a node's devices again, if a filter or `useAllDevices` selects them; `0`: only after the node has rebooted or the Job was deleted",
@@ -31,7 +48,10 @@ const ofOperator: Descriptions<(typeof settings)[number]["flag"]> = {
     "`false`",
     "`true`: run every daemon privileged; needed if SELinux denies host paths to unprivileged Pods, as on OpenShift",
   ],
-  "claim-fields": ["`maxObjects,maxSize`", "the keys that [claims](../buckets.md#claims) may have in `additionalConfig`"],
+  "claim-fields": [
+    "`maxObjects,maxSize`",
+    "the keys that [claims](../buckets.md#claims) may have in `additionalConfig`",
+  ],
   "fence-dead-nodes": [
     "`false`",
     "`true`: [move applications off a dead node](../dead-nodes.md); needs the rights in `manifests/fencing.yaml`",
@@ -45,20 +65,36 @@ const ofOperator: Descriptions<(typeof settings)[number]["flag"]> = {
 const ofDemo: Descriptions<keyof DemoFlags> = {
   nodes: ["`3`", "number of nodes"],
   "osds-per-node": ["`2`", "empty disks on each node"],
-  operator: ["`yes`", "run an operator, which holds the Lease; with `no`, the CephCluster waits for one that you run"],
+  operator: [
+    "`yes`",
+    "run an operator, which holds the Lease; with `no`, the CephCluster waits for one that you run",
+  ],
   upgrade: [
     "`yes` with the operator and up to 30 OSDs, else `no`",
     "show an upgrade from Ceph 19.2.6 to 20.2.4, delete a Pod during it, and then claim a bucket",
   ],
-  once: ["–", "exit at the end of the demo: with status 0, or with status 1 and the reason if the cluster is not Ready in time"],
-  timeout: ["`60`, more for many OSDs", "seconds that `--once` allows for the bring-up, and again for the upgrade"],
+  once: [
+    "–",
+    "exit at the end of the demo: with status 0, or with status 1 and the reason if the cluster is not Ready in time",
+  ],
+  timeout: [
+    "`60`, more for many OSDs",
+    "seconds that `--once` allows for the bring-up, and again for the upgrade",
+  ],
 };
 
 /** The text of docs/reference/settings.md. */
 export function settingsPage(): string {
-  const flags = settings.map((each) => [code(`--${each.flag}`), "env" in each ? code(each.env) : "–", ...ofOperator[each.flag]]);
+  const flags = settings.map((each) => [
+    code(`--${each.flag}`),
+    "env" in each ? code(each.env) : "–",
+    ...ofOperator[each.flag],
+  ]);
   const idle = Object.entries(idleKeys).map(([key, { instead }]) => [code(key), instead]);
-  const demo = Object.entries(ofDemo).map(([flag, description]) => [code(`--${flag}`), ...description]);
+  const demo = Object.entries(ofDemo).map(([flag, description]) => [
+    code(`--${flag}`),
+    ...description,
+  ]);
   return `# Settings of the operator
 
 For administrators: flags and variables of the operator and of the demo.

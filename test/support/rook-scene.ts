@@ -15,17 +15,30 @@ export async function rookScene() {
   await kube.create(Deployment, operatorDeployment("Rook"));
   await world.clock.advance(10_000);
   // no Rook runs here that would renew this time
-  await kube.mergePatch(CephCluster, keyOf(namespace), { status: { ceph: { lastChecked: null } } }, { subresource: "status" });
+  await kube.mergePatch(
+    CephCluster,
+    keyOf(namespace),
+    { status: { ceph: { lastChecked: null } } },
+    { subresource: "status" },
+  );
   const asked: string[] = [];
   const see = async (log: readonly string[] | Error = [], laterMs = 0) => {
-    const read = (path: string) => (asked.push(path), log instanceof Error ? Promise.reject(log) : Promise.resolve(log.join("\n")));
+    const read = (path: string) => (
+      asked.push(path), log instanceof Error ? Promise.reject(log) : Promise.resolve(log.join("\n"))
+    );
     const clock = { now: () => world.clock.now() + laterMs };
-    return decide(await observe({ kube, connector: world.ceph, clock, namespace, reader: { read } }));
+    return decide(
+      await observe({ kube, connector: world.ceph, clock, namespace, reader: { read } }),
+    );
   };
   const crash = async (labels: Record<string, string>, exitCode: number) => {
-    const matches = ({ metadata }: Pod) => Object.entries(labels).every(([key, value]) => metadata.labels?.[key] === value);
-    world.sim.faults.onStart((pod) => (matches(pod) ? { type: "crash", exitCode, message: "" } : undefined));
-    for (const { metadata } of await kube.list(Pod, { namespace, labels })) await kube.delete(Pod, keyOf(metadata.name));
+    const matches = ({ metadata }: Pod) =>
+      Object.entries(labels).every(([key, value]) => metadata.labels?.[key] === value);
+    world.sim.faults.onStart((pod) =>
+      matches(pod) ? { type: "crash", exitCode, message: "" } : undefined,
+    );
+    for (const { metadata } of await kube.list(Pod, { namespace, labels }))
+      await kube.delete(Pod, keyOf(metadata.name));
     await world.clock.advance(200_000);
     return kube.list(Pod, { namespace, labels });
   };
@@ -33,7 +46,9 @@ export async function rookScene() {
     const metadata = { namespace, name: "prepare-node1", labels: { app: "rook-ceph-osd-prepare" } };
     const spec = { nodeName: "node1", containers: [{ name: "provision", image: "ceph" }] };
     const pod = await kube.create(Pod, { apiVersion: "v1", kind: "Pod", metadata, spec });
-    const containerStatuses = [{ name: "provision", state: { terminated: { exitCode: 0 } }, lastState }];
+    const containerStatuses = [
+      { name: "provision", state: { terminated: { exitCode: 0 } }, lastState },
+    ];
     await scene.setStatus(Pod, pod, { phase: "Succeeded", containerStatuses });
   };
   return { ...scene, asked, see, crash, addPrepared };

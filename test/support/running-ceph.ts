@@ -40,13 +40,24 @@ export async function createRunningCeph(
     pods.set(`${type}-${id}`, {
       apiVersion: "v1",
       kind: "Pod",
-      metadata: { name: `${type}-${id}`, namespace: "rook-ceph", labels: { app: `rook-ceph-${type}`, [type]: id } },
-      spec: { nodeName: "node1", containers: [{ name: type, image: `ceph:v${version}`, args: [...args] }] },
-      status: { phase: "Running", conditions: [{ type: "Ready", status: ready ? "True" : "False" }] },
+      metadata: {
+        name: `${type}-${id}`,
+        namespace: "rook-ceph",
+        labels: { app: `rook-ceph-${type}`, [type]: id },
+      },
+      spec: {
+        nodeName: "node1",
+        containers: [{ name: type, image: `ceph:v${version}`, args: [...args] }],
+      },
+      status: {
+        phase: "Running",
+        conditions: [{ type: "Ready", status: ready ? "True" : "False" }],
+      },
     });
   const fake = createFakeCeph({
     view: {
-      pods: (_namespace, app) => [...pods.values()].filter((pod) => pod.metadata.labels?.["app"] === app),
+      pods: (_namespace, app) =>
+        [...pods.values()].filter((pod) => pod.metadata.labels?.["app"] === app),
       secret: () => undefined,
     },
     clock,
@@ -61,11 +72,18 @@ export async function createRunningCeph(
   });
   set("mon", "a", ["--public-addr=10.0.0.1"]);
   await clusterStatus(ceph);
-  await ceph.command({ prefix: "auth get-or-create", entity: "mgr.a", caps: ["mon", "allow profile mgr"] });
+  await ceph.command({
+    prefix: "auth get-or-create",
+    entity: "mgr.a",
+    caps: ["mon", "allow profile mgr"],
+  });
   set("mgr", "a", []);
   const locations: string[] = [];
   const addOsd = ({ node, rack, deviceClass }: RunningOsd): void => {
-    const id = fake.osdNew(`uuid-${locations.length}`, deviceClass === undefined ? {} : { deviceClass });
+    const id = fake.osdNew(
+      `uuid-${locations.length}`,
+      deviceClass === undefined ? {} : { deviceClass },
+    );
     locations[id] = `root=default ${rack === undefined ? "" : `rack=${rack} `}host=${node}`;
     set("osd", String(id), [`--crush-location=${locations[id]}`]);
   };
@@ -79,7 +97,8 @@ export async function createRunningCeph(
     clock,
     ceph,
     addOsd,
-    setUp: (id, isUp) => void set("osd", String(id), [`--crush-location=${locations[id] ?? ""}`], isUp),
+    setUp: (id, isUp) =>
+      void set("osd", String(id), [`--crush-location=${locations[id] ?? ""}`], isUp),
     setMgr: (isUp) => void set("mgr", "a", [], isUp),
   };
 }

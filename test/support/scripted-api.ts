@@ -30,7 +30,8 @@ export async function startScriptedApi(): Promise<ScriptedApi> {
   const requests: ScriptedRequest[] = [];
   const connections = { opened: 0, open: 0 };
   const queue: ScriptedAnswer[] = [];
-  let always: ScriptedAnswer = (_request, response) => sendStatus(response, 500, { message: "not scripted" });
+  let always: ScriptedAnswer = (_request, response) =>
+    sendStatus(response, 500, { message: "not scripted" });
   const server = createServer((message, response) => {
     const chunks: Buffer[] = [];
     message.on("data", (chunk: Buffer) => chunks.push(chunk));
@@ -96,8 +97,13 @@ export function sendStatus(
   options: { reason?: string; message?: string; details?: object; retryAfter?: string } = {},
 ): void {
   const { retryAfter, ...rest } = options;
-  response.writeHead(code, { "content-type": "application/json", ...(retryAfter === undefined ? {} : { "retry-after": retryAfter }) });
-  response.end(JSON.stringify({ kind: "Status", apiVersion: "v1", status: "Failure", code, ...rest }));
+  response.writeHead(code, {
+    "content-type": "application/json",
+    ...(retryAfter === undefined ? {} : { "retry-after": retryAfter }),
+  });
+  response.end(
+    JSON.stringify({ kind: "Status", apiVersion: "v1", status: "Failure", code, ...rest }),
+  );
 }
 
 /** Begins a watch's answer; more events can be written, and the response ended or destroyed. */

@@ -6,13 +6,18 @@ import type { ControllerManager, Operator, ReconcileFunction } from "jackdaw/run
 export type Spoil<T extends KubeObject> = (reconcile: ReconcileFunction<T>) => ReconcileFunction<T>;
 
 /** The operator with a fault in its reconciler of one kind. */
-export function withFault<T extends KubeObject>({ name, setup }: Operator, spoiled: Kind<T>, spoil: Spoil<T>): Operator {
+export function withFault<T extends KubeObject>(
+  { name, setup }: Operator,
+  spoiled: Kind<T>,
+  spoil: Spoil<T>,
+): Operator {
   const spoiling =
     (manager: ControllerManager): ControllerManager["controller"] =>
     (kind, settings) => {
       const builder = manager.controller(kind, settings);
       const reconcile = builder.reconcile.bind(builder);
-      if (kind.kind === spoiled.kind) builder.reconcile = (fn) => reconcile(spoil(fn as never) as never);
+      if (kind.kind === spoiled.kind)
+        builder.reconcile = (fn) => reconcile(spoil(fn as never) as never);
       return builder;
     };
   return { name, setup: (manager) => setup({ ...manager, controller: spoiling(manager) }) };

@@ -6,6 +6,9 @@ const takesLong = /\/test\/(?:why-not\/|isolation\.)/;
 module.exports = class SlowFirst extends Sequencer {
   sort(tests) {
     const sorted = super.sort(tests);
-    return [...sorted.filter(({ path }) => takesLong.test(path)), ...sorted.filter(({ path }) => !takesLong.test(path))];
+    return [
+      ...sorted.filter(({ path }) => takesLong.test(path)),
+      ...sorted.filter(({ path }) => !takesLong.test(path)),
+    ];
   }
 };

@@ -8,8 +8,14 @@ export const serviceMonitorDefinition = defineCrd(ServiceMonitor, {
   type: "object",
   required: ["endpoints", "selector"],
   properties: {
-    namespaceSelector: { type: "object", properties: { matchNames: { type: "array", items: text } } },
-    selector: { type: "object", properties: { matchLabels: { type: "object", additionalProperties: text } } },
+    namespaceSelector: {
+      type: "object",
+      properties: { matchNames: { type: "array", items: text } },
+    },
+    selector: {
+      type: "object",
+      properties: { matchLabels: { type: "object", additionalProperties: text } },
+    },
     endpoints: {
       type: "array",
       items: {
@@ -19,10 +25,14 @@ export const serviceMonitorDefinition = defineCrd(ServiceMonitor, {
           path: text,
           interval: {
             type: "string",
-            pattern: "^(0|(([0-9]+)y)?(([0-9]+)w)?(([0-9]+)d)?(([0-9]+)h)?(([0-9]+)m)?(([0-9]+)s)?(([0-9]+)ms)?)$",
+            pattern:
+              "^(0|(([0-9]+)y)?(([0-9]+)w)?(([0-9]+)d)?(([0-9]+)h)?(([0-9]+)m)?(([0-9]+)s)?(([0-9]+)ms)?)$",
           },
           honorLabels: { type: "boolean" },
-          relabelings: { type: "array", items: { type: "object", properties: { targetLabel: text, replacement: text } } },
+          relabelings: {
+            type: "array",
+            items: { type: "object", properties: { targetLabel: text, replacement: text } },
+          },
         },
       },
     },

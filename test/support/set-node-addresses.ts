@@ -9,6 +9,8 @@ export function setNodeAddresses(
 ): void {
   const node = store.get(Node, { name });
   if (node === undefined) throw new Error(`there is no node ${name}`);
-  const reported = addresses.map((each) => (typeof each === "string" ? { type: "InternalIP", address: each } : each));
+  const reported = addresses.map((each) =>
+    typeof each === "string" ? { type: "InternalIP", address: each } : each,
+  );
   store.setStatus(Node, node, { ...node.status, addresses: reported });
 }

@@ -3,7 +3,12 @@
 import type { CephCommand } from "../../src/ceph/ceph.ts";
 import { makeCephxKey } from "../../src/ceph/cephx-key.ts";
 import { msgr1Port, msgr2Port, parseMonHost } from "../../src/ceph/mon-host.ts";
-import type { MonStore, NewMon, NodeActions, StoredKeys } from "../../src/cli/recover/node-program.ts";
+import type {
+  MonStore,
+  NewMon,
+  NodeActions,
+  StoredKeys,
+} from "../../src/cli/recover/node-program.ts";
 import { authHandlers } from "../../src/simceph/handlers/auth-handlers.ts";
 import { checkArguments } from "../../src/simceph/handlers/check-arguments.ts";
 import { configHandlers } from "../../src/simceph/handlers/config-handlers.ts";
@@ -20,7 +25,9 @@ const all = { mds: "allow *", mgr: "allow *", mon: "allow *", osd: "allow *" } a
 const ofOsd = { mgr: "allow profile osd", mon: "allow profile osd", osd: "allow *" } as const;
 
 /** What the program reads in a store of this cluster. */
-export function factsOf(state: SimState): Required<Omit<MonStore, "name" | "state" | "preparedBy" | "damage">> {
+export function factsOf(
+  state: SimState,
+): Required<Omit<MonStore, "name" | "state" | "preparedBy" | "damage">> {
   const users = [...state.entities].map(([entity, { key, caps }]) => ({ entity, key, caps }));
   return {
     fsid: state.fsid,
@@ -29,8 +36,17 @@ export function factsOf(state: SimState): Required<Omit<MonStore, "name" | "stat
     osdEpoch: state.osdEpoch,
     createdAt: stamp(state.createdAt),
     changedAt: stamp(state.osdsChangedAt),
-    osds: [...state.osds.values()].map(({ id, uuid, in: isIn, up: isUp, upFrom }) => ({ id, uuid, isIn, isUp, wasUp: upFrom > 0 })),
-    pools: state.pools.map(({ pool_name: name, application_metadata }) => ({ name, ...application_metadata["cephfs"] })),
+    osds: [...state.osds.values()].map(({ id, uuid, in: isIn, up: isUp, upFrom }) => ({
+      id,
+      uuid,
+      isIn,
+      isUp,
+      wasUp: upFrom > 0,
+    })),
+    pools: state.pools.map(({ pool_name: name, application_metadata }) => ({
+      name,
+      ...application_metadata["cephfs"],
+    })),
     isStretched: state.stretch !== undefined,
     saved: { users, configKeys: Object.fromEntries(state.configKeys) },
   };
@@ -39,13 +55,23 @@ export function factsOf(state: SimState): Required<Omit<MonStore, "name" | "stat
 /** The keys that the command writes to Secrets. */
 export function keysOf({ entities }: SimState): StoredKeys {
   const wanted = [...entities].filter(([name]) => /^(?:mon\.|client\.admin|mgr\..*)$/.test(name));
-  return Object.fromEntries(wanted.map(([name, { key, pendingKey }]) => [name, pendingKey === undefined ? [key] : [key, pendingKey]]));
+  return Object.fromEntries(
+    wanted.map(([name, { key, pendingKey }]) => [
+      name,
+      pendingKey === undefined ? [key] : [key, pendingKey],
+    ]),
+  );
 }
 
 /** The cluster with only this mon in its monmap. */
-export function withOnlyMon(state: SimState, { name, addresses }: NewMon, { version }: Tools): SimState {
+export function withOnlyMon(
+  state: SimState,
+  { name, addresses }: NewMon,
+  { version }: Tools,
+): SimState {
   const mons = parseMonHost(addresses).map(
-    ({ host, v1 }) => ({ name, host, port: v1 === undefined ? msgr2Port : msgr1Port, version }) as const,
+    ({ host, v1 }) =>
+      ({ name, host, port: v1 === undefined ? msgr2Port : msgr1Port, version }) as const,
   );
   return { ...state, mons, monEpoch: state.monEpoch + 1, quorum: [], seen: "" };
 }
@@ -63,17 +89,35 @@ export function rebuilt(
   tools: Tools,
 ): SimState {
   const type = former.monCiphers.size === 0 ? "aes" : "aes256k";
-  const keyOf = (entity: string) => keys[entity] ?? makeCephxKey({ type, random: tools.random, nowSeconds: tools.now / 1000 });
+  const keyOf = (entity: string) =>
+    keys[entity] ?? makeCephxKey({ type, random: tools.random, nowSeconds: tools.now / 1000 });
   const state: SimState = {
     ...structuredClone(former),
     entities: new Map<string, SimEntity>([
       ["mon.", { key: keyOf("mon."), caps: { mon: all.mon } }],
       ["client.admin", { key: keyOf("client.admin"), caps: { ...all } }],
-      ...[...osdKeys].map(([id, key]): [string, SimEntity] => [`osd.${id}`, { key, caps: { ...ofOsd } }]),
+      ...[...osdKeys].map(([id, key]): [string, SimEntity] => [
+        `osd.${id}`,
+        { key, caps: { ...ofOsd } },
+      ]),
     ]),
-    monCiphers: new Map(former.monCiphers.size === 0 ? [] : [...former.monCiphers, ["auth_allowed_ciphers", "aes,aes256k"]]),
-    ...{ config: new Map(), configKeys: new Map(), mutes: new Map(), dashboard: undefined, dashboardUsers: new Map() },
-    ...{ mgrs: [], mgrModules: new Set(["iostat", "nfs"]), fsMap: { ...newFsMap(), usedPools: new Set(former.fsMap.usedPools) } },
+    monCiphers: new Map(
+      former.monCiphers.size === 0
+        ? []
+        : [...former.monCiphers, ["auth_allowed_ciphers", "aes,aes256k"]],
+    ),
+    ...{
+      config: new Map(),
+      configKeys: new Map(),
+      mutes: new Map(),
+      dashboard: undefined,
+      dashboardUsers: new Map(),
+    },
+    ...{
+      mgrs: [],
+      mgrModules: new Set(["iostat", "nfs"]),
+      fsMap: { ...newFsMap(), usedPools: new Set(former.fsMap.usedPools) },
+    },
   };
   const ask = (command: CephCommand, input = "") => {
     const call = { ...tools, state, command, input };
@@ -82,7 +126,15 @@ export function rebuilt(
   };
   for (const { name, metadataPool, dataPools, id } of filesystems) {
     const [data = "", ...others] = dataPools;
-    ask({ prefix: "fs new", fs_name: name, metadata: metadataPool, data, force: true, recover: true, ...(id && { fscid: id }) });
+    ask({
+      prefix: "fs new",
+      fs_name: name,
+      metadata: metadataPool,
+      data,
+      force: true,
+      recover: true,
+      ...(id && { fscid: id }),
+    });
     for (const pool of others) {
       ask({ prefix: "osd pool application rm", pool, app: "cephfs", key: "data" });
       ask({ prefix: "fs add_data_pool", fs_name: name, pool });
@@ -93,6 +145,7 @@ export function rebuilt(
     Object.assign(state.fsMap.filesystems.get(name) ?? {}, { groups, subvolumes, snapshots });
   }
   if (saved.keyring !== "") ask({ prefix: "auth import" }, saved.keyring);
-  for (const [key, value] of Object.entries(saved.configKeys)) ask({ prefix: "config-key set", key }, value);
+  for (const [key, value] of Object.entries(saved.configKeys))
+    ask({ prefix: "config-key set", key }, value);
   return state;
 }

@@ -1,4 +1,9 @@
-import type { EncryptedClaims, FoundOsd, NewMon, NodeActions } from "../../src/cli/recover/node-program.ts";
+import type {
+  EncryptedClaims,
+  FoundOsd,
+  NewMon,
+  NodeActions,
+} from "../../src/cli/recover/node-program.ts";
 import { Node, Pod } from "../../src/kube/index.ts";
 import { passphraseKeyOf } from "../../src/simceph/handlers/osd-handlers.ts";
 import { volumesOf } from "../../src/simceph/pods/claim-volumes.ts";
@@ -19,7 +24,10 @@ interface Sight {
   readonly node: string;
   readonly dataDir: string;
   /** The mons' folders by name, each as `SimFolders` has it. */
-  readonly folders: ReadonlyMap<string, { readonly node: string; readonly path: string; readonly fsid: string }>;
+  readonly folders: ReadonlyMap<
+    string,
+    { readonly node: string; readonly path: string; readonly fsid: string }
+  >;
   readonly osds: readonly (SimDisk & { readonly content: OsdContent })[];
   /** The OSDs of claims whose Pods are on the node: it sees the admin sockets of those that run. */
   readonly guests: readonly OsdContent[];
@@ -30,17 +38,24 @@ interface Sight {
   readonly clusterOf: (fsid: string) => SimState;
 }
 
-function sightOf({ sim, disks, folders, ceph, clock }: TestWorld, view: ReturnType<typeof daemonsIn>, pod: Pod): Sight {
+function sightOf(
+  { sim, disks, folders, ceph, clock }: TestWorld,
+  view: ReturnType<typeof daemonsIn>,
+  pod: Pod,
+): Sight {
   const nodeName = pod.spec?.nodeName ?? "";
   const node = typedStore(sim.store).get(Node, { name: nodeName });
   if (node === undefined) throw new Error(`Pod ${pod.metadata.name} has no node`);
   const [{ image = "", env = [] } = {}] = pod.spec?.containers ?? [];
-  const { claim } = JSON.parse(env.find(({ name }) => name === "WANTED")?.value ?? "") as { claim?: { mon?: string } };
+  const { claim } = JSON.parse(env.find(({ name }) => name === "WANTED")?.value ?? "") as {
+    claim?: { mon?: string };
+  };
   const volume = (name: string) => pod.spec?.volumes?.find((each) => each.name === name);
   const dataDir = volume("data-dir")?.hostPath?.path ?? "";
   const ofClaim = `/${view.claim(namespace, volume("claim-0")?.persistentVolumeClaim?.claimName ?? "")?.spec?.volumeName}`;
   const holder = claim ? "volumes" : nodeName;
-  const monOf = (path: string) => (claim ? path === ofClaim && claim.mon : path.split(`${dataDir}/mon-`)[1]);
+  const monOf = (path: string) =>
+    claim ? path === ofClaim && claim.mon : path.split(`${dataDir}/mon-`)[1];
   const reached = claim ? [...volumesOf(pod, { disks, view }).values()] : disks.on(node);
   const neighbours = claim
     ? []
@@ -58,13 +73,17 @@ function sightOf({ sim, disks, folders, ceph, clock }: TestWorld, view: ReturnTy
         return name ? [[name, { node: holder, path, fsid }]] : [];
       }),
     ),
-    osds: reached.flatMap(({ content, ...disk }) => (content.type === "osd" ? [{ ...disk, content }] : [])),
+    osds: reached.flatMap(({ content, ...disk }) =>
+      content.type === "osd" ? [{ ...disk, content }] : [],
+    ),
     guests: ofOsds
       .flatMap((each) => [...volumesOf(each, { disks, view }).values()])
       .flatMap(({ content }) => (content.type === "osd" ? [content] : [])),
     version,
     runs: (type, id, fsid) =>
-      daemonPods(view, namespace, type, version).some((each) => each.ready && each.id === `${id}` && each.fsid === fsid),
+      daemonPods(view, namespace, type, version).some(
+        (each) => each.ready && each.id === `${id}` && each.fsid === fsid,
+      ),
     clusterOf(fsid) {
       const state = ceph.states().find((each) => each.fsid === fsid);
       if (state === undefined) throw new Error(`the simulation has no cluster ${fsid}`);
@@ -79,15 +98,25 @@ const opens = ({ passphrase }: SimDisk, given: readonly string[]) =>
   passphrase === undefined || given.some((each) => btoa(each) === passphrase);
 
 /** An encrypted OSD that does not run counts as locked, as after a reboot. */
-function osdsIn({ osds, guests, runs, clusterOf }: Sight, request: Parameters<NodeActions["osds"]>[0]): ReturnType<NodeActions["osds"]> {
+function osdsIn(
+  { osds, guests, runs, clusterOf }: Sight,
+  request: Parameters<NodeActions["osds"]>[0],
+): ReturnType<NodeActions["osds"]> {
   const { opensOsdsOf, passphrases, claimPassphrases } = request;
   const verdict = (fits: boolean) => ({ passphrase: fits ? "fits" : "wrong" }) as const;
   const found = osds.flatMap((disk): FoundOsd[] => {
     const { id, uuid, fsid, lvm } = disk.content;
     const { osdEpoch, createdAt, configKeys } = clusterOf(fsid);
     const [isRunning, isAsked] = [runs("osd", id, fsid), fsid === opensOsdsOf];
-    const labelled = { id, uuid, fsid, createdAt: stamp(createdAt + 1), ...((isRunning || isAsked) && { epoch: osdEpoch }) };
-    if (disk.passphrase !== undefined) return isRunning || (isAsked && opens(disk, claimPassphrases)) ? [labelled] : [];
+    const labelled = {
+      id,
+      uuid,
+      fsid,
+      createdAt: stamp(createdAt + 1),
+      ...((isRunning || isAsked) && { epoch: osdEpoch }),
+    };
+    if (disk.passphrase !== undefined)
+      return isRunning || (isAsked && opens(disk, claimPassphrases)) ? [labelled] : [];
     if (lvm?.isEncrypted !== true) return [labelled];
     const fits = passphrases[uuid] === configKeys.get(passphraseKeyOf({ uuid }));
     const shown = isRunning || (isAsked && fits) ? labelled : { id, uuid, fsid, isLocked: true };
@@ -99,7 +128,9 @@ function osdsIn({ osds, guests, runs, clusterOf }: Sight, request: Parameters<No
     ...(claimPassphrases.length > 0 && verdict(opens(locked, claimPassphrases))),
   };
   const running = guests
-    .filter(({ id, fsid, uuid }) => runs("osd", id, fsid) && !found.some((osd) => osd.uuid === uuid))
+    .filter(
+      ({ id, fsid, uuid }) => runs("osd", id, fsid) && !found.some((osd) => osd.uuid === uuid),
+    )
     .map(({ id, uuid, fsid }) => ({ id, uuid, fsid, epoch: clusterOf(fsid).osdEpoch }));
   return { osds: [...found, ...running], encrypted: encrypted ?? null };
 }
@@ -107,16 +138,28 @@ function osdsIn({ osds, guests, runs, clusterOf }: Sight, request: Parameters<No
 /** `maps` carries only the keys of the OSDs, by their ids. */
 const unpack = (maps = "[]") => JSON.parse(maps) as [number, string][];
 
-function collect({ osds, runs, clusterOf }: Sight, request: Parameters<NodeActions["collect"]>[0]): ReturnType<NodeActions["collect"]> {
+function collect(
+  { osds, runs, clusterOf }: Sight,
+  request: Parameters<NodeActions["collect"]>[0],
+): ReturnType<NodeActions["collect"]> {
   const { fsid, uuids, maps, claimPassphrases } = request;
   const keys = uuids.map((uuid) => {
-    const disk = osds.find((each) => each.content.uuid === uuid && each.content.fsid === fsid && opens(each, claimPassphrases));
+    const disk = osds.find(
+      (each) =>
+        each.content.uuid === uuid && each.content.fsid === fsid && opens(each, claimPassphrases),
+    );
     if (disk === undefined) throw new Error(`no device has the OSD ${uuid} any more`);
-    if (runs("osd", disk.content.id, fsid)) throw new Error(`Device or resource busy: ${disk.name}`);
+    if (runs("osd", disk.content.id, fsid))
+      throw new Error(`Device or resource busy: ${disk.name}`);
     return [disk.content.id, disk.osdKey];
   });
   const { osds: mapped, createdAt, pools } = factsOf(clusterOf(fsid));
-  return { maps: JSON.stringify([...unpack(maps), ...keys]), osds: [...mapped], createdAt, pools: [...pools] };
+  return {
+    maps: JSON.stringify([...unpack(maps), ...keys]),
+    osds: [...mapped],
+    createdAt,
+    pools: [...pools],
+  };
 }
 
 /**
@@ -163,7 +206,9 @@ export function simulateRecoverNode(world: TestWorld): (pod: string) => NodeActi
         freeShare: 0.5,
       }),
       osds: (request) => osdsIn(sight, request),
-      tryPassphrase: ({ passphrase }) => ({ fits: sight.osds.every((disk) => opens(disk, [passphrase])) }),
+      tryPassphrase: ({ passphrase }) => ({
+        fits: sight.osds.every((disk) => opens(disk, [passphrase])),
+      }),
       keys: ({ store }) => keysOf(sight.clusterOf(folderOf(store, true).fsid)),
       prepare: (request) => makeMon(sight.clusterOf(folderOf(request.store).fsid), request),
       setAside: ({ stores }) => {
@@ -171,7 +216,11 @@ export function simulateRecoverNode(world: TestWorld): (pod: string) => NodeActi
         return {};
       },
       collect: (request) => collect(sight, request),
-      rebuild: (request) => makeMon(rebuilt(sight.clusterOf(request.fsid), request, new Map(unpack(request.maps)), tools), request),
+      rebuild: (request) =>
+        makeMon(
+          rebuilt(sight.clusterOf(request.fsid), request, new Map(unpack(request.maps)), tools),
+          request,
+        ),
     };
   };
 }

@@ -12,11 +12,19 @@ import { rgwPools, siteObjects } from "./multisite-objects.ts";
 import { createSettledWorld } from "./test-world.ts";
 
 const namespace = "rook-ceph";
-const kinds: readonly Kind[] = [CephObjectRealm, CephObjectZoneGroup, CephObjectZone, CephObjectStore, CephBlockPool];
-const kindOf = (object: KubeObject) => kinds.find(({ kind }) => kind === object.kind) as Kind<ManagedObject>;
+const kinds: readonly Kind[] = [
+  CephObjectRealm,
+  CephObjectZoneGroup,
+  CephObjectZone,
+  CephObjectStore,
+  CephBlockPool,
+];
+const kindOf = (object: KubeObject) =>
+  kinds.find(({ kind }) => kind === object.kind) as Kind<ManagedObject>;
 export const keyOf = ({ metadata: { name = "" } }: KubeObject) => ({ namespace, name });
 /** The objects of the zone `west`. */
-export const site = (preservePoolsOnDelete: boolean) => siteObjects(namespace, "west", { preservePoolsOnDelete });
+export const site = (preservePoolsOnDelete: boolean) =>
+  siteObjects(namespace, "west", { preservePoolsOnDelete });
 const pool = { replicated: { size: 1 } };
 /** A store with its own pools and realm. */
 export const store = (preservePoolsOnDelete: boolean, name = "west"): CephObjectStore => ({
@@ -27,7 +35,11 @@ export const store = (preservePoolsOnDelete: boolean, name = "west"): CephObject
 
 /** A cluster of one node for stores and zones. Each action waits until the operator is at rest. */
 export async function createSiteScene() {
-  const world = await createSettledWorld({ nodes: 1, devices: { node1: ["sdb"] }, spec: oneNodeSpec });
+  const world = await createSettledWorld({
+    nodes: 1,
+    devices: { node1: ["sdb"] },
+    spec: oneNodeSpec,
+  });
   const each = async (objects: KubeObject[], act: (object: KubeObject) => Promise<unknown>) => {
     for (const object of objects) await act(object);
     await world.settle();
@@ -35,12 +47,18 @@ export async function createSiteScene() {
   const annotations = { "rook.io/force-deletion": "true" };
   return {
     world,
-    create: (...all: KubeObject[]) => each(all, (object) => world.kube.create<KubeObject>(kindOf(object), object)),
-    remove: (...all: KubeObject[]) => each(all, (object) => world.kube.delete(kindOf(object), keyOf(object))),
+    create: (...all: KubeObject[]) =>
+      each(all, (object) => world.kube.create<KubeObject>(kindOf(object), object)),
+    remove: (...all: KubeObject[]) =>
+      each(all, (object) => world.kube.delete(kindOf(object), keyOf(object))),
     force: (object: KubeObject) =>
-      each([object], () => world.kube.mergePatch(kindOf(object), keyOf(object), { metadata: { annotations } })),
-    said: async (object: KubeObject) => (await world.conditionOf(kindOf(object), keyOf(object).name, "Ready"))?.message,
-    patch: (object: KubeObject, spec: object) => each([object], () => world.kube.mergePatch(kindOf(object), keyOf(object), { spec })),
+      each([object], () =>
+        world.kube.mergePatch(kindOf(object), keyOf(object), { metadata: { annotations } }),
+      ),
+    said: async (object: KubeObject) =>
+      (await world.conditionOf(kindOf(object), keyOf(object).name, "Ready"))?.message,
+    patch: (object: KubeObject, spec: object) =>
+      each([object], () => world.kube.mergePatch(kindOf(object), keyOf(object), { spec })),
     /** The names of the realms, zonegroups and zones. */
     sites: () => {
       const { realms, zonegroups, zones } = world.ceph.state()?.rgw ?? {};
@@ -58,7 +76,11 @@ export async function createSiteScene() {
     darken: (name: RegExp) => {
       const rules = world.ceph.state()?.crushRules ?? [];
       for (const [at, rule] of rules.entries())
-        if (name.test(rule.rule_name)) rules[at] = { ...rule, steps: [{ op: "take", item: -9, item_name: "lost" }, { op: "emit" }] };
+        if (name.test(rule.rule_name))
+          rules[at] = {
+            ...rule,
+            steps: [{ op: "take", item: -9, item_name: "lost" }, { op: "emit" }],
+          };
     },
   };
 }

@@ -20,7 +20,9 @@ export interface SpecField {
 
 /** All fields of a kind, in the order of its schema, as the marks on them say. */
 export function specFields({ spec }: CrdDefinition): SpecField[] {
-  return markedFields(spec).flatMap((field) => rowsOf(field, { effect: "none", onRemoval: undefined }));
+  return markedFields(spec).flatMap((field) =>
+    rowsOf(field, { effect: "none", onRemoval: undefined }),
+  );
 }
 
 type Rules = Pick<SpecField, "effect" | "onRemoval">;
@@ -30,21 +32,34 @@ const keyOf = ({ effect, onRemoval }: Rules) => `${effect} ${onRemoval ?? ""}`;
 function rowsOf(field: MarkedField, above: Rules): SpecField[] {
   const { path, description, support } = field;
   const effect = support ?? above.effect;
-  const onRemoval = support === "none" ? undefined : (field.onRemoval ?? (effect === "acts" ? above.onRemoval : undefined));
+  const onRemoval =
+    support === "none"
+      ? undefined
+      : (field.onRemoval ?? (effect === "acts" ? above.onRemoval : undefined));
   const own = { path, effect, onRemoval, description };
-  const rows = field.fields.filter((each) => each.path !== `${path}.*`).flatMap((each) => rowsOf(each, own));
+  const rows = field.fields
+    .filter((each) => each.path !== `${path}.*`)
+    .flatMap((each) => rowsOf(each, own));
   const [first] = rows;
   if (first === undefined) return [own];
   if (field.knownKeys !== undefined) return keyRows(own, rows);
   if (rows.every((row) => keyOf(row) === keyOf(first))) return [{ ...first, path, description }];
   // the removal of a whole pool has another rule than that of its fields
-  return support === undefined && field.onRemoval !== undefined ? [{ ...own, effect: "acts" }, ...rows] : rows;
+  return support === undefined && field.onRemoval !== undefined
+    ? [{ ...own, effect: "acts" }, ...rows]
+    : rows;
 }
 
 /** One row for the keys of a map that have the same rules. */
 function keyRows({ path, description }: SpecField, rows: readonly SpecField[]): SpecField[] {
   return [...new Map(rows.map((row) => [keyOf(row), row]))].map(([key, row]) => {
-    const names = rows.filter((each) => keyOf(each) === key).map((each) => each.path.slice(path.length + 1));
-    return { ...row, description, path: names.length === 1 ? row.path : `${path}.{${names.join(", ")}}` };
+    const names = rows
+      .filter((each) => keyOf(each) === key)
+      .map((each) => each.path.slice(path.length + 1));
+    return {
+      ...row,
+      description,
+      path: names.length === 1 ? row.path : `${path}.{${names.join(", ")}}`,
+    };
   });
 }

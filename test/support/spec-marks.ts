@@ -19,11 +19,16 @@ interface Schema extends FieldMarks {
 
 /** The fields of a spec as a tree, in the order of its schema. */
 export function markedFields(spec: z.ZodType): readonly MarkedField[] {
-  return fieldOf("", z.toJSONSchema(spec, { target: "openapi-3.0", io: "input", unrepresentable: "any" }) as Schema).fields;
+  return fieldOf(
+    "",
+    z.toJSONSchema(spec, { target: "openapi-3.0", io: "input", unrepresentable: "any" }) as Schema,
+  ).fields;
 }
 
 function fieldOf(path: string, schema: Schema): MarkedField {
-  const below = schema.reportedAsOne ? {} : (schema.knownKeys ?? (schema.items ?? schema).properties ?? {});
+  const below = schema.reportedAsOne
+    ? {}
+    : (schema.knownKeys ?? (schema.items ?? schema).properties ?? {});
   const prefix = path === "" ? "" : `${path}${schema.items === undefined ? "" : "[]"}.`;
   const fields = Object.entries(below).map(([name, field]) => fieldOf(`${prefix}${name}`, field));
   return { ...schema, path, description: schema.description ?? "", fields };
@@ -46,15 +51,20 @@ ${crds.map(tableOf).join("")}} as const;
 
 function tableOf({ kind, spec }: CrdDefinition): string {
   const fields = flatten(markedFields(spec));
-  const pathsOf = (isMarked: (field: MarkedField) => boolean) => fields.filter(isMarked).map(({ path }) => path);
+  const pathsOf = (isMarked: (field: MarkedField) => boolean) =>
+    fields.filter(isMarked).map(({ path }) => path);
   const lists = {
     acting: pathsOf(({ support }) => support === "acts"),
     dead: pathsOf(({ support }) => support === "obsolete"),
     whole: pathsOf(({ reportedAsOne }) => reportedAsOne === true),
     usual: fields.flatMap(({ path, usual }) => (usual === undefined ? [] : [[path, usual]])),
-    switches: fields.flatMap(({ path, enabledBy }) => (enabledBy === undefined ? [] : [[path, path.replace(/[^.]+$/, enabledBy)]])),
+    switches: fields.flatMap(({ path, enabledBy }) =>
+      enabledBy === undefined ? [] : [[path, path.replace(/[^.]+$/, enabledBy)]],
+    ),
   };
-  const lines = Object.entries(lists).flatMap(([name, items]) => (items.length === 0 ? [] : [`    ${name}: [${fill(items)}],\n`]));
+  const lines = Object.entries(lists).flatMap(([name, items]) =>
+    items.length === 0 ? [] : [`    ${name}: [${fill(items)}],\n`],
+  );
   return `  ${kind}: {\n${lines.join("")}  },\n`;
 }
 

@@ -8,7 +8,15 @@ import { decide, type Status } from "../../src/cli/status/decide.ts";
 import { observe } from "../../src/cli/status/observe.ts";
 import { renderStatus } from "../../src/cli/status/screen.ts";
 import { plainScreen } from "../../src/cli/terminal.ts";
-import { Deployment, Event, type KubeObject, Node, PersistentVolume, PersistentVolumeClaim, Pod } from "../../src/kube/index.ts";
+import {
+  Deployment,
+  Event,
+  type KubeObject,
+  Node,
+  PersistentVolume,
+  PersistentVolumeClaim,
+  Pod,
+} from "../../src/kube/index.ts";
 import { makeNamespace } from "../../src/simceph/sim-cluster.ts";
 import { typedStore } from "../../src/simkube/index.ts";
 import { exampleFilesystem } from "./example-filesystem.ts";
@@ -19,12 +27,24 @@ export const namespace = "rook-ceph";
 export const rbd = "rook-ceph.rbd.csi.ceph.com";
 export const cephfs = "rook-ceph.cephfs.csi.ceph.com";
 const image = "quay.io/ceph/ceph:v20.2.5";
-const options = { devices: { node1: ["sdb", "sdc"], node2: ["sdb", "sdc"], node3: ["sdb", "sdc"] }, spec: { cephVersion: { image } } };
+const options = {
+  devices: { node1: ["sdb", "sdc"], node2: ["sdb", "sdc"], node3: ["sdb", "sdc"] },
+  spec: { cephVersion: { image } },
+};
 let saved: Promise<TestWorldState> | undefined;
 
-export const claimOf = (name: string, storageClassName: string, more: object = {}): PersistentVolumeClaim => ({
+export const claimOf = (
+  name: string,
+  storageClassName: string,
+  more: object = {},
+): PersistentVolumeClaim => ({
   ...{ apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: keyOf(name) },
-  spec: { storageClassName, accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } }, ...more },
+  spec: {
+    storageClassName,
+    accessModes: ["ReadWriteOnce"],
+    resources: { requests: { storage: "1Gi" } },
+    ...more,
+  },
 });
 
 /** The Deployment of an operator. Only its probe and its image tell the two apart. */
@@ -34,8 +54,16 @@ export function operatorDeployment(name: "Jackdaw" | "Rook"): Deployment {
     name === "Rook"
       ? { image: "docker.io/rook/ceph:v1.20.6" }
       : { image: "jackdaw:v1.2.3", readinessProbe: { httpGet: { path: "/readyz", port: 8080 } } };
-  const template = { metadata: { labels: { app } }, spec: { containers: [{ name: "main", ...own }] } };
-  return { apiVersion: "apps/v1", kind: "Deployment", metadata: keyOf(app), spec: { selector: { matchLabels: { app } }, template } };
+  const template = {
+    metadata: { labels: { app } },
+    spec: { containers: [{ name: "main", ...own }] },
+  };
+  return {
+    apiVersion: "apps/v1",
+    kind: "Deployment",
+    metadata: keyOf(app),
+    spec: { selector: { matchLabels: { app } }, template },
+  };
 }
 
 async function prepare(): Promise<TestWorldState> {
@@ -48,18 +76,45 @@ async function prepare(): Promise<TestWorldState> {
   await kube.create(CephObjectStore, objectOf(CephObjectStore, "my-store", storeSpec(3)));
   await kube.create(StorageClass, bucketClass("buckets", "Delete"));
   for (const name of ["node1", "node2", "node3"]) {
-    const annotations = { "csi.volume.kubernetes.io/nodeid": JSON.stringify({ [rbd]: name, [cephfs]: name }) };
+    const annotations = {
+      "csi.volume.kubernetes.io/nodeid": JSON.stringify({ [rbd]: name, [cephfs]: name }),
+    };
     await kube.mergePatch(Node, { name }, { metadata: { annotations } });
   }
   const volumes = [
-    { name: "block", claim: "shop/db", driver: rbd, parameters: { clusterID: namespace, pool: "images" } },
-    { name: "shared", claim: "shop/files", driver: cephfs, parameters: { clusterID: namespace, fsName: "myfs" } },
+    {
+      name: "block",
+      claim: "shop/db",
+      driver: rbd,
+      parameters: { clusterID: namespace, pool: "images" },
+    },
+    {
+      name: "shared",
+      claim: "shop/files",
+      driver: cephfs,
+      parameters: { clusterID: namespace, fsName: "myfs" },
+    },
   ];
   for (const { name, claim, driver, parameters } of volumes) {
-    await kube.create(StorageClass, { ...bucketClass(name, "Delete"), provisioner: driver, parameters });
+    await kube.create(StorageClass, {
+      ...bucketClass(name, "Delete"),
+      provisioner: driver,
+      parameters,
+    });
     const csi = { driver, volumeHandle: name, volumeAttributes: parameters };
-    const spec = { csi, storageClassName: name, claimRef: keyOf(claim), capacity: { storage: "1Gi" }, accessModes: ["ReadWriteOnce"] };
-    await kube.create(PersistentVolume, { apiVersion: "v1", kind: "PersistentVolume", metadata: { name: `pvc-${name}` }, spec });
+    const spec = {
+      csi,
+      storageClassName: name,
+      claimRef: keyOf(claim),
+      capacity: { storage: "1Gi" },
+      accessModes: ["ReadWriteOnce"],
+    };
+    await kube.create(PersistentVolume, {
+      apiVersion: "v1",
+      kind: "PersistentVolume",
+      metadata: { name: `pvc-${name}` },
+      spec,
+    });
     await kube.create(PersistentVolumeClaim, claimOf(claim, name, { volumeName: `pvc-${name}` }));
   }
   await world.settle();
@@ -70,7 +125,10 @@ async function prepare(): Promise<TestWorldState> {
 export async function statusScene() {
   const world = await createTestWorld({ ...options, from: await (saved ??= prepare()) });
   await world.clock.advance(100);
-  const look = async () => decide(await observe({ kube: world.kube, connector: world.ceph, clock: world.clock, namespace }));
+  const look = async () =>
+    decide(
+      await observe({ kube: world.kube, connector: world.ceph, clock: world.clock, namespace }),
+    );
   /** Lets the operator run for so long, and looks. */
   const after = async (seconds: number, step = 20) => {
     for (let left = seconds; left > 0; left -= step) {
@@ -84,36 +142,80 @@ export async function statusScene() {
 }
 
 export const screen = (status: Status) => renderStatus(status, plainScreen);
-export const commandsOf = ({ problems }: Status) => problems.flatMap(({ remedy }) => remedy.flatMap(({ commands }) => commands));
+export const commandsOf = ({ problems }: Status) =>
+  problems.flatMap(({ remedy }) => remedy.flatMap(({ commands }) => commands));
 
 /** A warning of a kubelet or a provisioner about an object. */
-export async function warnAbout({ kube, clock }: TestWorld, { apiVersion, kind, metadata }: KubeObject, reason: string, message: string) {
+export async function warnAbout(
+  { kube, clock }: TestWorld,
+  { apiVersion, kind, metadata }: KubeObject,
+  reason: string,
+  message: string,
+) {
   const lastTimestamp = new Date(clock.now()).toISOString().replace(/\.\d+/, "");
-  const involvedObject = { apiVersion, kind, namespace: metadata.namespace, name: metadata.name, uid: metadata.uid };
-  const head = { apiVersion: "v1", kind: "Event", metadata: { namespace: metadata.namespace, name: `${metadata.name}.1` } };
-  await kube.create(Event, { ...head, type: "Warning", reason, message, involvedObject, lastTimestamp, count: 9 } as Event);
+  const involvedObject = {
+    apiVersion,
+    kind,
+    namespace: metadata.namespace,
+    name: metadata.name,
+    uid: metadata.uid,
+  };
+  const head = {
+    apiVersion: "v1",
+    kind: "Event",
+    metadata: { namespace: metadata.namespace, name: `${metadata.name}.1` },
+  };
+  await kube.create(Event, {
+    ...head,
+    type: "Warning",
+    reason,
+    message,
+    involvedObject,
+    lastTimestamp,
+    count: 9,
+  } as Event);
 }
 
 /** An application's Pod whose kubelet cannot mount its claim. */
-export async function stuckPod(world: TestWorld, claimName: string, reason: string, message: string) {
-  world.sim.faults.onStart(({ metadata }) => (metadata.namespace === "shop" ? { type: "stuck", warning: { reason, message } } : undefined));
+export async function stuckPod(
+  world: TestWorld,
+  claimName: string,
+  reason: string,
+  message: string,
+) {
+  world.sim.faults.onStart(({ metadata }) =>
+    metadata.namespace === "shop" ? { type: "stuck", warning: { reason, message } } : undefined,
+  );
   const spec = {
     nodeName: "node2",
     containers: [{ name: "main", image }],
     volumes: [{ name: "data", persistentVolumeClaim: { claimName } }],
   };
-  await world.kube.create(Pod, { apiVersion: "v1", kind: "Pod", metadata: keyOf("shop/app-0"), spec });
+  await world.kube.create(Pod, {
+    apiVersion: "v1",
+    kind: "Pod",
+    metadata: keyOf("shop/app-0"),
+    spec,
+  });
 }
 
 /** Lets `ceph status` show these states of PGs, which the simulation cannot reach. */
-export function showPgs({ ceph }: TestWorld, states: Readonly<Record<string, number>>, more: object = {}) {
+export function showPgs(
+  { ceph }: TestWorld,
+  states: Readonly<Record<string, number>>,
+  more: object = {},
+) {
   const pgs_by_state = Object.entries(states).map(([state_name, count]) => ({ state_name, count }));
   ceph.surround(async ({ prefix }, run) => {
     const answer = (await run()) as { pgmap: object };
-    return prefix === "status" ? { ...answer, pgmap: { ...answer.pgmap, ...more, pgs_by_state } } : answer;
+    return prefix === "status"
+      ? { ...answer, pgmap: { ...answer.pgmap, ...more, pgs_by_state } }
+      : answer;
   });
 }
 
 /** The words and commands of all remedies. */
 export const remediesOf = ({ problems }: Status) =>
-  problems.flatMap(({ remedy }) => remedy.flatMap(({ text, commands }) => [text, ...commands])).join("\n");
+  problems
+    .flatMap(({ remedy }) => remedy.flatMap(({ text, commands }) => [text, ...commands]))
+    .join("\n");

@@ -1,15 +1,30 @@
 import type { CephObjectStore } from "../../src/api/ceph-object-store/ceph-object-store.ts";
 import type { StorageClass } from "../../src/api/object-bucket-claim/storage-class.ts";
 import type { RgwUser } from "../../src/ceph/gateway/users.ts";
-import { type Kind, type KubeObject, type ObjectKey, Secret, secretText } from "../../src/kube/index.ts";
+import {
+  type Kind,
+  type KubeObject,
+  type ObjectKey,
+  Secret,
+  secretText,
+} from "../../src/kube/index.ts";
 import type { SimCluster } from "../../src/simceph/sim-cluster.ts";
 import { realmData, type SimRealmData } from "../../src/simceph/state/sim-realm-data.ts";
 import type { SimRgw } from "../../src/simceph/state/sim-rgw.ts";
 import { typedStore } from "../../src/simkube/controllers/sim-kinds.ts";
 
 /** An object of a kind, in namespace rook-ceph unless the name is `namespace/name`. */
-export function objectOf<T extends KubeObject & { spec: object }>(kind: Kind<T>, path: string, spec: T["spec"]): T {
-  return { apiVersion: kind.apiVersion, kind: kind.kind, metadata: keyOf(path), spec } as KubeObject as T;
+export function objectOf<T extends KubeObject & { spec: object }>(
+  kind: Kind<T>,
+  path: string,
+  spec: T["spec"],
+): T {
+  return {
+    apiVersion: kind.apiVersion,
+    kind: kind.kind,
+    metadata: keyOf(path),
+    spec,
+  } as KubeObject as T;
 }
 
 /** The key for `name` in namespace rook-ceph, or for `namespace/name`. */
@@ -21,11 +36,20 @@ export function keyOf(path: string): Required<ObjectKey> {
 /** The spec of a store that allows users in namespace `apps`. */
 export function storeSpec(size: number): CephObjectStore["spec"] {
   const pool = { replicated: { size } };
-  return { metadataPool: pool, dataPool: pool, gateway: { port: 80 }, allowUsersInNamespaces: ["apps"] };
+  return {
+    metadataPool: pool,
+    dataPool: pool,
+    gateway: { port: 80 },
+    allowUsersInNamespaces: ["apps"],
+  };
 }
 
 /** A StorageClass for buckets in the store `my-store`. */
-export function bucketClass(name: string, reclaimPolicy: string, parameters: Readonly<Record<string, string>> = {}): StorageClass {
+export function bucketClass(
+  name: string,
+  reclaimPolicy: string,
+  parameters: Readonly<Record<string, string>> = {},
+): StorageClass {
   return {
     apiVersion: "storage.k8s.io/v1",
     kind: "StorageClass",
@@ -42,7 +66,11 @@ export function dataOf(sim: SimCluster, store = keyOf("my-store")): SimRealmData
 }
 
 /** The user of a store whose valid keys a Secret contains. */
-export function holderOf(sim: SimCluster, key: Required<ObjectKey>, store = keyOf("my-store")): RgwUser | undefined {
+export function holderOf(
+  sim: SimCluster,
+  key: Required<ObjectKey>,
+  store = keyOf("my-store"),
+): RgwUser | undefined {
   const secret = typedStore(sim.store).get(Secret, key);
   const accessKey = secretText(secret, "AccessKey") ?? secretText(secret, "AWS_ACCESS_KEY_ID");
   const secretKey = secretText(secret, "SecretKey") ?? secretText(secret, "AWS_SECRET_ACCESS_KEY");

@@ -12,7 +12,15 @@ import { newUser } from "../../src/simceph/state/sim-realm-data.ts";
 import { rgwOf } from "../../src/simceph/state/sim-rgw.ts";
 import { typedStore } from "../../src/simkube/controllers/sim-kinds.ts";
 import { oneNodeSpec } from "../kinds/kind-fixtures.ts";
-import { addPlacement, bucketClass, dataOf, holderOf, keyOf, objectOf, storeSpec } from "./store-objects.ts";
+import {
+  addPlacement,
+  bucketClass,
+  dataOf,
+  holderOf,
+  keyOf,
+  objectOf,
+  storeSpec,
+} from "./store-objects.ts";
 import { createTestWorld, type TestWorldState } from "./test-world.ts";
 
 const options = { devices: { node1: ["sdb"] }, nodes: 1, spec: oneNodeSpec };
@@ -20,7 +28,8 @@ let saved: Promise<TestWorldState> | undefined;
 
 async function withStore(): Promise<TestWorldState> {
   const world = await createTestWorld(options);
-  for (const namespace of ["apps", "apps-two"]) makeNamespace(typedStore(world.sim.store), namespace);
+  for (const namespace of ["apps", "apps-two"])
+    makeNamespace(typedStore(world.sim.store), namespace);
   await world.kube.create(CephObjectStore, objectOf(CephObjectStore, "my-store", storeSpec(1)));
   for (const made of [
     bucketClass("deleted", "Delete"),
@@ -37,15 +46,26 @@ async function withStore(): Promise<TestWorldState> {
  * `photos`. A path is `name` or `namespace/name`. Each action runs passes over its object alone, and returns `reason: message` of its Ready.
  * `reroute` gets the simulated Ceph, and returns the one that these passes use.
  */
-export async function createStoreScene(allowed: readonly string[] = claimFields, reroute = (ceph: Ceph) => ceph) {
+export async function createStoreScene(
+  allowed: readonly string[] = claimFields,
+  reroute = (ceph: Ceph) => ceph,
+) {
   const world = await createTestWorld({ ...options, from: await (saved ??= withStore()) });
   const { kube, sim } = world;
   const { connector: simulated } = world.dependencies;
-  const connector: typeof simulated = { ...simulated, connect: (identity) => reroute(simulated.connect(identity)) };
+  const connector: typeof simulated = {
+    ...simulated,
+    connect: (identity) => reroute(simulated.connect(identity)),
+  };
   const pass = async (kind: Kind, path: string): Promise<string> => {
     for (const definition of operatorKinds.filter((each) => each.kind === kind)) {
-      const reconciler = createReconciler(definition, { ...world.dependencies, connector, claimFields: allowed });
-      for (let round = 0; round < 2; round += 1) await reconciler.reconcile(keyOf(path), new AbortController().signal);
+      const reconciler = createReconciler(definition, {
+        ...world.dependencies,
+        connector,
+        claimFields: allowed,
+      });
+      for (let round = 0; round < 2; round += 1)
+        await reconciler.reconcile(keyOf(path), new AbortController().signal);
     }
     await world.clock.advance(1000);
     const object = (await kube.get(kind, keyOf(path))) as ManagedObject | undefined;
@@ -63,18 +83,28 @@ export async function createStoreScene(allowed: readonly string[] = claimFields,
       spec: T["spec"],
       metadata: KubeObject["metadata"] = {},
     ) => {
-      await kube.create(kind, { ...objectOf(kind, path, spec), metadata: { ...keyOf(path), ...metadata } });
+      await kube.create(kind, {
+        ...objectOf(kind, path, spec),
+        metadata: { ...keyOf(path), ...metadata },
+      });
       return pass(kind, path);
     },
-    patch: (kind: Kind, path: string, spec: object) => kube.mergePatch(kind, keyOf(path), { spec }).then(() => pass(kind, path)),
-    remove: (kind: Kind, path: string) => kube.delete(kind, keyOf(path)).then(() => pass(kind, path)),
+    patch: (kind: Kind, path: string, spec: object) =>
+      kube.mergePatch(kind, keyOf(path), { spec }).then(() => pass(kind, path)),
+    remove: (kind: Kind, path: string) =>
+      kube.delete(kind, keyOf(path)).then(() => pass(kind, path)),
     /** Puts a user into the store, as an administrator or another cluster does. Its access key is its id. */
     addUser: (uid: string, more: Partial<RgwUser> = {}): RgwUser => {
-      const user = { ...newUser(uid, uid), keys: [{ user: uid, access_key: uid, secret_key: "secret" }], ...more };
+      const user = {
+        ...newUser(uid, uid),
+        keys: [{ user: uid, access_key: uid, secret_key: "secret" }],
+        ...more,
+      };
       dataOf(sim).users.set(uid, user);
       return user;
     },
-    addPlacement: (name: string, storageClass: string) => addPlacement(rgwOf(world.ceph.state() ?? {}), name, storageClass),
+    addPlacement: (name: string, storageClass: string) =>
+      addPlacement(rgwOf(world.ceph.state() ?? {}), name, storageClass),
     /** The user whose valid keys a Secret contains. */
     holder: (path: string) => holderOf(sim, keyOf(path)),
   };

@@ -8,5 +8,7 @@ export const zoneLabel = "topology.kubernetes.io/zone";
 /** Five mons over these zones. */
 export const stretchMons = {
   count: 5,
-  stretchCluster: { zones: [{ name: "middle", arbiter: true }, { name: "east" }, { name: "west" }] },
+  stretchCluster: {
+    zones: [{ name: "middle", arbiter: true }, { name: "east" }, { name: "west" }],
+  },
 } satisfies CephClusterSpec["mon"];

@@ -3,7 +3,12 @@ import { createLane } from "../../src/ceph/lane.ts";
 import { isCsiInstalled } from "../../src/csi/configure/is-csi-installed.ts";
 import { fieldManager } from "../../src/daemons/names.ts";
 import { clusterKind } from "../../src/kinds/ceph-cluster/kind.ts";
-import { daemonTypes, dependentKinds, operatorKinds, wantedDaemons } from "../../src/kinds/index.ts";
+import {
+  daemonTypes,
+  dependentKinds,
+  operatorKinds,
+  wantedDaemons,
+} from "../../src/kinds/index.ts";
 import { asStored, type Stored, type StoredKube } from "../../src/kube/index.ts";
 import { CustomResourceDefinition, Deployment } from "../../src/kube/kinds.ts";
 import { KubeError } from "../../src/kube/kube-error.ts";
@@ -18,7 +23,11 @@ import type { Condition } from "../../src/runtime/pass/conditions.ts";
 import type { FakeCeph } from "../../src/simceph/fake-ceph.ts";
 import type { SimDisks } from "../../src/simceph/pods/sim-disks.ts";
 import type { SimFolders } from "../../src/simceph/pods/sim-folders.ts";
-import { createSimCluster, type SimCluster, type SimClusterState } from "../../src/simceph/sim-cluster.ts";
+import {
+  createSimCluster,
+  type SimCluster,
+  type SimClusterState,
+} from "../../src/simceph/sim-cluster.ts";
 import { createFakeKube, type FakeKube } from "../../src/simkube/api/fake-kube.ts";
 import type { PodTiming } from "../../src/simkube/controllers/pod-behaviour.ts";
 import { typedStore } from "../../src/simkube/controllers/sim-kinds.ts";
@@ -96,7 +105,9 @@ const settled = new Map<string, Promise<TestWorldState>>();
  * A world at rest, as `settle` leaves it, but without a record of earlier writes, events and commands. Worlds with the same options begin with
  * the same saved state, so only the first one of a test file has to start a cluster.
  */
-export async function createSettledWorld(options: Omit<TestWorldOptions, "from">): Promise<TestWorld> {
+export async function createSettledWorld(
+  options: Omit<TestWorldOptions, "from">,
+): Promise<TestWorld> {
   const quick = { ...options, timing: {} };
   const key = JSON.stringify(quick);
   const state = settled.get(key) ?? settledState(quick);
@@ -178,7 +189,12 @@ export async function createTestWorld({
       mon: { count: 3 },
       mgr: { count: 2 },
       disruptionManagement: { managePodBudgets: true },
-      storage: { nodes: Object.entries(devices).map(([name, list]) => ({ name, devices: list.map((device) => ({ name: device })) })) },
+      storage: {
+        nodes: Object.entries(devices).map(([name, list]) => ({
+          name,
+          devices: list.map((device) => ({ name: device })),
+        })),
+      },
       ...spec,
     },
   };
@@ -211,8 +227,13 @@ export async function createTestWorld({
           });
         // long enough for all retries, and for Ceph to notice changes
         await clock.advance(15_000);
-        const waitsForMinReady = ({ status }: Deployment) => (status?.readyReplicas ?? 0) > (status?.availableReplicas ?? 0);
-        if (store.version() === before && !typedStore(store).list(Deployment).some(waitsForMinReady)) return;
+        const waitsForMinReady = ({ status }: Deployment) =>
+          (status?.readyReplicas ?? 0) > (status?.availableReplicas ?? 0);
+        if (
+          store.version() === before &&
+          !typedStore(store).list(Deployment).some(waitsForMinReady)
+        )
+          return;
       }
       throw new Error("the world does not come to rest");
     },
@@ -221,15 +242,19 @@ export async function createTestWorld({
       if (found === undefined) throw new Error("the CephCluster is gone");
       return found;
     },
-    condition: async (type) => (await world.cluster()).status?.conditions?.find((c) => c.type === type),
+    condition: async (type) =>
+      (await world.cluster()).status?.conditions?.find((c) => c.type === type),
     conditionOf: async (kind, name, type) => {
-      const object: (KubeObject & { status?: { conditions?: Condition[] | undefined } }) | undefined = await kube.get(kind, {
+      const object:
+        | (KubeObject & { status?: { conditions?: Condition[] | undefined } })
+        | undefined = await kube.get(kind, {
         namespace: key.namespace,
         name,
       });
       return object?.status?.conditions?.find((c) => c.type === type);
     },
-    names: async (kind: Kind) => (await kube.list(kind)).map((object: KubeObject) => object.metadata.name ?? "").sort(),
+    names: async (kind: Kind) =>
+      (await kube.list(kind)).map((object: KubeObject) => object.metadata.name ?? "").sort(),
     events: () => notes.map(({ note }) => note),
     eventsAbout: ({ kind }) => notes.flatMap(({ about, note }) => (about === kind ? [note] : [])),
     loseReplyOf(n) {

@@ -15,7 +15,18 @@ export interface FieldSchema {
  * - `flag`: a boolean; `switch`: one for which any text is true, as in Rook's charts
  */
 export interface ValueType {
-  readonly is: "group" | "map" | "list" | "flag" | "switch" | "integer" | "number" | "quantity" | "name" | "text" | "any";
+  readonly is:
+    | "group"
+    | "map"
+    | "list"
+    | "flag"
+    | "switch"
+    | "integer"
+    | "number"
+    | "quantity"
+    | "name"
+    | "text"
+    | "any";
   readonly fields?: Readonly<Record<string, ValueType>>;
   /** Of the elements of a list, or of the values of a map with keys of the user's choice. */
   readonly each?: ValueType;
@@ -34,7 +45,8 @@ interface ChartValues {
 /** Maps of text with keys of the user's choice. */
 const marks = /(^|\.)(annotations|labels|nodeSelector|operatorPodLabels)$/;
 /** Maps whose content the templates or the API server check. */
-const open = /(^|\.)(affinity|containerSecurityContext|defaults|parameters|podSecurityContext|prometheusRuleOverrides|resources|spec)$/;
+const open =
+  /(^|\.)(affinity|containerSecurityContext|defaults|parameters|podSecurityContext|prometheusRuleOverrides|resources|spec)$/;
 /** Rook's charts take "false" for true. To read it as false here would change a class, or delete what runs, in the move from Rook. */
 const switches = /^(rbacEnable|crds\.enabled|csi\.installCsiOperator)$|Class\.(enabled|isDefault)$/;
 /** Rook's chart renders these labels only if they are a string. */
@@ -42,7 +54,8 @@ const textualMap = "cephBlockPools[].storageClass.labels";
 
 type ValueMap = Readonly<Record<string, unknown>>;
 
-const isMap = (value: unknown): value is ValueMap => typeof value === "object" && value !== null && !Array.isArray(value);
+const isMap = (value: unknown): value is ValueMap =>
+  typeof value === "object" && value !== null && !Array.isArray(value);
 
 /**
  * The types of a chart's values.
@@ -53,16 +66,25 @@ export function valueTypes({ defaults, examples, fields }: ChartValues): ValueTy
   const typeOf = (value: unknown, path: string): ValueType => {
     const field = fields[path];
     if (field !== undefined) return typeOfField(field);
-    if (value === null || value === undefined) throw new Error(`${path} is empty: test/charts/all-values needs an example`);
+    if (value === null || value === undefined)
+      throw new Error(`${path} is empty: test/charts/all-values needs an example`);
     // templates read only the elements of the lists of Ceph's objects
     const isPassedOn = path.replace(/^ceph\w+\[\]/, "").includes("[]");
     if (Array.isArray(value)) return { is: "list", each: typeOf(value[0], `${path}[]`) };
     if (typeof value === "boolean") return { is: switches.test(path) ? "switch" : "flag" };
     if (typeof value === "number") return { is: "integer" };
     if (!isMap(value)) return { is: isPassedOn ? "text" : "name" };
-    if (marks.test(path)) return { is: "map", each: { is: "text" }, ...(path === textualMap ? { mayBeText: true } : {}) };
+    if (marks.test(path))
+      return {
+        is: "map",
+        each: { is: "text" },
+        ...(path === textualMap ? { mayBeText: true } : {}),
+      };
     if (open.test(path)) return { is: "map" };
-    const below = Object.entries(value).map(([key, item]) => [key, typeOf(item, path === "" ? key : `${path}.${key}`)]);
+    const below = Object.entries(value).map(([key, item]) => [
+      key,
+      typeOf(item, path === "" ? key : `${path}.${key}`),
+    ]);
     return { is: isPassedOn ? "map" : "group", fields: Object.fromEntries(below) };
   };
   return typeOf(withExamples(defaults, examples), "");
@@ -70,8 +92,14 @@ export function valueTypes({ defaults, examples, fields }: ChartValues): ValueTy
 
 /** The values with an example for each that is empty or missing. Of a list, only the first element. */
 function withExamples(value: unknown, example: unknown): unknown {
-  if (value === undefined || value === null || (typeof value === "object" && Object.keys(value).length === 0)) return example ?? value;
-  if (Array.isArray(value)) return [withExamples(value[0], Array.isArray(example) ? example[0] : undefined)];
+  if (
+    value === undefined ||
+    value === null ||
+    (typeof value === "object" && Object.keys(value).length === 0)
+  )
+    return example ?? value;
+  if (Array.isArray(value))
+    return [withExamples(value[0], Array.isArray(example) ? example[0] : undefined)];
   if (!isMap(value)) return value;
   const examples = isMap(example) ? example : {};
   const keys = new Set([...Object.keys(value), ...Object.keys(examples)]);
@@ -87,11 +115,18 @@ const fieldTypes: Readonly<Record<string, ValueType["is"]>> = {
   string: "text",
 };
 
-function typeOfField({ type = "", properties, items, additionalProperties, ...extensions }: FieldSchema): ValueType {
+function typeOfField({
+  type = "",
+  properties,
+  items,
+  additionalProperties,
+  ...extensions
+}: FieldSchema): ValueType {
   const below = Object.entries(properties ?? {}).map(([key, field]) => [key, typeOfField(field)]);
   const each = typeof additionalProperties === "object" ? additionalProperties : items;
   return {
-    is: extensions["x-kubernetes-int-or-string"] === true ? "quantity" : (fieldTypes[type] ?? "any"),
+    is:
+      extensions["x-kubernetes-int-or-string"] === true ? "quantity" : (fieldTypes[type] ?? "any"),
     ...(below.length === 0 ? {} : { fields: Object.fromEntries(below) }),
     ...(each === undefined ? {} : { each: typeOfField(each) }),
   };

@@ -4,12 +4,18 @@ import type { ValueType } from "./value-types.ts";
 const empty = { enum: [null, "", [], {}, false] };
 
 const textLike = (pattern: string) => ({ type: "string", pattern });
-const anyCase = (words: string) => words.replaceAll(/[a-z]/g, (letter) => `[${letter}${letter.toUpperCase()}]`);
+const anyCase = (words: string) =>
+  words.replaceAll(/[a-z]/g, (letter) => `[${letter}${letter.toUpperCase()}]`);
 
 /** A type, and other forms that the templates convert to it. With `else`, Helm's error names only the type. */
-const typeWith = (type: string | readonly string[], ...forms: readonly object[]) => ({ if: { anyOf: [empty, ...forms] }, else: { type } });
+const typeWith = (type: string | readonly string[], ...forms: readonly object[]) => ({
+  if: { anyOf: [empty, ...forms] },
+  else: { type },
+});
 
-const flag = typeWith("boolean", textLike(`^(${anyCase("true|false|yes|no|on|off")}|0|1)$`), { enum: [0, 1] });
+const flag = typeWith("boolean", textLike(`^(${anyCase("true|false|yes|no|on|off")}|0|1)$`), {
+  enum: [0, 1],
+});
 
 const definitions: Readonly<Record<ValueType["is"], object>> = {
   group: typeWith("object"),
@@ -35,13 +41,16 @@ export function valuesSchema(type: ValueType): object {
 }
 
 function schemaOf({ is, fields, each, mayBeText }: ValueType): object {
-  const own = mayBeText === true ? typeWith("object", { type: "string" }) : { $ref: `#/definitions/${is}` };
+  const own =
+    mayBeText === true ? typeWith("object", { type: "string" }) : { $ref: `#/definitions/${is}` };
   if (fields === undefined && each === undefined) return own;
   const properties = Object.entries(fields ?? {}).map(([name, field]) => [name, schemaOf(field)]);
   return {
     // this draft ignores the neighbors of $ref
     allOf: [own],
     ...(fields === undefined ? {} : { properties: Object.fromEntries(properties) }),
-    ...(each === undefined ? {} : { [is === "list" ? "items" : "additionalProperties"]: schemaOf(each) }),
+    ...(each === undefined
+      ? {}
+      : { [is === "list" ? "items" : "additionalProperties"]: schemaOf(each) }),
   };
 }

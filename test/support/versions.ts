@@ -16,12 +16,27 @@ export function imageOf(text: string): CephImage {
 
 /** Daemons of a type, one for each version: mons a, b and c, OSDs 0, 1 and 2. */
 export function daemonsOf(type: string, ...versions: string[]): DaemonImage[] {
-  return versions.map((text, index) => ({ type, id: type === "osd" ? String(index) : "abc".charAt(index), ...imageOf(text) }));
+  return versions.map((text, index) => ({
+    type,
+    id: type === "osd" ? String(index) : "abc".charAt(index),
+    ...imageOf(text),
+  }));
 }
 
 /** What `ceph versions` answers: how many daemons run which version, by their type. */
-export function cephVersionsOf(counts: Readonly<Record<string, Readonly<Record<string, number>>>>, release = "some"): CephVersions {
+export function cephVersionsOf(
+  counts: Readonly<Record<string, Readonly<Record<string, number>>>>,
+  release = "some",
+): CephVersions {
   const texts = (each: Readonly<Record<string, number>>) =>
-    Object.fromEntries(Object.entries(each).map(([version, count]) => [`ceph version ${version} (sha) ${release} (stable)`, count]));
-  return { ...Object.fromEntries(Object.entries(counts).map(([type, each]) => [type, texts(each)])), overall: {} };
+    Object.fromEntries(
+      Object.entries(each).map(([version, count]) => [
+        `ceph version ${version} (sha) ${release} (stable)`,
+        count,
+      ]),
+    );
+  return {
+    ...Object.fromEntries(Object.entries(counts).map(([type, each]) => [type, texts(each)])),
+    overall: {},
+  };
 }

@@ -60,7 +60,10 @@ function recordKube(kube: Kube): Kube {
     },
     mergePatch: async (kind, key, patch, options) => {
       const made = await kube.mergePatch(kind, key, patch, options);
-      note("patch", kind, key, { ...body(patch), ...(options?.subresource ? { subresource: options.subresource } : {}) });
+      note("patch", kind, key, {
+        ...body(patch),
+        ...(options?.subresource ? { subresource: options.subresource } : {}),
+      });
       return made;
     },
     delete: async (kind, key, options) => {
@@ -78,14 +81,21 @@ function recordCeph(connector: CephConnector): CephConnector {
       const inner = connector.connect(given);
       return {
         close: () => inner.close(),
-        command: async <T>(command: Parameters<typeof inner.command>[0], options: Parameters<typeof inner.command>[1] = {}) => {
+        command: async <T>(
+          command: Parameters<typeof inner.command>[0],
+          options: Parameters<typeof inner.command>[1] = {},
+        ) => {
           const said = {
             type: "ceph" as const,
             command,
             ...(options.target === undefined ? {} : { target: options.target }),
             ...(options.input === undefined
               ? {}
-              : { input: String(command.prefix.startsWith("dashboard") ? "a-password" : scrub(options.input)) }),
+              : {
+                  input: String(
+                    command.prefix.startsWith("dashboard") ? "a-password" : scrub(options.input),
+                  ),
+                }),
           };
           try {
             const answer = await inner.command<T>(command, options);
@@ -106,14 +116,31 @@ function recordCeph(connector: CephConnector): CephConnector {
 const [, , file = "test/trace/ceph-20.2.4.json"] = process.argv;
 await testCluster.up(3);
 try {
-  const devices = { node1: [await testCluster.addDisk(1)], node2: [await testCluster.addDisk(2)], node3: [await testCluster.addDisk(3)] };
+  const devices = {
+    node1: [await testCluster.addDisk(1)],
+    node2: [await testCluster.addDisk(2)],
+    node3: [await testCluster.addDisk(3)],
+  };
   await manifests.prepare();
   const clock = systemClock;
-  const credentials = await loadCredentials({ kubeconfig: testCluster.kubeconfig, context: undefined, env: {}, clock });
-  const http = createHttpKube({ credentials, clock, log: silentLogger, userAgent: "jackdaw-trace" });
+  const credentials = await loadCredentials({
+    kubeconfig: testCluster.kubeconfig,
+    context: undefined,
+    env: {},
+    clock,
+  });
+  const http = createHttpKube({
+    credentials,
+    clock,
+    log: silentLogger,
+    userAgent: "jackdaw-trace",
+  });
   const operator = assembleOperator({
     kube: recordKube(http),
-    connect: (reader) => recordCeph(createSessionConnector({ open: createPodSessions(credentials), kube: reader, clock })),
+    connect: (reader) =>
+      recordCeph(
+        createSessionConnector({ open: createPodSessions(credentials), kube: reader, clock }),
+      ),
     clock,
     random: Math.random,
     randomBytes: (count) => randomBytes(count),

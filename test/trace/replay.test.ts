@@ -19,7 +19,9 @@ import type { Trace, TraceEntry } from "./trace.ts";
 const early: ReadonlySet<string> = new Set(["timedOut", "unreachable", "aborted", "EAGAIN"]);
 
 describe("a trace of a real run, said again to the simulated cluster", () => {
-  const trace = JSON.parse(readFileSync(new URL("ceph-20.2.4.json", import.meta.url), "utf8")) as Trace;
+  const trace = JSON.parse(
+    readFileSync(new URL("ceph-20.2.4.json", import.meta.url), "utf8"),
+  ) as Trace;
   /** What Ceph and its simulation answer otherwise, by command. */
   const found = new Map<string, Set<string>>();
   const asked = new Set<string>();
@@ -38,10 +40,17 @@ describe("a trace of a real run, said again to the simulated cluster", () => {
     const cluster = user.create(CephCluster, trace.cluster as CephCluster);
     const ceph = sim.ceph.connect({ namespace: "rook-ceph", ...trace.identity });
 
-    const write = ({ verb, body, subresource, ...kind }: Extract<TraceEntry, { type: "write" }>): void => {
+    const write = ({
+      verb,
+      body,
+      subresource,
+      ...kind
+    }: Extract<TraceEntry, { type: "write" }>): void => {
       const resource = sim.store.resource({ ...kind, namespaced: true });
       const key = { namespace: kind.namespace ?? "", name: kind.name };
-      const object = JSON.parse(JSON.stringify(body ?? {}).replaceAll(trace.clusterUid, cluster.metadata.uid ?? "")) as SimObject;
+      const object = JSON.parse(
+        JSON.stringify(body ?? {}).replaceAll(trace.clusterUid, cluster.metadata.uid ?? ""),
+      ) as SimObject;
       const door = subresource === undefined ? {} : { subresource };
       switch (verb) {
         case "create":
@@ -49,32 +58,53 @@ describe("a trace of a real run, said again to the simulated cluster", () => {
         case "update":
           return void sim.store.update(resource, object, door);
         case "apply":
-          return void sim.store.apply(resource, object, { fieldManager: "jackdaw", force: true, ...door });
+          return void sim.store.apply(resource, object, {
+            fieldManager: "jackdaw",
+            force: true,
+            ...door,
+          });
         case "patch": {
           // Pods have other names here
           if (kind.kind === "Pod") return;
           const { metadata: _metadata, ...patch } = object;
-          return void sim.store.patch(resource, key, (current) => mergePatch(current, patch) as SimObject, door);
+          return void sim.store.patch(
+            resource,
+            key,
+            (current) => mergePatch(current, patch) as SimObject,
+            door,
+          );
         }
         case "delete":
           return void sim.store.delete(resource, key);
       }
     };
-    const compare = async ({ command, target, input, answer, error }: Extract<TraceEntry, { type: "ceph" }>): Promise<void> => {
+    const compare = async ({
+      command,
+      target,
+      input,
+      answer,
+      error,
+    }: Extract<TraceEntry, { type: "ceph" }>): Promise<void> => {
       asked.add(command.prefix);
-      const say = (what: string) => found.set(command.prefix, (found.get(command.prefix) ?? new Set<string>()).add(what));
+      const say = (what: string) =>
+        found.set(command.prefix, (found.get(command.prefix) ?? new Set<string>()).add(what));
       const options: CephCommandOptions = {
         ...(target === undefined ? {} : { target: target as "mgr" }),
         ...(input === undefined ? {} : { input }),
       };
       try {
         const simulated = await ceph.command(command, options);
-        if (error === undefined) for (const misfit of misfits(simulated, answer, `answer to.${command.prefix}`)) say(misfit);
-        else if (!early.has(error) && !command.prefix.startsWith("dashboard")) say(`Ceph refused it with ${error}`);
+        if (error === undefined)
+          for (const misfit of misfits(simulated, answer, `answer to.${command.prefix}`))
+            say(misfit);
+        else if (!early.has(error) && !command.prefix.startsWith("dashboard"))
+          say(`Ceph refused it with ${error}`);
       } catch (failure) {
         if (!isCephError(failure)) throw failure;
         if (failure.code !== error)
-          say(`refused with ${failure.message}, which Ceph ${error === undefined ? "did not" : `did with ${error}`}`);
+          say(
+            `refused with ${failure.message}, which Ceph ${error === undefined ? "did not" : `did with ${error}`}`,
+          );
       }
     };
 
@@ -94,7 +124,16 @@ describe("a trace of a real run, said again to the simulated cluster", () => {
 
   test("has every command that brings a cluster up", () => {
     expect([...asked].sort()).toEqual(
-      expect.arrayContaining(["auth get", "config dump", "config set", "mgr module ls", "mgr stat", "osd dump", "status", "versions"]),
+      expect.arrayContaining([
+        "auth get",
+        "config dump",
+        "config set",
+        "mgr module ls",
+        "mgr stat",
+        "osd dump",
+        "status",
+        "versions",
+      ]),
     );
   });
 
@@ -104,10 +143,16 @@ describe("a trace of a real run, said again to the simulated cluster", () => {
 
   test("ends in the same cluster", () => {
     const last = trace.entries
-      .filter((entry) => entry.type === "ceph" && entry.command.prefix === "status" && entry.answer !== undefined)
+      .filter(
+        (entry) =>
+          entry.type === "ceph" && entry.command.prefix === "status" && entry.answer !== undefined,
+      )
       .at(-1);
     const facts = (status: unknown) => {
-      const { quorum_names, osdmap, mgrmap, monmap } = status as Record<string, Record<string, unknown>>;
+      const { quorum_names, osdmap, mgrmap, monmap } = status as Record<
+        string,
+        Record<string, unknown>
+      >;
       return {
         quorum: [...(quorum_names as unknown as string[])].sort(),
         mons: monmap?.["num_mons"],

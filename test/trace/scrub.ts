@@ -8,14 +8,19 @@ export function createScrubber(): (value: unknown) => unknown {
     if (known !== undefined) return known;
     const type = cephxKeyType(key);
     if (type === undefined) return key;
-    const made = makeCephxKey({ type, random: (n) => new Uint8Array(n).fill(standIns.size + 1), nowSeconds: 0 });
+    const made = makeCephxKey({
+      type,
+      random: (n) => new Uint8Array(n).fill(standIns.size + 1),
+      nowSeconds: 0,
+    });
     standIns.set(key, made);
     return made;
   };
   const inText = (text: string): string => text.replaceAll(/\bA[A-Za-z0-9+/]{30,}={0,2}/g, standIn);
   const scrub = (value: unknown, field = "", isSecret = false): unknown => {
     if (typeof value === "string") {
-      if (field === "password") return isSecret ? Buffer.from("a-password").toString("base64") : "a-password";
+      if (field === "password")
+        return isSecret ? Buffer.from("a-password").toString("base64") : "a-password";
       if (!isSecret) return value.length > 400 && value.includes("\n") ? "<script>" : inText(value);
       return Buffer.from(inText(Buffer.from(value, "base64").toString())).toString("base64");
     }
@@ -23,7 +28,10 @@ export function createScrubber(): (value: unknown) => unknown {
     if (typeof value !== "object" || value === null) return value;
     const isData = (value as { kind?: unknown }).kind === "Secret";
     return Object.fromEntries(
-      Object.entries(value).map(([name, each]) => [name, scrub(each, name, isSecret || (isData && name === "data"))]),
+      Object.entries(value).map(([name, each]) => [
+        name,
+        scrub(each, name, isSecret || (isData && name === "data")),
+      ]),
     );
   };
   return (value) => scrub(value);

@@ -22,12 +22,18 @@ export function misfits(simulated: unknown, real: unknown, path = "answer"): str
   if (typeof simulated !== typeof real || Array.isArray(simulated) !== Array.isArray(real))
     return [`${path} is ${typeOf(simulated)}, not ${typeOf(real)}`];
   if (Array.isArray(simulated) && Array.isArray(real))
-    return simulated.length === 0 || real.length === 0 ? [] : misfits(simulated[0], real[0], `${path}[0]`);
+    return simulated.length === 0 || real.length === 0
+      ? []
+      : misfits(simulated[0], real[0], `${path}[0]`);
   if (typeof simulated !== "object" || typeof real !== "object") return [];
   const other = real as Readonly<Record<string, unknown>>;
   const isOpen = open.has(path.split(".").at(-1) ?? "");
   return Object.entries(simulated).flatMap(([name, value]) =>
-    name in other ? misfits(value, other[name], `${path}.${name}`) : isOpen ? [] : [`${path}.${name} is not in Ceph's answer`],
+    name in other
+      ? misfits(value, other[name], `${path}.${name}`)
+      : isOpen
+        ? []
+        : [`${path}.${name} is not in Ceph's answer`],
   );
 }
 

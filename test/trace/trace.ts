@@ -27,7 +27,12 @@ export type TraceEntry =
 export interface Trace {
   /** What ran, such as `20.2.4`. */
   readonly ceph: string;
-  readonly identity: { readonly fsid: string; readonly monHost: string; readonly user: string; readonly key: string };
+  readonly identity: {
+    readonly fsid: string;
+    readonly monHost: string;
+    readonly user: string;
+    readonly key: string;
+  };
   readonly clusterUid: string;
   /** The CephCluster that a user made. */
   readonly cluster: unknown;

@@ -20,15 +20,34 @@ const wait: Expected = ["progress", "jackdaw status --watch"];
 
 const ofReason: Readonly<Record<string, Expected>> = {
   ...{ DevicesRefused: ["fault", "jackdaw disks"], NoUsableDevices: ["fault", "jackdaw disks"] },
-  ...{ DetectingVersion: describeJob, PreparingOSDs: describeJob, UpdatingOSDs: wait, Deleting: wait },
+  ...{
+    DetectingVersion: describeJob,
+    PreparingOSDs: describeJob,
+    UpdatingOSDs: wait,
+    Deleting: wait,
+  },
   ...{ NotEnoughNodes: editCluster, NetworkChangeBlocked: editCluster },
   ...{ DowngradeRefused: editCluster, UnsupportedVersion: editCluster },
-  ...{ DeviceClassMissing: editPool, CrushRootMissing: editPool, NotEnoughDomains: editPool, InvalidSpec: editPool },
+  ...{
+    DeviceClassMissing: editPool,
+    CrushRootMissing: editPool,
+    NotEnoughDomains: editPool,
+    InvalidSpec: editPool,
+  },
   ...{ SecretTaken: ["fault", "edit cephclient"], KeyTypeRefused: ["fault", "edit cephclient"] },
-  ...{ UpgradeRefused: describe, NamespaceTaken: describe, DaemonsNotSupported: describe, UserTaken: describe, ClusterIdTaken: describe },
+  ...{
+    UpgradeRefused: describe,
+    NamespaceTaken: describe,
+    DaemonsNotSupported: describe,
+    UserTaken: describe,
+    ClusterIdTaken: describe,
+  },
   DataDirTaken: ["fault", "choose another folder"],
   ClusterMissing: ["fault", "jackdaw check"],
-  MissingRights: ["fault", "exec deploy/rook-ceph-operator -- rook rights rook-ceph | kubectl apply -f -"],
+  MissingRights: [
+    "fault",
+    "exec deploy/rook-ceph-operator -- rook rights rook-ceph | kubectl apply -f -",
+  ],
   NodeDrained: ["fault", "kubectl uncordon node2"],
   NotReconciled: ["warning", "label cephcluster rook-ceph ceph.rook.io/do-not-reconcile-"],
   RemovingOSDs: ["fault", "kubectl -n rook-ceph describe cephcluster"],
@@ -72,24 +91,38 @@ const ofCause: Readonly<Record<string, Expected>> = {
   "the mons run and do not answer": ["outage", "logs -l app=rook-ceph-mon"],
   "an IP family that Kubernetes does not assign to Services": wait,
   "new addresses of all nodes, on the host network": ["outage", "192.0.2.1 on node1"],
-  "dependents of a CephCluster that is being deleted": ["fault", "restore-deleted cephclusters rook-ceph"],
+  "dependents of a CephCluster that is being deleted": [
+    "fault",
+    "restore-deleted cephclusters rook-ceph",
+  ],
   "more chunks than failure domains": ["outage", editPool[1]],
   "a pool whose OSDs are down": ["outage", logs[1]],
   "a pool before Ceph responds": editCluster,
   "a deleted pool that is not empty": ["fault", "restore-deleted cephblockpools"],
 };
 
-function firstOf({ problems: [first] }: Status): readonly [severity: string | undefined, remedy: string | undefined] {
-  return [first?.severity, first?.remedy.flatMap(({ text, commands }) => [text, ...commands]).join("\n")];
+function firstOf({
+  problems: [first],
+}: Status): readonly [severity: string | undefined, remedy: string | undefined] {
+  return [
+    first?.severity,
+    first?.remedy.flatMap(({ text, commands }) => [text, ...commands]).join("\n"),
+  ];
 }
 
 /** Runs the command on a case. In none of them does waiting help, so at the latest after a while, it must not advise that. */
-export async function expectStatus({ kube, sim, clock }: CrashWorld, { cause, reason }: Row, namespace: string): Promise<void> {
+export async function expectStatus(
+  { kube, sim, clock }: CrashWorld,
+  { cause, reason }: Row,
+  namespace: string,
+): Promise<void> {
   const seen = await observe({ kube: asStored(kube), connector: sim.ceph, clock, namespace });
   const [severity, remedy = "an entry in statuses.ts"] = ofCause[cause] ?? ofReason[reason] ?? [];
 
   expect(firstOf(decide(seen))).toEqual([severity, expect.stringContaining(remedy)]);
   const later = decide({ ...seen, now: seen.now + patienceMs + 1000 });
-  expect(later.problems.filter((each) => each.code === reason && each.severity === "progress")).toEqual([]);
+  expect(
+    later.problems.filter((each) => each.code === reason && each.severity === "progress"),
+  ).toEqual([]);
   expect(firstOf(later)[1]).not.toContain(wait[1]);
 }

@@ -8,10 +8,16 @@ describe("docs/reference/messages.md", () => {
     const cases = Object.values(whyNotCases).flat();
 
     expect(whyNotRows()).toHaveLength(new Set(cases.map(({ cause }) => cause)).size);
-    expect(whyNotRows()).toEqual(expect.arrayContaining(cases.map(({ cause, reason, message }) => ({ cause, reason, message }))));
+    expect(whyNotRows()).toEqual(
+      expect.arrayContaining(
+        cases.map(({ cause, reason, message }) => ({ cause, reason, message })),
+      ),
+    );
   });
 
   test.each(Object.keys(whyNotCases))("a file tests the cases of the group %s", (group) => {
-    expect(readFileSync(new URL(`./${group}.test.ts`, import.meta.url), "utf8")).toContain(`testCases("${group}");`);
+    expect(readFileSync(new URL(`./${group}.test.ts`, import.meta.url), "utf8")).toContain(
+      `testCases("${group}");`,
+    );
   });
 });

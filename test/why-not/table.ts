@@ -8,15 +8,31 @@ export function whyNotRows(): Row[] {
     .split("\n")
     .filter((line) => line.startsWith("| ") && !/^\| (---|cause )/.test(line))
     .map((line) => {
-      const [, cause = "", told = "", message = ""] = line.split(/(?<!\\)\|/).map((cell) => cell.trim().replaceAll("\\|", "|"));
-      return { cause, reason: /([A-Za-z]+)$/.exec(told)?.[1] ?? "", message: message.replace(/^`|`$/g, "") };
+      const [, cause = "", told = "", message = ""] = line
+        .split(/(?<!\\)\|/)
+        .map((cell) => cell.trim().replaceAll("\\|", "|"));
+      return {
+        cause,
+        reason: /([A-Za-z]+)$/.exec(told)?.[1] ?? "",
+        message: message.replace(/^`|`$/g, ""),
+      };
     });
 }
 
 const time = "(?:\\d{4}-\\d\\d-\\d\\dT)?\\d\\d:\\d\\d:\\d\\dZ";
 
 /** Placeholders for more than one word. */
-const wordy: ReadonlySet<string> = new Set(["words", "quota", "others", "partitions", "file system", "error", "names", "images", "time"]);
+const wordy: ReadonlySet<string> = new Set([
+  "words",
+  "quota",
+  "others",
+  "partitions",
+  "file system",
+  "error",
+  "names",
+  "images",
+  "time",
+]);
 
 /** What a message's placeholders stand for in what was said; undefined where it was not said. */
 export function find({ message }: Row, said: string): Record<string, string> | undefined {
@@ -35,5 +51,7 @@ export function find({ message }: Row, said: string): Record<string, string> | u
     })
     .join("");
   const found = new RegExp(`(?:^|[;:] |said: )${pattern}(?=$|;|\\.|,)`).exec(said);
-  return found === null ? undefined : Object.fromEntries(Object.entries(found.groups ?? {}).map(([name, value]) => [name, value]));
+  return found === null
+    ? undefined
+    : Object.fromEntries(Object.entries(found.groups ?? {}).map(([name, value]) => [name, value]));
 }

@@ -2,7 +2,13 @@ import { describe, expect, test } from "@jest/globals";
 import { CephCluster } from "../../src/api/ceph-cluster/ceph-cluster.ts";
 import type { KubeObject } from "../../src/kube/object.ts";
 import type { Condition } from "../../src/runtime/pass/conditions.ts";
-import { type CrashWorld, type CrashWorldState, clusterKey, clusterOf, createCrashWorld } from "../crash/crash-world.ts";
+import {
+  type CrashWorld,
+  type CrashWorldState,
+  clusterKey,
+  clusterOf,
+  createCrashWorld,
+} from "../crash/crash-world.ts";
 import { whyNotCases } from "./cases/index.ts";
 import { expectStatus } from "./statuses.ts";
 import { find } from "./table.ts";
@@ -12,48 +18,58 @@ import type { WhyNotCase } from "./why-not-case.ts";
 const limitS = 60;
 
 type Told = KubeObject & {
-  status?: { observedGeneration?: number | undefined; conditions?: Condition[] | undefined } | undefined;
+  status?:
+    | { observedGeneration?: number | undefined; conditions?: Condition[] | undefined }
+    | undefined;
 };
 
-const conditionOf = (object: Told, type: string) => object.status?.conditions?.find((condition) => condition.type === type);
+const conditionOf = (object: Told, type: string) =>
+  object.status?.conditions?.find((condition) => condition.type === type);
 
 /** Tests each case of a group: the status names the problem within a minute, and no longer a minute after its end. */
 export function testCases(group: keyof typeof whyNotCases): void {
   describe("within a minute the status names", () => {
-    test.each(whyNotCases[group].map((each) => [each.cause, each] as const))("%s", async (_cause, given) => {
-      const { world, takeAway } = await begin(given);
-      const planted = world.clock.now();
-      const told = await waitFor(world, given, (object) => isTold(given, object));
-      if (told === undefined) throw new Error(`not told: ${sayWhatIs(world, given)}`);
+    test.each(whyNotCases[group].map((each) => [each.cause, each] as const))(
+      "%s",
+      async (_cause, given) => {
+        const { world, takeAway } = await begin(given);
+        const planted = world.clock.now();
+        const told = await waitFor(world, given, (object) => isTold(given, object));
+        if (told === undefined) throw new Error(`not told: ${sayWhatIs(world, given)}`);
 
-      const values = find(given, messageOf(told, given)) ?? {};
-      expect(values).toMatchObject(underscored(given.values ?? {}));
-      if (values["time"] !== undefined) expectRecent(values["time"], planted, world.clock.now());
-      expect(tellingOf(told, given)).toMatchObject({
-        status: given.status ?? "False",
-        reason: given.reason,
-        observedGeneration: told.metadata.generation,
-      });
-      await expectStatus(world, given, told.metadata.namespace ?? clusterKey.namespace);
+        const values = find(given, messageOf(told, given)) ?? {};
+        expect(values).toMatchObject(underscored(given.values ?? {}));
+        if (values["time"] !== undefined) expectRecent(values["time"], planted, world.clock.now());
+        expect(tellingOf(told, given)).toMatchObject({
+          status: given.status ?? "False",
+          reason: given.reason,
+          observedGeneration: told.metadata.generation,
+        });
+        await expectStatus(world, given, told.metadata.namespace ?? clusterKey.namespace);
 
-      if (given.incurable === undefined) {
-        if (given.cure) given.cure(world);
-        else takeAway?.();
-        const cured = await waitFor(
-          world,
-          given,
-          (object) => conditionOf(object, "Ready")?.status === "True" && find(given, messageOf(object, given)) === undefined,
-        );
-        if (cured === undefined) throw new Error(`still told: ${sayWhatIs(world, given)}`);
-      }
-      expect(world.violations()).toEqual([]);
-      world.stopOperators();
-    });
+        if (given.incurable === undefined) {
+          if (given.cure) given.cure(world);
+          else takeAway?.();
+          const cured = await waitFor(
+            world,
+            given,
+            (object) =>
+              conditionOf(object, "Ready")?.status === "True" &&
+              find(given, messageOf(object, given)) === undefined,
+          );
+          if (cured === undefined) throw new Error(`still told: ${sayWhatIs(world, given)}`);
+        }
+        expect(world.violations()).toEqual([]);
+        world.stopOperators();
+      },
+    );
   });
 }
 
 /** A world with the problem, and what removes it. */
-async function begin(given: WhyNotCase): Promise<{ readonly world: CrashWorld; readonly takeAway: (() => void) | void }> {
+async function begin(
+  given: WhyNotCase,
+): Promise<{ readonly world: CrashWorld; readonly takeAway: (() => void) | void }> {
   if (given.isThereBefore === true) {
     const world = worldOf(given);
     const takeAway = given.plant(world);
@@ -66,7 +82,10 @@ async function begin(given: WhyNotCase): Promise<{ readonly world: CrashWorld; r
   return { world, takeAway: given.plant(world) };
 }
 
-function worldOf({ nodes, disks }: Pick<WhyNotCase, "nodes" | "disks">, from?: CrashWorldState): CrashWorld {
+function worldOf(
+  { nodes, disks }: Pick<WhyNotCase, "nodes" | "disks">,
+  from?: CrashWorldState,
+): CrashWorld {
   const world = createCrashWorld({
     fault: { type: "none" },
     ...(nodes === undefined ? {} : { nodes }),
@@ -81,7 +100,8 @@ function worldOf({ nodes, disks }: Pick<WhyNotCase, "nodes" | "disks">, from?: C
 const readyStates = new Map<string, Promise<CrashWorldState>>();
 
 function readyState(given: WhyNotCase): Promise<CrashWorldState> {
-  if (given.disks !== undefined || given.nodes !== undefined) throw new Error(`${given.cause}: begin it before the CephCluster`);
+  if (given.disks !== undefined || given.nodes !== undefined)
+    throw new Error(`${given.cause}: begin it before the CephCluster`);
   const key = JSON.stringify(given.spec ?? {});
   const state = readyStates.get(key) ?? makeReady(given);
   readyStates.set(key, state);
@@ -91,7 +111,11 @@ function readyState(given: WhyNotCase): Promise<CrashWorldState> {
 async function makeReady(given: WhyNotCase): Promise<CrashWorldState> {
   const world = worldOf({});
   world.user.create(CephCluster, clusterOf(given.spec));
-  const ready = await waitFor(world, {}, (object) => conditionOf(object, "Ready")?.status === "True");
+  const ready = await waitFor(
+    world,
+    {},
+    (object) => conditionOf(object, "Ready")?.status === "True",
+  );
   if (ready === undefined) throw new Error(`not even Ready before: ${sayWhatIs(world, given)}`);
   expect(await world.settle()).toBe(true);
   world.stopOperators();
@@ -100,7 +124,11 @@ async function makeReady(given: WhyNotCase): Promise<CrashWorldState> {
 }
 
 /** The object that tells, as soon as it is as wanted; undefined where that takes more than a minute. */
-async function waitFor(world: CrashWorld, given: Pick<WhyNotCase, "told">, isSo: (object: Told) => boolean): Promise<Told | undefined> {
+async function waitFor(
+  world: CrashWorld,
+  given: Pick<WhyNotCase, "told">,
+  isSo: (object: Told) => boolean,
+): Promise<Told | undefined> {
   for (let second = 0; second <= limitS; second += 1) {
     const object = teller(world, given);
     if (object !== undefined && isSo(object)) return object;
@@ -114,11 +142,16 @@ function teller(world: CrashWorld, given: Pick<WhyNotCase, "told">): Told | unde
 }
 
 function isTold(given: WhyNotCase, object: Told): boolean {
-  return tellingOf(object, given)?.reason === given.reason && find(given, messageOf(object, given)) !== undefined;
+  return (
+    tellingOf(object, given)?.reason === given.reason &&
+    find(given, messageOf(object, given)) !== undefined
+  );
 }
 
-const tellingOf = (object: Told, { condition = "Ready" }: WhyNotCase) => conditionOf(object, condition);
-const messageOf = (object: Told, given: WhyNotCase): string => tellingOf(object, given)?.message ?? "";
+const tellingOf = (object: Told, { condition = "Ready" }: WhyNotCase) =>
+  conditionOf(object, condition);
+const messageOf = (object: Told, given: WhyNotCase): string =>
+  tellingOf(object, given)?.message ?? "";
 
 function sayWhatIs(world: CrashWorld, given: WhyNotCase): string {
   const ready = tellingOf(teller(world, given) ?? clusterOf(), given);
@@ -127,11 +160,15 @@ function sayWhatIs(world: CrashWorld, given: WhyNotCase): string {
 
 /** Expects a time between the cause and its report. */
 function expectRecent(time: string, planted: number, told: number): void {
-  const at = Date.parse(time.includes("T") ? time : `${new Date(told).toISOString().slice(0, 11)}${time}`);
+  const at = Date.parse(
+    time.includes("T") ? time : `${new Date(told).toISOString().slice(0, 11)}${time}`,
+  );
   expect(at).toBeGreaterThanOrEqual(planted - 1000);
   expect(at).toBeLessThanOrEqual(told);
 }
 
 function underscored(values: Readonly<Record<string, string>>): Record<string, string> {
-  return Object.fromEntries(Object.entries(values).map(([name, value]) => [name.replaceAll(" ", "_"), value]));
+  return Object.fromEntries(
+    Object.entries(values).map(([name, value]) => [name.replaceAll(" ", "_"), value]),
+  );
 }

@@ -11,22 +11,40 @@ export function namespaceProblems(object: CephBlockPoolRadosNamespace): SpecProb
   const { namespace } = placeOf(object);
   return [
     ...(blockPoolName === ""
-      ? [{ field: "blockPoolName", value: blockPoolName, message: "it must be the name of the CephBlockPool that contains the namespace" }]
+      ? [
+          {
+            field: "blockPoolName",
+            value: blockPoolName,
+            message: "it must be the name of the CephBlockPool that contains the namespace",
+          },
+        ]
       : []),
     // in pool/namespace/image@snapshot these characters separate the names
-    ...(/[/@]/.test(namespace) ? [{ field: "name", value: namespace, message: "it must not contain / or @" }] : []),
+    ...(/[/@]/.test(namespace)
+      ? [{ field: "name", value: namespace, message: "it must not contain / or @" }]
+      : []),
     ...(Buffer.byteLength(namespace) > longest
-      ? [{ field: "name", value: namespace, message: `it must not be longer than ${longest} bytes` }]
+      ? [
+          {
+            field: "name",
+            value: namespace,
+            message: `it must not be longer than ${longest} bytes`,
+          },
+        ]
       : []),
   ];
 }
 
 /** Problems of the settings of mirroring. */
-export function namespaceMirroringProblems({ spec: { mirroring } }: CephBlockPoolRadosNamespace): SpecProblem[] {
+export function namespaceMirroringProblems({
+  spec: { mirroring },
+}: CephBlockPoolRadosNamespace): SpecProblem[] {
   const { mode, snapshotSchedules = [] } = mirroring ?? {};
   const problems = mirrorScheduleProblems(snapshotSchedules);
-  const ofMode = (message: string) => problems.push({ field: "mirroring.mode", value: mode, message });
+  const ofMode = (message: string) =>
+    problems.push({ field: "mirroring.mode", value: mode, message });
   if (mode === "") ofMode("it must be image or pool; to stop mirroring, remove mirroring");
-  if (mode === "pool" && snapshotSchedules.length > 0) ofMode("snapshotSchedules need the mode image; the mode pool uses journals");
+  if (mode === "pool" && snapshotSchedules.length > 0)
+    ofMode("snapshotSchedules need the mode image; the mode pool uses journals");
   return problems;
 }

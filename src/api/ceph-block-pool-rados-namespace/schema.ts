@@ -8,7 +8,9 @@ import { mirrorSchedules } from "../shared/pool-schema.ts";
 
 const mirroring = z
   .object({
-    mode: z.enum(["", "pool", "image"]).describe("What to mirror: every image (pool) or only selected images (image)."),
+    mode: z
+      .enum(["", "pool", "image"])
+      .describe("What to mirror: every image (pool) or only selected images (image)."),
     remoteNamespace: text(
       "Name of the RADOS namespace in the other cluster. Defaults to the same name; `<implicit>` is the default namespace. Needs Ceph 20.",
     ),
@@ -21,7 +23,9 @@ const mirroring = z
 /** The spec of a CephBlockPoolRadosNamespace, with Rook's field names. */
 export const namespaceSpec = z
   .object({
-    blockPoolName: fixed("blockPoolName").describe("Name of the CephBlockPool that contains the RADOS namespace.").meta(acts("fixed")),
+    blockPoolName: fixed("blockPoolName")
+      .describe("Name of the CephBlockPool that contains the RADOS namespace.")
+      .meta(acts("fixed")),
     name: fixed("name")
       .describe(
         "Name of the RADOS namespace in the pool. Defaults to the name of the CephBlockPoolRadosNamespace. `<implicit>` is the default namespace, which every pool has.",
@@ -29,7 +33,9 @@ export const namespaceSpec = z
       .optional()
       .meta(acts("fixed")),
     clusterID: fixed("clusterID", { minLength: 1, maxLength: 36, pattern: "^[a-zA-Z0-9_-]+$" })
-      .describe("ID of the RADOS namespace for the clusterID of StorageClasses. Defaults to an ID derived from its names.")
+      .describe(
+        "ID of the RADOS namespace for the clusterID of StorageClasses. Defaults to an ID derived from its names.",
+      )
       .optional()
       .meta(acts("fixed")),
     mirroring,

@@ -22,7 +22,12 @@ export function poolNameOf({ metadata, spec }: CephBlockPool): string {
 }
 
 /** Applications of the pools that Ceph creates itself. */
-const applications: Readonly<Record<string, string>> = { ".mgr": "mgr", ".nfs": "nfs", ".rgw.root": "rgw", ".nvmeof": "nvmeof-meta" };
+const applications: Readonly<Record<string, string>> = {
+  ".mgr": "mgr",
+  ".nfs": "nfs",
+  ".rgw.root": "rgw",
+  ".nvmeof": "nvmeof-meta",
+};
 
 /** The pool's application. */
 export function applicationOf(pool: CephBlockPool): string {

@@ -17,7 +17,9 @@ export const blockPoolSpec = z
       .optional()
       .meta(acts("fixed")),
     ...poolFields,
-    enableRBDStats: flag("Export per-image metrics of this pool to Prometheus.").meta(acts("reset")),
+    enableRBDStats: flag("Export per-image metrics of this pool to Prometheus.").meta(
+      acts("reset"),
+    ),
     mirroring: mirroring.meta(acts("reset")),
     statusCheck: statusCheck.meta(acts("reset")),
   })

@@ -24,13 +24,30 @@ const filters = <Name extends z.ZodType>(name: Name, description: string) =>
 /** The spec of a CephBucketNotification, with Rook's field names. */
 export const notificationSpec = z
   .object({
-    topic: z.string().min(1).describe("Name of the CephBucketTopic in the same namespace.").meta(acts("fixed")),
-    events: z.array(z.enum(events)).describe("The events to send. Defaults to each creation and removal.").optional().meta(acts("reset")),
+    topic: z
+      .string()
+      .min(1)
+      .describe("Name of the CephBucketTopic in the same namespace.")
+      .meta(acts("fixed")),
+    events: z
+      .array(z.enum(events))
+      .describe("The events to send. Defaults to each creation and removal.")
+      .optional()
+      .meta(acts("reset")),
     filter: z
       .object({
-        keyFilters: filters(z.enum(["prefix", "suffix", "regex"]).describe("How to match."), "Conditions on the object's key."),
-        metadataFilters: filters(z.string().min(1).describe("Name, with `x-amz-meta-`."), "Metadata that the object must have."),
-        tagFilters: filters(z.string().min(1).describe("Key of the tag."), "Tags that the object must have."),
+        keyFilters: filters(
+          z.enum(["prefix", "suffix", "regex"]).describe("How to match."),
+          "Conditions on the object's key.",
+        ),
+        metadataFilters: filters(
+          z.string().min(1).describe("Name, with `x-amz-meta-`."),
+          "Metadata that the object must have.",
+        ),
+        tagFilters: filters(
+          z.string().min(1).describe("Key of the tag."),
+          "Tags that the object must have.",
+        ),
       })
       .describe("Send only events of objects that match all of these.")
       .optional()
@@ -39,14 +56,17 @@ export const notificationSpec = z
   .describe("Desired state of the notification.");
 
 /** The status of a CephBucketNotification; only the operator writes it. */
-export const notificationStatus = z.object(childStatusFields).describe("Observed state of the notification. Only the operator writes it.");
+export const notificationStatus = z
+  .object(childStatusFields)
+  .describe("Observed state of the notification. Only the operator writes it.");
 
 /** The CustomResourceDefinition of CephBucketNotification. */
 export const notificationCrd: Readonly<CrdDefinition> = {
   kind: "CephBucketNotification",
   plural: "cephbucketnotifications",
   shortNames: ["cephbn"],
-  description: "Which events of the buckets of labelled ObjectBucketClaims go to a CephBucketTopic.",
+  description:
+    "Which events of the buckets of labelled ObjectBucketClaims go to a CephBucketTopic.",
   spec: notificationSpec,
   status: notificationStatus,
 };

@@ -13,23 +13,36 @@ export function topicProblems({ spec }: CephBucketTopic): SpecProblem[] {
     ...referenceProblems("objectStoreNamespace", spec.objectStoreNamespace, "namespace"),
     ...given.flatMap((type) => uriProblems(type, endpoint[type]?.uri ?? "")),
   ];
-  const problem = (field: string, value: unknown, message: string) => problems.push({ field: `endpoint${field}`, value, message });
+  const problem = (field: string, value: unknown, message: string) =>
+    problems.push({ field: `endpoint${field}`, value, message });
   if (given.length !== 1) problem("", given, "exactly one of http, amqp and kafka must be set");
-  if (endpoint.amqp?.exchange.includes("&")) problem(".amqp.exchange", endpoint.amqp.exchange, "RGW cannot store a name with &");
+  if (endpoint.amqp?.exchange.includes("&"))
+    problem(".amqp.exchange", endpoint.amqp.exchange, "RGW cannot store a name with &");
   for (const [field, other] of [
     ["userSecretRef", "passwordSecretRef"],
     ["passwordSecretRef", "userSecretRef"],
   ] as const) {
     const reference = endpoint.kafka?.[field];
-    if (reference !== undefined) problems.push(...referenceProblems(`endpoint.kafka.${field}.name`, reference.name ?? "", "Secret"));
-    else if (endpoint.kafka?.[other] !== undefined) problem(`.kafka.${field}`, undefined, `${other} requires it`);
+    if (reference !== undefined)
+      problems.push(
+        ...referenceProblems(`endpoint.kafka.${field}.name`, reference.name ?? "", "Secret"),
+      );
+    else if (endpoint.kafka?.[other] !== undefined)
+      problem(`.kafka.${field}`, undefined, `${other} requires it`);
   }
   return problems;
 }
 
 function uriProblems(type: keyof typeof schemes, uri: string): SpecProblem[] {
   const starts = schemes[type].map((scheme) => `${scheme}://`);
-  if (starts.some((start) => uri.startsWith(start)) && !/\s/.test(uri) && URL.parse(uri)?.hostname) return [];
+  if (starts.some((start) => uri.startsWith(start)) && !/\s/.test(uri) && URL.parse(uri)?.hostname)
+    return [];
   const value = uri.includes("@") ? `…${uri.slice(uri.lastIndexOf("@"))}` : uri;
-  return [{ field: `endpoint.${type}.uri`, value, message: `it must be a URI with ${starts.join(" or ")} and a host, without spaces` }];
+  return [
+    {
+      field: `endpoint.${type}.uri`,
+      value,
+      message: `it must be a URI with ${starts.join(" or ")} and a host, without spaces`,
+    },
+  ];
 }

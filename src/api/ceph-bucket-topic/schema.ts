@@ -5,7 +5,8 @@ import { childStatusFields } from "../shared/conditions-schema.ts";
 import { acts, flag, text } from "../shared/fields.ts";
 import { fixed } from "../shared/fixed.ts";
 
-const uri = (example: string) => z.string().min(1).describe(`URI of the server, such as \`${example}\`.`);
+const uri = (example: string) =>
+  z.string().min(1).describe(`URI of the server, such as \`${example}\`.`);
 
 const disableVerifySSL = z.boolean().describe("Do not check the server's certificate.").optional();
 
@@ -20,7 +21,9 @@ const amqp = z.object({
   exchange: z.string().min(1).describe("Name of an existing exchange."),
   ackLevel: z
     .enum(["none", "broker", "routable", "routeable"])
-    .describe("When a message counts as delivered: once sent, once the broker has it, or once the broker can route it to a consumer.")
+    .describe(
+      "When a message counts as delivered: once sent, once the broker has it, or once the broker can route it to a consumer.",
+    )
     .default("broker"),
   disableVerifySSL,
 });
@@ -38,20 +41,32 @@ const kafka = z.object({
     .describe("SASL mechanism for the user and password.")
     .default("PLAIN"),
   userSecretRef: secretKey.describe("The user, from a Secret in the topic's namespace.").optional(),
-  passwordSecretRef: secretKey.describe("The password, from a Secret in the topic's namespace.").optional(),
+  passwordSecretRef: secretKey
+    .describe("The password, from a Secret in the topic's namespace.")
+    .optional(),
 });
 
 /** The spec of a CephBucketTopic, with Rook's field names. */
 export const topicSpec = z
   .object({
-    objectStoreName: fixed("objectStoreName", { minLength: 1 }).describe("Name of the CephObjectStore.").meta(acts("fixed")),
-    objectStoreNamespace: fixed("objectStoreNamespace", { minLength: 1 }).describe("Namespace of the CephObjectStore.").meta(acts("fixed")),
+    objectStoreName: fixed("objectStoreName", { minLength: 1 })
+      .describe("Name of the CephObjectStore.")
+      .meta(acts("fixed")),
+    objectStoreNamespace: fixed("objectStoreNamespace", { minLength: 1 })
+      .describe("Namespace of the CephObjectStore.")
+      .meta(acts("fixed")),
     opaqueData: text("Text that each notification contains.").meta(acts("reset")),
-    persistent: flag("Queue notifications in Ceph and retry them. Otherwise an S3 request waits for one attempt.").meta(acts("reset")),
+    persistent: flag(
+      "Queue notifications in Ceph and retry them. Otherwise an S3 request waits for one attempt.",
+    ).meta(acts("reset")),
     endpoint: z
       .object({
         http: http.describe("Send notifications with POST.").optional(),
-        amqp: amqp.describe("Send notifications to an AMQP 0.9.1 broker, with the topic's name as the routing key.").optional(),
+        amqp: amqp
+          .describe(
+            "Send notifications to an AMQP 0.9.1 broker, with the topic's name as the routing key.",
+          )
+          .optional(),
         kafka: kafka.describe("Send notifications to the Kafka topic of the same name.").optional(),
       })
       .describe("The destination: exactly one of its fields.")
@@ -65,7 +80,14 @@ export const topicStatus = z
     ...childStatusFields,
     ARN: text("The topic's ARN, by which S3 clients name it.").nullable(),
     secrets: z
-      .array(z.object({ name: text("Name."), namespace: text("Namespace."), uid: text("UID."), resourceVersion: text("Version.") }))
+      .array(
+        z.object({
+          name: text("Name."),
+          namespace: text("Namespace."),
+          uid: text("UID."),
+          resourceVersion: text("Version."),
+        }),
+      )
       .describe("The Secrets from which the topic has its user and password.")
       .optional(),
   })

@@ -29,5 +29,7 @@ export function keyTypeOf({ spec }: CephClient): CephxKeyType | undefined {
 
 /** Name of the Secret with the key. Like Rook's, it contains the object's name, not the user's. */
 export function secretNameOf({ metadata, spec: { secretName } }: CephClient): string {
-  return secretName !== undefined && secretName !== "" ? secretName : `rook-ceph-client-${metadata.name}`;
+  return secretName !== undefined && secretName !== ""
+    ? secretName
+    : `rook-ceph-client-${metadata.name}`;
 }

@@ -15,7 +15,8 @@ export function clientProblems(client: CephClient): SpecProblem[] {
     problems.push({
       field: "name",
       value: name,
-      message: "this name is reserved for a user of Ceph or the operator; choose another one in spec.name or metadata.name",
+      message:
+        "this name is reserved for a user of Ceph or the operator; choose another one in spec.name or metadata.name",
     });
   else if (!/^(?!\.$|\.\.)[-._a-zA-Z0-9]{1,253}$/.test(name))
     problems.push({
@@ -28,7 +29,8 @@ export function clientProblems(client: CephClient): SpecProblem[] {
     problems.push({
       field: "name",
       value: name,
-      message: "the Secret with the user's key has another value under this key; choose another name",
+      message:
+        "the Secret with the user's key has another value under this key; choose another name",
     });
   const secretName = secretNameOf(client);
   if (!isDnsSubdomain(secretName))
@@ -39,12 +41,24 @@ export function clientProblems(client: CephClient): SpecProblem[] {
         "it must be a valid Secret name: at most 253 lower-case letters, digits, - and ., starting and ending with a letter or digit",
     });
   if (Object.keys(caps).length === 0)
-    problems.push({ field: "caps", value: caps, message: "at least one capability is required, such as mon: allow r" });
+    problems.push({
+      field: "caps",
+      value: caps,
+      message: "at least one capability is required, such as mon: allow r",
+    });
   for (const [service, cap] of Object.entries(caps)) {
     if (!services.includes(service))
-      problems.push({ field: `caps.${service}`, value: cap, message: `capabilities exist only for ${services.join(", ")}` });
+      problems.push({
+        field: `caps.${service}`,
+        value: cap,
+        message: `capabilities exist only for ${services.join(", ")}`,
+      });
     else if (cap.trim() === "")
-      problems.push({ field: `caps.${service}`, value: cap, message: "it must be a capability, such as allow r" });
+      problems.push({
+        field: `caps.${service}`,
+        value: cap,
+        message: "it must be a capability, such as allow r",
+      });
   }
   return problems;
 }

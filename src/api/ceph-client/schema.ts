@@ -6,31 +6,53 @@ import { acts, flag, oneOf, rules, text } from "../shared/fields.ts";
 /** A renamed user would stay in Ceph under its old name, with a valid key. The rule also covers setting and removing the field. */
 const oneName = {
   rule: "(has(self.name) ? self.name : '') == (has(oldSelf.name) ? oldSelf.name : '')",
-  message: "name cannot be changed; create another CephClient for the new user, and delete this one",
+  message:
+    "name cannot be changed; create another CephClient for the new user, and delete this one",
 } as const;
 
 /** The spec of a CephClient, with Rook's field names. */
 export const clientSpec = z
   .object({
-    caps: z.record(z.string(), z.string()).describe("Capabilities of the user by daemon type, such as `mon: allow r`.").meta(acts("reset")),
-    name: text("Name of the Ceph user without `client.`. Defaults to the name of the CephClient.").meta(acts("fixed")),
+    caps: z
+      .record(z.string(), z.string())
+      .describe("Capabilities of the user by daemon type, such as `mon: allow r`.")
+      .meta(acts("reset")),
+    name: text(
+      "Name of the Ceph user without `client.`. Defaults to the name of the CephClient.",
+    ).meta(acts("fixed")),
     secretName: z
       .string()
-      .meta(rules({ rule: "self == oldSelf", message: "secretName cannot be changed in one step; remove it first, then set the new name" }))
-      .describe("Secret in which the key is stored. Defaults to `rook-ceph-client-` and the name of the CephClient.")
+      .meta(
+        rules({
+          rule: "self == oldSelf",
+          message:
+            "secretName cannot be changed in one step; remove it first, then set the new name",
+        }),
+      )
+      .describe(
+        "Secret in which the key is stored. Defaults to `rook-ceph-client-` and the name of the CephClient.",
+      )
       .optional()
       .meta(acts("reported")),
-    removeSecret: flag("Do not create a Secret: the key is then available only from Ceph.").meta(acts("reset")),
+    removeSecret: flag("Do not create a Secret: the key is then available only from Ceph.").meta(
+      acts("reset"),
+    ),
     security: z
       .object({
         cephx: z
           .object({
-            keyRotationPolicy: oneOf(["", "Disabled", "KeyGeneration"], "When the key is rotated.").meta(acts("reset")),
+            keyRotationPolicy: oneOf(
+              ["", "Disabled", "KeyGeneration"],
+              "When the key is rotated.",
+            ).meta(acts("reset")),
             keyGeneration: z
               .int()
               .min(0)
               .max(4_294_967_295)
-              .meta({ ...rules({ rule: "self >= oldSelf", message: "keyGeneration can only increase" }), format: "int64" })
+              .meta({
+                ...rules({ rule: "self >= oldSelf", message: "keyGeneration can only increase" }),
+                format: "int64",
+              })
               .describe("Increase this number to rotate the key.")
               .optional()
               .meta(acts("fixed")),
@@ -39,7 +61,12 @@ export const clientSpec = z
               "Type of the key. Kernels before 7.0 require aes. An existing key changes its type only with keyRotationPolicy KeyGeneration.",
             ).meta(acts("fixed")),
           })
-          .meta(rules({ rule: "!has(oldSelf.keyGeneration) || has(self.keyGeneration)", message: "keyGeneration cannot be removed" }))
+          .meta(
+            rules({
+              rule: "!has(oldSelf.keyGeneration) || has(self.keyGeneration)",
+              message: "keyGeneration cannot be removed",
+            }),
+          )
           .describe("Settings of the user's cephx key.")
           .optional(),
       })
@@ -55,7 +82,11 @@ export const clientStatus = z
     ...childStatusFields,
     cephx: z
       .object({
-        keyGeneration: z.int().meta({ format: "int64" }).describe("Generation of the key.").optional(),
+        keyGeneration: z
+          .int()
+          .meta({ format: "int64" })
+          .describe("Generation of the key.")
+          .optional(),
         keyCephVersion: text("Ceph version that created the key."),
         keyType: text("Type of the key."),
       })

@@ -20,10 +20,15 @@ type Network = NonNullable<CephClusterSpec["network"]>;
 const networks: readonly CephNetwork[] = ["public", "cluster"];
 
 /** The valid entries of `network.selectors`; none unless the provider is multus. */
-export function attachmentsOf({ provider, selectors }: Network): Partial<Record<CephNetwork, Attachment>> {
+export function attachmentsOf({
+  provider,
+  selectors,
+}: Network): Partial<Record<CephNetwork, Attachment>> {
   const given = provider === "multus" ? networks : [];
   return Object.fromEntries(
-    given.map((each) => [each, parseSelector(each, selectors?.[each] ?? "")] as const).filter(([, found]) => found),
+    given
+      .map((each) => [each, parseSelector(each, selectors?.[each] ?? "")] as const)
+      .filter(([, found]) => found),
   );
 }
 
@@ -33,12 +38,20 @@ export function selectorProblems(network: Network): SpecProblem[] {
   const attachments = attachmentsOf(network);
   const given = Object.entries(network.selectors ?? {}).filter(([, selector]) => selector !== "");
   if (given.length === 0)
-    return [{ field: "network.selectors", value: network.selectors, message: "multus needs the entry public or cluster" }];
+    return [
+      {
+        field: "network.selectors",
+        value: network.selectors,
+        message: "multus needs the entry public or cluster",
+      },
+    ];
   const whyWrong = (key: string) => {
-    if (key !== "public" && key !== "cluster") return "Ceph has only the networks public and cluster; use one of these keys";
+    if (key !== "public" && key !== "cluster")
+      return "Ceph has only the networks public and cluster; use one of these keys";
     if (attachments[key] === undefined)
       return "it must name one NetworkAttachmentDefinition: as name, namespace/name or namespace/name@interface, or as a JSON object with these keys";
-    const isShared = key === "cluster" && attachments.public?.interface === attachments[key].interface;
+    const isShared =
+      key === "cluster" && attachments.public?.interface === attachments[key].interface;
     return isShared ? "the public network has the same interface; choose another name" : undefined;
   };
   return given.flatMap(([key, value]) => {
@@ -52,17 +65,28 @@ function parseSelector(network: CephNetwork, selector: string): Attachment | und
   const fields = /^\s*[[{]/.test(selector) ? onlyObjectIn(selector) : selectorFields(selector);
   const { name, namespace, interface: named = `ceph-${network}`, ...others } = fields ?? {};
   // Linux allows 15 bytes
-  if (typeof name !== "string" || !isDnsSubdomain(name) || typeof named !== "string" || !/^[\w.-]{1,15}$/.test(named)) return undefined;
+  if (
+    typeof name !== "string" ||
+    !isDnsSubdomain(name) ||
+    typeof named !== "string" ||
+    !/^[\w.-]{1,15}$/.test(named)
+  )
+    return undefined;
   if (namespace === undefined || namespace === "") return { name, interface: named, ...others };
-  return typeof namespace === "string" && isDnsLabel(namespace) ? { name, namespace, interface: named, ...others } : undefined;
+  return typeof namespace === "string" && isDnsLabel(namespace)
+    ? { name, namespace, interface: named, ...others }
+    : undefined;
 }
 
 /** The keys of `namespace/name@interface`, of which only the name is needed; undefined for another text. */
 export function selectorFields(selector: string): Readonly<Record<string, unknown>> | undefined {
-  return /^(?:(?<namespace>[^/]+)\/)?(?<name>[^/@]+)(?:@(?<interface>.+))?$/.exec(selector.trim())?.groups;
+  return /^(?:(?<namespace>[^/]+)\/)?(?<name>[^/@]+)(?:@(?<interface>.+))?$/.exec(selector.trim())
+    ?.groups;
 }
 
 function onlyObjectIn(json: string): Readonly<Record<string, unknown>> | undefined {
   const [first, ...more] = [parseJson(json)].flat();
-  return typeof first === "object" && first !== null && more.length === 0 ? { ...first } : undefined;
+  return typeof first === "object" && first !== null && more.length === 0
+    ? { ...first }
+    : undefined;
 }

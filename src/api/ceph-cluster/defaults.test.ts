@@ -10,7 +10,14 @@ describe("a spec with its defaults", () => {
       mgr: { count: 1, allowMultiplePerNode: false, modules: [] },
       dashboard: { enabled: false, ssl: false, port: 7000 },
       monitoring: { metricsDisabled: false, port: 9283, interval: undefined },
-      storage: { useAllNodes: false, useAllDevices: false, deviceFilter: "", devicePathFilter: "", devices: [], nodes: [] },
+      storage: {
+        useAllNodes: false,
+        useAllDevices: false,
+        deviceFilter: "",
+        devicePathFilter: "",
+        devices: [],
+        nodes: [],
+      },
       network: { hostNetwork: false, ipFamily: "IPv4", dualStack: false },
     });
   });
@@ -40,17 +47,33 @@ describe("a spec with its defaults", () => {
   });
 
   test.each<[string, CephClusterSpec, object]>([
-    ["the dashboard's port follows ssl", { dashboard: { ssl: true } }, { dashboard: { port: 8443 } }],
+    [
+      "the dashboard's port follows ssl",
+      { dashboard: { ssl: true } },
+      { dashboard: { port: 8443 } },
+    ],
     ["a given port stays", { dashboard: { ssl: true, port: 9000 } }, { dashboard: { port: 9000 } }],
-    ["an interval is converted to seconds for Ceph", { monitoring: { interval: "1m30s" } }, { monitoring: { interval: "90" } }],
+    [
+      "an interval is converted to seconds for Ceph",
+      { monitoring: { interval: "1m30s" } },
+      { monitoring: { interval: "90" } },
+    ],
     ["Ceph is asked once a minute", {}, { healthCheck: { statusIntervalMs: 60_000 } }],
     [
       "unless the spec says how often",
       { healthCheck: { daemonHealth: { status: { interval: "15s" } } } },
       { healthCheck: { statusIntervalMs: 15_000 } },
     ],
-    ["both ways to ask for the host network do", { network: { provider: "host" } }, { network: { hostNetwork: true } }],
-    ["trailing slashes of a directory are removed", { dataDirHostPath: "/var/lib/rook/" }, { dataDirHostPath: "/var/lib/rook" }],
+    [
+      "both ways to ask for the host network do",
+      { network: { provider: "host" } },
+      { network: { hostNetwork: true } },
+    ],
+    [
+      "trailing slashes of a directory are removed",
+      { dataDirHostPath: "/var/lib/rook/" },
+      { dataDirHostPath: "/var/lib/rook" },
+    ],
     [
       "a device's class comes out of its config",
       { storage: { devices: [{ name: "sdb", config: { deviceClass: "fast" } }] } },
@@ -59,16 +82,32 @@ describe("a spec with its defaults", () => {
     [
       "a node that does not speak of all devices leaves that open",
       { storage: { useAllDevices: true, nodes: [{ name: "a", resources: null }] } },
-      { storage: { nodes: [{ name: "a", useAllDevices: undefined, devices: [], config: {}, resources: undefined }] } },
+      {
+        storage: {
+          nodes: [
+            { name: "a", useAllDevices: undefined, devices: [], config: {}, resources: undefined },
+          ],
+        },
+      },
     ],
     [
       "a module without a name is left out",
-      { mgr: { modules: [{ enabled: true }, { name: "iostat" }, { name: "rook", enabled: true }] } },
+      {
+        mgr: { modules: [{ enabled: true }, { name: "iostat" }, { name: "rook", enabled: true }] },
+      },
       { mgr: { modules: [{ name: "iostat", enabled: false }] } },
     ],
     [
       "a module that another setting decides about is left out",
-      { mgr: { modules: [{ name: "prometheus", enabled: true }, { name: "dashboard" }, { name: "iostat" }] } },
+      {
+        mgr: {
+          modules: [
+            { name: "prometheus", enabled: true },
+            { name: "dashboard" },
+            { name: "iostat" },
+          ],
+        },
+      },
       { mgr: { modules: [{ name: "iostat", enabled: false }] } },
     ],
   ])("%s", (_name, spec, expected) => {

@@ -84,7 +84,10 @@ export interface NormalizedClusterSpec {
   logCollector: { enabled: boolean; periodicity: string; maxBytes: number };
   storage: NormalizedStorage;
   cephConfig: Record<string, Record<string, string>>;
-  cephConfigFromSecret: Record<string, Record<string, { name?: string | undefined; key: string; optional?: boolean | undefined }>>;
+  cephConfigFromSecret: Record<
+    string,
+    Record<string, { name?: string | undefined; key: string; optional?: boolean | undefined }>
+  >;
   placement: ByComponent<Placement>;
   resources: ByComponent<ResourceRequirements>;
   annotations: ByComponent<Record<string, string>>;
@@ -103,7 +106,11 @@ export interface NormalizedClusterSpec {
   };
   cleanupPolicy: NormalizedCleanupPolicy;
   /** An empty `pgHealthyRegex` means the operator's default. */
-  disruptionManagement: { managePodBudgets: boolean; osdMaintenanceTimeoutMs: number; pgHealthyRegex: string };
+  disruptionManagement: {
+    managePodBudgets: boolean;
+    osdMaintenanceTimeoutMs: number;
+    pgHealthyRegex: string;
+  };
   network: NormalizedNetwork;
   /** `daemonKeyGeneration` is 0 if Rook was never asked to rotate keys. */
   security: {
@@ -208,11 +215,14 @@ export function withDefaults(spec: CephClusterSpec): NormalizedClusterSpec {
       allowMultiplePerNode: mgr?.allowMultiplePerNode ?? false,
       hostNetwork: mgr?.hostNetwork,
       modules: (mgr?.modules ?? []).flatMap(({ name, enabled }) =>
-        name === undefined || (isUnusableModule(name) && enabled === true) || moduleSetting(spec, name) !== undefined
+        name === undefined ||
+        (isUnusableModule(name) && enabled === true) ||
+        moduleSetting(spec, name) !== undefined
           ? []
           : [{ name, enabled: enabled ?? false }],
       ),
-      balancerMode: (mgr?.modules ?? []).flatMap(({ settings }) => settings?.balancerMode || [])[0] ?? "",
+      balancerMode:
+        (mgr?.modules ?? []).flatMap(({ settings }) => settings?.balancerMode || [])[0] ?? "",
     },
     dashboard: {
       enabled: dashboard?.enabled ?? false,
@@ -220,10 +230,16 @@ export function withDefaults(spec: CephClusterSpec): NormalizedClusterSpec {
       port: dashboard?.port || (ssl ? 8443 : 7000),
       sslCertificateRef: dashboard?.sslCertificateRef ?? "",
       urlPrefix: dashboard?.urlPrefix ?? "",
-      prometheus: { url: dashboard?.prometheusEndpoint ?? "", isVerified: dashboard?.prometheusEndpointSSLVerify ?? false },
+      prometheus: {
+        url: dashboard?.prometheusEndpoint ?? "",
+        isVerified: dashboard?.prometheusEndpointSSLVerify ?? false,
+      },
     },
     monitoring: monitoringOf(monitoring ?? {}, networkOf(network ?? {})),
-    crashCollector: { disable: spec.crashCollector?.disable ?? false, daysToRetain: spec.crashCollector?.daysToRetain ?? 0 },
+    crashCollector: {
+      disable: spec.crashCollector?.disable ?? false,
+      daysToRetain: spec.crashCollector?.daysToRetain ?? 0,
+    },
     logCollector: logCollectorOf(spec.logCollector ?? {}),
     storage: storageOf(spec.storage ?? {}, spec.removeOSDsIfOutAndSafeToRemove ?? false),
     cephConfig: spec.cephConfig ?? {},
@@ -246,9 +262,18 @@ export function withDefaults(spec: CephClusterSpec): NormalizedClusterSpec {
   };
 }
 
-const periods: Readonly<Record<string, string>> = { "1h": "hourly", "24h": "daily", "1d": "daily", "": "daily" };
+const periods: Readonly<Record<string, string>> = {
+  "1h": "hourly",
+  "24h": "daily",
+  "1d": "daily",
+  "": "daily",
+};
 
-function logCollectorOf({ enabled, periodicity = "", maxLogSize }: NonNullable<CephClusterSpec["logCollector"]>) {
+function logCollectorOf({
+  enabled,
+  periodicity = "",
+  maxLogSize,
+}: NonNullable<CephClusterSpec["logCollector"]>) {
   return {
     enabled: enabled ?? false,
     periodicity: periods[periodicity] ?? periodicity,
@@ -258,7 +283,13 @@ function logCollectorOf({ enabled, periodicity = "", maxLogSize }: NonNullable<C
 }
 
 function monitoringOf(
-  { enabled, metricsDisabled, port, interval, exporter }: NonNullable<CephClusterSpec["monitoring"]>,
+  {
+    enabled,
+    metricsDisabled,
+    port,
+    interval,
+    exporter,
+  }: NonNullable<CephClusterSpec["monitoring"]>,
   { hostNetwork }: NormalizedNetwork,
 ): NormalizedClusterSpec["monitoring"] {
   return {
@@ -287,11 +318,16 @@ function networkOf(network: NonNullable<CephClusterSpec["network"]>): Normalized
     isEncrypted,
     isCompressed,
     attachments: attachmentsOf(network),
-    ranges: { public: network.addressRanges?.public ?? [], cluster: network.addressRanges?.cluster ?? [] },
+    ranges: {
+      public: network.addressRanges?.public ?? [],
+      cluster: network.addressRanges?.cluster ?? [],
+    },
   };
 }
 
-function healthCheckOf(healthCheck: NonNullable<CephClusterSpec["healthCheck"]>): NormalizedClusterSpec["healthCheck"] {
+function healthCheckOf(
+  healthCheck: NonNullable<CephClusterSpec["healthCheck"]>,
+): NormalizedClusterSpec["healthCheck"] {
   const { mon, osd, status } = healthCheck.daemonHealth ?? {};
   // at least a second, whatever the spec says: each check reconciles the whole cluster
   const intervalMs = (interval = "") => Math.max(1000, parseDuration(interval) || 60_000);
@@ -305,7 +341,9 @@ function healthCheckOf(healthCheck: NonNullable<CephClusterSpec["healthCheck"]>)
   };
 }
 
-function cleanupPolicyOf(policy: NonNullable<CephClusterSpec["cleanupPolicy"]>): NormalizedClusterSpec["cleanupPolicy"] {
+function cleanupPolicyOf(
+  policy: NonNullable<CephClusterSpec["cleanupPolicy"]>,
+): NormalizedClusterSpec["cleanupPolicy"] {
   return {
     confirmed: policy.confirmation === "yes-really-destroy-data",
     allowUninstallWithVolumes: policy.allowUninstallWithVolumes ?? false,
@@ -318,7 +356,11 @@ function cleanupPolicyOf(policy: NonNullable<CephClusterSpec["cleanupPolicy"]>):
   };
 }
 
-function monFailoverOf(check: { disabled?: boolean | undefined; interval?: string | undefined; timeout?: string | undefined }) {
+function monFailoverOf(check: {
+  disabled?: boolean | undefined;
+  interval?: string | undefined;
+  timeout?: string | undefined;
+}) {
   const timeoutMs = parseDuration(check.timeout || "10m") ?? 600_000;
   if (check.disabled === true || timeoutMs === 0) return undefined;
   return { timeoutMs, intervalMs: parseDuration(check.interval || "45s") ?? 45_000 };
@@ -329,7 +371,11 @@ function secondsOf(duration: string | undefined): string | undefined {
   return milliseconds === undefined || milliseconds === 0 ? undefined : String(milliseconds / 1000);
 }
 
-function securityOf({ cephx, kms, keyRotation }: NonNullable<CephClusterSpec["security"]>): NormalizedClusterSpec["security"] {
+function securityOf({
+  cephx,
+  kms,
+  keyRotation,
+}: NonNullable<CephClusterSpec["security"]>): NormalizedClusterSpec["security"] {
   return {
     cephx: {
       daemon: keySettingsOf(cephx?.daemon),
@@ -342,11 +388,21 @@ function securityOf({ cephx, kms, keyRotation }: NonNullable<CephClusterSpec["se
   };
 }
 
-function csiOf({ skipUserCreation, readAffinity, cephfs }: NonNullable<CephClusterSpec["csi"]>): NormalizedClusterSpec["csi"] {
+function csiOf({
+  skipUserCreation,
+  readAffinity,
+  cephfs,
+}: NonNullable<CephClusterSpec["csi"]>): NormalizedClusterSpec["csi"] {
   return {
     skipsUsers: skipUserCreation ?? false,
-    readAffinity: { enabled: readAffinity?.enabled ?? false, labels: readAffinity?.crushLocationLabels ?? [] },
-    cephfs: { kernelMountOptions: cephfs?.kernelMountOptions ?? "", fuseMountOptions: cephfs?.fuseMountOptions ?? "" },
+    readAffinity: {
+      enabled: readAffinity?.enabled ?? false,
+      labels: readAffinity?.crushLocationLabels ?? [],
+    },
+    cephfs: {
+      kernelMountOptions: cephfs?.kernelMountOptions ?? "",
+      fuseMountOptions: cephfs?.fuseMountOptions ?? "",
+    },
   };
 }
 
@@ -357,7 +413,10 @@ function storageOf(storage: Storage, removesDeadOsds: boolean): NormalizedStorag
   const updatesStore = migrates || storage.store?.updateStore === "yes-really-update-store";
   return {
     deviceSets: (storage.storageClassDeviceSets ?? []).map(deviceSetOf),
-    migrates: { encryption: migrates, store: updatesStore && (storage.store?.type ?? "bluestore") === "bluestore" },
+    migrates: {
+      encryption: migrates,
+      store: updatesStore && (storage.store?.type ?? "bluestore") === "bluestore",
+    },
     useAllNodes: storage.useAllNodes ?? false,
     useAllDevices: storage.useAllDevices ?? false,
     deviceFilter: storage.deviceFilter ?? "",
@@ -398,6 +457,12 @@ function devicesOf(devices: Storage["devices"]): Device[] {
 }
 
 /** The settings with a value; an empty one means the default. A node's empty `metadataDevice` takes back that of the cluster. */
-function setOnes(config: Readonly<Record<string, string>> | null | undefined): Record<string, string> {
-  return Object.fromEntries(Object.entries(config ?? {}).filter(([name, value]) => value !== "" || name === "metadataDevice"));
+function setOnes(
+  config: Readonly<Record<string, string>> | null | undefined,
+): Record<string, string> {
+  return Object.fromEntries(
+    Object.entries(config ?? {}).filter(
+      ([name, value]) => value !== "" || name === "metadataDevice",
+    ),
+  );
 }

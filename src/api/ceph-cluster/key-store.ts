@@ -24,7 +24,9 @@ export type KeyStore =
       readonly type: "vault";
       readonly settings: VaultSettings;
       /** The names of Secrets; empty without one. */
-      readonly secrets: Readonly<Record<"token" | "ca" | "clientCertificate" | "clientKey", string>>;
+      readonly secrets: Readonly<
+        Record<"token" | "ca" | "clientCertificate" | "clientKey", string>
+      >;
     }
   /** The operator neither creates nor changes OSDs that would need it. */
   | { readonly type: "unusable"; readonly problems: readonly SpecProblem[] };
@@ -41,7 +43,10 @@ export function keyStoreOf(kms: Kms): KeyStore {
   const problems = vaultProblems(get, kms?.tokenSecretName ?? "");
   if (problems.length > 0) return { type: "unusable", problems };
   const trimmed = (path: string) => path.replaceAll(/^\/+|(?<!\/)\/+$/g, "");
-  const [version, usesAccount] = [versions[get("VAULT_BACKEND")], get("VAULT_AUTH_METHOD") === "kubernetes"];
+  const [version, usesAccount] = [
+    versions[get("VAULT_BACKEND")],
+    get("VAULT_AUTH_METHOD") === "kubernetes",
+  ];
   return {
     type: "vault",
     settings: {
@@ -51,7 +56,10 @@ export function keyStoreOf(kms: Kms): KeyStore {
       ...(get("VAULT_NAMESPACE") && { namespace: get("VAULT_NAMESPACE") }),
       ...(get("VAULT_TLS_SERVER_NAME") && { serverName: get("VAULT_TLS_SERVER_NAME") }),
       ...(isTrue(get("VAULT_SKIP_VERIFY")) && { skipsVerification: true }),
-      ...(usesAccount && { role: get("VAULT_AUTH_KUBERNETES_ROLE"), authPath: trimmed(get("VAULT_AUTH_MOUNT_PATH")) || "kubernetes" }),
+      ...(usesAccount && {
+        role: get("VAULT_AUTH_KUBERNETES_ROLE"),
+        authPath: trimmed(get("VAULT_AUTH_MOUNT_PATH")) || "kubernetes",
+      }),
     },
     secrets: {
       token: usesAccount ? "" : (kms?.tokenSecretName ?? ""),
@@ -64,9 +72,21 @@ export function keyStoreOf(kms: Kms): KeyStore {
 
 function vaultProblems(get: (name: string) => string, tokenSecret: string): SpecProblem[] {
   const unless = (isValid: boolean, name: string, message: string): SpecProblem[] =>
-    isValid ? [] : [{ field: `security.kms.connectionDetails.${name}`, value: get(name) || undefined, message }];
+    isValid
+      ? []
+      : [
+          {
+            field: `security.kms.connectionDetails.${name}`,
+            value: get(name) || undefined,
+            message,
+          },
+        ];
   if (get("KMS_PROVIDER") !== "vault")
-    return unless(false, "KMS_PROVIDER", "the operator supports only vault, and Secrets without security.kms");
+    return unless(
+      false,
+      "KMS_PROVIDER",
+      "the operator supports only vault, and Secrets without security.kms",
+    );
   const method = get("VAULT_AUTH_METHOD") || "token";
   const token = {
     field: "security.kms.tokenSecretName",
@@ -74,17 +94,41 @@ function vaultProblems(get: (name: string) => string, tokenSecret: string): Spec
     message: "it must name a Secret with Vault's token in the key token",
   };
   return [
-    ...unless(/^https?:$/.test(URL.parse(get("VAULT_ADDR"))?.protocol ?? ""), "VAULT_ADDR", "it must be a URL, such as https://vault:8200"),
-    ...unless(["", "kv"].includes(get("VAULT_SECRET_ENGINE")), "VAULT_SECRET_ENGINE", "OSDs need the engine kv"),
-    ...unless(get("VAULT_BACKEND") === "" || Object.hasOwn(versions, get("VAULT_BACKEND")), "VAULT_BACKEND", "it must be v1 or v2"),
-    ...unless(["token", "kubernetes"].includes(method), "VAULT_AUTH_METHOD", "it must be token or kubernetes"),
+    ...unless(
+      /^https?:$/.test(URL.parse(get("VAULT_ADDR"))?.protocol ?? ""),
+      "VAULT_ADDR",
+      "it must be a URL, such as https://vault:8200",
+    ),
+    ...unless(
+      ["", "kv"].includes(get("VAULT_SECRET_ENGINE")),
+      "VAULT_SECRET_ENGINE",
+      "OSDs need the engine kv",
+    ),
+    ...unless(
+      get("VAULT_BACKEND") === "" || Object.hasOwn(versions, get("VAULT_BACKEND")),
+      "VAULT_BACKEND",
+      "it must be v1 or v2",
+    ),
+    ...unless(
+      ["token", "kubernetes"].includes(method),
+      "VAULT_AUTH_METHOD",
+      "it must be token or kubernetes",
+    ),
     ...unless(
       method !== "kubernetes" || get("VAULT_AUTH_KUBERNETES_ROLE") !== "",
       "VAULT_AUTH_KUBERNETES_ROLE",
       "it must name a role in Vault",
     ),
     ...(method === "token" && tokenSecret === "" ? [token] : []),
-    ...unless(get("VAULT_CAPATH") === "", "VAULT_CAPATH", "name a Secret with the key cert in VAULT_CACERT instead"),
-    ...unless(!get("VAULT_CLIENT_CERT") === !get("VAULT_CLIENT_KEY"), "VAULT_CLIENT_KEY", "set both it and VAULT_CLIENT_CERT, or neither"),
+    ...unless(
+      get("VAULT_CAPATH") === "",
+      "VAULT_CAPATH",
+      "name a Secret with the key cert in VAULT_CACERT instead",
+    ),
+    ...unless(
+      !get("VAULT_CLIENT_CERT") === !get("VAULT_CLIENT_KEY"),
+      "VAULT_CLIENT_KEY",
+      "set both it and VAULT_CLIENT_CERT, or neither",
+    ),
   ];
 }

@@ -13,7 +13,10 @@ export function moduleSetting(spec: CephClusterSpec, module: string): ModuleSett
   const dashboard = spec.dashboard?.enabled ?? false;
   switch (module) {
     case "prometheus":
-      return { said: `monitoring.metricsDisabled is ${String(metricsDisabled)}`, enabled: !metricsDisabled };
+      return {
+        said: `monitoring.metricsDisabled is ${String(metricsDisabled)}`,
+        enabled: !metricsDisabled,
+      };
     case "dashboard":
       return { said: `dashboard.enabled is ${String(dashboard)}`, enabled: dashboard };
     default:

@@ -43,11 +43,15 @@ export function monOf(mon: Mon): NormalizedMon {
 }
 
 function monZonesOf(given: Mon["zones"] | null): NormalizedMon["zones"] {
-  const zones = (given ?? []).flatMap(({ name, volumeClaimTemplate }) => (name ? [{ name, claim: claimOf(volumeClaimTemplate) }] : []));
+  const zones = (given ?? []).flatMap(({ name, volumeClaimTemplate }) =>
+    name ? [{ name, claim: claimOf(volumeClaimTemplate) }] : [],
+  );
   if (zones.length === 0) return undefined;
   return {
     names: zones.map(({ name }) => name),
-    claims: Object.fromEntries(zones.flatMap(({ name, claim }) => (claim === undefined ? [] : [[name, claim]]))),
+    claims: Object.fromEntries(
+      zones.flatMap(({ name, claim }) => (claim === undefined ? [] : [[name, claim]])),
+    ),
   };
 }
 
@@ -59,5 +63,8 @@ function claimOf(template: object | null | undefined): ClaimSettings | undefined
   if (template === undefined || template === null) return undefined;
   const { spec } = template as { spec?: PersistentVolumeClaimSpec | null };
   const { requests, limits } = spec?.resources ?? {};
-  return { size: requests?.["storage"] ?? limits?.["storage"] ?? monClaimSize, storageClassName: spec?.storageClassName ?? undefined };
+  return {
+    size: requests?.["storage"] ?? limits?.["storage"] ?? monClaimSize,
+    storageClassName: spec?.storageClassName ?? undefined,
+  };
 }

@@ -5,13 +5,19 @@ import { keyStoreOf } from "./key-store.ts";
 import { layoutOf } from "./osd-settings.ts";
 
 describe("the layout of a new OSD", () => {
-  test.each(["true", "True", " yes ", "1", "ture"])("encryptedDevice %j encrypts it", (encryptedDevice) => {
-    expect(layoutOf([{ encryptedDevice }])).toEqual({ isEncrypted: true });
-  });
+  test.each(["true", "True", " yes ", "1", "ture"])(
+    "encryptedDevice %j encrypts it",
+    (encryptedDevice) => {
+      expect(layoutOf([{ encryptedDevice }])).toEqual({ isEncrypted: true });
+    },
+  );
 
-  test.each(["false", "False", "no", "0", "off", ""])("encryptedDevice %j does not", (encryptedDevice) => {
-    expect(layoutOf([{ encryptedDevice }])).toBeUndefined();
-  });
+  test.each(["false", "False", "no", "0", "off", ""])(
+    "encryptedDevice %j does not",
+    (encryptedDevice) => {
+      expect(layoutOf([{ encryptedDevice }])).toBeUndefined();
+    },
+  );
 
   test("a device's settings come before its node's", () => {
     const node = { EncryptedDevice: "true", metadataDevice: "sdc", databaseSizeMB: "2048" };
@@ -21,17 +27,26 @@ describe("the layout of a new OSD", () => {
       databaseMiB: 2048,
       walMiB: 576,
     });
-    expect(layoutOf([{ metadataDevice: "", encryptedDevice: "" }, node])).toEqual({ isEncrypted: true });
+    expect(layoutOf([{ metadataDevice: "", encryptedDevice: "" }, node])).toEqual({
+      isEncrypted: true,
+    });
   });
 
   test("a database below 1024 MiB counts as no size, as in Rook", () => {
-    expect(layoutOf([{ metadataDevice: "sdc", databaseSizeMB: "100" }])).toEqual({ metadataDevice: "sdc" });
+    expect(layoutOf([{ metadataDevice: "sdc", databaseSizeMB: "100" }])).toEqual({
+      metadataDevice: "sdc",
+    });
   });
 });
 
 describe("an invalid device set", () => {
-  const valid: GivenSet = { name: "set.1", count: 3, volumeClaimTemplates: [claimTemplate("any name")] };
-  const fieldsOf = (...sets: GivenSet[]) => deviceSetProblems(sets).stops.map(({ field }) => field.replace(/^[^\]]*\]\./, ""));
+  const valid: GivenSet = {
+    name: "set.1",
+    count: 3,
+    volumeClaimTemplates: [claimTemplate("any name")],
+  };
+  const fieldsOf = (...sets: GivenSet[]) =>
+    deviceSetProblems(sets).stops.map(({ field }) => field.replace(/^[^\]]*\]\./, ""));
 
   test.each<[Partial<GivenSet>, string[]]>([
     [{}, []],
@@ -39,10 +54,22 @@ describe("an invalid device set", () => {
     [{ name: "s".repeat(50) }, ["name"]],
     [{ count: 30_000 }, ["count"]],
     [{ volumeClaimTemplates: [] }, ["volumeClaimTemplates"]],
-    [{ volumeClaimTemplates: [claimTemplate("metadata"), claimTemplate("wal")] }, ["volumeClaimTemplates"]],
-    [{ volumeClaimTemplates: [claimTemplate("data"), claimTemplate("")] }, ["volumeClaimTemplates[1].metadata.name"]],
-    [{ volumeClaimTemplates: [claimTemplate("data", "ten")] }, ["volumeClaimTemplates[0].spec.resources.requests.storage"]],
-    [{ volumeClaimTemplates: [{ spec: { volumeMode: "Filesystem" } }] }, ["volumeClaimTemplates[0].spec.volumeMode"]],
+    [
+      { volumeClaimTemplates: [claimTemplate("metadata"), claimTemplate("wal")] },
+      ["volumeClaimTemplates"],
+    ],
+    [
+      { volumeClaimTemplates: [claimTemplate("data"), claimTemplate("")] },
+      ["volumeClaimTemplates[1].metadata.name"],
+    ],
+    [
+      { volumeClaimTemplates: [claimTemplate("data", "ten")] },
+      ["volumeClaimTemplates[0].spec.resources.requests.storage"],
+    ],
+    [
+      { volumeClaimTemplates: [{ spec: { volumeMode: "Filesystem" } }] },
+      ["volumeClaimTemplates[0].spec.volumeMode"],
+    ],
   ])("%j names %j", (change, fields) => {
     expect(fieldsOf({ ...valid, ...change })).toEqual(fields);
   });
@@ -58,7 +85,10 @@ describe("security.kms", () => {
     keyStoreOf({ connectionDetails: { ...vault, ...details }, tokenSecretName });
 
   test("has Rook's defaults", () => {
-    expect([keyStoreOf(undefined), keyStoreOf({ connectionDetails: {} })]).toEqual([{ type: "secrets" }, { type: "secrets" }]);
+    expect([keyStoreOf(undefined), keyStoreOf({ connectionDetails: {} })]).toEqual([
+      { type: "secrets" },
+      { type: "secrets" },
+    ]);
     expect(storeOf({})).toMatchObject({
       settings: { address: "https://vault.example:8200", engine: "secret" },
       secrets: { token: "token" },

@@ -26,10 +26,13 @@ export interface OsdWeighting {
 /** The values of a setting, in the order of `configs`. Its name may have any case: a mistyped request for encryption must not be lost. */
 function valuesOf(name: string, configs: readonly OsdConfig[]): string[] {
   const entries = configs.flatMap((config) => Object.entries(config ?? {}));
-  return entries.flatMap(([key, value]) => (key.toLowerCase() === name.toLowerCase() ? value.trim() : []));
+  return entries.flatMap(([key, value]) =>
+    key.toLowerCase() === name.toLowerCase() ? value.trim() : [],
+  );
 }
 
-const valueOf = (name: string, configs: readonly OsdConfig[]) => valuesOf(name, configs).find((value) => value !== "");
+const valueOf = (name: string, configs: readonly OsdConfig[]) =>
+  valuesOf(name, configs).find((value) => value !== "");
 
 /** Rook ignores a smaller size. */
 const leastDatabaseMiB = 1024;
@@ -37,11 +40,16 @@ const leastDatabaseMiB = 1024;
 /** The layout from the settings of a device, its node and the cluster, in this order; undefined for an OSD on its device alone. */
 export function layoutOf(configs: readonly OsdConfig[]): OsdLayout | undefined {
   // Rook takes only "true", but an OSD cannot be encrypted later: so everything counts that does not clearly say no
-  const isEncrypted = !/^(?:false|f|no|n|off|0|none|disabled?)$/i.test(valueOf("encryptedDevice", configs) ?? "no");
+  const isEncrypted = !/^(?:false|f|no|n|off|0|none|disabled?)$/i.test(
+    valueOf("encryptedDevice", configs) ?? "no",
+  );
   // an empty one takes back that of the node
   const [metadataDevice = ""] = valuesOf("metadataDevice", configs);
   if (metadataDevice === "") return isEncrypted ? { isEncrypted } : undefined;
-  const [databaseMiB, walMiB] = [Number(valueOf("databaseSizeMB", configs)), Number(valueOf("walSizeMB", configs))];
+  const [databaseMiB, walMiB] = [
+    Number(valueOf("databaseSizeMB", configs)),
+    Number(valueOf("walSizeMB", configs)),
+  ];
   return {
     ...(isEncrypted && { isEncrypted }),
     metadataDevice,
@@ -50,9 +58,11 @@ export function layoutOf(configs: readonly OsdConfig[]): OsdLayout | undefined {
   };
 }
 
-const weightOf = (text: string | undefined) => /^(\d{1,5}(?:\.\d+)?|\.\d+)(?:TiB)?$/.exec(text ?? "")?.[1];
+const weightOf = (text: string | undefined) =>
+  /^(\d{1,5}(?:\.\d+)?|\.\d+)(?:TiB)?$/.exec(text ?? "")?.[1];
 
-const affinityOf = (text: string | undefined) => (text !== undefined && Number(text) >= 0 && Number(text) <= 1 ? Number(text) : undefined);
+const affinityOf = (text: string | undefined) =>
+  text !== undefined && Number(text) >= 0 && Number(text) <= 1 ? Number(text) : undefined;
 
 /** The valid ones of these settings. */
 export function weightingOf(configs: readonly OsdConfig[]): OsdWeighting {
@@ -65,7 +75,10 @@ export function weightingOf(configs: readonly OsdConfig[]): OsdWeighting {
 }
 
 /** The settings that `weightingOf` ignores; `fieldOf` gives the path of each. */
-export function weightingProblems(config: OsdConfig, fieldOf: (name: keyof OsdWeighting) => string): SpecProblem[] {
+export function weightingProblems(
+  config: OsdConfig,
+  fieldOf: (name: keyof OsdWeighting) => string,
+): SpecProblem[] {
   const valid = weightingOf([config]);
   const messages = [
     ["crushRoot", "it must be a name of at most 63 letters, digits, dots, hyphens and underscores"],
@@ -74,7 +87,9 @@ export function weightingProblems(config: OsdConfig, fieldOf: (name: keyof OsdWe
   ] as const;
   return messages.flatMap(([name, message]) => {
     const value = valueOf(name, [config]);
-    return value === undefined || valid[name] !== undefined ? [] : [{ field: fieldOf(name), value, message }];
+    return value === undefined || valid[name] !== undefined
+      ? []
+      : [{ field: fieldOf(name), value, message }];
   });
 }
 
@@ -83,6 +98,8 @@ export function sizeProblems(path: string, config: OsdConfig): SpecProblem[] {
   return ["databaseSizeMB", "walSizeMB"].flatMap((name) => {
     const value = valueOf(name, [config]);
     const message = "it must be a whole number of MiB without a unit, such as 30720";
-    return value === undefined || /^\d{1,9}$/.test(value) ? [] : [{ field: `${path}.${name}`, value, message }];
+    return value === undefined || /^\d{1,9}$/.test(value)
+      ? []
+      : [{ field: `${path}.${name}`, value, message }];
   });
 }

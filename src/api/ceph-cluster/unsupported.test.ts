@@ -23,7 +23,9 @@ describe("fields without effect", () => {
 
       expect(values.flatMap((value) => unsupportedFields(specWith(path, value)))).toEqual([]);
       const without = JSON.stringify(withDefaults(specWith(path)));
-      expect(values.some((value) => JSON.stringify(withDefaults(specWith(path, value))) !== without)).toBe(true);
+      expect(
+        values.some((value) => JSON.stringify(withDefaults(specWith(path, value))) !== without),
+      ).toBe(true);
     },
   );
 
@@ -44,7 +46,12 @@ describe("fields without effect", () => {
     expect(
       unsupportedFields({
         monitoring: { exporter: { perfCountersPrioLimit: 5, statsPeriodSeconds: 5 } },
-        healthCheck: { daemonHealth: { mon: { disabled: false, interval: "45s", timeout: "600s" }, status: { interval: "1m0s" } } },
+        healthCheck: {
+          daemonHealth: {
+            mon: { disabled: false, interval: "45s", timeout: "600s" },
+            status: { interval: "1m0s" },
+          },
+        },
         cleanupPolicy: { sanitizeDisks: { method: "quick", dataSource: "zero", iteration: 1 } },
         storage: { config: { osdsPerDevice: "1" }, store: { type: "bluestore" } },
         waitTimeoutForHealthyOSDInMinutes: 10,
@@ -53,14 +60,21 @@ describe("fields without effect", () => {
   });
 
   test("what Rook's charts always set is not reported, but other values are", () => {
-    const sidecar = (memory: string) => ({ limits: { memory }, requests: { cpu: "100m", memory: "40Mi" } });
-    const withSidecar = (memory: string) => obsoleteFields({ resources: { "mgr-sidecar": sidecar(memory) } });
+    const sidecar = (memory: string) => ({
+      limits: { memory },
+      requests: { cpu: "100m", memory: "40Mi" },
+    });
+    const withSidecar = (memory: string) =>
+      obsoleteFields({ resources: { "mgr-sidecar": sidecar(memory) } });
     expect([withSidecar("100Mi"), withSidecar("1Gi")]).toEqual([[], ["resources.mgr-sidecar"]]);
     expect(unsupportedFields({ security: { cephx: { csi: { keyType: "aes" } } } })).toEqual([]);
   });
 
   test("unknown fields of the network are reported: the API server keeps them", () => {
-    const network = { provider: "host", connection: { requireMsgr2: true } } as CephClusterSpec["network"];
+    const network = {
+      provider: "host",
+      connection: { requireMsgr2: true },
+    } as CephClusterSpec["network"];
     expect(unsupportedFields({ network })).toEqual(["network.connection.requireMsgr2"]);
   });
 
@@ -70,7 +84,11 @@ describe("fields without effect", () => {
       mon: { floatingMon: { name: "c", configmapName: "drbd" } },
       storage: { store: { type: "bluestore-rdr" } },
     };
-    expect(unsupportedFields(spec)).toEqual(["storage.store.type", "mon.floatingMon", "annotations.other"]);
+    expect(unsupportedFields(spec)).toEqual([
+      "storage.store.type",
+      "mon.floatingMon",
+      "annotations.other",
+    ]);
   });
 
   test("the most harmful field of a file system comes first", () => {
@@ -88,14 +106,26 @@ describe("fields without effect", () => {
   });
 
   test("obsolete fields are listed apart, and only if they ask for something", () => {
-    const spec: CephClusterSpec = { disruptionManagement: { pgHealthCheckTimeout: 30, manageMachineDisruptionBudgets: false } };
-    expect([unsupportedFields(spec), obsoleteFields(spec)]).toEqual([[], ["disruptionManagement.pgHealthCheckTimeout"]]);
+    const spec: CephClusterSpec = {
+      disruptionManagement: { pgHealthCheckTimeout: 30, manageMachineDisruptionBudgets: false },
+    };
+    expect([unsupportedFields(spec), obsoleteFields(spec)]).toEqual([
+      [],
+      ["disruptionManagement.pgHealthCheckTimeout"],
+    ]);
   });
 
   test("options of Ceph that have their own field are reported with it", () => {
     const spec: CephClusterSpec = {
-      cephConfig: { mgr: { "mgr/dashboard/server_port": "8080", "mgr/dashboard/GRAFANA_API_URL": "http://grafana.example" } },
-      cephConfigFromSecret: { global: { "mgr/prometheus/server_port": { name: "options", key: "port" } } },
+      cephConfig: {
+        mgr: {
+          "mgr/dashboard/server_port": "8080",
+          "mgr/dashboard/GRAFANA_API_URL": "http://grafana.example",
+        },
+      },
+      cephConfigFromSecret: {
+        global: { "mgr/prometheus/server_port": { name: "options", key: "port" } },
+      },
     };
     expect(unsupportedFields(spec)).toEqual([
       "cephConfig.mgr[mgr/dashboard/server_port] (use dashboard.port)",
@@ -113,7 +143,11 @@ describe("fields without effect", () => {
   });
 
   test.each([
-    [{ name: "dashboard", enabled: true }, {}, ["mgr.modules[dashboard] (dashboard.enabled is false)"]],
+    [
+      { name: "dashboard", enabled: true },
+      {},
+      ["mgr.modules[dashboard] (dashboard.enabled is false)"],
+    ],
     [{ name: "dashboard", enabled: true }, { dashboard: { enabled: true } }, []],
     [{ name: "prometheus", enabled: true }, {}, []],
     [{ name: "prometheus" }, {}, ["mgr.modules[prometheus] (monitoring.metricsDisabled is false)"]],
@@ -133,12 +167,18 @@ describe("fields without effect", () => {
 
   test("a field of several list elements is reported once", () => {
     const nodes = [{ config: { journalSizeMB: "1" } }, { config: { journalSizeMB: "2" } }];
-    expect(unsupportedFields({ storage: { nodes } })).toEqual(["storage.nodes[].config.journalSizeMB"]);
+    expect(unsupportedFields({ storage: { nodes } })).toEqual([
+      "storage.nodes[].config.journalSizeMB",
+    ]);
   });
 
   test("the size of a database is reported without a metadata device", () => {
     const config = { databaseSizeMB: "2048" };
-    expect(unsupportedFields({ storage: { config } })).toEqual(["storage.config.databaseSizeMB (needs metadataDevice)"]);
-    expect(unsupportedFields({ storage: { config, nodes: [{ config: { metadataDevice: "sdc" } }] } })).toEqual([]);
+    expect(unsupportedFields({ storage: { config } })).toEqual([
+      "storage.config.databaseSizeMB (needs metadataDevice)",
+    ]);
+    expect(
+      unsupportedFields({ storage: { config, nodes: [{ config: { metadataDevice: "sdc" } }] } }),
+    ).toEqual([]);
   });
 });

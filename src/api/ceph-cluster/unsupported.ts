@@ -9,12 +9,15 @@ import { layoutOf } from "./osd-settings.ts";
 export function unsupportedFields(spec: CephClusterSpec): string[] {
   const modules = (spec.mgr?.modules ?? []).flatMap(({ name, enabled }) => {
     const setting = moduleSetting(spec, name ?? "");
-    if (setting !== undefined && setting.enabled !== (enabled ?? false)) return [`mgr.modules[${name ?? ""}] (${setting.said})`];
+    if (setting !== undefined && setting.enabled !== (enabled ?? false))
+      return [`mgr.modules[${name ?? ""}] (${setting.said})`];
     return enabled === true && isUnusableModule(name) ? [`mgr.modules[${name ?? ""}]`] : [];
   });
   const { provider, selectors } = spec.network ?? {};
   const unused =
-    provider !== "multus" && Object.values(selectors ?? {}).some(Boolean) ? ["network.selectors (network.provider is not multus)"] : [];
+    provider !== "multus" && Object.values(selectors ?? {}).some(Boolean)
+      ? ["network.selectors (network.provider is not multus)"]
+      : [];
   return byHarm([
     ...fieldsWithoutEffect(spec, fieldTable("CephCluster", spec)),
     ...modules,
@@ -46,8 +49,13 @@ function overriddenOptions(spec: CephClusterSpec): string[] {
 /** The sizes of volumes on a metadata device, if the spec names no such device. */
 function idleSizes({ storage }: CephClusterSpec): string[] {
   const places = [storage, ...(storage?.nodes ?? [])];
-  const configs = places.flatMap((place) => [place?.config, ...(place?.devices ?? []).map(({ config }) => config)]);
+  const configs = places.flatMap((place) => [
+    place?.config,
+    ...(place?.devices ?? []).map(({ config }) => config),
+  ]);
   if (configs.some((config) => layoutOf([config])?.metadataDevice !== undefined)) return [];
-  const given = ["databaseSizeMB", "walSizeMB"].filter((name) => configs.some((config) => config?.[name]));
+  const given = ["databaseSizeMB", "walSizeMB"].filter((name) =>
+    configs.some((config) => config?.[name]),
+  );
   return given.map((name) => `storage.config.${name} (needs metadataDevice)`);
 }

@@ -31,7 +31,8 @@ const takenFolders: readonly string[] = ["/etc/ceph", "/rook", "/var/log/ceph"];
 export function validateCluster(spec: CephClusterSpec): ClusterProblem[] {
   const normal = withDefaults(spec);
   const problems: ClusterProblem[] = [];
-  const within: Within = (scope) => (field, value, message, size) => problems.push({ field, value, message, scope, ...(size && { size }) });
+  const within: Within = (scope) => (field, value, message, size) =>
+    problems.push({ field, value, message, scope, ...(size && { size }) });
   if (isExternal({ spec })) {
     checkTimes(spec, within);
     checkExternalMgrs(spec, within({ type: "default" }));
@@ -43,7 +44,8 @@ export function validateCluster(spec: CephClusterSpec): ClusterProblem[] {
   checkAddressRanges(normal.network, within);
   checkTimes(spec, within);
   checkDaemons(spec, normal, within);
-  for (const { field, value, message } of stretchProblems(spec.mon)) within({ type: "stretch" })(field, value, message);
+  for (const { field, value, message } of stretchProblems(spec.mon))
+    within({ type: "stretch" })(field, value, message);
   checkStorage(normal.storage, within({ type: "newOsds" }));
   checkOsdSettings(spec, normal.storage, within);
   checkRatios(normal.storage.ratios, within({ type: "ratios" }));
@@ -56,9 +58,18 @@ export function validateCluster(spec: CephClusterSpec): ClusterProblem[] {
 
 function checkCluster(spec: CephClusterSpec, normal: NormalizedClusterSpec, within: Within): void {
   const add = within({ type: "cluster" });
-  if (normal.image === "") add("cephVersion.image", spec.cephVersion?.image, "it must be a Ceph image, such as quay.io/ceph/ceph:v20.2.5");
+  if (normal.image === "")
+    add(
+      "cephVersion.image",
+      spec.cephVersion?.image,
+      "it must be a Ceph image, such as quay.io/ceph/ceph:v20.2.5",
+    );
   if (!/^\/\S/.test(normal.dataDirHostPath))
-    add("dataDirHostPath", spec.dataDirHostPath, "it must be a host directory for the mons' data, such as /var/lib/rook");
+    add(
+      "dataDirHostPath",
+      spec.dataDirHostPath,
+      "it must be a host directory for the mons' data, such as /var/lib/rook",
+    );
   else if (takenFolders.includes(posix.normalize(normal.dataDirHostPath)))
     add(
       "dataDirHostPath",
@@ -71,13 +82,18 @@ function checkCluster(spec: CephClusterSpec, normal: NormalizedClusterSpec, with
       spec.dataDirHostPath,
       "a directory name in it has a blank at its start or end, or an invisible character; the field cannot change, so delete the CephCluster and create it again without that character",
     );
-  for (const { field, value, message } of selectorProblems(spec.network ?? {})) add(field, value, message);
+  for (const { field, value, message } of selectorProblems(spec.network ?? {}))
+    add(field, value, message);
 }
 
 function checkExternalMgrs({ monitoring }: CephClusterSpec, add: Add): void {
   for (const [index, { ip }] of (monitoring?.externalMgrEndpoints ?? []).entries())
     if (isIP(ip) === 0)
-      add(`monitoring.externalMgrEndpoints[${index}].ip`, ip, "it must be an IP address without a port, such as 192.0.2.1");
+      add(
+        `monitoring.externalMgrEndpoints[${index}].ip`,
+        ip,
+        "it must be an IP address without a port, such as 192.0.2.1",
+      );
 }
 
 /** The settings of the operator's own checks and waits. */
@@ -90,17 +106,35 @@ function checkTimes(spec: CephClusterSpec, within: Within): void {
       wait,
       "it must be a number of minutes, such as 10, and not negative",
     );
-  checkRange("disruptionManagement.osdMaintenanceTimeout", spec.disruptionManagement?.osdMaintenanceTimeout, 0, 1_000_000, add);
-  checkRegex("disruptionManagement.pgHealthyRegex", spec.disruptionManagement?.pgHealthyRegex ?? "", goRegex, add);
+  checkRange(
+    "disruptionManagement.osdMaintenanceTimeout",
+    spec.disruptionManagement?.osdMaintenanceTimeout,
+    0,
+    1_000_000,
+    add,
+  );
+  checkRegex(
+    "disruptionManagement.pgHealthyRegex",
+    spec.disruptionManagement?.pgHealthyRegex ?? "",
+    goRegex,
+    add,
+  );
   checkDuration("monitoring.interval", spec.monitoring?.interval, add);
   for (const daemon of ["mon", "osd", "status"] as const) {
     const { interval, timeout } = spec.healthCheck?.daemonHealth?.[daemon] ?? {};
     checkDuration(`healthCheck.daemonHealth.${daemon}.interval`, interval, add);
-    checkDuration(`healthCheck.daemonHealth.${daemon}.timeout`, timeout, daemon === "mon" ? within({ type: "monFailover" }) : add);
+    checkDuration(
+      `healthCheck.daemonHealth.${daemon}.timeout`,
+      timeout,
+      daemon === "mon" ? within({ type: "monFailover" }) : add,
+    );
   }
 }
 
-function checkAddressRanges({ ranges, hostNetwork, attachments, ipFamily }: NormalizedClusterSpec["network"], within: Within): void {
+function checkAddressRanges(
+  { ranges, hostNetwork, attachments, ipFamily }: NormalizedClusterSpec["network"],
+  within: Within,
+): void {
   for (const network of ["public", "cluster"] as const) {
     const add = within({ type: "addressRanges", network });
     const field = `network.addressRanges.${network}`;
@@ -112,7 +146,11 @@ function checkAddressRanges({ ranges, hostNetwork, attachments, ipFamily }: Norm
         `in the Pod network, Kubernetes chooses the addresses; remove the ranges, or set ${Object.keys(attachments).length > 0 ? `network.selectors.${network}` : "network.provider to host"}`,
       );
     else if (wrong !== undefined)
-      add(field, wrong, `it must be a range of ${ipFamily} addresses, such as ${ipFamily === "IPv4" ? "192.0.2.0/24" : "2001:db8::/64"}`);
+      add(
+        field,
+        wrong,
+        `it must be a range of ${ipFamily} addresses, such as ${ipFamily === "IPv4" ? "192.0.2.0/24" : "2001:db8::/64"}`,
+      );
   }
 }
 
@@ -136,18 +174,40 @@ function checkDaemons(spec: CephClusterSpec, normal: NormalizedClusterSpec, with
       true,
       "mons on the host network cannot share a node, since they use the same ports; set it to false, or mon.count to 1",
     );
-  if (normal.dashboard.enabled && !normal.monitoring.metricsDisabled && normal.dashboard.port === normal.monitoring.port)
-    add("dashboard.port", normal.dashboard.port, "the mgrs' metrics use this port (monitoring.port); choose another");
+  if (
+    normal.dashboard.enabled &&
+    !normal.monitoring.metricsDisabled &&
+    normal.dashboard.port === normal.monitoring.port
+  )
+    add(
+      "dashboard.port",
+      normal.dashboard.port,
+      "the mgrs' metrics use this port (monitoring.port); choose another",
+    );
   spec.mgr?.modules?.forEach(({ name }, index) => {
     if (!name)
-      within({ type: "namelessModule" })(`mgr.modules[${index}].name`, name, "it must be the name of a mgr module, such as balancer");
+      within({ type: "namelessModule" })(
+        `mgr.modules[${index}].name`,
+        name,
+        "it must be the name of a mgr module, such as balancer",
+      );
   });
 }
 
-function checkMemory(path: string, resources: ResourceRequirements | undefined, of: ResourcesKey, within: Within): void {
+function checkMemory(
+  path: string,
+  resources: ResourceRequirements | undefined,
+  of: ResourcesKey,
+  within: Within,
+): void {
   for (const amounts of ["limits", "requests"] as const) {
-    const add = within(amounts === "limits" ? { type: "memoryLimit", of } : { type: "memoryRequest" });
-    for (const { field, value, message } of memoryProblems(`${path}.${amounts}.memory`, resources?.[amounts]?.["memory"]))
+    const add = within(
+      amounts === "limits" ? { type: "memoryLimit", of } : { type: "memoryRequest" },
+    );
+    for (const { field, value, message } of memoryProblems(
+      `${path}.${amounts}.memory`,
+      resources?.[amounts]?.["memory"],
+    ))
       add(field, value, message);
   }
 }
@@ -160,31 +220,63 @@ function checkStorage(storage: NormalizedClusterSpec["storage"], add: Add): void
   const seen = new Set<string>();
   storage.nodes.forEach((node, index) => {
     const path = `storage.nodes[${index}]`;
-    if (node.name === "") add(`${path}.name`, node.name, "it must be the name of a node, or the value of its label kubernetes.io/hostname");
-    else if (seen.has(node.name)) add(`${path}.name`, node.name, "this node is listed more than once; list it once, with all its devices");
+    if (node.name === "")
+      add(
+        `${path}.name`,
+        node.name,
+        "it must be the name of a node, or the value of its label kubernetes.io/hostname",
+      );
+    else if (seen.has(node.name))
+      add(
+        `${path}.name`,
+        node.name,
+        "this node is listed more than once; list it once, with all its devices",
+      );
     seen.add(node.name);
     checkSelection(path, node, add);
     checkCrushName(`${path}.config.deviceClass`, node.config["deviceClass"], add);
   });
 }
 
-function checkOsdSettings(spec: CephClusterSpec, storage: NormalizedClusterSpec["storage"], within: Within): void {
+function checkOsdSettings(
+  spec: CephClusterSpec,
+  storage: NormalizedClusterSpec["storage"],
+  within: Within,
+): void {
   const configsOf = (path: string, { config, devices }: Selection) => [
     { path: `${path}.config`, config },
-    ...devices.map((device, index) => ({ path: `${path}.devices[${index}].config`, config: device.config })),
+    ...devices.map((device, index) => ({
+      path: `${path}.devices[${index}].config`,
+      config: device.config,
+    })),
   ];
-  const configs = [...configsOf("storage", storage), ...storage.nodes.flatMap((node, index) => configsOf(`storage.nodes[${index}]`, node))];
+  const configs = [
+    ...configsOf("storage", storage),
+    ...storage.nodes.flatMap((node, index) => configsOf(`storage.nodes[${index}]`, node)),
+  ];
   const usesSizes = configs.some(({ config }) => layoutOf([config])?.metadataDevice !== undefined);
   const sets = deviceSetProblems(spec.storage?.storageClassDeviceSets ?? []);
-  const stops = [...sets.stops, ...configs.flatMap(({ path, config }) => (usesSizes ? sizeProblems(path, config) : []))];
-  const ignores = [...sets.ignores, ...configs.flatMap(({ path, config }) => weightingProblems(config, (name) => `${path}.${name}`))];
+  const stops = [
+    ...sets.stops,
+    ...configs.flatMap(({ path, config }) => (usesSizes ? sizeProblems(path, config) : [])),
+  ];
+  const ignores = [
+    ...sets.ignores,
+    ...configs.flatMap(({ path, config }) =>
+      weightingProblems(config, (name) => `${path}.${name}`),
+    ),
+  ];
   for (const { field, value, message } of stops) within({ type: "newOsds" })(field, value, message);
   for (const { field, value, message } of ignores)
-    if (field !== "storage.config.crushRoot") within({ type: "osdWeighting" })(field, value, message);
+    if (field !== "storage.config.crushRoot")
+      within({ type: "osdWeighting" })(field, value, message);
 }
 
 /** Ceph requires that an OSD is nearfull before it accepts no backfill, and that before it is full. */
-function checkRatios({ full, backfillfull, nearfull }: NormalizedClusterSpec["storage"]["ratios"], add: Add): void {
+function checkRatios(
+  { full, backfillfull, nearfull }: NormalizedClusterSpec["storage"]["ratios"],
+  add: Add,
+): void {
   const ratios = [
     ["storage.fullRatio", full],
     ["storage.backfillFullRatio", backfillfull],
@@ -193,8 +285,10 @@ function checkRatios({ full, backfillfull, nearfull }: NormalizedClusterSpec["st
   let above: readonly [field: string, ratio: number] | undefined;
   for (const [field, ratio] of ratios) {
     if (ratio === undefined) continue;
-    if (ratio <= 0 || ratio >= 1) add(field, ratio, "it must be more than 0 and less than 1, such as 0.85");
-    else if (above !== undefined && ratio > above[1]) add(field, ratio, `it must not be more than ${above[0]}, which is ${above[1]}`);
+    if (ratio <= 0 || ratio >= 1)
+      add(field, ratio, "it must be more than 0 and less than 1, such as 0.85");
+    else if (above !== undefined && ratio > above[1])
+      add(field, ratio, `it must not be more than ${above[0]}, which is ${above[1]}`);
     else above = [field, ratio];
   }
 }
@@ -211,7 +305,11 @@ const mostPartitions = 128;
 
 function checkOsdsPerDevice(path: string, value: string | undefined, add: Add): void {
   if (value !== undefined && !(/^[1-9]\d*$/.test(value) && Number(value) <= mostPartitions))
-    add(`${path}.config.osdsPerDevice`, value, `it must be a whole number from 1 to ${mostPartitions}`);
+    add(
+      `${path}.config.osdsPerDevice`,
+      value,
+      `it must be a whole number from 1 to ${mostPartitions}`,
+    );
 }
 
 function checkSelection(path: string, selection: Selection, add: Add): void {
@@ -222,7 +320,11 @@ function checkSelection(path: string, selection: Selection, add: Add): void {
     checkOsdsPerDevice(`${path}.devices[${index}]`, device.osdsPerDevice, add);
     checkCrushName(`${path}.devices[${index}].config.deviceClass`, device.deviceClass, add);
     if (!device.name && !device.fullpath)
-      add(`${path}.devices[${index}]`, device, "it must have a name (sdb, /dev/sdb) or a fullpath (/dev/disk/by-id/…)");
+      add(
+        `${path}.devices[${index}]`,
+        device,
+        "it must have a name (sdb, /dev/sdb) or a fullpath (/dev/disk/by-id/…)",
+      );
     else if (device.fullpath && !device.fullpath.startsWith("/"))
       add(
         `${path}.devices[${index}].fullpath`,
@@ -242,21 +344,38 @@ function checkCrushName(field: string, name: string | undefined, add: Add): void
     );
 }
 
-function checkRange(field: string, value: number | null | undefined, least: number, most: number, add: Add): void {
+function checkRange(
+  field: string,
+  value: number | null | undefined,
+  least: number,
+  most: number,
+  add: Add,
+): void {
   if (value === undefined || value === null) return;
-  if (!Number.isInteger(value) || value < least || value > most) add(field, value, `it must be an integer from ${least} to ${most}`);
+  if (!Number.isInteger(value) || value < least || value > most)
+    add(field, value, `it must be an integer from ${least} to ${most}`);
 }
 
 function checkDuration(field: string, value: string | null | undefined, add: Add): void {
-  if (value && parseDuration(value) === undefined) add(field, value, "it must be a duration, such as 45s, 10m or 1h30m");
+  if (value && parseDuration(value) === undefined)
+    add(field, value, "it must be a duration, such as 45s, 10m or 1h30m");
 }
 
-function checkRegex(field: string, pattern: string, compile: (pattern: string) => unknown, add: Add): void {
+function checkRegex(
+  field: string,
+  pattern: string,
+  compile: (pattern: string) => unknown,
+  add: Add,
+): void {
   if (addAll(regexSizeProblems(field, pattern), add)) return;
   try {
     compile(pattern);
   } catch (error) {
-    add(field, pattern, `it must be a regular expression: ${error instanceof Error ? error.message : String(error)}`);
+    add(
+      field,
+      pattern,
+      `it must be a regular expression: ${error instanceof Error ? error.message : String(error)}`,
+    );
   }
 }
 

@@ -26,10 +26,16 @@ export function strategyOf({ spec }: CephCOSIDriver): "Never" | "Auto" | "Always
 export function cosiDriverProblems({ metadata: { name }, spec }: CephCOSIDriver): SpecProblem[] {
   const problems: SpecProblem[] = [];
   if (name.length > 63 || name.startsWith("rook-ceph-")) {
-    const message = "it becomes the label app, so it must have at most 63 characters, and not begin with rook-ceph- like the daemons";
+    const message =
+      "it becomes the label app, so it must have at most 63 characters, and not begin with rook-ceph- like the daemons";
     problems.push({ field: "metadata.name", value: name, message });
   }
   for (const field of ["image", "objectProvisionerImage"] as const)
-    if (/\s/.test(spec[field] ?? "")) problems.push({ field, value: spec[field], message: "the name of an image contains no spaces" });
+    if (/\s/.test(spec[field] ?? ""))
+      problems.push({
+        field,
+        value: spec[field],
+        message: "the name of an image contains no spaces",
+      });
   return problems;
 }

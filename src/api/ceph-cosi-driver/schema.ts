@@ -13,13 +13,21 @@ export const cosiDriverSpec = z
     ).meta(acts("reset")),
     image: text("Image of the driver.").meta(acts("reset")),
     objectProvisionerImage: text("Image of COSI's sidecar.").meta(acts("reset")),
-    placement: placement.describe("Scheduling constraints of the Pod.").optional().meta(acts("reset")),
-    resources: resources.describe("Requests and limits of the driver's container.").optional().meta(acts("reset")),
+    placement: placement
+      .describe("Scheduling constraints of the Pod.")
+      .optional()
+      .meta(acts("reset")),
+    resources: resources
+      .describe("Requests and limits of the driver's container.")
+      .optional()
+      .meta(acts("reset")),
   })
   .describe("Desired state of the driver.");
 
 /** The status of a CephCOSIDriver; only the operator writes it. */
-export const cosiDriverStatus = z.object(childStatusFields).describe("Observed state of the driver. Only the operator writes it.");
+export const cosiDriverStatus = z
+  .object(childStatusFields)
+  .describe("Observed state of the driver. Only the operator writes it.");
 
 /** The CustomResourceDefinition of CephCOSIDriver. */
 export const cosiDriverCrd: Readonly<CrdDefinition> = {

@@ -5,7 +5,9 @@ import { keptStatusFields } from "../shared/kept-status-schema.ts";
 import { podSettingsFields } from "../shared/pod-settings-schema.ts";
 
 /** The spec of a CephFilesystemMirror, with Rook's field names. */
-export const filesystemMirrorSpec = z.object(podSettingsFields("daemons")).describe("Desired state of the cephfs-mirror daemon.");
+export const filesystemMirrorSpec = z
+  .object(podSettingsFields("daemons"))
+  .describe("Desired state of the cephfs-mirror daemon.");
 
 /** The status of a CephFilesystemMirror; only the operator writes it. */
 export const filesystemMirrorStatus = z

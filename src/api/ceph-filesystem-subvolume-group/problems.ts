@@ -11,12 +11,34 @@ export function groupProblems(group: CephFilesystemSubVolumeGroup): SpecProblem[
   const bytes = quotaOf(group);
   return [
     ...(filesystemName === ""
-      ? [{ field: "filesystemName", value: filesystemName, message: "it must be the name of the CephFilesystem that contains the group" }]
+      ? [
+          {
+            field: "filesystemName",
+            value: filesystemName,
+            message: "it must be the name of the CephFilesystem that contains the group",
+          },
+        ]
       : []),
-    ...(reserved.includes(name) ? [{ field: "name", value: name, message: "Ceph reserves this name; choose another one" }] : []),
-    ...(/^[-_.A-Za-z0-9]+$/.test(name) ? [] : [{ field: "name", value: name, message: "it may contain only letters, digits, -, _ and ." }]),
+    ...(reserved.includes(name)
+      ? [{ field: "name", value: name, message: "Ceph reserves this name; choose another one" }]
+      : []),
+    ...(/^[-_.A-Za-z0-9]+$/.test(name)
+      ? []
+      : [
+          {
+            field: "name",
+            value: name,
+            message: "it may contain only letters, digits, -, _ and .",
+          },
+        ]),
     ...(quota !== undefined && (bytes === "infinite" || bytes < 1)
-      ? [{ field: "quota", value: quota, message: "it must be at least one byte; remove the field for a group without a quota" }]
+      ? [
+          {
+            field: "quota",
+            value: quota,
+            message: "it must be at least one byte; remove the field for a group without a quota",
+          },
+        ]
       : []),
   ];
 }

@@ -21,7 +21,9 @@ const pinning = z
     distributed: z
       .int()
       .meta({ minimum: 0, maximum: 1 })
-      .describe("1 spreads the directories directly below the group over all ranks. This is the default pinning.")
+      .describe(
+        "1 spreads the directories directly below the group over all ranks. This is the default pinning.",
+      )
       .nullable()
       .optional(),
     random: z
@@ -40,23 +42,32 @@ const pinning = z
 /** The spec of a CephFilesystemSubVolumeGroup, with Rook's field names. */
 export const groupSpec = z
   .object({
-    filesystemName: fixed("filesystemName").describe("Name of the CephFilesystem that contains the group.").meta(acts("fixed")),
+    filesystemName: fixed("filesystemName")
+      .describe("Name of the CephFilesystem that contains the group.")
+      .meta(acts("fixed")),
     name: fixed("name")
-      .describe("Name of the group in the file system. Defaults to the name of the CephFilesystemSubVolumeGroup.")
+      .describe(
+        "Name of the group in the file system. Defaults to the name of the CephFilesystemSubVolumeGroup.",
+      )
       .optional()
       .meta(acts("fixed")),
     clusterID: fixed("clusterID", { minLength: 1, maxLength: 36, pattern: "^[a-zA-Z0-9_-]+$" })
-      .describe("ID of the group for the clusterID of StorageClasses. Defaults to an ID derived from its names.")
+      .describe(
+        "ID of the group for the clusterID of StorageClasses. Defaults to an ID derived from its names.",
+      )
       .optional()
       .meta(acts("fixed")),
     csiMetadataRadosNamespace: fixed("csiMetadataRadosNamespace", { minLength: 1, maxLength: 1024 })
       .describe("RADOS namespace in which the CSI driver stores the metadata of its volumes.")
       .optional()
       .meta(acts("fixed")),
-    quota: quantity.describe("Maximum size of the group, such as `10Gi`. Defaults to no limit.").optional().meta(acts("reset")),
-    dataPoolName: text("Ceph name of the data pool for the group's files. Defaults to the first data pool of the file system.").meta(
-      acts("fixed"),
-    ),
+    quota: quantity
+      .describe("Maximum size of the group, such as `10Gi`. Defaults to no limit.")
+      .optional()
+      .meta(acts("reset")),
+    dataPoolName: text(
+      "Ceph name of the data pool for the group's files. Defaults to the first data pool of the file system.",
+    ).meta(acts("fixed")),
     pinning,
   })
   .meta(neverRemoved("name", "clusterID", "csiMetadataRadosNamespace"))

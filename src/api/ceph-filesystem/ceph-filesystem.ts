@@ -31,10 +31,17 @@ export function metadataPoolOf(filesystem: CephFilesystem): string {
 /** The names of the data pools, in order. */
 export function dataPoolsOf(filesystem: CephFilesystem): string[] {
   const { preservePoolNames, dataPools } = filesystem.spec;
-  return (dataPools ?? []).map(({ name }, index) => poolName(filesystem, preservePoolNames, name, `data${index}`));
+  return (dataPools ?? []).map(({ name }, index) =>
+    poolName(filesystem, preservePoolNames, name, `data${index}`),
+  );
 }
 
-function poolName(filesystem: CephFilesystem, isWhole: boolean | undefined, name: string | undefined, usual: string): string {
+function poolName(
+  filesystem: CephFilesystem,
+  isWhole: boolean | undefined,
+  name: string | undefined,
+  usual: string,
+): string {
   const own = name === undefined || name === "" ? undefined : name;
   return isWhole === true && own !== undefined ? own : `${nameOf(filesystem)}-${own ?? usual}`;
 }
@@ -69,7 +76,8 @@ export const names = {
   mds: (mds: string) => `rook-ceph-mds-${mds}`,
   keyring: (mds: string) => `rook-ceph-mds-${mds}-keyring`,
   /** The MDS of a keyring Secret; undefined if the name is not one of a keyring. */
-  mdsOfKeyring: (secret: string): string | undefined => /^rook-ceph-mds-(.+)-keyring$/.exec(secret)?.[1],
+  mdsOfKeyring: (secret: string): string | undefined =>
+    /^rook-ceph-mds-(.+)-keyring$/.exec(secret)?.[1],
   /** The Secret with the token by which another cluster mirrors to this file system. */
   token: (filesystem: string) => `fs-peer-token-${filesystem}`,
   budget: (filesystem: string) => `rook-ceph-mds-${filesystem}`,

@@ -7,7 +7,12 @@ test.each([
   ["4096", ["metadataServer.resources.limits.memory"]],
   ["4Gi", []],
 ])("the MDSs' memory limit %s has the problems %j", (memory, fields) => {
-  const spec = { ...exampleFilesystem.spec, metadataServer: { activeCount: 1, resources: { limits: { memory } } } };
+  const spec = {
+    ...exampleFilesystem.spec,
+    metadataServer: { activeCount: 1, resources: { limits: { memory } } },
+  };
 
-  expect(filesystemProblems({ ...exampleFilesystem, spec }).map(({ field }) => field)).toEqual(fields);
+  expect(filesystemProblems({ ...exampleFilesystem, spec }).map(({ field }) => field)).toEqual(
+    fields,
+  );
 });

@@ -9,14 +9,17 @@ import { poolFields, statusCheck } from "../shared/pool-schema.ts";
 
 /** A pool with a name. */
 const namedPool = z.object({
-  name: text("Name of the pool. The operator prefixes it with the file system's name unless preservePoolNames is set.").meta(acts("fixed")),
+  name: text(
+    "Name of the pool. The operator prefixes it with the file system's name unless preservePoolNames is set.",
+  ).meta(acts("fixed")),
   ...poolFields,
   application: poolFields.application
     .meta({ support: "none", usual: "cephfs" })
     .describe("No effect: these pools always have the application cephfs."),
 });
 
-const factor = (description: string) => z.number().min(0).max(1).describe(description).nullable().optional();
+const factor = (description: string) =>
+  z.number().min(0).max(1).describe(description).nullable().optional();
 
 const metadataServer = z
   .object({
@@ -26,12 +29,18 @@ const metadataServer = z
       .describe("Number of active MDSs, each with its own rank.")
       .meta({ onRemoval: "fixed" }),
     activeStandby: flag("Run a standby-replay MDS for each rank, for faster failover."),
-    cacheMemoryLimitFactor: factor("Ratio of the memory limit that the MDS cache may use. Defaults to 0.5."),
+    cacheMemoryLimitFactor: factor(
+      "Ratio of the memory limit that the MDS cache may use. Defaults to 0.5.",
+    ),
     cacheMemoryRequestFactor: factor(
       "Ratio of the memory request that the MDS cache may use if there is no memory limit. Defaults to 0.8.",
     ),
     placement: placement.describe("Scheduling constraints of the MDSs.").nullable().optional(),
-    resources: resources.describe("Requests and limits of each MDS.").nullable().optional().meta({ onRemoval: "reported" }),
+    resources: resources
+      .describe("Requests and limits of each MDS.")
+      .nullable()
+      .optional()
+      .meta({ onRemoval: "reported" }),
     annotations: textMap("Annotations of the MDS Pods."),
     labels: textMap("Labels of the MDS Pods."),
     priorityClassName: text("Priority class of the MDS Pods."),
@@ -44,7 +53,9 @@ const metadataServer = z
 const schedule = z.object({
   path: text("Path of the directory."),
   interval: text("Interval between snapshots, such as `24h`."),
-  startTime: text("Start of the schedule, such as `11:55` or `2030-01-31T11:55:00`; in UTC unless it names a zone."),
+  startTime: text(
+    "Start of the schedule, such as `11:55` or `2030-01-31T11:55:00`; in UTC unless it names a zone.",
+  ),
 });
 
 const mirroring = z
@@ -52,13 +63,17 @@ const mirroring = z
     enabled: flag("Mirror the file system to another cluster."),
     peers: z
       .object({ secretNames: texts("Names of the Secrets with the peers' bootstrap tokens.") })
-      .describe("The peer to which snapshots are copied. Removing it here leaves it a peer in Ceph.")
+      .describe(
+        "The peer to which snapshots are copied. Removing it here leaves it a peer in Ceph.",
+      )
       .nullable()
       .optional()
       .meta({ onRemoval: "kept" }),
     snapshotSchedules: z
       .array(schedule)
-      .describe("Snapshot schedules. A directory that is named here has no others; one that is not keeps its own.")
+      .describe(
+        "Snapshot schedules. A directory that is named here has no others; one that is not keeps its own.",
+      )
       .optional()
       .meta({ onRemoval: "kept" }),
     snapshotRetention: z
@@ -68,7 +83,9 @@ const mirroring = z
           duration: text("Number of snapshots to keep per period, such as `24h4w` or `h 24`."),
         }),
       )
-      .describe("Retention of scheduled snapshots. Directories and periods that are not named here keep theirs.")
+      .describe(
+        "Retention of scheduled snapshots. Directories and periods that are not named here keep theirs.",
+      )
       .optional()
       .meta({ onRemoval: "kept" }),
   })
@@ -92,13 +109,15 @@ export const filesystemSpec = z
       .nullable()
       .meta({ onRemoval: "reported" }),
     metadataServer,
-    preservePoolNames: flag("Use the pool names as given, without the file system's name as a prefix.").meta(acts("fixed")),
-    preserveFilesystemOnDelete: flag("Deleting the CephFilesystem removes only its MDSs; the file system stays in Ceph.").meta(
-      acts("reset"),
-    ),
-    preservePoolsOnDelete: flag("Deleting the CephFilesystem keeps its pools. Ceph refuses them for a new file system.").meta(
-      acts("reset"),
-    ),
+    preservePoolNames: flag(
+      "Use the pool names as given, without the file system's name as a prefix.",
+    ).meta(acts("fixed")),
+    preserveFilesystemOnDelete: flag(
+      "Deleting the CephFilesystem removes only its MDSs; the file system stays in Ceph.",
+    ).meta(acts("reset")),
+    preservePoolsOnDelete: flag(
+      "Deleting the CephFilesystem keeps its pools. Ceph refuses them for a new file system.",
+    ).meta(acts("reset")),
     mirroring,
     statusCheck: statusCheck.meta(acts("reset")),
   })

@@ -7,7 +7,9 @@ import type { CephFilesystem } from "./ceph-filesystem.ts";
 export interface WantedSnapshots {
   readonly path: string;
   /** Undefined if the spec has only a retention for it. */
-  readonly schedules: readonly { readonly interval: string; readonly start: string | undefined }[] | undefined;
+  readonly schedules:
+    | readonly { readonly interval: string; readonly start: string | undefined }[]
+    | undefined;
   /** Counts by period; undefined if the spec has none for it. */
   readonly retention: Readonly<Record<string, number>> | undefined;
 }
@@ -17,7 +19,9 @@ const pathOf = ({ path }: { readonly path?: string | undefined }) => path || "/"
 /** `2020-01-01T11:55:00` in UTC. A time alone gets a day in the past. Undefined if it is invalid. */
 function startOf(text: string): string | undefined {
   const [, day = "2000-01-01", hours = "", rest = "", zone = "Z"] =
-    /^(?:(\d{4}-\d\d-\d\d)[T ]?)?(?:(\d\d?)(:\d\d(?::\d\d)?)(Z|[+-]\d\d:\d\d)?)?$/.exec(text.trim()) ?? ["", "none"];
+    /^(?:(\d{4}-\d\d-\d\d)[T ]?)?(?:(\d\d?)(:\d\d(?::\d\d)?)(Z|[+-]\d\d:\d\d)?)?$/.exec(
+      text.trim(),
+    ) ?? ["", "none"];
   const time = Date.parse(`${day}T${hours.padStart(2, "0")}${rest || ":00"}${zone}`);
   return Number.isNaN(time) ? undefined : new Date(time).toISOString().slice(0, 19);
 }
@@ -33,11 +37,18 @@ function countsOf(duration = ""): (readonly [period: string, count: number])[] |
  * The counts that keep every snapshot which one of the entries for a directory keeps. Ceph takes `/a` and `/a/` for two directories, but
  * prunes the same snapshots for both.
  */
-function retentionOf(path: string, entries: readonly { readonly path?: string | undefined; readonly duration?: string | undefined }[]) {
+function retentionOf(
+  path: string,
+  entries: readonly {
+    readonly path?: string | undefined;
+    readonly duration?: string | undefined;
+  }[],
+) {
   const directoryOf = (text: string) => posix.normalize(`${text}/`);
   const retention: Record<string, number> = {};
   for (const entry of entries.filter((each) => directoryOf(pathOf(each)) === directoryOf(path)))
-    for (const [period, count] of countsOf(entry.duration) ?? []) retention[period] = Math.max(count, retention[period] ?? 0);
+    for (const [period, count] of countsOf(entry.duration) ?? [])
+      retention[period] = Math.max(count, retention[period] ?? 0);
   return retention;
 }
 
@@ -48,9 +59,10 @@ export function wantedSnapshots({ spec }: CephFilesystem): WantedSnapshots[] {
   const retained = new Set(retentions.map(pathOf));
   return [...new Set([...schedules.keys(), ...retained])].map((path) => ({
     path,
-    schedules: schedules
-      .get(path)
-      ?.map(({ interval = "", startTime }) => ({ interval, start: startTime ? startOf(startTime) : undefined })),
+    schedules: schedules.get(path)?.map(({ interval = "", startTime }) => ({
+      interval,
+      start: startTime ? startOf(startTime) : undefined,
+    })),
     retention: retained.has(path) ? retentionOf(path, retentions) : undefined,
   }));
 }
@@ -71,7 +83,12 @@ export function mirroringProblems({ spec }: CephFilesystem): SpecProblem[] {
       interval,
       "it must be a number with the unit h, d, w, M or y, such as 24h",
     );
-    check(!startTime || startOf(startTime) !== undefined, `${field}.startTime`, startTime, "it must be like 11:55 or 2030-01-31T11:55:00");
+    check(
+      !startTime || startOf(startTime) !== undefined,
+      `${field}.startTime`,
+      startTime,
+      "it must be like 11:55 or 2030-01-31T11:55:00",
+    );
   }
   for (const [index, retention] of (spec.mirroring?.snapshotRetention ?? []).entries()) {
     const [field, { path, duration }] = [`snapshotRetention[${index}]`, retention];

@@ -10,7 +10,12 @@ export interface CephNFS extends NamespacedObject {
   status?: z.infer<typeof nfsStatus>;
 }
 
-export const CephNFS = defineKind<CephNFS>({ apiVersion: "ceph.rook.io/v1", kind: "CephNFS", plural: "cephnfses", namespaced: true });
+export const CephNFS = defineKind<CephNFS>({
+  apiVersion: "ceph.rook.io/v1",
+  kind: "CephNFS",
+  plural: "cephnfses",
+  namespaced: true,
+});
 
 /** The pool in which the mgr's module `nfs` stores exports. Each CephNFS has the RADOS namespace of its name there. */
 export const nfsPool = ".nfs";

@@ -31,7 +31,14 @@ export function gatewaysOf({ metadata, spec }: CephNVMeOFGateway): string[] {
 }
 
 /** The ports of a gateway, by their names in its Service. */
-export function portsOf({ spec: { ports } }: CephNVMeOFGateway): Readonly<Record<"io" | "gateway" | "monitor" | "discovery", number>> {
-  const { ioPort = 4420, gatewayPort = 5500, monitorPort = 5499, discoveryPort = 8009 } = ports ?? {};
+export function portsOf({
+  spec: { ports },
+}: CephNVMeOFGateway): Readonly<Record<"io" | "gateway" | "monitor" | "discovery", number>> {
+  const {
+    ioPort = 4420,
+    gatewayPort = 5500,
+    monitorPort = 5499,
+    discoveryPort = 8009,
+  } = ports ?? {};
   return { io: ioPort, gateway: gatewayPort, monitor: monitorPort, discovery: discoveryPort };
 }

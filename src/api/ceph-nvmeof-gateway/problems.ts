@@ -1,4 +1,8 @@
-import { countProblems, podSettingsProblems, serviceNameProblems } from "../shared/daemon-problems.ts";
+import {
+  countProblems,
+  podSettingsProblems,
+  serviceNameProblems,
+} from "../shared/daemon-problems.ts";
 import type { SpecProblem } from "../shared/spec-problem.ts";
 import { type CephNVMeOFGateway, nvmeofApp, poolOf, portsOf } from "./ceph-nvmeof-gateway.ts";
 
@@ -16,7 +20,8 @@ export function nvmeofProblems(object: CephNVMeOFGateway): SpecProblem[] {
     ...podSettingsProblems("", object.spec),
   ];
   for (const [field, value] of Object.entries({ group, pool: poolOf(object) }))
-    if (!isName(value)) problems.push({ field, value, message: "use only letters, digits and _ . -" });
+    if (!isName(value))
+      problems.push({ field, value, message: "use only letters, digits and _ . -" });
   if (new Set(Object.values(portsOf(object))).size < 4)
     problems.push({
       field: "ports",
@@ -39,6 +44,10 @@ export function nvmeofProblems(object: CephNVMeOFGateway): SpecProblem[] {
           message: "names have only letters, digits and _ . -, and values one line",
         });
       else if (hasLonePercent(value))
-        problems.push({ field: `nvmeofConfig.${section}.${name}`, value, message: "the gateway cannot read a single %; write %%" });
+        problems.push({
+          field: `nvmeofConfig.${section}.${name}`,
+          value,
+          message: "the gateway cannot read a single %; write %%",
+        });
   return problems;
 }

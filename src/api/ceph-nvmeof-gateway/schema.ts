@@ -12,29 +12,48 @@ const portField = (description: string) => port(description, 1).meta({ format: "
 /** The spec of a CephNVMeOFGateway, with Rook's field names. */
 export const nvmeofSpec = z
   .object({
-    instances: z.int().meta({ minimum: 1 }).describe("Number of gateways. Each has its own Service.").meta(acts("fixed")),
-    group: fixed("group", { minLength: 1 }).describe("Name of the group of gateways, which serve the same subsystems.").meta(acts("fixed")),
-    pool: z.string().min(1).describe("Pool for the state of the gateways. Defaults to `.nvmeof`.").optional().meta(acts("fixed")),
+    instances: z
+      .int()
+      .meta({ minimum: 1 })
+      .describe("Number of gateways. Each has its own Service.")
+      .meta(acts("fixed")),
+    group: fixed("group", { minLength: 1 })
+      .describe("Name of the group of gateways, which serve the same subsystems.")
+      .meta(acts("fixed")),
+    pool: z
+      .string()
+      .min(1)
+      .describe("Pool for the state of the gateways. Defaults to `.nvmeof`.")
+      .optional()
+      .meta(acts("fixed")),
     image: z
       .string()
       .min(1)
       .max(1024)
-      .describe("Image of the gateways. Defaults to Ceph's option mgr/cephadm/container_image_nvmeof.")
+      .describe(
+        "Image of the gateways. Defaults to Ceph's option mgr/cephadm/container_image_nvmeof.",
+      )
       .optional()
       .meta(acts("reset")),
     configMapRef: z
       .string()
       .min(1)
-      .describe("Name of a ConfigMap whose key `config` replaces the default configuration of the gateways.")
+      .describe(
+        "Name of a ConfigMap whose key `config` replaces the default configuration of the gateways.",
+      )
       .optional()
       .meta(acts("reset")),
     nvmeofConfig: z
       .record(z.string(), z.record(z.string(), z.string()))
-      .describe("Options of the gateways by section. They take precedence over the defaults and the ConfigMap.")
+      .describe(
+        "Options of the gateways by section. They take precedence over the defaults and the ConfigMap.",
+      )
       .optional()
       .meta(acts("reset")),
     ...podSettingsFields("gateways"),
-    hostNetwork: flag("Run the gateways on the host network. Defaults to the CephCluster's network.").meta(acts("reset")),
+    hostNetwork: flag(
+      "Run the gateways on the host network. Defaults to the CephCluster's network.",
+    ).meta(acts("reset")),
     ports: z
       .object({
         ioPort: portField("Port for the data of NVMe hosts. Defaults to 4420."),
@@ -45,7 +64,10 @@ export const nvmeofSpec = z
       .describe("Ports of the gateways and their Services.")
       .optional()
       .meta(acts("reset")),
-    livenessProbe: probeSettings.describe("Liveness probe of the gateways.").optional().meta(acts("reset")),
+    livenessProbe: probeSettings
+      .describe("Liveness probe of the gateways.")
+      .optional()
+      .meta(acts("reset")),
   })
   .meta(
     rules({

@@ -9,6 +9,10 @@ export function realmProblems(realm: CephObjectRealm): SpecProblem[] {
   const endpoint = pullEndpointOf(realm);
   const problems = endpoint === undefined ? [] : gatewayUrlProblems("pull.endpoint", endpoint);
   if (!isDnsSubdomain(keysSecretOf(name)))
-    problems.push({ field: "metadata.name", value: name, message: "the name of its Secret would be too long; choose a shorter name" });
+    problems.push({
+      field: "metadata.name",
+      value: name,
+      message: "the name of its Secret would be too long; choose a shorter name",
+    });
   return problems;
 }

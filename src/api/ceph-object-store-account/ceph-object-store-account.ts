@@ -18,7 +18,10 @@ export const CephObjectStoreAccount = defineKind<CephObjectStoreAccount>({
 
 /** Its id in RGW. Unless the spec sets one, it follows from the UID as with Rook: the last 12 and the first 2 hex digits, in decimal. */
 export function accountIdOf({ metadata: { uid }, spec }: Stored<CephObjectStoreAccount>): string {
-  return spec.accountID ?? `RGW${String(BigInt(`0x0${uid.slice(-12)}${uid.slice(0, 2)}`)).padStart(17, "0")}`;
+  return (
+    spec.accountID ??
+    `RGW${String(BigInt(`0x0${uid.slice(-12)}${uid.slice(0, 2)}`)).padStart(17, "0")}`
+  );
 }
 
 /** The Secret with the keys of its root user; the same as Rook's. */

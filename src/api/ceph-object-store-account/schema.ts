@@ -7,7 +7,9 @@ import { fixed } from "../shared/fixed.ts";
 /** The spec of a CephObjectStoreAccount, with Rook's field names. */
 export const storeAccountSpec = z
   .object({
-    store: fixed("store", { minLength: 1, maxLength: 253 }).describe("Name of the CephObjectStore.").meta(acts("fixed")),
+    store: fixed("store", { minLength: 1, maxLength: 253 })
+      .describe("Name of the CephObjectStore.")
+      .meta(acts("fixed")),
     name: z
       .string()
       .meta({ minLength: 1, maxLength: 2048, pattern: "^[a-zA-Z0-9 ._-]+$" })
@@ -15,7 +17,9 @@ export const storeAccountSpec = z
       .optional()
       .meta(acts("reset")),
     accountID: fixed("accountID", { minLength: 20, maxLength: 20, pattern: "^RGW\\d{17}$" })
-      .describe("Id of the account: RGW and 17 digits. By default, it follows from the UID of the object.")
+      .describe(
+        "Id of the account: RGW and 17 digits. By default, it follows from the UID of the object.",
+      )
       .optional()
       .meta(acts("fixed")),
     rootUser: z
@@ -31,7 +35,12 @@ export const storeAccountSpec = z
       .optional()
       .meta(acts("reset")),
   })
-  .meta(rules({ rule: "has(self.accountID) == has(oldSelf.accountID)", message: "accountID cannot be added or removed" }))
+  .meta(
+    rules({
+      rule: "has(self.accountID) == has(oldSelf.accountID)",
+      message: "accountID cannot be added or removed",
+    }),
+  )
   .describe("Desired state of the account.");
 
 /** The status of a CephObjectStoreAccount; only the operator writes it. */

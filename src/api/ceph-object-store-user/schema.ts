@@ -5,7 +5,8 @@ import { childStatusFields } from "../shared/conditions-schema.ts";
 import { acts, oneOf, rules, text, textMap, whole } from "../shared/fields.ts";
 import { neverChanged } from "../shared/fixed.ts";
 
-const capability = (about: string) => oneOf(["*", "read", "write", "read, write"], `Access to ${about}.`);
+const capability = (about: string) =>
+  oneOf(["*", "read", "write", "read, write"], `Access to ${about}.`);
 
 const capabilities = z.object({
   user: capability("users; the same as `users`"),
@@ -29,7 +30,10 @@ const capabilities = z.object({
 });
 
 /** The user would stay in its former store, with valid keys. An empty value may be corrected. */
-const staysInStore: readonly { readonly rule: string; readonly message: string }[] = ["store", "clusterNamespace"].map((field) => ({
+const staysInStore: readonly { readonly rule: string; readonly message: string }[] = [
+  "store",
+  "clusterNamespace",
+].map((field) => ({
   rule: `!has(oldSelf.${field}) || oldSelf.${field} == '' || (has(self.${field}) && self.${field} == oldSelf.${field})`,
   message: `${field} cannot be changed; create another CephObjectStoreUser for the other store, and delete this one`,
 }));
@@ -38,14 +42,29 @@ const staysInStore: readonly { readonly rule: string; readonly message: string }
 export const storeUserSpec = z
   .object({
     store: text("Name of the CephObjectStore.").meta(acts("fixed")),
-    clusterNamespace: text("Namespace of the CephObjectStore, which must list this one in `allowUsersInNamespaces`.").meta(acts("fixed")),
-    displayName: text("Name under which RGW shows the user. Defaults to the name of the object.").meta(acts("reset")),
-    capabilities: capabilities.describe("Administrative rights in the whole store.").nullable().optional().meta(acts("reset")),
+    clusterNamespace: text(
+      "Namespace of the CephObjectStore, which must list this one in `allowUsersInNamespaces`.",
+    ).meta(acts("fixed")),
+    displayName: text(
+      "Name under which RGW shows the user. Defaults to the name of the object.",
+    ).meta(acts("reset")),
+    capabilities: capabilities
+      .describe("Administrative rights in the whole store.")
+      .nullable()
+      .optional()
+      .meta(acts("reset")),
     quotas: z
       .object({
-        maxBuckets: whole("Number of buckets that the user may own. Defaults to 1000; 0 means any number, and -1 none.").nullable(),
-        maxObjects: whole("Number of objects in all its buckets together.", { format: "int64" }).nullable(),
-        maxSize: quantity.describe("Size of all its buckets together, such as 10Gi.").nullable().optional(),
+        maxBuckets: whole(
+          "Number of buckets that the user may own. Defaults to 1000; 0 means any number, and -1 none.",
+        ).nullable(),
+        maxObjects: whole("Number of objects in all its buckets together.", {
+          format: "int64",
+        }).nullable(),
+        maxSize: quantity
+          .describe("Size of all its buckets together, such as 10Gi.")
+          .nullable()
+          .optional(),
       })
       .describe("Limits of the user.")
       .nullable()
@@ -54,7 +73,9 @@ export const storeUserSpec = z
     opMask: z
       .array(z.enum(["read", "write", "delete"]))
       .meta({ minItems: 0, maxItems: 3, "x-kubernetes-list-type": "set" })
-      .describe("Operations that the user may run. Defaults to all three; an empty list allows none.")
+      .describe(
+        "Operations that the user may run. Defaults to all three; an empty list allows none.",
+      )
       .optional()
       .meta(acts("reset")),
     keys: z
@@ -64,13 +85,17 @@ export const storeUserSpec = z
           secretKeyRef: secretKey.describe("Secret key.").optional(),
         }),
       )
-      .describe("All keys of the user, from Secrets in its namespace. By default, RGW generates one.")
+      .describe(
+        "All keys of the user, from Secrets in its namespace. By default, RGW generates one.",
+      )
       .optional()
       .meta(acts("kept")),
     defaultPlacement: z
       .string()
       .meta({ minLength: 1, maxLength: 2048, pattern: "^[a-zA-Z0-9._-]+$" })
-      .describe("Placement of the store for the user's new buckets. Changing it without `defaultStorageClass` resets the class.")
+      .describe(
+        "Placement of the store for the user's new buckets. Changing it without `defaultStorageClass` resets the class.",
+      )
       .optional()
       .meta(acts("kept")),
     defaultStorageClass: z
@@ -80,13 +105,19 @@ export const storeUserSpec = z
       .optional()
       .meta(acts("kept")),
     secretTemplate: z
-      .object({ labels: textMap("Labels of the Secret."), annotations: textMap("Annotations of the Secret.") })
+      .object({
+        labels: textMap("Labels of the Secret."),
+        annotations: textMap("Annotations of the Secret."),
+      })
       .describe("Further metadata of the Secret with the user's keys.")
       .optional()
       .meta(acts("reset")),
     accountRef: z
       .object({
-        name: z.string().meta({ minLength: 1, maxLength: 2048, pattern: "^[a-zA-Z0-9 ._-]+$" }).describe("Name of the object."),
+        name: z
+          .string()
+          .meta({ minLength: 1, maxLength: 2048, pattern: "^[a-zA-Z0-9 ._-]+$" })
+          .describe("Name of the object."),
       })
       .meta(neverChanged("accountRef"))
       .describe("CephObjectStoreAccount in the same namespace to which a new user belongs.")

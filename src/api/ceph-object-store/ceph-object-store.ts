@@ -22,7 +22,9 @@ export function nameOf({ metadata }: CephObjectStore): string {
 }
 
 /** `spec.gateway`, which is empty if the store has none. */
-export function gatewayOf({ spec }: CephObjectStore): NonNullable<CephObjectStore["spec"]["gateway"]> {
+export function gatewayOf({
+  spec,
+}: CephObjectStore): NonNullable<CephObjectStore["spec"]["gateway"]> {
   return spec.gateway ?? {};
 }
 
@@ -42,21 +44,32 @@ export function joinedZoneOf({ spec }: CephObjectStore): string | undefined {
 }
 
 /** Realm, zonegroup and zone of a store without `zone.name`: all three have the store's name. */
-export function ownSiteOf(store: CephObjectStore): { readonly realm: string; readonly zonegroup: string; readonly zone: string } {
+export function ownSiteOf(store: CephObjectStore): {
+  readonly realm: string;
+  readonly zonegroup: string;
+  readonly zone: string;
+} {
   const name = nameOf(store);
   return { realm: name, zonegroup: name, zone: name };
 }
 
 /** Whether its RGWs serve an API. Swift at the root of the URLs leaves no room for S3. */
-export function servesApi({ spec: { protocols } }: CephObjectStore, api: "s3" | "swift" | "admin" | "notifications"): boolean {
+export function servesApi(
+  { spec: { protocols } }: CephObjectStore,
+  api: "s3" | "swift" | "admin" | "notifications",
+): boolean {
   const listed = protocols?.enableAPIs ?? [];
-  if (listed.length > 0) return listed.includes(api) || (api === "s3" && listed.includes("s3website"));
+  if (listed.length > 0)
+    return listed.includes(api) || (api === "s3" && listed.includes("s3website"));
   return api !== "s3" || (protocols?.s3?.enabled !== false && protocols?.swift?.urlPrefix !== "/");
 }
 
 /** Whether the CephObjectStoreUsers of a namespace may use it. */
 export function allowsUsersIn({ metadata, spec }: CephObjectStore, namespace: string): boolean {
-  return namespace === metadata.namespace || (spec.allowUsersInNamespaces ?? []).some((each) => each === "*" || each === namespace);
+  return (
+    namespace === metadata.namespace ||
+    (spec.allowUsersInNamespaces ?? []).some((each) => each === "*" || each === namespace)
+  );
 }
 
 /** The user as which the operator calls the APIs of RGW; the same as Rook's. */

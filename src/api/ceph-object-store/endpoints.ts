@@ -17,7 +17,9 @@ const servingCertificate = "service.beta.openshift.io/serving-cert-secret-name";
  */
 export function tlsSecretOf(store: CephObjectStore): string | undefined {
   const { securePort, sslCertificateRef, service } = gatewayOf(store);
-  return (securePort && (sslCertificateRef || service?.annotations?.[servingCertificate])) || undefined;
+  return (
+    (securePort && (sslCertificateRef || service?.annotations?.[servingCertificate])) || undefined
+  );
 }
 
 /** The DNS name of the store's Service. */
@@ -35,7 +37,9 @@ export function serviceEndpointOf(store: CephObjectStore): StoreEndpoint {
 /** The endpoint that users, claims and other zones get: `hosting.advertiseEndpoint`, else `serviceEndpointOf`. */
 export function advertisedEndpointOf(store: CephObjectStore): StoreEndpoint {
   const given = store.spec.hosting?.advertiseEndpoint;
-  return given ? { host: given.dnsName, port: given.port, isTls: given.useTls } : serviceEndpointOf(store);
+  return given
+    ? { host: given.dnsName, port: given.port, isTls: given.useTls }
+    : serviceEndpointOf(store);
 }
 
 /** `http://host:80`: always with the port, like Rook's. */
@@ -46,5 +50,7 @@ export function urlOf({ host, port, isTls }: StoreEndpoint): string {
 /** The name of the Service, or the addresses of all external RGWs. */
 export function directHostsOf(store: CephObjectStore): string[] {
   if (!isExternal(store)) return [serviceHostOf(store)];
-  return (gatewayOf(store).externalRgwEndpoints ?? []).map(({ hostname, ip }) => hostname || ip || "");
+  return (gatewayOf(store).externalRgwEndpoints ?? []).map(
+    ({ hostname, ip }) => hostname || ip || "",
+  );
 }

@@ -5,11 +5,16 @@ import { acts, flag, text, textMap, whole } from "../shared/fields.ts";
 import { anySchema } from "../shared/kubernetes-schemas.ts";
 
 const volumeMount = z.object({
-  subPath: z.string().meta({ minLength: 1, pattern: "^[^:]+$" }).describe("Folder below /var/rgw at which the volume is mounted."),
+  subPath: z
+    .string()
+    .meta({ minLength: 1, pattern: "^[^:]+$" })
+    .describe("Folder below /var/rgw at which the volume is mounted."),
   volumeSource: z
     .custom<Omit<Volume, "name">>(() => true)
     .meta(anySchema)
-    .describe("The volume, as in a Pod: secret, configMap, projected, hostPath, emptyDir or persistentVolumeClaim."),
+    .describe(
+      "The volume, as in a Pod: secret, configMap, projected, hostPath, emptyDir or persistentVolumeClaim.",
+    ),
 });
 
 /** `spec.gateway` of a CephObjectStore, with Rook's field names. */
@@ -24,27 +29,45 @@ export const gateway = z
     sslCertificateRef: text(
       "Secret with the certificate: of type kubernetes.io/tls, or with key, certificate and chain as PEM in its key `cert`.",
     ).nullable(),
-    caBundleRef: text("Secret whose key `cabundle` has the CAs that the RGWs trust when they call other servers.").nullable(),
+    caBundleRef: text(
+      "Secret whose key `cabundle` has the CAs that the RGWs trust when they call other servers.",
+    ).nullable(),
     instances: whole("Number of RGW Pods. Defaults to 1.", { format: "int32" }).nullable(),
     placement: placement.describe("Scheduling constraints of the RGWs.").nullable().optional(),
     resources: resources.describe("Requests and limits of each RGW.").nullable().optional(),
     annotations: textMap("Annotations of the RGW Pods."),
     labels: textMap("Labels of the RGW Pods."),
     priorityClassName: text("Priority class of the RGW Pods."),
-    hostNetwork: flag("Run the RGWs on the network of their nodes. Defaults to the CephCluster's network.").nullable(),
+    hostNetwork: flag(
+      "Run the RGWs on the network of their nodes. Defaults to the CephCluster's network.",
+    ).nullable(),
     service: z
-      .object({ annotations: textMap("Annotations of the Service."), labels: textMap("Labels of the Service.") })
+      .object({
+        annotations: textMap("Annotations of the Service."),
+        labels: textMap("Labels of the Service."),
+      })
       .describe("The Service in front of the RGWs.")
       .nullable()
       .optional(),
     dashboardEnabled: flag("Let Ceph's dashboard manage this store. Defaults to true.").nullable(),
-    disableMultisiteSyncTraffic: flag("These RGWs only serve clients; those of another store replicate the zone."),
+    disableMultisiteSyncTraffic: flag(
+      "These RGWs only serve clients; those of another store replicate the zone.",
+    ),
     externalRgwEndpoints: z
-      .array(z.object({ ip: text("IP address of an RGW."), hostname: text("DNS name of an RGW; it takes precedence over ip.") }))
-      .describe("RGWs that run elsewhere. The operator then creates neither pools nor Pods, and uses the first endpoint.")
+      .array(
+        z.object({
+          ip: text("IP address of an RGW."),
+          hostname: text("DNS name of an RGW; it takes precedence over ip."),
+        }),
+      )
+      .describe(
+        "RGWs that run elsewhere. The operator then creates neither pools nor Pods, and uses the first endpoint.",
+      )
       .nullable()
       .optional(),
-    rgwConfig: textMap("Ceph options of the RGWs, stored in Ceph's configuration. Most take effect without a restart.").meta({
+    rgwConfig: textMap(
+      "Ceph options of the RGWs, stored in Ceph's configuration. Most take effect without a restart.",
+    ).meta({
       onRemoval: "reported",
     }),
     rgwConfigFromSecret: z
@@ -53,8 +76,13 @@ export const gateway = z
       .nullable()
       .optional()
       .meta({ onRemoval: "reported" }),
-    rgwCommandFlags: textMap("Ceph options on the command line of the RGWs. A change restarts them."),
-    additionalVolumeMounts: z.array(volumeMount).describe("Volumes with files that options of the RGWs name.").optional(),
+    rgwCommandFlags: textMap(
+      "Ceph options on the command line of the RGWs. A change restarts them.",
+    ),
+    additionalVolumeMounts: z
+      .array(volumeMount)
+      .describe("Volumes with files that options of the RGWs name.")
+      .optional(),
     opsLogSidecar: z
       .object({ resources: resources.describe("Requests and limits of the container.").optional() })
       .describe("Add a container `ops-log`, which prints a line of JSON for each request.")

@@ -21,7 +21,11 @@ const vault = { KMS_PROVIDER: "vault", VAULT_ADDR: "http://vault:8200", VAULT_SE
 test.each<[Spec, string[]]>([
   // as Rook writes what a user has left out
   [
-    { metadataPool: { replicated: { size: 0 }, erasureCoded: { dataChunks: 0, codingChunks: 0 } }, zone: { name: "" }, sharedPools: {} },
+    {
+      metadataPool: { replicated: { size: 0 }, erasureCoded: { dataChunks: 0, codingChunks: 0 } },
+      zone: { name: "" },
+      sharedPools: {},
+    },
     [],
   ],
   [{ gateway: null }, ["gateway.port"]],
@@ -29,7 +33,12 @@ test.each<[Spec, string[]]>([
   [{ gateway: { securePort: 443 } }, ["gateway.sslCertificateRef"]],
   [{ gateway: { port: 443, securePort: 443 } }, ["gateway.securePort"]],
   [
-    { gateway: { port: 80, externalRgwEndpoints: [{ hostname: "s3.example.com:80" }, { ip: "::1" }] } },
+    {
+      gateway: {
+        port: 80,
+        externalRgwEndpoints: [{ hostname: "s3.example.com:80" }, { ip: "::1" }],
+      },
+    },
     ["gateway.externalRgwEndpoints[0]"],
   ],
   [{ gateway: { port: 80, rgwCommandFlags: { "a=b": "c" } } }, ["gateway.rgwCommandFlags"]],
@@ -38,13 +47,22 @@ test.each<[Spec, string[]]>([
     ["gateway.additionalVolumeMounts[0].subPath"],
   ],
   [{ hosting: { dnsNames: ["s3.example.com", "*.example.com"] } }, ["hosting.dnsNames[1]"]],
-  [{ metadataPool: { erasureCoded: { dataChunks: 2, codingChunks: 1 } } }, ["metadataPool.erasureCoded"]],
-  [{ dataPool: pool, sharedPools: { dataPoolName: "d" } }, ["sharedPools.dataPoolName", "sharedPools.metadataPoolName"]],
+  [
+    { metadataPool: { erasureCoded: { dataChunks: 2, codingChunks: 1 } } },
+    ["metadataPool.erasureCoded"],
+  ],
+  [
+    { dataPool: pool, sharedPools: { dataPoolName: "d" } },
+    ["sharedPools.dataPoolName", "sharedPools.metadataPoolName"],
+  ],
   [
     { sharedPools: { poolPlacements: [placement, placement] } },
     ["sharedPools.poolPlacements[1].name", "sharedPools.poolPlacements[1].default"],
   ],
-  [{ security: { ciphers: ["A B"], sslOptions: { tlsv1_2: false } } }, ["security.ciphers[0]", "security.ciphers"]],
+  [
+    { security: { ciphers: ["A B"], sslOptions: { tlsv1_2: false } } },
+    ["security.ciphers[0]", "security.ciphers"],
+  ],
   [{ security: { kms: { connectionDetails: vault, tokenSecretName: "t" } } }, []],
   [
     { security: { s3: { connectionDetails: vault } } },
@@ -55,6 +73,11 @@ test.each<[Spec, string[]]>([
 });
 
 test("only an external store may have a name that no Service can have", () => {
-  expect([fieldsOf({}, "a.b"), fieldsOf({}, "a".repeat(39))]).toEqual([["metadata.name"], ["metadata.name"]]);
-  expect(fieldsOf({ gateway: { port: 80, externalRgwEndpoints: [{ ip: "192.0.2.1" }] } }, "a.b")).toEqual([]);
+  expect([fieldsOf({}, "a.b"), fieldsOf({}, "a".repeat(39))]).toEqual([
+    ["metadata.name"],
+    ["metadata.name"],
+  ]);
+  expect(
+    fieldsOf({ gateway: { port: 80, externalRgwEndpoints: [{ ip: "192.0.2.1" }] } }, "a.b"),
+  ).toEqual([]);
 });

@@ -2,7 +2,17 @@ import { z } from "zod";
 import { type CrdDefinition, column, messageColumn, readyColumn } from "../crd/crd.ts";
 import { probeSettings } from "../shared/common.ts";
 import { childStatusFields } from "../shared/conditions-schema.ts";
-import { acts, flag, keepsUnknown, obsolete, rules, text, textMap, texts, whole } from "../shared/fields.ts";
+import {
+  acts,
+  flag,
+  keepsUnknown,
+  obsolete,
+  rules,
+  text,
+  textMap,
+  texts,
+  whole,
+} from "../shared/fields.ts";
 import { keptStatusFields } from "../shared/kept-status-schema.ts";
 import { poolFields } from "../shared/pool-schema.ts";
 import { sharedPools } from "../shared/shared-pools-schema.ts";
@@ -19,17 +29,28 @@ const keystone = z.object({
   url: z.string().describe("URL of Keystone.").meta(acts("reported")),
   serviceUserSecretName: z
     .string()
-    .describe("Secret with the OpenStack variables of the user as which the RGWs call Keystone: OS_USERNAME, OS_PASSWORD …")
+    .describe(
+      "Secret with the OpenStack variables of the user as which the RGWs call Keystone: OS_USERNAME, OS_PASSWORD …",
+    )
     .meta(acts("reported")),
-  acceptedRoles: z.array(z.string()).describe("Roles whose users may send requests.").meta(acts("reported")),
-  implicitTenants: text("Give each new user a tenant of its own: true, false, swift or s3.").meta(acts("reported")),
+  acceptedRoles: z
+    .array(z.string())
+    .describe("Roles whose users may send requests.")
+    .meta(acts("reported")),
+  implicitTenants: text("Give each new user a tenant of its own: true, false, swift or s3.").meta(
+    acts("reported"),
+  ),
   tokenCacheSize: whole("Number of tokens that each RGW caches.").nullable().meta(acts("reported")),
-  revocationInterval: whole("No effect; Ceph has no such option anymore.").nullable().meta(obsolete),
+  revocationInterval: whole("No effect; Ceph has no such option anymore.")
+    .nullable()
+    .meta(obsolete),
 });
 
 const protocols = z.object({
   enableAPIs: z
-    .array(z.enum(["s3", "s3website", "swift", "swift_auth", "admin", "sts", "iam", "notifications"]))
+    .array(
+      z.enum(["s3", "s3website", "swift", "swift_auth", "admin", "sts", "iam", "notifications"]),
+    )
     .describe("The APIs that the RGWs serve. Defaults to all. Users and claims require admin.")
     .nullable()
     .optional()
@@ -37,7 +58,9 @@ const protocols = z.object({
   s3: z
     .object({
       enabled: flag("Deprecated; use enableAPIs instead.").nullable().meta(acts("reset")),
-      authUseKeystone: flag("Keystone checks the keys of S3 requests.").nullable().meta(acts("reported")),
+      authUseKeystone: flag("Keystone checks the keys of S3 requests.")
+        .nullable()
+        .meta(acts("reported")),
     })
     .describe("Settings of S3.")
     .nullable()
@@ -45,7 +68,9 @@ const protocols = z.object({
   swift: z
     .object({
       accountInUrl: flag("The URLs of Swift contain the account.").nullable(),
-      urlPrefix: text("First part of the path of Swift's URLs. Defaults to swift; `/` disables S3.").nullable(),
+      urlPrefix: text(
+        "First part of the path of Swift's URLs. Defaults to swift; `/` disables S3.",
+      ).nullable(),
       versioningEnabled: flag("Enable Swift's versions of objects.").nullable(),
     })
     .describe("Settings of Swift.")
@@ -57,7 +82,9 @@ const protocols = z.object({
 const vault = (description: string) =>
   z
     .object({
-      connectionDetails: textMap("Connection settings: KMS_PROVIDER (vault), VAULT_ADDR, VAULT_SECRET_ENGINE, VAULT_BACKEND_PATH …"),
+      connectionDetails: textMap(
+        "Connection settings: KMS_PROVIDER (vault), VAULT_ADDR, VAULT_SECRET_ENGINE, VAULT_BACKEND_PATH …",
+      ),
       tokenSecretName: text("Secret whose key `token` has the token for Vault."),
     })
     .describe(description)
@@ -65,13 +92,17 @@ const vault = (description: string) =>
     .optional()
     .meta(acts("reset"));
 
-const tlsNames = (description: string) => z.array(z.string()).max(1000).describe(description).optional().meta(acts("reset"));
+const tlsNames = (description: string) =>
+  z.array(z.string()).max(1000).describe(description).optional().meta(acts("reset"));
 
 const security = z.object({
   kms: vault("The Vault with the keys that clients name in their requests (SSE-KMS)."),
   s3: vault("The Vault in which the RGWs manage keys themselves (SSE-S3)."),
   keyRotation: z
-    .object({ enabled: z.boolean().describe("No effect.").default(false), schedule: text("No effect.") })
+    .object({
+      enabled: z.boolean().describe("No effect.").default(false),
+      schedule: text("No effect."),
+    })
     .describe("No effect; accepted for compatibility with Rook.")
     .nullable()
     .optional()
@@ -99,26 +130,38 @@ const hosting = z.object({
   advertiseEndpoint: z
     .object({
       dnsName: z.string().min(1).describe("DNS name of the endpoint."),
-      port: z.int().meta({ minimum: 1, maximum: 65_535, format: "int32" }).describe("Port of the endpoint."),
+      port: z
+        .int()
+        .meta({ minimum: 1, maximum: 65_535, format: "int32" })
+        .describe("Port of the endpoint."),
       useTls: z.boolean().describe("Whether the endpoint uses HTTPS."),
     })
     .describe("The endpoint that users, claims and other zones get. Defaults to the Service.")
     .nullable()
     .optional(),
-  dnsNames: texts("Further DNS names of the store. Clients may put a bucket's name before each: `<bucket>.<name>`."),
+  dnsNames: texts(
+    "Further DNS names of the store. Clients may put a bucket's name before each: `<bucket>.<name>`.",
+  ),
 });
 
 /** The spec of a CephObjectStore, with Rook's field names. */
 export const objectStoreSpec = z
   .object({
-    metadataPool: rgwPool.describe("Settings of the pools for metadata and indexes. They must be replicated.").nullable().optional(),
+    metadataPool: rgwPool
+      .describe("Settings of the pools for metadata and indexes. They must be replicated.")
+      .nullable()
+      .optional(),
     dataPool: rgwPool.describe("Settings of the pool for the objects.").nullable().optional(),
     sharedPools,
-    preservePoolsOnDelete: flag("Deleting the CephObjectStore keeps its pools.").meta(acts("reset")),
+    preservePoolsOnDelete: flag("Deleting the CephObjectStore keeps its pools.").meta(
+      acts("reset"),
+    ),
     gateway,
     protocols: protocols.describe("The APIs of the RGWs.").optional(),
     auth: z
-      .object({ keystone: keystone.describe("Authentication by OpenStack Keystone.").nullable().optional() })
+      .object({
+        keystone: keystone.describe("Authentication by OpenStack Keystone.").nullable().optional(),
+      })
       .describe("Authentication in addition to RGW's own users.")
       .optional(),
     zone: z
@@ -129,16 +172,27 @@ export const objectStoreSpec = z
       .meta(acts("reset")),
     healthCheck: z
       .object({
-        startupProbe: probeSettings.describe("Startup probe of the RGWs.").optional().meta(acts("reset")),
-        readinessProbe: probeSettings.describe("Readiness probe of the RGWs.").optional().meta(acts("reset")).meta(keepsUnknown),
+        startupProbe: probeSettings
+          .describe("Startup probe of the RGWs.")
+          .optional()
+          .meta(acts("reset")),
+        readinessProbe: probeSettings
+          .describe("Readiness probe of the RGWs.")
+          .optional()
+          .meta(acts("reset"))
+          .meta(keepsUnknown),
       })
       .describe("Probes of the RGWs.")
       .nullable()
       .optional(),
     security: security.describe("Encryption of objects and connections.").nullable().optional(),
-    allowUsersInNamespaces: texts("Other namespaces whose CephObjectStoreUsers may use this store; `*` allows all.").meta(acts("reset")),
+    allowUsersInNamespaces: texts(
+      "Other namespaces whose CephObjectStoreUsers may use this store; `*` allows all.",
+    ).meta(acts("reset")),
     hosting: hosting.describe("DNS names of the store.").nullable().optional().meta(acts("reset")),
-    defaultRealm: flag("Make the store's realm Ceph's default, which radosgw-admin uses without options.").meta(acts("kept")),
+    defaultRealm: flag(
+      "Make the store's realm Ceph's default, which radosgw-admin uses without options.",
+    ).meta(acts("kept")),
   })
   .meta(
     rules({
@@ -154,9 +208,14 @@ export const objectStoreStatus = z
     ...childStatusFields,
     cephx: keptStatusFields.cephx,
     message: text("Not written; accepted for compatibility with Rook."),
-    info: textMap("URLs of the store: `endpoint`, and `secureEndpoint` if it has both HTTP and HTTPS."),
+    info: textMap(
+      "URLs of the store: `endpoint`, and `secureEndpoint` if it has both HTTP and HTTPS.",
+    ),
     endpoints: z
-      .object({ insecure: texts("URLs with HTTP.").nullable(), secure: texts("URLs with HTTPS.").nullable() })
+      .object({
+        insecure: texts("URLs with HTTP.").nullable(),
+        secure: texts("URLs with HTTPS.").nullable(),
+      })
       .describe("All URLs of the store.")
       .optional(),
     replicas: whole("Number of RGW Pods.", { format: "int32" }),
@@ -178,7 +237,11 @@ export const objectStoreCrd: Readonly<CrdDefinition> = {
     readyColumn,
     messageColumn,
   ],
-  scale: { specReplicasPath: ".spec.gateway.instances", statusReplicasPath: ".status.replicas", labelSelectorPath: ".status.selector" },
+  scale: {
+    specReplicasPath: ".spec.gateway.instances",
+    statusReplicasPath: ".status.replicas",
+    labelSelectorPath: ".status.selector",
+  },
   spec: objectStoreSpec,
   status: objectStoreStatus,
 };

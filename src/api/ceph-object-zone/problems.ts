@@ -9,6 +9,8 @@ export function zoneProblems({ spec }: CephObjectZone): SpecProblem[] {
   return [
     ...referenceProblems("zoneGroup", spec.zoneGroup, "CephObjectZoneGroup"),
     ...zonePoolsProblems(spec),
-    ...(spec.customEndpoints ?? []).flatMap((url, index) => gatewayUrlProblems(`customEndpoints[${index}]`, url)),
+    ...(spec.customEndpoints ?? []).flatMap((url, index) =>
+      gatewayUrlProblems(`customEndpoints[${index}]`, url),
+    ),
   ];
 }

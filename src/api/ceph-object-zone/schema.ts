@@ -20,8 +20,13 @@ const pool = (description: string) =>
 /** The spec of a CephObjectZone, with Rook's field names. */
 export const zoneSpec = z
   .object({
-    zoneGroup: z.string().describe("Name of the CephObjectZoneGroup in the same namespace.").meta(acts("fixed")),
-    metadataPool: pool("Settings of the pools for metadata and the indexes of buckets. They must be replicated."),
+    zoneGroup: z
+      .string()
+      .describe("Name of the CephObjectZoneGroup in the same namespace.")
+      .meta(acts("fixed")),
+    metadataPool: pool(
+      "Settings of the pools for metadata and the indexes of buckets. They must be replicated.",
+    ),
     dataPool: pool("Settings of the pool for the objects."),
     sharedPools,
     customEndpoints: texts(
@@ -38,14 +43,17 @@ export const zoneSpec = z
   .describe("Desired state of the zone.");
 
 /** The status of a CephObjectZone; only the operator writes it. */
-export const zoneStatus = z.object(childStatusFields).describe("Observed state of the zone. Only the operator writes it.");
+export const zoneStatus = z
+  .object(childStatusFields)
+  .describe("Observed state of the zone. Only the operator writes it.");
 
 /** The CustomResourceDefinition of CephObjectZone. */
 export const zoneCrd: Readonly<CrdDefinition> = {
   kind: "CephObjectZone",
   plural: "cephobjectzones",
   shortNames: ["cephoz"],
-  description: "A zone of RGW: the pools of one Ceph cluster with a copy of its zonegroup's objects.",
+  description:
+    "A zone of RGW: the pools of one Ceph cluster with a copy of its zonegroup's objects.",
   spec: zoneSpec,
   status: zoneStatus,
 };

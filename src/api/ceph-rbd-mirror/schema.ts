@@ -8,10 +8,20 @@ import { podSettingsFields } from "../shared/pod-settings-schema.ts";
 /** The spec of a CephRBDMirror, with Rook's field names. */
 export const rbdMirrorSpec = z
   .object({
-    count: z.int().meta({ minimum: 1 }).describe("Number of rbd-mirror daemons. They share the images among them.").meta(acts("fixed")),
+    count: z
+      .int()
+      .meta({ minimum: 1 })
+      .describe("Number of rbd-mirror daemons. They share the images among them.")
+      .meta(acts("fixed")),
     peers: z
-      .object({ secretNames: texts("Names of Secrets with a peer's bootstrap token (`token`) and a mirrored pool (`pool`).") })
-      .describe("Deprecated; use mirroring.peers of a CephBlockPool. Removing a peer here leaves it a peer in Ceph.")
+      .object({
+        secretNames: texts(
+          "Names of Secrets with a peer's bootstrap token (`token`) and a mirrored pool (`pool`).",
+        ),
+      })
+      .describe(
+        "Deprecated; use mirroring.peers of a CephBlockPool. Removing a peer here leaves it a peer in Ceph.",
+      )
       .nullable()
       .optional()
       .meta(acts("kept")),

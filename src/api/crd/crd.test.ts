@@ -6,13 +6,17 @@ import { crdOf } from "./crd.ts";
 
 const schema = crdOf(clusterCrd).spec.versions[0]?.schema.openAPIV3Schema;
 /** Every field of Rook's API: `storage.nodes[].name`. */
-const fieldPaths = JSON.parse(readFileSync(new URL("../ceph-cluster/schema/field-paths.json", import.meta.url), "utf8")) as string[];
+const fieldPaths = JSON.parse(
+  readFileSync(new URL("../ceph-cluster/schema/field-paths.json", import.meta.url), "utf8"),
+) as string[];
 
 /** Every node of a schema with its path: `[]` is an element of a list, `{}` a value in a map. */
 function nodesOf(node: Structural, path: string): [path: string, node: Structural][] {
   return [
     [path, node],
-    ...Object.entries(node.properties ?? {}).flatMap(([name, child]) => nodesOf(child, `${path}.${name}`)),
+    ...Object.entries(node.properties ?? {}).flatMap(([name, child]) =>
+      nodesOf(child, `${path}.${name}`),
+    ),
     ...(node.items ? nodesOf(node.items, `${path}[]`) : []),
     ...(node.additionalProperties ? nodesOf(node.additionalProperties, `${path}{}`) : []),
   ];
@@ -23,7 +27,9 @@ const intOrString = JSON.stringify([{ type: "integer" }, { type: "string" }]);
 const isIntOrString = (node: Structural) => node["x-kubernetes-int-or-string"] === true;
 
 describe("the CustomResourceDefinition of CephCluster", () => {
-  const nodes = nodesOf(schema?.properties.spec ?? {}, "spec").concat(nodesOf(schema?.properties.status ?? {}, "status"));
+  const nodes = nodesOf(schema?.properties.spec ?? {}, "spec").concat(
+    nodesOf(schema?.properties.status ?? {}, "status"),
+  );
   const pathsOf = (wrong: (node: Structural, path: string) => boolean) =>
     nodes.filter(([path, node]) => wrong(node, path)).map(([path]) => path);
 
@@ -35,14 +41,17 @@ describe("the CustomResourceDefinition of CephCluster", () => {
   });
 
   test("describes every named field except those of Kubernetes types", () => {
-    const ofKubernetes = /(Affinity|Constraints\[\]|tolerations\[\]|\.probe|resources|targetRef)(\{\})?\./;
+    const ofKubernetes =
+      /(Affinity|Constraints\[\]|tolerations\[\]|\.probe|resources|targetRef)(\{\})?\./;
     const isNamed = (path: string) => !/(\[\]|\{\})$/.test(path) && !ofKubernetes.test(path);
 
     expect(pathsOf((node, path) => node["description"] === undefined && isNamed(path))).toEqual([]);
   });
 
   test("has the same defaults as Rook's", () => {
-    expect(nodes.flatMap(([path, node]) => ("default" in node ? [[path, node["default"]]] : []))).toEqual([
+    expect(
+      nodes.flatMap(([path, node]) => ("default" in node ? [[path, node["default"]]] : [])),
+    ).toEqual([
       ["spec.cephConfigFromSecret{}{}.name", ""],
       ["spec.monitoring.exporter.perfCountersPrioLimit", 5],
       ["spec.monitoring.exporter.statsPeriodSeconds", 5],
@@ -55,8 +64,20 @@ describe("the CustomResourceDefinition of CephCluster", () => {
   });
 
   test("has Rook's columns where Rook has them, and Ready at the end", () => {
-    expect(crdOf(clusterCrd).spec.versions[0]?.additionalPrinterColumns.map((column) => column.name)).toEqual([
-      ...["DataDirHostPath", "MonCount", "Age", "Phase", "Message", "Health", "External", "FSID", "Ready"],
+    expect(
+      crdOf(clusterCrd).spec.versions[0]?.additionalPrinterColumns.map((column) => column.name),
+    ).toEqual([
+      ...[
+        "DataDirHostPath",
+        "MonCount",
+        "Age",
+        "Phase",
+        "Message",
+        "Health",
+        "External",
+        "FSID",
+        "Ready",
+      ],
     ]);
   });
 
@@ -65,7 +86,9 @@ describe("the CustomResourceDefinition of CephCluster", () => {
 
     expect(keyed.map(([path]) => path)).toContain("status.conditions");
     for (const [, node] of keyed)
-      expect(node.items?.required).toEqual(expect.arrayContaining(node["x-kubernetes-list-map-keys"] as string[]));
+      expect(node.items?.required).toEqual(
+        expect.arrayContaining(node["x-kubernetes-list-map-keys"] as string[]),
+      );
   });
 
   test("gives every node a type, or int-or-string", () => {
@@ -73,27 +96,50 @@ describe("the CustomResourceDefinition of CephCluster", () => {
   });
 
   test("uses no keyword that a structural schema may not have", () => {
-    const forbidden = ["$ref", "definitions", "patternProperties", "const", "propertyNames", "oneOf", "allOf", "not", "exclusiveMinimum"];
+    const forbidden = [
+      "$ref",
+      "definitions",
+      "patternProperties",
+      "const",
+      "propertyNames",
+      "oneOf",
+      "allOf",
+      "not",
+      "exclusiveMinimum",
+    ];
     expect(pathsOf((node) => forbidden.some((keyword) => keyword in node))).toEqual([]);
   });
 
   test("has alternatives only for int-or-string", () => {
     expect(pathsOf((node) => "anyOf" in node && !isIntOrString(node))).toEqual([]);
-    expect(nodes.filter(([, node]) => isIntOrString(node)).every(([, node]) => JSON.stringify(node["anyOf"]) === intOrString)).toBe(true);
+    expect(
+      nodes
+        .filter(([, node]) => isIntOrString(node))
+        .every(([, node]) => JSON.stringify(node["anyOf"]) === intOrString),
+    ).toBe(true);
   });
 
   test("defines the content of every object", () => {
-    expect(pathsOf((node) => node.type === "object" && !node.properties && !node.additionalProperties && !isFree(node))).toEqual([]);
+    expect(
+      pathsOf(
+        (node) =>
+          node.type === "object" && !node.properties && !node.additionalProperties && !isFree(node),
+      ),
+    ).toEqual([]);
     expect(pathsOf((node) => node.type === "array" && !node.items)).toEqual([]);
   });
 
   test("never has both named and free properties in one object", () => {
-    expect(pathsOf((node) => node.properties !== undefined && node.additionalProperties !== undefined)).toEqual([]);
+    expect(
+      pathsOf((node) => node.properties !== undefined && node.additionalProperties !== undefined),
+    ).toEqual([]);
   });
 
   test("protects immutable fields", () => {
     const rules = nodes.flatMap(([path, node]) =>
-      ((node["x-kubernetes-validations"] ?? []) as { rule: string }[]).map(({ rule }) => `${path}: ${rule}`),
+      ((node["x-kubernetes-validations"] ?? []) as { rule: string }[]).map(
+        ({ rule }) => `${path}: ${rule}`,
+      ),
     );
     expect(rules).toHaveLength(14);
     expect(rules).toContainEqual(expect.stringMatching(/^spec: .*has\(self\.dataDirHostPath\)$/));

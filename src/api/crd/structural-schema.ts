@@ -4,7 +4,11 @@ import type { FieldMarks } from "../shared/fields.ts";
 
 /** Converts a zod type into a structural schema, without the marks of its fields. @throws ConfigurationError for a union */
 export function structuralSchema(type: z.ZodType): Structural {
-  const schema = z.toJSONSchema(type, { target: "openapi-3.0", io: "input", unrepresentable: "any" }) as Structural;
+  const schema = z.toJSONSchema(type, {
+    target: "openapi-3.0",
+    io: "input",
+    unrepresentable: "any",
+  }) as Structural;
   return toStructural(withoutMarks(schema), "schema");
 }
 
@@ -18,12 +22,22 @@ const marks: Readonly<Record<keyof FieldMarks, true>> = {
   knownKeys: true,
 };
 
-function withoutMarks({ properties, items, additionalProperties, ...rest }: Structural): Structural {
-  const fields = Object.entries(properties ?? {}).map(([name, value]) => [name, withoutMarks(value)]);
+function withoutMarks({
+  properties,
+  items,
+  additionalProperties,
+  ...rest
+}: Structural): Structural {
+  const fields = Object.entries(properties ?? {}).map(([name, value]) => [
+    name,
+    withoutMarks(value),
+  ]);
   return {
     ...Object.fromEntries(Object.entries(rest).filter(([keyword]) => !(keyword in marks))),
     ...(properties === undefined ? {} : { properties: Object.fromEntries(fields) }),
     ...(items === undefined ? {} : { items: withoutMarks(items) }),
-    ...(typeof additionalProperties === "object" ? { additionalProperties: withoutMarks(additionalProperties) } : {}),
+    ...(typeof additionalProperties === "object"
+      ? { additionalProperties: withoutMarks(additionalProperties) }
+      : {}),
   };
 }

@@ -6,7 +6,14 @@ import type { ObjectBucketClaim } from "./object-bucket-claim.ts";
 const limits = ["maxObjects", "maxSize", "bucketMaxObjects", "bucketMaxSize"] as const;
 
 /** The keys of `additionalConfig` that can act. */
-export const claimFields = [...limits, "bucketPolicy", "bucketLifecycle", "bucketOwner", "bucketPlacement", "bucketStorageClass"] as const;
+export const claimFields = [
+  ...limits,
+  "bucketPolicy",
+  "bucketLifecycle",
+  "bucketOwner",
+  "bucketPlacement",
+  "bucketStorageClass",
+] as const;
 
 export type ClaimField = (typeof claimFields)[number];
 
@@ -17,19 +24,29 @@ export type ClaimConfig = Readonly<Partial<Record<ClaimField, string>>>;
 
 /** The known keys of an `additionalConfig`, without empty ones. A number, or a policy in YAML, becomes the text that Rook requires. */
 export function configOf(given: Readonly<Record<string, unknown>> | null | undefined): ClaimConfig {
-  const textOf = (value: unknown) => (typeof value === "string" ? value.trim() : JSON.stringify(value));
-  return Object.fromEntries(claimFields.map((field) => [field, textOf(given?.[field] ?? "")] as const).filter(([, text]) => text !== ""));
+  const textOf = (value: unknown) =>
+    typeof value === "string" ? value.trim() : JSON.stringify(value);
+  return Object.fromEntries(
+    claimFields
+      .map((field) => [field, textOf(given?.[field] ?? "")] as const)
+      .filter(([, text]) => text !== ""),
+  );
 }
 
 /** Paths of the keys of `additionalConfig` that the operator does not know. */
 export function unknownFields({ spec }: ObjectBucketClaim): string[] {
-  return Object.keys(spec.additionalConfig ?? {}).flatMap((key) => (fieldMeantBy(key) === undefined ? [`additionalConfig.${key}`] : []));
+  return Object.keys(spec.additionalConfig ?? {}).flatMap((key) =>
+    fieldMeantBy(key) === undefined ? [`additionalConfig.${key}`] : [],
+  );
 }
 
-const fieldMeantBy = (key: string) => claimFields.find((field) => field.toLowerCase() === key.trim().toLowerCase());
+const fieldMeantBy = (key: string) =>
+  claimFields.find((field) => field.toLowerCase() === key.trim().toLowerCase());
 
 /** The keys of `additionalConfig` that have no effect only because of their letter case or of blanks. */
-export function misspelledFields({ spec }: ObjectBucketClaim): { readonly key: string; readonly field: ClaimField }[] {
+export function misspelledFields({
+  spec,
+}: ObjectBucketClaim): { readonly key: string; readonly field: ClaimField }[] {
   return Object.keys(spec.additionalConfig ?? {}).flatMap((key) => {
     const field = fieldMeantBy(key);
     return field === undefined || field === key ? [] : [{ key, field }];
@@ -37,18 +54,32 @@ export function misspelledFields({ spec }: ObjectBucketClaim): { readonly key: s
 }
 
 /** Problems of a claim's `additionalConfig`, each with a remedy. */
-export async function configProblems({ spec }: ObjectBucketClaim, allowed: readonly string[]): Promise<SpecProblem[]> {
+export async function configProblems(
+  { spec }: ObjectBucketClaim,
+  allowed: readonly string[],
+): Promise<SpecProblem[]> {
   const config = configOf(spec.additionalConfig);
-  const documents = (config.bucketPolicy ?? config.bucketLifecycle) === undefined ? undefined : await import("./documents.ts");
+  const documents =
+    (config.bucketPolicy ?? config.bucketLifecycle) === undefined
+      ? undefined
+      : await import("./documents.ts");
   return claimFields.flatMap((name): SpecProblem[] => {
     const [field, text] = [`additionalConfig.${name}`, config[name]];
     if (text === undefined) return [];
-    const problem = (message: string) => [{ field, value: text.length > 60 ? `${text.slice(0, 59)}…` : text, message }];
+    const problem = (message: string) => [
+      { field, value: text.length > 60 ? `${text.slice(0, 59)}…` : text, message },
+    ];
     if (!allowed.includes(name))
-      return problem(`the operator does not allow this field; remove it, or add it to the setting ROOK_OBC_ALLOW_ADDITIONAL_CONFIG_FIELDS`);
+      return problem(
+        `the operator does not allow this field; remove it, or add it to the setting ROOK_OBC_ALLOW_ADDITIONAL_CONFIG_FIELDS`,
+      );
     switch (name) {
       case "bucketOwner":
-        return isReservedUid(text) ? problem("this user belongs to the operator or to another claim; name a CephObjectStoreUser") : [];
+        return isReservedUid(text)
+          ? problem(
+              "this user belongs to the operator or to another claim; name a CephObjectStoreUser",
+            )
+          : [];
       case "bucketPlacement":
       case "bucketStorageClass":
         return /^[\w.-]+$/.test(text) ? [] : problem("use only letters, digits and _ . -");

@@ -12,7 +12,8 @@ function knownKeys<Shape extends z.ZodRawShape>(shape: Shape, { keepsNull = fals
       const found = new Map<string, unknown>();
       for (const [key, inner] of Object.entries(value)) {
         const name = spelled(key);
-        const refuse = (message: string) => context.addIssue({ code: "custom", path: [key], message });
+        const refuse = (message: string) =>
+          context.addIssue({ code: "custom", path: [key], message });
         if (name === undefined) refuse(`this key is not known; use ${known.join(", ")}`);
         else if (found.has(name)) refuse(`${name} is given twice; remove one`);
         else if (inner !== null || keepsNull) found.set(name, inner);
@@ -25,14 +26,20 @@ function knownKeys<Shape extends z.ZodRawShape>(shape: Shape, { keepsNull = fals
 
 /** A list, or its only item. */
 function listOrOne<Item extends z.ZodType>(item: Item) {
-  return z.preprocess((value) => (value === undefined || Array.isArray(value) ? value : [value]), z.array(item, "it must be set"));
+  return z.preprocess(
+    (value) => (value === undefined || Array.isArray(value) ? value : [value]),
+    z.array(item, "it must be set"),
+  );
 }
 
 /** A whole number, also as a text of digits. */
 function wholeNumber(most: number) {
   const error = `it must be a whole number from 0 to ${most}`;
   const number = z.int(error).min(0, error).max(most, error);
-  return z.preprocess((value) => (typeof value === "string" && /^\d+$/.test(value) ? Number(value) : value), number);
+  return z.preprocess(
+    (value) => (typeof value === "string" && /^\d+$/.test(value) ? Number(value) : value),
+    number,
+  );
 }
 
 const text = z.string("it must be a text");
@@ -47,10 +54,14 @@ const conditions = {
   Tags: tags.optional(),
   ObjectSizeGreaterThan: bytes.optional(),
   ObjectSizeLessThan: bytes.optional(),
-  ArchiveZone: z.union([z.literal(""), z.literal(true), z.strictObject({})], "it must be {}").optional(),
+  ArchiveZone: z
+    .union([z.literal(""), z.literal(true), z.strictObject({})], "it must be {}")
+    .optional(),
 } as const;
 const versions = { NoncurrentDays: days, NewerNoncurrentVersions: days.optional() } as const;
-const transitions = listOrOne(knownKeys({ Days: days.optional(), Date: text.optional(), StorageClass: text }));
+const transitions = listOrOne(
+  knownKeys({ Days: days.optional(), Date: text.optional(), StorageClass: text }),
+);
 const versionTransitions = listOrOne(knownKeys({ ...versions, StorageClass: text }));
 
 const rule = knownKeys({
@@ -61,7 +72,9 @@ const rule = knownKeys({
   Expiration: knownKeys({
     Days: days.optional(),
     Date: text.optional(),
-    ExpiredObjectDeleteMarker: z.literal([true, false, "true", "false"], "it must be true or false").optional(),
+    ExpiredObjectDeleteMarker: z
+      .literal([true, false, "true", "false"], "it must be true or false")
+      .optional(),
   }).optional(),
   NoncurrentVersionExpiration: knownKeys(versions).optional(),
   AbortIncompleteMultipartUpload: knownKeys({ DaysAfterInitiation: days }).optional(),
@@ -70,25 +83,33 @@ const rule = knownKeys({
   NoncurrentVersionTransition: versionTransitions.optional(),
   NoncurrentVersionTransitions: versionTransitions.optional(),
 }).refine(
-  ({ Prefix, Filter }) => new Set([Prefix, Filter?.Prefix, Filter?.And?.Prefix].filter(Boolean)).size <= 1,
+  ({ Prefix, Filter }) =>
+    new Set([Prefix, Filter?.Prefix, Filter?.And?.Prefix].filter(Boolean)).size <= 1,
   "it has different prefixes; use one rule for each",
 );
 
 /** The values in a part of a document. An empty list counts as null. */
 function leavesOf(value: unknown): unknown[] {
   if (typeof value !== "object" || value === null) return [value];
-  return Array.isArray(value) && value.length === 0 ? [null] : Object.values(value).flatMap(leavesOf);
+  return Array.isArray(value) && value.length === 0
+    ? [null]
+    : Object.values(value).flatMap(leavesOf);
 }
 
 /** Whether a rule names conditions and none has a value, as when a template lacks one. It would then apply to the whole bucket. */
 function hasLostItsConditions(given: unknown): boolean {
-  const values = Object.entries(given ?? {}).flatMap(([key, value]) => (/^(prefix|filter)$/i.test(key) ? leavesOf(value) : []));
+  const values = Object.entries(given ?? {}).flatMap(([key, value]) =>
+    /^(prefix|filter)$/i.test(key) ? leavesOf(value) : [],
+  );
   return values.length > 0 && values.every((value) => value === null);
 }
 
 const givenRule = z
   .unknown()
-  .refine((given) => !hasLostItsConditions(given), 'its conditions have no value; give one, or "Prefix": "" for the whole bucket')
+  .refine(
+    (given) => !hasLostItsConditions(given),
+    'its conditions have no value; give one, or "Prefix": "" for the whole bucket',
+  )
   .pipe(rule);
 const lifecycle = knownKeys({ Rules: z.array(givenRule, "it must be a list of rules") });
 
@@ -99,7 +120,12 @@ const texts = z.union([text, z.array(text)], "it must be a text, or a list of te
 const principal = z.union(
   [
     z.literal("*"),
-    knownKeys({ AWS: texts.optional(), CanonicalUser: texts.optional(), Federated: texts.optional(), Service: texts.optional() }),
+    knownKeys({
+      AWS: texts.optional(),
+      CanonicalUser: texts.optional(),
+      Federated: texts.optional(),
+      Service: texts.optional(),
+    }),
   ],
   'it must be "*", or an object with AWS, CanonicalUser, Federated or Service',
 );
@@ -115,11 +141,17 @@ const statement = knownKeys(
     Resource: texts.optional(),
     NotResource: texts.optional(),
     // RGW refuses the operators that it does not know
-    Condition: z.record(text, z.record(text, z.json(), "it must be an object"), "it must be an object").optional(),
+    Condition: z
+      .record(text, z.record(text, z.json(), "it must be an object"), "it must be an object")
+      .optional(),
   },
   { keepsNull: true },
 );
-const policy = knownKeys({ Version: text.optional(), Id: text.optional(), Statement: listOrOne(statement) });
+const policy = knownKeys({
+  Version: text.optional(),
+  Id: text.optional(),
+  Statement: listOrOne(statement),
+});
 
 const schemas = { bucketLifecycle: lifecycle, bucketPolicy: policy } as const;
 
@@ -127,7 +159,10 @@ const schemas = { bucketLifecycle: lifecycle, bucketPolicy: policy } as const;
 export type DocumentField = keyof typeof schemas;
 
 /** The document with its keys as S3 spells them. @throws if `documentProblems` finds any */
-export function parseDocument<Field extends DocumentField>(field: Field, json: string): z.output<(typeof schemas)[Field]> {
+export function parseDocument<Field extends DocumentField>(
+  field: Field,
+  json: string,
+): z.output<(typeof schemas)[Field]> {
   return schemas[field].parse(JSON.parse(json)) as z.output<(typeof schemas)[Field]>;
 }
 
@@ -143,11 +178,15 @@ export function documentProblems(name: DocumentField, json: string): SpecProblem
   }
   const flaw = flawOf(json);
   if (flaw !== undefined) return [{ field, value, message: flaw }];
-  return (schemas[name].safeParse(document).error?.issues ?? []).slice(0, 3).map(({ path, message }) => ({
-    field: field + path.map((key) => (typeof key === "number" ? `[${key}]` : `.${String(key)}`)).join(""),
-    value: path.reduce(valueAt, document),
-    message,
-  }));
+  return (schemas[name].safeParse(document).error?.issues ?? [])
+    .slice(0, 3)
+    .map(({ path, message }) => ({
+      field:
+        field +
+        path.map((key) => (typeof key === "number" ? `[${key}]` : `.${String(key)}`)).join(""),
+      value: path.reduce(valueAt, document),
+      message,
+    }));
 }
 
 /** The value for a key of a parsed document, in the document as it was given. */
@@ -164,11 +203,15 @@ const mostLevels = 20;
 /** What valid JSON can hide: of two equal keys, `JSON.parse` drops the first, which may be the one that restricts a rule. */
 function flawOf(json: string): string | undefined {
   const open: Set<unknown>[] = [];
-  for (const [token, quoted = "", colon] of json.matchAll(/("[^"\\]*(?:\\.[^"\\]*)*")\s*(:)?|[[\]{}]/g)) {
-    if ("[{".includes(token) && open.push(new Set()) > mostLevels) return `it is nested more than ${mostLevels} levels deep`;
+  for (const [token, quoted = "", colon] of json.matchAll(
+    /("[^"\\]*(?:\\.[^"\\]*)*")\s*(:)?|[[\]{}]/g,
+  )) {
+    if ("[{".includes(token) && open.push(new Set()) > mostLevels)
+      return `it is nested more than ${mostLevels} levels deep`;
     if ("]}".includes(token)) open.pop();
     if (colon === undefined) continue;
-    if (open.at(-1)?.has(JSON.parse(quoted))) return `one of its objects has the key ${quoted.slice(0, 60)} twice; merge the two`;
+    if (open.at(-1)?.has(JSON.parse(quoted)))
+      return `one of its objects has the key ${quoted.slice(0, 60)} twice; merge the two`;
     open.at(-1)?.add(JSON.parse(quoted));
   }
   return undefined;

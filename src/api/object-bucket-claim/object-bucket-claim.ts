@@ -1,6 +1,11 @@
 // No zod at run time here: the operator needs only the types, and zod costs memory.
 import type { z } from "zod";
-import { defineKind, type KubeObject, type NamespacedObject, type ObjectKey } from "../../kube/index.ts";
+import {
+  defineKind,
+  type KubeObject,
+  type NamespacedObject,
+  type ObjectKey,
+} from "../../kube/index.ts";
 import type { bucketSpec, bucketStatus, claimSpec, claimStatus } from "./schema.ts";
 
 /** An application's request for a bucket. It gets a Secret and a ConfigMap of the same name. */
@@ -35,7 +40,10 @@ export function objectBucketNameOf({ metadata }: ObjectBucketClaim): string {
 }
 
 /** Whether an ObjectBucket belongs to the claim of this namespace and name. */
-export function isBoundTo({ spec: { claimRef } }: ObjectBucket, { metadata }: ObjectBucketClaim): boolean {
+export function isBoundTo(
+  { spec: { claimRef } }: ObjectBucket,
+  { metadata }: ObjectBucketClaim,
+): boolean {
   return claimRef?.["namespace"] === metadata.namespace && claimRef?.["name"] === metadata.name;
 }
 
@@ -49,8 +57,16 @@ export interface Binding {
 }
 
 /** Undefined for an ObjectBucket of another provisioner. */
-export function bindingOf({ spec: { endpoint, additionalState } }: ObjectBucket): Binding | undefined {
-  const { objectStoreNamespace: namespace, objectStoreName: name, cephUser: user } = additionalState ?? {};
+export function bindingOf({
+  spec: { endpoint, additionalState },
+}: ObjectBucket): Binding | undefined {
+  const {
+    objectStoreNamespace: namespace,
+    objectStoreName: name,
+    cephUser: user,
+  } = additionalState ?? {};
   const bucket = endpoint?.bucketName;
-  return namespace && name && user && bucket ? { store: { namespace, name }, bucket, user } : undefined;
+  return namespace && name && user && bucket
+    ? { store: { namespace, name }, bucket, user }
+    : undefined;
 }

@@ -16,12 +16,16 @@ const anyMap = <T>(description: string) =>
 export const claimSpec = z
   .object({
     storageClassName: text("StorageClass that names the object store.").meta(acts("fixed")),
-    bucketName: text("Name of the bucket. The operator sets it if the name is generated, or in the StorageClass.").meta(acts("fixed")),
+    bucketName: text(
+      "Name of the bucket. The operator sets it if the name is generated, or in the StorageClass.",
+    ).meta(acts("fixed")),
     generateBucketName: text("Beginning of a generated name for the bucket.").meta(acts("fixed")),
     additionalConfig: anyMap<unknown>(
       "`maxObjects` and `maxSize`; if the operator allows them, also `bucketMaxObjects`, `bucketMaxSize`, `bucketPolicy`, `bucketLifecycle`, `bucketOwner`, and for a new bucket `bucketPlacement` and `bucketStorageClass`.",
     ).meta(acts("reset")),
-    objectBucketName: text("ObjectBucket to which the claim is bound. The operator sets it.").meta(acts("fixed")),
+    objectBucketName: text("ObjectBucket to which the claim is bound. The operator sets it.").meta(
+      acts("fixed"),
+    ),
   })
   .describe("The requested bucket.");
 
@@ -34,7 +38,9 @@ export const claimStatus = z
 export const bucketSpec = z
   .object({
     storageClassName: text("StorageClass of the claim.").meta(acts("fixed")),
-    reclaimPolicy: text("Delete or Retain: what happens to the bucket when the claim is deleted.").meta(acts("fixed")),
+    reclaimPolicy: text(
+      "Delete or Retain: what happens to the bucket when the claim is deleted.",
+    ).meta(acts("fixed")),
     claimRef: anyMap<string>("The claim.").meta(acts("fixed")),
     endpoint: z
       .object({
@@ -50,12 +56,16 @@ export const bucketSpec = z
       .optional()
       .meta(acts("fixed")),
     authentication: anyMap<unknown>("Unused: the keys are in the claim's Secret.").meta(obsolete),
-    additionalState: anyMap<string>("The object store, and the user whose keys the claim gets.").meta(acts("fixed")),
+    additionalState: anyMap<string>(
+      "The object store, and the user whose keys the claim gets.",
+    ).meta(acts("fixed")),
   })
   .describe("The bucket of a claim.");
 
 /** The status of an ObjectBucket. */
-export const bucketStatus = z.object({ phase: text("Bound or Released.") }).describe("Observed state of the bucket.");
+export const bucketStatus = z
+  .object({ phase: text("Bound or Released.") })
+  .describe("Observed state of the bucket.");
 
 /** The CustomResourceDefinition of ObjectBucketClaim. */
 export const claimCrd: Readonly<CrdDefinition> = {
@@ -63,8 +73,14 @@ export const claimCrd: Readonly<CrdDefinition> = {
   kind: "ObjectBucketClaim",
   plural: "objectbucketclaims",
   shortNames: ["obc", "obcs"],
-  description: "A request for a bucket, whose address and keys go to a ConfigMap and a Secret of the same name.",
-  columns: [column("Bucket", "string", ".spec.bucketName", "wide"), ...phaseAndAge, readyColumn, messageColumn],
+  description:
+    "A request for a bucket, whose address and keys go to a ConfigMap and a Secret of the same name.",
+  columns: [
+    column("Bucket", "string", ".spec.bucketName", "wide"),
+    ...phaseAndAge,
+    readyColumn,
+    messageColumn,
+  ],
   spec: claimSpec,
   status: claimStatus,
 };
@@ -77,7 +93,11 @@ export const bucketCrd: Readonly<CrdDefinition> = {
   plural: "objectbuckets",
   shortNames: ["ob", "obs"],
   description: "The bucket to which an ObjectBucketClaim is bound.",
-  columns: [column("Bucket", "string", ".spec.endpoint.bucketName"), column("Reclaim", "string", ".spec.reclaimPolicy"), ...phaseAndAge],
+  columns: [
+    column("Bucket", "string", ".spec.endpoint.bucketName"),
+    column("Reclaim", "string", ".spec.reclaimPolicy"),
+    ...phaseAndAge,
+  ],
   spec: bucketSpec,
   status: bucketStatus,
 };

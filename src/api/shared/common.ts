@@ -1,5 +1,11 @@
 import { z } from "zod";
-import type { Affinity, Probe, ResourceRequirements, Toleration, TopologySpreadConstraint } from "../../kube/index.ts";
+import type {
+  Affinity,
+  Probe,
+  ResourceRequirements,
+  Toleration,
+  TopologySpreadConstraint,
+} from "../../kube/index.ts";
 import type { Structural } from "../../runtime/index.ts";
 import {
   anySchema,
@@ -36,7 +42,10 @@ export const placement = z.object({
   podAntiAffinity: kubernetes<NonNullable<Affinity["podAntiAffinity"]>>(podAffinitySchema)
     .describe("Other Pods next to which the Pods must not or should not run.")
     .optional(),
-  tolerations: z.array(kubernetes<Toleration>(tolerationSchema)).describe("Node taints that the Pods tolerate.").optional(),
+  tolerations: z
+    .array(kubernetes<Toleration>(tolerationSchema))
+    .describe("Node taints that the Pods tolerate.")
+    .optional(),
   topologySpreadConstraints: z
     .array(kubernetes<TopologySpreadConstraint>(topologySpreadConstraintSchema))
     .describe("How evenly the Pods spread over the values of a node label.")
@@ -47,7 +56,9 @@ export const placement = z.object({
 export const probeSettings = z.object({
   disabled: z.boolean().describe("Disable this probe.").optional(),
   probe: kubernetes<Probe>(probeSchema)
-    .describe("Timing and thresholds of the probe. The operator sets the command or request that it runs.")
+    .describe(
+      "Timing and thresholds of the probe. The operator sets the command or request that it runs.",
+    )
     .optional(),
 });
 

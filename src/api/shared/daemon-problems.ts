@@ -13,7 +13,9 @@ export function lettersOf(count: number): string[] {
 
 /** The problem of a number of daemons. */
 export function countProblems(field: string, value: number): SpecProblem[] {
-  return value >= 1 && value <= mostDaemons ? [] : [{ field, value, message: `it must be from 1 to ${mostDaemons}` }];
+  return value >= 1 && value <= mostDaemons
+    ? []
+    : [{ field, value, message: `it must be from 1 to ${mostDaemons}` }];
 }
 
 /** The problems of the settings of Pods; `parent` is their path with a final dot, or empty. */

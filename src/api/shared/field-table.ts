@@ -26,7 +26,9 @@ const generated: Readonly<Record<string, Generated>> = fieldTables;
 /** What the marks on a kind's schema say. The settings of a feature that this spec does not enable ask for nothing, and count as acting. */
 export function fieldTable(kind: string, spec: object = {}): Required<FieldTable> {
   const { acting = [], dead = [], whole = [], usual = [], switches = [] } = generated[kind] ?? {};
-  const off = switches.filter(([, enabledBy]) => !isEnabled(spec, enabledBy.split(/(?:\[\])?\./))).map(([path]) => path);
+  const off = switches
+    .filter(([, enabledBy]) => !isEnabled(spec, enabledBy.split(/(?:\[\])?\./)))
+    .map(([path]) => path);
   return { acting: [...acting, ...off], dead, whole, usual: new Map(usual) };
 }
 
@@ -40,11 +42,23 @@ function isEnabled(value: unknown, path: readonly string[]): boolean {
 
 /** The most harmful first: what protects data and keys, then where data is stored, then how daemons run. */
 const harmful: readonly string[] = [
-  ...["security", "mirroring", "network", "storage", "replicated", "mon", "external", "csi", "healthCheck", "placement"],
+  ...[
+    "security",
+    "mirroring",
+    "network",
+    "storage",
+    "replicated",
+    "mon",
+    "external",
+    "csi",
+    "healthCheck",
+    "placement",
+  ],
 ];
 
 /** Sorts paths: the most harmful first, then by name. */
-export const byHarm = (paths: readonly string[]): string[] => paths.toSorted((a, b) => harmOf(a) - harmOf(b) || (a < b ? -1 : 1));
+export const byHarm = (paths: readonly string[]): string[] =>
+  paths.toSorted((a, b) => harmOf(a) - harmOf(b) || (a < b ? -1 : 1));
 
 /** The fields of a file system's pools count as those of a pool. */
 function harmOf(path: string): number {
@@ -56,25 +70,37 @@ function harmOf(path: string): number {
  * Paths of the fields that this spec sets and that have no effect yet, the most harmful first; `[]` is every element of a list. Fields with
  * an empty value (null, false, 0, "") or a usual value are left out, since they ask for nothing.
  */
-export function fieldsWithoutEffect(spec: object, { acting, dead = [], whole = [], usual = new Map() }: FieldTable): string[] {
+export function fieldsWithoutEffect(
+  spec: object,
+  { acting, dead = [], whole = [], usual = new Map() }: FieldTable,
+): string[] {
   const known = new Set([...acting, ...dead]);
   const asWhole = new Set(whole);
   /** `parent` is the path of what holds the value. */
   const walk = (path: string, parent: string, value: unknown): string[] => {
-    if (known.has(path) || known.has(path.replace(/\.osd-[^.]+$/, ".osd-*")) || !asksForSomething(usual.get(path), value)) return [];
+    if (
+      known.has(path) ||
+      known.has(path.replace(/\.osd-[^.]+$/, ".osd-*")) ||
+      !asksForSomething(usual.get(path), value)
+    )
+      return [];
     // a list of strings is reported as one field
     if (typeof value !== "object" || value === null) return [path.replace(/\[\]$/, "")];
     const below = Array.isArray(value)
       ? value.flatMap((item) => walk(`${path}[]`, path, item))
-      : Object.entries(value).flatMap(([name, item]) => walk(path === "" ? name : `${path}.${name}`, path, item));
+      : Object.entries(value).flatMap(([name, item]) =>
+          walk(path === "" ? name : `${path}.${name}`, path, item),
+        );
     return below.length > 0 && (asWhole.has(path) || asWhole.has(`${parent}.*`)) ? [path] : below;
   };
   return byHarm([...new Set(walk("", "", spec))]);
 }
 
 function asksForSomething(usual: unknown, value: unknown): boolean {
-  if (value === undefined || value === null || value === false || value === "" || value === 0) return false;
-  if (typeof value !== "string" || typeof usual !== "string") return !isDeepStrictEqual(value, usual);
+  if (value === undefined || value === null || value === false || value === "" || value === 0)
+    return false;
+  if (typeof value !== "string" || typeof usual !== "string")
+    return !isDeepStrictEqual(value, usual);
   const duration = parseDuration(value);
   return value !== usual && (duration === undefined || duration !== parseDuration(usual));
 }

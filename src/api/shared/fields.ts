@@ -40,7 +40,11 @@ export const obsolete = { support: "obsolete" } as const;
 
 /** Marks a map of settings by component: these act. Each other key is reported by its name. */
 export const actsFor = (components: readonly string[], others: FieldMarks["knownKeys"] = {}) => ({
-  knownKeys: { ...Object.fromEntries(components.map((name) => [name, acts("reset")])), ...others, "*": { reportedAsOne: true } as const },
+  knownKeys: {
+    ...Object.fromEntries(components.map((name) => [name, acts("reset")])),
+    ...others,
+    "*": { reportedAsOne: true } as const,
+  },
 });
 
 // Each function creates an optional field with its description, so that a schema reads as a list of fields.
@@ -52,30 +56,41 @@ export const text = (description: string) => z.string().describe(description).op
 export const texts = (description: string) => z.array(z.string()).describe(description).optional();
 
 /** A string that the API server validates against a pattern. */
-export const textLike = (pattern: string, description: string) => z.string().regex(new RegExp(pattern)).describe(description).optional();
+export const textLike = (pattern: string, description: string) =>
+  z.string().regex(new RegExp(pattern)).describe(description).optional();
 
 /** An enum of strings. */
-export const oneOf = <const T extends readonly [string, ...string[]]>(words: T, description: string) =>
-  z.enum(words).describe(description).optional();
+export const oneOf = <const T extends readonly [string, ...string[]]>(
+  words: T,
+  description: string,
+) => z.enum(words).describe(description).optional();
 
 /** An integer; `format` is its size where Rook's CRD has one. */
-export const whole = (description: string, limits: { minimum?: number; maximum?: number; format?: "int32" | "int64" } = {}) =>
+export const whole = (
+  description: string,
+  limits: { minimum?: number; maximum?: number; format?: "int32" | "int64" } = {},
+) =>
   z
     .int()
     .meta({ ...limits, description })
     .optional();
 
 /** A TCP port; with `from` 0, the value 0 means the default port. */
-export const port = (description: string, from: 0 | 1 = 0) => whole(description, { minimum: from, maximum: 65_535 });
+export const port = (description: string, from: 0 | 1 = 0) =>
+  whole(description, { minimum: from, maximum: 65_535 });
 
 /** A ratio from 0 to 1. */
-export const ratio = (description: string) => z.number().min(0).max(1).describe(description).nullable().optional();
+export const ratio = (description: string) =>
+  z.number().min(0).max(1).describe(description).nullable().optional();
 
 /** A map of strings. */
-export const textMap = (description: string) => z.record(z.string(), z.string()).describe(description).nullable().optional();
+export const textMap = (description: string) =>
+  z.record(z.string(), z.string()).describe(description).nullable().optional();
 
 /** CEL validation rules for the API server; a rule with `oldSelf` compares with the previous value. */
-export const rules = (...validations: readonly { readonly rule: string; readonly message: string }[]) => ({
+export const rules = (
+  ...validations: readonly { readonly rule: string; readonly message: string }[]
+) => ({
   "x-kubernetes-validations": validations,
 });
 

@@ -2,12 +2,17 @@ import { z } from "zod";
 import { rules } from "./fields.ts";
 
 /** Schema metadata with which the API server refuses another value of a field. An optional field also needs `neverRemoved`. */
-export const neverChanged = (field: string) => rules({ rule: "self == oldSelf", message: `${field} cannot be changed` });
+export const neverChanged = (field: string) =>
+  rules({ rule: "self == oldSelf", message: `${field} cannot be changed` });
 
 /** An immutable string. */
 export const fixed = (
   field: string,
-  limits: { readonly minLength?: number; readonly maxLength?: number; readonly pattern?: string } = {},
+  limits: {
+    readonly minLength?: number;
+    readonly maxLength?: number;
+    readonly pattern?: string;
+  } = {},
 ) => z.string().meta({ ...limits, ...neverChanged(field) });
 
 /**

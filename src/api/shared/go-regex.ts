@@ -15,7 +15,8 @@ export function goRegex(pattern: string): (text: string) => boolean {
 }
 
 /** A repetition, a quotation, an escape, a class or a character. */
-const parts = /\{(\d+)(?:,(\d*))?\}|\\Q.*?(?:\\E|$)|\\[pPx]\{[^{}\\]*\}|\\.|\[\^?\]?(?:\[:\^?\w+:\]|\\.|[^\]])*\]?|./gs;
+const parts =
+  /\{(\d+)(?:,(\d*))?\}|\\Q.*?(?:\\E|$)|\\[pPx]\{[^{}\\]*\}|\\.|\[\^?\]?(?:\[:\^?\w+:\]|\\.|[^\]])*\]?|./gs;
 
 /**
  * The length of a pattern with its counted repetitions written out. Time and memory for compiling grow with it. A repeated class counts as

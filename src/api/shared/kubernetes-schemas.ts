@@ -17,7 +17,8 @@ const list = (items: Structural): Structural => ({ type: "array", items });
 /** A quantity: 2, 500m, 1Gi. */
 export const quantitySchema: Readonly<Structural> = {
   anyOf: [{ type: "integer" }, { type: "string" }],
-  pattern: "^[+-]?(\\d+(\\.\\d*)?|\\.\\d+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?(\\d+(\\.\\d*)?|\\.\\d+))?$",
+  pattern:
+    "^[+-]?(\\d+(\\.\\d*)?|\\.\\d+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?(\\d+(\\.\\d*)?|\\.\\d+))?$",
   "x-kubernetes-int-or-string": true,
 };
 
@@ -33,7 +34,10 @@ export const resourcesSchema: Readonly<Structural> = object({
   },
 });
 
-const intOrString: Readonly<Structural> = { anyOf: [{ type: "integer" }, { type: "string" }], "x-kubernetes-int-or-string": true };
+const intOrString: Readonly<Structural> = {
+  anyOf: [{ type: "integer" }, { type: "string" }],
+  "x-kubernetes-int-or-string": true,
+};
 
 export const probeSchema: Readonly<Structural> = object({
   initialDelaySeconds: int32,
@@ -65,7 +69,9 @@ export const tolerationSchema: Readonly<Structural> = object({
   tolerationSeconds: int64,
 });
 
-const expressions: Readonly<Structural> = list(object({ key: string, operator: string, values: strings }, ["key", "operator"]));
+const expressions: Readonly<Structural> = list(
+  object({ key: string, operator: string, values: strings }, ["key", "operator"]),
+);
 const labelSelector: Readonly<Structural> = object({
   matchExpressions: expressions,
   matchLabels: { type: "object", additionalProperties: string },
@@ -85,11 +91,18 @@ export const topologySpreadConstraintSchema: Readonly<Structural> = object(
   ["topologyKey", "maxSkew", "whenUnsatisfiable"],
 );
 
-const nodeTerm: Readonly<Structural> = object({ matchExpressions: expressions, matchFields: expressions });
+const nodeTerm: Readonly<Structural> = object({
+  matchExpressions: expressions,
+  matchFields: expressions,
+});
 
 export const nodeAffinitySchema: Readonly<Structural> = object({
-  requiredDuringSchedulingIgnoredDuringExecution: object({ nodeSelectorTerms: list(nodeTerm) }, ["nodeSelectorTerms"]),
-  preferredDuringSchedulingIgnoredDuringExecution: list(object({ weight: int32, preference: nodeTerm }, ["weight", "preference"])),
+  requiredDuringSchedulingIgnoredDuringExecution: object({ nodeSelectorTerms: list(nodeTerm) }, [
+    "nodeSelectorTerms",
+  ]),
+  preferredDuringSchedulingIgnoredDuringExecution: list(
+    object({ weight: int32, preference: nodeTerm }, ["weight", "preference"]),
+  ),
 });
 
 const podTerm: Readonly<Structural> = object(
@@ -107,7 +120,9 @@ const podTerm: Readonly<Structural> = object(
 /** Schema of both podAffinity and podAntiAffinity. */
 export const podAffinitySchema: Readonly<Structural> = object({
   requiredDuringSchedulingIgnoredDuringExecution: list(podTerm),
-  preferredDuringSchedulingIgnoredDuringExecution: list(object({ weight: int32, podAffinityTerm: podTerm }, ["weight", "podAffinityTerm"])),
+  preferredDuringSchedulingIgnoredDuringExecution: list(
+    object({ weight: int32, podAffinityTerm: podTerm }, ["weight", "podAffinityTerm"]),
+  ),
 });
 
 export const objectReferenceSchema: Readonly<Structural> = object({
@@ -121,4 +136,7 @@ export const objectReferenceSchema: Readonly<Structural> = object({
 });
 
 /** Any object: the API server keeps its fields and does not validate them. */
-export const anySchema: Readonly<Structural> = { type: "object", "x-kubernetes-preserve-unknown-fields": true };
+export const anySchema: Readonly<Structural> = {
+  type: "object",
+  "x-kubernetes-preserve-unknown-fields": true,
+};

@@ -8,7 +8,16 @@ export function limitOf(value: string | number | null | undefined): number | und
 }
 
 /** The problem of a limit that is set and not valid. */
-export function limitProblems(field: string, value: string | number | null | undefined): SpecProblem[] {
+export function limitProblems(
+  field: string,
+  value: string | number | null | undefined,
+): SpecProblem[] {
   if (value === undefined || value === null || limitOf(value) !== undefined) return [];
-  return [{ field, value, message: "it must be a number, with or without a suffix such as k, M, G or Gi, as in 10Gi" }];
+  return [
+    {
+      field,
+      value,
+      message: "it must be a number, with or without a suffix such as k, M, G or Gi, as in 10Gi",
+    },
+  ];
 }

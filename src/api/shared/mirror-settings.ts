@@ -30,26 +30,49 @@ interface Start {
 
 /** A time of day, with or without a date; undefined if it is invalid. */
 function timeOf(text: string): Start | undefined {
-  const found = /^(?:(\d{4}-\d\d-\d\d)[T ])?([01]?\d|2[0-3]):([0-5]\d)(?::[0-5]\d)?(?:(Z)|([+-])([01]\d):?([0-5]\d)?)?$/.exec(text.trim());
+  const found =
+    /^(?:(\d{4}-\d\d-\d\d)[T ])?([01]?\d|2[0-3]):([0-5]\d)(?::[0-5]\d)?(?:(Z)|([+-])([01]\d):?([0-5]\d)?)?$/.exec(
+      text.trim(),
+    );
   if (found === null) return undefined;
-  const [, date, hours = "", minutes = "", utc, sign = utc && "+", zoneHours = "00", zoneMinutes = "00"] = found;
+  const [
+    ,
+    date,
+    hours = "",
+    minutes = "",
+    utc,
+    sign = utc && "+",
+    zoneHours = "00",
+    zoneMinutes = "00",
+  ] = found;
   const offset = (sign === "-" ? -1 : 1) * (Number(zoneHours) * 60 + Number(zoneMinutes));
   const ofDay = Number(hours) * 60 + Number(minutes);
   return {
     text: `${hours.padStart(2, "0")}:${minutes}:00${sign === undefined ? "" : `${sign}${zoneHours}:${zoneMinutes}`}`,
     minutes: ofDay + ((offset + 1440) % 1440),
-    inUtc: new Date((Date.parse(date ?? "") || 0) + (ofDay - offset) * 60_000).toISOString().slice(0, 19),
+    inUtc: new Date((Date.parse(date ?? "") || 0) + (ofDay - offset) * 60_000)
+      .toISOString()
+      .slice(0, 19),
     hasDate: date !== undefined,
   };
 }
 
 /** A valid schedule of a pool or RADOS namespace as Ceph takes it: before 21 with the start as `text`, and from then on `inUtc`. */
-export function mirrorScheduleOf({ interval, startTime = "" }: ScheduleSpec, form: "text" | "inUtc"): MirrorSchedule {
-  return { interval: `${minutesOf(interval) ?? 0}m`, start_time: timeOf(startTime)?.[form] ?? null };
+export function mirrorScheduleOf(
+  { interval, startTime = "" }: ScheduleSpec,
+  form: "text" | "inUtc",
+): MirrorSchedule {
+  return {
+    interval: `${minutesOf(interval) ?? 0}m`,
+    start_time: timeOf(startTime)?.[form] ?? null,
+  };
 }
 
 /** Whether the Ceph that has listed a schedule takes it for the wanted one, as with `1d` and `24h`. */
-export function isSameSchedule({ interval, start_time }: MirrorSchedule, wanted: ScheduleSpec): boolean {
+export function isSameSchedule(
+  { interval, start_time }: MirrorSchedule,
+  wanted: ScheduleSpec,
+): boolean {
   // only Ceph's list has weeks
   const inDays = interval.replace(/^(\d+)w$/, (_, weeks: string) => `${Number(weeks) * 7}d`);
   const [listed, start] = [timeOf(start_time ?? ""), timeOf(wanted.startTime ?? "")];
@@ -63,7 +86,11 @@ export function mirrorScheduleProblems(schedules: readonly ScheduleSpec[] = []):
     const field = `mirroring.snapshotSchedules[${index}]`;
     const problems: SpecProblem[] = [];
     if (minutesOf(interval) === undefined)
-      problems.push({ field: `${field}.interval`, value: interval, message: "it must be a number with the unit m, h or d, such as 24h" });
+      problems.push({
+        field: `${field}.interval`,
+        value: interval,
+        message: "it must be a number with the unit m, h or d, such as 24h",
+      });
     if (startTime && timeOf(startTime) === undefined)
       problems.push({
         field: `${field}.startTime`,
@@ -78,11 +105,20 @@ export function mirrorScheduleProblems(schedules: readonly ScheduleSpec[] = []):
 export function statusCheckProblems(statusCheck: PoolSpec["statusCheck"]): SpecProblem[] {
   const value = statusCheck?.mirror?.interval;
   if (!value || parseDuration(value) !== undefined) return [];
-  return [{ field: "statusCheck.mirror.interval", value, message: "it must be a duration with a unit, such as 60s" }];
+  return [
+    {
+      field: "statusCheck.mirror.interval",
+      value,
+      message: "it must be a duration with a unit, such as 60s",
+    },
+  ];
 }
 
 /** Whether the status reports mirroring, and the milliseconds after which it is to be refreshed if the spec says so. */
-export function statusCheckOf(statusCheck: PoolSpec["statusCheck"]): { readonly isOn: boolean; readonly everyMs: number | undefined } {
+export function statusCheckOf(statusCheck: PoolSpec["statusCheck"]): {
+  readonly isOn: boolean;
+  readonly everyMs: number | undefined;
+} {
   const { disabled, interval } = statusCheck?.mirror ?? {};
   const everyMs = disabled === true ? undefined : parseDuration(interval ?? "");
   // each check starts processes

@@ -5,15 +5,22 @@ import type { SpecProblem } from "./spec-problem.ts";
 /** Problems of a pool's spec that the schema cannot catch, each with a remedy. `prefix` is its path below `spec`: `metadataPool.`. */
 export function poolProblems(spec: PoolSpec, prefix = ""): SpecProblem[] {
   const problems: SpecProblem[] = [];
-  const problem = (field: string, value: unknown, message: string) => problems.push({ field: `${prefix}${field}`, value, message });
+  const problem = (field: string, value: unknown, message: string) =>
+    problems.push({ field: `${prefix}${field}`, value, message });
   const { replicated, erasureCoded, quotas, parameters } = spec;
   const copies = replicated?.size ?? 0;
   if (copies > 0 && isErasureCoded(spec))
-    problem("erasureCoded", erasureCoded, "a pool is either replicated or erasure coded; set only one of them");
+    problem(
+      "erasureCoded",
+      erasureCoded,
+      "a pool is either replicated or erasure coded; set only one of them",
+    );
   else if (isErasureCoded(spec)) {
     const { dataChunks = 0, codingChunks = 0 } = erasureCoded ?? {};
-    if (dataChunks < 2) problem("erasureCoded.dataChunks", dataChunks, "at least 2 data chunks are required");
-    if (codingChunks < 1) problem("erasureCoded.codingChunks", codingChunks, "at least 1 coding chunk is required");
+    if (dataChunks < 2)
+      problem("erasureCoded.dataChunks", dataChunks, "at least 2 data chunks are required");
+    if (codingChunks < 1)
+      problem("erasureCoded.codingChunks", codingChunks, "at least 1 coding chunk is required");
     const { crushNumFailureDomains: domains, crushOSDsPerFailureDomain: each } = erasureCoded ?? {};
     if (domains !== undefined && each !== undefined && domains * each < dataChunks + codingChunks)
       problem(
@@ -22,10 +29,18 @@ export function poolProblems(spec: PoolSpec, prefix = ""): SpecProblem[] {
         `${domains} failure domains with ${each} chunks each cannot contain ${dataChunks + codingChunks} chunks`,
       );
   } else if (copies === 0)
-    problem("replicated.size", replicated?.size, "replicated.size or erasureCoded.dataChunks and codingChunks must be set");
+    problem(
+      "replicated.size",
+      replicated?.size,
+      "replicated.size or erasureCoded.dataChunks and codingChunks must be set",
+    );
   if (copies > 10) problem("replicated.size", copies, "Ceph supports at most 10 copies");
   if (copies === 1 && replicated?.requireSafeReplicaSize === true)
-    problem("replicated.size", 1, "a single copy is not safe: increase it, or set replicated.requireSafeReplicaSize to false");
+    problem(
+      "replicated.size",
+      1,
+      "a single copy is not safe: increase it, or set replicated.requireSafeReplicaSize to false",
+    );
   const each = copiesPerDomainOf(spec);
   if (each > 1 && copies > 0 && (copies <= each || copies % each !== 0))
     problem(

@@ -1,7 +1,8 @@
 import { z } from "zod";
 import { acts, flag, oneOf, rules, text, textLike, texts, whole } from "./fields.ts";
 
-const classOf = (which: string) => z.string().min(1).describe(`Device class of the ${which} copies.`);
+const classOf = (which: string) =>
+  z.string().min(1).describe(`Device class of the ${which} copies.`);
 
 const replicated = z
   .object({
@@ -14,14 +15,22 @@ const replicated = z
     targetSizeRatio: z
       .number()
       .min(0)
-      .describe("Ratio of the cluster's capacity that the pool is expected to use. Ceph derives the number of PGs from it.")
+      .describe(
+        "Ratio of the cluster's capacity that the pool is expected to use. Ceph derives the number of PGs from it.",
+      )
       .optional()
       .meta(acts("reported")),
-    replicasPerFailureDomain: whole("Number of copies in each failure domain.", { minimum: 1 }).meta(acts("reported")),
-    subFailureDomain: text("Failure domain for the copies within one failure domain. Defaults to host.").meta(acts("reported")),
+    replicasPerFailureDomain: whole("Number of copies in each failure domain.", {
+      minimum: 1,
+    }).meta(acts("reported")),
+    subFailureDomain: text(
+      "Failure domain for the copies within one failure domain. Defaults to host.",
+    ).meta(acts("reported")),
     hybridStorage: z
       .object({ primaryDeviceClass: classOf("first"), secondaryDeviceClass: classOf("other") })
-      .describe("Store the first copy on a different device class than the others. It can share its failure domain with one of them.")
+      .describe(
+        "Store the first copy on a different device class than the others. It can share its failure domain with one of them.",
+      )
       .nullable()
       .optional()
       .meta(acts("reported")),
@@ -31,12 +40,27 @@ const replicated = z
 
 const erasureCoded = z
   .object({
-    dataChunks: z.int().meta({ minimum: 0 }).describe("Number of chunks into which an object is split."),
-    codingChunks: z.int().meta({ minimum: 0 }).describe("Number of additional chunks: as many chunks may be lost without data loss."),
+    dataChunks: z
+      .int()
+      .meta({ minimum: 0 })
+      .describe("Number of chunks into which an object is split."),
+    codingChunks: z
+      .int()
+      .meta({ minimum: 0 })
+      .describe("Number of additional chunks: as many chunks may be lost without data loss."),
     algorithm: oneOf(["isa", "jerasure"], "Erasure code plugin. Defaults to Ceph's default."),
-    stripeUnit: oneOf(["4Ki", "16Ki", "64Ki", "256Ki", "1Mi"], "Size of the stripe unit: the consecutive data of an object in one chunk."),
-    crushNumFailureDomains: whole("Number of failure domains over which the chunks are spread.", { minimum: 1, format: "int32" }),
-    crushOSDsPerFailureDomain: whole("Number of chunks in each failure domain.", { minimum: 1, format: "int32" }),
+    stripeUnit: oneOf(
+      ["4Ki", "16Ki", "64Ki", "256Ki", "1Mi"],
+      "Size of the stripe unit: the consecutive data of an object in one chunk.",
+    ),
+    crushNumFailureDomains: whole("Number of failure domains over which the chunks are spread.", {
+      minimum: 1,
+      format: "int32",
+    }),
+    crushOSDsPerFailureDomain: whole("Number of chunks in each failure domain.", {
+      minimum: 1,
+      format: "int32",
+    }),
   })
   .meta(
     rules({
@@ -44,7 +68,9 @@ const erasureCoded = z
       message: "crushNumFailureDomains and crushOSDsPerFailureDomain must be specified together",
     }),
   )
-  .describe("Erasure coding: store data and coding chunks, which needs less space than replication.")
+  .describe(
+    "Erasure coding: store data and coding chunks, which needs less space than replication.",
+  )
   .optional()
   .meta(acts("fixed"));
 
@@ -52,7 +78,9 @@ const erasureCoded = z
 const schedule = z.object({
   path: text("No effect; accepted for compatibility with Rook."),
   interval: text("Interval between snapshots, in minutes, hours or days, such as `24h`."),
-  startTime: text("Time of day at which the schedule starts, such as `14:00:00-05:00`. A date before it counts from Ceph 21 on."),
+  startTime: text(
+    "Time of day at which the schedule starts, such as `14:00:00-05:00`. A date before it counts from Ceph 21 on.",
+  ),
 });
 
 /** Marks the settings of mirroring in the pools of other kinds, where they have no effect. */
@@ -63,7 +91,9 @@ const noImages = "No effect: only the pool of a CephBlockPool contains RBD image
 /** The schedules of a pool or RADOS namespace. */
 export const mirrorSchedules = z
   .array(schedule)
-  .describe("Schedules for mirror snapshots; the operator removes all others. Without this field, Ceph keeps those that it has.")
+  .describe(
+    "Schedules for mirror snapshots; the operator removes all others. Without this field, Ceph keeps those that it has.",
+  )
   .optional()
   .meta({ onRemoval: "reported" });
 
@@ -92,7 +122,9 @@ export const statusCheck = z
     mirror: z
       .object({
         disabled: flag("Leave mirroring out of the status."),
-        interval: text("Longest interval between checks, such as `10s`. The operator also checks in each pass."),
+        interval: text(
+          "Longest interval between checks, such as `10s`. The operator also checks in each pass.",
+        ),
         timeout: text("No effect; accepted for compatibility with Rook."),
       })
       .describe("Check of the mirroring status.")
@@ -105,21 +137,37 @@ export const statusCheck = z
 
 const quotas = z
   .object({
-    maxBytes: whole("Maximum size in bytes; 0 means no limit. maxSize takes precedence.", { minimum: 0, format: "int64" }),
-    maxSize: textLike("^[0-9]+[\\.]?[0-9]*([KMGTPE]i|[kMGTPE])?$", "Maximum size, such as `10Gi`; 0 means no limit."),
-    maxObjects: whole("Maximum number of objects; 0 means no limit.", { minimum: 0, format: "int64" }),
+    maxBytes: whole("Maximum size in bytes; 0 means no limit. maxSize takes precedence.", {
+      minimum: 0,
+      format: "int64",
+    }),
+    maxSize: textLike(
+      "^[0-9]+[\\.]?[0-9]*([KMGTPE]i|[kMGTPE])?$",
+      "Maximum size, such as `10Gi`; 0 means no limit.",
+    ),
+    maxObjects: whole("Maximum number of objects; 0 means no limit.", {
+      minimum: 0,
+      format: "int64",
+    }),
   })
-  .describe("Quotas of the pool. Removing a quota here leaves it set in Ceph, and the status reports it; 0 clears it.")
+  .describe(
+    "Quotas of the pool. Removing a quota here leaves it set in Ceph, and the status reports it; 0 clears it.",
+  )
   .nullable()
   .optional()
   .meta(acts("reported"));
 
 /** The fields of a pool, with Rook's names, in CephBlockPool, CephFilesystem and CephObjectStore. */
 export const poolFields = {
-  failureDomain: text("CRUSH bucket type over which copies or chunks are spread: osd, host, rack, zone … Defaults to host.").meta(
-    acts("reported"),
-  ),
-  crushRoot: z.string().describe("CRUSH root of the pool. Defaults to the CephCluster's.").nullable().optional().meta(acts("reported")),
+  failureDomain: text(
+    "CRUSH bucket type over which copies or chunks are spread: osd, host, rack, zone … Defaults to host.",
+  ).meta(acts("reported")),
+  crushRoot: z
+    .string()
+    .describe("CRUSH root of the pool. Defaults to the CephCluster's.")
+    .nullable()
+    .optional()
+    .meta(acts("reported")),
   deviceClass: z
     .string()
     .describe("Device class of the pool: hdd, ssd or nvme. Defaults to any.")
@@ -128,7 +176,9 @@ export const poolFields = {
     .meta(acts("reported")),
   enableCrushUpdates: z
     .boolean()
-    .describe("Change the CRUSH rule of an existing pool when failureDomain or deviceClass changes. Ceph then moves its data.")
+    .describe(
+      "Change the CRUSH rule of an existing pool when failureDomain or deviceClass changes. Ceph then moves its data.",
+    )
     .nullable()
     .optional()
     .meta(acts("reset")),

@@ -26,9 +26,13 @@ export type PoolDefaults = Readonly<Partial<Record<(typeof defaultNames)[number]
 const defaultNames = ["osd_pool_default_min_size", "osd_pool_default_pg_autoscale_mode"] as const;
 
 /** Defaults for new pools in a cluster's `cephConfig`. The mons create pools, so the sections global and mon apply. */
-export function poolDefaultsOf(cephConfig: Readonly<Record<string, Readonly<Record<string, string>>>> | null | undefined): PoolDefaults {
+export function poolDefaultsOf(
+  cephConfig: Readonly<Record<string, Readonly<Record<string, string>>>> | null | undefined,
+): PoolDefaults {
   const said = { ...cephConfig?.["global"], ...cephConfig?.["mon"] };
-  return Object.fromEntries(defaultNames.flatMap((name) => (said[name] === undefined ? [] : [[name, said[name]]])));
+  return Object.fromEntries(
+    defaultNames.flatMap((name) => (said[name] === undefined ? [] : [[name, said[name]]])),
+  );
 }
 
 /** Whether the spec asks for an erasure coded pool instead of a replicated one. */
@@ -39,17 +43,23 @@ export function isErasureCoded({ erasureCoded }: PoolSpec): boolean {
 /** Number of copies, or of data and coding chunks, of each object. */
 export function sizeOf(spec: PoolSpec): number {
   const { erasureCoded, replicated } = spec;
-  return isErasureCoded(spec) ? (erasureCoded?.dataChunks ?? 0) + (erasureCoded?.codingChunks ?? 0) : (replicated?.size ?? 0);
+  return isErasureCoded(spec)
+    ? (erasureCoded?.dataChunks ?? 0) + (erasureCoded?.codingChunks ?? 0)
+    : (replicated?.size ?? 0);
 }
 
 /** Where the copies within each failure domain go; undefined for one copy in each. The default type, host, is Rook's. */
 export function wantedSubDomains(spec: PoolSpec): SubDomains | undefined {
   const copies = copiesPerDomainOf(spec);
-  return copies > 1 && !isErasureCoded(spec) ? { copies, type: spec.replicated?.subFailureDomain || "host" } : undefined;
+  return copies > 1 && !isErasureCoded(spec)
+    ? { copies, type: spec.replicated?.subFailureDomain || "host" }
+    : undefined;
 }
 
 /** The device classes of the first copy and of the others; undefined if the spec does not distinguish them. */
-export function hybridOf(spec: PoolSpec): { readonly primaryDeviceClass: string; readonly secondaryDeviceClass: string } | undefined {
+export function hybridOf(
+  spec: PoolSpec,
+): { readonly primaryDeviceClass: string; readonly secondaryDeviceClass: string } | undefined {
   return isErasureCoded(spec) ? undefined : (spec.replicated?.hybridStorage ?? undefined);
 }
 

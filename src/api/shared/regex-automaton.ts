@@ -33,7 +33,19 @@ interface Instruction {
 }
 
 /** The library's instructions, in the order of their numbers from 1. */
-const operations = ["alt", "alt", "skip", "emptyWidth", "fail", "match", "skip", "rune", "rune", "rune", "rune"] as const;
+const operations = [
+  "alt",
+  "alt",
+  "skip",
+  "emptyWidth",
+  "fail",
+  "match",
+  "skip",
+  "rune",
+  "rune",
+  "rune",
+  "rune",
+] as const;
 const foldCase = 1;
 const lastCodePoint = 0x10ffff;
 
@@ -57,7 +69,8 @@ export function regexAutomaton(pattern: string): RegexAutomaton {
   const states = program.inst.slice(0, program.numInst()).map((instruction): State => {
     const { op, out, arg } = instruction;
     const operation = operations[op - 1];
-    if (operation === undefined) throw new RangeError(`re2js compiled ${pattern} to the unknown instruction ${op}`);
+    if (operation === undefined)
+      throw new RangeError(`re2js compiled ${pattern} to the unknown instruction ${op}`);
     switch (operation) {
       case "alt":
         return ["go", out, arg];
@@ -73,7 +86,11 @@ export function regexAutomaton(pattern: string): RegexAutomaton {
         return ["read", out, classOf(instruction)];
     }
   });
-  return { start: program.start, states, classes: [...classes.values()].map(({ ranges }) => ranges) };
+  return {
+    start: program.start,
+    states,
+    classes: [...classes.values()].map(({ ranges }) => ranges),
+  };
 }
 
 function rangesOf({ runes, arg }: Instruction): number[] {

@@ -12,13 +12,22 @@ const rgwName = (description: string) =>
 const poolName = (description: string) => z.string().min(1).describe(description);
 
 const poolPlacement = z.object({
-  name: rgwName("Name of the placement target, which S3 clients give as the location of a new bucket."),
+  name: rgwName(
+    "Name of the placement target, which S3 clients give as the location of a new bucket.",
+  ),
   default: flag("Use this placement for buckets that name none."),
   metadataPoolName: poolName("Pool for the indexes of buckets."),
   dataPoolName: poolName("Pool for objects of the storage class STANDARD."),
-  dataNonECPoolName: text("Replicated pool for the state of multipart uploads. Defaults to metadataPoolName."),
+  dataNonECPoolName: text(
+    "Replicated pool for the state of multipart uploads. Defaults to metadataPoolName.",
+  ),
   storageClasses: z
-    .array(z.object({ name: rgwName("Name of the S3 storage class."), dataPoolName: poolName("Pool for its objects.") }))
+    .array(
+      z.object({
+        name: rgwName("Name of the S3 storage class."),
+        dataPoolName: poolName("Pool for its objects."),
+      }),
+    )
     .max(10)
     .describe("Storage classes in addition to STANDARD.")
     .optional(),
@@ -27,10 +36,22 @@ const poolPlacement = z.object({
 /** `spec.sharedPools` of a CephObjectStore or CephObjectZone. */
 export const sharedPools = z
   .object({
-    metadataPoolName: fixed("metadataPoolName").describe("Existing pool for the metadata.").optional().meta(acts("fixed")),
-    dataPoolName: fixed("dataPoolName").describe("Existing pool for the objects.").optional().meta(acts("fixed")),
-    preserveRadosNamespaceDataOnDelete: flag("Keep the data in the shared pools after the deletion.").meta(acts("reset")),
-    poolPlacements: z.array(poolPlacement).describe("Placement targets, each with its own pools.").optional().meta(acts("reset")),
+    metadataPoolName: fixed("metadataPoolName")
+      .describe("Existing pool for the metadata.")
+      .optional()
+      .meta(acts("fixed")),
+    dataPoolName: fixed("dataPoolName")
+      .describe("Existing pool for the objects.")
+      .optional()
+      .meta(acts("fixed")),
+    preserveRadosNamespaceDataOnDelete: flag(
+      "Keep the data in the shared pools after the deletion.",
+    ).meta(acts("reset")),
+    poolPlacements: z
+      .array(poolPlacement)
+      .describe("Placement targets, each with its own pools.")
+      .optional()
+      .meta(acts("reset")),
   })
   .describe("Store the data in RADOS namespaces of existing pools, instead of in pools of its own.")
   .nullable()

@@ -6,7 +6,8 @@ const mostEntries = 1000;
 const mostTextBytes = 65_536;
 
 /** Fields that go unchanged to the API server or to Ceph, which have limits of their own. */
-const passedOn = /^(annotations|labels|placement|resources|\w+Probe|caps|bucketPolicy|bucketLifecycle)$/;
+const passedOn =
+  /^(annotations|labels|placement|resources|\w+Probe|caps|bucketPolicy|bucketLifecycle)$/;
 
 /** The problem of an amount above its limit; `help` says what to do. */
 export function beyondLimit(
@@ -16,7 +17,9 @@ export function beyondLimit(
 ): SpecProblem[] {
   if (amount <= most) return [];
   const [has, limit] = [amount, most].map((count) => count.toLocaleString("en-US"));
-  return [{ field, value: undefined, size: `${has} ${unit}`, message: `the limit is ${limit}; ${help}` }];
+  return [
+    { field, value: undefined, size: `${has} ${unit}`, message: `the limit is ${limit}; ${help}` },
+  ];
 }
 
 /**
@@ -27,13 +30,26 @@ export function sizeProblems(value: unknown, field = ""): SpecProblem[] {
   if (typeof value === "string") return textProblems(field, [value], "shorten it");
   if (typeof value !== "object" || value === null) return [];
   const entries = Object.entries(value);
-  const count = beyondLimit(field, { amount: entries.length, most: mostEntries, unit: "entries" }, "remove some");
+  const count = beyondLimit(
+    field,
+    { amount: entries.length, most: mostEntries, unit: "entries" },
+    "remove some",
+  );
   if (count.length > 0) return count;
-  const texts = Array.isArray(value) ? value.filter((each) => typeof each === "string") : Object.keys(value);
-  const together = textProblems(field, texts, Array.isArray(value) ? "remove or shorten entries" : "remove or shorten keys");
+  const texts = Array.isArray(value)
+    ? value.filter((each) => typeof each === "string")
+    : Object.keys(value);
+  const together = textProblems(
+    field,
+    texts,
+    Array.isArray(value) ? "remove or shorten entries" : "remove or shorten keys",
+  );
   if (together.length > 0) return together;
-  const pathOf = (key: string) => (Array.isArray(value) ? `${field}[${key}]` : field === "" ? key : `${field}.${key}`);
-  return entries.flatMap(([key, inner]) => (passedOn.test(key) ? [] : sizeProblems(inner, pathOf(key))));
+  const pathOf = (key: string) =>
+    Array.isArray(value) ? `${field}[${key}]` : field === "" ? key : `${field}.${key}`;
+  return entries.flatMap(([key, inner]) =>
+    passedOn.test(key) ? [] : sizeProblems(inner, pathOf(key)),
+  );
 }
 
 function textProblems(field: string, texts: readonly string[], help: string): SpecProblem[] {

@@ -26,30 +26,62 @@ export function givenPool(spec: PoolSpec | null | undefined): PoolSpec | undefin
 
 /** Whether the zone keeps its metadata in a shared pool, and so has no pools of its own. */
 export function sharesPools({ sharedPools }: ZonePoolsSpec): boolean {
-  return Boolean(sharedPools?.metadataPoolName) || (sharedPools?.poolPlacements ?? []).some((each) => each.default === true);
+  return (
+    Boolean(sharedPools?.metadataPoolName) ||
+    (sharedPools?.poolPlacements ?? []).some((each) => each.default === true)
+  );
 }
 
 /** Problems of a zone's pools that the schema cannot catch, each with a remedy. */
 export function zonePoolsProblems(spec: ZonePoolsSpec): SpecProblem[] {
   const [metadata, data] = [givenPool(spec.metadataPool), givenPool(spec.dataPool)];
-  const problems = [...(metadata ? poolProblems(metadata, "metadataPool.") : []), ...(data ? poolProblems(data, "dataPool.") : [])];
-  const problem = (field: string, value: unknown, message: string) => problems.push({ field, value, message });
+  const problems = [
+    ...(metadata ? poolProblems(metadata, "metadataPool.") : []),
+    ...(data ? poolProblems(data, "dataPool.") : []),
+  ];
+  const problem = (field: string, value: unknown, message: string) =>
+    problems.push({ field, value, message });
   const { metadataPoolName, dataPoolName, poolPlacements = [] } = spec.sharedPools ?? {};
   if (metadata && isErasureCoded(metadata))
-    problem("metadataPool.erasureCoded", metadata.erasureCoded, "the metadata pool must be replicated");
+    problem(
+      "metadataPool.erasureCoded",
+      metadata.erasureCoded,
+      "the metadata pool must be replicated",
+    );
   if (metadata && metadataPoolName)
-    problem("sharedPools.metadataPoolName", metadataPoolName, "metadataPool is also set; remove one of them");
-  if (data && dataPoolName) problem("sharedPools.dataPoolName", dataPoolName, "dataPool is also set; remove one of them");
-  if (metadataPoolName && !dataPoolName) problem("sharedPools.dataPoolName", dataPoolName, "sharedPools.metadataPoolName requires it");
-  if (dataPoolName && !metadataPoolName) problem("sharedPools.metadataPoolName", metadataPoolName, "sharedPools.dataPoolName requires it");
-  return [...problems, ...poolPlacements.flatMap((each, index) => placementProblems(each, index, poolPlacements.slice(0, index)))];
+    problem(
+      "sharedPools.metadataPoolName",
+      metadataPoolName,
+      "metadataPool is also set; remove one of them",
+    );
+  if (data && dataPoolName)
+    problem("sharedPools.dataPoolName", dataPoolName, "dataPool is also set; remove one of them");
+  if (metadataPoolName && !dataPoolName)
+    problem("sharedPools.dataPoolName", dataPoolName, "sharedPools.metadataPoolName requires it");
+  if (dataPoolName && !metadataPoolName)
+    problem(
+      "sharedPools.metadataPoolName",
+      metadataPoolName,
+      "sharedPools.dataPoolName requires it",
+    );
+  return [
+    ...problems,
+    ...poolPlacements.flatMap((each, index) =>
+      placementProblems(each, index, poolPlacements.slice(0, index)),
+    ),
+  ];
 }
 
-function placementProblems(placement: PoolPlacement, index: number, earlier: readonly PoolPlacement[]): SpecProblem[] {
+function placementProblems(
+  placement: PoolPlacement,
+  index: number,
+  earlier: readonly PoolPlacement[],
+): SpecProblem[] {
   const problems: SpecProblem[] = [];
   const problem = (field: string, value: unknown, message: string) =>
     problems.push({ field: `sharedPools.poolPlacements[${index}].${field}`, value, message });
-  if (earlier.some(({ name }) => name === placement.name)) problem("name", placement.name, "another placement already has this name");
+  if (earlier.some(({ name }) => name === placement.name))
+    problem("name", placement.name, "another placement already has this name");
   if (placement.default === true && earlier.some((each) => each.default === true))
     problem("default", true, "only one placement can be the default");
   if (placement.name === defaultPlacement && placement.default !== true)
@@ -57,7 +89,12 @@ function placementProblems(placement: PoolPlacement, index: number, earlier: rea
   const classes = (placement.storageClasses ?? []).map(({ name }) => name);
   for (const [at, name] of classes.entries())
     if (name === "STANDARD")
-      problem(`storageClasses[${at}].name`, name, "dataPoolName already defines this storage class; choose another name");
-    else if (classes.indexOf(name) !== at) problem(`storageClasses[${at}].name`, name, "another storage class already has this name");
+      problem(
+        `storageClasses[${at}].name`,
+        name,
+        "dataPoolName already defines this storage class; choose another name",
+      );
+    else if (classes.indexOf(name) !== at)
+      problem(`storageClasses[${at}].name`, name, "another storage class already has this name");
   return problems;
 }

@@ -17,7 +17,8 @@ export async function authGet(ceph: Ceph, entity: string): Promise<AuthEntry | u
       (each: Partial<KeyringEntry>) => each.entity === entity && each.key !== undefined,
     );
     // the caller would write what it reads from a truncated answer
-    if (found === undefined) throw new CephError("EIO", "auth get", `the answer does not contain ${entity}`);
+    if (found === undefined)
+      throw new CephError("EIO", "auth get", `the answer does not contain ${entity}`);
     return found as AuthEntry;
   } catch (error) {
     if (isCephError(error, "ENOENT")) return undefined;
@@ -36,7 +37,12 @@ export async function authGetOrCreate(
   keyType?: CephxKeyType,
 ): Promise<KeyringEntry> {
   const type = keyType === undefined ? {} : { key_type: keyType };
-  const [made] = await ceph.command<[KeyringEntry]>({ prefix: "auth get-or-create", entity, caps: capsList(caps), ...type });
+  const [made] = await ceph.command<[KeyringEntry]>({
+    prefix: "auth get-or-create",
+    entity,
+    caps: capsList(caps),
+    ...type,
+  });
   return made;
 }
 
@@ -46,13 +52,19 @@ export async function authImport(ceph: Ceph, entries: readonly KeyringEntry[]): 
 }
 
 /** Replaces all capabilities of an entity; `ENOENT` if it does not exist. */
-export async function authCaps(ceph: Ceph, entity: string, caps: Readonly<Record<string, string>>): Promise<void> {
+export async function authCaps(
+  ceph: Ceph,
+  entity: string,
+  caps: Readonly<Record<string, string>>,
+): Promise<void> {
   await ceph.command({ prefix: "auth caps", entity, caps: capsList(caps) });
 }
 
 /** All entities. `mon.` is among them only after its first rotation. */
 export async function authList(ceph: Ceph): Promise<readonly KeyringEntry[]> {
-  const { auth_dump: entries } = await ceph.command<{ readonly auth_dump?: readonly KeyringEntry[] }>({ prefix: "auth ls" });
+  const { auth_dump: entries } = await ceph.command<{
+    readonly auth_dump?: readonly KeyringEntry[];
+  }>({ prefix: "auth ls" });
   // there is always the caller; without any entity, it would conclude that no key has an old type
   if (!entries?.length) throw new CephError("EIO", "auth ls", "the answer contains no entity");
   return entries;
@@ -62,8 +74,16 @@ export async function authList(ceph: Ceph): Promise<readonly KeyringEntry[]> {
  * Replaces an entity's key and returns the new one. The old key is refused at once. Without `keyType`, it has the type that the mons prefer.
  * Pass it only if `knowsAes256k` holds for the Ceph version.
  */
-export async function authRotate(ceph: Ceph, entity: string, keyType?: CephxKeyType): Promise<string> {
-  const command = { prefix: "auth rotate", entity, ...(keyType === undefined ? {} : { key_type: keyType }) };
+export async function authRotate(
+  ceph: Ceph,
+  entity: string,
+  keyType?: CephxKeyType,
+): Promise<string> {
+  const command = {
+    prefix: "auth rotate",
+    entity,
+    ...(keyType === undefined ? {} : { key_type: keyType }),
+  };
   return keyIn(await ceph.command(command), command, "key");
 }
 
@@ -78,10 +98,15 @@ export async function authCommitPending(ceph: Ceph, entity: string): Promise<voi
   await ceph.command({ prefix: "auth commit-pending", entity });
 }
 
-function keyIn(answer: unknown, { prefix, entity }: { prefix: string; entity: string }, field: "key" | "pending_key"): string {
+function keyIn(
+  answer: unknown,
+  { prefix, entity }: { prefix: string; entity: string },
+  field: "key" | "pending_key",
+): string {
   const entries: readonly Partial<AuthEntry>[] = Array.isArray(answer) ? answer : [];
   const key = entries.find((each) => each.entity === entity)?.[field];
-  if (key === undefined || cephxKeyType(key) === undefined) throw new CephError("EIO", prefix, `the answer contains no key of ${entity}`);
+  if (key === undefined || cephxKeyType(key) === undefined)
+    throw new CephError("EIO", prefix, `the answer contains no key of ${entity}`);
   return key;
 }
 
@@ -92,7 +117,8 @@ export async function authRemove(permit: Permit, entity: string): Promise<void> 
 
 /** Removes the user of a daemon that has ended, if it exists. That can be undone, so it needs no permit. */
 export async function removeDaemonUser(ceph: Ceph, user: string): Promise<void> {
-  if ((await authGet(ceph, user)) !== undefined) await ceph.command({ prefix: "auth rm", entity: user });
+  if ((await authGet(ceph, user)) !== undefined)
+    await ceph.command({ prefix: "auth rm", entity: user });
 }
 
 /** `["mon", "allow r", "osd", "allow rw"]`: the format in which commands expect capabilities. */

@@ -2,7 +2,11 @@ import type { Ceph } from "../ceph.ts";
 import { CephError } from "../ceph-error.ts";
 
 /** Ceph keeps an address and the range with only that address as two entries. */
-const entryOf = (address: string) => ({ prefix: "osd blocklist", ...(address.includes("/") && { range: "range" }), addr: address });
+const entryOf = (address: string) => ({
+  prefix: "osd blocklist",
+  ...(address.includes("/") && { range: "range" }),
+  addr: address,
+});
 
 /**
  * Makes OSDs and MDSs refuse all clients at `10.0.0.1` or in `10.0.0.0/24` for so many milliseconds; it replaces the end of an existing entry.
@@ -10,7 +14,11 @@ const entryOf = (address: string) => ({ prefix: "osd blocklist", ...(address.inc
  */
 export async function block(ceph: Ceph, address: string, forMs: number): Promise<void> {
   // Ceph does not accept an integer as a fraction
-  await ceph.command({ ...entryOf(address), blocklistop: "add", expire: Math.floor(forMs / 1000) + 0.5 });
+  await ceph.command({
+    ...entryOf(address),
+    blocklistop: "add",
+    expire: Math.floor(forMs / 1000) + 0.5,
+  });
 }
 
 /** Removes that entry, if it exists. */
@@ -26,6 +34,7 @@ export async function epochOfOsd(ceph: Ceph, id: number): Promise<number> {
   );
   // since Ceph 19 it is a string
   const epoch = Number(answer?.newest_map);
-  if (!Number.isInteger(epoch)) throw new CephError("EIO", "status", `the answer of osd.${id} has no epoch`);
+  if (!Number.isInteger(epoch))
+    throw new CephError("EIO", "status", `the answer of osd.${id} has no epoch`);
   return epoch;
 }

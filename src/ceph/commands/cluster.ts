@@ -11,7 +11,11 @@ export interface CephStatus {
   readonly quorum_names: readonly string[];
   /** Seconds since the last election. */
   readonly quorum_age: number;
-  readonly monmap: { readonly epoch: number; readonly min_mon_release_name: string; readonly num_mons: number };
+  readonly monmap: {
+    readonly epoch: number;
+    readonly min_mon_release_name: string;
+    readonly num_mons: number;
+  };
   readonly osdmap: {
     readonly epoch: number;
     readonly num_osds: number;

@@ -7,7 +7,11 @@ import { clusterStatus, daemonVersions } from "./cluster.ts";
 import { configDump, configRemove, configSet, settingOwner } from "./config.ts";
 import { configKeyExists } from "./config-key.ts";
 import { createReplicatedRule, crushDump, crushRules, removeRule, reweightOsd } from "./crush.ts";
-import { erasureCodeProfile, removeErasureCodeProfile, setErasureCodeProfile } from "./erasure-code.ts";
+import {
+  erasureCodeProfile,
+  removeErasureCodeProfile,
+  setErasureCodeProfile,
+} from "./erasure-code.ts";
 import { muteHealth, unmuteHealth } from "./health.ts";
 import { disableMgrModule, enableMgrModule, failMgr, mgrDump, mgrModules, mgrStat } from "./mgr.ts";
 import { monDump, monOkToStop, quorumStatus, removeMon } from "./mon.ts";
@@ -51,19 +55,46 @@ describe("commands are sent in Ceph's format", () => {
     ],
     ["osd out", (c) => osd.markOsdsOut(c, [1, 2]), { prefix: "osd out", ids: ["1", "2"] }],
     ["osd df", osd.osdUse, { prefix: "osd df" }, { target: "mgr" }],
-    ["osd crush reweight", (c) => reweightOsd(c, 1, 1.5), { prefix: "osd crush reweight", name: "osd.1", weight: 1.5 }],
-    ["osd set-nearfull-ratio", (c) => osd.setOsdRatio(c, "nearfull", 0.8), { prefix: "osd set-nearfull-ratio", ratio: 0.8 }],
-    ["osd require-osd-release", (c) => osd.requireOsdRelease(c, "tentacle"), { prefix: "osd require-osd-release", release: "tentacle" }],
+    [
+      "osd crush reweight",
+      (c) => reweightOsd(c, 1, 1.5),
+      { prefix: "osd crush reweight", name: "osd.1", weight: 1.5 },
+    ],
+    [
+      "osd set-nearfull-ratio",
+      (c) => osd.setOsdRatio(c, "nearfull", 0.8),
+      { prefix: "osd set-nearfull-ratio", ratio: 0.8 },
+    ],
+    [
+      "osd require-osd-release",
+      (c) => osd.requireOsdRelease(c, "tentacle"),
+      { prefix: "osd require-osd-release", release: "tentacle" },
+    ],
     ["osd crush rule dump", crushRules, { prefix: "osd crush rule dump" }],
     ["osd pool ls detail", pools.poolDetails, { prefix: "osd pool ls", detail: "detail" }],
     [
       "osd pool create",
       (c) => pools.createPool(c, { name: "a", type: "replicated", pgNum: 0, size: 3, rule: "a" }),
-      { prefix: "osd pool create", pool: "a", pg_num: 0, pool_type: "replicated", rule: "a", size: 3 },
+      {
+        prefix: "osd pool create",
+        pool: "a",
+        pg_num: 0,
+        pool_type: "replicated",
+        rule: "a",
+        size: 3,
+      },
     ],
     [
       "osd pool create of one copy",
-      (c) => pools.createPool(c, { name: "a", type: "replicated", pgNum: 8, size: 1, rule: "a", pgNumMin: 4 }),
+      (c) =>
+        pools.createPool(c, {
+          name: "a",
+          type: "replicated",
+          pgNum: 8,
+          size: 1,
+          rule: "a",
+          pgNumMin: 4,
+        }),
       {
         prefix: "osd pool create",
         pool: "a",
@@ -93,8 +124,16 @@ describe("commands are sent in Ceph's format", () => {
       { prefix: "osd pool delete", pool: "a", pool2: "a", yes_i_really_really_mean_it: true },
       { isPermitted: true },
     ],
-    ["osd pool get", (c) => pools.poolSettings(c, "a"), { prefix: "osd pool get", pool: "a", var: "all" }],
-    ["osd pool set", (c) => pools.setPool(c, "a", "bulk", "true"), { prefix: "osd pool set", pool: "a", var: "bulk", val: "true" }],
+    [
+      "osd pool get",
+      (c) => pools.poolSettings(c, "a"),
+      { prefix: "osd pool get", pool: "a", var: "all" },
+    ],
+    [
+      "osd pool set",
+      (c) => pools.setPool(c, "a", "bulk", "true"),
+      { prefix: "osd pool set", pool: "a", var: "bulk", val: "true" },
+    ],
     [
       "osd pool set size 1",
       (c) => pools.setPool(c, "a", "size", "1"),
@@ -114,17 +153,43 @@ describe("commands are sent in Ceph's format", () => {
     ["osd crush dump", crushDump, { prefix: "osd crush dump" }],
     [
       "osd crush rule create-replicated",
-      (c) => createReplicatedRule(c, { name: "a", root: "default", failureDomain: "host", deviceClass: "ssd" }),
-      { prefix: "osd crush rule create-replicated", name: "a", root: "default", type: "host", class: "ssd" },
+      (c) =>
+        createReplicatedRule(c, {
+          name: "a",
+          root: "default",
+          failureDomain: "host",
+          deviceClass: "ssd",
+        }),
+      {
+        prefix: "osd crush rule create-replicated",
+        name: "a",
+        root: "default",
+        type: "host",
+        class: "ssd",
+      },
     ],
     ["osd crush rule rm", (c) => removeRule(c, "a"), { prefix: "osd crush rule rm", name: "a" }],
-    ["osd erasure-code-profile get", (c) => erasureCodeProfile(c, "a"), { prefix: "osd erasure-code-profile get", name: "a" }],
+    [
+      "osd erasure-code-profile get",
+      (c) => erasureCodeProfile(c, "a"),
+      { prefix: "osd erasure-code-profile get", name: "a" },
+    ],
     [
       "osd erasure-code-profile set",
       (c) => setErasureCodeProfile(c, "a", { k: "2", m: "1" }),
-      { prefix: "osd erasure-code-profile set", name: "a", profile: ["k=2", "m=1"], force: true, yes_i_really_mean_it: true },
+      {
+        prefix: "osd erasure-code-profile set",
+        name: "a",
+        profile: ["k=2", "m=1"],
+        force: true,
+        yes_i_really_mean_it: true,
+      },
     ],
-    ["osd erasure-code-profile rm", (c) => removeErasureCodeProfile(c, "a"), { prefix: "osd erasure-code-profile rm", name: "a" }],
+    [
+      "osd erasure-code-profile rm",
+      (c) => removeErasureCodeProfile(c, "a"),
+      { prefix: "osd erasure-code-profile rm", name: "a" },
+    ],
     [
       "pg dump_stuck",
       async (c) => unservedPgs(c, 10).catch(() => undefined),
@@ -136,21 +201,42 @@ describe("commands are sent in Ceph's format", () => {
       (c) => authCaps(c, "client.a", { mon: "allow r", osd: "allow w" }),
       { prefix: "auth caps", entity: "client.a", caps: ["mon", "allow r", "osd", "allow w"] },
     ],
-    ["auth rm", (c) => authRemove(permitted(c), "client.a"), { prefix: "auth rm", entity: "client.a" }, { isPermitted: true }],
+    [
+      "auth rm",
+      (c) => authRemove(permitted(c), "client.a"),
+      { prefix: "auth rm", entity: "client.a" },
+      { isPermitted: true },
+    ],
     ["config dump", configDump, { prefix: "config dump" }],
     [
       "config set",
       (c) => configSet(c, "osd/class:ssd", "a", "1", { force: true }),
       { prefix: "config set", who: "osd/class:ssd", name: "a", value: "1", force: true },
     ],
-    ["config rm", (c) => configRemove(c, "global", "a"), { prefix: "config rm", who: "global", name: "a" }],
+    [
+      "config rm",
+      (c) => configRemove(c, "global", "a"),
+      { prefix: "config rm", who: "global", name: "a" },
+    ],
     ["mgr stat", mgrStat, { prefix: "mgr stat" }],
     ["mgr fail", (c) => failMgr(c, "a"), { prefix: "mgr fail", who: "a" }],
     ["mgr dump", mgrDump, { prefix: "mgr dump" }],
     ["mgr module ls", mgrModules, { prefix: "mgr module ls" }],
-    ["mgr module enable", (c) => enableMgrModule(c, "nfs"), { prefix: "mgr module enable", module: "nfs" }],
-    ["mgr module disable", (c) => disableMgrModule(c, "nfs"), { prefix: "mgr module disable", module: "nfs" }],
-    ["health mute", (c) => muteHealth(c, "X", { ttl: "1h", sticky: true }), { prefix: "health mute", code: "X", ttl: "1h", sticky: true }],
+    [
+      "mgr module enable",
+      (c) => enableMgrModule(c, "nfs"),
+      { prefix: "mgr module enable", module: "nfs" },
+    ],
+    [
+      "mgr module disable",
+      (c) => disableMgrModule(c, "nfs"),
+      { prefix: "mgr module disable", module: "nfs" },
+    ],
+    [
+      "health mute",
+      (c) => muteHealth(c, "X", { ttl: "1h", sticky: true }),
+      { prefix: "health mute", code: "X", ttl: "1h", sticky: true },
+    ],
     ["health unmute", (c) => unmuteHealth(c, "X"), { prefix: "health unmute", code: "X" }],
   ])("%s", async (_name, send, ...request) => {
     const { ceph, asked } = cephThatSays({});
@@ -167,7 +253,9 @@ describe("answers of commands", () => {
   test("auth get returns the entity, or undefined if it does not exist", async () => {
     expect(await authGet(cephThatSays([entry]).ceph, "client.a")).toEqual(entry);
     expect(await authGet(refusing("ENOENT").ceph, "client.a")).toBeUndefined();
-    await expect(authGet(refusing("EACCES").ceph, "client.a")).rejects.toMatchObject({ code: "EACCES" });
+    await expect(authGet(refusing("EACCES").ceph, "client.a")).rejects.toMatchObject({
+      code: "EACCES",
+    });
   });
 
   test("auth get-or-create sends the key type only if there is one", async () => {
@@ -187,35 +275,59 @@ describe("answers of commands", () => {
 
     await authImport(ceph, [entry]);
 
-    expect(asked).toEqual([[{ prefix: "auth import" }, { input: '[client.a]\n\tkey = K\n\tcaps mon = "allow r"\n' }]]);
+    expect(asked).toEqual([
+      [{ prefix: "auth import" }, { input: '[client.a]\n\tkey = K\n\tcaps mon = "allow r"\n' }],
+    ]);
   });
 
   test("config-key exists does not fail for a missing key", async () => {
     expect(await configKeyExists(cephThatSays("").ceph, "k")).toBe(true);
     expect(await configKeyExists(refusing("ENOENT").ceph, "k")).toBe(false);
-    await expect(configKeyExists(refusing("timedOut").ceph, "k")).rejects.toMatchObject({ code: "timedOut" });
+    await expect(configKeyExists(refusing("timedOut").ceph, "k")).rejects.toMatchObject({
+      code: "timedOut",
+    });
   });
 
   test.each([
     ["mons", (ceph: Ceph) => monOkToStop(ceph, ["a"]), ""],
-    ["OSDs", async (ceph: Ceph) => withoutReport(await osd.osdOkToStop(ceph, [0])), { ok_to_stop: true, osds: [0] }],
-  ])("whether %s may be stopped is yes, no with Ceph's reason, or unknown", async (_name, ask, yes) => {
-    expect(await ask(cephThatSays(yes).ceph)).toEqual({ ok: true });
-    expect(await ask(refusing("EBUSY").ceph)).toEqual({ ok: false, why: "no" });
-    expect(await ask(refusing("EAGAIN").ceph)).toEqual({ ok: false, why: "no" });
-    await expect(ask(refusing("timedOut").ceph)).rejects.toMatchObject({ code: "timedOut" });
-  });
+    [
+      "OSDs",
+      async (ceph: Ceph) => withoutReport(await osd.osdOkToStop(ceph, [0])),
+      { ok_to_stop: true, osds: [0] },
+    ],
+  ])(
+    "whether %s may be stopped is yes, no with Ceph's reason, or unknown",
+    async (_name, ask, yes) => {
+      expect(await ask(cephThatSays(yes).ceph)).toEqual({ ok: true });
+      expect(await ask(refusing("EBUSY").ceph)).toEqual({ ok: false, why: "no" });
+      expect(await ask(refusing("EAGAIN").ceph)).toEqual({ ok: false, why: "no" });
+      await expect(ask(refusing("timedOut").ceph)).rejects.toMatchObject({ code: "timedOut" });
+    },
+  );
 
-  test.each([[""], [{}], [{ nodes: [] }], [{ ok_to_stop: false, osds: [0] }], [{ ok_to_stop: true, osds: [1] }], [{ ok_to_stop: true }]])(
+  test.each([
+    [""],
+    [{}],
+    [{ nodes: [] }],
+    [{ ok_to_stop: false, osds: [0] }],
+    [{ ok_to_stop: true, osds: [1] }],
+    [{ ok_to_stop: true }],
+  ])(
     "a success with the answer %j allows neither stopping nor destroying an OSD",
     async (answer) => {
-      await expect(osd.osdOkToStop(cephThatSays(answer).ceph, [0])).rejects.toMatchObject({ code: "EIO" });
-      await expect(osd.osdSafeToDestroy(cephThatSays(answer).ceph, [0])).rejects.toMatchObject({ code: "EIO" });
+      await expect(osd.osdOkToStop(cephThatSays(answer).ceph, [0])).rejects.toMatchObject({
+        code: "EIO",
+      });
+      await expect(osd.osdSafeToDestroy(cephThatSays(answer).ceph, [0])).rejects.toMatchObject({
+        code: "EIO",
+      });
     },
   );
 
   test("a success with the answer of another command does not allow stopping a mon", async () => {
-    await expect(monOkToStop(cephThatSays({ nodes: [] }).ceph, ["a"])).rejects.toMatchObject({ code: "EIO" });
+    await expect(monOkToStop(cephThatSays({ nodes: [] }).ceph, ["a"])).rejects.toMatchObject({
+      code: "EIO",
+    });
   });
 
   test("the mgr says which OSDs can be destroyed", async () => {
@@ -232,7 +344,10 @@ describe("answers of commands", () => {
 });
 
 /** Reduces the verdict for OSDs to that for mons: the former also contains PGs. */
-function withoutReport(verdict: Awaited<ReturnType<typeof osd.osdOkToStop>>): { ok: boolean; why?: string } {
+function withoutReport(verdict: Awaited<ReturnType<typeof osd.osdOkToStop>>): {
+  ok: boolean;
+  why?: string;
+} {
   return verdict.ok ? verdict : { ok: false, why: verdict.why };
 }
 
@@ -248,6 +363,9 @@ test("an object in a RADOS namespace is looked up and read there", async () => {
   expect(await omapKeys(answering, "images", "rbd_directory", "team")).toEqual(["name_a"]);
   expect(asked).toEqual([
     [{ prefix: "osd map", pool: "images", object: "rbd_directory", nspace: "team" }],
-    [{ prefix: "getomap", pool: "images", objname: "team/rbd_directory", format: "plain" }, { target: "osd.2" }],
+    [
+      { prefix: "getomap", pool: "images", objname: "team/rbd_directory", format: "plain" },
+      { target: "osd.2" },
+    ],
   ]);
 });

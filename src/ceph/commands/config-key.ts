@@ -2,7 +2,12 @@ import type { Ceph } from "../ceph.ts";
 import { failureOf, unlessAbsent } from "../or-undefined.ts";
 
 export async function configKeyExists(ceph: Ceph, key: string): Promise<boolean> {
-  return (await failureOf(ceph.command({ prefix: "config-key exists", key, format: "plain" }), "ENOENT")) === undefined;
+  return (
+    (await failureOf(
+      ceph.command({ prefix: "config-key exists", key, format: "plain" }),
+      "ENOENT",
+    )) === undefined
+  );
 }
 
 /** The value, which is parsed if it is JSON; undefined if the key does not exist. */
@@ -25,14 +30,25 @@ export function configKeyNames(ceph: Ceph): Promise<readonly string[]> {
 }
 
 /** All values of the mons' store. `binaryKeys` are the keys that it leaves out, because their values do not survive as text. */
-export async function configKeyDump(ceph: Ceph): Promise<{ values: Record<string, string>; binaryKeys: string[] }> {
+export async function configKeyDump(
+  ceph: Ceph,
+): Promise<{ values: Record<string, string>; binaryKeys: string[] }> {
   const values: Record<string, string> = {};
   const binaryKeys: string[] = [];
-  for (const [key, shown] of Object.entries(await ceph.command<Record<string, string>>({ prefix: "config-key dump" }))) {
+  for (const [key, shown] of Object.entries(
+    await ceph.command<Record<string, string>>({ prefix: "config-key dump" }),
+  )) {
     // Ceph shows only the length of a value with other characters than ASCII
     const length = /^<<< binary blob of length (\d+) >>>$/.exec(shown)?.[1];
-    const value = length === undefined ? shown : await ceph.command<string>({ prefix: "config-key get", key, format: "plain" });
-    if (length === undefined || (Buffer.byteLength(value) === Number(length) && !value.includes("\ufffd"))) values[key] = value;
+    const value =
+      length === undefined
+        ? shown
+        : await ceph.command<string>({ prefix: "config-key get", key, format: "plain" });
+    if (
+      length === undefined ||
+      (Buffer.byteLength(value) === Number(length) && !value.includes("\ufffd"))
+    )
+      values[key] = value;
     else binaryKeys.push(key);
   }
   return { values, binaryKeys };

@@ -30,7 +30,10 @@ export async function configSet(
   value: string,
   { isSecret = false, ...options }: { readonly force?: boolean; readonly isSecret?: boolean } = {},
 ): Promise<void> {
-  await ceph.command({ prefix: "config set", who, name, value, ...options }, isSecret ? { secretArguments: ["value"] } : undefined);
+  await ceph.command(
+    { prefix: "config set", who, name, value, ...options },
+    isSecret ? { secretArguments: ["value"] } : undefined,
+  );
 }
 
 /** Removes a setting; succeeds if it does not exist. */

@@ -3,7 +3,11 @@ import type { Ceph, CephCommandOptions } from "../ceph.ts";
 /** `osd crush dump`, only the fields in use. */
 export interface CrushMap {
   /** OSDs; `class` is absent for one without a device class. */
-  readonly devices: readonly { readonly id: number; readonly name: string; readonly class?: string }[];
+  readonly devices: readonly {
+    readonly id: number;
+    readonly name: string;
+    readonly class?: string;
+  }[];
   /** Bucket types; the first one is the OSD itself (`osd`, 0). */
   readonly types: readonly { readonly type_id: number; readonly name: string }[];
   /** Includes shadow buckets for the device classes: `default~hdd`. */
@@ -69,13 +73,22 @@ export interface SubDomains {
  */
 export async function createReplicatedRule(ceph: Ceph, rule: ReplicatedRule): Promise<void> {
   const { name, root, failureDomain, deviceClass, within, firstClass } = rule;
-  const type = { type: failureDomain, ...(deviceClass === undefined ? {} : { class: deviceClass }) };
+  const type = {
+    type: failureDomain,
+    ...(deviceClass === undefined ? {} : { class: deviceClass }),
+  };
   if (within === undefined && firstClass === undefined) {
     await ceph.command({ prefix: "osd crush rule create-replicated", name, root, ...type });
     return;
   }
-  const secondStep = within === undefined ? { first_class: firstClass ?? "" } : { copies: within.copies, sub_type: within.type };
-  await ceph.command({ prefix: "crush rule create-two-step", name, root, ...type, ...secondStep }, { target: "client" });
+  const secondStep =
+    within === undefined
+      ? { first_class: firstClass ?? "" }
+      : { copies: within.copies, sub_type: within.type };
+  await ceph.command(
+    { prefix: "crush rule create-two-step", name, root, ...type, ...secondStep },
+    { target: "client" },
+  );
 }
 
 /** Removes a rule; succeeds if it does not exist. `EBUSY` if a pool uses it. */
@@ -89,12 +102,22 @@ export function crushRules(ceph: Ceph, options?: CephCommandOptions): Promise<Cr
 }
 
 /** Sets a flag, such as `noout`, on all OSDs under a bucket of the CRUSH map. `EINVAL` if the bucket does not exist. */
-export async function setBucketFlag(ceph: Ceph, bucket: string, flag: string, options?: CephCommandOptions): Promise<void> {
+export async function setBucketFlag(
+  ceph: Ceph,
+  bucket: string,
+  flag: string,
+  options?: CephCommandOptions,
+): Promise<void> {
   await ceph.command({ prefix: "osd set-group", flags: flag, who: [bucket] }, options);
 }
 
 /** Clears the flag; succeeds if it is not set. */
-export async function unsetBucketFlag(ceph: Ceph, bucket: string, flag: string, options?: CephCommandOptions): Promise<void> {
+export async function unsetBucketFlag(
+  ceph: Ceph,
+  bucket: string,
+  flag: string,
+  options?: CephCommandOptions,
+): Promise<void> {
   await ceph.command({ prefix: "osd unset-group", flags: flag, who: [bucket] }, options);
 }
 
@@ -109,7 +132,11 @@ export async function removeBucket(ceph: Ceph, name: string): Promise<void> {
 }
 
 /** Moves a bucket with all below it to a location such as `["root=default", "zone=b"]`, whose missing buckets Ceph creates. */
-export async function moveBucket(ceph: Ceph, name: string, location: readonly string[]): Promise<void> {
+export async function moveBucket(
+  ceph: Ceph,
+  name: string,
+  location: readonly string[],
+): Promise<void> {
   await ceph.command({ prefix: "osd crush move", name, args: location });
 }
 
@@ -127,5 +154,9 @@ export async function removeDeviceClass(ceph: Ceph, osd: number): Promise<void> 
 
 /** Sets the device class of an OSD. `EBUSY` if it has another one. */
 export async function setDeviceClass(ceph: Ceph, osd: number, deviceClass: string): Promise<void> {
-  await ceph.command({ prefix: "osd crush set-device-class", class: deviceClass, ids: [`osd.${osd}`] });
+  await ceph.command({
+    prefix: "osd crush set-device-class",
+    class: deviceClass,
+    ids: [`osd.${osd}`],
+  });
 }

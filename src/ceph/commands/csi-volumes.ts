@@ -41,7 +41,12 @@ export async function csiRecords(
   const records: CsiRecord[] = [];
   for (let at = 0; at < all.length; at += namesPerRequest) {
     const names = all.slice(at, at + namesPerRequest);
-    records.push(...(await ceph.command<CsiRecord[]>({ prefix, ...place, names }, { target: "client", timeoutMs: 60_000 })));
+    records.push(
+      ...(await ceph.command<CsiRecord[]>(
+        { prefix, ...place, names },
+        { target: "client", timeoutMs: 60_000 },
+      )),
+    );
   }
   return records;
 }
@@ -70,10 +75,22 @@ export async function imageClients(
   images: readonly (RbdPlace & { readonly name: string })[],
   node: string,
 ): Promise<ImageClients[]> {
-  const command = { prefix: "csi client ls", images: images.map(({ pool, namespace, name }) => `${pool}/${namespace}/${name}`), node };
+  const command = {
+    prefix: "csi client ls",
+    images: images.map(({ pool, namespace, name }) => `${pool}/${namespace}/${name}`),
+    node,
+  };
   const answer = await ceph.command<ImageClients[]>(command, { target: "client" });
-  const isWhole = Array.isArray(answer) && answer.length === images.length && answer.every((each) => Array.isArray(each?.answering));
-  if (!isWhole) throw new CephError("EIO", command.prefix, "the answer does not list the clients of each image");
+  const isWhole =
+    Array.isArray(answer) &&
+    answer.length === images.length &&
+    answer.every((each) => Array.isArray(each?.answering));
+  if (!isWhole)
+    throw new CephError(
+      "EIO",
+      command.prefix,
+      "the answer does not list the clients of each image",
+    );
   return answer;
 }
 
@@ -105,10 +122,20 @@ export interface Subvolume {
 /** Undefined if the subvolume has no files to mount: it is gone, Ceph keeps only its snapshots, or it is a clone that is not complete. */
 export async function completeSubvolume(
   ceph: Ceph,
-  place: { readonly vol_name: string; readonly group_name: string | undefined; readonly sub_name: string },
+  place: {
+    readonly vol_name: string;
+    readonly group_name: string | undefined;
+    readonly sub_name: string;
+  },
 ): Promise<Subvolume | undefined> {
-  const ask = <T>(prefix: string) => orUndefined(ceph.command<T>({ prefix, ...place }, { target: "mgr" }), "ENOENT", "EAGAIN");
-  const info = await ask<Omit<Subvolume, "metadata"> & { readonly state: string }>("fs subvolume info");
+  const ask = <T>(prefix: string) =>
+    orUndefined(ceph.command<T>({ prefix, ...place }, { target: "mgr" }), "ENOENT", "EAGAIN");
+  const info = await ask<Omit<Subvolume, "metadata"> & { readonly state: string }>(
+    "fs subvolume info",
+  );
   if (info?.state !== "complete") return undefined;
-  return { ...info, metadata: (await ask<Subvolume["metadata"]>("fs subvolume metadata ls")) ?? {} };
+  return {
+    ...info,
+    metadata: (await ask<Subvolume["metadata"]>("fs subvolume metadata ls")) ?? {},
+  };
 }

@@ -2,10 +2,14 @@ import type { Ceph, CephCommand, CephCommandOptions } from "../ceph.ts";
 import { failureOf, unlessAbsent } from "../or-undefined.ts";
 
 /** The dashboard is a module of the active mgr. These commands work only after the mgr has loaded it. */
-const ask = (ceph: Ceph, command: CephCommand, options: CephCommandOptions = {}) => ceph.command(command, { ...options, target: "mgr" });
+const ask = (ceph: Ceph, command: CephCommand, options: CephCommandOptions = {}) =>
+  ceph.command(command, { ...options, target: "mgr" });
 
 /** `dashboard create-self-signed-cert` */
-export async function createDashboardCertificate(ceph: Ceph, options?: CephCommandOptions): Promise<void> {
+export async function createDashboardCertificate(
+  ceph: Ceph,
+  options?: CephCommandOptions,
+): Promise<void> {
   await ask(ceph, { prefix: "dashboard create-self-signed-cert" }, options);
 }
 
@@ -16,12 +20,27 @@ export interface DashboardCertificate {
 }
 
 /** One of the two in the mons' store, without blanks around it; empty if there is none. */
-export async function getDashboardPem(ceph: Ceph, part: keyof DashboardCertificate): Promise<string> {
-  return (await unlessAbsent(ceph.command<string>({ prefix: "config-key get", key: `mgr/dashboard/${part}`, format: "plain" }))) ?? "";
+export async function getDashboardPem(
+  ceph: Ceph,
+  part: keyof DashboardCertificate,
+): Promise<string> {
+  return (
+    (await unlessAbsent(
+      ceph.command<string>({
+        prefix: "config-key get",
+        key: `mgr/dashboard/${part}`,
+        format: "plain",
+      }),
+    )) ?? ""
+  );
 }
 
 /** Works without the module. */
-export async function setDashboardPem(ceph: Ceph, part: keyof DashboardCertificate, pem: string): Promise<void> {
+export async function setDashboardPem(
+  ceph: Ceph,
+  part: keyof DashboardCertificate,
+  pem: string,
+): Promise<void> {
   await ceph.command({ prefix: "config-key set", key: `mgr/dashboard/${part}` }, { input: pem });
 }
 
@@ -30,7 +49,11 @@ const secretNameKey = "rook/dashboard/sslCertificateRef";
 
 /** The name of the Secret from which the certificate came; empty for one that is self-signed, or that a user has given to Ceph. */
 export async function getDashboardSecretName(ceph: Ceph): Promise<string> {
-  return (await unlessAbsent(ceph.command<string>({ prefix: "config-key get", key: secretNameKey, format: "plain" }))) ?? "";
+  return (
+    (await unlessAbsent(
+      ceph.command<string>({ prefix: "config-key get", key: secretNameKey, format: "plain" }),
+    )) ?? ""
+  );
 }
 
 /** Rook, too, takes an empty name as none. */
@@ -40,16 +63,38 @@ export async function setDashboardSecretName(ceph: Ceph, name: string): Promise<
 
 /** `dashboard ac-user-show`: whether the user exists. */
 export async function hasDashboardUser(ceph: Ceph, username: string): Promise<boolean> {
-  return (await failureOf(ask(ceph, { prefix: "dashboard ac-user-show", username }), "ENOENT")) === undefined;
+  return (
+    (await failureOf(ask(ceph, { prefix: "dashboard ac-user-show", username }), "ENOENT")) ===
+    undefined
+  );
 }
 
 /** `dashboard ac-user-create`, with the role administrator; Ceph does not check the strength of the password. */
-export async function createDashboardAdmin(ceph: Ceph, username: string, password: string, options?: CephCommandOptions): Promise<void> {
-  const command = { prefix: "dashboard ac-user-create", username, force_password: true, rolename: "administrator" };
+export async function createDashboardAdmin(
+  ceph: Ceph,
+  username: string,
+  password: string,
+  options?: CephCommandOptions,
+): Promise<void> {
+  const command = {
+    prefix: "dashboard ac-user-create",
+    username,
+    force_password: true,
+    rolename: "administrator",
+  };
   await ask(ceph, command, { ...options, input: password });
 }
 
 /** `dashboard ac-user-set-password` */
-export async function setDashboardPassword(ceph: Ceph, username: string, password: string, options?: CephCommandOptions): Promise<void> {
-  await ask(ceph, { prefix: "dashboard ac-user-set-password", username, force_password: true }, { ...options, input: password });
+export async function setDashboardPassword(
+  ceph: Ceph,
+  username: string,
+  password: string,
+  options?: CephCommandOptions,
+): Promise<void> {
+  await ask(
+    ceph,
+    { prefix: "dashboard ac-user-set-password", username, force_password: true },
+    { ...options, input: password },
+  );
 }

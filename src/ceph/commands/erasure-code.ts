@@ -5,12 +5,21 @@ import { unlessAbsent } from "../or-undefined.ts";
 export type ErasureCodeProfile = Readonly<Record<string, string>>;
 
 /** A profile, including the settings that Ceph added; undefined if it does not exist. */
-export function erasureCodeProfile(ceph: Ceph, name: string): Promise<ErasureCodeProfile | undefined> {
-  return unlessAbsent(ceph.command<ErasureCodeProfile>({ prefix: "osd erasure-code-profile get", name }));
+export function erasureCodeProfile(
+  ceph: Ceph,
+  name: string,
+): Promise<ErasureCodeProfile | undefined> {
+  return unlessAbsent(
+    ceph.command<ErasureCodeProfile>({ prefix: "osd erasure-code-profile get", name }),
+  );
 }
 
 /** Creates or changes a profile; only for one that no pool uses. */
-export async function setErasureCodeProfile(ceph: Ceph, name: string, profile: ErasureCodeProfile): Promise<void> {
+export async function setErasureCodeProfile(
+  ceph: Ceph,
+  name: string,
+  profile: ErasureCodeProfile,
+): Promise<void> {
   await ceph.command({
     prefix: "osd erasure-code-profile set",
     name,

@@ -31,7 +31,8 @@ export interface SnapSchedule {
   readonly active: boolean;
 }
 
-const inMgr = <T = void>(ceph: Ceph, command: CephCommand) => ceph.command<T>(command, { target: "mgr" });
+const inMgr = <T = void>(ceph: Ceph, command: CephCommand) =>
+  ceph.command<T>(command, { target: "mgr" });
 
 export async function enableFsMirror(ceph: Ceph, fs_name: string): Promise<void> {
   await inMgr(ceph, { prefix: "fs snapshot mirror enable", fs_name });
@@ -49,14 +50,21 @@ export function fsPeers(ceph: Ceph, fs_name: string): Promise<Readonly<Record<st
 
 /** Lets the mgr connect to the file system of a token, and add it as a peer. `timedOut` if that does not answer. */
 export async function importFsPeer(ceph: Ceph, fs_name: string, token: string): Promise<void> {
-  await ceph.command({ prefix: "fs snapshot mirror peer_bootstrap import", fs_name, token }, { target: "mgr", secretArguments: ["token"] });
+  await ceph.command(
+    { prefix: "fs snapshot mirror peer_bootstrap import", fs_name, token },
+    { target: "mgr", secretArguments: ["token"] },
+  );
 }
 
 /**
  * Lets the mgr remove the mark `ceph.mirror.info` from a peer's file system, and then the peer with its key. A marked file system accepts no
  * other source, and cannot become one. `timedOut` if the peer does not answer.
  */
-export async function removeFsPeer(permit: Permit, fs_name: string, peer_uuid: string): Promise<void> {
+export async function removeFsPeer(
+  permit: Permit,
+  fs_name: string,
+  peer_uuid: string,
+): Promise<void> {
   await inMgr(permit, { prefix: "fs snapshot mirror peer_remove", fs_name, peer_uuid });
 }
 
@@ -64,16 +72,32 @@ export async function removeFsPeer(permit: Permit, fs_name: string, peer_uuid: s
 const accessKey = (filesystem: string, uuid: string) => `cephfs/mirror/peer/${filesystem}/${uuid}`;
 
 /** Undefined if the mons store nothing for the peer. */
-export function fsPeerAccess(ceph: Ceph, filesystem: string, uuid: string): Promise<Partial<PeerAccess> | undefined> {
+export function fsPeerAccess(
+  ceph: Ceph,
+  filesystem: string,
+  uuid: string,
+): Promise<Partial<PeerAccess> | undefined> {
   return unlessAbsent(ceph.command({ prefix: "config-key get", key: accessKey(filesystem, uuid) }));
 }
 
 /** A daemon reads it when it starts. */
-export async function setFsPeerAccess(ceph: Ceph, filesystem: string, uuid: string, access: PeerAccess): Promise<void> {
-  await ceph.command({ prefix: "config-key set", key: accessKey(filesystem, uuid) }, { input: JSON.stringify(access) });
+export async function setFsPeerAccess(
+  ceph: Ceph,
+  filesystem: string,
+  uuid: string,
+  access: PeerAccess,
+): Promise<void> {
+  await ceph.command(
+    { prefix: "config-key set", key: accessKey(filesystem, uuid) },
+    { input: JSON.stringify(access) },
+  );
 }
 
-export async function removeFsPeerAccess(permit: Permit, filesystem: string, uuid: string): Promise<void> {
+export async function removeFsPeerAccess(
+  permit: Permit,
+  filesystem: string,
+  uuid: string,
+): Promise<void> {
   await permit.command({ prefix: "config-key rm", key: accessKey(filesystem, uuid) });
 }
 
@@ -82,7 +106,11 @@ export function fsMirrorDaemons(ceph: Ceph): Promise<readonly FsMirrorDaemon[]> 
 }
 
 /** The schedules of exactly this directory. */
-export function snapSchedules(ceph: Ceph, fs: string, path: string): Promise<readonly SnapSchedule[]> {
+export function snapSchedules(
+  ceph: Ceph,
+  fs: string,
+  path: string,
+): Promise<readonly SnapSchedule[]> {
   return inMgr(ceph, { prefix: "fs snap-schedule status", fs, path });
 }
 
@@ -100,7 +128,8 @@ export async function changeSnapSchedule(
   path: string,
   { type, interval, start }: SnapScheduleChange,
 ): Promise<void> {
-  if (type === "add") await inMgr(ceph, { prefix: "fs snap-schedule add", snap_schedule: interval, start, fs, path });
+  if (type === "add")
+    await inMgr(ceph, { prefix: "fs snap-schedule add", snap_schedule: interval, start, fs, path });
   else await inMgr(ceph, { prefix: "fs snap-schedule remove", repeat: interval, start, fs, path });
 }
 
@@ -111,7 +140,15 @@ export interface RetentionChange {
 }
 
 /** Ceph deletes the scheduled snapshots that the new retention does not keep. `ENOENT` for an invalid value. */
-export async function changeRetention(permit: Permit, fs: string, path: string, { type, counts }: RetentionChange): Promise<void> {
-  const command = type === "retain" ? { prefix: "fs snap-schedule retention add" } : { prefix: "fs snap-schedule retention remove" };
+export async function changeRetention(
+  permit: Permit,
+  fs: string,
+  path: string,
+  { type, counts }: RetentionChange,
+): Promise<void> {
+  const command =
+    type === "retain"
+      ? { prefix: "fs snap-schedule retention add" }
+      : { prefix: "fs snap-schedule retention remove" };
   await inMgr(permit, { ...command, retention_spec_or_period: counts, fs, path });
 }

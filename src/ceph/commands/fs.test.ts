@@ -33,8 +33,18 @@ describe("commands for file systems are sent in Ceph's format", () => {
       (c) => fs.newFilesystem(c, "f", { metadata: "m", data: "d" }),
       { prefix: "fs new", fs_name: "f", metadata: "m", data: "d" },
     ],
-    ["fs add_data_pool", "", (c) => fs.addDataPool(c, "f", "p"), { prefix: "fs add_data_pool", fs_name: "f", pool: "p" }],
-    ["fs set", "", (c) => fs.setFilesystem(c, "f", "max_mds", 2), { prefix: "fs set", fs_name: "f", var: "max_mds", val: "2" }],
+    [
+      "fs add_data_pool",
+      "",
+      (c) => fs.addDataPool(c, "f", "p"),
+      { prefix: "fs add_data_pool", fs_name: "f", pool: "p" },
+    ],
+    [
+      "fs set",
+      "",
+      (c) => fs.setFilesystem(c, "f", "max_mds", 2),
+      { prefix: "fs set", fs_name: "f", var: "max_mds", val: "2" },
+    ],
     [
       "fs set with a confirmation",
       "",
@@ -51,14 +61,48 @@ describe("commands for file systems are sent in Ceph's format", () => {
       "fs flag set",
       "",
       fs.allowSeveralFilesystems,
-      { prefix: "fs flag set", flag_name: "enable_multiple", val: "true", yes_i_really_mean_it: true },
+      {
+        prefix: "fs flag set",
+        flag_name: "enable_multiple",
+        val: "true",
+        yes_i_really_mean_it: true,
+      },
     ],
-    ["fs fail", "", (c) => fs.failFilesystem(permitted(c), "f"), { prefix: "fs fail", fs_name: "f", yes_i_really_mean_it: true }, permit],
-    ["fs rm", "", (c) => fs.removeFilesystem(permitted(c), "f"), { prefix: "fs rm", fs_name: "f", yes_i_really_mean_it: true }, permit],
+    [
+      "fs fail",
+      "",
+      (c) => fs.failFilesystem(permitted(c), "f"),
+      { prefix: "fs fail", fs_name: "f", yes_i_really_mean_it: true },
+      permit,
+    ],
+    [
+      "fs rm",
+      "",
+      (c) => fs.removeFilesystem(permitted(c), "f"),
+      { prefix: "fs rm", fs_name: "f", yes_i_really_mean_it: true },
+      permit,
+    ],
     ["mds metadata", [], mdsVersions, { prefix: "mds metadata" }],
-    ["mds ok-to-stop", "", (c) => mdsOkToStop(c, ["f-a"]), { prefix: "mds ok-to-stop", ids: ["f-a"] }],
-    ["subvolumegroup ls", [], (c) => groups.subvolumeGroups(c, "f"), { prefix: "fs subvolumegroup ls", vol_name: "f" }, mgr],
-    ["subvolume ls", [], (c) => groups.subvolumes(c, "f"), { prefix: "fs subvolume ls", vol_name: "f" }, mgr],
+    [
+      "mds ok-to-stop",
+      "",
+      (c) => mdsOkToStop(c, ["f-a"]),
+      { prefix: "mds ok-to-stop", ids: ["f-a"] },
+    ],
+    [
+      "subvolumegroup ls",
+      [],
+      (c) => groups.subvolumeGroups(c, "f"),
+      { prefix: "fs subvolumegroup ls", vol_name: "f" },
+      mgr,
+    ],
+    [
+      "subvolume ls",
+      [],
+      (c) => groups.subvolumes(c, "f"),
+      { prefix: "fs subvolume ls", vol_name: "f" },
+      mgr,
+    ],
     [
       "subvolume ls of a group",
       [],
@@ -77,7 +121,14 @@ describe("commands for file systems are sent in Ceph's format", () => {
       "subvolume snapshot rm",
       "",
       (c) => groups.removeSubvolumeSnapshot(permitted(c), "f", "g", "v", "s"),
-      { prefix: "fs subvolume snapshot rm", vol_name: "f", group_name: "g", sub_name: "v", snap_name: "s", force: true },
+      {
+        prefix: "fs subvolume snapshot rm",
+        vol_name: "f",
+        group_name: "g",
+        sub_name: "v",
+        snap_name: "s",
+        force: true,
+      },
       { ...mgr, ...permit },
     ],
     [
@@ -91,21 +142,39 @@ describe("commands for file systems are sent in Ceph's format", () => {
       "subvolumegroup create",
       "",
       (c) => groups.createSubvolumeGroup(c, "f", "g", { size: 9, pool_layout: "p" }),
-      { prefix: "fs subvolumegroup create", vol_name: "f", group_name: "g", size: 9, pool_layout: "p" },
+      {
+        prefix: "fs subvolumegroup create",
+        vol_name: "f",
+        group_name: "g",
+        size: 9,
+        pool_layout: "p",
+      },
       mgr,
     ],
     [
       "subvolumegroup resize",
       "",
       (c) => groups.resizeSubvolumeGroup(c, "f", "g", 9, { noShrink: true }),
-      { prefix: "fs subvolumegroup resize", vol_name: "f", group_name: "g", new_size: "9", no_shrink: true },
+      {
+        prefix: "fs subvolumegroup resize",
+        vol_name: "f",
+        group_name: "g",
+        new_size: "9",
+        no_shrink: true,
+      },
       mgr,
     ],
     [
       "subvolumegroup pin",
       "",
       (c) => groups.pinSubvolumeGroup(c, "f", "g", { type: "export", setting: 0 }),
-      { prefix: "fs subvolumegroup pin", vol_name: "f", group_name: "g", pin_type: "export", pin_setting: "0" },
+      {
+        prefix: "fs subvolumegroup pin",
+        vol_name: "f",
+        group_name: "g",
+        pin_type: "export",
+        pin_setting: "0",
+      },
       mgr,
     ],
     [
@@ -125,22 +194,38 @@ describe("commands for file systems are sent in Ceph's format", () => {
 });
 
 describe("answers for file systems", () => {
-  const group = { bytes_quota: "infinite", bytes_used: 0, data_pool: "p", created_at: "2026-11-23 22:56:19" };
+  const group = {
+    bytes_quota: "infinite",
+    bytes_used: 0,
+    data_pool: "p",
+    created_at: "2026-11-23 22:56:19",
+  };
 
   test("the version of each MDS that has reported one", async () => {
-    const answer = [{ name: "f-a", ceph_version: "ceph version 20.2.4 (sha) tentacle (stable)" }, { name: "f-b" }];
-    expect([...(await mdsVersions(cephThatSays(answer).ceph))]).toEqual([["f-a", "ceph version 20.2.4 (sha) tentacle (stable)"]]);
+    const answer = [
+      { name: "f-a", ceph_version: "ceph version 20.2.4 (sha) tentacle (stable)" },
+      { name: "f-b" },
+    ];
+    expect([...(await mdsVersions(cephThatSays(answer).ceph))]).toEqual([
+      ["f-a", "ceph version 20.2.4 (sha) tentacle (stable)"],
+    ]);
   });
 
   test("lists of names are parsed", async () => {
-    expect(await groups.subvolumeGroups(cephThatSays([{ name: "csi" }]).ceph, "f")).toEqual(["csi"]);
+    expect(await groups.subvolumeGroups(cephThatSays([{ name: "csi" }]).ceph, "f")).toEqual([
+      "csi",
+    ]);
     expect(await groups.subvolumes(cephThatSays([{ name: "one" }]).ceph, "f")).toEqual(["one"]);
   });
 
   test("a group exists, does not exist, or is unknown", async () => {
     expect(await groups.subvolumeGroup(cephThatSays(group).ceph, "f", "g")).toEqual(group);
-    expect(await groups.subvolumeGroup(cephThatSays(new CephError("ENOENT", "x", "no")).ceph, "f", "g")).toBeUndefined();
-    await expect(groups.subvolumeGroup(cephThatSays(new CephError("EINVAL", "x", "no")).ceph, "f", "g")).rejects.toMatchObject({
+    expect(
+      await groups.subvolumeGroup(cephThatSays(new CephError("ENOENT", "x", "no")).ceph, "f", "g"),
+    ).toBeUndefined();
+    await expect(
+      groups.subvolumeGroup(cephThatSays(new CephError("EINVAL", "x", "no")).ceph, "f", "g"),
+    ).rejects.toMatchObject({
       code: "EINVAL",
     });
   });

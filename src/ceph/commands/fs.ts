@@ -62,7 +62,13 @@ export interface MdsInfo {
 }
 
 /** The intermediate states are `up:creating`, `up:replay`, `up:resolve`, `up:reconnect`, `up:rejoin`… */
-export type MdsState = "up:active" | "up:standby" | "up:standby-replay" | "up:stopping" | `up:${string}` | `down:${string}`;
+export type MdsState =
+  | "up:active"
+  | "up:standby"
+  | "up:standby-replay"
+  | "up:stopping"
+  | `up:${string}`
+  | `down:${string}`;
 
 /** All file systems with their MDSs. `EIO` if the answer does not contain them. */
 export async function fsDump(ceph: Ceph): Promise<FsMap> {
@@ -85,12 +91,15 @@ export function isServed({ info }: MdsMap): boolean {
 
 /** The MDSs that are taking over an existing rank. Its directories hang meanwhile. */
 export function takingOver({ info }: MdsMap): MdsInfo[] {
-  return Object.values(info).filter(({ state }) => /^up:(replay|resolve|reconnect|rejoin|clientreplay)$/.test(state));
+  return Object.values(info).filter(({ state }) =>
+    /^up:(replay|resolve|reconnect|rejoin|clientreplay)$/.test(state),
+  );
 }
 
 /** The names of the file systems with ranks that have lost their MDSs, and without any other MDS. */
 export function withoutMds({ filesystems }: FsMap): string[] {
-  const isDeserted = ({ failed, info }: MdsMap) => failed.length > 0 && Object.values(info).every((mds) => mds.laggy_since !== undefined);
+  const isDeserted = ({ failed, info }: MdsMap) =>
+    failed.length > 0 && Object.values(info).every((mds) => mds.laggy_since !== undefined);
   return filesystems.flatMap(({ mdsmap }) => (isDeserted(mdsmap) ? mdsmap.fs_name : []));
 }
 
@@ -101,8 +110,11 @@ export function wasServed({ in: ranks, failed, stopped, damaged }: MdsMap): bool
 
 /** Which command took it out of service, and which one restores it; undefined if it is in service. */
 export function takenAway({ fs_name: name, flags_state, max_mds }: MdsMap): string | undefined {
-  if (!flags_state.joinable) return `was failed (ceph fs fail); ceph fs set ${name} joinable true restores it`;
-  return max_mds === 0 ? `was taken down (ceph fs set ${name} down true); ceph fs set ${name} down false restores it` : undefined;
+  if (!flags_state.joinable)
+    return `was failed (ceph fs fail); ceph fs set ${name} joinable true restores it`;
+  return max_mds === 0
+    ? `was taken down (ceph fs set ${name} down true); ceph fs set ${name} down false restores it`
+    : undefined;
 }
 
 /**
@@ -144,7 +156,12 @@ export async function setFilesystem(
 
 /** Allows several file systems. This is the default in clusters created by a supported version, but may have been disabled. */
 export async function allowSeveralFilesystems(ceph: Ceph): Promise<void> {
-  await ceph.command({ prefix: "fs flag set", flag_name: "enable_multiple", val: "true", yes_i_really_mean_it: true });
+  await ceph.command({
+    prefix: "fs flag set",
+    flag_name: "enable_multiple",
+    val: "true",
+    yes_i_really_mean_it: true,
+  });
 }
 
 /** Takes a file system out of service immediately: clients wait. `ENOENT` if it does not exist. */

@@ -48,7 +48,11 @@ export function healthDetail(ceph: Ceph): Promise<HealthReport> {
  * Mutes a health check, whether or not it is currently raised. With `sticky` the mute survives when the check clears and returns. Example
  * of `ttl`: `1h`.
  */
-export async function muteHealth(ceph: Ceph, code: string, mute: { readonly ttl?: string; readonly sticky?: boolean } = {}): Promise<void> {
+export async function muteHealth(
+  ceph: Ceph,
+  code: string,
+  mute: { readonly ttl?: string; readonly sticky?: boolean } = {},
+): Promise<void> {
   await ceph.command({ prefix: "health mute", code, ...mute });
 }
 

@@ -71,7 +71,11 @@ export function mgrModules(ceph: Ceph): Promise<MgrModules> {
 }
 
 /** Enables a module; every mgr restarts its modules. `ENOENT` if no mgr has it, unless `force`. */
-export async function enableMgrModule(ceph: Ceph, module: string, options: { readonly force?: boolean } = {}): Promise<void> {
+export async function enableMgrModule(
+  ceph: Ceph,
+  module: string,
+  options: { readonly force?: boolean } = {},
+): Promise<void> {
   await ceph.command({ prefix: "mgr module enable", module, ...options });
 }
 
@@ -82,5 +86,10 @@ export async function disableMgrModule(ceph: Ceph, module: string): Promise<void
 
 /** Whether the balancer evens out the PGs of the OSDs. Requires an active mgr. */
 export async function isBalancerOn(ceph: Ceph): Promise<boolean> {
-  return (await ceph.command<{ readonly active: boolean }>({ prefix: "balancer status" }, { target: "mgr" })).active;
+  return (
+    await ceph.command<{ readonly active: boolean }>(
+      { prefix: "balancer status" },
+      { target: "mgr" },
+    )
+  ).active;
 }

@@ -3,7 +3,11 @@ import { type StopVerdict, stopVerdict } from "./stop-verdict.ts";
 
 /** Addresses of a daemon, one for each protocol; `addr` is host:port, with IPv6 in brackets. */
 export interface AddressVector {
-  readonly addrvec: readonly { readonly type: "v1" | "v2" | "any" | "none"; readonly addr: string; readonly nonce: number }[];
+  readonly addrvec: readonly {
+    readonly type: "v1" | "v2" | "any" | "none";
+    readonly addr: string;
+    readonly nonce: number;
+  }[];
 }
 
 export interface MonMap {
@@ -88,7 +92,12 @@ export async function enableStretchMode(
   ceph: Ceph,
   { tiebreaker, rule, domain }: Record<"tiebreaker" | "rule" | "domain", string>,
 ): Promise<void> {
-  await ceph.command({ prefix: "mon enable_stretch_mode", tiebreaker_mon: tiebreaker, new_crush_rule: rule, dividing_bucket: domain });
+  await ceph.command({
+    prefix: "mon enable_stretch_mode",
+    tiebreaker_mon: tiebreaker,
+    new_crush_rule: rule,
+    dividing_bucket: domain,
+  });
 }
 
 /** Makes a mon the tie-breaker. `EINVAL` if it is in a zone with data. */
@@ -120,14 +129,23 @@ export interface ClientSession {
 }
 
 /** The sessions of clients with these mons. They are complete only `reconnectMs` after an election. */
-export async function clientSessions(ceph: Ceph, mons: readonly string[]): Promise<ClientSession[]> {
-  const sessions = await Promise.all(mons.map((mon) => ceph.command<MonSession[]>({ prefix: "sessions" }, { target: `mon.${mon}` })));
+export async function clientSessions(
+  ceph: Ceph,
+  mons: readonly string[],
+): Promise<ClientSession[]> {
+  const sessions = await Promise.all(
+    mons.map((mon) => ceph.command<MonSession[]>({ prefix: "sessions" }, { target: `mon.${mon}` })),
+  );
   return sessions
     .flat()
     .filter(({ con_type: type }) => type === "client")
     .map(({ entity_name: user, addrs: { addrvec } }) => {
       const { type, addr = "" } = addrvec[0] ?? {};
-      return { user, address: addr.replace(/:\d+$/, ""), usesMsgr1: type === "v1" || type === "none" };
+      return {
+        user,
+        address: addr.replace(/:\d+$/, ""),
+        usesMsgr1: type === "v1" || type === "none",
+      };
     });
 }
 

@@ -77,7 +77,11 @@ export function osdDump(ceph: Ceph, options?: CephCommandOptions): Promise<OsdMa
 }
 
 /** An earlier epoch; undefined if the mons no longer have it. */
-export function osdMapAt(ceph: Ceph, epoch: number, options?: CephCommandOptions): Promise<OsdMap | undefined> {
+export function osdMapAt(
+  ceph: Ceph,
+  epoch: number,
+  options?: CephCommandOptions,
+): Promise<OsdMap | undefined> {
   return unlessAbsent(ceph.command<OsdMap>({ prefix: "osd dump", epoch }, options));
 }
 
@@ -89,7 +93,11 @@ export const hasHadOsd = ({ max_osd }: OsdMap, id: number): boolean => id < max_
  * epochs, and all since the PGs were last clean. (The map's `down_stamp` does not say when an OSD went down: an OSD that shuts down cleanly
  * keeps its old stamp.)
  */
-export async function osdMapTime(ceph: Ceph, epoch: number, options?: CephCommandOptions): Promise<number | undefined> {
+export async function osdMapTime(
+  ceph: Ceph,
+  epoch: number,
+  options?: CephCommandOptions,
+): Promise<number | undefined> {
   const map = await osdMapAt(ceph, epoch, options);
   return map === undefined ? undefined : parseStamp(map.modified);
 }
@@ -115,7 +123,12 @@ export interface OsdUse {
 
 /** `osd df`. Requires an active mgr. */
 export async function osdUse(ceph: Ceph): Promise<readonly OsdUse[]> {
-  return (await ceph.command<{ readonly nodes: readonly OsdUse[] }>({ prefix: "osd df" }, { target: "mgr" })).nodes;
+  return (
+    await ceph.command<{ readonly nodes: readonly OsdUse[] }>(
+      { prefix: "osd df" },
+      { target: "mgr" },
+    )
+  ).nodes;
 }
 
 /** What an OSD has reported at its last start; only its id if it never ran. */
@@ -153,11 +166,19 @@ export async function osdOkToStop(
   ceph: Ceph,
   ids: readonly number[],
   options?: Omit<CephCommandOptions, "target">,
-): Promise<{ readonly ok: true } | { readonly ok: false; readonly why: string; readonly report: OsdStopReport }> {
-  const verdict = await stopVerdict(ceph, { prefix: "osd ok-to-stop", ids: ids.map(String) }, { ...options, target: "mgr" }, (answer) => {
-    const osds = saysOkToStop(answer) ? answer.osds : undefined;
-    return Array.isArray(osds) && ids.every((id) => osds.includes(id));
-  });
+): Promise<
+  | { readonly ok: true }
+  | { readonly ok: false; readonly why: string; readonly report: OsdStopReport }
+> {
+  const verdict = await stopVerdict(
+    ceph,
+    { prefix: "osd ok-to-stop", ids: ids.map(String) },
+    { ...options, target: "mgr" },
+    (answer) => {
+      const osds = saysOkToStop(answer) ? answer.osds : undefined;
+      return Array.isArray(osds) && ids.every((id) => osds.includes(id));
+    },
+  );
   return verdict.ok ? verdict : { ok: false, why: verdict.why, report: verdict.answer ?? {} };
 }
 
@@ -176,7 +197,8 @@ export interface DestroyReport {
 export async function osdSafeToDestroy(ceph: Ceph, ids: readonly number[]): Promise<DestroyReport> {
   const command = { prefix: "osd safe-to-destroy", ids: ids.map(String) };
   const report = await ceph.command<DestroyReport>(command, { target: "mgr" });
-  if (!Array.isArray(report.safe_to_destroy)) throw new CephError("EIO", command.prefix, "the answer is not a verdict");
+  if (!Array.isArray(report.safe_to_destroy))
+    throw new CephError("EIO", command.prefix, "the answer is not a verdict");
   return report;
 }
 
@@ -203,7 +225,11 @@ export async function destroyOsd(permit: Permit, id: number): Promise<void> {
 /** `affinity` is from 0 to 1. */
 export async function setPrimaryAffinity(ceph: Ceph, id: number, affinity: number): Promise<void> {
   // Ceph does not accept an integer as a fraction, and cuts the value to 16 bits
-  await ceph.command({ prefix: "osd primary-affinity", id, weight: Number.isInteger(affinity) ? affinity + 1e-6 : affinity });
+  await ceph.command({
+    prefix: "osd primary-affinity",
+    id,
+    weight: Number.isInteger(affinity) ? affinity + 1e-6 : affinity,
+  });
 }
 
 /** Removes an OSD's id, key and CRUSH entry permanently. Requires that the OSD is down. */
@@ -216,7 +242,11 @@ export async function purgeOsd(permit: Permit, id: number): Promise<void> {
  * Sets the ratio at which OSDs count as nearfull, backfillfull or full: more than 0 and less than 1. `EINVAL` for 0 and 1, because Ceph
  * does not accept an integer as a fraction.
  */
-export async function setOsdRatio(ceph: Ceph, name: "full" | "backfillfull" | "nearfull", ratio: number): Promise<void> {
+export async function setOsdRatio(
+  ceph: Ceph,
+  name: "full" | "backfillfull" | "nearfull",
+  ratio: number,
+): Promise<void> {
   await ceph.command({ prefix: `osd set-${name}-ratio`, ratio });
 }
 

@@ -12,12 +12,19 @@ export interface PgCount {
  * The PGs as the active mgr knows them now; undefined while it waits for the first reports of OSDs. `ceph status` has only the mons' copy
  * of its last report, which may be that of a former mgr.
  */
-export async function currentPgs(ceph: Ceph, options: Omit<CephCommandOptions, "target">): Promise<PgCount[] | undefined> {
+export async function currentPgs(
+  ceph: Ceph,
+  options: Omit<CephCommandOptions, "target">,
+): Promise<PgCount[] | undefined> {
   const { pg_ready, pg_summary } = await ceph.command<{
     readonly pg_ready?: boolean;
-    readonly pg_summary?: { readonly num_pg_by_state?: readonly { readonly name: string; readonly num: number }[] };
+    readonly pg_summary?: {
+      readonly num_pg_by_state?: readonly { readonly name: string; readonly num: number }[];
+    };
   }>({ prefix: "pg stat" }, { ...options, target: "mgr" });
-  return pg_ready === true ? pg_summary?.num_pg_by_state?.map(({ name, num }) => ({ state_name: name, count: num })) : undefined;
+  return pg_ready === true
+    ? pg_summary?.num_pg_by_state?.map(({ name, num }) => ({ state_name: name, count: num }))
+    : undefined;
 }
 
 /** A PG with the OSDs that have a complete copy or shard of it. */
@@ -30,18 +37,29 @@ export interface PlacedPg {
 export const noOsd = 2 ** 31 - 1;
 
 /** The PGs of an OSD that lack copies, or whose copies are not where CRUSH wants them. None if it is down. Requires an active mgr. */
-export async function irregularPgsOn(ceph: Ceph, osd: number, options: Omit<CephCommandOptions, "target">): Promise<PlacedPg[]> {
+export async function irregularPgsOn(
+  ceph: Ceph,
+  osd: number,
+  options: Omit<CephCommandOptions, "target">,
+): Promise<PlacedPg[]> {
   const command = { prefix: "pg ls-by-osd", osd, states: ["degraded", "undersized", "remapped"] };
   const asked = ceph.command<{
     readonly pg_ready?: boolean;
     /** `avail_no_missing` has entries such as `3`, or `3(1)` for a shard; Ceph keeps it current only while the PG is degraded. */
-    readonly pg_stats?: readonly (StuckPg & { readonly acting: readonly number[]; readonly avail_no_missing: readonly string[] })[];
+    readonly pg_stats?: readonly (StuckPg & {
+      readonly acting: readonly number[];
+      readonly avail_no_missing: readonly string[];
+    })[];
   }>(command, { ...options, target: "mgr" });
   const { pg_ready, pg_stats = [] } = (await orUndefined(asked, "EAGAIN")) ?? { pg_ready: true };
-  if (pg_ready !== true) throw new CephError("EAGAIN", command.prefix, "the mgr does not know all PGs yet");
+  if (pg_ready !== true)
+    throw new CephError("EAGAIN", command.prefix, "the mgr does not know all PGs yet");
   return pg_stats.map(({ pgid, state, acting, avail_no_missing }) => ({
     pgid,
-    osds: (state.includes("degraded") ? avail_no_missing.map((shard) => Number.parseInt(shard, 10)) : acting).filter((id) => id !== noOsd),
+    osds: (state.includes("degraded")
+      ? avail_no_missing.map((shard) => Number.parseInt(shard, 10))
+      : acting
+    ).filter((id) => id !== noOsd),
   }));
 }
 
@@ -75,7 +93,11 @@ export function undersizedPgs(ceph: Ceph, seconds: number): Promise<readonly Stu
   return stuckPgs(ceph, ["undersized"], seconds);
 }
 
-async function stuckPgs(ceph: Ceph, stuckops: readonly string[], seconds: number): Promise<readonly StuckPg[]> {
+async function stuckPgs(
+  ceph: Ceph,
+  stuckops: readonly string[],
+  seconds: number,
+): Promise<readonly StuckPg[]> {
   const { stuck_pg_stats } = await ceph.command<{ readonly stuck_pg_stats: readonly StuckPg[] }>(
     { prefix: "pg dump_stuck", stuckops, threshold: seconds },
     { target: "mgr" },
@@ -98,9 +120,16 @@ export interface InconsistentObject {
 }
 
 /** What the last scrub of a PG has found. `ENOENT` if its OSDs have changed since. */
-export async function inconsistentObjects(ceph: Ceph, pgid: string): Promise<readonly InconsistentObject[]> {
+export async function inconsistentObjects(
+  ceph: Ceph,
+  pgid: string,
+): Promise<readonly InconsistentObject[]> {
   const command = { prefix: "rados list-inconsistent-obj", pgid };
   return (
-    (await ceph.command<{ readonly inconsistents?: readonly InconsistentObject[] }>(command, { target: "client" })).inconsistents ?? []
+    (
+      await ceph.command<{ readonly inconsistents?: readonly InconsistentObject[] }>(command, {
+        target: "client",
+      })
+    ).inconsistents ?? []
   );
 }

@@ -60,7 +60,12 @@ export type PoolSettings = Readonly<Record<string, string | number | boolean>>;
 export interface PoolUsage {
   readonly name: string;
   readonly id: number;
-  readonly stats: { readonly stored: number; readonly objects: number; readonly bytes_used: number; readonly max_avail: number };
+  readonly stats: {
+    readonly stored: number;
+    readonly objects: number;
+    readonly bytes_used: number;
+    readonly max_avail: number;
+  };
 }
 
 /** Whether the pool has this flag in Ceph. */
@@ -73,7 +78,10 @@ export function poolDetails(ceph: Ceph): Promise<readonly PoolDetail[]> {
 }
 
 /** Creates a pool. An existing pool is not changed; `EINVAL` if it has the other type. */
-export async function createPool(ceph: Ceph, { name, type, pgNum, size, rule, profile, pgNumMin }: NewPool): Promise<void> {
+export async function createPool(
+  ceph: Ceph,
+  { name, type, pgNum, size, rule, profile, pgNumMin }: NewPool,
+): Promise<void> {
   await ceph.command({
     prefix: "osd pool create",
     pool: name,
@@ -90,7 +98,12 @@ export async function createPool(ceph: Ceph, { name, type, pgNum, size, rule, pr
 
 /** Removes a pool with all its data; succeeds if it does not exist. `EPERM` unless mon_allow_pool_delete is true. */
 export async function deletePool(permit: Permit, name: string): Promise<void> {
-  await permit.command({ prefix: "osd pool delete", pool: name, pool2: name, yes_i_really_really_mean_it: true });
+  await permit.command({
+    prefix: "osd pool delete",
+    pool: name,
+    pool2: name,
+    yes_i_really_really_mean_it: true,
+  });
 }
 
 /** `osd pool get … all`; undefined if the pool does not exist. */
@@ -105,13 +118,23 @@ export async function setPool(ceph: Ceph, pool: string, name: string, val: strin
 }
 
 /** Sets a pool's quota; 0: no limit. */
-export async function setPoolQuota(ceph: Ceph, pool: string, field: "max_bytes" | "max_objects", limit: number): Promise<void> {
+export async function setPoolQuota(
+  ceph: Ceph,
+  pool: string,
+  field: "max_bytes" | "max_objects",
+  limit: number,
+): Promise<void> {
   await ceph.command({ prefix: "osd pool set-quota", pool, field, val: String(limit) });
 }
 
 /** Enables an application on a pool; applications that are already enabled stay. */
 export async function enablePoolApplication(ceph: Ceph, pool: string, app: string): Promise<void> {
-  await ceph.command({ prefix: "osd pool application enable", pool, app, yes_i_really_mean_it: true });
+  await ceph.command({
+    prefix: "osd pool application enable",
+    pool,
+    app,
+    yes_i_really_mean_it: true,
+  });
 }
 
 /** `ceph df`, only the pools. */
@@ -121,6 +144,9 @@ export async function poolUsage(ceph: Ceph): Promise<readonly PoolUsage[]> {
 
 /** The names of the pools that the autoscaler considers, whatever their mode. */
 export async function autoscaledPools(ceph: Ceph): Promise<string[]> {
-  const pools = await ceph.command<{ pool_name: string }[]>({ prefix: "osd pool autoscale-status" }, { target: "mgr" });
+  const pools = await ceph.command<{ pool_name: string }[]>(
+    { prefix: "osd pool autoscale-status" },
+    { target: "mgr" },
+  );
   return pools.map(({ pool_name }) => pool_name);
 }

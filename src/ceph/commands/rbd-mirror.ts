@@ -62,7 +62,11 @@ export function mirroredNamespaces(ceph: Ceph, pool: string): Promise<string[]> 
 }
 
 /** Enables mirroring, or changes which images it takes. Mirrored images stay mirrored. */
-export async function setMirrorMode(ceph: Ceph, place: RbdPlace, mode: "image" | "pool"): Promise<void> {
+export async function setMirrorMode(
+  ceph: Ceph,
+  place: RbdPlace,
+  mode: "image" | "pool",
+): Promise<void> {
   await inClient(ceph, { prefix: "rbd mirror mode set", ...place, mode });
 }
 
@@ -70,33 +74,69 @@ export async function setMirrorMode(ceph: Ceph, place: RbdPlace, mode: "image" |
  * Sets a mode that mirrors no image. In the mode `pool`, Ceph disables the mirroring of each image, and the peer then deletes its copies; in
  * the mode `image` it refuses. `disabled` also fails with `EBUSY` while there are peers, and with `EINVAL` while a namespace is mirrored.
  */
-export async function endMirrorMode(permit: Permit, place: RbdPlace, mode: "disabled" | "init-only"): Promise<void> {
+export async function endMirrorMode(
+  permit: Permit,
+  place: RbdPlace,
+  mode: "disabled" | "init-only",
+): Promise<void> {
   await inClient(permit, { prefix: "rbd mirror mode set", ...place, mode });
 }
 
 /** `EINVAL` while the namespace is mirrored. */
-export async function setRemoteNamespace(ceph: Ceph, place: RbdPlace, remote: string): Promise<void> {
-  await inClient(ceph, { prefix: "rbd mirror remote-namespace set", ...place, remote_namespace: remote });
+export async function setRemoteNamespace(
+  ceph: Ceph,
+  place: RbdPlace,
+  remote: string,
+): Promise<void> {
+  await inClient(ceph, {
+    prefix: "rbd mirror remote-namespace set",
+    ...place,
+    remote_namespace: remote,
+  });
 }
 
 /**
  * Connects to the cluster of a token, and adds it as a peer; with `rx-tx` also this cluster as a peer there. `timedOut` if it does not
  * answer; `ENOENT` if it has no pool of this name; `EINVAL` if the pool has another peer.
  */
-export async function importMirrorPeer(ceph: Ceph, pool: string, token: string, direction: "rx-only" | "rx-tx"): Promise<void> {
+export async function importMirrorPeer(
+  ceph: Ceph,
+  pool: string,
+  token: string,
+  direction: "rx-only" | "rx-tx",
+): Promise<void> {
   // other commands of clients wait for this one, within their own longer limit
   const options = { target: "client", input: token, timeoutMs: 10_000 } as const;
   await ceph.command({ prefix: "rbd mirror peer import", pool, namespace: "", direction }, options);
 }
 
 /** Replaces the addresses and the key of a peer, without asking the peer. */
-export async function setPeerAccess(ceph: Ceph, pool: string, uuid: string, access: PeerAccess): Promise<void> {
-  await ceph.command({ prefix: "rbd mirror peer set", pool, namespace: "", uuid }, { target: "client", input: JSON.stringify(access) });
+export async function setPeerAccess(
+  ceph: Ceph,
+  pool: string,
+  uuid: string,
+  access: PeerAccess,
+): Promise<void> {
+  await ceph.command(
+    { prefix: "rbd mirror peer set", pool, namespace: "", uuid },
+    { target: "client", input: JSON.stringify(access) },
+  );
 }
 
 /** Lets this cluster also copy from a `tx-only` peer, as the user `client_name`. An import changes neither of the two. */
-export async function receiveFromPeer(ceph: Ceph, pool: string, uuid: string, client_name: string): Promise<void> {
-  await inClient(ceph, { prefix: "rbd mirror peer receive", pool, namespace: "", uuid, client_name });
+export async function receiveFromPeer(
+  ceph: Ceph,
+  pool: string,
+  uuid: string,
+  client_name: string,
+): Promise<void> {
+  await inClient(ceph, {
+    prefix: "rbd mirror peer receive",
+    pool,
+    namespace: "",
+    uuid,
+    client_name,
+  });
 }
 
 export async function removeMirrorPeer(permit: Permit, pool: string, uuid: string): Promise<void> {
@@ -104,17 +144,31 @@ export async function removeMirrorPeer(permit: Permit, pool: string, uuid: strin
 }
 
 /** Removes the addresses and the key of a peer from the mons, which needs no OSD. The pool still lists the peer. */
-export async function removePeerAccess(permit: Permit, poolId: number, uuid: string): Promise<void> {
+export async function removePeerAccess(
+  permit: Permit,
+  poolId: number,
+  uuid: string,
+): Promise<void> {
   await configKeyRemove(permit, `rbd/mirror/peer/${poolId}/${uuid}`);
 }
 
-const levelOf = ({ pool, namespace }: RbdPlace) => (namespace === "" ? `${pool}/` : `${pool}/${namespace}/`);
+const levelOf = ({ pool, namespace }: RbdPlace) =>
+  namespace === "" ? `${pool}/` : `${pool}/${namespace}/`;
 
 /** The schedules of exactly this pool or namespace, from the mgr: not those that it inherits, nor those of its images. */
-export async function mirrorSchedules(ceph: Ceph, place: RbdPlace): Promise<readonly MirrorSchedule[]> {
-  type Levels = Record<string, { readonly name: string; readonly schedule: readonly MirrorSchedule[] }>;
+export async function mirrorSchedules(
+  ceph: Ceph,
+  place: RbdPlace,
+): Promise<readonly MirrorSchedule[]> {
+  type Levels = Record<
+    string,
+    { readonly name: string; readonly schedule: readonly MirrorSchedule[] }
+  >;
   const level_spec = levelOf(place);
-  const levels = await ceph.command<Levels>({ prefix: "rbd mirror snapshot schedule list", level_spec }, { target: "mgr" });
+  const levels = await ceph.command<Levels>(
+    { prefix: "rbd mirror snapshot schedule list", level_spec },
+    { target: "mgr" },
+  );
   return Object.values(levels).find(({ name }) => name === level_spec)?.schedule ?? [];
 }
 
@@ -124,19 +178,38 @@ const scheduleArguments = (place: RbdPlace, { interval, start_time }: MirrorSche
   start_time: start_time ?? undefined,
 });
 
-export async function addMirrorSchedule(ceph: Ceph, place: RbdPlace, schedule: MirrorSchedule): Promise<void> {
-  await ceph.command({ prefix: "rbd mirror snapshot schedule add", ...scheduleArguments(place, schedule) }, { target: "mgr" });
+export async function addMirrorSchedule(
+  ceph: Ceph,
+  place: RbdPlace,
+  schedule: MirrorSchedule,
+): Promise<void> {
+  await ceph.command(
+    { prefix: "rbd mirror snapshot schedule add", ...scheduleArguments(place, schedule) },
+    { target: "mgr" },
+  );
 }
 
-export async function removeMirrorSchedule(ceph: Ceph, place: RbdPlace, schedule: MirrorSchedule): Promise<void> {
-  await ceph.command({ prefix: "rbd mirror snapshot schedule remove", ...scheduleArguments(place, schedule) }, { target: "mgr" });
+export async function removeMirrorSchedule(
+  ceph: Ceph,
+  place: RbdPlace,
+  schedule: MirrorSchedule,
+): Promise<void> {
+  await ceph.command(
+    { prefix: "rbd mirror snapshot schedule remove", ...scheduleArguments(place, schedule) },
+    { target: "mgr" },
+  );
 }
 
 /** What the rbd-mirror daemons last told the mgr about a pool. */
 export async function poolReports(ceph: Ceph, pool: string): Promise<PoolReport[]> {
-  type Services = Record<string, Record<string, { readonly status?: { readonly json?: string } }> | undefined>;
+  type Services = Record<
+    string,
+    Record<string, { readonly status?: { readonly json?: string } }> | undefined
+  >;
   const services = await ceph.command<Services>({ prefix: "service status" }, { target: "mgr" });
   return Object.values(services["rbd-mirror"] ?? {})
-    .flatMap(({ status }) => Object.values(JSON.parse(status?.json ?? "{}") as Record<string, PoolReport>))
+    .flatMap(({ status }) =>
+      Object.values(JSON.parse(status?.json ?? "{}") as Record<string, PoolReport>),
+    )
     .filter(({ name }) => name === pool);
 }

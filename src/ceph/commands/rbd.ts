@@ -22,7 +22,14 @@ export interface RbdContents {
 
 /** Objects in which RBD and its CSI driver store their metadata, and which RBD leaves behind when it removes a namespace. */
 const leftovers: readonly string[] = [
-  ...["rbd_info", "rbd_children", "rbd_task", "rbd_group_directory", "rbd_trash_purge_schedule", "rbd_mirror_snapshot_schedule"],
+  ...[
+    "rbd_info",
+    "rbd_children",
+    "rbd_task",
+    "rbd_group_directory",
+    "rbd_trash_purge_schedule",
+    "rbd_mirror_snapshot_schedule",
+  ],
   ...["rbd_mirroring", "rbd_mirror_leader"],
   ...["csi.volumes.default", "csi.snaps.default", "csi.groups.default"],
 ];
@@ -33,7 +40,8 @@ export async function inClient<T = void>(ceph: Ceph, command: CephCommand): Prom
     return await ceph.command<T>(command, { target: "client" });
   } catch (error) {
     // the mons have answered before; clients wait for OSDs without a message
-    if (isCephError(error, "timedOut")) throw new CephError("EAGAIN", command.prefix, "no OSD serves the pool", { cause: error });
+    if (isCephError(error, "timedOut"))
+      throw new CephError("EAGAIN", command.prefix, "no OSD serves the pool", { cause: error });
     throw error;
   }
 }
@@ -41,10 +49,15 @@ export async function inClient<T = void>(ceph: Ceph, command: CephCommand): Prom
 /**
  * Whether RBD knows the namespace, and can create images in it. `incomplete`: a client stopped while it created or removed the namespace.
  */
-export async function rbdNamespaceState(ceph: Ceph, { pool, namespace }: RbdPlace): Promise<"missing" | "incomplete" | "complete"> {
+export async function rbdNamespaceState(
+  ceph: Ceph,
+  { pool, namespace }: RbdPlace,
+): Promise<"missing" | "incomplete" | "complete"> {
   const known = await omapKeys(ceph, pool, "rbd_namespace");
   if (known?.includes(`name_${namespace}`) !== true) return "missing";
-  return (await omapKeys(ceph, pool, "rbd_directory", namespace)) === undefined ? "incomplete" : "complete";
+  return (await omapKeys(ceph, pool, "rbd_directory", namespace)) === undefined
+    ? "incomplete"
+    : "complete";
 }
 
 /** The names of a pool's namespaces, beginning with the default one, which is empty. */
@@ -82,21 +95,40 @@ export async function rbdContents(ceph: Ceph, place: RbdPlace): Promise<RbdConte
  * Removes groups, and up to `atOnce` images with their snapshots. The mgr deletes the images in the background. An image stays for the next
  * call if something still needs it, such as a clone of one of its snapshots.
  */
-export async function emptyRbdNamespace(permit: Permit, place: RbdPlace, atOnce: number): Promise<void> {
+export async function emptyRbdNamespace(
+  permit: Permit,
+  place: RbdPlace,
+  atOnce: number,
+): Promise<void> {
   const { images, trash, groups } = await rbdContents(permit, place);
-  for (const group of groups) await unlessBusy(inClient(permit, { prefix: "rbd group rm", ...place, group }));
+  for (const group of groups)
+    await unlessBusy(inClient(permit, { prefix: "rbd group rm", ...place, group }));
   const ids = [...trash, ...(await listed(permit, place, "rbd_directory", "id_"))].slice(0, atOnce);
   for (const image_id of ids)
     for (const snapshot of await listed(permit, place, `rbd_header.${image_id}`, "snapshot_"))
-      await unlessBusy(inClient(permit, { prefix: "rbd snap rm", ...place, image_id, snap_id: Number.parseInt(snapshot, 16) }));
+      await unlessBusy(
+        inClient(permit, {
+          prefix: "rbd snap rm",
+          ...place,
+          image_id,
+          snap_id: Number.parseInt(snapshot, 16),
+        }),
+      );
   const spec = (image: string) => `${place.pool}/${place.namespace}/${image}`;
   const inMgr = (command: CephCommand) => unlessBusy(permit.command(command, { target: "mgr" }));
-  for (const image of images.slice(0, atOnce)) await inMgr({ prefix: "rbd task add remove", image_spec: spec(image) });
-  for (const id of trash.slice(0, atOnce)) await inMgr({ prefix: "rbd task add trash remove", image_id_spec: spec(id) });
+  for (const image of images.slice(0, atOnce))
+    await inMgr({ prefix: "rbd task add remove", image_spec: spec(image) });
+  for (const id of trash.slice(0, atOnce))
+    await inMgr({ prefix: "rbd task add trash remove", image_id_spec: spec(id) });
 }
 
 /** The keys of an object's omap with this prefix, without it. */
-async function listed(ceph: Ceph, { pool, namespace }: RbdPlace, object: string, prefix: string): Promise<string[]> {
+async function listed(
+  ceph: Ceph,
+  { pool, namespace }: RbdPlace,
+  object: string,
+  prefix: string,
+): Promise<string[]> {
   const keys = (await omapKeys(ceph, pool, object, namespace)) ?? [];
   return keys.filter((key) => key.startsWith(prefix)).map((key) => key.slice(prefix.length));
 }

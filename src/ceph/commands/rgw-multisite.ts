@@ -9,7 +9,10 @@ import { type RgwSite, type RgwZone, type RgwZoneGroup, radosgwAdmin } from "./r
 export type SystemKeys = RgwZone["system_key"];
 
 /** Keys as options of radosgw-admin. */
-export const keyOptions = ({ access_key, secret_key }: SystemKeys) => ({ "access-key": access_key, "secret-key": secret_key });
+export const keyOptions = ({ access_key, secret_key }: SystemKeys) => ({
+  "access-key": access_key,
+  "secret-key": secret_key,
+});
 
 /**
  * Copies a realm with its current period from a gateway. It replaces the zonegroups of this cluster with those of the period, so their
@@ -17,7 +20,12 @@ export const keyOptions = ({ access_key, secret_key }: SystemKeys) => ({ "access
  *
  * @throws CephError EACCES for wrong keys, ENOENT if the gateway's cluster has no such realm
  */
-export async function pullRealm(ceph: Ceph, realm: string, url: string, keys: SystemKeys): Promise<void> {
+export async function pullRealm(
+  ceph: Ceph,
+  realm: string,
+  url: string,
+  keys: SystemKeys,
+): Promise<void> {
   await radosgwAdmin(ceph, "realm pull", { realm }, { url, ...keyOptions(keys) });
 }
 
@@ -51,12 +59,24 @@ export function zonesExcept(ceph: Ceph, names: readonly string[]): Promise<RgwZo
   return allOf(ceph, "zone", names);
 }
 
-async function ofRealm<T extends { readonly realm_id: string }>(ceph: Ceph, what: "zone" | "zonegroup", realmId: string): Promise<T[]> {
+async function ofRealm<T extends { readonly realm_id: string }>(
+  ceph: Ceph,
+  what: "zone" | "zonegroup",
+  realmId: string,
+): Promise<T[]> {
   return (await allOf<T>(ceph, what, [])).filter(({ realm_id }) => realm_id === realmId);
 }
 
-async function allOf<T>(ceph: Ceph, what: "zone" | "zonegroup", except: readonly string[]): Promise<T[]> {
-  const listed = await radosgwAdmin<Readonly<Record<`${typeof what}s`, readonly string[]>>>(ceph, `${what} list`, {});
+async function allOf<T>(
+  ceph: Ceph,
+  what: "zone" | "zonegroup",
+  except: readonly string[],
+): Promise<T[]> {
+  const listed = await radosgwAdmin<Readonly<Record<`${typeof what}s`, readonly string[]>>>(
+    ceph,
+    `${what} list`,
+    {},
+  );
   const found: T[] = [];
   for (const name of listed[`${what}s`].filter((each) => !except.includes(each))) {
     const each = await unlessAbsent(radosgwAdmin<T>(ceph, `${what} get`, { [what]: name }));

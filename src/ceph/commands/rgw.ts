@@ -31,7 +31,11 @@ export interface RgwZoneGroup {
   readonly endpoints: readonly string[];
   /** The id of a zone; empty without one. */
   readonly master_zone: string;
-  readonly zones: readonly { readonly id: string; readonly name: string; readonly endpoints: readonly string[] }[];
+  readonly zones: readonly {
+    readonly id: string;
+    readonly name: string;
+    readonly endpoints: readonly string[];
+  }[];
   /** Sorted by name, as are the storage classes. */
   readonly placement_targets: readonly {
     readonly name: string;
@@ -86,10 +90,23 @@ export function radosgwAdmin<T = unknown>(
   options: RgwOptions = {},
   input?: object,
 ): Promise<T> {
-  const all = Object.entries<RgwOptions[string]>({ "rgw-realm": realm, "rgw-zonegroup": zonegroup, "rgw-zone": zone, ...options });
+  const all = Object.entries<RgwOptions[string]>({
+    "rgw-realm": realm,
+    "rgw-zonegroup": zonegroup,
+    "rgw-zone": zone,
+    ...options,
+  });
   return ceph.command<T>(
-    { prefix: `radosgw-admin ${words}`, ...Object.fromEntries(all.filter(([, value]) => value !== undefined && value !== false)) },
-    { target: "client", secretArguments: secretOptions, timeoutMs: 30_000, input: input === undefined ? "" : JSON.stringify(input) },
+    {
+      prefix: `radosgw-admin ${words}`,
+      ...Object.fromEntries(all.filter(([, value]) => value !== undefined && value !== false)),
+    },
+    {
+      target: "client",
+      secretArguments: secretOptions,
+      timeoutMs: 30_000,
+      input: input === undefined ? "" : JSON.stringify(input),
+    },
   );
 }
 
@@ -99,7 +116,9 @@ export function getRealm(ceph: Ceph, realm: string): Promise<RgwRealm | undefine
 }
 
 /** The names of all realms, and the id of the default one, which is empty without one. */
-export function listRealms(ceph: Ceph): Promise<{ readonly default_info: string; readonly realms: readonly string[] }> {
+export function listRealms(
+  ceph: Ceph,
+): Promise<{ readonly default_info: string; readonly realms: readonly string[] }> {
   return radosgwAdmin(ceph, "realm list", {});
 }
 
@@ -109,12 +128,18 @@ export function getPeriod(ceph: Ceph, realm: string): Promise<RgwPeriod | undefi
 }
 
 /** The zonegroup with its uncommitted changes; undefined if it does not exist. */
-export function getZoneGroup(ceph: Ceph, { realm, zonegroup }: Omit<RgwSite, "zone">): Promise<RgwZoneGroup | undefined> {
+export function getZoneGroup(
+  ceph: Ceph,
+  { realm, zonegroup }: Omit<RgwSite, "zone">,
+): Promise<RgwZoneGroup | undefined> {
   return unlessAbsent(radosgwAdmin(ceph, "zonegroup get", { realm, zonegroup }));
 }
 
 /** The zone; undefined if it does not exist. */
-export function getZone(ceph: Ceph, site: RgwSite | Pick<RgwSite, "zone">): Promise<RgwZone | undefined> {
+export function getZone(
+  ceph: Ceph,
+  site: RgwSite | Pick<RgwSite, "zone">,
+): Promise<RgwZone | undefined> {
   return unlessAbsent(radosgwAdmin(ceph, "zone get", site));
 }
 
@@ -124,7 +149,11 @@ export async function setZone(ceph: Ceph, site: RgwSite, zone: RgwZone): Promise
 }
 
 /** Replaces a zonegroup. */
-export async function setZoneGroup(ceph: Ceph, site: RgwSite, zonegroup: RgwZoneGroup): Promise<void> {
+export async function setZoneGroup(
+  ceph: Ceph,
+  site: RgwSite,
+  zonegroup: RgwZoneGroup,
+): Promise<void> {
   await radosgwAdmin(ceph, "zonegroup set", site, {}, zonegroup);
 }
 
@@ -134,11 +163,16 @@ export async function commitPeriod(ceph: Ceph, site: RgwSite): Promise<void> {
 }
 
 /** A user of a zone; undefined if it does not exist. */
-export async function findUser(ceph: Ceph, site: RgwSite, uid: string): Promise<RgwUser | undefined> {
+export async function findUser(
+  ceph: Ceph,
+  site: RgwSite,
+  uid: string,
+): Promise<RgwUser | undefined> {
   try {
     return await radosgwAdmin(ceph, "user info", site, { uid });
   } catch (error) {
-    if (isCephError(error, "EINVAL") && error.words.includes("no user info saved")) return undefined;
+    if (isCephError(error, "EINVAL") && error.words.includes("no user info saved"))
+      return undefined;
     throw error;
   }
 }

@@ -2,11 +2,16 @@ import type { Ceph, CephCommand, CephCommandOptions } from "../ceph.ts";
 import { CephError, isCephError } from "../ceph-error.ts";
 
 /** Ceph's verdict on stopping daemons. `why` is its message, `answer` the JSON that came with it, if any. */
-export type StopVerdict = { readonly ok: true } | { readonly ok: false; readonly why: string; readonly answer?: unknown };
+export type StopVerdict =
+  | { readonly ok: true }
+  | { readonly ok: false; readonly why: string; readonly answer?: unknown };
 
 /** Whether an answer is a report that allows stopping. */
 export const saysOkToStop = (answer: unknown): answer is { readonly osds?: unknown } =>
-  typeof answer === "object" && answer !== null && "ok_to_stop" in answer && answer.ok_to_stop === true;
+  typeof answer === "object" &&
+  answer !== null &&
+  "ok_to_stop" in answer &&
+  answer.ok_to_stop === true;
 
 /**
  * Runs one of the `ok-to-stop` commands. Success means yes, EBUSY no, EAGAIN that Ceph cannot tell now; any other error is thrown. `EIO` if
@@ -19,11 +24,16 @@ export async function stopVerdict(
   isConsent: (answer: unknown) => boolean = (answer) => answer === "" || saysOkToStop(answer),
 ): Promise<StopVerdict> {
   try {
-    if (!isConsent(await ceph.command(command, options))) throw new CephError("EIO", command.prefix, "the answer is not a verdict");
+    if (!isConsent(await ceph.command(command, options)))
+      throw new CephError("EIO", command.prefix, "the answer is not a verdict");
     return { ok: true };
   } catch (error) {
     if (isCephError(error, "EBUSY", "EAGAIN"))
-      return { ok: false, why: error.words, ...(error.answer === undefined ? {} : { answer: error.answer }) };
+      return {
+        ok: false,
+        why: error.words,
+        ...(error.answer === undefined ? {} : { answer: error.answer }),
+      };
     throw error instanceof Error ? error : new CephError("EUNKNOWN", command.prefix, String(error));
   }
 }

@@ -28,18 +28,37 @@ const ask = <T>(ceph: Ceph, command: CephCommand) => ceph.command<T>(command, { 
 
 /** The names of a file system's groups. `ENOENT` if the file system does not exist. */
 export async function subvolumeGroups(ceph: Ceph, vol_name: string): Promise<string[]> {
-  return names(await ask(ceph, { prefix: "fs subvolumegroup ls", vol_name }), "fs subvolumegroup ls");
+  return names(
+    await ask(ceph, { prefix: "fs subvolumegroup ls", vol_name }),
+    "fs subvolumegroup ls",
+  );
 }
 
 /** The names of the subvolumes in a group; without `group`, of those outside all groups. `ENOENT` if the group does not exist. */
-export async function subvolumes(ceph: Ceph, vol_name: string, group_name?: string): Promise<string[]> {
-  const command = { prefix: "fs subvolume ls", vol_name, ...(group_name === undefined ? {} : { group_name }) };
+export async function subvolumes(
+  ceph: Ceph,
+  vol_name: string,
+  group_name?: string,
+): Promise<string[]> {
+  const command = {
+    prefix: "fs subvolume ls",
+    vol_name,
+    ...(group_name === undefined ? {} : { group_name }),
+  };
   return names(await ask(ceph, command), command.prefix);
 }
 
 /** The names of a subvolume's snapshots. `ENOENT` if the subvolume does not exist. */
-export async function subvolumeSnapshots(ceph: Ceph, vol_name: string, group_name: string, sub_name: string): Promise<string[]> {
-  return names(await ask(ceph, { prefix: "fs subvolume snapshot ls", vol_name, group_name, sub_name }), "fs subvolume snapshot ls");
+export async function subvolumeSnapshots(
+  ceph: Ceph,
+  vol_name: string,
+  group_name: string,
+  sub_name: string,
+): Promise<string[]> {
+  return names(
+    await ask(ceph, { prefix: "fs subvolume snapshot ls", vol_name, group_name, sub_name }),
+    "fs subvolume snapshot ls",
+  );
 }
 
 /**
@@ -53,22 +72,43 @@ export async function removeSubvolumeSnapshot(
   sub_name: string,
   snap_name: string,
 ): Promise<void> {
-  await ask(permit, { prefix: "fs subvolume snapshot rm", vol_name, group_name, sub_name, snap_name, force: true });
+  await ask(permit, {
+    prefix: "fs subvolume snapshot rm",
+    vol_name,
+    group_name,
+    sub_name,
+    snap_name,
+    force: true,
+  });
 }
 
 /**
  * Removes a subvolume with its files; succeeds if it does not exist. `ENOTEMPTY` while it has snapshots, `EAGAIN` while Ceph is still
  * cloning it from one.
  */
-export async function removeSubvolume(permit: Permit, vol_name: string, group_name: string, sub_name: string): Promise<void> {
+export async function removeSubvolume(
+  permit: Permit,
+  vol_name: string,
+  group_name: string,
+  sub_name: string,
+): Promise<void> {
   await ask(permit, { prefix: "fs subvolume rm", vol_name, group_name, sub_name, force: true });
 }
 
 /** A group; undefined if the group or the file system does not exist. `EIO` if the answer does not contain the group. */
-export async function subvolumeGroup(ceph: Ceph, vol_name: string, group_name: string): Promise<SubvolumeGroup | undefined> {
+export async function subvolumeGroup(
+  ceph: Ceph,
+  vol_name: string,
+  group_name: string,
+): Promise<SubvolumeGroup | undefined> {
   try {
-    const found = await ask<Partial<SubvolumeGroup> | undefined>(ceph, { prefix: "fs subvolumegroup info", vol_name, group_name });
-    if (found?.bytes_quota === undefined) throw new CephError("EIO", "fs subvolumegroup info", "the answer does not contain the group");
+    const found = await ask<Partial<SubvolumeGroup> | undefined>(ceph, {
+      prefix: "fs subvolumegroup info",
+      vol_name,
+      group_name,
+    });
+    if (found?.bytes_quota === undefined)
+      throw new CephError("EIO", "fs subvolumegroup info", "the answer does not contain the group");
     return found as SubvolumeGroup;
   } catch (error) {
     if (isCephError(error, "ENOENT")) return undefined;
@@ -107,8 +147,15 @@ export async function resizeSubvolumeGroup(
  * How a group is pinned. A client reads it from the group's directory, because neither mons nor mgrs know it. `ENOENT` if there is no
  * group.
  */
-export async function subvolumeGroupPins(ceph: Ceph, vol_name: string, group_name: string): Promise<GroupPins> {
-  return ceph.command<GroupPins>({ prefix: "fs pin get", vol_name, path: `/volumes/${group_name}` }, { target: "client" });
+export async function subvolumeGroupPins(
+  ceph: Ceph,
+  vol_name: string,
+  group_name: string,
+): Promise<GroupPins> {
+  return ceph.command<GroupPins>(
+    { prefix: "fs pin get", vol_name, path: `/volumes/${group_name}` },
+    { target: "client" },
+  );
 }
 
 /** Changes one of a group's pins, and leaves the others. */
@@ -118,11 +165,21 @@ export async function pinSubvolumeGroup(
   group_name: string,
   { type, setting }: { readonly type: keyof GroupPins; readonly setting: number },
 ): Promise<void> {
-  await ask(ceph, { prefix: "fs subvolumegroup pin", vol_name, group_name, pin_type: type, pin_setting: String(setting) });
+  await ask(ceph, {
+    prefix: "fs subvolumegroup pin",
+    vol_name,
+    group_name,
+    pin_type: type,
+    pin_setting: String(setting),
+  });
 }
 
 /** Removes a group; succeeds if it does not exist. `ENOTEMPTY` if it contains subvolumes, or snapshots of deleted ones. */
-export async function removeSubvolumeGroup(permit: Permit, vol_name: string, group_name: string): Promise<void> {
+export async function removeSubvolumeGroup(
+  permit: Permit,
+  vol_name: string,
+  group_name: string,
+): Promise<void> {
   await ask(permit, { prefix: "fs subvolumegroup rm", vol_name, group_name, force: true });
 }
 

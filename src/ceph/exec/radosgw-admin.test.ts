@@ -1,7 +1,13 @@
 import { describe, expect, test } from "@jest/globals";
 import { decodeRadosgwAdmin, radosgwAdminCall } from "./radosgw-admin.ts";
 
-const identity = { namespace: "ns", fsid: "", monHost: "[v2:192.0.2.1:3300]", user: "client.admin", key: "KEY==" };
+const identity = {
+  namespace: "ns",
+  fsid: "",
+  monHost: "[v2:192.0.2.1:3300]",
+  user: "client.admin",
+  key: "KEY==",
+};
 const command = { prefix: "radosgw-admin user create" };
 
 describe("radosgw-admin", () => {
@@ -17,7 +23,13 @@ describe("radosgw-admin", () => {
   });
 
   test("may print a sentence before its JSON", () => {
-    expect(decodeRadosgwAdmin(command, { exitCode: 0, stdout: 'Sending period\n{\n"id": "a"\n}\n', stderr: "" })).toEqual({ id: "a" });
+    expect(
+      decodeRadosgwAdmin(command, {
+        exitCode: 0,
+        stdout: 'Sending period\n{\n"id": "a"\n}\n',
+        stderr: "",
+      }),
+    ).toEqual({ id: "a" });
   });
 
   test.each([
@@ -25,6 +37,8 @@ describe("radosgw-admin", () => {
     [254, "2026-01-01T00:00:00.000+0000 7f40  0 only a log\n", "only a log (ENOENT)"],
     [-1, "", "refused with errno 5 (EIO)"],
   ])("fails with the errno of exit code %i", (exitCode, stderr, words) => {
-    expect(() => decodeRadosgwAdmin(command, { exitCode, stdout: "", stderr })).toThrow(`radosgw-admin user create: ${words}`);
+    expect(() => decodeRadosgwAdmin(command, { exitCode, stdout: "", stderr })).toThrow(
+      `radosgw-admin user create: ${words}`,
+    );
   });
 });

@@ -6,7 +6,8 @@ import type { CephCommand, CephIdentity } from "../ceph.ts";
 // `{ prefix: "radosgw-admin zone get", "rgw-zone": "a" }`, with the target `client`, runs that program.
 
 /** Whether the program radosgw-admin runs this command. */
-export const isRadosgwAdmin = ({ prefix }: CephCommand): boolean => prefix.startsWith("radosgw-admin ");
+export const isRadosgwAdmin = ({ prefix }: CephCommand): boolean =>
+  prefix.startsWith("radosgw-admin ");
 
 /** The pool with all realms, zonegroups, zones and periods. */
 export const rootPool = ".rgw.root";
@@ -15,7 +16,11 @@ export const rootPool = ".rgw.root";
  * Fails with ENOENT if the pool is missing, which radosgw-admin would create even to read. Whatever starts the program sends this directly
  * before: what a pass has seen may be old, after a pause or during a deletion.
  */
-export const rootPoolCheck: Readonly<CephCommand> = { prefix: "osd pool get", pool: rootPool, var: "size" };
+export const rootPoolCheck: Readonly<CephCommand> = {
+  prefix: "osd pool get",
+  pool: rootPool,
+  var: "size",
+};
 
 /** Options whose values are the keys of S3 users. */
 export const secretOptions: readonly string[] = ["access-key", "secret-key"];
@@ -25,7 +30,10 @@ export function radosgwAdminCall(
   { user, key, monHost }: CephIdentity,
   { prefix, ...options }: CephCommand,
 ): { readonly command: readonly string[]; readonly env: Readonly<Record<string, string>> } {
-  const [shown, hidden] = [[`--name=${user}`, `--mon-host=${monHost}`, ...quietly], [`--key=${key}`]];
+  const [shown, hidden] = [
+    [`--name=${user}`, `--mon-host=${monHost}`, ...quietly],
+    [`--key=${key}`],
+  ];
   for (const [name, value] of Object.entries(options)) {
     if (value === undefined || value === false) continue;
     const word = value === true ? `--${name}` : `--${name}=${String(value)}`;
@@ -36,19 +44,34 @@ export function radosgwAdminCall(
 }
 
 /** No files of the machine, and few threads. */
-const quietly: readonly string[] = ["--conf=/dev/null", "--keyring=/dev/null", "--admin-socket=", "--log-file=", "--ms-async-op-threads=1"];
+const quietly: readonly string[] = [
+  "--conf=/dev/null",
+  "--keyring=/dev/null",
+  "--admin-socket=",
+  "--log-file=",
+  "--ms-async-op-threads=1",
+];
 
 /**
  * The result of a command: parsed if it is JSON, else the text.
  *
  * @throws CephError with the errno that the exit code stands for
  */
-export function decodeRadosgwAdmin(command: CephCommand, { exitCode, stdout, stderr }: ExecResult): unknown {
+export function decodeRadosgwAdmin(
+  command: CephCommand,
+  { exitCode, stdout, stderr }: ExecResult,
+): unknown {
   // some commands exit with the negated errno; -1 stands for a signal
   const errno = exitCode < 0 ? 5 : Math.min(exitCode, 256 - exitCode);
   const lines = stderr.split("\n").filter((line) => line.trim() !== "");
   const plain = lines.filter((line) => !/^\d{4}-\d\d-\d\dT/.test(line));
-  const outs = (plain.length > 0 ? plain : lines.map((line) => line.replace(/^(\S+ +){3}/, ""))).slice(-2).join("; ");
+  const outs = (plain.length > 0 ? plain : lines.map((line) => line.replace(/^(\S+ +){3}/, "")))
+    .slice(-2)
+    .join("; ");
   // `period update --commit` and `realm pull` print a sentence before their JSON
-  return decodeAnswer(command, { ret: -errno, out: stdout.slice(Math.max(0, stdout.search(/^[[{]/m))), outs });
+  return decodeAnswer(command, {
+    ret: -errno,
+    out: stdout.slice(Math.max(0, stdout.search(/^[[{]/m))),
+    outs,
+  });
 }

@@ -8,7 +8,13 @@ import type { CephCommandOptions, CephIdentity } from "../ceph.ts";
 import { runProgram } from "./run-program.ts";
 import { readScriptAnswer, scriptCall, scriptRequest } from "./script-call.ts";
 
-const identity: CephIdentity = { namespace: "rook-ceph", fsid: "f", monHost: "[v2:10.0.0.1:3300]", user: "client.admin", key: "SECRET" };
+const identity: CephIdentity = {
+  namespace: "rook-ceph",
+  fsid: "f",
+  monHost: "[v2:10.0.0.1:3300]",
+  user: "client.admin",
+  key: "SECRET",
+};
 
 /** Stands in for Ceph's Python modules. `status` is answered with the time limits of all connections so far. */
 const modules = `
@@ -30,11 +36,24 @@ class LibCephFS:
     def getxattr(self, path, name): return b"nan" if name.endswith("random") else b"1"
 sys.modules["rados"], sys.modules["cephfs"] = types.SimpleNamespace(Rados=Rados), types.SimpleNamespace(LibCephFS=LibCephFS)
 `;
-const parameters = ["-c", pythonScene("client_commands", { standIns: modules, main: "run_command" })];
+const parameters = [
+  "-c",
+  pythonScene("client_commands", { standIns: modules, main: "run_command" }),
+];
 
-async function runOnce(command: { readonly prefix: string }, options: CephCommandOptions): Promise<unknown> {
-  const program = { command: ["python3", ...parameters], stdin: scriptCall(identity, command, options).stdin };
-  return readScriptAnswer(command, "python3", await runProgram(program, { signal: new AbortController().signal }));
+async function runOnce(
+  command: { readonly prefix: string },
+  options: CephCommandOptions,
+): Promise<unknown> {
+  const program = {
+    command: ["python3", ...parameters],
+    stdin: scriptCall(identity, command, options).stdin,
+  };
+  return readScriptAnswer(
+    command,
+    "python3",
+    await runProgram(program, { signal: new AbortController().signal }),
+  );
 }
 
 function startSession() {
@@ -44,14 +63,18 @@ function startSession() {
     exited: once(child, "exit"),
     end: () => child.stdin.end(),
     send: (id: number, prefix: string, options: CephCommandOptions = {}) =>
-      child.stdin.write(`${JSON.stringify({ id, ...scriptRequest(identity, { prefix }, options) })}\n`),
+      child.stdin.write(
+        `${JSON.stringify({ id, ...scriptRequest(identity, { prefix }, options) })}\n`,
+      ),
     next: async () => JSON.parse(String((await lines.next()).value)) as unknown,
   };
 }
 
 (hasPython ? describe : describe.skip)("the script that sends commands", () => {
   test("reports a mgr command for which librados returns +110 as a timeout", async () => {
-    await expect(runOnce({ prefix: "osd ok-to-stop" }, { target: "mgr" })).rejects.toMatchObject({ code: "timedOut" });
+    await expect(runOnce({ prefix: "osd ok-to-stop" }, { target: "mgr" })).rejects.toMatchObject({
+      code: "timedOut",
+    });
   });
 
   test("ends after +110, so that no other command uses the connection", async () => {
@@ -68,7 +91,13 @@ function startSession() {
 
     session.send(1, "silent", { target: "mgr" });
     session.send(2, "status");
-    expect(await session.next()).toEqual({ id: 2, connected: true, ret: 0, out: '["0"]', outs: "" });
+    expect(await session.next()).toEqual({
+      id: 2,
+      connected: true,
+      ret: 0,
+      out: '["0"]',
+      outs: "",
+    });
     session.send(3, "perf dump", { target: "osd.0" });
     expect(await session.next()).toMatchObject({ id: 3, ret: 0, out: '{"score":inf}' });
     session.end();
@@ -77,14 +106,18 @@ function startSession() {
   });
 
   test("does not start radosgw-admin without .rgw.root", async () => {
-    await expect(runOnce({ prefix: "radosgw-admin realm list" }, { target: "client" })).rejects.toThrow(
-      "unrecognized pool '.rgw.root' (ENOENT)",
-    );
+    await expect(
+      runOnce({ prefix: "radosgw-admin realm list" }, { target: "client" }),
+    ).rejects.toThrow("unrecognized pool '.rgw.root' (ENOENT)");
   });
 
   test("reports a pin that is not a number as null", async () => {
     const command = { prefix: "fs pin get", vol_name: "myfs", path: "/volumes/csi" };
 
-    expect(await runOnce(command, { target: "client" })).toEqual({ export: 1, distributed: 1, random: null });
+    expect(await runOnce(command, { target: "client" })).toEqual({
+      export: 1,
+      distributed: 1,
+      random: null,
+    });
   });
 });

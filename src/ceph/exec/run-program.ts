@@ -3,14 +3,25 @@ import type { ExecResult } from "../../kube/index.ts";
 
 /** Runs a program on this machine and waits until it exits. Rejects if it cannot be started. Killed if `signal` aborts. */
 export type RunProgram = (
-  program: { readonly command: readonly string[]; readonly stdin: string; readonly env?: Readonly<Record<string, string>> },
+  program: {
+    readonly command: readonly string[];
+    readonly stdin: string;
+    readonly env?: Readonly<Record<string, string>>;
+  },
   options: { readonly signal: AbortSignal },
 ) => Promise<ExecResult>;
 
 /** See `RunProgram`. */
-export const runProgram: RunProgram = ({ command: [program = "", ...parameters], stdin, env }, { signal }) =>
+export const runProgram: RunProgram = (
+  { command: [program = "", ...parameters], stdin, env },
+  { signal },
+) =>
   new Promise((resolve, reject) => {
-    const child = spawn(program, parameters, { signal, killSignal: "SIGKILL", env: { ...process.env, ...env } });
+    const child = spawn(program, parameters, {
+      signal,
+      killSignal: "SIGKILL",
+      env: { ...process.env, ...env },
+    });
     const output = { stdout: "", stderr: "" };
     for (const name of ["stdout", "stderr"] as const)
       child[name].setEncoding("utf8").on("data", (text: string) => {

@@ -5,7 +5,12 @@ import type { CephCommand, CephCommandOptions, CephIdentity } from "../ceph.ts";
 import { CephError } from "../ceph-error.ts";
 import { defaultTimeoutMs } from "../limits.ts";
 import { needsOwnMgrSession, parseTarget } from "../target.ts";
-import { decodeRadosgwAdmin, isRadosgwAdmin, radosgwAdminCall, rootPoolCheck } from "./radosgw-admin.ts";
+import {
+  decodeRadosgwAdmin,
+  isRadosgwAdmin,
+  radosgwAdminCall,
+  rootPoolCheck,
+} from "./radosgw-admin.ts";
 
 /** A line of the script's output. */
 export type ScriptAnswer = CephAnswer & { readonly connected: boolean };
@@ -17,7 +22,11 @@ export const script = pythonProgram("run_command");
 export const scriptProgram: readonly string[] = ["python3", "-c", script];
 
 /** A command as the script reads it. It contains the key, so it belongs on standard input, where process lists do not show it. */
-export function scriptRequest(identity: CephIdentity, command: CephCommand, options: CephCommandOptions): object {
+export function scriptRequest(
+  identity: CephIdentity,
+  command: CephCommand,
+  options: CephCommandOptions,
+): object {
   return {
     user: identity.user,
     key: identity.key,
@@ -29,14 +38,30 @@ export function scriptRequest(identity: CephIdentity, command: CephCommand, opti
   };
 }
 
-function targetOf(identity: CephIdentity, command: CephCommand, { target }: CephCommandOptions): object {
-  if (isRadosgwAdmin(command)) return { type: "program", check: encodeCommand(rootPoolCheck), ...radosgwAdminCall(identity, command) };
+function targetOf(
+  identity: CephIdentity,
+  command: CephCommand,
+  { target }: CephCommandOptions,
+): object {
+  if (isRadosgwAdmin(command))
+    return {
+      type: "program",
+      check: encodeCommand(rootPoolCheck),
+      ...radosgwAdminCall(identity, command),
+    };
   // Python's librados cannot list what a scrub has found; the program `rados` takes the same options as radosgw-admin
   if (command.prefix === "rados list-inconsistent-obj") {
     const call = radosgwAdminCall(identity, { prefix: command.prefix });
-    return { type: "program", check: encodeCommand({ prefix: "fsid" }), ...call, command: [...call.command, String(command["pgid"])] };
+    return {
+      type: "program",
+      check: encodeCommand({ prefix: "fsid" }),
+      ...call,
+      command: [...call.command, String(command["pgid"])],
+    };
   }
-  return target === "mgr" && needsOwnMgrSession(command) ? { type: "mgrItself" } : parseTarget(target);
+  return target === "mgr" && needsOwnMgrSession(command)
+    ? { type: "mgrItself" }
+    : parseTarget(target);
 }
 
 /** The script with its input for a single command. */
@@ -45,7 +70,10 @@ export function scriptCall(
   command: CephCommand,
   options: CephCommandOptions,
 ): { readonly command: readonly string[]; readonly stdin: string } {
-  return { command: scriptProgram, stdin: JSON.stringify(scriptRequest(identity, command, options)) };
+  return {
+    command: scriptProgram,
+    stdin: JSON.stringify(scriptRequest(identity, command, options)),
+  };
 }
 
 /**
@@ -55,7 +83,12 @@ export function scriptCall(
  */
 export function decodeScriptAnswer(command: CephCommand, answer: ScriptAnswer): unknown {
   if (!answer.connected) throw connectError(command.prefix, answer.ret, answer.outs);
-  if (isRadosgwAdmin(command)) return decodeRadosgwAdmin(command, { exitCode: -answer.ret, stdout: answer.out, stderr: answer.outs });
+  if (isRadosgwAdmin(command))
+    return decodeRadosgwAdmin(command, {
+      exitCode: -answer.ret,
+      stdout: answer.out,
+      stderr: answer.outs,
+    });
   return decodeAnswer(command, answer);
 }
 

@@ -25,7 +25,10 @@ interface Waiting {
 }
 
 /** Starts the script in a mon's Pod, and does not wait for it. */
-export function openScriptSession(open: OpenPodSession, place: { readonly namespace: string; readonly pod: string }): ScriptSession {
+export function openScriptSession(
+  open: OpenPodSession,
+  place: { readonly namespace: string; readonly pod: string },
+): ScriptSession {
   const waiting = new Map<unknown, Waiting>();
   let [lastId, isRetired] = [0, false];
   let ended: string | undefined;
@@ -81,5 +84,7 @@ export function openScriptSession(open: OpenPodSession, place: { readonly namesp
 
 /** Undefined for a line that a library has printed. */
 function answerIn(line: string): (ScriptAnswer & { readonly id: unknown }) | undefined {
-  return (parseJson(line) as (ScriptAnswer & { readonly id: unknown }) | null | undefined) ?? undefined;
+  return (
+    (parseJson(line) as (ScriptAnswer & { readonly id: unknown }) | null | undefined) ?? undefined
+  );
 }

@@ -8,7 +8,13 @@ import type { CephIdentity } from "../ceph.ts";
 import { script } from "./script-call.ts";
 import { createSessionConnector } from "./session-connector.ts";
 
-const identity: CephIdentity = { namespace: "rook-ceph", fsid: "f", monHost: "[v2:10.0.0.1:3300]", user: "client.admin", key: "SECRET" };
+const identity: CephIdentity = {
+  namespace: "rook-ceph",
+  fsid: "f",
+  monHost: "[v2:10.0.0.1:3300]",
+  user: "client.admin",
+  key: "SECRET",
+};
 
 function monPod(name: string, phase: string, ready: boolean): Pod {
   return {
@@ -19,7 +25,11 @@ function monPod(name: string, phase: string, ready: boolean): Pod {
   };
 }
 
-const allPods = [monPod("mon-a", "Pending", false), monPod("mon-c", "Running", true), monPod("mon-b", "Running", false)];
+const allPods = [
+  monPod("mon-a", "Pending", false),
+  monPod("mon-c", "Running", true),
+  monPod("mon-b", "Running", false),
+];
 
 interface Opened extends SessionListener {
   readonly target: Parameters<OpenPodSession>[0];
@@ -39,7 +49,10 @@ function setUp(pods = allPods) {
     };
     return { send, close: () => void (session.isClosed = true) };
   };
-  const kube: KubeReader = { get: () => Promise.resolve(undefined), list: <T>() => Promise.resolve(pods as unknown as T[]) };
+  const kube: KubeReader = {
+    get: () => Promise.resolve(undefined),
+    list: <T>() => Promise.resolve(pods as unknown as T[]),
+  };
   const clock = createVirtualClock();
   const connector = createSessionConnector({ open, kube, clock });
   const ceph = connector.connect(identity);
@@ -50,7 +63,9 @@ function setUp(pods = allPods) {
     return { result };
   };
   const reply = (session: number, id: number, answer: object) =>
-    sessions[session]?.onLine(JSON.stringify({ id, connected: true, ret: 0, out: "", outs: "", ...answer }));
+    sessions[session]?.onLine(
+      JSON.stringify({ id, connected: true, ret: 0, out: "", outs: "", ...answer }),
+    );
   return { sessions, clock, connector, ceph, start, reply };
 }
 
@@ -67,18 +82,28 @@ describe("the exec transport", () => {
     reply(0, 3, { out: "3" });
 
     expect([...(await both), await later.result]).toEqual([{ fsid: "f" }, "of df", 3]);
-    expect(sessions).toMatchObject([{ target: { namespace: "rook-ceph", pod: "mon-c", container: "mon" }, isClosed: false }]);
+    expect(sessions).toMatchObject([
+      { target: { namespace: "rook-ceph", pod: "mon-c", container: "mon" }, isClosed: false },
+    ]);
   });
 
   test("sends everything through standard input, and the key nowhere else", async () => {
     const { sessions, start } = setUp();
 
-    await start({ prefix: "auth import" }, { input: "[client.a]", target: "osd.3", timeoutMs: 2500 });
+    await start(
+      { prefix: "auth import" },
+      { input: "[client.a]", target: "osd.3", timeoutMs: 2500 },
+    );
 
     expect(sessions[0]?.requests).toEqual([
       {
         ...{ id: 1, user: "client.admin", key: "SECRET", monHost: "[v2:10.0.0.1:3300]" },
-        ...{ command: '{"format":"json","prefix":"auth import"}', input: "[client.a]", target: { type: "osd", id: 3 }, timeoutSeconds: 3 },
+        ...{
+          command: '{"format":"json","prefix":"auth import"}',
+          input: "[client.a]",
+          target: { type: "osd", id: 3 },
+          timeoutSeconds: 3,
+        },
       },
     ]);
     expect(sessions).toMatchObject([{ program: script, target: { command: commandFor(script) } }]);
@@ -101,7 +126,9 @@ describe("the exec transport", () => {
   });
 
   test("without a running mon Pod the cluster is unreachable", async () => {
-    await expect(setUp(allPods.slice(0, 1)).ceph.command({ prefix: "status" })).rejects.toMatchObject({
+    await expect(
+      setUp(allPods.slice(0, 1)).ceph.command({ prefix: "status" }),
+    ).rejects.toMatchObject({
       code: "unreachable",
       message: "ceph status: no mon Pod is running in namespace rook-ceph (unreachable)",
     });
@@ -136,7 +163,11 @@ describe("the exec transport", () => {
     reply(0, 2, { out: "2" });
     reply(1, 1, { ret: -16 });
 
-    expect([await slow.result, await patient.result, await next.result]).toMatchObject([{ code: "timedOut" }, 2, { code: "EBUSY" }]);
+    expect([await slow.result, await patient.result, await next.result]).toMatchObject([
+      { code: "timedOut" },
+      2,
+      { code: "EBUSY" },
+    ]);
     expect(sessions.map(({ isClosed }) => isClosed)).toEqual([true, false]);
   });
 

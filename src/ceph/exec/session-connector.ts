@@ -23,7 +23,10 @@ export function createSessionConnector(options: SessionConnectorOptions): CephCo
   return createConnectionCache((identity) => connect(options, identity));
 }
 
-function connect({ open, kube, clock }: SessionConnectorOptions, identity: CephIdentity): CachedConnection {
+function connect(
+  { open, kube, clock }: SessionConnectorOptions,
+  identity: CephIdentity,
+): CachedConnection {
   const { namespace } = identity;
   const closing = new AbortController();
   let current: ScriptSession | undefined;
@@ -33,11 +36,17 @@ function connect({ open, kube, clock }: SessionConnectorOptions, identity: CephI
   const usable = () => (current?.isRetired() === false ? current : undefined);
   const openAnother = async (prefix: string, givenUp: AbortSignal): Promise<ScriptSession> => {
     const pods = await runningMonPods(kube, namespace).catch((cause: unknown) => {
-      throw new CephError("unreachable", prefix, `cannot list the mon Pods in namespace ${namespace}`, { cause });
+      throw new CephError(
+        "unreachable",
+        prefix,
+        `cannot list the mon Pods in namespace ${namespace}`,
+        { cause },
+      );
     });
     givenUp.throwIfAborted();
     const pod = pods[opened % Math.max(pods.length, 1)];
-    if (pod === undefined) throw new CephError("unreachable", prefix, `no mon Pod is running in namespace ${namespace}`);
+    if (pod === undefined)
+      throw new CephError("unreachable", prefix, `no mon Pod is running in namespace ${namespace}`);
     // another command may have opened one meanwhile
     const other = usable();
     if (other !== undefined) return other;
@@ -45,18 +54,29 @@ function connect({ open, kube, clock }: SessionConnectorOptions, identity: CephI
     current = openScriptSession(open, { namespace, pod });
     return current;
   };
-  const send = async (command: CephCommand, options: CephCommandOptions, givenUp: AbortSignal): Promise<unknown> => {
+  const send = async (
+    command: CephCommand,
+    options: CephCommandOptions,
+    givenUp: AbortSignal,
+  ): Promise<unknown> => {
     const session = usable() ?? (await openAnother(command.prefix, givenUp));
     const { gateway, input, timeoutMs = defaultTimeoutMs } = options;
     if (gateway !== undefined)
       return exchange(command, { gateway, input, now: clock.now() }, async (http) => {
         // the script sends `http`; the demo, which has no gateway, answers `command`
-        const request = { http, command: JSON.stringify(command), timeoutSeconds: Math.ceil(timeoutMs / 1000) };
+        const request = {
+          http,
+          command: JSON.stringify(command),
+          timeoutSeconds: Math.ceil(timeoutMs / 1000),
+        };
         const { out } = await session.ask(command.prefix, request, givenUp);
         return JSON.parse(out) as HttpAnswer;
       });
     try {
-      return decodeScriptAnswer(command, await session.ask(command.prefix, scriptRequest(identity, command, options), givenUp));
+      return decodeScriptAnswer(
+        command,
+        await session.ask(command.prefix, scriptRequest(identity, command, options), givenUp),
+      );
     } catch (error) {
       if (isCephError(error) && error.unanswered) session.retire();
       throw error;
@@ -69,7 +89,9 @@ function connect({ open, kube, clock }: SessionConnectorOptions, identity: CephI
     },
     command: async <T>(command: CephCommand, options: CephCommandOptions = {}) => {
       const limits = { ...options, closing: closing.signal };
-      return (await withinLimits(clock, command.prefix, limits, (givenUp) => send(command, options, givenUp))) as T;
+      return (await withinLimits(clock, command.prefix, limits, (givenUp) =>
+        send(command, options, givenUp),
+      )) as T;
     },
     close: () => {
       closing.abort(new Error("the connection is closed"));

@@ -5,7 +5,10 @@ import type { CephIdentity } from "../ceph.ts";
 export const launcher = lazyProgram("run_tool");
 
 /** The command that runs one of Ceph's programs in a container: `line` is its name and arguments. No shell reads them. */
-export const toolCommand = (line: readonly string[]): string[] => [...commandFor(launcher()), ...line];
+export const toolCommand = (line: readonly string[]): string[] => [
+  ...commandFor(launcher()),
+  ...line,
+];
 
 /** The beginning of that command's input. Without `hasInput`, the program finds its own input empty. */
 export function toolRequest({ fsid, monHost, key }: CephIdentity, hasInput: boolean): string {

@@ -23,22 +23,36 @@ export function isSameQuota(a: RgwQuota, b: RgwQuota): boolean {
 }
 
 /** A quota as parameters of a request. */
-export function quotaParameters({ enabled, max_size, max_objects }: RgwQuota): GatewayRequest["parameters"] {
+export function quotaParameters({
+  enabled,
+  max_size,
+  max_objects,
+}: RgwQuota): GatewayRequest["parameters"] {
   return { quota: "", enabled, "max-size": max_size, "max-objects": max_objects };
 }
 
 /** Like `askGateway`, for Admin Ops. Its parameters arrive as they are given, also with + and %, which Ceph 20 decodes twice. */
-export async function askAdminOps<T = unknown>(ceph: Ceph, gateway: Gateway, request: GatewayRequest): Promise<T> {
+export async function askAdminOps<T = unknown>(
+  ceph: Ceph,
+  gateway: Gateway,
+  request: GatewayRequest,
+): Promise<T> {
   const given = Object.entries(request.parameters ?? {});
-  const isAffected = (value: unknown): value is string => typeof value === "string" && /[+%]/.test(value);
-  if (!given.some(([, value]) => isAffected(value)) || !(await decodesTwice(ceph, gateway))) return askGateway(ceph, gateway, request);
-  const parameters = Object.fromEntries(given.map(([name, value]) => [name, isAffected(value) ? encodeURIComponent(value) : value]));
+  const isAffected = (value: unknown): value is string =>
+    typeof value === "string" && /[+%]/.test(value);
+  if (!given.some(([, value]) => isAffected(value)) || !(await decodesTwice(ceph, gateway)))
+    return askGateway(ceph, gateway, request);
+  const parameters = Object.fromEntries(
+    given.map(([name, value]) => [name, isAffected(value) ? encodeURIComponent(value) : value]),
+  );
   return askGateway(ceph, gateway, { ...request, parameters });
 }
 
 /** Asks for the operator's own user with an access key that is encoded once too often. */
 async function decodesTwice(ceph: Ceph, gateway: Gateway): Promise<boolean> {
-  const parameters = { "access-key": Buffer.from(gateway.keys.accessKey).toString("hex").replaceAll(/../g, "%$&") };
+  const parameters = {
+    "access-key": Buffer.from(gateway.keys.accessKey).toString("hex").replaceAll(/../g, "%$&"),
+  };
   const answer = askGateway(ceph, gateway, {
     prefix: "rgw user get",
     method: "GET",
@@ -46,5 +60,8 @@ async function decodesTwice(ceph: Ceph, gateway: Gateway): Promise<boolean> {
     parameters,
     secretArguments: ["access-key"],
   });
-  return (await unlessRefused(answer, "InvalidAccessKeyId", "InvalidArgument", "NoSuchUser")) !== undefined;
+  return (
+    (await unlessRefused(answer, "InvalidAccessKeyId", "InvalidArgument", "NoSuchUser")) !==
+    undefined
+  );
 }

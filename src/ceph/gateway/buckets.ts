@@ -34,33 +34,71 @@ const path = "/admin/bucket";
 /** The names of all buckets, sorted; with `uid`, those of that user or of its account. */
 export async function listBuckets(ceph: Ceph, gateway: Gateway, uid?: string): Promise<string[]> {
   // Ceph 20 sends no list for a user that does not exist
-  const names = await askAdminOps<string[] | "">(ceph, gateway, { prefix: "rgw bucket ls", method: "GET", path, parameters: { uid } });
+  const names = await askAdminOps<string[] | "">(ceph, gateway, {
+    prefix: "rgw bucket ls",
+    method: "GET",
+    path,
+    parameters: { uid },
+  });
   return names === "" ? [] : names.toSorted();
 }
 
 /** The bucket at a `bucketPath`; undefined if it does not exist. */
-export function getBucket(ceph: Ceph, gateway: Gateway, bucket: string): Promise<RgwBucket | undefined> {
+export function getBucket(
+  ceph: Ceph,
+  gateway: Gateway,
+  bucket: string,
+): Promise<RgwBucket | undefined> {
   return unlessRefused(
-    askAdminOps(ceph, gateway, { prefix: "rgw bucket get", method: "GET", path, parameters: { bucket } }),
+    askAdminOps(ceph, gateway, {
+      prefix: "rgw bucket get",
+      method: "GET",
+      path,
+      parameters: { bucket },
+    }),
     "NoSuchBucket",
   );
 }
 
 /** Makes a user the owner of a bucket. Its objects keep their ACLs, so the user cannot read them. */
-export async function linkBucket(permit: Permit, gateway: Gateway, bucket: string, uid: string): Promise<void> {
-  await askAdminOps(permit, gateway, { prefix: "rgw bucket link", method: "PUT", path, parameters: { bucket, uid } });
+export async function linkBucket(
+  permit: Permit,
+  gateway: Gateway,
+  bucket: string,
+  uid: string,
+): Promise<void> {
+  await askAdminOps(permit, gateway, {
+    prefix: "rgw bucket link",
+    method: "PUT",
+    path,
+    parameters: { bucket, uid },
+  });
 }
 
 /** Sets the limits of one bucket. `uid` is its owner, or a user of the account that owns it. */
-export async function setBucketQuota(ceph: Ceph, gateway: Gateway, bucket: string, uid: string, quota: RgwQuota): Promise<void> {
+export async function setBucketQuota(
+  ceph: Ceph,
+  gateway: Gateway,
+  bucket: string,
+  uid: string,
+  quota: RgwQuota,
+): Promise<void> {
   const parameters = { bucket, uid, ...quotaParameters(quota) };
-  await askAdminOps(ceph, gateway, { prefix: "rgw bucket quota set", method: "PUT", path, parameters });
+  await askAdminOps(ceph, gateway, {
+    prefix: "rgw bucket quota set",
+    method: "PUT",
+    path,
+    parameters,
+  });
 }
 
 /** Removes a bucket with all its objects, if it exists. After a timeout, RGW goes on. */
 export async function purgeBucket(permit: Permit, gateway: Gateway, bucket: string): Promise<void> {
   const parameters = { bucket, "purge-objects": true };
-  await unlessRefused(askAdminOps(permit, gateway, { prefix: "rgw bucket rm", method: "DELETE", path, parameters }), "NoSuchBucket");
+  await unlessRefused(
+    askAdminOps(permit, gateway, { prefix: "rgw bucket rm", method: "DELETE", path, parameters }),
+    "NoSuchBucket",
+  );
 }
 
 /** Where a bucket stores its objects. RGW takes what is missing from the bucket's owner, and then from the zone group. */
@@ -70,7 +108,9 @@ export interface BucketPlace {
 }
 
 /** The placement and the default storage class of a bucket. */
-export function placeOf({ placement_rule = "" }: RgwBucket): Readonly<Record<keyof BucketPlace, string>> {
+export function placeOf({
+  placement_rule = "",
+}: RgwBucket): Readonly<Record<keyof BucketPlace, string>> {
   const [placement = "", ...rest] = placement_rule.split("/");
   return { placement, storageClass: rest.join("/") || "STANDARD" };
 }
@@ -86,7 +126,9 @@ export async function createBucket(
   { placement, storageClass }: BucketPlace = {},
 ): Promise<void> {
   // the part before the colon would name a zone group
-  const configuration = element("CreateBucketConfiguration", [element("LocationConstraint", `:${placement}`)]);
+  const configuration = element("CreateBucketConfiguration", [
+    element("LocationConstraint", `:${placement}`),
+  ]);
   await askGateway(ceph, owner, {
     prefix: "s3 bucket create",
     method: "PUT",
@@ -100,7 +142,12 @@ export async function createBucket(
 export type BucketDocument = "policy" | "lifecycle";
 
 /** The policy, parsed, or the text of the lifecycle; undefined if the bucket has none. */
-export function getDocument(ceph: Ceph, owner: Gateway, bucket: string, document: BucketDocument): Promise<unknown> {
+export function getDocument(
+  ceph: Ceph,
+  owner: Gateway,
+  bucket: string,
+  document: BucketDocument,
+): Promise<unknown> {
   const answer = askGateway(ceph, owner, {
     prefix: `s3 ${document} get`,
     method: "GET",
@@ -111,8 +158,16 @@ export function getDocument(ceph: Ceph, owner: Gateway, bucket: string, document
 }
 
 /** Replaces the document; removes it if `body` is undefined. */
-export async function setDocument(ceph: Ceph, owner: Gateway, bucket: string, document: BucketDocument, body?: string): Promise<void> {
+export async function setDocument(
+  ceph: Ceph,
+  owner: Gateway,
+  bucket: string,
+  document: BucketDocument,
+  body?: string,
+): Promise<void> {
   const place = { path: `/${bucket}`, parameters: { [document]: "" } };
-  if (body === undefined) await askGateway(ceph, owner, { prefix: `s3 ${document} rm`, method: "DELETE", ...place });
-  else await askGateway(ceph, owner, { prefix: `s3 ${document} set`, method: "PUT", ...place, body });
+  if (body === undefined)
+    await askGateway(ceph, owner, { prefix: `s3 ${document} rm`, method: "DELETE", ...place });
+  else
+    await askGateway(ceph, owner, { prefix: `s3 ${document} set`, method: "PUT", ...place, body });
 }

@@ -8,7 +8,8 @@ export interface Gateway extends GatewayAccess {
 }
 
 /** A request of Admin Ops, S3, IAM or SNS. */
-export interface GatewayRequest extends Pick<CephCommandOptions, "secretArguments" | "signal" | "timeoutMs"> {
+export interface GatewayRequest
+  extends Pick<CephCommandOptions, "secretArguments" | "signal" | "timeoutMs"> {
   /** Its name in logs, plans and the simulation, such as `rgw user create`. Only names that end in `get` or `ls` count as reads. */
   readonly prefix: string;
   readonly method: "GET" | "PUT" | "POST" | "DELETE";
@@ -26,26 +27,50 @@ export interface GatewayRequest extends Pick<CephCommandOptions, "secretArgument
  *
  * @throws CephError `unreachable` or `timedOut` without an answer; else see `refusalCode`
  */
-export function askGateway<T = unknown>(ceph: Ceph, { store, ...gateway }: Gateway, request: GatewayRequest): Promise<T> {
+export function askGateway<T = unknown>(
+  ceph: Ceph,
+  { store, ...gateway }: Gateway,
+  request: GatewayRequest,
+): Promise<T> {
   const { prefix, method, path, parameters, body = "", ...options } = request;
-  return ceph.command<T>({ prefix, store, method, path, ...parameters }, { ...options, input: body, gateway });
+  return ceph.command<T>(
+    { prefix, store, method, path, ...parameters },
+    { ...options, input: body, gateway },
+  );
 }
 
-const errnoOfStatus: Readonly<Record<number, CephErrno>> = { 400: "EINVAL", 403: "EACCES", 404: "ENOENT", 409: "EEXIST", 503: "EAGAIN" };
+const errnoOfStatus: Readonly<Record<number, CephErrno>> = {
+  400: "EINVAL",
+  403: "EACCES",
+  404: "ENOENT",
+  409: "EEXIST",
+  503: "EAGAIN",
+};
 
 /** The error for an answer with an HTTP status other than 2xx. `code` is RGW's, such as `NoSuchUser`. */
-export function gatewayRefusal(prefix: string, status: number, code: string, message = ""): CephError {
-  const words = `the gateway answers ${status} ${code}`.trim() + (message === "" ? "" : `: ${message}`);
+export function gatewayRefusal(
+  prefix: string,
+  status: number,
+  code: string,
+  message = "",
+): CephError {
+  const words =
+    `the gateway answers ${status} ${code}`.trim() + (message === "" ? "" : `: ${message}`);
   return new CephError(errnoOfStatus[status] ?? "EIO", prefix, words, { answer: { code } });
 }
 
 /** RGW's code of a refusal, such as `NoSuchUser`; undefined for any other error. */
 export function refusalCode(error: unknown): string | undefined {
-  return isCephError(error) ? (error.answer as { readonly code?: string } | undefined)?.code : undefined;
+  return isCephError(error)
+    ? (error.answer as { readonly code?: string } | undefined)?.code
+    : undefined;
 }
 
 /** The answer; undefined if RGW refuses with one of these codes. A bare 404 does not count: it may come from a proxy. */
-export async function unlessRefused<T>(answer: Promise<T>, ...codes: readonly string[]): Promise<T | undefined> {
+export async function unlessRefused<T>(
+  answer: Promise<T>,
+  ...codes: readonly string[]
+): Promise<T | undefined> {
   try {
     return await answer;
   } catch (error) {

@@ -16,7 +16,12 @@ export function createDirectSender(secureContextOf = createSecureContext): SendD
   const agents = new Map<string | undefined, Agent>();
   const agentFor = (certificates: string | undefined): Agent => {
     const agent =
-      agents.get(certificates) ?? new Agent({ keepAlive: true, timeout: 5000, secureContext: secureContextOf(trusting(certificates)) });
+      agents.get(certificates) ??
+      new Agent({
+        keepAlive: true,
+        timeout: 5000,
+        secureContext: secureContextOf(trusting(certificates)),
+      });
     agents.delete(certificates);
     agents.set(certificates, agent);
     if (agents.size > mostCertificateSets) agents.delete(agents.keys().next().value);
@@ -27,7 +32,15 @@ export function createDirectSender(secureContextOf = createSecureContext): SendD
     try {
       const response = await new Promise<IncomingMessage>((resolve, reject) => {
         const sent = url.startsWith("https:")
-          ? httpsRequest(url, { ...options, agent: agentFor(certificates), rejectUnauthorized: isInsecure !== true }, resolve)
+          ? httpsRequest(
+              url,
+              {
+                ...options,
+                agent: agentFor(certificates),
+                rejectUnauthorized: isInsecure !== true,
+              },
+              resolve,
+            )
           : httpRequest(url, options, resolve);
         sent.on("error", reject).end(body);
       });
@@ -42,5 +55,7 @@ export function createDirectSender(secureContextOf = createSecureContext): SendD
 
 /** The Secret of a store often has only the gateway's own certificate, without its issuer. */
 function trusting(certificates: string | undefined): SecureContextOptions {
-  return certificates === undefined ? {} : { ca: [...getCACertificates("default"), certificates], allowPartialTrustChain: true };
+  return certificates === undefined
+    ? {}
+    : { ca: [...getCACertificates("default"), certificates], allowPartialTrustChain: true };
 }

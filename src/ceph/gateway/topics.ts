@@ -24,14 +24,34 @@ export interface RgwTopic extends TopicSettings {
 const arnOf = (name: string) => `arn:aws:sns:::${name}`;
 
 /** The topic; undefined if it does not exist. Since Ceph 19 it is refused with `AuthorizationError` if another user owns it. */
-export async function getTopic(ceph: Ceph, gateway: Gateway, name: string): Promise<RgwTopic | undefined> {
+export async function getTopic(
+  ceph: Ceph,
+  gateway: Gateway,
+  name: string,
+): Promise<RgwTopic | undefined> {
   const parameters = { Action: "GetTopicAttributes", TopicArn: arnOf(name) };
-  const answer = askGateway<string>(ceph, gateway, { prefix: "sns topic get", method: "POST", path: "/", parameters });
+  const answer = askGateway<string>(ceph, gateway, {
+    prefix: "sns topic get",
+    method: "POST",
+    path: "/",
+    parameters,
+  });
   const xml = await unlessRefused(answer, "NotFound", "NoSuchKey");
   if (xml === undefined) return undefined;
-  const attributes = new Map(elementsOf(parseXml(xml), "entry").map((entry) => [textOf(entry, "key"), textOf(entry, "value")]));
-  const endpoint = JSON.parse(attributes.get("EndPoint") ?? "") as { EndpointAddress: string; EndpointArgs: string; Persistent: unknown };
-  const options = [...endpoint.EndpointArgs.matchAll(/(?:^|&)([^&=]+)=([^&]*)/g)].map(([, key = "", value = ""]) => [key, value] as const);
+  const attributes = new Map(
+    elementsOf(parseXml(xml), "entry").map((entry) => [
+      textOf(entry, "key"),
+      textOf(entry, "value"),
+    ]),
+  );
+  const endpoint = JSON.parse(attributes.get("EndPoint") ?? "") as {
+    EndpointAddress: string;
+    EndpointArgs: string;
+    Persistent: unknown;
+  };
+  const options = [...endpoint.EndpointArgs.matchAll(/(?:^|&)([^&=]+)=([^&]*)/g)].map(
+    ([, key = "", value = ""]) => [key, value] as const,
+  );
   return {
     arn: attributes.get("TopicArn") ?? "",
     owner: attributes.get("User") ?? "",
@@ -43,15 +63,33 @@ export async function getTopic(ceph: Ceph, gateway: Gateway, name: string): Prom
 }
 
 /** Whether a topic has these settings. It may have more options. */
-export function hasSettings(topic: TopicSettings, { uri, isPersistent, opaqueData, options }: TopicSettings): boolean {
+export function hasSettings(
+  topic: TopicSettings,
+  { uri, isPersistent, opaqueData, options }: TopicSettings,
+): boolean {
   const hasOptions = Object.entries(options).every(([key, value]) => topic.options[key] === value);
-  return hasOptions && topic.uri === uri && topic.isPersistent === isPersistent && topic.opaqueData === opaqueData;
+  return (
+    hasOptions &&
+    topic.uri === uri &&
+    topic.isPersistent === isPersistent &&
+    topic.opaqueData === opaqueData
+  );
 }
 
 /** Creates a topic or replaces its settings, and returns its ARN, or nothing in a plan. Refused with `InvalidArgument` for a password over plain HTTP. */
-export async function setTopic(ceph: Ceph, gateway: Gateway, name: string, settings: TopicSettings): Promise<string> {
+export async function setTopic(
+  ceph: Ceph,
+  gateway: Gateway,
+  name: string,
+  settings: TopicSettings,
+): Promise<string> {
   const { uri, isPersistent, opaqueData, options } = settings;
-  const attributes = Object.entries({ "push-endpoint": uri, persistent: String(isPersistent), OpaqueData: opaqueData, ...options });
+  const attributes = Object.entries({
+    "push-endpoint": uri,
+    persistent: String(isPersistent),
+    OpaqueData: opaqueData,
+    ...options,
+  });
   const entries = attributes.flatMap(([key, value], index) => [
     [`Attributes.entry.${index + 1}.key`, key] as const,
     [`Attributes.entry.${index + 1}.value`, value] as const,
@@ -71,5 +109,10 @@ export async function setTopic(ceph: Ceph, gateway: Gateway, name: string, setti
 /** Removes a topic with its queue, if it exists. */
 export async function removeTopic(permit: Permit, gateway: Gateway, name: string): Promise<void> {
   const parameters = { Action: "DeleteTopic", TopicArn: arnOf(name) };
-  await askGateway(permit, gateway, { prefix: "sns topic rm", method: "POST", path: "/", parameters });
+  await askGateway(permit, gateway, {
+    prefix: "sns topic rm",
+    method: "POST",
+    path: "/",
+    parameters,
+  });
 }

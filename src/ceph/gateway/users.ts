@@ -13,7 +13,12 @@ export interface RgwUser {
   /** 0: any number; below 0: none. */
   readonly max_buckets: number;
   /** Sorted by access key. `user` is `id:name` for the key of a subuser. Ceph 18 cannot deactivate a key. */
-  readonly keys: readonly { readonly user: string; readonly access_key: string; readonly secret_key: string; readonly active?: boolean }[];
+  readonly keys: readonly {
+    readonly user: string;
+    readonly access_key: string;
+    readonly secret_key: string;
+    readonly active?: boolean;
+  }[];
   /** `perm` is `read`, `write` or `*`. */
   readonly caps: readonly { readonly type: string; readonly perm: string }[];
   /** Such as `read, write, delete`, or `<none>`. */
@@ -62,13 +67,25 @@ export function usableKeysOf(user: RgwUser): S3Keys[] {
 const path = "/admin/user";
 
 /** The user; undefined if it does not exist. RGW accepts several spellings of an id, such as `$ann`, so judge the answer and not `uid`. */
-export async function getUser(ceph: Ceph, gateway: Gateway, uid: string): Promise<RgwUser | undefined> {
+export async function getUser(
+  ceph: Ceph,
+  gateway: Gateway,
+  uid: string,
+): Promise<RgwUser | undefined> {
   const request = { prefix: "rgw user get", method: "GET", path, parameters: { uid } } as const;
-  const user = await unlessRefused(askAdminOps<RgwUser & { readonly tenant?: string }>(ceph, gateway, request), "NoSuchUser");
+  const user = await unlessRefused(
+    askAdminOps<RgwUser & { readonly tenant?: string }>(ceph, gateway, request),
+    "NoSuchUser",
+  );
   return user?.tenant ? { ...user, user_id: `${user.tenant}$${user.user_id}` } : user;
 }
 
-const settingsOf = ({ displayName, maxBuckets, opMask, tags }: UserSettings): GatewayRequest["parameters"] => ({
+const settingsOf = ({
+  displayName,
+  maxBuckets,
+  opMask,
+  tags,
+}: UserSettings): GatewayRequest["parameters"] => ({
   "display-name": displayName,
   "max-buckets": maxBuckets,
   "op-mask": opMask,
@@ -80,58 +97,129 @@ export async function createUser(
   ceph: Ceph,
   gateway: Gateway,
   uid: string,
-  user: UserSettings & { readonly hasKey: boolean; readonly accountId?: string | undefined; readonly isRoot?: true },
+  user: UserSettings & {
+    readonly hasKey: boolean;
+    readonly accountId?: string | undefined;
+    readonly isRoot?: true;
+  },
 ): Promise<void> {
-  const parameters = { uid, ...settingsOf(user), "generate-key": user.hasKey, "account-id": user.accountId, "account-root": user.isRoot };
+  const parameters = {
+    uid,
+    ...settingsOf(user),
+    "generate-key": user.hasKey,
+    "account-id": user.accountId,
+    "account-root": user.isRoot,
+  };
   await askAdminOps(ceph, gateway, { prefix: "rgw user create", method: "PUT", path, parameters });
 }
 
 /** Changes the settings of a user. */
-export async function modifyUser(ceph: Ceph, gateway: Gateway, uid: string, settings: UserSettings): Promise<void> {
-  await askAdminOps(ceph, gateway, { prefix: "rgw user modify", method: "POST", path, parameters: { uid, ...settingsOf(settings) } });
+export async function modifyUser(
+  ceph: Ceph,
+  gateway: Gateway,
+  uid: string,
+  settings: UserSettings,
+): Promise<void> {
+  await askAdminOps(ceph, gateway, {
+    prefix: "rgw user modify",
+    method: "POST",
+    path,
+    parameters: { uid, ...settingsOf(settings) },
+  });
 }
 
 /**
  * Sets the placement and the storage class of a user's new buckets; without a class, that becomes STANDARD. Refused with `InvalidArgument` if
  * the zone lacks one of them. No request clears them.
  */
-export async function setUserPlacement(ceph: Ceph, gateway: Gateway, uid: string, placement: string, storageClass?: string): Promise<void> {
+export async function setUserPlacement(
+  ceph: Ceph,
+  gateway: Gateway,
+  uid: string,
+  placement: string,
+  storageClass?: string,
+): Promise<void> {
   const modify = (more: GatewayRequest["parameters"]) =>
-    askAdminOps(ceph, gateway, { prefix: "rgw user modify", method: "POST", path, parameters: { uid, ...more } });
+    askAdminOps(ceph, gateway, {
+      prefix: "rgw user modify",
+      method: "POST",
+      path,
+      parameters: { uid, ...more },
+    });
   try {
-    await modify({ "default-placement": storageClass === undefined ? placement : `${placement}/${storageClass}` });
+    await modify({
+      "default-placement": storageClass === undefined ? placement : `${placement}/${storageClass}`,
+    });
   } catch (error) {
     if (storageClass === undefined || refusalCode(error) !== "InvalidArgument") throw error;
     // Ceph 20 takes the class only as a parameter of its own. Older gateways would ignore that, and reset the user's class.
     const { rgw, overall } = await daemonVersions(ceph);
-    if (Object.keys(rgw ?? overall).some((text) => (parseCephVersion(text)?.major ?? 0) < 20)) throw error;
+    if (Object.keys(rgw ?? overall).some((text) => (parseCephVersion(text)?.major ?? 0) < 20))
+      throw error;
     await modify({ "default-placement": placement, "default-storage-class": storageClass });
   }
 }
 
 /** Removes a user, if it exists. Refused with `BucketAlreadyExists` while it owns a bucket. */
 export async function removeUser(permit: Permit, gateway: Gateway, uid: string): Promise<void> {
-  await unlessRefused(askAdminOps(permit, gateway, { prefix: "rgw user rm", method: "DELETE", path, parameters: { uid } }), "NoSuchUser");
+  await unlessRefused(
+    askAdminOps(permit, gateway, {
+      prefix: "rgw user rm",
+      method: "DELETE",
+      path,
+      parameters: { uid },
+    }),
+    "NoSuchUser",
+  );
 }
 
 /** Sets the limits for all buckets of a user together. */
-export async function setUserQuota(ceph: Ceph, gateway: Gateway, uid: string, quota: RgwQuota): Promise<void> {
+export async function setUserQuota(
+  ceph: Ceph,
+  gateway: Gateway,
+  uid: string,
+  quota: RgwQuota,
+): Promise<void> {
   const parameters = { uid, "quota-type": "user", ...quotaParameters(quota) };
-  await askAdminOps(ceph, gateway, { prefix: "rgw user quota set", method: "PUT", path, parameters });
+  await askAdminOps(ceph, gateway, {
+    prefix: "rgw user quota set",
+    method: "PUT",
+    path,
+    parameters,
+  });
 }
 
 /** Adds or removes capabilities, such as `users=read;buckets=*`. */
-export async function changeCaps(ceph: Ceph, gateway: Gateway, uid: string, change: "add" | "rm", caps: string): Promise<void> {
+export async function changeCaps(
+  ceph: Ceph,
+  gateway: Gateway,
+  uid: string,
+  change: "add" | "rm",
+  caps: string,
+): Promise<void> {
   const method = change === "add" ? "PUT" : "DELETE";
-  await askAdminOps(ceph, gateway, { prefix: `rgw caps ${change}`, method, path, parameters: { caps: "", uid, "user-caps": caps } });
+  await askAdminOps(ceph, gateway, {
+    prefix: `rgw caps ${change}`,
+    method,
+    path,
+    parameters: { caps: "", uid, "user-caps": caps },
+  });
 }
 
 /**
  * Adds a key, or replaces the secret of one; RGW generates it if `keys` is missing. Refused with `KeyExists` if another user has it. It is
  * sent as a change of the user, because a zone forwards only those to the master zone, and keeps requests for `?key` to itself.
  */
-export async function putKey(ceph: Ceph, gateway: Gateway, uid: string, keys?: S3Keys): Promise<void> {
-  const given = keys === undefined ? { "generate-key": true } : { "access-key": keys.accessKey, "secret-key": keys.secretKey };
+export async function putKey(
+  ceph: Ceph,
+  gateway: Gateway,
+  uid: string,
+  keys?: S3Keys,
+): Promise<void> {
+  const given =
+    keys === undefined
+      ? { "generate-key": true }
+      : { "access-key": keys.accessKey, "secret-key": keys.secretKey };
   const parameters = { uid, "key-type": "s3", ...given };
   await askAdminOps(ceph, gateway, {
     prefix: "rgw key put",
@@ -143,7 +231,18 @@ export async function putKey(ceph: Ceph, gateway: Gateway, uid: string, keys?: S
 }
 
 /** Removes a key that the user has. Other zones keep it, unless this is the master zone. */
-export async function removeKey(permit: Permit, gateway: Gateway, uid: string, accessKey: string): Promise<void> {
+export async function removeKey(
+  permit: Permit,
+  gateway: Gateway,
+  uid: string,
+  accessKey: string,
+): Promise<void> {
   const parameters = { key: "", uid, "key-type": "s3", "access-key": accessKey };
-  await askAdminOps(permit, gateway, { prefix: "rgw key rm", method: "DELETE", path, parameters, secretArguments: ["access-key"] });
+  await askAdminOps(permit, gateway, {
+    prefix: "rgw key rm",
+    method: "DELETE",
+    path,
+    parameters,
+    secretArguments: ["access-key"],
+  });
 }

@@ -6,7 +6,8 @@ import type { Rados, RadosHandle, RadosTarget } from "./rados.ts";
 
 type Koffi = typeof koffiModule;
 
-const answers = "_Out_ void **outbuf, _Out_ size_t *outbuflen, _Out_ void **outs, _Out_ size_t *outslen";
+const answers =
+  "_Out_ void **outbuf, _Out_ size_t *outbuflen, _Out_ void **outs, _Out_ size_t *outslen";
 const request = `const char **cmd, size_t cmdlen, const uint8_t *inbuf, size_t inbuflen, ${answers}`;
 
 /**
@@ -17,7 +18,9 @@ export function loadRados(library = "librados.so.2"): Rados {
   const koffi = loadKoffi();
   const lib = loadLibrary(koffi, library);
   const functions = {
-    create: lib.func("int rados_create2(_Out_ void **cluster, const char *cluster_name, const char *name, uint64_t flags)"),
+    create: lib.func(
+      "int rados_create2(_Out_ void **cluster, const char *cluster_name, const char *name, uint64_t flags)",
+    ),
     set: lib.func("int rados_conf_set(void *cluster, const char *option, const char *value)"),
     connect: lib.func("int rados_connect(void *cluster)"),
     mon: lib.func(`int rados_mon_command(void *cluster, ${request})`),
@@ -37,10 +40,30 @@ export function loadRados(library = "librados.so.2"): Rados {
     }
   };
 
-  const command = async (call: KoffiFunction, leading: readonly unknown[], json: string, input: string): Promise<CephAnswer> => {
+  const command = async (
+    call: KoffiFunction,
+    leading: readonly unknown[],
+    json: string,
+    input: string,
+  ): Promise<CephAnswer> => {
     const bytes = Buffer.from(input);
-    const [outbuf, outbuflen, outs, outslen]: [unknown[], number[], unknown[], number[]] = [[null], [0], [null], [0]];
-    const ret = await inBackground<number>(call, [...leading, [json], 1, bytes, bytes.length, outbuf, outbuflen, outs, outslen]);
+    const [outbuf, outbuflen, outs, outslen]: [unknown[], number[], unknown[], number[]] = [
+      [null],
+      [0],
+      [null],
+      [0],
+    ];
+    const ret = await inBackground<number>(call, [
+      ...leading,
+      [json],
+      1,
+      bytes,
+      bytes.length,
+      outbuf,
+      outbuflen,
+      outs,
+      outslen,
+    ]);
     const out = take(outbuf[0], Number(outbuflen[0]));
     return { ret, out, outs: take(outs[0], Number(outslen[0])) };
   };
@@ -78,7 +101,9 @@ export function loadRados(library = "librados.so.2"): Rados {
 
 function inBackground<T>(call: KoffiFunction, parameters: readonly unknown[]): Promise<T> {
   return new Promise<T>((resolve, reject) => {
-    call.async(...parameters, (error: Error | null, result: T) => (error === null ? resolve(result) : reject(error)));
+    call.async(...parameters, (error: Error | null, result: T) =>
+      error === null ? resolve(result) : reject(error),
+    );
   });
 }
 

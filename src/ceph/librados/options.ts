@@ -36,6 +36,9 @@ export const guestOptions: Readonly<Record<string, string>> = {
   log_to_syslog: "false",
   log_max_recent: "1",
   ...Object.fromEntries(
-    ["none", "ms", "monc", "mgrc", "auth", "rados", "objecter", "client", "context"].map((part) => [`debug_${part}`, "0/0"]),
+    ["none", "ms", "monc", "mgrc", "auth", "rados", "objecter", "client", "context"].map((part) => [
+      `debug_${part}`,
+      "0/0",
+    ]),
   ),
 };

@@ -3,7 +3,12 @@ import { connectError, decodeAnswer, encodeCommand } from "../answer.ts";
 import type { CephCommand, CephCommandOptions, CephIdentity } from "../ceph.ts";
 import { CephError } from "../ceph-error.ts";
 import type { CachedConnection } from "../connection-cache.ts";
-import { decodeRadosgwAdmin, isRadosgwAdmin, radosgwAdminCall, rootPoolCheck } from "../exec/radosgw-admin.ts";
+import {
+  decodeRadosgwAdmin,
+  isRadosgwAdmin,
+  radosgwAdminCall,
+  rootPoolCheck,
+} from "../exec/radosgw-admin.ts";
 import type { RunProgram } from "../exec/run-program.ts";
 import { readScriptAnswer, scriptCall } from "../exec/script-call.ts";
 import { exchange } from "../gateway/exchange.ts";
@@ -62,7 +67,9 @@ export class RadosConnection implements CachedConnection {
 
   async command<T>(command: CephCommand, options: CephCommandOptions = {}): Promise<T> {
     const limits = { ...options, closing: this.#closing.signal };
-    return (await withinLimits(this.#clock, command.prefix, limits, (givenUp) => this.#send(command, options, givenUp))) as T;
+    return (await withinLimits(this.#clock, command.prefix, limits, (givenUp) =>
+      this.#send(command, options, givenUp),
+    )) as T;
   }
 
   /** Whether `close` was called: the connection accepts no more commands. */
@@ -75,27 +82,43 @@ export class RadosConnection implements CachedConnection {
     if (this.#session !== undefined) this.#retire(this.#session);
     if (this.#retiring.size === 0) return;
     const patience = new AbortController();
-    await Promise.race([Promise.all(this.#retiring), this.#clock.sleep(closePatienceMs, patience.signal).catch(() => {})]);
+    await Promise.race([
+      Promise.all(this.#retiring),
+      this.#clock.sleep(closePatienceMs, patience.signal).catch(() => {}),
+    ]);
     patience.abort();
   }
 
   readonly #sendDirectly = createDirectSender();
 
-  async #send(command: CephCommand, options: CephCommandOptions, givenUp: AbortSignal): Promise<unknown> {
+  async #send(
+    command: CephCommand,
+    options: CephCommandOptions,
+    givenUp: AbortSignal,
+  ): Promise<unknown> {
     const { gateway, input } = options;
     if (gateway !== undefined)
-      return exchange(command, { gateway, input, now: this.#clock.now() }, (sent) => this.#sendDirectly(sent, givenUp));
+      return exchange(command, { gateway, input, now: this.#clock.now() }, (sent) =>
+        this.#sendDirectly(sent, givenUp),
+      );
     const target = parseTarget(options.target);
-    if (isRadosgwAdmin(command)) return this.#radosgwAdmins(givenUp, () => this.#runRadosgwAdmin(command, options, givenUp));
+    if (isRadosgwAdmin(command))
+      return this.#radosgwAdmins(givenUp, () => this.#runRadosgwAdmin(command, options, givenUp));
     if (target.type === "client" || (target.type === "mgr" && needsOwnMgrSession(command)))
       return this.#clients(givenUp, () => this.#runAsClient(command, options, givenUp));
-    const lane = target.type === "mon" ? (isMutation(command) ? this.#changes : this.#mons) : this.#daemons;
+    const lane =
+      target.type === "mon" ? (isMutation(command) ? this.#changes : this.#mons) : this.#daemons;
     // connecting does not count in a lane: there is only one attempt at a time, which all callers share
     const session = await this.#connected(command.prefix);
     const answer = await lane(givenUp, () => {
-      if (session.retired) throw new CephError("unreachable", command.prefix, "the connection was lost");
+      if (session.retired)
+        throw new CephError("unreachable", command.prefix, "the connection was lost");
       // the mons pass commands on to the mgr, and librados forgets a command to the mons when it times out
-      const call = session.command(target.type === "mgr" ? { type: "mon" } : target, encodeCommand(command), options.input ?? "");
+      const call = session.command(
+        target.type === "mgr" ? { type: "mon" } : target,
+        encodeCommand(command),
+        options.input ?? "",
+      );
       if (isMutation(command)) this.#onChange(call);
       return call;
     });
@@ -104,23 +127,44 @@ export class RadosConnection implements CachedConnection {
   }
 
   /** In a process of its own: RBD's library can block all threads of a connection, and a process can be killed. */
-  async #runAsClient(command: CephCommand, options: CephCommandOptions, givenUp: AbortSignal): Promise<unknown> {
+  async #runAsClient(
+    command: CephCommand,
+    options: CephCommandOptions,
+    givenUp: AbortSignal,
+  ): Promise<unknown> {
     try {
-      const result = await this.#runProgram(scriptCall(this.#identity, command, options), { signal: givenUp });
+      const result = await this.#runProgram(scriptCall(this.#identity, command, options), {
+        signal: givenUp,
+      });
       return readScriptAnswer(command, "python3", result);
     } catch (cause) {
       if (cause instanceof CephError) throw cause;
-      throw new CephError("EOPNOTSUPP", command.prefix, "cannot run python3, which the operator's image contains", { cause });
+      throw new CephError(
+        "EOPNOTSUPP",
+        command.prefix,
+        "cannot run python3, which the operator's image contains",
+        { cause },
+      );
     }
   }
 
-  async #runRadosgwAdmin(command: CephCommand, { input = "" }: CephCommandOptions, signal: AbortSignal): Promise<unknown> {
+  async #runRadosgwAdmin(
+    command: CephCommand,
+    { input = "" }: CephCommandOptions,
+    signal: AbortSignal,
+  ): Promise<unknown> {
     await this.#send(rootPoolCheck, {}, signal);
-    const result = await this.#runProgram({ ...radosgwAdminCall(this.#identity, command), stdin: input }, { signal }).catch(
-      (cause: unknown) => {
-        throw new CephError("EOPNOTSUPP", command.prefix, "cannot run radosgw-admin, which the operator's image contains", { cause });
-      },
-    );
+    const result = await this.#runProgram(
+      { ...radosgwAdminCall(this.#identity, command), stdin: input },
+      { signal },
+    ).catch((cause: unknown) => {
+      throw new CephError(
+        "EOPNOTSUPP",
+        command.prefix,
+        "cannot run radosgw-admin, which the operator's image contains",
+        { cause },
+      );
+    });
     return decodeRadosgwAdmin(command, result);
   }
 
@@ -130,7 +174,12 @@ export class RadosConnection implements CachedConnection {
     try {
       ret = await session.connected;
     } catch (cause) {
-      throw new CephError("unreachable", prefix, cause instanceof Error ? cause.message : "librados failed", { cause });
+      throw new CephError(
+        "unreachable",
+        prefix,
+        cause instanceof Error ? cause.message : "librados failed",
+        { cause },
+      );
     }
     if (ret < 0) throw connectError(prefix, ret);
     return session;
@@ -141,7 +190,12 @@ export class RadosConnection implements CachedConnection {
     try {
       session = new RadosSession(this.#rados(), this.#identity);
     } catch (cause) {
-      throw new CephError("unreachable", prefix, cause instanceof Error ? cause.message : "librados failed", { cause });
+      throw new CephError(
+        "unreachable",
+        prefix,
+        cause instanceof Error ? cause.message : "librados failed",
+        { cause },
+      );
     }
     this.#session = session;
     session.connected.then(

@@ -8,7 +8,13 @@ import type { RunProgram } from "../exec/run-program.ts";
 import type { Rados, RadosHandle, RadosTarget } from "./rados.ts";
 import { createRadosConnector } from "./rados-connector.ts";
 
-const identity: CephIdentity = { namespace: "rook-ceph", fsid: "f", monHost: "[v2:10.0.0.1:3300]", user: "client.admin", key: "K" };
+const identity: CephIdentity = {
+  namespace: "rook-ceph",
+  fsid: "f",
+  monHost: "[v2:10.0.0.1:3300]",
+  user: "client.admin",
+  key: "K",
+};
 
 /** A call into librados that the test completes. */
 interface Call<T> {
@@ -37,7 +43,8 @@ class HandDrivenHandle implements RadosHandle {
   readonly user: string;
   readonly options = new Map<string, string>();
   readonly connects: Call<number>[] = [];
-  readonly commands: (Call<CephAnswer> & { target: RadosTarget; json: string; input: string })[] = [];
+  readonly commands: (Call<CephAnswer> & { target: RadosTarget; json: string; input: string })[] =
+    [];
   isFreed = false;
   readonly #refusedOption: string | undefined;
 
@@ -85,7 +92,12 @@ describe("the librados transport", () => {
     rados = new HandDrivenRados();
     clock = createVirtualClock();
     connected = [];
-    connector = createRadosConnector({ clock, log: silentLogger, rados, onConnected: ({ monHost }) => connected.push(monHost) });
+    connector = createRadosConnector({
+      clock,
+      log: silentLogger,
+      rados,
+      onConnected: ({ monHost }) => connected.push(monHost),
+    });
   });
 
   const failure = (work: Promise<unknown>) =>
@@ -125,7 +137,11 @@ describe("the librados transport", () => {
     expect(rados.last.user).toBe("client.admin");
     expect(rados.last.options.get("mon_host")).toBe("[v2:10.0.0.1:3300]");
     expect(rados.last.options.get("key")).toBe("K");
-    expect(rados.last.commands[0]).toMatchObject({ target: { type: "mon" }, json: '{"format":"json","prefix":"status"}', input: "" });
+    expect(rados.last.commands[0]).toMatchObject({
+      target: { type: "mon" },
+      json: '{"format":"json","prefix":"status"}',
+      input: "",
+    });
     expect(connected).toEqual([identity.monHost]);
   });
 
@@ -158,15 +174,20 @@ describe("the librados transport", () => {
   test("a key that librados rejects is an error, and nothing is sent", async () => {
     rados.refusedOption = "key";
 
-    await expect(connector.connect(identity).command({ prefix: "status" })).rejects.toMatchObject({ code: "EINVAL" });
+    await expect(connector.connect(identity).command({ prefix: "status" })).rejects.toMatchObject({
+      code: "EINVAL",
+    });
     expect(rados.last.connects).toEqual([]);
   });
 
   describe("a command of clients", () => {
     const command = { prefix: "rbd namespace create", pool: "images", namespace: "team" };
     const runWith = (runProgram: RunProgram) =>
-      createRadosConnector({ clock, log: silentLogger, rados, runProgram }).connect(identity).command(command, { target: "client" });
-    const prints = (answer: object) => Promise.resolve({ stdout: JSON.stringify(answer), stderr: "", exitCode: 0 });
+      createRadosConnector({ clock, log: silentLogger, rados, runProgram })
+        .connect(identity)
+        .command(command, { target: "client" });
+    const prints = (answer: object) =>
+      Promise.resolve({ stdout: JSON.stringify(answer), stderr: "", exitCode: 0 });
 
     test("runs in a process of its own, with the key only in its input", async () => {
       const programs: Parameters<RunProgram>[0][] = [];
@@ -174,7 +195,10 @@ describe("the librados transport", () => {
         programs.push(program);
         return prints({ connected: true, ret: 0, out: "", outs: "" });
       });
-      expect(JSON.parse(programs[0]?.stdin ?? "")).toMatchObject({ key: "K", target: { type: "client" } });
+      expect(JSON.parse(programs[0]?.stdin ?? "")).toMatchObject({
+        key: "K",
+        target: { type: "client" },
+      });
       expect(programs[0]?.command.join()).not.toContain('"K"');
       expect(rados.handles).toEqual([]);
     });
@@ -185,9 +209,14 @@ describe("the librados transport", () => {
         targets.push((JSON.parse(stdin) as { target: unknown }).target);
         return prints({ connected: true, ret: 0, out: "", outs: "" });
       };
-      const ceph = createRadosConnector({ clock, log: silentLogger, rados, runProgram }).connect(identity);
+      const ceph = createRadosConnector({ clock, log: silentLogger, rados, runProgram }).connect(
+        identity,
+      );
 
-      await ceph.command({ prefix: "rbd task add remove", image_spec: "images/team/one" }, { target: "mgr" });
+      await ceph.command(
+        { prefix: "rbd task add remove", image_spec: "images/team/one" },
+        { target: "mgr" },
+      );
 
       expect(targets).toEqual([{ type: "mgrItself" }]);
       expect(rados.handles).toEqual([]);
@@ -202,8 +231,12 @@ describe("the librados transport", () => {
         started.push(program);
         return prints({});
       };
-      const ceph = createRadosConnector({ clock, log: silentLogger, rados, runProgram }).connect(identity);
-      const result = ceph.command({ prefix: "radosgw-admin realm list" }, { target: "client" }).catch((error: unknown) => error);
+      const ceph = createRadosConnector({ clock, log: silentLogger, rados, runProgram }).connect(
+        identity,
+      );
+      const result = ceph
+        .command({ prefix: "radosgw-admin realm list" }, { target: "client" })
+        .catch((error: unknown) => error);
       await turn();
       await rados.last.letIn();
       rados.last.commands[0]?.end({ ret, out: "", outs: "" });
@@ -213,8 +246,12 @@ describe("the librados transport", () => {
     });
 
     test("keeps the error of Ceph, and reports a missing program", async () => {
-      await expect(runWith(() => prints({ connected: true, ret: -17, out: "", outs: "exists" }))).rejects.toMatchObject({ code: "EEXIST" });
-      await expect(runWith(() => Promise.reject(new Error("ENOENT")))).rejects.toMatchObject({ code: "EOPNOTSUPP" });
+      await expect(
+        runWith(() => prints({ connected: true, ret: -17, out: "", outs: "exists" })),
+      ).rejects.toMatchObject({ code: "EEXIST" });
+      await expect(runWith(() => Promise.reject(new Error("ENOENT")))).rejects.toMatchObject({
+        code: "EOPNOTSUPP",
+      });
     });
   });
 
@@ -233,16 +270,14 @@ describe("the librados transport", () => {
     const ceph = connector.connect(identity);
     for (let i = 0; i < 4; i++) void failure(ceph.command({ prefix: `mon ${i} get` }));
     for (let i = 0; i < 10; i++) void failure(ceph.command({ prefix: "set" }));
-    for (let i = 0; i < 2; i++) void failure(ceph.command({ prefix: `osd ${i}` }, { target: "osd.0" }));
+    for (let i = 0; i < 2; i++)
+      void failure(ceph.command({ prefix: `osd ${i}` }, { target: "osd.0" }));
     await rados.last.letIn();
 
     expect(rados.handles).toHaveLength(1);
-    expect(rados.last.commands.map(({ json }) => (JSON.parse(json) as { prefix: string }).prefix)).toEqual([
-      "mon 0 get",
-      "mon 1 get",
-      ...Array.from({ length: 8 }, () => "set"),
-      "osd 0",
-    ]);
+    expect(
+      rados.last.commands.map(({ json }) => (JSON.parse(json) as { prefix: string }).prefix),
+    ).toEqual(["mon 0 get", "mon 1 get", ...Array.from({ length: 8 }, () => "set"), "osd 0"]);
   });
 
   test("no caller waits longer than its limit; the attempt to connect continues for the next caller", async () => {
@@ -264,20 +299,23 @@ describe("the librados transport", () => {
     [-13, "EACCES"],
     [-110, "timedOut"],
     [-111, "unreachable"],
-  ])("a connection that fails with %i is the error %s, is freed, and is retried by the next command", async (ret, code) => {
-    const ceph = connector.connect(identity);
-    const first = failure(ceph.command({ prefix: "status" }));
-    await rados.last.letIn(ret);
-    expect(await first).toMatchObject({ code, prefix: "status" });
-    expect(rados.last.isFreed).toBe(true);
+  ])(
+    "a connection that fails with %i is the error %s, is freed, and is retried by the next command",
+    async (ret, code) => {
+      const ceph = connector.connect(identity);
+      const first = failure(ceph.command({ prefix: "status" }));
+      await rados.last.letIn(ret);
+      expect(await first).toMatchObject({ code, prefix: "status" });
+      expect(rados.last.isFreed).toBe(true);
 
-    const second = ceph.command({ prefix: "status" });
-    await rados.last.letIn();
-    rados.last.commands[0]?.end(answer("1"));
+      const second = ceph.command({ prefix: "status" });
+      await rados.last.letIn();
+      rados.last.commands[0]?.end(answer("1"));
 
-    expect(await second).toBe(1);
-    expect(rados.handles).toHaveLength(2);
-  });
+      expect(await second).toBe(1);
+      expect(rados.handles).toHaveLength(2);
+    },
+  );
 
   test("after mons did not answer librados in time, the next command reconnects", async () => {
     const ceph = connector.connect(identity);
@@ -292,15 +330,18 @@ describe("the librados transport", () => {
     expect(rados.handles.map(({ isFreed }) => isFreed)).toEqual([true, false]);
   });
 
-  test.each(["osd.0", "mgr"] as const)("%s that did not answer does not close the connection", async (target) => {
-    const ceph = connector.connect(identity);
-    const first = failure(ceph.command({ prefix: "status" }, { target }));
-    await rados.last.letIn();
-    rados.last.commands[0]?.end({ ret: -110, out: "", outs: "" });
-    await first;
+  test.each(["osd.0", "mgr"] as const)(
+    "%s that did not answer does not close the connection",
+    async (target) => {
+      const ceph = connector.connect(identity);
+      const first = failure(ceph.command({ prefix: "status" }, { target }));
+      await rados.last.letIn();
+      rados.last.commands[0]?.end({ ret: -110, out: "", outs: "" });
+      await first;
 
-    expect(rados.last.isFreed).toBe(false);
-  });
+      expect(rados.last.isFreed).toBe(false);
+    },
+  );
 
   test("the same identity gets the same connection; another one gets its own, and the old one is freed when its calls have ended", async () => {
     const ceph = connector.connect(identity);
@@ -320,7 +361,9 @@ describe("the librados transport", () => {
   });
 
   test("a connection of another namespace is another one", () => {
-    expect(connector.connect({ ...identity, namespace: "second" })).not.toBe(connector.connect(identity));
+    expect(connector.connect({ ...identity, namespace: "second" })).not.toBe(
+      connector.connect(identity),
+    );
   });
 
   test("closing fails pending commands, frees finished connections, and waits two seconds for the rest", async () => {
@@ -348,7 +391,11 @@ describe("the librados transport", () => {
   });
 
   test("if librados cannot be loaded, the cluster is unreachable, and the error says what to do", async () => {
-    const without = createRadosConnector({ clock, log: silentLogger, library: "libnothere-rados.so.2" });
+    const without = createRadosConnector({
+      clock,
+      log: silentLogger,
+      library: "libnothere-rados.so.2",
+    });
 
     await expect(without.connect(identity).command({ prefix: "status" })).rejects.toMatchObject({
       code: "unreachable",

@@ -32,7 +32,9 @@ export class RadosSession {
 
   /** Accepts no more commands, and frees the handle when all pending calls have returned. Resolves then; never rejects. */
   retire(): Promise<void> {
-    this.#retired ??= Promise.allSettled(this.#calls).then(() => this.#handle.shutdown().catch(() => {}));
+    this.#retired ??= Promise.allSettled(this.#calls).then(() =>
+      this.#handle.shutdown().catch(() => {}),
+    );
     return this.#retired;
   }
 

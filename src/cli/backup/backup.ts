@@ -23,7 +23,10 @@ export interface BackupOptions {
  *
  * @throws SettingsError, KubeError, CephError
  */
-export async function backUp(tools: BackupTools & BackupOutput, { namespace, publicKeys, file }: BackupOptions): Promise<void> {
+export async function backUp(
+  tools: BackupTools & BackupOutput,
+  { namespace, publicKeys, file }: BackupOptions,
+): Promise<void> {
   const seal = sealerFor(publicKeys);
   const { content, binaryKeys } = await collectBackup(tools, namespace);
   const sealed = await seal(content);
@@ -31,10 +34,17 @@ export async function backUp(tools: BackupTools & BackupOutput, { namespace, pub
   if (path === undefined) await tools.write(sealed);
   else await writeNewFile("--file", path, sealed);
   const passphrases = Object.keys(passphrasesIn(content)).length;
-  tools.say(`Saved cluster ${content.identity.fsid} to ${path ?? "standard output"} (${Math.ceil(sealed.length / 1024)} KiB):`);
-  tools.say(`  Ceph: users (${content.users.length}), passphrases of disks (${passphrases}), settings, config-key, maps`);
+  tools.say(
+    `Saved cluster ${content.identity.fsid} to ${path ?? "standard output"} (${Math.ceil(sealed.length / 1024)} KiB):`,
+  );
+  tools.say(
+    `  Ceph: users (${content.users.length}), passphrases of disks (${passphrases}), settings, config-key, maps`,
+  );
   tools.say(`  Kubernetes: ${countKinds(content.objects)}`);
-  if (binaryKeys.length > 0) tools.say(`The backup lacks these entries of config-key, which are not text: ${binaryKeys.join(", ")}`);
+  if (binaryKeys.length > 0)
+    tools.say(
+      `The backup lacks these entries of config-key, which are not text: ${binaryKeys.join(", ")}`,
+    );
 }
 
 /**

@@ -52,7 +52,10 @@ export interface BackupTools {
 
 /** The content for a backup, which `sealerFor` checks, and the names in config-key that it lacks. */
 export interface Collected {
-  readonly content: Omit<Backup, "maps" | "objects"> & { readonly maps: object; readonly objects: readonly KubeObject[] };
+  readonly content: Omit<Backup, "maps" | "objects"> & {
+    readonly maps: object;
+    readonly objects: readonly KubeObject[];
+  };
   readonly binaryKeys: readonly string[];
 }
 
@@ -61,14 +64,28 @@ export interface Collected {
  *
  * @throws SettingsError, KubeError, CephError
  */
-export async function collectBackup({ kube, connector, clock }: BackupTools, namespace: string): Promise<Collected> {
+export async function collectBackup(
+  { kube, connector, clock }: BackupTools,
+  namespace: string,
+): Promise<Collected> {
   const cluster = await tenantOf(kube, namespace);
-  if (cluster === undefined) throw new SettingsError(`namespace ${namespace} has no CephCluster; name another with --namespace`);
-  if (isExternal(cluster)) throw new SettingsError(`CephCluster ${cluster.metadata.name} is external; back it up where its mons run`);
+  if (cluster === undefined)
+    throw new SettingsError(
+      `namespace ${namespace} has no CephCluster; name another with --namespace`,
+    );
+  if (isExternal(cluster))
+    throw new SettingsError(
+      `CephCluster ${cluster.metadata.name} is external; back it up where its mons run`,
+    );
   const secret = await kube.get(Secret, { namespace, name: names.identity });
-  const [identity, access] = [secret && identityOf(secret), await cephIdentity(kube, namespace, [])];
+  const [identity, access] = [
+    secret && identityOf(secret),
+    await cephIdentity(kube, namespace, []),
+  ];
   if (identity === undefined || access === undefined)
-    throw new SettingsError(`CephCluster ${cluster.metadata.name} has no identity or no mons; its status says why`);
+    throw new SettingsError(
+      `CephCluster ${cluster.metadata.name} has no identity or no mons; its status says why`,
+    );
   const ceph = connector.connect(access);
   // before config-key, so that the backup has the passphrase of each OSD that it knows
   const maps = await mapsOf(ceph);
@@ -88,38 +105,81 @@ export async function collectBackup({ kube, connector, clock }: BackupTools, nam
 }
 
 async function mapsOf(ceph: Ceph): Promise<object> {
-  const [osd, mon, fs, crush, config] = await Promise.all([osdDump(ceph), monDump(ceph), fsDump(ceph), crushDump(ceph), configDump(ceph)]);
+  const [osd, mon, fs, crush, config] = await Promise.all([
+    osdDump(ceph),
+    monDump(ceph),
+    fsDump(ceph),
+    crushDump(ceph),
+    configDump(ceph),
+  ]);
   return { osd, mon, fs, crush, config };
 }
 
-async function objectsOf(kube: StoredReader, namespace: string, cluster: CephCluster): Promise<KubeObject[]> {
-  const own = [cluster, ...(await Promise.all(childKinds.map(({ kind }) => listIfInstalled(kube, kind, namespace)))).flat()];
+async function objectsOf(
+  kube: StoredReader,
+  namespace: string,
+  cluster: CephCluster,
+): Promise<KubeObject[]> {
+  const own = [
+    cluster,
+    ...(
+      await Promise.all(childKinds.map(({ kind }) => listIfInstalled(kube, kind, namespace)))
+    ).flat(),
+  ];
   const override = await kube.get(ConfigMap, { namespace, name: names.override });
   const claims = (await kube.list(PersistentVolumeClaim, { namespace })).filter(
-    ({ metadata: { labels } }) => labels?.["app"] === apps.mon || labels?.["ceph.rook.io/DeviceSet"] !== undefined,
+    ({ metadata: { labels } }) =>
+      labels?.["app"] === apps.mon || labels?.["ceph.rook.io/DeviceSet"] !== undefined,
   );
-  const disks = (await kube.list(PersistentVolume)).filter(({ metadata }) => claims.some(({ spec }) => spec?.volumeName === metadata.name));
+  const disks = (await kube.list(PersistentVolume)).filter(({ metadata }) =>
+    claims.some(({ spec }) => spec?.volumeName === metadata.name),
+  );
   // an empty namespace stands for all: the command does not know where the operator runs
   const volumes = await clusterVolumes(kube, { namespace, operatorNamespace: "" });
-  const ids = new Set([namespace, ...volumes.map(({ spec }) => spec?.csi?.volumeAttributes?.["clusterID"])]);
+  const ids = new Set([
+    namespace,
+    ...volumes.map(({ spec }) => spec?.csi?.volumeAttributes?.["clusterID"]),
+  ]);
   const classes = (await kube.list(StorageClass)).filter(
     ({ provisioner, parameters }) =>
-      parameters?.["objectStoreNamespace"] === namespace || (provisioner.endsWith(driverSuffix) && ids.has(parameters?.["clusterID"])),
+      parameters?.["objectStoreNamespace"] === namespace ||
+      (provisioner.endsWith(driverSuffix) && ids.has(parameters?.["clusterID"])),
   );
-  const named = new Set(textsIn([[...own, ...volumes].map(({ spec }) => spec), classes.map(({ parameters }) => parameters)]));
+  const named = new Set(
+    textsIn([
+      [...own, ...volumes].map(({ spec }) => spec),
+      classes.map(({ parameters }) => parameters),
+    ]),
+  );
   // the operator derives the Secrets that it owns from Ceph
   const secrets = (await kube.list(Secret, { namespace })).filter(
-    (secret) => hasPassphrase(secret) || (named.has(secret.metadata.name) && (secret.metadata.ownerReferences ?? []).length === 0),
+    (secret) =>
+      hasPassphrase(secret) ||
+      (named.has(secret.metadata.name) && (secret.metadata.ownerReferences ?? []).length === 0),
   );
-  const buckets = (await listIfInstalled(kube, ObjectBucket)).filter((bucket) => bindingOf(bucket)?.store.namespace === namespace);
-  return [...secrets, ...(override ? [override] : []), ...disks, ...volumes, ...claims, ...buckets, ...own, ...classes].map(
-    ({ metadata: { managedFields: _large, ...metadata }, ...object }) => ({ ...object, metadata }),
+  const buckets = (await listIfInstalled(kube, ObjectBucket)).filter(
+    (bucket) => bindingOf(bucket)?.store.namespace === namespace,
   );
+  return [
+    ...secrets,
+    ...(override ? [override] : []),
+    ...disks,
+    ...volumes,
+    ...claims,
+    ...buckets,
+    ...own,
+    ...classes,
+  ].map(({ metadata: { managedFields: _large, ...metadata }, ...object }) => ({
+    ...object,
+    metadata,
+  }));
 }
 
 /** That of an OSD's claim, or the one with which the CSI drivers encrypt volumes: only their own settings name that Secret. */
 function hasPassphrase({ metadata, data }: Secret): boolean {
-  return metadata.labels?.["pvc_name"] !== undefined || data?.["encryptionPassphrase"] !== undefined;
+  return (
+    metadata.labels?.["pvc_name"] !== undefined || data?.["encryptionPassphrase"] !== undefined
+  );
 }
 
 /** Every string in a value. Specs name Secrets in many fields, and this misses none of them. */

@@ -13,7 +13,8 @@ export function passphrasesIn({ configKeys }: Pick<Backup, "configKeys">): Recor
 }
 
 /** Whether to keep an entry of config-key. A new store numbers its own history, and mgrs collect crashes and the health of disks again. */
-export const isNeededKey = (key: string): boolean => !/^(?:config-history|device|mgr\/crash)\//.test(key);
+export const isNeededKey = (key: string): boolean =>
+  !/^(?:config-history|device|mgr\/crash)\//.test(key);
 
 /** What a rebuilt store gets from a backup or a former store. */
 export interface SavedStore {
@@ -22,13 +23,21 @@ export interface SavedStore {
 }
 
 /** It leaves out the users that have a fresher source: OSDs have their keys on their disks, and the identity may still have its Secret. */
-export function savedStoreOf({ users, configKeys }: Pick<Backup, "users" | "configKeys">): SavedStore {
+export function savedStoreOf({
+  users,
+  configKeys,
+}: Pick<Backup, "users" | "configKeys">): SavedStore {
   // Ceph imports no user without capabilities
-  const wanted = users.filter(({ entity, caps }) => !/^(?:osd\..*|mon\.|client\.admin)$/.test(entity) && Object.keys(caps).length > 0);
+  const wanted = users.filter(
+    ({ entity, caps }) =>
+      !/^(?:osd\..*|mon\.|client\.admin)$/.test(entity) && Object.keys(caps).length > 0,
+  );
   return { keyring: renderKeyring(wanted), configKeys };
 }
 
 /** Such as `CephCluster (1), PersistentVolume (12)`. */
 export function countKinds(objects: readonly KubeObject[]): string {
-  return [...Map.groupBy(objects, ({ kind }) => kind)].map(([kind, all]) => `${kind} (${all.length})`).join(", ");
+  return [...Map.groupBy(objects, ({ kind }) => kind)]
+    .map(([kind, all]) => `${kind} (${all.length})`)
+    .join(", ");
 }

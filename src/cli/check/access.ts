@@ -1,4 +1,7 @@
-import type { V1SubjectAccessReviewSpec, V1SubjectAccessReviewStatus } from "@kubernetes/client-node";
+import type {
+  V1SubjectAccessReviewSpec,
+  V1SubjectAccessReviewStatus,
+} from "@kubernetes/client-node";
 import { parseAllDocuments } from "yaml";
 import { defineKind, type Kube, type KubeObject, type ObjectKey } from "../../kube/index.ts";
 import { namespaceObjects, type Right } from "../../rights.ts";
@@ -19,19 +22,42 @@ interface Review extends KubeObject {
 }
 
 const reviewKind = (kind: string) =>
-  defineKind<Review>({ apiVersion: "authorization.k8s.io/v1", kind, plural: `${kind.toLowerCase()}s`, namespaced: false });
+  defineKind<Review>({
+    apiVersion: "authorization.k8s.io/v1",
+    kind,
+    plural: `${kind.toLowerCase()}s`,
+    namespaced: false,
+  });
 
 /** Those of the accesses that the API server refuses to a service account, or without one to the caller. A review stores nothing. */
-export async function refusedOf(kube: Pick<Kube, "create">, wanted: readonly Access[], account?: ObjectKey): Promise<Access[]> {
-  const kind = reviewKind(account === undefined ? "SelfSubjectAccessReview" : "SubjectAccessReview");
+export async function refusedOf(
+  kube: Pick<Kube, "create">,
+  wanted: readonly Access[],
+  account?: ObjectKey,
+): Promise<Access[]> {
+  const kind = reviewKind(
+    account === undefined ? "SelfSubjectAccessReview" : "SubjectAccessReview",
+  );
   const subject = account && {
     user: `system:serviceaccount:${account.namespace}:${account.name}`,
-    groups: ["system:authenticated", "system:serviceaccounts", `system:serviceaccounts:${account.namespace}`],
+    groups: [
+      "system:authenticated",
+      "system:serviceaccounts",
+      `system:serviceaccounts:${account.namespace}`,
+    ],
   };
   const answers = wanted.map(async (access) => {
     const [resource, subresource] = access.resource.split("/");
-    const spec = { ...subject, resourceAttributes: { ...access, resource, subresource } } as V1SubjectAccessReviewSpec;
-    const { status } = await kube.create(kind, { apiVersion: kind.apiVersion, kind: kind.kind, metadata: {}, spec });
+    const spec = {
+      ...subject,
+      resourceAttributes: { ...access, resource, subresource },
+    } as V1SubjectAccessReviewSpec;
+    const { status } = await kube.create(kind, {
+      apiVersion: kind.apiVersion,
+      kind: kind.kind,
+      metadata: {},
+      spec,
+    });
     return status?.allowed === true ? [] : [access];
   });
   return (await Promise.all(answers)).flat();
@@ -45,17 +71,29 @@ interface RbacObject extends KubeObject {
 }
 
 /** What `common`, the text of manifests/common.yaml, allows an operator in `namespace`, with CephClusters in `homes`. */
-export function operatorAccess(common: string, namespace: string, homes: readonly string[]): Access[] {
+export function operatorAccess(
+  common: string,
+  namespace: string,
+  homes: readonly string[],
+): Access[] {
   const ofHomes = new Set(namespaceObjects("", "").map(({ metadata }) => metadata.name));
   const installed = parseAllDocuments(common).map((document) => document.toJS() as RbacObject);
   const own = installed.filter(({ metadata }) => !ofHomes.has(metadata.name));
-  return [...boundIn(own, namespace), ...homes.flatMap((home) => boundIn(namespaceObjects(home, namespace), home))];
+  return [
+    ...boundIn(own, namespace),
+    ...homes.flatMap((home) => boundIn(namespaceObjects(home, namespace), home)),
+  ];
 }
 
 function boundIn(objects: readonly RbacObject[], namespace: string): Access[] {
-  const bindings = objects.filter(({ subjects }) => subjects?.some(({ name }) => name === "rook-ceph-system"));
+  const bindings = objects.filter(({ subjects }) =>
+    subjects?.some(({ name }) => name === "rook-ceph-system"),
+  );
   return bindings.flatMap((binding) => {
-    const role = objects.find(({ kind, metadata }) => kind === binding.roleRef?.kind && metadata.name === binding.roleRef?.name);
+    const role = objects.find(
+      ({ kind, metadata }) =>
+        kind === binding.roleRef?.kind && metadata.name === binding.roleRef?.name,
+    );
     return accessOf(role?.rules ?? [], binding.kind === "RoleBinding" ? namespace : undefined);
   });
 }
@@ -77,9 +115,14 @@ export function installerAccess(namespace: string): Access[] {
   return [...accessOf(everywhere, undefined), ...accessOf(there, namespace)];
 }
 
-function accessOf(rules: NonNullable<RbacObject["rules"]>, namespace: string | undefined): Access[] {
+function accessOf(
+  rules: NonNullable<RbacObject["rules"]>,
+  namespace: string | undefined,
+): Access[] {
   return rules.flatMap(({ apiGroups, resources, verbs, resourceNames = [undefined] }) => {
-    const targets = apiGroups.flatMap((group) => resources.flatMap((resource) => resourceNames.map((name) => ({ group, resource, name }))));
+    const targets = apiGroups.flatMap((group) =>
+      resources.flatMap((resource) => resourceNames.map((name) => ({ group, resource, name }))),
+    );
     return targets.flatMap((target) => verbs.map((verb) => ({ ...target, verb, namespace })));
   });
 }

@@ -8,6 +8,17 @@ import type { Operator } from "./finding.ts";
 import { observeInstallation } from "./observe.ts";
 
 /** Checks a Kubernetes against the manifests of this release, which are part of the bundle. @throws KubeError as `observeInstallation` does */
-export async function checkCluster(kube: Kube, reader: TextReader, namespace: string, operator: Operator): Promise<Check[]> {
-  return checkInstallation(await observeInstallation({ kube, reader, manifests: { cluster, small, common, csi } }, namespace, operator));
+export async function checkCluster(
+  kube: Kube,
+  reader: TextReader,
+  namespace: string,
+  operator: Operator,
+): Promise<Check[]> {
+  return checkInstallation(
+    await observeInstallation(
+      { kube, reader, manifests: { cluster, small, common, csi } },
+      namespace,
+      operator,
+    ),
+  );
 }

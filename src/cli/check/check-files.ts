@@ -42,32 +42,54 @@ export async function checkFiles(
   const repository = openRepository(files);
   const units = unitsOf(repository, operator);
   const releases = units.flatMap(({ release }) => release ?? []);
-  const unread = [...repository.documents.filter((each) => "error" in each), ...releases.flatMap((release) => release.unread)];
+  const unread = [
+    ...repository.documents.filter((each) => "error" in each),
+    ...releases.flatMap((release) => release.unread),
+  ];
   const missing: Unchecked[] = [
-    ...unread.flatMap(({ isTemplate, place }) => (isTemplate ? [{ ...place, message: "a template; check what it renders" }] : [])),
+    ...unread.flatMap(({ isTemplate, place }) =>
+      isTemplate ? [{ ...place, message: "a template; check what it renders" }] : [],
+    ),
     ...releases.flatMap((release) => release.missing),
   ];
-  const { checked, findings, gaps } = await checkUnits(units, { resources, operator, hasAll: missing.length === 0 });
+  const { checked, findings, gaps } = await checkUnits(units, {
+    resources,
+    operator,
+    hasAll: missing.length === 0,
+  });
   const ofFiles = [
-    ...unread.flatMap(({ isTemplate, place, error }) => (isTemplate ? [] : [{ ...place, ...syntaxError, message: error }])),
-    ...releases.flatMap((release) => [...valueFindings(release, operator), ...toolboxFindings(release)]),
+    ...unread.flatMap(({ isTemplate, place, error }) =>
+      isTemplate ? [] : [{ ...place, ...syntaxError, message: error }],
+    ),
+    ...releases.flatMap((release) => [
+      ...valueFindings(release, operator),
+      ...toolboxFindings(release),
+    ]),
   ];
-  const unopened = files.flatMap(({ name, unread: why }) => (why === undefined ? [] : [{ file: name, line: 1, column: 1, message: why }]));
+  const unopened = files.flatMap(({ name, unread: why }) =>
+    why === undefined ? [] : [{ file: name, line: 1, column: 1, message: why }],
+  );
   const used = units.filter(({ objects }) => objects.some((each) => checked.has(each)));
   const clusters = used
     .flatMap(({ form, objects }) => (form === "patch" ? [] : objects))
     .filter((each) => checked.has(each) && each.at("kind").text === "CephCluster")
     .map((each) => ({ ...each.place, name: each.at("metadata", "name").text }));
-  const sources = new Set(used.flatMap(({ source, release }) => [source, ...(release?.layers ?? [])]));
+  const sources = new Set(
+    used.flatMap(({ source, release }) => [source, ...(release?.layers ?? [])]),
+  );
   const documents = writtenOf(repository.documents);
   return {
     files: files.length,
     checked: checked.size,
-    passedOver: repository.others + documents.filter((each) => !checked.has(each) && !sources.has(each)).length,
+    passedOver:
+      repository.others +
+      documents.filter((each) => !checked.has(each) && !sources.has(each)).length,
     findings: inOrder([...ofFiles, ...findings], files),
     clusters: inOrder(clusters, files),
     unchecked: inOrder([...unopened, ...missing, ...gaps], files),
-    hasRook: files.some(({ text }) => /charts\.rook\.io|ghcr\.io\/rook\//.test(text)) || documents.some(isRook),
+    hasRook:
+      files.some(({ text }) => /charts\.rook\.io|ghcr\.io\/rook\//.test(text)) ||
+      documents.some(isRook),
   };
 }
 
@@ -80,19 +102,29 @@ interface Judging {
 
 async function checkUnits(units: readonly Unit[], { resources, operator, hasAll }: Judging) {
   const patches = units.flatMap(({ form, objects }) => (form === "patch" ? objects : []));
-  const ofCeph = units.flatMap(({ objects }) => objects).filter((each) => each.at("kind").text.startsWith("Ceph"));
+  const ofCeph = units
+    .flatMap(({ objects }) => objects)
+    .filter((each) => each.at("kind").text.startsWith("Ceph"));
   const checked = new Set<Written>();
   const findings: FileFinding[] = [];
   const gaps: Unchecked[] = [];
   const add = (object: Written, finding: FieldFinding) =>
-    findings.push({ ...locate(object, finding.field ?? ""), object: titleOf(object) || undefined, ...finding });
+    findings.push({
+      ...locate(object, finding.field ?? ""),
+      object: titleOf(object) || undefined,
+      ...finding,
+    });
   for (const unit of units) {
     // the chart's classes come with their storage, whatever else is missing
     const storage = hasAll || unit.release !== undefined ? ofCeph : [];
     for (const object of unit.objects) {
       const found = isCephClass(object)
         ? classFindings(object, storage)
-        : await checkObject(object, { resources, operator, completeness: completenessOf(object, unit, patches) });
+        : await checkObject(object, {
+            resources,
+            operator,
+            completeness: completenessOf(object, unit, patches),
+          });
       if (found === undefined) continue;
       checked.add(object);
       for (const finding of found) add(object, finding);
@@ -106,31 +138,47 @@ async function checkUnits(units: readonly Unit[], { resources, operator, hasAll 
 
 const syntaxError = { severity: "error", type: "syntax" } as const;
 
-const titleOf = (object: Written) => [object.at("kind").text, object.at("metadata", "name").text].filter(Boolean).join("/");
+const titleOf = (object: Written) =>
+  [object.at("kind").text, object.at("metadata", "name").text].filter(Boolean).join("/");
 
 const isRook = (object: Written) =>
   titleOf(object) === `Deployment/${operatorName}` &&
   object.at("spec", "template", "spec", "containers", "0", "image").text !== "" &&
   !isJackdaw(object.value as Deployment);
 
-function completenessOf(object: Written, { form, release }: Unit, patches: readonly Written[]): Completeness {
+function completenessOf(
+  object: Written,
+  { form, release }: Unit,
+  patches: readonly Written[],
+): Completeness {
   if (form !== "whole") return "partial";
   const isTarget = (patch: Written) => {
     // the name of a target may be a regular expression
     const name = patch.at("metadata", "name").text;
-    return patch.at("kind").text === object.at("kind").text && (!/^[\w-]+$/.test(name) || name === object.at("metadata", "name").text);
+    return (
+      patch.at("kind").text === object.at("kind").text &&
+      (!/^[\w-]+$/.test(name) || name === object.at("metadata", "name").text)
+    );
   };
   return (release?.missing.length ?? 0) > 0 || patches.some(isTarget) ? "base" : "whole";
 }
 
 /** What the check of an object has left open. */
 function gapsOf(object: Written, { form }: Unit): Unchecked[] {
-  const gap = (place: Place, what: string) => [{ ...place, message: `${titleOf(object)}: ${what}` }];
-  if (form === "patch") return gap(object.place, "the result of this patch; its own fields are checked");
-  if (form === "template") return gap(object.place, "what this template renders; its fixed fields are checked");
-  const paths = unknownPaths(object).filter((path) => /^(spec|parameters\.(pool|dataPool|fsName|objectStoreName)$)/.test(path));
+  const gap = (place: Place, what: string) => [
+    { ...place, message: `${titleOf(object)}: ${what}` },
+  ];
+  if (form === "patch")
+    return gap(object.place, "the result of this patch; its own fields are checked");
+  if (form === "template")
+    return gap(object.place, "what this template renders; its fixed fields are checked");
+  const paths = unknownPaths(object).filter((path) =>
+    /^(spec|parameters\.(pool|dataPool|fsName|objectStoreName)$)/.test(path),
+  );
   const [first] = paths;
-  return first === undefined ? [] : gap(locate(object, first), `variables or encrypted values in ${saySome(paths)}`);
+  return first === undefined
+    ? []
+    : gap(locate(object, first), `variables or encrypted values in ${saySome(paths)}`);
 }
 
 /** Without repetitions, which arise where several releases share values. */
@@ -138,5 +186,7 @@ function inOrder<T extends Place>(list: readonly T[], files: readonly ManifestFi
   const ranks = new Map(files.map(({ name }, index) => [name, index]));
   const rankOf = ({ file }: Place) => ranks.get(file) ?? 0;
   const unique = new Map(list.map((each) => [JSON.stringify(each), each]));
-  return [...unique.values()].sort((a, b) => rankOf(a) - rankOf(b) || a.line - b.line || a.column - b.column);
+  return [...unique.values()].sort(
+    (a, b) => rankOf(a) - rankOf(b) || a.line - b.line || a.column - b.column,
+  );
 }

@@ -1,4 +1,14 @@
-import { type Document, isAlias, isMap, isNode, isScalar, isSeq, LineCounter, parseAllDocuments, type Tags } from "yaml";
+import {
+  type Document,
+  isAlias,
+  isMap,
+  isNode,
+  isScalar,
+  isSeq,
+  LineCounter,
+  parseAllDocuments,
+  type Tags,
+} from "yaml";
 import { type Place, Written } from "./written.ts";
 
 /** The text of one YAML document, and where its first character is. */
@@ -39,13 +49,24 @@ const action = /^[^"'#\n{]*\{[{%]/m;
 export function parseDocuments(given: DocumentText, isLocated = true): Parsed[] {
   const { text, start } = given;
   if (text.length > mostCharacters)
-    return [{ isTemplate: false, place: start, error: "The document has more than 4 MiB; split it, or leave it out with --exclude" }];
+    return [
+      {
+        isTemplate: false,
+        place: start,
+        error: "The document has more than 4 MiB; split it, or leave it out with --exclude",
+      },
+    ];
   const plain = parse(given, isLocated);
   // `name: {{ .name }}` is valid YAML: a map whose key is a map
-  const hasMapAsKey = (written: Written): boolean => [...written.children].some(([key, each]) => key.startsWith("{") || hasMapAsKey(each));
-  const isTemplate = action.test(text) && plain.some((each) => "error" in each || hasMapAsKey(each.written));
+  const hasMapAsKey = (written: Written): boolean =>
+    [...written.children].some(([key, each]) => key.startsWith("{") || hasMapAsKey(each));
+  const isTemplate =
+    action.test(text) && plain.some((each) => "error" in each || hasMapAsKey(each.written));
   if (!isTemplate) return plain;
-  const fixed = parse({ ...given, text: withoutActions(text) }, isLocated).map((each) => ({ ...each, isTemplate }));
+  const fixed = parse({ ...given, text: withoutActions(text) }, isLocated).map((each) => ({
+    ...each,
+    isTemplate,
+  }));
   // keys that occur twice belong to branches, of which only one is rendered
   const errors = fixed.filter((each) => "error" in each);
   return errors.length > 0 ? errors : fixed;
@@ -70,14 +91,20 @@ const asKubectl = {
   version: "1.1",
   prettyErrors: false,
   logLevel: "silent",
-  customTags: (tags: Tags) => tags.filter((tag) => typeof tag === "string" || !(tag.tag.endsWith(":timestamp") || tag.format === "TIME")),
+  customTags: (tags: Tags) =>
+    tags.filter(
+      (tag) =>
+        typeof tag === "string" || !(tag.tag.endsWith(":timestamp") || tag.format === "TIME"),
+    ),
 } as const;
 
 /** Kustomize takes `yes`, `on` and `off` for text, and passes them on in quotes. */
 const asKustomize = {
   ...asKubectl,
   customTags: (tags: Tags): Tags => [
-    ...asKubectl.customTags(tags).filter((tag) => typeof tag === "string" || !tag.tag.endsWith(":bool")),
+    ...asKubectl
+      .customTags(tags)
+      .filter((tag) => typeof tag === "string" || !tag.tag.endsWith(":bool")),
     "bool",
   ],
 } as const;
@@ -92,13 +119,20 @@ function parse({ text, start, isKustomized }: DocumentText, isLocated: boolean):
   const lineCounter = new LineCounter();
   const placeOf = (offset: number): Place => {
     const { line, col } = lineCounter.linePos(offset);
-    return isLocated ? { file: start.file, line: start.line + line - 1, column: start.column + col - 1 } : start;
+    return isLocated
+      ? { file: start.file, line: start.line + line - 1, column: start.column + col - 1 }
+      : start;
   };
   const invalid = (why: string, offset: number) => {
-    const hint = text.includes("\u00a0") ? "; the file has non-breaking spaces, as from a web page: replace them with blanks" : "";
+    const hint = text.includes("\u00a0")
+      ? "; the file has non-breaking spaces, as from a web page: replace them with blanks"
+      : "";
     return [{ isTemplate: false, error: `Invalid YAML: ${why}${hint}`, place: placeOf(offset) }];
   };
-  return parseAllDocuments(text, { ...(isKustomized ? asKustomize : asKubectl), lineCounter }).flatMap((document): Parsed[] => {
+  return parseAllDocuments(text, {
+    ...(isKustomized ? asKustomize : asKubectl),
+    lineCounter,
+  }).flatMap((document): Parsed[] => {
     // only the first error counts, since the others follow from it
     const error = document.errors.find(({ code }) => code !== "DUPLICATE_KEY");
     if (error !== undefined) return invalid(error.message, error.pos[0]);
@@ -110,8 +144,14 @@ function parse({ text, start, isKustomized }: DocumentText, isLocated: boolean):
     const offset = document.contents?.range[0] ?? 0;
     try {
       // as the API server gets it: JSON, in which aliases are copies
-      const value: unknown = JSON.parse(JSON.stringify(document.toJS({ maxAliasCount: 10_000 }) ?? null));
-      const whole = withPlaces(value, document.contents, placeOf(offset), { text, document, placeOf });
+      const value: unknown = JSON.parse(
+        JSON.stringify(document.toJS({ maxAliasCount: 10_000 }) ?? null),
+      );
+      const whole = withPlaces(value, document.contents, placeOf(offset), {
+        text,
+        document,
+        placeOf,
+      });
       return [...repeated, ...unpack(whole).map((written) => ({ isTemplate: false, written }))];
     } catch (cause) {
       // an alias without its anchor, or one that contains itself
@@ -121,20 +161,34 @@ function parse({ text, start, isKustomized }: DocumentText, isLocated: boolean):
 }
 
 function unpack(written: Written): Written[] {
-  const isList = written.at("kind").text.endsWith("List") && Array.isArray(written.at("items").value);
+  const isList =
+    written.at("kind").text.endsWith("List") && Array.isArray(written.at("items").value);
   if (isList) return written.at("items").items.flatMap(unpack);
   return written.value === null ? [] : [written];
 }
 
 function withPlaces(value: unknown, given: unknown, place: Place, source: Source): Written {
   const node = isAlias(given) ? given.resolve(source.document) : given;
-  if (typeof value !== "object" || value === null) return new Written(value, place, [], blockOf(node, source));
-  const pairs = isMap(node) ? node.items : isSeq(node) ? node.items.map((item) => ({ key: item, value: item })) : [];
-  const byKey = new Map(pairs.map((pair, index) => [String(isMap(node) && isScalar(pair.key) ? pair.key.value : index), pair]));
+  if (typeof value !== "object" || value === null)
+    return new Written(value, place, [], blockOf(node, source));
+  const pairs = isMap(node)
+    ? node.items
+    : isSeq(node)
+      ? node.items.map((item) => ({ key: item, value: item }))
+      : [];
+  const byKey = new Map(
+    pairs.map((pair, index) => [
+      String(isMap(node) && isScalar(pair.key) ? pair.key.value : index),
+      pair,
+    ]),
+  );
   const children = Object.entries(value).map(([key, each]) => {
     const pair = byKey.get(key);
     const offset = isNode(pair?.key) ? pair.key.range?.[0] : undefined;
-    return [key, withPlaces(each, pair?.value, offset === undefined ? place : source.placeOf(offset), source)] as const;
+    return [
+      key,
+      withPlaces(each, pair?.value, offset === undefined ? place : source.placeOf(offset), source),
+    ] as const;
   });
   return new Written(value, place, children);
 }

@@ -29,13 +29,28 @@ export function explainLackOfRoom(size: keyof typeof daemonsOf, room: Room, smal
   return [
     `${explainRoom(size, room)}, which needs ${needed}`,
     `these request ${sayCpus(requests.cpu)} and ${saySize(requests.memory)}`,
-    ...(misfits.length > 0 ? [`without room: ${saySome(misfits.map(({ node, misfit }) => `${node} (${sayMisfit(misfit)})`))}`] : []),
-    small.isEnough ? `the profile for small nodes has room: ${seePage}` : `${linkTo("manifests/cluster-test.yaml")} runs on one small node`,
+    ...(misfits.length > 0
+      ? [
+          `without room: ${saySome(misfits.map(({ node, misfit }) => `${node} (${sayMisfit(misfit)})`))}`,
+        ]
+      : []),
+    small.isEnough
+      ? `the profile for small nodes has room: ${seePage}`
+      : `${linkTo("manifests/cluster-test.yaml")} runs on one small node`,
   ].join("; ");
 }
 
 /** Compares the Pod's request with a node, and names a remedy. */
-export function explainShortage({ pod, runsOn, node, resource, requested, allocatable, ofCluster, profileHelps }: Shortage): string {
+export function explainShortage({
+  pod,
+  runsOn,
+  node,
+  resource,
+  requested,
+  allocatable,
+  ofCluster,
+  profileHelps,
+}: Shortage): string {
   const say = resource === "cpu" ? sayCpus : saySize;
   const name = `Pod ${pod.namespace}/${pod.name}`;
   const subject = runsOn === undefined ? name : `if ${runsOn} fails, no node takes ${name}: it`;

@@ -7,17 +7,28 @@ import type { Place } from "./written.ts";
 
 const counted = (count: number, noun: string) => `${count} ${noun}${count === 1 ? "" : "s"}`;
 
-const colors = { ok: "green", warning: "yellow", unknown: "yellow", failed: "red", error: "red" } as const;
+const colors = {
+  ok: "green",
+  warning: "yellow",
+  unknown: "yellow",
+  failed: "red",
+  error: "red",
+} as const;
 
-const nothingChecked = "Nothing was checked: these files have no object of Ceph's kinds, and no values of the chart rook-ceph-cluster";
+const nothingChecked =
+  "Nothing was checked: these files have no object of Ceph's kinds, and no values of the chart rook-ceph-cluster";
 
 const sayPlace = ({ file, line, column }: Place) => `${file}:${line}:${column}`;
-const sayFinding = ({ object, message }: FileFinding) => `${object === undefined ? "" : `${object}: `}${message}`;
+const sayFinding = ({ object, message }: FileFinding) =>
+  `${object === undefined ? "" : `${object}: `}${message}`;
 
 /** One line for each finding, in the form that editors and CI systems link to the file, then what it has checked and what not. */
 export function explainFiles(given: FilesResult, { paint }: Screen, operator?: Operator): string {
   const result = printable(given);
-  const lines = result.findings.map((each) => `${sayPlace(each)}: ${paint(colors[each.severity], each.severity)}: ${sayFinding(each)}`);
+  const lines = result.findings.map(
+    (each) =>
+      `${sayPlace(each)}: ${paint(colors[each.severity], each.severity)}: ${sayFinding(each)}`,
+  );
   const nothing = result.checked === 0 ? [`${paint("yellow", "warning")}: ${nothingChecked}`] : [];
   return `${[...lines, ...nothing, ...summaryOf(result, operator)].join("\n")}\n`;
 }
@@ -34,7 +45,10 @@ export function annotateFiles(given: FilesResult, operator?: Operator): string {
 }
 
 /** `operator` is undefined if the user has named none. */
-function summaryOf({ files, checked, passedOver, findings, clusters, unchecked, hasRook }: FilesResult, operator?: Operator): string[] {
+function summaryOf(
+  { files, checked, passedOver, findings, clusters, unchecked, hasRook }: FilesResult,
+  operator?: Operator,
+): string[] {
   const count = (severity: "error" | "warning", more = 0) =>
     counted(findings.filter((each) => each.severity === severity).length + more, severity);
   const others = passedOver === 0 ? "" : `; passed over ${passedOver} of other kinds`;
@@ -42,7 +56,9 @@ function summaryOf({ files, checked, passedOver, findings, clusters, unchecked, 
     ...clusters.map((each) => `checked: ${sayPlace(each)}: CephCluster/${each.name}`),
     ...unchecked.map((each) => `not checked: ${sayPlace(each)}: ${each.message}`),
     ...(hasRook && operator === undefined
-      ? ["These files install Rook, but were judged for Jackdaw. If you stay with Rook, add --operator rook."]
+      ? [
+          "These files install Rook, but were judged for Jackdaw. If you stay with Rook, add --operator rook.",
+        ]
       : []),
     `${count("error")}, ${count("warning", checked === 0 ? 1 : 0)} in ${counted(checked, "object")} of ${counted(files, "file")}${others}`,
   ];
@@ -66,7 +82,12 @@ const titles: Readonly<Record<Check["name"], string>> = {
 /** The checks and a summary. A command stays on one line, so that users can copy it. */
 export function explainChecks(checks: readonly Check[], { width, paint }: Screen): string {
   const lines = printable(checks).flatMap(({ name, result, message, command }) => [
-    wrap(message, width, `${paint(colors[result], result.padEnd(9))}${titles[name].padEnd(14)}`, " ".repeat(23)),
+    wrap(
+      message,
+      width,
+      `${paint(colors[result], result.padEnd(9))}${titles[name].padEnd(14)}`,
+      " ".repeat(23),
+    ),
     ...(command === undefined ? [] : [`${" ".repeat(9)}${paint("bold", command)}`]),
   ]);
   const count = (result: Check["result"]) => checks.filter((each) => each.result === result).length;

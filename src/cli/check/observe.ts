@@ -65,7 +65,12 @@ export interface Installation {
   readonly csiManifest: string;
   /** Jackdaw's and Rook's, in all namespaces. */
   readonly operators: Seen<readonly Stored<Deployment>[]>;
-  readonly crds: Seen<readonly { readonly wanted: CustomResourceDefinition; readonly found: CustomResourceDefinition | undefined }[]>;
+  readonly crds: Seen<
+    readonly {
+      readonly wanted: CustomResourceDefinition;
+      readonly found: CustomResourceDefinition | undefined;
+    }[]
+  >;
   /** The warnings about stored fields that the CRDs of this release lack; none once its operator is installed. */
   readonly dropped: Seen<DroppedFields>;
   readonly clusters: Seen<readonly Stored<CephCluster>[]>;
@@ -102,30 +107,47 @@ export async function observeInstallation(
   judgedFor: Operator = "jackdaw",
 ): Promise<Installation> {
   const kube = asStored(client);
-  const version = String(fieldsOf(parseJson(await reader.read("/version", "get the version of Kubernetes")))["gitVersion"]);
+  const version = String(
+    fieldsOf(parseJson(await reader.read("/version", "get the version of Kubernetes")))[
+      "gitVersion"
+    ],
+  );
   const [operators, clusters] = await Promise.all([
     see(kube.list(Deployment, { fields: { "metadata.name": operatorName } })),
     see(listIfInstalled(kube, CephCluster)),
   ]);
-  const ours = "value" in operators ? operators.value.filter((each) => isJackdaw(each) === (judgedFor === "jackdaw")) : [];
+  const ours =
+    "value" in operators
+      ? operators.value.filter((each) => isJackdaw(each) === (judgedFor === "jackdaw"))
+      : [];
   const operator = ours.find(({ metadata }) => metadata.namespace === given) ?? ours[0];
   const namespace = operator?.metadata.namespace ?? given;
   const used = "value" in clusters ? clusters.value.map(({ metadata }) => metadata.namespace) : [];
   const homes = [...new Set(used.length > 0 ? used : [given])].sort();
   const snapshots = { name: "volumesnapshots.snapshot.storage.k8s.io" };
-  const [crds, dropped, rights, admissions, nodes, pods, drivers, classes, hasSnapshotKinds] = await Promise.all([
-    see(crdsOf(kube)),
-    operator === undefined ? see(droppedFields(kube)) : { value: { warnings: [], unseen: [] } },
-    "failure" in operators || judgedFor === "rook"
-      ? { failure: "failure" in operators ? operators.failure : "this release does not know which rights Rook needs" }
-      : see<Rights>(operator === undefined ? usersRights(kube, given) : operatorsRights(kube, operator, homes, manifests.common)),
-    see(Promise.all([...new Set([namespace, ...homes])].map((each) => admissionOf(kube, each)))),
-    see(kube.list(Node)),
-    see(kube.list(Pod)),
-    see(unlessKubeError(kube.list(Driver, { namespace }), "notFound")),
-    see(kube.list(StorageClass)),
-    see(kube.get(CustomResourceDefinition, snapshots).then((found) => found !== undefined)),
-  ]);
+  const [crds, dropped, rights, admissions, nodes, pods, drivers, classes, hasSnapshotKinds] =
+    await Promise.all([
+      see(crdsOf(kube)),
+      operator === undefined ? see(droppedFields(kube)) : { value: { warnings: [], unseen: [] } },
+      "failure" in operators || judgedFor === "rook"
+        ? {
+            failure:
+              "failure" in operators
+                ? operators.failure
+                : "this release does not know which rights Rook needs",
+          }
+        : see<Rights>(
+            operator === undefined
+              ? usersRights(kube, given)
+              : operatorsRights(kube, operator, homes, manifests.common),
+          ),
+      see(Promise.all([...new Set([namespace, ...homes])].map((each) => admissionOf(kube, each)))),
+      see(kube.list(Node)),
+      see(kube.list(Pod)),
+      see(unlessKubeError(kube.list(Driver, { namespace }), "notFound")),
+      see(kube.list(StorageClass)),
+      see(kube.get(CustomResourceDefinition, snapshots).then((found) => found !== undefined)),
+    ]);
   const protectedNamespaces = await see(protectedIn(kube));
   return {
     judgedFor,
@@ -156,38 +178,73 @@ async function see<T>(answer: Promise<T>): Promise<Seen<T>> {
     if (!isKubeError(error) || error.code === "unauthorized") throw error;
     const right = missingRight(error);
     const where = right?.namespace === undefined ? "" : ` in namespace ${right.namespace}`;
-    return { failure: right === undefined ? error.message : `you may not ${right.verb} ${right.resource}${where}` };
+    return {
+      failure:
+        right === undefined ? error.message : `you may not ${right.verb} ${right.resource}${where}`,
+    };
   }
 }
 
 async function crdsOf(kube: StoredKube) {
   const all = (await loadCrds()).map(crdOf);
-  return Promise.all(all.map(async (wanted) => ({ wanted, found: await kube.get(CustomResourceDefinition, wanted.metadata) })));
+  return Promise.all(
+    all.map(async (wanted) => ({
+      wanted,
+      found: await kube.get(CustomResourceDefinition, wanted.metadata),
+    })),
+  );
 }
 
 async function protectedIn(kube: StoredKube): Promise<string[]> {
-  const [policies, bindings] = await Promise.all([kube.list(ValidatingAdmissionPolicy), kube.list(ValidatingAdmissionPolicyBinding)]);
-  const names = policies.map(({ metadata }) => metadata.name).filter((name) => name.startsWith("keep-ceph."));
+  const [policies, bindings] = await Promise.all([
+    kube.list(ValidatingAdmissionPolicy),
+    kube.list(ValidatingAdmissionPolicyBinding),
+  ]);
+  const names = policies
+    .map(({ metadata }) => metadata.name)
+    .filter((name) => name.startsWith("keep-ceph."));
   return bindings
-    .filter(({ spec }) => names.includes(spec?.policyName ?? "") && spec?.validationActions?.includes("Deny"))
+    .filter(
+      ({ spec }) =>
+        names.includes(spec?.policyName ?? "") && spec?.validationActions?.includes("Deny"),
+    )
     .flatMap(({ spec }) => spec?.paramRef?.namespace ?? []);
 }
 
 async function usersRights(kube: StoredKube, namespace: string) {
-  return { of: "user", refused: await refusedOf(kube, installerAccess(namespace)), accounts: [] } as const;
+  return {
+    of: "user",
+    refused: await refusedOf(kube, installerAccess(namespace)),
+    accounts: [],
+  } as const;
 }
 
-async function operatorsRights(kube: StoredKube, operator: Stored<Deployment>, homes: readonly string[], common: string) {
+async function operatorsRights(
+  kube: StoredKube,
+  operator: Stored<Deployment>,
+  homes: readonly string[],
+  common: string,
+) {
   const namespace = namespaceOf(operator);
-  const account = { namespace, name: operator.spec?.template.spec?.serviceAccountName ?? "default" };
+  const account = {
+    namespace,
+    name: operator.spec?.template.spec?.serviceAccountName ?? "default",
+  };
   const lacking = homes.map(async (home) => {
     const present = new Set<string | undefined>(
       (await kube.list(ServiceAccount, { namespace: home })).map(({ metadata }) => metadata.name),
     );
-    const wanted = namespaceObjects(home, namespace).filter(({ kind }) => kind === ServiceAccount.kind);
-    return wanted.flatMap(({ metadata: { name } }) => (present.has(name) ? [] : [`${home}/${name}`]));
+    const wanted = namespaceObjects(home, namespace).filter(
+      ({ kind }) => kind === ServiceAccount.kind,
+    );
+    return wanted.flatMap(({ metadata: { name } }) =>
+      present.has(name) ? [] : [`${home}/${name}`],
+    );
   });
-  const [refused, accounts] = await Promise.all([refusedOf(kube, operatorAccess(common, namespace, homes), account), Promise.all(lacking)]);
+  const [refused, accounts] = await Promise.all([
+    refusedOf(kube, operatorAccess(common, namespace, homes), account),
+    Promise.all(lacking),
+  ]);
   return { of: "operator", refused, accounts: accounts.flat() } as const;
 }
 
@@ -197,19 +254,42 @@ const enforceLabel = "pod-security.kubernetes.io/enforce";
 async function admissionOf(kube: StoredKube, namespace: string): Promise<Admission> {
   const found = await kube.get(Namespace, { name: namespace });
   const about = { namespace, exists: found !== undefined };
-  const level = (found ?? (await kube.get(Namespace, { name: "default" })))?.metadata.labels?.[enforceLabel];
+  const level = (found ?? (await kube.get(Namespace, { name: "default" })))?.metadata.labels?.[
+    enforceLabel
+  ];
   // a label of `default` says nothing about a new namespace
   if (found === undefined && level !== undefined) return { ...about, refusal: undefined };
-  const container = { name: "check", image: "quay.io/ceph/ceph:v20", securityContext: { privileged: true } };
-  const spec = { containers: [container], volumes: [{ name: "devices", hostPath: { path: "/dev" } }] };
-  const metadata = { namespace: found === undefined ? "default" : namespace, name: "jackdaw-check" };
+  const container = {
+    name: "check",
+    image: "quay.io/ceph/ceph:v20",
+    securityContext: { privileged: true },
+  };
+  const spec = {
+    containers: [container],
+    volumes: [{ name: "devices", hostPath: { path: "/dev" } }],
+  };
+  const metadata = {
+    namespace: found === undefined ? "default" : namespace,
+    name: "jackdaw-check",
+  };
   try {
-    await kube.apply(Pod, { apiVersion: "v1", kind: "Pod", metadata, spec }, { fieldManager: "jackdaw-check", dryRun: true });
+    await kube.apply(
+      Pod,
+      { apiVersion: "v1", kind: "Pod", metadata, spec },
+      { fieldManager: "jackdaw-check", dryRun: true },
+    );
   } catch (error) {
     if (!isKubeError(error)) throw error;
-    const refusal = /violates PodSecurity "[^"]+"|(?:admission webhook|ValidatingAdmissionPolicy) .*/s.exec(error.message)?.[0];
+    const refusal =
+      /violates PodSecurity "[^"]+"|(?:admission webhook|ValidatingAdmissionPolicy) .*/s.exec(
+        error.message,
+      )?.[0];
     if (refusal !== undefined) return { ...about, refusal };
     if (level === undefined && missingRight(error) !== undefined) throw error;
   }
-  return { ...about, refusal: level === undefined || level === "privileged" ? undefined : `violates PodSecurity "${level}"` };
+  return {
+    ...about,
+    refusal:
+      level === undefined || level === "privileged" ? undefined : `violates PodSecurity "${level}"`,
+  };
 }

@@ -30,7 +30,10 @@ function objectsOf(source: Written, target: Written): Written[] {
     // with a target, Kustomize ignores the name in the patch
     const name = target.isMap ? target.at("name") : body.at("metadata", "name");
     const metadata = { ...body.at("metadata").fields, name };
-    return compose({ ...body.fields, kind: target.children.get("kind") ?? body.at("kind"), metadata }, source.place);
+    return compose(
+      { ...body.fields, kind: target.children.get("kind") ?? body.at("kind"), metadata },
+      source.place,
+    );
   });
 }
 

@@ -37,7 +37,10 @@ export async function readManifestFiles(
     } catch (cause) {
       const { code, path: where = path } = cause as NodeJS.ErrnoException;
       if (cause instanceof SettingsError || code === undefined) throw cause;
-      throw new SettingsError(`cannot read "${where}" (${code}); -f must name files or folders that exist and are readable`, { cause });
+      throw new SettingsError(
+        `cannot read "${where}" (${code}); -f must name files or folders that exist and are readable`,
+        { cause },
+      );
     }
   }
   return files;
@@ -45,14 +48,19 @@ export async function readManifestFiles(
 
 async function readInput(input: AsyncIterable<Uint8Array | string>): Promise<ManifestFile[]> {
   const text = decode(await buffer(input));
-  if (text.trim() === "") throw new SettingsError("the standard input is empty; -f - reads manifests from it, such as those of kustomize");
+  if (text.trim() === "")
+    throw new SettingsError(
+      "the standard input is empty; -f - reads manifests from it, such as those of kustomize",
+    );
   return [{ name: "stdin", text, isFound: false }];
 }
 
 function patternOf(glob: string): RegExp {
   const wildcards: Readonly<Record<string, string>> = { "**/": "(.*/)?", "**": ".*", "*": "[^/]*" };
   const path = normalize(glob).replace(/\/$/, "");
-  return new RegExp(`(^|/)${path.replaceAll(/\*\*\/|\*\*?|[$()+.?[\\\]^{|}]/g, (sign) => wildcards[sign] ?? `\\${sign}`)}$`);
+  return new RegExp(
+    `(^|/)${path.replaceAll(/\*\*\/|\*\*?|[$()+.?[\\\]^{|}]/g, (sign) => wildcards[sign] ?? `\\${sign}`)}$`,
+  );
 }
 
 function readPath(path: string, isWanted: (path: string) => boolean): ManifestFile[] {
@@ -63,12 +71,16 @@ function readPath(path: string, isWanted: (path: string) => boolean): ManifestFi
     return isExcluded ? [] : [{ name: path, text: textOf(path), isFound: false }];
   }
   const names = filesBelow(path, isWanted);
-  if (names.length === 0) throw new SettingsError(`the folder "${path}" has no file that ends in .yaml, .yml or .json`);
+  if (names.length === 0)
+    throw new SettingsError(`the folder "${path}" has no file that ends in .yaml, .yml or .json`);
   return names.map(readFound);
 }
 
 function textOf(path: string): string {
-  if (statSync(path).size > mostBytes) throw new SettingsError(`"${path}" has more than 64 MiB; split it, or leave it out with --exclude`);
+  if (statSync(path).size > mostBytes)
+    throw new SettingsError(
+      `"${path}" has more than 64 MiB; split it, or leave it out with --exclude`,
+    );
   return decode(readFileSync(path));
 }
 
@@ -86,7 +98,9 @@ function readFound(name: string): ManifestFile {
 }
 
 function filesBelow(folder: string, isWanted: (path: string) => boolean): string[] {
-  const entries = readdirSync(folder, { withFileTypes: true }).filter(({ name }) => !name.startsWith(".") && name !== "node_modules");
+  const entries = readdirSync(folder, { withFileTypes: true }).filter(
+    ({ name }) => !name.startsWith(".") && name !== "node_modules",
+  );
   const found = entries.flatMap((entry) => {
     const path = join(folder, entry.name);
     if (!isWanted(path)) return [];
@@ -99,5 +113,7 @@ function filesBelow(folder: string, isWanted: (path: string) => boolean): string
 /** Like kubectl: UTF-16 if the text begins with its mark, as PowerShell writes it, and otherwise UTF-8. */
 function decode(bytes: Buffer): string {
   const mark = bytes.length < 2 ? 0 : bytes.readUInt16BE();
-  return new TextDecoder(mark === 0xfffe ? "utf-16le" : mark === 0xfeff ? "utf-16be" : "utf-8").decode(bytes).replaceAll(/\r\n?/g, "\n");
+  return new TextDecoder(mark === 0xfffe ? "utf-16le" : mark === 0xfeff ? "utf-16be" : "utf-8")
+    .decode(bytes)
+    .replaceAll(/\r\n?/g, "\n");
 }

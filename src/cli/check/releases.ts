@@ -28,12 +28,17 @@ function layersInText(field: Written): Layer[] {
 }
 
 /** The gap that a template leaves in the values of a release. */
-export const openTemplate = (place: Place): Unchecked => ({ ...place, message: "the values that this template may add" });
+export const openTemplate = (place: Place): Unchecked => ({
+  ...place,
+  message: "the values that this template may add",
+});
 
 const isChart = ({ text }: Written) => /(^|\/)rook-ceph-cluster\/?$/.test(text);
 
 const hasChartKeys = ({ fields }: Written) =>
-  Object.entries(fields).some(([key, { value }]) => chartKeys.exec(key)?.[0] === key && typeof value === "object");
+  Object.entries(fields).some(
+    ([key, { value }]) => chartKeys.exec(key)?.[0] === key && typeof value === "object",
+  );
 
 /** The releases that a document describes: as Flux's HelmRelease, Argo CD's Application, a kustomization or a chart's dependency. */
 export function releasesIn(document: Written, repository: Repository): Release[] {
@@ -50,30 +55,55 @@ export function releasesIn(document: Written, repository: Repository): Release[]
     const namespace = spec.at("targetNamespace").text || document.at("metadata", "namespace").text;
     if (!hasChartOfFlux(spec, repository)) return [];
     return [
-      release(document, namespace, [...spec.at("valuesFrom").items.flatMap((each) => valuesFrom(each, repository)), spec.at("values")]),
+      release(document, namespace, [
+        ...spec.at("valuesFrom").items.flatMap((each) => valuesFrom(each, repository)),
+        spec.at("values"),
+      ]),
     ];
   }
-  const application = document.at("kind").text === "ApplicationSet" ? spec.at("template", "spec") : spec;
+  const application =
+    document.at("kind").text === "ApplicationSet" ? spec.at("template", "spec") : spec;
   const sources = [application.at("source"), ...application.at("sources").items];
-  const inFile = (file: Written): readonly Layer[] => repository.beside(file) ?? [notFound(file, `the file ${file.text}`)];
+  const inFile = (file: Written): readonly Layer[] =>
+    repository.beside(file) ?? [notFound(file, `the file ${file.text}`)];
   return [
     ...sources
-      .filter((source) => isChart(source.at("chart")) || (source.at("repoURL").text.startsWith("oci:") && isChart(source.at("repoURL"))))
-      .map((source) => release(source, application.at("destination", "namespace").text, valuesOfArgo(source.at("helm"), repository))),
+      .filter(
+        (source) =>
+          isChart(source.at("chart")) ||
+          (source.at("repoURL").text.startsWith("oci:") && isChart(source.at("repoURL"))),
+      )
+      .map((source) =>
+        release(
+          source,
+          application.at("destination", "namespace").text,
+          valuesOfArgo(source.at("helm"), repository),
+        ),
+      ),
     ...document
       .at("helmCharts")
       .items.filter((chart) => isChart(chart.at("name")))
       .map((chart) => {
         const [first, more] = [chart.at("valuesFile"), chart.at("additionalValuesFiles").items];
-        const layers = [...(first.text ? inFile(first) : []), chart.at("valuesInline"), ...more.flatMap(inFile)];
+        const layers = [
+          ...(first.text ? inFile(first) : []),
+          chart.at("valuesInline"),
+          ...more.flatMap(inFile),
+        ];
         return release(chart, chart.at("namespace").text || document.at("namespace").text, layers);
       }),
     ...document
       .at("dependencies")
-      .items.filter((chart) => basename(chart.place.file) === "Chart.yaml" && isChart(chart.at("name")))
+      .items.filter(
+        (chart) => basename(chart.place.file) === "Chart.yaml" && isChart(chart.at("name")),
+      )
       .map((chart) => {
         const key = chart.at("alias").text || chart.at("name").text;
-        return release(chart, "", repository.beside(chart, "values.yaml")?.map((values) => values.at(key)) ?? []);
+        return release(
+          chart,
+          "",
+          repository.beside(chart, "values.yaml")?.map((values) => values.at(key)) ?? [],
+        );
       }),
   ];
 }
@@ -84,14 +114,21 @@ const notFound = ({ place }: Written, what: string): Unchecked => ({
 });
 
 function objectsNamed(kind: string, name: string, { documents }: Repository): Written[] {
-  return writtenOf(documents).filter((each) => each.at("kind").text === kind && each.at("metadata", "name").text === name);
+  return writtenOf(documents).filter(
+    (each) => each.at("kind").text === kind && each.at("metadata", "name").text === name,
+  );
 }
 
 function hasChartOfFlux(spec: Written, repository: Repository): boolean {
   const name = spec.at("chartRef", "name");
   const sources = objectsNamed(spec.at("chartRef", "kind").text, name.text, repository);
-  const charts = sources.flatMap((source) => [source.at("spec", "url"), source.at("spec", "chart")]);
-  return [spec.at("chart", "spec", "chart"), ...(sources.length > 0 ? charts : [name])].some(isChart);
+  const charts = sources.flatMap((source) => [
+    source.at("spec", "url"),
+    source.at("spec", "chart"),
+  ]);
+  return [spec.at("chart", "spec", "chart"), ...(sources.length > 0 ? charts : [name])].some(
+    isChart,
+  );
 }
 
 /** The values in a ConfigMap or a Secret, which a kustomization may generate. Of several with one name, the nearest counts. */
@@ -103,39 +140,55 @@ function valuesFrom(reference: Written, repository: Repository): readonly Layer[
     values: layersInText(object.at(kind === "Secret" ? "stringData" : "data", key)),
   }));
   const generated = writtenOf(repository.documents)
-    .flatMap((document) => document.at(kind === "Secret" ? "secretGenerator" : "configMapGenerator").items)
+    .flatMap(
+      (document) => document.at(kind === "Secret" ? "secretGenerator" : "configMapGenerator").items,
+    )
     .filter((generator) => generator.at("name").text === name)
     .flatMap((generator) => generator.at("files").items)
     .filter(({ text }) => text.startsWith(`${key}=`) || basename(text) === key)
-    .map((file) => ({ place: file.place, values: repository.beside(file, file.text.replace(/^.*=/, "")) ?? [] }));
-  const shared = ({ file }: Place) => `${file}\n`.split("").findIndex((letter, index) => letter !== reference.place.file[index]);
+    .map((file) => ({
+      place: file.place,
+      values: repository.beside(file, file.text.replace(/^.*=/, "")) ?? [],
+    }));
+  const shared = ({ file }: Place) =>
+    `${file}\n`.split("").findIndex((letter, index) => letter !== reference.place.file[index]);
   const [nearest] = [...written, ...generated].sort((a, b) => shared(b.place) - shared(a.place));
   const isReadable =
-    reference.at("targetPath").value === undefined && nearest?.values.some((each) => !(each instanceof Written) || each.isMap) === true;
+    reference.at("targetPath").value === undefined &&
+    nearest?.values.some((each) => !(each instanceof Written) || each.isMap) === true;
   return isReadable ? (nearest?.values ?? []) : [notFound(reference, `${kind} ${name}`)];
 }
 
 function valuesOfArgo(helm: Written, repository: Repository): Layer[] {
   const files = helm.at("valueFiles").items.flatMap((file): readonly Layer[] => {
     const [, path] = /^\$[^/]+\/(.*)/.exec(file.text) ?? [];
-    return (path === undefined ? undefined : repository.fromRoot(path)) ?? [notFound(file, `the file ${file.text}`)];
+    return (
+      (path === undefined ? undefined : repository.fromRoot(path)) ?? [
+        notFound(file, `the file ${file.text}`),
+      ]
+    );
   });
-  const inline = helm.at("valuesObject").isMap ? [helm.at("valuesObject")] : layersInText(helm.at("values"));
+  const inline = helm.at("valuesObject").isMap
+    ? [helm.at("valuesObject")]
+    : layersInText(helm.at("values"));
   return [...files, ...inline, ...helm.at("parameters").items.map(valuesOfParameter)];
 }
 
 /** As `helm --set` reads it. */
 function valuesOfParameter(parameter: Written): Layer {
   const [name, { text, value, place }] = [parameter.at("name").text, parameter.at("value")];
-  if (/[[\\]/.test(name) || text.startsWith("{")) return { ...place, message: `the parameter ${name}` };
-  const isTyped = parameter.at("forceString").value !== true && /^(true|false|null|0|-?[1-9]\d*)$/.test(text);
+  if (/[[\\]/.test(name) || text.startsWith("{"))
+    return { ...place, message: `the parameter ${name}` };
+  const isTyped =
+    parameter.at("forceString").value !== true && /^(true|false|null|0|-?[1-9]\d*)$/.test(text);
   return nest(name.split("."), new Written(isTyped ? JSON.parse(text) : value, place));
 }
 
 /** The maps anywhere in a document that have values of the chart, also in text. */
 export function valuesIn(document: Written): Written[] {
   return partsOf(document).flatMap(([path, part]) => {
-    if (part.text.includes("\n") && chartKeys.test(part.text)) return writtenOf(parseField(part)).filter(hasChartKeys);
+    if (part.text.includes("\n") && chartKeys.test(part.text))
+      return writtenOf(parseField(part)).filter(hasChartKeys);
     // a schema has the same keys
     return hasChartKeys(part) && !/(^|\.)properties$/.test(path) ? [part] : [];
   });
@@ -144,6 +197,15 @@ export function valuesIn(document: Written): Written[] {
 /** Values that no release names. Those of one stage, such as `values-test.yaml`, lie over the `values.yaml` beside them. */
 export function releaseOfValues(values: Written, repository: Repository): Release {
   const isOfStage = /^values[-_.].+\.ya?ml$/.test(basename(values.place.file));
-  const common = isOfStage ? (repository.beside(values, "values.yaml") ?? []).flatMap(valuesIn).slice(0, 1) : [];
-  return { place: values.place, namespace: "", layers: [...common, values], missing: [], unread: [], isNamed: false };
+  const common = isOfStage
+    ? (repository.beside(values, "values.yaml") ?? []).flatMap(valuesIn).slice(0, 1)
+    : [];
+  return {
+    place: values.place,
+    namespace: "",
+    layers: [...common, values],
+    missing: [],
+    unread: [],
+    isNamed: false,
+  };
 }

@@ -23,25 +23,36 @@ export interface Repository {
 /** The values that only the cluster's chart has. */
 export const chartKeys = /\bceph(?:ClusterSpec|(?:EC)?BlockPools|FileSystems|ObjectStores|Image)\b/;
 
-const aboutCeph = /kind\W+(?:Ceph[A-Z]|ObjectBucket)|ceph\.rook\.io\/(?:v|bucket)|objectbucket\.io\/v|\.csi\.ceph\.com/;
+const aboutCeph =
+  /kind\W+(?:Ceph[A-Z]|ObjectBucket)|ceph\.rook\.io\/(?:v|bucket)|objectbucket\.io\/v|\.csi\.ceph\.com/;
 const aboutCharts = /rook-ceph-(?:cluster|operator)/;
 
 /** Reads what may concern Ceph. Parsing takes nearly all the time of a run, so a search in the text comes first. */
 export function openRepository(files: readonly ManifestFile[]): Repository {
-  const kustomized = new Set(files.filter(({ name }) => isKustomization(name)).flatMap(filesNamedIn));
+  const kustomized = new Set(
+    files.filter(({ name }) => isKustomization(name)).flatMap(filesNamedIn),
+  );
   const documentsOf = ({ name, text }: ManifestFile): DocumentText[] => {
     // Flux builds every folder with Kustomize. A kustomization also names files of values, but leaves them to Helm
     const mark = kustomized.has(resolve(name)) ? /^(?:kind|- op):/m : /^kind: HelmRelease\b/m;
-    return splitDocuments(name, text).map((part) => ({ ...part, isKustomized: mark.test(part.text) }));
+    return splitDocuments(name, text).map((part) => ({
+      ...part,
+      isKustomized: mark.test(part.text),
+    }));
   };
-  const texts = new Map(files.map((file) => [resolve(file.name), { file, parts: documentsOf(file) }]));
+  const texts = new Map(
+    files.map((file) => [resolve(file.name), { file, parts: documentsOf(file) }]),
+  );
   const parsed = new Map<DocumentText, Parsed[]>();
-  const read = (part: DocumentText) => parsed.get(part) ?? parsed.set(part, parseDocuments(part)).get(part) ?? [];
+  const read = (part: DocumentText) =>
+    parsed.get(part) ?? parsed.set(part, parseDocuments(part)).get(part) ?? [];
   const documents: Parsed[] = [];
   let others = 0;
   for (const { file, parts } of texts.values())
     for (const part of parts) {
-      const found = mayMatter(file, part) ? read(part).filter((each) => "written" in each || !file.isFound || isAboutCeph(part)) : [];
+      const found = mayMatter(file, part)
+        ? read(part).filter((each) => "written" in each || !file.isFound || isAboutCeph(part))
+        : [];
       for (const each of found) documents.push(each);
       if (found.length === 0) others += 1;
     }
@@ -49,9 +60,14 @@ export function openRepository(files: readonly ManifestFile[]): Repository {
   return {
     documents,
     others,
-    beside: (reference, path = reference.text) => contentOf(resolve(dirname(reference.place.file), path)),
+    beside: (reference, path = reference.text) =>
+      contentOf(resolve(dirname(reference.place.file), path)),
     fromRoot: (path) =>
-      contentOf([...texts.keys()].filter((each) => each.endsWith(resolve(sep, path))).sort((a, b) => a.length - b.length)[0]),
+      contentOf(
+        [...texts.keys()]
+          .filter((each) => each.endsWith(resolve(sep, path)))
+          .sort((a, b) => a.length - b.length)[0],
+      ),
   };
 }
 
@@ -66,7 +82,8 @@ function filesNamedIn({ name, text }: ManifestFile): string[] {
   return words.filter((word) => /\.ya?ml$/.test(word)).map((word) => resolve(dirname(name), word));
 }
 
-const isAboutCeph = ({ text }: DocumentText) => aboutCeph.test(text) || chartKeys.test(text) || /chart\W+rook-ceph-cluster/.test(text);
+const isAboutCeph = ({ text }: DocumentText) =>
+  aboutCeph.test(text) || chartKeys.test(text) || /chart\W+rook-ceph-cluster/.test(text);
 
 function mayMatter({ name, isFound }: ManifestFile, part: DocumentText): boolean {
   if (/^kind: CustomResourceDefinition$/m.test(part.text)) return false;

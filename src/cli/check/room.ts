@@ -1,7 +1,14 @@
 // Compares what Ceph's Pods request with what the nodes can allocate.
 import { type Misfit, type PodFit, podFit, requestOf } from "../../daemons/pod/pod-fit.ts";
 import { hasEnded } from "../../daemons/pod/pods.ts";
-import { type Node, namespaceOf, type Pod, type PodSpec, parseQuantity, type Stored } from "../../kube/index.ts";
+import {
+  type Node,
+  namespaceOf,
+  type Pod,
+  type PodSpec,
+  parseQuantity,
+  type Stored,
+} from "../../kube/index.ts";
 import type { Size } from "./sizes.ts";
 
 /** The namespace of a cluster, all nodes, and the Pods of all namespaces. */
@@ -22,7 +29,8 @@ export interface Room {
 }
 
 const amountOf = (spec: PodSpec | undefined, resource: string) => requestOf(spec, resource) / 1000;
-const allocatableOf = ({ status }: Node, resource: string) => parseQuantity(String(status?.allocatable?.[resource] ?? 0)) ?? 0;
+const allocatableOf = ({ status }: Node, resource: string) =>
+  parseQuantity(String(status?.allocatable?.[resource] ?? 0)) ?? 0;
 
 /** Each node needs room for a daemon of every type, because mgrs and MDSs move when a node fails. */
 export function roomFor(size: Size, { namespace, nodes, pods }: Surroundings): Room {
@@ -33,7 +41,13 @@ export function roomFor(size: Size, { namespace, nodes, pods }: Surroundings): R
     return misfit === undefined ? [] : [{ node: node.metadata.name, misfit }];
   });
   const requests = { cpu: amountOf(spec, "cpu"), memory: amountOf(spec, "memory") };
-  return { isEnough: nodes.length - misfits.length >= size.nodes, nodes: nodes.length, needed: size.nodes, requests, misfits };
+  return {
+    isEnough: nodes.length - misfits.length >= size.nodes,
+    nodes: nodes.length,
+    needed: size.nodes,
+    requests,
+    misfits,
+  };
 }
 
 /** A Pod for which no node has enough CPU or memory. The amounts are CPUs or bytes. */
@@ -58,7 +72,10 @@ const smallNode = 16 * 2 ** 30;
 const typeOf = ({ metadata }: Pod) => metadata.labels?.["ceph_daemon_type"];
 const priorityOf = ({ spec }: Pod) => spec?.priority ?? 0;
 const waitsForRoom = ({ status }: Pod) =>
-  status?.conditions?.some(({ reason, message }) => reason === "Unschedulable" && /Insufficient (cpu|memory)/.test(message ?? "")) === true;
+  status?.conditions?.some(
+    ({ reason, message }) =>
+      reason === "Unschedulable" && /Insufficient (cpu|memory)/.test(message ?? ""),
+  ) === true;
 
 /**
  * What lacks room in a cluster that exists; one example for each cause. These are a Pod of the cluster that waits, a mgr or MDS that could not
@@ -67,8 +84,13 @@ const waitsForRoom = ({ status }: Pod) =>
 export function shortagesOf(around: Surroundings, profile: Size): Shortage[] {
   const isOwn = ({ metadata }: Pod) => metadata.namespace === around.namespace;
   const shrink = (pod: Stored<Pod>) => (isOwn(pod) ? withProfile(pod, profile) : pod);
-  const pods = around.pods.filter((pod) => !hasEnded(pod) && pod.metadata.deletionTimestamp === undefined);
-  const [fitOf, fitWithProfile] = [fitsAmong(around.nodes, pods), fitsAmong(around.nodes, pods.map(shrink))];
+  const pods = around.pods.filter(
+    (pod) => !hasEnded(pod) && pod.metadata.deletionTimestamp === undefined,
+  );
+  const [fitOf, fitWithProfile] = [
+    fitsAmong(around.nodes, pods),
+    fitsAmong(around.nodes, pods.map(shrink)),
+  ];
   const shortageOf = (pod: Stored<Pod>): Shortage | undefined => {
     const runsOn = pod.spec?.nodeName;
     const others = around.nodes.filter(({ metadata }) => metadata.name !== runsOn);
@@ -76,13 +98,17 @@ export function shortagesOf(around: Surroundings, profile: Size): Shortage[] {
     const short = others.flatMap((node) => {
       const misfit = fitOf(pod, node);
       if (misfit?.type !== "resources" || !["cpu", "memory"].includes(misfit.resource)) return [];
-      const profileHelps = allocatableOf(node, "memory") <= smallNode && fitWithProfile(shrink(pod), node) === undefined;
+      const profileHelps =
+        allocatableOf(node, "memory") <= smallNode &&
+        fitWithProfile(shrink(pod), node) === undefined;
       return [{ node, resource: misfit.resource, profileHelps }];
     });
     const best = short.find(({ profileHelps }) => profileHelps) ?? short[0];
     if (best === undefined) return undefined;
     const { node, resource } = best;
-    const containers = pods.flatMap((each) => (isOwn(each) && each.spec?.nodeName === node.metadata.name ? each.spec.containers : []));
+    const containers = pods.flatMap((each) =>
+      isOwn(each) && each.spec?.nodeName === node.metadata.name ? each.spec.containers : [],
+    );
     return {
       ...best,
       pod: pod.metadata,
@@ -93,7 +119,10 @@ export function shortagesOf(around: Surroundings, profile: Size): Shortage[] {
       ofCluster: { namespace: around.namespace, requested: amountOf({ containers }, resource) },
     };
   };
-  const example = (some: readonly Stored<Pod>[], counts = (_shortage: Shortage) => true): Shortage[] => {
+  const example = (
+    some: readonly Stored<Pod>[],
+    counts = (_shortage: Shortage) => true,
+  ): Shortage[] => {
     for (const pod of some) {
       const shortage = shortageOf(pod);
       if (shortage !== undefined && counts(shortage)) return [shortage];
@@ -101,20 +130,38 @@ export function shortagesOf(around: Surroundings, profile: Size): Shortage[] {
     return [];
   };
   const waiting = pods.filter(waitsForRoom);
-  const movable = pods.filter((pod) => isOwn(pod) && pod.spec?.nodeName !== undefined && ["mgr", "mds"].includes(typeOf(pod) ?? ""));
+  const movable = pods.filter(
+    (pod) =>
+      isOwn(pod) && pod.spec?.nodeName !== undefined && ["mgr", "mds"].includes(typeOf(pod) ?? ""),
+  );
   const applications = waiting.filter((pod) => !isOwn(pod));
-  return [example(waiting.filter(isOwn)), example(movable), example(applications, ({ profileHelps }) => profileHelps)].flat();
+  return [
+    example(waiting.filter(isOwn)),
+    example(movable),
+    example(applications, ({ profileHelps }) => profileHelps),
+  ].flat();
 }
 
 /** Predicts whether a node takes a Pod, which displaces those of a lower priority. */
-function fitsAmong(nodes: readonly Stored<Node>[], pods: readonly Stored<Pod>[]): (pod: Pod, node: Stored<Node>) => Misfit | undefined {
+function fitsAmong(
+  nodes: readonly Stored<Node>[],
+  pods: readonly Stored<Pod>[],
+): (pod: Pod, node: Stored<Node>) => Misfit | undefined {
   const fits = new Map<string, PodFit>();
   return (pod, node) => {
     const [namespace, priority] = [namespaceOf(pod), priorityOf(pod)];
     const staying = () => pods.filter((each) => priorityOf(each) >= priority);
     const fit = fits.get(`${namespace} ${priority}`) ?? podFit(namespace, nodes, staying());
     fits.set(`${namespace} ${priority}`, fit);
-    return fit({ template: { metadata: { labels: pod.metadata.labels ?? {} }, spec: pod.spec ?? { containers: [] } } }, node);
+    return fit(
+      {
+        template: {
+          metadata: { labels: pod.metadata.labels ?? {} },
+          spec: pod.spec ?? { containers: [] },
+        },
+      },
+      node,
+    );
   };
 }
 

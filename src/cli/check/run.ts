@@ -25,10 +25,16 @@ type CheckFlags = Texts<"namespace" | "kubeconfig" | "context" | "output"> &
  *
  * @throws SettingsError, ConfigurationError, KubeError if it cannot check at all
  */
-export async function runCheck(flags: CheckFlags, more: readonly string[], io: Io): Promise<number> {
+export async function runCheck(
+  flags: CheckFlags,
+  more: readonly string[],
+  io: Io,
+): Promise<number> {
   const screen = screenOf(io.stdout, io.env);
   const end = (result: object, text: string, grades: readonly string[]): number => {
-    const passed = grades.every((grade) => grade === "ok" || (!flags.strict && grade !== "error" && grade !== "failed"));
+    const passed = grades.every(
+      (grade) => grade === "ok" || (!flags.strict && grade !== "error" && grade !== "failed"),
+    );
     io.print(flags.output === "json" ? formatJson({ passed, ...result }) : text);
     return passed ? 0 : 2;
   };
@@ -37,23 +43,48 @@ export async function runCheck(flags: CheckFlags, more: readonly string[], io: I
     const input = { [Symbol.asyncIterator]: () => io.stdin.iterator() };
     const files = await readManifestFiles([...flags.filename, ...more], input, flags.exclude);
     const result = await checkFiles(files, await loadResources(), flags.operator);
-    const text = flags.output === "github" ? annotateFiles(result, flags.operator) : explainFiles(result, screen, flags.operator);
-    return end(result, text, [...result.findings.map(({ severity }) => severity), result.checked === 0 ? "warning" : "ok"]);
+    const text =
+      flags.output === "github"
+        ? annotateFiles(result, flags.operator)
+        : explainFiles(result, screen, flags.operator);
+    return end(result, text, [
+      ...result.findings.map(({ severity }) => severity),
+      result.checked === 0 ? "warning" : "ok",
+    ]);
   }
-  if (more.length > 0) throw new SettingsError(`write -f before the files: ${io.program} check -f ${more.join(" ")}`);
+  if (more.length > 0)
+    throw new SettingsError(`write -f before the files: ${io.program} check -f ${more.join(" ")}`);
   if (flags.exclude.length > 0 || flags.output === "github")
-    throw new SettingsError(`${flags.output === "github" ? "--output github" : "--exclude"} is for files; name them with -f`);
+    throw new SettingsError(
+      `${flags.output === "github" ? "--output github" : "--exclude"} is for files; name them with -f`,
+    );
   const { checkCluster } = await import("./check-cluster.ts");
-  const found = await withKubernetes(flags, { env: io.env, agent: "jackdaw-check" }, async ({ kube, credentials }) => {
-    const reader = createTextReader({ credentials, log: silentLogger, userAgent: `jackdaw-check/${version}` });
-    try {
-      // the checks find the operator and all CephClusters themselves
-      return await checkCluster(kube, reader, namespaceOf("--namespace", flags.namespace ?? "rook-ceph"), flags.operator ?? "jackdaw");
-    } finally {
-      await reader.close();
-    }
-  });
-  const checks = found.map((check) => ({ ...check, command: check.command && forUser(check.command, io.program, accessFlags(flags)) }));
+  const found = await withKubernetes(
+    flags,
+    { env: io.env, agent: "jackdaw-check" },
+    async ({ kube, credentials }) => {
+      const reader = createTextReader({
+        credentials,
+        log: silentLogger,
+        userAgent: `jackdaw-check/${version}`,
+      });
+      try {
+        // the checks find the operator and all CephClusters themselves
+        return await checkCluster(
+          kube,
+          reader,
+          namespaceOf("--namespace", flags.namespace ?? "rook-ceph"),
+          flags.operator ?? "jackdaw",
+        );
+      } finally {
+        await reader.close();
+      }
+    },
+  );
+  const checks = found.map((check) => ({
+    ...check,
+    command: check.command && forUser(check.command, io.program, accessFlags(flags)),
+  }));
   return end(
     { checks },
     explainChecks(checks, screen),
@@ -63,5 +94,7 @@ export async function runCheck(flags: CheckFlags, more: readonly string[], io: I
 
 /** A remedy as this user must type it. The commands of `jackdaw` in it only print, and need no cluster. */
 function forUser(command: string, program: string, access: string): string {
-  return command.replaceAll(/(?<=^|\| )kubectl/g, (kubectl) => kubectl + access).replace(/(?<=^|=\S+ )jackdaw(?= )/, program);
+  return command
+    .replaceAll(/(?<=^|\| )kubectl/g, (kubectl) => kubectl + access)
+    .replace(/(?<=^|=\S+ )jackdaw(?= )/, program);
 }

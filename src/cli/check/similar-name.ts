@@ -14,6 +14,12 @@ function isNear(a: string, b: string, edits: number): boolean {
   if (edits === 0 || Math.abs(a.length - b.length) > edits) return false;
   let same = 0;
   while (a[same] === b[same]) same += 1;
-  const after = (inA: number, inB: number) => isNear(a.slice(same + inA), b.slice(same + inB), edits - 1);
-  return after(1, 0) || after(0, 1) || after(1, 1) || (a[same] === b[same + 1] && a[same + 1] === b[same] && after(2, 2));
+  const after = (inA: number, inB: number) =>
+    isNear(a.slice(same + inA), b.slice(same + inB), edits - 1);
+  return (
+    after(1, 0) ||
+    after(0, 1) ||
+    after(1, 1) ||
+    (a[same] === b[same + 1] && a[same + 1] === b[same] && after(2, 2))
+  );
 }

@@ -22,7 +22,9 @@ function objectsInside(document: Written): Written[] {
   return partsOf(document)
     .slice(1)
     .map(([, part]) => part)
-    .filter((part) => part.at("apiVersion").text.startsWith("ceph.rook.io/") && part.at("spec").isMap);
+    .filter(
+      (part) => part.at("apiVersion").text.startsWith("ceph.rook.io/") && part.at("spec").isMap,
+    );
 }
 
 /** All objects that the files describe, of any kind. */
@@ -47,21 +49,42 @@ export function unitsOf(repository: Repository, operator: Operator): Unit[] {
   });
   const byFile = Map.groupBy(documents, ({ written, form }) => `${form} ${written.place.file}`);
   return [
-    ...[...byFile.values()].map((some) => ({ objects: some.map(({ written }) => written), form: some[0]?.form ?? "whole" })),
+    ...[...byFile.values()].map((some) => ({
+      objects: some.map(({ written }) => written),
+      form: some[0]?.form ?? "whole",
+    })),
     // the program that applies them may add fields
-    ...documents.map(({ written }): Unit => ({ objects: objectsInside(written), form: "template", source: written })),
+    ...documents.map(
+      ({ written }): Unit => ({
+        objects: objectsInside(written),
+        form: "template",
+        source: written,
+      }),
+    ),
     ...documents.flatMap(({ written, form, releases }) => {
       const loose = valuesIn(written).filter((values) => !taken.has(keyOf(values)));
-      return [...releases, ...loose.map((values) => releaseOfValues(values, repository))].map((each) => {
-        // a template may name files of values that are none
-        const isInTemplate = form === "template" && each.layers.some(({ place }) => place.file === written.place.file);
-        const added = form === "template" ? [openTemplate(each.place)] : [];
-        return unitOf({ ...each, missing: [...each.missing, ...added] }, isInTemplate ? "template" : "whole", written);
-      });
+      return [...releases, ...loose.map((values) => releaseOfValues(values, repository))].map(
+        (each) => {
+          // a template may name files of values that are none
+          const isInTemplate =
+            form === "template" &&
+            each.layers.some(({ place }) => place.file === written.place.file);
+          const added = form === "template" ? [openTemplate(each.place)] : [];
+          return unitOf(
+            { ...each, missing: [...each.missing, ...added] },
+            isInTemplate ? "template" : "whole",
+            written,
+          );
+        },
+      );
     }),
     ...patches.flatMap(({ source, objects }): Unit[] => [
       { objects, form: "patch", source },
-      ...objects.flatMap(valuesIn).map((values) => unitOf({ ...releaseOfValues(values, repository), layers: [values] }, "patch", source)),
+      ...objects
+        .flatMap(valuesIn)
+        .map((values) =>
+          unitOf({ ...releaseOfValues(values, repository), layers: [values] }, "patch", source),
+        ),
     ]),
   ];
 }

@@ -1,7 +1,8 @@
 import { partsOf, type Written } from "./written.ts";
 
 /** What a program replaces before Kubernetes gets it: variables of Flux, envsubst and Kustomize, templates, SOPS, and references to vaults. */
-const placeholder = /\$\{[^}]+\}|\$\([^)]+\)|^\$[A-Z_]+$|\{\{.*\}\}|^ENC\[|<(?:path|secret):[^>]+>|^ref\+\w+:/;
+const placeholder =
+  /\$\{[^}]+\}|\$\([^)]+\)|^\$[A-Z_]+$|\{\{.*\}\}|^ENC\[|<(?:path|secret):[^>]+>|^ref\+\w+:/;
 
 /** Whether the files do not tell what a value or a key will be. Longer texts are data, and would make the search slow. */
 export function isUnknown(value: unknown): boolean {
@@ -10,7 +11,9 @@ export function isUnknown(value: unknown): boolean {
 
 /** The paths of an object's unknown values. */
 export function unknownPaths(object: Written): string[] {
-  return partsOf(object).flatMap(([path, { value }]) => (isUnknown(value) || isUnknown(path) ? [path] : []));
+  return partsOf(object).flatMap(([path, { value }]) =>
+    isUnknown(value) || isUnknown(path) ? [path] : [],
+  );
 }
 
 /** Whether a path is another one, or leads below it. */

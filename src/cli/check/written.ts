@@ -15,7 +15,12 @@ export class Written {
   /** Where the first character of a block of text is, whose lines are those of the file; undefined for all else. */
   readonly block: Place | undefined;
 
-  constructor(value: unknown, place: Place, children: Iterable<readonly [string, Written]> = [], block?: Place) {
+  constructor(
+    value: unknown,
+    place: Place,
+    children: Iterable<readonly [string, Written]> = [],
+    block?: Place,
+  ) {
     this.value = value;
     this.place = place;
     this.children = new Map(children);
@@ -24,7 +29,9 @@ export class Written {
 
   /** The value below these keys; undefined as a value, at its nearest parent, if there is none. */
   at(...[key, ...more]: readonly string[]): Written {
-    return key === undefined ? this : (this.children.get(key) ?? new Written(undefined, this.place)).at(...more);
+    return key === undefined
+      ? this
+      : (this.children.get(key) ?? new Written(undefined, this.place)).at(...more);
   }
 
   get isMap(): boolean {
@@ -55,18 +62,29 @@ export function compose(value: unknown, place: Place): Written {
     .map(([key, each]) => [key, compose(each, place)] as const)
     .filter(([, child]) => child.value !== undefined);
   const plain = children.map(([key, child]) => [key, child.value] as const);
-  return new Written(Array.isArray(value) ? plain.map(([, each]) => each) : Object.fromEntries(plain), place, children);
+  return new Written(
+    Array.isArray(value) ? plain.map(([, each]) => each) : Object.fromEntries(plain),
+    place,
+    children,
+  );
 }
 
 /** A value at the end of these keys. A number or `-` stands for the only element of a list. */
 export function nest(keys: readonly string[], value: Written): Written {
-  return keys.reduceRight((inner, key) => compose(/^(\d+|-)$/.test(key) ? [inner] : { [key]: inner }, value.place), value);
+  return keys.reduceRight(
+    (inner, key) => compose(/^(\d+|-)$/.test(key) ? [inner] : { [key]: inner }, value.place),
+    value,
+  );
 }
 
 /** A value and all that is below it, each with its path as in messages: `spec.dataPools[0].name`. */
 export function partsOf(written: Written, path = ""): (readonly [path: string, part: Written])[] {
-  const pathOf = (key: string) => (written.isMap ? `${path}${path && "."}${key}` : `${path}[${key}]`);
-  return [[path, written], ...[...written.children].flatMap(([key, child]) => partsOf(child, pathOf(key)))];
+  const pathOf = (key: string) =>
+    written.isMap ? `${path}${path && "."}${key}` : `${path}[${key}]`;
+  return [
+    [path, written],
+    ...[...written.children].flatMap(([key, child]) => partsOf(child, pathOf(key))),
+  ];
 }
 
 /**
@@ -74,13 +92,19 @@ export function partsOf(written: Written, path = ""): (readonly [path: string, p
  * choose an element, `[]` is any element, and a remark may follow after a blank.
  */
 export function locate(written: Written, path: string): Place {
-  const search = (parent: Written, rest: string): { readonly place: Place; readonly left: number } =>
+  const search = (
+    parent: Written,
+    rest: string,
+  ): { readonly place: Place; readonly left: number } =>
     [...parent.children]
       .flatMap(([key, child]) =>
         (parent.isMap ? [`.${key}`, `[${key}]`] : ["[]", `[${key}]`, `[${child.at("name").text}]`])
           .filter((step) => rest.startsWith(step) && /^($|[.[ ])/.test(rest.slice(step.length)))
           .map((step) => search(child, rest.slice(step.length))),
       )
-      .reduce((best, each) => (each.left < best.left ? each : best), { place: parent.place, left: rest.length });
+      .reduce((best, each) => (each.left < best.left ? each : best), {
+        place: parent.place,
+        left: rest.length,
+      });
   return search(written, `.${path}`).place;
 }

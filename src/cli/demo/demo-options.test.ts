@@ -7,7 +7,14 @@ const read = (args: readonly string[]) => readDemoOptions(readFlags(commands.dem
 
 describe("the demo's flags", () => {
   test("default to three nodes with two OSDs each, an upgrade, and no exit", () => {
-    expect(read([])).toEqual({ nodes: 3, osdsPerNode: 2, operator: true, upgrade: true, once: false, timeoutMs: 60_000 });
+    expect(read([])).toEqual({
+      nodes: 3,
+      osdsPerNode: 2,
+      operator: true,
+      upgrade: true,
+      once: false,
+      timeoutMs: 60_000,
+    });
   });
 
   test("in either spelling; --once needs no value", () => {

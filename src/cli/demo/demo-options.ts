@@ -32,14 +32,16 @@ export function readDemoOptions(given: DemoFlags): DemoOptions {
     operator,
     upgrade: yesOrNo(given, "upgrade", operator && nodes * osdsPerNode <= largestUpgrade),
     once: given.once,
-    timeoutMs: whole(given, "timeout", Math.max(60, Math.ceil((nodes * osdsPerNode) / 2)), 1, 86_400) * 1000,
+    timeoutMs:
+      whole(given, "timeout", Math.max(60, Math.ceil((nodes * osdsPerNode) / 2)), 1, 86_400) * 1000,
   };
 }
 
 function yesOrNo(given: DemoFlags, flag: Valued, usual: boolean): boolean {
   const text = given[flag];
   if (text === undefined) return usual;
-  if (text !== "yes" && text !== "no") throw new SettingsError(`--${flag} is "${text}"; it must be yes or no`);
+  if (text !== "yes" && text !== "no")
+    throw new SettingsError(`--${flag} is "${text}"; it must be yes or no`);
   return text === "yes";
 }
 
@@ -48,6 +50,8 @@ function whole(given: DemoFlags, flag: Valued, usual: number, least: number, mos
   if (text === undefined) return usual;
   const value = Number(text);
   if (!Number.isInteger(value) || value < least || value > most)
-    throw new SettingsError(`--${flag} is "${text}"; it must be an integer from ${least} to ${most}`);
+    throw new SettingsError(
+      `--${flag} is "${text}"; it must be an integer from ${least} to ${most}`,
+    );
   return value;
 }

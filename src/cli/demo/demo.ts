@@ -2,7 +2,15 @@ import { randomBytes } from "node:crypto";
 import { Registry } from "prom-client";
 import { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
 import { assembleOperator, runTerms } from "../../assemble-operator.ts";
-import { type Clock, createHttpKube, type HttpKube, loadCredentials, monotonicMs, silentLogger, systemClock } from "../../kube/index.ts";
+import {
+  type Clock,
+  createHttpKube,
+  type HttpKube,
+  loadCredentials,
+  monotonicMs,
+  silentLogger,
+  systemClock,
+} from "../../kube/index.ts";
 import { createRuntimeMetrics } from "../../runtime/index.ts";
 import { isSingleProgram, version } from "../../version.ts";
 import { demoCluster, demoImages } from "./demo-cluster.ts";
@@ -28,12 +36,24 @@ interface Requests {
  * Then it upgrades Ceph, deletes a Pod during the upgrade, and claims a bucket. It runs until `stop` aborts, or exits then with `--once`.
  * With `--operator no`, the work is left to an operator of the user. Resolves to the exit code.
  */
-export async function runDemo(flags: DemoFlags, out: NodeJS.WriteStream, stop: AbortSignal): Promise<number> {
+export async function runDemo(
+  flags: DemoFlags,
+  out: NodeJS.WriteStream,
+  stop: AbortSignal,
+): Promise<number> {
   const options = readDemoOptions(flags);
-  const disks = Array.from({ length: options.osdsPerNode }, (_, index) => `sd${diskLetters(index + 1)}`).join(" ");
+  const disks = Array.from(
+    { length: options.osdsPerNode },
+    (_, index) => `sd${diskLetters(index + 1)}`,
+  ).join(" ");
   const clock = systemClock;
   const startedAt = monotonicMs(clock);
-  const cluster = await startEmbeddedCluster({ clock, nodes: options.nodes, disks: () => disks, timing });
+  const cluster = await startEmbeddedCluster({
+    clock,
+    nodes: options.nodes,
+    disks: () => disks,
+    timing,
+  });
   const screen = createScreen(out);
   const seconds = () => (monotonicMs(clock) - startedAt) / 1000;
   const connect = await connectorOf(cluster, clock);
@@ -41,35 +61,73 @@ export async function runDemo(flags: DemoFlags, out: NodeJS.WriteStream, stop: A
   const end = endingWith(stop);
 
   screen.say(introduction(options, cluster));
-  const narrator = createNarrator(cluster.sim.store, (happening) => screen.tell(happening, seconds()));
+  const narrator = createNarrator(cluster.sim.store, (happening) =>
+    screen.tell(happening, seconds()),
+  );
   const readyIn = whenReady(cluster, seconds);
-  const show = () => screen.show({ ...pictureOf(cluster.sim.store), seconds: seconds(), daemons: narrator.daemons() });
+  const show = () =>
+    screen.show({
+      ...pictureOf(cluster.sim.store),
+      seconds: seconds(),
+      daemons: narrator.daemons(),
+    });
   const pictures = setInterval(show, pictureMs);
   const assemble = (kube: HttpKube) => operatorOf(cluster, { kube, electionKube: http, clock });
   const running = options.operator
-    ? runTerms(() => connect(requests), assemble, { stop: end.signal, log: silentLogger }).then(({ reason }) => reason)
+    ? runTerms(() => connect(requests), assemble, { stop: end.signal, log: silentLogger }).then(
+        ({ reason }) => reason,
+      )
     : aborted(end.signal);
   /** Waits for a step of the demo, the operator's end, the user's interrupt, or with `--once` the timeout. */
-  const race = async <T>(act: Promise<T>): Promise<{ is: "shown"; answer: T } | { is: "over"; code: number }> => {
+  const race = async <T>(
+    act: Promise<T>,
+  ): Promise<{ is: "shown"; answer: T } | { is: "over"; code: number }> => {
     const late = Promise.withResolvers<"late">();
-    const cancel = options.once ? clock.after(options.timeoutMs, () => late.resolve("late")) : () => {};
-    const first = await Promise.race([act.then((answer) => ({ answer })), late.promise, running, aborted(end.signal)]);
+    const cancel = options.once
+      ? clock.after(options.timeoutMs, () => late.resolve("late"))
+      : () => {};
+    const first = await Promise.race([
+      act.then((answer) => ({ answer })),
+      late.promise,
+      running,
+      aborted(end.signal),
+    ]);
     cancel();
     show();
     if (typeof first === "object") return { is: "shown", answer: first.answer };
     if (first === "stopped" || end.signal.aborted) return { is: "over", code: 0 };
     const { message } = pictureOf(cluster.sim.store);
-    screen.say(first === "late" ? `Not Ready after ${options.timeoutMs / 1000} s: ${message}` : `The operator has stopped: ${first}`);
+    screen.say(
+      first === "late"
+        ? `Not Ready after ${options.timeoutMs / 1000} s: ${message}`
+        : `The operator has stopped: ${first}`,
+    );
     return { is: "over", code: 1 };
   };
   try {
-    await http.create(CephCluster, demoCluster(options.nodes, options.upgrade ? demoImages.old : demoImages.new));
+    await http.create(
+      CephCluster,
+      demoCluster(options.nodes, options.upgrade ? demoImages.old : demoImages.new),
+    );
     const ready = await race(readyIn.promise);
     if (ready.is === "over") return ready.code;
-    const made = options.operator ? `, ${requests.all} requests by the operator, ${requests.writes} of them writes` : "";
-    screen.tell({ about: "cluster", text: `Ready after ${ready.answer.toFixed(1)} s${made}` }, ready.answer);
+    const made = options.operator
+      ? `, ${requests.all} requests by the operator, ${requests.writes} of them writes`
+      : "";
+    screen.tell(
+      { about: "cluster", text: `Ready after ${ready.answer.toFixed(1)} s${made}` },
+      ready.answer,
+    );
     if (options.upgrade) {
-      const shown = await race(showMore({ kube: http, cluster, nodes: options.nodes, seconds, tell: (what, at) => screen.tell(what, at) }));
+      const shown = await race(
+        showMore({
+          kube: http,
+          cluster,
+          nodes: options.nodes,
+          seconds,
+          tell: (what, at) => screen.tell(what, at),
+        }),
+      );
       if (shown.is === "over") return shown.code;
     }
     if (options.once) return 0;
@@ -96,17 +154,41 @@ async function showMore(parts: {
   readonly tell: (happening: Happening, at: number) => void;
 }): Promise<void> {
   const { kube, cluster, nodes, seconds, tell } = parts;
-  const user = { kube, store: cluster.sim.store, tell: (text: string) => tell({ about: "user", text }, seconds()) };
+  const user = {
+    kube,
+    store: cluster.sim.store,
+    tell: (text: string) => tell({ about: "user", text }, seconds()),
+  };
   const from = seconds();
   await showUpgrade({ ...user, image: demoImages.new });
-  tell({ about: "cluster", text: `Upgraded to ${demoImages.new} in ${(seconds() - from).toFixed(1)} s` }, seconds());
+  tell(
+    {
+      about: "cluster",
+      text: `Upgraded to ${demoImages.new} in ${(seconds() - from).toFixed(1)} s`,
+    },
+    seconds(),
+  );
   const bucket = await showBucket(user, nodes);
-  tell({ about: "cluster", text: `Claim photos is bound to bucket ${bucket}; its keys are in Secret photos` }, seconds());
+  tell(
+    {
+      about: "cluster",
+      text: `Claim photos is bound to bucket ${bucket}; its keys are in Secret photos`,
+    },
+    seconds(),
+  );
 }
 
 /** Makes clients of the embedded cluster, over HTTPS. Their requests are counted if `requests` is given. */
-async function connectorOf(cluster: EmbeddedCluster, clock: Clock): Promise<(requests?: Requests) => HttpKube> {
-  const credentials = await loadCredentials({ kubeconfig: cluster.kubeconfig, context: undefined, env: {}, clock });
+async function connectorOf(
+  cluster: EmbeddedCluster,
+  clock: Clock,
+): Promise<(requests?: Requests) => HttpKube> {
+  const credentials = await loadCredentials({
+    kubeconfig: cluster.kubeconfig,
+    context: undefined,
+    env: {},
+    clock,
+  });
   return (requests = { all: 0, writes: 0 }) =>
     createHttpKube({
       credentials,
@@ -121,7 +203,10 @@ async function connectorOf(cluster: EmbeddedCluster, clock: Clock): Promise<(req
 }
 
 /** The demo's operator. It holds the Lease, so that another one on the same cluster stands by. */
-function operatorOf(cluster: EmbeddedCluster, { kube, electionKube, clock }: { kube: HttpKube; electionKube: HttpKube; clock: Clock }) {
+function operatorOf(
+  cluster: EmbeddedCluster,
+  { kube, electionKube, clock }: { kube: HttpKube; electionKube: HttpKube; clock: Clock },
+) {
   return assembleOperator({
     kube,
     closeKube: () => kube.close(),
@@ -140,9 +225,13 @@ function operatorOf(cluster: EmbeddedCluster, { kube, electionKube, clock }: { k
   });
 }
 
-function introduction({ nodes, osdsPerNode, operator }: DemoOptions, { server, kubeconfig }: EmbeddedCluster): string {
+function introduction(
+  { nodes, osdsPerNode, operator }: DemoOptions,
+  { server, kubeconfig }: EmbeddedCluster,
+): string {
   const simulated = `A simulated Kubernetes of ${nodes} node${nodes === 1 ? "" : "s"} with ${osdsPerNode} disk${osdsPerNode === 1 ? "" : "s"} each runs at ${server.url}; its Ceph is simulated too`;
-  if (operator) return `${simulated}, but the operator is the real one.\n  export KUBECONFIG=${kubeconfig}\n`;
+  if (operator)
+    return `${simulated}, but the operator is the real one.\n  export KUBECONFIG=${kubeconfig}\n`;
   return `${simulated}.
 It has a CephCluster, but no operator. Start one in another terminal:
   export KUBECONFIG=${kubeconfig}
@@ -151,7 +240,9 @@ It has a CephCluster, but no operator. Start one in another terminal:
 }
 
 /** What starts this program from any folder. */
-const thisProgram = isSingleProgram ? `"${process.execPath}"` : `"${process.execPath}" "${process.argv[1] ?? ""}"`;
+const thisProgram = isSingleProgram
+  ? `"${process.execPath}"`
+  : `"${process.execPath}" "${process.argv[1] ?? ""}"`;
 
 function whatToTry({ kubeconfig }: EmbeddedCluster, { nodes }: DemoOptions): string {
   const [second, last] = [`node${Math.min(2, nodes)}`, `node${nodes}`];
@@ -183,7 +274,9 @@ function whenReady({ sim }: EmbeddedCluster, seconds: () => number): { promise: 
   const ready = Promise.withResolvers<number>();
   const unsubscribe = sim.store.subscribe((resource, { object }) => {
     if (resource.kind !== "CephCluster") return;
-    const { conditions } = (object["status"] ?? {}) as { conditions?: { type: string; status: string }[] };
+    const { conditions } = (object["status"] ?? {}) as {
+      conditions?: { type: string; status: string }[];
+    };
     if (conditions?.some((c) => c.type === "Ready" && c.status === "True") !== true) return;
     unsubscribe();
     ready.resolve(seconds());

@@ -6,8 +6,18 @@ import { crdOf } from "../../api/crd/crd.ts";
 import { loadCrds } from "../../kinds/index.ts";
 import { type Clock, CustomResourceDefinition, Deployment } from "../../kube/index.ts";
 import { cephPrograms } from "../../simceph/programs/ceph-programs.ts";
-import { createSimCluster, type SimCluster, type SimClusterOptions } from "../../simceph/sim-cluster.ts";
-import { type ApiServer, kubeconfigFor, makeCertificate, startApiServer, typedStore } from "../../simkube/index.ts";
+import {
+  createSimCluster,
+  type SimCluster,
+  type SimClusterOptions,
+} from "../../simceph/sim-cluster.ts";
+import {
+  type ApiServer,
+  kubeconfigFor,
+  makeCertificate,
+  startApiServer,
+  typedStore,
+} from "../../simkube/index.ts";
 import { demoToolbox } from "./demo-cluster.ts";
 
 export interface EmbeddedClusterOptions {
@@ -28,7 +38,12 @@ export interface EmbeddedCluster {
 }
 
 /** Starts an embedded cluster with a new certificate and token. */
-export async function startEmbeddedCluster({ clock, nodes, disks, timing }: EmbeddedClusterOptions): Promise<EmbeddedCluster> {
+export async function startEmbeddedCluster({
+  clock,
+  nodes,
+  disks,
+  timing,
+}: EmbeddedClusterOptions): Promise<EmbeddedCluster> {
   const sim = createSimCluster({
     clock,
     nodes,
@@ -37,14 +52,25 @@ export async function startEmbeddedCluster({ clock, nodes, disks, timing }: Embe
     exportersSince: 18,
     ...(timing === undefined ? {} : { timing }),
   });
-  for (const definition of await loadCrds()) typedStore(sim.store).create(CustomResourceDefinition, crdOf(definition));
+  for (const definition of await loadCrds())
+    typedStore(sim.store).create(CustomResourceDefinition, crdOf(definition));
   typedStore(sim.store).create(Deployment, demoToolbox());
   const tls = await makeCertificate(clock.now());
   const token = randomBytes(24).toString("base64url");
-  const server = await startApiServer({ store: sim.store, clock, tls, token, exec: cephPrograms(sim.ceph, clock) });
+  const server = await startApiServer({
+    store: sim.store,
+    clock,
+    tls,
+    token,
+    exec: cephPrograms(sim.ceph, clock),
+  });
   const folder = await mkdtemp(join(tmpdir(), "jackdaw-"));
   const kubeconfig = join(folder, "kubeconfig");
-  await writeFile(kubeconfig, kubeconfigFor({ url: server.url, cert: tls.cert, token, namespace: "rook-ceph" }), { mode: 0o600 });
+  await writeFile(
+    kubeconfig,
+    kubeconfigFor({ url: server.url, cert: tls.cert, token, namespace: "rook-ceph" }),
+    { mode: 0o600 },
+  );
   return {
     sim,
     server,

@@ -38,23 +38,37 @@ export function createNarrator(store: KubeStore, tell: (happening: Happening) =>
     if (type === "deleted") return tell({ about: "pod", text: `${name} was deleted` });
     const now = stateOf(pod);
     if (now !== (before === undefined ? undefined : stateOf(before)) && now !== undefined)
-      tell({ about: "pod", text: `${name} ${now}${pod.spec?.nodeName && now === "starts" ? ` on ${pod.spec.nodeName}` : ""}` });
+      tell({
+        about: "pod",
+        text: `${name} ${now}${pod.spec?.nodeName && now === "starts" ? ` on ${pod.spec.nodeName}` : ""}`,
+      });
   };
   const onCluster = (change: Change): void => {
     const message = fieldsOf(change.object["status"])["message"];
-    if (typeof message !== "string" || message === fieldsOf(change.before?.["status"])["message"]) return;
-    tell({ about: "cluster", text: `${String(fieldsOf(change.object["status"])["phase"])}: ${message}` });
+    if (typeof message !== "string" || message === fieldsOf(change.before?.["status"])["message"])
+      return;
+    tell({
+      about: "cluster",
+      text: `${String(fieldsOf(change.object["status"])["phase"])}: ${message}`,
+    });
   };
   const onNode = ({ object, before, type }: Change): void => {
     const { name } = object.metadata;
     if (type === "deleted") return tell({ about: "node", text: `${name} was deleted` });
     if (before === undefined) return;
-    for (const key of Object.keys({ ...before.metadata.annotations, ...object.metadata.annotations })) {
+    for (const key of Object.keys({
+      ...before.metadata.annotations,
+      ...object.metadata.annotations,
+    })) {
       const [was, is] = [before.metadata.annotations?.[key], object.metadata.annotations?.[key]];
       if (key.startsWith("sim.jackdaw.dev/") && was !== is)
-        tell({ about: "node", text: `${name} ${key.slice("sim.jackdaw.dev/".length)}: ${is ?? "none"}` });
+        tell({
+          about: "node",
+          text: `${name} ${key.slice("sim.jackdaw.dev/".length)}: ${is ?? "none"}`,
+        });
     }
-    if (readyOf(before) !== readyOf(object)) tell({ about: "node", text: `${name} conditions: ${readyOf(object) ?? ""}` });
+    if (readyOf(before) !== readyOf(object))
+      tell({ about: "node", text: `${name} conditions: ${readyOf(object) ?? ""}` });
   };
   const react = (resource: SimResource, change: Change): void => {
     switch (resource.kind) {
@@ -67,7 +81,10 @@ export function createNarrator(store: KubeStore, tell: (happening: Happening) =>
       case "Event": {
         const event: Event = change.object as unknown as Event;
         if (change.type === "added")
-          tell({ about: event.type === "Warning" ? "warning" : "event", text: `${event.reason ?? ""}: ${event.message ?? ""}` });
+          tell({
+            about: event.type === "Warning" ? "warning" : "event",
+            text: `${event.reason ?? ""}: ${event.message ?? ""}`,
+          });
         return;
       }
       default:
@@ -81,7 +98,10 @@ export function createNarrator(store: KubeStore, tell: (happening: Happening) =>
 }
 
 /** Counts daemons by their Pods. */
-function createTally(): { count(pod: Pod, isThere: boolean): void; daemons(): readonly DaemonCount[] } {
+function createTally(): {
+  count(pod: Pod, isThere: boolean): void;
+  daemons(): readonly DaemonCount[];
+} {
   const ready = new Map<string, Set<string | undefined>>(types.map((type) => [type, new Set()]));
   const all = new Map<string, Set<string | undefined>>(types.map((type) => [type, new Set()]));
   return {
@@ -94,13 +114,20 @@ function createTally(): { count(pod: Pod, isThere: boolean): void; daemons(): re
       if (isThere && stateOf(pod) === "ready") ready.get(daemon)?.add(uid);
       else ready.get(daemon)?.delete(uid);
     },
-    daemons: () => types.map((type) => ({ type, ready: ready.get(type)?.size ?? 0, all: all.get(type)?.size ?? 0 })),
+    daemons: () =>
+      types.map((type) => ({
+        type,
+        ready: ready.get(type)?.size ?? 0,
+        all: all.get(type)?.size ?? 0,
+      })),
   };
 }
 
 /** A node's conditions as text, for comparison and display. */
 function readyOf(node: unknown): string | undefined {
-  const conditions = fieldsOf(fieldsOf(node)["status"])["conditions"] as { type: string; status: string }[] | undefined;
+  const conditions = fieldsOf(fieldsOf(node)["status"])["conditions"] as
+    | { type: string; status: string }[]
+    | undefined;
   return JSON.stringify(conditions?.map((c) => [c.type, c.status]));
 }
 
@@ -111,8 +138,13 @@ function stateOf(pod: Pod): string | undefined {
     return pod.metadata.labels?.["job-name"] === undefined ? "ready" : "runs";
   }
   const state = pod.status?.containerStatuses?.[0]?.state;
-  if (state?.terminated !== undefined) return state.terminated.exitCode === 0 ? "has completed" : "has failed";
-  if (state?.waiting?.reason !== undefined && state.waiting.reason !== "ContainerCreating") return `is in ${state.waiting.reason}`;
-  if (pod.status?.conditions?.some((c) => c.type === "PodScheduled" && c.status === "False") === true) return "cannot be scheduled";
+  if (state?.terminated !== undefined)
+    return state.terminated.exitCode === 0 ? "has completed" : "has failed";
+  if (state?.waiting?.reason !== undefined && state.waiting.reason !== "ContainerCreating")
+    return `is in ${state.waiting.reason}`;
+  if (
+    pod.status?.conditions?.some((c) => c.type === "PodScheduled" && c.status === "False") === true
+  )
+    return "cannot be scheduled";
   return pod.spec?.nodeName ? "starts" : undefined;
 }

@@ -39,13 +39,18 @@ export function createScreen(out: NodeJS.WriteStream): Screen {
   return out.isTTY ? liveScreen(out) : plainScreen(out);
 }
 
-function lineOf({ about, text }: Happening, seconds: number, style: (about: Happening["about"], text: string) => string): string {
+function lineOf(
+  { about, text }: Happening,
+  seconds: number,
+  style: (about: Happening["about"], text: string) => string,
+): string {
   return `${seconds.toFixed(1).padStart(7)}s  ${style(about, about.padEnd(8))} ${text}`;
 }
 
 function plainScreen(out: NodeJS.WritableStream): Screen {
   return {
-    tell: (happening, seconds) => void out.write(`${lineOf(happening, seconds, (_about, text) => text)}\n`),
+    tell: (happening, seconds) =>
+      void out.write(`${lineOf(happening, seconds, (_about, text) => text)}\n`),
     show: () => {},
     say: (text) => void out.write(`${text}\n`),
     end: () => {},
@@ -76,7 +81,8 @@ function liveScreen(out: WriteStream): Screen {
     draw();
   };
   return {
-    tell: (happening, seconds) => above(cut(lineOf(happening, seconds, styled), (out.columns || 100) + 9)),
+    tell: (happening, seconds) =>
+      above(cut(lineOf(happening, seconds, styled), (out.columns || 100) + 9)),
     show: (next) => {
       picture = next;
       wipe();
@@ -94,7 +100,8 @@ function render({ seconds, phase, message, daemons }: Picture, columns: number):
   const dots = (count: DaemonCount) =>
     count.all > 30
       ? `${count.ready}/${count.all}`
-      : styleText("green", "●".repeat(count.ready)) + styleText("gray", "○".repeat(Math.max(0, count.all - count.ready)));
+      : styleText("green", "●".repeat(count.ready)) +
+        styleText("gray", "○".repeat(Math.max(0, count.all - count.ready)));
   return [
     styleText("gray", "─".repeat(Math.min(columns - 1, 100))),
     cut(

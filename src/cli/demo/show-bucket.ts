@@ -6,11 +6,16 @@ import { demoKey } from "./demo-cluster.ts";
 import { type UpgradeShow, when } from "./show-upgrade.ts";
 
 /** Creates an object store and claims a bucket in it, like a user. Resolves to the bucket's name once the claim is bound. */
-export async function showBucket({ kube, store, tell }: Omit<UpgradeShow, "image">, nodes: number): Promise<string> {
+export async function showBucket(
+  { kube, store, tell }: Omit<UpgradeShow, "image">,
+  nodes: number,
+): Promise<string> {
   const { namespace } = demoKey;
   const pool = { replicated: { size: Math.min(nodes, 3), requireSafeReplicaSize: false } };
   const key = { namespace, name: "photos" };
-  tell("kubectl create: CephObjectStore my-store, StorageClass ceph-bucket and ObjectBucketClaim photos");
+  tell(
+    "kubectl create: CephObjectStore my-store, StorageClass ceph-bucket and ObjectBucketClaim photos",
+  );
   await kube.create(CephObjectStore, {
     apiVersion: CephObjectStore.apiVersion,
     kind: CephObjectStore.kind,

@@ -21,8 +21,12 @@ export async function showUpgrade({ kube, store, image, tell }: UpgradeShow): Pr
   await kube.mergePatch(CephCluster, demoKey, { spec: { cephVersion: { image } } });
 
   const victim = await when(store, () => {
-    const osds = podsOf(store).filter(({ metadata }) => metadata.labels?.["app"] === "rook-ceph-osd");
-    const old = osds.filter((pod) => imageOf(pod) !== image && pod.metadata.deletionTimestamp === undefined);
+    const osds = podsOf(store).filter(
+      ({ metadata }) => metadata.labels?.["app"] === "rook-ceph-osd",
+    );
+    const old = osds.filter(
+      (pod) => imageOf(pod) !== image && pod.metadata.deletionTimestamp === undefined,
+    );
     return old.length === osds.length ? undefined : { pod: old.at(-1) };
   });
   if (victim.pod !== undefined) {
@@ -30,7 +34,9 @@ export async function showUpgrade({ kube, store, image, tell }: UpgradeShow): Pr
     tell(`kubectl delete pod ${name}: during the upgrade`);
     await kube.delete(Pod, { namespace: demoKey.namespace, name });
   }
-  await when(store, () => (isReady(store) && daemonsOf(store).every((pod) => imageOf(pod) === image) ? {} : undefined));
+  await when(store, () =>
+    isReady(store) && daemonsOf(store).every((pod) => imageOf(pod) === image) ? {} : undefined,
+  );
 }
 
 /** Calls `ask` now and after every change, until it returns a value. */
@@ -61,7 +67,9 @@ function daemonsOf(store: KubeStore): Pod[] {
 const imageOf = (pod: Pod) => pod.spec?.containers[0]?.image;
 
 function isReady(store: KubeStore): boolean {
-  const cluster = store.get(store.resource(CephCluster), demoKey) as unknown as CephCluster | undefined;
+  const cluster = store.get(store.resource(CephCluster), demoKey) as unknown as
+    | CephCluster
+    | undefined;
   const ready = cluster?.status?.conditions?.find(({ type }) => type === "Ready");
   return ready?.status === "True" && ready.observedGeneration === cluster?.metadata.generation;
 }

@@ -20,8 +20,20 @@ test("the list has each OSD and why a disk is unused, also while Ceph is silent,
   await world.settle();
   const reader = { read: () => Promise.reject(new Error("only the logs of Rook have reasons")) };
   const observe = (ceph: Ceph) =>
-    observeDisks({ kube: asStored(world.kube), connector: world.sim.ceph, clock: world.clock, namespace: "rook-ceph", reader }, ceph);
-  const silent = { command: () => Promise.reject(new CephError("timedOut", "osd dump", "no answer")), close: async () => {} };
+    observeDisks(
+      {
+        kube: asStored(world.kube),
+        connector: world.sim.ceph,
+        clock: world.clock,
+        namespace: "rook-ceph",
+        reader,
+      },
+      ceph,
+    );
+  const silent = {
+    command: () => Promise.reject(new CephError("timedOut", "osd dump", "no answer")),
+    close: async () => {},
+  };
   const [seen, unseen] = [await observe(world.sim.ceph.admin("rook-ceph")), await observe(silent)];
 
   expect(linesOf(seen)).toEqual([
@@ -37,15 +49,26 @@ test("the list has each OSD and why a disk is unused, also while Ceph is silent,
     1,
     expect.stringContaining("no answer"),
   ]);
-  const without = (max_osd: number) => unusedDisks({ ...seen, dump: seen.dump && { ...seen.dump, osds: [], max_osd } })[0];
-  expect([without(1), without(0)]).toMatchObject([{ device: "sdb", code: "removed" }, { code: "neverKnown" }]);
+  const without = (max_osd: number) =>
+    unusedDisks({ ...seen, dump: seen.dump && { ...seen.dump, osds: [], max_osd } })[0];
+  expect([without(1), without(0)]).toMatchObject([
+    { device: "sdb", code: "removed" },
+    { code: "neverKnown" },
+  ]);
 }, 60_000);
 
 test("a thousand OSDs fit in 80 columns, by node, each with the serial number of its data's disk", () => {
   const ids = Array.from({ length: 1000 }, (_, id) => id);
   const world = {
     ...{ deployments: [], jobs: [], pods: [], skips: [], tree: undefined, silence: undefined },
-    dump: { osds: ids.map((osd) => ({ osd, up: osd % 2, in: osd % 2, state: ["exists", ...(osd === 1 ? ["nearfull"] : [])] })) },
+    dump: {
+      osds: ids.map((osd) => ({
+        osd,
+        up: osd % 2,
+        in: osd % 2,
+        state: ["exists", ...(osd === 1 ? ["nearfull"] : [])],
+      })),
+    },
     use: ids.map((id) => ({ id, kb: (id % 2) * 2 ** 32, kb_used: 2 ** 31 })),
     metadata: ids.map((id) => ({
       ...{
@@ -67,5 +90,7 @@ test("a thousand OSDs fit in 80 columns, by node, each with the serial number of
     "storage-2 sdb 2 - 4 TiB - down,out ST4000NM_ZC2",
   ]);
   expect(usedDisks(world)[0]?.metadataDevice).toBe("nvme0n1");
-  expect(summarizeDisks(usedDisks(world), [])).toBe("1000 OSDs on 100 nodes: 500 down and out, 499 up, 1 up and nearfull");
+  expect(summarizeDisks(usedDisks(world), [])).toBe(
+    "1000 OSDs on 100 nodes: 500 down and out, 499 up, 1 up and nearfull",
+  );
 });

@@ -39,10 +39,21 @@ export interface UsedDisk {
 const byName = new Intl.Collator("en", { numeric: true }).compare;
 
 /** Every OSD that Ceph or Kubernetes has, by node. */
-export function usedDisks({ deployments, dump, tree, metadata = [], use = [] }: DiskWorld): UsedDisk[] {
-  const byId = <T extends { readonly id: number }>(all: readonly T[]) => new Map(all.map((it) => [it.id, it]));
+export function usedDisks({
+  deployments,
+  dump,
+  tree,
+  metadata = [],
+  use = [],
+}: DiskWorld): UsedDisk[] {
+  const byId = <T extends { readonly id: number }>(all: readonly T[]) =>
+    new Map(all.map((it) => [it.id, it]));
   const deployed = byId(deployments.flatMap((it) => osdOfDeployment(it) ?? []));
-  const [reports, uses, leaves] = [byId(metadata), byId(use), byId([...(tree?.nodes ?? []), ...(tree?.stray ?? [])])];
+  const [reports, uses, leaves] = [
+    byId(metadata),
+    byId(use),
+    byId([...(tree?.nodes ?? []), ...(tree?.stray ?? [])]),
+  ];
   const entries = new Map(dump?.osds.map((it) => [it.osd, it]));
   const disks = [...new Set([...deployed.keys(), ...entries.keys()])].map((osd): UsedDisk => {
     const [placed, report, used] = [deployed.get(osd), reports.get(osd), uses.get(osd)];
@@ -65,8 +76,15 @@ export function usedDisks({ deployments, dump, tree, metadata = [], use = [] }: 
   return disks.sort((a, b) => byName(a.node ?? "", b.node ?? "") || a.osd - b.osd);
 }
 
-function deviceIdOf({ device_ids = "", bluestore_bdev_devices = "" }: OsdMetadata): string | undefined {
-  const ids = new Map(device_ids.split(",").map((pair) => [pair.slice(0, pair.indexOf("=")), pair.slice(pair.indexOf("=") + 1)]));
+function deviceIdOf({
+  device_ids = "",
+  bluestore_bdev_devices = "",
+}: OsdMetadata): string | undefined {
+  const ids = new Map(
+    device_ids
+      .split(",")
+      .map((pair) => [pair.slice(0, pair.indexOf("=")), pair.slice(pair.indexOf("=") + 1)]),
+  );
   return (
     bluestore_bdev_devices
       .split(",")
@@ -78,28 +96,49 @@ function deviceIdOf({ device_ids = "", bluestore_bdev_devices = "" }: OsdMetadat
 function stateOf(entry: OsdMapEntry | undefined): string[] {
   if (entry === undefined) return ["unknown"];
   if (entry.state.includes("destroyed")) return ["destroyed"];
-  return [entry.up === 1 ? "up" : "down", ...(entry.in === 1 ? [] : ["out"]), ...entry.state.filter((it) => it.endsWith("full"))];
+  return [
+    entry.up === 1 ? "up" : "down",
+    ...(entry.in === 1 ? [] : ["out"]),
+    ...entry.state.filter((it) => it.endsWith("full")),
+  ];
 }
 
 /** The devices that the latest inspection of each node and claim has left unused, in the operator's words. */
-export function unusedDisks({ deployments, jobs, pods, skips, dump, metadata = [] }: DiskWorld): SkippedDisk[] {
+export function unusedDisks({
+  deployments,
+  jobs,
+  pods,
+  skips,
+  dump,
+  metadata = [],
+}: DiskWorld): SkippedDisk[] {
   const answers = jobs
     .toSorted((a, b) => a.metadata.creationTimestamp.localeCompare(b.metadata.creationTimestamp))
     .flatMap((job) => {
       const { [nodeLabel]: node, [claimLabels.dataClaim]: claim } = job.metadata.labels ?? {};
       const findings = findingsOf(job, pods);
-      return findings === undefined ? [] : [[`${node}/${claim}`, { node, claim, findings }] as const];
+      return findings === undefined
+        ? []
+        : [[`${node}/${claim}`, { node, claim, findings }] as const];
     });
   const refused = [...new Map(answers).values()].flatMap(({ findings, ...place }) =>
     refusedIn(findings, dump).map((it) => ({ ...place, ...it })),
   );
-  const disks = (dump === undefined ? refused : withLostOsds(refused, dump)).map(({ node, claim, device, refusal }): SkippedDisk => {
-    const { what, help, isOwn } = claim === undefined ? explainRefusal(refusal) : explainRefusalOfClaim(refusal);
-    const ofClaim = device === "metadata" || device === "wal" ? `${claim} (${device})` : claim;
-    const name = refusal.code === "untold" ? `${refusal.count} more` : (ofClaim ?? device.replace(/^\/dev\//, ""));
-    return { node, device: name, code: refusal.code, why: what, help, needsHelp: isOwn };
-  });
-  const placed = deployments.flatMap((it) => osdOfDeployment(it) ?? []).map((osd) => ({ ...osd, claim: osd.claims?.names.data }));
+  const disks = (dump === undefined ? refused : withLostOsds(refused, dump)).map(
+    ({ node, claim, device, refusal }): SkippedDisk => {
+      const { what, help, isOwn } =
+        claim === undefined ? explainRefusal(refusal) : explainRefusalOfClaim(refusal);
+      const ofClaim = device === "metadata" || device === "wal" ? `${claim} (${device})` : claim;
+      const name =
+        refusal.code === "untold"
+          ? `${refusal.count} more`
+          : (ofClaim ?? device.replace(/^\/dev\//, ""));
+      return { node, device: name, code: refusal.code, why: what, help, needsHelp: isOwn };
+    },
+  );
+  const placed = deployments
+    .flatMap((it) => osdOfDeployment(it) ?? [])
+    .map((osd) => ({ ...osd, claim: osd.claims?.names.data }));
   const all = [...disks, ...skippedDisks(skips, { placed, dump, metadata })];
   return all.sort((a, b) => byName(a.node ?? "", b.node ?? "") || byName(a.device, b.device));
 }
@@ -108,16 +147,35 @@ export function unusedDisks({ deployments, jobs, pods, skips, dump, metadata = [
 export function summarizeDisks(used: readonly UsedDisk[], unused: readonly SkippedDisk[]): string {
   const counted = (count: number, thing: string) => `${count} ${thing}${count === 1 ? "" : "s"}`;
   const nodes = new Set(used.flatMap(({ node }) => node ?? []));
-  const states = [...Map.groupBy(used, ({ state }) => state.join(" and "))].sort(([, a], [, b]) => b.length - a.length);
+  const states = [...Map.groupBy(used, ({ state }) => state.join(" and "))].sort(
+    ([, a], [, b]) => b.length - a.length,
+  );
   const ofOsds =
-    used.length === 0 ? "" : ` on ${counted(nodes.size, "node")}: ${states.map(([state, { length }]) => `${length} ${state}`).join(", ")}`;
+    used.length === 0
+      ? ""
+      : ` on ${counted(nodes.size, "node")}: ${states.map(([state, { length }]) => `${length} ${state}`).join(", ")}`;
   return `${counted(used.length, "OSD")}${ofOsds}${unused.length === 0 ? "" : `; ${counted(unused.length, "unused device")}`}`;
 }
 
 /** The table of OSDs, and that of unused disks. Only a wide one may exceed the screen. */
-export function formatDisks(used: readonly UsedDisk[], unused: readonly SkippedDisk[], screen: Screen, isWide: boolean): string {
+export function formatDisks(
+  used: readonly UsedDisk[],
+  unused: readonly SkippedDisk[],
+  screen: Screen,
+  isWide: boolean,
+): string {
   const room = isWide ? { ...screen, width: Number.POSITIVE_INFINITY } : screen;
-  const head = ["NODE", "DEVICE", "OSD", "CLASS", "SIZE", "USE", "STATE", "MODEL AND SERIAL", ...(isWide ? ["METADATA", "ENCRYPTED"] : [])];
+  const head = [
+    "NODE",
+    "DEVICE",
+    "OSD",
+    "CLASS",
+    "SIZE",
+    "USE",
+    "STATE",
+    "MODEL AND SERIAL",
+    ...(isWide ? ["METADATA", "ENCRYPTED"] : []),
+  ];
   const rows = printable(used).map((disk) => {
     const { bytes, usedBytes } = disk;
     const state = disk.state.join(",");
@@ -127,7 +185,9 @@ export function formatDisks(used: readonly UsedDisk[], unused: readonly SkippedD
       String(disk.osd),
       disk.class ?? "-",
       bytes === undefined ? "-" : saySize(bytes),
-      bytes === undefined || usedBytes === undefined ? "-" : `${Math.round((100 * usedBytes) / bytes)}%`,
+      bytes === undefined || usedBytes === undefined
+        ? "-"
+        : `${Math.round((100 * usedBytes) / bytes)}%`,
       state === "up" ? state : screen.paint("red", state),
       disk.deviceId ?? "-",
       ...(isWide ? [disk.metadataDevice ?? "-", disk.isEncrypted ? "yes" : "no"] : []),

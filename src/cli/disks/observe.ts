@@ -36,7 +36,11 @@ export interface DiskWorld {
  * Sends three requests to Kubernetes and four to Ceph, however many OSDs there are. Under Rook, it also reads a log of each node and
  * claim, or only those of `nodes`.
  */
-export async function observeDisks(sources: Sources, ceph: Ceph | undefined, nodes: readonly string[] = []): Promise<DiskWorld> {
+export async function observeDisks(
+  sources: Sources,
+  ceph: Ceph | undefined,
+  nodes: readonly string[] = [],
+): Promise<DiskWorld> {
   const { kube, namespace } = sources;
   const ofApp = (app: string) => ({ namespace, labels: { app } });
   let silence = ceph === undefined ? `namespace ${namespace} has no mons` : undefined;
@@ -55,9 +59,15 @@ export async function observeDisks(sources: Sources, ceph: Ceph | undefined, nod
     kube.list(Pod, ofApp(apps.prepare)),
   ]);
   const look: Look = { ...sources, gaps: [] };
-  const asked = nodes.length === 0 ? jobs : jobs.filter((job) => nodes.includes(boundTo(job) ?? ""));
+  const asked =
+    nodes.length === 0 ? jobs : jobs.filter((job) => nodes.includes(boundTo(job) ?? ""));
   const skips = await observeSkips(look, asked, pods);
   // the map must not be older than the Jobs' answers, or a new OSD would look like a removed one
-  const [dump, tree, metadata, use] = await Promise.all([ask(osdDump), ask(osdTree), ask(osdMetadata), ask(osdUse)]);
+  const [dump, tree, metadata, use] = await Promise.all([
+    ask(osdDump),
+    ask(osdTree),
+    ask(osdMetadata),
+    ask(osdUse),
+  ]);
   return { deployments, jobs, pods, skips, gaps: look.gaps, dump, tree, metadata, use, silence };
 }

@@ -20,13 +20,27 @@ export interface Skips {
 }
 
 /** Reads one log for each of these Jobs that is Rook's, and has a Pod that has started. */
-export async function observeSkips(look: Look, jobs: readonly Stored<Job>[], pods: readonly Stored<Pod>[]): Promise<Skips[]> {
+export async function observeSkips(
+  look: Look,
+  jobs: readonly Stored<Job>[],
+  pods: readonly Stored<Pod>[],
+): Promise<Skips[]> {
   const ofRook = jobs.filter(({ metadata }) => metadata.labels?.["rook-version"] !== undefined);
   const found = await mapSomeAtOnce(ofRook, async (job): Promise<Skips[]> => {
-    const [pod] = belongingTo(pods, job).toSorted((a, b) => b.metadata.creationTimestamp.localeCompare(a.metadata.creationTimestamp));
+    const [pod] = belongingTo(pods, job).toSorted((a, b) =>
+      b.metadata.creationTimestamp.localeCompare(a.metadata.creationTimestamp),
+    );
     if (pod === undefined || pod.status?.phase === "Pending") return [];
-    const listed = pod.spec?.containers[0]?.env?.find(({ name }) => name === "ROOK_DATA_DEVICES")?.value ?? "";
-    return [{ node: boundTo(job), claim: job.metadata.labels?.[claimLabels.dataClaim], listed, lines: await skipsOf(look, pod) }];
+    const listed =
+      pod.spec?.containers[0]?.env?.find(({ name }) => name === "ROOK_DATA_DEVICES")?.value ?? "";
+    return [
+      {
+        node: boundTo(job),
+        claim: job.metadata.labels?.[claimLabels.dataClaim],
+        listed,
+        lines: await skipsOf(look, pod),
+      },
+    ];
   });
   return found.flat();
 }
@@ -44,13 +58,19 @@ interface OwnOsds {
 }
 
 /** The skipped devices without those of the cluster's OSDs, and without the loop devices and volumes that every node has. */
-export function skippedDisks(all: readonly Skips[], { placed, dump, metadata }: OwnOsds): SkippedDisk[] {
+export function skippedDisks(
+  all: readonly Skips[],
+  { placed, dump, metadata }: OwnOsds,
+): SkippedDisk[] {
   const uuids = new Set([...placed, ...(dump?.osds ?? [])].map(({ uuid }) => uuid));
   const claims = new Set(placed.flatMap(({ claim }) => claim ?? []));
   const used = new Set([
     ...placed.map(({ hostname, device }) => `${hostname} ${device.replace(/^\/dev\//, "")}`),
-    ...metadata.flatMap(({ hostname, bluestore_bdev_devices: data = "", bluefs_db_devices: database = "" }) =>
-      `${data},${database}`.split(",").flatMap((name) => (name === "" ? [] : `${hostname} ${name}`)),
+    ...metadata.flatMap(
+      ({ hostname, bluestore_bdev_devices: data = "", bluefs_db_devices: database = "" }) =>
+        `${data},${database}`
+          .split(",")
+          .flatMap((name) => (name === "" ? [] : `${hostname} ${name}`)),
     ),
   ]);
   return all.flatMap(({ node, claim, listed, lines }) => {
@@ -60,11 +80,16 @@ export function skippedDisks(all: readonly Skips[], { placed, dump, metadata }: 
       const { device, code, needsHelp } = disk;
       const uuid = /UUID=(\S+)/.exec(line)?.[1];
       // names change with a reboot, so a name counts only for a device that looks like an OSD's
-      const isOwn = uuid !== undefined && dump !== undefined ? uuids.has(uuid) : needsHelp && used.has(`${node} ${device}`);
+      const isOwn =
+        uuid !== undefined && dump !== undefined
+          ? uuids.has(uuid)
+          : needsHelp && used.has(`${node} ${device}`);
       const isOfNode = /^loop\d+$/.test(device)
         ? !listed.includes(`${device}"`)
         : device.startsWith("dm-") && (needsHelp || code === "mounted");
-      return isOwn || isOfNode || line.startsWith("skipping OSD conf") ? [] : [{ ...disk, node, device: claim ?? device }];
+      return isOwn || isOfNode || line.startsWith("skipping OSD conf")
+        ? []
+        : [{ ...disk, node, device: claim ?? device }];
     });
     // Rook lists the OSDs of a node more than once
     return [...new Map(disks.map((disk) => [`${disk.device} ${disk.why}`, disk])).values()];

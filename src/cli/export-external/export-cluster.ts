@@ -2,7 +2,12 @@ import { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
 import type { Ceph } from "../../ceph/ceph.ts";
 import { quorumStatus } from "../../ceph/commands/mon.ts";
 import { poolDetails } from "../../ceph/commands/pool.ts";
-import { absentAdminKey, absentMonKey, formatExternalMons, monsOfMap } from "../../daemons/external-import.ts";
+import {
+  absentAdminKey,
+  absentMonKey,
+  formatExternalMons,
+  monsOfMap,
+} from "../../daemons/external-import.ts";
 import { names } from "../../daemons/names.ts";
 import { rookSecret } from "../../daemons/pod/cluster-secret.ts";
 import type { ConfigMap, KubeObject, Secret } from "../../kube/index.ts";
@@ -26,12 +31,17 @@ export async function exportCluster(ceph: Ceph, wanted: Export): Promise<KubeObj
   const { monmap } = await quorumStatus(ceph);
   const { operator, csi } = await ensureConsumerUsers(ceph, monmap, wanted);
   const { namespace } = wanted;
-  const secret = (name: string, entries: Readonly<Record<string, string>>): Secret => rookSecret({ name, namespace }, entries);
+  const secret = (name: string, entries: Readonly<Record<string, string>>): Secret =>
+    rookSecret({ name, namespace }, entries);
   const endpoints: ConfigMap = {
     apiVersion: "v1",
     kind: "ConfigMap",
     metadata: { name: names.endpoints, namespace },
-    data: { data: formatExternalMons(monsOfMap(monmap, { prefersMsgr2: false })), mapping: "{}", maxMonId: "0" },
+    data: {
+      data: formatExternalMons(monsOfMap(monmap, { prefersMsgr2: false })),
+      mapping: "{}",
+      maxMonId: "0",
+    },
   };
   const cluster: CephCluster = {
     apiVersion: CephCluster.apiVersion,
@@ -42,7 +52,9 @@ export async function exportCluster(ceph: Ceph, wanted: Export): Promise<KubeObj
   return [
     { apiVersion: "v1", kind: "Namespace", metadata: { name: namespace } },
     ...namespaceObjects(namespace, wanted.operatorNamespace),
-    ...Object.entries(csi).map(([name, { entity, key }]) => secret(name, { userID: entity.slice("client.".length), userKey: key })),
+    ...Object.entries(csi).map(([name, { entity, key }]) =>
+      secret(name, { userID: entity.slice("client.".length), userKey: key }),
+    ),
     secret(names.identity, {
       "cluster-name": namespace,
       fsid: monmap.fsid,
@@ -59,9 +71,14 @@ export async function exportCluster(ceph: Ceph, wanted: Export): Promise<KubeObj
 /** Ceph accepts capabilities for any name, so a typing error would show only when a volume fails. */
 async function checkExistence(ceph: Ceph, { pools, filesystem }: Consumer): Promise<void> {
   const check = (flag: string, name: string, known: readonly string[]): void => {
-    if (!known.includes(name)) throw new SettingsError(`--${flag} names "${name}", but the cluster has ${known.join(", ") || "none"}`);
+    if (!known.includes(name))
+      throw new SettingsError(
+        `--${flag} names "${name}", but the cluster has ${known.join(", ") || "none"}`,
+      );
     if (!/^[\w.-]+$/.test(name))
-      throw new SettingsError(`--${flag} names "${name}", which cannot be part of a capability; leave the flag out`);
+      throw new SettingsError(
+        `--${flag} names "${name}", which cannot be part of a capability; leave the flag out`,
+      );
   };
   const details = pools.length === 0 ? [] : await poolDetails(ceph);
   for (const pool of pools)

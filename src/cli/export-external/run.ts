@@ -11,7 +11,16 @@ import { namespaceOf } from "../settings.ts";
 import { type Export, exportCluster } from "./export-cluster.ts";
 
 type Given = Texts<
-  "namespace" | "name" | "pools" | "filesystem" | "operator-namespace" | "from-namespace" | "kubeconfig" | "context" | "conf" | "keyring"
+  | "namespace"
+  | "name"
+  | "pools"
+  | "filesystem"
+  | "operator-namespace"
+  | "from-namespace"
+  | "kubeconfig"
+  | "context"
+  | "conf"
+  | "keyring"
 >;
 type Env = Readonly<Record<string, string | undefined>>;
 
@@ -25,15 +34,25 @@ export async function runExport(given: Given, env: Env): Promise<string> {
   const namespace = namespaceOf("--namespace", given.namespace ?? "rook-ceph-external");
   const wanted: Export = {
     namespace,
-    operatorNamespace: namespaceOf("--operator-namespace", given["operator-namespace"] ?? "rook-ceph"),
+    operatorNamespace: namespaceOf(
+      "--operator-namespace",
+      given["operator-namespace"] ?? "rook-ceph",
+    ),
     name: given.name ?? namespace,
     pools: (given.pools ?? "").split(",").flatMap((pool) => pool.trim() || []),
     filesystem: given.filesystem,
   };
   if (!/^[\w-]{1,63}$/.test(wanted.name))
-    throw new SettingsError(`--name is "${wanted.name}"; it must have at most 63 letters, digits, hyphens and underscores`);
-  if (given.conf === undefined && given.keyring === undefined) return fromCephCluster(given, env, wanted);
-  return exportThrough(createRadosConnector({ clock: systemClock, log: silentLogger }), await identityInFiles(given), wanted);
+    throw new SettingsError(
+      `--name is "${wanted.name}"; it must have at most 63 letters, digits, hyphens and underscores`,
+    );
+  if (given.conf === undefined && given.keyring === undefined)
+    return fromCephCluster(given, env, wanted);
+  return exportThrough(
+    createRadosConnector({ clock: systemClock, log: silentLogger }),
+    await identityInFiles(given),
+    wanted,
+  );
 }
 
 async function fromCephCluster(given: Given, env: Env, wanted: Export): Promise<string> {
@@ -41,15 +60,23 @@ async function fromCephCluster(given: Given, env: Env, wanted: Export): Promise<
   return withKubernetes(given, { env }, async ({ kube, connector }) => {
     const identity = await identityIn(kube, namespace);
     if (identity === undefined)
-      throw new SettingsError(`namespace ${namespace} has no Ceph cluster; name another with --from-namespace, or a ceph.conf with --conf`);
+      throw new SettingsError(
+        `namespace ${namespace} has no Ceph cluster; name another with --from-namespace, or a ceph.conf with --conf`,
+      );
     return exportThrough(connector, identity, wanted);
   });
 }
 
-async function exportThrough(connector: CephConnector, identity: CephIdentity, wanted: Export): Promise<string> {
+async function exportThrough(
+  connector: CephConnector,
+  identity: CephIdentity,
+  wanted: Export,
+): Promise<string> {
   try {
     const objects = await exportCluster(connector.connect(identity), wanted);
-    return objects.map((object) => stringify(object, { version: "1.1", aliasDuplicateObjects: false })).join("---\n");
+    return objects
+      .map((object) => stringify(object, { version: "1.1", aliasDuplicateObjects: false }))
+      .join("---\n");
   } catch (cause) {
     throw isCephError(cause) ? new SettingsError(cause.message, { cause }) : cause;
   } finally {
@@ -64,14 +91,21 @@ async function identityInFiles({
 }: Given): Promise<CephIdentity> {
   const read = (flag: string, path: string) =>
     readFile(path, "utf8").catch((cause: NodeJS.ErrnoException) => {
-      throw new SettingsError(`cannot read "${path}" (${cause.code ?? "unknown error"}); name the file with --${flag}`, { cause });
+      throw new SettingsError(
+        `cannot read "${path}" (${cause.code ?? "unknown error"}); name the file with --${flag}`,
+        { cause },
+      );
     });
   const options = await read("conf", conf);
   const monHost = /^[ \t]*mon[ _-]host[ \t]*=([^#\n]*)/m.exec(options)?.[1]?.trim() || undefined;
-  if (monHost === undefined) throw new SettingsError(`"${conf}" has no mon_host; ceph config generate-minimal-conf prints a file with it`);
+  if (monHost === undefined)
+    throw new SettingsError(
+      `"${conf}" has no mon_host; ceph config generate-minimal-conf prints a file with it`,
+    );
   const entries = parseKeyring(await read("keyring", keyring));
   const admin = entries.find(({ entity }) => entity === "client.admin") ?? entries[0];
-  if (admin === undefined) throw new SettingsError(`"${keyring}" has no key; ceph auth get client.admin prints a keyring`);
+  if (admin === undefined)
+    throw new SettingsError(`"${keyring}" has no key; ceph auth get client.admin prints a keyring`);
   return {
     namespace: "provider",
     fsid: /^[ \t]*fsid[ \t]*=[ \t]*(\S+)/m.exec(options)?.[1] ?? "",

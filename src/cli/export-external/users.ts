@@ -21,10 +21,21 @@ export interface ConsumerUsers {
 }
 
 /** Creates the users of a consumer, or updates their capabilities. Existing keys stay. */
-export async function ensureConsumerUsers(ceph: Ceph, monmap: MonMap, { name, pools, filesystem = "*" }: Consumer): Promise<ConsumerUsers> {
+export async function ensureConsumerUsers(
+  ceph: Ceph,
+  monmap: MonMap,
+  { name, pools, filesystem = "*" }: Consumer,
+): Promise<ConsumerUsers> {
   // Linux before 7.0 knows only this type
-  const keyType = monmap.auth_allowed_ciphers?.some((cipher) => cipher.name === "aes") === true ? "aes" : undefined;
-  const ensure = async (role: string, caps: KeyringEntry["caps"], type?: "aes"): Promise<KeyringEntry> => {
+  const keyType =
+    monmap.auth_allowed_ciphers?.some((cipher) => cipher.name === "aes") === true
+      ? "aes"
+      : undefined;
+  const ensure = async (
+    role: string,
+    caps: KeyringEntry["caps"],
+    type?: "aes",
+  ): Promise<KeyringEntry> => {
     const entity = `client.${role}-${name}`;
     const found = await authGet(ceph, entity);
     if (found === undefined) return authGetOrCreate(ceph, entity, caps, type);
@@ -32,22 +43,37 @@ export async function ensureConsumerUsers(ceph: Ceph, monmap: MonMap, { name, po
     return { ...found, caps };
   };
   const fences = "allow command 'osd blocklist'";
-  const rbd = pools.length === 0 ? "profile rbd" : pools.map((pool) => `profile rbd pool=${pool}`).join(", ");
+  const rbd =
+    pools.length === 0 ? "profile rbd" : pools.map((pool) => `profile rbd pool=${pool}`).join(", ");
   const files = filesystem === "*" ? "" : ` fsname=${filesystem}`;
   const metadata = `tag cephfs metadata=${filesystem}`;
   return {
     operator: await ensure("healthchecker", { mon: "allow r" }),
     csi: {
       "rook-csi-rbd-node": await ensure("csi-rbd-node", { mon: "profile rbd", osd: rbd }, keyType),
-      "rook-csi-rbd-provisioner": await ensure("csi-rbd-provisioner", { mon: `profile rbd, ${fences}`, mgr: rbd, osd: rbd }, keyType),
+      "rook-csi-rbd-provisioner": await ensure(
+        "csi-rbd-provisioner",
+        { mon: `profile rbd, ${fences}`, mgr: rbd, osd: rbd },
+        keyType,
+      ),
       "rook-csi-cephfs-node": await ensure(
         "csi-cephfs-node",
-        { mon: "allow r", mgr: "allow rw", osd: `allow rwx ${metadata}, allow rw tag cephfs data=${filesystem}`, mds: `allow rw${files}` },
+        {
+          mon: "allow r",
+          mgr: "allow rw",
+          osd: `allow rwx ${metadata}, allow rw tag cephfs data=${filesystem}`,
+          mds: `allow rw${files}`,
+        },
         keyType,
       ),
       "rook-csi-cephfs-provisioner": await ensure(
         "csi-cephfs-provisioner",
-        { mon: `allow r, ${fences}`, mgr: "allow rw", osd: `allow rw ${metadata}`, mds: `allow *${files}` },
+        {
+          mon: `allow r, ${fences}`,
+          mgr: "allow rw",
+          osd: `allow rw ${metadata}`,
+          mds: `allow *${files}`,
+        },
         keyType,
       ),
     },

@@ -29,7 +29,10 @@ export function projectFiles(name: string, source: string): Record<string, strin
       engines,
       scripts: { test: "tsc && node --test", dev: "node dev.ts" },
       dependencies: { jackdaw: source, zod: dependencies.zod },
-      devDependencies: { "@types/node": devDependencies["@types/node"], typescript: devDependencies.typescript },
+      devDependencies: {
+        "@types/node": devDependencies["@types/node"],
+        typescript: devDependencies.typescript,
+      },
     }),
     "tsconfig.json": json({ compilerOptions }),
     "operator.ts": named(operator),
@@ -37,7 +40,9 @@ export function projectFiles(name: string, source: string): Record<string, strin
     "main.ts":
       'import { runOperator } from "jackdaw/runtime";\nimport { operator } from "./operator.ts";\n\nawait runOperator(operator);\n',
     "dev.ts": dev,
-    "example.yaml": named("apiVersion: PROJECT.example.org/v1\nkind: Website\nmetadata:\n  name: hello\nspec:\n  html: Hello\n"),
+    "example.yaml": named(
+      "apiVersion: PROJECT.example.org/v1\nkind: Website\nmetadata:\n  name: hello\nspec:\n  html: Hello\n",
+    ),
     Dockerfile:
       'FROM node:24-slim\nCOPY node_modules /app/node_modules\nCOPY package.json *.ts /app/\nENTRYPOINT ["node", "/app/main.ts"]\n',
     ".gitignore": "node_modules\ndev.kubeconfig\n",

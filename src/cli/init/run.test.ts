@@ -1,14 +1,27 @@
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, realpathSync, rmSync, writeFileSync } from "node:fs";
+import {
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "@jest/globals";
 import { runInit } from "./run.ts";
 
 let cwd: string;
-const init = (...args: string[]) => runInit(args, { cwd, program: join(cwd, "node_modules/jackdaw/dist/main.mjs") });
+const init = (...args: string[]) =>
+  runInit(args, { cwd, program: join(cwd, "node_modules/jackdaw/dist/main.mjs") });
 const installFrom = (resolved: string) =>
-  writeFileSync(join(cwd, "node_modules/.package-lock.json"), JSON.stringify({ packages: { "node_modules/jackdaw": { resolved } } }));
-const dependency = () => JSON.parse(readFileSync(join(cwd, "web/package.json"), "utf8")).dependencies.jackdaw;
+  writeFileSync(
+    join(cwd, "node_modules/.package-lock.json"),
+    JSON.stringify({ packages: { "node_modules/jackdaw": { resolved } } }),
+  );
+const dependency = () =>
+  JSON.parse(readFileSync(join(cwd, "web/package.json"), "utf8")).dependencies.jackdaw;
 
 beforeEach(() => {
   cwd = realpathSync(mkdtempSync(join(tmpdir(), "jackdaw-init-")));
@@ -20,7 +33,10 @@ afterEach(() => rmSync(cwd, { recursive: true }));
 test.each([
   ["file:packs/jackdaw-0.1.0.tgz", "file:CWD/packs/jackdaw-0.1.0.tgz"],
   ["git+https://git.example.org/jackdaw.git#1234", "git+https://git.example.org/jackdaw.git#1234"],
-  ["git+ssh://git@git.example.org/jackdaw.git#1234", "git+ssh://git@git.example.org/jackdaw.git#1234"],
+  [
+    "git+ssh://git@git.example.org/jackdaw.git#1234",
+    "git+ssh://git@git.example.org/jackdaw.git#1234",
+  ],
 ])("a package from %s gives a project that depends on the same", (resolved, wanted) => {
   installFrom(resolved);
   init("web");
@@ -28,10 +44,22 @@ test.each([
 });
 
 test.each([
-  ["git+https://ann:hidden@git.example.org/jackdaw.git#1234", "git+https://git.example.org/jackdaw.git#1234"],
-  ["git+https://hidden@git.example.org/jackdaw.git#1234", "git+https://git.example.org/jackdaw.git#1234"],
-  ["git+ssh://git:hidden@git.example.org:team/jackdaw.git#1234", "git+ssh://git@git.example.org:team/jackdaw.git#1234"],
-  ["https://example.org/@team/jackdaw.tgz?private_token=hidden&ref=main", "https://example.org/@team/jackdaw.tgz?ref=main"],
+  [
+    "git+https://ann:hidden@git.example.org/jackdaw.git#1234",
+    "git+https://git.example.org/jackdaw.git#1234",
+  ],
+  [
+    "git+https://hidden@git.example.org/jackdaw.git#1234",
+    "git+https://git.example.org/jackdaw.git#1234",
+  ],
+  [
+    "git+ssh://git:hidden@git.example.org:team/jackdaw.git#1234",
+    "git+ssh://git@git.example.org:team/jackdaw.git#1234",
+  ],
+  [
+    "https://example.org/@team/jackdaw.tgz?private_token=hidden&ref=main",
+    "https://example.org/@team/jackdaw.tgz?ref=main",
+  ],
   ["https://example.org/jackdaw.tgz?token=hidden", "https://example.org/jackdaw.tgz"],
 ])("a project does not get the password or token in %s", (resolved, wanted) => {
   installFrom(resolved);
@@ -63,7 +91,10 @@ test("files that exist stay as they are", () => {
   expect(readFileSync(join(cwd, "web/main.ts"), "utf8")).toBe("mine");
 });
 
-test.each([[[]], [["a", "b"]], [["../web"]], [["Web"]], [["--force"]]])("the arguments %j are refused", (args) => {
-  installFrom("file:jackdaw.tgz");
-  expect(() => init(...args)).toThrow(/exactly one argument|use at most 56/);
-});
+test.each([[[]], [["a", "b"]], [["../web"]], [["Web"]], [["--force"]]])(
+  "the arguments %j are refused",
+  (args) => {
+    installFrom("file:jackdaw.tgz");
+    expect(() => init(...args)).toThrow(/exactly one argument|use at most 56/);
+  },
+);

@@ -37,7 +37,9 @@ export function readManifestOptions(given: ManifestFlags, published?: string): M
       "--image is required: the operator's image, such as registry.example.com/jackdaw:0.1.0; only --crds needs none",
     );
   if (image !== undefined && !imageReference.test(image))
-    throw new SettingsError(`--image is ${JSON.stringify(image)}; it must name an image, such as registry.example.com/jackdaw:0.1.0`);
+    throw new SettingsError(
+      `--image is ${JSON.stringify(image)}; it must name an image, such as registry.example.com/jackdaw:0.1.0`,
+    );
   const namespace = namespaceOf("--namespace", given.namespace ?? "rook-ceph");
   const hasCsi = !given["no-csi"];
   if (hasCsi && namespace.length > longestCsiNamespace)

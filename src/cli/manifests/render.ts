@@ -5,7 +5,10 @@ import type { ManifestOptions } from "./read-options.ts";
 
 /** The texts of the files in manifests/ that make up an installation. */
 export type ManifestFiles = Readonly<
-  Record<"bucketClaims" | "common" | "crds" | "csi" | "csiCrds" | "fencing" | "operator" | "protection", string>
+  Record<
+    "bucketClaims" | "common" | "crds" | "csi" | "csiCrds" | "fencing" | "operator" | "protection",
+    string
+  >
 >;
 
 /** The namespace and the policies that these files name. */
@@ -42,23 +45,40 @@ export function renderManifests(files: ManifestFiles, options: ManifestOptions):
   const written = publishedImage(files) ?? unpublished;
   const replace = (key: unknown, value: unknown) => {
     if (key === "namespace" && value === inFiles.namespace) return namespace;
-    if (typeof value === "string" && inFiles.policy.test(value)) return value.replace(inFiles.policy, `$1.${namespace}`);
-    if (key === "expression") return String(value).replace(`serviceaccount:${inFiles.namespace}:`, `serviceaccount:${namespace}:`);
+    if (typeof value === "string" && inFiles.policy.test(value))
+      return value.replace(inFiles.policy, `$1.${namespace}`);
+    if (key === "expression")
+      return String(value).replace(
+        `serviceaccount:${inFiles.namespace}:`,
+        `serviceaccount:${namespace}:`,
+      );
     return key === "image" && value === written ? image : value;
   };
   // kubectl reads YAML 1.1, in which a namespace such as `on` needs quotes
-  const documents = objects.map((object) => stringify(renamed(object, namespace), replace, { version: "1.1", lineWidth: 0 }));
+  const documents = objects.map((object) =>
+    stringify(renamed(object, namespace), replace, { version: "1.1", lineWidth: 0 }),
+  );
   return [...crds, ...documents].join("---\n");
 }
 
 /** Gives the objects that are named after the operator's namespace their names for another one. */
 function renamed(object: KubeObject, namespace: string): KubeObject {
   if (object.kind !== "Namespace" && object.kind !== "Driver") return object;
-  return { ...object, metadata: { ...object.metadata, name: keyOf(object).name.replace(inFiles.namespace, namespace) } };
+  return {
+    ...object,
+    metadata: {
+      ...object.metadata,
+      name: keyOf(object).name.replace(inFiles.namespace, namespace),
+    },
+  };
 }
 
 /** Turns the setting on, if the object is the operator's ConfigMap. */
-function withFencing(object: KubeObject & Pick<ConfigMap, "data">): KubeObject & Pick<ConfigMap, "data"> {
+function withFencing(
+  object: KubeObject & Pick<ConfigMap, "data">,
+): KubeObject & Pick<ConfigMap, "data"> {
   const isConfig = object.kind === "ConfigMap" && object.metadata.name === configName;
-  return isConfig ? { ...object, data: { ...object.data, JACKDAW_FENCE_DEAD_NODES: "true" } } : object;
+  return isConfig
+    ? { ...object, data: { ...object.data, JACKDAW_FENCE_DEAD_NODES: "true" } }
+    : object;
 }

@@ -19,27 +19,42 @@ function setUp(args: readonly string[] = [], env: Record<string, string> = {}) {
   const kube = createFakeKube({ store: createKubeStore() });
   let failure: Error | undefined;
   const failWith = (error: Error | undefined) => void (failure = error);
-  const get: typeof kube.get = (kind, at) => (failure ? Promise.reject(failure) : kube.get(kind, at));
+  const get: typeof kube.get = (kind, at) =>
+    failure ? Promise.reject(failure) : kube.get(kind, at);
   const clock = createVirtualClock();
   const logged: string[] = [];
-  const keep = (message: string, fields: object = {}) => void logged.push(`${message} ${JSON.stringify(logValue(fields))}`);
+  const keep = (message: string, fields: object = {}) =>
+    void logged.push(`${message} ${JSON.stringify(logValue(fields))}`);
   const log: Logger = { debug: () => {}, info: keep, warn: keep, error: keep, child: () => log };
   const config = createOperatorConfig({
-    read: (more) => readSettings(readFlags({ flags: settingFlags }, args).flags, { ROOK_LOG_LEVEL: "ERROR", ...more }),
+    read: (more) =>
+      readSettings(readFlags({ flags: settingFlags }, args).flags, {
+        ROOK_LOG_LEVEL: "ERROR",
+        ...more,
+      }),
     env,
     kube: { get },
     clock,
     log,
   });
   const set = (data: Record<string, string>) => kube.mergePatch(ConfigMap, key, { data });
-  const create = (data: Record<string, string>) => kube.create(ConfigMap, { apiVersion: "v1", kind: "ConfigMap", metadata: key, data });
+  const create = (data: Record<string, string>) =>
+    kube.create(ConfigMap, { apiVersion: "v1", kind: "ConfigMap", metadata: key, data });
   return { kube, clock, config, logged, set, create, failWith };
 }
 
 test("the log names variables of Rook that have no effect, unless they have their usual values", () => {
-  const { logged } = setUp([], { ROOK_MON_OUT_TIMEOUT: "5m", ROOK_UNREACHABLE_NODE_TOLERATION_SECONDS: "5", HOME: "/" });
+  const { logged } = setUp([], {
+    ROOK_MON_OUT_TIMEOUT: "5m",
+    ROOK_UNREACHABLE_NODE_TOLERATION_SECONDS: "5",
+    HOME: "/",
+  });
 
-  expect(logged).toEqual([expect.stringMatching(/^Setting without effect .*ROOK_MON_OUT_TIMEOUT.*healthCheck.daemonHealth.mon.timeout/)]);
+  expect(logged).toEqual([
+    expect.stringMatching(
+      /^Setting without effect .*ROOK_MON_OUT_TIMEOUT.*healthCheck.daemonHealth.mon.timeout/,
+    ),
+  ]);
 });
 
 describe("the operator's ConfigMap", () => {
@@ -101,7 +116,11 @@ describe("the operator's ConfigMap", () => {
       hostAccess: { privileged: true, seLinuxOptions: { type: "spc_t" } },
       deviceIntervalMs: 300_000,
     });
-    expect(logged).toEqual([expect.stringContaining('--log-level is \\"debg\\"; it must be one of error, warn, info, debug')]);
+    expect(logged).toEqual([
+      expect.stringContaining(
+        '--log-level is \\"debg\\"; it must be one of error, warn, info, debug',
+      ),
+    ]);
     expect(logged[0]).toContain('"setting":"ROOK_LOG_LEVEL"');
   });
 
@@ -121,14 +140,22 @@ describe("the operator's ConfigMap", () => {
 
   test.each([
     ["the API server is down", new KubeError("unreachable", "connect ECONNREFUSED 10.0.0.1:443")],
-    ["the program for credentials fails", new ConfigurationError("aws failed: the session has expired")],
-    ["the API server has not read its roles yet", new KubeError("forbidden", "cannot get the ConfigMap")],
+    [
+      "the program for credentials fails",
+      new ConfigurationError("aws failed: the session has expired"),
+    ],
+    [
+      "the API server has not read its roles yet",
+      new KubeError("forbidden", "cannot get the ConfigMap"),
+    ],
   ])("is awaited at the start while %s", async (_why, failure) => {
     const { clock, config, create, failWith, logged } = setUp();
     await create({ ROOK_HOSTPATH_REQUIRES_PRIVILEGED: "true" });
     failWith(failure);
     let isRead: boolean | undefined;
-    const reading = config.waitUntilRead(new AbortController().signal).then((result) => (isRead = result));
+    const reading = config
+      .waitUntilRead(new AbortController().signal)
+      .then((result) => (isRead = result));
     await clock.advance(60_000);
 
     expect(isRead).toBeUndefined();
@@ -138,7 +165,11 @@ describe("the operator's ConfigMap", () => {
     failWith(undefined);
     await clock.advance(10_000);
     await reading;
-    expect([isRead, config.trouble(), config.current().hostAccess.privileged]).toEqual([true, undefined, true]);
+    expect([isRead, config.trouble(), config.current().hostAccess.privileged]).toEqual([
+      true,
+      undefined,
+      true,
+    ]);
   });
 
   test("may be absent: the operator does not wait for it", async () => {
@@ -160,21 +191,35 @@ describe("the operator's ConfigMap", () => {
 
   test("reports keys without effect, but not for the values that Rook's charts set", async () => {
     const { config, create, logged } = setUp();
-    await create({ ROOK_ENABLE_DISCOVERY_DAEMON: "false", ROOK_ENFORCE_HOST_NETWORK: "true", ROOK_TYPO: "1", constructor: "a" });
+    await create({
+      ROOK_ENABLE_DISCOVERY_DAEMON: "false",
+      ROOK_ENFORCE_HOST_NETWORK: "true",
+      ROOK_TYPO: "1",
+      constructor: "a",
+    });
     await config.refresh();
 
     expect(logged).toEqual([
       expect.stringContaining(
         '"setting":"ROOK_ENFORCE_HOST_NETWORK","value":"true","instead":"set network.provider: host in each CephCluster"',
       ),
-      expect.stringContaining('"setting":"ROOK_TYPO","instead":"the operator does not know this key"'),
-      expect.stringContaining('"setting":"constructor","instead":"the operator does not know this key"'),
+      expect.stringContaining(
+        '"setting":"ROOK_TYPO","instead":"the operator does not know this key"',
+      ),
+      expect.stringContaining(
+        '"setting":"constructor","instead":"the operator does not know this key"',
+      ),
     ]);
   });
 
   test("has all its keys in docs/reference/settings.md", () => {
-    const page = readFileSync(new URL("../../../docs/reference/settings.md", import.meta.url), "utf8");
-    const rows = [...page.matchAll(/^\| `((?:CSI|ROOK)_\w+)` \| (.+) \|$/gm)].map(([, name, instead]) => [name, instead]);
+    const page = readFileSync(
+      new URL("../../../docs/reference/settings.md", import.meta.url),
+      "utf8",
+    );
+    const rows = [...page.matchAll(/^\| `((?:CSI|ROOK)_\w+)` \| (.+) \|$/gm)].map(
+      ([, name, instead]) => [name, instead],
+    );
 
     expect(rows).toEqual(Object.entries(idleKeys).map(([name, { instead }]) => [name, instead]));
     expect(actingKeys.filter((name) => !page.includes(`\`${name}\``))).toEqual([]);

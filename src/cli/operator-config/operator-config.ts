@@ -49,7 +49,13 @@ export interface OperatorConfigOptions {
  *
  * @throws SettingsError if flags or environment are invalid
  */
-export function createOperatorConfig({ read, env = {}, kube, clock, log }: OperatorConfigOptions): OperatorConfig {
+export function createOperatorConfig({
+  read,
+  env = {},
+  kube,
+  clock,
+  log,
+}: OperatorConfigOptions): OperatorConfig {
   let settings = read({});
   warnOfVariables(env, log);
   let seen: string | undefined;
@@ -59,7 +65,12 @@ export function createOperatorConfig({ read, env = {}, kube, clock, log }: Opera
     for (const { key, value, instead } of problemsOf(data)) {
       // the log hides fields named `key`; and the value of an unknown key may be a secret
       const known = Object.hasOwn(idleKeys, key) ? { value } : {};
-      log.warn("Setting without effect", { configMap: configName, setting: key, ...known, instead });
+      log.warn("Setting without effect", {
+        configMap: configName,
+        setting: key,
+        ...known,
+        instead,
+      });
     }
     valid = validOf(data, valid, { read, log });
     settings = read(valid);
@@ -79,7 +90,9 @@ export function createOperatorConfig({ read, env = {}, kube, clock, log }: Opera
         log.debug(trouble);
         return false;
       }
-      const text = JSON.stringify(Object.entries(data).sort(([one], [other]) => (one < other ? -1 : 1)));
+      const text = JSON.stringify(
+        Object.entries(data).sort(([one], [other]) => (one < other ? -1 : 1)),
+      );
       if (text === seen) return false;
       seen = text;
       take(data);
@@ -99,14 +112,19 @@ export function createOperatorConfig({ read, env = {}, kube, clock, log }: Opera
         if (await config.refresh()) onChange();
         return trouble === undefined ? "done" : "again";
       };
-      return followObject({ kube: watcher, kind: ConfigMap, key: keyIn(settings), clock, againMs, look }, signal);
+      return followObject(
+        { kube: watcher, kind: ConfigMap, key: keyIn(settings), clock, againMs, look },
+        signal,
+      );
     },
   };
   return config;
 }
 
 function warnOfVariables(env: Readonly<Record<string, string | undefined>>, log: Logger): void {
-  const ofRook = Object.keys(idleKeys).flatMap((key) => (env[key] ? [[key, env[key]] as const] : []));
+  const ofRook = Object.keys(idleKeys).flatMap((key) =>
+    env[key] ? [[key, env[key]] as const] : [],
+  );
   for (const { key, value, instead } of problemsOf(Object.fromEntries(ofRook)))
     log.warn("Setting without effect", { variable: key, value, instead });
 }
@@ -126,7 +144,11 @@ function validOf(
       valid[key] = value;
     } catch (error) {
       if (!(error instanceof SettingsError)) throw error;
-      log.error("Invalid setting; it stays as it was", { configMap: configName, setting: key, error: error.message });
+      log.error("Invalid setting; it stays as it was", {
+        configMap: configName,
+        setting: key,
+        error: error.message,
+      });
       if (before[key] !== undefined) valid[key] = before[key];
     }
   return valid;

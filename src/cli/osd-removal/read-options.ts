@@ -30,13 +30,21 @@ export function readRemovalOptions(
 ): RemovalOptions {
   const ids = (given["osd-ids"] ?? "").split(",").map((id) => id.trim());
   const wrong = ids.find((id) => !/^\d+$/.test(id));
-  if (wrong !== undefined) throw new SettingsError(`--osd-ids contains "${wrong}"; it must be a list of numbers, such as 0,3`);
+  if (wrong !== undefined)
+    throw new SettingsError(
+      `--osd-ids contains "${wrong}"; it must be a list of numbers, such as 0,3`,
+    );
   const mons = parseMonEndpoints(env["ROOK_MON_ENDPOINTS"] ?? "");
-  const key = env["ROOK_CEPH_SECRET"] || readFile(env["ROOK_CEPH_SECRET_FILE"] || secretFile)?.trim();
+  const key =
+    env["ROOK_CEPH_SECRET"] || readFile(env["ROOK_CEPH_SECRET_FILE"] || secretFile)?.trim();
   if (mons.length === 0)
-    throw new SettingsError("ROOK_MON_ENDPOINTS names no mon; it must be the value of ConfigMap rook-ceph-mon-endpoints");
+    throw new SettingsError(
+      "ROOK_MON_ENDPOINTS names no mon; it must be the value of ConfigMap rook-ceph-mon-endpoints",
+    );
   if (!key)
-    throw new SettingsError(`there is no key of the admin: set ROOK_CEPH_SECRET, or mount the Secret rook-ceph-mon at ${secretFile}`);
+    throw new SettingsError(
+      `there is no key of the admin: set ROOK_CEPH_SECRET, or mount the Secret rook-ceph-mon at ${secretFile}`,
+    );
   return {
     ids: ids.map(Number),
     force: consents.includes(given["force-osd-removal"] ?? ""),

@@ -1,5 +1,9 @@
 import { beforeEach, describe, expect, test } from "@jest/globals";
-import { createTestWorld, type TestWorld, type TestWorldState } from "../../../test/support/test-world.ts";
+import {
+  createTestWorld,
+  type TestWorld,
+  type TestWorldState,
+} from "../../../test/support/test-world.ts";
 import { osdDump } from "../../ceph/commands/osd.ts";
 import { Deployment } from "../../kube/kinds.ts";
 import { type RemovalTools, removeOsds } from "./remove-osds.ts";
@@ -40,7 +44,11 @@ describe("rook ceph osd remove", () => {
     await stop();
 
     expect(await removeOsds(tools, { ids: [1], force: false, identity })).toBe(true);
-    expect(said).toEqual([expect.stringMatching(/^The operator will purge osd.1: /), "purged osd.1", `deleted Deployment ${name}`]);
+    expect(said).toEqual([
+      expect.stringMatching(/^The operator will purge osd.1: /),
+      "purged osd.1",
+      `deleted Deployment ${name}`,
+    ]);
     await world.settle();
     expect(await ids()).not.toContain(1);
     expect(await world.names(Deployment)).not.toContain(name);
@@ -50,7 +58,9 @@ describe("rook ceph osd remove", () => {
     await stop();
 
     expect(await removeOsds(tools, { ids: [0, 1], force: true, identity })).toBe(false);
-    expect(refused[0]).toBe("osd.0 is up and stays; stop it first: kubectl -n rook-ceph scale deployment rook-ceph-osd-0 --replicas=0");
+    expect(refused[0]).toBe(
+      "osd.0 is up and stays; stop it first: kubectl -n rook-ceph scale deployment rook-ceph-osd-0 --replicas=0",
+    );
     expect(await ids()).toEqual([0, 2, 3, 4]);
   });
 
@@ -60,7 +70,8 @@ describe("rook ceph osd remove", () => {
     const ceph: RemovalTools["ceph"] = {
       ...tools.ceph,
       command: async (command, options) => {
-        if (command.prefix === "osd safe-to-destroy" && (asked += 1) < 3) return { safe_to_destroy: [] } as never;
+        if (command.prefix === "osd safe-to-destroy" && (asked += 1) < 3)
+          return { safe_to_destroy: [] } as never;
         return tools.ceph.command(command, options);
       },
     };
@@ -80,7 +91,8 @@ describe("rook ceph osd remove", () => {
     const ceph: RemovalTools["ceph"] = {
       ...tools.ceph,
       command: async (command, options) => {
-        if (command.prefix !== "osd dump" || (dumps += 1) === 1) return tools.ceph.command(command, options);
+        if (command.prefix !== "osd dump" || (dumps += 1) === 1)
+          return tools.ceph.command(command, options);
         const dump = await osdDump(tools.ceph);
         return { ...dump, osds: dump.osds.map((osd) => ({ ...osd, ...change })) } as never;
       },
@@ -93,7 +105,11 @@ describe("rook ceph osd remove", () => {
 
   test("deletes the Deployment of an OSD that Ceph no longer has", async () => {
     await stop();
-    await removeOsds(tools, { ids: [1], force: true, identity: { ...identity, namespace: "elsewhere" } });
+    await removeOsds(tools, {
+      ids: [1],
+      force: true,
+      identity: { ...identity, namespace: "elsewhere" },
+    });
     said = [];
 
     expect(await removeOsds(tools, { ids: [1], force: false, identity })).toBe(true);

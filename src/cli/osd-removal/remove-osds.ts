@@ -25,9 +25,14 @@ export interface RemovalTools {
  * the user forces the removal. Purges before it deletes the Deployment, because the operator re-creates a Deployment whose OSD exists.
  * Returns whether it removed all of them; an OSD that is up stays.
  */
-export async function removeOsds(tools: RemovalTools, { ids, force, identity }: RemovalOptions): Promise<boolean> {
+export async function removeOsds(
+  tools: RemovalTools,
+  { ids, force, identity }: RemovalOptions,
+): Promise<boolean> {
   let isComplete = true;
-  for (const id of ids) isComplete = (await removeOsd(tools, id, { force, namespace: identity.namespace })) && isComplete;
+  for (const id of ids)
+    isComplete =
+      (await removeOsd(tools, id, { force, namespace: identity.namespace })) && isComplete;
   return isComplete;
 }
 
@@ -40,12 +45,16 @@ async function removeOsd(
   const name = `rook-ceph-osd-${id}`;
   const found = (await osdDump(ceph)).osds.find(({ osd }) => osd === id);
   if (found?.up === 1) {
-    refuse(`osd.${id} is up and stays; stop it first: kubectl -n ${namespace} scale deployment ${name} --replicas=0`);
+    refuse(
+      `osd.${id} is up and stays; stop it first: kubectl -n ${namespace} scale deployment ${name} --replicas=0`,
+    );
     return false;
   }
   if (found === undefined) say(`osd.${id} does not exist in Ceph`);
   else {
-    const host = (await osdTree(ceph)).nodes.find(({ type, children }) => type === "host" && children?.join() === String(id));
+    const host = (await osdTree(ceph)).nodes.find(
+      ({ type, children }) => type === "host" && children?.join() === String(id),
+    );
     await markOsdsOut(ceph, [id]);
     const permit = await untilSafe(tools, { id, uuid: found.uuid }, force);
     if (permit.state !== "permitted") {
@@ -67,12 +76,23 @@ async function untilSafe(
   osd: { readonly id: number; readonly uuid: string },
   isForced: boolean,
 ): Promise<Permission | Refusal> {
-  const evidence = { what: `purge osd.${osd.id}`, request: { yes: "--osd-ids names it" }, osd, isForced, wayOut: "stop them first" };
+  const evidence = {
+    what: `purge osd.${osd.id}`,
+    request: { yes: "--osd-ids names it" },
+    osd,
+    isForced,
+    wayOut: "stop them first",
+  };
   for (;;) {
     const dump = await osdDump(ceph);
-    const permit = await gateOsd({ ceph, record: ({ message }) => say(message) }, { ...evidence, dump, target: "id" });
+    const permit = await gateOsd(
+      { ceph, record: ({ message }) => say(message) },
+      { ...evidence, dump, target: "id" },
+    );
     if (permit.state === "permitted" || !isWaitingForData(permit)) return permit;
-    say(`osd.${osd.id} is not safe to destroy yet: Ceph has not copied all its data; asking again in ${againMs / 1000} s`);
+    say(
+      `osd.${osd.id} is not safe to destroy yet: Ceph has not copied all its data; asking again in ${againMs / 1000} s`,
+    );
     await clock.sleep(againMs, signal);
   }
 }

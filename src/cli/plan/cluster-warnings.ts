@@ -16,24 +16,43 @@ import { newerRookWarning } from "./newer-rook.ts";
  */
 export async function clusterWarnings(
   kube: StoredReader,
-  { namespace: watched, operatorNamespace }: { readonly namespace?: string | undefined; readonly operatorNamespace: string },
+  {
+    namespace: watched,
+    operatorNamespace,
+  }: { readonly namespace?: string | undefined; readonly operatorNamespace: string },
 ): Promise<string[]> {
   const clusters = await kube.list(CephCluster);
-  if (clusters.length === 0 && watched !== undefined) return [`The plan is only for namespace ${watched}, which has no CephCluster`];
+  if (clusters.length === 0 && watched !== undefined)
+    return [`The plan is only for namespace ${watched}, which has no CephCluster`];
   const warnings: string[] = [];
   for (const { metadata, spec } of clusters) {
     const { namespace, name } = metadata;
-    const deployments = await kube.list(Deployment, { namespace, labels: { rook_cluster: namespace } });
+    const deployments = await kube.list(Deployment, {
+      namespace,
+      labels: { rook_cluster: namespace },
+    });
     const version = olderRookOf(deployments);
-    const mons = deployments.filter(isMonDeployment).flatMap((each) => imageOfDeployment(each) ?? []);
+    const mons = deployments
+      .filter(isMonDeployment)
+      .flatMap((each) => imageOfDeployment(each) ?? []);
     const release = newReleaseWarning(spec.cephVersion?.image ?? "", mons);
-    const former = deployments.find(isMonDeployment)?.metadata.labels?.["rook.io/operator-namespace"] ?? operatorNamespace;
+    const former =
+      deployments.find(isMonDeployment)?.metadata.labels?.["rook.io/operator-namespace"] ??
+      operatorNamespace;
     const move = `its operator has run in namespace ${former}, but the plan is for one in ${operatorNamespace}; -n is the operator's namespace, and --watch-namespace the cluster's`;
     const said = [
       ...(former === operatorNamespace ? [] : [move]),
       ...(release === undefined ? [] : [release]),
-      ...(version === undefined ? [] : [`Rook ${version} runs it, but the move is made for Rook 1.20 and 1.21; update Rook first`]),
-      ...new Set(deployments.filter(isMonDeployment).flatMap((mon) => newerRookWarning(rookVersionOf(mon) ?? "") ?? [])),
+      ...(version === undefined
+        ? []
+        : [
+            `Rook ${version} runs it, but the move is made for Rook 1.20 and 1.21; update Rook first`,
+          ]),
+      ...new Set(
+        deployments
+          .filter(isMonDeployment)
+          .flatMap((mon) => newerRookWarning(rookVersionOf(mon) ?? "") ?? []),
+      ),
       ...(await inputRemarks(kube, { namespace, spec: withDefaults(spec) }, deployments)),
     ];
     warnings.push(...said.map((each) => `CephCluster ${namespace}/${name}: ${each}`));

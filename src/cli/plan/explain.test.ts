@@ -4,25 +4,65 @@ import { explainPlan, summarizePlan } from "./explain.ts";
 import type { Plan } from "./make-plan.ts";
 
 const namespace = "rook-ceph";
-const empty: Plan = { irreversible: [], objects: [], commands: [], restarts: [], unknown: [], statuses: [], unanswered: [], warnings: [] };
-const many = (prefix: string, length: number) => Array.from({ length }, (_, index) => `${prefix}-${index}`);
-const status = (name: string, isReady: boolean) => ({ kind: "CephBlockPool", namespace, name, isReady, reason: "", message: "" });
+const empty: Plan = {
+  irreversible: [],
+  objects: [],
+  commands: [],
+  restarts: [],
+  unknown: [],
+  statuses: [],
+  unanswered: [],
+  warnings: [],
+};
+const many = (prefix: string, length: number) =>
+  Array.from({ length }, (_, index) => `${prefix}-${index}`);
+const status = (name: string, isReady: boolean) => ({
+  kind: "CephBlockPool",
+  namespace,
+  name,
+  isReady,
+  reason: "",
+  message: "",
+});
 
 test("the summary of a plan for 1,000 OSDs fits on one screen", () => {
-  const daemons = [...many("rook-ceph-mon", 3), ...many("rook-ceph-osd", 1000), "rook-ceph-rbd-mirror-a"];
+  const daemons = [
+    ...many("rook-ceph-mon", 3),
+    ...many("rook-ceph-osd", 1000),
+    "rook-ceph-rbd-mirror-a",
+  ];
   const plan: Plan = {
     ...empty,
-    irreversible: ['CephBlockPool "rook-ceph/mgr": The operator will reduce pool .mgr from 3 to 2 copies'],
+    irreversible: [
+      'CephBlockPool "rook-ceph/mgr": The operator will reduce pool .mgr from 3 to 2 copies',
+    ],
     objects: [
-      ...daemons.map((name) => ({ what: "change" as const, kind: "Deployment", namespace, name, fields: [{ field: "a", to: 1 }] })),
-      ...many("job", 200).map((name) => ({ what: "delete" as const, kind: "Job", namespace, name, fields: [] })),
+      ...daemons.map((name) => ({
+        what: "change" as const,
+        kind: "Deployment",
+        namespace,
+        name,
+        fields: [{ field: "a", to: 1 }],
+      })),
+      ...many("job", 200).map((name) => ({
+        what: "delete" as const,
+        kind: "Job",
+        namespace,
+        name,
+        fields: [],
+      })),
     ],
     commands: [{ prefix: "osd set" }],
     restarts: daemons.map((name) => ({ namespace, name, isRestart: true })),
-    statuses: [...many("good", 50).map((name) => status(name, true)), ...many("bad", 5).map((name) => status(name, false))],
+    statuses: [
+      ...many("good", 50).map((name) => status(name, true)),
+      ...many("bad", 5).map((name) => status(name, false)),
+    ],
   };
 
-  expect(summarizePlan(plan, plainScreen)).toBe(`The operator would delete 200 objects, change 1004 objects, run 1 Ceph command,
+  expect(
+    summarizePlan(plan, plainScreen),
+  ).toBe(`The operator would delete 200 objects, change 1004 objects, run 1 Ceph command,
 and restart 1004 daemons.
 
 These acts cannot be undone:
@@ -48,7 +88,9 @@ In the end:
 
 test("the summary has every act that cannot be undone", () => {
   const irreversible = many("act", 40);
-  expect(summarizePlan({ ...empty, irreversible }, plainScreen).match(/act-\d+/g)).toEqual(irreversible);
+  expect(summarizePlan({ ...empty, irreversible }, plainScreen).match(/act-\d+/g)).toEqual(
+    irreversible,
+  );
 });
 
 test("a command has only the arguments that are set", () => {

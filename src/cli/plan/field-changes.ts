@@ -26,7 +26,9 @@ export function fieldChanges(before: object, after: object): FieldChange[] {
   return [...new Set([...old.keys(), ...now.keys()])].flatMap((field) => {
     const [from, to] = [old.get(field), now.get(field)];
     if (JSON.stringify(from) === JSON.stringify(to)) return [];
-    return [{ field, ...(from === undefined ? {} : { from }), ...(to === undefined ? {} : { to }) }];
+    return [
+      { field, ...(from === undefined ? {} : { from }), ...(to === undefined ? {} : { to }) },
+    ];
   });
 }
 
@@ -42,13 +44,28 @@ function leavesOf(object: object): Map<string, unknown> {
       : Object.entries(value).map(([name, each]) => [path === "" ? name : `.${name}`, each]);
     for (const [step, each] of entries) walk(each, `${path}${step}`);
   };
-  const { status: _status, metadata = {}, ...rest } = object as { readonly status?: unknown; readonly metadata?: object };
-  walk({ metadata: Object.fromEntries(Object.entries(metadata).filter(([name]) => !uninteresting.has(name))), ...rest }, "");
+  const {
+    status: _status,
+    metadata = {},
+    ...rest
+  } = object as { readonly status?: unknown; readonly metadata?: object };
+  walk(
+    {
+      metadata: Object.fromEntries(
+        Object.entries(metadata).filter(([name]) => !uninteresting.has(name)),
+      ),
+      ...rest,
+    },
+    "",
+  );
   return leaves;
 }
 
 function nameOf(value: unknown): string | undefined {
-  const { name, mountPath } = (typeof value === "object" && value !== null ? value : {}) as { name?: unknown; mountPath?: unknown };
+  const { name, mountPath } = (typeof value === "object" && value !== null ? value : {}) as {
+    name?: unknown;
+    mountPath?: unknown;
+  };
   // a volume may be mounted more than once
   return typeof mountPath === "string" ? mountPath : typeof name === "string" ? name : undefined;
 }

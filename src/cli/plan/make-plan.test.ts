@@ -1,5 +1,11 @@
 import { beforeAll, beforeEach, describe, expect, test } from "@jest/globals";
-import { type CrashWorld, type CrashWorldState, clusterKey, clusterOf, createCrashWorld } from "../../../test/crash/crash-world.ts";
+import {
+  type CrashWorld,
+  type CrashWorldState,
+  clusterKey,
+  clusterOf,
+  createCrashWorld,
+} from "../../../test/crash/crash-world.ts";
 import { letRookWrite } from "../../../test/crash/rook-objects.ts";
 import { smallCluster } from "../../../test/crash/small-cluster.ts";
 import {
@@ -27,15 +33,32 @@ import { KubeError, type KubeReader } from "../../kube/index.ts";
 import { ConfigMap, Deployment, PersistentVolumeClaim, Pod, Secret } from "../../kube/kinds.ts";
 import type { Kind } from "../../kube/object.ts";
 import { explainPlan } from "./explain.ts";
-import { exitCodeOf, isEmpty, makePlan, type Plan, type PlanOptions, type Progress } from "./make-plan.ts";
+import {
+  exitCodeOf,
+  isEmpty,
+  makePlan,
+  type Plan,
+  type PlanOptions,
+  type Progress,
+} from "./make-plan.ts";
 
 const { namespace } = clusterKey;
 const mdss = ["mds-myfs-a", "mds-myfs-b"].map((name) => `rook-ceph-${name}`);
-const daemons = [...["mon-a", "mon-b", "mon-c", "mgr-a", "mgr-b", "osd-0", "osd-1", "osd-2"].map((name) => `rook-ceph-${name}`), ...mdss];
+const daemons = [
+  ...["mon-a", "mon-b", "mon-c", "mgr-a", "mgr-b", "osd-0", "osd-1", "osd-2"].map(
+    (name) => `rook-ceph-${name}`,
+  ),
+  ...mdss,
+];
 
 const planIn = (world: CrashWorld, more: Partial<PlanOptions> = {}): Promise<Plan> =>
   makePlan({
-    ...{ kube: world.kube, connector: world.sim.ceph, now: world.clock.now(), random: (count) => new Uint8Array(count).fill(1) },
+    ...{
+      kube: world.kube,
+      connector: world.sim.ceph,
+      now: world.clock.now(),
+      random: (count) => new Uint8Array(count).fill(1),
+    },
     ...{ operatorNamespace: namespace, deviceIntervalMs: 0, ...more },
   });
 
@@ -73,7 +96,12 @@ describe("a plan", () => {
   test("for a cluster that is as its spec says is empty", async () => {
     const made = await plan();
 
-    expect({ objects: made.objects, commands: made.commands, restarts: made.restarts, unknown: made.unknown }).toEqual({
+    expect({
+      objects: made.objects,
+      commands: made.commands,
+      restarts: made.restarts,
+      unknown: made.unknown,
+    }).toEqual({
       ...{ objects: [], commands: [], restarts: [], unknown: [] },
     });
     expect(exitCodeOf(made)).toBe(0);
@@ -109,7 +137,11 @@ describe("a plan", () => {
 
     expect(questions).toEqual([...new Set(questions)]);
     expect(progress.slice(0, 2)).toEqual([{ type: "reading" }, { type: "connecting", namespace }]);
-    expect(progress.at(-1)).toEqual({ type: "planning", restarts: made.restarts.length, questions: questions.length });
+    expect(progress.at(-1)).toEqual({
+      type: "planning",
+      restarts: made.restarts.length,
+      questions: questions.length,
+    });
     expect(exitCodeOf(made)).toBe(2);
   });
 
@@ -129,34 +161,57 @@ describe("a plan", () => {
     const made = await planIn(world, { connector: silentOn(world, /^config dump$/) });
 
     expect(exitCodeOf(made)).toBe(1);
-    expect(explainPlan(made)).toContain("The plan is incomplete, because Ceph did not answer:\n  ceph config dump: no answer within 15 s");
+    expect(explainPlan(made)).toContain(
+      "The plan is incomplete, because Ceph did not answer:\n  ceph config dump: no answer within 15 s",
+    );
     expect(explainPlan(made)).not.toContain("would change nothing");
   });
 
   test("for a changed spec names the fields and every daemon in its order", async () => {
     const cluster = world.user.get(CephCluster, clusterKey);
     if (cluster === undefined) throw new Error("there is no CephCluster");
-    world.user.change(CephCluster, cluster, (c) => ({ ...c, spec: { ...c.spec, labels: { mon: { tier: "gold" } } } }));
+    world.user.change(CephCluster, cluster, (c) => ({
+      ...c,
+      spec: { ...c.spec, labels: { mon: { tier: "gold" } } },
+    }));
 
     const made = await plan();
 
     expect(made.restarts.map(({ name }) => name)).toEqual(daemons.slice(0, 3));
-    expect(explainPlan(made)).toContain('  Deployment rook-ceph/rook-ceph-mon-a\n    + spec.template.metadata.labels.tier: "gold"\n');
+    expect(explainPlan(made)).toContain(
+      '  Deployment rook-ceph/rook-ceph-mon-a\n    + spec.template.metadata.labels.tier: "gold"\n',
+    );
   });
 
   test("names a fence that is left, and does not lift it", async () => {
-    const data = { node1: JSON.stringify({ bootID: "earlier", addresses: ["192.0.2.1"], since: "2026-01-01T00:00:00Z" }) };
-    world.user.create(ConfigMap, { apiVersion: "v1", kind: "ConfigMap", metadata: { ...clusterKey, name: "jackdaw-fences" }, data });
+    const data = {
+      node1: JSON.stringify({
+        bootID: "earlier",
+        addresses: ["192.0.2.1"],
+        since: "2026-01-01T00:00:00Z",
+      }),
+    };
+    world.user.create(ConfigMap, {
+      apiVersion: "v1",
+      kind: "ConfigMap",
+      metadata: { ...clusterKey, name: "jackdaw-fences" },
+      data,
+    });
     await block(world.sim.ceph.admin(), "192.0.2.1", Date.UTC(2100, 0, 1) - world.clock.now());
 
     const made = await plan();
 
-    expect(made.warnings).toEqual([expect.stringMatching(/^node node1 is still fenced.*ceph osd blocklist rm 192\.0\.2\.1$/)]);
+    expect(made.warnings).toEqual([
+      expect.stringMatching(/^node node1 is still fenced.*ceph osd blocklist rm 192\.0\.2\.1$/),
+    ]);
     expect(explainPlan(made)).not.toContain("blocklistop");
   });
 
   test.each([
-    [{ operatorNamespace: "other" }, "its operator has run in namespace rook-ceph, but the plan is for one in other; "],
+    [
+      { operatorNamespace: "other" },
+      "its operator has run in namespace rook-ceph, but the plan is for one in other; ",
+    ],
     [{ namespace: "other" }, "The plan is only for namespace other, which has no CephCluster"],
   ])("warns of %j, which may be a mistake", async (options, warning) => {
     expect((await planIn(world, options)).warnings).toEqual([expect.stringContaining(warning)]);
@@ -164,24 +219,34 @@ describe("a plan", () => {
 
   test.each([
     ["v1.21.3", []],
-    ["v1.22.0", [expect.stringContaining("CephCluster rook-ceph/rook-ceph: Rook v1.22.0 is newer than 1.21")]],
-  ])("names the stored fields that the CRDs would drop, under Rook %s", async (version, warnings) => {
-    editObject(world, Deployment, "rook-ceph-mon-a", (mon) => ({
-      ...mon,
-      metadata: { ...mon.metadata, labels: { ...mon.metadata.labels, "rook-version": version } },
-    }));
-    storeNewerFields(world.user, namespace);
+    [
+      "v1.22.0",
+      [expect.stringContaining("CephCluster rook-ceph/rook-ceph: Rook v1.22.0 is newer than 1.21")],
+    ],
+  ])(
+    "names the stored fields that the CRDs would drop, under Rook %s",
+    async (version, warnings) => {
+      editObject(world, Deployment, "rook-ceph-mon-a", (mon) => ({
+        ...mon,
+        metadata: { ...mon.metadata, labels: { ...mon.metadata.labels, "rook-version": version } },
+      }));
+      storeNewerFields(world.user, namespace);
 
-    expect((await plan()).warnings).toEqual([
-      ...warnings,
-      "Jackdaw's CRDs would drop spec.tenant of CephObjectStoreUser rook-ceph/ann; remove the field first, or stay with Rook",
-    ]);
-  });
+      expect((await plan()).warnings).toEqual([
+        ...warnings,
+        "Jackdaw's CRDs would drop spec.tenant of CephObjectStoreUser rook-ceph/ann; remove the field first, or stay with Rook",
+      ]);
+    },
+  );
 
   test.each([
     [undefined, "objectbuckets", "so the plan has not looked at objectbuckets"],
     [namespace, "objectbuckets", "so the plan has not looked at objectbuckets"],
-    [namespace, "cephobjectstoreusers", "so the plan has not looked at cephobjectstoreusers outside namespace rook-ceph"],
+    [
+      namespace,
+      "cephobjectstoreusers",
+      "so the plan has not looked at cephobjectstoreusers outside namespace rook-ceph",
+    ],
   ])("for namespace %s goes on if the user may not list all %s", async (only, refused, words) => {
     storeNewerFields(world.user, namespace);
     const list: KubeReader["list"] = (kind, selection) =>
@@ -189,7 +254,9 @@ describe("a plan", () => {
         ? Promise.reject(new KubeError("forbidden", "refused"))
         : world.kube.list(kind, selection);
 
-    expect((await planIn(world, { namespace: only, kube: { ...world.kube, list } })).warnings).toEqual([
+    expect(
+      (await planIn(world, { namespace: only, kube: { ...world.kube, list } })).warnings,
+    ).toEqual([
       expect.stringContaining("would drop spec.tenant"),
       expect.stringContaining(`${words};`),
     ]);
@@ -197,7 +264,12 @@ describe("a plan", () => {
 
   test("begins with its summary and with what cannot be undone", async () => {
     const spec = { name: ".mgr", replicated: { size: 2 } } as const;
-    world.user.create(CephBlockPool, { apiVersion: "ceph.rook.io/v1", kind: "CephBlockPool", metadata: { namespace, name: "mgr" }, spec });
+    world.user.create(CephBlockPool, {
+      apiVersion: "ceph.rook.io/v1",
+      kind: "CephBlockPool",
+      metadata: { namespace, name: "mgr" },
+      spec,
+    });
 
     expect(explainPlan(await plan())).toMatch(
       /^The operator would .*\n\nThese acts cannot be undone:\n {2}CephBlockPool "rook-ceph\/mgr": The operator will reduce pool .mgr from 3 to 2 copies: .*\n\n/,
@@ -219,22 +291,39 @@ describe("a plan", () => {
     const restarted = new Set<string>();
     world.sim.store.subscribe((resource, { type, object }) => {
       const { ceph_daemon_type: daemon, ceph_daemon_id: id = "" } = object.metadata.labels ?? {};
-      if (resource.kind === Pod.kind && type === "added" && daemon !== undefined) restarted.add(`rook-ceph-${daemon}-${id}`);
+      if (resource.kind === Pod.kind && type === "added" && daemon !== undefined)
+        restarted.add(`rook-ceph-${daemon}-${id}`);
     });
-    const deployments = () => new Map(world.user.list(Deployment, namespace).map(({ metadata }) => [metadata.name, metadata.generation]));
+    const deployments = () =>
+      new Map(
+        world.user
+          .list(Deployment, namespace)
+          .map(({ metadata }) => [metadata.name, metadata.generation]),
+      );
     const before = deployments();
 
     world.startOperator();
     await world.settle();
 
-    expect(made.restarts.map(({ name }) => name).filter((name) => daemons.includes(name))).toEqual([...restarted]);
+    expect(made.restarts.map(({ name }) => name).filter((name) => daemons.includes(name))).toEqual([
+      ...restarted,
+    ]);
     expect([...restarted].sort()).toEqual([...daemons].sort());
     const collectors = [1, 2, 3].map((node) => `rook-ceph-crashcollector-node${node}`);
-    expect(made.restarts.slice(-5).map(({ name }) => name)).toEqual([...mdss.toReversed(), ...collectors]);
-    const changed = [...deployments()].filter(([name, generation]) => before.get(name) !== generation).map(([name]) => name);
-    const planned = made.objects.filter(({ kind }) => kind === "Deployment").map(({ name }) => name);
+    expect(made.restarts.slice(-5).map(({ name }) => name)).toEqual([
+      ...mdss.toReversed(),
+      ...collectors,
+    ]);
+    const changed = [...deployments()]
+      .filter(([name, generation]) => before.get(name) !== generation)
+      .map(([name]) => name);
+    const planned = made.objects
+      .filter(({ kind }) => kind === "Deployment")
+      .map(({ name }) => name);
     expect(new Set(planned)).toEqual(new Set(changed));
-    expect(made.objects.find(({ name }) => name === "rook-ceph-mgr")?.fields.map(({ field }) => field)).toEqual(["spec.ipFamilyPolicy"]);
+    expect(
+      made.objects.find(({ name }) => name === "rook-ceph-mgr")?.fields.map(({ field }) => field),
+    ).toEqual(["spec.ipFamilyPolicy"]);
     // no exporter runs that would show whether the image contains one
     expect(explainPlan(made)).toContain(`
 It would wait for these Jobs; what follows from their results is unknown:
@@ -246,13 +335,21 @@ It would wait for these Jobs; what follows from their results is unknown:
 
 test("a plan takes over the Secret and the ConfigMap of Rook's claim in an application's namespace", async () => {
   const { world, kube, create } = await createStoreScene();
-  await create(ObjectBucketClaim, "apps/one", { storageClassName: "deleted", bucketName: "photos" });
+  await create(ObjectBucketClaim, "apps/one", {
+    storageClassName: "deleted",
+    bucketName: "photos",
+  });
   const key = { namespace: "apps", name: "one" };
   for (const kind of [Secret, ConfigMap] as readonly Kind[])
     await kube.mergePatch(kind, key, { metadata: { finalizers: ["objectbucket.io/finalizer"] } });
 
   const made = await makePlan({
-    ...{ kube, connector: world.ceph, now: world.clock.now(), random: (count) => new Uint8Array(count).fill(1) },
+    ...{
+      kube,
+      connector: world.ceph,
+      now: world.clock.now(),
+      random: (count) => new Uint8Array(count).fill(1),
+    },
     ...{ operatorNamespace: namespace, deviceIntervalMs: 0 },
   });
 
@@ -279,12 +376,19 @@ describe("a plan for a cluster of one mon", () => {
   let world: CrashWorld;
   /** What the plan does to the objects of a kind. */
   const done = ({ objects }: Plan, kind: Kind) =>
-    objects.filter((each) => each.kind === kind.kind).map(({ what, name, fields }) => [what, name, ...fields.map(({ field }) => field)]);
+    objects
+      .filter((each) => each.kind === kind.kind)
+      .map(({ what, name, fields }) => [what, name, ...fields.map(({ field }) => field)]);
 
   beforeAll(async () => {
     const first = createCrashWorld({ fault: { type: "none" }, nodes: 1 });
     first.startOperator();
-    first.user.create(CephCluster, smallCluster({ mon: { count: 1, volumeClaimTemplate: { spec: { storageClassName: "fast" } } } }));
+    first.user.create(
+      CephCluster,
+      smallCluster({
+        mon: { count: 1, volumeClaimTemplate: { spec: { storageClassName: "fast" } } },
+      }),
+    );
     await first.settle();
     first.stopOperators();
     ready = first.save();
@@ -295,9 +399,13 @@ describe("a plan for a cluster of one mon", () => {
   });
 
   test("asks the mons for their clients before it gives them other ports", async () => {
-    setClusterSpec(world, { network: { connections: { encryption: { enabled: true }, requireMsgr2: true } } });
+    setClusterSpec(world, {
+      network: { connections: { encryption: { enabled: true }, requireMsgr2: true } },
+    });
 
-    expect((await planIn(world)).commands).toContainEqual(expect.objectContaining({ prefix: "mon set-addrs" }));
+    expect((await planIn(world)).commands).toContainEqual(
+      expect.objectContaining({ prefix: "mon set-addrs" }),
+    );
   });
 
   test("names options from Secrets without their values", async () => {
@@ -305,17 +413,28 @@ describe("a plan for a cluster of one mon", () => {
       ...{ apiVersion: "v1", kind: "Secret", metadata: { namespace, name: "options" } },
       data: { contact: Buffer.from("hidden").toString("base64") },
     });
-    setClusterSpec(world, { cephConfigFromSecret: { mgr: { "mgr/telemetry/contact": { name: "options", key: "contact" } } } });
+    setClusterSpec(world, {
+      cephConfigFromSecret: {
+        mgr: { "mgr/telemetry/contact": { name: "options", key: "contact" } },
+      },
+    });
 
     const made = await planIn(world);
 
-    expect(explainPlan(made)).toContain("ceph config set who=mgr name=mgr/telemetry/contact value=(secret)\n");
+    expect(explainPlan(made)).toContain(
+      "ceph config set who=mgr name=mgr/telemetry/contact value=(secret)\n",
+    );
     expect(JSON.stringify(made)).not.toContain("hidden");
   });
 
   test("changes the claims of Rook's mons, and deletes them with the cluster's data", async () => {
     const { metadata } = mustGet(world, CephCluster, clusterKey.name);
-    const owner = { apiVersion: CephCluster.apiVersion, kind: CephCluster.kind, name: clusterKey.name, uid: metadata.uid ?? "" };
+    const owner = {
+      apiVersion: CephCluster.apiVersion,
+      kind: CephCluster.kind,
+      name: clusterKey.name,
+      uid: metadata.uid ?? "",
+    };
     editObject(world, PersistentVolumeClaim, "rook-ceph-mon-a", (claim) => ({
       ...claim,
       metadata: { ...claim.metadata, ownerReferences: [owner] },
@@ -325,7 +444,9 @@ describe("a plan for a cluster of one mon", () => {
     removeObject(world, CephCluster, clusterKey.name);
     const destroyed = await planIn(world);
 
-    const lost = ["kind", "name", "uid"].map((field) => `metadata.ownerReferences[rook-ceph].${field}`);
+    const lost = ["kind", "name", "uid"].map(
+      (field) => `metadata.ownerReferences[rook-ceph].${field}`,
+    );
     expect(done(released, PersistentVolumeClaim)).toEqual([["change", "rook-ceph-mon-a", ...lost]]);
     expect(done(destroyed, PersistentVolumeClaim)).toEqual([["delete", "rook-ceph-mon-a"]]);
   });

@@ -8,7 +8,13 @@ import { CephConnection } from "../../csi/configure/ceph-connection.ts";
 import { isCsiInstalled } from "../../csi/configure/is-csi-installed.ts";
 import { isMonDeployment } from "../../daemons/known-mons.ts";
 import { fieldManager } from "../../daemons/names.ts";
-import { daemonTypes, dependentKinds, loadCrds, operatorKinds, wantedDaemons } from "../../kinds/index.ts";
+import {
+  daemonTypes,
+  dependentKinds,
+  loadCrds,
+  operatorKinds,
+  wantedDaemons,
+} from "../../kinds/index.ts";
 import {
   asStored,
   type CachedKind,
@@ -93,7 +99,10 @@ export type Progress =
   | { readonly type: "planning"; readonly restarts: number; readonly questions: number };
 
 export interface PlanOptions
-  extends Pick<OperatorDependencies, "operatorNamespace" | "deviceIntervalMs" | "hostAccess" | "claimFields" | "random"> {
+  extends Pick<
+    OperatorDependencies,
+    "operatorNamespace" | "deviceIntervalMs" | "hostAccess" | "claimFields" | "random"
+  > {
   /** Reads the real cluster. Nothing else of it is used. */
   readonly kube: KubeReader;
   readonly connector: CephConnector;
@@ -131,16 +140,29 @@ export async function makePlan(options: PlanOptions): Promise<Plan> {
   const irreversible = new Set<string>();
   const events: EventRecorder = {
     record: (about, { reason, message }) =>
-      void (reason === "Destroying" && irreversible.add(`${whoIs(about as NamespacedObject)}: ${message}`)),
+      void (
+        reason === "Destroying" &&
+        irreversible.add(`${whoIs(about as NamespacedObject)}: ${message}`)
+      ),
   };
-  const dependencies = dependenciesFor(options, store, { copied, copiedLater, clock, events, connector: ceph.connector });
+  const dependencies = dependenciesFor(options, store, {
+    copied,
+    copiedLater,
+    clock,
+    events,
+    connector: ceph.connector,
+  });
   const running = await reachClusters(dependencies, onProgress);
   const warnings = [
     ...(await clusterWarnings(dependencies.kube, options)),
     ...droppedFieldWarnings(await droppedFields(options.kube, options.namespace)),
   ];
   const restarts: Restart[] = [];
-  for (let round = 0, seen = -1; round < mostRounds && seen !== store.version() + ceph.commands().length; round += 1) {
+  for (
+    let round = 0, seen = -1;
+    round < mostRounds && seen !== store.version() + ceph.commands().length;
+    round += 1
+  ) {
     seen = store.version() + ceph.commands().length;
     await reconcileAll(dependencies);
     restarts.push(...restartPods(typed, clock.now()));
@@ -156,9 +178,13 @@ export async function makePlan(options: PlanOptions): Promise<Plan> {
       .list(Job)
       .filter((job) => touched.has(idOf(Job, job)) && !job.status?.succeeded)
       .map((job) => ({ namespace: namespaceOf(job), name: keyOf(job).name })),
-    statuses: operatorKinds.flatMap(({ kind }) => typed.list(kind).map((object) => statusOf(kind, object))),
+    statuses: operatorKinds.flatMap(({ kind }) =>
+      typed.list(kind).map((object) => statusOf(kind, object)),
+    ),
     // the mons of a new cluster exist only in the copy
-    unanswered: ceph.unanswered().flatMap(({ namespace, error }) => (running.includes(namespace) ? [error.message] : [])),
+    unanswered: ceph
+      .unanswered()
+      .flatMap(({ namespace, error }) => (running.includes(namespace) ? [error.message] : [])),
     warnings,
   };
 }
@@ -168,9 +194,14 @@ export async function makePlan(options: PlanOptions): Promise<Plan> {
  *
  * @throws ConfigurationError if those of one cluster do not answer: passes would wait, and the plan would be empty
  */
-async function reachClusters(deps: OperatorDependencies, onProgress: (progress: Progress) => void): Promise<string[]> {
+async function reachClusters(
+  deps: OperatorDependencies,
+  onProgress: (progress: Progress) => void,
+): Promise<string[]> {
   const running: string[] = [];
-  for (const [namespace, cluster] of new Map((await deps.kube.list(CephCluster)).map((each) => [each.metadata.namespace, each]))) {
+  for (const [namespace, cluster] of new Map(
+    (await deps.kube.list(CephCluster)).map((each) => [each.metadata.namespace, each]),
+  )) {
     if (!(await deps.kube.list(Deployment, { namespace })).some(isMonDeployment)) continue;
     onProgress({ type: "connecting", namespace });
     const reached = await reachCeph(deps, cluster, new AbortController().signal);
@@ -187,20 +218,39 @@ const idOf = ({ apiVersion, plural }: Kind, { metadata }: KubeObject) =>
   `${apiVersion}/${plural} ${[metadata.namespace, metadata.name].join("/")}`;
 
 /** The objects that passes read, as they are now. */
-async function copyOf({ kube, namespace, operatorNamespace }: PlanOptions): Promise<ReturnType<typeof stateWith>> {
+async function copyOf({
+  kube,
+  namespace,
+  operatorNamespace,
+}: PlanOptions): Promise<ReturnType<typeof stateWith>> {
   const everywhere = heldKinds(operatorKinds, namespace);
-  const homes = new Set((await kube.list(CephCluster, namespace === undefined ? {} : { namespace })).map((c) => c.metadata.namespace));
+  const homes = new Set(
+    (await kube.list(CephCluster, namespace === undefined ? {} : { namespace })).map(
+      (c) => c.metadata.namespace,
+    ),
+  );
   const hasCsi = await isCsiInstalled(kube, operatorNamespace);
   const wanted: readonly CachedKind[] = [
-    ...(hasCsi ? [CephConnection, ClientProfile].map((kind) => ({ kind, namespace: operatorNamespace })) : []),
+    ...(hasCsi
+      ? [CephConnection, ClientProfile].map((kind) => ({ kind, namespace: operatorNamespace }))
+      : []),
     ...everywhere.kinds,
-    ...[...homes].flatMap((home) => everywhere.inHomes(home).map((each) => ({ ...each, namespace: home }))),
+    ...[...homes].flatMap((home) =>
+      everywhere.inHomes(home).map((each) => ({ ...each, namespace: home })),
+    ),
   ];
   const found = await Promise.all(
     wanted.map(async ({ kind, namespace: of, labels, isOptional }) => {
       const objects = await kube
-        .list(kind, { ...(of === undefined ? {} : { namespace: of }), ...(labels ? { labels } : {}) })
-        .catch((error: unknown) => (isOptional === true && isKubeError(error, "notFound", "forbidden") ? [] : Promise.reject(error)));
+        .list(kind, {
+          ...(of === undefined ? {} : { namespace: of }),
+          ...(labels ? { labels } : {}),
+        })
+        .catch((error: unknown) =>
+          isOptional === true && isKubeError(error, "notFound", "forbidden")
+            ? []
+            : Promise.reject(error),
+        );
       return [kind, objects as SimObject[]] as const;
     }),
   );
@@ -208,7 +258,9 @@ async function copyOf({ kube, namespace, operatorNamespace }: PlanOptions): Prom
     ...uncached,
     ...onDemand.filter(({ where }) => where === "homes").map(({ kind }) => kind),
   ]);
-  const others = await Promise.all([...new Set(inHomes)].map((kind) => listIfServed(kube, kind, [...homes])));
+  const others = await Promise.all(
+    [...new Set(inHomes)].map((kind) => listIfServed(kube, kind, [...homes])),
+  );
   return stateWith(
     (await loadCrds()).map((crd) => crdOf(crd) as KubeObject as SimObject),
     [...found, ...others.flat()],
@@ -216,8 +268,16 @@ async function copyOf({ kube, namespace, operatorNamespace }: PlanOptions): Prom
 }
 
 /** The objects in these namespaces; nothing if Kubernetes does not have the kind, or if the operator's rights do not suffice to list it. */
-async function listIfServed(kube: KubeReader, kind: Kind, homes: readonly string[]): Promise<(readonly [Kind, readonly SimObject[]])[]> {
-  const lists = Promise.all(homes.map(async (namespace) => [kind, (await kube.list(kind, { namespace })) as SimObject[]] as const));
+async function listIfServed(
+  kube: KubeReader,
+  kind: Kind,
+  homes: readonly string[],
+): Promise<(readonly [Kind, readonly SimObject[]])[]> {
+  const lists = Promise.all(
+    homes.map(
+      async (namespace) => [kind, (await kube.list(kind, { namespace })) as SimObject[]] as const,
+    ),
+  );
   return (await unlessKubeError(lists, "notFound", "forbidden")) ?? [];
 }
 
@@ -240,18 +300,25 @@ function dependenciesFor(
   const copy = createFakeKube({ store, share: true, fieldManager });
   const isCopied = ({ apiVersion, plural }: Kind) => copied.has(`${apiVersion}/${plural}`);
   const isOfApplication = async ({ kind }: Kind, namespace = "") =>
-    ["Secret", "ConfigMap"].includes(kind) && (await copy.list(CephCluster, { namespace })).length === 0;
+    ["Secret", "ConfigMap"].includes(kind) &&
+    (await copy.list(CephCluster, { namespace })).length === 0;
   // the operator may not list an application's objects, so each enters the copy when a pass first reads it, before that pass writes it
   const copyLater = async (kind: Kind, key: ObjectKey): Promise<void> => {
     const found = (await real.get(kind, key)) as SimObject | undefined;
     const resource = store.resource(kind);
-    if (found === undefined || copiedLater.has(idOf(kind, found)) || store.get(resource, key) !== undefined) return;
+    if (
+      found === undefined ||
+      copiedLater.has(idOf(kind, found)) ||
+      store.get(resource, key) !== undefined
+    )
+      return;
     const { resourceVersion: _, ...metadata } = found.metadata;
     copiedLater.set(idOf(kind, found), store.create(resource, { ...found, metadata }));
   };
   const reader: KubeReader = {
     get: async (kind, key) => {
-      if (isCopied(kind) && (await isOfApplication(kind, key.namespace))) await copyLater(kind, key);
+      if (isCopied(kind) && (await isOfApplication(kind, key.namespace)))
+        await copyLater(kind, key);
       return (isCopied(kind) ? copy : real).get(kind, key);
     },
     list: (kind, selection) => (isCopied(kind) ? copy : real).list(kind, selection),
@@ -272,7 +339,8 @@ function dependenciesFor(
       hostAccess,
       claimFields,
     },
-    hasCsi: () => Promise.resolve(copied.has(`${CephConnection.apiVersion}/${CephConnection.plural}`)),
+    hasCsi: () =>
+      Promise.resolve(copied.has(`${CephConnection.apiVersion}/${CephConnection.plural}`)),
     events,
     log: silentLogger,
     inTurn: createLane(1),
@@ -291,7 +359,10 @@ async function reconcileAll(dependencies: OperatorDependencies): Promise<void> {
 }
 
 function changesOf(
-  before: { readonly first: ReturnType<typeof stateWith>["objects"]; readonly later: ReadonlyMap<string, SimObject> },
+  before: {
+    readonly first: ReturnType<typeof stateWith>["objects"];
+    readonly later: ReadonlyMap<string, SimObject>;
+  },
   store: KubeStore,
   touched: readonly string[],
 ): ObjectChange[] {
@@ -301,7 +372,9 @@ function changesOf(
     const old = before.first.get(resource)?.get(key)?.object ?? before.later.get(id);
     const found = after.get(resource)?.get(key)?.object;
     // Kubernetes keeps a deleted claim until its Pod is gone
-    const isDeleted = old?.metadata.deletionTimestamp === undefined && found?.metadata.deletionTimestamp !== undefined;
+    const isDeleted =
+      old?.metadata.deletionTimestamp === undefined &&
+      found?.metadata.deletionTimestamp !== undefined;
     const now = isDeleted ? undefined : found;
     const one = now ?? old;
     if (one === undefined || resource === "v1/pods") return [];
@@ -318,12 +391,17 @@ function changesOf(
 }
 
 /** Whether the field stays as the plan says: the API server restores a default that is removed. */
-const isLasting = ({ field, to }: FieldChange): boolean => to !== undefined || !field.split(/[.[\]]+/).some(isFilledIn);
+const isLasting = ({ field, to }: FieldChange): boolean =>
+  to !== undefined || !field.split(/[.[\]]+/).some(isFilledIn);
 
 /** The same change without the values of a Secret. */
 function withoutSecrets({ kind }: SimObject, change: FieldChange): FieldChange {
   if (kind !== "Secret" || !change.field.startsWith("data.")) return change;
-  return { field: change.field, ...("from" in change ? { from: hidden } : {}), ...("to" in change ? { to: hidden } : {}) };
+  return {
+    field: change.field,
+    ...("from" in change ? { from: hidden } : {}),
+    ...("to" in change ? { to: hidden } : {}),
+  };
 }
 
 function statusOf(
@@ -333,13 +411,23 @@ function statusOf(
   const ready = object.status?.conditions?.find(({ type }) => type === "Ready");
   const { namespace, name } = object.metadata;
   // the message of Ready may omit findings
-  const message = (object.status?.conditions?.find(({ type }) => type === "Progressing") ?? ready)?.message ?? "";
-  return { kind, namespace, name, isReady: ready?.status === "True", reason: ready?.reason ?? "", message };
+  const message =
+    (object.status?.conditions?.find(({ type }) => type === "Progressing") ?? ready)?.message ?? "";
+  return {
+    kind,
+    namespace,
+    name,
+    isReady: ready?.status === "True",
+    reason: ready?.reason ?? "",
+    message,
+  };
 }
 
 /** The statuses of the clusters that the operator would not take over from Rook. */
 export function refusedIn({ statuses }: Plan): PlannedStatus[] {
-  return statuses.filter(({ kind, reason }) => kind === CephCluster.kind && reason === "DaemonsNotSupported");
+  return statuses.filter(
+    ({ kind, reason }) => kind === CephCluster.kind && reason === "DaemonsNotSupported",
+  );
 }
 
 /** The exit code of `jackdaw plan`: 1 if the plan is incomplete or a cluster is refused, else 2 if there is something to do, else 0. */

@@ -1,10 +1,17 @@
 import { expect, test } from "@jest/globals";
 import { newReleaseWarning } from "./new-release.ts";
 
-const reef = { image: "quay.io/ceph/ceph:v18.2.7", label: "18.2.7-0", version: { major: 18, minor: 2, extra: 7, build: 0, name: "" } };
+const reef = {
+  image: "quay.io/ceph/ceph:v18.2.7",
+  label: "18.2.7-0",
+  version: { major: 18, minor: 2, extra: 7, build: 0, name: "" },
+};
 
 test.each([
-  ["quay.io/ceph/ceph:v20.2.4", "names the new major release 20, and the mons run 18.2.7; the operator will update all daemons"],
+  [
+    "quay.io/ceph/ceph:v20.2.4",
+    "names the new major release 20, and the mons run 18.2.7; the operator will update all daemons",
+  ],
   ["registry:5000/ceph:v19@sha256:20ab", "release 19"],
   ["quay.io/ceph/ceph:v21.2.0-20261001", "the operator will refuse it: update to 20 first"],
   ["registry:5000/ceph", "names no version"],

@@ -10,7 +10,8 @@ const stride = 2;
  */
 export function newReleaseWarning(image: string, mons: readonly CephImage[]): string | undefined {
   const [oldest] = mons.toSorted((a, b) => a.version.major - b.version.major);
-  if (oldest === undefined || image === "" || mons.some((mon) => mon.image === image)) return undefined;
+  if (oldest === undefined || image === "" || mons.some((mon) => mon.image === image))
+    return undefined;
   const runs = `the mons run ${sayLabel(formatCephVersion(oldest.version))}`;
   const stay = `to stay, set it to ${oldest.image}`;
   // a vendor's tag, such as 8-85, is not a version of Ceph
@@ -20,6 +21,7 @@ export function newReleaseWarning(image: string, mons: readonly CephImage[]): st
   const ahead = Number(tag) - oldest.version.major;
   if (ahead <= 0) return undefined;
   const differs = `cephVersion.image ${image} names the new major release ${tag}, and ${runs}`;
-  if (ahead > stride) return `${differs}; the operator will refuse it: update to ${oldest.version.major + stride} first`;
+  if (ahead > stride)
+    return `${differs}; the operator will refuse it: update to ${oldest.version.major + stride} first`;
   return `${differs}; the operator will update all daemons, which cannot be undone; ${stay}`;
 }

@@ -17,11 +17,16 @@ export function newerRookWarning(version: string): string | undefined {
 
 /** The warning about Pods with a newer ceph-csi-operator or driver than `manifest`, the text of manifests/csi.yaml; undefined without any. */
 export function newerCsiWarning(pods: readonly Pod[], manifest: string): string | undefined {
-  const imagesIn = (text: string) => [...text.matchAll(/(?<![\w-])(ceph-csi-operator|cephcsi):v(\d+\.\d+\.\d+)/g)];
+  const imagesIn = (text: string) => [
+    ...text.matchAll(/(?<![\w-])(ceph-csi-operator|cephcsi):v(\d+\.\d+\.\d+)/g),
+  ];
   const known = new Map(imagesIn(manifest).map(([, name, version]) => [name, version]));
   const newer = pods
     .flatMap(({ spec }) => spec?.containers.flatMap(({ image = "" }) => imagesIn(image)) ?? [])
-    .filter(([, name, version = ""]) => version.localeCompare(known.get(name) ?? version, "en", { numeric: true }) > 0);
+    .filter(
+      ([, name, version = ""]) =>
+        version.localeCompare(known.get(name) ?? version, "en", { numeric: true }) > 0,
+    );
   if (newer.length === 0) return undefined;
   const images = saySome([...new Set(newer.map(([image]) => image))].sort());
   return `Pods run ${images}, newer than in the manifests of this release; do not apply manifests/csi*.yaml, and give --no-csi to jackdaw manifests`;
@@ -44,15 +49,24 @@ export interface DroppedFields {
 export async function droppedFields(kube: KubeReader, namespace?: string): Promise<DroppedFields> {
   const unseen: string[] = [];
   const ofKinds = (await loadResources()).map(async (resource) => {
-    const listIn = (where?: string) => unlessKubeError(listIfInstalled(kube, resource as Kind, where), "forbidden");
+    const listIn = (where?: string) =>
+      unlessKubeError(listIfInstalled(kube, resource as Kind, where), "forbidden");
     const all = await listIn();
-    const some = all === undefined && resource.namespaced && namespace !== undefined ? await listIn(namespace) : undefined;
-    if (all === undefined) unseen.push(some === undefined ? resource.plural : `${resource.plural} outside namespace ${namespace}`);
+    const some =
+      all === undefined && resource.namespaced && namespace !== undefined
+        ? await listIn(namespace)
+        : undefined;
+    if (all === undefined)
+      unseen.push(
+        some === undefined ? resource.plural : `${resource.plural} outside namespace ${namespace}`,
+      );
     const objects = all ?? some ?? [];
     const dropped = objects.flatMap((object) => {
       const name = [object.metadata.namespace, object.metadata.name].filter(Boolean).join("/");
       const { unknown } = inspectCustom(resource, { ...object, metadata: undefined });
-      return [...new Set(unknown.map((field) => field.replaceAll(/\[\d+\]/g, "[]")))].map((field) => ({ field, name }));
+      return [...new Set(unknown.map((field) => field.replaceAll(/\[\d+\]/g, "[]")))].map(
+        (field) => ({ field, name }),
+      );
     });
     return [...Map.groupBy(dropped, ({ field }) => field)].map(
       ([field, holders]) =>
@@ -67,5 +81,8 @@ export async function droppedFields(kube: KubeReader, namespace?: string): Promi
 export function droppedFieldWarnings({ warnings, unseen }: DroppedFields): readonly string[] {
   if (unseen.length === 0) return warnings;
   const gap = `You lack the right to list some objects, so the plan has not looked at ${saySome(unseen, 5)}`;
-  return [...warnings, `${gap}; Jackdaw's CRDs may drop fields of theirs, so run jackdaw check as an administrator`];
+  return [
+    ...warnings,
+    `${gap}; Jackdaw's CRDs may drop fields of theirs, so run jackdaw check as an administrator`,
+  ];
 }

@@ -1,6 +1,13 @@
 import { isDeepStrictEqual } from "node:util";
 import { unlessKubeError } from "../../api/if-installed.ts";
-import { type Clock, ConfigMap, ConfigurationError, Deployment, type KubeReader, silentLogger } from "../../kube/index.ts";
+import {
+  type Clock,
+  ConfigMap,
+  ConfigurationError,
+  Deployment,
+  type KubeReader,
+  silentLogger,
+} from "../../kube/index.ts";
 import { operatorName } from "../connect.ts";
 import { actingKeys, problemsOf } from "../operator-config/keys.ts";
 import { configName, createOperatorConfig } from "../operator-config/operator-config.ts";
@@ -31,18 +38,30 @@ export async function planSettings(
  * What to say about the operator's ConfigMap and the variables in its Deployment: values that are invalid or without effect, and variables
  * that would change the plan, which does not use them. Says nothing about a Deployment that the user may not read.
  */
-export async function settingsWarnings(read: (config: Values) => Settings, kube: Pick<KubeReader, "get">): Promise<string[]> {
+export async function settingsWarnings(
+  read: (config: Values) => Settings,
+  kube: Pick<KubeReader, "get">,
+): Promise<string[]> {
   const { namespace } = read({});
   const config = (await kube.get(ConfigMap, { namespace, name: configName }))?.data ?? {};
   // the ConfigMap takes precedence
-  const variables = Object.fromEntries((await variablesOf(kube, namespace)).filter(([key]) => !Object.hasOwn(config, key)));
+  const variables = Object.fromEntries(
+    (await variablesOf(kube, namespace)).filter(([key]) => !Object.hasOwn(config, key)),
+  );
   const valid = (values: Values) =>
-    Object.entries(values).filter(([key, value]) => actingKeys.includes(key) && !whyInvalid(read, key, value));
+    Object.entries(values).filter(
+      ([key, value]) => actingKeys.includes(key) && !whyInvalid(read, key, value),
+    );
   const planned = (more: Values) => {
-    const { watchNamespace, deviceIntervalMs, hostAccess, claimFields } = read({ ...more, ...Object.fromEntries(valid(config)) });
+    const { watchNamespace, deviceIntervalMs, hostAccess, claimFields } = read({
+      ...more,
+      ...Object.fromEntries(valid(config)),
+    });
     return { watchNamespace, deviceIntervalMs, hostAccess, claimFields };
   };
-  const unused = valid(variables).filter(([key, value]) => !isDeepStrictEqual(planned({ [key]: value }), planned({})));
+  const unused = valid(variables).filter(
+    ([key, value]) => !isDeepStrictEqual(planned({ [key]: value }), planned({})),
+  );
   const inDeployment = `Deployment ${namespace}/${operatorName}`;
   return [
     ...problemsIn(`ConfigMap ${namespace}/${configName}`, config, read),
@@ -60,10 +79,17 @@ function problemsIn(where: string, values: Values, read: (config: Values) => Set
     return why === undefined ? [] : [`${where}: ${key} is invalid: ${why}`];
   });
   // no values: an unknown key may contain a secret
-  return [...invalid, ...problemsOf(values).map(({ key, instead }) => `${where}: ${key} has no effect: ${instead}`)];
+  return [
+    ...invalid,
+    ...problemsOf(values).map(({ key, instead }) => `${where}: ${key} has no effect: ${instead}`),
+  ];
 }
 
-function whyInvalid(read: (config: Values) => Settings, key: string, value: string): string | undefined {
+function whyInvalid(
+  read: (config: Values) => Settings,
+  key: string,
+  value: string,
+): string | undefined {
   try {
     read({ [key]: value });
     return undefined;
@@ -74,8 +100,14 @@ function whyInvalid(read: (config: Values) => Settings, key: string, value: stri
 }
 
 /** The variables in the operator's Deployment that are meant for Rook or for this operator, and have a value of their own. */
-async function variablesOf(kube: Pick<KubeReader, "get">, namespace: string): Promise<(readonly [string, string])[]> {
-  const found = await unlessKubeError(kube.get(Deployment, { namespace, name: operatorName }), "forbidden");
+async function variablesOf(
+  kube: Pick<KubeReader, "get">,
+  namespace: string,
+): Promise<(readonly [string, string])[]> {
+  const found = await unlessKubeError(
+    kube.get(Deployment, { namespace, name: operatorName }),
+    "forbidden",
+  );
   return (found?.spec?.template.spec?.containers[0]?.env ?? []).flatMap(({ name, value }) =>
     value !== undefined && /^(ROOK|CSI|JACKDAW)_/.test(name) ? [[name, value] as const] : [],
   );

@@ -1,4 +1,10 @@
-import type { Ceph, CephCommand, CephCommandOptions, CephConnector, CephIdentity } from "../../ceph/ceph.ts";
+import type {
+  Ceph,
+  CephCommand,
+  CephCommandOptions,
+  CephConnector,
+  CephIdentity,
+} from "../../ceph/ceph.ts";
 import { type CephError, isCephError } from "../../ceph/ceph-error.ts";
 import { cephxKeyType, makeCephxKey } from "../../ceph/cephx-key.ts";
 import { isMutation } from "../../ceph/is-mutation.ts";
@@ -28,7 +34,11 @@ export function createPlanningCeph(connector: CephConnector): PlanningCeph {
   const users = new Map<string, readonly [unknown]>();
   const answerTo = (command: CephCommand): unknown => {
     const entity = String(command["entity"]);
-    const key = makeCephxKey({ type: "aes", random: (length) => new Uint8Array(length), nowSeconds: 0 });
+    const key = makeCephxKey({
+      type: "aes",
+      random: (length) => new Uint8Array(length),
+      nowSeconds: 0,
+    });
     if (command.prefix === "auth rotate") return [{ entity, key }];
     if (command.prefix === "auth get-or-create-pending") return [{ entity, pending_key: key }];
     if (command.prefix !== "auth get-or-create") return "";
@@ -39,16 +49,27 @@ export function createPlanningCeph(connector: CephConnector): PlanningCeph {
   const connections = new Map<string, Ceph>();
   const answers = new Map<string, Promise<unknown>>();
   const unanswered: { readonly namespace: string; readonly error: CephError }[] = [];
-  const askOnce = (identity: CephIdentity, command: CephCommand, options?: CephCommandOptions): Promise<unknown> => {
+  const askOnce = (
+    identity: CephIdentity,
+    command: CephCommand,
+    options?: CephCommandOptions,
+  ): Promise<unknown> => {
     const { namespace } = identity;
-    return once(answers, JSON.stringify([namespace, command, options?.target ?? "mon", options?.input]), async () => {
-      try {
-        return await once(connections, namespace, () => connector.connect(identity)).command(command, options);
-      } catch (error) {
-        if (isCephError(error) && error.unanswered) unanswered.push({ namespace, error });
-        throw error;
-      }
-    });
+    return once(
+      answers,
+      JSON.stringify([namespace, command, options?.target ?? "mon", options?.input]),
+      async () => {
+        try {
+          return await once(connections, namespace, () => connector.connect(identity)).command(
+            command,
+            options,
+          );
+        } catch (error) {
+          if (isCephError(error) && error.unanswered) unanswered.push({ namespace, error });
+          throw error;
+        }
+      },
+    );
   };
   const planned = (identity: CephIdentity): Ceph => ({
     command: async <T>(command: CephCommand, options?: CephCommandOptions) => {
@@ -70,14 +91,25 @@ export function createPlanningCeph(connector: CephConnector): PlanningCeph {
 }
 
 /** The command without secret arguments, and without keys of users. What it reads from its standard input is not part of it. */
-function withoutSecrets({ prefix, ...args }: CephCommand, secret: readonly string[] = []): CephCommand {
+function withoutSecrets(
+  { prefix, ...args }: CephCommand,
+  secret: readonly string[] = [],
+): CephCommand {
   const isSecret = (name: string, value: CephCommand[string]) =>
-    secret.includes(name) || [value].flat().some((each) => typeof each === "string" && cephxKeyType(each) !== undefined);
-  return { prefix, ...Object.fromEntries(Object.entries(args).map(([name, value]) => [name, isSecret(name, value) ? hidden : value])) };
+    secret.includes(name) ||
+    [value].flat().some((each) => typeof each === "string" && cephxKeyType(each) !== undefined);
+  return {
+    prefix,
+    ...Object.fromEntries(
+      Object.entries(args).map(([name, value]) => [name, isSecret(name, value) ? hidden : value]),
+    ),
+  };
 }
 
 /** `["mon", "allow r"]` as `{ mon: "allow r" }`. */
 function capsOf(list: unknown): Readonly<Record<string, string>> {
   const words = Array.isArray(list) ? list.map(String) : [];
-  return Object.fromEntries(words.flatMap((word, index) => (index % 2 === 0 ? [[word, words[index + 1] ?? ""]] : [])));
+  return Object.fromEntries(
+    words.flatMap((word, index) => (index % 2 === 0 ? [[word, words[index + 1] ?? ""]] : [])),
+  );
 }

@@ -21,20 +21,35 @@ export function restartPods(store: TypedStore, now: number): Restart[] {
     const replicas = deployment.spec?.replicas ?? 1;
     const pods = podsOf(store, deployment);
     const isRestart = pods.length > 0;
-    const isSame = isRestart && pods.length === replicas && pods.every((pod) => runs(pod, deployment));
+    const isSame =
+      isRestart && pods.length === replicas && pods.every((pod) => runs(pod, deployment));
     if (!isSame) {
       for (const pod of pods) store.remove(Pod, pod, true);
-      for (let index = 0; index < replicas; index += 1) createPod(store, deployment, { index, before: pods[index], now });
+      for (let index = 0; index < replicas; index += 1)
+        createPod(store, deployment, { index, before: pods[index], now });
     }
-    const counts = { replicas, updatedReplicas: replicas, readyReplicas: replicas, availableReplicas: replicas };
-    store.setStatus(Deployment, deployment, { ...deployment.status, ...counts, observedGeneration: generation });
-    return isSame || replicas === 0 ? [] : [{ namespace: namespaceOf(deployment), name: keyOf(deployment).name, isRestart }];
+    const counts = {
+      replicas,
+      updatedReplicas: replicas,
+      readyReplicas: replicas,
+      availableReplicas: replicas,
+    };
+    store.setStatus(Deployment, deployment, {
+      ...deployment.status,
+      ...counts,
+      observedGeneration: generation,
+    });
+    return isSame || replicas === 0
+      ? []
+      : [{ namespace: namespaceOf(deployment), name: keyOf(deployment).name, isRestart }];
   });
 }
 
 function podsOf(store: TypedStore, deployment: Deployment): Pod[] {
   const labels = Object.entries(deployment.spec?.selector.matchLabels ?? {});
-  return store.list(Pod, namespaceOf(deployment)).filter((pod) => labels.every(([name, value]) => pod.metadata.labels?.[name] === value));
+  return store
+    .list(Pod, namespaceOf(deployment))
+    .filter((pod) => labels.every(([name, value]) => pod.metadata.labels?.[name] === value));
 }
 
 /** Whether the Pod has the template of the Deployment; labels and containers are compared, because others only add to a Pod. */
@@ -56,7 +71,11 @@ function runs({ metadata, spec }: Pod, deployment: Deployment): boolean {
 function createPod(
   store: TypedStore,
   deployment: Deployment,
-  { index, before, now }: { readonly index: number; readonly before: Pod | undefined; readonly now: number },
+  {
+    index,
+    before,
+    now,
+  }: { readonly index: number; readonly before: Pod | undefined; readonly now: number },
 ): void {
   const { template } = deployment.spec ?? {};
   const time = `${new Date(now).toISOString().slice(0, 19)}Z`;
@@ -83,7 +102,9 @@ function createPod(
     phase: "Running",
     startTime: time,
     conditions,
-    ...(before?.status?.podIP === undefined ? {} : { podIP: before.status.podIP, podIPs: before.status.podIPs }),
+    ...(before?.status?.podIP === undefined
+      ? {}
+      : { podIP: before.status.podIP, podIPs: before.status.podIPs }),
     containerStatuses: containers.map(({ name, image = "" }) => ({
       ...{ name, image, imageID: "", ready: true, started: true, restartCount: 0 },
       state: { running: { startedAt: time } },

@@ -19,33 +19,57 @@ import { readOnce } from "./read-once.ts";
  * @throws SettingsError, ConfigurationError, KubeError
  */
 export async function runPlan(
-  flags: GivenSettings & { readonly output: "text" | "json" | undefined; readonly details: boolean },
+  flags: GivenSettings & {
+    readonly output: "text" | "json" | undefined;
+    readonly details: boolean;
+  },
   io: Io,
 ): Promise<number> {
   const { env } = io;
-  return withKubernetes(readSettings(flags, env), { env, agent: "jackdaw-plan" }, async ({ kube: http, credentials, clock }) => {
-    const read = (config: Readonly<Record<string, string>>) => readSettings(flags, { ...variablesFor(credentials, env), ...config });
-    const kube = readOnce(http);
-    const settings = await planSettings(read, { kube, clock });
-    const connector =
-      settings.cephTransport === "librados"
-        ? createRadosConnector({ clock, log: silentLogger })
-        : createSessionConnector({ open: createPodSessions(credentials), kube, clock });
-    try {
-      const made = await makePlan({
-        onProgress: progressTo(io.stderr),
-        ...{ kube, connector, now: clock.now(), random: (count) => randomBytes(count), namespace: settings.watchNamespace },
-        ...{ operatorNamespace: settings.namespace, deviceIntervalMs: settings.deviceIntervalMs, hostAccess: settings.hostAccess },
-        claimFields: settings.claimFields,
-      });
-      const plan = { ...made, warnings: [...(await settingsWarnings(read, kube)), ...made.warnings] };
-      if (flags.output === "json") io.print(formatJson(plan));
-      else io.print(flags.details ? explainPlan(plan) : summarizePlan(plan, screenOf(io.stdout, env)));
-      return exitCodeOf(plan);
-    } finally {
-      await connector.close();
-    }
-  });
+  return withKubernetes(
+    readSettings(flags, env),
+    { env, agent: "jackdaw-plan" },
+    async ({ kube: http, credentials, clock }) => {
+      const read = (config: Readonly<Record<string, string>>) =>
+        readSettings(flags, { ...variablesFor(credentials, env), ...config });
+      const kube = readOnce(http);
+      const settings = await planSettings(read, { kube, clock });
+      const connector =
+        settings.cephTransport === "librados"
+          ? createRadosConnector({ clock, log: silentLogger })
+          : createSessionConnector({ open: createPodSessions(credentials), kube, clock });
+      try {
+        const made = await makePlan({
+          onProgress: progressTo(io.stderr),
+          ...{
+            kube,
+            connector,
+            now: clock.now(),
+            random: (count) => randomBytes(count),
+            namespace: settings.watchNamespace,
+          },
+          ...{
+            operatorNamespace: settings.namespace,
+            deviceIntervalMs: settings.deviceIntervalMs,
+            hostAccess: settings.hostAccess,
+          },
+          claimFields: settings.claimFields,
+        });
+        const plan = {
+          ...made,
+          warnings: [...(await settingsWarnings(read, kube)), ...made.warnings],
+        };
+        if (flags.output === "json") io.print(formatJson(plan));
+        else
+          io.print(
+            flags.details ? explainPlan(plan) : summarizePlan(plan, screenOf(io.stdout, env)),
+          );
+        return exitCodeOf(plan);
+      } finally {
+        await connector.close();
+      }
+    },
+  );
 }
 
 /** Writes a line whenever there is something new to say. */

@@ -15,8 +15,14 @@ export async function collect(
   for (const [place, own] of Map.groupBy(readable, (osd) => osd.place)) {
     say(`Collecting the maps of the OSDs on ${place} …`);
     const claimPassphrases = site.claimPassphrases.get(place) ?? [];
-    collected = await onNode(place, "collect", { fsid, claimPassphrases, maps: collected?.maps, uuids: own.map(({ uuid }) => uuid) });
+    collected = await onNode(place, "collect", {
+      fsid,
+      claimPassphrases,
+      maps: collected?.maps,
+      uuids: own.map(({ uuid }) => uuid),
+    });
   }
-  if (collected === undefined) throw new RecoveryError(explainRefusal({ type: "osdsMissing", ids: osds.map(({ id }) => id) }));
+  if (collected === undefined)
+    throw new RecoveryError(explainRefusal({ type: "osdsMissing", ids: osds.map(({ id }) => id) }));
   return collected;
 }

@@ -12,7 +12,14 @@ import {
   mayOpen,
   newerThan,
 } from "./compare.ts";
-import type { DamagedStore, EncryptedClaims, FoundOsd, LostFilesystem, MonStore, TaggedPool } from "./node-program.ts";
+import type {
+  DamagedStore,
+  EncryptedClaims,
+  FoundOsd,
+  LostFilesystem,
+  MonStore,
+  TaggedPool,
+} from "./node-program.ts";
 import type { RecoveryOptions } from "./recovery.ts";
 
 /** What the nodes, the claims and Kubernetes have. */
@@ -57,12 +64,29 @@ export type Refusal =
   | { readonly type: "clusterInUse"; readonly fsid: string }
   | { readonly type: "stretched" }
   | { readonly type: "claimsLocked" | "claimsUnmarked"; readonly places: readonly string[] }
-  | { readonly type: "osdsMissing" | "osdsEncrypted" | "osdsLocked"; readonly ids: readonly number[] }
-  | { readonly type: "storeOfSuccessor"; readonly store: Located<MonStore>; readonly osds: readonly Located<FoundOsd>[] }
-  | { readonly type: "newerLeftOut"; readonly osds: readonly Located<FoundOsd>[]; readonly mon: string }
+  | {
+      readonly type: "osdsMissing" | "osdsEncrypted" | "osdsLocked";
+      readonly ids: readonly number[];
+    }
+  | {
+      readonly type: "storeOfSuccessor";
+      readonly store: Located<MonStore>;
+      readonly osds: readonly Located<FoundOsd>[];
+    }
+  | {
+      readonly type: "newerLeftOut";
+      readonly osds: readonly Located<FoundOsd>[];
+      readonly mon: string;
+    }
   | { readonly type: "twoHistories"; readonly osds: readonly Located<FoundOsd>[] }
-  | { readonly type: "storesDamaged" | "quorumUnread" | "noRoom"; readonly stores: readonly Located<DamagedStore>[] }
-  | { readonly type: "filesystemUnknown" | "severalRanks" | "firstPoolUnknown"; readonly name: string };
+  | {
+      readonly type: "storesDamaged" | "quorumUnread" | "noRoom";
+      readonly stores: readonly Located<DamagedStore>[];
+    }
+  | {
+      readonly type: "filesystemUnknown" | "severalRanks" | "firstPoolUnknown";
+      readonly name: string;
+    };
 
 /** The way back. */
 export type Plan = {
@@ -100,7 +124,8 @@ type Decision = Plan | { readonly refusals: readonly Refusal[] };
 
 const refuse = (...refusals: Refusal[]): Decision => ({ refusals });
 
-const isDiscarded = ({ name }: { readonly name: string }, { without }: Choices) => without.includes(`mon.${name}`);
+const isDiscarded = ({ name }: { readonly name: string }, { without }: Choices) =>
+  without.includes(`mon.${name}`);
 
 /** Chooses the cluster, and the way to get its mons back. */
 export function decide(found: Survey, choices: Choices): Decision {
@@ -108,8 +133,13 @@ export function decide(found: Survey, choices: Choices): Decision {
   if (typeof fsid !== "string") return refuse(fsid);
   const successors = successorsOf(found, fsid, choices);
   const cluster = { fsid, givenUp: givenUpOsds(found, successors, choices) };
-  const isOwn = (osd: FoundOsd) => osd.fsid === fsid && !successors.some((store) => knows(store, osd));
-  const survey = { ...found, osds: found.osds.filter(isOwn), stores: found.stores.filter((store) => !successors.includes(store)) };
+  const isOwn = (osd: FoundOsd) =>
+    osd.fsid === fsid && !successors.some((store) => knows(store, osd));
+  const survey = {
+    ...found,
+    osds: found.osds.filter(isOwn),
+    stores: found.stores.filter((store) => !successors.includes(store)),
+  };
   const stores = storesOf(survey, fsid);
   const whole = stores.filter(({ damage }) => damage === undefined);
   const usable = whole.filter((store) => !isDiscarded(store, choices));
@@ -118,14 +148,22 @@ export function decide(found: Survey, choices: Choices): Decision {
   if (prepared !== undefined && !isOvertaken(prepared, whole, kept))
     return { type: "restore", ...cluster, store: prepared, name: prepared.name };
 
-  const judge = (store: Located<MonStore>) => compare(store, { ...survey, hidden: hiddenOsds(survey, fsid) }, choices);
+  const judge = (store: Located<MonStore>) =>
+    compare(store, { ...survey, hidden: hiddenOsds(survey, fsid) }, choices);
   const asItIs = (store: Located<MonStore>): Decision => {
     const verdict = judge(store);
-    return "store" in verdict ? refuse(verdict) : { type: "identity", ...cluster, store, mustOpen: verdict.type === "unopened" };
+    return "store" in verdict
+      ? refuse(verdict)
+      : { type: "identity", ...cluster, store, mustOpen: verdict.type === "unopened" };
   };
-  const serving = whole.find((store) => store.state === "inQuorum" && isAtItsAddress(survey, store));
+  const serving = whole.find(
+    (store) => store.state === "inQuorum" && isAtItsAddress(survey, store),
+  );
   if (serving !== undefined && judge(serving).type !== "storeTooOld") return asItIs(serving);
-  const damaged = [...survey.damaged, ...stores.flatMap((store) => (store.damage ? [{ ...store, unreadable: store.damage }] : []))];
+  const damaged = [
+    ...survey.damaged,
+    ...stores.flatMap((store) => (store.damage ? [{ ...store, unreadable: store.damage }] : [])),
+  ];
   // these may be the cluster's own, and healthy: a copy of a store that changes can fail
   const unread = damaged.filter(({ state }) => state === "inQuorum");
   if (unread.length > 0) return refuse({ type: "quorumUnread", stores: unread });
@@ -141,24 +179,48 @@ export function decide(found: Survey, choices: Choices): Decision {
   const name = newName(found);
   const verdict = store && judge(store);
   // the OSDs that it knows have at most its own maps, so only others can give a better store
-  const isUnrelated = verdict?.type === "storeNotCompared" && kept.length > 0 && !kept.some((osd) => knows(verdict.store, osd));
+  const isUnrelated =
+    verdict?.type === "storeNotCompared" &&
+    kept.length > 0 &&
+    !kept.some((osd) => knows(verdict.store, osd));
   const mismatch = verdict?.type === "storeTooOld" || isUnrelated ? verdict : undefined;
   if (store !== undefined && verdict !== undefined && mismatch === undefined) {
     if (startsAsItIs(survey, store)) return asItIs(store);
-    const refusals = [missingOsds(store, survey, choices) ?? [], "store" in verdict ? verdict : []].flat();
+    const refusals = [
+      missingOsds(store, survey, choices) ?? [],
+      "store" in verdict ? verdict : [],
+    ].flat();
     return refusals.length === 0 ? { type: "restore", ...cluster, store, name } : { refusals };
   }
   if (verdict?.type === "storeTooOld" && verdict.isLeftOut) return refuse(verdict);
   // a rebuild loses what these stores may still have
-  const unasked: Refusal | undefined = mismatch ?? (failed.length > 0 ? { type: "storesDamaged", stores: failed } : undefined);
-  const refusals = [...(unasked === undefined || choices.mayRebuild ? [] : [unasked]), ...againstRebuild(survey, fsid, name, choices)];
+  const unasked: Refusal | undefined =
+    mismatch ?? (failed.length > 0 ? { type: "storesDamaged", stores: failed } : undefined);
+  const refusals = [
+    ...(unasked === undefined || choices.mayRebuild ? [] : [unasked]),
+    ...againstRebuild(survey, fsid, name, choices),
+  ];
   if (refusals.length > 0) return { refusals };
-  const source = stores.find((each) => !isDiscarded(each, choices) && (each.saved?.users.length ?? 0) > 0);
-  return { type: "rebuild", ...cluster, osds: kept, hidden: hiddenOsds(survey, fsid), source, node: survey.monNode, name };
+  const source = stores.find(
+    (each) => !isDiscarded(each, choices) && (each.saved?.users.length ?? 0) > 0,
+  );
+  return {
+    type: "rebuild",
+    ...cluster,
+    osds: kept,
+    hidden: hiddenOsds(survey, fsid),
+    source,
+    node: survey.monNode,
+    name,
+  };
 }
 
 /** Whether an operator has run since an interrupted run prepared this store: it has added mons to it, or has started the former ones. */
-function isOvertaken(prepared: MonStore, stores: readonly MonStore[], osds: readonly FoundOsd[]): boolean {
+function isOvertaken(
+  prepared: MonStore,
+  stores: readonly MonStore[],
+  osds: readonly FoundOsd[],
+): boolean {
   const hasRival = stores.some((store) => store !== prepared && store.state === "inQuorum");
   // the OSDs may be a moment ahead of a mon that serves them
   const isStale = prepared.state !== "inQuorum" && isBehind(prepared, osds);
@@ -171,14 +233,21 @@ function againstRebuild(survey: Survey, fsid: string, mon: string, choices: Choi
   const locked = claimsOf(survey, fsid)
     .filter((claims) => !isOpenable(claims))
     .map(({ place }) => place);
-  if (osds.length + locked.length + hiddenOsds(survey, fsid) === 0) return [{ type: "nothingFound" }];
+  if (osds.length + locked.length + hiddenOsds(survey, fsid) === 0)
+    return [{ type: "nothingFound" }];
   // the unlocked devices are the last access to their data, so their OSDs must not stop
-  const encrypted = survey.osds.filter((osd) => lacksPassphrase(osd) && osd.isLocked !== true).map(({ id }) => id);
-  const closed = osds.filter((osd) => lacksPassphrase(osd) && osd.isLocked === true).map(({ id }) => id);
-  const isAbsent = (id: number) => !osds.some((osd) => osd.id === id) && !choices.without.includes(`osd.${id}`);
+  const encrypted = survey.osds
+    .filter((osd) => lacksPassphrase(osd) && osd.isLocked !== true)
+    .map(({ id }) => id);
+  const closed = osds
+    .filter((osd) => lacksPassphrase(osd) && osd.isLocked === true)
+    .map(({ id }) => id);
+  const isAbsent = (id: number) =>
+    !osds.some((osd) => osd.id === id) && !choices.without.includes(`osd.${id}`);
   const newer = newerThan(lastMapOf(osds, hiddenOsds(survey, fsid)), survey.osds);
   const refusals: (Refusal | false | undefined)[] = [
-    newer.length > 0 && choices.trusted !== `mon.${mon}` && { type: "newerLeftOut", osds: newer, mon },
+    newer.length > 0 &&
+      choices.trusted !== `mon.${mon}` && { type: "newerLeftOut", osds: newer, mon },
     survey.fsid === fsid && unlessHidden(survey.deployed.filter(isAbsent), survey, fsid),
     locked.length > 0 && { type: "claimsLocked", places: locked },
     encrypted.length > 0 && { type: "osdsEncrypted", ids: encrypted },
@@ -193,14 +262,25 @@ export function lastMapOf(osds: readonly FoundOsd[], hidden: number): number {
 }
 
 /** The stores of mons that have started empty with the cluster's fsid, and have got OSDs of their own since. */
-function successorsOf({ stores, osds }: Survey, fsid: string, choices: Choices): Located<MonStore>[] {
+function successorsOf(
+  { stores, osds }: Survey,
+  fsid: string,
+  choices: Choices,
+): Located<MonStore>[] {
   const kept = osds.filter((osd) => osd.fsid === fsid && !isLeftOut(osd, choices));
-  return stores.filter((store) => store.fsid === fsid && store.osds.length > 0 && eldersOf(store, kept).length > 0);
+  return stores.filter(
+    (store) => store.fsid === fsid && store.osds.length > 0 && eldersOf(store, kept).length > 0,
+  );
 }
 
 /** A single mon elects itself even if its Service has got another address. Several mons prove their addresses by their quorum. */
-export function isAtItsAddress({ addresses }: Pick<Survey, "addresses">, { name, mons }: MonStore): boolean {
-  return addresses === undefined || Object.keys(mons).length > 1 || addresses.includes(mons[name] ?? "");
+export function isAtItsAddress(
+  { addresses }: Pick<Survey, "addresses">,
+  { name, mons }: MonStore,
+): boolean {
+  return (
+    addresses === undefined || Object.keys(mons).length > 1 || addresses.includes(mons[name] ?? "")
+  );
 }
 
 /** Whether an OSD has a newer map than the store. Mons that were restored from old snapshots form a quorum all the same. */
@@ -214,32 +294,46 @@ function isBehind({ fsid, osdEpoch }: MonStore, osds: readonly FoundOsd[]): bool
  */
 export function isQuorumInDoubt({ stores, osds }: Pick<Survey, "stores" | "osds">): boolean {
   const serving = stores.filter(({ state }) => state === "inQuorum");
-  const isMinority = ({ fsid, mons }: MonStore) => 2 * serving.filter((other) => other.fsid === fsid).length <= Object.keys(mons).length;
+  const isMinority = ({ fsid, mons }: MonStore) =>
+    2 * serving.filter((other) => other.fsid === fsid).length <= Object.keys(mons).length;
   return serving.some((store) => isMinority(store) || isBehind(store, osds));
 }
 
 /** The encrypted claims that may have an OSD of this cluster. */
-const claimsOf = ({ encrypted }: Survey, fsid: string) => encrypted.filter((claims) => (claims.fsid ?? fsid) === fsid);
+const claimsOf = ({ encrypted }: Survey, fsid: string) =>
+  encrypted.filter((claims) => (claims.fsid ?? fsid) === fsid);
 
 /** The number of OSDs that may show once the user has agreed to unlock their claims. */
 function hiddenOsds(survey: Survey, fsid: string): number {
-  return survey.hasOpened ? 0 : claimsOf(survey, fsid).filter((claims) => isOpenable(claims) && !claims.showsOsd).length;
+  return survey.hasOpened
+    ? 0
+    : claimsOf(survey, fsid).filter((claims) => isOpenable(claims) && !claims.showsOsd).length;
 }
 
 /** A cluster counts if it has OSDs, on the nodes or in a store: the one that GitOps forms on used disks has none. */
-function chooseCluster({ stores, osds, encrypted, fsid: own, otherFsids }: Survey, { fsid: chosen, abandoned }: Choices): string | Refusal {
-  const withOsds = [...osds, ...stores.filter((store) => store.osds.length > 0)].map(({ fsid }) => fsid);
+function chooseCluster(
+  { stores, osds, encrypted, fsid: own, otherFsids }: Survey,
+  { fsid: chosen, abandoned }: Choices,
+): string | Refusal {
+  const withOsds = [...osds, ...stores.filter((store) => store.osds.length > 0)].map(
+    ({ fsid }) => fsid,
+  );
   const locked = encrypted.filter(({ showsOsd }) => !showsOsd);
   const fsids = [...new Set([...withOsds, ...locked.flatMap(({ fsid }) => fsid ?? chosen ?? [])])]
     .filter((fsid) => !otherFsids.includes(fsid))
     .filter((fsid) => fsid !== abandoned)
     .sort();
-  if (chosen !== undefined && !fsids.includes(chosen)) return { type: "unknownFsid", fsid: chosen, fsids };
+  if (chosen !== undefined && !fsids.includes(chosen))
+    return { type: "unknownFsid", fsid: chosen, fsids };
   const [only, ...more] = chosen === undefined ? fsids : [chosen];
   const unmarked = locked.filter(({ fsid }) => fsid === undefined).map(({ place }) => place);
-  if (only === undefined) return unmarked.length === 0 ? { type: "nothingFound" } : { type: "claimsUnmarked", places: unmarked };
+  if (only === undefined)
+    return unmarked.length === 0
+      ? { type: "nothingFound" }
+      : { type: "claimsUnmarked", places: unmarked };
   if (more.length > 0) return { type: "severalClusters", fsids };
-  if (own !== undefined && own !== only && fsids.includes(own)) return { type: "clusterInUse", fsid: own };
+  if (own !== undefined && own !== only && fsids.includes(own))
+    return { type: "clusterInUse", fsid: own };
   return only;
 }
 
@@ -247,15 +341,26 @@ function chooseCluster({ stores, osds, encrypted, fsid: own, otherFsids }: Surve
 function storesOf({ stores }: Survey, fsid: string): Located<MonStore>[] {
   return stores
     .filter((store) => store.fsid === fsid && store.osds.length > 0)
-    .sort((a, b) => b.osdEpoch - a.osdEpoch || b.version - a.version || daemonIndex(a.name) - daemonIndex(b.name));
+    .sort(
+      (a, b) =>
+        b.osdEpoch - a.osdEpoch ||
+        b.version - a.version ||
+        daemonIndex(a.name) - daemonIndex(b.name),
+    );
 }
 
 /** Whether the store is that of the only mon, which the operator starts without help. */
 function startsAsItIs({ fsid, reachable, listed }: Survey, store: Located<MonStore>): boolean {
   const isListed = reachable.some(
-    ({ id, address, hostname }) => id === store.name && address === store.mons[id] && hostname === store.place,
+    ({ id, address, hostname }) =>
+      id === store.name && address === store.mons[id] && hostname === store.place,
   );
-  return (fsid ?? store.fsid) === store.fsid && Object.keys(store.mons).length === 1 && listed.count === 1 && isListed;
+  return (
+    (fsid ?? store.fsid) === store.fsid &&
+    Object.keys(store.mons).length === 1 &&
+    listed.count === 1 &&
+    isListed
+  );
 }
 
 /** A name that no mon has had: an old store that returns under the same name would overwrite the new one. */
@@ -272,8 +377,12 @@ export function missingOsds(
   survey: Survey,
   choices: Choices,
 ): Refusal | undefined {
-  const seen = survey.osds.filter((osd) => osd.epoch !== undefined || mayOpen(osd, survey.hasOpened)).map(({ uuid }) => uuid);
-  const ids = mapped.filter((osd) => osd.isIn && !seen.includes(osd.uuid) && !isLeftOut(osd, choices)).map(({ id }) => id);
+  const seen = survey.osds
+    .filter((osd) => osd.epoch !== undefined || mayOpen(osd, survey.hasOpened))
+    .map(({ uuid }) => uuid);
+  const ids = mapped
+    .filter((osd) => osd.isIn && !seen.includes(osd.uuid) && !isLeftOut(osd, choices))
+    .map(({ id }) => id);
   return unlessHidden(ids, survey, fsid);
 }
 
@@ -284,11 +393,21 @@ function unlessHidden(ids: readonly number[], survey: Survey, fsid: string): Ref
 function givenUpOsds(survey: Survey, successors: readonly MonStore[], choices: Choices): string[] {
   const abandoned = survey.stores.filter((store) => store.fsid === choices.abandoned);
   const mapped = [...successors, ...abandoned].flatMap(({ osds }) => osds);
-  return [...new Set([...mapped, ...survey.osds.filter((osd) => osd.fsid === choices.abandoned)].map(({ uuid }) => uuid))];
+  return [
+    ...new Set(
+      [...mapped, ...survey.osds.filter((osd) => osd.fsid === choices.abandoned)].map(
+        ({ uuid }) => uuid,
+      ),
+    ),
+  ];
 }
 
 /** The stores that must not start again: the cluster's other ones, and those of the empty cluster that had taken its place. */
-export function storesToSetAside({ stores, fsid: own, otherFsids }: Survey, fsid: string, kept: string): Located<MonStore>[] {
+export function storesToSetAside(
+  { stores, fsid: own, otherFsids }: Survey,
+  fsid: string,
+  kept: string,
+): Located<MonStore>[] {
   const fsids = [fsid, "", own].filter((each) => each !== undefined && !otherFsids.includes(each));
   return stores.filter((store) => store.name !== kept && fsids.includes(store.fsid));
 }
@@ -302,9 +421,14 @@ export interface DeclaredFilesystem {
 }
 
 /** The file systems that a rebuild would refuse, whatever the pools show. */
-export function withSeveralRanks(declared: readonly DeclaredFilesystem[], { without }: Pick<Choices, "without">): Refusal[] {
+export function withSeveralRanks(
+  declared: readonly DeclaredFilesystem[],
+  { without }: Pick<Choices, "without">,
+): Refusal[] {
   const kept = declared.filter(({ name }) => !without.includes(`fs.${name}`));
-  return kept.filter(({ activeCount }) => activeCount > 1).map(({ name }) => ({ type: "severalRanks", name }));
+  return kept
+    .filter(({ activeCount }) => activeCount > 1)
+    .map(({ name }) => ({ type: "severalRanks", name }));
 }
 
 /** The file systems for a rebuilt store, those with a known id first. The pools' tags say neither which was first, nor how many ranks ran. */
@@ -322,7 +446,12 @@ export function lostFilesystems(
     const first = tagged.find((pool) => pool === known.firstDataPool);
     if (first === undefined) return { type: "firstPoolUnknown", name };
     const dataPools = [first, ...tagged.filter((pool) => pool !== first)];
-    lost.push({ name, metadataPool, dataPools, ...(known.id === undefined ? {} : { id: known.id }) });
+    lost.push({
+      name,
+      metadataPool,
+      dataPools,
+      ...(known.id === undefined ? {} : { id: known.id }),
+    });
   }
   return lost.sort((a, b) => (a.id ?? Number.MAX_SAFE_INTEGER) - (b.id ?? Number.MAX_SAFE_INTEGER));
 }

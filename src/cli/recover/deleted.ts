@@ -2,7 +2,12 @@
 
 import { sayHelp } from "../../daemons/diagnosis/advice.ts";
 import { Deployment, Job, Namespace, Pod, type StoredKube } from "../../kube/index.ts";
-import { type DeletionWords, explainDeletedClaims, explainDeletedNamespace, observeDeletedClaims } from "../deletions.ts";
+import {
+  type DeletionWords,
+  explainDeletedClaims,
+  explainDeletedNamespace,
+  observeDeletedClaims,
+} from "../deletions.ts";
 import { RecoveryError } from "./recovery.ts";
 
 const refusal = ({ what, help }: DeletionWords) => new RecoveryError(`${what}; ${sayHelp(help)}`);
@@ -20,13 +25,15 @@ async function requireSafeClaims(kube: StoredKube, namespace: string): Promise<v
 export async function requireNoDeletion(kube: StoredKube, namespace: string): Promise<void> {
   await requireSafeClaims(kube, namespace);
   const found = await kube.get(Namespace, { name: namespace });
-  if (found?.metadata.deletionTimestamp !== undefined) throw refusal(explainDeletedNamespace(namespace));
+  if (found?.metadata.deletionTimestamp !== undefined)
+    throw refusal(explainDeletedNamespace(namespace));
 }
 
 /** A client that looks for such claims again before each write that may end a Pod. */
 export function sparingClaims(kube: StoredKube, namespace: string): StoredKube {
   const before = async ({ kind }: { readonly kind: string }) => {
-    if ([Deployment.kind, Job.kind, Pod.kind].includes(kind)) await requireSafeClaims(kube, namespace);
+    if ([Deployment.kind, Job.kind, Pod.kind].includes(kind))
+      await requireSafeClaims(kube, namespace);
   };
   return {
     ...kube,

@@ -1,13 +1,19 @@
 import { describe, expect, test } from "@jest/globals";
 import { backupOf } from "../../../test/support/backup-world.ts";
-import { createRecoveryScene, lockClaims, type RecoveryScene } from "../../../test/support/recovery-scene.ts";
+import {
+  createRecoveryScene,
+  lockClaims,
+  type RecoveryScene,
+} from "../../../test/support/recovery-scene.ts";
 import { ConfigMap, Deployment, PersistentVolumeClaim, Pod, Secret } from "../../kube/index.ts";
 import type { Backup } from "../backup/format.ts";
 
 const namespace = "rook-ceph";
 
 /** All mons have lost their stores, and the claims of all OSDs are locked. Kubernetes has what `kept` returns of their Secrets. */
-async function disaster(kept = (secrets: Secret[]) => secrets): Promise<RecoveryScene & { secrets: Secret[] }> {
+async function disaster(
+  kept = (secrets: Secret[]) => secrets,
+): Promise<RecoveryScene & { secrets: Secret[] }> {
   const scene = await createRecoveryScene(undefined, true);
   const secrets = lockClaims(scene);
   for (const secret of kept(secrets)) await scene.world.kube.create(Secret, secret);
@@ -15,13 +21,18 @@ async function disaster(kept = (secrets: Secret[]) => secrets): Promise<Recovery
   return { ...scene, secrets };
 }
 
-const outdated = (secret: Secret): Secret => ({ ...secret, data: { "dmcrypt-key": btoa("outdated") } });
+const outdated = (secret: Secret): Secret => ({
+  ...secret,
+  data: { "dmcrypt-key": btoa("outdated") },
+});
 
 async function endOf({ world, node }: RecoveryScene) {
   return {
     rebuiltFrom: node("node1").rebuiltFrom,
     stores: node("node1").stores.map(({ name }) => name),
-    stopped: (await world.kube.list(Deployment, { namespace })).filter(({ spec }) => spec?.replicas === 0).length,
+    stopped: (await world.kube.list(Deployment, { namespace })).filter(
+      ({ spec }) => spec?.replicas === 0,
+    ).length,
     isPaused: (await world.names(ConfigMap)).includes("jackdaw-recovery"),
   };
 }
@@ -47,32 +58,46 @@ describe("a rebuild from encrypted claims", () => {
   test("takes them from a backup, and leaves them in the Secrets that the OSDs read", async () => {
     const scene = await disaster((secrets) => secrets.slice(1).map(outdated));
     const saved = await backupOf(scene.world);
-    const objects = [...saved.objects.filter(({ kind }) => kind !== "Secret"), ...scene.secrets] as Backup["objects"];
+    const objects = [
+      ...saved.objects.filter(({ kind }) => kind !== "Secret"),
+      ...scene.secrets,
+    ] as Backup["objects"];
 
     await scene.run({ backup: { ...saved, objects } });
 
     expect(await endOf(scene)).toEqual(recovered);
     for (const { metadata, data = {} } of scene.secrets)
-      expect((await scene.world.kube.get(Secret, { namespace, name: metadata.name ?? "" }))?.data).toMatchObject(data);
+      expect(
+        (await scene.world.kube.get(Secret, { namespace, name: metadata.name ?? "" }))?.data,
+      ).toMatchObject(data);
   });
 
   test("refuses the backup of another cluster than that in their headers", async () => {
     const { world, run, writes } = await disaster();
     const saved = await backupOf(world);
     const backup = { ...saved, identity: { ...saved.identity, fsid: "other" } };
-    await expect(run({ backup })).rejects.toThrow("the backup is of cluster other, but the nodes have data of");
+    await expect(run({ backup })).rejects.toThrow(
+      "the backup is of cluster other, but the nodes have data of",
+    );
     expect(writes).toEqual([]);
   });
 
   test.each<[string, (secrets: Secret[]) => Secret[]]>([
     ["no Secret has its passphrase", (secrets) => secrets.slice(1)],
-    ["its passphrase does not fit", (secrets) => secrets.map((secret, index) => (index === 0 ? outdated(secret) : secret))],
+    [
+      "its passphrase does not fit",
+      (secrets) => secrets.map((secret, index) => (index === 0 ? outdated(secret) : secret)),
+    ],
   ])("stops no daemon if %s, and leaves out that claim on request", async (words, kept) => {
     const scene = await disaster(kept);
     const [place = ""] = scene.osdPlaces;
-    await expect(scene.run()).rejects.toThrow(`no passphrase that opens ${place}; it reads those in Secrets, and none in Vault`);
+    await expect(scene.run()).rejects.toThrow(
+      `no passphrase that opens ${place}; it reads those in Secrets, and none in Vault`,
+    );
     expect(scene.writes).toEqual([]);
-    expect(scene.said).toContainEqual(expect.stringMatching(new RegExp(`^  ${place}: cluster \\S+, encrypted, ${words}$`)));
+    expect(scene.said).toContainEqual(
+      expect.stringMatching(new RegExp(`^  ${place}: cluster \\S+, encrypted, ${words}$`)),
+    );
 
     await scene.run({ without: [place, "osd.0"] });
     expect(await endOf(scene)).toEqual({ ...recovered, rebuiltFrom: "u1u2" });
@@ -81,11 +106,21 @@ describe("a rebuild from encrypted claims", () => {
   test("unlocks nothing before the user agrees, names the views as the OSD's Pod does, and shows no passphrase", async () => {
     const { world, run, said, writes, osdPlaces } = await disaster();
     const data = osdPlaces[0]?.slice("pvc/".length) ?? "";
-    const { metadata, spec } = (await world.kube.get(PersistentVolumeClaim, { namespace, name: data })) ?? {};
+    const { metadata, spec } =
+      (await world.kube.get(PersistentVolumeClaim, { namespace, name: data })) ?? {};
     const { volumeName: _taken, ...unbound } = spec ?? {};
     for (const role of ["metadata", "wal"]) {
-      const own = { namespace, name: `the-${role}`, labels: { ...metadata?.labels, "ceph.rook.io/DeviceSetPVCId": `set-${role}-0` } };
-      await world.kube.create(PersistentVolumeClaim, { apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: own, spec: unbound });
+      const own = {
+        namespace,
+        name: `the-${role}`,
+        labels: { ...metadata?.labels, "ceph.rook.io/DeviceSetPVCId": `set-${role}-0` },
+      };
+      await world.kube.create(PersistentVolumeClaim, {
+        apiVersion: "v1",
+        kind: "PersistentVolumeClaim",
+        metadata: own,
+        spec: unbound,
+      });
       await world.kube.mergePatch(
         PersistentVolumeClaim,
         { namespace, name: own.name },
@@ -108,6 +143,8 @@ describe("a rebuild from encrypted claims", () => {
       "the-metadata-db-dmcrypt": "/claims/claim-1",
       "the-wal-wal-dmcrypt": "/claims/claim-2",
     };
-    expect(pods.map(({ spec }) => spec?.containers[0]?.env?.[0]?.value)).toContain(JSON.stringify({ claim: { devices } }));
+    expect(pods.map(({ spec }) => spec?.containers[0]?.env?.[0]?.value)).toContain(
+      JSON.stringify({ claim: { devices } }),
+    );
   });
 });

@@ -8,14 +8,21 @@ import { newestOf, type Sources } from "./saved.ts";
 
 const sayStore = ({ name, place }: Located<{ readonly name: string }>) => `mon ${name} on ${place}`;
 
-const sayFailures = (stores: readonly Located<DamagedStore>[]) => stores.map((each) => `${sayStore(each)} (${each.unreadable})`).join(", ");
+const sayFailures = (stores: readonly Located<DamagedStore>[]) =>
+  stores.map((each) => `${sayStore(each)} (${each.unreadable})`).join(", ");
 
-const sayOsds = (osds: readonly Located<FoundOsd>[]) => osds.map(({ id, place }) => `osd.${id} on ${place}`).join(", ");
+const sayOsds = (osds: readonly Located<FoundOsd>[]) =>
+  osds.map(({ id, place }) => `osd.${id} on ${place}`).join(", ");
 
 /** By uuid, because another OSD may have the same id. */
-const withoutOsds = (osds: readonly FoundOsd[]) => `--without ${osds.map(({ uuid }) => `osd.${uuid}`).join(",")}`;
+const withoutOsds = (osds: readonly FoundOsd[]) =>
+  `--without ${osds.map(({ uuid }) => `osd.${uuid}`).join(",")}`;
 
-const states = { stopped: "stopped", running: "running without a quorum", inQuorum: "in quorum" } as const;
+const states = {
+  stopped: "stopped",
+  running: "running without a quorum",
+  inQuorum: "in quorum",
+} as const;
 
 const encryption = {
   untried: ", encrypted",
@@ -23,36 +30,60 @@ const encryption = {
   wrong: ", encrypted, its passphrase does not fit",
 } as const;
 
-const ofClaims = { untried: "no Secret has its passphrase", fits: "its passphrase fits", wrong: "its passphrase does not fit" } as const;
+const ofClaims = {
+  untried: "no Secret has its passphrase",
+  fits: "its passphrase fits",
+  wrong: "its passphrase does not fit",
+} as const;
 
 /** One line for the Secret, and for each store and OSD. */
-export function explainSurvey({ fsid, stores, damaged, osds, encrypted, addresses }: Survey): string[] {
+export function explainSurvey({
+  fsid,
+  stores,
+  damaged,
+  osds,
+  encrypted,
+  addresses,
+}: Survey): string[] {
   return [
     `Secret ${names.identity}: ${fsid === undefined ? "missing" : `cluster ${fsid}`}`,
     ...stores.map((store) => {
       const content = `cluster ${store.fsid}, ${store.osds.length} OSDs, OSD map ${store.osdEpoch}, version ${store.version}`;
       const isCutOff = store.state === "inQuorum" && !isAtItsAddress({ addresses }, store);
-      const flaws = [isCutOff && `no Service has its address ${store.mons[store.name]}`, store.damage && `damaged (${store.damage})`];
+      const flaws = [
+        isCutOff && `no Service has its address ${store.mons[store.name]}`,
+        store.damage && `damaged (${store.damage})`,
+      ];
       return `${sayStore(store)}: ${[store.fsid === "" ? "empty" : content, states[store.state], ...flaws].filter(Boolean).join(", ")}`;
     }),
     ...damaged.map((store) => `${sayStore(store)}: unreadable (${store.unreadable})`),
     ...osds.map(({ id, place, fsid, epoch, unreadable, isEncrypted, passphrase }) => {
-      const more = epoch === undefined ? (unreadable === undefined ? "" : `, unreadable (${unreadable})`) : `, OSD map ${epoch}`;
+      const more =
+        epoch === undefined
+          ? unreadable === undefined
+            ? ""
+            : `, unreadable (${unreadable})`
+          : `, OSD map ${epoch}`;
       return `osd.${id} on ${place}: cluster ${fsid}${isEncrypted ? encryption[passphrase ?? "untried"] : ""}${more}`;
     }),
     ...encrypted.map(({ place, fsid, passphrase, unreadable }) => {
-      const state = unreadable === undefined ? ofClaims[passphrase ?? "untried"] : `unreadable (${unreadable})`;
+      const state =
+        unreadable === undefined ? ofClaims[passphrase ?? "untried"] : `unreadable (${unreadable})`;
       return `${place}: ${fsid === undefined ? "" : `cluster ${fsid}, `}encrypted, ${state}`;
     }),
   ].map((line) => `  ${line}`);
 }
 
 /** What a rebuilt store lacks. */
-export function explainLost(sources: Sources & { readonly store: Located<MonStore> | undefined }): string[] {
+export function explainLost(
+  sources: Sources & { readonly store: Located<MonStore> | undefined },
+): string[] {
   const { store, backup } = newestOf(sources);
   const since = [
     backup && `the backup of ${backup.created}`,
-    store && sources.store && `the store of ${sayStore(sources.store)}, whose last OSD map ${store.osdEpoch} is of ${store.changedAt}`,
+    store &&
+      sources.store &&
+      `the store of ${sayStore(sources.store)}, whose last OSD map ${store.osdEpoch} is of ${store.changedAt}`,
   ].filter(Boolean);
   const lost =
     since.length > 0
@@ -69,12 +100,18 @@ export function explainLost(sources: Sources & { readonly store: Located<MonStor
 }
 
 /** What the user risks by a plan that replaces the mons, by `--trust`, or by leaving out OSDs. */
-export function explainRisks(plan: Plan, { osds, full }: Survey, trusted: string | undefined): string[] {
+export function explainRisks(
+  plan: Plan,
+  { osds, full }: Survey,
+  trusted: string | undefined,
+): string[] {
   const lost = osds.filter(({ uuid }) => plan.givenUp.includes(uuid));
   const place = plan.type === "rebuild" ? plan.node : plan.store.place;
   const replacesMons = plan.type !== "identity";
   const lastMap = plan.type === "rebuild" ? lastMapOf(plan.osds, plan.hidden) : plan.store.osdEpoch;
-  const newer = newerThan(lastMap, osds).filter((osd) => osd.fsid === plan.fsid && !lost.includes(osd));
+  const newer = newerThan(lastMap, osds).filter(
+    (osd) => osd.fsid === plan.fsid && !lost.includes(osd),
+  );
   return [
     newer.length > 0 &&
       `The store lacks the newer maps of ${sayOsds(newer)}. --without does not keep OSDs from running, and they DELETE the pools that the store does not know; take them out of --without, unless you give up those pools.`,
@@ -93,33 +130,47 @@ export function explainRisks(plan: Plan, { osds, full }: Survey, trusted: string
 const trustAnyway = (mon: string) =>
   `--without keeps no OSD from starting, and one with a newer map DELETES the pools that the store does not know; to give those up, go on with --trust mon.${mon}`;
 
-const oldStoreRisk = "If it is older than the OSDs, they DELETE the pools that it does not know, with their data";
+const oldStoreRisk =
+  "If it is older than the OSDs, they DELETE the pools that it does not know, with their data";
 
 /** The end of a recovery. Rook's operator may stay stopped. */
 export function explainEnd(fsid: string, namespace: string, hasOperator: boolean): string {
-  if (!hasOperator) return `Cluster ${fsid} is recovered, but gets its other daemons only when Rook's operator runs`;
+  if (!hasOperator)
+    return `Cluster ${fsid} is recovered, but gets its other daemons only when Rook's operator runs`;
   return `Cluster ${fsid} is recovered, and the operator starts its daemons; watch it with: kubectl -n ${namespace} get cephcluster -w`;
 }
 
 /** For a namespace without a CephCluster, which the user may have named by mistake. */
 export function explainOthers(clusters: readonly Stored<KubeObject>[]): string[] {
   const homes = [...new Set(clusters.map(namespaceOf))].join(", ");
-  return homes === "" ? [] : [`The CephClusters are in ${homes}; to recover one of them, do not go on, and give its namespace with -n.`];
+  return homes === ""
+    ? []
+    : [
+        `The CephClusters are in ${homes}; to recover one of them, do not go on, and give its namespace with -n.`,
+      ];
 }
 
 /** Undefined if mounted volumes reconnect to the new mon. */
-export function whyMountsStop(plan: Plan, { address }: PlacedMon): Parameters<typeof explainMounts>[0] | undefined {
+export function whyMountsStop(
+  plan: Plan,
+  { address }: PlacedMon,
+): Parameters<typeof explainMounts>[0] | undefined {
   if (plan.type === "rebuild") return "rebuilt";
   if (plan.type === "restore" && plan.name === plan.store.name) return "unknown";
   return Object.values(plan.store.mons).includes(address) ? undefined : "moved";
 }
 
 /** For a recovery after which mounted volumes do not reconnect; `nodes` have some attached. */
-export function explainMounts(cause: "rebuilt" | "moved" | "unknown", nodes: readonly string[]): string {
+export function explainMounts(
+  cause: "rebuilt" | "moved" | "unknown",
+  nodes: readonly string[],
+): string {
   const causes = {
     rebuilt: "A rebuilt mon does not accept the tickets of earlier clients",
-    moved: "The new mon has another address than the former ones, which mirror peers and external consumers need too",
-    unknown: "If the interrupted run has rebuilt the store or changed the mons' address, earlier clients do not reconnect",
+    moved:
+      "The new mon has another address than the former ones, which mirror peers and external consumers need too",
+    unknown:
+      "If the interrupted run has rebuilt the store or changed the mons' address, earlier clients do not reconnect",
   };
   const where = nodes.length === 0 ? "" : `; volumes are attached to ${nodes.join(", ")}`;
   return `${causes[cause]}: restart all Pods that mount volumes, and reboot a node on which one hangs${where}`;
@@ -136,22 +187,50 @@ export function explainClaims(mons: readonly string[]): string[] {
 }
 
 /** The steps of a plan, for the user to confirm. */
-export function explainPlan(plan: Plan, { stores }: Pick<Survey, "stores">, backup: Sources["backup"]): string[] {
+export function explainPlan(
+  plan: Plan,
+  { stores }: Pick<Survey, "stores">,
+  backup: Sources["backup"],
+): string[] {
   const identity = `write the fsid and keys to Secret ${names.identity}`;
-  const rest = ["move the other mon stores to set-aside/ next to them", identity, "let the operator start that mon and add others"];
-  const steps = (...lines: string[]) => [`To recover cluster ${plan.fsid}, the command will:`, ...lines.map((line) => `  - ${line}`)];
+  const rest = [
+    "move the other mon stores to set-aside/ next to them",
+    identity,
+    "let the operator start that mon and add others",
+  ];
+  const steps = (...lines: string[]) => [
+    `To recover cluster ${plan.fsid}, the command will:`,
+    ...lines.map((line) => `  - ${line}`),
+  ];
   switch (plan.type) {
     case "identity":
-      if (plan.mustOpen) return steps(`open the stopped OSDs, to compare them with the store of ${sayStore(plan.store)}; no daemon stops`);
-      return steps(`read the keys from a copy of the store of ${sayStore(plan.store)}`, `${identity}; no daemon stops`);
+      if (plan.mustOpen)
+        return steps(
+          `open the stopped OSDs, to compare them with the store of ${sayStore(plan.store)}; no daemon stops`,
+        );
+      return steps(
+        `read the keys from a copy of the store of ${sayStore(plan.store)}`,
+        `${identity}; no daemon stops`,
+      );
     case "restore":
       if (plan.name === plan.store.name)
         return [
-          ...steps(`go on with ${sayStore(plan.store)}, which an interrupted run has prepared`, ...rest),
-          ...(backup ? [`If that run has rebuilt the store without this backup, add --without mon.${plan.name} to rebuild it again.`] : []),
+          ...steps(
+            `go on with ${sayStore(plan.store)}, which an interrupted run has prepared`,
+            ...rest,
+          ),
+          ...(backup
+            ? [
+                `If that run has rebuilt the store without this backup, add --without mon.${plan.name} to rebuild it again.`,
+              ]
+            : []),
         ];
       return [
-        ...steps("stop all mons and mgrs", `make a copy of the store of ${sayStore(plan.store)} the only mon, ${plan.name}`, ...rest),
+        ...steps(
+          "stop all mons and mgrs",
+          `make a copy of the store of ${sayStore(plan.store)} the only mon, ${plan.name}`,
+          ...rest,
+        ),
         ...sayUnseen(plan.store, stores),
       ];
     case "rebuild":

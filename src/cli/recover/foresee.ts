@@ -2,7 +2,14 @@
 
 import type { Backup } from "../backup/format.ts";
 import { eldersOf, newerThan } from "./compare.ts";
-import { type DeclaredFilesystem, lostFilesystems, missingOsds, type Plan, type Refusal, type Survey } from "./decide.ts";
+import {
+  type DeclaredFilesystem,
+  lostFilesystems,
+  missingOsds,
+  type Plan,
+  type Refusal,
+  type Survey,
+} from "./decide.ts";
 import type { MonStore } from "./node-program.ts";
 import type { RecoveryOptions } from "./recovery.ts";
 
@@ -12,7 +19,10 @@ type OsdMap = Pick<MonStore, "osdEpoch" | "osds" | "createdAt" | "pools">;
 interface Dump {
   readonly epoch?: number;
   readonly created?: string;
-  readonly pools?: readonly { readonly pool_name: string; readonly application_metadata?: { readonly cephfs?: object } }[];
+  readonly pools?: readonly {
+    readonly pool_name: string;
+    readonly application_metadata?: { readonly cephfs?: object };
+  }[];
 }
 
 function mapIn({ maps: { osd: map } }: Backup): OsdMap {
@@ -20,7 +30,12 @@ function mapIn({ maps: { osd: map } }: Backup): OsdMap {
   return {
     osdEpoch: epoch,
     createdAt: created,
-    osds: map.osds.map((osd) => ({ id: osd.osd, uuid: osd.uuid, isIn: osd["in"] === 1, isUp: osd["up"] === 1 })),
+    osds: map.osds.map((osd) => ({
+      id: osd.osd,
+      uuid: osd.uuid,
+      isIn: osd["in"] === 1,
+      isUp: osd["up"] === 1,
+    })),
     pools: pools.map((pool) => ({ name: pool.pool_name, ...pool.application_metadata?.cephfs })),
   };
 }
@@ -33,7 +48,9 @@ export function foresee(
   options: RecoveryOptions,
 ): { readonly refusals: Refusal[]; readonly isCertain: boolean } {
   const { fsid, osds, givenUp, hidden } = plan;
-  const stores = found.stores.filter((store) => store.fsid === fsid && store.osds.some(({ uuid }) => !givenUp.includes(uuid)));
+  const stores = found.stores.filter(
+    (store) => store.fsid === fsid && store.osds.some(({ uuid }) => !givenUp.includes(uuid)),
+  );
   const maps: OsdMap[] = [...stores, ...(options.backup ? [mapIn(options.backup)] : [])];
   const [map] = maps.sort((a, b) => b.osdEpoch - a.osdEpoch);
   if (map === undefined) return { refusals: [], isCertain: false };
@@ -48,6 +65,9 @@ export function foresee(
   ];
   return {
     refusals: refusals.filter((each) => each !== false && each !== undefined),
-    isCertain: hidden === 0 && osds.every(({ epoch }) => epoch !== undefined) && newerThan(map.osdEpoch, osds).length === 0,
+    isCertain:
+      hidden === 0 &&
+      osds.every(({ epoch }) => epoch !== undefined) &&
+      newerThan(map.osdEpoch, osds).length === 0,
   };
 }

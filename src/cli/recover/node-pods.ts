@@ -2,7 +2,12 @@ import { serviceAccounts } from "../../daemons/names.ts";
 import { nodeObjectName } from "../../daemons/pod/node-object-name.ts";
 import { hostFolder, imageOf } from "../../daemons/pod/pod-parts.ts";
 import { hostnameOf } from "../../daemons/pod/schedulable-nodes.ts";
-import { asRoot, claimMapper, claimNodes, lvmLocks } from "../../kinds/ceph-cluster/for-recovery.ts";
+import {
+  asRoot,
+  claimMapper,
+  claimNodes,
+  lvmLocks,
+} from "../../kinds/ceph-cluster/for-recovery.ts";
 import { isKubeError, Pod, type PodSpec } from "../../kube/index.ts";
 import { claimsIn, observeDeletedClaims } from "../deletions.ts";
 import { container } from "./node-program.ts";
@@ -13,10 +18,12 @@ import { awaitNo, type RecoveryOptions, type RecoveryTools, refusalFor } from ".
 const dryRun = "jackdaw-dry-run";
 
 /** The label `app` of the command's Pods. A dry run has its own, so that it does not disturb a recovery that it looks at. */
-export const appFor = ({ isDryRun }: Pick<RecoveryOptions, "isDryRun">): string => (isDryRun ? dryRun : "jackdaw-recover");
+export const appFor = ({ isDryRun }: Pick<RecoveryOptions, "isDryRun">): string =>
+  isDryRun ? dryRun : "jackdaw-recover";
 
 /** The name of the Pod for a place. */
-export const podName = (app: string, place: string): string => nodeObjectName(app, place.replace("/", "."));
+export const podName = (app: string, place: string): string =>
+  nodeObjectName(app, place.replace("/", "."));
 
 /** Seconds after which the Pods of a killed command end. */
 const lifeSeconds = 12 * 3600;
@@ -25,13 +32,26 @@ const lifeSeconds = 12 * 3600;
 const claimsMount = { name: claimNodes.name, mountPath: "/claims" } as const;
 
 /** A Pod that waits for the command's requests. It is never on the host network, because it runs mons without authentication. */
-function podFor(site: Site, app: string, place: Place, priority: Pick<PodSpec, "priorityClassName">): Pod {
+function podFor(
+  site: Site,
+  app: string,
+  place: Place,
+  priority: Pick<PodSpec, "priorityClassName">,
+): Pod {
   const { context, image } = site;
   const { claims, mon, views = [] } = place;
-  const volumes = claims.map((claimName, index) => ({ name: `claim-${index}`, persistentVolumeClaim: { claimName } }));
-  const devices = Object.fromEntries(views.map((view, index) => [view, `${claimsMount.mountPath}/claim-${index}`]));
+  const volumes = claims.map((claimName, index) => ({
+    name: `claim-${index}`,
+    persistentVolumeClaim: { claimName },
+  }));
+  const devices = Object.fromEntries(
+    views.map((view, index) => [view, `${claimsMount.mountPath}/claim-${index}`]),
+  );
   const wanted = claims.length === 0 ? {} : { claim: { mon, devices } };
-  const volumeDevices = views.map((_, index) => ({ name: `claim-${index}`, devicePath: `/claim-devices/claim-${index}` }));
+  const volumeDevices = views.map((_, index) => ({
+    name: `claim-${index}`,
+    devicePath: `/claim-devices/claim-${index}`,
+  }));
   return {
     apiVersion: "v1",
     kind: "Pod",
@@ -56,7 +76,9 @@ function podFor(site: Site, app: string, place: Place, priority: Pick<PodSpec, "
           env: [{ name: "WANTED", value: JSON.stringify(wanted) }],
           volumeMounts: [
             { name: "data-dir", mountPath: "/data-dir" },
-            ...(mon === undefined ? [{ name: "devices", mountPath: "/dev" }] : [{ name: "claim-0", mountPath: "/mon-claim" }]),
+            ...(mon === undefined
+              ? [{ name: "devices", mountPath: "/dev" }]
+              : [{ name: "claim-0", mountPath: "/mon-claim" }]),
             ...(claims.length === 0 ? [lvmLocks.mount] : [claimsMount]),
             { name: "scratch", mountPath: "/scratch" },
           ],
@@ -75,12 +97,20 @@ function podFor(site: Site, app: string, place: Place, priority: Pick<PodSpec, "
 }
 
 /** A claim that no Pod uses goes to a node that takes mons if its volume allows it: a copy of its store may become a mon there. */
-function schedulingOf({ nodes, monNodes }: Site, { hostname }: Place): Pick<PodSpec, "nodeSelector" | "affinity"> {
+function schedulingOf(
+  { nodes, monNodes }: Site,
+  { hostname }: Place,
+): Pick<PodSpec, "nodeSelector" | "affinity"> {
   if (hostname !== undefined) return { nodeSelector: { [hostnameLabel]: hostname } };
-  const among = (values: readonly string[]) => ({ matchExpressions: [{ key: hostnameLabel, operator: "In", values: [...values] }] });
+  const among = (values: readonly string[]) => ({
+    matchExpressions: [{ key: hostnameLabel, operator: "In", values: [...values] }],
+  });
   const nodeAffinity = {
-    requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms: [among(nodes.map(hostnameOf))] },
-    preferredDuringSchedulingIgnoredDuringExecution: monNodes.length === 0 ? [] : [{ weight: 100, preference: among(monNodes) }],
+    requiredDuringSchedulingIgnoredDuringExecution: {
+      nodeSelectorTerms: [among(nodes.map(hostnameOf))],
+    },
+    preferredDuringSchedulingIgnoredDuringExecution:
+      monNodes.length === 0 ? [] : [{ weight: 100, preference: among(monNodes) }],
   };
   return { affinity: { nodeAffinity } };
 }
@@ -89,28 +119,44 @@ function schedulingOf({ nodes, monNodes }: Site, { hostname }: Place): Pick<PodS
  * Starts a Pod for each place, and waits until all run. Those of a killed command may have another image or folder, so they go first.
  * Resolves to a function that gives the hostname of the node with a place's Pod.
  */
-export async function startPods(tools: RecoveryTools, site: Site, app: string): Promise<(place: string) => string> {
+export async function startPods(
+  tools: RecoveryTools,
+  site: Site,
+  app: string,
+): Promise<(place: string) => string> {
   const { context, image, places, nodes } = site;
   const { kube, clock } = tools;
   // a kubelet whose disk is full admits only critical Pods; but those preempt others on a full node, which a dry run must not
   const priority = app === dryRun ? {} : { priorityClassName: "system-node-critical" };
-  const ofDryRun = app === dryRun ? "; only without --dry-run does it get the priority for a full node or disk" : "";
+  const ofDryRun =
+    app === dryRun
+      ? "; only without --dry-run does it get the priority for a full node or disk"
+      : "";
   const own = () => kube.list(Pod, { namespace: context.namespace, labels: { app } });
-  const podOf = (pods: readonly Pod[], place: string) => pods.find(({ metadata }) => metadata.name === podName(app, place));
+  const podOf = (pods: readonly Pod[], place: string) =>
+    pods.find(({ metadata }) => metadata.name === podName(app, place));
   const awaitNoPod = (seconds: number, isLate: (pod: Pod) => boolean, what: string) =>
     awaitNo(clock, seconds, async () => {
       const late = (await own()).filter(isLate);
       const name = places.find((place) => podOf(late, place.name) !== undefined)?.name;
-      return name && `Pod ${podName(app, name)} ${what}, or go on with --without ${name}${ofDryRun}`;
+      return (
+        name && `Pod ${podName(app, name)} ${what}, or go on with --without ${name}${ofDryRun}`
+      );
     });
   await removePods(tools, context.namespace, app);
   await awaitNoPod(120, () => true, "of an earlier run has not ended; check its node");
   for (const place of places) {
     const create = (wanted = {}) => kube.create(Pod, podFor(site, app, place, wanted));
     // a quota or a policy may keep the class from this namespace
-    await create(priority).catch((error: unknown) => (isKubeError(error, "forbidden", "invalid") ? create() : Promise.reject(error)));
+    await create(priority).catch((error: unknown) =>
+      isKubeError(error, "forbidden", "invalid") ? create() : Promise.reject(error),
+    );
   }
-  await awaitNoPod(60, ({ spec }) => spec?.nodeName === undefined, "finds no node; see its events, and bring back the node of its volume");
+  await awaitNoPod(
+    60,
+    ({ spec }) => spec?.nodeName === undefined,
+    "finds no node; see its events, and bring back the node of its volume",
+  );
   await awaitNoPod(
     600,
     ({ status }) => status?.phase !== "Running" && status?.phase !== "Failed",
@@ -121,7 +167,9 @@ export async function startPods(tools: RecoveryTools, site: Site, app: string): 
     const { phase, reason, message } = podOf(pods, name)?.status ?? {};
     const why = [reason, message].filter(Boolean).join(": ") || "Kubernetes gives no reason";
     return phase === "Failed"
-      ? [`Pod ${podName(app, name)} has failed (${why}); repair its node, or go on with --without ${name}${ofDryRun}`]
+      ? [
+          `Pod ${podName(app, name)} has failed (${why}); repair its node, or go on with --without ${name}${ofDryRun}`,
+        ]
       : [];
   });
   if (failures.length > 0) throw refusalFor(failures);
@@ -132,8 +180,15 @@ export async function startPods(tools: RecoveryTools, site: Site, app: string): 
 }
 
 /** Deletes the command's Pods, and does not wait for their end. It leaves those that may be the last to keep a deleted claim. */
-export async function removePods({ kube }: Pick<RecoveryTools, "kube">, namespace: string, app: string): Promise<void> {
-  const endangered = (await observeDeletedClaims(kube, namespace)).endangered.map(({ metadata }) => metadata.name);
+export async function removePods(
+  { kube }: Pick<RecoveryTools, "kube">,
+  namespace: string,
+  app: string,
+): Promise<void> {
+  const endangered = (await observeDeletedClaims(kube, namespace)).endangered.map(
+    ({ metadata }) => metadata.name,
+  );
   for (const { metadata, spec } of await kube.list(Pod, { namespace, labels: { app } }))
-    if (!claimsIn(spec).some((claim) => endangered.includes(claim))) await kube.delete(Pod, { namespace, name: metadata.name });
+    if (!claimsIn(spec).some((claim) => endangered.includes(claim)))
+      await kube.delete(Pod, { namespace, name: metadata.name });
 }

@@ -114,9 +114,18 @@ export type StoredKeys = Readonly<Record<string, readonly string[]>>;
 /** The requests and answers of recover_node.py. */
 export interface NodeActions {
   /** It verifies a copy of each. `freeShare` is that of the disk with dataDirHostPath, from 0 to 1. */
-  stores(request: object): { folders: string[]; stores: (MonStore | DamagedStore)[]; freeShare: number };
+  stores(request: object): {
+    folders: string[];
+    stores: (MonStore | DamagedStore)[];
+    freeShare: number;
+  };
   /** Opening a stopped OSD writes to it, as its start does; so only those of the cluster `opensOsdsOf` are unlocked and opened. */
-  osds(request: ClaimPassphrases & { opensOsdsOf?: string | undefined; passphrases: Readonly<Record<string, string>> }): {
+  osds(
+    request: ClaimPassphrases & {
+      opensOsdsOf?: string | undefined;
+      passphrases: Readonly<Record<string, string>>;
+    },
+  ): {
     osds: FoundOsd[];
     encrypted: EncryptedClaims | null;
   };
@@ -127,7 +136,13 @@ export interface NodeActions {
   prepare(request: NewMon & { store: string }): object;
   setAside(request: { stores: readonly string[]; folder: string }): object;
   /** `maps` is a packed store, to which each node adds. */
-  collect(request: ClaimPassphrases & { fsid: string; uuids: readonly string[]; maps?: string | undefined }): {
+  collect(
+    request: ClaimPassphrases & {
+      fsid: string;
+      uuids: readonly string[];
+      maps?: string | undefined;
+    },
+  ): {
     maps: string;
     osds: MappedOsd[];
     createdAt: string;
@@ -164,13 +179,21 @@ export const ownModules = {
 export const container = "recover";
 
 /** Runs the actions by exec and not as Jobs: keys must not be in the status of a Pod, and maps are too large for it. */
-export function onNodeBy(exec: PodExec, namespace: string, podOf: (place: string) => string): OnNode {
+export function onNodeBy(
+  exec: PodExec,
+  namespace: string,
+  podOf: (place: string) => string,
+): OnNode {
   const program = pythonProgram("recover_node", ownModules);
   const command = commandFor(program);
   return async (place, action, request) => {
     const stdin = `${program}\n${JSON.stringify({ ...request, action })}`;
-    const { stdout, stderr, exitCode } = await exec({ namespace, pod: podOf(place), container, command, stdin }, {});
-    if (exitCode !== 0) throw new RecoveryError(`the step "${action}" failed on ${place}: ${lastLine(stderr)}`);
+    const { stdout, stderr, exitCode } = await exec(
+      { namespace, pod: podOf(place), container, command, stdin },
+      {},
+    );
+    if (exitCode !== 0)
+      throw new RecoveryError(`the step "${action}" failed on ${place}: ${lastLine(stderr)}`);
     return JSON.parse(lastLine(stdout)) as ReturnType<NodeActions[typeof action]>;
   };
 }

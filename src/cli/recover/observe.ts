@@ -66,13 +66,27 @@ export interface Site {
 export const passphraseKey = "dmcrypt-key";
 
 /** The passphrase in a claim's Secret. */
-export const passphraseIn = (secret: Secret): string | undefined => secretText(secret, passphraseKey);
+export const passphraseIn = (secret: Secret): string | undefined =>
+  secretText(secret, passphraseKey);
 
 /** Those in the Secrets of each place's claims, and in the backup. If only the backup's fits, the Secret gets it before any daemon stops. */
-async function passphrasesOfClaims(kube: StoredReader, places: readonly Place[], { namespace, backup }: RecoveryOptions) {
-  const secrets: Secret[] = [...(await kube.list(Secret, { namespace })), ...(backup ? savedOf(backup, Secret) : [])];
-  const of = (claim: string) => secrets.filter(({ metadata }) => metadata.name === passphraseName(claim));
-  return new Map(places.map(({ name, claims }) => [name, [...new Set(claims.flatMap(of).flatMap((each) => passphraseIn(each) ?? []))]]));
+async function passphrasesOfClaims(
+  kube: StoredReader,
+  places: readonly Place[],
+  { namespace, backup }: RecoveryOptions,
+) {
+  const secrets: Secret[] = [
+    ...(await kube.list(Secret, { namespace })),
+    ...(backup ? savedOf(backup, Secret) : []),
+  ];
+  const of = (claim: string) =>
+    secrets.filter(({ metadata }) => metadata.name === passphraseName(claim));
+  return new Map(
+    places.map(({ name, claims }) => [
+      name,
+      [...new Set(claims.flatMap(of).flatMap((each) => passphraseIn(each) ?? []))],
+    ]),
+  );
 }
 
 /**
@@ -80,7 +94,11 @@ async function passphrasesOfClaims(kube: StoredReader, places: readonly Place[],
  *
  * @throws RecoveryError for a cluster that the command does not support, and for a name in `--without` that it does not know
  */
-export async function siteOf(kube: StoredReader, cluster: Stored<CephCluster>, options: RecoveryOptions): Promise<Site> {
+export async function siteOf(
+  kube: StoredReader,
+  cluster: Stored<CephCluster>,
+  options: RecoveryOptions,
+): Promise<Site> {
   const { namespace, without, backup } = options;
   const { name, deletionTimestamp } = cluster.metadata;
   const spec = withDefaults(cluster.spec);
@@ -95,25 +113,47 @@ export async function siteOf(kube: StoredReader, cluster: Stored<CephCluster>, o
     spec.mon.externalIds.length > 0 && "has external mons",
   ].find((why) => why !== false);
   if (unsupported !== undefined || !image)
-    throw new RecoveryError(`CephCluster ${name} ${unsupported ?? "has no cephVersion.image"}; this command cannot recover such a cluster`);
+    throw new RecoveryError(
+      `CephCluster ${name} ${unsupported ?? "has no cephVersion.image"}; this command cannot recover such a cluster`,
+    );
 
-  const all = (await kube.list(Node)).filter(({ metadata }) => metadata.labels?.["kubernetes.io/os"] !== "windows");
+  const all = (await kube.list(Node)).filter(
+    ({ metadata }) => metadata.labels?.["kubernetes.io/os"] !== "windows",
+  );
   const wanted = all.filter((node) => !without.includes(hostnameOf(node)));
   const nodes = wanted.filter(isNodeReady);
   const silent = wanted.filter((node) => !isNodeReady(node)).map(hostnameOf);
-  const claims = await claimPlaces(kube, namespace, new Map(nodes.map((node) => [node.metadata.name, hostnameOf(node)])), without);
+  const claims = await claimPlaces(
+    kube,
+    namespace,
+    new Map(nodes.map((node) => [node.metadata.name, hostnameOf(node)])),
+    without,
+  );
   // the command tells its user to delete the Node of a dead machine
-  const ofDaemons = (await kube.list(Deployment, { namespace })).map(({ spec }) => spec?.template.spec?.nodeSelector?.[hostnameLabel]);
+  const ofDaemons = (await kube.list(Deployment, { namespace })).map(
+    ({ spec }) => spec?.template.spec?.nodeSelector?.[hostnameLabel],
+  );
   const known = [...all.map(hostnameOf), ...ofDaemons, ...claims.known];
-  const unknown = without.find((each) => !/^(?:osd\.(?:\d+|[0-9a-f-]{36})|(?:fs|mon)\..+)$/.test(each) && !known.includes(each));
+  const unknown = without.find(
+    (each) =>
+      !/^(?:osd\.(?:\d+|[0-9a-f-]{36})|(?:fs|mon)\..+)$/.test(each) && !known.includes(each),
+  );
   if (unknown !== undefined)
     throw new RecoveryError(
       `--without has "${unknown}", which is no Node; give hostnames of Nodes that still exist, claims of mons and OSDs as pvc/NAME, mon stores as mon.a, OSDs as osd.3, or file systems as fs.NAME`,
     );
-  const context = { namespace, clusterName: name, operatorNamespace: namespace, owner: ownerReference(cluster), spec };
+  const context = {
+    namespace,
+    clusterName: name,
+    operatorNamespace: namespace,
+    owner: ownerReference(cluster),
+    spec,
+  };
   const rules = { placement: placementOf(context, "mon"), zones: zonesIn(context) };
   const monNodes = nodes.filter((node) => takesMon(node, rules)).map(hostnameOf);
-  const ofNodes = nodes.map(hostnameOf).map((hostname) => ({ name: hostname, hostname, claims: [] }));
+  const ofNodes = nodes
+    .map(hostnameOf)
+    .map((hostname) => ({ name: hostname, hostname, claims: [] }));
   const ofSilent = `a node that is not Ready may have the freshest mon store; bring back ${silent.join(", ")}, or go on with --without ${silent.join(",")}`;
   return {
     cluster,
@@ -130,14 +170,23 @@ export async function siteOf(kube: StoredReader, cluster: Stored<CephCluster>, o
 }
 
 /** The site may be that of the backup's CephCluster. Kubernetes would delete objects whose owner has that one's UID. */
-export async function ownedByLiveCluster(kube: StoredReader, { context }: Site): Promise<BuildContext> {
+export async function ownedByLiveCluster(
+  kube: StoredReader,
+  { context }: Site,
+): Promise<BuildContext> {
   const cluster = await tenantOf(kube, context.namespace);
-  if (cluster === undefined) throw new RecoveryError("somebody has deleted the CephCluster meanwhile; run the command again");
+  if (cluster === undefined)
+    throw new RecoveryError(
+      "somebody has deleted the CephCluster meanwhile; run the command again",
+    );
   return { ...context, clusterName: cluster.metadata.name, owner: ownerReference(cluster) };
 }
 
 /** Those of the Pods that Kubernetes cannot stop, each with the way on. Two mons on nodes that are only cut off would go on as a second cluster. */
-export async function unstoppable(kube: StoredReader, pods: readonly Stored<Pod>[]): Promise<string[]> {
+export async function unstoppable(
+  kube: StoredReader,
+  pods: readonly Stored<Pod>[],
+): Promise<string[]> {
   const ready = (await kube.list(Node)).filter(isNodeReady).map(({ metadata }) => metadata.name);
   return pods
     .filter(({ spec }) => spec?.nodeName !== undefined && !ready.includes(spec.nodeName))
@@ -158,7 +207,10 @@ export async function hiddenQuorum(
   const hidden = mons.filter(isReady).filter(({ spec }) => {
     const node = nodes.find(({ metadata }) => metadata.name === spec?.nodeName);
     return (
-      node !== undefined && [hostnameOf(node), ...claimsIn(spec).map((name) => `pvc/${name}`)].some((place) => without.includes(place))
+      node !== undefined &&
+      [hostnameOf(node), ...claimsIn(spec).map((name) => `pvc/${name}`)].some((place) =>
+        without.includes(place),
+      )
     );
   });
   if (2 * hidden.length <= mons.length) return undefined;
@@ -170,50 +222,88 @@ export async function hiddenQuorum(
 const leastFreeShare = 0.05;
 
 /** Looks at all places and at the cluster's objects. `opensOsdsOf`: the fsid whose stopped OSDs may be opened. */
-export async function survey(kube: StoredReader, onNode: OnNode, site: Site, opensOsdsOf?: string): Promise<Survey> {
+export async function survey(
+  kube: StoredReader,
+  onNode: OnNode,
+  site: Site,
+  opensOsdsOf?: string,
+): Promise<Survey> {
   const { context, nodes, places } = site;
   const { namespace } = context;
   // the stores come first, because they have the passphrases of the OSDs
-  const folders = await Promise.all(places.map(async ({ name }) => ({ place: name, ...(await onNode(name, "stores", {})) })));
-  const stores = folders.flatMap(({ place, stores }) => stores.map((store) => ({ ...store, place })));
+  const folders = await Promise.all(
+    places.map(async ({ name }) => ({ place: name, ...(await onNode(name, "stores", {})) })),
+  );
+  const stores = folders.flatMap(({ place, stores }) =>
+    stores.map((store) => ({ ...store, place })),
+  );
   const passphrases = passphrasesOf(stores, site.backup);
   const found = await Promise.all(
     places.map(async ({ name }) => {
       const claimPassphrases = site.claimPassphrases.get(name) ?? [];
-      return { place: name, ...(await onNode(name, "osds", { opensOsdsOf, passphrases, claimPassphrases })) };
+      return {
+        place: name,
+        ...(await onNode(name, "osds", { opensOsdsOf, passphrases, claimPassphrases })),
+      };
     }),
   );
   const osds = found.flatMap(({ place, osds }) => osds.map((osd) => ({ ...osd, place })));
-  const full = folders.filter(({ freeShare }) => freeShare <= leastFreeShare).map(({ place }) => place);
-  const deployments = await kube.list(Deployment, { namespace, labels: appLabels(apps.osd, namespace) });
+  const full = folders
+    .filter(({ freeShare }) => freeShare <= leastFreeShare)
+    .map(({ place }) => place);
+  const deployments = await kube.list(Deployment, {
+    namespace,
+    labels: appLabels(apps.osd, namespace),
+  });
   // a node also sees the OSDs of claims that run on it, and Rook's local volumes as its disks
-  const distinct = new Map(osds.toSorted((a, b) => (a.epoch ?? 0) - (b.epoch ?? 0)).map((osd) => [osd.uuid, osd]));
+  const distinct = new Map(
+    osds.toSorted((a, b) => (a.epoch ?? 0) - (b.epoch ?? 0)).map((osd) => [osd.uuid, osd]),
+  );
   const endpoints = await kube.get(ConfigMap, { namespace, name: names.endpoints });
   const services = await kube.list(Service, { namespace, labels: appLabels(apps.mon, namespace) });
   const mons = knownMons(endpoints, [], []);
-  const onHost = (hostname: string | undefined) => nodeAddresses(nodes.find((node) => hostnameOf(node) === hostname));
-  const others = (await kube.list(CephCluster)).filter((each) => each.metadata.namespace !== namespace && !isExternal(each));
+  const onHost = (hostname: string | undefined) =>
+    nodeAddresses(nodes.find((node) => hostnameOf(node) === hostname));
+  const others = (await kube.list(CephCluster)).filter(
+    (each) => each.metadata.namespace !== namespace && !isExternal(each),
+  );
   const otherFsids = await Promise.all(
-    others.map(async (each) => (await fsidIn(kube, each.metadata.namespace)) ?? each.status?.ceph?.fsid),
+    others.map(
+      async (each) => (await fsidIn(kube, each.metadata.namespace)) ?? each.status?.ceph?.fsid,
+    ),
   );
   return {
     stores: stores.flatMap((store) => ("unreadable" in store ? [] : [withoutHearsay(store, osds)])),
     damaged: stores.flatMap((store) => ("unreadable" in store ? [store] : [])),
     osds: [...distinct.values()].sort((a, b) => a.id - b.id),
     folders: [...folders.flatMap((each) => each.folders), ...site.monsOnClaims],
-    encrypted: found.flatMap(({ place, encrypted, osds }) => (encrypted ? [{ ...encrypted, place, showsOsd: osds.length > 0 }] : [])),
+    encrypted: found.flatMap(({ place, encrypted, osds }) =>
+      encrypted ? [{ ...encrypted, place, showsOsd: osds.length > 0 }] : [],
+    ),
     passphrases,
     full,
     deployed: deployments.flatMap((each) => osdOfDeployment(each)?.id ?? []),
     addresses: context.spec.network.hostNetwork
       ? undefined
-      : [...services.flatMap(({ spec }) => spec?.clusterIP ?? []), ...nodes.flatMap((node) => nodeAddresses(node))],
-    monNode: site.monNodes.find((node) => !full.includes(node)) ?? site.monNodes[0] ?? places[0]?.name ?? "",
+      : [
+          ...services.flatMap(({ spec }) => spec?.clusterIP ?? []),
+          ...nodes.flatMap((node) => nodeAddresses(node)),
+        ],
+    monNode:
+      site.monNodes.find((node) => !full.includes(node)) ??
+      site.monNodes[0] ??
+      places[0]?.name ??
+      "",
     hasOpened: opensOsdsOf !== undefined,
     fsid: await fsidIn(kube, namespace),
     otherFsids: otherFsids.flatMap((fsid) => fsid ?? []),
-    reachable: mons.filter(({ id, address = "", hostname }) => [clusterIpOf(services, id), ...onHost(hostname)].includes(address)),
-    listed: { count: mons.length, lastIndex: Math.max(lastIndexIn(endpoints), ...mons.map(({ id }) => daemonIndex(id))) },
+    reachable: mons.filter(({ id, address = "", hostname }) =>
+      [clusterIpOf(services, id), ...onHost(hostname)].includes(address),
+    ),
+    listed: {
+      count: mons.length,
+      lastIndex: Math.max(lastIndexIn(endpoints), ...mons.map(({ id }) => daemonIndex(id))),
+    },
     recovery: (await kube.get(ConfigMap, { namespace, name: names.recovery }))?.metadata.uid,
   };
 }
@@ -229,7 +319,11 @@ async function fsidIn(kube: StoredReader, namespace: string): Promise<string | u
 }
 
 /** The CephFilesystems of the namespace, with the ids that their PersistentVolumes rely on. */
-export async function declaredFilesystems(kube: StoredReader, { namespace }: BuildContext, backup?: Backup): Promise<DeclaredFilesystem[]> {
+export async function declaredFilesystems(
+  kube: StoredReader,
+  { namespace }: BuildContext,
+  backup?: Backup,
+): Promise<DeclaredFilesystem[]> {
   const volumes = await kube.list(PersistentVolume);
   const filesystems = await kube.list(CephFilesystem, { namespace });
   return Promise.all(
@@ -237,17 +331,29 @@ export async function declaredFilesystems(kube: StoredReader, { namespace }: Bui
       const { name } = filesystem.metadata;
       // an empty namespace stands for all: the command does not know where the operator runs
       const own = await volumesOf(kube, { namespace, operatorNamespace: "" }, name);
-      const ids = volumes.filter(({ metadata }) => own.includes(metadata.name)).flatMap((volume) => filesystemIdOf(volume) ?? []);
-      const id = ids[0] ?? backup?.maps.fs.filesystems.find(({ mdsmap }) => mdsmap.fs_name === name)?.id;
-      return { name, firstDataPool: dataPoolsOf(filesystem)[0], activeCount: filesystem.spec.metadataServer?.activeCount ?? 1, id };
+      const ids = volumes
+        .filter(({ metadata }) => own.includes(metadata.name))
+        .flatMap((volume) => filesystemIdOf(volume) ?? []);
+      const id =
+        ids[0] ?? backup?.maps.fs.filesystems.find(({ mdsmap }) => mdsmap.fs_name === name)?.id;
+      return {
+        name,
+        firstDataPool: dataPoolsOf(filesystem)[0],
+        activeCount: filesystem.spec.metadataServer?.activeCount ?? 1,
+        id,
+      };
     }),
   );
 }
 
 /** The names of the nodes to which Kubernetes has attached volumes of the cluster. */
 export async function nodesWithVolumes(kube: StoredReader, namespace: string): Promise<string[]> {
-  const own = (await clusterVolumes(kube, { namespace, operatorNamespace: "" })).map(({ metadata }) => metadata.name);
-  const attachments = (await kube.list(VolumeAttachment)).filter(({ spec }) => own.includes(spec.source.persistentVolumeName ?? ""));
+  const own = (await clusterVolumes(kube, { namespace, operatorNamespace: "" })).map(
+    ({ metadata }) => metadata.name,
+  );
+  const attachments = (await kube.list(VolumeAttachment)).filter(({ spec }) =>
+    own.includes(spec.source.persistentVolumeName ?? ""),
+  );
   return [...new Set(attachments.map(({ spec }) => spec.nodeName))].sort();
 }
 

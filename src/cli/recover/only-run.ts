@@ -18,19 +18,33 @@ export interface OnlyRun {
  *
  * @throws RecoveryError while another run renews it
  */
-export async function becomeOnlyRun({ kube, clock, say }: RecoveryTools, namespace: string): Promise<OnlyRun> {
+export async function becomeOnlyRun(
+  { kube, clock, say }: RecoveryTools,
+  namespace: string,
+): Promise<OnlyRun> {
   const key = { namespace, name: names.recovery };
   const refuse = (error: unknown): never => {
     if (!isKubeError(error, "conflict", "alreadyExists")) throw error;
-    throw new RecoveryError(`another jackdaw recover is running (Lease ${key.name}); let it finish, or end it and run the command again`);
+    throw new RecoveryError(
+      `another jackdaw recover is running (Lease ${key.name}); let it finish, or end it and run the command again`,
+    );
   };
   const former = await kube.get(Lease, key);
   if (former !== undefined) {
     say("Waiting whether an earlier run is still alive …");
     await clock.sleep(expiryMs);
-    await kube.delete(Lease, key, { uid: former.metadata.uid, resourceVersion: former.metadata.resourceVersion }).catch(refuse);
+    await kube
+      .delete(Lease, key, {
+        uid: former.metadata.uid,
+        resourceVersion: former.metadata.resourceVersion,
+      })
+      .catch(refuse);
   }
-  const { uid } = (await kube.create(Lease, { apiVersion: Lease.apiVersion, kind: Lease.kind, metadata: key }).catch(refuse)).metadata;
+  const { uid } = (
+    await kube
+      .create(Lease, { apiVersion: Lease.apiVersion, kind: Lease.kind, metadata: key })
+      .catch(refuse)
+  ).metadata;
 
   const isHeld = async () => {
     if ((await kube.get(Lease, key))?.metadata.uid !== uid) return false;
@@ -49,7 +63,9 @@ export async function becomeOnlyRun({ kube, clock, say }: RecoveryTools, namespa
   const release = async () => {
     cancel();
     // a failure here must not hide the result of the run, and the next one takes a Lease that is left
-    await kube.delete(Lease, key, { uid }).catch((error: unknown) => (isKubeError(error) ? false : Promise.reject(error)));
+    await kube
+      .delete(Lease, key, { uid })
+      .catch((error: unknown) => (isKubeError(error) ? false : Promise.reject(error)));
   };
   return { isHeld, release };
 }

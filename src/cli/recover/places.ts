@@ -39,7 +39,8 @@ const placeName = ({ metadata }: Claim) => `pvc/${metadata.name}`;
 /** See claim_devices.py. */
 function viewOf({ metadata: { name, labels = {} } }: Claim): string {
   const isFor = (role: string) =>
-    labels[claimLabels.id] === claimIdOf(labels[claimLabels.set] ?? "", role, Number(labels[claimLabels.index]));
+    labels[claimLabels.id] ===
+    claimIdOf(labels[claimLabels.set] ?? "", role, Number(labels[claimLabels.index]));
   return `${name}-${isFor("metadata") ? "db" : isFor("wal") ? "wal" : "block"}-dmcrypt`;
 }
 
@@ -53,7 +54,9 @@ export async function claimPlaces(
   hostnames: ReadonlyMap<string, string>,
   without: readonly string[],
 ): Promise<ClaimPlaces> {
-  const all = (await kube.list(PersistentVolumeClaim, { namespace })).sort((a, b) => (a.metadata.name < b.metadata.name ? -1 : 1));
+  const all = (await kube.list(PersistentVolumeClaim, { namespace })).sort((a, b) =>
+    a.metadata.name < b.metadata.name ? -1 : 1,
+  );
   const claims = all.filter(isOfDaemon);
   const pods = await kube.list(Pod, { namespace });
   const places: Place[] = [];
@@ -67,20 +70,49 @@ export async function claimPlaces(
     const hostname = hostnames.get(nodeName ?? "");
     const isDeleted = group.some(({ metadata }) => metadata.deletionTimestamp !== undefined);
     const obstacle = [
-      group.some(({ status }) => status?.phase !== "Bound") && "is not Bound; restore its PersistentVolume",
-      nodeName !== undefined && hostname === undefined && `is in use on node ${nodeName}; power that node off and delete its Node`,
+      group.some(({ status }) => status?.phase !== "Bound") &&
+        "is not Bound; restore its PersistentVolume",
+      nodeName !== undefined &&
+        hostname === undefined &&
+        `is in use on node ${nodeName}; power that node off and delete its Node`,
     ].find((why) => why !== false);
     const views = mon === undefined ? group.map(viewOf) : [];
     // its node shows an OSD that runs, but no Pod could open it once it has stopped
-    if (isDeleted) obstacles.push(`${name} is being deleted; create it ${createAgain}, or go on with --without ${name}`);
-    else if (obstacle === undefined) places.push({ name, hostname, mon, views, claims: group.map(({ metadata }) => metadata.name) });
-    else if (mon !== undefined) obstacles.push(`${name} may have the freshest mon store, but ${obstacle}, or go on with --without ${name}`);
+    if (isDeleted)
+      obstacles.push(
+        `${name} is being deleted; create it ${createAgain}, or go on with --without ${name}`,
+      );
+    else if (obstacle === undefined)
+      places.push({
+        name,
+        hostname,
+        mon,
+        views,
+        claims: group.map(({ metadata }) => metadata.name),
+      });
+    else if (mon !== undefined)
+      obstacles.push(
+        `${name} may have the freshest mon store, but ${obstacle}, or go on with --without ${name}`,
+      );
   }
-  return { places, obstacles, known: claims.map(placeName), mons: claims.flatMap((claim) => monOf(claim) ?? []) };
+  return {
+    places,
+    obstacles,
+    known: claims.map(placeName),
+    mons: claims.flatMap((claim) => monOf(claim) ?? []),
+  };
 }
 
 /** Whether a Pod keeps the claim's volume on its node. */
 function holds({ spec, status }: Pod, { metadata }: Claim): boolean {
-  const isUser = spec?.volumes?.some(({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName === metadata.name) === true;
-  return isUser && spec.nodeName !== undefined && status?.phase !== "Succeeded" && status?.phase !== "Failed";
+  const isUser =
+    spec?.volumes?.some(
+      ({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName === metadata.name,
+    ) === true;
+  return (
+    isUser &&
+    spec.nodeName !== undefined &&
+    status?.phase !== "Succeeded" &&
+    status?.phase !== "Failed"
+  );
 }

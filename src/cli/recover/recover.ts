@@ -61,8 +61,21 @@ import {
 } from "./observe.ts";
 import { becomeOnlyRun } from "./only-run.ts";
 import { operatorRefusal } from "./operator.ts";
-import { checking, RecoveryError, type RecoveryOptions, type RecoveryTools, refusalFor } from "./recovery.ts";
-import { hideFormerClaims, lacksEndpoints, mendEndpoints, rookFor, startMon, tooFewNodes } from "./rook.ts";
+import {
+  checking,
+  RecoveryError,
+  type RecoveryOptions,
+  type RecoveryTools,
+  refusalFor,
+} from "./recovery.ts";
+import {
+  hideFormerClaims,
+  lacksEndpoints,
+  mendEndpoints,
+  rookFor,
+  startMon,
+  tooFewNodes,
+} from "./rook.ts";
 import { savedFor } from "./saved.ts";
 import {
   awaitOperator,
@@ -104,18 +117,24 @@ export async function recover(tools: RecoveryTools, options: RecoveryOptions): P
       "the cluster is shut down, so no daemon could start; run jackdaw start, and add --force if Ceph does not come back",
     );
   const rook = await rookFor(tools, namespace);
-  if (rook !== undefined) say(`The operator of this cluster is Rook's, in namespace ${rook.namespace}.`);
+  if (rook !== undefined)
+    say(`The operator of this cluster is Rook's, in namespace ${rook.namespace}.`);
   const cleanUp = () => removePods(tools, namespace, appFor(options));
   if (isDryRun) return recoverAlone({ ...tools, rook }, options, cleanUp);
   const { isHeld, release } = await becomeOnlyRun(tools, namespace);
   const requireAlone = async () => {
-    if (!(await isHeld())) throw new RecoveryError("another jackdaw recover has taken over while this one was silent; let that one finish");
+    if (!(await isHeld()))
+      throw new RecoveryError(
+        "another jackdaw recover has taken over while this one was silent; let that one finish",
+      );
     await rook?.requireStopped();
   };
   const kube = sparingClaims(tools.kube, namespace);
   try {
-    return await recoverAlone(checking({ ...tools, kube, rook }, requireAlone), options, async () =>
-      (await isHeld()) ? cleanUp() : undefined,
+    return await recoverAlone(
+      checking({ ...tools, kube, rook }, requireAlone),
+      options,
+      async () => ((await isHeld()) ? cleanUp() : undefined),
     );
   } finally {
     // a failure here must not hide the result of the run
@@ -125,7 +144,11 @@ export async function recover(tools: RecoveryTools, options: RecoveryOptions): P
   }
 }
 
-async function recoverAlone(tools: RecoveryTools, options: RecoveryOptions, cleanUp: () => Promise<void>): Promise<boolean> {
+async function recoverAlone(
+  tools: RecoveryTools,
+  options: RecoveryOptions,
+  cleanUp: () => Promise<void>,
+): Promise<boolean> {
   const { kube, say } = tools;
   const { namespace, backup, isDryRun } = options;
   if (backup !== undefined && !(await restoreClaims(tools, backup, isDryRun))) return isDryRun;
@@ -135,7 +158,9 @@ async function recoverAlone(tools: RecoveryTools, options: RecoveryOptions, clea
   const app = appFor(options);
   try {
     const claims = site.places.flatMap((place) => place.claims);
-    say(`Looking at ${site.nodes.length} nodes${claims.length === 0 ? "" : ` and ${claims.length} claims`} …`);
+    say(
+      `Looking at ${site.nodes.length} nodes${claims.length === 0 ? "" : ` and ${claims.length} claims`} …`,
+    );
     const hostOf = await startPods(tools, site, app);
     return await recoverAt({
       ...tools,
@@ -152,12 +177,17 @@ async function recoverAlone(tools: RecoveryTools, options: RecoveryOptions, clea
 /** Without the pause, a new CephCluster would begin to form an empty cluster on the old disks. */
 async function pauseInAdvance(tools: RecoveryTools, options: RecoveryOptions): Promise<boolean> {
   const { say, confirm, rook } = tools;
-  say(`Namespace ${options.namespace} has no CephCluster. The command will make the operator leave the next one alone.`);
-  for (const line of [...explainOthers(await tools.kube.list(CephCluster)), ...explainRook(rook)]) say(line);
+  say(
+    `Namespace ${options.namespace} has no CephCluster. The command will make the operator leave the next one alone.`,
+  );
+  for (const line of [...explainOthers(await tools.kube.list(CephCluster)), ...explainRook(rook)])
+    say(line);
   if (options.isDryRun) return true;
   if (!(await confirm())) return false;
   await pause(tools, options);
-  throw new RecoveryError("now create the CephCluster and its other objects as they were, and run the command again");
+  throw new RecoveryError(
+    "now create the CephCluster and its other objects as they were, and run the command again",
+  );
 }
 
 const mustOpen = (plan: Plan) => plan.type === "identity" && plan.mustOpen;
@@ -168,7 +198,11 @@ async function recoverAt(run: Run): Promise<boolean> {
   let found = await surveyRunning(run);
   const others = backup ? await otherSecrets(kube, run.onNode, site, backup) : [];
   const wrong = others.filter(({ isWrong }) => isWrong);
-  for (const line of [...explainSurvey(found), ...(backup ? explainBackup(backup, found, others) : [])]) say(line);
+  for (const line of [
+    ...explainSurvey(found),
+    ...(backup ? explainBackup(backup, found, others) : []),
+  ])
+    say(line);
   let plan = await planFor(run, found);
   const missing = backup ? await missingObjects(kube, backup) : [];
   await requireFittingSecrets(run.onNode, site, missing);
@@ -179,14 +213,21 @@ async function recoverAt(run: Run): Promise<boolean> {
     for (const line of explainSurvey(found)) say(line);
     plan = await planFor(run, found);
   }
-  const isUnlisted = plan.type === "identity" && (await lacksEndpoints(run, options.namespace, plan.store));
-  if (missing.length + wrong.length === 0 && !isUnlisted && (await lacksNothing(run, plan, found))) return true;
+  const isUnlisted =
+    plan.type === "identity" && (await lacksEndpoints(run, options.namespace, plan.store));
+  if (missing.length + wrong.length === 0 && !isUnlisted && (await lacksNothing(run, plan, found)))
+    return true;
   const foreseen = await againstFormerMap(run, plan, found, missing);
   propose(run, plan, found);
   for (const line of [...foreseen, ...(await explainMissing(run, missing))]) say(line);
-  if (isUnlisted) say(`ConfigMap ${names.endpoints}, from which Rook knows the mons, will get those of the quorum.`);
+  if (isUnlisted)
+    say(
+      `ConfigMap ${names.endpoints}, from which Rook knows the mons, will get those of the quorum.`,
+    );
   for (const { live } of wrong)
-    say(`Secret ${live.metadata.name} does not open its claim, and will get the backup's passphrase, which does.`);
+    say(
+      `Secret ${live.metadata.name} does not open its claim, and will get the backup's passphrase, which does.`,
+    );
   for (const line of explainRook(run.rook)) say(line);
   if (options.isDryRun) return true;
   if (!(await run.confirm())) return false;
@@ -195,7 +236,12 @@ async function recoverAt(run: Run): Promise<boolean> {
   try {
     await createMissing(kube, missing);
     for (const secret of wrong) await mendSecret(kube, secret);
-    await recoverPaused({ ...run, site: { ...site, context: await ownedByLiveCluster(kube, site) } }, plan, found, sign);
+    await recoverPaused(
+      { ...run, site: { ...site, context: await ownedByLiveCluster(kube, site) } },
+      plan,
+      found,
+      sign,
+    );
   } catch (error) {
     say(
       `The recovery is not finished${run.rook ? "" : ", and the operator stays paused"}. Run the command again, or see "To give up" in docs/disasters.md.`,
@@ -213,7 +259,8 @@ async function recoverAt(run: Run): Promise<boolean> {
 async function lacksNothing(run: Run, plan: Plan, { recovery }: Survey): Promise<boolean> {
   if (plan.type !== "identity" || plan.mustOpen || recovery !== undefined) return false;
   const { fsid, store } = plan;
-  if (!(await hasIdentity(run.kube, run.options.namespace, fsid, await keysOf(run, store)))) return false;
+  if (!(await hasIdentity(run.kube, run.options.namespace, fsid, await keysOf(run, store))))
+    return false;
   // a run may have been killed just before its last step
   if (!run.options.isDryRun) await run.rook?.start();
   if (store.state !== "inQuorum")
@@ -224,7 +271,12 @@ async function lacksNothing(run: Run, plan: Plan, { recovery }: Survey): Promise
   return true;
 }
 
-async function recoverPaused(run: Run, plan: Plan, found: Survey, sign: Stored<ConfigMap>): Promise<void> {
+async function recoverPaused(
+  run: Run,
+  plan: Plan,
+  found: Survey,
+  sign: Stored<ConfigMap>,
+): Promise<void> {
   const { kube, say, options, site, rook } = run;
   const { namespace, backup } = options;
   if (rook === undefined) {
@@ -240,19 +292,28 @@ async function recoverPaused(run: Run, plan: Plan, found: Survey, sign: Stored<C
   await kube.delete(ConfigMap, { namespace, name: names.recovery });
   await rook?.start();
   say(explainEnd(plan.fsid, namespace, (await rook?.explainStop()) === undefined));
-  say("If Kubernetes has lost PersistentVolumes or bucket claims, go on with: jackdaw recover volumes, and jackdaw recover buckets");
+  say(
+    "If Kubernetes has lost PersistentVolumes or bucket claims, go on with: jackdaw recover volumes, and jackdaw recover buckets",
+  );
   if (ofMounts !== undefined) say(ofMounts);
   if (done.type !== "identity") for (const line of explainClaims(site.monsOnClaims)) say(line);
   if (options.without.length > 0) say(`The recovery has left out: ${options.without.join(", ")}`);
   if (done.type === "rebuild")
-    for (const line of ["The command could not bring back:", ...explainLost({ store: done.source, backup })]) say(line);
+    for (const line of [
+      "The command could not bring back:",
+      ...explainLost({ store: done.source, backup }),
+    ])
+      say(line);
 }
 
 /** With Ceph's defaults, a mon leaves its quorum 10 s after the last answer of the others. */
 const leaseMs = 20_000;
 
 /** Looks at daemons that may run. A mon that is still in quorum after its lease has had an answer from a majority. */
-async function surveyRunning({ kube, onNode, site, clock, say }: Run, opensOsdsOf?: string): Promise<Survey> {
+async function surveyRunning(
+  { kube, onNode, site, clock, say }: Run,
+  opensOsdsOf?: string,
+): Promise<Survey> {
   const found = await survey(kube, onNode, site, opensOsdsOf);
   if (!isQuorumInDoubt(found)) return found;
   say("Waiting whether the quorum lasts …");
@@ -264,7 +325,10 @@ async function surveyRunning({ kube, onNode, site, clock, say }: Run, opensOsdsO
 /** @throws RecoveryError with all obstacles that are known by now */
 async function planFor(run: Run, found: Survey): Promise<Plan> {
   const { options, site } = run;
-  const plan = decide(found, options.backup ? { ...options, fsid: clusterOf(options.backup, found) } : options);
+  const plan = decide(
+    found,
+    options.backup ? { ...options, fsid: clusterOf(options.backup, found) } : options,
+  );
   const obstacles = [
     ...site.obstacles,
     ...(await unstoppable(run.kube, (await run.rook?.pods()) ?? [])),
@@ -279,20 +343,32 @@ async function planFor(run: Run, found: Survey): Promise<Plan> {
 async function againstFlags({ kube, options }: Run, found: Survey): Promise<string[]> {
   const { folders, recovery } = found;
   const { namespace, without, trusted, backup, dropsBackup } = options;
-  const named = [...without, trusted === `mon.${newName(found)}` ? "" : (trusted ?? "")].filter((each) => each.startsWith("mon."));
+  const named = [...without, trusted === `mon.${newName(found)}` ? "" : (trusted ?? "")].filter(
+    (each) => each.startsWith("mon."),
+  );
   // a run moves the folders that it has left out
-  const unknown = recovery === undefined ? named.filter((each) => !folders.includes(each.slice("mon.".length))) : [];
-  const former = (await kube.get(ConfigMap, { namespace, name: names.recovery }))?.data?.[backupKey];
+  const unknown =
+    recovery === undefined
+      ? named.filter((each) => !folders.includes(each.slice("mon.".length)))
+      : [];
+  const former = (await kube.get(ConfigMap, { namespace, name: names.recovery }))?.data?.[
+    backupKey
+  ];
   const lacksBackup = former !== undefined && backup === undefined && dropsBackup !== true;
   return [
-    unknown.length > 0 && `no node or claim has a folder of ${unknown.join(", ")}; correct that name in --without or --trust`,
+    unknown.length > 0 &&
+      `no node or claim has a folder of ${unknown.join(", ")}; correct that name in --without or --trust`,
     lacksBackup &&
       `the unfinished recovery began with the backup of ${former}; give it again with --from and --key, or, at the risk of losing its users, settings, passphrases and objects, go on with --without-backup`,
   ].filter((each) => each !== false);
 }
 
 /** What keeps the command from stopping the mons, or the operator from starting a new one. A refused plan probably needs both. */
-async function againstNewMon(run: Run, plan: ReturnType<typeof decide>, { stores, fsid }: Survey): Promise<string[]> {
+async function againstNewMon(
+  run: Run,
+  plan: ReturnType<typeof decide>,
+  { stores, fsid }: Survey,
+): Promise<string[]> {
   const { kube, options, site, rook } = run;
   const type = "type" in plan ? plan.type : undefined;
   const hasQuorum = stores.some(({ state }) => state === "inQuorum");
@@ -300,11 +376,18 @@ async function againstNewMon(run: Run, plan: ReturnType<typeof decide>, { stores
   const { mon, network } = site.context.spec;
   const asksForClaims = mon.claim !== undefined || Object.keys(mon.zones?.claims ?? {}).length > 0;
   const needsClaimsOnHosts = asksForClaims && network.hostNetwork;
-  const rebuilds = type === "rebuild" || (type === undefined && (options.mayRebuild || stores.length === 0));
+  const rebuilds =
+    type === "rebuild" || (type === undefined && (options.mayRebuild || stores.length === 0));
   const declared = rebuilds ? await declaredFilesystems(kube, site.context, options.backup) : [];
-  const pods = await kube.list(Pod, { namespace: options.namespace, labels: { rook_cluster: options.namespace } });
+  const pods = await kube.list(Pod, {
+    namespace: options.namespace,
+    labels: { rook_cluster: options.namespace },
+  });
   return [
-    ...(await unstoppable(kube, pods.filter(mustStopFor("fsid" in plan ? plan.fsid : fsid, rebuilds)).filter(runs))),
+    ...(await unstoppable(
+      kube,
+      pods.filter(mustStopFor("fsid" in plan ? plan.fsid : fsid, rebuilds)).filter(runs),
+    )),
     await hiddenQuorum(kube, pods.filter(runs), options.without),
     ...withSeveralRanks(declared, options).map(explainRefusal),
     await operatorRefusal(run, site.cluster),
@@ -320,21 +403,33 @@ async function againstNewMon(run: Run, plan: ReturnType<typeof decide>, { stores
  *
  * @throws RecoveryError if that is certain
  */
-async function againstFormerMap({ kube, site, options }: Run, plan: Plan, found: Survey, missing: readonly Missing[]): Promise<string[]> {
+async function againstFormerMap(
+  { kube, site, options }: Run,
+  plan: Plan,
+  found: Survey,
+  missing: readonly Missing[],
+): Promise<string[]> {
   if (plan.type !== "rebuild") return [];
-  const returning = missing.filter(({ kind }) => kind === CephFilesystem).map(({ object }) => `fs.${object.metadata.name}`);
+  const returning = missing
+    .filter(({ kind }) => kind === CephFilesystem)
+    .map(({ object }) => `fs.${object.metadata.name}`);
   const declared = await declaredFilesystems(kube, site.context, options.backup);
-  const { refusals, isCertain } = foresee(plan, found, declared, { ...options, without: [...options.without, ...returning] });
+  const { refusals, isCertain } = foresee(plan, found, declared, {
+    ...options,
+    without: [...options.without, ...returning],
+  });
   const obstacles = refusals.map(explainRefusal);
   if (isCertain && obstacles.length > 0) throw refusalFor(obstacles);
   return obstacles.map(
-    (each) => `Unless the cluster has changed since its last readable map, the command will stop the daemons and then refuse: ${each}`,
+    (each) =>
+      `Unless the cluster has changed since its last readable map, the command will stop the daemons and then refuse: ${each}`,
   );
 }
 
 const refused = (refusal: Refusal) => new RecoveryError(explainRefusal(refusal));
 
-const keysOf = ({ onNode }: Run, { place, name }: Located<{ readonly name: string }>) => onNode(place, "keys", { store: name });
+const keysOf = ({ onNode }: Run, { place, name }: Located<{ readonly name: string }>) =>
+  onNode(place, "keys", { store: name });
 
 type NewMons = Exclude<Plan, { type: "identity" }>;
 
@@ -347,7 +442,12 @@ function propose({ say, options }: Run, plan: Plan, found: Survey): void {
  * Decides again before each step that stops daemons, and after it: only stopped daemons show all. Returns the plan that it has followed,
  * and the new mon if there is one. The confirmed plan rests on `seen`.
  */
-async function carryOut(run: Run, confirmed: Plan, seen: Survey, sign: Stored<ConfigMap>): Promise<{ done: Plan; mon?: PlacedMon }> {
+async function carryOut(
+  run: Run,
+  confirmed: Plan,
+  seen: Survey,
+  sign: Stored<ConfigMap>,
+): Promise<{ done: Plan; mon?: PlacedMon }> {
   const { kube, say, site, onNode } = run;
   const { fsid } = confirmed;
   let plan = confirmed;
@@ -377,16 +477,27 @@ async function carryOut(run: Run, confirmed: Plan, seen: Survey, sign: Stored<Co
   return keepMons(run, plan, found, sign);
 }
 
-async function keepMons(run: Run, plan: Exclude<Plan, NewMons>, { stores }: Survey, sign: Stored<ConfigMap>): Promise<{ done: Plan }> {
+async function keepMons(
+  run: Run,
+  plan: Exclude<Plan, NewMons>,
+  { stores }: Survey,
+  sign: Stored<ConfigMap>,
+): Promise<{ done: Plan }> {
   // a later mon of that name would start on the store that an interrupted run has prepared, as a second cluster
-  const unused = stores.filter(({ name, preparedBy }) => preparedBy === sign.metadata.uid && !(name in plan.store.mons));
+  const unused = stores.filter(
+    ({ name, preparedBy }) => preparedBy === sign.metadata.uid && !(name in plan.store.mons),
+  );
   await setAside(run, unused, sign);
   if (run.rook !== undefined) await mendEndpoints(run, plan.store);
   await writeKeys(run.kube, run.site.context, plan.fsid, await keysOf(run, plan.store));
   return { done: plan };
 }
 
-async function setAside({ say, onNode }: Run, stores: Survey["stores"], sign: Stored<ConfigMap>): Promise<void> {
+async function setAside(
+  { say, onNode }: Run,
+  stores: Survey["stores"],
+  sign: Stored<ConfigMap>,
+): Promise<void> {
   const folder = `set-aside/${sign.metadata.creationTimestamp.replaceAll(":", "")}`;
   for (const { place, name } of stores) {
     say(`Moving the store of mon ${name} on ${place} to ${folder} …`);
@@ -402,17 +513,29 @@ async function planAgain(run: Run, confirmed: Plan, found: Survey): Promise<Plan
   run.say("The nodes now show that another way is needed.");
   propose(run, plan, found);
   if (await run.confirm()) return plan;
-  throw new RecoveryError(`the recovery is not finished; run the command again, or delete ConfigMap ${names.recovery} to give up`);
+  throw new RecoveryError(
+    `the recovery is not finished; run the command again, or delete ConfigMap ${names.recovery} to give up`,
+  );
 }
 
-async function replaceMons(run: Run, plan: NewMons, found: Survey, sign: Stored<ConfigMap>): Promise<PlacedMon> {
+async function replaceMons(
+  run: Run,
+  plan: NewMons,
+  found: Survey,
+  sign: Stored<ConfigMap>,
+): Promise<PlacedMon> {
   const { kube, say, site } = run;
   const { fsid } = plan;
   if (run.rook !== undefined) await hideFormerClaims(kube, site.context.namespace);
   await removeOsds(kube, site.context.namespace, plan.givenUp);
-  const mon = await (plan.type === "rebuild" ? rebuild(run, plan, found, sign) : restore(run, plan, sign));
+  const mon = await (plan.type === "rebuild"
+    ? rebuild(run, plan, found, sign)
+    : restore(run, plan, sign));
   // this also proves that the new store is whole, and that a mon starts on it, before the old ones move
-  const keys = await keysOf(run, { place: plan.type === "rebuild" ? plan.node : run.hostOf(plan.store.place), name: mon.id });
+  const keys = await keysOf(run, {
+    place: plan.type === "rebuild" ? plan.node : run.hostOf(plan.store.place),
+    name: mon.id,
+  });
   await setAside(run, storesToSetAside(found, fsid, mon.id), sign);
   say("Writing the endpoints and the identity …");
   await writeEndpoints(kube, site, [mon]);
@@ -421,22 +544,45 @@ async function replaceMons(run: Run, plan: NewMons, found: Survey, sign: Stored<
 }
 
 function newMon({ id, address, port }: PlacedMon, { metadata }: Stored<ConfigMap>): NewMon {
-  return { name: id, addresses: formatMonHost([monAddressAt(address, port)]), recovery: metadata.uid };
+  return {
+    name: id,
+    addresses: formatMonHost([monAddressAt(address, port)]),
+    recovery: metadata.uid,
+  };
 }
 
-async function restore(run: Run, { store, name }: Extract<Plan, { type: "restore" }>, sign: Stored<ConfigMap>): Promise<PlacedMon> {
-  const mon = await placeMon(run.kube, run.site, name, run.hostOf(store.place), store.mons[store.name]);
+async function restore(
+  run: Run,
+  { store, name }: Extract<Plan, { type: "restore" }>,
+  sign: Stored<ConfigMap>,
+): Promise<PlacedMon> {
+  const mon = await placeMon(
+    run.kube,
+    run.site,
+    name,
+    run.hostOf(store.place),
+    store.mons[store.name],
+  );
   if (name !== store.name) {
-    run.say(`Preparing mon ${name} at ${mon.address} from a copy of mon ${store.name} on ${store.place} …`);
+    run.say(
+      `Preparing mon ${name} at ${mon.address} from a copy of mon ${store.name} on ${store.place} …`,
+    );
     await run.onNode(store.place, "prepare", { ...newMon(mon, sign), store: store.name });
   } else if (mon.address !== store.mons[name]) {
     const remedy = `delete ConfigMap ${names.recovery} while the operator is stopped, and run the command again`;
-    throw new RecoveryError(`mon ${name} was prepared for the address ${store.mons[name]}, but now has ${mon.address}; ${remedy}`);
+    throw new RecoveryError(
+      `mon ${name} was prepared for the address ${store.mons[name]}, but now has ${mon.address}; ${remedy}`,
+    );
   }
   return mon;
 }
 
-async function rebuild(run: Run, plan: Extract<Plan, { type: "rebuild" }>, found: Survey, sign: Stored<ConfigMap>): Promise<PlacedMon> {
+async function rebuild(
+  run: Run,
+  plan: Extract<Plan, { type: "rebuild" }>,
+  found: Survey,
+  sign: Stored<ConfigMap>,
+): Promise<PlacedMon> {
   const { kube, say, site, onNode, options } = run;
   const { fsid, osds, node, name } = plan;
   let collected = await collect(run, fsid, osds);
@@ -447,15 +593,30 @@ async function rebuild(run: Run, plan: Extract<Plan, { type: "rebuild" }>, found
   if (current.length < osds.length) collected = await collect(run, fsid, current);
   const missing = missingOsds({ fsid, osds: collected.osds }, { ...found, osds }, options);
   if (missing !== undefined) throw refused(missing);
-  const filesystems = lostFilesystems(collected.pools, await declaredFilesystems(kube, site.context, options.backup), options);
+  const filesystems = lostFilesystems(
+    collected.pools,
+    await declaredFilesystems(kube, site.context, options.backup),
+    options,
+  );
   if (!Array.isArray(filesystems)) throw refused(filesystems);
 
   const secrets = await kube.list(Secret, { namespace: site.context.namespace });
   const isOwn = ([uuid]: [string, string]) => collected.osds.some((osd) => osd.uuid === uuid);
   const passphrases = Object.fromEntries(Object.entries(found.passphrases).filter(isOwn));
-  const { keys, saved } = savedFor(fsid, { store: plan.source, backup: options.backup }, { passphrases, secrets });
+  const { keys, saved } = savedFor(
+    fsid,
+    { store: plan.source, backup: options.backup },
+    { passphrases, secrets },
+  );
   const mon = await placeMon(kube, site, name, node);
   say(`Rebuilding the store for mon ${name} at ${mon.address} on ${node} …`);
-  await onNode(node, "rebuild", { ...newMon(mon, sign), fsid, maps: collected.maps, keys, filesystems, saved });
+  await onNode(node, "rebuild", {
+    ...newMon(mon, sign),
+    fsid,
+    maps: collected.maps,
+    keys,
+    filesystems,
+    saved,
+  });
   return mon;
 }

@@ -15,8 +15,16 @@ test.each<[string, (tools: RecoveryTools) => Promise<unknown>]>([
 ])("a failed check ends %s", async (_name, step) => {
   const world = await createTestWorld({ devices: {} });
   const exec = async () => ({ stdout: "", stderr: "", exitCode: 0 });
-  const tools = { kube: world.kube, clock: world.clock, exec, say: () => {}, confirm: async () => true };
+  const tools = {
+    kube: world.kube,
+    clock: world.clock,
+    exec,
+    say: () => {},
+    confirm: async () => true,
+  };
 
-  await expect(step(checking(tools, () => Promise.reject(new Error("not alone"))))).rejects.toThrow("not alone");
+  await expect(step(checking(tools, () => Promise.reject(new Error("not alone"))))).rejects.toThrow(
+    "not alone",
+  );
   expect(await world.names(ConfigMap)).not.toContain(key.name);
 });

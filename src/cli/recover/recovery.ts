@@ -1,4 +1,10 @@
-import { type Clock, type createPodExec, type Pod, type Stored, type StoredKube } from "../../kube/index.ts";
+import {
+  type Clock,
+  type createPodExec,
+  type Pod,
+  type Stored,
+  type StoredKube,
+} from "../../kube/index.ts";
 import type { Backup } from "../backup/format.ts";
 import { SettingsError } from "../read-flags.ts";
 
@@ -9,7 +15,10 @@ export class RecoveryError extends SettingsError {}
 
 /** One error for all obstacles, each of which names its ways on. */
 export function refusalFor(obstacles: readonly string[]): RecoveryError {
-  const listed = [`${obstacles.length} things are in the way:`, ...obstacles.map((each) => `  - ${each}`)];
+  const listed = [
+    `${obstacles.length} things are in the way:`,
+    ...obstacles.map((each) => `  - ${each}`),
+  ];
   return new RecoveryError((obstacles.length === 1 ? obstacles : listed).join("\n"));
 }
 
@@ -83,7 +92,11 @@ export function checking(tools: RecoveryTools, check: () => Promise<void>): Reco
  *
  * @throws RecoveryError with the last obstacle after `seconds`
  */
-export async function awaitNo(clock: Clock, seconds: number, obstacle: () => Promise<string | undefined>): Promise<void> {
+export async function awaitNo(
+  clock: Clock,
+  seconds: number,
+  obstacle: () => Promise<string | undefined>,
+): Promise<void> {
   for (let waited = 0; ; waited += 0.5) {
     const why = await obstacle();
     if (why === undefined) return;

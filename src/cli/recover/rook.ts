@@ -54,14 +54,17 @@ export async function rookFor(tools: RecoveryTools, namespace: string): Promise<
   const home = operatorNamespaceOf(await daemonsIn(kube, namespace), namespace);
   const near = operators.filter((each) => [home, namespace].includes(namespaceOf(each)));
   // next to another operator, one in a third namespace may serve only its own
-  const [rook, ...more] = (near.length > 0 || operators.some(isJackdaw) ? near : operators).filter((each) => !isJackdaw(each));
+  const [rook, ...more] = (near.length > 0 || operators.some(isJackdaw) ? near : operators).filter(
+    (each) => !isJackdaw(each),
+  );
   if (rook === undefined) return undefined;
   if (more.length > 0)
     throw new RecoveryError(
       `Rook's operators in the namespaces ${[rook, ...more].map(namespaceOf).join(" and ")} may all manage this cluster; label a Deployment of its daemons with rook.io/operator-namespace=NAMESPACE, or delete the operator that you do not need`,
     );
   // a Lease shows an operator of Jackdaw that runs outside Kubernetes
-  const hasJackdaw = operators.some(isJackdaw) || (await kube.get(Lease, keyOf(rook))) !== undefined;
+  const hasJackdaw =
+    operators.some(isJackdaw) || (await kube.get(Lease, keyOf(rook))) !== undefined;
   const isReplaced = hasJackdaw && rook.spec?.replicas === 0 && !isStoppedByCommand(rook);
   return isReplaced ? undefined : control(tools, rook);
 }
@@ -71,9 +74,11 @@ function control({ kube, clock, say }: RecoveryTools, found: Stored<Deployment>)
   const namespace = namespaceOf(found);
   const pods = () => kube.list(Pod, { namespace, labels: found.spec?.selector.matchLabels ?? {} });
   // each change of the spec counts, so it also shows an operator that has run only for a moment
-  const versionOf = (deployment: Stored<Deployment> | undefined) => `${deployment?.metadata.uid}/${deployment?.metadata.generation}`;
+  const versionOf = (deployment: Stored<Deployment> | undefined) =>
+    `${deployment?.metadata.uid}/${deployment?.metadata.generation}`;
   // the operator may manage several clusters
-  const unfinished = async () => (await kube.list(ConfigMap, { fields: { "metadata.name": names.recovery } })).map(namespaceOf);
+  const unfinished = async () =>
+    (await kube.list(ConfigMap, { fields: { "metadata.name": names.recovery } })).map(namespaceOf);
   let stoppedAt: string | undefined;
   return {
     namespace,
@@ -82,11 +87,16 @@ function control({ kube, clock, say }: RecoveryTools, found: Stored<Deployment>)
       if (stoppedAt !== undefined) return;
       say("Stopping Rook's operator …");
       const now = await kube.get(Deployment, key);
-      stoppedAt = versionOf(now === undefined || now.spec?.replicas === 0 ? now : await scale(kube, now, 0));
+      stoppedAt = versionOf(
+        now === undefined || now.spec?.replicas === 0 ? now : await scale(kube, now, 0),
+      );
       await awaitNo(clock, 120, async () => {
         await this.requireStopped();
         const left = (await pods()).find(runs);
-        return left && `Pod ${left.metadata.name} has not ended; if its node is lost, power it off and delete its Node`;
+        return (
+          left &&
+          `Pod ${left.metadata.name} has not ended; if its node is lost, power it off and delete its Node`
+        );
       });
     },
     async requireStopped() {
@@ -126,7 +136,12 @@ export function tooFewNodes({ context, nodes, monNodes }: Site): string | undefi
   const [what, room] =
     zones === undefined
       ? ["nodes", allowMultiplePerNode && usable.length > 0 ? count : usable.length]
-      : ["zones", zones.names.filter((zone) => usable.some((node) => zoneOf(zonesIn(context), node) === zone)).length];
+      : [
+          "zones",
+          zones.names.filter((zone) =>
+            usable.some((node) => zoneOf(zonesIn(context), node) === zone),
+          ).length,
+        ];
   if (room >= count) return undefined;
   return `Rook starts no mgr and no other daemon before it has placed ${count} mons, but only ${room} ${what} take one; bring back the ${what}, or lower spec.mon.count until they are back`;
 }
@@ -135,29 +150,58 @@ export function tooFewNodes({ context, nodes, monNodes }: Site): string | undefi
  * Starts the recovered mon as Jackdaw's operator would, and waits until it is ready. Rook takes that Deployment over. Without it, Rook
  * would give the mon's node to another mon, or start it on a new, empty claim.
  */
-export async function startMon({ kube, clock, say }: RecoveryTools, { context, image }: Site, fsid: string, mon: PlacedMon): Promise<void> {
+export async function startMon(
+  { kube, clock, say }: RecoveryTools,
+  { context, image }: Site,
+  fsid: string,
+  mon: PlacedMon,
+): Promise<void> {
   const { namespace } = context;
   say(`Starting mon ${mon.id} …`);
   const secret = await kube.get(Secret, { namespace, name: names.identity });
   const key = secret && identityOf(secret)?.monKey;
-  if (key === undefined) throw new RecoveryError(`somebody has changed Secret ${names.identity} meanwhile; run the command again`);
-  await kube.apply(Secret, keyringSecret(context, names.monsKeyring, [{ entity: "mon.", key, caps: monType.caps }]), { fieldManager });
+  if (key === undefined)
+    throw new RecoveryError(
+      `somebody has changed Secret ${names.identity} meanwhile; run the command again`,
+    );
+  await kube.apply(
+    Secret,
+    keyringSecret(context, names.monsKeyring, [{ entity: "mon.", key, caps: monType.caps }]),
+    { fieldManager },
+  );
   await createMissing(kube, [{ kind: ConfigMap, object: overrideConfigMap(context) }]);
   // like the command's Pods, so that it needs none of Rook's settings for SELinux
-  const ofMon = { ...context, fsid, isMsgr2Only: mon.port === msgr2Port, hostAccess: { privileged: true } };
+  const ofMon = {
+    ...context,
+    fsid,
+    isMsgr2Only: mon.port === msgr2Port,
+    hostAccess: { privileged: true },
+  };
   await kube.apply(Deployment, monDeployment(ofMon, mon, { image, label: "" }), { fieldManager });
   await awaitNo(clock, 300, async () => {
-    const pods = await kube.list(Pod, { namespace, labels: { ...appLabels(apps.mon, namespace), mon: mon.id } });
-    return pods.some(isReady) ? undefined : `mon ${mon.id} is not ready; see the events and the log of its Pod`;
+    const pods = await kube.list(Pod, {
+      namespace,
+      labels: { ...appLabels(apps.mon, namespace), mon: mon.id },
+    });
+    return pods.some(isReady)
+      ? undefined
+      : `mon ${mon.id} is not ready; see the events and the log of its Pod`;
   });
 }
 
 /** Whether the endpoints differ from the monmap. Rook knows its mons only from them, and would form an empty cluster without them. */
-export async function lacksEndpoints({ kube, rook }: RecoveryTools, namespace: string, { mons }: MonStore): Promise<boolean> {
+export async function lacksEndpoints(
+  { kube, rook }: RecoveryTools,
+  namespace: string,
+  { mons }: MonStore,
+): Promise<boolean> {
   // Jackdaw's operator also knows the mons from their Deployments
   if (rook === undefined) return false;
   const listed = knownMons(await kube.get(ConfigMap, { namespace, name: names.endpoints }), [], []);
-  return listed.length !== Object.keys(mons).length || listed.some(({ id, address }) => mons[id] !== address);
+  return (
+    listed.length !== Object.keys(mons).length ||
+    listed.some(({ id, address }) => mons[id] !== address)
+  );
 }
 
 /** Makes the endpoints name the mons of a sound store. It looks again, because Rook may have replaced a mon before it stopped. */
@@ -168,19 +212,33 @@ export async function mendEndpoints(
   const { kube, onNode, site } = run;
   const found = await survey(kube, onNode, site);
   const store = found.stores.find((each) => each.place === place && each.name === name);
-  if (store === undefined) throw new RecoveryError(`the store of mon ${name} on ${place} cannot be read any more; run the command again`);
-  if (await lacksEndpoints(run, site.context.namespace, store)) await restoreEndpoints(kube, site, found, store);
+  if (store === undefined)
+    throw new RecoveryError(
+      `the store of mon ${name} on ${place} cannot be read any more; run the command again`,
+    );
+  if (await lacksEndpoints(run, site.context.namespace, store))
+    await restoreEndpoints(kube, site, found, store);
 }
 
 /** A mon without a Deployment gets the node of its folder. */
-async function restoreEndpoints(kube: StoredKube, site: Site, found: Survey, { fsid, mons }: MonStore): Promise<void> {
+async function restoreEndpoints(
+  kube: StoredKube,
+  site: Site,
+  found: Survey,
+  { fsid, mons }: MonStore,
+): Promise<void> {
   const { context, nodes, monsOnClaims } = site;
   const deployed = knownMons(undefined, await daemonsIn(kube, context.namespace), []);
   const placed = Object.entries(mons).map(([id, address]): PlacedMon => {
     const own = deployed.find((mon) => mon.id === id && mon.address === address);
-    const stored = found.stores.find((store) => store.fsid === fsid && store.name === id && store.mons[id] === address);
+    const stored = found.stores.find(
+      (store) => store.fsid === fsid && store.name === id && store.mons[id] === address,
+    );
     const hostname = own?.hostname ?? (monsOnClaims.includes(id) ? undefined : stored?.place);
-    const node = nodes.find((each) => hostnameOf(each) === (hostname ?? site.places.find(({ mon }) => mon === id)?.hostname));
+    const node = nodes.find(
+      (each) =>
+        hostnameOf(each) === (hostname ?? site.places.find(({ mon }) => mon === id)?.hostname),
+    );
     const zone = context.spec.mon.zones && zoneOf(zonesIn(context), node);
     return { id, address, hostname, zone, port: own?.port ?? requestedMonPort(context.spec) };
   });
@@ -194,6 +252,11 @@ async function restoreEndpoints(kube: StoredKube, site: Site, found: Survey, { f
 
 /** Rook deletes each claim with the label of mons that has no Deployment. The former stores may have the only passphrases. */
 export async function hideFormerClaims(kube: StoredKube, namespace: string): Promise<void> {
-  for (const claim of await kube.list(PersistentVolumeClaim, { namespace, labels: { app: apps.mon } }))
-    await kube.mergePatch(PersistentVolumeClaim, keyOf(claim), { metadata: { labels: { app: null } } });
+  for (const claim of await kube.list(PersistentVolumeClaim, {
+    namespace,
+    labels: { app: apps.mon },
+  }))
+    await kube.mergePatch(PersistentVolumeClaim, keyOf(claim), {
+      metadata: { labels: { app: null } },
+    });
 }

@@ -10,7 +10,9 @@ import { confirmationFor } from "../terminal.ts";
 import { recover } from "./recover.ts";
 import type { RecoveryOptions } from "./recovery.ts";
 
-type Given = Texts<"namespace" | "fsid" | "without" | "trust" | "abandon" | "from" | "key" | "kubeconfig" | "context"> &
+type Given = Texts<
+  "namespace" | "fsid" | "without" | "trust" | "abandon" | "from" | "key" | "kubeconfig" | "context"
+> &
   Switches<"rebuild" | "without-backup" | "dry-run" | "yes">;
 
 /** The command line of `jackdaw recover`. */
@@ -22,7 +24,9 @@ export interface RecoveryFlags extends RecoveryOptions {
 /** @throws SettingsError */
 export function readRecoveryFlags(given: Given, backup?: Backup): RecoveryFlags {
   if (given.trust !== undefined && !/^mon\.[^,]+$/.test(given.trust))
-    throw new SettingsError(`--trust is "${given.trust}"; it must name the store of one mon, such as mon.a`);
+    throw new SettingsError(
+      `--trust is "${given.trust}"; it must name the store of one mon, such as mon.a`,
+    );
   return {
     namespace: namespaceOf("--namespace", given.namespace ?? backup?.namespace ?? "rook-ceph"),
     backup,
@@ -41,7 +45,9 @@ export function readRecoveryFlags(given: Given, backup?: Backup): RecoveryFlags 
 async function backupIn({ from, key }: Given): Promise<Backup | undefined> {
   if (from !== undefined && key !== undefined) return readBackup(from, key);
   if ((from ?? key) === undefined) return undefined;
-  throw new SettingsError("give both --from, the file of a backup, and --key, the file with its private key");
+  throw new SettingsError(
+    "give both --from, the file of a backup, and --key, the file with its private key",
+  );
 }
 
 /**
@@ -49,11 +55,26 @@ async function backupIn({ from, key }: Given): Promise<Backup | undefined> {
  *
  * @throws SettingsError, ConfigurationError, KubeError
  */
-export async function runRecover(given: Given, { env, stdin, stdout, program }: Io): Promise<number> {
+export async function runRecover(
+  given: Given,
+  { env, stdin, stdout, program }: Io,
+): Promise<number> {
   const options = readRecoveryFlags(given, await backupIn(given));
   const confirm = confirmationFor(given, { stdin, stdout });
-  return withKubernetes(options, { env, agent: "jackdaw-recover" }, async ({ kube, credentials, clock }) => {
-    const say = (line: string) => void stdout.write(`${printable(line.replaceAll("jackdaw recover", `${program} recover`))}\n`);
-    return (await recover({ kube: asStored(kube), exec: createPodExec(credentials), clock, say, confirm }, options)) ? 0 : 1;
-  });
+  return withKubernetes(
+    options,
+    { env, agent: "jackdaw-recover" },
+    async ({ kube, credentials, clock }) => {
+      const say = (line: string) =>
+        void stdout.write(
+          `${printable(line.replaceAll("jackdaw recover", `${program} recover`))}\n`,
+        );
+      return (await recover(
+        { kube: asStored(kube), exec: createPodExec(credentials), clock, say, confirm },
+        options,
+      ))
+        ? 0
+        : 1;
+    },
+  );
 }

@@ -22,19 +22,30 @@ export function newestOf({ store, backup }: Sources): Sources {
 }
 
 /** The passphrases of nodes' disks in these stores and in the backup, by the uuids of their OSDs. None of them ever changes. */
-export function passphrasesOf(stores: readonly { readonly saved?: StoreContents }[], backup: Backup | undefined): Record<string, string> {
+export function passphrasesOf(
+  stores: readonly { readonly saved?: StoreContents }[],
+  backup: Backup | undefined,
+): Record<string, string> {
   const sources = [...stores.map(({ saved }) => saved), backup];
-  return Object.fromEntries(sources.flatMap((each) => Object.entries(each ? passphrasesIn(each) : {})));
+  return Object.fromEntries(
+    sources.flatMap((each) => Object.entries(each ? passphrasesIn(each) : {})),
+  );
 }
 
 /** The keys that daemons, CSI and CephClients have now, by user. */
 function keysIn(secrets: readonly Secret[]): Map<string, string> {
   const entries = secrets.flatMap((secret): Pick<KeyringEntry, "entity" | "key">[] => {
     const [user, key] = [secretText(secret, "userID"), secretText(secret, "userKey")];
-    return user && key ? [{ entity: `client.${user}`, key }] : parseKeyring(secretText(secret, "keyring") ?? "");
+    return user && key
+      ? [{ entity: `client.${user}`, key }]
+      : parseKeyring(secretText(secret, "keyring") ?? "");
   });
   // with one malformed key, Ceph would import no user
-  return new Map(entries.filter(({ key }) => /^A[Qg][A-Za-z0-9+/]{36,}={0,2}$/.test(key)).map(({ entity, key }) => [entity, key]));
+  return new Map(
+    entries
+      .filter(({ key }) => /^A[Qg][A-Za-z0-9+/]{36,}={0,2}$/.test(key))
+      .map(({ entity, key }) => [entity, key]),
+  );
 }
 
 /** Ceph shows only the length of a value with other characters than ASCII. */
@@ -54,19 +65,32 @@ export function savedFor(
   const live = [ofSecret && identityOf(ofSecret)].find((identity) => identity?.fsid === fsid);
   const current = keysIn(live ? secrets : []);
   const contents = [store?.saved, backup].flatMap((each) => each ?? []);
-  const users = new Map(contents.flatMap((each) => each.users.map((user) => [user.entity, user] as const)));
+  const users = new Map(
+    contents.flatMap((each) => each.users.map((user) => [user.entity, user] as const)),
+  );
   const entries = contents
     .flatMap((each) => Object.entries(each.configKeys))
     // also an older backup is better than no value
-    .map(([key, value]) => [key, isText(value) ? value : (sources.backup?.configKeys[key] ?? value)] as const)
+    .map(
+      ([key, value]) =>
+        [key, isText(value) ? value : (sources.backup?.configKeys[key] ?? value)] as const,
+    )
     .filter(([key, value]) => isNeededKey(key) && isText(value));
   // the command stops an unlocked OSD if any source has its passphrase
-  const ofDisks = Object.entries(passphrases).map(([uuid, passphrase]) => [`dm-crypt/osd/${uuid}/luks`, passphrase] as const);
+  const ofDisks = Object.entries(passphrases).map(
+    ([uuid, passphrase]) => [`dm-crypt/osd/${uuid}/luks`, passphrase] as const,
+  );
   const identity = live ?? backup?.identity;
   return {
-    keys: { "mon.": identity?.monKey, "client.admin": identity?.adminKey ?? users.get("client.admin")?.key },
+    keys: {
+      "mon.": identity?.monKey,
+      "client.admin": identity?.adminKey ?? users.get("client.admin")?.key,
+    },
     saved: savedStoreOf({
-      users: [...users.values()].map((user) => ({ ...user, key: current.get(user.entity) ?? user.key })),
+      users: [...users.values()].map((user) => ({
+        ...user,
+        key: current.get(user.entity) ?? user.key,
+      })),
       configKeys: Object.fromEntries([...entries, ...ofDisks]),
     }),
   };

@@ -24,7 +24,18 @@ import {
   zoneOf,
   zonesIn,
 } from "../../kinds/ceph-cluster/for-recovery.ts";
-import { ConfigMap, Deployment, isKubeError, Job, keyOf, Pod, Secret, Service, type Stored, type StoredKube } from "../../kube/index.ts";
+import {
+  ConfigMap,
+  Deployment,
+  isKubeError,
+  Job,
+  keyOf,
+  Pod,
+  Secret,
+  Service,
+  type Stored,
+  type StoredKube,
+} from "../../kube/index.ts";
 import { backupKey, explainRecovery } from "../../reconcile/cluster/recovery.ts";
 import type { StoredKeys } from "./node-program.ts";
 import type { Site } from "./observe.ts";
@@ -39,7 +50,8 @@ export async function pause(
   const metadata = { namespace, name: names.recovery };
   const record = backup && { data: { [backupKey]: backup.created } };
   const sign = await kube.get(ConfigMap, metadata);
-  if (sign === undefined) return kube.create(ConfigMap, { apiVersion: "v1", kind: "ConfigMap", metadata, ...record });
+  if (sign === undefined)
+    return kube.create(ConfigMap, { apiVersion: "v1", kind: "ConfigMap", metadata, ...record });
   return record === undefined ? sign : kube.mergePatch(ConfigMap, metadata, record);
 }
 
@@ -57,7 +69,8 @@ export function awaitOperator(
 }
 
 /** Whether a Pod has not ended. */
-export const runs = ({ status }: Pod): boolean => status?.phase !== "Succeeded" && status?.phase !== "Failed";
+export const runs = ({ status }: Pod): boolean =>
+  status?.phase !== "Succeeded" && status?.phase !== "Failed";
 
 /** Tells the daemons whose end `stopDaemons` awaits. */
 export const mustStopFor =
@@ -66,7 +79,11 @@ export const mustStopFor =
     const given = daemonContainer(object)?.args?.find((arg) => arg.startsWith("--fsid="));
     const app = appOf(object);
     if (app === apps.osd) return isAll;
-    return app === apps.mon || app === apps.prepare || (given !== undefined && (isAll || given !== `--fsid=${fsid}`));
+    return (
+      app === apps.mon ||
+      app === apps.prepare ||
+      (given !== undefined && (isAll || given !== `--fsid=${fsid}`))
+    );
   };
 
 /**
@@ -74,7 +91,12 @@ export const mustStopFor =
  * their Deployments, which the operator creates again. Those of OSDs are only scaled to 0: they keep mons without a store from forming an
  * empty cluster, and the spec may no longer name their disks.
  */
-export async function stopDaemons({ kube, clock }: RecoveryTools, namespace: string, fsid: string, isAll: boolean): Promise<void> {
+export async function stopDaemons(
+  { kube, clock }: RecoveryTools,
+  namespace: string,
+  fsid: string,
+  isAll: boolean,
+): Promise<void> {
   const selection = { namespace, labels: { rook_cluster: namespace } };
   const mustStop = mustStopFor(fsid, isAll);
   const how = { propagationPolicy: "Background" } as const;
@@ -83,15 +105,22 @@ export async function stopDaemons({ kube, clock }: RecoveryTools, namespace: str
   // a mgr that has outlived the quorum may never join the new one; it holds no data, so one on a lost node is not awaited
   const mustGo = (deployment: Deployment) => mustStop(deployment) || appOf(deployment) === apps.mgr;
   for (const deployment of (await kube.list(Deployment, selection)).filter(mustGo)) {
-    if (appOf(deployment) !== apps.osd) await kube.delete(Deployment, { namespace, name: deployment.metadata.name }, how);
+    if (appOf(deployment) !== apps.osd)
+      await kube.delete(Deployment, { namespace, name: deployment.metadata.name }, how);
     else if (scaledDown(deployment) === undefined) await scale(kube, deployment, 0);
   }
   // a backup tool restores Pods without their owners
-  for (const { metadata } of (await kube.list(Pod, selection)).filter((pod) => mustStop(pod) && runs(pod)))
-    if ((metadata.ownerReferences ?? []).length === 0) await kube.delete(Pod, { namespace, name: metadata.name });
+  for (const { metadata } of (await kube.list(Pod, selection)).filter(
+    (pod) => mustStop(pod) && runs(pod),
+  ))
+    if ((metadata.ownerReferences ?? []).length === 0)
+      await kube.delete(Pod, { namespace, name: metadata.name });
   await awaitNo(clock, 300, async () => {
     const left = (await kube.list(Pod, selection)).find((pod) => mustStop(pod) && runs(pod));
-    return left && `Pod ${left.metadata.name} has not ended; if its node is lost, power it off and delete its Node`;
+    return (
+      left &&
+      `Pod ${left.metadata.name} has not ended; if its node is lost, power it off and delete its Node`
+    );
   });
 }
 
@@ -103,9 +132,17 @@ export async function restartDaemons(kube: StoredKube, namespace: string): Promi
 }
 
 /** Deletes the Deployments of the OSDs with these uuids, which have the ids of the cluster's own OSDs. Their disks stay as they are. */
-export async function removeOsds(kube: StoredKube, namespace: string, uuids: readonly string[]): Promise<void> {
-  for (const deployment of await kube.list(Deployment, { namespace, labels: appLabels(apps.osd, namespace) }))
-    if (uuids.includes(osdOfDeployment(deployment)?.uuid ?? "")) await kube.delete(Deployment, keyOf(deployment));
+export async function removeOsds(
+  kube: StoredKube,
+  namespace: string,
+  uuids: readonly string[],
+): Promise<void> {
+  for (const deployment of await kube.list(Deployment, {
+    namespace,
+    labels: appLabels(apps.osd, namespace),
+  }))
+    if (uuids.includes(osdOfDeployment(deployment)?.uuid ?? ""))
+      await kube.delete(Deployment, keyOf(deployment));
 }
 
 /** The field manager that tells the Deployments which the command has stopped from those that a user has. */
@@ -117,7 +154,12 @@ export function scale(
   { metadata: { namespace, name } }: Stored<Deployment>,
   replicas: 0 | 1,
 ): Promise<Stored<Deployment>> {
-  const part = { apiVersion: "apps/v1", kind: "Deployment", metadata: { namespace, name }, spec: { replicas } };
+  const part = {
+    apiVersion: "apps/v1",
+    kind: "Deployment",
+    metadata: { namespace, name },
+    spec: { replicas },
+  };
   return kube.apply(Deployment, part as Deployment, { fieldManager: scaler });
 }
 
@@ -129,7 +171,10 @@ export function isStoppedByCommand(deployment: Deployment): boolean {
 
 /** Starts the OSDs that the command has stopped. */
 export async function startOsds(kube: StoredKube, namespace: string): Promise<void> {
-  for (const deployment of await kube.list(Deployment, { namespace, labels: appLabels(apps.osd, namespace) }))
+  for (const deployment of await kube.list(Deployment, {
+    namespace,
+    labels: appLabels(apps.osd, namespace),
+  }))
     if (isStoppedByCommand(deployment)) await scale(kube, deployment, 1);
 }
 
@@ -143,15 +188,27 @@ export async function placeMon(
 ): Promise<PlacedMon> {
   const { namespace, spec } = context;
   const mon = { id, hostname, port: requestedMonPort(spec) };
-  for (const { metadata } of await kube.list(Service, { namespace, labels: appLabels(apps.mon, namespace) }))
-    if (metadata.name !== names.mon(id)) await kube.delete(Service, { namespace, name: metadata.name });
-  const create = (address?: string) => kube.apply(Service, monService(context, mon, address), { fieldManager });
+  for (const { metadata } of await kube.list(Service, {
+    namespace,
+    labels: appLabels(apps.mon, namespace),
+  }))
+    if (metadata.name !== names.mon(id))
+      await kube.delete(Service, { namespace, name: metadata.name });
+  const create = (address?: string) =>
+    kube.apply(Service, monService(context, mon, address), { fieldManager });
   const service = async () =>
     (await kube.get(Service, { namespace, name: names.mon(id) })) ??
-    create(former).catch((error: unknown) => (isKubeError(error, "invalid") ? create() : Promise.reject(error)));
+    create(former).catch((error: unknown) =>
+      isKubeError(error, "invalid") ? create() : Promise.reject(error),
+    );
   const node = nodes.find((each) => hostnameOf(each) === hostname);
-  const address = spec.network.hostNetwork ? nodeAddress(node, spec.network.ipFamily) : (await service()).spec?.clusterIP;
-  if (!address) throw new RecoveryError(`mon ${id} on node ${hostname} has no ${spec.network.ipFamily} address; check network.ipFamily`);
+  const address = spec.network.hostNetwork
+    ? nodeAddress(node, spec.network.ipFamily)
+    : (await service()).spec?.clusterIP;
+  if (!address)
+    throw new RecoveryError(
+      `mon ${id} on node ${hostname} has no ${spec.network.ipFamily} address; check network.ipFamily`,
+    );
   // Rook adds no mon while one lacks its zone
   return { ...mon, address, zone: spec.mon.zones && zoneOf(zonesIn(context), node) };
 }
@@ -166,26 +223,52 @@ export async function writeEndpoints(
   const maxMonId = Math.max(usedIndex, ...mons.map(({ id }) => daemonIndex(id)));
   const endpoints = endpointsConfigMap(context, mons, { maxMonId, outOfQuorum: [], nodes });
   await kube.apply(ConfigMap, endpoints, { fieldManager });
-  await kube.apply(Secret, configSecret(context, mons, { joining: [], exists: true }), { fieldManager });
+  await kube.apply(Secret, configSecret(context, mons, { joining: [], exists: true }), {
+    fieldManager,
+  });
 }
 
 /** Whether the Secret has this cluster's fsid and valid keys. */
-export async function hasIdentity(kube: StoredKube, namespace: string, fsid: string, keys: StoredKeys): Promise<boolean> {
+export async function hasIdentity(
+  kube: StoredKube,
+  namespace: string,
+  fsid: string,
+  keys: StoredKeys,
+): Promise<boolean> {
   const secret = await kube.get(Secret, { namespace, name: names.identity });
   const found = secret && identityOf(secret);
-  return found?.fsid === fsid && keys["mon."]?.includes(found.monKey) === true && keys["client.admin"]?.includes(found.adminKey) === true;
+  return (
+    found?.fsid === fsid &&
+    keys["mon."]?.includes(found.monKey) === true &&
+    keys["client.admin"]?.includes(found.adminKey) === true
+  );
 }
 
 /** Writes the identity, and the keys of the mgrs, which the operator starts before it can ask Ceph for them. */
-export async function writeKeys(kube: StoredKube, context: BuildContext, fsid: string, keys: StoredKeys): Promise<void> {
+export async function writeKeys(
+  kube: StoredKube,
+  context: BuildContext,
+  fsid: string,
+  keys: StoredKeys,
+): Promise<void> {
   const { namespace, spec } = context;
   for (const id of Array.from({ length: spec.mgr.count }, (_, index) => daemonLetters(index))) {
     const [entity, name] = [`mgr.${id}`, names.mgrKeyring(id)];
     const [key] = keys[entity] ?? [];
-    if (key === undefined || keys[entity]?.includes(keyIn(await kube.get(Secret, { namespace, name }), entity) ?? "")) continue;
-    await kube.apply(Secret, keyringSecret(context, name, [{ entity, key, caps: mgrType.caps }]), { fieldManager });
+    if (
+      key === undefined ||
+      keys[entity]?.includes(keyIn(await kube.get(Secret, { namespace, name }), entity) ?? "")
+    )
+      continue;
+    await kube.apply(Secret, keyringSecret(context, name, [{ entity, key, caps: mgrType.caps }]), {
+      fieldManager,
+    });
   }
   if (await hasIdentity(kube, namespace, fsid, keys)) return;
   const [monKey = "", adminKey = ""] = [keys["mon."]?.[0], keys["client.admin"]?.[0]];
-  await kube.apply(Secret, identitySecret(context, { fsid, monKey, adminUser: "client.admin", adminKey }), { fieldManager });
+  await kube.apply(
+    Secret,
+    identitySecret(context, { fsid, monKey, adminUser: "client.admin", adminKey }),
+    { fieldManager },
+  );
 }

@@ -11,23 +11,42 @@ import type { Report } from "./collect.ts";
  *
  * @throws SettingsError
  */
-export async function writeArchive(file: string, { files, missing }: Report, folder: string, time: Date): Promise<number> {
-  const entries = [...files, ["missing.txt", missing.map((line) => `${line}\n`).join("")] as const].map(([path, content]) => {
+export async function writeArchive(
+  file: string,
+  { files, missing }: Report,
+  folder: string,
+  time: Date,
+): Promise<number> {
+  const entries = [
+    ...files,
+    ["missing.txt", missing.map((line) => `${line}\n`).join("")] as const,
+  ].map(([path, content]) => {
     const body = Buffer.from(textOf(path, content));
-    return { header: { name: `${folder}/${path}`, size: body.length, mode: 0o600, mtime: time }, body };
+    return {
+      header: { name: `${folder}/${path}`, size: body.length, mode: 0o600, mtime: time },
+      body,
+    };
   });
   const archive = gzipSync(await packTar(entries));
   try {
     await writeFile(file, archive, { mode: 0o600, flag: "wx" });
   } catch (cause) {
     const { code = "unknown error" } = cause as NodeJS.ErrnoException;
-    throw new SettingsError(`cannot write "${file}" (${code}); --write must name a new file in a folder that is writable`, { cause });
+    throw new SettingsError(
+      `cannot write "${file}" (${code}); --write must name a new file in a folder that is writable`,
+      { cause },
+    );
   }
   return archive.length;
 }
 
 function textOf(path: string, content: unknown): string {
   if (typeof content === "string") return content;
-  if (!path.endsWith(".yaml") || !Array.isArray(content)) return `${JSON.stringify(content, null, 2)}\n`;
-  return content.map((object) => stringify(object, { version: "1.1", lineWidth: 0, aliasDuplicateObjects: false })).join("---\n");
+  if (!path.endsWith(".yaml") || !Array.isArray(content))
+    return `${JSON.stringify(content, null, 2)}\n`;
+  return content
+    .map((object) =>
+      stringify(object, { version: "1.1", lineWidth: 0, aliasDuplicateObjects: false }),
+    )
+    .join("---\n");
 }

@@ -59,21 +59,37 @@ export async function collectReport(sources: Sources): Promise<Report> {
   const [files, missing, scrubber] = [new Map<string, unknown>(), [] as string[], createScrubber()];
   // any error: a report is most needed where the program has a fault
   const attempt: Draft["attempt"] = (part, get) =>
-    get().catch((error: unknown) => void missing.push(`${part}: ${error instanceof Error ? error.message : String(error)}`));
+    get().catch(
+      (error: unknown) =>
+        void missing.push(`${part}: ${error instanceof Error ? error.message : String(error)}`),
+    );
   const draft = { scrubber, files, missing, attempt };
   for (const secret of sources.ownSecrets) scrubber.add(secret);
-  const outputs = Object.entries(sources.outputs).map(async ([path, get]) => ({ path, render: await attempt(path, get) }));
-  await Promise.all([addVersions(draft, sources), addKubernetes(draft, sources), addCeph(draft, sources), ...outputs]);
+  const outputs = Object.entries(sources.outputs).map(async ([path, get]) => ({
+    path,
+    render: await attempt(path, get),
+  }));
+  await Promise.all([
+    addVersions(draft, sources),
+    addKubernetes(draft, sources),
+    addCeph(draft, sources),
+    ...outputs,
+  ]);
   const scrub = scrubber.finish([sources.namespace]);
   const scrubbed = <T>(findings: T) => mapTexts(findings, scrub) as T;
   for (const { path, render } of await Promise.all(outputs))
     if (render !== undefined) await attempt(path, async () => files.set(path, render(scrubbed)));
   const sorted = [...files].sort(([a], [b]) => (a < b ? -1 : 1));
-  return { files: new Map(sorted.map(([path, content]) => [path, scrubbed(content)])), missing: missing.map(scrub).sort() };
+  return {
+    files: new Map(sorted.map(([path, content]) => [path, scrubbed(content)])),
+    missing: missing.map(scrub).sort(),
+  };
 }
 
 async function addVersions({ files, attempt }: Draft, { reader }: Sources): Promise<void> {
-  const kubernetes = await attempt("the version of Kubernetes", async () => parseJson(await reader.read("/version", "get the version")));
+  const kubernetes = await attempt("the version of Kubernetes", async () =>
+    parseJson(await reader.read("/version", "get the version")),
+  );
   files.set("versions.json", {
     jackdaw: version,
     commit,
@@ -88,14 +104,24 @@ const mostEvents = 2000;
 async function addKubernetes(draft: Draft, sources: Sources): Promise<void> {
   const { scrubber, files, missing, attempt } = draft;
   const { kube } = sources;
-  const operators = await attempt("the operator's namespace", () => kube.list(Deployment, { fields: { "metadata.name": operatorName } }));
+  const operators = await attempt("the operator's namespace", () =>
+    kube.list(Deployment, { fields: { "metadata.name": operatorName } }),
+  );
   const add = ({ kind, isWanted }: ReportedKind, namespace?: string) => {
     const path = `${namespace === undefined ? "cluster" : `namespaces/${namespace}`}/${kind.plural}.yaml`;
     return attempt(path, async () => {
-      const all = (await unlessKubeError(kube.list(kind, namespace === undefined ? {} : { namespace }), "notFound")) ?? [];
+      const all =
+        (await unlessKubeError(
+          kube.list(kind, namespace === undefined ? {} : { namespace }),
+          "notFound",
+        )) ?? [];
       if (kind === Secret) for (const secret of all) scrubber.learn(secret);
-      if (kind === Event && all.length > mostEvents) missing.push(`${path}: it has only the newest ${mostEvents} of ${all.length} events`);
-      const objects = kind === Event ? all.toSorted((a, b) => timeOf(a).localeCompare(timeOf(b))).slice(-mostEvents) : all.filter(isWanted);
+      if (kind === Event && all.length > mostEvents)
+        missing.push(`${path}: it has only the newest ${mostEvents} of ${all.length} events`);
+      const objects =
+        kind === Event
+          ? all.toSorted((a, b) => timeOf(a).localeCompare(timeOf(b))).slice(-mostEvents)
+          : all.filter(isWanted);
       if (objects.length > 0)
         files.set(
           path,
@@ -104,14 +130,23 @@ async function addKubernetes(draft: Draft, sources: Sources): Promise<void> {
       return objects;
     });
   };
-  const namespaces = new Set([sources.namespace, ...(operators ?? []).flatMap(({ metadata }) => metadata.namespace ?? [])]);
+  const namespaces = new Set([
+    sources.namespace,
+    ...(operators ?? []).flatMap(({ metadata }) => metadata.namespace ?? []),
+  ]);
   const listed = [...namespaces].flatMap((namespace) =>
     kindsInNamespaces.map(async (each) => ({ ...each, found: await add(each, namespace) })),
   );
-  const [lists] = await Promise.all([Promise.all(listed), ...kindsEverywhere.map((each) => add(each))]);
+  const [lists] = await Promise.all([
+    Promise.all(listed),
+    ...kindsEverywhere.map((each) => add(each)),
+  ]);
   if (sources.logLines === 0) return;
   const knowsSecrets = lists.every(({ kind, found }) => kind !== Secret || found !== undefined);
-  if (!knowsSecrets) return void missing.push("logs: without the right to list Secrets, their values cannot be removed from logs");
+  if (!knowsSecrets)
+    return void missing.push(
+      "logs: without the right to list Secrets, their values cannot be removed from logs",
+    );
   await addLogs(
     draft,
     sources,
@@ -130,31 +165,51 @@ const mostLogBytes = 1024 * 1024;
 /** The operator first, then what is not well, then mons and mgrs: a large cluster has more logs than a report takes. */
 function rankOf(pod: Stored<Pod>): number {
   const app = pod.metadata.labels?.["app"] ?? "";
-  const hasRestarted = pod.status?.containerStatuses?.some(({ restartCount }) => restartCount > 0) === true;
+  const hasRestarted =
+    pod.status?.containerStatuses?.some(({ restartCount }) => restartCount > 0) === true;
   const isWell = pod.status?.phase === "Succeeded" || (isReady(pod) && !hasRestarted);
-  return [app === operatorName, !isWell, /^rook-ceph-(mon|mgr)$/.test(app), app !== "rook-ceph-osd", true].indexOf(true);
+  return [
+    app === operatorName,
+    !isWell,
+    /^rook-ceph-(mon|mgr)$/.test(app),
+    app !== "rook-ceph-osd",
+    true,
+  ].indexOf(true);
 }
 
-async function addLogs({ files, missing, attempt }: Draft, { reader, logLines }: Sources, pods: readonly Stored<Pod>[]): Promise<void> {
+async function addLogs(
+  { files, missing, attempt }: Draft,
+  { reader, logLines }: Sources,
+  pods: readonly Stored<Pod>[],
+): Promise<void> {
   const logs = pods
     .toSorted((a, b) => rankOf(a) - rankOf(b))
     .flatMap((pod) =>
-      [...(pod.status?.initContainerStatuses ?? []), ...(pod.status?.containerStatuses ?? [])].flatMap(({ name, state, lastState }) => [
+      [
+        ...(pod.status?.initContainerStatuses ?? []),
+        ...(pod.status?.containerStatuses ?? []),
+      ].flatMap(({ name, state, lastState }) => [
         // a container that waits has only the log of its last run
         ...(state?.waiting === undefined ? [{ pod, container: name, previous: false }] : []),
         ...(lastState?.terminated === undefined ? [] : [{ pod, container: name, previous: true }]),
       ]),
     );
   if (logs.length > mostLogs)
-    missing.push(`logs: it has ${mostLogs} of ${logs.length}, first those of the operator and of Pods that are not well`);
+    missing.push(
+      `logs: it has ${mostLogs} of ${logs.length}, first those of the operator and of Pods that are not well`,
+    );
   const reads = logs.slice(0, mostLogs).map(({ pod, container, previous }) => {
     const [namespace, { name }] = [namespaceOf(pod), pod.metadata];
     const path = `namespaces/${namespace}/logs/${name}/${container}${previous ? ".previous" : ""}.log`;
     const query = `container=${container}&previous=${previous}&tailLines=${logLines}&limitBytes=${mostLogBytes}`;
     return attempt(path, async () => {
-      const log = await reader.read(`/api/v1/namespaces/${namespace}/pods/${name}/log?${query}`, "read the log");
+      const log = await reader.read(
+        `/api/v1/namespaces/${namespace}/pods/${name}/log?${query}`,
+        "read the log",
+      );
       const isCut = Buffer.byteLength(log) >= mostLogBytes;
-      if (isCut) missing.push(`${path}: its newest lines are beyond 1 MiB; ask for fewer with --log-lines`);
+      if (isCut)
+        missing.push(`${path}: its newest lines are beyond 1 MiB; ask for fewer with --log-lines`);
       // the half of a secret at the cut would not be recognized
       files.set(path, isCut ? log.slice(0, log.lastIndexOf("\n") + 1) : log);
     });
@@ -181,18 +236,28 @@ const cephCommands: readonly (readonly [CephCommand, CephCommandOptions?])[] = [
 
 const timeoutMs = 10_000;
 
-async function addCeph({ scrubber, files, attempt }: Draft, { reachCeph, namespace }: Sources): Promise<void> {
+async function addCeph(
+  { scrubber, files, attempt }: Draft,
+  { reachCeph, namespace }: Sources,
+): Promise<void> {
   // if the mons are silent, each further command would wait as long
   const ceph = await attempt("ceph", async () => {
     const reached = await reachCeph();
-    if (reached === undefined) throw new Error(`namespace ${namespace} has no Ceph cluster with mons`);
+    if (reached === undefined)
+      throw new Error(`namespace ${namespace} has no Ceph cluster with mons`);
     files.set("ceph/status.json", await reached.command({ prefix: "status" }, { timeoutMs }));
     return reached;
   });
   if (ceph === undefined) return;
-  const add = (command: CephCommand, options: CephCommandOptions = {}, reported = (answer: unknown) => answer) => {
+  const add = (
+    command: CephCommand,
+    options: CephCommandOptions = {},
+    reported = (answer: unknown) => answer,
+  ) => {
     const path = `ceph/${command.prefix.replaceAll(/[ _]/g, "-")}.json`;
-    return attempt(path, async () => files.set(path, reported(await ceph.command(command, { timeoutMs, ...options }))));
+    return attempt(path, async () =>
+      files.set(path, reported(await ceph.command(command, { timeoutMs, ...options }))),
+    );
   };
   await add({ prefix: "config dump" }, {}, (options) => withholdIn(options, scrubber.witness));
   await Promise.all(cephCommands.map(([command, options]) => add(command, options)));

@@ -1,4 +1,7 @@
-import { ObjectBucket, ObjectBucketClaim } from "../../api/object-bucket-claim/object-bucket-claim.ts";
+import {
+  ObjectBucket,
+  ObjectBucketClaim,
+} from "../../api/object-bucket-claim/object-bucket-claim.ts";
 import { StorageClass } from "../../api/object-bucket-claim/storage-class.ts";
 import { ClientProfile } from "../../api/shared/client-profile.ts";
 import { CephConnection } from "../../csi/configure/ceph-connection.ts";
@@ -28,7 +31,13 @@ import {
 } from "../../kube/index.ts";
 import { actingKeys } from "../operator-config/keys.ts";
 import { configName } from "../operator-config/operator-config.ts";
-import { allowedValue, isSecretName, type Witness, withholdIn, withholdInConfig } from "./withhold.ts";
+import {
+  allowedValue,
+  isSecretName,
+  type Witness,
+  withholdIn,
+  withholdInConfig,
+} from "./withhold.ts";
 
 /** Whether an object belongs to Ceph, the operator or the drivers, and not to an application in the same namespace. */
 const isOfCeph = (object: KubeObject): boolean =>
@@ -41,23 +50,34 @@ export interface ReportedKind {
   readonly isWanted: (object: KubeObject) => boolean;
 }
 
-const only = <T extends KubeObject>(kind: Kind<T>, isWanted: (object: T) => boolean = () => true): ReportedKind => ({
+const only = <T extends KubeObject>(
+  kind: Kind<T>,
+  isWanted: (object: T) => boolean = () => true,
+): ReportedKind => ({
   kind,
   isWanted: (object) => isWanted(object as T),
 });
 
 /** In the namespaces of the cluster and of the operator. */
 export const kindsInNamespaces: readonly ReportedKind[] = [
-  ...operatorKinds.filter(({ kind }) => kind.kind !== ObjectBucketClaim.kind).map(({ kind }) => only(kind)),
+  ...operatorKinds
+    .filter(({ kind }) => kind.kind !== ObjectBucketClaim.kind)
+    .map(({ kind }) => only(kind)),
   ...[Driver, CephConnection, ClientProfile, Event, Lease, Secret].map((kind: Kind) => only(kind)),
-  ...[Pod, Deployment, DaemonSet, Job, CronJob, Service, PodDisruptionBudget, ConfigMap].map((kind: Kind) => only(kind, isOfCeph)),
+  ...[Pod, Deployment, DaemonSet, Job, CronJob, Service, PodDisruptionBudget, ConfigMap].map(
+    (kind: Kind) => only(kind, isOfCeph),
+  ),
   only(PersistentVolumeClaim),
 ];
 
 /** In the whole Kubernetes cluster. */
 export const kindsEverywhere: readonly ReportedKind[] = [
   only(Node),
-  only(StorageClass, ({ provisioner }) => provisioner.endsWith(driverSuffix) || provisioner.endsWith("ceph.rook.io/bucket")),
+  only(
+    StorageClass,
+    ({ provisioner }) =>
+      provisioner.endsWith(driverSuffix) || provisioner.endsWith("ceph.rook.io/bucket"),
+  ),
   only(PersistentVolume, ({ spec }) => spec?.csi?.driver.endsWith(driverSuffix) === true),
   only(ObjectBucketClaim),
   only(ObjectBucket),
@@ -69,10 +89,17 @@ export function reportedOf(kind: Kind, object: KubeObject, witness: Witness): un
   const head = () => ({ apiVersion, kind: kind.kind, metadata: withholdIn(metadata, witness) });
   if (kind.kind === Secret.kind) {
     const { type, data = {} } = object as Secret;
-    return { ...head(), type, data: Object.fromEntries(Object.keys(data).map((key) => [key, withheld])) };
+    return {
+      ...head(),
+      type,
+      data: Object.fromEntries(Object.keys(data).map((key) => [key, withheld])),
+    };
   }
   if (kind.kind === ConfigMap.kind) {
-    const data = Object.entries((object as ConfigMap).data ?? {}).map(([key, text]) => [key, entryOf(metadata.name, key, text, witness)]);
+    const data = Object.entries((object as ConfigMap).data ?? {}).map(([key, text]) => [
+      key,
+      entryOf(metadata.name, key, text, witness),
+    ]);
     return { ...head(), data: Object.fromEntries(data) };
   }
   if (kind.kind !== Node.kind) return withholdIn(object, witness);
@@ -81,8 +108,16 @@ export function reportedOf(kind: Kind, object: KubeObject, witness: Witness): un
   return withholdIn({ ...object, status }, witness);
 }
 
-function entryOf(configMap: string | undefined, key: string, text: string, witness: Witness): unknown {
+function entryOf(
+  configMap: string | undefined,
+  key: string,
+  text: string,
+  witness: Witness,
+): unknown {
   if (configMap === names.override) return withholdInConfig(text, witness);
-  const isHarmless = configMap === configName ? actingKeys.includes(key) : configMap === names.endpoints && !isSecretName(key);
+  const isHarmless =
+    configMap === configName
+      ? actingKeys.includes(key)
+      : configMap === names.endpoints && !isSecretName(key);
   return isHarmless ? text : allowedValue(isSecretName(key) ? key : "", text, witness);
 }

@@ -23,24 +23,44 @@ export async function runReport(
   io: Pick<Io, "env" | "print" | "stdout">,
 ): Promise<number> {
   const lines = flags["log-lines"] ?? "2000";
-  if (!/^\d{1,6}$/.test(lines)) throw new SettingsError(`--log-lines is "${lines}"; it must be a number such as 2000, or 0 for no logs`);
+  if (!/^\d{1,6}$/.test(lines))
+    throw new SettingsError(
+      `--log-lines is "${lines}"; it must be a number such as 2000, or 0 for no logs`,
+    );
   return withKubernetes(flags, { env: io.env, agent: "jackdaw-report" }, async (connection) => {
     const time = new Date(connection.clock.now());
     const folder = `jackdaw-report-${time.toISOString().slice(0, 19).replaceAll(/[-:]/g, "").replace("T", "-")}`;
     const file = flags.write ?? `${folder}.tar.gz`;
-    const report = await reportOn(connection, await chooseNamespace(connection, flags.namespace), Number(lines));
+    const report = await reportOn(
+      connection,
+      await chooseNamespace(connection, flags.namespace),
+      Number(lines),
+    );
     const bytes = await writeArchive(file, report, folder, time);
-    return io.print(explainReport(report, `${file} (${saySize(bytes)})`, screenOf(io.stdout, io.env).width));
+    return io.print(
+      explainReport(report, `${file} (${saySize(bytes)})`, screenOf(io.stdout, io.env).width),
+    );
   });
 }
 
-async function reportOn(connection: Connection, namespace: string, logLines: number): Promise<Report> {
+async function reportOn(
+  connection: Connection,
+  namespace: string,
+  logLines: number,
+): Promise<Report> {
   const { kube, credentials } = connection;
   // the API server waits long for the kubelet of a dead node
-  const reader = createTextReader({ credentials, log: silentLogger, userAgent: `jackdaw-report/${version}`, patienceMs: 10_000 });
+  const reader = createTextReader({
+    credentials,
+    log: silentLogger,
+    userAgent: `jackdaw-report/${version}`,
+    patienceMs: 10_000,
+  });
   const outputs = {
     "status.txt": async (): Promise<Output> => {
-      const status = decide(await observe({ ...connection, kube: asStored(kube), reader, namespace }));
+      const status = decide(
+        await observe({ ...connection, kube: asStored(kube), reader, namespace }),
+      );
       return (scrubbed) => renderStatus(scrubbed(status), plainScreen);
     },
     "check.txt": async (): Promise<Output> => {
@@ -68,11 +88,19 @@ async function reportOn(connection: Connection, namespace: string, logLines: num
 const mostNamed = 5;
 
 function explainReport({ missing }: Report, file: string, width: number): string {
-  const more = missing.length > mostNamed ? [`  and ${missing.length - mostNamed} more; see missing.txt in the archive`] : [];
+  const more =
+    missing.length > mostNamed
+      ? [`  and ${missing.length - mostNamed} more; see missing.txt in the archive`]
+      : [];
   const lacks =
     missing.length === 0
       ? []
-      : ["It lacks:", ...missing.slice(0, mostNamed).map((line) => wrap(printable(line), width, "  ", "    ")), ...more];
-  const advice = "Secrets are withheld, but it names nodes, addresses, pools, buckets and users. Look through it before you publish it.";
+      : [
+          "It lacks:",
+          ...missing.slice(0, mostNamed).map((line) => wrap(printable(line), width, "  ", "    ")),
+          ...more,
+        ];
+  const advice =
+    "Secrets are withheld, but it names nodes, addresses, pools, buckets and users. Look through it before you publish it.";
   return `${[`Wrote ${file}`, ...lacks, wrap(advice, width)].join("\n")}\n`;
 }

@@ -29,13 +29,21 @@ export function createScrubber(): Scrubber {
     witness: (text, fate) => void texts[fate].add(text),
     learn: ({ data }) => {
       for (const [key, encoded] of Object.entries(data ?? {}))
-        if (!publicKeys.test(key)) for (const part of [encoded, ...partsOf(fromBase64(encoded))]) certain.add(part);
+        if (!publicKeys.test(key))
+          for (const part of [encoded, ...partsOf(fromBase64(encoded))]) certain.add(part);
     },
     finish: (known) => {
       // a withheld value is often a mere word, or a name that the report shows elsewhere
       const long = [...texts.withheld].filter((text) => text.length >= (/\d/.test(text) ? 8 : 12));
-      const secrets = [...certain, ...[...texts.secret, ...long].filter((text) => !texts.kept.has(text))].map((text) => text.trim());
-      const removeKnown = remover(secrets.filter((text) => text.length >= shortest && !isSwitch(text) && !known.includes(text)));
+      const secrets = [
+        ...certain,
+        ...[...texts.secret, ...long].filter((text) => !texts.kept.has(text)),
+      ].map((text) => text.trim());
+      const removeKnown = remover(
+        secrets.filter(
+          (text) => text.length >= shortest && !isSwitch(text) && !known.includes(text),
+        ),
+      );
       return (text) => withoutSecrets(removeKnown(text));
     },
   };
@@ -54,14 +62,24 @@ function partsOf(value: string): string[] {
     const [, name = "", rest = ""] = /^([\w .-]+?)\s*[:=]\s*["']?(.*?)["']?$/.exec(line) ?? [];
     return isSecretName(name) ? [rest] : [];
   });
-  const passwords = Array.from(text.matchAll(/:\/\/[^\s:]*:(\S+)@/g), ([, password = ""]) => password);
+  const passwords = Array.from(
+    text.matchAll(/:\/\/[^\s:]*:(\S+)@/g),
+    ([, password = ""]) => password,
+  );
   // the sections and capabilities of a keyring are in Ceph's messages, too
-  return [text, ...lines.filter((line) => !/^(?:\[|caps )/.test(line) && line.length >= 8), ...assigned, ...passwords];
+  return [
+    text,
+    ...lines.filter((line) => !/^(?:\[|caps )/.test(line) && line.length >= 8),
+    ...assigned,
+    ...passwords,
+  ];
 }
 
 function secretsIn(json: unknown, name: string): string[] {
   if (typeof json === "string") return isSecretName(name) ? [json] : [];
-  return Object.entries(json ?? {}).flatMap(([key, value]) => secretsIn(value, Array.isArray(json) ? name : key));
+  return Object.entries(json ?? {}).flatMap(([key, value]) =>
+    secretsIn(value, Array.isArray(json) ? name : key),
+  );
 }
 
 const spellingsOf = (secret: string) => [
@@ -74,8 +92,13 @@ const spellingsOf = (secret: string) => [
 /** Replaces all of these in one pass over a text: a cluster has thousands of secrets, and its logs have megabytes. */
 function remover(secrets: readonly string[]): (text: string) => string {
   const startAt = (text: string, at: number) =>
-    (text.charCodeAt(at) << 21) ^ (text.charCodeAt(at + 1) << 14) ^ (text.charCodeAt(at + 2) << 7) ^ text.charCodeAt(at + 3);
-  const longestFirst = [...new Set(secrets.flatMap(spellingsOf))].sort((a, b) => b.length - a.length);
+    (text.charCodeAt(at) << 21) ^
+    (text.charCodeAt(at + 1) << 14) ^
+    (text.charCodeAt(at + 2) << 7) ^
+    text.charCodeAt(at + 3);
+  const longestFirst = [...new Set(secrets.flatMap(spellingsOf))].sort(
+    (a, b) => b.length - a.length,
+  );
   const byStart = Map.groupBy(longestFirst, (secret) => startAt(secret, 0));
   return (text) => {
     let [result, end] = ["", 0];

@@ -54,10 +54,12 @@ export interface Plan {
   readonly uses: readonly Use[];
 }
 
-const controllerOf = ({ metadata }: Pod) => metadata.ownerReferences?.find(({ controller }) => controller === true);
+const controllerOf = ({ metadata }: Pod) =>
+  metadata.ownerReferences?.find(({ controller }) => controller === true);
 
 /** The same for a Pod and its successors on one node. */
-export const lineOf = (pod: Stored<Pod>): string => `${controllerOf(pod)?.uid ?? pod.metadata.uid} ${pod.spec?.nodeName}`;
+export const lineOf = (pod: Stored<Pod>): string =>
+  `${controllerOf(pod)?.uid ?? pod.metadata.uid} ${pod.spec?.nodeName}`;
 
 /** What a run knows beyond what it sees. */
 export interface Memory {
@@ -71,17 +73,27 @@ export interface Memory {
 export function decideShutdown(seen: Seen, { returning, created }: Memory): Plan {
   const users = usersIn(seen, returning);
   const movable = users.filter(({ stays }) => stays === undefined).map(({ pod }) => pod);
-  const tolerant = movable.filter((pod) => controllerOf(pod) !== undefined && tolerates(pod, cordonTaint));
+  const tolerant = movable.filter(
+    (pod) => controllerOf(pod) !== undefined && tolerates(pod, cordonTaint),
+  );
   const leaving = movable.filter(({ metadata }) => metadata.deletionTimestamp === undefined);
   const schedulable = seen.nodes.filter(({ spec }) => spec?.unschedulable !== true);
   return {
     records: seen.clusters.flatMap((cluster) => {
       const former = cluster.record && recordIn(cluster.record);
-      const record = recordFor(cluster, former, schedulable, former === undefined || created.has(cluster.namespace));
+      const record = recordFor(
+        cluster,
+        former,
+        schedulable,
+        former === undefined || created.has(cluster.namespace),
+      );
       return isDeepStrictEqual(record, former) ? [] : { cluster, record };
     }),
     withoutNoout: seen.clusters.filter(lacksNoout),
-    open: tolerant.length === 0 ? schedulable : seen.nodes.filter((node) => node.spec?.unschedulable !== true || !hasTaint(node)),
+    open:
+      tolerant.length === 0
+        ? schedulable
+        : seen.nodes.filter((node) => node.spec?.unschedulable !== true || !hasTaint(node)),
     tolerant,
     leaving,
     unowned: leaving.filter((pod) => controllerOf(pod) === undefined),
@@ -92,7 +104,8 @@ export function decideShutdown(seen: Seen, { returning, created }: Memory): Plan
 }
 
 /** Whether a node has `shutdownTaint`. */
-export const hasTaint = ({ spec }: Node): boolean => spec?.taints?.some(({ key }) => key === shutdownTaint.key) === true;
+export const hasTaint = ({ spec }: Node): boolean =>
+  spec?.taints?.some(({ key }) => key === shutdownTaint.key) === true;
 
 const lacksNoout = ({ state }: SeenCluster) => state.type === "answered" && !state.hasNoout;
 
@@ -105,13 +118,20 @@ function recordFor(
 ): ShutdownRecord {
   return {
     phase: "shutdown",
-    nodes: [...new Set([...(former?.nodes ?? []), ...schedulable.map(({ metadata }) => metadata.name)])].sort(),
+    nodes: [
+      ...new Set([...(former?.nodes ?? []), ...schedulable.map(({ metadata }) => metadata.name)]),
+    ].sort(),
     setsNoout: former?.setsNoout === true || lacksNoout(cluster),
-    lacked: former?.lacked ?? (isFirstRun && cluster.state.type === "answered" ? cluster.state.lacks : undefined),
+    lacked:
+      former?.lacked ??
+      (isFirstRun && cluster.state.type === "answered" ? cluster.state.lacks : undefined),
   };
 }
 
-function tolerates({ spec }: Pod, taint: { readonly key: string; readonly effect: string }): boolean {
+function tolerates(
+  { spec }: Pod,
+  taint: { readonly key: string; readonly effect: string },
+): boolean {
   const node = { apiVersion: "v1", kind: "Node", metadata: {}, spec: { taints: [taint] } };
   return untoleratedTaint(node, spec?.tolerations ?? []) === undefined;
 }
@@ -130,37 +150,57 @@ function usersIn({ nodes, pods, clusters }: Seen, returning: ReadonlySet<string>
     // the volumes of other applications may need it to unmount
     if (["rook-ceph-mon", "rook-ceph-osd"].includes(appOf(pod) ?? "")) return "daemon";
     if (pod.metadata.deletionTimestamp !== undefined) return undefined;
-    const ignoresMarks = namesItsNode(pod) || (tolerates(pod, cordonTaint) && tolerates(pod, shutdownTaint));
-    return (controllerOf(pod) !== undefined && ignoresMarks) || returning.has(lineOf(pod)) ? "returns" : undefined;
+    const ignoresMarks =
+      namesItsNode(pod) || (tolerates(pod, cordonTaint) && tolerates(pod, shutdownTaint));
+    return (controllerOf(pod) !== undefined && ignoresMarks) || returning.has(lineOf(pod))
+      ? "returns"
+      : undefined;
   };
   return pods.flatMap((pod) => {
     const node = byName.get(pod.spec?.nodeName ?? "");
     // a volume that is released still names its former claim, and a new claim may have that name
-    const volumes = claimsOf(pod).flatMap(({ path }) => byClaim.get(path)?.filter(({ status }) => status?.phase !== "Released") ?? []);
-    const mountsNfs = pod.spec?.volumes?.some(({ nfs }) => clusters.some(({ isNfsServer }) => isNfsServer(nfs?.server))) === true;
-    return node === undefined || (volumes.length === 0 && !mountsNfs) ? [] : { pod, node, volumes, stays: whyStays(pod, node) };
+    const volumes = claimsOf(pod).flatMap(
+      ({ path }) => byClaim.get(path)?.filter(({ status }) => status?.phase !== "Released") ?? [],
+    );
+    const mountsNfs =
+      pod.spec?.volumes?.some(({ nfs }) =>
+        clusters.some(({ isNfsServer }) => isNfsServer(nfs?.server)),
+      ) === true;
+    return node === undefined || (volumes.length === 0 && !mountsNfs)
+      ? []
+      : { pod, node, volumes, stays: whyStays(pod, node) };
   });
 }
 
 /** A kubelet lists a volume until it has unmounted it, which may be long after its last Pod has gone. */
 function usesIn({ nodes, clusters }: Seen, users: readonly User[]): Use[] {
-  const byName = new Map(clusters.flatMap(({ volumes }) => volumes).map((volume) => [nameOnNodes(volume), volume]));
+  const byName = new Map(
+    clusters.flatMap(({ volumes }) => volumes).map((volume) => [nameOnNodes(volume), volume]),
+  );
   const byNode = Map.groupBy(users, ({ node }) => node);
   return nodes.flatMap((node) => {
     const listed = (node.status?.volumesInUse ?? []).flatMap((name) => byName.get(name) ?? []);
-    return [...new Set([...listed, ...(byNode.get(node) ?? []).flatMap(({ volumes }) => volumes)])].map((volume) => ({ volume, node }));
+    return [
+      ...new Set([...listed, ...(byNode.get(node) ?? []).flatMap(({ volumes }) => volumes)]),
+    ].map((volume) => ({ volume, node }));
   });
 }
 
 /** No evicted Pod gets a successor, so a budget must allow all its evictions now. Kubernetes evicts no Pod that has two budgets. */
-function refusingBudgets(budgets: Seen["budgets"], leaving: readonly Stored<Pod>[]): Stored<PodDisruptionBudget>[] {
+function refusingBudgets(
+  budgets: Seen["budgets"],
+  leaving: readonly Stored<Pod>[],
+): Stored<PodDisruptionBudget>[] {
   const running = Map.groupBy(
     leaving.filter(({ status }) => status?.phase === "Running"),
     ({ metadata }) => metadata.namespace,
   );
   const covers = budgets.map((budget) => {
     const { selector } = budget.spec ?? {};
-    const selection = { labels: selector?.matchLabels ?? {}, expressions: selector?.matchExpressions ?? [] };
+    const selection = {
+      labels: selector?.matchLabels ?? {},
+      expressions: selector?.matchExpressions ?? [],
+    };
     const near = selector === undefined ? [] : (running.get(budget.metadata.namespace) ?? []);
     return { budget, pods: near.filter((pod) => isSelected(pod, selection)) };
   });
@@ -170,9 +210,12 @@ function refusingBudgets(budgets: Seen["budgets"], leaving: readonly Stored<Pod>
   );
   return covers.flatMap(({ budget, pods }) => {
     const { disruptionsAllowed = 0, currentHealthy = 0, desiredHealthy = 0 } = budget.status ?? {};
-    const keepsUnready = budget.spec?.unhealthyPodEvictionPolicy !== "AlwaysAllow" && currentHealthy < desiredHealthy;
+    const keepsUnready =
+      budget.spec?.unhealthyPodEvictionPolicy !== "AlwaysAllow" && currentHealthy < desiredHealthy;
     const needed = keepsUnready ? pods.length : pods.filter(isReady).length;
-    return needed > disruptionsAllowed || pods.some((pod) => (covered.get(pod)?.length ?? 0) > 1) ? budget : [];
+    return needed > disruptionsAllowed || pods.some((pod) => (covered.get(pod)?.length ?? 0) > 1)
+      ? budget
+      : [];
   });
 }
 
@@ -182,6 +225,9 @@ function refusingBudgets(budgets: Seen["budgets"], leaving: readonly Stored<Pod>
  */
 export function newLacks(now: Lacks, before: Lacks | undefined): string[] {
   const daemons = now.daemons.filter((daemon) => before?.daemons.includes(daemon) !== true);
-  const areActive = now.inactivePgs === undefined ? now.daemons.includes("mgr") : now.inactivePgs <= (before?.inactivePgs ?? 0);
+  const areActive =
+    now.inactivePgs === undefined
+      ? now.daemons.includes("mgr")
+      : now.inactivePgs <= (before?.inactivePgs ?? 0);
   return areActive ? daemons : [...daemons, "pgs"];
 }

@@ -11,9 +11,12 @@ import type { Clients } from "./decide-unmounted.ts";
 import type { Home, Seen } from "./observe.ts";
 import type { Client } from "./observe-clients.ts";
 
-const pathOf = ({ metadata: { namespace, name } }: KubeObject) => (namespace === undefined ? `${name}` : `${namespace}/${name}`);
-const count = ({ length }: readonly unknown[], noun: string) => `${length} ${noun}${length === 1 ? "" : "s"}`;
-const claimOf = (volume: PersistentVolume) => pathOf({ ...volume, metadata: volume.spec?.claimRef ?? volume.metadata });
+const pathOf = ({ metadata: { namespace, name } }: KubeObject) =>
+  namespace === undefined ? `${name}` : `${namespace}/${name}`;
+const count = ({ length }: readonly unknown[], noun: string) =>
+  `${length} ${noun}${length === 1 ? "" : "s"}`;
+const claimOf = (volume: PersistentVolume) =>
+  pathOf({ ...volume, metadata: volume.spec?.claimRef ?? volume.metadata });
 
 /** `Pod a/b`, `nodes a and b`. */
 export function sayAll(noun: string, objects: readonly KubeObject[]): string {
@@ -27,7 +30,8 @@ export function sayLacks({ namespace }: Home, lacks: readonly string[]): string 
   return `Ceph in ${namespace} lacks ${sayObjects(lacks.map((lack) => ofLacks[lack] ?? lack.replace(/^fs\./, "an MDS for ")))}`;
 }
 
-export const saySilent = ({ namespace }: Home, words: string): string => `Ceph in ${namespace} does not answer: ${words}`;
+export const saySilent = ({ namespace }: Home, words: string): string =>
+  `Ceph in ${namespace} does not answer: ${words}`;
 
 /** What the command will do, and what it cannot. */
 export function explainPlan({ clusters, nodes, pods }: Seen, plan: Plan): string[] {
@@ -38,21 +42,32 @@ export function explainPlan({ clusters, nodes, pods }: Seen, plan: Plan): string
     ...(toCordon.length === 0 ? [] : [`cordon ${sayAll("node", toCordon)}`]),
     ...(plan.tolerant.length === 0
       ? []
-      : [`taint all nodes with ${shutdownTaint.key}, because a cordon does not keep off ${sayAll("Pod", plan.tolerant)}`]),
-    ...(plan.leaving.length === 0 ? [] : [`evict ${count(plan.leaving, "Pod")} with volumes of Ceph:`]),
+      : [
+          `taint all nodes with ${shutdownTaint.key}, because a cordon does not keep off ${sayAll("Pod", plan.tolerant)}`,
+        ]),
+    ...(plan.leaving.length === 0
+      ? []
+      : [`evict ${count(plan.leaving, "Pod")} with volumes of Ceph:`]),
   ];
   const lost = nodes.filter((node) => !isNodeReady(node));
   const notes = [
     ...clusters.flatMap((cluster) => {
       const { state, namespace } = cluster;
-      if (state.type === "elsewhere") return `Ceph in ${namespace} has no mons on these nodes: only Kubernetes can tell what is unmounted`;
+      if (state.type === "elsewhere")
+        return `Ceph in ${namespace} has no mons on these nodes: only Kubernetes can tell what is unmounted`;
       if (state.type === "silent") return saySilent(cluster, state.words);
       const lacks = newLacks(state.lacks, undefined);
       return lacks.length === 0 ? [] : sayLacks(cluster, lacks);
     }),
-    ...(lost.length === 0 ? [] : [`the command can stop no Pod on ${sayAll("node", lost)}, which Kubernetes shows as not ready`]),
+    ...(lost.length === 0
+      ? []
+      : [
+          `the command can stop no Pod on ${sayAll("node", lost)}, which Kubernetes shows as not ready`,
+        ]),
     ...(pods.some((pod) => appOf(pod) === nfsApp)
-      ? ["Ceph does not know the clients of its NFS servers: stop those outside Kubernetes yourself"]
+      ? [
+          "Ceph does not know the clients of its NFS servers: stop those outside Kubernetes yourself",
+        ]
       : []),
     ...explainStaying(plan.users),
     ...explainClaims(clusters),
@@ -67,12 +82,21 @@ export function explainPlan({ clusters, nodes, pods }: Seen, plan: Plan): string
 }
 
 /** The Pods that only a flag lets go. */
-export function explainObstacles({ unowned, budgets }: Pick<Plan, "unowned" | "budgets">): string[] {
+export function explainObstacles({
+  unowned,
+  budgets,
+}: Pick<Plan, "unowned" | "budgets">): string[] {
   return [
-    ...(unowned.length === 0 ? [] : [`no controller would create ${sayAll("Pod", unowned)} again; to end them for good, add --force`]),
+    ...(unowned.length === 0
+      ? []
+      : [
+          `no controller would create ${sayAll("Pod", unowned)} again; to end them for good, add --force`,
+        ]),
     ...(budgets.length === 0
       ? []
-      : [`${sayAll("PodDisruptionBudget", budgets)} would refuse evictions; to delete such Pods instead, add --ignore-budgets`]),
+      : [
+          `${sayAll("PodDisruptionBudget", budgets)} would refuse evictions; to delete such Pods instead, add --ignore-budgets`,
+        ]),
   ];
 }
 
@@ -80,11 +104,19 @@ export function explainObstacles({ unowned, budgets }: Pick<Plan, "unowned" | "b
 export function explainStaying(users: readonly User[]): string[] {
   const say = (why: User["stays"], words: string) => {
     const pods = users.filter(({ stays }) => stays === why).map(({ pod }) => pod);
-    return pods.length === 0 ? [] : [`the volumes of ${sayAll("Pod", pods)} stay mounted: ${words}`];
+    return pods.length === 0
+      ? []
+      : [`the volumes of ${sayAll("Pod", pods)} stay mounted: ${words}`];
   };
   return [
-    ...say("returns", "neither a cordon nor a taint keeps such a Pod off its node, so stop its controller yourself"),
-    ...say("daemon", "such a Pod is a daemon of Ceph itself, so switch its node off before those of the Ceph that it uses"),
+    ...say(
+      "returns",
+      "neither a cordon nor a taint keeps such a Pod off its node, so stop its controller yourself",
+    ),
+    ...say(
+      "daemon",
+      "such a Pod is a daemon of Ceph itself, so switch its node off before those of the Ceph that it uses",
+    ),
   ];
 }
 
@@ -106,13 +138,18 @@ export function explainUses(uses: readonly Use[]): string[] {
 
 /** The Pods without a PersistentVolume that have not ended. Only their end shows that the kubelet has unmounted NFS. */
 export function explainNfsUsers(users: readonly User[]): string[] {
-  const pods = users.filter(({ volumes, stays }) => volumes.length === 0 && stays === undefined).map(({ pod }) => pod);
+  const pods = users
+    .filter(({ volumes, stays }) => volumes.length === 0 && stays === undefined)
+    .map(({ pod }) => pod);
   return pods.length === 0 ? [] : [`NFS is still mounted for ${sayAll("Pod", pods)}`];
 }
 
 /** The mounts that Ceph still sees. */
 export function explainMounts(mounts: Clients["mounts"]): string[] {
-  const all = mounts.map(({ client, node }) => `${client.volumes.map(claimOf).join()} on ${node === undefined ? client.ip : pathOf(node)}`);
+  const all = mounts.map(
+    ({ client, node }) =>
+      `${client.volumes.map(claimOf).join()} on ${node === undefined ? client.ip : pathOf(node)}`,
+  );
   return all.length === 0 ? [] : [`Ceph still has a client for ${sayObjects(all.sort())}`];
 }
 
@@ -122,14 +159,20 @@ export function explainOthers(others: readonly Client[]): string[] {
     const hostname = own.find((client) => client.hostname)?.hostname;
     return `  ${ip}${hostname === undefined ? "" : ` (${hostname})`}: ${sayObjects([...new Set(own.map(({ what }) => what))])}`;
   });
-  return lines.length === 0 ? [] : ["Other clients still use Ceph, and will hang while it is off. Stop them first:", ...lines.sort()];
+  return lines.length === 0
+    ? []
+    : [
+        "Other clients still use Ceph, and will hang while it is off. Stop them first:",
+        ...lines.sort(),
+      ];
 }
 
 /** For clusters whose status does not show the shutdown. */
 export function explainUnconfirmed({ pods }: Seen, homes: readonly Home[]): string[] {
   const [first] = homes;
   if (first === undefined) return [];
-  const namespace = pods.find((pod) => appOf(pod) === operatorName)?.metadata.namespace ?? first.namespace;
+  const namespace =
+    pods.find((pod) => appOf(pod) === operatorName)?.metadata.namespace ?? first.namespace;
   return [
     `No operator has confirmed the shutdown in ${sayObjects(homes.map((home) => home.namespace))}. Rook's and older ones ignore it, and replace a mon whose node comes back 10 minutes late. Stop such an operator until the start has ended:`,
     `  kubectl -n ${namespace} scale deployment ${operatorName} --replicas=0`,

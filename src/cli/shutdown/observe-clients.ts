@@ -35,11 +35,19 @@ const ipOf = (address: string) => parseClient(address)?.ip ?? address;
 export async function observeClients(cluster: SeenCluster): Promise<Client[]> {
   const { state } = cluster;
   if (state.type !== "answered") return [];
-  const found = [...(await watchersOf(state.ceph, cluster)), ...(await mountsOf(state.ceph, cluster))];
+  const found = [
+    ...(await watchersOf(state.ceph, cluster)),
+    ...(await mountsOf(state.ceph, cluster)),
+  ];
   // these only show clients outside Kubernetes, for which nothing waits
   const sessions = (await orUndefined(clientSessions(state.ceph, state.quorum))) ?? [];
   const ofMons = sessions.map(
-    ({ user, address }): Client => ({ type: "mon", ip: address.replaceAll(/[[\]]/g, ""), what: user, volumes: [] }),
+    ({ user, address }): Client => ({
+      type: "mon",
+      ip: address.replaceAll(/[[\]]/g, ""),
+      what: user,
+      volumes: [],
+    }),
   );
   return [...found, ...ofMons];
 }
@@ -50,8 +58,15 @@ async function watchersOf(ceph: Ceph, { profiles, volumes }: SeenCluster): Promi
     const image = imageOf(profiles, volume);
     if (image === undefined) return [];
     const { name, ...place } = image;
-    const watchers = await inTurn(failure.signal, () => unlessAbsent(imageWatchers(ceph, place, name)));
-    return (watchers ?? []).map((address) => ({ type: "rbd", ip: ipOf(address), what: `${place.pool}/${name}`, volumes: [volume] }));
+    const watchers = await inTurn(failure.signal, () =>
+      unlessAbsent(imageWatchers(ceph, place, name)),
+    );
+    return (watchers ?? []).map((address) => ({
+      type: "rbd",
+      ip: ipOf(address),
+      what: `${place.pool}/${name}`,
+      volumes: [volume],
+    }));
   };
   return (await Promise.all(volumes.map(ask)).finally(() => failure.abort())).flat();
 }
@@ -69,7 +84,13 @@ async function mountsOf(ceph: Ceph, cluster: SeenCluster): Promise<Client[]> {
     const own = shared.filter((volume) => (attributesOf(volume)["fsName"] ?? name) === name);
     if (own.length === 0 && !isServed(mdsmap)) continue;
     for (const { address, hostname, root } of await filesystemMounts(ceph, name))
-      clients.push({ type: "cephfs", ip: ipOf(address), hostname, what: `${name}:${root}`, volumes: own.filter(isAt(root)) });
+      clients.push({
+        type: "cephfs",
+        ip: ipOf(address),
+        hostname,
+        what: `${name}:${root}`,
+        volumes: own.filter(isAt(root)),
+      });
   }
   return clients;
 }

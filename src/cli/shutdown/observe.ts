@@ -80,7 +80,9 @@ const timeoutMs = 10_000;
 
 /** All namespaces with a CephCluster, by name. */
 export async function observeHomes({ kube }: Tools): Promise<Home[]> {
-  const homes = [...Map.groupBy(await kube.list(CephCluster), namespaceOf)].sort(([a], [b]) => a.localeCompare(b));
+  const homes = [...Map.groupBy(await kube.list(CephCluster), namespaceOf)].sort(([a], [b]) =>
+    a.localeCompare(b),
+  );
   return Promise.all(
     homes.map(async ([namespace, clusters]) => ({
       namespace,
@@ -104,54 +106,106 @@ export async function observe(tools: Tools): Promise<Seen> {
   ]);
   const clusters = homes.map(async (home): Promise<SeenCluster> => {
     const ids = idsOf(home.namespace, profiles);
-    const isNfsServer = nfsServersOf(home.namespace, await kube.list(Service, { namespace: home.namespace }), pods);
-    const isOnNfs = ({ spec }: PersistentVolume) => isNfsServer(spec?.nfs?.server ?? spec?.csi?.volumeAttributes?.["server"]);
+    const isNfsServer = nfsServersOf(
+      home.namespace,
+      await kube.list(Service, { namespace: home.namespace }),
+      pods,
+    );
+    const isOnNfs = ({ spec }: PersistentVolume) =>
+      isNfsServer(spec?.nfs?.server ?? spec?.csi?.volumeAttributes?.["server"]);
     const volumes = allVolumes.filter((volume) => hasClusterId(volume, ids) || isOnNfs(volume));
     const claims = await observeDeletedClaims(kube, home.namespace);
     return { ...home, profiles, volumes, claims, isNfsServer, state: await askCeph(tools, home) };
   });
-  return { nodes, pods: pods.filter((pod) => !hasEnded(pod)), budgets, clusters: await Promise.all(clusters) };
+  return {
+    nodes,
+    pods: pods.filter((pod) => !hasEnded(pod)),
+    budgets,
+    clusters: await Promise.all(clusters),
+  };
 }
 
 /** The Services include those that a user has added, such as a load balancer. */
-function nfsServersOf(namespace: string, all: readonly Stored<Service>[], pods: readonly Pod[]): SeenCluster["isNfsServer"] {
+function nfsServersOf(
+  namespace: string,
+  all: readonly Stored<Service>[],
+  pods: readonly Pod[],
+): SeenCluster["isNfsServer"] {
   const services = all.filter(({ spec }) => spec?.selector?.["app"] === nfsApp);
-  const servers = pods.filter((pod) => pod.metadata.namespace === namespace && appOf(pod) === nfsApp && !hasEnded(pod));
+  const servers = pods.filter(
+    (pod) => pod.metadata.namespace === namespace && appOf(pod) === nfsApp && !hasEnded(pod),
+  );
   const addresses = new Set([
-    ...services.flatMap(({ spec }) => [spec?.clusterIP, ...(spec?.clusterIPs ?? []), ...(spec?.externalIPs ?? [])]),
-    ...services.flatMap(({ status }) => status?.loadBalancer?.ingress ?? []).flatMap(({ ip, hostname }) => [ip, hostname]),
+    ...services.flatMap(({ spec }) => [
+      spec?.clusterIP,
+      ...(spec?.clusterIPs ?? []),
+      ...(spec?.externalIPs ?? []),
+    ]),
+    ...services
+      .flatMap(({ status }) => status?.loadBalancer?.ingress ?? [])
+      .flatMap(({ ip, hostname }) => [ip, hostname]),
     ...servers.map(({ status }) => status?.podIP),
   ]);
   const hasName = (server: string) =>
-    services.some(({ metadata: { name } }) => server === name || `${server}.`.startsWith(`${name}.${namespace}.`));
-  return (server) => server !== undefined && (addresses.has(server.replaceAll(/[[\]]/g, "")) || hasName(server));
+    services.some(
+      ({ metadata: { name } }) =>
+        server === name || `${server}.`.startsWith(`${name}.${namespace}.`),
+    );
+  return (server) =>
+    server !== undefined && (addresses.has(server.replaceAll(/[[\]]/g, "")) || hasName(server));
 }
 
 /** Asks the Ceph of a namespace what it lacks. */
-export async function askCeph({ kube, connector }: Tools, { namespace, clusters }: Home): Promise<CephState> {
+export async function askCeph(
+  { kube, connector }: Tools,
+  { namespace, clusters }: Home,
+): Promise<CephState> {
   if (clusters.every(isExternal)) return { type: "elsewhere" };
-  const deployments = await kube.list(Deployment, { namespace, labels: { rook_cluster: namespace } });
+  const deployments = await kube.list(Deployment, {
+    namespace,
+    labels: { rook_cluster: namespace },
+  });
   const identity = await cephIdentity(kube, namespace, deployments);
   if (identity === undefined)
-    return deployments.some(isMonDeployment) ? { type: "silent", words: `Secret ${names.identity} is missing` } : { type: "elsewhere" };
+    return deployments.some(isMonDeployment)
+      ? { type: "silent", words: `Secret ${names.identity} is missing` }
+      : { type: "elsewhere" };
   const connection = connector.connect(identity);
-  const ceph: Ceph = { ...connection, command: (command, options) => connection.command(command, { timeoutMs, ...options }) };
+  const ceph: Ceph = {
+    ...connection,
+    command: (command, options) => connection.command(command, { timeoutMs, ...options }),
+  };
   try {
     const { quorum_names: quorum, monmap } = await quorumStatus(ceph);
     const { available } = (await clusterStatus(ceph)).mgrmap;
     // after a power cut, the mons show OSDs as up that are not. A new mgr calls their PGs active only once the map is right, so it comes first
     const pgs = available ? await orUndefined(currentPgs(ceph, {})) : undefined;
     const [{ osds, flags_set }, { filesystems }] = await Promise.all([osdDump(ceph), fsDump(ceph)]);
-    const inactivePgs = pgs?.reduce((sum, { state_name, count }) => sum + (/^(?!.*stale).*\bactive\b/.test(state_name) ? 0 : count), 0);
-    const unready = deployments.filter(({ status }) => !status?.readyReplicas).map(({ metadata }) => metadata.name);
+    const inactivePgs = pgs?.reduce(
+      (sum, { state_name, count }) =>
+        sum + (/^(?!.*stale).*\bactive\b/.test(state_name) ? 0 : count),
+      0,
+    );
+    const unready = deployments
+      .filter(({ status }) => !status?.readyReplicas)
+      .map(({ metadata }) => metadata.name);
     const daemons = [
       ...monmap.mons.flatMap(({ name }) => (quorum.includes(name) ? [] : `mon.${name}`)),
       ...osds.flatMap(({ osd, up }) => (up === 1 ? [] : `osd.${osd}`)),
       ...(available ? [] : ["mgr"]),
       ...filesystems.flatMap(({ mdsmap }) => (isServed(mdsmap) ? [] : `fs.${mdsmap.fs_name}`)),
     ];
-    const doubted = osds.flatMap(({ osd, up }) => (up === 1 && unready.includes(`rook-ceph-osd-${osd}`) ? `osd.${osd}` : []));
-    return { type: "answered", ceph, hasNoout: flags_set.includes("noout"), quorum, lacks: { daemons, inactivePgs }, doubted };
+    const doubted = osds.flatMap(({ osd, up }) =>
+      up === 1 && unready.includes(`rook-ceph-osd-${osd}`) ? `osd.${osd}` : [],
+    );
+    return {
+      type: "answered",
+      ceph,
+      hasNoout: flags_set.includes("noout"),
+      quorum,
+      lacks: { daemons, inactivePgs },
+      doubted,
+    };
   } catch (error) {
     if (!isCephError(error)) throw error;
     return { type: "silent", words: error.words };

@@ -28,7 +28,10 @@ export function recordIn({ data = {} }: ConfigMap): ShutdownRecord {
     phase: data["phase"] === "starting" ? "starting" : "shutdown",
     nodes: list("nodes"),
     setsNoout: list("flags").includes("noout"),
-    lacked: data["lacked"] === undefined ? undefined : { daemons: list("lacked"), inactivePgs: Number(data["inactivePgs"]) || 0 },
+    lacked:
+      data["lacked"] === undefined
+        ? undefined
+        : { daemons: list("lacked"), inactivePgs: Number(data["inactivePgs"]) || 0 },
   };
 }
 
@@ -44,9 +47,16 @@ export function writeRecord(
     phase,
     nodes: nodes.join("\n"),
     flags: setsNoout ? "noout" : "",
-    ...(lacked && { lacked: lacked.daemons.join("\n"), inactivePgs: String(lacked.inactivePgs ?? 0) }),
+    ...(lacked && {
+      lacked: lacked.daemons.join("\n"),
+      inactivePgs: String(lacked.inactivePgs ?? 0),
+    }),
   };
   // without labels and owners, so that no GitOps tool takes it for its own, and prunes it
-  if (former === undefined) return kube.create(ConfigMap, { apiVersion: "v1", kind: "ConfigMap", metadata: key, data });
-  return kube.mergePatch(ConfigMap, key, { metadata: { resourceVersion: former.metadata.resourceVersion }, data });
+  if (former === undefined)
+    return kube.create(ConfigMap, { apiVersion: "v1", kind: "ConfigMap", metadata: key, data });
+  return kube.mergePatch(ConfigMap, key, {
+    metadata: { resourceVersion: former.metadata.resourceVersion },
+    data,
+  });
 }

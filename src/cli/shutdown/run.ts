@@ -1,4 +1,12 @@
-import { asStored, defineKind, type Kube, type KubeObject, keyOf, type Pod, type Stored } from "../../kube/index.ts";
+import {
+  asStored,
+  defineKind,
+  type Kube,
+  type KubeObject,
+  keyOf,
+  type Pod,
+  type Stored,
+} from "../../kube/index.ts";
 import type { Io } from "../command.ts";
 import { type Connection, withKubernetes } from "../connect.ts";
 import { printable } from "../printable.ts";
@@ -12,9 +20,17 @@ type Common = Texts<"timeout" | "kubeconfig" | "context"> & Switches<"force">;
 type Streams = Pick<Io, "env" | "stdin" | "stdout" | "print">;
 
 /** Runs `jackdaw shutdown`; resolves to the exit code. @throws SettingsError, ConfigurationError, KubeError */
-export async function runShutdown(flags: Common & Switches<"ignore-budgets" | "dry-run" | "yes">, io: Streams): Promise<number> {
+export async function runShutdown(
+  flags: Common & Switches<"ignore-budgets" | "dry-run" | "yes">,
+  io: Streams,
+): Promise<number> {
   const timeoutMs = timeoutOf(flags.timeout ?? "5m");
-  const options = { timeoutMs, isForced: flags.force, ignoresBudgets: flags["ignore-budgets"], isDryRun: flags["dry-run"] };
+  const options = {
+    timeoutMs,
+    isForced: flags.force,
+    ignoresBudgets: flags["ignore-budgets"],
+    isDryRun: flags["dry-run"],
+  };
   const confirm = confirmationFor(flags, io);
   return withKubernetes(flags, { env: io.env, agent: "jackdaw-shutdown" }, (connection) =>
     shutDown({ ...toolsOf(connection, io), confirm }, options),
@@ -24,18 +40,27 @@ export async function runShutdown(flags: Common & Switches<"ignore-budgets" | "d
 /** Runs `jackdaw start`; resolves to the exit code. @throws SettingsError, ConfigurationError, KubeError */
 export async function runStart(flags: Common, io: Streams): Promise<number> {
   const options = { timeoutMs: timeoutOf(flags.timeout ?? "30m"), isForced: flags.force };
-  return withKubernetes(flags, { env: io.env, agent: "jackdaw-start" }, (connection) => start(toolsOf(connection, io), options));
+  return withKubernetes(flags, { env: io.env, agent: "jackdaw-start" }, (connection) =>
+    start(toolsOf(connection, io), options),
+  );
 }
 
 function timeoutOf(text: string): number {
   const ms = readDuration("--timeout", text);
   // a longer timer would fire at once
-  if (ms === 0 || ms > 24 * 3_600_000) throw new SettingsError(`--timeout is "${text}"; it must be from 1s to 24h`);
+  if (ms === 0 || ms > 24 * 3_600_000)
+    throw new SettingsError(`--timeout is "${text}"; it must be from 1s to 24h`);
   return ms;
 }
 
 function toolsOf({ kube, connector, clock }: Connection, { print }: Streams): Tools {
-  return { kube: asStored(kube), connector, clock, evict: (pod) => evict(kube, pod), say: (line) => void print(`${printable(line)}\n`) };
+  return {
+    kube: asStored(kube),
+    connector,
+    clock,
+    evict: (pod) => evict(kube, pod),
+    say: (line) => void print(`${printable(line)}\n`),
+  };
 }
 
 /** An Eviction is created below the path of its Pod. */
@@ -47,5 +72,10 @@ function evict(kube: Kube, pod: Stored<Pod>): Promise<unknown> {
     plural: `pods/${name}/eviction`,
     namespaced: true,
   });
-  return kube.create(below, { apiVersion: "policy/v1", kind: "Eviction", metadata: keyOf(pod), deleteOptions: { preconditions: { uid } } });
+  return kube.create(below, {
+    apiVersion: "policy/v1",
+    kind: "Eviction",
+    metadata: keyOf(pod),
+    deleteOptions: { preconditions: { uid } },
+  });
 }

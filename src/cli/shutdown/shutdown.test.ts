@@ -1,6 +1,13 @@
 import { describe, expect, test } from "@jest/globals";
 import { cordon } from "../../../test/support/drain-node.ts";
-import { allAre, cutPower, live, monsOf, restorePower, sayOf } from "../../../test/support/mon-world.ts";
+import {
+  allAre,
+  cutPower,
+  live,
+  monsOf,
+  restorePower,
+  sayOf,
+} from "../../../test/support/mon-world.ts";
 import {
   afterStart,
   application,
@@ -34,9 +41,14 @@ import { shutDown } from "./shutdown.ts";
 import { start } from "./start.ts";
 
 const record = { namespace: "rook-ceph", name: "jackdaw-shutdown" };
-const done = "All volumes are unmounted. The nodes may go off now, in any order. When they are on again, run: jackdaw start";
+const done =
+  "All volumes are unmounted. The nodes may go off now, in any order. When they are on again, run: jackdaw start";
 
-const tolerant = { tolerations: [{ key: "node.kubernetes.io/unschedulable", operator: "Exists", effect: "NoSchedule" }] };
+const tolerant = {
+  tolerations: [
+    { key: "node.kubernetes.io/unschedulable", operator: "Exists", effect: "NoSchedule" },
+  ],
+};
 
 async function sceneWith(name: string, more: Partial<PodSpec>): Promise<ShutdownScene> {
   const scene = await shutdownScene();
@@ -46,8 +58,15 @@ async function sceneWith(name: string, more: Partial<PodSpec>): Promise<Shutdown
 }
 
 async function addBudget({ user, world }: ShutdownScene, name: string, spec: object) {
-  const head = { apiVersion: "policy/v1", kind: "PodDisruptionBudget", metadata: { namespace: "shop", name } };
-  user.create(PodDisruptionBudget, { ...head, spec: { selector: { matchLabels: { app: "db" } }, ...spec } });
+  const head = {
+    apiVersion: "policy/v1",
+    kind: "PodDisruptionBudget",
+    metadata: { namespace: "shop", name },
+  };
+  user.create(PodDisruptionBudget, {
+    ...head,
+    spec: { selector: { matchLabels: { app: "db" } }, ...spec },
+  });
   await world.clock.advance(2000);
 }
 
@@ -58,7 +77,13 @@ describe("a shutdown and a start", () => {
 
     expect(await scene.shutdown()).toBe(0);
     expect(await stateOf(scene)).toEqual(down);
-    expect(scene.writes.splice(0)).toEqual(["create jackdaw-shutdown", "osd set noout", ...patches, "evict db", "evict files"]);
+    expect(scene.writes.splice(0)).toEqual([
+      "create jackdaw-shutdown",
+      "osd set noout",
+      ...patches,
+      "evict db",
+      "evict files",
+    ]);
     expect(scene.said.slice(0, 5)).toEqual([
       "The shutdown will:",
       "  - make the operator leave Ceph in rook-ceph alone",
@@ -66,22 +91,35 @@ describe("a shutdown and a start", () => {
       "  - cordon nodes node1, node2, node3 and node4",
       "  - evict 2 Pods with volumes of Ceph:",
     ]);
-    expect(scene.said.slice(-2)).toEqual(["Waiting: node node4 has not unmounted shop/db and shop/files", done]);
-    expect((await sayOf(scene.world)).message).toMatch(/^The cluster is shut down since .*: jackdaw start$/);
+    expect(scene.said.slice(-2)).toEqual([
+      "Waiting: node node4 has not unmounted shop/db and shop/files",
+      done,
+    ]);
+    expect((await sayOf(scene.world)).message).toMatch(
+      /^The cluster is shut down since .*: jackdaw start$/,
+    );
 
     expect(await scene.start()).toBe(0);
     expect(await afterStart(scene)).toEqual(up);
     const ofRecord = "patch jackdaw-shutdown";
-    expect(scene.writes).toEqual([ofRecord, ...patches, ofRecord, "osd unset noout", "delete jackdaw-shutdown"]);
+    expect(scene.writes).toEqual([
+      ofRecord,
+      ...patches,
+      ofRecord,
+      "osd unset noout",
+      "delete jackdaw-shutdown",
+    ]);
   });
 
   test("change nothing in a dry run, if the user declines, or for a start without a shutdown", async () => {
     const scene = await shutdownScene();
     cordon(scene.user, "node1", true);
 
-    expect([await scene.shutdown({ isDryRun: true }), await scene.shutdown({ isConfirmed: false }), await scene.start()]).toEqual([
-      0, 1, 0,
-    ]);
+    expect([
+      await scene.shutdown({ isDryRun: true }),
+      await scene.shutdown({ isConfirmed: false }),
+      await scene.start(),
+    ]).toEqual([0, 1, 0]);
     expect([scene.writes, scene.said.at(-1)]).toEqual([[], "No cluster is shut down."]);
   });
 
@@ -99,7 +137,8 @@ describe("a shutdown and a start", () => {
         expect(await afterStart(scene)).toEqual(before);
         await expect(scene.shutdown({ killAfter })).rejects.toThrow("killed");
         if (isRepeated) expect([await scene.shutdown(), await stateOf(scene)]).toEqual([0, shut]);
-        if (isRepeated && killAfter <= ofStart) await expect(scene.start({ killAfter })).rejects.toThrow("killed");
+        if (isRepeated && killAfter <= ofStart)
+          await expect(scene.start({ killAfter })).rejects.toThrow("killed");
         expect(await scene.start()).toBe(0);
       }
     expect(await afterStart(scene)).toEqual(before);
@@ -110,7 +149,9 @@ describe("a shutdown and a start", () => {
     cordon(scene.user, "node2", true);
     await setOsdFlag(scene.world.ceph.admin(), "noout", true);
 
-    expect([await scene.shutdown(), await scene.shutdown(), await scene.start()]).toEqual([0, 0, 0]);
+    expect([await scene.shutdown(), await scene.shutdown(), await scene.start()]).toEqual([
+      0, 0, 0,
+    ]);
 
     expect(await afterStart(scene)).toEqual({ ...up, cordoned: ["node2"], flags: ["noout"] });
   });
@@ -126,7 +167,11 @@ describe("a shutdown and a start", () => {
     expect(await scene.start()).toBe(0);
 
     await world.settle();
-    expect([await stateOf(scene), await monsOf(world), (await sayOf(world)).status]).toEqual([up, allAre("abc", "2"), "True"]);
+    expect([await stateOf(scene), await monsOf(world), (await sayOf(world)).status]).toEqual([
+      up,
+      allAre("abc", "2"),
+      "True",
+    ]);
   });
 
   test("keep the mon and the OSD of a node that comes 20 minutes late", async () => {
@@ -146,26 +191,49 @@ describe("a shutdown and a start", () => {
 
     expect(await scene.start()).toBe(0);
     expect(await monsOf(world)).toEqual(allAre("abc", "2"));
-    expect((await osdDump(world.ceph.admin())).osds.map((osd) => osd.up + osd.in)).toEqual([2, 2, 2]);
+    expect((await osdDump(world.ceph.admin())).osds.map((osd) => osd.up + osd.in)).toEqual([
+      2, 2, 2,
+    ]);
     expect(await afterStart(scene)).toEqual({ ...up, cordoned: ["node3"] });
   });
 
   test("cover all CephClusters, and ask only Kubernetes about an external one", async () => {
     const scene = await shutdownScene();
     const { world, user } = scene;
-    const head = { apiVersion: CephCluster.apiVersion, kind: "CephCluster", metadata: { namespace: "shop", name: "outside" } };
+    const head = {
+      apiVersion: CephCluster.apiVersion,
+      kind: "CephCluster",
+      metadata: { namespace: "shop", name: "outside" },
+    };
     user.create(CephCluster, { ...head, spec: { external: { enable: true } } });
     const volume = await world.kube.get(PersistentVolume, { name: "foreign" });
-    const csi = { driver: "rook-ceph.rbd.csi.ceph.com", volumeHandle: "far", volumeAttributes: { clusterID: "shop" } };
-    user.create(PersistentVolume, { ...volume, metadata: { name: "far" }, spec: { ...volume?.spec, csi } } as PersistentVolume);
+    const csi = {
+      driver: "rook-ceph.rbd.csi.ceph.com",
+      volumeHandle: "far",
+      volumeAttributes: { clusterID: "shop" },
+    };
+    user.create(PersistentVolume, {
+      ...volume,
+      metadata: { name: "far" },
+      spec: { ...volume?.spec, csi },
+    } as PersistentVolume);
     const options = { timeoutMs: 60_000, isForced: false, ignoresBudgets: false, isDryRun: false };
-    const records = () => user.list(ConfigMap).filter(({ metadata }) => metadata.name === record.name);
+    const records = () =>
+      user.list(ConfigMap).filter(({ metadata }) => metadata.name === record.name);
 
     const running = shutDown({ ...toolsIn(world), confirm: async () => true }, options);
     await world.clock.advance(30_000);
-    expect([await running, await stateOf(scene), records().length]).toEqual([0, { ...down, running: [] }, 2]);
+    expect([await running, await stateOf(scene), records().length]).toEqual([
+      0,
+      { ...down, running: [] },
+      2,
+    ]);
 
-    expect([await start(toolsIn(world), options), await afterStart(scene), records()]).toEqual([0, up, []]);
+    expect([await start(toolsIn(world), options), await afterStart(scene), records()]).toEqual([
+      0,
+      up,
+      [],
+    ]);
   });
 
   test("give way to the later command", async () => {
@@ -174,7 +242,9 @@ describe("a shutdown and a start", () => {
     const tools = { ...toolsIn(scene.world), confirm: async () => true };
     scene.added.inUse.push(["node4", "db"]);
 
-    await expect(scene.shutdown({ each: (second) => second === 5 && start(tools, options) })).rejects.toThrow("jackdaw start has begun");
+    await expect(
+      scene.shutdown({ each: (second) => second === 5 && start(tools, options) }),
+    ).rejects.toThrow("jackdaw start has begun");
     expect(await afterStart(scene)).toEqual(up);
 
     await scene.shutdown({ timeoutMs: 5000 });
@@ -182,7 +252,11 @@ describe("a shutdown and a start", () => {
     const each = (second: number) => void (second === 5 && shutDown(tools, options));
     await expect(scene.start({ each })).rejects.toThrow("jackdaw shutdown has begun again");
     ceph.isSilent = false;
-    expect(await stateOf(scene)).toMatchObject({ cordoned: nodeNames, flags: ["noout"], hasRecord: true });
+    expect(await stateOf(scene)).toMatchObject({
+      cordoned: nodeNames,
+      flags: ["noout"],
+      hasRecord: true,
+    });
   });
 });
 
@@ -191,11 +265,20 @@ describe("a shutdown", () => {
     const scene = await shutdownScene();
     const metadata = { namespace: "shop", name: "bare" };
     const add = () =>
-      scene.user.create(Pod, { apiVersion: "v1", kind: "Pod", metadata, spec: podSpecWith("files", { nodeName: "node1" }) });
-    expect(await scene.shutdown({ timeoutMs: 20_000, each: (second) => second === 0 && add() })).toBe(2);
+      scene.user.create(Pod, {
+        apiVersion: "v1",
+        kind: "Pod",
+        metadata,
+        spec: podSpecWith("files", { nodeName: "node1" }),
+      });
+    expect(
+      await scene.shutdown({ timeoutMs: 20_000, each: (second) => second === 0 && add() }),
+    ).toBe(2);
     scene.writes.length = 0;
 
-    await expect(scene.shutdown()).rejects.toThrow("nothing was changed: no controller would create Pod shop/bare again");
+    await expect(scene.shutdown()).rejects.toThrow(
+      "nothing was changed: no controller would create Pod shop/bare again",
+    );
     expect([await scene.shutdown({ isForced: true }), scene.writes]).toEqual([0, ["evict bare"]]);
   });
 
@@ -206,10 +289,16 @@ describe("a shutdown", () => {
     expect(await lax.shutdown({ isDryRun: true })).toBe(0);
     await addBudget(lax, "second", { maxUnavailable: 1 });
 
-    await expect(lax.shutdown()).rejects.toThrow("PodDisruptionBudgets shop/lax and shop/second would refuse");
+    await expect(lax.shutdown()).rejects.toThrow(
+      "PodDisruptionBudgets shop/lax and shop/second would refuse",
+    );
     await expect(strict.shutdown()).rejects.toThrow("PodDisruptionBudget shop/strict would refuse");
     expect(strict.writes).toEqual([]);
-    for (const scene of [strict, lax]) expect([await scene.shutdown({ ignoresBudgets: true }), await stateOf(scene)]).toEqual([0, down]);
+    for (const scene of [strict, lax])
+      expect([await scene.shutdown({ ignoresBudgets: true }), await stateOf(scene)]).toEqual([
+        0,
+        down,
+      ]);
   });
 
   test("without that flag deletes no Pod whose eviction is refused", async () => {
@@ -218,7 +307,10 @@ describe("a shutdown", () => {
     const options = { timeoutMs: 10_000, isForced: false, ignoresBudgets: false, isDryRun: false };
     const { promise: asked, resolve } = Promise.withResolvers<unknown>();
 
-    const running = shutDown({ ...toolsIn(scene.world), confirm: () => confirm().finally(() => resolve(0)) }, options);
+    const running = shutDown(
+      { ...toolsIn(scene.world), confirm: () => confirm().finally(() => resolve(0)) },
+      options,
+    );
     await asked;
     await scene.world.clock.advance(15_000);
 
@@ -229,7 +321,9 @@ describe("a shutdown", () => {
     const scene = await shutdownScene();
     const tools = toolsIn(scene.world, (line) => void scene.said.push(line));
     const evict: typeof tools.evict = (pod) =>
-      pod.metadata.labels?.["app"] === "db" ? Promise.reject(new KubeError("forbidden", "the webhook denies it")) : tools.evict(pod);
+      pod.metadata.labels?.["app"] === "db"
+        ? Promise.reject(new KubeError("forbidden", "the webhook denies it"))
+        : tools.evict(pod);
     const options = { timeoutMs: 10_000, isForced: false, ignoresBudgets: true, isDryRun: false };
 
     const running = shutDown({ ...tools, evict, confirm: async () => true }, options);
@@ -247,35 +341,81 @@ describe("a shutdown", () => {
 
     expect(await scene.shutdown()).toBe(2);
 
-    expect(scene.said.at(-2)).toMatch(/^The shutdown is NOT complete: the volumes of Pod shop\/agent-\S+ stay mounted/);
+    expect(scene.said.at(-2)).toMatch(
+      /^The shutdown is NOT complete: the volumes of Pod shop\/agent-\S+ stay mounted/,
+    );
     expect(scene.writes.filter((write) => write === "evict agent")).toHaveLength(evictions);
   });
 
   test("does not evict a Pod that names its node, and that its controller would create again only later", async () => {
     const scene = await shutdownScene();
-    const { apiVersion, kind, metadata } = scene.user.list(Deployment, "shop")[0] ?? application("none", podSpecWith("db"));
-    const ownerReferences = [{ apiVersion, kind, name: metadata.name ?? "", uid: metadata.uid ?? "", controller: true }];
-    const pod = { metadata: { namespace: "shop", name: "job", ownerReferences }, spec: podSpecWith("files", { nodeName: "node1" }) };
-    await scene.world.kube.apply(Pod, { apiVersion: "v1", kind: "Pod", ...pod }, { fieldManager: "kube-controller-manager" });
+    const { apiVersion, kind, metadata } =
+      scene.user.list(Deployment, "shop")[0] ?? application("none", podSpecWith("db"));
+    const ownerReferences = [
+      { apiVersion, kind, name: metadata.name ?? "", uid: metadata.uid ?? "", controller: true },
+    ];
+    const pod = {
+      metadata: { namespace: "shop", name: "job", ownerReferences },
+      spec: podSpecWith("files", { nodeName: "node1" }),
+    };
+    await scene.world.kube.apply(
+      Pod,
+      { apiVersion: "v1", kind: "Pod", ...pod },
+      { fieldManager: "kube-controller-manager" },
+    );
 
-    expect([await scene.shutdown(), scene.said.at(-2)]).toEqual([2, expect.stringContaining("the volumes of Pod shop/job stay mounted")]);
+    expect([await scene.shutdown(), scene.said.at(-2)]).toEqual([
+      2,
+      expect.stringContaining("the volumes of Pod shop/job stay mounted"),
+    ]);
   });
 
   test("evicts the Pods that mount an NFS server of Ceph, by themselves or through a volume", async () => {
     const scene = await shutdownScene();
     const { user, world } = scene;
-    const head = { apiVersion: "v1", kind: "Service", metadata: { namespace: "rook-ceph", name: "nfs" } };
-    const { spec } = user.create(Service, { ...head, spec: { selector: { app: "rook-ceph-nfs" }, ports: [{ port: 2049 }] } });
-    for (const [name, server] of Object.entries({ address: spec?.clusterIP ?? "", named: "nfs.rook-ceph.svc", nas: "nas.example.com" }))
-      user.create(Deployment, application(name, podSpecWith("db", { volumes: [{ name: "data", nfs: { server, path: "/" } }] })));
+    const head = {
+      apiVersion: "v1",
+      kind: "Service",
+      metadata: { namespace: "rook-ceph", name: "nfs" },
+    };
+    const { spec } = user.create(Service, {
+      ...head,
+      spec: { selector: { app: "rook-ceph-nfs" }, ports: [{ port: 2049 }] },
+    });
+    for (const [name, server] of Object.entries({
+      address: spec?.clusterIP ?? "",
+      named: "nfs.rook-ceph.svc",
+      nas: "nas.example.com",
+    }))
+      user.create(
+        Deployment,
+        application(
+          name,
+          podSpecWith("db", { volumes: [{ name: "data", nfs: { server, path: "/" } }] }),
+        ),
+      );
     const claimRef = { namespace: "shop", name: "foreign" };
-    const volume = { claimRef, accessModes: ["ReadWriteMany"], capacity: { storage: "1Gi" }, nfs: { server: "nfs", path: "/" } };
-    user.create(PersistentVolume, { apiVersion: "v1", kind: "PersistentVolume", metadata: { name: "share" }, spec: volume });
+    const volume = {
+      claimRef,
+      accessModes: ["ReadWriteMany"],
+      capacity: { storage: "1Gi" },
+      nfs: { server: "nfs", path: "/" },
+    };
+    user.create(PersistentVolume, {
+      apiVersion: "v1",
+      kind: "PersistentVolume",
+      metadata: { name: "share" },
+      spec: volume,
+    });
     await world.clock.advance(10_000);
 
     expect([await scene.shutdown(), (await stateOf(scene)).running]).toEqual([0, ["nas"]]);
 
-    expect(scene.said).toContainEqual(expect.stringMatching(/^Waiting: NFS is still mounted for Pods shop\/address-\S+ and shop\/named-/));
+    expect(scene.said).toContainEqual(
+      expect.stringMatching(
+        /^Waiting: NFS is still mounted for Pods shop\/address-\S+ and shop\/named-/,
+      ),
+    );
   });
 
   test("outlasts an API server that is away at first, but not its own time", async () => {
@@ -283,7 +423,10 @@ describe("a shutdown", () => {
     const tools = { ...toolsIn(scene.world), confirm: async () => true };
     const options = { timeoutMs: 40_000, isForced: false, ignoresBudgets: false, isDryRun: false };
 
-    const kubes = [failingFor(tools, 20_000, "unreachable"), failingFor(tools, 50_000, "unreachable")];
+    const kubes = [
+      failingFor(tools, 20_000, "unreachable"),
+      failingFor(tools, 50_000, "unreachable"),
+    ];
     const runs = kubes.map((kube) => shutDown({ ...tools, kube }, options));
     await scene.world.clock.advance(41_000);
 
@@ -294,8 +437,19 @@ describe("a shutdown", () => {
     const scene = await shutdownScene();
     const key = { namespace: "rook-ceph", name: "rook-ceph-mon-z" };
     const [accessModes, size] = [["ReadWriteOnce"], { storage: "1Gi" }];
-    const spec = { claimRef: key, accessModes, capacity: size, hostPath: { path: "/disk" }, persistentVolumeReclaimPolicy: "Delete" };
-    scene.user.create(PersistentVolume, { apiVersion: "v1", kind: "PersistentVolume", metadata: { name: "disk" }, spec });
+    const spec = {
+      claimRef: key,
+      accessModes,
+      capacity: size,
+      hostPath: { path: "/disk" },
+      persistentVolumeReclaimPolicy: "Delete",
+    };
+    scene.user.create(PersistentVolume, {
+      apiVersion: "v1",
+      kind: "PersistentVolume",
+      metadata: { name: "disk" },
+      spec,
+    });
     scene.user.create(PersistentVolumeClaim, {
       ...{ apiVersion: "v1", kind: "PersistentVolumeClaim" },
       metadata: key,
@@ -303,38 +457,66 @@ describe("a shutdown", () => {
     });
     scene.user.create(Pod, {
       ...{ apiVersion: "v1", kind: "Pod", metadata: key },
-      spec: podSpecWith("db", { nodeName: "node4", volumes: [{ name: "data", persistentVolumeClaim: { claimName: key.name } }] }),
+      spec: podSpecWith("db", {
+        nodeName: "node4",
+        volumes: [{ name: "data", persistentVolumeClaim: { claimName: key.name } }],
+      }),
     });
     await scene.world.clock.advance(10_000);
     await scene.world.kube.delete(PersistentVolumeClaim, key);
 
     expect([await scene.shutdown(), await stateOf(scene)]).toEqual([2, down]);
-    expect(scene.said.filter((line) => /claim rook-ceph-mon-z .* DESTROYS .* kubectl patch pv disk /.test(line))).toEqual([
+    expect(
+      scene.said.filter((line) =>
+        /claim rook-ceph-mon-z .* DESTROYS .* kubectl patch pv disk /.test(line),
+      ),
+    ).toEqual([
       expect.stringMatching(/^Note: /),
       expect.stringMatching(/^The shutdown is NOT complete: /),
     ]);
 
     scene.added.inUse.push(["node2", "db"]);
-    expect([await scene.shutdown(), scene.said.at(-2)]).toEqual([2, expect.stringMatching(/DESTROYS .*; and the time is up/)]);
+    expect([await scene.shutdown(), scene.said.at(-2)]).toEqual([
+      2,
+      expect.stringMatching(/DESTROYS .*; and the time is up/),
+    ]);
     scene.added.inUse.pop();
 
-    await scene.world.kube.mergePatch(PersistentVolume, { name: "disk" }, { spec: { persistentVolumeReclaimPolicy: "Retain" } });
+    await scene.world.kube.mergePatch(
+      PersistentVolume,
+      { name: "disk" },
+      { spec: { persistentVolumeReclaimPolicy: "Retain" } },
+    );
     expect([await scene.shutdown(), scene.said.at(-1)]).toEqual([0, done]);
-    expect(scene.said.findLast((line) => line.startsWith("Note: "))).toContain("whose Pods cannot start again; create each again");
+    expect(scene.said.findLast((line) => line.startsWith("Note: "))).toContain(
+      "whose Pods cannot start again; create each again",
+    );
   });
 
   test("evicts no OSD that is on a volume of Ceph", async () => {
     const scene = await sceneWith("rook-ceph-osd", {});
 
-    expect([await scene.shutdown(), scene.writes.filter((write) => write.startsWith("evict"))]).toEqual([2, ["evict db", "evict files"]]);
+    expect([
+      await scene.shutdown(),
+      scene.writes.filter((write) => write.startsWith("evict")),
+    ]).toEqual([2, ["evict db", "evict files"]]);
   });
 
   test.each<[string, (scene: ShutdownScene) => unknown, string]>([
-    ["a kubelet lists a volume", ({ added }) => added.inUse.push(["node2", "db"]), "node node2 has not unmounted shop/db"],
-    ["an image has a watcher", ({ added, clientOn }) => added.watchers.push(clientOn("node2")), "a client for shop/db on node2"],
+    [
+      "a kubelet lists a volume",
+      ({ added }) => added.inUse.push(["node2", "db"]),
+      "node node2 has not unmounted shop/db",
+    ],
+    [
+      "an image has a watcher",
+      ({ added, clientOn }) => added.watchers.push(clientOn("node2")),
+      "a client for shop/db on node2",
+    ],
     [
       "a subvolume has a session",
-      ({ added }) => added.sessions.push({ address: "203.0.113.7:0/1", hostname: "node2", root: subvolumePath }),
+      ({ added }) =>
+        added.sessions.push({ address: "203.0.113.7:0/1", hostname: "node2", root: subvolumePath }),
       "a client for shop/files on node2",
     ],
     ["the mons do not answer", (scene) => silence(scene), "Ceph in rook-ceph does not answer"],
@@ -364,14 +546,20 @@ describe("a shutdown", () => {
 
   test("names other clients, but not Ceph's daemons, and waits for neither", async () => {
     const scene = await shutdownScene();
-    const mgr = scene.user.list(Pod).find(({ metadata }) => metadata.labels?.["app"] === "rook-ceph-mgr");
+    const mgr = scene.user
+      .list(Pod)
+      .find(({ metadata }) => metadata.labels?.["app"] === "rook-ceph-mgr");
     scene.added.watchers.push("203.0.113.7:0/1");
     scene.added.sessions.push(
       { address: "203.0.113.8:0/1", hostname: "nas", root: "/" },
       { address: `${mgr?.status?.podIP}:0/1`, hostname: "mgr", root: "/" },
     );
 
-    const ofMons = Object.entries({ "csi-rbd-node": "192.0.2.1", backup: "192.0.2.1", admin: "203.0.113.9" }).map(([user, ip]) => ({
+    const ofMons = Object.entries({
+      "csi-rbd-node": "192.0.2.1",
+      backup: "192.0.2.1",
+      admin: "203.0.113.9",
+    }).map(([user, ip]) => ({
       ...{ con_type: "client", entity_name: `client.${user}` },
       addrs: { addrvec: [{ type: "any", addr: `${ip}:0` }] },
     }));
@@ -394,13 +582,19 @@ describe("a shutdown", () => {
 
     expect(await scene.shutdown({ hasOperator: false })).toBe(0);
 
-    expect(scene.said.at(-2)).toBe("  kubectl -n rook-ceph scale deployment rook-ceph-operator --replicas=0");
+    expect(scene.said.at(-2)).toBe(
+      "  kubectl -n rook-ceph scale deployment rook-ceph-operator --replicas=0",
+    );
   });
 
   test("cordons again what a tool uncordons meanwhile", async () => {
     const scene = await shutdownScene();
 
-    expect(await scene.shutdown({ each: (second) => second === 0 && cordon(scene.user, "node4", false) })).toBe(0);
+    expect(
+      await scene.shutdown({
+        each: (second) => second === 0 && cordon(scene.user, "node4", false),
+      }),
+    ).toBe(0);
 
     expect(await stateOf(scene)).toEqual(down);
   });

@@ -1,6 +1,12 @@
 import type { CephConnector } from "../../ceph/ceph.ts";
 import { isCephError } from "../../ceph/ceph-error.ts";
-import { type Clock, isKubeError, type Pod, type Stored, type StoredKube } from "../../kube/index.ts";
+import {
+  type Clock,
+  isKubeError,
+  type Pod,
+  type Stored,
+  type StoredKube,
+} from "../../kube/index.ts";
 
 /** The clients of both commands, and their user. */
 export interface Tools {
@@ -37,7 +43,8 @@ export async function repeat(
     for (let said: readonly string[] = []; !time.isUp; await clock.sleep(pauseMs)) {
       const waits = await round().catch(waitsAfter);
       if (waits.length === 0) return true;
-      if (!time.isUp && waits.join() !== said.join()) for (const wait of waits) say(`Waiting: ${wait}`);
+      if (!time.isUp && waits.join() !== said.join())
+        for (const wait of waits) say(`Waiting: ${wait}`);
       said = waits;
     }
     return false;
@@ -46,7 +53,8 @@ export async function repeat(
 }
 
 function waitsAfter(error: unknown): string[] {
-  const mayPass = isKubeError(error) && (error.transient || ["conflict", "alreadyExists"].includes(error.code));
+  const mayPass =
+    isKubeError(error) && (error.transient || ["conflict", "alreadyExists"].includes(error.code));
   if (mayPass || isCephError(error)) return [error.message];
   throw error;
 }

@@ -18,7 +18,11 @@ export type CephAnswer =
 const attemptsMs = { withMajority: [3000, 4000], withoutMajority: [1500] } as const;
 
 /** Asks Ceph through the Pods of its mons, of which `unready` are not ready. */
-export async function askCeph(look: Look, mons: readonly Stored<Deployment>[], unready: number): Promise<CephAnswer> {
+export async function askCeph(
+  look: Look,
+  mons: readonly Stored<Deployment>[],
+  unready: number,
+): Promise<CephAnswer> {
   if (mons.length === 0) return { type: "notAsked" };
   const hasMajority = unready * 2 < mons.length;
   const answer = await read(
@@ -27,20 +31,30 @@ export async function askCeph(look: Look, mons: readonly Stored<Deployment>[], u
   );
   const identity = answer?.found;
   if (identity === undefined)
-    return hasMajority ? { type: "notAsked", lacksIdentity: answer !== undefined } : { type: "silent", hasMajority, words: "" };
+    return hasMajority
+      ? { type: "notAsked", lacksIdentity: answer !== undefined }
+      : { type: "silent", hasMajority, words: "" };
   let words = "";
   for (const timeoutMs of hasMajority ? attemptsMs.withMajority : attemptsMs.withoutMajority) {
     const connection = look.connector.connect(identity);
-    const ceph: Ceph = { ...connection, command: (command, options) => connection.command(command, { ...options, timeoutMs }) };
+    const ceph: Ceph = {
+      ...connection,
+      command: (command, options) => connection.command(command, { ...options, timeoutMs }),
+    };
     try {
       const health = await observeHealth(ceph, await clusterStatus(ceph), look.clock.now());
-      const [checks, unscaled] = await Promise.all([observeChecks(look, ceph, health), observeUnscaled(ceph, health)]);
+      const [checks, unscaled] = await Promise.all([
+        observeChecks(look, ceph, health),
+        observeUnscaled(ceph, health),
+      ]);
       return { type: "answered", health, checks: { ...checks, unscaled } };
     } catch (error) {
       if (!isCephError(error)) throw error;
       words = error.words;
       const isRefused = /forbidden/i.test(words);
-      const right = isRefused ? { verb: "create", resource: "pods/exec", namespace: look.namespace } : missingRight(error.cause);
+      const right = isRefused
+        ? { verb: "create", resource: "pods/exec", namespace: look.namespace }
+        : missingRight(error.cause);
       if (right === undefined) continue;
       look.gaps.push({ right });
       if (hasMajority) return { type: "notAsked" };

@@ -19,13 +19,22 @@ function volumeClaims(
 }
 
 /** The ObjectBucketClaims in the cluster's stores for whose name `isAffected` holds. */
-export function bucketClaims({ csi, objects, namespace }: Observed, isAffected: (store: string) => boolean): string[] {
+export function bucketClaims(
+  { csi, objects, namespace }: Observed,
+  isAffected: (store: string) => boolean,
+): string[] {
   const classes = csi.classes
-    .filter(({ parameters = {} }) => parameters["objectStoreNamespace"] === namespace && isAffected(parameters["objectStoreName"] ?? ""))
+    .filter(
+      ({ parameters = {} }) =>
+        parameters["objectStoreNamespace"] === namespace &&
+        isAffected(parameters["objectStoreName"] ?? ""),
+    )
     .map(({ metadata }) => metadata.name);
   return objects
     .filter(({ definition }) => definition.kind.kind === ObjectBucketClaim.kind)
-    .filter(({ object }) => classes.includes((object as ObjectBucketClaim).spec.storageClassName ?? ""))
+    .filter(({ object }) =>
+      classes.includes((object as ObjectBucketClaim).spec.storageClassName ?? ""),
+    )
     .map(({ object }) => pathOf(object));
 }
 
@@ -37,15 +46,25 @@ export function allClaims(seen: Observed): string[] {
 /** The claims with data in these pools. The pools of a file system or a store count if they have the names that the operator gives them. */
 export function claimsInPools(seen: Observed, pools: readonly string[]): string[] {
   const inVolumes = volumeClaims(seen, ({ volumeAttributes: of }) =>
-    pools.some((name) => name === of?.["pool"] || name === of?.["dataPool"] || name === `${of?.["fsName"]}-metadata`),
+    pools.some(
+      (name) =>
+        name === of?.["pool"] || name === of?.["dataPool"] || name === `${of?.["fsName"]}-metadata`,
+    ),
   );
-  return [...inVolumes, ...bucketClaims(seen, (store) => pools.some((name) => name.startsWith(`${store}.rgw.`)))];
+  return [
+    ...inVolumes,
+    ...bucketClaims(seen, (store) => pools.some((name) => name.startsWith(`${store}.rgw.`))),
+  ];
 }
 
 /** The claims whose volumes are attached to these nodes. */
 export function claimsOnNodes(seen: Observed, nodes: readonly Node[]): string[] {
-  const attached = new Set(nodes.flatMap(({ status }) => status?.volumesAttached ?? []).map(({ name }) => name));
-  return volumeClaims(seen, ({ driver, volumeHandle }) => attached.has(`kubernetes.io/csi/${driver}^${volumeHandle}`));
+  const attached = new Set(
+    nodes.flatMap(({ status }) => status?.volumesAttached ?? []).map(({ name }) => name),
+  );
+  return volumeClaims(seen, ({ driver, volumeHandle }) =>
+    attached.has(`kubernetes.io/csi/${driver}^${volumeHandle}`),
+  );
 }
 
 /** The claims with volumes of a CSI driver. */
@@ -55,7 +74,9 @@ export function claimsOfDriver(seen: Observed, name: string): string[] {
 
 /** The claims with volumes in these file systems. */
 export function claimsOfFilesystems(seen: Observed, names: readonly string[]): string[] {
-  return volumeClaims(seen, ({ volumeAttributes }) => names.includes(volumeAttributes?.["fsName"] ?? ""));
+  return volumeClaims(seen, ({ volumeAttributes }) =>
+    names.includes(volumeAttributes?.["fsName"] ?? ""),
+  );
 }
 
 /** The claims with data in a pool, a file system or a store; none for objects of other kinds. */

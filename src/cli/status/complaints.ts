@@ -20,13 +20,22 @@ export interface Complaint {
 }
 
 /** Whether Ceph's maps lack a daemon, or count it as down. Ceph names no standby mgr, so mgrs count only if none is active. */
-export function isMissed(ceph: CephAnswer, fsMap: FsMap | undefined, type: string, id: string): boolean {
+export function isMissed(
+  ceph: CephAnswer,
+  fsMap: FsMap | undefined,
+  type: string,
+  id: string,
+): boolean {
   if (ceph.type !== "answered") return ceph.type === "silent" && type === "mon";
   const { quorum_names, mgrmap } = ceph.health.status;
   if (type === "mon") return !quorum_names.includes(id);
   if (type === "mgr") return !mgrmap.available;
-  if (type === "osd") return ceph.checks.osdMap?.osds.some(({ osd, up }) => String(osd) === id && up === 0) === true;
-  const mdss = fsMap && [...fsMap.standbys, ...fsMap.filesystems.flatMap(({ mdsmap }) => Object.values(mdsmap.info))];
+  if (type === "osd")
+    return ceph.checks.osdMap?.osds.some(({ osd, up }) => String(osd) === id && up === 0) === true;
+  const mdss = fsMap && [
+    ...fsMap.standbys,
+    ...fsMap.filesystems.flatMap(({ mdsmap }) => Object.values(mdsmap.info)),
+  ];
   return type === "mds" && mdss?.every(({ name }) => name !== id) === true;
 }
 
@@ -38,22 +47,42 @@ export async function observeComplaints(
 ): Promise<Complaint[]> {
   const suspects = pods.flatMap((pod) => {
     const type = daemonTypes.find(({ app }) => app === appOf(pod))?.type;
-    const runs = pod.metadata.deletionTimestamp === undefined && pod.status?.containerStatuses?.every(({ state }) => state?.running);
+    const runs =
+      pod.metadata.deletionTimestamp === undefined &&
+      pod.status?.containerStatuses?.every(({ state }) => state?.running);
     if (type === undefined || !runs) return [];
-    return !isReady(pod) || isMissed(ceph, fsMap, type, pod.metadata.labels?.["ceph_daemon_id"] ?? "") ? { pod, type } : [];
+    return !isReady(pod) ||
+      isMissed(ceph, fsMap, type, pod.metadata.labels?.["ceph_daemon_id"] ?? "")
+      ? { pod, type }
+      : [];
   });
-  const found = await Promise.all(suspects.slice(0, mostRead).map(async (each) => ({ ...each, words: await lastErrorOf(look, each.pod) })));
+  const found = await Promise.all(
+    suspects
+      .slice(0, mostRead)
+      .map(async (each) => ({ ...each, words: await lastErrorOf(look, each.pod) })),
+  );
   return found.flatMap(({ words, ...rest }) => (words === undefined ? [] : { ...rest, words }));
 }
 
 /** The problems that know only that daemons do not serve. */
-const withoutCause: readonly string[] = ["NoQuorum", "CephUnreachable", "DaemonNotInCeph", "DaemonStarting", "Progressing"];
+const withoutCause: readonly string[] = [
+  "NoQuorum",
+  "CephUnreachable",
+  "DaemonNotInCeph",
+  "DaemonStarting",
+  "Progressing",
+];
 
 /** Such a problem with the complaints of its daemons as its first evidence, and with the remedy for a known one. */
 export function withComplaints(problem: Problem, complaints: readonly Complaint[]): Problem {
   const own = complaints.filter(({ type }) => problem.follows?.includes(type));
-  if (own.length === 0 || problem.severity === "progress" || !withoutCause.includes(problem.code)) return problem;
+  if (own.length === 0 || problem.severity === "progress" || !withoutCause.includes(problem.code))
+    return problem;
   const lines = own.slice(0, 2).map(({ pod, words }) => `Pod ${pod.metadata.name} logs: ${words}`);
   const known = own.flatMap(({ words }) => remedyFor(words) ?? []).slice(0, 1);
-  return { ...problem, evidence: [...lines, ...(problem.evidence ?? [])], help: [...known.map((text) => advise(text)), ...problem.help] };
+  return {
+    ...problem,
+    evidence: [...lines, ...(problem.evidence ?? [])],
+    help: [...known.map((text) => advise(text)), ...problem.help],
+  };
 }

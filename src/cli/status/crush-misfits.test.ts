@@ -9,12 +9,30 @@ import { osdDump, osdUse } from "../../ceph/commands/osd.ts";
 import { Deployment } from "../../kube/index.ts";
 
 /** Lets the rule of pool `images` take this bucket, and gives some PGs of that pool a state. */
-async function plant({ world, answer }: ApplicationScene, item_name: string, type: string, state: string, count = 1) {
-  const [{ rules }, { pools }] = await Promise.all([crushDump(world.ceph.admin()), osdDump(world.ceph.admin())]);
+async function plant(
+  { world, answer }: ApplicationScene,
+  item_name: string,
+  type: string,
+  state: string,
+  count = 1,
+) {
+  const [{ rules }, { pools }] = await Promise.all([
+    crushDump(world.ceph.admin()),
+    osdDump(world.ceph.admin()),
+  ]);
   const pool = pools.find(({ pool_name }) => pool_name === "images");
-  const steps = [{ op: "take", item_name }, { op: "chooseleaf_firstn", num: 0, type }, { op: "emit" }];
-  const pgs = Array.from({ length: count }, (_, index) => ({ pgid: `${pool?.pool}.${index}`, state }));
-  answer("osd crush dump", { rules: rules.map((rule) => (rule.rule_id === pool?.crush_rule ? { ...rule, steps } : rule)) });
+  const steps = [
+    { op: "take", item_name },
+    { op: "chooseleaf_firstn", num: 0, type },
+    { op: "emit" },
+  ];
+  const pgs = Array.from({ length: count }, (_, index) => ({
+    pgid: `${pool?.pool}.${index}`,
+    state,
+  }));
+  answer("osd crush dump", {
+    rules: rules.map((rule) => (rule.rule_id === pool?.crush_rule ? { ...rule, steps } : rule)),
+  });
   answer("osd dump", { pg_temp: pgs });
   answer("pg dump_stuck", { stuck_pg_stats: state.includes("active") ? [] : pgs });
   showPgs(world, { "active+clean": 8 - count, [state]: count }, { num_pgs: 8 });
@@ -22,27 +40,45 @@ async function plant({ world, answer }: ApplicationScene, item_name: string, typ
 
 test.each([
   ["nowhere", "host", "unknown", "Pool images: CRUSH has no root nowhere"],
-  ["default~nvme", "host", "unknown", "Pool images: no OSD under root default has device class nvme"],
-  ["default", "rack", "unknown", "Pool images needs 3 failure domains of type rack with OSDs under root default, but there are 0"],
+  [
+    "default~nvme",
+    "host",
+    "unknown",
+    "Pool images: no OSD under root default has device class nvme",
+  ],
+  [
+    "default",
+    "rack",
+    "unknown",
+    "Pool images needs 3 failure domains of type rack with OSDs under root default, but there are 0",
+  ],
   ["node1", "host", "undersized+peered", "under root node1, but there is 1: clients cannot write"],
-])("a rule that takes %s by %s explains PGs that are %s, without a guess", async (bucket, type, state, words) => {
-  const scene = await rookScene();
-  await plant(scene, bucket, type, state);
-  const status = await scene.see();
+])(
+  "a rule that takes %s by %s explains PGs that are %s, without a guess",
+  async (bucket, type, state, words) => {
+    const scene = await rookScene();
+    await plant(scene, bucket, type, state);
+    const status = await scene.see();
 
-  expect(problemsOf(status)).toMatchObject([{ code: "PlacementGroupsInactive", detail: expect.stringContaining(words) }]);
-  expect(remediesOf(status)).not.toMatch(/firewall|removed|sizes differ/);
-});
+    expect(problemsOf(status)).toMatchObject([
+      { code: "PlacementGroupsInactive", detail: expect.stringContaining(words) },
+    ]);
+    expect(remediesOf(status)).not.toMatch(/firewall|removed|sizes differ/);
+  },
+);
 
 test.each([
   [1, /^if OSDs or their nodes were removed, wipe none.*firewalls.*mgr fail$/s],
   [7, /^check the firewalls.*were removed.*bring them back$/s],
-])("with %d of 8 PGs unknown and a rule that fits, the likelier cause comes first", async (count, remedies) => {
-  const scene = await rookScene();
-  await plant(scene, "default", "host", "unknown", count);
+])(
+  "with %d of 8 PGs unknown and a rule that fits, the likelier cause comes first",
+  async (count, remedies) => {
+    const scene = await rookScene();
+    await plant(scene, "default", "host", "unknown", count);
 
-  expect(remediesOf(await scene.see())).toMatch(remedies);
-});
+    expect(remediesOf(await scene.see())).toMatch(remedies);
+  },
+);
 
 test("a PG that stays remapped is a warning with its pool and its cause, unless data still moves", async () => {
   const scene = await rookScene();
@@ -51,7 +87,11 @@ test("a PG that stays remapped is a warning with its pool and its cause, unless 
     state: "warning",
     placementGroups: { clean: 7 },
     problems: [
-      { code: "DataMisplaced", summary: expect.stringContaining("in pool images"), detail: expect.stringContaining("class nvme") },
+      {
+        code: "DataMisplaced",
+        summary: expect.stringContaining("in pool images"),
+        detail: expect.stringContaining("class nvme"),
+      },
     ],
   });
 
@@ -63,13 +103,20 @@ test("a PG that stays remapped is a warning with its pool and its cause, unless 
 test.each([
   [0, "healthy"],
   [600, "warning"],
-])("a remapped PG whose rule fits, %d s after the last change of the OSD map, is %s", async (seconds, state) => {
-  const scene = await rookScene();
-  await plant(scene, "default", "host", "active+clean+remapped");
-  scene.answer("osd dump", { modified: new Date(scene.world.clock.now() - seconds * 1000).toISOString().replace("Z", "000+0000") });
+])(
+  "a remapped PG whose rule fits, %d s after the last change of the OSD map, is %s",
+  async (seconds, state) => {
+    const scene = await rookScene();
+    await plant(scene, "default", "host", "active+clean+remapped");
+    scene.answer("osd dump", {
+      modified: new Date(scene.world.clock.now() - seconds * 1000)
+        .toISOString()
+        .replace("Z", "000+0000"),
+    });
 
-  expect((await scene.see()).state).toBe(state);
-});
+    expect((await scene.see()).state).toBe(state);
+  },
+);
 
 test.each([
   ["backfilling", undefined, /^wait/],
@@ -81,40 +128,67 @@ test.each([
   if (key !== undefined) await scene.world.ceph.admin().command({ prefix: "osd set", key });
   const problems = problemsOf(await scene.see()).slice(0, 1);
 
-  expect(problems).toMatchObject([{ severity: "outage", detail: expect.stringContaining("min_size") }]);
+  expect(problems).toMatchObject([
+    { severity: "outage", detail: expect.stringContaining("min_size") },
+  ]);
   expect(remediesOf({ ...(await scene.see()), problems })).toMatch(remedy);
 });
 
 test.each([
   ["recovery_unfound", "ObjectsUnfound"],
   ["recovering", "OBJECT_UNFOUND"],
-])("unfound objects of a PG in %s come before an inactive PG that Ceph is filling", async (word, code) => {
-  const scene = await rookScene();
-  const states = ["undersized+degraded+remapped+backfilling+peered", `active+${word}+degraded`];
-  scene.world.ceph.setHealth("OBJECT_UNFOUND", { severity: "HEALTH_WARN", message: "2/100 objects unfound" });
-  const pgs = states.map((state, index) => ({ pgid: `1.${index}`, state }));
-  scene.world.ceph.surround(async ({ prefix, stuckops }, run) =>
-    prefix === "pg dump_stuck" ? { stuck_pg_stats: String(stuckops) === "unclean" ? pgs : pgs.slice(0, 1) } : run(),
-  );
-  showPgs(scene.world, Object.fromEntries(states.map((state) => [state, 1])), { num_pgs: 2 });
-  const { state, problems } = await scene.see();
+])(
+  "unfound objects of a PG in %s come before an inactive PG that Ceph is filling",
+  async (word, code) => {
+    const scene = await rookScene();
+    const states = ["undersized+degraded+remapped+backfilling+peered", `active+${word}+degraded`];
+    scene.world.ceph.setHealth("OBJECT_UNFOUND", {
+      severity: "HEALTH_WARN",
+      message: "2/100 objects unfound",
+    });
+    const pgs = states.map((state, index) => ({ pgid: `1.${index}`, state }));
+    scene.world.ceph.surround(async ({ prefix, stuckops }, run) =>
+      prefix === "pg dump_stuck"
+        ? { stuck_pg_stats: String(stuckops) === "unclean" ? pgs : pgs.slice(0, 1) }
+        : run(),
+    );
+    showPgs(scene.world, Object.fromEntries(states.map((state) => [state, 1])), { num_pgs: 2 });
+    const { state, problems } = await scene.see();
 
-  expect([state, problems[0]?.code, problems[1]?.code]).toEqual(["outage", code, "PlacementGroupsInactive"]);
-});
+    expect([state, problems[0]?.code, problems[1]?.code]).toEqual([
+      "outage",
+      code,
+      "PlacementGroupsInactive",
+    ]);
+  },
+);
 
 test("a single OSD comes with the size of a pool, and with the doubt about a disk that is called small", async () => {
   const { world, kube, addPrepared, see } = await rookScene();
   const storage = { nodes: null, useAllNodes: true, useAllDevices: true };
   const { metadata } = await kube.mergePatch(CephCluster, keyOf(namespace), { spec: { storage } });
-  await kube.mergePatch(CephCluster, keyOf(namespace), { status: { observedGeneration: metadata.generation } }, { subresource: "status" });
+  await kube.mergePatch(
+    CephCluster,
+    keyOf(namespace),
+    { status: { observedGeneration: metadata.generation } },
+    { subresource: "status" },
+  );
   const ids = [1, 2, 3, 4, 5];
   for (const id of ids) await kube.delete(Deployment, keyOf(`rook-ceph-osd-${id}`));
   await world.clock.advance(60_000);
-  for (const id of ids) await world.ceph.admin().command({ prefix: "osd purge-actual", id, yes_i_really_mean_it: true });
+  for (const id of ids)
+    await world.ceph
+      .admin()
+      .command({ prefix: "osd purge-actual", id, yes_i_really_mean_it: true });
   await addPrepared();
-  const status = await see(['2026-01-01 10:00:00.1 I | cephosd: skipping device "sda": ["Insufficient space (<5GB)"].']);
+  const status = await see([
+    '2026-01-01 10:00:00.1 I | cephosd: skipping device "sda": ["Insufficient space (<5GB)"].',
+  ]);
 
-  expect(problemsOf(status)[0]).toMatchObject({ code: "OSDsMissing", detail: expect.stringMatching(/needs 3 .* there is 1/) });
+  expect(problemsOf(status)[0]).toMatchObject({
+    code: "OSDsMissing",
+    detail: expect.stringMatching(/needs 3 .* there is 1/),
+  });
   expect(remediesOf(status)).toMatch(/removable.*lower replicated.size/s);
 });
 
@@ -122,10 +196,19 @@ test("an erasure coded pool that Ceph cannot create has the hosts that it lacks"
   const scene = await rookScene();
   await plant(scene, "node1", "host", "creating+incomplete");
   const { pools } = await osdDump(scene.world.ceph.admin());
-  scene.answer("osd dump", { pools: pools.map((pool) => (pool.pool_name === "images" ? { ...pool, flags_names: "creating" } : pool)) });
-  scene.world.ceph.setHealth("PG_AVAILABILITY", { severity: "HEALTH_WARN", message: "1 pg inactive" });
+  scene.answer("osd dump", {
+    pools: pools.map((pool) =>
+      pool.pool_name === "images" ? { ...pool, flags_names: "creating" } : pool,
+    ),
+  });
+  scene.world.ceph.setHealth("PG_AVAILABILITY", {
+    severity: "HEALTH_WARN",
+    message: "1 pg inactive",
+  });
 
-  expect(problemsOf(await scene.see())).toMatchObject([{ severity: "fault", detail: expect.stringMatching(/needs 3 .* there is 1/) }]);
+  expect(problemsOf(await scene.see())).toMatchObject([
+    { severity: "fault", detail: expect.stringMatching(/needs 3 .* there is 1/) },
+  ]);
 });
 
 test.each([
@@ -143,7 +226,9 @@ test.each([
 /** Fills only osd.3, and lets Ceph report one PG on each OSD. */
 async function fillOne({ world, answer }: ApplicationScene) {
   for (const osd of world.ceph.state()?.osds.values() ?? []) osd.used = osd.id === 3 ? 0.87 : 0.3;
-  answer("osd df", { nodes: (await osdUse(world.ceph.admin())).map((osd) => ({ ...osd, pgs: 1 })) });
+  answer("osd df", {
+    nodes: (await osdUse(world.ceph.admin())).map((osd) => ({ ...osd, pgs: 1 })),
+  });
 }
 
 test.each([
@@ -161,11 +246,15 @@ test("overlapping roots are a warning if the autoscaler skips pools for them, an
   const scene = await rookScene();
   await plant(scene, "default~hdd", "host", "active+clean");
   let { pools } = await osdDump(scene.world.ceph.admin());
-  scene.world.ceph.surround(async ({ prefix }, run) => (prefix === "osd pool autoscale-status" ? pools : run()));
+  scene.world.ceph.surround(async ({ prefix }, run) =>
+    prefix === "osd pool autoscale-status" ? pools : run(),
+  );
   expect((await scene.see()).state).toBe("healthy");
 
   pools = pools.filter(({ pool_name }) => pool_name !== "images");
-  expect(problemsOf(await scene.see())).toMatchObject([{ code: "RootsOverlap", summary: expect.stringContaining("pool images,") }]);
+  expect(problemsOf(await scene.see())).toMatchObject([
+    { code: "RootsOverlap", summary: expect.stringContaining("pool images,") },
+  ]);
 
   await fillOne(scene);
   expect(remediesOf(await scene.see())).toContain("adds none to pool images, so raise pg_num");

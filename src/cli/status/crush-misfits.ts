@@ -40,24 +40,45 @@ function misfitOfPool(crush: CrushMap, pool: PoolDetail): Misfit[] {
   const [has, domains] = [countDomains(crush, places), Math.ceil(pool.size / osdsEach)];
   const isCountable = isPlain(rule) || places.within !== undefined;
   if (has >= (isCountable ? domains : 1)) return [];
-  const shortage = { places, needs: { domains, osdsEach }, has, canWrite: has * osdsEach >= pool.min_size, isComing: false };
+  const shortage = {
+    places,
+    needs: { domains, osdsEach },
+    has,
+    canWrite: has * osdsEach >= pool.min_size,
+    isComing: false,
+  };
   const hosts = places.failureDomain === "host" ? has : undefined;
-  return [{ words: sayTrouble(name, { type: "tooFewDomains", ...shortage }), hasNoOsd: has === 0 && places.within === undefined, hosts }];
+  return [
+    {
+      words: sayTrouble(name, { type: "tooFewDomains", ...shortage }),
+      hasNoOsd: has === 0 && places.within === undefined,
+      hosts,
+    },
+  ];
 }
 
 /** The worst misfit of these pools, or of all; undefined if they have none, or if the maps were not read. */
-export function misfitOf({ crush, osdMap }: CheckFacts, among?: readonly string[]): Misfit | undefined {
+export function misfitOf(
+  { crush, osdMap }: CheckFacts,
+  among?: readonly string[],
+): Misfit | undefined {
   const pools = osdMap?.pools.filter(({ pool_name }) => among?.includes(pool_name) ?? true) ?? [];
   const all = crush === undefined ? [] : pools.flatMap((pool) => misfitOfPool(crush, pool));
   return all.find(({ hasNoOsd }) => hasNoOsd) ?? all[0];
 }
 
 /** The pools that the autoscaler skips because rules take a root both with and without a class. Only the mgr knows whether its version does. */
-export async function observeUnscaled(ceph: Ceph, { status, osdMap }: HealthFacts): Promise<string[]> {
+export async function observeUnscaled(
+  ceph: Ceph,
+  { status, osdMap }: HealthFacts,
+): Promise<string[]> {
   const crush = status.mgrmap.available ? await orUndefined(crushDump(ceph)) : undefined;
-  if (!crush?.rules.some(({ steps }) => steps.some(({ item_name }) => item_name?.includes("~")))) return [];
+  if (!crush?.rules.some(({ steps }) => steps.some(({ item_name }) => item_name?.includes("~"))))
+    return [];
   const pools = osdMap?.pools ?? (await orUndefined(poolDetails(ceph))) ?? [];
-  const roots = pools.flatMap((pool) => ruleOf(crush, pool)?.steps.find(({ op }) => op === "take")?.item_name ?? []);
+  const roots = pools.flatMap(
+    (pool) => ruleOf(crush, pool)?.steps.find(({ op }) => op === "take")?.item_name ?? [],
+  );
   const doOverlap = roots.some((root) => roots.some((other) => other.startsWith(`${root}~`)));
   const scaled = doOverlap ? await orUndefined(autoscaledPools(ceph)) : undefined;
   return pools.flatMap(({ pool_name, pg_autoscale_mode }) =>

@@ -14,7 +14,11 @@ import { appOf, cephVersionLabel } from "../../daemons/labels.ts";
 import { labelled, named, withHostname } from "../../daemons/lookups.ts";
 import { boundTo, isReady, readySince } from "../../daemons/pod/pods.ts";
 import { scaledDown } from "../../daemons/pod/scale.ts";
-import { explainMonExit, explainOsdExit, storeAnswerOf } from "../../kinds/ceph-cluster/for-commands.ts";
+import {
+  explainMonExit,
+  explainOsdExit,
+  storeAnswerOf,
+} from "../../kinds/ceph-cluster/for-commands.ts";
 import { daemonTypes } from "../../kinds/index.ts";
 import type { Deployment, Node, Stored } from "../../kube/index.ts";
 import { recoveryWords } from "../../reconcile/cluster/recovery.ts";
@@ -43,12 +47,20 @@ export interface Away {
   readonly needsCeph: boolean;
 }
 
-const exitWords: Readonly<Record<string, (trouble: Trouble) => Trouble>> = { mon: explainMonExit, osd: explainOsdExit };
+const exitWords: Readonly<Record<string, (trouble: Trouble) => Trouble>> = {
+  mon: explainMonExit,
+  osd: explainOsdExit,
+};
 
 /** Whether the operator is removing or replacing a daemon. Rook knows no request for a removal. */
 function isGoing(seen: Observed, deployment: Deployment): boolean {
-  const isRequested = (goal: string) => deployment.metadata.annotations?.[`osd.rook.io/${goal}`]?.startsWith("yes-really-") === true;
-  return scaledDown(deployment)?.by === "operator" || isRequested("replace") || (isRequested("remove") && !isRook(seen));
+  const isRequested = (goal: string) =>
+    deployment.metadata.annotations?.[`osd.rook.io/${goal}`]?.startsWith("yes-really-") === true;
+  return (
+    scaledDown(deployment)?.by === "operator" ||
+    isRequested("replace") ||
+    (isRequested("remove") && !isRook(seen))
+  );
 }
 
 /** The daemons that are away, in the order of their types. Those that the operator is removing are no problem. */
@@ -56,12 +68,21 @@ export function daemonsAway(seen: Observed): Away[] {
   const away = (type: DaemonType, deployment: Stored<Deployment>): Away => {
     const { name: deploymentName, labels } = deployment.metadata;
     const id = labels?.["ceph_daemon_id"] ?? deploymentName;
-    const pod = labelled(seen.pods, "ceph_daemon_id", id).find((each) => appOf(each) === type.app && !isReady(each));
-    const [node] = pod?.spec?.nodeName ? named(seen.nodes, pod.spec.nodeName) : withHostname(seen.nodes, boundTo(deployment) ?? "");
+    const pod = labelled(seen.pods, "ceph_daemon_id", id).find(
+      (each) => appOf(each) === type.app && !isReady(each),
+    );
+    const [node] = pod?.spec?.nodeName
+      ? named(seen.nodes, pod.spec.nodeName)
+      : withHostname(seen.nodes, boundTo(deployment) ?? "");
     const found = daemonTrouble(seen, deploymentName, type.fields);
-    const complaint = seen.complaints.find((each) => each.pod.metadata.uid === pod?.metadata.uid)?.words;
+    const complaint = seen.complaints.find(
+      (each) => each.pod.metadata.uid === pod?.metadata.uid,
+    )?.words;
     const trouble = found && withComplaint(exitWords[type.type]?.(found) ?? found, complaint);
-    const hasStarted = pod?.status?.containerStatuses?.some(({ state, restartCount }) => !state?.waiting || restartCount > 0) === true;
+    const hasStarted =
+      pod?.status?.containerStatuses?.some(
+        ({ state, restartCount }) => !state?.waiting || restartCount > 0,
+      ) === true;
     const needsCeph = hasStarted && !["mon", "mgr", "osd", "mds"].includes(type.type);
     const name = `${type.type}${type.type === "osd" ? "." : " "}${id}`;
     return { name, type, deployment, node, trouble, since: pod && readySince(pod), needsCeph };
@@ -84,7 +105,8 @@ function withComplaint(trouble: Trouble, words: string | undefined): Trouble {
 
 const isOnLostNode = ({ node }: Away) => node !== undefined && nodeTrouble(node) !== undefined;
 const typesOf = (daemons: readonly Away[]) => [...new Set(daemons.map(({ type }) => type.type))];
-const formatAre = (names: readonly string[]) => `${sayObjects(names)} ${names.length === 1 ? "is" : "are"}`;
+const formatAre = (names: readonly string[]) =>
+  `${sayObjects(names)} ${names.length === 1 ? "is" : "are"}`;
 
 /** `jackdaw recover` stops daemons, and the operator then reports nothing. */
 export function recoveryProblems(seen: Observed): Problem[] {
@@ -93,14 +115,30 @@ export function recoveryProblems(seen: Observed): Problem[] {
   const { what, help } = recoveryWords(recovery);
   const ofRook = `A recovery began at ${recovery.metadata.creationTimestamp}, and Rook's operator must stay stopped until it ends`;
   const explains = ["recovery", "operator", ...daemonTypes.map(({ type }) => type)];
-  return [{ severity: "progress", code: "Recovering", summary: isRook(seen) ? ofRook : what, help, explains }];
+  return [
+    {
+      severity: "progress",
+      code: "Recovering",
+      summary: isRook(seen) ? ofRook : what,
+      help,
+      explains,
+    },
+  ];
 }
 
 /** Between `jackdaw shutdown` and `jackdaw start`, nodes are off or cordoned, and Ceph has a flag. */
 export function shutdownProblems({ shutdown }: Observed): Problem[] {
   if (shutdown === undefined) return [];
   const { what, help } = shutdownWords(shutdown);
-  const explains = ["shutdown", "recovery", "operator", "operatorNode", "flags", "noout", ...daemonTypes.map(({ type }) => type)];
+  const explains = [
+    "shutdown",
+    "recovery",
+    "operator",
+    "operatorNode",
+    "flags",
+    "noout",
+    ...daemonTypes.map(({ type }) => type),
+  ];
   return [{ severity: "fault", code: "ShutDown", summary: what, help, explains }];
 }
 
@@ -108,12 +146,19 @@ export function shutdownProblems({ shutdown }: Observed): Problem[] {
 export function nodeProblems(seen: Observed, away: readonly Away[]): Problem[] {
   const daemons = away.filter(isOnLostNode);
   const hosts = new Set(daemons.map(({ node }) => node));
-  const nodes = seen.nodes.filter((node) => nodeTrouble(node) !== undefined && (hosts.has(node) || claimsOnNodes(seen, [node]).length > 0));
+  const nodes = seen.nodes.filter(
+    (node) =>
+      nodeTrouble(node) !== undefined &&
+      (hosts.has(node) || claimsOnNodes(seen, [node]).length > 0),
+  );
   const [first] = nodes.flatMap((node) => nodeTrouble(node) ?? []);
   if (first === undefined) return [];
-  const names = nodes.map(({ metadata }) => metadata.name).sort((a, b) => a.localeCompare(b, "en", { numeric: true }));
+  const names = nodes
+    .map(({ metadata }) => metadata.name)
+    .sort((a, b) => a.localeCompare(b, "en", { numeric: true }));
   const harm = harmOf(seen, daemons);
-  const hasOperator = seen.operator?.pods.some(({ spec }) => names.includes(spec?.nodeName ?? "")) === true;
+  const hasOperator =
+    seen.operator?.pods.some(({ spec }) => names.includes(spec?.nodeName ?? "")) === true;
   return [
     {
       severity: harm.severity,
@@ -125,18 +170,25 @@ export function nodeProblems(seen: Observed, away: readonly Away[]): Problem[] {
       fallback: advise("for details", command`kubectl describe node ${names[0]}`),
       effects: daemons.length === 0 ? [] : [`${formatAre(daemons.map(({ name }) => name))} down`],
       claims: [...claimsOnNodes(seen, nodes), ...harm.claims],
-      explains: [...typesOf(daemons), ...names.map((name) => `node ${name}`), ...(hasOperator ? ["operatorNode"] : [])],
+      explains: [
+        ...typesOf(daemons),
+        ...names.map((name) => `node ${name}`),
+        ...(hasOperator ? ["operatorNode"] : []),
+      ],
       follows: ["shutdown"],
     },
   ];
 }
 
 /** One problem for each group of troubles that differ only in names and numbers. */
-export function groupTroubles<T extends Pick<Away, "name" | "trouble"> & Partial<Pick<Away, "node">>>(
+export function groupTroubles<
+  T extends Pick<Away, "name" | "trouble"> & Partial<Pick<Away, "node">>,
+>(
   all: readonly T[],
   rest: (group: readonly T[], first: T) => Pick<Problem, "severity" | "code"> & Partial<Problem>,
 ): Problem[] {
-  const keyOf = ({ trouble }: T) => `${trouble?.what} ${trouble?.detail?.replaceAll(/\S*[\d/]\S*/g, "")}`;
+  const keyOf = ({ trouble }: T) =>
+    `${trouble?.what} ${trouble?.detail?.replaceAll(/\S*[\d/]\S*/g, "")}`;
   return [...Map.groupBy(all, keyOf).values()].flatMap((group) => {
     const [first, ...others] = group;
     if (first?.trouble === undefined) return [];
@@ -144,11 +196,25 @@ export function groupTroubles<T extends Pick<Away, "name" | "trouble"> & Partial
     const isMany = group.length > 3;
     const nodes = [...new Set(others.flatMap(({ node }) => node?.metadata.name ?? []))];
     const counted = `${others.length} more${nodes.length === 0 ? "" : ` on ${sayObjects(nodes)}`}`;
-    const also = others.length === 0 ? "" : ` (also ${isMany ? counted : sayObjects(others.map(({ name }) => name))})`;
+    const also =
+      others.length === 0
+        ? ""
+        : ` (also ${isMany ? counted : sayObjects(others.map(({ name }) => name))})`;
     const { what, detail, since } = first.trouble;
-    const help = (isMany ? [first] : group).flatMap(({ trouble }) => (trouble === undefined ? [] : adviceOf(trouble)));
+    const help = (isMany ? [first] : group).flatMap(({ trouble }) =>
+      trouble === undefined ? [] : adviceOf(trouble),
+    );
     const { evidence, hints } = readExit(first.trouble);
-    return [{ summary: `${first.name}${also} ${what}`, detail, since, evidence, help: [...hints, ...help], ...rest(group, first) }];
+    return [
+      {
+        summary: `${first.name}${also} ${what}`,
+        detail,
+        since,
+        evidence,
+        help: [...hints, ...help],
+        ...rest(group, first),
+      },
+    ];
   });
 }
 
@@ -158,7 +224,10 @@ const ofExits: readonly (readonly [end: RegExp, help: string])[] = [
     /Caught signal|FAILED ceph_assert|ceph_abort_msg|what\(\): |^exit code 13[49]\b/,
     "Ceph itself has crashed, from a bug in this release or from damaged data: search tracker.ceph.com for the error, and try the newest patch release",
   ],
-  [/^exit code 137\b/, "something has killed it, such as its node for lack of memory: check the node's kernel log"],
+  [
+    /^exit code 137\b/,
+    "something has killed it, such as its node for lack of memory: check the node's kernel log",
+  ],
 ];
 
 /** Whether a container has ended with an error that has no remedy. The answer of one of the operator's scripts has its own words. */
@@ -189,8 +258,11 @@ function updateOf({ deployments }: Observed, { deployment, trouble }: Away): Adv
     const version = parseCephVersion(each);
     return own !== undefined && version !== undefined && compareCephVersions(version, own) < 0;
   });
-  const runsElsewhere = running.some((each) => appOf(each) === appOf(deployment) && labelOf(each) === label);
-  if (trouble === undefined || !isUnknownExit(trouble) || older === undefined || runsElsewhere) return [];
+  const runsElsewhere = running.some(
+    (each) => appOf(each) === appOf(deployment) && labelOf(each) === label,
+  );
+  if (trouble === undefined || !isUnknownExit(trouble) || older === undefined || runsElsewhere)
+    return [];
   const fact = `it fails with Ceph ${sayLabel(label)}, while other daemons still run ${sayLabel(older)}, so the update is the likely cause`;
   return [advise(`${fact}: set cephVersion.image to a newer patch release of that major version`)];
 }
@@ -202,35 +274,59 @@ const ifNodeIsGone: Readonly<Record<string, string>> = {
 };
 
 /** A daemon's trouble with what only the Nodes say about the one to which it is bound. */
-function withNode({ nodes }: Observed, { deployment, type, node }: Away, trouble: Trouble): Trouble {
+function withNode(
+  { nodes }: Observed,
+  { deployment, type, node }: Away,
+  trouble: Trouble,
+): Trouble {
   const hostname = boundTo(deployment);
-  if (trouble.what !== "cannot be scheduled" || hostname === undefined || nodes.length === 0) return trouble;
+  if (trouble.what !== "cannot be scheduled" || hostname === undefined || nodes.length === 0)
+    return trouble;
   if (node !== undefined) {
     const text = `${hostname} is cordoned, as for a drain; when its maintenance is over`;
     return node.spec?.unschedulable
-      ? { ...trouble, help: adviceOf(trouble).map((step) => ({ ...step, text: step.text || text })) }
+      ? {
+          ...trouble,
+          help: adviceOf(trouble).map((step) => ({ ...step, text: step.text || text })),
+        }
       : trouble;
   }
   const rest = ifNodeIsGone[type.type] ?? "delete its Deployment";
   return {
     ...trouble,
     detail: `it can run only on ${hostname}, and no Node has that label kubernetes.io/hostname any more`,
-    help: [advise("bring that node back, under that name and with its data"), advise(`if it is gone for good, ${rest}`)],
+    help: [
+      advise("bring that node back, under that name and with its data"),
+      advise(`if it is gone for good, ${rest}`),
+    ],
   };
 }
 
 /** The daemons that cannot run although their nodes do. */
 export function troubleProblems(seen: Observed, away: readonly Away[]): Problem[] {
   const troubled = away
-    .filter((daemon) => daemon.trouble !== undefined && !isOnLostNode(daemon) && storeAnswerOf(daemon.trouble) === undefined)
-    .map((daemon) => ({ ...daemon, name: daemon.node === undefined ? daemon.name : `${daemon.name} on ${daemon.node.metadata.name}` }));
+    .filter(
+      (daemon) =>
+        daemon.trouble !== undefined &&
+        !isOnLostNode(daemon) &&
+        storeAnswerOf(daemon.trouble) === undefined,
+    )
+    .map((daemon) => ({
+      ...daemon,
+      name:
+        daemon.node === undefined ? daemon.name : `${daemon.name} on ${daemon.node.metadata.name}`,
+    }));
   const withFacts = troubled.map((daemon) => {
     const trouble = daemon.trouble && withNode(seen, daemon, daemon.trouble);
     return {
       ...daemon,
       trouble: trouble && {
         ...trouble,
-        help: [...helpWithLeftover(seen, daemon.deployment), ...adviceOf(trouble), ...updateOf(seen, daemon)],
+        help: [
+          ...helpWithLeftover(seen, daemon.deployment),
+          ...adviceOf(trouble),
+          ...updateOf(seen, daemon),
+        ],
       },
     };
   });
@@ -247,13 +343,21 @@ export function troubleProblems(seen: Observed, away: readonly Away[]): Problem[
 export function restartProblems(seen: Observed): Problem[] {
   const troubled = seen.restarting.flatMap((pod) => {
     const [container] = pod.status?.containerStatuses ?? [];
-    const [ended, warning] = [container?.lastState?.terminated, seen.warnings.get(pod.metadata.uid)];
+    const [ended, warning] = [
+      container?.lastState?.terminated,
+      seen.warnings.get(pod.metadata.uid),
+    ];
     // without a failed probe, that is an orderly stop, as at a shutdown of the node
     if (mayBeKilled(ended) && warning === undefined) return [];
     const fields = daemonTypes.find(({ app }) => app === appOf(pod))?.fields ?? ownFields;
     const found = podTroubleOf(pod, { now: seen.now, fields, warning });
-    const trouble = found && { ...found, what: `${found.what}, although it is ready now`, since: undefined };
-    const times = container?.restartCount === 1 ? "once," : `${container?.restartCount} times, last`;
+    const trouble = found && {
+      ...found,
+      what: `${found.what}, although it is ready now`,
+      since: undefined,
+    };
+    const times =
+      container?.restartCount === 1 ? "once," : `${container?.restartCount} times, last`;
     return { name: `Pod ${pod.metadata.name}`, trouble, last: `${times} at ${ended?.finishedAt}` };
   });
   return groupTroubles(troubled, (group) => ({
@@ -264,9 +368,17 @@ export function restartProblems(seen: Observed): Problem[] {
 }
 
 /** Ceph has no health check for a store without RGWs. It reports what the loss of other daemons causes. */
-function harmOf(seen: Observed, daemons: readonly Away[]): { readonly severity: "outage" | "fault"; readonly claims: string[] } {
-  const stores = daemons.flatMap(({ deployment: { metadata, status } }) => (status?.readyReplicas ? [] : (metadata.labels?.["rgw"] ?? [])));
-  return { severity: stores.length > 0 ? "outage" : "fault", claims: bucketClaims(seen, (store) => stores.includes(store)) };
+function harmOf(
+  seen: Observed,
+  daemons: readonly Away[],
+): { readonly severity: "outage" | "fault"; readonly claims: string[] } {
+  const stores = daemons.flatMap(({ deployment: { metadata, status } }) =>
+    status?.readyReplicas ? [] : (metadata.labels?.["rgw"] ?? []),
+  );
+  return {
+    severity: stores.length > 0 ? "outage" : "fault",
+    claims: bucketClaims(seen, (store) => stores.includes(store)),
+  };
 }
 
 function describePods({ deployment }: Away): Advice {
@@ -274,7 +386,9 @@ function describePods({ deployment }: Away): Advice {
   const app = appOf(deployment);
   return advise(
     "for details",
-    id === undefined ? command`kubectl describe pod -l app=${app}` : command`kubectl describe pod -l app=${app},ceph_daemon_id=${id}`,
+    id === undefined
+      ? command`kubectl describe pod -l app=${app}`
+      : command`kubectl describe pod -l app=${app},ceph_daemon_id=${id}`,
   );
 }
 
@@ -283,24 +397,42 @@ export function startingProblems(seen: Observed, away: readonly Away[]): Problem
   const { now } = seen;
   const starting = away.filter((daemon) => daemon.trouble === undefined && !isOnLostNode(daemon));
   const isLate = ({ since = now }: Away) => now - since > patienceMs;
-  return [starting.filter(isLate), starting.filter((each) => !isLate(each))].flatMap((group): Problem[] => {
-    const [first] = group;
-    if (first === undefined) return [];
-    const [are, types] = [formatAre(group.map(({ name }) => name)), typesOf(group)];
-    const common = { code: "DaemonStarting", explains: types, follows: types };
-    if (!isLate(first)) return [{ ...common, severity: "progress", summary: `${are} not ready yet`, help: [helpToWait] }];
-    return [{ ...common, ...harmOf(seen, group), summary: `${are} still not ready`, since: first.since, help: [describePods(first)] }];
-  });
+  return [starting.filter(isLate), starting.filter((each) => !isLate(each))].flatMap(
+    (group): Problem[] => {
+      const [first] = group;
+      if (first === undefined) return [];
+      const [are, types] = [formatAre(group.map(({ name }) => name)), typesOf(group)];
+      const common = { code: "DaemonStarting", explains: types, follows: types };
+      if (!isLate(first))
+        return [
+          { ...common, severity: "progress", summary: `${are} not ready yet`, help: [helpToWait] },
+        ];
+      return [
+        {
+          ...common,
+          ...harmOf(seen, group),
+          summary: `${are} still not ready`,
+          since: first.since,
+          help: [describePods(first)],
+        },
+      ];
+    },
+  );
 }
 
 /** The OSDs that serve, and on which Ceph keeps no data, although the operator is not removing them. */
 export function outProblems(seen: Observed): Problem[] {
   const osdMap = seen.ceph.type === "answered" ? seen.ceph.checks.osdMap : undefined;
-  const isRemoving = seen.cluster?.status?.conditions?.some(({ reason }) => reason === "RemovingOSDs") === true;
+  const isRemoving =
+    seen.cluster?.status?.conditions?.some(({ reason }) => reason === "RemovingOSDs") === true;
   if (osdMap === undefined || isRemoving) return [];
-  const isWanted = (id: number) => labelled(seen.deployments, "ceph-osd-id", String(id)).some((each) => !isGoing(seen, each));
+  const isWanted = (id: number) =>
+    labelled(seen.deployments, "ceph-osd-id", String(id)).some((each) => !isGoing(seen, each));
   // Ceph empties a disk that it expects to fail, and without the detail of that check it may be any
-  const ofDisks = seen.ceph.type === "answered" ? seen.ceph.checks.raised.filter(({ code }) => code.startsWith("DEVICE_HEALTH")) : [];
+  const ofDisks =
+    seen.ceph.type === "answered"
+      ? seen.ceph.checks.raised.filter(({ code }) => code.startsWith("DEVICE_HEALTH"))
+      : [];
   const mayFail = (id: number) =>
     ofDisks.some(
       ({ lines }) =>
@@ -310,7 +442,9 @@ export function outProblems(seen: Observed): Problem[] {
           .split(/[^\w.]/)
           .includes(`osd.${id}`),
     );
-  const ids = osdMap.osds.flatMap(({ osd, up, in: isIn }) => (up === 1 && isIn === 0 && isWanted(osd) && !mayFail(osd) ? osd : []));
+  const ids = osdMap.osds.flatMap(({ osd, up, in: isIn }) =>
+    up === 1 && isIn === 0 && isWanted(osd) && !mayFail(osd) ? osd : [],
+  );
   if (ids.length === 0) return [];
   const unbar = osdMap.flags_set.includes("noin") ? [command`ceph osd unset noin`] : [];
   return [
@@ -319,7 +453,13 @@ export function outProblems(seen: Observed): Problem[] {
       severity: isRook(seen) ? "warning" : "fault",
       code: "OSDsOut",
       summary: `${formatAre(ids.map((id) => `osd.${id}`))} up but out`,
-      help: [advise("unless that is to empty a disk, let Ceph use it again", ...unbar, ...ids.map((id) => command`ceph osd in ${id}`))],
+      help: [
+        advise(
+          "unless that is to empty a disk, let Ceph use it again",
+          ...unbar,
+          ...ids.map((id) => command`ceph osd in ${id}`),
+        ),
+      ],
       explains: ["osd"],
     },
   ];
@@ -330,13 +470,23 @@ export function operatorProblems(seen: Observed, state: OperatorState): Problem[
   if (state.type !== "down") return [];
   const deployment = seen.operator?.deployment;
   // the recovery that it waits for may be in another namespace
-  const helpToResume = [advise("do not start it yourself; this does, once no recovery is unfinished", command`jackdaw recover`)];
+  const helpToResume = [
+    advise(
+      "do not start it yourself; this does, once no recovery is unfinished",
+      command`jackdaw recover`,
+    ),
+  ];
   return groupTroubles([{ name: "The operator", trouble: state.trouble }], () => ({
     severity: "fault",
     code: "OperatorDown",
     ...(deployment !== undefined && isStoppedByCommand(deployment) && { help: helpToResume }),
-    fallback: advise("for details", command`kubectl -n ${seen.operatorNamespace} describe pod -l app=${operatorName}`),
-    effects: ["Ceph keeps running, but nothing is repaired or changed, and the status of every object is stale"],
+    fallback: advise(
+      "for details",
+      command`kubectl -n ${seen.operatorNamespace} describe pod -l app=${operatorName}`,
+    ),
+    effects: [
+      "Ceph keeps running, but nothing is repaired or changed, and the status of every object is stale",
+    ],
     explains: ["operator"],
     follows: ["operatorNode", "namespace", ...(isRook(seen) ? ["recovery"] : [])],
   }));

@@ -28,14 +28,33 @@ import {
 import { deletionProblems, withholdRemedies } from "./deletion-problems.ts";
 import { driverProblems } from "./driver-problems.ts";
 import { missingOsdProblems } from "./missing-osds.ts";
-import { addressProblems, emptyMapProblems, familyProblems, identityProblems, leftoverProblems, storeProblems } from "./mon-problems.ts";
+import {
+  addressProblems,
+  emptyMapProblems,
+  familyProblems,
+  identityProblems,
+  leftoverProblems,
+  storeProblems,
+} from "./mon-problems.ts";
 import { networkProblems, withSuspects } from "./network-problems.ts";
 import { formatTitles, objectProblems } from "./object-problems.ts";
 import { type ObjectState, objectStates } from "./object-states.ts";
 import { isUnready, type Observed } from "./observe.ts";
-import { isRook, type OperatorProgram, type OperatorState, operatorProgram, operatorState } from "./operator.ts";
+import {
+  isRook,
+  type OperatorProgram,
+  type OperatorState,
+  operatorProgram,
+  operatorState,
+} from "./operator.ts";
 import { countPgs } from "./pg-problems.ts";
-import { groupProblems, helpToWait, type Problem, type ProblemGroup, type Severity } from "./problems.ts";
+import {
+  groupProblems,
+  helpToWait,
+  type Problem,
+  type ProblemGroup,
+  type Severity,
+} from "./problems.ts";
 import { type Step, stepsOf, type Target } from "./remedy.ts";
 import { logProblems } from "./rook-errors.ts";
 import { sourceOf } from "./source.ts";
@@ -55,7 +74,9 @@ export interface Status {
   /** The versions of Ceph that the daemons' Deployments have, the oldest first. */
   readonly versions: readonly string[];
   readonly capacity: { readonly usedBytes: number; readonly totalBytes: number } | undefined;
-  readonly placementGroups: { readonly total: number; readonly clean: number; readonly inactive: number } | undefined;
+  readonly placementGroups:
+    | { readonly total: number; readonly clean: number; readonly inactive: number }
+    | undefined;
   /** Copies of objects that Ceph has yet to make or move; undefined if there are none. */
   readonly recovery: Recovery | undefined;
   readonly daemons: readonly DaemonCount[];
@@ -66,7 +87,11 @@ export interface Status {
   /** What applies the CephCluster, such as `Flux's Kustomization flux-system/storage`. */
   readonly source: string | undefined;
   /** The CSI drivers of the cluster's StorageClasses and of ceph-csi-operator, and on how many nodes each is registered. */
-  readonly drivers: readonly { readonly name: string; readonly nodes: number; readonly isMissing: boolean }[];
+  readonly drivers: readonly {
+    readonly name: string;
+    readonly nodes: number;
+    readonly isMissing: boolean;
+  }[];
   readonly objects: { readonly total: number; readonly notReady: readonly NotReady[] };
   /** The claim or Pod about which the user has asked. `state` and `problems` then are only its own. */
   readonly subject: SubjectStatus | undefined;
@@ -107,18 +132,28 @@ export function exitCodeOf({ state }: Pick<Status, "state">): number {
 }
 
 /** The worst problem for which `--wait` waits; undefined if there is none. */
-export function awaitedIn({ problems, subject }: Pick<Status, "problems" | "subject">): ToldProblem | undefined {
+export function awaitedIn({
+  problems,
+  subject,
+}: Pick<Status, "problems" | "subject">): ToldProblem | undefined {
   return problems.find(
-    ({ severity, isOfTenant }) => (!isOfTenant || subject !== undefined) && severity !== "warning" && severity !== "note",
+    ({ severity, isOfTenant }) =>
+      (!isOfTenant || subject !== undefined) && severity !== "warning" && severity !== "note",
   );
 }
 
 /** Each problem comes after all that may cause it. */
-function problemsOf(seen: Observed, operator: OperatorState, states: readonly ObjectState[]): Problem[] {
+function problemsOf(
+  seen: Observed,
+  operator: OperatorState,
+  states: readonly ObjectState[],
+): Problem[] {
   const isOperatorDown = operator.type === "down";
   const away = daemonsAway(seen);
   const follows = obstaclesOf(seen);
-  const { own = [], hindered = [] } = Object.groupBy(away, ({ needsCeph }) => (needsCeph && follows.length > 0 ? "hindered" : "own"));
+  const { own = [], hindered = [] } = Object.groupBy(away, ({ needsCeph }) =>
+    needsCeph && follows.length > 0 ? "hindered" : "own",
+  );
   const ofObjects = objectProblems(seen, states, isOperatorDown);
   const ofCluster = [
     ...deletionProblems(seen.deletions, seen.namespace, operator.type === "running" ? [] : states),
@@ -168,7 +203,9 @@ function problemsOf(seen: Observed, operator: OperatorState, states: readonly Ob
 export function decide(seen: Observed, access: Omit<Target, "namespace"> = {}): Status {
   const [operator, states] = [operatorState(seen), objectStates(seen)];
   const isOperatorDown = operator.type === "down";
-  const problems = groupProblems(withholdRemedies(problemsOf(seen, operator, states), seen.deletions))
+  const problems = groupProblems(
+    withholdRemedies(problemsOf(seen, operator, states), seen.deletions),
+  )
     .map((group) => tell(group, { ...access, namespace: seen.namespace }))
     .filter((problem) => concernsSubject(seen, problem));
   const worst = problems[0]?.severity ?? "note";
@@ -200,9 +237,16 @@ export function decide(seen: Observed, access: Omit<Target, "namespace"> = {}): 
 
 function clusterProblems({ cluster, clusters, namespace }: Observed): Problem[] {
   if (cluster !== undefined || clusters === undefined) return [];
-  const others = [...new Set(clusters.map(({ metadata }) => metadata.namespace))].sort().slice(0, 3);
-  const help = others.map((other) => advise("choose the namespace of one", command`jackdaw status -n ${other}`));
-  const fallback = advise("create one, as docs/install.md describes; to check the installation", command`jackdaw check`);
+  const others = [...new Set(clusters.map(({ metadata }) => metadata.namespace))]
+    .sort()
+    .slice(0, 3);
+  const help = others.map((other) =>
+    advise("choose the namespace of one", command`jackdaw status -n ${other}`),
+  );
+  const fallback = advise(
+    "create one, as docs/install.md describes; to check the installation",
+    command`jackdaw check`,
+  );
   return [
     {
       severity: "fault",
@@ -219,13 +263,23 @@ function clusterProblems({ cluster, clusters, namespace }: Observed): Problem[] 
 /** A user who cannot see the CephCluster must not be told that it is well. */
 function gapProblems({ gaps, clusters }: Observed): Problem[] {
   if (gaps.length === 0) return [];
-  const rights = [...new Set(gaps.flatMap((gap) => ("right" in gap ? `${gap.right.verb} ${gap.right.resource}` : [])))].sort();
+  const rights = [
+    ...new Set(
+      gaps.flatMap((gap) => ("right" in gap ? `${gap.right.verb} ${gap.right.resource}` : [])),
+    ),
+  ].sort();
   const [failure] = gaps.flatMap((gap) => ("words" in gap ? gap.words : []));
-  const why = [...(rights.length === 0 ? [] : [`you may not ${sayObjects(rights)}`]), ...(failure === undefined ? [] : [failure])];
+  const why = [
+    ...(rights.length === 0 ? [] : [`you may not ${sayObjects(rights)}`]),
+    ...(failure === undefined ? [] : [failure]),
+  ];
   const help =
     rights.length === 0
       ? advise("try again", command`jackdaw status`)
-      : advise("ask an administrator for these rights; to list yours", command`kubectl auth can-i --list`);
+      : advise(
+          "ask an administrator for these rights; to list yours",
+          command`kubectl auth can-i --list`,
+        );
   const isBlind = clusters === undefined || failure !== undefined;
   return [
     {
@@ -233,14 +287,17 @@ function gapProblems({ gaps, clusters }: Observed): Problem[] {
       code: "Incomplete",
       summary: `This status is incomplete: ${why.join("; ")}`,
       help: [help],
-      effects: [...new Set(gaps.flatMap(({ unchecked }) => unchecked ?? []))].sort().map((what) => `Not checked: ${what}`),
+      effects: [...new Set(gaps.flatMap(({ unchecked }) => unchecked ?? []))]
+        .sort()
+        .map((what) => `Not checked: ${what}`),
     },
   ];
 }
 
 /** Whether the steps of `help` already have the command of a last resort, apart from its flags. */
 function repeats(lastResort: Advice, help: readonly Advice[]): boolean {
-  const namesOf = ({ commands = [] }: Advice) => commands.map(({ program, args }) => `${program} ${args[0]}`);
+  const namesOf = ({ commands = [] }: Advice) =>
+    commands.map(({ program, args }) => `${program} ${args[0]}`);
   return namesOf(lastResort).some((name) => help.flatMap(namesOf).includes(name));
 }
 
@@ -248,17 +305,22 @@ function tell({ severity, cause, effects }: ProblemGroup, target: Target): ToldP
   const { code, summary, detail, since } = cause;
   // waiting is no remedy for work that has an effect for which a user has to act
   const isWorse = severity !== cause.severity && cause.help.includes(helpToWait);
-  const { help, fallback } = (isWorse ? effects.find((each) => each.severity === severity) : undefined) ?? cause;
+  const { help, fallback } =
+    (isWorse ? effects.find((each) => each.severity === severity) : undefined) ?? cause;
   const own = stepsOf(help, target);
   const hasCommand = own.some(({ commands }) => commands.length > 0);
   const more = [
     ...(hasCommand || fallback === undefined ? [] : [fallback]),
-    ...[cause, ...effects].flatMap(({ lastResort }) => lastResort ?? []).filter((each) => !repeats(each, help)),
+    ...[cause, ...effects]
+      .flatMap(({ lastResort }) => lastResort ?? [])
+      .filter((each) => !repeats(each, help)),
   ];
   const titles = effects.flatMap(({ objects = [] }) => objects);
   const kinds = [...Map.groupBy(titles, (title) => title.split(" ")[0]).values()].map(formatTitles);
   const checks = effects.filter(({ isCheck }) => isCheck).map((check) => check.code);
-  const told = effects.filter((each) => each.objects === undefined && (each.isCheck !== true || each.severity === "outage"));
+  const told = effects.filter(
+    (each) => each.objects === undefined && (each.isCheck !== true || each.severity === "outage"),
+  );
   return {
     severity,
     code,
@@ -279,32 +341,54 @@ function tell({ severity, cause, effects }: ProblemGroup, target: Target): ToldP
 }
 
 /** The fields that `ceph status` has only while there is something to recover. */
-type Recovering = Partial<Record<`${"degraded" | "misplaced"}_${"objects" | "total"}` | "recovering_bytes_per_sec", number>>;
+type Recovering = Partial<
+  Record<`${"degraded" | "misplaced"}_${"objects" | "total"}` | "recovering_bytes_per_sec", number>
+>;
 
-function cephFigures(seen: Observed, isOperatorDown: boolean): Pick<Status, "ceph" | "capacity" | "placementGroups" | "recovery"> {
-  const capacityOf = (usedBytes = 0, totalBytes = 0) => (totalBytes === 0 ? undefined : { usedBytes, totalBytes });
+function cephFigures(
+  seen: Observed,
+  isOperatorDown: boolean,
+): Pick<Status, "ceph" | "capacity" | "placementGroups" | "recovery"> {
+  const capacityOf = (usedBytes = 0, totalBytes = 0) =>
+    totalBytes === 0 ? undefined : { usedBytes, totalBytes };
   if (seen.ceph.type !== "answered") {
     const hasNoQuorum = seen.ceph.type === "silent" && !seen.ceph.hasMajority;
     const { health, capacity } = (hasNoQuorum ? undefined : recordOf(seen, isOperatorDown)) ?? {};
     const ceph = health === undefined ? undefined : { health, isLive: false };
-    return { ceph, capacity: capacityOf(capacity?.bytesUsed, capacity?.bytesTotal), placementGroups: undefined, recovery: undefined };
+    return {
+      ceph,
+      capacity: capacityOf(capacity?.bytesUsed, capacity?.bytesTotal),
+      placementGroups: undefined,
+      recovery: undefined,
+    };
   }
   const { health } = seen.ceph.health.status;
   const pgmap: CephStatus["pgmap"] & Recovering = seen.ceph.health.status.pgmap;
-  const { degraded_objects: degraded = 0, misplaced_objects: misplaced = 0, recovering_bytes_per_sec: bytesPerSecond = 0 } = pgmap;
+  const {
+    degraded_objects: degraded = 0,
+    misplaced_objects: misplaced = 0,
+    recovering_bytes_per_sec: bytesPerSecond = 0,
+  } = pgmap;
   const copies = pgmap.degraded_total ?? pgmap.misplaced_total ?? 0;
   return {
     ceph: { health: health.status, isLive: true },
     capacity: capacityOf(pgmap.bytes_used, pgmap.bytes_total),
     placementGroups: countPgs(seen.ceph.health.status),
-    recovery: degraded + misplaced > 0 ? { degraded, misplaced, copies, bytesPerSecond } : undefined,
+    recovery:
+      degraded + misplaced > 0 ? { degraded, misplaced, copies, bytesPerSecond } : undefined,
   };
 }
 
-function daemonFigures({ deployments, ceph }: Observed): Pick<Status, "daemons" | "versions" | "update"> {
+function daemonFigures({
+  deployments,
+  ceph,
+}: Observed): Pick<Status, "daemons" | "versions" | "update"> {
   const status = ceph.type === "answered" ? ceph.health.status : undefined;
   // a daemon may run and still not serve
-  const serving: Readonly<Record<string, number | undefined>> = { mon: status?.quorum.length, osd: status?.osdmap.num_up_osds };
+  const serving: Readonly<Record<string, number | undefined>> = {
+    mon: status?.quorum.length,
+    osd: status?.osdmap.num_up_osds,
+  };
   const labelOf = ({ metadata }: Deployment) => metadata.labels?.[cephVersionLabel];
   const versions = [...new Set(deployments.flatMap((each) => labelOf(each) ?? []))]
     .flatMap((label) => {
@@ -318,11 +402,18 @@ function daemonFigures({ deployments, ceph }: Observed): Pick<Status, "daemons" 
       const all = labelled(deployments, "app", app);
       const wanted = all.reduce((sum, { spec }) => sum + Math.max(spec?.replicas ?? 1, 1), 0);
       const ready = all.reduce((sum, each) => sum + readyOf(each), 0);
-      return wanted === 0 ? [] : [{ type, ready: Math.min(ready, wanted, serving[type] ?? wanted), wanted }];
+      return wanted === 0
+        ? []
+        : [{ type, ready: Math.min(ready, wanted, serving[type] ?? wanted), wanted }];
     });
   const readyOf = (deployment: Deployment) => deployment.status?.readyReplicas ?? 0;
-  const updatedOf = (each: Deployment) => (labelOf(each) === versions.at(-1) && !isUnready(each) ? readyOf(each) : 0);
-  return { versions: versions.map(sayLabel), daemons: countsOf(readyOf), update: versions.length > 1 ? countsOf(updatedOf) : undefined };
+  const updatedOf = (each: Deployment) =>
+    labelOf(each) === versions.at(-1) && !isUnready(each) ? readyOf(each) : 0;
+  return {
+    versions: versions.map(sayLabel),
+    daemons: countsOf(readyOf),
+    update: versions.length > 1 ? countsOf(updatedOf) : undefined,
+  };
 }
 
 function driverFigures({ csi, nodes, namespace }: Observed): Status["drivers"] {

@@ -6,8 +6,20 @@ import { sayObjects } from "../../daemons/diagnosis/trouble.ts";
 import { appOf } from "../../daemons/labels.ts";
 import { apps } from "../../kinds/ceph-cluster/for-commands.ts";
 import { daemonTypes } from "../../kinds/index.ts";
-import { type Deployment, type KubeObject, Namespace, PersistentVolume, PersistentVolumeClaim, type Stored } from "../../kube/index.ts";
-import { claimsIn, explainDeletedClaims, explainDeletedNamespace, withoutRetain } from "../deletions.ts";
+import {
+  type Deployment,
+  type KubeObject,
+  Namespace,
+  PersistentVolume,
+  PersistentVolumeClaim,
+  type Stored,
+} from "../../kube/index.ts";
+import {
+  claimsIn,
+  explainDeletedClaims,
+  explainDeletedNamespace,
+  withoutRetain,
+} from "../deletions.ts";
 import { type Look, read } from "./look.ts";
 import type { Problem } from "./problems.ts";
 
@@ -29,14 +41,29 @@ export async function observeDeletions(
   deployments: readonly Deployment[],
 ): Promise<Deletions> {
   const { kube, namespace } = look;
-  const withData = deployments.filter((each) => appOf(each) === apps.mon || appOf(each) === apps.osd);
+  const withData = deployments.filter(
+    (each) => appOf(each) === apps.mon || appOf(each) === apps.osd,
+  );
   const used = new Set(withData.flatMap(({ spec }) => claimsIn(spec?.template.spec)));
-  const all = used.size === 0 ? [] : await read(look, kube.list(PersistentVolumeClaim, { namespace }), "whether daemons keep their claims");
+  const all =
+    used.size === 0
+      ? []
+      : await read(
+          look,
+          kube.list(PersistentVolumeClaim, { namespace }),
+          "whether daemons keep their claims",
+        );
   const claims = (all ?? []).filter((claim) => isDeleted(claim) && used.has(claim.metadata.name));
   const volumes = claims.length === 0 ? [] : await read(look, kube.list(PersistentVolume));
   const isGoing = cluster === undefined || isDeleted(cluster);
-  const home = isGoing ? await unlessKubeError(kube.get(Namespace, { name: namespace })) : undefined;
-  return { isOfNamespace: home !== undefined && isDeleted(home), claims, endangered: withoutRetain(claims, volumes ?? []) };
+  const home = isGoing
+    ? await unlessKubeError(kube.get(Namespace, { name: namespace }))
+    : undefined;
+  return {
+    isOfNamespace: home !== undefined && isDeleted(home),
+    claims,
+    endangered: withoutRetain(claims, volumes ?? []),
+  };
 }
 
 /** The deletion of the namespace explains all else that is wrong. `orphans` are the objects for which no operator runs. */
@@ -49,11 +76,27 @@ export function deletionProblems(
     metadata.namespace === namespace && metadata.finalizers?.length ? title : [],
   );
   const detail =
-    held.length === 0 ? undefined : `it waits for the finalizers of ${sayObjects(held)}, and no operator was found to remove them`;
-  const [ofClaims, ofNamespace] = [explainDeletedClaims(claims, endangered), explainDeletedNamespace(namespace)];
-  const explains = ["namespace", "cluster", "recovery", "operator", ...daemonTypes.map(({ type }) => type)];
+    held.length === 0
+      ? undefined
+      : `it waits for the finalizers of ${sayObjects(held)}, and no operator was found to remove them`;
+  const [ofClaims, ofNamespace] = [
+    explainDeletedClaims(claims, endangered),
+    explainDeletedNamespace(namespace),
+  ];
+  const explains = [
+    "namespace",
+    "cluster",
+    "recovery",
+    "operator",
+    ...daemonTypes.map(({ type }) => type),
+  ];
   const problems: (Problem | false)[] = [
-    claims.length > 0 && { severity: "fault", code: claimsCode, summary: ofClaims.what, help: ofClaims.help },
+    claims.length > 0 && {
+      severity: "fault",
+      code: claimsCode,
+      summary: ofClaims.what,
+      help: ofClaims.help,
+    },
     isOfNamespace && {
       severity: "outage",
       code: "NamespaceBeingDeleted",
@@ -69,8 +112,18 @@ export function deletionProblems(
 const claimsCode = "ClaimsBeingDeleted";
 
 /** Many remedies end a Pod, if only through the operator or a node. So all wait while that would destroy a volume. */
-export function withholdRemedies(problems: readonly Problem[], { endangered }: Deletions): readonly Problem[] {
+export function withholdRemedies(
+  problems: readonly Problem[],
+  { endangered }: Deletions,
+): readonly Problem[] {
   if (endangered.length === 0) return problems;
-  const help = [advise("restart nothing before the volumes of the deleted claims have Retain; then look again", command`jackdaw status`)];
-  return problems.map((each) => (each.code === claimsCode ? each : { ...each, help, fallback: undefined, lastResort: undefined }));
+  const help = [
+    advise(
+      "restart nothing before the volumes of the deleted claims have Retain; then look again",
+      command`jackdaw status`,
+    ),
+  ];
+  return problems.map((each) =>
+    each.code === claimsCode ? each : { ...each, help, fallback: undefined, lastResort: undefined },
+  );
 }

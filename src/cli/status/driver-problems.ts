@@ -30,7 +30,11 @@ export function driverProblems(seen: Observed): Problem[] {
 }
 
 function troubleOf(seen: Observed, pod: Stored<Pod>) {
-  return podTroubleOf(pod, { ...seen, fields: ownFields, warning: seen.warnings.get(pod.metadata.uid) });
+  return podTroubleOf(pod, {
+    ...seen,
+    fields: ownFields,
+    warning: seen.warnings.get(pod.metadata.uid),
+  });
 }
 
 /** Drivers that run go on without ceph-csi-operator, but learn of no new mon. */
@@ -43,7 +47,10 @@ function csiOperatorProblems(seen: Observed): Problem[] {
   return groupTroubles(troubled, (group, { pod }) => ({
     severity: "fault",
     code: "DriverDown",
-    fallback: advise("for details", command`kubectl -n ${seen.operatorNamespace} describe pod ${pod.metadata.name}`),
+    fallback: advise(
+      "for details",
+      command`kubectl -n ${seen.operatorNamespace} describe pod ${pod.metadata.name}`,
+    ),
     explains: ["csiOperator", ...group.map((each) => topicOfObject(each.pod))],
   }));
 }
@@ -57,7 +64,9 @@ function lackProblems({ csi: { lack, claims }, operatorNamespace }: Observed): P
       summary: `Claims of StorageClass ${sayObjects(lack.classes)} get no volumes, because Kubernetes has no CSI driver ${sayObjects(lack.provisioners)}`,
       help: [advise(explainHowToGetDriver(operatorNamespace, lack.drivers))],
       fallback: advise("for details", command`kubectl describe storageclass ${lack.classes[0]}`),
-      claims: claims.filter(({ spec }) => lack.classes.includes(spec?.storageClassName ?? "")).map(pathOf),
+      claims: claims
+        .filter(({ spec }) => lack.classes.includes(spec?.storageClassName ?? ""))
+        .map(pathOf),
       explains: ["driverMissing"],
       follows: lack.provisioners.map((driver) => `driver ${driver}`),
     },
@@ -66,16 +75,34 @@ function lackProblems({ csi: { lack, claims }, operatorNamespace }: Observed): P
 
 function absenceProblems(seen: Observed, driver: string): Problem[] {
   const { csi, nodes, operatorNamespace: namespace } = seen;
-  const common = { severity: "fault", code: "DriverDown", explains: [topicOf(driver, "provisioner"), `driver ${driver}`] } as const;
+  const common = {
+    severity: "fault",
+    code: "DriverDown",
+    explains: [topicOf(driver, "provisioner"), `driver ${driver}`],
+  } as const;
   const name = workloadOf(csi, driver, "provisioner");
   const [deployment] = named(csi.deployments, name);
   const trouble = deployment && deploymentTrouble(deployment, [], { ...seen, fields: ownFields });
-  const fallback = advise("for details", command`kubectl -n ${namespace} describe deployment ${name}`);
-  if (trouble !== undefined) return groupTroubles([{ name: `Deployment ${name}`, trouble }], () => ({ ...common, fallback }));
-  const hasPods = csi.pods === undefined || podsOf(csi, driver, "provisioner").length + podsOf(csi, driver, "plugin").length > 0;
+  const fallback = advise(
+    "for details",
+    command`kubectl -n ${namespace} describe deployment ${name}`,
+  );
+  if (trouble !== undefined)
+    return groupTroubles([{ name: `Deployment ${name}`, trouble }], () => ({
+      ...common,
+      fallback,
+    }));
+  const hasPods =
+    csi.pods === undefined ||
+    podsOf(csi, driver, "provisioner").length + podsOf(csi, driver, "plugin").length > 0;
   const runsElsewhere = nodes.length === 0 || nodes.some((node) => hasRegistered(node, driver));
   if (named(csi.drivers, driver).length === 0 || hasPods || runsElsewhere) return [];
-  const help = [advise("check that ceph-csi-operator runs", command`kubectl -n ${namespace} get deployments,daemonsets`)];
+  const help = [
+    advise(
+      "check that ceph-csi-operator runs",
+      command`kubectl -n ${namespace} get deployments,daemonsets`,
+    ),
+  ];
   return [
     {
       ...common,
@@ -92,9 +119,14 @@ function podProblems(seen: Observed, driver: string, role: Role): Problem[] {
   // a second provisioner is only a standby, for which a single node has no room, and an evicted one has a successor
   const needsEvery = role === "plugin" || !pods.some(isReady);
   const troubled = pods
-    .filter((pod) => !isReady(pod) && (needsEvery || (pod.spec?.nodeName !== undefined && !hasEnded(pod))))
+    .filter(
+      (pod) =>
+        !isReady(pod) && (needsEvery || (pod.spec?.nodeName !== undefined && !hasEnded(pod))),
+    )
     // a lost node is a problem of its own, if it matters
-    .filter((pod) => named(seen.nodes, pod.spec?.nodeName).every((node) => nodeTrouble(node) === undefined))
+    .filter((pod) =>
+      named(seen.nodes, pod.spec?.nodeName).every((node) => nodeTrouble(node) === undefined),
+    )
     .map((pod) => {
       const trouble = troubleOf(seen, pod);
       return { name: `Pod ${pod.metadata.name}`, pod, trouble };
@@ -102,7 +134,16 @@ function podProblems(seen: Observed, driver: string, role: Role): Problem[] {
   return groupTroubles(troubled, (group, { pod }) => ({
     severity: "fault",
     code: "DriverDown",
-    fallback: advise("for details", command`kubectl -n ${seen.operatorNamespace} describe pod ${pod.metadata.name}`),
-    explains: [`driver ${driver}`, ...group.flatMap((each) => [topicOf(driver, role, each.pod.spec?.nodeName), topicOfObject(each.pod)])],
+    fallback: advise(
+      "for details",
+      command`kubectl -n ${seen.operatorNamespace} describe pod ${pod.metadata.name}`,
+    ),
+    explains: [
+      `driver ${driver}`,
+      ...group.flatMap((each) => [
+        topicOf(driver, role, each.pod.spec?.nodeName),
+        topicOfObject(each.pod),
+      ]),
+    ],
   }));
 }

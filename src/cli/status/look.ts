@@ -1,5 +1,12 @@
 import type { CephConnector } from "../../ceph/ceph.ts";
-import { type Clock, isKubeError, type MissingRight, missingRight, type StoredReader, type TextReader } from "../../kube/index.ts";
+import {
+  type Clock,
+  isKubeError,
+  type MissingRight,
+  missingRight,
+  type StoredReader,
+  type TextReader,
+} from "../../kube/index.ts";
 
 /** Where `jackdaw status` looks. */
 export interface Sources {
@@ -22,7 +29,9 @@ export interface Subject {
 }
 
 /** A request that failed: for lack of a right, or with these words. `unchecked` is the question that it leaves open. */
-export type Gap = ({ readonly right: MissingRight } | { readonly words: string }) & { readonly unchecked?: string | undefined };
+export type Gap = ({ readonly right: MissingRight } | { readonly words: string }) & {
+  readonly unchecked?: string | undefined;
+};
 
 /** One look at a cluster, with the requests that have failed so far. */
 export interface Look extends Sources {
@@ -30,13 +39,18 @@ export interface Look extends Sources {
 }
 
 /** The answer; undefined if the request fails. A kind that Kubernetes lacks is no gap. */
-export async function read<T>({ gaps }: Look, request: Promise<T>, unchecked?: string): Promise<T | undefined> {
+export async function read<T>(
+  { gaps }: Look,
+  request: Promise<T>,
+  unchecked?: string,
+): Promise<T | undefined> {
   try {
     return await request;
   } catch (error) {
     if (!isKubeError(error)) throw error;
     const right = missingRight(error);
-    if (error.code !== "notFound") gaps.push(right === undefined ? { words: error.message, unchecked } : { right, unchecked });
+    if (error.code !== "notFound")
+      gaps.push(right === undefined ? { words: error.message, unchecked } : { right, unchecked });
     return undefined;
   }
 }

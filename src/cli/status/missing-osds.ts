@@ -36,7 +36,11 @@ export interface MissingOsds {
   /** A pool for which the OSDs are too few, in words. */
   readonly misfit: string | undefined;
   /** The nodes for which the spec names more devices than they have OSDs. */
-  readonly short: readonly { readonly node: string; readonly devices: readonly string[]; readonly osds: number }[];
+  readonly short: readonly {
+    readonly node: string;
+    readonly devices: readonly string[];
+    readonly osds: number;
+  }[];
 }
 
 interface Around {
@@ -54,10 +58,17 @@ const mostTold = 2;
 /** A node that selects devices without naming them should have at least one OSD. */
 function wantedBy({ spec: { storage } }: CephCluster): number {
   const ofNodes = (storage?.useAllNodes ? [] : (storage?.nodes ?? [])).map((node) => {
-    const hasFilter = [node, storage].some((each) => each?.deviceFilter || each?.devicePathFilter || each?.devices?.length);
-    return node.devices?.length || (hasFilter || (node.useAllDevices ?? storage?.useAllDevices) ? 1 : 0);
+    const hasFilter = [node, storage].some(
+      (each) => each?.deviceFilter || each?.devicePathFilter || each?.devices?.length,
+    );
+    return (
+      node.devices?.length || (hasFilter || (node.useAllDevices ?? storage?.useAllDevices) ? 1 : 0)
+    );
   });
-  return [...ofNodes, ...(storage?.storageClassDeviceSets ?? []).map(({ count }) => count ?? 0)].reduce((sum, each) => sum + each, 0);
+  return [
+    ...ofNodes,
+    ...(storage?.storageClassDeviceSets ?? []).map(({ count }) => count ?? 0),
+  ].reduce((sum, each) => sum + each, 0);
 }
 
 /** Undefined if none is missing, or if the operator is at work or says why itself, as Jackdaw's does of devices. */
@@ -69,38 +80,65 @@ export async function observeMissingOsds(
   if (ceph.type !== "answered" || cluster === undefined) return undefined;
   const [count, wanted] = [ceph.health.status.osdmap.num_osds, wantedBy(cluster)];
   const unborn = (ceph.checks.osdMap?.osds ?? []).flatMap(({ osd, up_from, state }) =>
-    up_from === 0 && !state.includes("destroyed") && labelled(deployments, "ceph-osd-id", String(osd)).length === 0 ? osd : [],
+    up_from === 0 &&
+    !state.includes("destroyed") &&
+    labelled(deployments, "ceph-osd-id", String(osd)).length === 0
+      ? osd
+      : [],
   );
-  const hasFew = count < Math.max(wanted, 1) || (count < 3 && ceph.checks.raised.some(({ code }) => code === "TOO_FEW_OSDS"));
+  const hasFew =
+    count < Math.max(wanted, 1) ||
+    (count < 3 && ceph.checks.raised.some(({ code }) => code === "TOO_FEW_OSDS"));
   const hosts = Map.groupBy(labelled(deployments, "app", apps.osd), (each) => boundTo(each));
   // an OSD on a claim may be on any node, and so may one whose Deployment is gone
-  const arePlaced = !hosts.has(undefined) && [...hosts.values()].flat().length >= count - unborn.length;
-  const unused = isRook && arePlaced ? nodes.filter((node) => !hosts.has(hostnameOf(node)) && selectionOn(cluster, node)) : [];
+  const arePlaced =
+    !hosts.has(undefined) && [...hosts.values()].flat().length >= count - unborn.length;
+  const unused =
+    isRook && arePlaced
+      ? nodes.filter((node) => !hosts.has(hostnameOf(node)) && selectionOn(cluster, node))
+      : [];
   const misfit = count > unborn.length ? misfitOf(ceph.checks) : undefined;
   const isCertain = unborn.length > 0 || (isRook && hasFew);
   const isLacking = isCertain || (unused.length > 0 && misfit?.hosts === hosts.size);
   const mayHaveForeign = unused.length > 0 && cluster.spec.storage?.useAllDevices === true;
   const isSettled = isWellUnderRook(cluster);
   if (!(isLacking || mayHaveForeign) || (!isSettled && count > 0)) return undefined;
-  const all = (await read(look, look.kube.list(Pod, { namespace: look.namespace, labels: { app: apps.prepare } }))) ?? [];
-  if (!isSettled && (all.length === 0 || all.some(({ status }) => status?.phase !== "Succeeded"))) return undefined;
+  const all =
+    (await read(
+      look,
+      look.kube.list(Pod, { namespace: look.namespace, labels: { app: apps.prepare } }),
+    )) ?? [];
+  if (!isSettled && (all.length === 0 || all.some(({ status }) => status?.phase !== "Succeeded")))
+    return undefined;
   // a node with OSDs also skips their disks
-  const hostOf = ({ spec }: Pod) => named(nodes, spec?.nodeName).map(hostnameOf)[0] ?? spec?.nodeName;
+  const hostOf = ({ spec }: Pod) =>
+    named(nodes, spec?.nodeName).map(hostnameOf)[0] ?? spec?.nodeName;
   const bare = all.filter((pod) => !hosts.has(hostOf(pod)));
   const haveOsds = count > unborn.length && (bare.length === 0 || !arePlaced);
   const asked = isRook ? (bare.length > 0 || !isLacking ? bare : all).slice(0, mostRead) : [];
   // without a sign of trouble, a log that the user may not read leaves no gap
   const reader = isLacking ? look : { ...look, gaps: [] };
-  const logs = await Promise.all(asked.map(async (pod) => ({ node: pod.spec?.nodeName ?? "", lines: await skipsOf(reader, pod) })));
+  const logs = await Promise.all(
+    asked.map(async (pod) => ({
+      node: pod.spec?.nodeName ?? "",
+      lines: await skipsOf(reader, pod),
+    })),
+  );
   const found = unused.flatMap((node) => {
     const { name } = node.metadata;
     const hasPod = all.some(({ spec }) => spec?.nodeName === name);
-    const cause = causeOn(cluster, node, hasPod ? (logs.find((each) => each.node === name)?.lines ?? []) : undefined);
+    const cause = causeOn(
+      cluster,
+      node,
+      hasPod ? (logs.find((each) => each.node === name)?.lines ?? []) : undefined,
+    );
     return cause !== undefined && (isLacking || cause.isForeign) ? { ...cause, name } : [];
   });
   if (!isCertain && found.length === 0) return undefined;
   const causes = [...Map.groupBy(found, ({ words }) => words).values()]
-    .flatMap((alike) => alike.slice(0, 1).map((cause) => ({ ...cause, nodes: alike.map(({ name }) => name) })))
+    .flatMap((alike) =>
+      alike.slice(0, 1).map((cause) => ({ ...cause, nodes: alike.map(({ name }) => name) })),
+    )
     .sort((a, b) => Number(a.isUsual === true) - Number(b.isUsual === true));
   const short = nodes
     .map((node) => ({
@@ -109,9 +147,21 @@ export async function observeMissingOsds(
       osds: hosts.get(hostnameOf(node))?.length ?? 0,
     }))
     .filter(({ devices, osds }) => osds > 0 && osds < devices.length);
-  const namesOn = (name: string) => named(nodes, name).flatMap((node) => selectionOn(cluster, node)?.names ?? []);
+  const namesOn = (name: string) =>
+    named(nodes, name).flatMap((node) => selectionOn(cluster, node)?.names ?? []);
   const [pods, skipped] = [await withLastWords(look, all), skippedDevices(logs, haveOsds, namesOn)];
-  return { count, wanted, isLacking, unborn, pods, skipped, haveOsds, short, causes, misfit: misfit?.words };
+  return {
+    count,
+    wanted,
+    isLacking,
+    unborn,
+    pods,
+    skipped,
+    haveOsds,
+    short,
+    causes,
+    misfit: misfit?.words,
+  };
 }
 
 /** A disk of another cluster is the likeliest cause; a partition with files, a loop device, or an omitted or unreadable one, is unlikely. */
@@ -120,7 +170,10 @@ function rankOf(line: string): number {
   if (code === "otherCluster") return 0;
   if (code === "unselected" || code === "unreadable") return 3;
   if (code === "other" && device === "") return 4;
-  return device.startsWith("loop") || (/\d$/.test(device) && (code === "filesystem" || code === "member")) ? 2 : 1;
+  return device.startsWith("loop") ||
+    (/\d$/.test(device) && (code === "filesystem" || code === "member"))
+    ? 2
+    : 1;
 }
 
 /** Rook's lines, each with its nodes. The disks of the system are left out, and with `haveOsds` those that may be the cluster's own. */
@@ -135,7 +188,8 @@ function skippedDevices(
     .filter(({ node, text }) => {
       const [{ code, device }, names] = [readSkip(text), namesOn(node)];
       // the log has only the kernel's names, so a link in the spec may mean any device
-      const isUnwanted = names.length > 0 && !names.some((name) => name === device || name.includes("/"));
+      const isUnwanted =
+        names.length > 0 && !names.some((name) => name === device || name.includes("/"));
       return !omitted.includes(code) && !(code === "unreadable" && isUnwanted);
     });
   return [...Map.groupBy(all, ({ text }) => text)]
@@ -145,18 +199,31 @@ function skippedDevices(
 
 /** How a prepare Pod has failed, also if a later attempt has completed. */
 function failureOf(pod: Stored<Pod>, now: number): string[] {
-  const wasKilled = pod.status?.containerStatuses?.some(({ lastState }) => lastState?.terminated?.reason === "OOMKilled") === true;
-  if (wasKilled) return [`Pod ${pod.metadata.name} was OOMKilled: raise or remove ${prepareFields.resources}.limits.memory`];
+  const wasKilled =
+    pod.status?.containerStatuses?.some(
+      ({ lastState }) => lastState?.terminated?.reason === "OOMKilled",
+    ) === true;
+  if (wasKilled)
+    return [
+      `Pod ${pod.metadata.name} was OOMKilled: raise or remove ${prepareFields.resources}.limits.memory`,
+    ];
   const trouble = podTroubleOf(pod, { now, fields: prepareFields });
   return trouble === undefined
     ? []
-    : [`Pod ${pod.metadata.name} ${sayShortly(trouble)}${typeof trouble.help === "string" ? `; ${trouble.help}` : ""}`];
+    : [
+        `Pod ${pod.metadata.name} ${sayShortly(trouble)}${typeof trouble.help === "string" ? `; ${trouble.help}` : ""}`,
+      ];
 }
 
 /** The entries of `storage.nodes` that match no Node, in words. Rook takes a Node's name or its hostname, whose label a user may choose. */
-function sayUnknownNodes(cluster: CephCluster | undefined, nodes: readonly Stored<Node>[]): string | undefined {
+function sayUnknownNodes(
+  cluster: CephCluster | undefined,
+  nodes: readonly Stored<Node>[],
+): string | undefined {
   const { useAllNodes, nodes: entries } = cluster?.spec.storage ?? {};
-  const known = new Set(nodes.flatMap(({ metadata }) => [metadata.name, ...Object.values(metadata.labels ?? {})]));
+  const known = new Set(
+    nodes.flatMap(({ metadata }) => [metadata.name, ...Object.values(metadata.labels ?? {})]),
+  );
   const unknown = (entries ?? []).flatMap(({ name }) => (!name || known.has(name) ? [] : name));
   if (useAllNodes || nodes.length === 0 || unknown.length === 0) return undefined;
   return `spec.storage.nodes names ${sayObjects(unknown)}, but the Nodes are ${sayObjects(nodes.map(hostnameOf))}`;
@@ -180,30 +247,54 @@ export function missingOsdProblems({
   readonly now: number;
 }): Problem[] {
   if (missingOsds === undefined) return [];
-  const { count, wanted, isLacking, unborn, pods, skipped, haveOsds, short, causes, misfit } = missingOsds;
+  const { count, wanted, isLacking, unborn, pods, skipped, haveOsds, short, causes, misfit } =
+    missingOsds;
   const has =
-    count === 0 ? "no OSD" : `only ${count} ${count === 1 ? "OSD" : "OSDs"}${wanted > count ? `, but the spec names ${wanted}` : ""}`;
+    count === 0
+      ? "no OSD"
+      : `only ${count} ${count === 1 ? "OSD" : "OSDs"}${wanted > count ? `, but the spec names ${wanted}` : ""}`;
   const logs = command`kubectl logs -l app=${apps.prepare} --tail=50`;
-  const ofUnborn = "mend what has stopped the prepare Pod, and restart the operator. Purge such an OSD only if its disk is gone or wiped";
+  const ofUnborn =
+    "mend what has stopped the prepare Pod, and restart the operator. Purge such an OSD only if its disk is gone or wiped";
   const wipe = haveOsds
     ? "the logs also list the disks of working OSDs as skipped, so leave those alone"
     : "wipe one only if nobody needs its data";
   const ofPods = `an OSD needs a device that exists and that the spec selects, without a file system, partitions or an earlier OSD; ${wipe}. Then restart the operator. For all reasons`;
-  const counts = short.map(({ node, devices, osds }) => `${node}: the spec names ${sayObjects(devices)}, but it has OSDs for only ${osds}`);
+  const counts = short.map(
+    ({ node, devices, osds }) =>
+      `${node}: the spec names ${sayObjects(devices)}, but it has OSDs for only ${osds}`,
+  );
   const unknownNodes = sayUnknownNodes(cluster, nodes);
   const failures = pods.flatMap((pod) => failureOf(pod, now));
-  const told = unborn.length > 0 || unknownNodes !== undefined || failures.length > 0 ? [] : causes.slice(0, mostTold);
-  const why = unknownNodes ?? (told.map((each) => `No OSD on ${sayObjects(each.nodes)}: ${each.words}`).join(". ") || sayNoNodes(cluster));
+  const told =
+    unborn.length > 0 || unknownNodes !== undefined || failures.length > 0
+      ? []
+      : causes.slice(0, mostTold);
+  const why =
+    unknownNodes ??
+    (told.map((each) => `No OSD on ${sayObjects(each.nodes)}: ${each.words}`).join(". ") ||
+      sayNoNodes(cluster));
   const ofNames = advise(
     "correct these names: each must be a Node's label kubernetes.io/hostname",
     command`kubectl get nodes -L kubernetes.io/hostname`,
   );
-  const ofSpec = advise("choose nodes and devices in spec.storage, or restart the operator if it has them");
+  const ofSpec = advise(
+    "choose nodes and devices in spec.storage, or restart the operator if it has them",
+  );
   const helpOn = ({ nodes: names, help: steps }: (typeof told)[number]) =>
-    steps.map((step, at) => (told.length > 1 && at === 0 ? { ...step, text: `${sayObjects(names)}: ${step.text}` } : step));
+    steps.map((step, at) =>
+      told.length > 1 && at === 0 ? { ...step, text: `${sayObjects(names)}: ${step.text}` } : step,
+    );
   const fallback = pods.length === 0 ? ofSpec : advise(ofPods, logs);
-  const help = unknownNodes === undefined ? (told.length === 0 ? [fallback] : told.flatMap(helpOn)) : [ofNames];
-  const fewerCopies = advise("for a test on so few OSDs, lower replicated.size of each pool instead; one copy is lost with its disk");
+  const help =
+    unknownNodes === undefined
+      ? told.length === 0
+        ? [fallback]
+        : told.flatMap(helpOn)
+      : [ofNames];
+  const fewerCopies = advise(
+    "for a test on so few OSDs, lower replicated.size of each pool instead; one copy is lost with its disk",
+  );
   const lack = isLacking ? `Ceph has ${has}` : "Rook has left out a disk of another Ceph cluster";
   return [
     {
@@ -215,7 +306,10 @@ export function missingOsdProblems({
           : `Ceph has ${sayObjects(unborn.map((id) => `osd.${id}`))}, whose preparation has not led to a Deployment`,
       detail: [why, misfit].filter((part) => part !== undefined).join(". "),
       evidence: [...failures, ...skipped, ...counts].slice(0, mostShown),
-      help: unborn.length > 0 ? [advise(ofUnborn, logs)] : [...help, ...(misfit !== undefined && count >= wanted ? [fewerCopies] : [])],
+      help:
+        unborn.length > 0
+          ? [advise(ofUnborn, logs)]
+          : [...help, ...(misfit !== undefined && count >= wanted ? [fewerCopies] : [])],
       explains:
         count - unborn.length < 3 || (misfit !== undefined && told.length > 0)
           ? ["placement", "devices", ...(count === unborn.length ? ["osd", "inactive"] : [])]
@@ -226,14 +320,21 @@ export function missingOsdProblems({
 }
 
 /** The step for a failing OSD that Ceph has given up while its Deployment has stayed; none for another daemon. */
-export function helpWithLeftover({ ceph, deployments }: Pick<Around, "ceph" | "deployments">, deployment: Deployment): Advice[] {
+export function helpWithLeftover(
+  { ceph, deployments }: Pick<Around, "ceph" | "deployments">,
+  deployment: Deployment,
+): Advice[] {
   const osd = osdOfDeployment(deployment);
   if (osd === undefined || ceph.type !== "answered") return [];
   const { num_osds, num_up_osds } = ceph.health.status.osdmap;
-  const ready = labelled(deployments, "app", apps.osd).filter(({ status }) => status?.readyReplicas).length;
+  const ready = labelled(deployments, "app", apps.osd).filter(
+    ({ status }) => status?.readyReplicas,
+  ).length;
   // the map of a healthy Ceph is not read, and an OSD that crashes is not up
   const isKnown =
-    ceph.checks.osdMap?.osds.some(({ osd: id, state }) => id === osd.id && !state.includes("destroyed")) ??
+    ceph.checks.osdMap?.osds.some(
+      ({ osd: id, state }) => id === osd.id && !state.includes("destroyed"),
+    ) ??
     (ready !== num_osds || num_up_osds !== num_osds);
   const text = `Ceph no longer has osd.${osd.id}, which was purged or destroyed: delete its Deployment; it returns while its disk is selected and has the old OSD`;
   return isKnown || num_osds === 0 ? [] : [advise(text)];

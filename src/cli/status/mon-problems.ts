@@ -5,7 +5,12 @@ import { adviceOf, sayObjects, type Trouble } from "../../daemons/diagnosis/trou
 import { addressArgument, isMonDeployment } from "../../daemons/known-mons.ts";
 import { labelled, withHostname } from "../../daemons/lookups.ts";
 import { boundTo } from "../../daemons/pod/pods.ts";
-import { apps, explainMonExit, nodeAddresses, storeAnswerOf } from "../../kinds/ceph-cluster/for-commands.ts";
+import {
+  apps,
+  explainMonExit,
+  nodeAddresses,
+  storeAnswerOf,
+} from "../../kinds/ceph-cluster/for-commands.ts";
 import type { Observed } from "./observe.ts";
 import { isRook } from "./operator.ts";
 import type { Problem } from "./problems.ts";
@@ -21,7 +26,10 @@ export const helpRunningMons: Readonly<Advice> = advise(
 );
 
 /** One problem for the mons that have found the store of another cluster, and one for those without a store. */
-export function storeProblems({ ceph, deployments }: Observed, away: readonly { readonly trouble: Trouble | undefined }[]): Problem[] {
+export function storeProblems(
+  { ceph, deployments }: Observed,
+  away: readonly { readonly trouble: Trouble | undefined }[],
+): Problem[] {
   const troubles = away.flatMap(({ trouble }) => trouble ?? []);
   const answers = troubles.flatMap((trouble) => {
     const answer = storeAnswerOf(trouble);
@@ -30,45 +38,85 @@ export function storeProblems({ ceph, deployments }: Observed, away: readonly { 
   const hasQuorum = ceph.type === "answered";
   // after a reinstallation, mons on other nodes than before form an empty cluster, which a recovery replaces
   const isInUse = hasQuorum && labelled(deployments, "app", apps.osd).length > 0;
-  return [...Map.groupBy(answers, ({ code }) => code).values()].flatMap(([first, ...others]): Problem[] => {
-    if (first === undefined) return [];
-    const mons = `${others.length === 0 ? "mon" : "mons"} ${sayObjects([first, ...others].map(({ mon }) => mon))}`;
-    const summary = first.code === "lostStore" ? `There is no store of ${mons}` : `A store of another cluster is in the place of ${mons}`;
-    const all = adviceOf(explainMonExit(first.trouble, troubles));
-    const help = isInUse && first.code === "foreignStore" ? all.filter(({ commands = [] }) => commands.length === 0) : all;
-    // without mons, no other daemon starts
-    const explains = hasQuorum ? ["mon"] : ["mon", "stores"];
-    return [{ severity: "fault", code: "DaemonDown", summary, since: first.trouble.since, help, explains, follows: ["recovery"] }];
-  });
+  return [...Map.groupBy(answers, ({ code }) => code).values()].flatMap(
+    ([first, ...others]): Problem[] => {
+      if (first === undefined) return [];
+      const mons = `${others.length === 0 ? "mon" : "mons"} ${sayObjects([first, ...others].map(({ mon }) => mon))}`;
+      const summary =
+        first.code === "lostStore"
+          ? `There is no store of ${mons}`
+          : `A store of another cluster is in the place of ${mons}`;
+      const all = adviceOf(explainMonExit(first.trouble, troubles));
+      const help =
+        isInUse && first.code === "foreignStore"
+          ? all.filter(({ commands = [] }) => commands.length === 0)
+          : all;
+      // without mons, no other daemon starts
+      const explains = hasQuorum ? ["mon"] : ["mon", "stores"];
+      return [
+        {
+          severity: "fault",
+          code: "DaemonDown",
+          summary,
+          since: first.trouble.since,
+          help,
+          explains,
+          follows: ["recovery"],
+        },
+      ];
+    },
+  );
 }
 
 /** Rook's mons form an empty cluster with the old fsid if all have lost their stores. */
 export function emptyMapProblems({ ceph, deployments }: Observed): Problem[] {
-  const count = labelled(deployments, "app", apps.osd).filter(({ spec }) => spec?.replicas !== 0).length;
+  const count = labelled(deployments, "app", apps.osd).filter(
+    ({ spec }) => spec?.replicas !== 0,
+  ).length;
   if (ceph.type !== "answered" || ceph.health.status.osdmap.num_osds > 0 || count === 0) return [];
   const summary = `The mons know no OSD, although Kubernetes has ${count}: they may have started without their stores`;
-  const help = [advise("wipe nothing, and see how to get the cluster back", command`jackdaw recover --dry-run`)];
-  return [{ severity: "outage", code: "OSDsUnknown", summary, help, explains: ["osd", "stores", "placement"], follows: ["recovery"] }];
+  const help = [
+    advise("wipe nothing, and see how to get the cluster back", command`jackdaw recover --dry-run`),
+  ];
+  return [
+    {
+      severity: "outage",
+      code: "OSDsUnknown",
+      summary,
+      help,
+      explains: ["osd", "stores", "placement"],
+      follows: ["recovery"],
+    },
+  ];
 }
 
 /** Mons run on without their Secret or their endpoints, but the next pass of Rook takes that absence for a new cluster. */
 export function identityProblems(seen: Observed): Problem[] {
   const lacksKeys = seen.ceph.type === "notAsked" && seen.ceph.lacksIdentity === true;
-  if (!isRook(seen) || !(lacksKeys || (seen.lacksEndpoints && seen.ceph.type === "answered"))) return [];
-  const lack = lacksKeys ? "Secret rook-ceph-mon lacks the cluster's keys" : "ConfigMap rook-ceph-mon-endpoints lists none";
+  if (!isRook(seen) || !(lacksKeys || (seen.lacksEndpoints && seen.ceph.type === "answered")))
+    return [];
+  const lack = lacksKeys
+    ? "Secret rook-ceph-mon lacks the cluster's keys"
+    : "ConfigMap rook-ceph-mon-endpoints lists none";
   const summary = `Mons run, but ${lack}, so Rook may begin a new cluster`;
-  const help = [advise("restart nothing, and get that back from the mons", command`jackdaw recover`)];
+  const help = [
+    advise("restart nothing, and get that back from the mons", command`jackdaw recover`),
+  ];
   return [{ severity: "fault", code: "IdentityLost", summary, help, follows: ["recovery"] }];
 }
 
 /** An uninstallation that removes the operator first leaves the mons' ConfigMap and Secret behind, and a new cluster takes them for its own. */
 export function leftoverProblems({ cluster, deployments, losesEndpoints }: Observed): Problem[] {
-  if (!losesEndpoints || cluster === undefined || cluster.metadata.deletionTimestamp !== undefined) return [];
+  if (!losesEndpoints || cluster === undefined || cluster.metadata.deletionTimestamp !== undefined)
+    return [];
   const isNew = labelled(deployments, "app", apps.osd).length === 0;
   const summary = `ConfigMap rook-ceph-mon-endpoints is ${isNew ? "left from an earlier cluster" : "being deleted"}: only its finalizer keeps it`;
-  const afresh = ". Only if nobody needs that cluster, delete this one, remove both finalizers, empty dataDirHostPath, and install again";
+  const afresh =
+    ". Only if nobody needs that cluster, delete this one, remove both finalizers, empty dataDirHostPath, and install again";
   const help = [
-    advise(`save it and Secret rook-ceph-mon, which have the mons' addresses and keys${isNew ? afresh : ", and leave their finalizers"}`),
+    advise(
+      `save it and Secret rook-ceph-mon, which have the mons' addresses and keys${isNew ? afresh : ", and leave their finalizers"}`,
+    ),
   ];
   return [
     {
@@ -91,25 +139,61 @@ export function familyProblems(seen: Observed): Problem[] {
     .find((each) => each.includes(":") !== (ipFamily === "IPv6"));
   if (address === undefined) return [];
   const summary = `network.ipFamily is ${ipFamily}, but a mon listens on ${address}, the first address of its Pod`;
-  const help = [advise(`let the Pod network assign ${ipFamily} first, or give a new cluster the other ipFamily`)];
-  return [{ severity: "fault", code: "MonFamilyWrong", summary, help, explains: ["mon"], follows: ["recovery"] }];
+  const help = [
+    advise(
+      `let the Pod network assign ${ipFamily} first, or give a new cluster the other ipFamily`,
+    ),
+  ];
+  return [
+    {
+      severity: "fault",
+      code: "MonFamilyWrong",
+      summary,
+      help,
+      explains: ["mon"],
+      follows: ["recovery"],
+    },
+  ];
 }
 
 /** Mons on the host network listen on their nodes' addresses, which the monmap contains. */
 export function addressProblems({ ceph, deployments, nodes }: Observed): Problem[] {
   const moved = deployments.filter(isMonDeployment).flatMap((deployment) => {
-    const [address, [node]] = [addressArgument(deployment), withHostname(nodes, boundTo(deployment) ?? "")];
+    const [address, [node]] = [
+      addressArgument(deployment),
+      withHostname(nodes, boundTo(deployment) ?? ""),
+    ];
     const isOnHost = deployment.spec?.template.spec?.hostNetwork === true;
-    if (!isOnHost || address === undefined || node === undefined || nodeAddresses(node).includes(address)) return [];
+    if (
+      !isOnHost ||
+      address === undefined ||
+      node === undefined ||
+      nodeAddresses(node).includes(address)
+    )
+      return [];
     return [`${address} on ${node.metadata.name}`];
   });
   const hasMajority = moved.length * 2 < deployments.filter(isMonDeployment).length;
   if (ceph.type !== "silent" || moved.length === 0 || hasMajority) return [];
   const help = [
-    advise(`add the former addresses next to the new ones, with "ip address add": ${moved.join(", ")}`),
-    advise("then restart Ceph's Pods", command`kubectl delete pod -l rook_cluster=${deployments[0]?.metadata.namespace}`),
+    advise(
+      `add the former addresses next to the new ones, with "ip address add": ${moved.join(", ")}`,
+    ),
+    advise(
+      "then restart Ceph's Pods",
+      command`kubectl delete pod -l rook_cluster=${deployments[0]?.metadata.namespace}`,
+    ),
     advise("remove them again as docs/troubleshooting.md#all-nodes-have-new-addresses describes"),
   ];
   const summary = "The nodes of most mons have new addresses, but the monmap has the former ones";
-  return [{ severity: "fault", code: "MonAddressesChanged", summary, help, explains: ["mon", "stores"], follows: ["recovery"] }];
+  return [
+    {
+      severity: "fault",
+      code: "MonAddressesChanged",
+      summary,
+      help,
+      explains: ["mon", "stores"],
+      follows: ["recovery"],
+    },
+  ];
 }

@@ -7,12 +7,19 @@ import { CephError } from "../../ceph/ceph-error.ts";
 import { ConfigMap, Deployment, NetworkPolicy, Pod, Service } from "../../kube/index.ts";
 
 const laterMs = 600_000;
-const inState = (state: string) => [`debug 2026-01-01T00:09:00.000+0000 7f1188aba700  1 mon.a@0(${state}) e3 handle_auth_request`];
+const inState = (state: string) => [
+  `debug 2026-01-01T00:09:00.000+0000 7f1188aba700  1 mon.a@0(${state}) e3 handle_auth_request`,
+];
 
 /** A cluster whose operator has this error from Ceph. */
-async function failingScene({ isSilent = false, message = "failed to get status. . timed out: exit status 1" } = {}) {
+async function failingScene({
+  isSilent = false,
+  message = "failed to get status. . timed out: exit status 1",
+} = {}) {
   const scene = await rookScene();
-  const status = { ceph: { health: "HEALTH_ERR", details: { error: { severity: "Urgent", message } } } };
+  const status = {
+    ceph: { health: "HEALTH_ERR", details: { error: { severity: "Urgent", message } } },
+  };
   await scene.kube.mergePatch(CephCluster, keyOf(namespace), { status }, { subresource: "status" });
   if (isSilent)
     scene.world.ceph.intercept(({ prefix }) => {
@@ -24,9 +31,12 @@ async function failingScene({ isSilent = false, message = "failed to get status.
 describe("mons that run and do not answer", () => {
   test("are judged by the state in their logs, once they have had time to join", async () => {
     const { see } = await failingScene({ isSilent: true });
-    const summaryOf = async (state: string, ms = laterMs) => (await see(inState(state), ms)).problems[0]?.summary;
+    const summaryOf = async (state: string, ms = laterMs) =>
+      (await see(inState(state), ms)).problems[0]?.summary;
 
-    expect(await summaryOf("probing")).toMatch(/^mon a on node\d, .* are probing.*the network between their nodes/);
+    expect(await summaryOf("probing")).toMatch(
+      /^mon a on node\d, .* are probing.*the network between their nodes/,
+    );
     expect(await summaryOf("electing")).toContain("no election ends");
     expect(await summaryOf("leader")).toContain("the network does not carry requests");
     expect(await summaryOf("probing", -laterMs)).toMatch(/^The mons have no quorum/);
@@ -36,13 +46,17 @@ describe("mons that run and do not answer", () => {
     const { kube, see } = await failingScene({ isSilent: true });
     await kube.delete(Service, keyOf("rook-ceph-mon-b"));
 
-    expect((await see()).problems[0]).toMatchObject({ code: "MonServiceWrong", evidence: [expect.stringMatching(/^mon b .* is missing/)] });
+    expect((await see()).problems[0]).toMatchObject({
+      code: "MonServiceWrong",
+      evidence: [expect.stringMatching(/^mon b .* is missing/)],
+    });
   });
 
   test("have an earlier cluster's store if the first one looks for others", async () => {
     const { kube, world, see } = await failingScene({ isSilent: true });
     for (const { metadata } of await kube.list(Deployment, { namespace }))
-      if (!/operator|mon-a/.test(metadata.name)) await kube.delete(Deployment, keyOf(metadata.name));
+      if (!/operator|mon-a/.test(metadata.name))
+        await kube.delete(Deployment, keyOf(metadata.name));
     await world.clock.advance(60_000);
     expect((await see(inState("probing"), laterMs)).problems[0]?.code).toBe("MonStoreOld");
 
@@ -65,25 +79,50 @@ describe("an operator that Ceph does not answer", () => {
     });
     expect(remediesOf(await see())).toMatch(/^first check that NetworkPolicy deny/);
 
-    const ownerReferences = [{ apiVersion: "apps/v1", kind: "DaemonSet", name: "cilium", uid: "1" }];
+    const ownerReferences = [
+      { apiVersion: "apps/v1", kind: "DaemonSet", name: "cilium", uid: "1" },
+    ];
     for (const [name, hostNetwork] of [
       ["a-tenants", false],
       ["cilium-x", true],
     ] as const) {
-      const metadata = { namespace: "shop", name, labels: { "k8s-app": "cilium" }, ownerReferences };
-      const spec = { nodeName: "node1", hostNetwork, containers: [{ name: "agent", image: "cilium" }] };
-      await setStatus(Pod, await kube.create(Pod, { apiVersion: "v1", kind: "Pod", metadata, spec }), { phase: "Running", conditions: [] });
+      const metadata = {
+        namespace: "shop",
+        name,
+        labels: { "k8s-app": "cilium" },
+        ownerReferences,
+      };
+      const spec = {
+        nodeName: "node1",
+        hostNetwork,
+        containers: [{ name: "agent", image: "cilium" }],
+      };
+      await setStatus(
+        Pod,
+        await kube.create(Pod, { apiVersion: "v1", kind: "Pod", metadata, spec }),
+        { phase: "Running", conditions: [] },
+      );
     }
-    expect(remediesOf(await see([], laterMs))).toMatch(/^the network of node1 is broken: Pod cilium-x/);
+    expect(remediesOf(await see([], laterMs))).toMatch(
+      /^the network of node1 is broken: Pod cilium-x/,
+    );
   });
 
   test("is not cut off after one failed check", async () => {
     const { kube, world, see } = await failingScene();
     await world.clock.advance(laterMs);
     const ceph = { lastChanged: new Date(world.clock.now()).toISOString() };
-    await kube.mergePatch(CephCluster, keyOf(namespace), { status: { ceph } }, { subresource: "status" });
+    await kube.mergePatch(
+      CephCluster,
+      keyOf(namespace),
+      { status: { ceph } },
+      { subresource: "status" },
+    );
 
-    expect([(await see()).state, (await see([], laterMs)).problems[0]?.code]).toEqual(["healthy", "OperatorCutOff"]);
+    expect([(await see()).state, (await see([], laterMs)).problems[0]?.code]).toEqual([
+      "healthy",
+      "OperatorCutOff",
+    ]);
   });
 
   test.each([
@@ -93,7 +132,11 @@ describe("an operator that Ceph does not answer", () => {
     const { world, see } = await failingScene();
     await world.clock.advance(laterMs);
     const detail = [`mon.b clock skew ${seconds}s > max 0.05s (latency 0.002s)`];
-    world.ceph.setHealth("MON_CLOCK_SKEW", { severity: "HEALTH_WARN", message: "clock skew detected on mon.b", detail });
+    world.ceph.setHealth("MON_CLOCK_SKEW", {
+      severity: "HEALTH_WARN",
+      message: "clock skew detected on mon.b",
+      detail,
+    });
 
     expect((await see()).problems[0]).toMatchObject({ code, severity: "fault" });
   });
@@ -110,7 +153,8 @@ describe("an operator that Ceph does not answer", () => {
 
 test("an error that only Rook's log has is a warning while it lasts", async () => {
   const { world, see } = await rookScene();
-  const stamp = (age: number) => new Date(world.clock.now() + laterMs - age * 1000).toISOString().replace("T", " ").slice(0, -1);
+  const stamp = (age: number) =>
+    new Date(world.clock.now() + laterMs - age * 1000).toISOString().replace("T", " ").slice(0, -1);
   const stateOf = async (text: string, ...ages: number[]) =>
     (
       await see(
@@ -118,21 +162,42 @@ test("an error that only Rook's log has is a warning while it lasts", async () =
         laterMs,
       )
     ).state;
-  const [own, modules] = ["op-mon: [rook-ceph] failed to failover mon", 'op-mgr: [rook-ceph] failed modules: "dashboard"'];
+  const [own, modules] = [
+    "op-mon: [rook-ceph] failed to failover mon",
+    'op-mgr: [rook-ceph] failed modules: "dashboard"',
+  ];
   const ofWatch = [400, 200, 20].map(
-    (age) => `E${stamp(age).slice(5).replace("-", "")}  6 reflector.go:1] Failed to watch password=Hunter2`,
+    (age) =>
+      `E${stamp(age).slice(5).replace("-", "")}  6 reflector.go:1] Failed to watch password=Hunter2`,
   );
 
   expect(await stateOf(own, 400, 200, 20)).toBe("warning");
   expect(await stateOf(own, 22, 21, 20)).toBe("healthy");
   expect(await stateOf(own, 590, 450, 310)).toBe("healthy");
   expect(await stateOf(own.replace("rook-ceph", "other"), 400, 200, 20)).toBe("healthy");
-  expect(await stateOf('op-bucket-prov: no bucket policy for bucket "a", so no need to drop policy', 400, 200, 20)).toBe("healthy");
-  for (const text of ['failed to update noout in cluster "rook-ceph/a"', 'more than one CephCluster found in the namespace "rook-ceph"']) {
+  expect(
+    await stateOf(
+      'op-bucket-prov: no bucket policy for bucket "a", so no need to drop policy',
+      400,
+      200,
+      20,
+    ),
+  ).toBe("healthy");
+  for (const text of [
+    'failed to update noout in cluster "rook-ceph/a"',
+    'more than one CephCluster found in the namespace "rook-ceph"',
+  ]) {
     expect(await stateOf(text, 400, 200, 20)).toBe("warning");
     expect(await stateOf(text.replace("rook-ceph", "other"), 400, 200, 20)).toBe("healthy");
   }
   expect(await stateOf(modules, 500)).toBe("warning");
-  expect((await see([`${stamp(500)} E | ${modules}`, `${stamp(9)} I | op-mgr: [rook-ceph] start running mgr`])).state).toBe("healthy");
+  expect(
+    (
+      await see([
+        `${stamp(500)} E | ${modules}`,
+        `${stamp(9)} I | op-mgr: [rook-ceph] start running mgr`,
+      ])
+    ).state,
+  ).toBe("healthy");
   expect(screen(await see(ofWatch, laterMs))).toMatch(/Failed to watch password=(?!Hunter2)/);
 });

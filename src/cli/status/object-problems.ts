@@ -48,10 +48,16 @@ const ofCause: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** Reasons that say that the object's own daemons are away. Rook has the last two for whatever it waits for. */
-const aboutDaemons = /^(Starting|Updating|Scaling|Replacing|NodeDrained|MonFailoverBlocked|Progressing|ReconcileFailed)/;
+const aboutDaemons =
+  /^(Starting|Updating|Scaling|Replacing|NodeDrained|MonFailoverBlocked|Progressing|ReconcileFailed)/;
 
 /** Reasons that say why an OSD is not created. */
-const aboutDevices: readonly string[] = ["DevicesRefused", "NoUsableDevices", "StorageNotSupported", "PreparingOSDs"];
+const aboutDevices: readonly string[] = [
+  "DevicesRefused",
+  "NoUsableDevices",
+  "StorageNotSupported",
+  "PreparingOSDs",
+];
 
 /** Rook fails a store while its zone is not Ready, so zones come first. */
 const isZone = ({ object }: ObjectState) => object.kind === "CephObjectZone";
@@ -63,7 +69,12 @@ export function objectProblems(
   isOperatorDown: boolean,
 ): { readonly causes: Problem[]; readonly effects: Problem[] } {
   const alike = (state: ObjectState) =>
-    [state.object.kind, state.reason, isOfTenant(seen, state), state.message.replaceAll(state.object.metadata.name, "")].join(" ");
+    [
+      state.object.kind,
+      state.reason,
+      isOfTenant(seen, state),
+      state.message.replaceAll(state.object.metadata.name, ""),
+    ].join(" ");
   const groups = Map.groupBy(
     states.filter(({ isReady }) => !isReady).sort((a, b) => Number(isZone(b)) - Number(isZone(a))),
     alike,
@@ -71,10 +82,23 @@ export function objectProblems(
   const all = [...groups.values()].flatMap((group) => unreadyProblem(seen, group));
   // what a stale status says may be over
   if (isOperatorDown)
-    return { causes: [], effects: all.map((each) => ({ ...each, severity: "fault", claims: [], explains: [], follows: ["operator"] })) };
+    return {
+      causes: [],
+      effects: all.map((each) => ({
+        ...each,
+        severity: "fault",
+        claims: [],
+        explains: [],
+        follows: ["operator"],
+      })),
+    };
   return {
     causes: all.filter(({ code }) => !(code in ofEffect)),
-    effects: [...all.filter(({ code }) => code in ofEffect), ...sideProblems(seen, states), ...mirroringProblems(seen, states)],
+    effects: [
+      ...all.filter(({ code }) => code in ofEffect),
+      ...sideProblems(seen, states),
+      ...mirroringProblems(seen, states),
+    ],
   };
 }
 
@@ -90,24 +114,37 @@ function unreadyProblem(seen: Observed, group: readonly ObjectState[]): Problem[
   // Ceph's own answer is newer than the status: if the fault lasts, this problem is only its effect
   const isOutdated = reason in healthReasons && seen.ceph.type === "answered";
   const remedy = isOutdated
-    ? ({ severity: "progress", detail: "Ceph reports this no longer, and the operator has yet to notice", help: [helpToWait] } as const)
+    ? ({
+        severity: "progress",
+        detail: "Ceph reports this no longer, and the operator has yet to notice",
+        help: [helpToWait],
+      } as const)
     : remedyOf(seen, first);
   const isDeleting = object.metadata.deletionTimestamp !== undefined;
-  const own = aboutDaemons.test(reason) ? (definition.daemonTypes ?? []).map(({ type }) => type) : [];
+  const own = aboutDaemons.test(reason)
+    ? (definition.daemonTypes ?? []).map(({ type }) => type)
+    : [];
   const objects = group.map(({ title }) => title);
-  const predicate = isDeleting ? (first.isProgressing ? "being deleted" : "not deleted yet") : "not Ready";
+  const predicate = isDeleting
+    ? first.isProgressing
+      ? "being deleted"
+      : "not deleted yet"
+    : "not Ready";
   // in a larger cluster, a device that is not used takes nothing away
   const hasFewOsds = seen.ceph.type === "answered" && seen.ceph.health.status.osdmap.num_osds < 3;
   const lacksOsds = hasFewOsds && remedy.severity === "fault" && aboutDevices.includes(reason);
   const affectsData = remedy.severity === "outage" || isDeleting || reason === "NotEnoughDomains";
   const evidence = quotedCauses(message);
   const known = new Set(evidence.flatMap((cause) => remedyFor(cause) ?? []));
-  const zone = reason === "ReconcileFailed" ? (object as CephObjectStore).spec?.zone?.name : undefined;
+  const zone =
+    reason === "ReconcileFailed" ? (object as CephObjectStore).spec?.zone?.name : undefined;
   return [
     {
       ...remedy,
       help: [
-        ...[...known].filter((words) => !remedy.help.some(({ text }) => text === words)).map((words) => advise(words)),
+        ...[...known]
+          .filter((words) => !remedy.help.some(({ text }) => text === words))
+          .map((words) => advise(words)),
         ...remedy.help,
       ],
       evidence,
@@ -117,14 +154,22 @@ function unreadyProblem(seen: Observed, group: readonly ObjectState[]): Problem[
       since: first.since,
       claims: group.flatMap((each) => affectedBy(seen, each, affectsData)),
       objects,
-      isOfTenant: isOfTenant(seen, first) && !(reason === unseen.reason && remedy.severity === "progress"),
-      explains: lacksOsds ? ["placement", "devices"] : isZone(first) ? objects : (ofCause[reason] ?? own),
+      isOfTenant:
+        isOfTenant(seen, first) && !(reason === unseen.reason && remedy.severity === "progress"),
+      explains: lacksOsds
+        ? ["placement", "devices"]
+        : isZone(first)
+          ? objects
+          : (ofCause[reason] ?? own),
       follows: [
         "recovery",
         ...(ofEffect[reason] ?? []),
         ...own,
         ...(zone ? [`CephObjectZone ${zone}`] : []),
-        ...(reason === "NotEnoughDomains" || (isRook(seen) && object !== seen.cluster && aboutDaemons.test(reason)) ? ["devices"] : []),
+        ...(reason === "NotEnoughDomains" ||
+        (isRook(seen) && object !== seen.cluster && aboutDaemons.test(reason))
+          ? ["devices"]
+          : []),
       ],
     },
   ];
@@ -137,7 +182,9 @@ function affectedBy(seen: Observed, { object }: ObjectState, affectsData: boolea
 
 /** `CephBlockPool a, b and c` for titles of one kind. */
 export function formatTitles(titles: readonly string[]): string {
-  return sayObjects(titles.map((title, index) => (index === 0 ? title : title.slice(title.indexOf(" ") + 1))));
+  return sayObjects(
+    titles.map((title, index) => (index === 0 ? title : title.slice(title.indexOf(" ") + 1))),
+  );
 }
 
 /** The part of a status in which Rook repeats what Ceph says of mirroring. */
@@ -156,10 +203,18 @@ const passingStates: readonly string[] = ["syncing", "starting_replay", "stoppin
 /** Ceph has no health check for mirroring, and Rook calls a pool Ready whose mirroring fails. */
 function mirroringProblems(seen: Observed, states: readonly ObjectState[]): Problem[] {
   return (isRook(seen) ? states : []).flatMap(({ title, object }): Problem[] => {
-    const { mirroringStatus, mirroringInfo: { peers = [] } = {} } = (object.status ?? {}) as Mirrored;
-    const { health, daemon_health, image_health, states: counts = {} } = mirroringStatus?.summary ?? {};
+    const { mirroringStatus, mirroringInfo: { peers = [] } = {} } = (object.status ??
+      {}) as Mirrored;
+    const {
+      health,
+      daemon_health,
+      image_health,
+      states: counts = {},
+    } = mirroringStatus?.summary ?? {};
     if (health !== "WARNING" && health !== "ERROR") return [];
-    const images = Object.entries(counts).filter(([state, count]) => count > 0 && state !== "replaying" && state !== "stopped");
+    const images = Object.entries(counts).filter(
+      ([state, count]) => count > 0 && state !== "replaying" && state !== "stopped",
+    );
     // a cluster that only sends needs no daemon
     const onlySends = peers.length > 0 && peers.every(({ direction }) => direction === "tx-only");
     const lacksDaemon = daemon_health !== "OK" && !onlySends;
@@ -174,7 +229,13 @@ function mirroringProblems(seen: Observed, states: readonly ObjectState[]): Prob
     const words = lacksDaemon
       ? "a cluster that receives images needs a CephRBDMirror that reaches the other's mons and OSDs, and its peer's token; see"
       : "rbd mirror pool status --verbose names the images and their errors, in the cluster that receives them; see also";
-    return [{ ...common, severity: "warning", help: [advise(words, command`kubectl logs -l app=rook-ceph-rbd-mirror --tail=50`)] }];
+    return [
+      {
+        ...common,
+        severity: "warning",
+        help: [advise(words, command`kubectl logs -l app=rook-ceph-rbd-mirror --tail=50`)],
+      },
+    ];
   });
 }
 
@@ -182,20 +243,32 @@ function mirroringProblems(seen: Observed, states: readonly ObjectState[]): Prob
 function sideProblems(seen: Observed, states: readonly ObjectState[]): Problem[] {
   const cluster = seen.cluster ?? { spec: {} };
   // an object names only its own pools, so the operator's sentences about a fault have just their remedy in common
-  const remedies = faultsOf(seen).map((fault) => formatFault(fault, cluster).slice(explainFault(fault, cluster).what.length));
-  const isNew = (warning: string) => !warning.startsWith(servedWithout) && !remedies.some((remedy) => warning.endsWith(remedy));
+  const remedies = faultsOf(seen).map((fault) =>
+    formatFault(fault, cluster).slice(explainFault(fault, cluster).what.length),
+  );
+  const isNew = (warning: string) =>
+    !warning.startsWith(servedWithout) && !remedies.some((remedy) => warning.endsWith(remedy));
   const told = states.flatMap(({ title, definition, object, isReady, message }) => {
     const [verdict = "", ...warnings] = message.split(warningMark);
     const done = `${definition.traits.done(object).message}; `;
     const remarks = isReady && verdict.startsWith(done) ? [verdict.slice(done.length)] : [];
     return [
-      ...warnings.filter(isNew).map((text) => ({ title, text, severity: "warning" as const, code: "AtRisk" })),
+      ...warnings
+        .filter(isNew)
+        .map((text) => ({ title, text, severity: "warning" as const, code: "AtRisk" })),
       ...remarks.map((text) => ({ title, text, severity: "note" as const, code: "Remark" })),
     ];
   });
   return [...Map.groupBy(told, ({ text }) => text).values()].flatMap(([first, ...others]) => {
     if (first === undefined) return [];
     const { severity, code, title, text } = first;
-    return [{ severity, code, summary: `${title}${others.length === 0 ? "" : ` (also ${others.length} more)`}: ${text}`, help: [] }];
+    return [
+      {
+        severity,
+        code,
+        summary: `${title}${others.length === 0 ? "" : ` (also ${others.length} more)`}: ${text}`,
+        help: [],
+      },
+    ];
   });
 }

@@ -36,25 +36,53 @@ export function objectStates(seen: Observed): ObjectState[] {
   });
 }
 
-const classOf = (claim: Managed["object"]) => (claim as ObjectBucketClaim).spec.storageClassName ?? "";
+const classOf = (claim: Managed["object"]) =>
+  (claim as ObjectBucketClaim).spec.storageClassName ?? "";
 
 /** Whether it is a bucket claim that waits for a StorageClass which does not exist, and may be meant for Ceph. */
 function lacksClass({ classes }: Observed["csi"], object: Managed["object"]): boolean {
   const isWaiting = object.kind === ObjectBucketClaim.kind && object.status?.phase !== "Bound";
-  const hasRival = classes.some(({ provisioner }) => /\/(bucket|obc)/.test(provisioner) && !isBucketProvisioner(provisioner));
-  return isWaiting && classes.length > 0 && named(classes, classOf(object)).length === 0 && (!hasRival || isNamedForCeph(classOf(object)));
+  const hasRival = classes.some(
+    ({ provisioner }) => /\/(bucket|obc)/.test(provisioner) && !isBucketProvisioner(provisioner),
+  );
+  return (
+    isWaiting &&
+    classes.length > 0 &&
+    named(classes, classOf(object)).length === 0 &&
+    (!hasRival || isNamedForCeph(classOf(object)))
+  );
 }
 
 /** Why Rook leaves a bucket claim waiting without a word; undefined if its class may be right. */
-function mistakeInClass({ csi, objects, now, causes }: Observed, object: Managed["object"]): string | undefined {
+function mistakeInClass(
+  { csi, objects, now, causes }: Observed,
+  object: Managed["object"],
+): string | undefined {
   const isWaiting = object.kind === ObjectBucketClaim.kind && object.status?.phase !== "Bound";
   const [found] = isWaiting ? named(csi.classes, classOf(object)) : [];
-  if (found === undefined || now - Date.parse(object.metadata.creationTimestamp) < patience.silentMs) return undefined;
-  const { objectStoreName: name, objectStoreNamespace: namespace, endpoint } = found.parameters ?? {};
-  const hasStore = objects.some((each) => each.object.kind === "CephObjectStore" && pathOf(each.object) === `${namespace}/${name}`);
-  if (!hasStore && endpoint === undefined) return `its StorageClass names the CephObjectStore ${namespace}/${name}, which does not exist`;
+  if (
+    found === undefined ||
+    now - Date.parse(object.metadata.creationTimestamp) < patience.silentMs
+  )
+    return undefined;
+  const {
+    objectStoreName: name,
+    objectStoreNamespace: namespace,
+    endpoint,
+  } = found.parameters ?? {};
+  const hasStore = objects.some(
+    (each) =>
+      each.object.kind === "CephObjectStore" && pathOf(each.object) === `${namespace}/${name}`,
+  );
+  if (!hasStore && endpoint === undefined)
+    return `its StorageClass names the CephObjectStore ${namespace}/${name}, which does not exist`;
   const usual = `${namespace}.ceph.rook.io/bucket`;
-  if (found.provisioner === usual || object.status?.phase || causes.complaints.has(object.metadata.uid)) return undefined;
+  if (
+    found.provisioner === usual ||
+    object.status?.phase ||
+    causes.complaints.has(object.metadata.uid)
+  )
+    return undefined;
   return `no provisioner has taken it up: its StorageClass has ${found.provisioner}, but Rook's is ${usual} unless ROOK_OBC_PROVISIONER_NAME_PREFIX is set`;
 }
 
@@ -64,23 +92,38 @@ function homeOf({ csi }: Observed, { definition, object }: Managed): string | un
   if (definition.kind.kind !== ObjectBucketClaim.kind)
     return childKinds.find((each) => each === definition)?.clusterNamespace?.(object) ?? own;
   const [found] = named(csi.classes, classOf(object));
-  if (found === undefined) return object.status?.conditions !== undefined || lacksClass(csi, object) ? own : undefined;
-  return isBucketProvisioner(found.provisioner) ? (found.parameters?.["objectStoreNamespace"] ?? own) : undefined;
+  if (found === undefined)
+    return object.status?.conditions !== undefined || lacksClass(csi, object) ? own : undefined;
+  return isBucketProvisioner(found.provisioner)
+    ? (found.parameters?.["objectStoreNamespace"] ?? own)
+    : undefined;
 }
 
 /** Each operator leaves behind a status that the other one has yet to replace. Only Jackdaw's conditions have a generation. */
 function readStatus(seen: Observed, { object }: Managed): Reading {
-  const isOwn = object.status?.conditions?.some(({ observedGeneration }) => observedGeneration !== undefined) === true;
+  const isOwn =
+    object.status?.conditions?.some(
+      ({ observedGeneration }) => observedGeneration !== undefined,
+    ) === true;
   const operator = operatorProgram(seen)?.name ?? (isOwn ? "Jackdaw" : "Rook");
   if (operator !== "Rook" && isOwn) return readOwnStatus(object);
   if (lacksClass(seen.csi, object))
-    return { ...unseen, isProgressing: false, reason: "ClassMissing", message: `StorageClass ${classOf(object)} does not exist` };
+    return {
+      ...unseen,
+      isProgressing: false,
+      reason: "ClassMissing",
+      message: `StorageClass ${classOf(object)} does not exist`,
+    };
   if (operator !== "Rook") return unseen;
   const mistake = mistakeInClass(seen, object);
-  if (mistake !== undefined) return { ...unseen, isProgressing: false, reason: "ClassUnusable", message: mistake };
+  if (mistake !== undefined)
+    return { ...unseen, isProgressing: false, reason: "ClassUnusable", message: mistake };
   const reading = readRookStatus(object, seen.causes.rooksErrors.get(object.metadata.uid));
   const complaint = seen.causes.complaints.get(object.metadata.uid);
-  const isCopy = reading.reason === "ReconcileFailed" && reading.message !== "" && complaint?.includes("failed to reconcile");
+  const isCopy =
+    reading.reason === "ReconcileFailed" &&
+    reading.message !== "" &&
+    complaint?.includes("failed to reconcile");
   if (complaint === undefined || isCopy) return reading;
   const own = reading === unseen || reading.message === "" ? "" : `${reading.message}; `;
   return { ...reading, message: `${own}Rook's log has: ${complaint}` };
@@ -95,11 +138,20 @@ function readOwnStatus({ metadata, status }: ManagedObject): Reading {
   const isReady = !isBlocked && ready?.status === "True";
   const isBehind = (told?.observedGeneration ?? 0) < (metadata.generation ?? 0);
   if (isBehind || (isReady && metadata.deletionTimestamp !== undefined)) return unseen;
-  const isProgressing = !isBlocked && progressing?.status !== "False" && status?.phase !== "Failure";
+  const isProgressing =
+    !isBlocked && progressing?.status !== "False" && status?.phase !== "Failure";
   // the message of Ready is shortened
   const whole = !isBlocked && progressing?.reason === ready?.reason ? progressing : told;
   // an object may have been blocked for days before its work began
-  const times = [told, ...(isProgressing ? [progressing] : [])].flatMap((each) => timeOf(each?.lastTransitionTime) ?? []);
+  const times = [told, ...(isProgressing ? [progressing] : [])].flatMap(
+    (each) => timeOf(each?.lastTransitionTime) ?? [],
+  );
   const since = times.length === 0 ? undefined : Math.max(...times);
-  return { isReady, isProgressing, reason: told?.reason ?? "", message: whole?.message ?? "", since };
+  return {
+    isReady,
+    isProgressing,
+    reason: told?.reason ?? "",
+    message: whole?.message ?? "",
+    since,
+  };
 }

@@ -12,7 +12,13 @@ import { renewalCommand } from "../../kinds/ceph-object-store/explain.ts";
 import { Job, jobEnd, Pod, type Stored } from "../../kube/index.ts";
 import type { ManagedObject } from "../../reconcile/kind-definition.ts";
 import { type Look, read } from "./look.ts";
-import { lastLineOf, rooksComplaints, rooksEntries, rooksLastingError, withLastWords } from "./observe-logs.ts";
+import {
+  lastLineOf,
+  rooksComplaints,
+  rooksEntries,
+  rooksLastingError,
+  withLastWords,
+} from "./observe-logs.ts";
 import { patienceMs } from "./problems.ts";
 import { isWellUnderRook } from "./rook-status.ts";
 
@@ -47,50 +53,113 @@ interface Around {
 }
 
 /** Asks only about the first objects of each sort. */
-export async function observeCauses(look: Look, { cluster, objects, mayBeRook, operatorPods }: Around): Promise<Causes> {
+export async function observeCauses(
+  look: Look,
+  { cluster, objects, mayBeRook, operatorPods }: Around,
+): Promise<Causes> {
   const unwell = mayBeRook ? objects.filter((object) => !isWellUnderRook(object)) : [];
-  const expired = objects.filter(({ status }) => status?.conditions?.some(({ reason }) => reason === "CertificateExpired"));
+  const expired = objects.filter(({ status }) =>
+    status?.conditions?.some(({ reason }) => reason === "CertificateExpired"),
+  );
   const [jobs, rooksErrors, renewals] = await Promise.all([
-    cluster === undefined || isWellUnderRook(cluster) ? { jobs: [], jobPods: [], hasForeignOsds: false } : observeJobs(look, cluster),
+    cluster === undefined || isWellUnderRook(cluster)
+      ? { jobs: [], jobPods: [], hasForeignOsds: false }
+      : observeJobs(look, cluster),
     askEach(unwell, async (object) => {
-      const last = await lastEvent(look.kube, object, ({ reason }) => reason === "ReconcileFailed" || reason === "ReconcileSucceeded");
+      const last = await lastEvent(
+        look.kube,
+        object,
+        ({ reason }) => reason === "ReconcileFailed" || reason === "ReconcileSucceeded",
+      );
       return last?.reason === "ReconcileFailed" ? last.message : undefined;
     }),
     askEach(expired, async (store) => {
       const found = await unlessKubeError(readCertificate(look.kube, store as CephObjectStore));
-      return found && renewalCommand(store.metadata.namespace, { secret: found.name, secretType: found.secret.type, isPair: found.isPair });
+      return (
+        found &&
+        renewalCommand(store.metadata.namespace, {
+          secret: found.name,
+          secretType: found.secret.type,
+          isPair: found.isPair,
+        })
+      );
     }),
   ]);
-  const unexplained = unwell.filter(({ metadata }) => !rooksErrors.has(metadata.uid)).slice(0, mostAsked);
-  const isLate = (pod: Stored<Pod>) => look.clock.now() - Date.parse(pod.metadata.creationTimestamp) > patienceMs;
-  const late = jobs.jobPods.find((pod) => mayBeRook && appOf(pod) === apps.prepare && pod.status?.phase === "Running" && isLate(pod));
+  const unexplained = unwell
+    .filter(({ metadata }) => !rooksErrors.has(metadata.uid))
+    .slice(0, mostAsked);
+  const isLate = (pod: Stored<Pod>) =>
+    look.clock.now() - Date.parse(pod.metadata.creationTimestamp) > patienceMs;
+  const late = jobs.jobPods.find(
+    (pod) =>
+      mayBeRook && appOf(pod) === apps.prepare && pod.status?.phase === "Running" && isLate(pod),
+  );
   // the right to read logs is missed only if something is known to be wrong
-  const reading = mayBeRook ? rooksEntries(unexplained.length > 0 ? look : { ...look, gaps: [] }, operatorPods) : [];
+  const reading = mayBeRook
+    ? rooksEntries(unexplained.length > 0 ? look : { ...look, gaps: [] }, operatorPods)
+    : [];
   const [entries, lastLine] = await Promise.all([reading, late && lastLineOf(look, late)]);
-  const [complaints, lastingError] = [rooksComplaints(entries, unexplained), rooksLastingError(entries, look.namespace, look.clock.now())];
-  return { ...jobs, rooksErrors, renewals, complaints, lastingError, hung: late && { pod: late.metadata.name, lastLine } };
+  const [complaints, lastingError] = [
+    rooksComplaints(entries, unexplained),
+    rooksLastingError(entries, look.namespace, look.clock.now()),
+  ];
+  return {
+    ...jobs,
+    rooksErrors,
+    renewals,
+    complaints,
+    lastingError,
+    hung: late && { pod: late.metadata.name, lastLine },
+  };
 }
 
 async function askEach<T>(
   objects: readonly Stored<ManagedObject>[],
   ask: (object: Stored<ManagedObject>) => Promise<T | undefined>,
 ): Promise<Map<string, T>> {
-  const answers = await Promise.all(objects.slice(0, mostAsked).map(async (object) => [object.metadata.uid, await ask(object)] as const));
-  return new Map(answers.flatMap(([uid, answer]) => (answer === undefined ? [] : [[uid, answer] as const])));
+  const answers = await Promise.all(
+    objects
+      .slice(0, mostAsked)
+      .map(async (object) => [object.metadata.uid, await ask(object)] as const),
+  );
+  return new Map(
+    answers.flatMap(([uid, answer]) => (answer === undefined ? [] : [[uid, answer] as const])),
+  );
 }
 
-async function observeJobs(look: Look, { status }: Stored<CephCluster>): Promise<Pick<Causes, "jobs" | "jobPods" | "hasForeignOsds">> {
+async function observeJobs(
+  look: Look,
+  { status }: Stored<CephCluster>,
+): Promise<Pick<Causes, "jobs" | "jobPods" | "hasForeignOsds">> {
   const { kube, namespace } = look;
-  const among = (key: string, values: readonly string[]) => ({ namespace, expressions: [{ key, operator: "In", values } as const] });
-  const all = (await read(look, kube.list(Job, among("app", [apps.version, apps.prepare, apps.osdWipe, apps.cleanup])))) ?? [];
+  const among = (key: string, values: readonly string[]) => ({
+    namespace,
+    expressions: [{ key, operator: "In", values } as const],
+  });
+  const all =
+    (await read(
+      look,
+      kube.list(Job, among("app", [apps.version, apps.prepare, apps.osdWipe, apps.cleanup])),
+    )) ?? [];
   const jobs = all.filter((job) => jobEnd(job, "Complete") === undefined).slice(0, mostAsked);
   const podsOf = async (some: readonly Stored<Job>[]) => {
     const names = some.map(({ metadata }) => metadata.name);
-    return some.length === 0 ? [] : ((await read(look, kube.list(Pod, among("job-name", names)))) ?? []);
+    return some.length === 0
+      ? []
+      : ((await read(look, kube.list(Pod, among("job-name", names)))) ?? []);
   };
-  const lacksDevices = status?.conditions?.some(({ reason }) => reason === "NoUsableDevices" || reason === "DevicesRefused") === true;
-  const inspections = lacksDevices ? all.filter((job) => appOf(job) === apps.prepare).slice(0, mostAsked) : [];
+  const lacksDevices =
+    status?.conditions?.some(
+      ({ reason }) => reason === "NoUsableDevices" || reason === "DevicesRefused",
+    ) === true;
+  const inspections = lacksDevices
+    ? all.filter((job) => appOf(job) === apps.prepare).slice(0, mostAsked)
+    : [];
   const [jobPods, answers] = await Promise.all([podsOf(jobs), podsOf(inspections)]);
   const refused = inspections.flatMap((job) => findingsOf(job, answers)?.refused ?? []);
-  return { jobs, jobPods: await withLastWords(look, jobPods), hasForeignOsds: refused.some(({ refusal }) => refusal.code === "foreign") };
+  return {
+    jobs,
+    jobPods: await withLastWords(look, jobPods),
+    hasForeignOsds: refused.some(({ refusal }) => refusal.code === "foreign"),
+  };
 }

@@ -47,13 +47,22 @@ export interface CsiObjects {
 export type Role = "provisioner" | "plugin";
 
 /** The name of a driver's Deployment or DaemonSet, and its label `app`. Without a Driver, it is the one that Rook has used before 1.20. */
-export function workloadOf({ drivers }: Pick<CsiObjects, "drivers">, driver: string, role: Role): string {
-  if (named(drivers, driver).length > 0) return `${driver}-${role === "plugin" ? "nodeplugin" : "ctrlplugin"}`;
+export function workloadOf(
+  { drivers }: Pick<CsiObjects, "drivers">,
+  driver: string,
+  role: Role,
+): string {
+  if (named(drivers, driver).length > 0)
+    return `${driver}-${role === "plugin" ? "nodeplugin" : "ctrlplugin"}`;
   return `csi-${typeOf(driver)}plugin${role === "plugin" ? "" : "-provisioner"}`;
 }
 
 /** The Pods of a driver that have this role. */
-export function podsOf(csi: Pick<CsiObjects, "drivers" | "pods">, driver: string, role: Role): readonly Stored<Pod>[] {
+export function podsOf(
+  csi: Pick<CsiObjects, "drivers" | "pods">,
+  driver: string,
+  role: Role,
+): readonly Stored<Pod>[] {
   return labelled(csi.pods ?? [], "app", workloadOf(csi, driver, role));
 }
 
@@ -66,47 +75,87 @@ interface Around {
 }
 
 /** Reads the StorageClasses, the drivers, the volumes and the claims. */
-export async function observeCsi(look: Look, { operatorNamespace, clusters, askingNodes }: Around): Promise<CsiObjects> {
+export async function observeCsi(
+  look: Look,
+  { operatorNamespace, clusters, askingNodes }: Around,
+): Promise<CsiObjects> {
   const { kube, namespace, subject } = look;
-  const askingVolumes = read(look, kube.list(PersistentVolume), "whether Pods can mount their volumes");
-  const askingDrivers = unlessKubeError(kube.list(Driver, { namespace: operatorNamespace }), "notFound").then((found) => ({ found }));
+  const askingVolumes = read(
+    look,
+    kube.list(PersistentVolume),
+    "whether Pods can mount their volumes",
+  );
+  const askingDrivers = unlessKubeError(
+    kube.list(Driver, { namespace: operatorNamespace }),
+    "notFound",
+  ).then((found) => ({ found }));
   const askingSetup = Promise.all([
     read(look, kube.list(StorageClass), "whether claims get their volumes"),
     read(look, askingDrivers),
     read(look, listIfInstalled(kube, ClientProfile, operatorNamespace)),
-    read(look, kube.list(ConfigMap, { namespace: operatorNamespace, fields: { "metadata.name": rooksCsiConfig } })),
+    read(
+      look,
+      kube.list(ConfigMap, {
+        namespace: operatorNamespace,
+        fields: { "metadata.name": rooksCsiConfig },
+      }),
+    ),
   ]);
   const askingClaims = askingSetup.then(([classes = []]) =>
     subject === undefined && !classes.some(({ provisioner }) => provisioner.endsWith(driverSuffix))
       ? []
-      : read(look, kube.list(PersistentVolumeClaim, subject && { namespace: subject.namespace }), "whether claims get their volumes"),
+      : read(
+          look,
+          kube.list(PersistentVolumeClaim, subject && { namespace: subject.namespace }),
+          "whether claims get their volumes",
+        ),
   );
-  const [[classes = [], installed, profiles, configs], all = [], claims = [], nodes] = await Promise.all([
-    askingSetup,
-    askingVolumes,
-    askingClaims,
-    askingNodes,
-  ]);
+  const [[classes = [], installed, profiles, configs], all = [], claims = [], nodes] =
+    await Promise.all([askingSetup, askingVolumes, askingClaims, askingNodes]);
   const known = [
     ...[namespace, ...clusters.map(namespaceOf)].map((id) => ({ id, cluster: id })),
-    ...(profiles ?? []).map(({ metadata, spec }) => ({ id: metadata.name, cluster: spec.cephConnectionRef.name })),
+    ...(profiles ?? []).map(({ metadata, spec }) => ({
+      id: metadata.name,
+      cluster: spec.cephConnectionRef.name,
+    })),
     ...idsInCsiConfig(configs?.[0]),
   ];
   const ids = [...new Set(known.flatMap(({ id, cluster }) => (cluster === namespace ? id : [])))];
   const drivers = installed?.found ?? [];
   const ownClasses = classes.filter(({ provisioner, parameters: { clusterID = "" } = {} }) => {
     const isOwnDriver =
-      named(drivers, provisioner).length > 0 || provisioner === `${operatorNamespace}.${typeOf(provisioner)}${driverSuffix}`;
-    const isUnknown = profiles !== undefined && configs !== undefined && !known.some(({ id }) => id === clusterID);
-    return provisioner.endsWith(driverSuffix) && (ids.includes(clusterID) || (isOwnDriver && isUnknown));
+      named(drivers, provisioner).length > 0 ||
+      provisioner === `${operatorNamespace}.${typeOf(provisioner)}${driverSuffix}`;
+    const isUnknown =
+      profiles !== undefined && configs !== undefined && !known.some(({ id }) => id === clusterID);
+    return (
+      provisioner.endsWith(driverSuffix) && (ids.includes(clusterID) || (isOwnDriver && isUnknown))
+    );
   });
   const volumes = all.filter((volume) => hasClusterId(volume, ids));
-  const inUse = [...ownClasses.map(({ provisioner }) => provisioner), ...volumes.flatMap(({ spec }) => spec?.csi?.driver ?? [])];
-  const driverNames = [...new Set([...drivers.map(({ metadata }) => metadata.name), ...inUse])].sort();
+  const inUse = [
+    ...ownClasses.map(({ provisioner }) => provisioner),
+    ...volumes.flatMap(({ spec }) => spec?.csi?.driver ?? []),
+  ];
+  const driverNames = [
+    ...new Set([...drivers.map(({ metadata }) => metadata.name), ...inUse]),
+  ].sort();
   // a user who may not see a driver must not be told that it is missing
-  const lack = installed && nodes && lackOfDrivers(classesOf(classes, namespace), installed.found, nodes);
+  const lack =
+    installed && nodes && lackOfDrivers(classesOf(classes, namespace), installed.found, nodes);
   const running = await observeDriverPods(look, operatorNamespace, { drivers, driverNames });
-  return { classes, ownClasses, ids, profiles: profiles ?? [], drivers, driverNames, ...running, volumes, lack, claims };
+  return {
+    classes,
+    ownClasses,
+    ids,
+    profiles: profiles ?? [],
+    drivers,
+    driverNames,
+    ...running,
+    volumes,
+    lack,
+    claims,
+  };
 }
 
 async function observeDriverPods(
@@ -117,20 +166,37 @@ async function observeDriverPods(
   const { kube } = look;
   // the provisioner of a StorageClass may have a name that no label can have
   const values = csi.driverNames
-    .flatMap((driver) => [workloadOf(csi, driver, "provisioner"), workloadOf(csi, driver, "plugin")])
+    .flatMap((driver) => [
+      workloadOf(csi, driver, "provisioner"),
+      workloadOf(csi, driver, "plugin"),
+    ])
     .filter((name) => /^[\w.-]{1,63}$/.test(name));
   const podsWith = async (key: string, among: readonly string[]) => {
-    const found = await read(look, kube.list(Pod, { namespace, expressions: [{ key, operator: "In", values: among }] }));
+    const found = await read(
+      look,
+      kube.list(Pod, { namespace, expressions: [{ key, operator: "In", values: among }] }),
+    );
     return found && withLastWords(look, found);
   };
   const [pods, operatorPods = []] = await Promise.all([
     values.length === 0 ? [] : podsWith("app", values),
     csi.drivers.length === 0 ? [] : podsWith("control-plane", ["ceph-csi-op-controller-manager"]),
   ]);
-  const idle = pods === undefined ? [] : csi.driverNames.filter((driver) => podsOf({ ...csi, pods }, driver, "provisioner").length === 0);
+  const idle =
+    pods === undefined
+      ? []
+      : csi.driverNames.filter(
+          (driver) => podsOf({ ...csi, pods }, driver, "provisioner").length === 0,
+        );
   const deployments = await Promise.all(
     idle.map((driver) =>
-      read(look, kube.list(Deployment, { namespace, fields: { "metadata.name": workloadOf(csi, driver, "provisioner") } })),
+      read(
+        look,
+        kube.list(Deployment, {
+          namespace,
+          fields: { "metadata.name": workloadOf(csi, driver, "provisioner") },
+        }),
+      ),
     ),
   );
   return { pods, operatorPods, deployments: deployments.flatMap((found = []) => found) };

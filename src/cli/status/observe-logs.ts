@@ -3,7 +3,13 @@
 import { lastWords, tellingLines } from "../../daemons/diagnosis/last-words.ts";
 import { withoutSecrets } from "../../daemons/diagnosis/secret-shapes.ts";
 import { timeOf } from "../../daemons/pod/pods.ts";
-import { isKubeError, type KubeObject, namespaceOf, type Pod, type Stored } from "../../kube/index.ts";
+import {
+  isKubeError,
+  type KubeObject,
+  namespaceOf,
+  type Pod,
+  type Stored,
+} from "../../kube/index.ts";
 import { type Look, read } from "./look.ts";
 import { shorten } from "./shorten.ts";
 
@@ -14,7 +20,8 @@ const mostBytes = 1024 * 1024;
 const longestRead = 2000;
 
 /** The prefix of an entry of Rook, with its level and its logger, and that of Kubernetes' libraries and the drivers, with its level. */
-const goPrefix = /^(?:\d{4}-\d\d-\d\d [\d:.]+ ([A-Z]) \| (?=([\w-]+)?)|([A-Z])\d{4} [\d:.]+ +\d+ \S+\] )/;
+const goPrefix =
+  /^(?:\d{4}-\d\d-\d\d [\d:.]+ ([A-Z]) \| (?=([\w-]+)?)|([A-Z])\d{4} [\d:.]+ +\d+ \S+\] )/;
 const levelOf = (line: string) =>
   goPrefix
     .exec(line)
@@ -23,13 +30,19 @@ const levelOf = (line: string) =>
 /** The line with which a program crashes. Only stack traces and dumps follow it. */
 const crash = /FAILED ceph_assert|ceph_abort_msg|^\s*what\(\): |^panic: |^fatal error: /;
 /** The traces of a shell, and the frames in those of Python, Go and Ceph. */
-const trace = /^(\++ |\s+File "|\s{4}|\t|goroutine \d| ?\d+: | ceph version | NOTE: a copy|--- |\s*\d+\/ ?\d+ \w+$)/;
+const trace =
+  /^(\++ |\s+File "|\s{4}|\t|goroutine \d| ?\d+: | ceph version | NOTE: a copy|--- |\s*\d+\/ ?\d+ \w+$)/;
 
 /** The prefix of the errors that Ceph logs at level 0, where they would pass for remarks. */
-const quietError = /^.{0,80}? [0-9a-f]{6,} +0 (?=.*(?:ERROR|osd_max_markdown_count|ignoring fsid|unexpected key))/;
+const quietError =
+  /^.{0,80}? [0-9a-f]{6,} +0 (?=.*(?:ERROR|osd_max_markdown_count|ignoring fsid|unexpected key))/;
 
 /** The parts of a log. An older error of a program that still runs may be over. */
-const runs = { present: "previous=false", previous: "previous=true", recent: "sinceSeconds=1800" } as const;
+const runs = {
+  present: "previous=false",
+  previous: "previous=true",
+  recent: "sinceSeconds=1800",
+} as const;
 
 /** The last lines of a container's log. A missing right is a gap; a log that is gone, or on a lost node, is none. */
 async function tailOf(
@@ -41,8 +54,12 @@ async function tailOf(
 ): Promise<string[]> {
   if (look.reader === undefined || container === undefined) return [];
   const query = `container=${container}&${runs[which]}&tailLines=${tailLines}&limitBytes=${mostBytes}`;
-  const asking = look.reader.read(`/api/v1/namespaces/${namespaceOf(pod)}/pods/${pod.metadata.name}/log?${query}`, "read a log");
-  const unlessGone = (error: unknown) => (isKubeError(error) && error.code !== "forbidden" ? "" : Promise.reject(error));
+  const asking = look.reader.read(
+    `/api/v1/namespaces/${namespaceOf(pod)}/pods/${pod.metadata.name}/log?${query}`,
+    "read a log",
+  );
+  const unlessGone = (error: unknown) =>
+    isKubeError(error) && error.code !== "forbidden" ? "" : Promise.reject(error);
   const log = (await read(look, asking.catch(unlessGone), "the errors in the logs of Pods")) ?? "";
   return log.split("\n").flatMap((line) => (line.trim() === "" ? [] : line.slice(0, longestRead)));
 }
@@ -55,7 +72,10 @@ function untilSignal(lines: readonly string[]): readonly string[] {
   if (at < 0) return lines;
   const after = lines.slice(at, at + 20).join("\n");
   const [signal] = /Caught signal \([\w ]+\)/.exec(after) ?? [];
-  return [...lines.slice(0, at).filter((line) => !/Caught signal|in thread /.test(line)), `${signal}${placeInStack(after)}`];
+  return [
+    ...lines.slice(0, at).filter((line) => !/Caught signal|in thread /.test(line)),
+    `${signal}${placeInStack(after)}`,
+  ];
 }
 
 /** Where a stack trace of Ceph has begun, such as ` in thread safe_timer, in Monitor::tick`; empty if it has no names. */
@@ -76,12 +96,19 @@ function endOf(lines: readonly string[]): string {
   return told
     .slice(-30)
     .map((line) => line.replace(quietError, ""))
-    .map((line) => (levelOf(line) === undefined ? withoutSecrets(line.replace(/\/\S*\/(?=\w+\.(?:cc|h): )/, "")) : short(shown(line))))
+    .map((line) =>
+      levelOf(line) === undefined
+        ? withoutSecrets(line.replace(/\/\S*\/(?=\w+\.(?:cc|h): )/, ""))
+        : short(shown(line)),
+    )
     .join("\n");
 }
 
 /** The Pods, in the first of which the end of the log stands in for a termination message without any error. */
-export async function withLastWords(look: Look, pods: readonly Stored<Pod>[]): Promise<Stored<Pod>[]> {
+export async function withLastWords(
+  look: Look,
+  pods: readonly Stored<Pod>[],
+): Promise<Stored<Pod>[]> {
   const all = pods.map((pod) => ({ pod, container: failedIn(pod) }));
   const asked = new Set(all.filter(({ container }) => container !== undefined).slice(0, mostRead));
   return Promise.all(
@@ -89,10 +116,18 @@ export async function withLastWords(look: Look, pods: readonly Stored<Pod>[]): P
       if (!asked.has(each)) return each.pod;
       const pod = structuredClone(each.pod);
       // the sidecars of a driver end because it does, and stand before it
-      pod.status?.containerStatuses?.sort((a, b) => Number(b.name.endsWith("plugin")) - Number(a.name.endsWith("plugin")));
+      pod.status?.containerStatuses?.sort(
+        (a, b) => Number(b.name.endsWith("plugin")) - Number(a.name.endsWith("plugin")),
+      );
       const { name, state, lastState } = failedIn(pod) ?? {};
       // a crash of Ceph ends with some hundred lines about its threads and log levels
-      const lines = await tailOf(look, pod, name, 400, state?.terminated === undefined ? "previous" : "present");
+      const lines = await tailOf(
+        look,
+        pod,
+        name,
+        400,
+        state?.terminated === undefined ? "previous" : "present",
+      );
       if (lines.length > 0)
         Object.assign(state?.terminated ?? lastState?.terminated ?? {}, {
           message: name === "provision" ? errorsOfPreparing(lines) : endOf(lines),
@@ -103,19 +138,29 @@ export async function withLastWords(look: Look, pods: readonly Stored<Pod>[]): P
 }
 
 function failedIn({ status }: Pod) {
-  return [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])].find(({ ready, state, lastState }) => {
-    const ended = state?.terminated ?? lastState?.terminated;
-    const hasFailed = ended?.exitCode !== 0 || state?.waiting?.reason === "CrashLoopBackOff";
-    const saysNothing = lastWords(ended?.message) === undefined || /failed (to run )?ceph-volume/.test(ended?.message ?? "");
-    return !ready && ended !== undefined && hasFailed && saysNothing && ended.reason !== "OOMKilled";
-  });
+  return [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])].find(
+    ({ ready, state, lastState }) => {
+      const ended = state?.terminated ?? lastState?.terminated;
+      const hasFailed = ended?.exitCode !== 0 || state?.waiting?.reason === "CrashLoopBackOff";
+      const saysNothing =
+        lastWords(ended?.message) === undefined ||
+        /failed (to run )?ceph-volume/.test(ended?.message ?? "");
+      return (
+        !ready && ended !== undefined && hasFailed && saysNothing && ended.reason !== "OOMKilled"
+      );
+    },
+  );
 }
 
 /** Rook ends only with the exit status of ceph-volume, whose error is among its debug lines, before a long rollback. An empty disk has no label. */
 export function errorsOfPreparing(lines: readonly string[]): string {
   const bare = lines
     .filter((line) => levelOf(line) !== "I" && !/read label|bdev.label|unparsable uuid/.test(line))
-    .map((line) => line.replace(goPrefix, "").replace(/^(exec: |cephosd: )?(\[.*?\]\[ceph_volume\S*\]\[\w+ *\] )?/, ""));
+    .map((line) =>
+      line
+        .replace(goPrefix, "")
+        .replace(/^(exec: |cephosd: )?(\[.*?\]\[ceph_volume\S*\]\[\w+ *\] )?/, ""),
+    );
   return (
     tellingLines(bare.filter((line) => !trace.test(line)).join("\n"))
       .map(shown)
@@ -139,31 +184,53 @@ export async function lastErrorOf(look: Look, pod: Stored<Pod>): Promise<string 
 }
 
 /** The state that a mon has last logged, such as `probing`, and the epoch of its monmap, or 0 if that line lacks it. */
-export async function stateOfMon(look: Look, pod: Stored<Pod>): Promise<{ state: string; epoch: number } | undefined> {
+export async function stateOfMon(
+  look: Look,
+  pod: Stored<Pod>,
+): Promise<{ state: string; epoch: number } | undefined> {
   const log = (await tailOf(look, pod, pod.spec?.containers[0]?.name, 200, "recent")).join("\n");
   const [, state, epoch = 0] =
-    [...log.matchAll(/ mon\.[\w-]+@-?\d+\((probing|synchronizing|electing|leader|peon)\)(?: e(\d+))?/g)].at(-1) ?? [];
+    [
+      ...log.matchAll(
+        / mon\.[\w-]+@-?\d+\((probing|synchronizing|electing|leader|peon)\)(?: e(\d+))?/g,
+      ),
+    ].at(-1) ?? [];
   return state === undefined ? undefined : { state, epoch: Number(epoch) };
 }
 
 /** The recent errors in a log of a driver or its sidecars. */
-export async function errorsOfContainer(look: Look, pod: Stored<Pod>, container: string): Promise<string[]> {
+export async function errorsOfContainer(
+  look: Look,
+  pod: Stored<Pod>,
+  container: string,
+): Promise<string[]> {
   const lines = await tailOf(look, pod, container, 500, "recent");
-  return lines.filter((line) => /[EW]/.test(levelOf(line) ?? "")).map((line) => withoutSecrets(line.replace(goPrefix, "")));
+  return lines
+    .filter((line) => /[EW]/.test(levelOf(line) ?? ""))
+    .map((line) => withoutSecrets(line.replace(goPrefix, "")));
 }
 
 /** The loggers with which Rook works on a CephCluster. Their entries seldom have its name. */
 const ofCluster = /^(ceph-cluster-controller|op-(mon|mgr|osd)|util)$/;
 /** Entries that are errors in spite of their level, and those that only say for what Rook waits. */
 const failing = /retrying after|not ok-to-stop|cannot be stopped/;
-const waiting = /waiting for|not ready|no CephCluster|is blocked|will not be deleted|skipping reconcile/i;
+const waiting =
+  /waiting for|not ready|no CephCluster|is blocked|will not be deleted|skipping reconcile/i;
 /** Rook cannot follow a kind, which may stop any of its controllers. */
-const ofWatch = /Failed to (watch|list).*(is forbidden|could not find the requested resource)|no matches for kind/i;
+const ofWatch =
+  /Failed to (watch|list).*(is forbidden|could not find the requested resource)|no matches for kind/i;
 
 /** The last entries in the log of Rook's newest operator. */
-export async function rooksEntries(look: Look, operatorPods: readonly Stored<Pod>[]): Promise<string[]> {
-  const [pod] = operatorPods.toSorted((a, b) => (timeOf(b.metadata.creationTimestamp) ?? 0) - (timeOf(a.metadata.creationTimestamp) ?? 0));
-  const lines = pod === undefined ? [] : await tailOf(look, pod, pod.spec?.containers[0]?.name, 2000);
+export async function rooksEntries(
+  look: Look,
+  operatorPods: readonly Stored<Pod>[],
+): Promise<string[]> {
+  const [pod] = operatorPods.toSorted(
+    (a, b) =>
+      (timeOf(b.metadata.creationTimestamp) ?? 0) - (timeOf(a.metadata.creationTimestamp) ?? 0),
+  );
+  const lines =
+    pod === undefined ? [] : await tailOf(look, pod, pod.spec?.containers[0]?.name, 2000);
   // an error quotes the output of Ceph's programs, with its line breaks
   return lines
     .map((line) => (goPrefix.test(line) ? `\n${line}` : ` ${line}`))
@@ -180,17 +247,26 @@ export async function rooksLastOmission(
   cluster: KubeObject,
 ): Promise<string | undefined> {
   const entries = await rooksEntries(look, operatorPods);
-  const found = entries.findLast((entry) => /not updating OSD|Skipping update for/.test(entry) && isAbout(entry, cluster));
+  const found = entries.findLast(
+    (entry) => /not updating OSD|Skipping update for/.test(entry) && isAbout(entry, cluster),
+  );
   return found && shown(found.replace(/ if the user wishes.*/, ""));
 }
 
 /** By UID, the last error about each object in the log of Rook's operator, or else the last entry about a wait. */
-export function rooksComplaints(entries: readonly string[], objects: readonly Stored<KubeObject>[]): Map<string, string> {
-  const errors = entries.filter((entry) => /[CEF]/.test(levelOf(entry) ?? "") || failing.test(entry));
+export function rooksComplaints(
+  entries: readonly string[],
+  objects: readonly Stored<KubeObject>[],
+): Map<string, string> {
+  const errors = entries.filter(
+    (entry) => /[CEF]/.test(levelOf(entry) ?? "") || failing.test(entry),
+  );
   const waits = entries.filter((entry) => levelOf(entry) === "W" || waiting.test(entry));
   return new Map(
     objects.flatMap((object) => {
-      const [error, wait] = [errors, waits].map((some) => some.findLast((entry) => isAbout(entry, object)));
+      const [error, wait] = [errors, waits].map((some) =>
+        some.findLast((entry) => isAbout(entry, object)),
+      );
       const found = error ?? wait ?? errors.findLast((entry) => ofWatch.test(entry));
       return found === undefined ? [] : [[object.metadata.uid, shown(found)]];
     }),
@@ -198,7 +274,8 @@ export function rooksComplaints(entries: readonly string[], objects: readonly St
 }
 
 /** Errors whose truth an object's status or event tells, also after they have ended. */
-const ofStatus = /failed to reconcile (Ceph\w+ )?"|error syncing|failed to get ceph (status|daemons)/;
+const ofStatus =
+  /failed to reconcile (Ceph\w+ )?"|error syncing|failed to get ceph (status|daemons)/;
 /** Rook logs this as an error whenever it revokes a bucket that needs nothing. */
 const harmless = /no need to drop policy/;
 /** Errors after which a pass of Rook goes on, and succeeds. It does not try again. */
@@ -207,41 +284,71 @@ const givenUp = /failed modules: |failed to enable service monitor/;
 const lasting = { times: 3, spanMs: 180_000, ageMs: 300_000 } as const;
 
 /** The last error that Rook keeps logging, or at which its last pass has given up, and that no status has. */
-export function rooksLastingError(entries: readonly string[], namespace: string, now: number): string | undefined {
-  const own = entries.filter((entry) => (clusterIn(entry) ?? namespace) === namespace && !harmless.test(entry));
-  const isError = (entry: string) => (levelOf(entry) === "E" || entry.includes("failed to check mon health")) && !ofStatus.test(entry);
+export function rooksLastingError(
+  entries: readonly string[],
+  namespace: string,
+  now: number,
+): string | undefined {
+  const own = entries.filter(
+    (entry) => (clusterIn(entry) ?? namespace) === namespace && !harmless.test(entry),
+  );
+  const isError = (entry: string) =>
+    (levelOf(entry) === "E" || entry.includes("failed to check mon health")) &&
+    !ofStatus.test(entry);
   const loggedAt = (entry: string) => {
-    const [, year = new Date(now).getUTCFullYear(), month, day, time] = /^(?:(\d{4})-|E)(\d\d)-?(\d\d) (\S{8})/.exec(entry) ?? [];
+    const [, year = new Date(now).getUTCFullYear(), month, day, time] =
+      /^(?:(\d{4})-|E)(\d\d)-?(\d\d) (\S{8})/.exec(entry) ?? [];
     return Date.parse(`${year}-${month}-${day}T${time}Z`);
   };
-  const repeated = [...Map.groupBy(own.filter(isError), (entry) => entry.replaceAll(/\d+/g, "")).values()].findLast((alike) => {
+  const repeated = [
+    ...Map.groupBy(own.filter(isError), (entry) => entry.replaceAll(/\d+/g, "")).values(),
+  ].findLast((alike) => {
     const times = alike.map(loggedAt);
     const last = times.at(-1) ?? 0;
     const recent = times.filter((time) => Math.abs(last - time) < 4 * lasting.ageMs);
-    return recent.length >= lasting.times && last - Math.min(...recent) >= lasting.spanMs && Math.abs(now - last) < lasting.ageMs;
+    return (
+      recent.length >= lasting.times &&
+      last - Math.min(...recent) >= lasting.spanMs &&
+      Math.abs(now - last) < lasting.ageMs
+    );
   });
   const lastPass = own.slice(own.findLastIndex((entry) => entry.includes("start running mgr")) + 1);
-  const found = repeated?.at(-1) ?? lastPass.findLast((entry) => isError(entry) && givenUp.test(entry));
+  const found =
+    repeated?.at(-1) ?? lastPass.findLast((entry) => isError(entry) && givenUp.test(entry));
   return found && shown(found);
 }
 
 const namespaceIn = (entry: string) => /\| [\w-]+: \[([a-z\d-]+)[\]/]/.exec(entry)?.[1];
 /** The namespace of the cluster that an entry is about. Some have it only in their words. */
 const clusterIn = (entry: string) =>
-  namespaceIn(entry) ?? /cluster(?: \\?"(?=[a-z\d-]+\/)|\b.{0,80}? in (?:the )?namespace \\?"?)([a-z\d-]+)/i.exec(entry)?.[1];
+  namespaceIn(entry) ??
+  /cluster(?: \\?"(?=[a-z\d-]+\/)|\b.{0,80}? in (?:the )?namespace \\?"?)([a-z\d-]+)/i.exec(
+    entry,
+  )?.[1];
 
 function isAbout(entry: string, { kind, metadata: { namespace, name } }: KubeObject): boolean {
-  if (((kind === "CephCluster" ? clusterIn : namespaceIn)(entry) ?? namespace) !== namespace) return false;
-  if (kind === "CephCluster") return ofCluster.test(goPrefix.exec(entry)?.[2] ?? "") || entry.includes("info of the external cluster");
+  if (((kind === "CephCluster" ? clusterIn : namespaceIn)(entry) ?? namespace) !== namespace)
+    return false;
+  if (kind === "CephCluster")
+    return (
+      ofCluster.test(goPrefix.exec(entry)?.[2] ?? "") ||
+      entry.includes("info of the external cluster")
+    );
   const words = entry.split(/[\s"'\\[\]]/);
-  return words.includes(`${namespace}/${name}`) || (kind !== "ObjectBucketClaim" && entry.includes(`"${name}"`));
+  return (
+    words.includes(`${namespace}/${name}`) ||
+    (kind !== "ObjectBucketClaim" && entry.includes(`"${name}"`))
+  );
 }
 
 /** How Rook says that it leaves a device out. */
-const skipping = /: (?:skipping (?:device|osd|partition|since|OSD conf)|(?:partition|logical volume|loop device) "\S+" is not picked)/;
+const skipping =
+  /: (?:skipping (?:device|osd|partition|since|OSD conf)|(?:partition|logical volume|loop device) "\S+" is not picked)/;
 
 /** Rook's reasons in the log of a prepare Pod, without those for drives and mapped volumes. They come before the long output of ceph-volume. */
 export async function skipsOf(look: Look, pod: Pod): Promise<string[]> {
   const lines = await tailOf(look, pod, "provision", 20_000);
-  return lines.filter((line) => skipping.test(line) && !/"(rbd|nbd|sr|zram)\d/.test(line)).map((line) => shown(line).replace(/^\w+: /, ""));
+  return lines
+    .filter((line) => skipping.test(line) && !/"(rbd|nbd|sr|zram)\d/.test(line))
+    .map((line) => shown(line).replace(/^\w+: /, ""));
 }

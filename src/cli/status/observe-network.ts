@@ -13,7 +13,11 @@ import { isWellUnderRook } from "./rook-status.ts";
 /** What may keep Ceph's Pods from reaching each other. It only explains other problems, so a missing right is no gap. */
 export interface Network {
   /** The mons that have run for some minutes, that Ceph misses, and whose logs have their state. */
-  readonly mons: readonly { readonly name: string; readonly state: string; readonly epoch: number }[];
+  readonly mons: readonly {
+    readonly name: string;
+    readonly state: string;
+    readonly epoch: number;
+  }[];
   /** Those of the mons; undefined if they were not read. */
   readonly services?: readonly Service[] | undefined;
   readonly policies: readonly Stored<NetworkPolicy>[];
@@ -23,31 +27,58 @@ export interface Network {
 
 /** Milliseconds within which a mon joins a quorum, and the operator notices it. */
 export const joiningMs = 300_000;
-const agentApps: readonly string[] = ["kube-proxy", "calico-node", "cilium", "canal", "flannel", "kube-router"];
+const agentApps: readonly string[] = [
+  "kube-proxy",
+  "calico-node",
+  "cilium",
+  "canal",
+  "flannel",
+  "kube-router",
+];
 
 /** The error of the operator's last question to Ceph; undefined if it has got an answer. */
-export const errorOf = (cluster: CephCluster | undefined) => cluster?.status?.ceph?.details?.["error"]?.message;
+export const errorOf = (cluster: CephCluster | undefined) =>
+  cluster?.status?.ceph?.details?.["error"]?.message;
 
 /** A cluster that is well costs no request. */
 export async function observeNetwork(
   look: Look,
-  { ceph, cluster, pods }: Readonly<{ ceph: CephAnswer; cluster: Stored<CephCluster> | undefined; pods: readonly Stored<Pod>[] }>,
+  {
+    ceph,
+    cluster,
+    pods,
+  }: Readonly<{
+    ceph: CephAnswer;
+    cluster: Stored<CephCluster> | undefined;
+    pods: readonly Stored<Pod>[];
+  }>,
 ): Promise<Network> {
   const { kube, namespace } = look;
   const lasts = (pod: Pod) => look.clock.now() - readySince(pod) >= joiningMs;
   const idOf = (pod: Pod) => pod.metadata.labels?.["ceph_daemon_id"] ?? "";
-  const missed = labelled(pods, "app", apps.mon).filter((pod) => isReady(pod) && isMissed(ceph, undefined, "mon", idOf(pod)));
-  const isWell = missed.length === 0 && (cluster === undefined || isWellUnderRook(cluster)) && errorOf(cluster) === undefined;
+  const missed = labelled(pods, "app", apps.mon).filter(
+    (pod) => isReady(pod) && isMissed(ceph, undefined, "mon", idOf(pod)),
+  );
+  const isWell =
+    missed.length === 0 &&
+    (cluster === undefined || isWellUnderRook(cluster)) &&
+    errorOf(cluster) === undefined;
   if (isWell) return { mons: [], policies: [], agents: [] };
   const ask = async (pod: Stored<Pod>) => {
     const found = await stateOfMon(look, pod);
-    return found === undefined ? [] : [{ ...found, name: `mon ${idOf(pod)} on ${pod.spec?.nodeName}` }];
+    return found === undefined
+      ? []
+      : [{ ...found, name: `mon ${idOf(pod)} on ${pod.spec?.nodeName}` }];
   };
   const [mons, services, policies = [], agents = []] = await Promise.all([
     Promise.all(missed.filter(lasts).slice(0, mostRead).map(ask)),
-    missed.length === 0 ? undefined : unlessKubeError(kube.list(Service, { namespace, labels: { app: apps.mon } })),
+    missed.length === 0
+      ? undefined
+      : unlessKubeError(kube.list(Service, { namespace, labels: { app: apps.mon } })),
     unlessKubeError(kube.list(NetworkPolicy, { namespace })),
-    unlessKubeError(kube.list(Pod, { expressions: [{ key: "k8s-app", operator: "In", values: agentApps }] })),
+    unlessKubeError(
+      kube.list(Pod, { expressions: [{ key: "k8s-app", operator: "In", values: agentApps }] }),
+    ),
   ]);
   return {
     mons: mons.flat(),
@@ -59,5 +90,8 @@ export async function observeNetwork(
 
 /** Any tenant can give a Pod the label of a CNI plugin. */
 function isAgent({ metadata, spec }: Pod): boolean {
-  return spec?.hostNetwork === true && metadata.ownerReferences?.some(({ kind }) => kind === "DaemonSet") === true;
+  return (
+    spec?.hostNetwork === true &&
+    metadata.ownerReferences?.some(({ kind }) => kind === "DaemonSet") === true
+  );
 }

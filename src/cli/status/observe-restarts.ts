@@ -20,15 +20,28 @@ export function observeRestarts(look: Look, pods: readonly Stored<Pod>[]): Promi
   const ended = pods.filter(isReady).flatMap((pod) => {
     const container = pod.status?.containerStatuses?.find(({ restartCount, lastState }) => {
       const { startedAt, finishedAt, reason } = lastState?.terminated ?? {};
-      const [ranMs, ageMs] = [(timeOf(finishedAt) ?? 0) - (timeOf(startedAt) ?? 0), look.clock.now() - (timeOf(finishedAt) ?? 0)];
+      const [ranMs, ageMs] = [
+        (timeOf(finishedAt) ?? 0) - (timeOf(startedAt) ?? 0),
+        look.clock.now() - (timeOf(finishedAt) ?? 0),
+      ];
       if (reason === "OOMKilled") return ageMs < oomMs;
       if (startedAt !== undefined && ranMs > longestRunMs) return false;
       // a container that could not even start, and is ready now, has been repaired; `Unknown` is the end by a reboot
-      return restartCount >= fewestRestarts && ranMs >= startMs && reason !== "Unknown" && ageMs < recentMs;
+      return (
+        restartCount >= fewestRestarts &&
+        ranMs >= startMs &&
+        reason !== "Unknown" &&
+        ageMs < recentMs
+      );
     });
     if (container === undefined) return [];
-    const containerStatuses = [{ ...container, ready: false, state: { waiting: { reason: "CrashLoopBackOff" } } }];
-    return { ...pod, status: { ...pod.status, conditions: [], initContainerStatuses: [], containerStatuses } };
+    const containerStatuses = [
+      { ...container, ready: false, state: { waiting: { reason: "CrashLoopBackOff" } } },
+    ];
+    return {
+      ...pod,
+      status: { ...pod.status, conditions: [], initContainerStatuses: [], containerStatuses },
+    };
   });
   return withLastWords(look, ended);
 }

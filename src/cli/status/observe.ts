@@ -4,7 +4,16 @@ import type { Seen } from "../../daemons/diagnosis/daemon-trouble.ts";
 import { warningsAbout } from "../../daemons/diagnosis/warnings.ts";
 import { apps, names } from "../../daemons/names.ts";
 import { daemonTypes, operatorKinds } from "../../kinds/index.ts";
-import { ConfigMap, Deployment, isKubeError, type Kind, type KubeObject, Node, Pod, type Stored } from "../../kube/index.ts";
+import {
+  ConfigMap,
+  Deployment,
+  isKubeError,
+  type Kind,
+  type KubeObject,
+  Node,
+  Pod,
+  type Stored,
+} from "../../kube/index.ts";
 import type { KindDefinition, ManagedObject } from "../../reconcile/kind-definition.ts";
 import { type Applications, observeApplications } from "./applications/observe.ts";
 import { observeSnapshots, type VolumeSnapshot } from "./applications/snapshots.ts";
@@ -81,65 +90,126 @@ export async function observe(sources: Sources): Promise<Observed> {
   const look: Look = { ...sources, gaps: [] };
   const { kube, namespace } = look;
   const clusters = await listClusters(look);
-  const [cluster] = (clusters ?? []).filter(({ metadata }) => metadata.namespace === namespace).sort(byAge);
+  const [cluster] = (clusters ?? [])
+    .filter(({ metadata }) => metadata.namespace === namespace)
+    .sort(byAge);
   const ofMons = { namespace, labels: { app: apps.mon, rook_cluster: namespace } };
   const mons = (await read(look, kube.list(Deployment, ofMons))) ?? [];
   const operatorNamespace = mons[0]?.metadata.labels?.["rook.io/operator-namespace"] ?? namespace;
   const askingNodes = read(look, kube.list(Node));
-  const [ceph, objects, daemons, nodes = [], operator, recovery, shutdown, csi] = await Promise.all([
-    cluster !== undefined && isExternal(cluster) ? ({ type: "notAsked" } as const) : askCeph(look, mons, mons.filter(isUnready).length),
-    Promise.all(operatorKinds.map((definition) => listManaged(look, definition, clusters))),
-    observeDaemons(look),
-    askingNodes,
-    observeOperator(look, operatorNamespace),
-    read(look, kube.get(ConfigMap, { namespace, name: names.recovery })),
-    read(look, kube.get(ConfigMap, { namespace, name: names.shutdown })),
-    observeCsi(look, { operatorNamespace, clusters: clusters ?? [], askingNodes }),
-  ]);
+  const [ceph, objects, daemons, nodes = [], operator, recovery, shutdown, csi] = await Promise.all(
+    [
+      cluster !== undefined && isExternal(cluster)
+        ? ({ type: "notAsked" } as const)
+        : askCeph(look, mons, mons.filter(isUnready).length),
+      Promise.all(operatorKinds.map((definition) => listManaged(look, definition, clusters))),
+      observeDaemons(look),
+      askingNodes,
+      observeOperator(look, operatorNamespace),
+      read(look, kube.get(ConfigMap, { namespace, name: names.recovery })),
+      read(look, kube.get(ConfigMap, { namespace, name: names.shutdown })),
+      observeCsi(look, { operatorNamespace, clusters: clusters ?? [], askingNodes }),
+    ],
+  );
   const now = sources.clock.now();
   const { name: program, version } = operatorProgram({ operator, now }) ?? {};
   const ofRook = { mayBeRook: program !== "Jackdaw", operatorPods: operator?.pods ?? [] };
-  const known = [...daemons.pods, ...(operator?.pods ?? []), ...(csi.pods ?? []), ...csi.operatorPods];
+  const known = [
+    ...daemons.pods,
+    ...(operator?.pods ?? []),
+    ...(csi.pods ?? []),
+    ...csi.operatorPods,
+  ];
   const all = objects.flat().map(({ object }) => object);
   const [applications, causes, missingOsds, snapshots, workloads, endpoints] = await Promise.all([
-    observeApplications(look, { csi, nodes, operatorNamespace, mons: ceph.type === "answered" ? mons : [] }),
+    observeApplications(look, {
+      csi,
+      nodes,
+      operatorNamespace,
+      mons: ceph.type === "answered" ? mons : [],
+    }),
     observeCauses(look, { cluster, objects: all, ...ofRook }),
     observeMissingOsds(look, { ceph, cluster, nodes, ...daemons }, program === "Rook"),
     observeSnapshots(look, csi),
-    observeWorkloads(look, { operatorNamespace, daemonCount: daemons.deployments.length, known, ofRook: program === "Rook" ? all : [] }),
-    program === "Rook" ? read(look, kube.list(ConfigMap, { namespace, fields: { "metadata.name": names.endpoints } })) : undefined,
+    observeWorkloads(look, {
+      operatorNamespace,
+      daemonCount: daemons.deployments.length,
+      known,
+      ofRook: program === "Rook" ? all : [],
+    }),
+    program === "Rook"
+      ? read(
+          look,
+          kube.list(ConfigMap, { namespace, fields: { "metadata.name": names.endpoints } }),
+        )
+      : undefined,
   ]);
   const checks = ceph.type === "answered" ? ceph.checks : undefined;
   const [restarting, complaints, drains, update, network] = await Promise.all([
     observeRestarts(look, workloads.pods),
-    observeComplaints(look, { ceph, fsMap: checks?.fsMap ?? applications.fsMap }, once([...workloads.pods, ...(checks?.pods ?? [])])),
+    observeComplaints(
+      look,
+      { ceph, fsMap: checks?.fsMap ?? applications.fsMap },
+      once([...workloads.pods, ...(checks?.pods ?? [])]),
+    ),
     observeDrains(look, { nodes, deployments: daemons.deployments, pods: workloads.pods }),
-    program === "Rook" ? observeUpdate(look, { cluster, version, ...daemons, ...ofRook }) : undefined,
+    program === "Rook"
+      ? observeUpdate(look, { cluster, version, ...daemons, ...ofRook })
+      : undefined,
     observeNetwork(look, { ceph, cluster, pods: workloads.pods }),
   ]);
   const pods = once([...daemons.pods, ...causes.jobPods, ...workloads.pods, ...restarting]);
-  const warnings = await warningsAbout(kube, { pods, jobs: once([...causes.jobs, ...workloads.jobs]), now }, mostAsked);
+  const warnings = await warningsAbout(
+    kube,
+    { pods, jobs: once([...causes.jobs, ...workloads.jobs]), now },
+    mostAsked,
+  );
   const place = { now, namespace, operatorNamespace, clusters, cluster };
   return {
     ...place,
     ...daemons,
-    ...{ objects: objects.flat(), ceph, nodes, warnings, operator, recovery, shutdown, csi, applications },
+    ...{
+      objects: objects.flat(),
+      ceph,
+      nodes,
+      warnings,
+      operator,
+      recovery,
+      shutdown,
+      csi,
+      applications,
+    },
     lacksEndpoints: endpoints !== undefined && !endpoints[0]?.data?.["data"],
     losesEndpoints: endpoints?.[0]?.metadata.deletionTimestamp !== undefined,
-    ...{ network, causes, missingOsds, snapshots, restarting, workloads, complaints, drains, update },
+    ...{
+      network,
+      causes,
+      missingOsds,
+      snapshots,
+      restarting,
+      workloads,
+      complaints,
+      drains,
+      update,
+    },
     deletions: await observeDeletions(look, cluster, daemons.deployments),
     gaps: look.gaps,
   };
 }
 
 /** Each object in its first place, and in its last form. */
-const once = <T extends Stored<KubeObject>>(all: readonly T[]) => [...new Map(all.map((each) => [each.metadata.uid, each])).values()];
+const once = <T extends Stored<KubeObject>>(all: readonly T[]) => [
+  ...new Map(all.map((each) => [each.metadata.uid, each])).values(),
+];
 
 const byAge = (a: Stored<KubeObject>, b: Stored<KubeObject>) =>
   (a.metadata.creationTimestamp ?? "").localeCompare(b.metadata.creationTimestamp ?? "");
 
 /** The objects of all namespaces; for a user who may not list those, the objects in the cluster's namespace. */
-async function listWidely<T extends KubeObject>({ kube, namespace }: Look, kind: Kind<T>): Promise<Stored<T>[]> {
+async function listWidely<T extends KubeObject>(
+  { kube, namespace }: Look,
+  kind: Kind<T>,
+): Promise<Stored<T>[]> {
   return (await unlessKubeError(kube.list(kind), "forbidden")) ?? kube.list(kind, { namespace });
 }
 
@@ -154,8 +224,15 @@ async function listClusters(look: Look): Promise<Stored<CephCluster>[] | undefin
   }
 }
 
-async function listManaged(look: Look, definition: KindDefinition, clusters: Observed["clusters"]): Promise<Managed[]> {
-  const objects = definition.kind.kind === CephCluster.kind ? clusters : await read(look, listWidely(look, definition.kind));
+async function listManaged(
+  look: Look,
+  definition: KindDefinition,
+  clusters: Observed["clusters"],
+): Promise<Managed[]> {
+  const objects =
+    definition.kind.kind === CephCluster.kind
+      ? clusters
+      : await read(look, listWidely(look, definition.kind));
   return (objects ?? []).map((object) => ({ definition, object }));
 }
 
@@ -167,13 +244,27 @@ export function isUnready({ spec, status }: Deployment): boolean {
 /** Only the Pods of unready daemons are read: a thousand Pods take seconds. */
 async function observeDaemons(look: Look): Promise<Pick<Seen, "deployments" | "pods">> {
   const { kube, namespace } = look;
-  const ofDaemons = { key: "app", operator: "In", values: daemonTypes.map(({ app }) => app) } as const;
+  const ofDaemons = {
+    key: "app",
+    operator: "In",
+    values: daemonTypes.map(({ app }) => app),
+  } as const;
   const selection = { namespace, labels: { rook_cluster: namespace }, expressions: [ofDaemons] };
   const deployments = (await read(look, kube.list(Deployment, selection))) ?? [];
-  const ids = deployments.filter(isUnready).map(({ spec }) => spec?.template.metadata?.labels?.["ceph_daemon_id"]);
+  const ids = deployments
+    .filter(isUnready)
+    .map(({ spec }) => spec?.template.metadata?.labels?.["ceph_daemon_id"]);
   if (ids.length === 0) return { deployments, pods: [] };
   const values = ids.filter((id) => id !== undefined);
   const canSelect = values.length === ids.length && ids.length <= mostSelected;
-  const expressions = canSelect ? [ofDaemons, { key: "ceph_daemon_id", operator: "In", values } as const] : [ofDaemons];
-  return { deployments, pods: await withLastWords(look, (await read(look, kube.list(Pod, { ...selection, expressions }))) ?? []) };
+  const expressions = canSelect
+    ? [ofDaemons, { key: "ceph_daemon_id", operator: "In", values } as const]
+    : [ofDaemons];
+  return {
+    deployments,
+    pods: await withLastWords(
+      look,
+      (await read(look, kube.list(Pod, { ...selection, expressions }))) ?? [],
+    ),
+  };
 }

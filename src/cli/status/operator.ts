@@ -1,7 +1,10 @@
 // Which operator runs the cluster, and whether it works.
 
 import { advise, command } from "../../daemons/diagnosis/advice.ts";
-import { type Seen as Diagnosed, deploymentTrouble } from "../../daemons/diagnosis/daemon-trouble.ts";
+import {
+  type Seen as Diagnosed,
+  deploymentTrouble,
+} from "../../daemons/diagnosis/daemon-trouble.ts";
 import type { Trouble } from "../../daemons/diagnosis/trouble.ts";
 import { timeOf } from "../../daemons/pod/pods.ts";
 import { Deployment, Lease, Pod, type Stored } from "../../kube/index.ts";
@@ -23,7 +26,9 @@ export interface OperatorProgram {
 }
 
 /** Whether the operator works. `unknown`: nothing shows that one has ever run, or the user may not look. */
-export type OperatorState = { readonly type: "running" | "unknown" } | { readonly type: "down"; readonly trouble: Trouble };
+export type OperatorState =
+  | { readonly type: "running" | "unknown" }
+  | { readonly type: "down"; readonly trouble: Trouble };
 
 /** The fields that configure a Pod that no spec of the operator's kinds describes. */
 export const ownFields = { resources: "resources", placement: "placement" } as const;
@@ -37,21 +42,31 @@ interface Seen {
 }
 
 /** Undefined if the user may not read the operator's Deployment. */
-export async function observeOperator(look: Look, namespace: string): Promise<OperatorObjects | undefined> {
+export async function observeOperator(
+  look: Look,
+  namespace: string,
+): Promise<OperatorObjects | undefined> {
   const { kube } = look;
   const [deployments, pods = [], lease] = await Promise.all([
     read(look, kube.list(Deployment, { namespace, fields: { "metadata.name": operatorName } })),
     read(look, kube.list(Pod, { namespace, labels: { app: operatorName } })),
     read(look, kube.get(Lease, { namespace, name: operatorName })),
   ]);
-  return deployments && { deployment: deployments[0], pods: await withLastWords(look, pods), lease };
+  return (
+    deployments && { deployment: deployments[0], pods: await withLastWords(look, pods), lease }
+  );
 }
 
 function leaseOf({ operator, now }: Seen) {
   const { holderIdentity: holder = "", renewTime } = operator?.lease?.spec ?? {};
   const renewed = timeOf(renewTime);
   const isFresh = holder !== "" && renewed !== undefined && now - renewed < leaseMs;
-  return { holder, renewed, isFresh, isHeldOutside: isFresh && !holder.startsWith(`${operatorName}-`) };
+  return {
+    holder,
+    renewed,
+    isFresh,
+    isHeldOutside: isFresh && !holder.startsWith(`${operatorName}-`),
+  };
 }
 
 /** Undefined if no operator is installed, or the user may not look. Rook has no Lease. */
@@ -59,7 +74,9 @@ export function operatorProgram(seen: Seen): OperatorProgram | undefined {
   if (leaseOf(seen).isHeldOutside) return { name: "Jackdaw", version: undefined };
   const deployment = seen.operator?.deployment;
   if (deployment === undefined) return undefined;
-  const [, version] = /^[^@]*:v?([\w.-]+)(?:@|$)/.exec(deployment.spec?.template.spec?.containers[0]?.image ?? "") ?? [];
+  const [, version] =
+    /^[^@]*:v?([\w.-]+)(?:@|$)/.exec(deployment.spec?.template.spec?.containers[0]?.image ?? "") ??
+    [];
   return { name: isJackdaw(deployment) ? "Jackdaw" : "Rook", version };
 }
 
@@ -71,7 +88,9 @@ export const operatorLog = ({ operatorNamespace }: { readonly operatorNamespace:
   command`kubectl logs -n ${operatorNamespace} deployment/${operatorName}`;
 
 /** The Lease shows an operator outside the cluster, and one that hangs. */
-export function operatorState(seen: Seen & Diagnosed & { readonly operatorNamespace: string }): OperatorState {
+export function operatorState(
+  seen: Seen & Diagnosed & { readonly operatorNamespace: string },
+): OperatorState {
   const { deployment, pods = [], lease } = seen.operator ?? {};
   const { holder, renewed, isFresh, isHeldOutside } = leaseOf(seen);
   const down = (trouble: Trouble) => ({ type: "down", trouble }) as const;
@@ -79,10 +98,22 @@ export function operatorState(seen: Seen & Diagnosed & { readonly operatorNamesp
   if (deployment === undefined)
     return lease === undefined
       ? { type: "unknown" }
-      : down({ what: "is not installed", since: renewed, help: "install it, as docs/install.md describes" });
+      : down({
+          what: "is not installed",
+          since: renewed,
+          help: "install it, as docs/install.md describes",
+        });
   const help = [advise("see", operatorLog(seen))];
   if ((deployment.status?.readyReplicas ?? 0) === 0)
-    return down(deploymentTrouble(deployment, pods, { ...seen, fields: ownFields }) ?? { what: "is not ready", since: undefined, help });
+    return down(
+      deploymentTrouble(deployment, pods, { ...seen, fields: ownFields }) ?? {
+        what: "is not ready",
+        since: undefined,
+        help,
+      },
+    );
   const hangs = !isFresh && pods.some(({ metadata }) => holder.startsWith(`${metadata.name}_`));
-  return hangs ? down({ what: "does not renew its Lease", since: renewed, help }) : { type: "running" };
+  return hangs
+    ? down({ what: "does not renew its Lease", since: renewed, help })
+    : { type: "running" };
 }

@@ -48,24 +48,32 @@ export interface ProblemGroup {
 export const patienceMs = 15 * 60_000;
 
 /** The remedy for work in progress. */
-export const helpToWait: Readonly<Advice> = advise("wait; to follow it", command`jackdaw status --watch`);
+export const helpToWait: Readonly<Advice> = advise(
+  "wait; to follow it",
+  command`jackdaw status --watch`,
+);
 
 const rankOf = ({ severity }: { readonly severity: Severity }) => severities.indexOf(severity);
 
 /** Puts each problem under the first earlier one that explains it, and sorts the causes by harm. Causes of equal harm keep their order. */
 export function groupProblems(problems: readonly Problem[]): ProblemGroup[] {
-  const groups: { severity: Severity; cause: Problem; effects: Problem[]; topics: Set<string> }[] = [];
+  const groups: { severity: Severity; cause: Problem; effects: Problem[]; topics: Set<string> }[] =
+    [];
   for (const problem of problems) {
     const { follows = [], explains = [], isOfTenant = false } = problem;
     const severity = isOfTenant && problem.severity === "outage" ? "fault" : problem.severity;
-    const group = follows.length === 0 ? undefined : groups.find(({ topics }) => follows.some((topic) => topics.has(topic)));
+    const group =
+      follows.length === 0
+        ? undefined
+        : groups.find(({ topics }) => follows.some((topic) => topics.has(topic)));
     if (group === undefined) {
       groups.push({ severity, cause: problem, effects: [], topics: new Set(explains) });
       continue;
     }
     group.effects.push(problem);
     // a daemon that restarts raises checks that would otherwise be faults
-    const isExpected = problem.isCheck === true && severity === "fault" && group.severity === "progress";
+    const isExpected =
+      problem.isCheck === true && severity === "fault" && group.severity === "progress";
     if (!isOfTenant && !isExpected && rankOf(problem) < rankOf(group)) group.severity = severity;
     for (const topic of explains) group.topics.add(topic);
   }

@@ -21,26 +21,44 @@ export interface Target {
 export function stepsOf(remedies: readonly Advice[], target: Target): Step[] {
   return [...Map.groupBy(remedies, ({ text }) => text)].flatMap(([text, alike]) => {
     const sound = alike.flatMap(({ commands = [] }) => commands).filter(({ isSound }) => isSound);
-    const commands = [...new Set(sound.map((each) => sayCommand(each, (one) => aimAt(target, one))))];
+    const commands = [
+      ...new Set(sound.map((each) => sayCommand(each, (one) => aimAt(target, one)))),
+    ];
     return text === "" && commands.length === 0 ? [] : [{ text, commands }];
   });
 }
 
 /** The verbs and resources of kubectl that have no namespace. */
-const clusterScoped = /^(auth|cordon|uncordon|drain|taint|nodes?|csinodes?|csidrivers?|storageclass(es)?|pv|volumeattachments?)(\/|$)/;
+const clusterScoped =
+  /^(auth|cordon|uncordon|drain|taint|nodes?|csinodes?|csidrivers?|storageclass(es)?|pv|volumeattachments?)(\/|$)/;
 
 /** The words of a command that reaches the user's cluster. It gets the CephCluster's namespace, unless it names one or needs none. */
-function aimAt({ namespace, program: self = "jackdaw", kubeconfig, context }: Target, { program, args }: Command): string[] {
-  const access = [...(kubeconfig ? ["--kubeconfig", kubeconfig] : []), ...(context ? ["--context", context] : [])];
+function aimAt(
+  { namespace, program: self = "jackdaw", kubeconfig, context }: Target,
+  { program, args }: Command,
+): string[] {
+  const access = [
+    ...(kubeconfig ? ["--kubeconfig", kubeconfig] : []),
+    ...(context ? ["--context", context] : []),
+  ];
   const hasNamespace = args.some((arg) => ["-n", "--namespace", "-A"].includes(arg));
   if (program === "kubectl") {
-    const needsNamespace = !hasNamespace && args[0] !== "apply" && !args.slice(0, 2).some((arg) => clusterScoped.test(arg));
+    const needsNamespace =
+      !hasNamespace &&
+      args[0] !== "apply" &&
+      !args.slice(0, 2).some((arg) => clusterScoped.test(arg));
     // kubectl takes no flag before the name of a plugin
     if (args[0] === "rook-ceph") return [program, "rook-ceph", ...access, ...args.slice(1)];
     return [program, ...access, ...(needsNamespace ? ["-n", namespace] : []), ...args];
   }
   const where = namespace === "rook-ceph" ? [] : ["-n", namespace];
   // a start is for all clusters
-  if (program === "jackdaw") return [...self.split(" "), ...args, ...(hasNamespace || args[0] === "start" ? [] : where), ...access];
+  if (program === "jackdaw")
+    return [
+      ...self.split(" "),
+      ...args,
+      ...(hasNamespace || args[0] === "start" ? [] : where),
+      ...access,
+    ];
   return [...self.split(" "), "tools", ...where, ...access, program, ...args];
 }

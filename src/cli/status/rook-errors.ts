@@ -22,8 +22,14 @@ const rows: readonly (readonly [error: RegExp, help: string])[] = [
     /does not meet the minimum version|allowUnsupported must be set/,
     "this Rook does not support that Ceph: change cephVersion.image, or the version of Rook",
   ],
-  [/is not healthy, refusing to upgrade/, "Rook updates only a healthy Ceph: repair what its health checks name first"],
-  [/skipping reconcile since ceph health/, "Rook changes no pool, file system or store while Ceph has HEALTH_ERR: repair that first"],
+  [
+    /is not healthy, refusing to upgrade/,
+    "Rook updates only a healthy Ceph: repair what its health checks name first",
+  ],
+  [
+    /skipping reconcile since ceph health/,
+    "Rook changes no pool, file system or store while Ceph has HEALTH_ERR: repair that first",
+  ],
   [
     /waiting for connection info of the external|invalid user health checker key/,
     "import the external cluster into the namespace of this CephCluster: Secret rook-ceph-mon with its user and key, and ConfigMap rook-ceph-mon-endpoints",
@@ -36,7 +42,10 @@ const rows: readonly (readonly [error: RegExp, help: string])[] = [
     /object is being deleted: jobs/,
     "the Job's last run is still being deleted: look for its Pod in Terminating, and check the garbage collector of kube-controller-manager",
   ],
-  [/failed calling webhook/, "that admission webhook does not answer: repair it, or delete its configuration if its program is gone"],
+  [
+    /failed calling webhook/,
+    "that admission webhook does not answer: repair it, or delete its configuration if its program is gone",
+  ],
   [
     /servicemonitors?\b.* is forbidden/,
     "Rook may not create ServiceMonitors: apply monitoring/rbac.yaml, or set monitoring.enabled in the operator's chart too",
@@ -57,7 +66,10 @@ const rows: readonly (readonly [error: RegExp, help: string])[] = [
     /pg_num_min \d+ > pg_num/,
     "that pool has fewer PGs than the minimum that Rook sets: raise its pg_num to that minimum with ceph osd pool set",
   ],
-  [/no osds available for the device class/, "no OSD has that class: correct deviceClass, or add such disks"],
+  [
+    /no osds available for the device class/,
+    "no OSD has that class: correct deviceClass, or add such disks",
+  ],
   [
     /mon_max_pg_per_osd|total pgs, which exceeds max/,
     "the pool would exceed the limit of PGs per OSD: add OSDs, lower pg_num, or raise mon_max_pg_per_osd in cephConfig",
@@ -66,8 +78,14 @@ const rows: readonly (readonly [error: RegExp, help: string])[] = [
     /is forbidden: User \W{1,2}system:serviceaccount:/,
     "Rook lacks this right: apply common.yaml or the chart of this very release, for this namespace",
   ],
-  [/no matches for kind/, "Kubernetes lacks this kind: apply the CRDs of this very release, or those of Prometheus for monitoring.enabled"],
-  [/violates PodSecurity/, "allow privileged Pods in the namespace: label it pod-security.kubernetes.io/enforce=privileged"],
+  [
+    /no matches for kind/,
+    "Kubernetes lacks this kind: apply the CRDs of this very release, or those of Prometheus for monitoring.enabled",
+  ],
+  [
+    /violates PodSecurity/,
+    "allow privileged Pods in the namespace: label it pod-security.kubernetes.io/enforce=privileged",
+  ],
   [
     /RADOS permission denied|handle_auth_bad_method/,
     "the mons refuse Rook's key: they may be those of an earlier cluster in dataDirHostPath, or Secret rook-ceph-mon has changed",
@@ -80,7 +98,10 @@ const rows: readonly (readonly [error: RegExp, help: string])[] = [
     /(get|create) (ceph |object )*user .*NoSuchBucket/i,
     "the RGW takes the host name that Rook calls for a bucket: remove rgw_dns_name from Ceph's configuration, and list further names in hosting.dnsNames",
   ],
-  [/InvalidLocationConstraint/, "the RGW does not know the region or placement of the request: correct it in the StorageClass"],
+  [
+    /InvalidLocationConstraint/,
+    "the RGW does not know the region or placement of the request: correct it in the StorageClass",
+  ],
   [
     /signal: interrupt|timeout waiting for (the command|process) radosgw-admin/,
     "a command of Ceph has hung: check that the PGs of its pools are active, and that Rook's Pod reaches the OSDs",
@@ -94,7 +115,10 @@ const rows: readonly (readonly [error: RegExp, help: string])[] = [
     /InvalidAccessKeyId|SignatureDoesNotMatch/,
     "the RGW refuses the keys of Rook's user rgw-admin-ops-user: the endpoint may be that of another store or zone",
   ],
-  [/x509: /, "Rook does not accept the certificate: it must be valid, name the address that Rook calls, and come with its CA"],
+  [
+    /x509: /,
+    "Rook does not accept the certificate: it must be valid, name the address that Rook calls, and come with its CA",
+  ],
   [
     /not ok-to-stop/,
     "stopping that OSD would make PGs inactive: restore missing copies first; a pool with one copy, or on one node, never allows it",
@@ -105,7 +129,8 @@ const rows: readonly (readonly [error: RegExp, help: string])[] = [
 export function helpWithRooksError(text: string): Advice[] {
   // most errors of daemons mean something else in the operator
   const isOfAnyProgram = /dial tcp|executable file not found/.test(text);
-  const help = rows.find(([error]) => error.test(text))?.[1] ?? (isOfAnyProgram ? remedyFor(text) : undefined);
+  const help =
+    rows.find(([error]) => error.test(text))?.[1] ?? (isOfAnyProgram ? remedyFor(text) : undefined);
   return help === undefined ? [] : [advise(help)];
 }
 
@@ -113,9 +138,13 @@ export function helpWithRooksError(text: string): Advice[] {
 export function quotedCauses(message: string): string[] {
   const [, ...failures] = message.split("failed to provision OSD(s) on ");
   return failures.flatMap((failure) => {
-    const cause = failure.trim().includes("\n") ? lastWords(errorsOfPreparing(failure.split("\n"))) : undefined;
+    const cause = failure.trim().includes("\n")
+      ? lastWords(errorsOfPreparing(failure.split("\n")))
+      : undefined;
     const places = new Set(failure.match(/^\w+ \S+(?=\.)|\/dev\/[\w/-]+/g));
-    return cause === undefined ? [] : `${[...places].join(", ")}: ${cause.replace(/^stderr: (… -1 )?/, "")}`;
+    return cause === undefined
+      ? []
+      : `${[...places].join(", ")}: ${cause.replace(/^stderr: (… -1 )?/, "")}`;
   });
 }
 
@@ -123,7 +152,21 @@ export function quotedCauses(message: string): string[] {
 export function logProblems(seen: Observed, others: readonly Problem[]): Problem[] {
   const detail = seen.causes.lastingError;
   if (detail === undefined) return [];
-  if (others.some((each) => each.severity === "outage" || each.severity === "progress" || each.detail?.includes(detail))) return [];
+  if (
+    others.some(
+      (each) =>
+        each.severity === "outage" || each.severity === "progress" || each.detail?.includes(detail),
+    )
+  )
+    return [];
   const help = [...helpWithRooksError(detail), advise("see", operatorLog(seen))];
-  return [{ severity: "warning", code: "OperatorFailing", summary: "Rook logs an error that no status shows", detail, help }];
+  return [
+    {
+      severity: "warning",
+      code: "OperatorFailing",
+      summary: "Rook logs an error that no status shows",
+      detail,
+      help,
+    },
+  ];
 }

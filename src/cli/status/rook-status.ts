@@ -32,7 +32,9 @@ export function readRookStatus({ kind, metadata, status }: ManagedObject, error?
   const isDeleting = metadata.deletionTimestamp !== undefined;
   const { phase = "", conditions = [], observedGeneration = Infinity } = status ?? {};
   const stopped = { isReady: false, isProgressing: false };
-  const block = conditions.find((each) => isDeleting && each.type.endsWith("DeletionIsBlocked") && each.status === "True");
+  const block = conditions.find(
+    (each) => isDeleting && each.type.endsWith("DeletionIsBlocked") && each.status === "True",
+  );
   if (block !== undefined)
     return {
       ...stopped,
@@ -43,8 +45,11 @@ export function readRookStatus({ kind, metadata, status }: ManagedObject, error?
   const pass = conditions.find(({ reason = "" }) => passReasons.includes(reason));
   const [since, message] = [timeOf(pass?.lastTransitionTime), withoutSecrets(pass?.message ?? "")];
   // Rook writes no status into a CephCOSIDriver, and notes the generation only after a pass that has succeeded
-  const hasSucceeded = kind === "CephCOSIDriver" || (readyPhases.includes(phase) && observedGeneration >= (metadata.generation ?? 0));
-  if (hasSucceeded && pass === undefined && !isDeleting) return { isReady: true, isProgressing: false, reason: phase, message: "", since };
+  const hasSucceeded =
+    kind === "CephCOSIDriver" ||
+    (readyPhases.includes(phase) && observedGeneration >= (metadata.generation ?? 0));
+  if (hasSucceeded && pass === undefined && !isDeleting)
+    return { isReady: true, isProgressing: false, reason: phase, message: "", since };
   if (pass?.status === "False") return { ...stopped, reason: "ReconcileFailed", message, since };
   if (error !== undefined || failedPhases.includes(phase))
     return { ...stopped, reason: "ReconcileFailed", message: error ?? "", since: undefined };

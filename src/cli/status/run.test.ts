@@ -5,16 +5,24 @@ import type { Status } from "./decide.ts";
 import { follow } from "./run.ts";
 
 /** Follows for 7 s a cluster that has these states in turn, and then keeps the last. `away`: its API server does not answer. */
-async function following(waitMs: number | undefined, ...script: readonly ("fault" | "tenant" | "healthy" | "away")[]) {
+async function following(
+  waitMs: number | undefined,
+  ...script: readonly ("fault" | "tenant" | "healthy" | "away")[]
+) {
   const [clock, stop, shown] = [createVirtualClock(), new AbortController(), [] as string[]];
   const look = async () => {
     const state = script[Math.min(shown.length, script.length - 1)];
     if (state === "away") throw new KubeError("unreachable", "away");
-    const problems = state === "healthy" ? [] : [{ severity: "fault", isOfTenant: state === "tenant" }];
+    const problems =
+      state === "healthy" ? [] : [{ severity: "fault", isOfTenant: state === "tenant" }];
     return { state, problems } as unknown as Status;
   };
-  const show = (result: Status | Error) => void shown.push(result instanceof Error ? result.message : result.state);
-  const ended = follow({ look, clock, show, stop: stop.signal, waitMs }).then(({ state }) => state, String);
+  const show = (result: Status | Error) =>
+    void shown.push(result instanceof Error ? result.message : result.state);
+  const ended = follow({ look, clock, show, stop: stop.signal, waitMs }).then(
+    ({ state }) => state,
+    String,
+  );
   await clock.advance(7000);
   stop.abort();
   return { shown, end: await ended };
@@ -22,7 +30,10 @@ async function following(waitMs: number | undefined, ...script: readonly ("fault
 
 describe("following a status", () => {
   test("waits until it is healthy, also through a restart of the API server", async () => {
-    expect(await following(60_000, "fault", "away", "healthy")).toEqual({ shown: ["fault", "away", "healthy"], end: "healthy" });
+    expect(await following(60_000, "fault", "away", "healthy")).toEqual({
+      shown: ["fault", "away", "healthy"],
+      end: "healthy",
+    });
   });
 
   test("does not wait for the mistake of one application", async () => {
@@ -30,7 +41,10 @@ describe("following a status", () => {
   });
 
   test("gives up with the last look at its time limit", async () => {
-    expect(await following(3000, "fault")).toEqual({ shown: ["fault", "fault", "fault"], end: "fault" });
+    expect(await following(3000, "fault")).toEqual({
+      shown: ["fault", "fault", "fault"],
+      end: "fault",
+    });
     expect((await following(3000, "fault", "away")).end).toBe("KubeError: away");
   });
 

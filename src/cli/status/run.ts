@@ -1,4 +1,10 @@
-import { asStored, type Clock, createTextReader, isKubeError, silentLogger } from "../../kube/index.ts";
+import {
+  asStored,
+  type Clock,
+  createTextReader,
+  isKubeError,
+  silentLogger,
+} from "../../kube/index.ts";
 import { version } from "../../version.ts";
 import type { Io } from "../command.ts";
 import { chooseNamespace, withKubernetes } from "../connect.ts";
@@ -11,7 +17,8 @@ import { observe } from "./observe.ts";
 import { renderStatus } from "./screen.ts";
 
 /** The command line of `jackdaw status`. */
-export type StatusFlags = Texts<"namespace" | "kubeconfig" | "context" | "output" | "timeout"> & Switches<"watch" | "wait" | "all">;
+export type StatusFlags = Texts<"namespace" | "kubeconfig" | "context" | "output" | "timeout"> &
+  Switches<"watch" | "wait" | "all">;
 
 /** What `follow` needs. */
 export interface Following {
@@ -34,7 +41,11 @@ const usualHeight = 50;
  *
  * @throws SettingsError, ConfigurationError, KubeError
  */
-export async function runStatus(flags: StatusFlags, io: Io, operands: readonly string[] = []): Promise<number> {
+export async function runStatus(
+  flags: StatusFlags,
+  io: Io,
+  operands: readonly string[] = [],
+): Promise<number> {
   const wanted = readSubject(operands);
   const waitMs = waitMsOf(flags);
   return withKubernetes(flags, { env: io.env, agent: "jackdaw-status" }, async (connection) => {
@@ -45,7 +56,12 @@ export async function runStatus(flags: StatusFlags, io: Io, operands: readonly s
     const access = { program: io.program, kubeconfig: flags.kubeconfig, context: flags.context };
     const look = async () => {
       // the API server waits long for the kubelet of a dead node
-      const reader = createTextReader({ ...connection, log: silentLogger, userAgent: `jackdaw-status/${version}`, patienceMs: 2000 });
+      const reader = createTextReader({
+        ...connection,
+        log: silentLogger,
+        userAgent: `jackdaw-status/${version}`,
+        patienceMs: 2000,
+      });
       try {
         return decide(await observe({ ...sources, ...place, reader }), access);
       } finally {
@@ -55,7 +71,10 @@ export async function runStatus(flags: StatusFlags, io: Io, operands: readonly s
     const isLive = flags.watch || flags.wait;
     const show = isLive ? liveOutput(flags, io) : undefined;
     const { clock } = connection;
-    const last = show === undefined ? await look() : await follow({ look, show, clock, stop: io.untilStopped("unread"), waitMs });
+    const last =
+      show === undefined
+        ? await look()
+        : await follow({ look, show, clock, stop: io.untilStopped("unread"), waitMs });
     // a watch has shown it already
     if (!flags.watch && !(flags.wait && redraws(flags, io))) io.print(textOf(last, flags, io));
     return flags.wait && awaitedIn(last) === undefined ? 0 : exitCodeOf(last);
@@ -65,7 +84,8 @@ export async function runStatus(flags: StatusFlags, io: Io, operands: readonly s
 /** @throws SettingsError */
 function waitMsOf({ wait, timeout }: StatusFlags): number | undefined {
   if (timeout === undefined) return wait ? 600_000 : undefined;
-  if (!wait) throw new SettingsError("--timeout has no effect without --wait; add that, or leave it out");
+  if (!wait)
+    throw new SettingsError("--timeout has no effect without --wait; add that, or leave it out");
   return readDuration("--timeout", timeout);
 }
 
@@ -83,17 +103,22 @@ export async function follow({ look, clock, show, stop, waitMs }: Following): Pr
       throw error;
     });
     show(result);
-    const isDone = waitMs !== undefined && !(result instanceof Error) && awaitedIn(result) === undefined;
+    const isDone =
+      waitMs !== undefined && !(result instanceof Error) && awaitedIn(result) === undefined;
     const left = deadline - clock.now();
     // a large cluster gets as much rest as a look takes
-    if (!isDone && left > 0) await clock.sleep(Math.min(left, Math.max(pauseMs, clock.now() - began)), stop).catch(() => {});
+    if (!isDone && left > 0)
+      await clock
+        .sleep(Math.min(left, Math.max(pauseMs, clock.now() - began)), stop)
+        .catch(() => {});
     if (!isDone && left > 0 && !stop.aborted) continue;
     if (result instanceof Error) throw result;
     return result;
   }
 }
 
-const redraws = ({ output }: StatusFlags, { stdout, env }: Io) => output !== "json" && stdout.isTTY && env["TERM"] !== "dumb";
+const redraws = ({ output }: StatusFlags, { stdout, env }: Io) =>
+  output !== "json" && stdout.isTTY && env["TERM"] !== "dumb";
 
 function textOf(status: Status, { output, all, watch }: StatusFlags, { stdout, env }: Io): string {
   if (output === "json") return formatJson(status, watch ? 0 : 2);
@@ -108,12 +133,20 @@ function liveOutput(flags: StatusFlags, io: Io): Following["show"] {
   return (result) => {
     const isError = result instanceof Error;
     if (redraws(flags, io))
-      return void io.print(`\u001b[H\u001b[J${isError ? `${printable(result.message)}\n` : textOf(result, flags, io)}`);
+      return void io.print(
+        `\u001b[H\u001b[J${isError ? `${printable(result.message)}\n` : textOf(result, flags, io)}`,
+      );
     const awaited = isError ? result.message : awaitedIn(result)?.summary;
-    const essence = (isError || !flags.watch ? awaited : JSON.stringify({ ...result, time: "", capacity: undefined })) ?? "";
+    const essence =
+      (isError || !flags.watch
+        ? awaited
+        : JSON.stringify({ ...result, time: "", capacity: undefined })) ?? "";
     if (essence === last) return;
     last = essence;
-    if (!isError && flags.watch) io.print(`${flags.output === "json" ? "" : `--- ${result.time}\n`}${textOf(result, flags, io)}`);
+    if (!isError && flags.watch)
+      io.print(
+        `${flags.output === "json" ? "" : `--- ${result.time}\n`}${textOf(result, flags, io)}`,
+      );
     else if (essence !== "") io.stderr.write(`waiting: ${printable(essence)}\n`);
   };
 }

@@ -50,15 +50,35 @@ export function renderStatus(raw: Status, given: Page): string {
   const [status, page] = [printable(raw), { ...given, width: Math.min(given.width, widest) }];
   const { subject, state } = status;
   const who =
-    subject?.title ?? (status.name === undefined ? `Namespace ${status.namespace}` : `CephCluster ${status.namespace}/${status.name}`);
-  const verdict = subject !== undefined && state === "healthy" ? "has no problem with a volume of this cluster" : headlines[state];
-  const headline = wrap(`${page.paint("bold", who)} ${page.paint(styles[state], verdict)}`, page.width);
+    subject?.title ??
+    (status.name === undefined
+      ? `Namespace ${status.namespace}`
+      : `CephCluster ${status.namespace}/${status.name}`);
+  const verdict =
+    subject !== undefined && state === "healthy"
+      ? "has no problem with a volume of this cluster"
+      : headlines[state];
+  const headline = wrap(
+    `${page.paint("bold", who)} ${page.paint(styles[state], verdict)}`,
+    page.width,
+  );
   const links = subject?.claims.map((claim) => renderLinks(claim.links, page)) ?? [];
-  const figures = subject !== undefined || (status.name === undefined && status.daemons.length === 0) ? [] : figuresOf(status, page);
-  const fits = (blocks: readonly string[], spare = 0) => heightOf(blocks, given.width) + spare <= (page.height ?? Infinity);
+  const figures =
+    subject !== undefined || (status.name === undefined && status.daemons.length === 0)
+      ? []
+      : figuresOf(status, page);
+  const fits = (blocks: readonly string[], spare = 0) =>
+    heightOf(blocks, given.width) + spare <= (page.height ?? Infinity);
   const layOut = (shown: typeof figures, problems = status.problems) => {
-    const rows = shown.flatMap(([label, text]) => (text === undefined ? [] : row(label, text, page)));
-    return withProblems([headline, ...links, ...(rows.length === 0 ? [] : [rows.join("\n")])], { ...status, problems }, page, fits);
+    const rows = shown.flatMap(([label, text]) =>
+      text === undefined ? [] : row(label, text, page),
+    );
+    return withProblems(
+      [headline, ...links, ...(rows.length === 0 ? [] : [rows.join("\n")])],
+      { ...status, problems },
+      page,
+      fits,
+    );
   };
   // figures and details make room for the first problem, and if that is not enough, the verdict stands at the end too
   const main = figures.filter(([label]) => mainFigures.includes(label));
@@ -76,7 +96,12 @@ export function renderStatus(raw: Status, given: Page): string {
 
 function withFewDetails(problem: ToldProblem): ToldProblem {
   const { evidence } = problem;
-  return evidence.length <= 2 ? problem : { ...problem, evidence: [...evidence.slice(0, 1), `--all shows ${evidence.length - 1} more`] };
+  return evidence.length <= 2
+    ? problem
+    : {
+        ...problem,
+        evidence: [...evidence.slice(0, 1), `--all shows ${evidence.length - 1} more`],
+      };
 }
 
 function withShortTexts(problem: ToldProblem, most: number): ToldProblem {
@@ -106,26 +131,38 @@ function withProblems(
 ): string[] {
   const [blocks, now] = [[...head], Date.parse(status.time)];
   // beside a real problem, the objects' remarks mostly repeat it
-  const showsNotes = page.height === undefined || status.state === "healthy" || status.state === "warning";
-  const groups = groupByRemedy(status.problems.filter(({ severity }) => showsNotes || severity !== "note"));
+  const showsNotes =
+    page.height === undefined || status.state === "healthy" || status.state === "warning";
+  const groups = groupByRemedy(
+    status.problems.filter(({ severity }) => showsNotes || severity !== "note"),
+  );
   for (const [index, group] of groups.entries()) {
     const block = group
-      .map((problem, at) => renderProblem(at === group.length - 1 ? problem : { ...problem, remedy: [] }, now, page))
+      .map((problem, at) =>
+        renderProblem(at === group.length - 1 ? problem : { ...problem, remedy: [] }, now, page),
+      )
       .join("\n");
     const later = groups.slice(index + 1).flat();
     const roomForLater = later.length === 0 ? 0 : Math.min(later.length, mostBrief) + 2;
     const isFirst = index === 0 && status.state !== "healthy";
-    if (!isFirst && !fits([...blocks, block], roomForLater)) return [...blocks, renderBriefly([...group, ...later], page)];
+    if (!isFirst && !fits([...blocks, block], roomForLater))
+      return [...blocks, renderBriefly([...group, ...later], page)];
     blocks.push(block);
   }
   return blocks;
 }
 
 function renderLinks(links: readonly Link[], { paint, width }: Page): string {
-  const marks = { ok: paint("green", "ok    "), broken: paint(styles.fault, "broken"), open: paint("dim", "-     ") };
+  const marks = {
+    ok: paint("green", "ok    "),
+    broken: paint(styles.fault, "broken"),
+    open: paint("dim", "-     "),
+  };
   const indent = " ".repeat(labelWidth + "broken  ".length);
   return links
-    .map(({ name, state, text }) => wrap(text, width, `${paint("dim", name.padEnd(labelWidth))}${marks[state]}  `, indent))
+    .map(({ name, state, text }) =>
+      wrap(text, width, `${paint("dim", name.padEnd(labelWidth))}${marks[state]}  `, indent),
+    )
     .join("\n");
 }
 
@@ -133,7 +170,8 @@ function renderLinks(links: readonly Link[], { paint, width }: Page): string {
 function groupByRemedy(problems: readonly ToldProblem[]): ToldProblem[][] {
   const keyOf = (problem: ToldProblem) => {
     const { severity, detail, effects, claims, remedy } = problem;
-    const isShort = detail === undefined && problem.evidence.length + effects.length + claims.length === 0;
+    const isShort =
+      detail === undefined && problem.evidence.length + effects.length + claims.length === 0;
     return isShort && remedy.length > 0 ? JSON.stringify([severity, remedy]) : problem;
   };
   return [...Map.groupBy(problems, keyOf).values()].flatMap((group) => [
@@ -142,7 +180,13 @@ function groupByRemedy(problems: readonly ToldProblem[]): ToldProblem[][] {
 }
 
 /** A label, and a text that wraps beside it. */
-function row(label: string, text: string, { width, paint }: Page, style: Style = "dim", bullet = ""): string {
+function row(
+  label: string,
+  text: string,
+  { width, paint }: Page,
+  style: Style = "dim",
+  bullet = "",
+): string {
   const start = (label === "" ? "" : paint(style, label)) + " ".repeat(labelWidth - label.length);
   return wrap(text, width, start + bullet, " ".repeat(labelWidth + bullet.length));
 }
@@ -155,20 +199,34 @@ function renderProblem(problem: ToldProblem, now: number, page: Page): string {
   const { paint, height } = page;
   const labelled = (label: string, texts: readonly string[]) =>
     texts.map((text, index) => row(index === 0 ? label : "", clean(text), page));
-  const age = since === undefined ? "" : `, ${`for ${formatAge(now - Date.parse(since))}`.replaceAll(" ", glue)}`;
+  const age =
+    since === undefined
+      ? ""
+      : `, ${`for ${formatAge(now - Date.parse(since))}`.replaceAll(" ", glue)}`;
   const title = clean(summary)
     .split(" ")
     .map((word) => (severity === "note" ? word : paint("bold", word)));
   const steps = remedy.flatMap(({ text, commands }, index) => [
-    ...(text === "" && index > 0 ? [] : labelled(index === 0 ? "Remedy" : "", [commands.length === 0 ? text : `${text || "run"}:`])),
+    ...(text === "" && index > 0
+      ? []
+      : labelled(index === 0 ? "Remedy" : "", [
+          commands.length === 0 ? text : `${text || "run"}:`,
+        ])),
     ...commands.map((command) => `${" ".repeat(labelWidth + 2)}${paint("cyan", command)}`),
   ]);
   return [
     row(severity.toUpperCase(), title.join(" ") + age, page, styles[severity]),
     ...labelled("", detail === undefined ? [] : [detail]),
-    ...problem.evidence.map((text, index) => row(index === 0 ? "Details" : "", clean(text), page, "dim", "- ")),
-    ...effects.map((text, index) => row(index === 0 ? "Effects" : "", clean(text), page, "dim", "- ")),
-    ...labelled("Claims", claims.length === 0 ? [] : [height === undefined ? claims.join(", ") : sayObjects(claims)]),
+    ...problem.evidence.map((text, index) =>
+      row(index === 0 ? "Details" : "", clean(text), page, "dim", "- "),
+    ),
+    ...effects.map((text, index) =>
+      row(index === 0 ? "Effects" : "", clean(text), page, "dim", "- "),
+    ),
+    ...labelled(
+      "Claims",
+      claims.length === 0 ? [] : [height === undefined ? claims.join(", ") : sayObjects(claims)],
+    ),
     ...steps,
   ].join("\n");
 }
@@ -177,24 +235,42 @@ function renderBriefly(problems: readonly ToldProblem[], page: Page): string {
   const room = page.width - labelWidth;
   const lines = problems.slice(0, mostBrief).map(({ severity, summary }) => {
     const text = clean(summary);
-    return row(severity.toUpperCase(), text.length <= room ? text : `${text.slice(0, room - 1)}…`, page, styles[severity]);
+    return row(
+      severity.toUpperCase(),
+      text.length <= room ? text : `${text.slice(0, room - 1)}…`,
+      page,
+      styles[severity],
+    );
   });
-  const more = problems.length > mostBrief ? `and ${formatCount(problems.length - mostBrief)} more; ` : "";
-  return [...lines, row("", page.paint("dim", `${more}--all shows each with its remedy`), page)].join("\n");
+  const more =
+    problems.length > mostBrief ? `and ${formatCount(problems.length - mostBrief)} more; ` : "";
+  return [
+    ...lines,
+    row("", page.paint("dim", `${more}--all shows each with its remedy`), page),
+  ].join("\n");
 }
 
-function figuresOf(status: Status, page: Page): (readonly [label: string, text: string | undefined])[] {
+function figuresOf(
+  status: Status,
+  page: Page,
+): (readonly [label: string, text: string | undefined])[] {
   const { daemons, update, versions, operator, objects } = status;
   const { paint } = page;
   const counts = (all: readonly DaemonCount[], style: Style) =>
     all
       .map(({ type, ready, wanted }) =>
-        ready < wanted ? paint(style, `${type}${glue}${ready}/${wanted}`) : `${type}${glue}${ready}/${wanted}`,
+        ready < wanted
+          ? paint(style, `${type}${glue}${ready}/${wanted}`)
+          : `${type}${glue}${ready}/${wanted}`,
       )
       .join(", ");
   const ready = `${formatCount(objects.total - objects.notReady.length)} of ${formatCount(objects.total)} Ready`;
   const program = [status.operatorProgram?.name, status.operatorProgram?.version].join(" ").trim();
-  const operatorWords = { running: "running", down: paint("red", "down"), unknown: "not found; it may run outside Kubernetes" };
+  const operatorWords = {
+    running: "running",
+    down: paint("red", "down"),
+    unknown: "not found; it may run outside Kubernetes",
+  };
   return [
     ["Ceph", formatCeph(status, page)],
     ["Capacity", status.capacity && formatCapacity(status.capacity, page)],
@@ -202,7 +278,14 @@ function figuresOf(status: Status, page: Page): (readonly [label: string, text: 
     ["Recovery", status.recovery && formatRecovery(status.recovery)],
     ["Daemons", daemons.length === 0 ? undefined : counts(daemons, "red")],
     ["Update", update && `to ${versions.at(-1)}: ${counts(update, "cyan")}`],
-    ["Objects", operator === "down" ? `${ready} when the operator stopped` : objects.notReady.length > 0 ? paint("yellow", ready) : ready],
+    [
+      "Objects",
+      operator === "down"
+        ? `${ready} when the operator stopped`
+        : objects.notReady.length > 0
+          ? paint("yellow", ready)
+          : ready,
+    ],
     ["Drivers", formatDrivers(status, page)],
     ["Operator", `${program === "" ? "" : `${program}, `}${operatorWords[operator]}`],
     ["Source", status.source],
@@ -212,18 +295,25 @@ function figuresOf(status: Status, page: Page): (readonly [label: string, text: 
 function formatCeph({ ceph, versions }: Status, { paint }: Page): string {
   const version = versions.length === 0 ? "" : `, version ${sayObjects(versions)}`;
   if (ceph === undefined) return `${paint("red", "health unknown")}${version}`;
-  const style = ceph.health === "HEALTH_OK" ? "green" : ceph.health === "HEALTH_WARN" ? "yellow" : "red";
+  const style =
+    ceph.health === "HEALTH_OK" ? "green" : ceph.health === "HEALTH_WARN" ? "yellow" : "red";
   return `${paint(style, ceph.health)}${ceph.isLive ? "" : " at the operator's last look"}${version}`;
 }
 
-function formatCapacity({ usedBytes, totalBytes }: NonNullable<Status["capacity"]>, { paint }: Page): string {
+function formatCapacity(
+  { usedBytes, totalBytes }: NonNullable<Status["capacity"]>,
+  { paint }: Page,
+): string {
   const share = Math.min(usedBytes / totalBytes, 1);
   const filled = Math.round(share * barWidth);
   const bar = "█".repeat(filled) + paint("dim", "░".repeat(barWidth - filled));
   return `${bar} ${Math.floor(share * 100)}% used: ${saySize(usedBytes)} of ${saySize(totalBytes)} raw`;
 }
 
-function formatGroups({ total, clean, inactive }: NonNullable<Status["placementGroups"]>, { paint }: Page): string {
+function formatGroups(
+  { total, clean, inactive }: NonNullable<Status["placementGroups"]>,
+  { paint }: Page,
+): string {
   const all = `${formatCount(total)} placement ${total === 1 ? "group" : "groups"}`;
   if (clean === total) return `${all}, ${total === 1 ? "" : "all "}active and clean`;
   const parts = [
@@ -234,8 +324,16 @@ function formatGroups({ total, clean, inactive }: NonNullable<Status["placementG
   return `${all}: ${parts.flatMap(([count, words, style]) => (count === 0 ? [] : paint(style, `${formatCount(count)} ${words}`))).join(", ")}`;
 }
 
-function formatRecovery({ degraded, misplaced, copies, bytesPerSecond }: NonNullable<Status["recovery"]>): string {
-  const done = Math.max(0, Math.floor((1 - (degraded + misplaced) / Math.max(copies, 1)) * 1000) / 10);
+function formatRecovery({
+  degraded,
+  misplaced,
+  copies,
+  bytesPerSecond,
+}: NonNullable<Status["recovery"]>): string {
+  const done = Math.max(
+    0,
+    Math.floor((1 - (degraded + misplaced) / Math.max(copies, 1)) * 1000) / 10,
+  );
   const left = [
     ...(degraded === 0 ? [] : [`${formatCount(degraded)} missing`]),
     ...(misplaced === 0 ? [] : [`${formatCount(misplaced)} to move`]),
@@ -247,7 +345,9 @@ function formatDrivers({ drivers }: Status, { paint }: Page): string {
   const each = drivers.map(({ name, nodes, isMissing }) => {
     // the prefix is the same for all drivers of a cluster
     const type = name.split(".").at(-4) ?? name;
-    return isMissing ? paint("red", `${type} missing`) : `${type} on ${formatCount(nodes)} ${nodes === 1 ? "node" : "nodes"}`;
+    return isMissing
+      ? paint("red", `${type} missing`)
+      : `${type} on ${formatCount(nodes)} ${nodes === 1 ? "node" : "nodes"}`;
   });
   return each.join(", ") || "none";
 }
@@ -259,5 +359,7 @@ function formatAge(ms: number): string {
   const seconds = Math.max(0, Math.round(ms / 1000));
   if (seconds < 120) return `${seconds} s`;
   if (seconds < 7200) return `${Math.floor(seconds / 60)} min`;
-  return seconds < 172_800 ? `${Math.floor(seconds / 3600)} h` : `${Math.floor(seconds / 86_400)} days`;
+  return seconds < 172_800
+    ? `${Math.floor(seconds / 3600)} h`
+    : `${Math.floor(seconds / 86_400)} days`;
 }

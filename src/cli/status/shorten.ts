@@ -10,13 +10,19 @@ const longestScrubbed = 10_000;
  */
 export function shorten(text: string, most = 400): string {
   if (text.length <= most) return text;
-  const [head, tail] = [text.slice(0, most / 4).split(/(?=\s)/), text.slice((-3 * most) / 4).split(/(?<=\s)/)];
+  const [head, tail] = [
+    text.slice(0, most / 4).split(/(?=\s)/),
+    text.slice((-3 * most) / 4).split(/(?<=\s)/),
+  ];
   return `${head.slice(0, -1).join("")} … ${tail.slice(1).join("")}`.trim();
 }
 
 /** What is read of an event or a condition. A long one loses its secrets before its middle, because that cut could part a value from its name. */
 export function readPart(message: string): string {
   if (message.length <= longestRead) return message;
-  const beginning = message.length <= longestScrubbed ? message : `${message.slice(0, message.lastIndexOf(" ", longestScrubbed) + 1)}…`;
+  const beginning =
+    message.length <= longestScrubbed
+      ? message
+      : `${message.slice(0, message.lastIndexOf(" ", longestScrubbed) + 1)}…`;
   return shorten(withoutSecrets(beginning), longestRead);
 }

@@ -42,7 +42,9 @@ function unattendedSince(cluster: CephCluster | undefined, now: number): number 
   if (cluster === undefined || !isWellUnderRook(cluster)) return undefined;
   const { disabled, interval } = cluster.spec.healthCheck?.daemonHealth?.status ?? {};
   const checked = timeOf(cluster.status?.ceph?.lastChecked) ?? now;
-  return !disabled && now - checked >= patienceMs + (parseDuration(interval ?? "") ?? 0) ? checked : undefined;
+  return !disabled && now - checked >= patienceMs + (parseDuration(interval ?? "") ?? 0)
+    ? checked
+    : undefined;
 }
 
 /** Undefined if all daemons have the right version, or if Rook may still be at work. */
@@ -53,7 +55,9 @@ export async function observeUpdate(
   const daemons = deployments.filter((each) => !agents.includes(appOf(each)));
   const changes = [
     ...operatorPods.map(({ metadata }) => metadata.creationTimestamp),
-    ...daemons.flatMap(({ status }) => status?.conditions?.map(({ lastUpdateTime }) => lastUpdateTime) ?? []),
+    ...daemons.flatMap(
+      ({ status }) => status?.conditions?.map(({ lastUpdateTime }) => lastUpdateTime) ?? [],
+    ),
   ];
   const isAtWork = changes.some((time) => look.clock.now() - (timeOf(time) ?? 0) < patienceMs);
   if (cluster === undefined || !isWellUnderRook(cluster) || isAtWork) return undefined;
@@ -65,10 +69,18 @@ export async function observeUpdate(
       b.localeCompare(a, "en", { numeric: true }),
     );
     // if Rook attends to the cluster and no daemon has its tag, the image has been tagged anew
-    const isAimSure = aim !== undefined && (found.includes(aim) || unattendedSince(cluster, look.clock.now()) !== undefined);
+    const isAimSure =
+      aim !== undefined &&
+      (found.includes(aim) || unattendedSince(cluster, look.clock.now()) !== undefined);
     const wanted = isAimSure ? aim : (found[0] ?? "");
     const behind = daemons.filter((each) => (versionOf(each) || wanted) !== wanted);
-    if (behind.length > 0) return { label, wanted, behind, omission: await rooksLastOmission(look, operatorPods, cluster) };
+    if (behind.length > 0)
+      return {
+        label,
+        wanted,
+        behind,
+        omission: await rooksLastOmission(look, operatorPods, cluster),
+      };
   }
   return undefined;
 }
@@ -76,17 +88,22 @@ export async function observeUpdate(
 /** Why Rook may skip a daemon. Unlike the scheduler, it also avoids a node for a taint with the effect PreferNoSchedule. */
 function obstaclesOf(deployment: Deployment, nodes: readonly Stored<Node>[]): string[] {
   const { metadata, spec } = deployment;
-  if (metadata.labels?.[doNotReconcileLabel] !== undefined) return [`${metadata.name} has the label ${doNotReconcileLabel}`];
+  if (metadata.labels?.[doNotReconcileLabel] !== undefined)
+    return [`${metadata.name} has the label ${doNotReconcileLabel}`];
   const hostname = appOf(deployment) === apps.osd ? boundTo(deployment) : undefined;
   const tolerations = spec?.template.spec?.tolerations ?? [];
   return withHostname(nodes, hostname ?? "")
-    .flatMap((node) => untoleratedTaint(node, tolerations, ["NoSchedule", "NoExecute", "PreferNoSchedule"]) ?? [])
+    .flatMap(
+      (node) =>
+        untoleratedTaint(node, tolerations, ["NoSchedule", "NoExecute", "PreferNoSchedule"]) ?? [],
+    )
     .map(({ key, effect }) => `${hostname} has the taint ${key}:${effect}`);
 }
 
 /** A warning about a Rook that runs, but not for this cluster. */
 export function unattendedProblems(
-  seen: Pick<Around, "cluster"> & Readonly<{ now: number; namespace: string; operatorNamespace: string }>,
+  seen: Pick<Around, "cluster"> &
+    Readonly<{ now: number; namespace: string; operatorNamespace: string }>,
 ): Problem[] {
   const { cluster, now, namespace, operatorNamespace } = seen;
   const since = unattendedSince(cluster, now);
@@ -95,9 +112,17 @@ export function unattendedProblems(
     namespace === operatorNamespace
       ? "restart the operator if its log shows no work on this cluster"
       : "the operator is in another namespace, so its ROOK_CURRENT_NAMESPACE_ONLY must be false; see what it watches";
-  const summary = "Rook runs, but has stopped checking this cluster, so it may repair and change nothing";
+  const summary =
+    "Rook runs, but has stopped checking this cluster, so it may repair and change nothing";
   return [
-    { severity: "warning", code: "ClusterUnattended", summary, since, help: [advise(words, operatorLog(seen))], explains: ["operator"] },
+    {
+      severity: "warning",
+      code: "ClusterUnattended",
+      summary,
+      since,
+      help: [advise(words, operatorLog(seen))],
+      explains: ["operator"],
+    },
   ];
 }
 
@@ -121,8 +146,16 @@ export function updateProblems({
       severity: "warning",
       code: "UpdateUnfinished",
       summary: `Rook has not updated ${sayObjects(behind.map(({ metadata }) => metadata.name))} to the ${label} ${wanted}`,
-      evidence: [...obstacles.slice(0, 3), ...(omission === undefined ? [] : [`Rook logs: ${omission}`])],
-      help: [advise(`${words}. Then restart the operator; to compare`, command`kubectl get deployments -L ${label}`)],
+      evidence: [
+        ...obstacles.slice(0, 3),
+        ...(omission === undefined ? [] : [`Rook logs: ${omission}`]),
+      ],
+      help: [
+        advise(
+          `${words}. Then restart the operator; to compare`,
+          command`kubectl get deployments -L ${label}`,
+        ),
+      ],
       follows: ["operator"],
     },
   ];

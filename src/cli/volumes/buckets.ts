@@ -75,7 +75,11 @@ export interface BucketChoices {
 }
 
 /** Reads the buckets of claims from all stores in the namespace. */
-export async function observeBuckets(kube: StoredReader, ceph: Ceph, namespace: string): Promise<BucketWorld> {
+export async function observeBuckets(
+  kube: StoredReader,
+  ceph: Ceph,
+  namespace: string,
+): Promise<BucketWorld> {
   const [buckets, unread]: [ClaimBucket[], string[]] = [[], []];
   for (const store of await listIfInstalled(kube, CephObjectStore, namespace)) {
     const { outcome, found: gateway } = await findGateway(kube, store);
@@ -83,7 +87,10 @@ export async function observeBuckets(kube: StoredReader, ceph: Ceph, namespace: 
     if (gateway === undefined) continue;
     const read = async (name: string): Promise<ClaimBucket[]> => {
       const bucket = await getBucket(ceph, gateway, name);
-      const user = bucket !== undefined && isUidOfClaim(bucket.owner) ? await getUser(ceph, gateway, bucket.owner) : undefined;
+      const user =
+        bucket !== undefined && isUidOfClaim(bucket.owner)
+          ? await getUser(ceph, gateway, bucket.owner)
+          : undefined;
       return bucket === undefined || user === undefined ? [] : [{ store, gateway, bucket, user }];
     };
     try {
@@ -93,7 +100,10 @@ export async function observeBuckets(kube: StoredReader, ceph: Ceph, namespace: 
       unread.push(`CephObjectStore ${keyOf(store.metadata)}: ${error.words}`);
     }
   }
-  const [claims, records] = await Promise.all([listIfInstalled(kube, ObjectBucketClaim), listIfInstalled(kube, ObjectBucket)]);
+  const [claims, records] = await Promise.all([
+    listIfInstalled(kube, ObjectBucketClaim),
+    listIfInstalled(kube, ObjectBucket),
+  ]);
   return { buckets, claims, records, unread };
 }
 
@@ -101,7 +111,10 @@ export async function observeBuckets(kube: StoredReader, ceph: Ceph, namespace: 
  * What a user says of its claim. The id does not count, because `obc-a-b-c` may come from namespace `a` or `a-b`. Without `name`, a deleted
  * claim has left the user to its namespace, or this command has. Rook's users say nothing.
  */
-function originOf(user: RgwUser): { readonly namespace?: string | undefined; readonly name?: string | undefined } {
+function originOf(user: RgwUser): {
+  readonly namespace?: string | undefined;
+  readonly name?: string | undefined;
+} {
   const mark = markOfClaimUser(user);
   const found =
     mark === undefined
@@ -119,32 +132,63 @@ export async function planBuckets(
   const claims = new Map(world.claims.map((claim) => [keyOf(claim.metadata), claim]));
   const classes = await kube.list(StorageClass);
   const [returns, held]: [Return[], HeldBucket[]] = [[], []];
-  const candidates = [...new Map(world.buckets.map((it) => [it.bucket.marker, it])).values()].flatMap(({ bucket, user }) => {
-    const records = world.records.filter((it) => bindingOf(it)?.bucket === bucket.bucket && bindingOf(it)?.user === user.user_id);
+  const candidates = [
+    ...new Map(world.buckets.map((it) => [it.bucket.marker, it])).values(),
+  ].flatMap(({ bucket, user }) => {
+    const records = world.records.filter(
+      (it) => bindingOf(it)?.bucket === bucket.bucket && bindingOf(it)?.user === user.user_id,
+    );
     const [recorded] = records.map(({ spec }) => keyOf(spec.claimRef ?? {}));
     const [origin, chosen] = [originOf(user), choices.claims.get(bucket.bucket)];
-    const key = recorded ?? chosen ?? (origin.name && keyOf({ namespace: String(origin.namespace), name: origin.name }));
+    const key =
+      recorded ??
+      chosen ??
+      (origin.name && keyOf({ namespace: String(origin.namespace), name: origin.name }));
     const claim = claims.get(key ?? "");
     const isLeft = origin.namespace !== undefined && origin.name === undefined;
-    const isOwn = claim !== undefined && (user.user_id.endsWith(`-${claim.metadata.uid}`) || markOfClaimUser(user) === ownerMark(claim));
+    const isOwn =
+      claim !== undefined &&
+      (user.user_id.endsWith(`-${claim.metadata.uid}`) ||
+        markOfClaimUser(user) === ownerMark(claim));
     // the operator does the rest; Rook's user is its claim's by the ObjectBucket alone
-    const isServed = isOwn || (recorded !== undefined && (isLeft || (origin.namespace ?? chosen) === undefined));
+    const isServed =
+      isOwn || (recorded !== undefined && (isLeft || (origin.namespace ?? chosen) === undefined));
     const isSettled = isServed && !isMisnamed(claim, bucket);
-    const isAsked = choices.only.length === 0 || choices.only.some((it) => `${key}/`.startsWith(`${it}/`));
+    const isAsked =
+      choices.only.length === 0 || choices.only.some((it) => `${key}/`.startsWith(`${it}/`));
     if (isSettled || !isAsked || (isLeft && key === undefined)) return [];
-    const isForeign = origin.namespace !== undefined && key?.startsWith(`${origin.namespace}/`) === false;
-    if (key === undefined || isForeign) held.push({ type: isForeign ? "otherNamespace" : "claimUnknown", bucket, claim: key });
-    else if (isOwn && recorded === undefined && chosen === undefined) held.push({ type: "spare", bucket, claim: key });
-    else return [{ bucket, key, claim: claim ?? absentClaim(key), isChosen: chosen !== undefined, isRecorded: recorded !== undefined }];
+    const isForeign =
+      origin.namespace !== undefined && key?.startsWith(`${origin.namespace}/`) === false;
+    if (key === undefined || isForeign)
+      held.push({ type: isForeign ? "otherNamespace" : "claimUnknown", bucket, claim: key });
+    else if (isOwn && recorded === undefined && chosen === undefined)
+      held.push({ type: "spare", bucket, claim: key });
+    else
+      return [
+        {
+          bucket,
+          key,
+          claim: claim ?? absentClaim(key),
+          isChosen: chosen !== undefined,
+          isRecorded: recorded !== undefined,
+        },
+      ];
     return [];
   });
 
   for (const candidate of candidates) {
     const { bucket, key, claim, isChosen, isRecorded } = candidate;
     const hold = (type: HeldBucket["type"]) => held.push({ type, bucket, claim: key });
-    const record = world.records.find(({ metadata }) => metadata.name === objectBucketNameOf(claim));
-    const rivals = candidates.filter((it) => it !== candidate && objectBucketNameOf(it.claim) === objectBucketNameOf(claim));
-    const classNames = claim.metadata.uid === "" ? classes.map(({ metadata }) => metadata.name) : [claim.spec.storageClassName];
+    const record = world.records.find(
+      ({ metadata }) => metadata.name === objectBucketNameOf(claim),
+    );
+    const rivals = candidates.filter(
+      (it) => it !== candidate && objectBucketNameOf(it.claim) === objectBucketNameOf(claim),
+    );
+    const classNames =
+      claim.metadata.uid === ""
+        ? classes.map(({ metadata }) => metadata.name)
+        : [claim.spec.storageClassName];
     const ways = await waysTo(kube, world, {
       claim,
       bucket,
@@ -152,16 +196,24 @@ export async function planBuckets(
     });
     const [way] = ways;
     const had = isRecorded ? undefined : record && bindingOf(record);
-    const replaced = world.buckets.find((it) => it.bucket.bucket === had?.bucket && it.user.user_id === had.user)?.bucket;
+    const replaced = world.buckets.find(
+      (it) => it.bucket.bucket === had?.bucket && it.user.user_id === had.user,
+    )?.bucket;
     // only a bucket that the operator has named for this very claim gives way
-    const isGenerated = (name: string) => claim.metadata.uid !== "" && name.endsWith(`-${claim.metadata.uid}`);
+    const isGenerated = (name: string) =>
+      claim.metadata.uid !== "" && name.endsWith(`-${claim.metadata.uid}`);
     const wanted = had?.bucket ?? (claim.spec.bucketName || bucket.bucket);
     if (record !== undefined && !isBoundTo(record, claim)) hold("recordTaken");
     else if (wanted !== bucket.bucket && !isGenerated(wanted)) hold("otherBucket");
-    else if (!isRecorded && claim.spec.bucketName !== bucket.bucket && rivals.some((it) => it.isChosen || !isChosen))
+    else if (
+      !isRecorded &&
+      claim.spec.bucketName !== bucket.bucket &&
+      rivals.some((it) => it.isChosen || !isChosen)
+    )
       hold("severalBuckets");
     else if (way === undefined || ways.length > 1) hold("noClass");
-    else if (had !== undefined && !isChosen && (replaced === undefined || objectsIn(replaced) > 0)) hold("newBucketInUse");
+    else if (had !== undefined && !isChosen && (replaced === undefined || objectsIn(replaced) > 0))
+      hold("newBucketInUse");
     else returns.push({ ...way, claim, replaced });
   }
   return { returns, held };
@@ -175,21 +227,33 @@ function isMisnamed(claim: Claim | undefined, { bucket }: RgwBucket): boolean {
 function absentClaim(key: string): Claim {
   const [namespace = "", name = ""] = key.split("/");
   const { apiVersion, kind } = ObjectBucketClaim;
-  return { apiVersion, kind, metadata: { namespace, name, uid: "", resourceVersion: "", creationTimestamp: "" }, spec: {} };
+  return {
+    apiVersion,
+    kind,
+    metadata: { namespace, name, uid: "", resourceVersion: "", creationTimestamp: "" },
+    spec: {},
+  };
 }
 
 /** For each of these classes with which the operator would look for the claim's own bucket in a store that has it: that store. */
 async function waysTo(
   kube: StoredReader,
   { buckets }: BucketWorld,
-  { claim, bucket, classNames }: { claim: Claim; bucket: RgwBucket; classNames: readonly (string | null | undefined)[] },
+  {
+    claim,
+    bucket,
+    classNames,
+  }: { claim: Claim; bucket: RgwBucket; classNames: readonly (string | null | undefined)[] },
 ): Promise<(ClaimBucket & { readonly source: Source })[]> {
   const sources = await mapSomeAtOnce(classNames, (name) =>
     sourceOf(kube, { ...claim, spec: { ...claim.spec, storageClassName: name ?? "" } }),
   );
   return sources.flatMap((source) => {
     if (source === "foreign" || "type" in source || source.isShared) return [];
-    const found = buckets.find((it) => it.bucket.marker === bucket.marker && keyOf(it.store.metadata) === keyOf(source.store));
+    const found = buckets.find(
+      (it) =>
+        it.bucket.marker === bucket.marker && keyOf(it.store.metadata) === keyOf(source.store),
+    );
     return found === undefined ? [] : [{ ...found, source }];
   });
 }
@@ -198,7 +262,11 @@ async function waysTo(
  * Gives a bucket back, and deletes nothing. The ObjectBucket comes first: while it names the user, no other claim of the namespace can get
  * it. The mark comes last, because it says that the work is done. The operator then hands out the user's keys.
  */
-export async function returnBucket(kube: StoredKube, ceph: Ceph, { claim, source, bucket, user, store, gateway }: Return): Promise<void> {
+export async function returnBucket(
+  kube: StoredKube,
+  ceph: Ceph,
+  { claim, source, bucket, user, store, gateway }: Return,
+): Promise<void> {
   const wanted = objectBucket(claim, {
     source: { ...source, bucket: bucket.bucket, reclaimPolicy: "Retain" },
     uid: user.user_id,
@@ -212,11 +280,18 @@ export async function returnBucket(kube: StoredKube, ceph: Ceph, { claim, source
     await kube.mergePatch(
       ObjectBucket,
       { name },
-      { metadata: { uid, resourceVersion }, spec: mergePatchTo(source.bound.object.spec, wanted.spec) },
+      {
+        metadata: { uid, resourceVersion },
+        spec: mergePatchTo(source.bound.object.spec, wanted.spec),
+      },
     );
   }
   const { namespace, name, uid } = claim.metadata;
   if (isMisnamed(claim, bucket))
-    await kube.mergePatch(ObjectBucketClaim, { namespace, name }, { metadata: { uid }, spec: { bucketName: bucket.bucket } });
+    await kube.mergePatch(
+      ObjectBucketClaim,
+      { namespace, name },
+      { metadata: { uid }, spec: { bucketName: bucket.bucket } },
+    );
   await ensureMark(ceph, gateway, user, uid === "" ? namespaceMark(claim) : ownerMark(claim));
 }

@@ -1,4 +1,9 @@
-import { PersistentVolume, type PersistentVolumeClaim, type StorageClass, type Stored } from "../../kube/index.ts";
+import {
+  PersistentVolume,
+  type PersistentVolumeClaim,
+  type StorageClass,
+  type Stored,
+} from "../../kube/index.ts";
 import { isDriver, type Orphan, uuidIn } from "./observe.ts";
 
 /** What is decided about a volume. */
@@ -24,12 +29,18 @@ export function buildVolume(restored: Restored): PersistentVolume {
   const { provisioner: driver, parameters = {}, mountOptions } = storageClass;
   const [namespace = "", claimName = ""] = key.split("/");
   const volumeHandle = handleOf(parameters["clusterID"] ?? "", orphan);
-  const secret = (use: string) => secretFor(use, restored, { "pv.name": name, "pvc.namespace": namespace, "pvc.name": claimName });
+  const secret = (use: string) =>
+    secretFor(use, restored, {
+      "pv.name": name,
+      "pvc.namespace": namespace,
+      "pvc.name": claimName,
+    });
   const deletion = secret("provisioner");
   const isSeen = orphan.content !== undefined && orphan.content !== "luks";
   const fsType = isSeen ? orphan.content : parameters[`${ofProvisioner}fstype`];
   // only the claim or the user can allow a second node to map an image
-  const usualAccess = orphan.type === "rbd" ? ["ReadWriteOnce"] : ["ReadWriteMany", "ReadWriteOnce"];
+  const usualAccess =
+    orphan.type === "rbd" ? ["ReadWriteOnce"] : ["ReadWriteMany", "ReadWriteOnce"];
   // a claim that was bound accepts its volume only with its UID; any other must be able to be created again
   const uid = claim?.spec?.volumeName === name ? { uid: claim.metadata.uid } : {};
   return {
@@ -45,21 +56,34 @@ export function buildVolume(restored: Restored): PersistentVolume {
       },
     },
     spec: {
-      claimRef: { apiVersion: "v1", kind: "PersistentVolumeClaim", namespace, name: claimName, ...uid },
+      claimRef: {
+        apiVersion: "v1",
+        kind: "PersistentVolumeClaim",
+        namespace,
+        name: claimName,
+        ...uid,
+      },
       persistentVolumeReclaimPolicy: "Retain",
       storageClassName: claim?.spec?.storageClassName ?? storageClass.metadata.name,
       capacity: { storage: quantityOf(orphan.size) },
       accessModes: [...(access ?? claim?.spec?.accessModes ?? usualAccess)],
       volumeMode: mode,
       ...(mountOptions && { mountOptions }),
-      ...(claim?.spec?.volumeAttributesClassName && { volumeAttributesClassName: claim.spec.volumeAttributesClassName }),
+      ...(claim?.spec?.volumeAttributesClassName && {
+        volumeAttributesClassName: claim.spec.volumeAttributesClassName,
+      }),
       csi: {
         driver,
         volumeHandle,
         ...(mode === "Filesystem" && fsType && { fsType }),
-        volumeAttributes: { ...attributesOf(orphan, parameters), ...(isDriver(driver, "nfs") && { share: `/${volumeHandle}` }) },
+        volumeAttributes: {
+          ...attributesOf(orphan, parameters),
+          ...(isDriver(driver, "nfs") && { share: `/${volumeHandle}` }),
+        },
         ...Object.fromEntries(
-          Object.entries(secretFields).flatMap(([field, use]) => (secret(use) === undefined ? [] : [[field, secret(use)]])),
+          Object.entries(secretFields).flatMap(([field, use]) =>
+            secret(use) === undefined ? [] : [[field, secret(use)]],
+          ),
         ),
       },
     },
@@ -79,20 +103,38 @@ function handleOf(clusterId: string, { parentId, name }: Orphan): string {
   return ["0001", hex(clusterId.length, 4), clusterId, hex(parentId, 16), uuidIn(name)].join("-");
 }
 
-function attributesOf({ type, parent, group, name, dataPool, path = "" }: Orphan, parameters: Readonly<Record<string, string>>) {
-  const isPassedOn = (key: string) => !key.startsWith(ofProvisioner) && key !== "topologyConstrainedPools" && key !== "dataPool";
+function attributesOf(
+  { type, parent, group, name, dataPool, path = "" }: Orphan,
+  parameters: Readonly<Record<string, string>>,
+) {
+  const isPassedOn = (key: string) =>
+    !key.startsWith(ofProvisioner) && key !== "topologyConstrainedPools" && key !== "dataPool";
   const given = Object.fromEntries(Object.entries(parameters).filter(([key]) => isPassedOn(key)));
   if (type === "cephfs") return { ...given, subvolumeName: name, subvolumePath: path };
   const place = { pool: parent, journalPool: parameters["pool"] ?? parent, imageName: name };
-  return { ...given, ...place, ...(group !== "" && { radosNamespace: group }), ...(dataPool !== parent && { dataPool }) };
+  return {
+    ...given,
+    ...place,
+    ...(group !== "" && { radosNamespace: group }),
+    ...(dataPool !== parent && { dataPool }),
+  };
 }
 
 /** The Secret that a class names for one use, with the provisioner's templates filled in. */
-function secretFor(use: string, { storageClass: { parameters = {} }, claim }: Restored, values: Readonly<Record<string, string>>) {
+function secretFor(
+  use: string,
+  { storageClass: { parameters = {} }, claim }: Restored,
+  values: Readonly<Record<string, string>>,
+) {
   const fill = (template: string, variable: string) =>
-    values[variable] ?? claim?.metadata.annotations?.[/^pvc\.annotations\['(.*)'\]$/.exec(variable)?.[1] ?? ""] ?? template;
+    values[variable] ??
+    claim?.metadata.annotations?.[/^pvc\.annotations\['(.*)'\]$/.exec(variable)?.[1] ?? ""] ??
+    template;
   const [name, namespace] = ["name", "namespace"].map((part) =>
-    (parameters[`${ofProvisioner}${use}-secret-${part}`] ?? parameters[`${ofProvisioner}secret-${part}`])?.replaceAll(/\$\{(.*?)\}/g, fill),
+    (
+      parameters[`${ofProvisioner}${use}-secret-${part}`] ??
+      parameters[`${ofProvisioner}secret-${part}`]
+    )?.replaceAll(/\$\{(.*?)\}/g, fill),
   );
   return name && namespace ? { name, namespace } : undefined;
 }

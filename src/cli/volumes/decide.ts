@@ -1,4 +1,10 @@
-import { type PersistentVolume, type PersistentVolumeClaim, parseQuantity, type StorageClass, type Stored } from "../../kube/index.ts";
+import {
+  type PersistentVolume,
+  type PersistentVolumeClaim,
+  parseQuantity,
+  type StorageClass,
+  type Stored,
+} from "../../kube/index.ts";
 import { parseJson } from "../../text.ts";
 import { buildVolume } from "./build.ts";
 import { type Inventory, isDriver, type Orphan, type Profile } from "./observe.ts";
@@ -13,7 +19,8 @@ export interface Choices {
 }
 
 /** All that the decision rests on. */
-export interface VolumeWorld extends Pick<Inventory, "profiles" | "volumes" | "referred" | "orphans"> {
+export interface VolumeWorld
+  extends Pick<Inventory, "profiles" | "volumes" | "referred" | "orphans"> {
   readonly claims: readonly Stored<PersistentVolumeClaim>[];
   readonly classes: readonly Stored<StorageClass>[];
 }
@@ -64,7 +71,13 @@ export interface VolumePlan {
 type Claim = Stored<PersistentVolumeClaim>;
 
 /** `namespace/name`. */
-export const keyOf = ({ namespace, name }: { readonly namespace?: string; readonly name?: string }): string => `${namespace}/${name}`;
+export const keyOf = ({
+  namespace,
+  name,
+}: {
+  readonly namespace?: string;
+  readonly name?: string;
+}): string => `${namespace}/${name}`;
 
 /**
  * A volume populator provisions through a claim of its own, and then binds the volume to the real one, whose UID ends this name. The prefixes
@@ -80,17 +93,29 @@ export function recordedClaim(orphan: Orphan): string | undefined {
 
 /** The claim for which the driver has provisioned. A clone inherits the metadata of its source, so they must name this very volume. */
 function firstClaim({ metadata, journal }: Orphan): string | undefined {
-  const [namespace, name, volume] = ["pvc/namespace", "pvc/name", "pv/name"].map((key) => metadata[`csi.storage.k8s.io/${key}`]);
-  return namespace && name && volume === journal["csi.volname"] ? keyOf({ namespace, name }) : undefined;
+  const [namespace, name, volume] = ["pvc/namespace", "pvc/name", "pv/name"].map(
+    (key) => metadata[`csi.storage.k8s.io/${key}`],
+  );
+  return namespace && name && volume === journal["csi.volname"]
+    ? keyOf({ namespace, name })
+    : undefined;
 }
 
 /** Decides which images and subvolumes get a PersistentVolume. None of these makes the driver format an image on a guess. */
 export function decideVolumes(world: VolumeWorld, choices: Choices): VolumePlan {
   const claims = new Map(world.claims.map((claim) => [keyOf(claim.metadata), claim]));
   const existing = new Map(world.volumes.map((volume) => [volume.metadata.name, volume]));
-  const waiting = world.volumes.filter(({ spec }) => spec?.claimRef !== undefined && !spec.claimRef.uid);
-  const reserved = new Map(waiting.map(({ metadata, spec }) => [keyOf(spec?.claimRef ?? {}), metadata.name]));
-  const plan = { volumes: [] as PersistentVolume[], held: [] as Held[], ambiguous: [] as VolumePlan["ambiguous"][number][] };
+  const waiting = world.volumes.filter(
+    ({ spec }) => spec?.claimRef !== undefined && !spec.claimRef.uid,
+  );
+  const reserved = new Map(
+    waiting.map(({ metadata, spec }) => [keyOf(spec?.claimRef ?? {}), metadata.name]),
+  );
+  const plan = {
+    volumes: [] as PersistentVolume[],
+    held: [] as Held[],
+    ambiguous: [] as VolumePlan["ambiguous"][number][],
+  };
   const exclusive: Orphan[] = [];
 
   for (const { orphan, key, isContested, isForeign } of assignClaims(world, choices)) {
@@ -104,32 +129,61 @@ export function decideVolumes(world: VolumeWorld, choices: Choices): VolumePlan 
     const claim = claims.get(key);
     const bound = claim?.spec?.volumeName;
     // a provisioner names a volume after its claim; any other one was restored, or chosen by somebody
-    const isRestored = bound !== undefined && bound !== name && bound !== `pvc-${claim?.metadata.uid}`;
-    const served = reserved.get(key) ?? (isRestored && !choices.claims.has(orphan.name) ? bound : undefined);
-    const classes = classesFor(orphan, world, { asked: choices.classes.get(orphan.name), ofClaim: claim?.spec?.storageClassName });
+    const isRestored =
+      bound !== undefined && bound !== name && bound !== `pvc-${claim?.metadata.uid}`;
+    const served =
+      reserved.get(key) ?? (isRestored && !choices.claims.has(orphan.name) ? bound : undefined);
+    const classes = classesFor(orphan, world, {
+      asked: choices.classes.get(orphan.name),
+      ofClaim: claim?.spec?.storageClassName,
+    });
     const [storageClass] = classes;
-    const mode = modeOf(orphan, choices.modes.get(orphan.name) ?? (claim && (claim.spec?.volumeMode ?? "Filesystem")));
+    const mode = modeOf(
+      orphan,
+      choices.modes.get(orphan.name) ?? (claim && (claim.spec?.volumeMode ?? "Filesystem")),
+    );
     const access = choices.access.get(orphan.name)?.split(",");
-    const sharesFilesystem = orphan.type === "rbd" && mode === "Filesystem" && access?.includes("ReadWriteMany") === true;
+    const sharesFilesystem =
+      orphan.type === "rbd" && mode === "Filesystem" && access?.includes("ReadWriteMany") === true;
     if (existing.has(name)) hold({ type: "nameTaken", volume: name });
     else if (!bound && name === `pvc-${claim?.metadata.uid}`) hold({ type: "beingProvisioned" });
     else if (isForeign) hold({ type: "otherNamespace" });
     else if (served !== undefined) hold({ type: "claimServed", volume: served });
     else if (isContested) hold({ type: "severalVolumes" });
-    else if (storageClass === undefined) hold({ type: "noClass", asked: choices.classes.get(orphan.name) });
+    else if (storageClass === undefined)
+      hold({ type: "noClass", asked: choices.classes.get(orphan.name) });
     else if (mode === "modeUnknown" || mode === "wouldFormat") hold({ type: mode });
     else if (sharesFilesystem) hold({ type: "wouldShare" });
     else {
       plan.volumes.push(buildVolume({ orphan, name, key, claim, storageClass, mode, access }));
       if (mode === "Block" && (access ?? claim) === undefined) exclusive.push(orphan);
-      if (classes.length > 1) plan.ambiguous.push({ orphan, classes: classes.map(({ metadata }) => metadata.name) });
+      if (classes.length > 1)
+        plan.ambiguous.push({ orphan, classes: classes.map(({ metadata }) => metadata.name) });
     }
   }
-  const unbound = [...plan.volumes, ...waiting.filter(({ metadata }) => world.referred.has(metadata.name))];
+  const unbound = [
+    ...plan.volumes,
+    ...waiting.filter(({ metadata }) => world.referred.has(metadata.name)),
+  ];
   const released = world.volumes
-    .filter(({ metadata, status }) => status?.phase === "Released" && world.referred.has(metadata.name))
-    .map(({ metadata, spec }): Mismatch => ({ type: "released", claim: keyOf(spec?.claimRef ?? {}), volume: metadata.name }));
-  return { ...plan, exclusive, mismatches: [...released, ...unbound.flatMap((volume) => mismatchesOf(volume, claims, existing))] };
+    .filter(
+      ({ metadata, status }) => status?.phase === "Released" && world.referred.has(metadata.name),
+    )
+    .map(
+      ({ metadata, spec }): Mismatch => ({
+        type: "released",
+        claim: keyOf(spec?.claimRef ?? {}),
+        volume: metadata.name,
+      }),
+    );
+  return {
+    ...plan,
+    exclusive,
+    mismatches: [
+      ...released,
+      ...unbound.flatMap((volume) => mismatchesOf(volume, claims, existing)),
+    ],
+  };
 }
 
 /**
@@ -145,13 +199,16 @@ function assignClaims({ orphans, claims }: VolumeWorld, choices: Choices) {
     const sources = [chosen, named[0] && keyOf(named[0].metadata), recorded];
     const rank = sources.findIndex((key) => key !== undefined);
     const isForeign =
-      chosen === undefined && (named.length > 1 || named.some(({ metadata }) => metadata.namespace !== (home ?? metadata.namespace)));
+      chosen === undefined &&
+      (named.length > 1 ||
+        named.some(({ metadata }) => metadata.namespace !== (home ?? metadata.namespace)));
     return { orphan, rank, key: sources[rank], isForeign };
   });
   const rivals = Map.groupBy(assigned, ({ key }) => key);
   return assigned.map((it) => ({
     ...it,
-    isContested: rivals.get(it.key)?.some((other) => other !== it && other.rank <= it.rank) === true,
+    isContested:
+      rivals.get(it.key)?.some((other) => other !== it && other.rank <= it.rank) === true,
   }));
 }
 
@@ -159,11 +216,15 @@ function assignClaims({ orphans, claims }: VolumeWorld, choices: Choices) {
  * The driver formats an image in the mode Filesystem if it recognizes nothing on it, and never one in the mode Block. So Filesystem needs a
  * file system that was seen. Within the driver's encryption nothing can be seen, and only the claim or the user can say.
  */
-function modeOf({ content, journal }: Orphan, asked: string | undefined): "Block" | "Filesystem" | "modeUnknown" | "wouldFormat" {
+function modeOf(
+  { content, journal }: Orphan,
+  asked: string | undefined,
+): "Block" | "Filesystem" | "modeUnknown" | "wouldFormat" {
   if (content === undefined) return "Filesystem";
   if (asked === "Block") return "Block";
   if (content === "ext4" || content === "xfs" || content === "btrfs") return "Filesystem";
-  if (content === "luks" && "csi.volume.encryptKMS" in journal) return asked === undefined ? "modeUnknown" : "Filesystem";
+  if (content === "luks" && "csi.volume.encryptKMS" in journal)
+    return asked === undefined ? "modeUnknown" : "Filesystem";
   if (asked !== undefined) return "wouldFormat";
   return content === "zeros" ? "modeUnknown" : "Block";
 }
@@ -179,7 +240,9 @@ function classesFor(
   if (asked !== undefined || named.length > 0) return named;
   // the driver finds the volume whatever these say, so they only choose among classes
   const hints: ((parameters: Readonly<Record<string, string>>) => boolean)[] = [
-    (given) => (orphan.type === "rbd" ? (given["dataPool"] ?? orphan.parent) : given["pool"]) === orphan.dataPool,
+    (given) =>
+      (orphan.type === "rbd" ? (given["dataPool"] ?? orphan.parent) : given["pool"]) ===
+      orphan.dataPool,
     (given) => orphan.name.slice(0, -36) === (given["volumeNamePrefix"] ?? "csi-vol-"),
     (given) => orphan.content === (given["csi.storage.k8s.io/fstype"] ?? "ext4"),
     (given) => orphan.metadata["csi.ceph.com/mounter"] === (given["mounter"] ?? "rbd"),
@@ -190,24 +253,42 @@ function classesFor(
   }, fitting);
   const isDefault = ({ metadata }: StorageClass) =>
     Number(metadata.annotations?.["storageclass.kubernetes.io/is-default-class"] === "true");
-  return best.toSorted((a, b) => isDefault(b) - isDefault(a) || a.metadata.name.localeCompare(b.metadata.name));
+  return best.toSorted(
+    (a, b) => isDefault(b) - isDefault(a) || a.metadata.name.localeCompare(b.metadata.name),
+  );
 }
 
-function fits({ provisioner, parameters = {} }: StorageClass, orphan: Orphan, profiles: readonly Profile[]): boolean {
+function fits(
+  { provisioner, parameters = {} }: StorageClass,
+  orphan: Orphan,
+  profiles: readonly Profile[],
+): boolean {
   const { type, parent, group, journal, journalNamespace } = orphan;
   const profile = profiles.find(({ id }) => id === parameters["clusterID"]);
   const exportedBy = journal["csi.nfs.cluster"];
-  if (profile === undefined || !isDriver(provisioner, exportedBy === undefined ? type : "nfs")) return false;
+  if (profile === undefined || !isDriver(provisioner, exportedBy === undefined ? type : "nfs"))
+    return false;
   // the node encrypts as the attributes say, whatever the journal has
-  const kms = /^(1|t|true)$/i.test(parameters["encrypted"] ?? "") ? parameters["encryptionKMSID"] || "default" : undefined;
+  const kms = /^(1|t|true)$/i.test(parameters["encrypted"] ?? "")
+    ? parameters["encryptionKMSID"] || "default"
+    : undefined;
   if (kms !== journal["csi.volume.encryptKMS"]) return false;
   if (type === "cephfs") {
-    const isInPlace = parameters["fsName"] === parent && profile.group === group && profile.journalNamespace === journalNamespace;
+    const isInPlace =
+      parameters["fsName"] === parent &&
+      profile.group === group &&
+      profile.journalNamespace === journalNamespace;
     return isInPlace && parameters["nfsCluster"] === exportedBy;
   }
-  if (kms !== undefined && (parameters["encryptionType"] ?? "block") !== (journal["csi.volume.encryptionType"] ?? "block")) return false;
+  if (
+    kms !== undefined &&
+    (parameters["encryptionType"] ?? "block") !== (journal["csi.volume.encryptionType"] ?? "block")
+  )
+    return false;
   const byTopology = parseJson(parameters["topologyConstrainedPools"] ?? "[]");
-  const pools = Array.isArray(byTopology) ? byTopology.map((entry: { readonly poolName?: unknown } | null) => entry?.poolName) : [];
+  const pools = Array.isArray(byTopology)
+    ? byTopology.map((entry: { readonly poolName?: unknown } | null) => entry?.poolName)
+    : [];
   return profile.rbdNamespace === group && [parameters["pool"], ...pools].includes(parent);
 }
 
@@ -222,9 +303,14 @@ function mismatchesOf(
   if (wanted === undefined || wanted.volumeName === both.volume) return [];
   const found: Mismatch[] = [];
   const hasAccess = wanted.accessModes?.every((mode) => spec?.accessModes?.includes(mode)) ?? true;
-  if (!hasAccess || (wanted.volumeMode ?? "Filesystem") !== (spec?.volumeMode ?? "Filesystem")) found.push({ ...both, type: "otherMode" });
-  const [request = "0", capacity = "0"] = [wanted.resources?.requests?.["storage"], spec?.capacity?.["storage"]];
-  if ((parseQuantity(request) ?? 0) > (parseQuantity(capacity) ?? 0)) found.push({ ...both, type: "tooSmall", request, capacity });
+  if (!hasAccess || (wanted.volumeMode ?? "Filesystem") !== (spec?.volumeMode ?? "Filesystem"))
+    found.push({ ...both, type: "otherMode" });
+  const [request = "0", capacity = "0"] = [
+    wanted.resources?.requests?.["storage"],
+    spec?.capacity?.["storage"],
+  ];
+  if ((parseQuantity(request) ?? 0) > (parseQuantity(capacity) ?? 0))
+    found.push({ ...both, type: "tooSmall", request, capacity });
   const other = wanted.volumeName;
   if (!other) return found;
   const isDeletedWithClaim = existing.get(other)?.spec?.persistentVolumeReclaimPolicy === "Delete";

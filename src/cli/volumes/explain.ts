@@ -17,17 +17,22 @@ function findingsOf<Type extends string, Fact extends { readonly type: Type }>(
   format: (fact: Fact) => string,
 ): Finding[] {
   return Object.entries<string>(texts)
-    .map(([type, text]) => ({ text, items: facts.filter((fact) => fact.type === type).map(format) }))
+    .map(([type, text]) => ({
+      text,
+      items: facts.filter((fact) => fact.type === type).map(format),
+    }))
     .filter(({ items }) => items.length > 0);
 }
 
 const obstacles: Readonly<Record<Obstacle["type"], string>> = {
-  claimUnknown: "The driver has recorded no claim for these volumes. Name each with --claim VOLUME=NAMESPACE/NAME:",
+  claimUnknown:
+    "The driver has recorded no claim for these volumes. Name each with --claim VOLUME=NAMESPACE/NAME:",
   claimTemporary:
     "A populator, such as that of VolSync or KubeVirt, has filled these volumes through temporary claims, and the driver has recorded only those. Name each real claim with --claim VOLUME=NAMESPACE/NAME before you create it; otherwise it is filled anew, without its later data:",
   otherNamespace:
     "Several claims name these volumes in volumeName, or one outside the namespace that the driver has recorded. Choose one with --claim VOLUME=NAMESPACE/NAME:",
-  severalVolumes: "Several volumes have recorded the same claim. Choose one with --claim VOLUME=NAMESPACE/NAME:",
+  severalVolumes:
+    "Several volumes have recorded the same claim. Choose one with --claim VOLUME=NAMESPACE/NAME:",
   noClass:
     "No StorageClass has the pool or file system, the clusterID and the encryption of these volumes. Create it as it was, also its CephBlockPoolRadosNamespace or CephFilesystemSubVolumeGroup, and run the command again:",
   modeUnknown:
@@ -38,9 +43,11 @@ const obstacles: Readonly<Record<Obstacle["type"], string>> = {
     "These images have a file system, which only one node may write. Take ReadWriteMany out of --access, or add --mode VOLUME=Block if their claims have that volumeMode:",
   claimServed:
     "The claims of these volumes have other PersistentVolumes. To read one, give it a new claim with --claim VOLUME=NAMESPACE/NAME:",
-  nameTaken: "Other PersistentVolumes have the names of these volumes. If nothing uses one, set it to Retain and delete it:",
+  nameTaken:
+    "Other PersistentVolumes have the names of these volumes. If nothing uses one, set it to Retain and delete it:",
   beingProvisioned: "The driver is still creating these volumes:",
-  notOfDriver: "No CSI driver has a record of these. If they had static PersistentVolumes, apply those again:",
+  notOfDriver:
+    "No CSI driver has a record of these. If they had static PersistentVolumes, apply those again:",
 };
 
 const mismatches: Readonly<Record<Mismatch["type"], string>> = {
@@ -48,7 +55,8 @@ const mismatches: Readonly<Record<Mismatch["type"], string>> = {
     "These PersistentVolumes belong to deleted claims, and bind to no new ones. To get the data of one back, set it to Retain, delete it, and run the command again:",
   otherMode:
     "These claims ask for another volumeMode or other accessModes than their PersistentVolumes have. Delete those PersistentVolumes, which keeps the data, and run the command again:",
-  tooSmall: "These claims ask for more than their volumes have, and do not bind. Lower the request, and raise it once they are bound:",
+  tooSmall:
+    "These claims ask for more than their volumes have, and do not bind. Lower the request, and raise it once they are bound:",
   boundToOther:
     "These claims have already got new volumes, without their former data. Apply the PersistentVolumes first. Then stop the Pods, save what they have written, delete each claim, and create it again:",
 };
@@ -64,7 +72,9 @@ function formatHeld({ orphan, claim, obstacle }: Held): string {
     kms && `encryptionKMSID ${kms}`,
     `created ${created.slice(0, "2026-11-23 22:56".length)}`,
     "volume" in obstacle ? `PersistentVolume ${obstacle.volume}` : undefined,
-    obstacle.type === "noClass" && obstacle.asked !== undefined ? `--class ${obstacle.asked} does not fit` : undefined,
+    obstacle.type === "noClass" && obstacle.asked !== undefined
+      ? `--class ${obstacle.asked} does not fit`
+      : undefined,
   ];
   return `${formatPlace(orphan)}: ${facts.filter(Boolean).join(", ")}`;
 }
@@ -84,16 +94,35 @@ function formatMismatch(mismatch: Mismatch): string {
 
 /** What could not be read; the result of a command lacks it. */
 export function explainUnread({ unread }: Pick<Inventory, "unread">): Finding[] {
-  const items = unread.map(({ type, parent, why }) => `${type === "rbd" ? "pool" : "file system"} ${parent}: ${why}`);
-  return items.length === 0 ? [] : [{ text: "The command cannot read all volumes. Run it again when Ceph serves these:", items }];
+  const items = unread.map(
+    ({ type, parent, why }) => `${type === "rbd" ? "pool" : "file system"} ${parent}: ${why}`,
+  );
+  return items.length === 0
+    ? []
+    : [
+        {
+          text: "The command cannot read all volumes. Run it again when Ceph serves these:",
+          items,
+        },
+      ];
 }
 
-const shared = " Apply none whose volume another Kubernetes cluster uses: two writers destroy an image.";
+const shared =
+  " Apply none whose volume another Kubernetes cluster uses: two writers destroy an image.";
 
 /** All that the user must know beside the printed PersistentVolumes; the summary comes last, where a terminal shows it. */
-export function explainVolumePlan({ volumes, held, mismatches: found, ambiguous, exclusive }: VolumePlan): Finding[] {
-  const guessed = ambiguous.map(({ orphan, classes }) => `${formatPlace(orphan)}: ${classes.join(", ")}`);
-  const text = "Several StorageClasses fit these volumes, which get the options of the first. Choose another with --class VOLUME=CLASS:";
+export function explainVolumePlan({
+  volumes,
+  held,
+  mismatches: found,
+  ambiguous,
+  exclusive,
+}: VolumePlan): Finding[] {
+  const guessed = ambiguous.map(
+    ({ orphan, classes }) => `${formatPlace(orphan)}: ${classes.join(", ")}`,
+  );
+  const text =
+    "Several StorageClasses fit these volumes, which get the options of the first. Choose another with --class VOLUME=CLASS:";
   const onlyOnce =
     "These images get the volumeMode Block with ReadWriteOnce. A claim that asks for ReadWriteMany, as those of KubeVirt usually do, would not bind. For such a claim, add --access VOLUME=ReadWriteMany:";
   const left = held.length === 0 ? "" : `; ${held.length} images or subvolumes get none, see above`;
@@ -115,16 +144,20 @@ export function explainVolumePlan({ volumes, held, mismatches: found, ambiguous,
 }
 
 const heldBuckets: Readonly<Record<HeldBucket["type"], string>> = {
-  claimUnknown: "The users of these buckets come from Rook, and do not name their claims. Name each with --claim BUCKET=NAMESPACE/NAME:",
-  otherNamespace: "These buckets come from other namespaces than those claims. To share one, name it in a StorageClass:",
-  severalBuckets: "Several buckets come from claims of the same name. Choose one with --claim BUCKET=NAMESPACE/NAME:",
+  claimUnknown:
+    "The users of these buckets come from Rook, and do not name their claims. Name each with --claim BUCKET=NAMESPACE/NAME:",
+  otherNamespace:
+    "These buckets come from other namespaces than those claims. To share one, name it in a StorageClass:",
+  severalBuckets:
+    "Several buckets come from claims of the same name. Choose one with --claim BUCKET=NAMESPACE/NAME:",
   noClass:
     "These buckets need a StorageClass for their store. Create it, and the claim too if there are several, and run the command again:",
   otherBucket:
     "The claims of these buckets name other ones now. Give each a new claim in its namespace with --claim BUCKET=NAMESPACE/NAME:",
   newBucketInUse:
     "The claims of these buckets have got new ones, which have objects. To replace such a bucket, which stays in the store, add --claim BUCKET=NAMESPACE/NAME:",
-  recordTaken: "Other claims have the names of the ObjectBuckets for these. Choose another name with --claim BUCKET=NAMESPACE/NAME:",
+  recordTaken:
+    "Other claims have the names of the ObjectBuckets for these. Choose another name with --claim BUCKET=NAMESPACE/NAME:",
   spare:
     "These buckets were replaced, and no claim uses them. If you need nothing in one, remove its user with radosgw-admin user rm --purge-data:",
 };
@@ -138,14 +171,25 @@ export function explainBucketPlan({
   readonly held: readonly HeldBucket[];
 }): Finding[] {
   const left = findingsOf(heldBuckets, held, ({ bucket, claim }) =>
-    [`${bucket.bucket}: ${objectsIn(bucket)} objects`, claim && `claim ${claim}`, `user ${bucket.owner}`].filter(Boolean).join(", "),
+    [
+      `${bucket.bucket}: ${objectsIn(bucket)} objects`,
+      claim && `claim ${claim}`,
+      `user ${bucket.owner}`,
+    ]
+      .filter(Boolean)
+      .join(", "),
   );
-  if (returns.length === 0) return [...left, { text: "The command has no bucket to give back.", items: [] }];
+  if (returns.length === 0)
+    return [...left, { text: "The command has no bucket to give back.", items: [] }];
   const items = returns.map(({ bucket, claim, replaced }) => {
-    const instead = replaced === undefined ? "" : `, in place of ${replaced.bucket}; restart the claim's Pods afterwards`;
+    const instead =
+      replaced === undefined
+        ? ""
+        : `, in place of ${replaced.bucket}; restart the claim's Pods afterwards`;
     return `${keyOf(claim.metadata)}: ${bucket.bucket}, ${objectsIn(bucket)} objects${instead}`;
   });
-  const warning = "Go on only if no other Kubernetes cluster uses these buckets; otherwise choose claims with --only.";
+  const warning =
+    "Go on only if no other Kubernetes cluster uses these buckets; otherwise choose claims with --only.";
   return [
     ...left,
     { text: "The command will give these claims their buckets and keys, with Retain:", items },

@@ -28,14 +28,20 @@ export function volumeRows(
     attachments.filter(({ status }) => status?.attached),
     ({ spec }) => spec.source.persistentVolumeName,
   );
-  const own = volumes.filter((volume) => hasClusterId(volume, ids) || referred.has(volume.metadata.name));
+  const own = volumes.filter(
+    (volume) => hasClusterId(volume, ids) || referred.has(volume.metadata.name),
+  );
   const rows = own.map(({ metadata: { name }, spec, status }): VolumeRow => {
     const found = referred.get(name);
-    const type = isDriver(spec?.csi?.driver ?? "", "cephfs") || isDriver(spec?.csi?.driver ?? "", "nfs") ? "cephfs" : "rbd";
+    const type =
+      isDriver(spec?.csi?.driver ?? "", "cephfs") || isDriver(spec?.csi?.driver ?? "", "nfs")
+        ? "cephfs"
+        : "rbd";
     const uuid = uuidIn(spec?.csi?.volumeHandle ?? "");
     const { staticVolume, subvolumePath } = spec?.csi?.volumeAttributes ?? {};
     // a static volume may be any folder, and a read-only one may be a snapshot in another subvolume
-    const isExpected = staticVolume !== "true" && uuid !== undefined && subvolumePath?.includes(uuid) !== false;
+    const isExpected =
+      staticVolume !== "true" && uuid !== undefined && subvolumePath?.includes(uuid) !== false;
     const isMissing = found === undefined && isExpected && !unread.some((it) => it.type === type);
     return {
       claim: spec?.claimRef && keyOf(spec.claimRef),
@@ -50,7 +56,17 @@ export function volumeRows(
   const without = orphans.map((orphan): VolumeRow => {
     const { type, parent, group, name, size: bytes } = orphan;
     const none = { persistentVolume: undefined, storageClass: undefined };
-    return { claim: recordedClaim(orphan), ...none, type, parent, group, name, bytes, nodes: [], state: "NoPV" };
+    return {
+      claim: recordedClaim(orphan),
+      ...none,
+      type,
+      parent,
+      group,
+      name,
+      bytes,
+      nodes: [],
+      state: "NoPV",
+    };
   });
   const byClaim = (a: VolumeRow, b: VolumeRow) => (a.claim ?? "").localeCompare(b.claim ?? "");
   return [...rows.sort(byClaim), ...without.sort(byClaim)];
@@ -59,17 +75,54 @@ export function volumeRows(
 /** The table. Unless it `isWide`, a name keeps only the first part of its UUID, and the nodes after the first are counted. */
 export function formatVolumes(rows: readonly VolumeRow[], screen: Screen, isWide: boolean): string {
   const cells = printable(rows).map(
-    ({ claim = "-", type, parent = "", group = "", name, bytes, nodes, state, persistentVolume, storageClass }) => {
+    ({
+      claim = "-",
+      type,
+      parent = "",
+      group = "",
+      name,
+      bytes,
+      nodes,
+      state,
+      persistentVolume,
+      storageClass,
+    }) => {
       const size = bytes === undefined ? "-" : saySize(bytes);
-      const shown = state === "Bound" ? state : screen.paint(state === "Missing" ? "red" : "yellow", state);
+      const shown =
+        state === "Bound" ? state : screen.paint(state === "Missing" ? "red" : "yellow", state);
       if (isWide) {
         const place = name === undefined ? "-" : formatPlace({ parent, group, name });
-        return [claim, place, size, nodes.join(",") || "-", shown, type ?? "-", persistentVolume ?? "-", storageClass || "-"];
+        return [
+          claim,
+          place,
+          size,
+          nodes.join(",") || "-",
+          shown,
+          type ?? "-",
+          persistentVolume ?? "-",
+          storageClass || "-",
+        ];
       }
-      const short = name !== undefined && uuidIn(name) !== undefined ? `${name.slice(0, -28)}…` : (name ?? "-");
-      return [claim, short, size, `${nodes[0] ?? "-"}${nodes.length > 1 ? ` +${nodes.length - 1}` : ""}`, shown];
+      const short =
+        name !== undefined && uuidIn(name) !== undefined ? `${name.slice(0, -28)}…` : (name ?? "-");
+      return [
+        claim,
+        short,
+        size,
+        `${nodes[0] ?? "-"}${nodes.length > 1 ? ` +${nodes.length - 1}` : ""}`,
+        shown,
+      ];
     },
   );
-  const head = ["CLAIM", "IMAGE OR SUBVOLUME", "SIZE", "NODE", "STATE", ...(isWide ? ["TYPE", "PERSISTENTVOLUME", "CLASS"] : [])];
-  return table(head, cells, isWide ? { ...screen, width: Number.POSITIVE_INFINITY } : screen, ["SIZE"]);
+  const head = [
+    "CLAIM",
+    "IMAGE OR SUBVOLUME",
+    "SIZE",
+    "NODE",
+    "STATE",
+    ...(isWide ? ["TYPE", "PERSISTENTVOLUME", "CLASS"] : []),
+  ];
+  return table(head, cells, isWide ? { ...screen, width: Number.POSITIVE_INFINITY } : screen, [
+    "SIZE",
+  ]);
 }

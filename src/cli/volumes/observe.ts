@@ -62,13 +62,16 @@ export interface Inventory {
 }
 
 /** The UUID with which a volume handle ends, and the name of its image or subvolume. */
-export const uuidIn = (text: string): string | undefined => /[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/.exec(text)?.[0];
+export const uuidIn = (text: string): string | undefined =>
+  /[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/.exec(text)?.[0];
 
 /** `pool/namespace/image` or `filesystem/group/subvolume`. */
-export const formatPlace = ({ parent, group, name }: Omit<Located, "type">): string => [parent, group, name].filter(Boolean).join("/");
+export const formatPlace = ({ parent, group, name }: Omit<Located, "type">): string =>
+  [parent, group, name].filter(Boolean).join("/");
 
 /** Whether the driver of this name has a type; each user chooses the prefix. */
-export const isDriver = (name: string, type: "rbd" | "cephfs" | "nfs"): boolean => `.${name}`.endsWith(`.${type}${driverSuffix}`);
+export const isDriver = (name: string, type: "rbd" | "cephfs" | "nfs"): boolean =>
+  `.${name}`.endsWith(`.${type}${driverSuffix}`);
 
 /**
  * Lists all images and subvolumes, and reads those without a PersistentVolume. It leaves out the trash, and the images that the driver keeps
@@ -76,8 +79,16 @@ export const isDriver = (name: string, type: "rbd" | "cephfs" | "nfs"): boolean 
  *
  * @throws CephError if the mons do not answer
  */
-export async function observeVolumes(kube: StoredReader, ceph: Ceph, namespace: string): Promise<Inventory> {
-  const [profiles, pools, { filesystems }] = await Promise.all([profilesOf(kube, namespace), poolDetails(ceph), fsDump(ceph)]);
+export async function observeVolumes(
+  kube: StoredReader,
+  ceph: Ceph,
+  namespace: string,
+): Promise<Inventory> {
+  const [profiles, pools, { filesystems }] = await Promise.all([
+    profilesOf(kube, namespace),
+    poolDetails(ceph),
+    fsDump(ceph),
+  ]);
   const unread: Inventory["unread"][number][] = [];
   const orSkip = <T>(type: Located["type"], parent: string, read: Promise<T[]>): Promise<T[]> =>
     read.catch((error: unknown) => {
@@ -86,27 +97,48 @@ export async function observeVolumes(kube: StoredReader, ceph: Ceph, namespace: 
       return [];
     });
   // an erasure coded pool has only the data of images
-  const rbdPools = pools.filter(({ type, application_metadata }) => type === 1 && "rbd" in application_metadata);
+  const rbdPools = pools.filter(
+    ({ type, application_metadata }) => type === 1 && "rbd" in application_metadata,
+  );
   const served = filesystems.filter(({ mdsmap }) => isServed(mdsmap));
   for (const { mdsmap } of filesystems)
-    if (!isServed(mdsmap)) unread.push({ type: "cephfs", parent: mdsmap.fs_name, why: "no MDS serves it" });
+    if (!isServed(mdsmap))
+      unread.push({ type: "cephfs", parent: mdsmap.fs_name, why: "no MDS serves it" });
   const all = [
-    ...(await mapSomeAtOnce(rbdPools, ({ pool_name }) => orSkip("rbd", pool_name, listImages(ceph, pool_name)))),
-    ...(await mapSomeAtOnce(served, ({ mdsmap }) => orSkip("cephfs", mdsmap.fs_name, listSubvolumes(ceph, mdsmap.fs_name)))),
+    ...(await mapSomeAtOnce(rbdPools, ({ pool_name }) =>
+      orSkip("rbd", pool_name, listImages(ceph, pool_name)),
+    )),
+    ...(await mapSomeAtOnce(served, ({ mdsmap }) =>
+      orSkip("cephfs", mdsmap.fs_name, listSubvolumes(ceph, mdsmap.fs_name)),
+    )),
   ].flat();
 
   // Kubernetes comes second, so that a volume which is created meanwhile does not look like an orphan
   const volumes = await kube.list(PersistentVolume);
   const referred = matchVolumes(volumes, all, profiles);
   const used = new Set(referred.values());
-  const unusedIn = (type: Located["type"], parent: string) => all.filter((it) => it.type === type && it.parent === parent && !used.has(it));
+  const unusedIn = (type: Located["type"], parent: string) =>
+    all.filter((it) => it.type === type && it.parent === parent && !used.has(it));
   const orphans: Orphan[][] = [];
   for (const { pool_name: name, pool_id, pool } of rbdPools)
-    orphans.push(await orSkip("rbd", name, readImages(ceph, { pool: name, id: Number(pool_id ?? pool) }, unusedIn("rbd", name))));
+    orphans.push(
+      await orSkip(
+        "rbd",
+        name,
+        readImages(ceph, { pool: name, id: Number(pool_id ?? pool) }, unusedIn("rbd", name)),
+      ),
+    );
   for (const filesystem of served) {
     const { fs_name: name, metadata_pool } = filesystem.mdsmap;
-    const journalPool = pools.find(({ pool_id, pool }) => (pool_id ?? pool) === metadata_pool)?.pool_name ?? "";
-    orphans.push(await orSkip("cephfs", name, readSubvolumes(ceph, { filesystem, journalPool, profiles }, unusedIn("cephfs", name))));
+    const journalPool =
+      pools.find(({ pool_id, pool }) => (pool_id ?? pool) === metadata_pool)?.pool_name ?? "";
+    orphans.push(
+      await orSkip(
+        "cephfs",
+        name,
+        readSubvolumes(ceph, { filesystem, journalPool, profiles }, unusedIn("cephfs", name)),
+      ),
+    );
   }
   return { profiles, volumes, referred, orphans: orphans.flat(), unread };
 }
@@ -128,33 +160,50 @@ async function listImages(ceph: Ceph, pool: string): Promise<Located[]> {
   const inNamespace = async (namespace: string) =>
     (await rbdContents(ceph, { pool, namespace })).images
       // the step between a volume and its clone
-      .filter((name) => !(name.endsWith("-temp") && uuidIn(name.slice(0, -"-temp".length)) !== undefined))
+      .filter(
+        (name) => !(name.endsWith("-temp") && uuidIn(name.slice(0, -"-temp".length)) !== undefined),
+      )
       .map((name): Located => ({ type: "rbd", parent: pool, group: namespace, name }));
   return (await mapSomeAtOnce(await rbdNamespaces(ceph, pool), inNamespace)).flat();
 }
 
 async function listSubvolumes(ceph: Ceph, parent: string): Promise<Located[]> {
   const inGroup = async (group: string) =>
-    (await subvolumes(ceph, parent, group || undefined)).map((name): Located => ({ type: "cephfs", parent, group, name }));
+    (await subvolumes(ceph, parent, group || undefined)).map(
+      (name): Located => ({ type: "cephfs", parent, group, name }),
+    );
   // Ceph's own folders begin with an underscore
   const groups = (await subvolumeGroups(ceph, parent)).filter((name) => !name.startsWith("_"));
   return (await mapSomeAtOnce(["", ...groups], inGroup)).flat();
 }
 
 /** A UUID counts whatever the cluster id is: the ClientProfile may be missing, and two PersistentVolumes could mean two writers. */
-function matchVolumes(volumes: readonly Stored<PersistentVolume>[], all: readonly Located[], profiles: readonly Profile[]) {
+function matchVolumes(
+  volumes: readonly Stored<PersistentVolume>[],
+  all: readonly Located[],
+  profiles: readonly Profile[],
+) {
   const byName = Map.groupBy(all, ({ name }) => uuidIn(name) ?? name);
   const find = ({ spec }: PersistentVolume): Located | undefined => {
     if (spec?.csi?.driver.endsWith(driverSuffix) !== true) return undefined;
     const { volumeHandle, volumeAttributes: given = {} } = spec.csi;
-    const [, folder, subvolume] = /^\/volumes\/([^/]+)\/([^/]+)/.exec(given["rootPath"] ?? given["subvolumePath"] ?? "") ?? [];
-    const name = (given["staticVolume"] === "true" ? subvolume : (given["imageName"] ?? given["subvolumeName"])) ?? volumeHandle;
+    const [, folder, subvolume] =
+      /^\/volumes\/([^/]+)\/([^/]+)/.exec(given["rootPath"] ?? given["subvolumePath"] ?? "") ?? [];
+    const name =
+      (given["staticVolume"] === "true"
+        ? subvolume
+        : (given["imageName"] ?? given["subvolumeName"])) ?? volumeHandle;
     const profile = profiles.find(({ id }) => id === given["clusterID"]);
-    const [parent, group] = [given["fsName"] ?? given["pool"], folder?.replace(/^_nogroup$/, "") ?? profile?.rbdNamespace];
+    const [parent, group] = [
+      given["fsName"] ?? given["pool"],
+      folder?.replace(/^_nogroup$/, "") ?? profile?.rbdNamespace,
+    ];
     const uuid = uuidIn(name);
     const namesakes = byName.get(uuid ?? name) ?? [];
     // a copy of an image may have its UUID, too
-    const exact = namesakes.find((it) => it.name === name && it.parent === parent && it.group === group);
+    const exact = namesakes.find(
+      (it) => it.name === name && it.parent === parent && it.group === group,
+    );
     return uuid === undefined ? profile && exact : (exact ?? namesakes[0]);
   };
   const referred = new Map<string, Located>();
@@ -170,12 +219,27 @@ function ownJournal(name: string, journal: Orphan["journal"]): Orphan["journal"]
   return (journal["csi.imagename"] ?? `csi-vol-${uuidIn(name)}`) === name ? journal : {};
 }
 
-async function readImages(ceph: Ceph, { pool, id }: { pool: string; id: number }, images: readonly Located[]): Promise<Orphan[]> {
+async function readImages(
+  ceph: Ceph,
+  { pool, id }: { pool: string; id: number },
+  images: readonly Located[],
+): Promise<Orphan[]> {
   const orphans: Orphan[] = [];
   for (const [group, members] of Map.groupBy(images, (it) => it.group)) {
     const names = members.map(({ name }) => name);
-    const place = { type: "rbd", parent: pool, parentId: id, group, journalNamespace: group } as const;
-    for (const { name, journal, image } of await csiRecords(ceph, "csi image get", { pool, namespace: group }, names))
+    const place = {
+      type: "rbd",
+      parent: pool,
+      parentId: id,
+      group,
+      journalNamespace: group,
+    } as const;
+    for (const { name, journal, image } of await csiRecords(
+      ceph,
+      "csi image get",
+      { pool, namespace: group },
+      names,
+    ))
       if (image) orphans.push({ ...place, name, ...image, journal: ownJournal(name, journal) });
   }
   return orphans;
@@ -183,20 +247,55 @@ async function readImages(ceph: Ceph, { pool, id }: { pool: string; id: number }
 
 async function readSubvolumes(
   ceph: Ceph,
-  { filesystem, journalPool, profiles }: { filesystem: Filesystem; journalPool: string; profiles: readonly Profile[] },
+  {
+    filesystem,
+    journalPool,
+    profiles,
+  }: { filesystem: Filesystem; journalPool: string; profiles: readonly Profile[] },
   unused: readonly Located[],
 ): Promise<Orphan[]> {
   const journals = new Map<string, Pick<Orphan, "journal" | "journalNamespace">>();
   const names = unused.map(({ name }) => name);
-  for (const namespace of new Set(["csi", ...profiles.map(({ journalNamespace }) => journalNamespace)]))
-    for (const { name, journal } of await csiRecords(ceph, "csi journal get", { pool: journalPool, namespace }, names))
-      if ("csi.volname" in journal) journals.set(name, { journal: ownJournal(name, journal), journalNamespace: namespace });
+  for (const namespace of new Set([
+    "csi",
+    ...profiles.map(({ journalNamespace }) => journalNamespace),
+  ]))
+    for (const { name, journal } of await csiRecords(
+      ceph,
+      "csi journal get",
+      { pool: journalPool, namespace },
+      names,
+    ))
+      if ("csi.volname" in journal)
+        journals.set(name, { journal: ownJournal(name, journal), journalNamespace: namespace });
   const read = async (it: Located): Promise<Orphan[]> => {
-    const found = await completeSubvolume(ceph, { vol_name: it.parent, group_name: it.group || undefined, sub_name: it.name });
+    const found = await completeSubvolume(ceph, {
+      vol_name: it.parent,
+      group_name: it.group || undefined,
+      sub_name: it.name,
+    });
     if (found === undefined) return [];
-    const { bytes_quota: quota, bytes_used: used, created_at: created, data_pool: dataPool, path, metadata } = found;
+    const {
+      bytes_quota: quota,
+      bytes_used: used,
+      created_at: created,
+      data_pool: dataPool,
+      path,
+      metadata,
+    } = found;
     const journal = journals.get(it.name) ?? { journal: {}, journalNamespace: "" };
-    return [{ ...it, parentId: filesystem.id, size: quota === "infinite" ? used : quota, created, dataPool, path, metadata, ...journal }];
+    return [
+      {
+        ...it,
+        parentId: filesystem.id,
+        size: quota === "infinite" ? used : quota,
+        created,
+        dataPool,
+        path,
+        metadata,
+        ...journal,
+      },
+    ];
   };
   return (await mapSomeAtOnce(unused, read)).flat();
 }

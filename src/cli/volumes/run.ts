@@ -27,19 +27,29 @@ type Lists<Name extends string> = Readonly<Record<Name, readonly string[]>>;
 /** The exit code of a command that could not read everything. */
 const incomplete = 2;
 
-function inCluster(where: Where, io: Io, use: (kube: StoredKube, ceph: Ceph, namespace: string) => Promise<number>): Promise<number> {
+function inCluster(
+  where: Where,
+  io: Io,
+  use: (kube: StoredKube, ceph: Ceph, namespace: string) => Promise<number>,
+): Promise<number> {
   return withKubernetes(where, io, async (connection) => {
     const namespace = await chooseNamespace(connection, where.namespace);
     const ceph = await reachCeph(connection, namespace);
     if (ceph === undefined)
-      throw new SettingsError(`namespace ${namespace} has no Ceph cluster with mons; choose another with -n, or run ${io.program} recover`);
+      throw new SettingsError(
+        `namespace ${namespace} has no Ceph cluster with mons; choose another with -n, or run ${io.program} recover`,
+      );
     return use(asStored(connection.kube), ceph, namespace).catch((cause: unknown) => {
       throw isCephError(cause) ? new SettingsError(cause.message, { cause }) : cause;
     });
   });
 }
 
-function write(stream: Io["stderr"] | Io["stdout"], { env }: Io, findings: readonly Finding[]): void {
+function write(
+  stream: Io["stderr"] | Io["stdout"],
+  { env }: Io,
+  findings: readonly Finding[],
+): void {
   const { width } = screenOf(stream, env);
   const blocks = printable(findings).map(({ text, items }) =>
     [wrap(text, width), ...items.map((item) => wrap(item, width, "  ", "    "))].join("\n"),
@@ -57,7 +67,10 @@ export const accessFlag = {
   flag: "access",
   form: "VOLUME=ReadWriteOncePod, or VOLUME=MODE,MODE with ReadWriteOnce, ReadWriteMany and ReadOnlyMany",
   isValid: (text: string) =>
-    text === "ReadWriteOncePod" || text.split(",").every((mode) => ["ReadWriteOnce", "ReadWriteMany", "ReadOnlyMany"].includes(mode)),
+    text === "ReadWriteOncePod" ||
+    text
+      .split(",")
+      .every((mode) => ["ReadWriteOnce", "ReadWriteMany", "ReadOnlyMany"].includes(mode)),
 } as const;
 
 /**
@@ -66,15 +79,22 @@ export const accessFlag = {
  * @throws SettingsError for another form, or a name that is not `known`
  */
 export function readPairs(
-  { flag, form, isValid }: { readonly flag: string; readonly form: string; readonly isValid: (value: string) => boolean },
+  {
+    flag,
+    form,
+    isValid,
+  }: { readonly flag: string; readonly form: string; readonly isValid: (value: string) => boolean },
   given: readonly string[],
   known: readonly string[],
 ): Map<string, string> {
   const pairs = given.map((pair) => {
     const [, name, value = ""] = /^(?:[^=]*\/)?([^=/]+)=(.*)$/.exec(pair) ?? [];
-    if (name === undefined || !isValid(value)) throw new SettingsError(`--${flag} is "${pair}"; write it as ${form}`);
+    if (name === undefined || !isValid(value))
+      throw new SettingsError(`--${flag} is "${pair}"; write it as ${form}`);
     if (!known.includes(name))
-      throw new SettingsError(`--${flag} names "${name}", which the command has not found; run it without the flag to see the names`);
+      throw new SettingsError(
+        `--${flag} names "${name}", which the command has not found; run it without the flag to see the names`,
+      );
     return [name, value] as const;
   });
   return new Map(pairs);
@@ -83,11 +103,15 @@ export function readPairs(
 /** Runs `jackdaw volumes`; resolves to the exit code. */
 export function runVolumes(flags: Where & Texts<"output">, io: Io): Promise<number> {
   return inCluster(flags, io, async (kube, ceph, namespace) => {
-    const [inventory, attachments] = await Promise.all([observeVolumes(kube, ceph, namespace), kube.list(VolumeAttachment)]);
+    const [inventory, attachments] = await Promise.all([
+      observeVolumes(kube, ceph, namespace),
+      kube.list(VolumeAttachment),
+    ]);
     const rows = volumeRows(inventory, attachments);
     const notes = explainUnread(inventory);
     if (flags.output === "json") io.print(formatJson({ volumes: rows, unread: inventory.unread }));
-    else if (rows.length === 0) notes.push({ text: `The cluster in namespace ${namespace} shows no volumes.`, items: [] });
+    else if (rows.length === 0)
+      notes.push({ text: `The cluster in namespace ${namespace} shows no volumes.`, items: [] });
     else {
       io.print(formatVolumes(rows, screenOf(io.stdout, io.env), flags.output === "wide"));
       const text = `No PersistentVolume refers to the volumes in the state NoPV. To use them again, run: ${io.program} recover volumes`;
@@ -99,25 +123,48 @@ export function runVolumes(flags: Where & Texts<"output">, io: Io): Promise<numb
 }
 
 /** Runs `jackdaw recover volumes`, which changes nothing; resolves to the exit code. */
-export function runRecoverVolumes(flags: Where & Lists<"claim" | "class" | "mode" | "access">, io: Io): Promise<number> {
+export function runRecoverVolumes(
+  flags: Where & Lists<"claim" | "class" | "mode" | "access">,
+  io: Io,
+): Promise<number> {
   return inCluster(flags, io, async (kube, ceph, namespace) => {
     const inventory = await observeVolumes(kube, ceph, namespace);
-    const [claims, classes] = await Promise.all([kube.list(PersistentVolumeClaim), kube.list(StorageClass)]);
+    const [claims, classes] = await Promise.all([
+      kube.list(PersistentVolumeClaim),
+      kube.list(StorageClass),
+    ]);
     // the same flags still work after their PersistentVolumes were applied
     const names = [...inventory.orphans, ...inventory.referred.values()].map(({ name }) => name);
     const isMode = (mode: string) => mode === "Block" || mode === "Filesystem";
     const plan = decideVolumes(
       { ...inventory, claims, classes },
       {
-        claims: readPairs({ flag: "claim", form: "VOLUME=NAMESPACE/NAME", isValid: isClaimKey }, flags.claim, names),
-        classes: readPairs({ flag: "class", form: "VOLUME=CLASS", isValid: isDnsSubdomain }, flags.class, names),
-        modes: readPairs({ flag: "mode", form: "VOLUME=Block or VOLUME=Filesystem", isValid: isMode }, flags.mode, names),
+        claims: readPairs(
+          { flag: "claim", form: "VOLUME=NAMESPACE/NAME", isValid: isClaimKey },
+          flags.claim,
+          names,
+        ),
+        classes: readPairs(
+          { flag: "class", form: "VOLUME=CLASS", isValid: isDnsSubdomain },
+          flags.class,
+          names,
+        ),
+        modes: readPairs(
+          { flag: "mode", form: "VOLUME=Block or VOLUME=Filesystem", isValid: isMode },
+          flags.mode,
+          names,
+        ),
         access: readPairs(accessFlag, flags.access, names),
       },
     );
     // kubectl reads YAML 1.1, in which a name such as `no` needs quotes
     io.print(
-      plan.volumes.map((volume) => `---\n${stringify(volume, { version: "1.1", lineWidth: 0, aliasDuplicateObjects: false })}`).join(""),
+      plan.volumes
+        .map(
+          (volume) =>
+            `---\n${stringify(volume, { version: "1.1", lineWidth: 0, aliasDuplicateObjects: false })}`,
+        )
+        .join(""),
     );
     write(io.stderr, io, [...explainUnread(inventory), ...explainVolumePlan(plan)]);
     return inventory.unread.length > 0 ? incomplete : 0;
@@ -125,22 +172,35 @@ export function runRecoverVolumes(flags: Where & Lists<"claim" | "class" | "mode
 }
 
 /** Runs `jackdaw recover buckets`; resolves to the exit code: 1 if the user has declined. */
-export function runRecoverBuckets(flags: Where & Lists<"claim" | "only"> & Switches<"dry-run" | "yes">, io: Io): Promise<number> {
+export function runRecoverBuckets(
+  flags: Where & Lists<"claim" | "only"> & Switches<"dry-run" | "yes">,
+  io: Io,
+): Promise<number> {
   const confirm = confirmationFor(flags, io);
   const invalid = flags.only.find((it) => !isDnsLabel(it) && !isClaimKey(it));
-  if (invalid !== undefined) throw new SettingsError(`--only is "${invalid}"; write it as NAMESPACE or NAMESPACE/NAME`);
+  if (invalid !== undefined)
+    throw new SettingsError(`--only is "${invalid}"; write it as NAMESPACE or NAMESPACE/NAME`);
   return inCluster(flags, io, async (kube, ceph, namespace) => {
     const world = await observeBuckets(kube, ceph, namespace);
     const text = "The command cannot read all stores. Run it again when these are Ready:";
     if (world.unread.length > 0) write(io.stderr, io, [{ text, items: world.unread }]);
     const names = world.buckets.map(({ bucket }) => bucket.bucket);
-    const claims = readPairs({ flag: "claim", form: "BUCKET=NAMESPACE/NAME", isValid: isClaimKey }, flags.claim, names);
+    const claims = readPairs(
+      { flag: "claim", form: "BUCKET=NAMESPACE/NAME", isValid: isClaimKey },
+      flags.claim,
+      names,
+    );
     const plan = await planBuckets(kube, world, { claims, only: flags.only });
     write(io.stdout, io, explainBucketPlan(plan));
     if (plan.returns.length > 0 && !flags["dry-run"]) {
       if (!(await confirm())) return 1;
       for (const each of plan.returns) await returnBucket(kube, ceph, each);
-      write(io.stdout, io, [{ text: "Done. The operator gives each of these claims its keys as soon as the claim exists.", items: [] }]);
+      write(io.stdout, io, [
+        {
+          text: "Done. The operator gives each of these claims its keys as soon as the claim exists.",
+          items: [],
+        },
+      ]);
     }
     return world.unread.length > 0 ? incomplete : 0;
   });

@@ -37,16 +37,24 @@ interface Scene {
   readonly volumes?: readonly object[];
   readonly claim?: PersistentVolumeClaim["spec"];
   readonly classes?: readonly StorageClass[];
-  readonly choices?: Partial<Record<"claims" | "classes" | "modes" | "access", Record<string, string>>>;
+  readonly choices?: Partial<
+    Record<"claims" | "classes" | "modes" | "access", Record<string, string>>
+  >;
 }
 
-function classOf(className: string, type: string, parameters: Record<string, string>): StorageClass {
-  const secrets = Object.entries({ provisioner: "provisioner", "controller-expand": "provisioner", "node-stage": "node" }).flatMap(
-    ([use, user]) => [
-      [`csi.storage.k8s.io/${use}-secret-name`, `rook-csi-${type}-${user}`],
-      [`csi.storage.k8s.io/${use}-secret-namespace`, "rook-ceph"],
-    ],
-  );
+function classOf(
+  className: string,
+  type: string,
+  parameters: Record<string, string>,
+): StorageClass {
+  const secrets = Object.entries({
+    provisioner: "provisioner",
+    "controller-expand": "provisioner",
+    "node-stage": "node",
+  }).flatMap(([use, user]) => [
+    [`csi.storage.k8s.io/${use}-secret-name`, `rook-csi-${type}-${user}`],
+    [`csi.storage.k8s.io/${use}-secret-namespace`, "rook-ceph"],
+  ]);
   return {
     ...{
       apiVersion: "storage.k8s.io/v1",
@@ -58,20 +66,40 @@ function classOf(className: string, type: string, parameters: Record<string, str
   };
 }
 
-const block = (className: string, more = {}) => classOf(className, "rbd", { pool: "images", imageFeatures: "layering", ...more });
-const usualClasses = [block("block"), block("team", { clusterID: teamId }), classOf("files", "cephfs", { fsName: "shared", pool: "data" })];
+const block = (className: string, more = {}) =>
+  classOf(className, "rbd", { pool: "images", imageFeatures: "layering", ...more });
+const usualClasses = [
+  block("block"),
+  block("team", { clusterID: teamId }),
+  classOf("files", "cephfs", { fsName: "shared", pool: "data" }),
+];
 
 /** Answers as Ceph does with these images and subvolumes, and counts the requests. */
 function cephWith(given: readonly InCeph[], asked: string[] = []): Ceph {
   const stored = given.map(({ place = "images/", name: own = name, journal, ...rest }) => {
     const volume = own === name ? volumeName : `pvc-of-${own}`;
     const claim = { "pv/name": volume, "pvc/name": "data", "pvc/namespace": "apps" };
-    const metadata = Object.fromEntries(Object.entries(claim).map(([key, value]) => [`csi.storage.k8s.io/${key}`, value]));
-    const image = { size: 2 ** 30, created: "2026-01-02 03:04:05", dataPool: "images", content: "ext4", metadata, ...rest };
-    return { place, name: own, journal: { "csi.volname": volume, "csi.imagename": own, ...journal }, image };
+    const metadata = Object.fromEntries(
+      Object.entries(claim).map(([key, value]) => [`csi.storage.k8s.io/${key}`, value]),
+    );
+    const image = {
+      size: 2 ** 30,
+      created: "2026-01-02 03:04:05",
+      dataPool: "images",
+      content: "ext4",
+      metadata,
+      ...rest,
+    };
+    return {
+      place,
+      name: own,
+      journal: { "csi.volname": volume, "csi.imagename": own, ...journal },
+      image,
+    };
   });
   const namesIn = (place: string) => stored.filter((it) => it.place === place).map((it) => it.name);
-  const omap = (keys: readonly string[]) => `header=${keys.map((key) => ` key=name_${key} val=`).join("")}`;
+  const omap = (keys: readonly string[]) =>
+    `header=${keys.map((key) => ` key=name_${key} val=`).join("")}`;
   const answers: Record<string, (command: CephCommand) => unknown> = {
     "osd pool ls": () => [
       { pool_id: 5, pool_name: "images", type: 1, application_metadata: { rbd: {} } },
@@ -79,17 +107,31 @@ function cephWith(given: readonly InCeph[], asked: string[] = []): Ceph {
     ],
     "fs dump": () => ({
       standbys: [],
-      filesystems: [{ id: 1, mdsmap: { fs_name: "shared", metadata_pool: 6, info: { gid_1: { state: "up:active", rank: 0 } } } }],
+      filesystems: [
+        {
+          id: 1,
+          mdsmap: {
+            fs_name: "shared",
+            metadata_pool: 6,
+            info: { gid_1: { state: "up:active", rank: 0 } },
+          },
+        },
+      ],
     }),
     "osd map": () => ({ acting_primary: 0 }),
     getomap: ({ objname }) =>
       omap(
-        { rbd_namespace: ["team"], rbd_directory: namesIn("images/"), "team/rbd_directory": namesIn("images/team") }[String(objname)] ?? [],
+        {
+          rbd_namespace: ["team"],
+          rbd_directory: namesIn("images/"),
+          "team/rbd_directory": namesIn("images/team"),
+        }[String(objname)] ?? [],
       ),
     "csi image get": ({ names }) => stored.filter((it) => (names as string[]).includes(it.name)),
     "csi journal get": ({ names }) => stored.filter((it) => (names as string[]).includes(it.name)),
     "fs subvolumegroup ls": () => [{ name: "csi" }],
-    "fs subvolume ls": ({ group_name }) => namesIn(`shared/${String(group_name)}`).map((it) => ({ name: it })),
+    "fs subvolume ls": ({ group_name }) =>
+      namesIn(`shared/${String(group_name)}`).map((it) => ({ name: it })),
     "fs subvolume info": () => ({
       state: "complete",
       bytes_quota: 2 ** 31,
@@ -97,7 +139,8 @@ function cephWith(given: readonly InCeph[], asked: string[] = []): Ceph {
       data_pool: "data",
       path: `/volumes/csi/${name}/x`,
     }),
-    "fs subvolume metadata ls": ({ sub_name }) => stored.find((it) => it.name === sub_name)?.image.metadata,
+    "fs subvolume metadata ls": ({ sub_name }) =>
+      stored.find((it) => it.name === sub_name)?.image.metadata,
   };
   return {
     command: async <T>(command: CephCommand) => {
@@ -109,18 +152,38 @@ function cephWith(given: readonly InCeph[], asked: string[] = []): Ceph {
 }
 
 function observe(ceph: Ceph, volumes: readonly object[] = []) {
-  const profile = { metadata: { name: teamId }, spec: { cephConnectionRef: { name: "rook-ceph" }, rbd: { radosNamespace: "team" } } };
+  const profile = {
+    metadata: { name: teamId },
+    spec: { cephConnectionRef: { name: "rook-ceph" }, rbd: { radosNamespace: "team" } },
+  };
   const lists = new Map<unknown, readonly object[]>([
     [ClientProfile, [profile]],
     [PersistentVolume, volumes],
   ]);
-  return observeVolumes({ list: async (kind: unknown) => lists.get(kind) } as StoredReader, ceph, "rook-ceph");
+  return observeVolumes(
+    { list: async (kind: unknown) => lists.get(kind) } as StoredReader,
+    ceph,
+    "rook-ceph",
+  );
 }
 
-async function planOf({ stored = [{}], volumes, claim, classes = usualClasses, choices = {} }: Scene) {
-  const claims = claim === undefined ? [] : [{ metadata: { namespace: "apps", name: "data", uid: "new" }, spec: claim }];
+async function planOf({
+  stored = [{}],
+  volumes,
+  claim,
+  classes = usualClasses,
+  choices = {},
+}: Scene) {
+  const claims =
+    claim === undefined
+      ? []
+      : [{ metadata: { namespace: "apps", name: "data", uid: "new" }, spec: claim }];
   const mapOf = (pairs = {}) => new Map<string, string>(Object.entries(pairs));
-  const world = { ...(await observe(cephWith(stored), volumes)), claims, classes } as unknown as VolumeWorld;
+  const world = {
+    ...(await observe(cephWith(stored), volumes)),
+    claims,
+    classes,
+  } as unknown as VolumeWorld;
   return decideVolumes(world, {
     claims: mapOf(choices.claims),
     classes: mapOf(choices.classes),
@@ -147,12 +210,23 @@ describe("the PersistentVolume", () => {
     expect(volumes.map(({ metadata, spec }) => ({ name: metadata.name, ...spec }))).toEqual([
       {
         name: volumeName,
-        claimRef: { apiVersion: "v1", kind: "PersistentVolumeClaim", namespace: "apps", name: "data" },
+        claimRef: {
+          apiVersion: "v1",
+          kind: "PersistentVolumeClaim",
+          namespace: "apps",
+          name: "data",
+        },
         persistentVolumeReclaimPolicy: "Retain",
-        ...{ storageClassName: "team", capacity: { storage: "1Gi" }, accessModes: ["ReadWriteOnce"], volumeMode: "Filesystem" },
+        ...{
+          storageClassName: "team",
+          capacity: { storage: "1Gi" },
+          accessModes: ["ReadWriteOnce"],
+          volumeMode: "Filesystem",
+        },
         csi: {
           driver: "rook-ceph.rbd.csi.ceph.com",
-          volumeHandle: "0001-0020-f996dd16ada65060cb37a600c01f4854-0000000000000005-7e569273-67c6-48ae-8afd-797060699e65",
+          volumeHandle:
+            "0001-0020-f996dd16ada65060cb37a600c01f4854-0000000000000005-7e569273-67c6-48ae-8afd-797060699e65",
           fsType: "ext4",
           volumeAttributes: {
             clusterID: teamId,
@@ -171,17 +245,32 @@ describe("the PersistentVolume", () => {
 
   test("of a subvolume has the id of its file system, and serves claims for one node and for many", async () => {
     expect(await specOf({ stored: [{ place: "shared/csi" }] })).toMatchObject({
-      ...{ storageClassName: "files", capacity: { storage: "2Gi" }, accessModes: ["ReadWriteMany", "ReadWriteOnce"] },
+      ...{
+        storageClassName: "files",
+        capacity: { storage: "2Gi" },
+        accessModes: ["ReadWriteMany", "ReadWriteOnce"],
+      },
       csi: {
         volumeHandle: `0001-0009-rook-ceph-0000000000000001-${uuid}`,
-        volumeAttributes: { fsName: "shared", pool: "data", subvolumeName: name, subvolumePath: `/volumes/csi/${name}/x` },
+        volumeAttributes: {
+          fsName: "shared",
+          pool: "data",
+          subvolumeName: name,
+          subvolumePath: `/volumes/csi/${name}/x`,
+        },
       },
     });
   });
 
   test("of an exported subvolume is one of the NFS driver", async () => {
-    const classes = [...usualClasses, classOf("nfs", "nfs", { fsName: "shared", nfsCluster: "my-nfs" })];
-    const spec = await specOf({ stored: [{ place: "shared/csi", journal: { "csi.nfs.cluster": "my-nfs" } }], classes });
+    const classes = [
+      ...usualClasses,
+      classOf("nfs", "nfs", { fsName: "shared", nfsCluster: "my-nfs" }),
+    ];
+    const spec = await specOf({
+      stored: [{ place: "shared/csi", journal: { "csi.nfs.cluster": "my-nfs" } }],
+      classes,
+    });
 
     expect([spec?.csi?.driver, spec?.csi?.volumeAttributes?.["share"]]).toEqual([
       "rook-ceph.nfs.csi.ceph.com",
@@ -191,65 +280,113 @@ describe("the PersistentVolume", () => {
 
   test("has the class and access modes of a claim that exists, and its UID only if the claim names it", async () => {
     const claim = { storageClassName: "second", accessModes: ["ReadWriteOncePod"] };
-    const classes = [block("block"), block("second", { "csi.storage.k8s.io/node-stage-secret-name": `of-\${pvc.name}` })];
-    const [waiting, lost] = [await specOf({ claim, classes }), await specOf({ claim: { volumeName }, stored: [{ metadata: {} }] })];
+    const classes = [
+      block("block"),
+      block("second", { "csi.storage.k8s.io/node-stage-secret-name": `of-\${pvc.name}` }),
+    ];
+    const [waiting, lost] = [
+      await specOf({ claim, classes }),
+      await specOf({ claim: { volumeName }, stored: [{ metadata: {} }] }),
+    ];
 
     expect(waiting).toMatchObject({ ...claim, csi: { nodeStageSecretRef: secret("of-data") } });
     expect([waiting?.claimRef?.uid, lost?.claimRef?.uid]).toEqual([undefined, "new"]);
   });
 
   test("gets the class with its data pool, and the user hears of classes that fit equally", async () => {
-    const classes = [block("a"), block("b", { dataPool: "bulk" }), block("c", { dataPool: "bulk" }), block("d", { pool: "elsewhere" })];
+    const classes = [
+      block("a"),
+      block("b", { dataPool: "bulk" }),
+      block("c", { dataPool: "bulk" }),
+      block("d", { pool: "elsewhere" }),
+    ];
     const stored = [{ dataPool: "bulk" }];
 
     expect((await planOf({ stored, classes })).ambiguous).toMatchObject([{ classes: ["b", "c"] }]);
-    expect(await specOf({ stored, classes, choices: { classes: { [name]: "c" } } })).toMatchObject({ storageClassName: "c" });
-    expect(await outcomeOf({ stored, classes, choices: { classes: { [name]: "d" } } })).toEqual(["noClass"]);
+    expect(await specOf({ stored, classes, choices: { classes: { [name]: "c" } } })).toMatchObject({
+      storageClassName: "c",
+    });
+    expect(await outcomeOf({ stored, classes, choices: { classes: { [name]: "d" } } })).toEqual([
+      "noClass",
+    ]);
   });
 });
 
 describe("a volume that a populator has filled", () => {
   const filledThrough = (claim: string) => {
-    const recorded = Object.entries({ "pv/name": volumeName, "pvc/name": claim, "pvc/namespace": "apps" });
-    return [{ metadata: Object.fromEntries(recorded.map(([key, value]) => [`csi.storage.k8s.io/${key}`, value])) }];
+    const recorded = Object.entries({
+      "pv/name": volumeName,
+      "pvc/name": claim,
+      "pvc/namespace": "apps",
+    });
+    return [
+      {
+        metadata: Object.fromEntries(
+          recorded.map(([key, value]) => [`csi.storage.k8s.io/${key}`, value]),
+        ),
+      },
+    ];
   };
 
-  test.each(["vs-prime", "prime", "tmp-pvc"])("is not reserved for the temporary claim %s-UID, but for the user's", async (prefix) => {
-    const stored = filledThrough(`${prefix}-${uuid}`);
-    const plan = await planOf({ stored });
+  test.each(["vs-prime", "prime", "tmp-pvc"])(
+    "is not reserved for the temporary claim %s-UID, but for the user's",
+    async (prefix) => {
+      const stored = filledThrough(`${prefix}-${uuid}`);
+      const plan = await planOf({ stored });
 
-    expect(plan.volumes).toEqual([]);
-    expect(explainVolumePlan(plan)[0]).toEqual({
-      text: expect.stringMatching(/populator.* --claim/),
-      items: [expect.stringContaining(name)],
-    });
-    expect((await specOf({ stored, choices: { claims: { [name]: "apps/data" } } }))?.claimRef?.name).toBe("data");
-    expect((await specOf({ stored, claim: { volumeName } }))?.claimRef?.name).toBe("data");
-  });
+      expect(plan.volumes).toEqual([]);
+      expect(explainVolumePlan(plan)[0]).toEqual({
+        text: expect.stringMatching(/populator.* --claim/),
+        items: [expect.stringContaining(name)],
+      });
+      expect(
+        (await specOf({ stored, choices: { claims: { [name]: "apps/data" } } }))?.claimRef?.name,
+      ).toBe("data");
+      expect((await specOf({ stored, claim: { volumeName } }))?.claimRef?.name).toBe("data");
+    },
+  );
 
-  test.each(["prime-video", `my-prime-${uuid}`])("is told from that of a claim with the name %s", async (claim) => {
-    expect((await specOf({ stored: filledThrough(claim) }))?.claimRef?.name).toBe(claim);
-  });
+  test.each(["prime-video", `my-prime-${uuid}`])(
+    "is told from that of a claim with the name %s",
+    async (claim) => {
+      expect((await specOf({ stored: filledThrough(claim) }))?.claimRef?.name).toBe(claim);
+    },
+  );
 });
 
 describe("the access modes of an image without a claim", () => {
-  const [stored, shared] = [[{ content: "other" }] as const, { access: { [name]: "ReadWriteMany,ReadWriteOnce" } }];
-  const hintsFor = async (scene: Scene) => explainVolumePlan(await planOf(scene)).filter(({ text }) => text.includes("add --access"));
+  const [stored, shared] = [
+    [{ content: "other" }] as const,
+    { access: { [name]: "ReadWriteMany,ReadWriteOnce" } },
+  ];
+  const hintsFor = async (scene: Scene) =>
+    explainVolumePlan(await planOf(scene)).filter(({ text }) => text.includes("add --access"));
 
   test("are the user's, who hears of the flag if a block device gets the default", async () => {
     expect(await hintsFor({ stored })).toMatchObject([{ items: [`images/${name}`] }]);
-    expect((await specOf({ stored, choices: shared }))?.accessModes).toEqual(["ReadWriteMany", "ReadWriteOnce"]);
-    for (const scene of [{}, { stored, choices: shared }, { stored, claim: { volumeMode: "Block" } }])
+    expect((await specOf({ stored, choices: shared }))?.accessModes).toEqual([
+      "ReadWriteMany",
+      "ReadWriteOnce",
+    ]);
+    for (const scene of [
+      {},
+      { stored, choices: shared },
+      { stored, claim: { volumeMode: "Block" } },
+    ])
       expect(await hintsFor(scene)).toEqual([]);
   });
 
   test("never let several nodes write one file system", async () => {
     expect(await outcomeOf({ choices: shared })).toEqual(["wouldShare"]);
-    expect(await outcomeOf({ stored: [{ place: "shared/csi" }], choices: shared })).toEqual(["Filesystem"]);
+    expect(await outcomeOf({ stored: [{ place: "shared/csi" }], choices: shared })).toEqual([
+      "Filesystem",
+    ]);
   });
 
   test.each(["RWX", "", "ReadWriteOncePod,ReadWriteOnce"])("cannot be %j", (modes) => {
-    expect(() => readPairs(accessFlag, [`${name}=${modes}`], [name])).toThrow(/^--access is .* write it as VOLUME=/);
+    expect(() => readPairs(accessFlag, [`${name}=${modes}`], [name])).toThrow(
+      /^--access is .* write it as VOLUME=/,
+    );
   });
 });
 
@@ -263,19 +400,43 @@ describe("the driver formats nothing on a guess:", () => {
     ["other", "Filesystem", "wouldFormat"],
     ["zeros", "Filesystem", "wouldFormat"],
     ["luks", "Filesystem", "wouldFormat"],
-  ])("an image with %s, whose claim asks for %s, gives %s", async (content, volumeMode, outcome) => {
-    expect(await outcomeOf({ stored: [{ content }], ...(volumeMode !== undefined && { claim: { volumeMode } }) })).toEqual([outcome]);
-  });
+  ])(
+    "an image with %s, whose claim asks for %s, gives %s",
+    async (content, volumeMode, outcome) => {
+      expect(
+        await outcomeOf({
+          stored: [{ content }],
+          ...(volumeMode !== undefined && { claim: { volumeMode } }),
+        }),
+      ).toEqual([outcome]);
+    },
+  );
 
   test("an encrypted image needs a class with its key service, and its mode from the claim or the user", async () => {
-    const stored = [{ content: "luks", journal: { "csi.volume.encryptKMS": "vault", "csi.volume.encryptionType": "block" } }] as const;
-    const classes = [block("plain"), block("other", { encrypted: "true" }), block("safe", { encrypted: "true", encryptionKMSID: "vault" })];
+    const stored = [
+      {
+        content: "luks",
+        journal: { "csi.volume.encryptKMS": "vault", "csi.volume.encryptionType": "block" },
+      },
+    ] as const;
+    const classes = [
+      block("plain"),
+      block("other", { encrypted: "true" }),
+      block("safe", { encrypted: "true", encryptionKMSID: "vault" }),
+    ];
 
-    expect(await outcomeOf({ stored, classes: classes.slice(0, 2), claim: {} })).toEqual(["noClass"]);
+    expect(await outcomeOf({ stored, classes: classes.slice(0, 2), claim: {} })).toEqual([
+      "noClass",
+    ]);
     expect(await outcomeOf({ classes: classes.slice(1) })).toEqual(["noClass"]);
     expect(await outcomeOf({ stored, classes })).toEqual(["modeUnknown"]);
-    expect(await outcomeOf({ stored, classes, choices: { modes: { [name]: "Block" } } })).toEqual(["Block"]);
-    expect(await specOf({ stored, classes, claim: {} })).toMatchObject({ storageClassName: "safe", volumeMode: "Filesystem" });
+    expect(await outcomeOf({ stored, classes, choices: { modes: { [name]: "Block" } } })).toEqual([
+      "Block",
+    ]);
+    expect(await specOf({ stored, classes, claim: {} })).toMatchObject({
+      storageClassName: "safe",
+      volumeMode: "Filesystem",
+    });
   });
 });
 
@@ -290,11 +451,16 @@ describe("an image gets no PersistentVolume", () => {
       volumeOf(other, { clusterID: "rook-ceph", pool: "images", staticVolume: "true" }),
     ];
 
-    expect(await outcomeOf({ stored: [{}, { name: other }, { name: `${name}-temp` }], volumes })).toEqual([]);
+    expect(
+      await outcomeOf({ stored: [{}, { name: other }, { name: `${name}-temp` }], volumes }),
+    ).toEqual([]);
   });
 
   test("for the claim that a clone has inherited, or from the journal of the image that it is a copy of", async () => {
-    const stored = [{ journal: { "csi.volname": "pvc-clone" } }, { name: `copy-${uuid}`, journal: { "csi.imagename": name } }];
+    const stored = [
+      { journal: { "csi.volname": "pvc-clone" } },
+      { name: `copy-${uuid}`, journal: { "csi.imagename": name } },
+    ];
 
     expect(await outcomeOf({ stored })).toEqual(["claimUnknown", "notOfDriver"]);
   });
@@ -310,27 +476,44 @@ describe("an image gets no PersistentVolume", () => {
 
   test("for a claim that names it from another namespace, unless the user says so", async () => {
     const recorded = { "pv/name": volumeName, "pvc/name": "data", "pvc/namespace": "team" };
-    const metadata = Object.fromEntries(Object.entries(recorded).map(([key, value]) => [`csi.storage.k8s.io/${key}`, value]));
+    const metadata = Object.fromEntries(
+      Object.entries(recorded).map(([key, value]) => [`csi.storage.k8s.io/${key}`, value]),
+    );
     const claim = { volumeName };
 
     for (const image of [{ metadata }, { metadata: {}, journal: { "csi.volume.owner": "team" } }]) {
       expect(await outcomeOf({ stored: [image], claim })).toEqual(["otherNamespace"]);
-      expect(await outcomeOf({ stored: [image], claim, choices: { claims: { [name]: "apps/data" } } })).toEqual(["Filesystem ext4"]);
+      expect(
+        await outcomeOf({ stored: [image], claim, choices: { claims: { [name]: "apps/data" } } }),
+      ).toEqual(["Filesystem ext4"]);
     }
     expect(await outcomeOf({ claim })).toEqual(["Filesystem ext4"]);
   });
 
   test("while the driver is creating it, or another volume has its name", async () => {
     expect(
-      await outcomeOf({ stored: [{ journal: { "csi.volname": "pvc-new" } }], claim: {}, choices: { claims: { [name]: "apps/data" } } }),
+      await outcomeOf({
+        stored: [{ journal: { "csi.volname": "pvc-new" } }],
+        claim: {},
+        choices: { claims: { [name]: "apps/data" } },
+      }),
     ).toEqual(["beingProvisioned"]);
-    expect(await outcomeOf({ volumes: [{ metadata: { name: volumeName } }] })).toEqual(["nameTaken"]);
+    expect(await outcomeOf({ volumes: [{ metadata: { name: volumeName } }] })).toEqual([
+      "nameTaken",
+    ]);
   });
 });
 
 test("the user hears of a claim that has got a new volume or cannot bind, also after applying", async () => {
-  const fresh = { metadata: { name: "pvc-new" }, spec: { persistentVolumeReclaimPolicy: "Delete" } };
-  const claim = { volumeName: "pvc-new", accessModes: ["ReadWriteOncePod"], resources: { requests: { storage: "2Gi" } } };
+  const fresh = {
+    metadata: { name: "pvc-new" },
+    spec: { persistentVolumeReclaimPolicy: "Delete" },
+  };
+  const claim = {
+    volumeName: "pvc-new",
+    accessModes: ["ReadWriteOncePod"],
+    resources: { requests: { storage: "2Gi" } },
+  };
   const [before, after] = [
     await planOf({ claim, volumes: [fresh] }),
     await planOf({ claim, volumes: [fresh, ...(await planOf({})).volumes] }),
@@ -341,12 +524,22 @@ test("the user hears of a claim that has got a new volume or cannot bind, also a
     "apps/data: has pvc-new, which is deleted with the claim",
   ]);
   expect([before.volumes.length, after.volumes.length]).toEqual([1, 0]);
-  expect(after.mismatches.map(({ type }) => type)).toEqual(["otherMode", "tooSmall", "boundToOther"]);
+  expect(after.mismatches.map(({ type }) => type)).toEqual([
+    "otherMode",
+    "tooSmall",
+    "boundToOther",
+  ]);
 });
 
 test("the user hears of a released volume, and a copy of its image does not count as that", async () => {
-  const volumes = (await planOf({})).volumes.map((volume) => ({ ...volume, status: { phase: "Released" } }));
-  const { mismatches, held } = await planOf({ volumes, stored: [{ name: `before-${uuid}` }, {}, { name: `after-${uuid}` }] });
+  const volumes = (await planOf({})).volumes.map((volume) => ({
+    ...volume,
+    status: { phase: "Released" },
+  }));
+  const { mismatches, held } = await planOf({
+    volumes,
+    stored: [{ name: `before-${uuid}` }, {}, { name: `after-${uuid}` }],
+  });
 
   expect(mismatches).toEqual([{ type: "released", claim: "apps/data", volume: volumeName }]);
   expect(held.map(({ orphan }) => orphan.name)).toEqual([`before-${uuid}`, `after-${uuid}`]);
@@ -356,10 +549,19 @@ test("a static volume refers to the image or subvolume of its name only in its o
   const volumeOf = (volumeHandle: string, attributes: object) => ({
     metadata: { name: volumeHandle },
     spec: {
-      csi: { driver: "a.csi.ceph.com", volumeHandle, volumeAttributes: { clusterID: "rook-ceph", staticVolume: "true", ...attributes } },
+      csi: {
+        driver: "a.csi.ceph.com",
+        volumeHandle,
+        volumeAttributes: { clusterID: "rook-ceph", staticVolume: "true", ...attributes },
+      },
     },
   });
-  const stored = [{ name: "one" }, { name: "one", place: "images/team" }, { name: "two" }, { name: "home", place: "shared/csi" }];
+  const stored = [
+    { name: "one" },
+    { name: "one", place: "images/team" },
+    { name: "two" },
+    { name: "home", place: "shared/csi" },
+  ];
   const { orphans } = await observe(cephWith(stored), [
     volumeOf("one", { pool: "images", clusterID: teamId }),
     volumeOf("two", { pool: "images", clusterID: "other" }),
@@ -378,14 +580,18 @@ test("a thousand images take four requests", async () => {
 });
 
 describe("the list of volumes", () => {
-  const bound = async () => (await planOf({})).volumes.map((volume) => ({ ...volume, status: { phase: "Bound" } }));
+  const bound = async () =>
+    (await planOf({})).volumes.map((volume) => ({ ...volume, status: { phase: "Bound" } }));
 
   test("has the claims with their nodes, and then what has no PersistentVolume", async () => {
     const attachments = ["node2", "node1"].map((nodeName) => ({
       spec: { nodeName, source: { persistentVolumeName: volumeName } },
       status: { attached: true },
     }));
-    const rows = volumeRows(await observe(cephWith([{ name: other, metadata: {} }, {}]), await bound()), attachments as VolumeAttachment[]);
+    const rows = volumeRows(
+      await observe(cephWith([{ name: other, metadata: {} }, {}]), await bound()),
+      attachments as VolumeAttachment[],
+    );
 
     expect(formatVolumes(rows, plainScreen, false).split("\n")).toEqual([
       "CLAIM      IMAGE OR SUBVOLUME   SIZE  NODE      STATE",
@@ -401,17 +607,31 @@ describe("the list of volumes", () => {
     const silent: Ceph = {
       ...ceph,
       command: (command) =>
-        command.prefix === "getomap" ? Promise.reject(new CephError("timedOut", "getomap", "no answer")) : ceph.command(command),
+        command.prefix === "getomap"
+          ? Promise.reject(new CephError("timedOut", "getomap", "no answer"))
+          : ceph.command(command),
     };
-    const [read, unread] = [await observe(ceph, await bound()), await observe(silent, await bound())];
+    const [read, unread] = [
+      await observe(ceph, await bound()),
+      await observe(silent, await bound()),
+    ];
 
-    expect([read, unread].map((inventory) => volumeRows(inventory, [])[0]?.state)).toEqual(["Missing", "Bound"]);
+    expect([read, unread].map((inventory) => volumeRows(inventory, [])[0]?.state)).toEqual([
+      "Missing",
+      "Bound",
+    ]);
     expect(unread.unread).toEqual([{ type: "rbd", parent: "images", why: "no answer" }]);
   });
 });
 
 test("a flag about a volume takes its name as printed, and refuses what the command has not found", () => {
-  const read = (pair: string) => [...readPairs({ flag: "mode", form: "VOLUME=Block", isValid: (it) => it === "Block" }, [pair], ["one"])];
+  const read = (pair: string) => [
+    ...readPairs(
+      { flag: "mode", form: "VOLUME=Block", isValid: (it) => it === "Block" },
+      [pair],
+      ["one"],
+    ),
+  ];
 
   expect(read("images/team/one=Block")).toEqual([["one", "Block"]]);
   expect(() => read("one=block")).toThrow('--mode is "one=block"; write it as VOLUME=Block');

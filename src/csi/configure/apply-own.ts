@@ -61,22 +61,28 @@ export async function applyOwn<T extends KubeObject>(
   if (!(await hasCsi())) return { type: "noKind" };
   const observe = async (reader: KubeReader): Promise<Applied<T> | Change<T>> => {
     const found = await reader.get(kind, { namespace, name });
-    const possession: Possession = found === undefined ? { type: "own" } : await possessionOf(live, found, owner);
+    const possession: Possession =
+      found === undefined ? { type: "own" } : await possessionOf(live, found, owner);
     const desired = build(found);
-    const isAdopted = found !== undefined && possession.type === "foreign" && isAsDesired(found, desired);
-    if (found !== undefined && possession.type !== "own" && !isAdopted) return { ...possession, found };
-    if (found?.metadata.deletionTimestamp !== undefined) return { type: "terminating", finalizers: found.metadata.finalizers ?? [] };
+    const isAdopted =
+      found !== undefined && possession.type === "foreign" && isAsDesired(found, desired);
+    if (found !== undefined && possession.type !== "own" && !isAdopted)
+      return { ...possession, found };
+    if (found?.metadata.deletionTimestamp !== undefined)
+      return { type: "terminating", finalizers: found.metadata.finalizers ?? [] };
     if (found !== undefined && isApplied(desired, found, applier)) return { type: "applied" };
     return { type: "change", found, desired, isAdopted };
   };
   try {
     const cached = await observe(kube);
     // a user may have replaced the object that the cache shows
-    const seen = cached.type === "change" && cached.found !== undefined ? await observe(live) : cached;
+    const seen =
+      cached.type === "change" && cached.found !== undefined ? await observe(live) : cached;
     if (seen.type !== "change") return seen;
     const { found, desired, isAdopted } = seen;
     const direct: Kube = { ...kube, get: (of, key) => live.get(of, key) };
-    if (found !== undefined) await applyWhenDifferent(direct, kind, desired, isAdopted ? adopter : applier);
+    if (found !== undefined)
+      await applyWhenDifferent(direct, kind, desired, isAdopted ? adopter : applier);
     else if (!(await createOnce(() => kube.create(kind, desired)))) return { type: "raced" };
     log.info("applied", { kind: kind.kind, name });
     return { type: "applied" };

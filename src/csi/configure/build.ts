@@ -13,11 +13,19 @@ export interface CsiPlace {
 
 /** The CephConnection of a cluster. */
 export function cephConnection(place: CsiPlace, spec: CephConnection["spec"]): CephConnection {
-  return { apiVersion: CephConnection.apiVersion, kind: CephConnection.kind, metadata: metadataOf(place), spec };
+  return {
+    apiVersion: CephConnection.apiVersion,
+    kind: CephConnection.kind,
+    metadata: metadataOf(place),
+    spec,
+  };
 }
 
 /** The ClientProfile of an object, with the connection of the object's cluster. */
-export function clientProfile(place: CsiPlace, spec: Omit<ClientProfile["spec"], "cephConnectionRef">): ClientProfile {
+export function clientProfile(
+  place: CsiPlace,
+  spec: Omit<ClientProfile["spec"], "cephConnectionRef">,
+): ClientProfile {
   return {
     apiVersion: ClientProfile.apiVersion,
     kind: ClientProfile.kind,
@@ -26,4 +34,8 @@ export function clientProfile(place: CsiPlace, spec: Omit<ClientProfile["spec"],
   };
 }
 
-const metadataOf = ({ owner, namespace, name }: CsiPlace): ObjectMeta => ({ name, namespace, ...markedFor(owner) });
+const metadataOf = ({ owner, namespace, name }: CsiPlace): ObjectMeta => ({
+  name,
+  namespace,
+  ...markedFor(owner),
+});

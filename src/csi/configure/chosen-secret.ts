@@ -6,15 +6,25 @@ import { Secret, type StoredReader } from "../../kube/index.ts";
  * these Secrets, and users annotate their own, for example with the credentials of a restricted user.
  */
 export const csiSecrets = {
-  rbdProvisioner: { name: "rook-csi-rbd-provisioner", annotation: "csi.rook.io/RBDProvisionerSecret" },
-  cephfsProvisioner: { name: "rook-csi-cephfs-provisioner", annotation: "csi.rook.io/CephFSProvisionerSecret" },
+  rbdProvisioner: {
+    name: "rook-csi-rbd-provisioner",
+    annotation: "csi.rook.io/RBDProvisionerSecret",
+  },
+  cephfsProvisioner: {
+    name: "rook-csi-cephfs-provisioner",
+    annotation: "csi.rook.io/CephFSProvisionerSecret",
+  },
 } as const;
 
 /**
  * The Secret for the ClientProfile of a subvolume group or RADOS namespace: the first by name that a user annotated for this purpose, or
  * the usual one. Reads all Secrets of the namespace, which the operator caches.
  */
-export async function chosenSecret(kube: StoredReader, namespace: string, which: keyof typeof csiSecrets): Promise<ProfileSecrets> {
+export async function chosenSecret(
+  kube: StoredReader,
+  namespace: string,
+  which: keyof typeof csiSecrets,
+): Promise<ProfileSecrets> {
   const { name, annotation } = csiSecrets[which];
   const annotated = (await kube.list(Secret, { namespace }))
     .filter(({ metadata }) => metadata.annotations?.[annotation] === "true")

@@ -14,11 +14,20 @@ import { ensureClientProfile } from "./ensure-client-profile.ts";
 import { isCsiInstalled } from "./is-csi-installed.ts";
 import { removeClientProfile } from "./remove-client-profile.ts";
 
-const Widget = defineKind<KubeObject>({ apiVersion: "example.org/v1", kind: "Widget", plural: "widgets", namespaced: true });
+const Widget = defineKind<KubeObject>({
+  apiVersion: "example.org/v1",
+  kind: "Widget",
+  plural: "widgets",
+  namespaced: true,
+});
 const key = { namespace: "operators", name: "team-id" };
 const wanted = {
   owner: { kind: Widget, namespace: "rook-ceph", name: "team" },
-  ...{ operatorNamespace: "operators", clusterId: "team-id", spec: { cephFs: { subVolumeGroup: "team" } } },
+  ...{
+    operatorNamespace: "operators",
+    clusterId: "team-id",
+    spec: { cephFs: { subVolumeGroup: "team" } },
+  },
 };
 const other = { ...wanted, owner: { ...wanted.owner, name: "other" } };
 const written: ClientProfile = {
@@ -29,10 +38,15 @@ const written: ClientProfile = {
 /** An API server with a Ceph cluster's namespace, and two objects in it. */
 async function createKube(): Promise<FakeKube> {
   const kube = asStored(createFakeKube({ strict: true }));
-  for (const name of ["operators", "rook-ceph"]) await kube.create(Namespace, { apiVersion: "v1", kind: "Namespace", metadata: { name } });
+  for (const name of ["operators", "rook-ceph"])
+    await kube.create(Namespace, { apiVersion: "v1", kind: "Namespace", metadata: { name } });
   await kube.create(CustomResourceDefinition, defineCrd(Widget, { type: "object" }));
   for (const name of ["team", "other"])
-    await kube.create(Widget, { apiVersion: "example.org/v1", kind: "Widget", metadata: { namespace: "rook-ceph", name } });
+    await kube.create(Widget, {
+      apiVersion: "example.org/v1",
+      kind: "Widget",
+      metadata: { namespace: "rook-ceph", name },
+    });
   return kube;
 }
 
@@ -49,30 +63,48 @@ describe("the ClientProfile of an object", () => {
       log: silentLogger,
       hasCsi: () => isCsiInstalled(kube, "operators"),
     };
-    for (const definition of csiDefinitions) await kube.create(CustomResourceDefinition, definition);
+    for (const definition of csiDefinitions)
+      await kube.create(CustomResourceDefinition, definition);
   });
 
   test.each([
     ["is adopted, whoever wrote it", {}, []],
-    ["stays as it is if a tool deploys it", { "app.kubernetes.io/managed-by": "Helm" }, [expect.stringContaining("a user created")]],
+    [
+      "stays as it is if a tool deploys it",
+      { "app.kubernetes.io/managed-by": "Helm" },
+      [expect.stringContaining("a user created")],
+    ],
   ])("with exactly the wanted spec %s", async (_, labels, remarks) => {
     const spec = { cephConnectionRef: { name: "rook-ceph" }, ...wanted.spec };
-    await kube.writesAs("velero").create(ClientProfile, { ...written, metadata: { ...key, labels }, spec });
+    await kube
+      .writesAs("velero")
+      .create(ClientProfile, { ...written, metadata: { ...key, labels }, spec });
 
     expect((await ensureClientProfile(clients, wanted)).remarks).toEqual(remarks);
     await ensureClientProfile(clients, { ...wanted, spec: {} });
 
-    expect((await find())?.spec.cephFs).toEqual(remarks.length === 0 ? undefined : wanted.spec.cephFs);
+    expect((await find())?.spec.cephFs).toEqual(
+      remarks.length === 0 ? undefined : wanted.spec.cephFs,
+    );
   });
 
   test("is created with its owner, changes with it, and is removed", async () => {
-    expect(await ensureClientProfile(clients, wanted)).toEqual({ outcome: { state: "done" }, remarks: [] });
+    expect(await ensureClientProfile(clients, wanted)).toEqual({
+      outcome: { state: "done" },
+      remarks: [],
+    });
     expect(await find()).toMatchObject({
-      metadata: { labels: { rook_cluster: "rook-ceph" }, annotations: { "ceph.rook.io/owner": "widgets/team" } },
+      metadata: {
+        labels: { rook_cluster: "rook-ceph" },
+        annotations: { "ceph.rook.io/owner": "widgets/team" },
+      },
       spec: { cephConnectionRef: { name: "rook-ceph" }, cephFs: { subVolumeGroup: "team" } },
     });
     await ensureClientProfile(clients, { ...wanted, spec: { rbd: { radosNamespace: "team" } } });
-    expect((await find())?.spec).toEqual({ cephConnectionRef: { name: "rook-ceph" }, rbd: { radosNamespace: "team" } });
+    expect((await find())?.spec).toEqual({
+      cephConnectionRef: { name: "rook-ceph" },
+      rbd: { radosNamespace: "team" },
+    });
     await removeClientProfile(clients, wanted);
     expect(await find()).toBeUndefined();
   });
@@ -87,8 +119,16 @@ describe("the ClientProfile of an object", () => {
   test("is neither created nor removed without its CustomResourceDefinition", async () => {
     const bare = asStored(await createKube());
     bare.clearWrites();
-    const without = { kube: bare, live: bare, log: silentLogger, hasCsi: () => Promise.resolve(true) };
-    expect(await ensureClientProfile(without, wanted)).toEqual({ outcome: { state: "done" }, remarks: [] });
+    const without = {
+      kube: bare,
+      live: bare,
+      log: silentLogger,
+      hasCsi: () => Promise.resolve(true),
+    };
+    expect(await ensureClientProfile(without, wanted)).toEqual({
+      outcome: { state: "done" },
+      remarks: [],
+    });
     await removeClientProfile(without, wanted);
     expect(bare.writes()).toEqual([]);
   });
@@ -96,7 +136,10 @@ describe("the ClientProfile of an object", () => {
   test("is taken over from Rook completely", async () => {
     await kube.writesAs("rook").create(ClientProfile, written);
     await ensureClientProfile(clients, wanted);
-    expect((await find())?.spec).toEqual({ cephConnectionRef: { name: "rook-ceph" }, cephFs: { subVolumeGroup: "team" } });
+    expect((await find())?.spec).toEqual({
+      cephConnectionRef: { name: "rook-ceph" },
+      cephFs: { subVolumeGroup: "team" },
+    });
   });
 
   test("stays as it is if a user created it", async () => {
@@ -131,28 +174,44 @@ describe("the ClientProfile of an object", () => {
       message: expect.stringContaining("belongs to widgets/other in namespace rook-ceph"),
     });
     await removeClientProfile(clients, wanted);
-    expect(await find()).toMatchObject({ metadata: { annotations: { "ceph.rook.io/owner": "widgets/other" } } });
+    expect(await find()).toMatchObject({
+      metadata: { annotations: { "ceph.rook.io/owner": "widgets/other" } },
+    });
 
     await kube.delete(Widget, { namespace: "rook-ceph", name: "other" });
     await ensureClientProfile(clients, wanted);
-    expect(await find()).toMatchObject({ metadata: { annotations: { "ceph.rook.io/owner": "widgets/team" } } });
+    expect(await find()).toMatchObject({
+      metadata: { annotations: { "ceph.rook.io/owner": "widgets/team" } },
+    });
   });
 
   test("waits until an earlier one is gone", async () => {
     await ensureClientProfile(clients, wanted);
-    await kube.mergePatch(ClientProfile, key, { metadata: { finalizers: ["csi.ceph.com/cleanup"] } });
+    await kube.mergePatch(ClientProfile, key, {
+      metadata: { finalizers: ["csi.ceph.com/cleanup"] },
+    });
     await removeClientProfile(clients, wanted);
-    expect((await ensureClientProfile(clients, wanted)).outcome).toMatchObject({ state: "waiting", recheckAfterMs: 1000 });
+    expect((await ensureClientProfile(clients, wanted)).outcome).toMatchObject({
+      state: "waiting",
+      recheckAfterMs: 1000,
+    });
   });
 
   test.each([
     ["cephfsProvisioner", "rook-csi-cephfs-provisioner", "csi.rook.io/CephFSProvisionerSecret"],
     ["rbdProvisioner", "rook-csi-rbd-provisioner", "csi.rook.io/RBDProvisionerSecret"],
-  ] as const)("names the Secret that a user annotated as %s, else the usual one", async (which, usual, annotation) => {
-    const of = async () => (await chosenSecret(kube, "rook-ceph", which)).controllerPublishSecret;
-    expect(await of()).toEqual({ name: usual, namespace: "rook-ceph" });
-    const annotations = { [annotation]: "true" };
-    await kube.create(Secret, { apiVersion: "v1", kind: "Secret", metadata: { namespace: "rook-ceph", name: "restricted", annotations } });
-    expect(await of()).toEqual({ name: "restricted", namespace: "rook-ceph" });
-  });
+  ] as const)(
+    "names the Secret that a user annotated as %s, else the usual one",
+    async (which, usual, annotation) => {
+      const of = async () => (await chosenSecret(kube, "rook-ceph", which)).controllerPublishSecret;
+      expect(await of()).toEqual({ name: usual, namespace: "rook-ceph" });
+      const annotations = { [annotation]: "true" };
+      await kube.create(Secret, {
+        apiVersion: "v1",
+        kind: "Secret",
+        metadata: { namespace: "rook-ceph", name: "restricted", annotations },
+      });
+      expect(await of()).toEqual({ name: "restricted", namespace: "rook-ceph" });
+    },
+  );
 });

@@ -11,10 +11,24 @@ const driver = "default.rbd.csi.ceph.com";
 async function setUp(...failures: KubeError[]) {
   const kube = createFakeKube();
   const clock = createVirtualClock();
-  await kube.create(Driver, { apiVersion: Driver.apiVersion, kind: "Driver", metadata: { namespace, name: driver }, spec: {} });
-  for (const [name, app] of Object.entries({ a: `${driver}-nodeplugin`, b: `${driver}-ctrlplugin`, c: "other" })) {
+  await kube.create(Driver, {
+    apiVersion: Driver.apiVersion,
+    kind: "Driver",
+    metadata: { namespace, name: driver },
+    spec: {},
+  });
+  for (const [name, app] of Object.entries({
+    a: `${driver}-nodeplugin`,
+    b: `${driver}-ctrlplugin`,
+    c: "other",
+  })) {
     const spec = { containers: [{ name, image: "image" }] };
-    await kube.create(Pod, { apiVersion: "v1", kind: "Pod", metadata: { namespace, name, labels: { app } }, spec });
+    await kube.create(Pod, {
+      apiVersion: "v1",
+      kind: "Pod",
+      metadata: { namespace, name, labels: { app } },
+      spec,
+    });
   }
   let patched: string[] = [];
   const mergePatch: typeof kube.mergePatch = (kind, key, patch) => {
@@ -24,13 +38,21 @@ async function setUp(...failures: KubeError[]) {
   };
   const start = () => {
     const stop = new AbortController();
-    void relayConfig({ kube: { ...kube, mergePatch }, clock, log: silentLogger, namespace }, stop.signal);
+    void relayConfig(
+      { kube: { ...kube, mergePatch }, clock, log: silentLogger, namespace },
+      stop.signal,
+    );
     return stop;
   };
   const configure = (config: string) =>
     kube.apply(
       ConfigMap,
-      { apiVersion: "v1", kind: "ConfigMap", metadata: { namespace, name: "ceph-csi-config" }, data: { config } },
+      {
+        apiVersion: "v1",
+        kind: "ConfigMap",
+        metadata: { namespace, name: "ceph-csi-config" },
+        data: { config },
+      },
       { fieldManager: "csi" },
     );
   /** The Pods that it patches in these milliseconds. */

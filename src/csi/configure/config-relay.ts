@@ -41,22 +41,34 @@ export function relayConfig(options: RelayOptions, stop: AbortSignal): Promise<v
       if (isThere === true) await annotatePods(options);
       return "done";
     } catch (error) {
-      log.warn("Cannot annotate the Pods of the CSI drivers, so they learn of changes up to 90 s later", { namespace, error });
+      log.warn(
+        "Cannot annotate the Pods of the CSI drivers, so they learn of changes up to 90 s later",
+        { namespace, error },
+      );
       return isKubeError(error, "forbidden") ? "done" : "again";
     }
   };
-  return followObject({ kube, kind: ConfigMap, key: { namespace, name: configName }, clock, againMs, look }, stop);
+  return followObject(
+    { kube, kind: ConfigMap, key: { namespace, name: configName }, clock, againMs, look },
+    stop,
+  );
 }
 
 async function annotatePods({ kube, namespace }: RelayOptions): Promise<void> {
-  const version = (await kube.get(ConfigMap, { namespace, name: configName }))?.metadata.resourceVersion;
+  const version = (await kube.get(ConfigMap, { namespace, name: configName }))?.metadata
+    .resourceVersion;
   const drivers = (await driversIn(asStored(kube), namespace)) ?? [];
   if (version === undefined || drivers.length === 0) return;
   const pods = await asStored(kube).list(Pod, podsOfDrivers(drivers, namespace));
-  const behind = pods.filter(({ metadata }) => metadata.annotations?.[configAnnotation] !== version);
+  const behind = pods.filter(
+    ({ metadata }) => metadata.annotations?.[configAnnotation] !== version,
+  );
   const patch = { metadata: { annotations: { [configAnnotation]: version } } };
   // the few Pods that create volumes come before those of all nodes
   const isOfNode = ({ metadata }: Pod) => Number(metadata.labels?.["app"]?.endsWith("-nodeplugin"));
   for (const { metadata } of behind.toSorted((a, b) => isOfNode(a) - isOfNode(b)))
-    await unlessKubeError(kube.mergePatch(Pod, { namespace, name: metadata.name }, patch), "notFound");
+    await unlessKubeError(
+      kube.mergePatch(Pod, { namespace, name: metadata.name }, patch),
+      "notFound",
+    );
 }

@@ -12,14 +12,24 @@ function setUp(mayWatch: boolean) {
     counts.requests += 1;
     return kube.get(kind, key);
   };
-  const refused = { listForWatch: () => Promise.reject(new KubeError("forbidden", "cannot list customresourcedefinitions")) };
+  const refused = {
+    listForWatch: () =>
+      Promise.reject(new KubeError("forbidden", "cannot list customresourcedefinitions")),
+  };
   const probe = createCsiProbe({
-    ...{ kube: { ...kube, get, ...(mayWatch ? {} : refused) }, clock, log: silentLogger, namespace: "default", looksAgain: true },
+    ...{
+      kube: { ...kube, get, ...(mayWatch ? {} : refused) },
+      clock,
+      log: silentLogger,
+      namespace: "default",
+      looksAgain: true,
+    },
     onInstalled: () => void (counts.installed += 1),
   });
   const stop = new AbortController();
   void probe.run({ stop: stop.signal });
-  const install = () => Promise.all(csiDefinitions.map((each) => kube.create(CustomResourceDefinition, each)));
+  const install = () =>
+    Promise.all(csiDefinitions.map((each) => kube.create(CustomResourceDefinition, each)));
   return { clock, counts, probe, stop, install };
 }
 

@@ -1,4 +1,11 @@
-import { type Clock, CustomResourceDefinition, type FollowOptions, followObject, type Kube, type Logger } from "../../kube/index.ts";
+import {
+  type Clock,
+  CustomResourceDefinition,
+  type FollowOptions,
+  followObject,
+  type Kube,
+  type Logger,
+} from "../../kube/index.ts";
 import { isCsiInstalled } from "./is-csi-installed.ts";
 
 /** Knows whether the kinds of ceph-csi-operator are installed, so that passes in a cluster without them send no requests. */
@@ -45,7 +52,10 @@ export function createCsiProbe(options: {
   };
   const wait = async ({ stop }: { readonly stop: AbortSignal }): Promise<void> => {
     if (await hasCsi().catch(() => false)) return;
-    await followObject({ kube, kind: CustomResourceDefinition, key: definition, clock, againMs, look }, stop);
+    await followObject(
+      { kube, kind: CustomResourceDefinition, key: definition, clock, againMs, look },
+      stop,
+    );
   };
   return {
     name: "csi",
@@ -54,7 +64,9 @@ export function createCsiProbe(options: {
       if (looksAgain) await wait(signals).catch(() => {});
       // the manager ends with its first controller
       if (!signals.stop.aborted)
-        await new Promise<void>((resolve) => signals.stop.addEventListener("abort", () => resolve(), { once: true }));
+        await new Promise<void>((resolve) =>
+          signals.stop.addEventListener("abort", () => resolve(), { once: true }),
+        );
     },
     health: () => undefined,
   };

@@ -29,7 +29,10 @@ export interface EnsuredProfile {
  * csi-provisioner tries a claim with an unknown clusterID again only after five minutes, whatever `--retry-interval-max` says. It never hurries to
  * take the clusterID of its cluster, which is the `namespace`.
  */
-export function mayHaveProfile(outcome: StepOutcome<string>, { clusterID, namespace }: Record<"clusterID" | "namespace", string>): boolean {
+export function mayHaveProfile(
+  outcome: StepOutcome<string>,
+  { clusterID, namespace }: Record<"clusterID" | "namespace", string>,
+): boolean {
   return outcome.state === "done" || (outcome.state === "waiting" && clusterID !== namespace);
 }
 
@@ -55,8 +58,14 @@ export async function ensureClientProfile(
     case "foreign":
       return { outcome: done, remarks: [explainProfile(key, applied)] };
     case "other":
-      return { outcome: blocked("ClusterIdTaken", explainProfile(key, applied), recheck.repair), remarks: [] };
+      return {
+        outcome: blocked("ClusterIdTaken", explainProfile(key, applied), recheck.repair),
+        remarks: [],
+      };
     case "terminating":
-      return { outcome: waiting("ClusterIdTaken", explainProfile(key, applied), recheck.change), remarks: [] };
+      return {
+        outcome: waiting("ClusterIdTaken", explainProfile(key, applied), recheck.change),
+        remarks: [],
+      };
   }
 }

@@ -10,7 +10,9 @@ import type { CsiClients } from "./apply-own.ts";
 export type MountOptions = Readonly<Record<string, string>>;
 
 /** The defaults for all Drivers in a namespace; a kind of ceph-csi-operator. */
-export const OperatorConfig = defineKind<KubeObject & { readonly spec?: { readonly driverSpecDefaults?: DriverSpec } }>({
+export const OperatorConfig = defineKind<
+  KubeObject & { readonly spec?: { readonly driverSpecDefaults?: DriverSpec } }
+>({
   apiVersion: "csi.ceph.io/v1",
   kind: "OperatorConfig",
   plural: "operatorconfigs",
@@ -18,8 +20,13 @@ export const OperatorConfig = defineKind<KubeObject & { readonly spec?: { readon
 });
 
 /** The spec of an external cluster, for `mountOptionsOf`: it requires msgr2 if clients get only such ports of its mons, whatever it says. */
-export function withProtocolOf(mons: readonly { readonly port: number }[], spec: NormalizedClusterSpec): NormalizedClusterSpec {
-  return mons.some(({ port }) => port === msgr1Port) ? spec : { ...spec, network: { ...spec.network, requiresMsgr2: true } };
+export function withProtocolOf(
+  mons: readonly { readonly port: number }[],
+  spec: NormalizedClusterSpec,
+): NormalizedClusterSpec {
+  return mons.some(({ port }) => port === msgr1Port)
+    ? spec
+    : { ...spec, network: { ...spec.network, requiresMsgr2: true } };
 }
 
 /**
@@ -34,13 +41,17 @@ export function mountOptionsOf(
 ): Pick<NonNullable<ClientProfile["spec"]["cephFs"]>, "kernelMountOptions" | "fuseMountOptions"> {
   const mode = network.isEncrypted ? "secure" : "prefer-crc";
   const given = ofDriver["ms_mode"] ?? "legacy";
-  const suffices = !network.requiresMsgr2 || given === "secure" || (given !== "legacy" && !network.isEncrypted);
+  const suffices =
+    !network.requiresMsgr2 || given === "secure" || (given !== "legacy" && !network.isEncrypted);
   const kernelMountOptions =
     csi.cephfs.kernelMountOptions === ""
       ? suffices
         ? {}
         : { ...ofDriver, ms_mode: mode }
-      : { ...(network.requiresMsgr2 ? { ms_mode: mode } : {}), ...optionsIn(csi.cephfs.kernelMountOptions) };
+      : {
+          ...(network.requiresMsgr2 ? { ms_mode: mode } : {}),
+          ...optionsIn(csi.cephfs.kernelMountOptions),
+        };
   const isFuse = csi.cephfs.kernelMountOptions === "" && csi.cephfs.fuseMountOptions !== "";
   return {
     ...(Object.keys(kernelMountOptions).length > 0 ? { kernelMountOptions } : {}),
@@ -57,9 +68,14 @@ export async function driverMountOptions(
   { network, csi }: NormalizedClusterSpec,
   namespace: string,
 ): Promise<MountOptions> {
-  if (!network.requiresMsgr2 || csi.cephfs.kernelMountOptions !== "" || !(await hasCsi())) return {};
-  const drivers = ((await driversIn(kube, namespace)) ?? []).filter(({ metadata }) => /(^|\.)cephfs\.csi\.ceph\.com$/.test(metadata.name));
-  const driver = drivers.find(({ metadata }) => metadata.name === `${namespace}.cephfs.csi.ceph.com`) ?? drivers[0];
+  if (!network.requiresMsgr2 || csi.cephfs.kernelMountOptions !== "" || !(await hasCsi()))
+    return {};
+  const drivers = ((await driversIn(kube, namespace)) ?? []).filter(({ metadata }) =>
+    /(^|\.)cephfs\.csi\.ceph\.com$/.test(metadata.name),
+  );
+  const driver =
+    drivers.find(({ metadata }) => metadata.name === `${namespace}.cephfs.csi.ceph.com`) ??
+    drivers[0];
   if (driver === undefined) return {};
   if (driver.spec?.kernelMountOptions !== undefined) return driver.spec.kernelMountOptions;
   const reading = kube.get(OperatorConfig, { namespace, name: "ceph-csi-operator-config" });
@@ -70,5 +86,7 @@ export async function driverMountOptions(
 /** `a=1,b=2` as a map. */
 function optionsIn(text: string): Record<string, string> {
   const options = text.split(",").map((option) => /^\s*([^=\s]+)\s*=(.*)$/.exec(option));
-  return Object.fromEntries(options.flatMap((match) => (match === null ? [] : [[match[1] ?? "", (match[2] ?? "").trim()]])));
+  return Object.fromEntries(
+    options.flatMap((match) => (match === null ? [] : [[match[1] ?? "", (match[2] ?? "").trim()]])),
+  );
 }

@@ -1,5 +1,12 @@
 import { applier } from "../../daemons/names.ts";
-import { isOfPredecessor, isPartApplied, type Kind, type KubeObject, type KubeReader, type ObjectMeta } from "../../kube/index.ts";
+import {
+  isOfPredecessor,
+  isPartApplied,
+  type Kind,
+  type KubeObject,
+  type KubeReader,
+  type ObjectMeta,
+} from "../../kube/index.ts";
 import { type Trigger, triggerMapped } from "../../runtime/index.ts";
 
 /** The CephCluster, subvolume group or RADOS namespace that an object for the CSI drivers belongs to. */
@@ -17,7 +24,10 @@ const ownerAnnotation = "ceph.rook.io/owner";
 
 /** The metadata that marks an object for the CSI drivers as the operator's, and names its owner. */
 export function markedFor(owner: ProfileOwner): Pick<ObjectMeta, "labels" | "annotations"> {
-  return { labels: { [clusterLabel]: owner.namespace }, annotations: { [ownerAnnotation]: nameOf(owner) } };
+  return {
+    labels: { [clusterLabel]: owner.namespace },
+    annotations: { [ownerAnnotation]: nameOf(owner) },
+  };
 }
 
 /** Triggers a pass over the object of the kind `owner` that a changed object for the CSI drivers is marked for. */
@@ -25,7 +35,9 @@ export function triggerMarked(kind: Kind, owner: Kind): Trigger {
   return triggerMapped(kind, ({ metadata }) => {
     const namespace = metadata.labels?.[clusterLabel];
     const [plural, name] = metadata.annotations?.[ownerAnnotation]?.split("/") ?? [];
-    return plural === owner.plural && namespace !== undefined && name !== undefined ? [{ namespace, name }] : [];
+    return plural === owner.plural && namespace !== undefined && name !== undefined
+      ? [{ namespace, name }]
+      : [];
   });
 }
 
@@ -33,21 +45,32 @@ export function triggerMarked(kind: Kind, owner: Kind): Trigger {
  * Whose an object for the CSI drivers is. `own`: the owner's; also if Rook wrote it, or if the owner that it names no longer exists.
  * `foreign`: a user created it. `other`: it belongs to another object, which still exists.
  */
-export type Possession = { readonly type: "own" } | { readonly type: "foreign" } | { readonly type: "other"; readonly name: string };
+export type Possession =
+  | { readonly type: "own" }
+  | { readonly type: "foreign" }
+  | { readonly type: "other"; readonly name: string };
 
 /** Finds out whose an object is. Reads from the API server if the object names another owner. */
-export async function possessionOf(live: KubeReader, { metadata }: KubeObject, owner: ProfileOwner): Promise<Possession> {
+export async function possessionOf(
+  live: KubeReader,
+  { metadata }: KubeObject,
+  owner: ProfileOwner,
+): Promise<Possession> {
   const namespace = metadata.labels?.[clusterLabel];
   const named = metadata.annotations?.[ownerAnnotation];
-  if (namespace === undefined || named === undefined) return { type: isByRook(metadata) ? "own" : "foreign" };
+  if (namespace === undefined || named === undefined)
+    return { type: isByRook(metadata) ? "own" : "foreign" };
   if (namespace === owner.namespace && named === nameOf(owner)) return { type: "own" };
   const [plural = "", name = ""] = named.split("/");
   const found = await live.get({ ...owner.kind, kind: plural, plural }, { namespace, name });
-  return found === undefined ? { type: "own" } : { type: "other", name: `${named} in namespace ${namespace}` };
+  return found === undefined
+    ? { type: "own" }
+    : { type: "other", name: `${named} in namespace ${namespace}` };
 }
 
 /** Keys of labels and annotations with which Helm, Argo CD and Flux mark their objects. */
-const deployedByTool = /^(app\.kubernetes\.io\/(managed-by|instance)$|argocd\.argoproj\.io\/|[a-z]+\.toolkit\.fluxcd\.io\/)/;
+const deployedByTool =
+  /^(app\.kubernetes\.io\/(managed-by|instance)$|argocd\.argoproj\.io\/|[a-z]+\.toolkit\.fluxcd\.io\/)/;
 
 /**
  * Whether the operator may adopt an object without its marks, whatever the field managers say: it has exactly the desired spec, and belongs
@@ -55,16 +78,24 @@ const deployedByTool = /^(app\.kubernetes\.io\/(managed-by|instance)$|argocd\.ar
  */
 export function isAsDesired<T extends KubeObject>(found: T, desired: T): boolean {
   const { labels, annotations, ownerReferences = [] } = found.metadata;
-  const isOfOthers = ownerReferences.length > 0 || Object.keys({ ...labels, ...annotations }).some((key) => deployedByTool.test(key));
+  const isOfOthers =
+    ownerReferences.length > 0 ||
+    Object.keys({ ...labels, ...annotations }).some((key) => deployedByTool.test(key));
   return !isOfOthers && isPartApplied(desired, { ...found, metadata: {} }, ["spec"], applier);
 }
 
 /** Whether the operator or Rook created the object for a Ceph cluster, by the cluster's namespace. `connection` is the one that it uses. */
-export function isOfCluster({ metadata }: KubeObject, namespace: string, connection: string): boolean {
-  if (metadata.annotations?.[ownerAnnotation] !== undefined) return metadata.labels?.[clusterLabel] === namespace;
+export function isOfCluster(
+  { metadata }: KubeObject,
+  namespace: string,
+  connection: string,
+): boolean {
+  if (metadata.annotations?.[ownerAnnotation] !== undefined)
+    return metadata.labels?.[clusterLabel] === namespace;
   return connection === namespace && isByRook(metadata);
 }
 
-const isByRook = ({ managedFields = [] }: ObjectMeta) => managedFields.some((entry) => isOfPredecessor(entry, applier));
+const isByRook = ({ managedFields = [] }: ObjectMeta) =>
+  managedFields.some((entry) => isOfPredecessor(entry, applier));
 
 const nameOf = ({ kind, name }: ProfileOwner) => `${kind.plural}/${name}`;

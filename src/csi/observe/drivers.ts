@@ -1,6 +1,12 @@
 import { unlessKubeError } from "../../api/if-installed.ts";
 import type { StorageClass } from "../../api/object-bucket-claim/storage-class.ts";
-import { defineKind, type KubeObject, type Node, type Stored, type StoredReader } from "../../kube/index.ts";
+import {
+  defineKind,
+  type KubeObject,
+  type Node,
+  type Stored,
+  type StoredReader,
+} from "../../kube/index.ts";
 import { driverSuffix } from "./volumes.ts";
 
 /** The settings of a CSI driver that the operator reads. */
@@ -14,27 +20,46 @@ export interface Driver extends KubeObject {
   readonly spec?: DriverSpec;
 }
 
-export const Driver = defineKind<Driver>({ apiVersion: "csi.ceph.io/v1", kind: "Driver", plural: "drivers", namespaced: true });
+export const Driver = defineKind<Driver>({
+  apiVersion: "csi.ceph.io/v1",
+  kind: "Driver",
+  plural: "drivers",
+  namespaced: true,
+});
 
 /** The Drivers in a namespace; undefined if Kubernetes does not have that kind, or if the operator has the Role of an earlier release. */
-export function driversIn(kube: Pick<StoredReader, "list">, namespace: string): Promise<readonly Stored<Driver>[] | undefined> {
+export function driversIn(
+  kube: Pick<StoredReader, "list">,
+  namespace: string,
+): Promise<readonly Stored<Driver>[] | undefined> {
   return unlessKubeError(kube.list(Driver, { namespace }), "notFound", "forbidden");
 }
 
 /** Selects the Pods of these drivers: those that create volumes, and those that mount them. */
 export function podsOfDrivers(drivers: readonly Stored<Driver>[], namespace: string) {
-  const values = drivers.flatMap(({ metadata: { name } }) => [`${name}-ctrlplugin`, `${name}-nodeplugin`]);
+  const values = drivers.flatMap(({ metadata: { name } }) => [
+    `${name}-ctrlplugin`,
+    `${name}-nodeplugin`,
+  ]);
   return { namespace, expressions: [{ key: "app", operator: "In", values } as const] };
 }
 
 /** The StorageClasses for volumes in the cluster of a namespace. */
-export function classesOf(all: readonly Stored<StorageClass>[], namespace: string): Stored<StorageClass>[] {
-  return all.filter(({ provisioner, parameters }) => provisioner.endsWith(driverSuffix) && parameters?.["clusterID"] === namespace);
+export function classesOf(
+  all: readonly Stored<StorageClass>[],
+  namespace: string,
+): Stored<StorageClass>[] {
+  return all.filter(
+    ({ provisioner, parameters }) =>
+      provisioner.endsWith(driverSuffix) && parameters?.["clusterID"] === namespace,
+  );
 }
 
 /** The kubelet lists the CSI drivers that run on its node as the keys of a JSON object, whoever has installed them. */
 export function hasRegistered({ metadata }: Node, driver: string): boolean {
-  return metadata.annotations?.["csi.volume.kubernetes.io/nodeid"]?.includes(`"${driver}"`) === true;
+  return (
+    metadata.annotations?.["csi.volume.kubernetes.io/nodeid"]?.includes(`"${driver}"`) === true
+  );
 }
 
 /**
@@ -47,9 +72,14 @@ export function lackOfDrivers(
   nodes: readonly Node[],
 ) {
   const names = drivers?.map(({ metadata }) => metadata.name).sort();
-  const hasDriver = (name: string) => names?.includes(name) === true || nodes.some((node) => hasRegistered(node, name));
+  const hasDriver = (name: string) =>
+    names?.includes(name) === true || nodes.some((node) => hasRegistered(node, name));
   const lacking = classes.filter(({ provisioner }) => !hasDriver(provisioner));
   if (lacking.length === 0) return undefined;
   const provisioners = [...new Set(lacking.map(({ provisioner }) => provisioner))].sort();
-  return { classes: lacking.map(({ metadata }) => metadata.name).sort(), provisioners, drivers: names };
+  return {
+    classes: lacking.map(({ metadata }) => metadata.name).sort(),
+    provisioners,
+    drivers: names,
+  };
 }

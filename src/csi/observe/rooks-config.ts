@@ -10,12 +10,21 @@ export const rooksCsiConfig = "rook-ceph-csi-config";
  */
 export async function monsInCsiConfig(
   kube: Pick<KubeReader, "get">,
-  { namespace, operatorNamespace }: { readonly namespace: string; readonly operatorNamespace: string },
+  {
+    namespace,
+    operatorNamespace,
+  }: { readonly namespace: string; readonly operatorNamespace: string },
 ): Promise<readonly string[] | undefined> {
   try {
     const found = await kube.get(ConfigMap, { namespace: operatorNamespace, name: rooksCsiConfig });
-    const own = entriesIn(found).filter((entry) => entry?.clusterID === namespace || entry?.namespace === namespace);
-    return [...new Set(own.flatMap((entry) => (Array.isArray(entry?.monitors) ? entry.monitors.map(String) : [])))];
+    const own = entriesIn(found).filter(
+      (entry) => entry?.clusterID === namespace || entry?.namespace === namespace,
+    );
+    return [
+      ...new Set(
+        own.flatMap((entry) => (Array.isArray(entry?.monitors) ? entry.monitors.map(String) : [])),
+      ),
+    ];
   } catch (error) {
     if (isKubeError(error, "forbidden")) return undefined;
     throw error;
@@ -23,13 +32,19 @@ export async function monsInCsiConfig(
 }
 
 /** The cluster ids in this ConfigMap, each with the namespace of its CephCluster if Rook has written the entry. */
-export function idsInCsiConfig(found: ConfigMap | undefined): { readonly id: string; readonly cluster: unknown }[] {
+export function idsInCsiConfig(
+  found: ConfigMap | undefined,
+): { readonly id: string; readonly cluster: unknown }[] {
   return entriesIn(found).flatMap((entry) =>
     typeof entry?.clusterID === "string" ? { id: entry.clusterID, cluster: entry.namespace } : [],
   );
 }
 
-type Entry = { readonly clusterID?: unknown; readonly namespace?: unknown; readonly monitors?: unknown } | null;
+type Entry = {
+  readonly clusterID?: unknown;
+  readonly namespace?: unknown;
+  readonly monitors?: unknown;
+} | null;
 
 /** Empty for a text that the drivers could not read either. */
 function entriesIn(found: ConfigMap | undefined): readonly Entry[] {

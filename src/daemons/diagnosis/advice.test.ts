@@ -2,14 +2,24 @@ import { execFileSync } from "node:child_process";
 import { expect, test } from "@jest/globals";
 import { command, sayCommand } from "./advice.ts";
 
-test.each(["a b", "$(echo marker)", "`echo marker`", "x; echo marker", "a | cat", "it's", '"', "*", "~", "\\", "#", "$&"])(
-  "a shell reads the value %s as one argument",
-  (value) => {
-    const line = sayCommand(command`printf <%s> ${value} osd.${value} | cat`);
+test.each([
+  "a b",
+  "$(echo marker)",
+  "`echo marker`",
+  "x; echo marker",
+  "a | cat",
+  "it's",
+  '"',
+  "*",
+  "~",
+  "\\",
+  "#",
+  "$&",
+])("a shell reads the value %s as one argument", (value) => {
+  const line = sayCommand(command`printf <%s> ${value} osd.${value} | cat`);
 
-    expect(execFileSync("sh", ["-c", line], { encoding: "utf8" })).toBe(`<${value}><osd.${value}>`);
-  },
-);
+  expect(execFileSync("sh", ["-c", line], { encoding: "utf8" })).toBe(`<${value}><osd.${value}>`);
+});
 
 test.each(["--all", "-A", "", undefined, "a\nb", "a\u001b[2J", "a\u202eb", "a\0b"])(
   "a command with the value %j is not offered",
@@ -20,5 +30,8 @@ test.each(["--all", "-A", "", undefined, "a\nb", "a\u001b[2J", "a\u202eb", "a\0b
 );
 
 test("a value may begin with a hyphen inside of a word", () => {
-  expect(command`ceph config set osd x --value=${-1}`).toMatchObject({ isSound: true, args: ["config", "set", "osd", "x", "--value=-1"] });
+  expect(command`ceph config set osd x --value=${-1}`).toMatchObject({
+    isSound: true,
+    args: ["config", "set", "osd", "x", "--value=-1"],
+  });
 });

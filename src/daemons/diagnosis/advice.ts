@@ -26,16 +26,23 @@ const slot = "\0";
  * The tag for a command: command`kubectl describe node ${name}`. Only the blanks and the ` | ` of the template itself separate anything. A
  * value becomes one argument, or a part of one as in `osd.${id}`, whatever it contains. Write no quotes.
  */
-export function command(template: TemplateStringsArray, ...values: readonly (string | number | undefined)[]): Command {
+export function command(
+  template: TemplateStringsArray,
+  ...values: readonly (string | number | undefined)[]
+): Command {
   const left = values.map((value) => String(value ?? ""));
   const isPrintable = left.every((value) => value !== "" && !/\p{C}|[^\S ]/u.test(value));
   const stages = template
     .join(slot)
     .split(" | ")
     .map((stage) =>
-      stage.split(" ").map((word) => ({ isValue: word.startsWith(slot), text: word.replaceAll(slot, () => left.shift() ?? "") })),
+      stage.split(" ").map((word) => ({
+        isValue: word.startsWith(slot),
+        text: word.replaceAll(slot, () => left.shift() ?? ""),
+      })),
     );
-  const isSound = isPrintable && !stages.flat().some(({ isValue, text }) => isValue && text.startsWith("-"));
+  const isSound =
+    isPrintable && !stages.flat().some(({ isValue, text }) => isValue && text.startsWith("-"));
   const pipeline = ([first = [], ...rest]: typeof stages): Command => {
     const [program = "", ...args] = first.map(({ text }) => text);
     return { program, args, isSound, ...(rest.length > 0 && { pipedTo: pipeline(rest) }) };
@@ -44,10 +51,16 @@ export function command(template: TemplateStringsArray, ...values: readonly (str
 }
 
 /** A step of a remedy. */
-export const advise = (text: string, ...commands: readonly Command[]): Advice => ({ text, commands });
+export const advise = (text: string, ...commands: readonly Command[]): Advice => ({
+  text,
+  commands,
+});
 
 /** A command as a line for a shell. `wordsOf` may add to the words of each program in it. */
-export function sayCommand(first: Command, wordsOf = ({ program, args }: Command) => [program, ...args]): string {
+export function sayCommand(
+  first: Command,
+  wordsOf = ({ program, args }: Command) => [program, ...args],
+): string {
   const line = wordsOf(first).map(shellWord).join(" ");
   return first.pipedTo === undefined ? line : `${line} | ${sayCommand(first.pipedTo, wordsOf)}`;
 }
@@ -60,7 +73,9 @@ export function sayHelp(help: Help): string {
   if (typeof help === "string") return help;
   const say = ({ text, commands = [] }: Advice) => {
     const lines = commands.map((each) => sayCommand(each)).join(", ");
-    return text === "" || lines === "" ? text + lines : `${text}${text === "see" ? "" : ":"} ${lines}`;
+    return text === "" || lines === ""
+      ? text + lines
+      : `${text}${text === "see" ? "" : ":"} ${lines}`;
   };
   return help.map(say).join("; ");
 }

@@ -1,4 +1,10 @@
-import { type Deployment, type Node, namespaceOf, type Pod, type Stored } from "../../kube/index.ts";
+import {
+  type Deployment,
+  type Node,
+  namespaceOf,
+  type Pod,
+  type Stored,
+} from "../../kube/index.ts";
 import { labelled, named } from "../lookups.ts";
 import { hasEnded } from "../pod/pods.ts";
 import { type ScaledDown, scaledDown } from "../pod/scale.ts";
@@ -20,9 +26,15 @@ export interface Seen {
 }
 
 /** What keeps the daemon of a Deployment from running; undefined if nothing is wrong (yet). */
-export function daemonTrouble(seen: Seen, deploymentName: string, fields: SettingFields): Trouble | undefined {
+export function daemonTrouble(
+  seen: Seen,
+  deploymentName: string,
+  fields: SettingFields,
+): Trouble | undefined {
   const [deployment] = named(seen.deployments, deploymentName);
-  return deployment === undefined ? undefined : deploymentTrouble(deployment, podsOf(seen, deployment), { ...seen, fields });
+  return deployment === undefined
+    ? undefined
+    : deploymentTrouble(deployment, podsOf(seen, deployment), { ...seen, fields });
 }
 
 /** The same for a Deployment and its Pods. Without `nodes` no node is diagnosed; without `warnings` only the status of Pods counts. */
@@ -31,9 +43,14 @@ export function deploymentTrouble(
   pods: readonly Stored<Pod>[],
   around: Omit<Surroundings, "warning"> & { readonly warnings?: Warnings },
 ): Trouble | undefined {
-  const refused = deployment.status?.conditions?.find((c) => c.type === "ReplicaFailure" && c.status === "True");
+  const refused = deployment.status?.conditions?.find(
+    (c) => c.type === "ReplicaFailure" && c.status === "True",
+  );
   if (refused !== undefined)
-    return creationTrouble(refused.message ?? "", refused.lastTransitionTime ? Date.parse(refused.lastTransitionTime) : undefined);
+    return creationTrouble(
+      refused.message ?? "",
+      refused.lastTransitionTime ? Date.parse(refused.lastTransitionTime) : undefined,
+    );
   const scaled = scaledDown(deployment);
   if (scaled !== undefined) return scaleTrouble(deployment, scaled);
   const here = pods.filter((pod) => pod.metadata.deletionTimestamp === undefined);
@@ -42,24 +59,38 @@ export function deploymentTrouble(
   const staying = begun.length > 0 ? begun : here;
   // new Pods wait until the old ones are gone
   const [trouble] = (staying.length > 0 ? staying : pods).flatMap(
-    (pod) => podTroubleOf(pod, { ...around, warning: around.warnings?.get(pod.metadata.uid) }) ?? [],
+    (pod) =>
+      podTroubleOf(pod, { ...around, warning: around.warnings?.get(pod.metadata.uid) }) ?? [],
   );
   return trouble;
 }
 
 function scaleTrouble(deployment: Stored<Deployment>, scaled: ScaledDown): Trouble {
   if (scaled.by === "operator")
-    return { what: "is stopped to make room for its successor", since: undefined, help: "it is removed once that one is in quorum" };
+    return {
+      what: "is stopped to make room for its successor",
+      since: undefined,
+      help: "it is removed once that one is in quorum",
+    };
   const by = scaled.manager === undefined ? "" : ` by ${scaled.manager}`;
   return {
     what: `is scaled to 0${by}`,
     since: scaled.since,
-    help: [advise("to start it", command`kubectl -n ${namespaceOf(deployment)} scale deployment ${deployment.metadata.name} --replicas=1`)],
+    help: [
+      advise(
+        "to start it",
+        command`kubectl -n ${namespaceOf(deployment)} scale deployment ${deployment.metadata.name} --replicas=1`,
+      ),
+    ],
   };
 }
 
 function podsOf({ pods }: Seen, deployment: Deployment): Stored<Pod>[] {
   const wanted = Object.entries(deployment.spec?.selector.matchLabels ?? {});
-  const [fewest = []] = wanted.map(([name, value]) => labelled(pods, name, value)).sort((a, b) => a.length - b.length);
-  return fewest.filter(({ metadata }) => wanted.every(([name, value]) => metadata.labels?.[name] === value));
+  const [fewest = []] = wanted
+    .map(([name, value]) => labelled(pods, name, value))
+    .sort((a, b) => a.length - b.length);
+  return fewest.filter(({ metadata }) =>
+    wanted.every(([name, value]) => metadata.labels?.[name] === value),
+  );
 }

@@ -6,7 +6,8 @@ const logPrefix = /^(?:debug )?\s*(?:-?\d+> )?\d{4}-\d\d-\d\dT[\d:.+]+\s+[0-9a-f
  * Lines of the cluster log, which the mons also print and which may contain the arguments of any command; and bash's remark that a signal
  * ended a program, which the exit code tells.
  */
-const remark = /^(audit|cluster) \d{4}-\d\d-\d\dT|: line \d+: +\d+ (Aborted|Killed|Segmentation fault|Bus error)\b/;
+const remark =
+  /^(audit|cluster) \d{4}-\d\d-\d\dT|: line \d+: +\d+ (Aborted|Killed|Segmentation fault|Bus error)\b/;
 /** The last line of a crashed daemon's log. The lines before it, more than the kubelet reads, list log levels and threads. */
 const endOfDump = "--- end dump of recent events ---";
 /** Length in bytes of a message that the kubelet cut from the end of a log: it may begin within a line. */
@@ -28,12 +29,16 @@ const changing: readonly (readonly [number: RegExp, instead: string])[] = [
  * @example errorLines("debug 2026-11-23T12:00:00.000+0000 7f00aa11bb22 -1 mgr init failed\n") // ["mgr init failed"]
  */
 export function errorLines(message: string): string[] {
-  const lines = withoutSecrets((message.split(endOfDump).at(-1) ?? "").replace(colours, "")).split("\n");
+  const lines = withoutSecrets((message.split(endOfDump).at(-1) ?? "").replace(colours, "")).split(
+    "\n",
+  );
   const isCut = lines.length > 1 && Buffer.byteLength(message) === cutLength;
   return lines.slice(isCut ? 1 : 0).flatMap((line) => {
     const level = logPrefix.exec(line)?.[1];
     if ((level !== undefined && level !== "-1") || remark.test(line)) return [];
-    const words = changing.reduce((text, [found, instead]) => text.replace(found, instead), line.replace(logPrefix, "")).trim();
+    const words = changing
+      .reduce((text, [found, instead]) => text.replace(found, instead), line.replace(logPrefix, ""))
+      .trim();
     return words === "" ? [] : [words];
   });
 }

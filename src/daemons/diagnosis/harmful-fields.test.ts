@@ -19,11 +19,19 @@ const hostNetworkOf = (manager: string): ManagedFields => ({
 });
 
 test.each<[string, Stored<Deployment>, readonly string[]]>([
-  ["nothing is harmful if other clients add fields without effect", deployment({ minReadySeconds: 5 }), []],
+  [
+    "nothing is harmful if other clients add fields without effect",
+    deployment({ minReadySeconds: 5 }),
+    [],
+  ],
   [
     "a pause names the client that paused it",
-    deployment({ paused: true }, [{ manager: "kubectl-rollout", fieldsV1: { "f:spec": { "f:paused": {} } } }]),
-    ["Deployment rook-ceph-mon-a is not updated because kubectl-rollout set spec.paused; remove that field"],
+    deployment({ paused: true }, [
+      { manager: "kubectl-rollout", fieldsV1: { "f:spec": { "f:paused": {} } } },
+    ]),
+    [
+      "Deployment rook-ceph-mon-a is not updated because kubectl-rollout set spec.paused; remove that field",
+    ],
   ],
   [
     "the node's network without a field manager comes from a webhook",
@@ -34,11 +42,19 @@ test.each<[string, Stored<Deployment>, readonly string[]]>([
   ],
   [
     "more than one replica of a daemon is reported; none is a user's decision",
-    deployment({ replicas: 2 }, [{ manager: "kubectl", subresource: "scale", fieldsV1: { "f:spec": { "f:replicas": {} } } }]),
-    ["Deployment rook-ceph-mon-a runs its daemon more than once because kubectl set spec.replicas; scale it to 1"],
+    deployment({ replicas: 2 }, [
+      { manager: "kubectl", subresource: "scale", fieldsV1: { "f:spec": { "f:replicas": {} } } },
+    ]),
+    [
+      "Deployment rook-ceph-mon-a runs its daemon more than once because kubectl set spec.replicas; scale it to 1",
+    ],
   ],
   ["a Deployment that a user stopped", deployment({ replicas: 0 }), []],
-  ["the node's network is fine if the operator asks for it", deployment(onHost, [hostNetworkOf("jackdaw")]), []],
+  [
+    "the node's network is fine if the operator asks for it",
+    deployment(onHost, [hostNetworkOf("jackdaw")]),
+    [],
+  ],
 ])("%s", (_what, found, said) => {
   expect(harmfulFields([found]).map(sayHarmfulField)).toEqual(said);
 });

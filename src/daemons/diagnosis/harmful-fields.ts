@@ -24,13 +24,18 @@ export function harmfulFields(deployments: readonly Stored<Deployment>[]): Harmf
   return deployments.flatMap((deployment) =>
     harmful.flatMap(({ field, harm }): HarmfulField[] => {
       const path = field.split(".");
-      const value = path.reduce<unknown>((at, name) => (at as Readonly<Record<string, unknown>> | undefined)?.[name], deployment);
+      const value = path.reduce<unknown>(
+        (at, name) => (at as Readonly<Record<string, unknown>> | undefined)?.[name],
+        deployment,
+      );
       if (value !== true && !(typeof value === "number" && value > 1)) return [];
       const manager = ownerOfField(
         deployment,
         path.map((name) => `f:${name}`),
       )?.manager;
-      return manager === fieldManager ? [] : [{ deployment: deployment.metadata.name, field, manager, harm }];
+      return manager === fieldManager
+        ? []
+        : [{ deployment: deployment.metadata.name, field, manager, harm }];
     }),
   );
 }

@@ -2,23 +2,35 @@ import { errorLines } from "./error-lines.ts";
 
 /** Errors of Ceph and the system with a known remedy. The operator's own scripts answer codes instead: see `explainExit`. */
 const remedies: readonly (readonly [words: RegExp, help: string])[] = [
-  [/aio-max-nr|io_setup.*(EAGAIN|\(11\))/i, "raise fs.aio-max-nr on the node, for example: sysctl -w fs.aio-max-nr=1048576"],
+  [
+    /aio-max-nr|io_setup.*(EAGAIN|\(11\))/i,
+    "raise fs.aio-max-nr on the node, for example: sysctl -w fs.aio-max-nr=1048576",
+  ],
   [
     /(failed to mkdir|creating mount source path).*read-only file system/,
     "that folder of the node is read-only: set dataDirHostPath, or the kubelet's folder for a CSI driver, to a writable one",
   ],
-  [/read-only file ?system/i, "make it writable; the kernel remounts a failing disk read-only and logs the reason"],
+  [
+    /read-only file ?system/i,
+    "make it writable; the kernel remounts a failing disk read-only and logs the reason",
+  ],
   [
     /(cannot (create|change)|changing ownership|mkdir|IO error: While)[^;]*: permission denied/i,
     "its node denies access to that directory, probably because of SELinux: set ROOK_HOSTPATH_REQUIRES_PRIVILEGED to true in the operator's Deployment",
   ],
-  [/While lock file: .*store\.db/, "another process has the mon's store open: look for an old Pod or ceph-mon on the node"],
+  [
+    /While lock file: .*store\.db/,
+    "another process has the mon's store open: look for an old Pod or ceph-mon on the node",
+  ],
   [/no space left on device/i, "free up disk space on the node"],
   [
     /unable to find any \S+ address in networks \S+ interfaces '\w/i,
     "check that Multus runs, and that network.selectors names a network that assigns addresses",
   ],
-  [/unable to find any \S+ address in networks/i, "give the node such an address, or correct network.addressRanges"],
+  [
+    /unable to find any \S+ address in networks/i,
+    "give the node such an address, or correct network.addressRanges",
+  ],
   [
     /CPU does not support x86-64-v\d|Caught signal \(Illegal instruction\)|^exit code 132$/i,
     "this image needs a newer CPU: give a virtual machine its host's type of CPU, or replace the node, or revert the image",
@@ -71,7 +83,10 @@ const remedies: readonly (readonly [words: RegExp, help: string])[] = [
     /failed to set ?up network for sandbox|failed to set up sandbox container/,
     "the node cannot give the Pod a network: repair its CNI plugin, or correct network.selectors",
   ],
-  [/exec \S+: exec format error/, "the image is not built for the node's type of CPU, or is damaged: choose one that is, or pull it again"],
+  [
+    /exec \S+: exec format error/,
+    "the image is not built for the node's type of CPU, or is damaged: choose one that is, or pull it again",
+  ],
   [
     /Still connecting to unix:|error connecting to CSI driver/,
     "this sidecar only waits for the driver: read the log of the Pod's container csi-rbdplugin or csi-cephfsplugin",
@@ -84,7 +99,10 @@ const remedies: readonly (readonly [words: RegExp, help: string])[] = [
     /is forbidden: User \W{1,2}system:serviceaccount:/,
     "its ServiceAccount lacks this right: apply the roles and bindings of this very release, for this namespace",
   ],
-  [/no matches for kind|server could not find the requested resource/, "Kubernetes lacks this kind: apply the CRDs of this very release"],
+  [
+    /no matches for kind|server could not find the requested resource/,
+    "Kubernetes lacks this kind: apply the CRDs of this very release",
+  ],
   [/make sure lvm2 package is installed/, "install the package lvm2 on the node"],
   [/metadata device \S+ is not found/, "the node has no such free device: correct metadataDevice"],
   [
@@ -127,7 +145,10 @@ const remedies: readonly (readonly [words: RegExp, help: string])[] = [
     /open got: \(16\)|open \/dev\/\S+ exclusively/,
     "something else has its disk open: look on the node for an old Pod, multipath, or a mount",
   ],
-  [/open got: \((1|13)\)/, "it may not open its disk: check the device's owner and SELinux on the node, and that the Pod is privileged"],
+  [
+    /open got: \((1|13)\)/,
+    "it may not open its disk: check the device's owner and SELinux on the node, and that the Pod is privileged",
+  ],
   [
     /not all labels read properly/,
     "Ceph 19 and later keep copies of the label at 1, 10, 100 and 1000 GiB, and some are missing: the disk has grown, or was wiped only in part. Try the newest patch release, or ceph-bluestore-tool repair",
@@ -136,8 +157,14 @@ const remedies: readonly (readonly [words: RegExp, help: string])[] = [
     /ceph-\d+\/block\) No valid bdev label found|does not match our fsid/,
     "the disk no longer has this OSD: it was wiped, or another disk has got its name",
   ],
-  [/hit suicide timeout/, "a thread hung for minutes, usually on a slow or failing disk: check the node's kernel log and load"],
-  [/is another ceph-osd still running/, "another process has this OSD open: look for an old Pod or ceph-osd on the node"],
+  [
+    /hit suicide timeout/,
+    "a thread hung for minutes, usually on a slow or failing disk: check the node's kernel log and load",
+  ],
+  [
+    /is another ceph-osd still running/,
+    "another process has this OSD open: look for an old Pod or ceph-osd on the node",
+  ],
   [
     /osd_max_markdown_count|heartbeat_check: no reply from/,
     "the OSDs do not reach each other: check the network and the firewall between the nodes, on ports 6800 to 7568",
@@ -150,7 +177,10 @@ const remedies: readonly (readonly [words: RegExp, help: string])[] = [
     /failed to bind address.*Permission denied/,
     "on the host network, the RGW may not take a port below 1024: raise gateway.port and securePort",
   ],
-  [/executable file not found in/, "the image lacks that program, perhaps only for this type of CPU: choose another image"],
+  [
+    /executable file not found in/,
+    "the image lacks that program, perhaps only for this type of CPU: choose another image",
+  ],
   [
     /(unable|failed) to bind.*Address (already )?in use|bind: address already in use/i,
     "another program on the node has that port: stop it, or choose another port or node",
@@ -191,10 +221,22 @@ const remedies: readonly (readonly [words: RegExp, help: string])[] = [
     /leader election lost|failed to renew lease/i,
     "the API server has answered too late: check its load, the disk of etcd, and the network to it",
   ],
-  [/flag provided but not defined|unknown flag: /, "its image does not fit its arguments: use the images and manifests of one release"],
-  [/too many open files/i, "raise fs.inotify.max_user_instances on the node, or LimitNOFILE of its container runtime"],
-  [/pthread_create failed|Thread::try_create/, "it may start no more threads: raise podPidsLimit of the kubelet, or kernel.pid_max"],
-  [/No udev data could be retrieved/, "the node needs a running udev, whose /run/udev knows its disks"],
+  [
+    /flag provided but not defined|unknown flag: /,
+    "its image does not fit its arguments: use the images and manifests of one release",
+  ],
+  [
+    /too many open files/i,
+    "raise fs.inotify.max_user_instances on the node, or LimitNOFILE of its container runtime",
+  ],
+  [
+    /pthread_create failed|Thread::try_create/,
+    "it may start no more threads: raise podPidsLimit of the kubelet, or kernel.pid_max",
+  ],
+  [
+    /No udev data could be retrieved/,
+    "the node needs a running udev, whose /run/udev knows its disks",
+  ],
   [
     /GPT headers found|RuntimeError: .*(has a filesystem|has partitions|already prepared)/,
     "the device is not empty: choose another one, or wipe it if nobody needs its data",
@@ -204,23 +246,30 @@ const remedies: readonly (readonly [words: RegExp, help: string])[] = [
     "the RGW cannot read its certificate: the Secret in sslCertificateRef needs the certificate together with its key",
   ],
   [/cannot allocate memory|std::bad_alloc/i, "give it more memory"],
-  [/\b(parse|read|reading)\b.*(ceph\.conf|config)|ceph\.conf.*(parse|error)/i, "correct ConfigMap rook-config-override"],
+  [
+    /\b(parse|read|reading)\b.*(ceph\.conf|config)|ceph\.conf.*(parse|error)/i,
+    "correct ConfigMap rook-config-override",
+  ],
 ];
 
 /** Words of a line that reports an error. */
-const telling = /\b(\w*error|failed|failure|cannot|could not|unable|refus\w+|denied|invalid|fatal|panic|ceph_abort_msg|corruption)\b/i;
+const telling =
+  /\b(\w*error|failed|failure|cannot|could not|unable|refus\w+|denied|invalid|fatal|panic|ceph_abort_msg|corruption)\b/i;
 
 /** Lines that only follow or accompany the actual error. */
 const vague =
   /osd init failed|OSD:init: unable to mount|failed to initialize|command returned non-zero exit status|failed (to run )?ceph-volume|unable to complete|Unable to create a new OSD id|Command failed with exit code|exception caught by decorator|commit suicide|log_to_monitors|set_numa_affinity|Falling back to public interface/;
 
 /** Lines that a program may survive. They are its error only if nothing follows but the end of its start. */
-const survivable = /Still connecting to unix:|belonging to a different ceph cluster|handle_auth_bad_method/;
+const survivable =
+  /Still connecting to unix:|belonging to a different ceph cluster|handle_auth_bad_method/;
 
 /** The most informative line of a container's termination message or of the end of its log; undefined if no line reports an error. */
 export function lastWords(message: string | undefined): string | undefined {
   const lines = errorLines(message ?? "");
-  const last = lines.findLast((line) => !vague.test(line) && !line.includes("failed to fetch mon config"));
+  const last = lines.findLast(
+    (line) => !vague.test(line) && !line.includes("failed to fetch mon config"),
+  );
   const fatal = lines.filter((line) => line === last || !survivable.test(line));
   for (const [words] of remedies) {
     const known = fatal.findLast((line) => words.test(line));
@@ -228,12 +277,16 @@ export function lastWords(message: string | undefined): string | undefined {
   }
   const exact = lines.filter((line) => !vague.test(line));
   const found = exact.length > 0 ? exact : lines;
-  return found.findLast((line) => telling.test(line) || line.startsWith("Caught signal")) ?? found.at(-1);
+  return (
+    found.findLast((line) => telling.test(line) || line.startsWith("Caught signal")) ?? found.at(-1)
+  );
 }
 
 /** The lines of a log that report an error by themselves. */
 export function tellingLines(log: string): string[] {
-  return errorLines(log).filter((line) => !vague.test(line) && (telling.test(line) || remedyFor(line) !== undefined));
+  return errorLines(log).filter(
+    (line) => !vague.test(line) && (telling.test(line) || remedyFor(line) !== undefined),
+  );
 }
 
 /** The remedy for a container's last words; undefined for an unknown error. */

@@ -13,10 +13,19 @@ export function nodeRefusal(
   const trouble = nodeTrouble(node);
   if (trouble !== undefined) return trouble;
   if (node.status?.conditions?.some((c) => c.type === "Ready") !== true)
-    return { what: "is not ready", since: undefined, detail: "no kubelet reports its status", help: "bring the node up" };
+    return {
+      what: "is not ready",
+      since: undefined,
+      detail: "no kubelet reports its status",
+      help: "bring the node up",
+    };
   if (node.spec?.unschedulable === true) {
     const taint = node.spec.taints?.find(({ key }) => key === "node.kubernetes.io/unschedulable");
-    return { what: "is cordoned", since: timeOf(taint?.timeAdded), help: `kubectl uncordon ${node.metadata.name}` };
+    return {
+      what: "is cordoned",
+      since: timeOf(taint?.timeAdded),
+      help: `kubectl uncordon ${node.metadata.name}`,
+    };
   }
   const taint = untoleratedTaint(node, placement.tolerations ?? []);
   if (taint !== undefined)
@@ -27,6 +36,10 @@ export function nodeRefusal(
       help: `tolerate it in ${field}.tolerations, or remove it`,
     };
   if (!matchesAffinity(node, placement.affinity))
-    return { what: `does not match ${field}.nodeAffinity`, since: undefined, help: "label the node, or change the affinity" };
+    return {
+      what: `does not match ${field}.nodeAffinity`,
+      since: undefined,
+      help: "label the node, or change the affinity",
+    };
   return undefined;
 }

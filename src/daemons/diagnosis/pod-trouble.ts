@@ -45,20 +45,29 @@ const containersOf = ({ status }: Pod): ContainerStatus[] => [
 ];
 
 /** Whether the Pod's node has failed to pull one of its images. */
-export const lacksImage = (pod: Pod): boolean => containersOf(pod).some(({ state }) => imageReasons.has(state?.waiting?.reason));
+export const lacksImage = (pod: Pod): boolean =>
+  containersOf(pod).some(({ state }) => imageReasons.has(state?.waiting?.reason));
 
 /** The answers of own-address.sh, which starts daemons of all types. */
 export const addressCodes = { noAddress: ["family", "addresses"] } as const satisfies AnswerCodes;
 
 /** What keeps a Pod from running; undefined if nothing is wrong (yet). */
-export function podTroubleOf(pod: Stored<Pod>, { now, nodes = [], warning, fields }: Surroundings): Trouble | undefined {
+export function podTroubleOf(
+  pod: Stored<Pod>,
+  { now, nodes = [], warning, fields }: Surroundings,
+): Trouble | undefined {
   const pinned = pod.spec?.nodeSelector?.["kubernetes.io/hostname"];
-  const node = nodes.find((n) => (pod.spec?.nodeName === undefined ? hostnameOf(n) === pinned : n.metadata.name === pod.spec.nodeName));
+  const node = nodes.find((n) =>
+    pod.spec?.nodeName === undefined
+      ? hostnameOf(n) === pinned
+      : n.metadata.name === pod.spec.nodeName,
+  );
   const lost = node && !isReady(pod) ? nodeTrouble(node) : undefined;
   const ending = endingTrouble(pod, now, lost);
   if (ending !== undefined || pod.metadata.deletionTimestamp !== undefined) return ending;
   const scheduled = pod.status?.conditions?.find((c) => c.type === "PodScheduled");
-  if (lost !== undefined) return { ...lost, what: `waits for ${node?.metadata.name ?? "its node"}, which ${lost.what}` };
+  if (lost !== undefined)
+    return { ...lost, what: `waits for ${node?.metadata.name ?? "its node"}, which ${lost.what}` };
   if (scheduled?.status === "False")
     return {
       what: "cannot be scheduled",
@@ -75,7 +84,10 @@ export function podTroubleOf(pod: Stored<Pod>, { now, nodes = [], warning, field
     };
   if (pod.status?.phase === "Failed" && pod.status.reason !== undefined)
     return {
-      what: pod.status.reason === "Evicted" ? "was evicted" : `was rejected by its node (${pod.status.reason})`,
+      what:
+        pod.status.reason === "Evicted"
+          ? "was evicted"
+          : `was rejected by its node (${pod.status.reason})`,
       since: readySince(pod),
       detail: pod.status.message,
       help: "make room on the node",
@@ -88,10 +100,18 @@ export function podTroubleOf(pod: Stored<Pod>, { now, nodes = [], warning, field
 }
 
 /** A Pod that is past its deletion time and still exists: no other Pod may use its data until it is gone. */
-function endingTrouble(pod: Stored<Pod>, now: number, lost: Trouble | undefined): Trouble | undefined {
+function endingTrouble(
+  pod: Stored<Pod>,
+  now: number,
+  lost: Trouble | undefined,
+): Trouble | undefined {
   const due = timeOf(pod.metadata.deletionTimestamp);
   if (due === undefined || now < due) return undefined;
-  if (lost !== undefined) return { ...lost, what: `has a Pod that cannot terminate on ${pod.spec?.nodeName ?? ""}, which ${lost.what}` };
+  if (lost !== undefined)
+    return {
+      ...lost,
+      what: `has a Pod that cannot terminate on ${pod.spec?.nodeName ?? ""}, which ${lost.what}`,
+    };
   if (now < due + removalMs) return undefined;
   return {
     what: "has a Pod that is stuck terminating",
@@ -107,23 +127,34 @@ function containerTrouble(
   { now, fields, warning }: Pick<Surroundings, "now" | "fields" | "warning">,
 ): Trouble | undefined {
   const why = container.state?.waiting;
-  const ended = [container.state?.terminated, container.lastState?.terminated].find((state) => state !== undefined);
+  const ended = [container.state?.terminated, container.lastState?.terminated].find(
+    (state) => state !== undefined,
+  );
   const since = readySince(pod);
   const image = container.image || pod.spec?.containers[0]?.image || "";
   if (why?.reason !== undefined && imageReasons.has(why.reason))
     return {
       what: `cannot pull its image ${image}`,
       since,
-      detail: why.reason === "ErrImageNeverPull" || why.reason === "InvalidImageName" ? why.reason : imageDetail(why.message, image),
+      detail:
+        why.reason === "ErrImageNeverPull" || why.reason === "InvalidImageName"
+          ? why.reason
+          : imageDetail(why.message, image),
       help: "correct the image, or give the node access to its registry; Kubernetes retries at least every 5 minutes",
     };
   const endsNow = ended !== undefined && !container.ready && endsAgain(container, now);
-  if (endsNow && ended.reason === "OOMKilled") return { what: "was OOMKilled", since, ...lackOfMemory(pod, container.name, fields) };
-  const isStopped = warning?.reason === "Unhealthy" && container.restartCount > 0 && mayBeKilled(ended);
+  if (endsNow && ended.reason === "OOMKilled")
+    return { what: "was OOMKilled", since, ...lackOfMemory(pod, container.name, fields) };
+  const isStopped =
+    warning?.reason === "Unhealthy" && container.restartCount > 0 && mayBeKilled(ended);
   if (endsNow && isStopped) {
     const words = lastWords(ended.message);
     const trouble = warningTrouble(pod, warning, fields, container.name);
-    return { ...trouble, what: "is restarted by its failing probe", detail: `${trouble.detail}${words === undefined ? "" : `; ${words}`}` };
+    return {
+      ...trouble,
+      what: "is restarted by its failing probe",
+      detail: `${trouble.detail}${words === undefined ? "" : `; ${words}`}`,
+    };
   }
   if (endsNow && (ended.exitCode !== 0 || why?.reason === "CrashLoopBackOff")) {
     const words = lastWords(ended.message);
@@ -158,17 +189,29 @@ function endsAgain({ state, lastState, restartCount }: ContainerStatus, now: num
 }
 
 /** The trouble in Kubernetes' own warning event about a Pod whose status names none. `killed` is the container that a probe has ended. */
-function warningTrouble(pod: Stored<Pod>, { reason, message }: Warning, { probes }: SettingFields, killed?: string): Trouble {
+function warningTrouble(
+  pod: Stored<Pod>,
+  { reason, message }: Warning,
+  { probes }: SettingFields,
+  killed?: string,
+): Trouble {
   const since = readySince(pod);
   const probe = /(Liveness|Readiness) probe/.exec(message)?.[1]?.toLowerCase() ?? "startup";
-  const lengthen = probes === undefined ? [] : [advise(`if the node is only slow, lengthen ${probes}.${probe}Probe`)];
+  const lengthen =
+    probes === undefined
+      ? []
+      : [advise(`if the node is only slow, lengthen ${probes}.${probe}Probe`)];
   const known = remedyFor(message);
   if (reason === "Unhealthy")
     return {
       what: "fails its probe",
       since,
       detail: probeDetail(message),
-      help: [...(known === undefined ? [] : [advise(known)]), seeLog(pod, killed, killed !== undefined), ...lengthen],
+      help: [
+        ...(known === undefined ? [] : [advise(known)]),
+        seeLog(pod, killed, killed !== undefined),
+        ...lengthen,
+      ],
     };
   return {
     what: "cannot start",
@@ -180,22 +223,39 @@ function warningTrouble(pod: Stored<Pod>, { reason, message }: Warning, { probes
 
 /** The probes of daemons ask the admin socket with Python, whose error the kubelet quotes, often with a traceback. */
 function probeDetail(message: string): string {
-  const [, intro, output] = /^(.*? probe failed: )((?:Traceback |\S+\.asok: ).*)$/s.exec(message.trim()) ?? [];
+  const [, intro, output] =
+    /^(.*? probe failed: )((?:Traceback |\S+\.asok: ).*)$/s.exec(message.trim()) ?? [];
   if (intro === undefined || output === undefined) return message;
   const error = output.slice(output.lastIndexOf("\n") + 1);
-  if (/No such file or directory|Connection refused/.test(error)) return `${intro}the daemon has not opened its admin socket`;
-  return intro + (error.endsWith("timed out") ? "the daemon does not answer on its admin socket" : error);
+  if (/No such file or directory|Connection refused/.test(error))
+    return `${intro}the daemon has not opened its admin socket`;
+  return (
+    intro + (error.endsWith("timed out") ? "the daemon does not answer on its admin socket" : error)
+  );
 }
 
-function exitOf({ exitCode, signal, reason }: { exitCode: number; signal?: number | undefined; reason?: string | undefined }): string {
-  if (reason === "ContainerCannotRun" || reason === "StartError") return `it could not be started (exit code ${exitCode})`;
+function exitOf({
+  exitCode,
+  signal,
+  reason,
+}: {
+  exitCode: number;
+  signal?: number | undefined;
+  reason?: string | undefined;
+}): string {
+  if (reason === "ContainerCannotRun" || reason === "StartError")
+    return `it could not be started (exit code ${exitCode})`;
   return signal ? `signal ${signal}` : `exit code ${exitCode}`;
 }
 
 function imageDetail(message: string | undefined, image: string): string | undefined {
-  const text = (message ?? "").replace(/^Back-off pulling image "[^"]*":? ?/, "").replace(/^ErrImagePull: /, "");
+  const text = (message ?? "")
+    .replace(/^Back-off pulling image "[^"]*":? ?/, "")
+    .replace(/^ErrImagePull: /, "");
   const last = text
-    .split(/(?:failed to pull and unpack image "[^"]*": |failed to resolve reference "[^"]*": |rpc error: code = \w+ desc = )/)
+    .split(
+      /(?:failed to pull and unpack image "[^"]*": |failed to resolve reference "[^"]*": |rpc error: code = \w+ desc = )/,
+    )
     .at(-1);
   return last === undefined || last === "" || last === image ? undefined : last;
 }
@@ -204,16 +264,26 @@ function imageDetail(message: string | undefined, image: string): string | undef
 function seeLog(pod: Pod, container: string | undefined, isOfLastRun: boolean): Advice {
   const isFirst = container === undefined || container === pod.spec?.containers[0]?.name;
   const [namespace, { name }] = [namespaceOf(pod), pod.metadata];
-  const logs = isFirst ? command`kubectl logs -n ${namespace} ${name}` : command`kubectl logs -n ${namespace} ${name} -c ${container}`;
+  const logs = isFirst
+    ? command`kubectl logs -n ${namespace} ${name}`
+    : command`kubectl logs -n ${namespace} ${name} -c ${container}`;
   return advise("see", isOfLastRun ? { ...logs, args: [...logs.args, "--previous"] } : logs);
 }
 
-function lackOfMemory({ spec }: Pod, container: string, { resources }: SettingFields): Pick<Trouble, "detail" | "help"> {
-  const limit = [...(spec?.initContainers ?? []), ...(spec?.containers ?? [])].find(({ name }) => name === container)?.resources?.limits?.[
-    "memory"
-  ];
-  if (limit !== undefined) return { detail: `its limit is ${limit}`, help: `raise ${resources}.limits.memory` };
-  const useLess = container === "osd" ? `set ${resources}.limits.memory or lower osd_memory_target, so that it caches less` : undefined;
+function lackOfMemory(
+  { spec }: Pod,
+  container: string,
+  { resources }: SettingFields,
+): Pick<Trouble, "detail" | "help"> {
+  const limit = [...(spec?.initContainers ?? []), ...(spec?.containers ?? [])].find(
+    ({ name }) => name === container,
+  )?.resources?.limits?.["memory"];
+  if (limit !== undefined)
+    return { detail: `its limit is ${limit}`, help: `raise ${resources}.limits.memory` };
+  const useLess =
+    container === "osd"
+      ? `set ${resources}.limits.memory or lower osd_memory_target, so that it caches less`
+      : undefined;
   return {
     detail: "its node has no memory left",
     help: `make room on the node, or ${useLess ?? `reserve memory with ${resources}.requests.memory`}`,
@@ -226,20 +296,29 @@ function schedulingDetail(message: string, pod: Pod): string {
   const pinned = pod.spec?.nodeSelector?.["kubernetes.io/hostname"];
   const colon = own.indexOf(": ");
   const [intro, reasons] = colon < 0 ? [own, ""] : [own.slice(0, colon), own.slice(colon + 2)];
-  const left = reasons.split(", ").filter((reason) => !/didn't match Pod's node affinity/.test(reason));
-  return pinned === undefined || left.length === 0 || left[0] === "" ? own : `${intro}: ${left.join(", ")}`;
+  const left = reasons
+    .split(", ")
+    .filter((reason) => !/didn't match Pod's node affinity/.test(reason));
+  return pinned === undefined || left.length === 0 || left[0] === ""
+    ? own
+    : `${intro}: ${left.join(", ")}`;
 }
 
 function schedulingHelp(message: string, fields: SettingFields, pod: Pod): Help {
-  if (/Insufficient|Too many pods/.test(message)) return `make room on a node, or lower ${fields.resources}.requests`;
+  if (/Insufficient|Too many pods/.test(message))
+    return `make room on a node, or lower ${fields.resources}.requests`;
   if (/unbound immediate PersistentVolumeClaims|available persistent volumes to bind/.test(message))
     return "its claim has no volume: check the claim's StorageClass, and that a free volume has its size and mode";
   const pinned = pod.spec?.nodeSelector?.["kubernetes.io/hostname"];
   // the scheduler looks at other Pods only on a node that fits otherwise, so a taint or a cordon in the message is that of another node
   if (pinned !== undefined && /anti-affinity rules|free ports/.test(message))
     return `it can run only on ${pinned}, where another Pod is in its way: move that Pod, unless it is ending`;
-  if (/untolerated taint/.test(message)) return `remove the taint, or tolerate it in ${fields.placement}.tolerations`;
-  if (/unschedulable/.test(message)) return pinned === undefined ? "uncordon a node" : [advise("", command`kubectl uncordon ${pinned}`)];
+  if (/untolerated taint/.test(message))
+    return `remove the taint, or tolerate it in ${fields.placement}.tolerations`;
+  if (/unschedulable/.test(message))
+    return pinned === undefined
+      ? "uncordon a node"
+      : [advise("", command`kubectl uncordon ${pinned}`)];
   if (pinned !== undefined) return `it can run only on ${pinned}: bring that node back`;
   return `bring back a matching node, or change ${fields.placement}`;
 }

@@ -4,9 +4,17 @@ import type { SettingFields } from "./setting-fields.ts";
 import type { Trouble } from "./trouble.ts";
 
 /** The trouble of an object that the API server rejects with this message. `fields` configure its Pod, if it has one. */
-export function rejectionTrouble(message: string, fields?: Pick<SettingFields, "resources">): Trouble {
+export function rejectionTrouble(
+  message: string,
+  fields?: Pick<SettingFields, "resources">,
+): Trouble {
   if (isOversized(message))
-    return { what: "would not start", since: undefined, detail: message, help: "shorten the field of the spec from which it comes" };
+    return {
+      what: "would not start",
+      since: undefined,
+      detail: message,
+      help: "shorten the field of the spec from which it comes",
+    };
   const isAboutResources = /\.resources\.(limits|requests)/.test(message);
   return {
     what: "is refused by the API server",

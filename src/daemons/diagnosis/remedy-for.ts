@@ -1,6 +1,9 @@
 /** Remedies for objects that the API server refuses to create or change, by the text of the refusal. */
 const remedies: readonly (readonly [words: RegExp, help: string])[] = [
-  [/security context constraint/, "on OpenShift, give its service account a SecurityContextConstraints that allows privileged Pods"],
+  [
+    /security context constraint/,
+    "on OpenShift, give its service account a SecurityContextConstraints that allows privileged Pods",
+  ],
   [
     /service ?account.*(ctrl|node)plugin-sa/i,
     "install the service accounts and rights of the CSI drivers, with the prefix that ceph-csi-operator uses; since Rook 1.20 they come with the chart ceph-csi-drivers",
@@ -9,10 +12,19 @@ const remedies: readonly (readonly [words: RegExp, help: string])[] = [
     /service ?account/i,
     "create the service account: manifests/common.yaml contains those of namespace rook-ceph; every other namespace requires its own",
   ],
-  [/exceeded quota|must specify/i, "raise the namespace's ResourceQuota, or set resources in the spec that fit within it"],
+  [
+    /exceeded quota|must specify/i,
+    "raise the namespace's ResourceQuota, or set resources in the spec that fit within it",
+  ],
   [/PriorityClass/, "create that PriorityClass, or correct priorityClassNames in the spec"],
-  [/violates PodSecurity/, "allow privileged Pods in the namespace: label it pod-security.kubernetes.io/enforce=privileged"],
-  [/(maximum|minimum) .* usage|LimitRange/i, "change the namespace's LimitRange, or the resources in the spec"],
+  [
+    /violates PodSecurity/,
+    "allow privileged Pods in the namespace: label it pod-security.kubernetes.io/enforce=privileged",
+  ],
+  [
+    /(maximum|minimum) .* usage|LimitRange/i,
+    "change the namespace's LimitRange, or the resources in the spec",
+  ],
   [/spec\.selector: .*immutable/, "delete this Deployment; the operator creates it again"],
   [/failed calling webhook/, "repair that webhook, or exempt the namespace from it"],
   [/admission webhook|admission ?policy/i, "change that policy, or exempt the namespace from it"],

@@ -3,7 +3,12 @@ import type { SettingFields } from "./setting-fields.ts";
 import { sayObjects, type Trouble } from "./trouble.ts";
 
 /** The parts of a placement in a spec. */
-export type PlacementRule = "nodeAffinity" | "podAffinity" | "podAntiAffinity" | "tolerations" | "topologySpreadConstraints";
+export type PlacementRule =
+  | "nodeAffinity"
+  | "podAffinity"
+  | "podAntiAffinity"
+  | "tolerations"
+  | "topologySpreadConstraints";
 
 /** The fields that decide where a Pod may run. `ruleField` gives the path of a rule that is not below `placement`. */
 export interface FitFields extends SettingFields {
@@ -16,7 +21,8 @@ export interface UnfitNode {
   readonly misfit: Misfit;
 }
 
-const fieldOf = ({ placement, ruleField }: FitFields, rule: PlacementRule): string => ruleField?.(rule) ?? `${placement}.${rule}`;
+const fieldOf = ({ placement, ruleField }: FitFields, rule: PlacementRule): string =>
+  ruleField?.(rule) ?? `${placement}.${rule}`;
 
 /** Follows the name of a node: `is cordoned`, `does not match placement.mon.nodeAffinity`. */
 export function sayMisfit(misfit: Misfit, fields: FitFields): string {

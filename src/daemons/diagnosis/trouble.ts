@@ -58,7 +58,9 @@ export function sayTroubles(troubled: readonly Troubled[], now: number, most = 3
     const others = group.slice(1).map(({ object }) => object);
     return `${first.object}${others.length === 0 ? "" : ` (also ${sayObjects(others)})`} ${sayTrouble({ ...first.trouble, since }, now)}`;
   });
-  return sentences.length <= most ? sentences : [...sentences.slice(0, most), `and ${sentences.length - most} more`];
+  return sentences.length <= most
+    ? sentences
+    : [...sentences.slice(0, most), `and ${sentences.length - most} more`];
 }
 
 /** `a`, `a and b`, `a, b and c`, `a, b, c and 7 more`. */

@@ -13,15 +13,31 @@ const deployment = (name: string, labels: Record<string, string>): Deployment =>
 describe("which daemon a Deployment is", () => {
   test.each<[string, Deployment, string | undefined]>([
     ["a mon", deployment("rook-ceph-mon-a", { app: "rook-ceph-mon", mon: "a" }), "mon.a"],
-    ["a mon created by Rook", deployment("rook-ceph-mon-a", { app: "rook-ceph-mon", ceph_daemon_id: "a" }), "mon.a"],
-    ["an OSD", deployment("rook-ceph-osd-3", { app: "rook-ceph-osd", "ceph-osd-id": "3" }), "osd.3"],
-    ["none: a maintenance twin", deployment("rook-ceph-mon-a-maintenance", { app: "rook-ceph-mon", mon: "a" }), undefined],
+    [
+      "a mon created by Rook",
+      deployment("rook-ceph-mon-a", { app: "rook-ceph-mon", ceph_daemon_id: "a" }),
+      "mon.a",
+    ],
+    [
+      "an OSD",
+      deployment("rook-ceph-osd-3", { app: "rook-ceph-osd", "ceph-osd-id": "3" }),
+      "osd.3",
+    ],
+    [
+      "none: a maintenance twin",
+      deployment("rook-ceph-mon-a-maintenance", { app: "rook-ceph-mon", mon: "a" }),
+      undefined,
+    ],
     [
       "none: a canary that Rook creates to find a node for a mon",
       deployment("rook-ceph-mon-d-canary", { app: "rook-ceph-mon", mon: "d", mon_canary: "true" }),
       undefined,
     ],
-    ["none: anything else", deployment("rook-ceph-mds-a", { app: "rook-ceph-mds", mds: "a" }), undefined],
+    [
+      "none: anything else",
+      deployment("rook-ceph-mds-a", { app: "rook-ceph-mds", mds: "a" }),
+      undefined,
+    ],
   ])("%s", (_what, object, daemon) => {
     const [found] = daemonImages([object], updatedTypes);
 

@@ -28,24 +28,34 @@ export interface DaemonImage extends CephImage {
  * The images of all daemons of these types whose Deployments have a version label. Maintenance twins do not count, nor do canaries that
  * Rook created to find a node for a mon.
  */
-export function daemonImages(deployments: readonly Deployment[], types: readonly DaemonType[]): DaemonImage[] {
+export function daemonImages(
+  deployments: readonly Deployment[],
+  types: readonly DaemonType[],
+): DaemonImage[] {
   const find = imageFinder(types);
   return deployments.flatMap((deployment) => find(deployment) ?? []);
 }
 
 /** The same for one Deployment at a time. */
-export function imageFinder(types: readonly DaemonType[]): (deployment: Deployment) => DaemonImage | undefined {
+export function imageFinder(
+  types: readonly DaemonType[],
+): (deployment: Deployment) => DaemonImage | undefined {
   const find = daemonFinder(types);
   return (deployment) => {
     const [daemon, found] = [find(deployment), imageOfDeployment(deployment)];
-    if (daemon === undefined || found === undefined || isMaintenanceTwin(deployment.metadata.name)) return undefined;
+    if (daemon === undefined || found === undefined || isMaintenanceTwin(deployment.metadata.name))
+      return undefined;
     return isCanary(deployment) ? undefined : { ...daemon, ...found };
   };
 }
 
 /** Finds the daemon of these types to which a Deployment or Pod belongs, by its labels; undefined for any other object. */
-export function daemonFinder(types: readonly DaemonType[]): (object: Deployment | Pod) => Pick<DaemonImage, "type" | "id"> | undefined {
-  const rows = new Map(types.map((row) => [row.app, { type: row.type, labels: ["ceph_daemon_id", ...idLabels(row)] }]));
+export function daemonFinder(
+  types: readonly DaemonType[],
+): (object: Deployment | Pod) => Pick<DaemonImage, "type" | "id"> | undefined {
+  const rows = new Map(
+    types.map((row) => [row.app, { type: row.type, labels: ["ceph_daemon_id", ...idLabels(row)] }]),
+  );
   return ({ metadata: { labels = {} } }) => {
     const row = rows.get(labels["app"] ?? "");
     const id = row?.labels.map((label) => labels[label]).find((value) => value !== undefined);
@@ -56,7 +66,9 @@ export function daemonFinder(types: readonly DaemonType[]): (object: Deployment 
 /** The selector's labels that contain the daemon's id. */
 function idLabels({ selector }: DaemonType): string[] {
   const id = "id";
-  return Object.entries(selector(id, "")).flatMap(([label, value]) => (value === id ? [label] : []));
+  return Object.entries(selector(id, "")).flatMap(([label, value]) =>
+    value === id ? [label] : [],
+  );
 }
 
 /** The image in the Deployment of any Ceph daemon; undefined without a version label. */
@@ -66,7 +78,9 @@ function readImage(deployment: Deployment): CephImage | undefined {
   const image = requestedImageOf(deployment);
   const label = deployment.metadata.labels?.[cephVersionLabel];
   const version = label === undefined ? undefined : parseCephVersion(label);
-  return image === undefined || label === undefined || version === undefined ? undefined : { image, label, version };
+  return image === undefined || label === undefined || version === undefined
+    ? undefined
+    : { image, label, version };
 }
 
 /** Whether the Deployment replaces a daemon's own while a user works on the daemon's data. */

@@ -13,6 +13,9 @@ export function hasLasted(deployment: Deployment, pods: readonly Pod[], now: num
   const image = requestedImageOf(deployment);
   return (
     isSettled(deployment, false) &&
-    pods.some((pod) => isReady(pod) && now - readySince(pod) > noticedAfterMs && requestedImageOf(pod) === image)
+    pods.some(
+      (pod) =>
+        isReady(pod) && now - readySince(pod) > noticedAfterMs && requestedImageOf(pod) === image,
+    )
   );
 }

@@ -4,7 +4,11 @@ import type { Deployment, Pod } from "../../kube/kinds.ts";
 import { lastingTypes } from "./lasting-types.ts";
 
 const now = 1_000_000;
-const labelsOf = (id: string) => ({ app: "rook-ceph-mon", ceph_daemon_id: id, "ceph-version": "20.2.4-0" });
+const labelsOf = (id: string) => ({
+  app: "rook-ceph-mon",
+  ceph_daemon_id: id,
+  "ceph-version": "20.2.4-0",
+});
 const deployment = (id: string, available = 1): Deployment => ({
   apiVersion: "apps/v1",
   kind: "Deployment",
@@ -17,15 +21,38 @@ const pod = (id: string, secondsReady: number, image = "ceph:v20"): Pod => ({
   kind: "Pod",
   metadata: { name: id, labels: labelsOf(id) },
   spec: { containers: [{ name: "mon", image }] },
-  status: { conditions: [{ type: "Ready", status: "True", lastTransitionTime: new Date(now - secondsReady * 1000).toISOString() }] },
+  status: {
+    conditions: [
+      {
+        type: "Ready",
+        status: "True",
+        lastTransitionTime: new Date(now - secondsReady * 1000).toISOString(),
+      },
+    ],
+  },
 });
 
 describe("a type has run its image for long", () => {
   test.each<[string, Deployment[], Pod[], boolean]>([
-    ["if each Pod has been ready for more than a minute", [deployment("a"), deployment("b")], [pod("a", 61), pod("b", 99)], true],
-    ["not if one just became ready", [deployment("a"), deployment("b")], [pod("a", 61), pod("b", 9)], false],
+    [
+      "if each Pod has been ready for more than a minute",
+      [deployment("a"), deployment("b")],
+      [pod("a", 61), pod("b", 99)],
+      true,
+    ],
+    [
+      "not if one just became ready",
+      [deployment("a"), deployment("b")],
+      [pod("a", 61), pod("b", 9)],
+      false,
+    ],
     ["not if one has no Pod", [deployment("a"), deployment("b")], [pod("a", 61)], false],
-    ["not if the known Pod is the previous one", [deployment("a")], [pod("a", 61, "ceph:v19")], false],
+    [
+      "not if the known Pod is the previous one",
+      [deployment("a")],
+      [pod("a", 61, "ceph:v19")],
+      false,
+    ],
     ["not if a Deployment is not settled", [deployment("a", 0)], [pod("a", 61)], false],
     ["not without a Deployment", [], [], false],
   ])("%s", (_what, deployments, pods, lasts) => {

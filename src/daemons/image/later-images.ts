@@ -21,9 +21,22 @@ export interface LaterImages {
 export function laterImages(
   wanted: string,
   types: readonly DaemonType[],
-  seen: { readonly deployments: readonly Deployment[]; readonly versions: CephVersions; readonly lasting: ReadonlySet<string> },
+  seen: {
+    readonly deployments: readonly Deployment[];
+    readonly versions: CephVersions;
+    readonly lasting: ReadonlySet<string>;
+  },
 ): LaterImages {
   const daemons = daemonImages(seen.deployments, types);
-  const plan: VersionPlan = { target: daemons.find(({ image }) => image === wanted), types, daemons, lasting: seen.lasting };
-  return { target: isDone(plan, seen.versions, new Set()) ? plan.target : undefined, oldest: oldestImage(plan), plan };
+  const plan: VersionPlan = {
+    target: daemons.find(({ image }) => image === wanted),
+    types,
+    daemons,
+    lasting: seen.lasting,
+  };
+  return {
+    target: isDone(plan, seen.versions, new Set()) ? plan.target : undefined,
+    oldest: oldestImage(plan),
+    plan,
+  };
 }

@@ -26,17 +26,30 @@ export function isUpdate({ target, daemons }: Pick<VersionPlan, "target" | "daem
  * Deployment; `isOpen`: all earlier types have finished. Until then a daemon keeps its image. One without a Deployment gets the image of
  * its type or else of an earlier type, and never a newer one than earlier types run.
  */
-export function imageFor(plan: VersionPlan, type: string, own: CephImage | undefined, isOpen: boolean): CephImage | undefined {
+export function imageFor(
+  plan: VersionPlan,
+  type: string,
+  own: CephImage | undefined,
+  isOpen: boolean,
+): CephImage | undefined {
   if (plan.target !== undefined && (isOpen || !isUpdate(plan))) return plan.target;
   if (own !== undefined) return own;
   const byVersion = plan.daemons.toSorted((a, b) => compareCephVersions(a.version, b.version));
   const order = plan.types.map((row) => row.type);
   const before = order.slice(0, order.includes(type) ? order.indexOf(type) : undefined);
-  return byVersion.findLast((each) => each.type === type) ?? byVersion.find((each) => before.includes(each.type)) ?? byVersion[0];
+  return (
+    byVersion.findLast((each) => each.type === type) ??
+    byVersion.find((each) => before.includes(each.type)) ??
+    byVersion[0]
+  );
 }
 
 /** The same for many daemons of a type, each with its `own`: the plan is searched only once. */
-export function imagesFor(plan: VersionPlan, type: string, isOpen: boolean): (own: CephImage | undefined) => CephImage | undefined {
+export function imagesFor(
+  plan: VersionPlan,
+  type: string,
+  isOpen: boolean,
+): (own: CephImage | undefined) => CephImage | undefined {
   const usual = imageFor(plan, type, undefined, isOpen);
   const keepsOwn = plan.target === undefined || (!isOpen && isUpdate(plan));
   return (own) => (keepsOwn ? (own ?? usual) : usual);
@@ -65,7 +78,11 @@ export type BehindReason =
   | { readonly type: "unmanaged"; readonly label: string }
   | { readonly type: "isAt"; readonly label: string }
   /** Every Deployment has the target image, but Ceph reports that `daemons` daemons still run another version. */
-  | { readonly type: "stillRuns"; readonly daemons: number; readonly version: CephVersion | undefined };
+  | {
+      readonly type: "stillRuns";
+      readonly daemons: number;
+      readonly version: CephVersion | undefined;
+    };
 
 /** A daemon that has not reached the target version; `osd.*` if only the type is known. */
 export interface Behind {
@@ -89,14 +106,24 @@ export function behindOf(
   const behind = plan.daemons.find((each) => each.type === type && each.image !== target.image);
   if (behind !== undefined) {
     const daemon = `${type}.${behind.id}`;
-    return { daemon, why: { type: unmanaged.has(daemon) ? "unmanaged" : "isAt", label: behind.label } };
+    return {
+      daemon,
+      why: { type: unmanaged.has(daemon) ? "unmanaged" : "isAt", label: behind.label },
+    };
   }
   if (plan.lasting.has(type) || isAtVersion(versions, type, target.version)) return undefined;
   const [oldest] = versionsOf(versions, type);
-  return { daemon: `${type}.*`, why: { type: "stillRuns", daemons: oldest?.daemons ?? 0, version: oldest?.version } };
+  return {
+    daemon: `${type}.*`,
+    why: { type: "stillRuns", daemons: oldest?.daemons ?? 0, version: oldest?.version },
+  };
 }
 
 /** Whether every type has reached the target version, so that it is the turn of the daemons after them. */
-export function isDone(plan: VersionPlan, versions: CephVersions | undefined, unmanaged: ReadonlySet<string>): boolean {
+export function isDone(
+  plan: VersionPlan,
+  versions: CephVersions | undefined,
+  unmanaged: ReadonlySet<string>,
+): boolean {
   return plan.types.every(({ type }) => behindOf(plan, type, versions, unmanaged) === undefined);
 }

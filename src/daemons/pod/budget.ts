@@ -12,11 +12,18 @@ export interface BudgetTerms {
 }
 
 /** Builds every budget of the operator. A Pod that is not ready may always be evicted, so that a broken daemon does not block a drain. */
-export function budgetOf(context: BuildContext, { name, selected, labels = selected, allowed }: BudgetTerms): Named<PodDisruptionBudget> {
+export function budgetOf(
+  context: BuildContext,
+  { name, selected, labels = selected, allowed }: BudgetTerms,
+): Named<PodDisruptionBudget> {
   return {
     apiVersion: "policy/v1",
     kind: "PodDisruptionBudget",
     metadata: ownedBy(context, name, labels),
-    spec: { ...allowed, selector: { matchLabels: selected }, unhealthyPodEvictionPolicy: "AlwaysAllow" },
+    spec: {
+      ...allowed,
+      selector: { matchLabels: selected },
+      unhealthyPodEvictionPolicy: "AlwaysAllow",
+    },
   };
 }

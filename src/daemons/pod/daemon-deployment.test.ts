@@ -26,7 +26,11 @@ test("a new type of daemon gets its Deployment from its row and its own parts", 
     name: "rook-ceph-parrot-a",
     image: { image: "quay.io/ceph/ceph:v20.2.4", label: "20.2.4-0" },
     labels,
-    settings: { annotations: { team: "storage" }, labels: { app: "mine", colour: "green" }, resources: { limits: { memory: "1Gi" } } },
+    settings: {
+      annotations: { team: "storage" },
+      labels: { app: "mine", colour: "green" },
+      resources: { limits: { memory: "1Gi" } },
+    },
     probes: { livenessProbe: { probe: { periodSeconds: 30, httpGet: { port: 80, path: "/" } } } },
     pod: { nodeSelector: { zone: "a" } },
     script: "exec parrot",
@@ -34,7 +38,10 @@ test("a new type of daemon gets its Deployment from its row and its own parts", 
     volumes: [{ name: "cage", emptyDir: {} }],
   });
 
-  expect(metadata).toMatchObject({ name: "rook-ceph-parrot-a", labels: { ...labels, "ceph-version": "20.2.4-0" } });
+  expect(metadata).toMatchObject({
+    name: "rook-ceph-parrot-a",
+    labels: { ...labels, "ceph-version": "20.2.4-0" },
+  });
   expect(spec?.selector.matchLabels).toEqual({
     app: "rook-ceph-parrot",
     rook_cluster: plain.namespace,
@@ -43,8 +50,14 @@ test("a new type of daemon gets its Deployment from its row and its own parts", 
   });
   const { metadata: template, spec: pod } = spec?.template ?? {};
   // a user's labels never replace those of the selector
-  expect(template).toEqual({ labels: { ...labels, colour: "green" }, annotations: { team: "storage" } });
-  expect(pod).toMatchObject({ nodeSelector: { zone: "a" }, volumes: expect.arrayContaining([{ name: "cage", emptyDir: {} }]) });
+  expect(template).toEqual({
+    labels: { ...labels, colour: "green" },
+    annotations: { team: "storage" },
+  });
+  expect(pod).toMatchObject({
+    nodeSelector: { zone: "a" },
+    volumes: expect.arrayContaining([{ name: "cage", emptyDir: {} }]),
+  });
   expect(pod?.containers).toMatchObject([
     {
       name: "parrot",
@@ -54,7 +67,10 @@ test("a new type of daemon gets its Deployment from its row and its own parts", 
       env: expect.arrayContaining([{ name: "SEED", value: "1" }]),
       resources: { limits: { memory: "1Gi" } },
       // a user can change the times of a probe, but not its command
-      livenessProbe: { periodSeconds: 30, exec: { command: expect.arrayContaining(["/run/ceph/ceph-parrot.a.asok", "squawk"]) } },
+      livenessProbe: {
+        periodSeconds: 30,
+        exec: { command: expect.arrayContaining(["/run/ceph/ceph-parrot.a.asok", "squawk"]) },
+      },
       startupProbe: { failureThreshold: 3 },
     },
   ]);
@@ -65,25 +81,28 @@ test.each([
   ["with a limit", { limits: { memory: "1Gi" } }, true],
   ["with a request alone", { requests: { memory: "1Gi" } }, false],
   ["with nothing", undefined, false],
-])("a daemon that sizes its caches by its memory limit, %s, gets one only if it is set", (_name, resources, isThere) => {
-  const { spec } = daemonDeployment(plain, {
-    type: parrotType,
-    id: "a",
-    name: "rook-ceph-parrot-a",
-    image: { image: "quay.io/ceph/ceph:v20.2.4", label: "20.2.4-0" },
-    labels: daemonLabels({ ...plain, type: parrotType, id: "a" }),
-    settings: { annotations: {}, labels: {}, ...(resources ? { resources } : {}) },
-    aimsAtItsLimit: true,
-    probes: {},
-    pod: {},
-    script: "exec parrot",
-    container: {},
-    volumes: [],
-  });
-  const variables = spec?.template.spec?.containers[0]?.env?.map(({ name }) => name) ?? [];
-  expect(variables.includes("POD_MEMORY_LIMIT")).toBe(isThere);
-  expect(variables).toContain("POD_MEMORY_REQUEST");
-});
+])(
+  "a daemon that sizes its caches by its memory limit, %s, gets one only if it is set",
+  (_name, resources, isThere) => {
+    const { spec } = daemonDeployment(plain, {
+      type: parrotType,
+      id: "a",
+      name: "rook-ceph-parrot-a",
+      image: { image: "quay.io/ceph/ceph:v20.2.4", label: "20.2.4-0" },
+      labels: daemonLabels({ ...plain, type: parrotType, id: "a" }),
+      settings: { annotations: {}, labels: {}, ...(resources ? { resources } : {}) },
+      aimsAtItsLimit: true,
+      probes: {},
+      pod: {},
+      script: "exec parrot",
+      container: {},
+      volumes: [],
+    });
+    const variables = spec?.template.spec?.containers[0]?.env?.map(({ name }) => name) ?? [];
+    expect(variables.includes("POD_MEMORY_LIMIT")).toBe(isThere);
+    expect(variables).toContain("POD_MEMORY_REQUEST");
+  },
+);
 
 test.each([
   ["privileged", { privileged: true }, { privileged: true }],

@@ -63,12 +63,21 @@ export interface DaemonParts {
   /** While the container has this file, its daemon does not run and the probes succeed; none if absent. */
   readonly restFile?: string;
   /** `env`, `volumeMounts` and `volumes` follow those that every daemon has. */
-  readonly container: Pick<Container, "args" | "env" | "lifecycle" | "ports" | "securityContext" | "volumeMounts">;
+  readonly container: Pick<
+    Container,
+    "args" | "env" | "lifecycle" | "ports" | "securityContext" | "volumeMounts"
+  >;
   readonly volumes: readonly Volume[];
 }
 
-const stopFirst = { type: "RollingUpdate", rollingUpdate: { maxSurge: 0, maxUnavailable: 1 } } as const;
-const startFirst = { type: "RollingUpdate", rollingUpdate: { maxSurge: 1, maxUnavailable: 0 } } as const;
+const stopFirst = {
+  type: "RollingUpdate",
+  rollingUpdate: { maxSurge: 0, maxUnavailable: 1 },
+} as const;
+const startFirst = {
+  type: "RollingUpdate",
+  rollingUpdate: { maxSurge: 1, maxUnavailable: 0 },
+} as const;
 
 /**
  * A daemon's Deployment: one Pod with one container, which never runs at the same time as its successor, unless it has `instances`.
@@ -79,24 +88,45 @@ export function daemonDeployment(context: DaemonContext, parts: DaemonParts): Na
   const { type, id, image, labels, settings, container } = parts;
   const { hostNetwork, attachments } = context.spec.network;
   // a mon stays behind its Service, which leads to the Pod network
-  const { addressFlag } = hostNetwork || (attachments.public !== undefined && parts.addressFlag === "--public-addr") ? {} : parts;
-  const { args, env = [], lifecycle, ports, securityContext = daemonSecurity, volumeMounts = [] } = container;
+  const { addressFlag } =
+    hostNetwork || (attachments.public !== undefined && parts.addressFlag === "--public-addr")
+      ? {}
+      : parts;
+  const {
+    args,
+    env = [],
+    lifecycle,
+    ports,
+    securityContext = daemonSecurity,
+    volumeMounts = [],
+  } = container;
   return {
     apiVersion: "apps/v1",
     kind: "Deployment",
-    metadata: ownedBy(context, parts.name, { ...labels, ...parts.ownLabels, [cephVersionLabel]: image.label }),
+    metadata: ownedBy(context, parts.name, {
+      ...labels,
+      ...parts.ownLabels,
+      [cephVersionLabel]: image.label,
+    }),
     spec: {
       ...(parts.replicas === undefined ? {} : { replicas: parts.replicas }),
       strategy: { type: "Recreate" },
-      ...(parts.instances === undefined ? {} : { replicas: parts.instances, strategy: parts.startsFirst ? startFirst : stopFirst }),
+      ...(parts.instances === undefined
+        ? {}
+        : { replicas: parts.instances, strategy: parts.startsFirst ? startFirst : stopFirst }),
       ...(parts.minReadySeconds === undefined ? {} : { minReadySeconds: parts.minReadySeconds }),
       revisionHistoryLimit: 3,
-      selector: { matchLabels: { ...daemonSelector(type, context.namespace, id), ...parts.selector } },
+      selector: {
+        matchLabels: { ...daemonSelector(type, context.namespace, id), ...parts.selector },
+      },
       template: templateOf(
         settings,
         attachedTo(context, type.type === "osd" ? ["public", "cluster"] : ["public"], {
           labels: { ...labels, ...parts.podLabels },
-          annotations: { ...parts.annotations, ...keyAnnotations(context.keyGenerations, parts.volumes) },
+          annotations: {
+            ...parts.annotations,
+            ...keyAnnotations(context.keyGenerations, parts.volumes),
+          },
           spec: {
             ...networkOf(context),
             ...parts.pod,
@@ -105,10 +135,19 @@ export function daemonDeployment(context: DaemonContext, parts: DaemonParts): Na
               {
                 name: type.type,
                 ...imageOf(context, image.image),
-                command: ["/bin/bash", "-c", `${addressFlag === undefined ? "" : ownAddressScript}${parts.script}`, type.type],
+                command: [
+                  "/bin/bash",
+                  "-c",
+                  `${addressFlag === undefined ? "" : ownAddressScript}${parts.script}`,
+                  type.type,
+                ],
                 ...(args ? { args } : {}),
                 env: [
-                  ...daemonEnv(image.image, parts.aimsAtItsLimit !== true || settings.resources?.limits?.["memory"] !== undefined),
+                  ...daemonEnv(
+                    image.image,
+                    parts.aimsAtItsLimit !== true ||
+                      settings.resources?.limits?.["memory"] !== undefined,
+                  ),
                   ...(addressFlag === undefined ? [] : addressEnv(context, addressFlag)),
                   ...env,
                 ],
@@ -119,7 +158,9 @@ export function daemonDeployment(context: DaemonContext, parts: DaemonParts): Na
                 securityContext: withHostAccess(context, securityContext),
                 volumeMounts: [...daemonMounts, ...volumeMounts],
                 // Rook writes empty resources into specs
-                ...(Object.keys(settings.resources ?? {}).length > 0 ? { resources: settings.resources } : {}),
+                ...(Object.keys(settings.resources ?? {}).length > 0
+                  ? { resources: settings.resources }
+                  : {}),
                 ...probesOf(type, id, parts.probes, parts.restFile),
               },
             ],

@@ -10,8 +10,15 @@ export interface HostAccess {
 }
 
 /** The security context of a container that uses directories of its node: `own` plus what the nodes require. */
-export function withHostAccess({ hostAccess }: { readonly hostAccess?: HostAccess }, own: SecurityContext): SecurityContext {
+export function withHostAccess(
+  { hostAccess }: { readonly hostAccess?: HostAccess },
+  own: SecurityContext,
+): SecurityContext {
   if (hostAccess === undefined) return own;
   const { privileged, seLinuxOptions } = hostAccess;
-  return { ...own, ...(privileged ? { privileged } : {}), ...(seLinuxOptions ? { seLinuxOptions } : {}) };
+  return {
+    ...own,
+    ...(privileged ? { privileged } : {}),
+    ...(seLinuxOptions ? { seLinuxOptions } : {}),
+  };
 }

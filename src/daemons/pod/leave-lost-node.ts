@@ -13,5 +13,8 @@ const lostNode: readonly Readonly<Toleration>[] = ["not-ready", "unreachable"].m
  * everything. The spec decides about the taints that it names.
  */
 export function leaveLostNode(tolerations: readonly Toleration[] = []): Toleration[] {
-  return [...lostNode.filter(({ key }) => !tolerations.some((each) => each.key === key)), ...tolerations];
+  return [
+    ...lostNode.filter(({ key }) => !tolerations.some((each) => each.key === key)),
+    ...tolerations,
+  ];
 }

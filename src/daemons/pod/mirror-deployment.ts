@@ -25,7 +25,11 @@ export interface MirrorProgram {
 export function mirrorDeployment(
   { kind, type, program, nameOf }: MirrorProgram,
   context: DaemonContext,
-  { object, id, image }: { readonly object: Mirror; readonly id: string; readonly image: BuiltImage },
+  {
+    object,
+    id,
+    image,
+  }: { readonly object: Mirror; readonly id: string; readonly image: BuiltImage },
 ): Named<Deployment> {
   const { mount, volume } = keyringVolume(`${nameOf(id)}-keyring`);
   // the socket of a client has its process id in its name, where no probe would find it
@@ -35,11 +39,20 @@ export function mirrorDeployment(
     id,
     name: nameOf(id),
     image,
-    labels: daemonLabels({ ...context, clusterName: object.metadata.name, plural: kind.plural, type, id }),
+    labels: daemonLabels({
+      ...context,
+      clusterName: object.metadata.name,
+      plural: kind.plural,
+      type,
+      id,
+    }),
     ...movablePod(object.spec, appLabels(type.app, context.namespace)),
     probes: {},
     script: mirrorScript,
-    container: { args: [program, ...daemonFlags(context, type.user(id).slice("client.".length)), ...flags], volumeMounts: [mount] },
+    container: {
+      args: [program, ...daemonFlags(context, type.user(id).slice("client.".length)), ...flags],
+      volumeMounts: [mount],
+    },
     volumes: [volume],
   });
 }

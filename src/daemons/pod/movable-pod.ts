@@ -6,7 +6,10 @@ import { leaveLostNode } from "./leave-lost-node.ts";
 import { preferEmptierNodes, schedulingOf } from "./placement.ts";
 
 /** Settings and scheduling of a daemon without data on its node. It prefers nodes without Pods that have the labels `peers`. */
-export function movablePod(given: PodSettings, peers: Record<string, string>): Pick<DaemonParts, "settings" | "pod"> {
+export function movablePod(
+  given: PodSettings,
+  peers: Record<string, string>,
+): Pick<DaemonParts, "settings" | "pod"> {
   const { resources, priorityClassName, annotations, labels, placement } = given;
   const scheduling = schedulingOf(undefined, placement ?? undefined);
   return {
@@ -27,10 +30,17 @@ export function movablePod(given: PodSettings, peers: Record<string, string>): P
 }
 
 /** The context of daemons whose own field `hostNetwork`, if set, replaces the CephCluster's choice. */
-export function withHostNetwork(context: DaemonContext, hostNetwork: boolean | null | undefined): DaemonContext {
+export function withHostNetwork(
+  context: DaemonContext,
+  hostNetwork: boolean | null | undefined,
+): DaemonContext {
   const { spec } = context;
   if ((hostNetwork ?? spec.network.hostNetwork) === spec.network.hostNetwork) return context;
   // ranges and attachments describe the CephCluster's network
-  const other = { hostNetwork: !spec.network.hostNetwork, attachments: {}, ranges: { public: [], cluster: [] } };
+  const other = {
+    hostNetwork: !spec.network.hostNetwork,
+    attachments: {},
+    ranges: { public: [], cluster: [] },
+  };
   return { ...context, spec: { ...spec, network: { ...spec.network, ...other } } };
 }

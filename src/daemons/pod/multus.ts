@@ -8,10 +8,19 @@ const annotation = "k8s.v1.cni.cncf.io/networks";
 type Annotations = Record<string, string>;
 
 /** Asks Multus to attach those of these networks that the spec selects. A Pod on the host network can have no attachments. */
-export function attachedTo({ spec, namespace }: BuildContext, networks: readonly CephNetwork[], parts: TemplateParts): TemplateParts {
-  const selected = networks.flatMap((network) => spec.network.attachments[network] ?? []).map((each) => ({ namespace, ...each }));
+export function attachedTo(
+  { spec, namespace }: BuildContext,
+  networks: readonly CephNetwork[],
+  parts: TemplateParts,
+): TemplateParts {
+  const selected = networks
+    .flatMap((network) => spec.network.attachments[network] ?? [])
+    .map((each) => ({ namespace, ...each }));
   if (selected.length === 0 || parts.spec.hostNetwork === true) return parts;
-  return { ...parts, annotations: { ...parts.annotations, [annotation]: JSON.stringify(selected) } };
+  return {
+    ...parts,
+    annotations: { ...parts.annotations, [annotation]: JSON.stringify(selected) },
+  };
 }
 
 /**
@@ -22,7 +31,9 @@ export function mergeAnnotations(own: Annotations = {}, ofUser: Annotations = {}
   const [ofCeph, further] = [own[annotation], ofUser[annotation]];
   if (ofCeph === undefined || further === undefined) return { ...own, ...ofUser };
   const attached = networksIn(ofCeph);
-  const others = networksIn(further).filter((each) => !attached.some((taken) => taken["interface"] === each["interface"]));
+  const others = networksIn(further).filter(
+    (each) => !attached.some((taken) => taken["interface"] === each["interface"]),
+  );
   return { ...own, ...ofUser, [annotation]: JSON.stringify([...attached, ...others]) };
 }
 
@@ -33,5 +44,7 @@ function networksIn(text: string): Readonly<Record<string, unknown>>[] {
       .split(",")
       .map(selectorFields)
       .filter((each) => each !== undefined);
-  return [parseJson(text)].flat().flatMap((each) => (typeof each === "object" && each !== null ? [{ ...each }] : []));
+  return [parseJson(text)]
+    .flat()
+    .flatMap((each) => (typeof each === "object" && each !== null ? [{ ...each }] : []));
 }

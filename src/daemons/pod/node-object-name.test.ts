@@ -20,5 +20,7 @@ test.each<[string, string | RegExp]>([
 });
 
 test("two domains never share a name", () => {
-  expect(nodeObjectName("rook-ceph-osd-zone", "A_b")).not.toBe(nodeObjectName("rook-ceph-osd-zone", "a_B"));
+  expect(nodeObjectName("rook-ceph-osd-zone", "A_b")).not.toBe(
+    nodeObjectName("rook-ceph-osd-zone", "a_B"),
+  );
 });

@@ -12,9 +12,16 @@ export function withContainers(
 ): Named<Deployment> {
   const { spec } = deployment;
   const [first] = spec?.template.spec?.containers ?? [];
-  if (spec === undefined || first === undefined) throw new Error(`Deployment ${deployment.metadata.name} has no container`);
+  if (spec === undefined || first === undefined)
+    throw new Error(`Deployment ${deployment.metadata.name} has no container`);
   const { livenessProbe: _liveness, startupProbe: _startup, ...usual } = first;
-  return { ...deployment, spec: { ...spec, template: { ...spec.template, spec: { ...spec.template.spec, ...containersOf(usual) } } } };
+  return {
+    ...deployment,
+    spec: {
+      ...spec,
+      template: { ...spec.template, spec: { ...spec.template.spec, ...containersOf(usual) } },
+    },
+  };
 }
 
 /**
@@ -27,19 +34,36 @@ export function serverProbes(
 ): Pick<Container, "livenessProbe" | "readinessProbe"> {
   const times = { timeoutSeconds: 5, successThreshold: 1 };
   const readinessProbe = { ...times, periodSeconds: 5, failureThreshold: 3, tcpSocket: { port } };
-  const livenessProbe = changedProbe(given, { ...times, initialDelaySeconds: 10, periodSeconds: 10, failureThreshold: 10, ...alive });
+  const livenessProbe = changedProbe(given, {
+    ...times,
+    initialDelaySeconds: 10,
+    periodSeconds: 10,
+    failureThreshold: 10,
+    ...alive,
+  });
   return { readinessProbe, ...(livenessProbe && { livenessProbe }) };
 }
 
 /** Ports by name, as those of a container. */
-export function containerPorts(ports: Readonly<Record<string, number>>): NonNullable<Container["ports"]> {
-  return Object.entries(ports).map(([name, containerPort]) => ({ name, containerPort, protocol: "TCP" }));
+export function containerPorts(
+  ports: Readonly<Record<string, number>>,
+): NonNullable<Container["ports"]> {
+  return Object.entries(ports).map(([name, containerPort]) => ({
+    name,
+    containerPort,
+    protocol: "TCP",
+  }));
 }
 
 /** The Service of one server. On the host network it is headless: clients connect to the node. */
 export function serverService(
   context: DaemonContext,
-  parts: { name: string; labels: Record<string, string>; selector: Record<string, string>; ports: Readonly<Record<string, number>> },
+  parts: {
+    name: string;
+    labels: Record<string, string>;
+    selector: Record<string, string>;
+    ports: Readonly<Record<string, number>>;
+  },
 ): Named<Service> {
   return {
     apiVersion: "v1",
@@ -48,7 +72,12 @@ export function serverService(
     spec: {
       ...(context.spec.network.hostNetwork ? { clusterIP: "None" } : {}),
       selector: parts.selector,
-      ports: Object.entries(parts.ports).map(([name, port]) => ({ name, port, protocol: "TCP", targetPort: port })),
+      ports: Object.entries(parts.ports).map(([name, port]) => ({
+        name,
+        port,
+        protocol: "TCP",
+        targetPort: port,
+      })),
     },
   };
 }

@@ -1,4 +1,10 @@
-import { type Container, expandReferences, KubeError, type KubeObject, type PodSpec } from "../../kube/index.ts";
+import {
+  type Container,
+  expandReferences,
+  KubeError,
+  type KubeObject,
+  type PodSpec,
+} from "../../kube/index.ts";
 
 /** Linux starts no program with an argument or a variable of more than 128 KiB, including its last byte. */
 const mostBytes = 128 * 1024 - 1;
@@ -19,12 +25,17 @@ export const isOversized = (message: string): boolean => / and Linux allows [\d,
 export function refuseOversized(object: KubeObject): void {
   const { spec } = object as { readonly spec?: WithPods };
   const pod = (spec?.jobTemplate?.spec ?? spec)?.template?.spec;
-  for (const word of [...(pod?.initContainers ?? []), ...(pod?.containers ?? [])].flatMap(wordsOf)) {
+  for (const word of [...(pod?.initContainers ?? []), ...(pod?.containers ?? [])].flatMap(
+    wordsOf,
+  )) {
     // a character has at most three bytes
     const bytes = word.length * 3 <= mostBytes ? 0 : Buffer.byteLength(expandReferences(word));
     if (bytes <= mostBytes) continue;
     const [has, limit] = [bytes, mostBytes].map((count) => count.toLocaleString("en-US"));
-    throw new KubeError("invalid", `${/^[\w.-]{1,60}(?==)/.exec(word)?.[0] ?? "an argument"} has ${has} bytes, and Linux allows ${limit}`);
+    throw new KubeError(
+      "invalid",
+      `${/^[\w.-]{1,60}(?==)/.exec(word)?.[0] ?? "an argument"} has ${has} bytes, and Linux allows ${limit}`,
+    );
   }
 }
 

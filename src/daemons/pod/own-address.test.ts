@@ -16,12 +16,22 @@ test.each([
   ["fd00::2,10.244.1.2", "IPv4", "10.244.1.2"],
   ["10.244.1.2,fd00::2", "IPv6", "fd00::2"],
 ])("of the addresses %s a daemon of %s gets %s", (ips, family, address) => {
-  expect(run(ips, family)).toMatchObject({ status: 0, stdout: `--id=a --public-addr=${address}\n` });
+  expect(run(ips, family)).toMatchObject({
+    status: 0,
+    stdout: `--id=a --public-addr=${address}\n`,
+  });
 });
 
 test("a daemon whose Pod has no address of its family exits, and its trouble names the field to change", () => {
   const { status, stderr: message } = run("10.244.1.2", "IPv6");
-  const container = { name: "mon", image: "", imageID: "", ready: false, restartCount: 0, state: { terminated: { exitCode: 1, message } } };
+  const container = {
+    name: "mon",
+    image: "",
+    imageID: "",
+    ready: false,
+    restartCount: 0,
+    state: { terminated: { exitCode: 1, message } },
+  };
   const pod = stored<Pod>({
     apiVersion: "v1",
     kind: "Pod",

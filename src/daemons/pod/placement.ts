@@ -14,11 +14,14 @@ export function schedulingOf(
   if (podAffinity) affinity.podAffinity = podAffinity;
   if (podAntiAffinity) affinity.podAntiAffinity = podAntiAffinity;
   const tolerations: Toleration[] = [...(all?.tolerations ?? []), ...(own?.tolerations ?? [])];
-  const topologySpreadConstraints = own?.topologySpreadConstraints ?? all?.topologySpreadConstraints;
+  const topologySpreadConstraints =
+    own?.topologySpreadConstraints ?? all?.topologySpreadConstraints;
   return {
     ...(Object.keys(affinity).length > 0 ? { affinity } : {}),
     ...(tolerations.length > 0 ? { tolerations } : {}),
-    ...(topologySpreadConstraints && topologySpreadConstraints.length > 0 ? { topologySpreadConstraints } : {}),
+    ...(topologySpreadConstraints && topologySpreadConstraints.length > 0
+      ? { topologySpreadConstraints }
+      : {}),
   };
 }
 
@@ -32,11 +35,23 @@ export function preferEmptierNodes(
   topologyKey = "kubernetes.io/hostname",
 ): NonNullable<PodSpec["topologySpreadConstraints"]> {
   if (given.some((constraint) => constraint.topologyKey === topologyKey)) return given;
-  return [...given, { maxSkew: 1, topologyKey, whenUnsatisfiable: "ScheduleAnyway", labelSelector: { matchLabels: labels } }];
+  return [
+    ...given,
+    {
+      maxSkew: 1,
+      topologyKey,
+      whenUnsatisfiable: "ScheduleAnyway",
+      labelSelector: { matchLabels: labels },
+    },
+  ];
 }
 
 /** Adds a rule to `affinity`: no two Pods with these labels on one node. It is a preference unless `required`. */
-export function spreadOverNodes(affinity: Affinity | undefined, labels: Record<string, string>, required: boolean): Affinity {
+export function spreadOverNodes(
+  affinity: Affinity | undefined,
+  labels: Record<string, string>,
+  required: boolean,
+): Affinity {
   const term = { labelSelector: { matchLabels: labels }, topologyKey: "kubernetes.io/hostname" };
   const given = affinity?.podAntiAffinity;
   return {
@@ -44,7 +59,10 @@ export function spreadOverNodes(affinity: Affinity | undefined, labels: Record<s
     podAntiAffinity: required
       ? {
           ...given,
-          requiredDuringSchedulingIgnoredDuringExecution: [...(given?.requiredDuringSchedulingIgnoredDuringExecution ?? []), term],
+          requiredDuringSchedulingIgnoredDuringExecution: [
+            ...(given?.requiredDuringSchedulingIgnoredDuringExecution ?? []),
+            term,
+          ],
         }
       : {
           ...given,

@@ -21,7 +21,10 @@ import { type TemplateParts } from "./context.ts";
 import { mergeAnnotations } from "./multus.ts";
 
 /** A Ceph image and its pull policy, which all containers of the operator share. */
-export function imageOf(context: BuildContext, image: string): Pick<Container, "image" | "imagePullPolicy"> {
+export function imageOf(
+  context: BuildContext,
+  image: string,
+): Pick<Container, "image" | "imagePullPolicy"> {
   return { image, imagePullPolicy: context.spec.imagePullPolicy };
 }
 
@@ -34,12 +37,24 @@ export const lastMessage = {
   terminationMessagePolicy: "FallbackToLogsOnError",
 } as const satisfies Partial<Container>;
 
-const field = (name: string, fieldPath: string): EnvVar => ({ name, valueFrom: { fieldRef: { apiVersion: "v1", fieldPath } } });
-const resource = (name: string, of: string): EnvVar => ({ name, valueFrom: { resourceFieldRef: { resource: of, divisor: "0" } } });
-const config = (name: string, key: string): EnvVar => ({ name, valueFrom: { secretKeyRef: { name: names.config, key } } });
+const field = (name: string, fieldPath: string): EnvVar => ({
+  name,
+  valueFrom: { fieldRef: { apiVersion: "v1", fieldPath } },
+});
+const resource = (name: string, of: string): EnvVar => ({
+  name,
+  valueFrom: { resourceFieldRef: { resource: of, divisor: "0" } },
+});
+const config = (name: string, key: string): EnvVar => ({
+  name,
+  valueFrom: { secretKeyRef: { name: names.config, key } },
+});
 
 /** The requested image, as a variable of every container of the operator: an admission webhook may replace the image itself. */
-export const imageEnv = (image: string): EnvVar => ({ name: applier.imageVariable, value: escapeReferences(image) });
+export const imageEnv = (image: string): EnvVar => ({
+  name: applier.imageVariable,
+  value: escapeReferences(image),
+});
 
 /**
  * Environment of every daemon, including the name of its image. The mons' addresses come from a Secret, so that a change of mons restarts
@@ -65,7 +80,11 @@ export function daemonEnv(image: string, isLimited = true): EnvVar[] {
 
 /** Environment of `own-address.sh`, which passes a daemon its address. */
 export function addressEnv({ spec }: BuildContext, flag: string): EnvVar[] {
-  return [field("POD_IPS", "status.podIPs"), { name: "IP_FAMILY", value: spec.network.ipFamily }, { name: "ADDRESS_FLAG", value: flag }];
+  return [
+    field("POD_IPS", "status.podIPs"),
+    { name: "IP_FAMILY", value: spec.network.ipFamily },
+    { name: "ADDRESS_FLAG", value: flag },
+  ];
 }
 
 /** Addresses of the mons. */
@@ -106,7 +125,10 @@ export const loggingFlags = [
  */
 export function bindFlags({ spec }: BuildContext): string[] {
   const { ipFamily } = spec.network;
-  return [`--ms-bind-ipv4=${String(ipFamily === "IPv4")}`, `--ms-bind-ipv6=${String(ipFamily === "IPv6")}`];
+  return [
+    `--ms-bind-ipv4=${String(ipFamily === "IPv4")}`,
+    `--ms-bind-ipv6=${String(ipFamily === "IPv6")}`,
+  ];
 }
 
 /** Connections to and among mons and mgrs have modes of their own. Clients prefer `secure` for these by default. */
@@ -130,13 +152,18 @@ export function connectionFlags({ spec: { network }, isMsgr2Only }: DaemonContex
  * Where a daemon on the host network or with attachments of Multus chooses its address: in the spec's ranges, or else on the attachment's
  * interface. It exits if it has no address there. Mons get their addresses from the operator.
  */
-export function rangeFlags({ spec: { network } }: BuildContext, networks: readonly CephNetwork[]): string[] {
+export function rangeFlags(
+  { spec: { network } }: BuildContext,
+  networks: readonly CephNetwork[],
+): string[] {
   return networks.flatMap((name) => {
     const [ranges, attachment] = [network.ranges[name], network.attachments[name]];
     if (ranges.length > 0) return [`--${name}-network=${ranges.join(",")}`];
     // Ceph takes an interface only together with a range
     const any = network.ipFamily === "IPv4" ? "0.0.0.0/0" : "::/0";
-    return attachment === undefined ? [] : [`--${name}-network=${any}`, `--${name}-network-interface=${attachment.interface}`];
+    return attachment === undefined
+      ? []
+      : [`--${name}-network=${any}`, `--${name}-network-interface=${attachment.interface}`];
   });
 }
 
@@ -163,7 +190,14 @@ export const configVolume: Readonly<Volume> = {
   name: "rook-config-override",
   projected: {
     defaultMode: 0o444,
-    sources: [{ configMap: { name: names.override, items: [{ key: "config", path: "ceph.conf", mode: 0o444 }] } }],
+    sources: [
+      {
+        configMap: {
+          name: names.override,
+          items: [{ key: "config", path: "ceph.conf", mode: 0o444 }],
+        },
+      },
+    ],
   },
 };
 
@@ -172,7 +206,10 @@ export function hostFolder(name: string, path: string): Volume {
 }
 
 /** A keyring Secret as a volume, with its mount. */
-export function keyringVolume(secret: string, folder = "/etc/ceph/keyring-store/"): { volume: Volume; mount: VolumeMount } {
+export function keyringVolume(
+  secret: string,
+  folder = "/etc/ceph/keyring-store/",
+): { volume: Volume; mount: VolumeMount } {
   // a Secret's name may be longer than a volume's and contain dots
   const name = isDnsLabel(secret) ? secret : "keyring";
   return {
@@ -213,12 +250,29 @@ export function probesOf(
   restFile?: string,
 ): Pick<Container, "livenessProbe" | "startupProbe"> {
   const running = (script: string, ...more: readonly string[]): Probe => {
-    const ask = ["python3", "-E", "-S", "-c", script, `/run/ceph/ceph-${type}.${id}.asok`, question, ...more];
-    const command = restFile === undefined ? ask : ["/bin/bash", "-c", `[ -e ${restFile} ] || exec "$@"`, "probe", ...ask];
+    const ask = [
+      "python3",
+      "-E",
+      "-S",
+      "-c",
+      script,
+      `/run/ceph/ceph-${type}.${id}.asok`,
+      question,
+      ...more,
+    ];
+    const command =
+      restFile === undefined
+        ? ask
+        : ["/bin/bash", "-c", `[ -e ${restFile} ] || exec "$@"`, "probe", ...ask];
     return { exec: { command }, timeoutSeconds: 5, successThreshold: 1 };
   };
   const asking = running(adminSocketScript);
-  const livenessProbe = changedProbe(given.livenessProbe, { ...asking, initialDelaySeconds: 10, periodSeconds: 10, failureThreshold: 3 });
+  const livenessProbe = changedProbe(given.livenessProbe, {
+    ...asking,
+    initialDelaySeconds: 10,
+    periodSeconds: 10,
+    failureThreshold: 3,
+  });
   // the user's numbers are meant for a probe that asks once
   const startupProbe = changedProbe(
     given.startupProbe,
@@ -235,7 +289,10 @@ export function probesOf(
 }
 
 /** A probe with the user's changes of its timing; undefined if the user disables it. */
-export function changedProbe(settings: ProbeSettings | null | undefined, base: Probe): Probe | undefined {
+export function changedProbe(
+  settings: ProbeSettings | null | undefined,
+  base: Probe,
+): Probe | undefined {
   return settings?.disabled === true ? undefined : { ...base, ...withoutHandler(settings?.probe) };
 }
 
@@ -257,8 +314,14 @@ export interface ComponentSettings {
 export function templateOf(settings: ComponentSettings, parts: TemplateParts): PodTemplateSpec {
   const annotations = mergeAnnotations(parts.annotations, settings.annotations);
   return {
-    metadata: { labels: { ...settings.labels, ...parts.labels }, ...(Object.keys(annotations).length > 0 ? { annotations } : {}) },
-    spec: { ...parts.spec, ...(settings.priorityClassName ? { priorityClassName: settings.priorityClassName } : {}) },
+    metadata: {
+      labels: { ...settings.labels, ...parts.labels },
+      ...(Object.keys(annotations).length > 0 ? { annotations } : {}),
+    },
+    spec: {
+      ...parts.spec,
+      ...(settings.priorityClassName ? { priorityClassName: settings.priorityClassName } : {}),
+    },
   };
 }
 

@@ -4,7 +4,8 @@ import { fieldManager } from "../names.ts";
 /** Whether the Pod is ready; a Pod that is being deleted is not. */
 export function isReady(pod: Pod): boolean {
   return (
-    pod.metadata.deletionTimestamp === undefined && pod.status?.conditions?.some((c) => c.type === "Ready" && c.status === "True") === true
+    pod.metadata.deletionTimestamp === undefined &&
+    pod.status?.conditions?.some((c) => c.type === "Ready" && c.status === "True") === true
   );
 }
 
@@ -18,13 +19,17 @@ export function hasEnded({ status }: Pod): boolean {
 /** When the Pod's last started container started, in milliseconds since 1970; undefined if none runs or the Pod is being deleted. */
 export function runningSince(pod: Pod): number | undefined {
   if (pod.metadata.deletionTimestamp !== undefined) return undefined;
-  const starts = (pod.status?.containerStatuses ?? []).flatMap(({ state }) => state?.running?.startedAt ?? []);
+  const starts = (pod.status?.containerStatuses ?? []).flatMap(
+    ({ state }) => state?.running?.startedAt ?? [],
+  );
   return starts.length === 0 ? undefined : Math.max(...starts.map((at) => Date.parse(at)));
 }
 
 /** When the Pod became ready or not ready, in milliseconds since 1970; its creation time if it does not say. */
 export function readySince(pod: Pod): number {
-  const at = pod.status?.conditions?.find((c) => c.type === "Ready")?.lastTransitionTime ?? pod.metadata.creationTimestamp;
+  const at =
+    pod.status?.conditions?.find((c) => c.type === "Ready")?.lastTransitionTime ??
+    pod.metadata.creationTimestamp;
   return at === undefined || at === null ? 0 : Date.parse(at);
 }
 
@@ -39,7 +44,10 @@ export function youngest(pods: readonly Pod[]): number | undefined {
  */
 export function newestRunning(pods: readonly Pod[]): number {
   const times = pods.map((pod) => [runningSince(pod), readySince(pod)] as const);
-  return Math.max(0, ...times.map(([started, changed]) => (started === undefined ? 0 : Math.max(started, changed))));
+  return Math.max(
+    0,
+    ...times.map(([started, changed]) => (started === undefined ? 0 : Math.max(started, changed))),
+  );
 }
 
 /** Whether only Pods of the Deployment's newest template run. `serves` replaces readiness while probes have not run yet. */
@@ -56,7 +64,10 @@ export function isSettled(deployment: Deployment, serves: boolean): boolean {
 
 /** Whether Kubernetes has deleted all Pods of the Deployment's earlier templates. They may still be ending, and new ones may not exist yet. */
 export function hasOnlyNewPods({ metadata, status }: Deployment): boolean {
-  return (status?.observedGeneration ?? 0) >= (metadata.generation ?? 0) && (status?.replicas ?? 0) === (status?.updatedReplicas ?? 0);
+  return (
+    (status?.observedGeneration ?? 0) >= (metadata.generation ?? 0) &&
+    (status?.replicas ?? 0) === (status?.updatedReplicas ?? 0)
+  );
 }
 
 /** Whether the Deployment's Pods serve side by side, and Kubernetes replaces them one at a time. */
@@ -66,7 +77,9 @@ export function isRolling(deployment: Deployment | undefined): boolean {
 
 /** When the operator last changed the Deployment, in milliseconds since 1970; undefined if it never has. */
 export function appliedAt(deployment: Deployment | undefined): number | undefined {
-  return timeOf(deployment?.metadata.managedFields?.find(({ manager }) => manager === fieldManager)?.time);
+  return timeOf(
+    deployment?.metadata.managedFields?.find(({ manager }) => manager === fieldManager)?.time,
+  );
 }
 
 /** The node, by its label, for all Pods of a Deployment or Job; undefined if they may run on several nodes. */

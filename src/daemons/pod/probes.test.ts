@@ -24,16 +24,30 @@ const parrotType: DaemonType = {
 
 describe("the startup probe of a daemon that tells its state", () => {
   test("runs at once, and gives the daemon no less time than one that asks every 5 s", () => {
-    const { exec, initialDelaySeconds, timeoutSeconds = 0, failureThreshold = 0 } = probesOf(parrotType, "a", {}).startupProbe ?? {};
+    const {
+      exec,
+      initialDelaySeconds,
+      timeoutSeconds = 0,
+      failureThreshold = 0,
+    } = probesOf(parrotType, "a", {}).startupProbe ?? {};
 
-    expect(exec?.command?.slice(4)).toEqual([awaitStart, "/run/ceph/ceph-parrot.a.asok", "squawk", "10", "awake", "flying"]);
+    expect(exec?.command?.slice(4)).toEqual([
+      awaitStart,
+      "/run/ceph/ceph-parrot.a.asok",
+      "squawk",
+      "10",
+      "awake",
+      "flying",
+    ]);
     expect(initialDelaySeconds).toBeUndefined();
     expect(timeoutSeconds).toBeGreaterThan(10 + 4);
     expect(failureThreshold * 10).toBeGreaterThanOrEqual(5 + 12 * 5);
   });
 
   test("asks once every 5 s if the user gives a number, which keeps its meaning", () => {
-    expect(probesOf(parrotType, "a", { startupProbe: { probe: { failureThreshold: 30 } } }).startupProbe).toMatchObject({
+    expect(
+      probesOf(parrotType, "a", { startupProbe: { probe: { failureThreshold: 30 } } }).startupProbe,
+    ).toMatchObject({
       exec: { command: expect.arrayContaining([adminSocket]) },
       periodSeconds: 5,
       timeoutSeconds: 5,
@@ -56,7 +70,16 @@ async function probe(seconds: number, answers: readonly (string | undefined)[]) 
     }),
   );
   if (answers.length > 0) await once(daemon.listen(path), "listening");
-  const child = execFile("python3", ["-E", "-S", "-c", awaitStart, path, "status", String(seconds), "active"]);
+  const child = execFile("python3", [
+    "-E",
+    "-S",
+    "-c",
+    awaitStart,
+    path,
+    "status",
+    String(seconds),
+    "active",
+  ]);
   const [code] = (await once(child, "close")) as [number];
   daemon.close();
   rmSync(folder, { recursive: true });
@@ -67,12 +90,18 @@ const withPython = hasPython ? describe : describe.skip; // without python3 the 
 
 withPython("await-start.py", () => {
   test("asks until the daemon serves", async () => {
-    expect(await probe(600, [undefined, '{"state":"booting"}', '{"state":"active"}'])).toEqual({ code: 0, asked: 3 });
+    expect(await probe(600, [undefined, '{"state":"booting"}', '{"state":"active"}'])).toEqual({
+      code: 0,
+      asked: 3,
+    });
   });
 
-  test.each(['{"state":"booting"}', "unknown command", "[]"])("accepts the answer %s after its wait", async (answer) => {
-    expect(await probe(0, [answer])).toEqual({ code: 0, asked: 1 });
-  });
+  test.each(['{"state":"booting"}', "unknown command", "[]"])(
+    "accepts the answer %s after its wait",
+    async (answer) => {
+      expect(await probe(0, [answer])).toEqual({ code: 0, asked: 1 });
+    },
+  );
 
   test("fails if the daemon hangs up, or has no socket", async () => {
     expect(await probe(0, [undefined])).toEqual({ code: 1, asked: 1 });

@@ -5,12 +5,20 @@ import { fieldManager } from "../names.ts";
 export type ScaledDown =
   | { readonly by: "operator" }
   /** `manager` and `since` (milliseconds since 1970) are undefined if the Deployment does not record them. */
-  | { readonly by: "another"; readonly manager: string | undefined; readonly since: number | undefined };
+  | {
+      readonly by: "another";
+      readonly manager: string | undefined;
+      readonly since: number | undefined;
+    };
 
 /** Who scaled the Deployment to 0; undefined if it is not. */
 export function scaledDown(deployment: Deployment): ScaledDown | undefined {
   if (deployment.spec?.replicas !== 0) return undefined;
   const owner = ownerOfField(deployment, ["f:spec", "f:replicas"]);
   if (owner?.manager === fieldManager) return { by: "operator" };
-  return { by: "another", manager: owner?.manager, since: owner?.time === undefined ? undefined : Date.parse(owner.time) };
+  return {
+    by: "another",
+    manager: owner?.manager,
+    since: owner?.time === undefined ? undefined : Date.parse(owner.time),
+  };
 }

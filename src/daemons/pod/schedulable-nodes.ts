@@ -1,7 +1,9 @@
 import type { Affinity, Node, Stored, Toleration } from "../../kube/index.ts";
 
 type NodeSelectorTerm = NonNullable<
-  NonNullable<NonNullable<Affinity["nodeAffinity"]>["requiredDuringSchedulingIgnoredDuringExecution"]>["nodeSelectorTerms"]
+  NonNullable<
+    NonNullable<Affinity["nodeAffinity"]>["requiredDuringSchedulingIgnoredDuringExecution"]
+  >["nodeSelectorTerms"]
 >[number];
 type Taint = NonNullable<NonNullable<Node["spec"]>["taints"]>[number];
 type Requirement = NonNullable<NodeSelectorTerm["matchExpressions"]>[number];
@@ -20,7 +22,10 @@ export function isNodeReady(node: Node): boolean {
  * Whether a new Pod with this placement may run on the node: the node is ready, not cordoned, has no untolerated taint, and matches the
  * required node affinity.
  */
-export function isSchedulable(node: Node, placement: { affinity?: Affinity; tolerations?: readonly Toleration[] }): boolean {
+export function isSchedulable(
+  node: Node,
+  placement: { affinity?: Affinity; tolerations?: readonly Toleration[] },
+): boolean {
   return (
     isNodeReady(node) &&
     node.spec?.unschedulable !== true &&
@@ -31,7 +36,8 @@ export function isSchedulable(node: Node, placement: { affinity?: Affinity; tole
 
 /** Whether the node matches the required node affinity; terms are alternatives. */
 export function matchesAffinity(node: Node, affinity: Affinity | undefined): boolean {
-  const terms = affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms;
+  const terms =
+    affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms;
   if (terms === undefined) return true;
   return terms.some((term) => {
     const expressions = term.matchExpressions ?? [];

@@ -14,18 +14,32 @@ import type { RolloutAct, RolloutWorld } from "./roll-out.ts";
 export async function blockedRestarts(
   { context: { namespace }, pods }: Pick<RolloutWorld, "context" | "pods">,
   act: Pick<RolloutAct, "kube" | "live">,
-  changes: ReadonlyMap<string, { readonly wanted: Named<Deployment>; readonly found: Stored<Deployment> | undefined }>,
+  changes: ReadonlyMap<
+    string,
+    { readonly wanted: Named<Deployment>; readonly found: Stored<Deployment> | undefined }
+  >,
   fields: SettingFields,
 ): Promise<ReadonlyMap<string, Trouble>> {
   const daemons = [...changes].map(([daemon, change]) => ({ daemon, ...change }));
   const [first] = daemons;
   if (first === undefined) return new Map();
-  const present = pods.find(({ metadata }) => selects(first.found?.spec?.selector, metadata.labels));
+  const present = pods.find(({ metadata }) =>
+    selects(first.found?.spec?.selector, metadata.labels),
+  );
   const why = await podRefusal(act.kube, first, present);
-  if (why !== undefined) return new Map(daemons.map(({ daemon }) => [daemon, refusedPodTrouble(why, fields)]));
-  const states = daemons.map(({ daemon }) => ({ daemon, lacks: "template" as const, isBack: true, serves: true, isAwaited: false }));
+  if (why !== undefined)
+    return new Map(daemons.map(({ daemon }) => [daemon, refusedPodTrouble(why, fields)]));
+  const states = daemons.map(({ daemon }) => ({
+    daemon,
+    lacks: "template" as const,
+    isBack: true,
+    serves: true,
+    isAwaited: false,
+  }));
   const blockers = [...(await restartBlockers(act, { namespace, pods, daemons, states }))];
   return new Map(
-    blockers.flatMap(([daemon, { type, nodes }]) => (type === "spec" ? [[daemon, unfitTrouble(nodes, fields)] as const] : [])),
+    blockers.flatMap(([daemon, { type, nodes }]) =>
+      type === "spec" ? [[daemon, unfitTrouble(nodes, fields)] as const] : [],
+    ),
   );
 }

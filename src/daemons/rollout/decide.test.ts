@@ -15,7 +15,11 @@ const like = { changeKey: "x" } as const;
 describe("what a roll-out does with its daemons", () => {
   test.each<[string, Omit<DaemonState, "daemon">[], Partial<ReturnType<typeof decideRollout>>]>([
     ["nothing if all are as wanted", [runs, runs], {}],
-    ["stops those that differ, in their order", [runs, differs, differs], { candidates: ["b", "c"] }],
+    [
+      "stops those that differ, in their order",
+      [runs, differs, differs],
+      { candidates: ["b", "c"] },
+    ],
     [
       "creates a missing one, and waits for it",
       [{ ...runs, lacks: "deployment", ...away }, differs],
@@ -27,8 +31,16 @@ describe("what a roll-out does with its daemons", () => {
       { relabel: ["a"], candidates: ["b"] },
     ],
     ["changes labels immediately", [{ ...runs, lacks: "labels" }], { relabel: ["a"] }],
-    ["waits for one that is starting", [{ ...runs, ...away }, differs], { awaited: ["a"], candidates: ["b"] }],
-    ["waits for one that is lost, without changing it", [{ ...differs, ...away }, differs], { awaited: ["a"], candidates: ["b"] }],
+    [
+      "waits for one that is starting",
+      [{ ...runs, ...away }, differs],
+      { awaited: ["a"], candidates: ["b"] },
+    ],
+    [
+      "waits for one that is lost, without changing it",
+      [{ ...differs, ...away }, differs],
+      { awaited: ["a"], candidates: ["b"] },
+    ],
     [
       "immediately changes one that cannot run in its current state",
       [{ ...differs, ...away, trouble: troubled("CrashLoopBackOff") }, differs],
@@ -52,7 +64,11 @@ describe("what a roll-out does with its daemons", () => {
       [{ ...differs, ...away, isAwaited: false }, differs],
       { candidates: ["b"], last: ["a"] },
     ],
-    ["leaves one that is not expected back and serves until it is back", [{ ...differs, isBack: false, isAwaited: false }], {}],
+    [
+      "leaves one that is not expected back and serves until it is back",
+      [{ ...differs, isBack: false, isAwaited: false }],
+      {},
+    ],
     [
       "asks about one that is not expected back and serves despite its trouble, like any other",
       [{ ...differs, isBack: false, isAwaited: false, trouble: troubled("is not ready") }, differs],
@@ -73,9 +89,15 @@ describe("what a roll-out does with its daemons", () => {
       [{ ...runs, lacks: "deployment", ...away, isRejected: true }, differs],
       { awaited: ["a"], candidates: ["b"] },
     ],
-    ["ignores one that runs as wanted and is not expected back", [{ ...runs, ...away, isAwaited: false }], {}],
+    [
+      "ignores one that runs as wanted and is not expected back",
+      [{ ...runs, ...away, isAwaited: false }],
+      {},
+    ],
   ])("%s", (_what, states, expected) => {
-    expect(decideRollout(states.map((state, index) => ({ daemon: "abcd".charAt(index), ...state })))).toEqual({ ...nothing, ...expected });
+    expect(
+      decideRollout(states.map((state, index) => ({ daemon: "abcd".charAt(index), ...state }))),
+    ).toEqual({ ...nothing, ...expected });
   });
 });
 

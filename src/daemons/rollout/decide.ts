@@ -61,7 +61,8 @@ export interface RuleOptions {
   readonly changesIdle?: boolean;
 }
 
-const isAway = ({ isBack, isAwaited, isStopped = false }: DaemonState) => !isBack && isAwaited && !isStopped;
+const isAway = ({ isBack, isAwaited, isStopped = false }: DaemonState) =>
+  !isBack && isAwaited && !isStopped;
 const differs = ({ lacks }: DaemonState) => lacks === "template";
 const isTroubled = ({ trouble }: DaemonState) => trouble !== undefined;
 
@@ -69,11 +70,20 @@ const isTroubled = ({ trouble }: DaemonState) => trouble !== undefined;
 const rules: readonly Rule[] = [
   {
     fate: "leave",
-    because: "its Deployment or its new Pod is refused: the next pass tries again, and the others go on",
+    because:
+      "its Deployment or its new Pod is refused: the next pass tries again, and the others go on",
     holds: ({ isRejected = false }) => isRejected,
   },
-  { fate: "make", because: "it is missing, and creating it stops nothing", holds: ({ lacks }) => lacks === "deployment" },
-  { fate: "relabel", because: "it has no Pod that would be stopped", holds: (state) => differs(state) && state.isStopped === true },
+  {
+    fate: "make",
+    because: "it is missing, and creating it stops nothing",
+    holds: ({ lacks }) => lacks === "deployment",
+  },
+  {
+    fate: "relabel",
+    because: "it has no Pod that would be stopped",
+    holds: (state) => differs(state) && state.isStopped === true,
+  },
   { fate: "ask", because: "it runs and differs", holds: (state) => differs(state) && state.isBack },
   {
     fate: "leave",
@@ -92,7 +102,8 @@ const rules: readonly Rule[] = [
   },
   {
     fate: "askFirst",
-    because: "it serves despite its trouble, and the change may fix it: until then no other daemon is stopped",
+    because:
+      "it serves despite its trouble, and the change may fix it: until then no other daemon is stopped",
     holds: (state) => differs(state) && isTroubled(state) && state.isAwaited && state.serves,
   },
   {
@@ -116,15 +127,28 @@ const rules: readonly Rule[] = [
 ];
 
 /** Sorts daemons by what to do with them; no daemon is stopped while another is on its way back. */
-export function decideRollout(daemons: readonly DaemonState[], options: RuleOptions = {}): RolloutDecision {
-  const fated = daemons.map((state) => ({ state, fate: rules.find(({ holds }) => holds(state, options))?.fate }));
+export function decideRollout(
+  daemons: readonly DaemonState[],
+  options: RuleOptions = {},
+): RolloutDecision {
+  const fated = daemons.map((state) => ({
+    state,
+    fate: rules.find(({ holds }) => holds(state, options))?.fate,
+  }));
   const of = (...fates: readonly Fate[]) =>
-    fated.flatMap(({ state, fate }) => (fate !== undefined && fates.includes(fate) ? [state.daemon] : []));
-  const awaited = fated.filter(({ state, fate }) => fate === "make" || (isAway(state) && fate !== "ask" && fate !== "askFirst"));
+    fated.flatMap(({ state, fate }) =>
+      fate !== undefined && fates.includes(fate) ? [state.daemon] : [],
+    );
+  const awaited = fated.filter(
+    ({ state, fate }) =>
+      fate === "make" || (isAway(state) && fate !== "ask" && fate !== "askFirst"),
+  );
   const first = of("askFirst");
   // behind a daemon that has failed for good, their turn would never come, not even for the rollback that mends them
   const isStalled = fated.some(({ state, fate }) => fate === "await" && isTroubled(state));
-  const overdue = isStalled ? fated.flatMap(({ state, fate }) => (fate === "last" && isTroubled(state) ? state.daemon : [])) : [];
+  const overdue = isStalled
+    ? fated.flatMap(({ state, fate }) => (fate === "last" && isTroubled(state) ? state.daemon : []))
+    : [];
   return {
     make: of("make"),
     relabel: of("relabel"),

@@ -1,15 +1,28 @@
-import { type Deployment, type KubeReader, namespaceOf, PersistentVolumeClaim } from "../../kube/index.ts";
+import {
+  type Deployment,
+  type KubeReader,
+  namespaceOf,
+  PersistentVolumeClaim,
+} from "../../kube/index.ts";
 import type { Trouble } from "../diagnosis/trouble.ts";
 
 /**
  * The trouble of a daemon whose claim a user has deleted; undefined without one. Only its Pod still keeps that claim, so a restart would
  * destroy the volume.
  */
-export async function deletedClaimTrouble(live: KubeReader, deployment: Deployment | undefined): Promise<Trouble | undefined> {
+export async function deletedClaimTrouble(
+  live: KubeReader,
+  deployment: Deployment | undefined,
+): Promise<Trouble | undefined> {
   if (deployment === undefined) return undefined;
-  const names = deployment.spec?.template.spec?.volumes?.flatMap(({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName ?? []);
+  const names = deployment.spec?.template.spec?.volumes?.flatMap(
+    ({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName ?? [],
+  );
   for (const name of names ?? []) {
-    const claim = await live.get(PersistentVolumeClaim, { namespace: namespaceOf(deployment), name });
+    const claim = await live.get(PersistentVolumeClaim, {
+      namespace: namespaceOf(deployment),
+      name,
+    });
     if (claim?.metadata.deletionTimestamp !== undefined)
       return {
         what: "is not restarted",

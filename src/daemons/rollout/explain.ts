@@ -24,7 +24,8 @@ function sayReason<Own>(reason: Held<Own>["why"], sayOwn: (why: Own) => string):
       return sayBehind(reason.why);
     case "noNode": {
       const { hostname, nodes, fields } = reason;
-      if (hostname === undefined) return `${sayUnfitNodes(nodes, fields)}, so it could not start again`;
+      if (hostname === undefined)
+        return `${sayUnfitNodes(nodes, fields)}, so it could not start again`;
       return `its node ${nodes.length === 0 ? `${hostname} is gone` : sayUnfitNodes(nodes, fields)}, so it could not start there again`;
     }
     case "own":
@@ -40,7 +41,8 @@ export function sayBehind(reason: BehindReason): string {
     case "isAt":
       return `it is still at ${sayLabel(reason.label)}`;
     case "stillRuns": {
-      const version = reason.version === undefined ? "" : sayLabel(formatCephVersion(reason.version));
+      const version =
+        reason.version === undefined ? "" : sayLabel(formatCephVersion(reason.version));
       return `Ceph reports ${reason.daemons} ${reason.daemons === 1 ? "daemon" : "daemons"} still running ${version}`;
     }
   }

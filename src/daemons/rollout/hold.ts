@@ -14,7 +14,12 @@ export type HoldReason<Own> =
   /** No change is left to apply, but the type has not reached the target version. */
   | { readonly type: "behind"; readonly why: BehindReason }
   /** No node takes its new Pod now. `hostname`: the node to which it is bound; that one is gone if `nodes` is empty. */
-  | { readonly type: "noNode"; readonly hostname: string | undefined; readonly nodes: readonly UnfitNode[]; readonly fields: FitFields }
+  | {
+      readonly type: "noNode";
+      readonly hostname: string | undefined;
+      readonly nodes: readonly UnfitNode[];
+      readonly fields: FitFields;
+    }
   | { readonly type: "own"; readonly why: Own };
 
 /** A daemon with a pending change, and why it has to wait. */

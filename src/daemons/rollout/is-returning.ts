@@ -14,5 +14,8 @@ export function isReturning(deployment: Deployment, now: number): boolean {
   // the condition may be from before the change
   if ((status?.observedGeneration ?? 0) < (metadata.generation ?? 0)) return true;
   const available = status?.conditions?.find(({ type }) => type === "Available");
-  return available?.status !== "False" || now - Date.parse(available.lastTransitionTime ?? "") <= patienceMs;
+  return (
+    available?.status !== "False" ||
+    now - Date.parse(available.lastTransitionTime ?? "") <= patienceMs
+  );
 }

@@ -13,15 +13,27 @@ const deployment = stored<Deployment>({
   apiVersion: "apps/v1",
   kind: "Deployment",
   metadata: { namespace: "rook-ceph", name: "rook-ceph-mon-a", generation: 2 },
-  spec: { replicas: 1, selector: {}, template: { spec: { containers: [{ name: "mon", image: "ceph:v20" }] } } },
+  spec: {
+    replicas: 1,
+    selector: {},
+    template: { spec: { containers: [{ name: "mon", image: "ceph:v20" }] } },
+  },
   status: { observedGeneration: 2, replicas: 1, updatedReplicas: 1, availableReplicas: 1 },
 });
 const refused = stored<Deployment>({
   ...deployment,
-  status: { observedGeneration: 2, conditions: [{ type: "ReplicaFailure", status: "True", message: "exceeded quota" }] },
+  status: {
+    observedGeneration: 2,
+    conditions: [{ type: "ReplicaFailure", status: "True", message: "exceeded quota" }],
+  },
 });
 /** A Pod of mon a; `isReady` as its condition and its container say. */
-const pod = (isReady: boolean, container: Partial<ContainerStatus>, more: Partial<Pod["metadata"]> = {}, status: Pod["status"] = {}) =>
+const pod = (
+  isReady: boolean,
+  container: Partial<ContainerStatus>,
+  more: Partial<Pod["metadata"]> = {},
+  status: Pod["status"] = {},
+) =>
   stored<Pod>({
     apiVersion: "v1",
     kind: "Pod",
@@ -35,52 +47,127 @@ const pod = (isReady: boolean, container: Partial<ContainerStatus>, more: Partia
     spec: { containers: [{ name: "mon", image: "ceph:v20" }] },
     status: {
       phase: "Running",
-      conditions: [{ type: "Ready", status: isReady ? "True" : "False", lastTransitionTime: ago(60) }],
-      containerStatuses: [{ name: "mon", image: "ceph:v20", imageID: "", ready: isReady, restartCount: 1, ...container }],
+      conditions: [
+        { type: "Ready", status: isReady ? "True" : "False", lastTransitionTime: ago(60) },
+      ],
+      containerStatuses: [
+        {
+          name: "mon",
+          image: "ceph:v20",
+          imageID: "",
+          ready: isReady,
+          restartCount: 1,
+          ...container,
+        },
+      ],
       ...status,
     },
   });
 const running = { state: { running: { startedAt: ago(60) } } };
 const killed = (secondsAgo: number) => ({
-  lastState: { terminated: { exitCode: 137, reason: "OOMKilled", startedAt: ago(secondsAgo + 9), finishedAt: ago(secondsAgo) } },
+  lastState: {
+    terminated: {
+      exitCode: 137,
+      reason: "OOMKilled",
+      startedAt: ago(secondsAgo + 9),
+      finishedAt: ago(secondsAgo),
+    },
+  },
 });
 const failed = (secondsAgo: number) => ({
-  lastState: { terminated: { exitCode: 1, reason: "Error", startedAt: ago(secondsAgo + 9), finishedAt: ago(secondsAgo) } },
+  lastState: {
+    terminated: {
+      exitCode: 1,
+      reason: "Error",
+      startedAt: ago(secondsAgo + 9),
+      finishedAt: ago(secondsAgo),
+    },
+  },
 });
-const evicted = pod(false, {}, { name: "a-0" }, { phase: "Failed", reason: "Evicted", message: "low on disk", containerStatuses: [] });
+const evicted = pod(
+  false,
+  {},
+  { name: "a-0" },
+  { phase: "Failed", reason: "Evicted", message: "low on disk", containerStatuses: [] },
+);
 
 describe("what keeps a daemon from running that Ceph does not report up", () => {
   test.each<[string, Stored<Deployment>, Stored<Pod>[], string | undefined]>([
     ["nothing if its Pod is ready", deployment, [pod(true, running)], undefined],
-    ["nothing if its Pod is ready, whatever killed it before", deployment, [pod(true, { ...running, ...killed(86_400) })], undefined],
+    [
+      "nothing if its Pod is ready, whatever killed it before",
+      deployment,
+      [pod(true, { ...running, ...killed(86_400) })],
+      undefined,
+    ],
     [
       "nothing if its Pod is ready, and was killed recently",
       deployment,
       [pod(true, { ...running, ...killed(30), restartCount: 3 })],
       undefined,
     ],
-    ["nothing if it restarts after one failure", deployment, [pod(false, { ...running, ...failed(30) })], undefined],
-    ["nothing if it restarts after it was killed once", deployment, [pod(false, { ...running, ...killed(30) })], undefined],
-    ["nothing if it restarts after old failures", deployment, [pod(false, { ...running, ...failed(3600), restartCount: 9 })], undefined],
+    [
+      "nothing if it restarts after one failure",
+      deployment,
+      [pod(false, { ...running, ...failed(30) })],
+      undefined,
+    ],
+    [
+      "nothing if it restarts after it was killed once",
+      deployment,
+      [pod(false, { ...running, ...killed(30) })],
+      undefined,
+    ],
+    [
+      "nothing if it restarts after old failures",
+      deployment,
+      [pod(false, { ...running, ...failed(3600), restartCount: 9 })],
+      undefined,
+    ],
     [
       "nothing if it is being re-created with its node",
       deployment,
       [pod(false, { state: { waiting: { reason: "ContainerCreating" } }, ...failed(30) })],
       undefined,
     ],
-    ["that it keeps failing", deployment, [pod(false, { ...running, ...failed(30), restartCount: 2 })], "is crash-looping"],
+    [
+      "that it keeps failing",
+      deployment,
+      [pod(false, { ...running, ...failed(30), restartCount: 2 })],
+      "is crash-looping",
+    ],
     [
       "that it waits for its restart",
       deployment,
       [pod(false, { state: { waiting: { reason: "CrashLoopBackOff" } }, ...failed(30) })],
       "is crash-looping",
     ],
-    ["that it keeps being killed", deployment, [pod(false, { ...running, ...killed(30), restartCount: 2 })], "was OOMKilled"],
+    [
+      "that it keeps being killed",
+      deployment,
+      [pod(false, { ...running, ...killed(30), restartCount: 2 })],
+      "was OOMKilled",
+    ],
     ["that the API server refuses its Pods", refused, [], "has no Pod"],
-    ["nothing if its Pod is ready, and only another one is refused", refused, [pod(true, running)], undefined],
+    [
+      "nothing if its Pod is ready, and only another one is refused",
+      refused,
+      [pod(true, running)],
+      undefined,
+    ],
     ["that it was evicted", deployment, [evicted], "was evicted"],
-    ["nothing if another Pod replaced an evicted one", deployment, [evicted, pod(false, running)], undefined],
-    ["nothing if its Pod is terminating", deployment, [pod(false, failed(30), { deletionTimestamp: ago(-30) })], undefined],
+    [
+      "nothing if another Pod replaced an evicted one",
+      deployment,
+      [evicted, pod(false, running)],
+      undefined,
+    ],
+    [
+      "nothing if its Pod is terminating",
+      deployment,
+      [pod(false, failed(30), { deletionTimestamp: ago(-30) })],
+      undefined,
+    ],
     [
       "nothing if its Pod is stuck terminating, as on a lost node",
       deployment,
@@ -94,10 +181,14 @@ describe("what keeps a daemon from running that Ceph does not report up", () => 
       "is scaled to 0",
     ],
   ])("%s", (_what, found, pods, expected) => {
-    const [state] = statesOf({ pods, now }, [{ daemon: "mon.a", wanted: found, found, lacks: "nothing" }], {
-      type: monType,
-      serves: () => false,
-    });
+    const [state] = statesOf(
+      { pods, now },
+      [{ daemon: "mon.a", wanted: found, found, lacks: "nothing" }],
+      {
+        type: monType,
+        serves: () => false,
+      },
+    );
 
     expect(state?.trouble?.what).toBe(expected);
   });

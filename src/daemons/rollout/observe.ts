@@ -18,10 +18,19 @@ export interface BuiltDaemon {
 }
 
 /** Compares a daemon's wanted Deployment with the one of its name. */
-export function compared(daemon: string, wanted: Named<Deployment>, deployments: readonly Stored<Deployment>[]): BuiltDaemon {
+export function compared(
+  daemon: string,
+  wanted: Named<Deployment>,
+  deployments: readonly Stored<Deployment>[],
+): BuiltDaemon {
   const [found] = named(deployments, wanted.metadata.name);
   const lacks = lackOf(wanted, found);
-  return { daemon, wanted: lacks === "nothing" && found !== undefined ? found : wanted, found, lacks };
+  return {
+    daemon,
+    wanted: lacks === "nothing" && found !== undefined ? found : wanted,
+    found,
+    lacks,
+  };
 }
 
 /** Those of the daemons that have these names. */
@@ -57,7 +66,8 @@ export function statesOf(
   daemons: readonly BuiltDaemon[],
   facts: DaemonFacts,
 ): DaemonState[] {
-  const { type, serves, isSteady, isAwaited, isStuck, keepsPod, changeKey, asGiven, isRejected } = facts;
+  const { type, serves, isSteady, isAwaited, isStuck, keepsPod, changeKey, asGiven, isRejected } =
+    facts;
   const podsOf = Map.groupBy(
     pods.filter((each) => appOf(each) === type.app),
     ({ metadata }) => `${type.type}.${metadata.labels?.["ceph_daemon_id"] ?? ""}`,
@@ -74,17 +84,22 @@ export function statesOf(
     };
     if (found === undefined) return { ...known, lacks: "deployment", isBack: false };
     const isScaledDown = found.spec?.replicas === 0;
-    const isBack = !isScaledDown && isSettled(found, false) && known.serves && (isSteady?.(daemon) ?? true);
+    const isBack =
+      !isScaledDown && isSettled(found, false) && known.serves && (isSteady?.(daemon) ?? true);
     const own = podsOf.get(daemon) ?? [];
     // a Pod within its grace period may keep its successor waiting; no change fixes that
-    const isReplaced = own.some(({ metadata: { deletionTimestamp: end } }) => end !== undefined && Date.parse(end) > now);
+    const isReplaced = own.some(
+      ({ metadata: { deletionTimestamp: end } }) => end !== undefined && Date.parse(end) > now,
+    );
     // a change fixes neither a lost node nor a Pod that is stuck terminating: both stay out of the diagnosis
     const staying = own.filter(({ metadata }) => metadata.deletionTimestamp === undefined);
     // a ready Pod has no trouble, whatever terminated it before: during an election Ceph reports no mon, although each may serve
     // of several Pods, each counts: the next change may repair a roll-out that is stuck
     const judged = isRolling(found) ? staying.filter((pod) => !isReady(pod)) : staying;
     const isFine = isBack || (!isScaledDown && (isReplaced || judged.some(isReady)));
-    const trouble = isFine ? undefined : deploymentTrouble(found, judged, { now, fields: type.fields });
+    const trouble = isFine
+      ? undefined
+      : deploymentTrouble(found, judged, { now, fields: type.fields });
     return {
       ...known,
       isStopped: isScaledDown,

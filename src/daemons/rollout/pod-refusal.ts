@@ -1,4 +1,13 @@
-import { Deployment, type Kube, missingRight, type Named, namespaceOf, Pod, parseQuantity, rejectionOf } from "../../kube/index.ts";
+import {
+  Deployment,
+  type Kube,
+  missingRight,
+  type Named,
+  namespaceOf,
+  Pod,
+  parseQuantity,
+  rejectionOf,
+} from "../../kube/index.ts";
 import { rejectionTrouble } from "../diagnosis/rejection-trouble.ts";
 import type { SettingFields } from "../diagnosis/setting-fields.ts";
 import type { Trouble } from "../diagnosis/trouble.ts";
@@ -11,15 +20,24 @@ import { applier } from "../names.ts";
  */
 export async function podRefusal(
   kube: Pick<Kube, "apply">,
-  { wanted, found }: { readonly wanted: Named<Deployment>; readonly found: Named<Deployment> | undefined },
+  {
+    wanted,
+    found,
+  }: { readonly wanted: Named<Deployment>; readonly found: Named<Deployment> | undefined },
   present: Pod | undefined,
 ): Promise<string | undefined> {
   const why = await tryPod(kube, wanted, present);
   if (why === undefined || fitsQuotaWithout(why, present)) return undefined;
   // a policy that also refuses the Pod that runs may concern the operator, who asks here, and not the ReplicaSet
-  if (!forAnyone.test(why) && (found === undefined || (await tryPod(kube, found, present)) !== undefined)) return undefined;
+  if (
+    !forAnyone.test(why) &&
+    (found === undefined || (await tryPod(kube, found, present)) !== undefined)
+  )
+    return undefined;
   // a Deployment that is rejected itself stops nothing, and its error is the first to mend
-  return (await rejectionOf(() => kube.apply(Deployment, wanted, asDryRun))) === undefined ? why : undefined;
+  return (await rejectionOf(() => kube.apply(Deployment, wanted, asDryRun))) === undefined
+    ? why
+    : undefined;
 }
 
 const asDryRun = { fieldManager: applier.fieldManager, dryRun: true } as const;
@@ -29,14 +47,26 @@ const forAnyone =
   /PriorityClass|violates PodSecurity|(exceeded|failed) quota|usage per|request ratio|looking up service account|failed calling webhook/;
 
 /** The API server's refusal of a Pod with the Deployment's template. */
-async function tryPod(kube: Pick<Kube, "apply">, deployment: Named<Deployment>, present: Pod | undefined): Promise<string | undefined> {
+async function tryPod(
+  kube: Pick<Kube, "apply">,
+  deployment: Named<Deployment>,
+  present: Pod | undefined,
+): Promise<string | undefined> {
   const [namespace, name] = [namespaceOf(deployment), deployment.metadata.name];
   const { metadata, spec } = deployment.spec?.template ?? {};
   if (spec === undefined) return undefined;
   const { labels = {}, annotations = {} } = metadata ?? {};
   // policies may exempt Pods by their owner
-  const ownerReferences = present?.metadata.ownerReferences?.map(({ blockOwnerDeletion: _needsRights, ...owner }) => owner) ?? [];
-  const pod: Pod = { apiVersion: "v1", kind: "Pod", metadata: { namespace, name, labels, annotations, ownerReferences }, spec };
+  const ownerReferences =
+    present?.metadata.ownerReferences?.map(
+      ({ blockOwnerDeletion: _needsRights, ...owner }) => owner,
+    ) ?? [];
+  const pod: Pod = {
+    apiVersion: "v1",
+    kind: "Pod",
+    metadata: { namespace, name, labels, annotations, ownerReferences },
+    spec,
+  };
   try {
     return await rejectionOf(() => kube.apply(Pod, pod, asDryRun));
   } catch (error) {
@@ -48,20 +78,27 @@ async function tryPod(kube: Pick<Kube, "apply">, deployment: Named<Deployment>, 
 
 /** The trouble of a Deployment that keeps its template because of this answer of `podRefusal`. */
 export function refusedPodTrouble(refusal: string, fields: SettingFields): Trouble {
-  return { ...rejectionTrouble(refusal, fields), what: "is not updated, because the API server would refuse its new Pod" };
+  return {
+    ...rejectionTrouble(refusal, fields),
+    what: "is not updated, because the API server would refuse its new Pod",
+  };
 }
 
 /** Whether a quota refused the Pod only because it still counts the one that it replaces. */
 function fitsQuotaWithout(refusal: string, present: Pod | undefined): boolean {
   const lists = /exceeded quota: .*requested: (\S+), used: (\S+), limited: (\S+)/.exec(refusal);
   if (lists === null) return false;
-  const [requested, used, limited] = lists.slice(1).map((list) => new Map(list.split(",").map(amountOf)));
+  const [requested, used, limited] = lists
+    .slice(1)
+    .map((list) => new Map(list.split(",").map(amountOf)));
   return [...(requested ?? [])].every(([name, amount]) => {
     const [, side = "requests", resource = ""] = /^(?:(requests|limits)\.)?(.*)$/.exec(name) ?? [];
     const amounts = (present?.spec?.containers ?? []).map(
       ({ resources }) => resources?.[side === "limits" ? side : "requests"]?.[resource],
     );
-    const freed = resource.endsWith("pods") ? 1 : amounts.reduce((sum, each) => sum + (parseQuantity(each ?? "0") ?? 0), 0);
+    const freed = resource.endsWith("pods")
+      ? 1
+      : amounts.reduce((sum, each) => sum + (parseQuantity(each ?? "0") ?? 0), 0);
     // fractions of a CPU do not add up exactly
     return amount + (used?.get(name) ?? 0) - freed <= (limited?.get(name) ?? 0) + 1e-6;
   });

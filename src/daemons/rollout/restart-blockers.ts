@@ -11,7 +11,11 @@ export type RestartBlocker =
   /** The Pod's own rules or requests exclude every node: a user has to change the spec or the nodes. */
   | { readonly type: "spec"; readonly nodes: readonly UnfitNode[] }
   /** The nodes that would take it are cordoned, tainted or not ready. `hostname`: the node to which it is bound, which may be gone. */
-  | { readonly type: "nodes"; readonly hostname: string | undefined; readonly nodes: readonly UnfitNode[] };
+  | {
+      readonly type: "nodes";
+      readonly hostname: string | undefined;
+      readonly nodes: readonly UnfitNode[];
+    };
 
 interface Asked {
   readonly namespace: string;
@@ -32,20 +36,29 @@ export async function restartBlockers(
   if (!asked.states.some(({ lacks }) => lacks === "template")) return new Map();
   const nodes = await kube.list(Node);
   const blockers = blockersAmong(nodes, asked);
-  const mayNeedOthers = ({ misfit }: UnfitNode) => misfit.type === "podAffinity" || misfit.type === "topologySpreadConstraints";
+  const mayNeedOthers = ({ misfit }: UnfitNode) =>
+    misfit.type === "podAffinity" || misfit.type === "topologySpreadConstraints";
   if (![...blockers.values()].some((blocker) => blocker.nodes.some(mayNeedOthers))) return blockers;
   // Pods that do not belong to the Ceph cluster may satisfy these rules
-  return blockersAmong(nodes, { ...asked, pods: await live.list(Pod, { namespace: asked.namespace }) });
+  return blockersAmong(nodes, {
+    ...asked,
+    pods: await live.list(Pod, { namespace: asked.namespace }),
+  });
 }
 
-function blockersAmong(nodes: readonly Stored<Node>[], { namespace, pods, daemons, states }: Asked): Map<string, RestartBlocker> {
+function blockersAmong(
+  nodes: readonly Stored<Node>[],
+  { namespace, pods, daemons, states }: Asked,
+): Map<string, RestartBlocker> {
   const fit = podFit(namespace, nodes, pods);
   const byHostname = Map.groupBy(nodes, hostnameOf);
   const nodesFor = (deployment: Deployment) => {
     const hostname = boundTo(deployment);
     return hostname === undefined ? nodes : (byHostname.get(hostname) ?? []);
   };
-  const changing = new Map(states.flatMap((state) => (state.lacks === "template" ? [[state.daemon, state] as const] : [])));
+  const changing = new Map(
+    states.flatMap((state) => (state.lacks === "template" ? [[state.daemon, state] as const] : [])),
+  );
   const blockers = new Map<string, RestartBlocker>();
   for (const { daemon, wanted, found } of daemons) {
     const state = changing.get(daemon);
@@ -53,8 +66,10 @@ function blockersAmong(nodes: readonly Stored<Node>[], { namespace, pods, daemon
     const now = unfitNodes(fit, wanted, nodesFor(wanted));
     if (now === undefined) continue;
     const tolerations = found.spec?.template.spec?.tolerations ?? [];
-    const inService = (deployment: Deployment) => nodesFor(deployment).map((node) => asIfInService(node, tolerations));
-    const lasting = nodesFor(wanted).length === 0 ? undefined : unfitNodes(fit, wanted, inService(wanted));
+    const inService = (deployment: Deployment) =>
+      nodesFor(deployment).map((node) => asIfInService(node, tolerations));
+    const lasting =
+      nodesFor(wanted).length === 0 ? undefined : unfitNodes(fit, wanted, inService(wanted));
     const runs = state.isBack || state.serves;
     if (lasting !== undefined && (runs || unfitNodes(fit, found, inService(found)) === undefined))
       blockers.set(daemon, { type: "spec", nodes: lasting });
@@ -64,7 +79,11 @@ function blockersAmong(nodes: readonly Stored<Node>[], { namespace, pods, daemon
 }
 
 /** The reason for each node that the node selector allows; undefined if one of them would take the Deployment's Pod. */
-function unfitNodes(fit: PodFit, { spec }: Deployment, nodes: readonly Stored<Node>[]): UnfitNode[] | undefined {
+function unfitNodes(
+  fit: PodFit,
+  { spec }: Deployment,
+  nodes: readonly Stored<Node>[],
+): UnfitNode[] | undefined {
   const unfit: UnfitNode[] = [];
   for (const node of nodes) {
     const misfit = fit({ template: spec?.template ?? {}, replaces: spec?.selector }, node);

@@ -85,7 +85,11 @@ export interface Rollout<Own> {
 export type StopChoice<Own> =
   | { readonly stop: readonly string[] }
   | {
-      readonly held: { readonly daemon: string; readonly why: Own; readonly recheckAfterMs?: number };
+      readonly held: {
+        readonly daemon: string;
+        readonly why: Own;
+        readonly recheckAfterMs?: number;
+      };
       readonly isRefused: boolean;
     };
 
@@ -116,7 +120,10 @@ export interface RolloutOptions<Own> extends Omit<DaemonFacts, "asGiven" | "isRe
   readonly afterChange?: (daemon: string, change: DeploymentChange) => Promise<void>;
   /** Why the next daemon must not be stopped; undefined if it may. Use `choose` if several may be stopped together. */
   readonly mayStop?: (daemon: string) => Promise<Own | undefined>;
-  readonly choose?: (candidates: readonly string[], states: readonly DaemonState[]) => Promise<StopChoice<Own>>;
+  readonly choose?: (
+    candidates: readonly string[],
+    states: readonly DaemonState[],
+  ) => Promise<StopChoice<Own>>;
 }
 
 /**
@@ -168,17 +175,31 @@ async function takeTurn<Own>(
     ({ daemon, build }) => compared(daemon, build(options.imageFor(daemon)), world.deployments),
   );
   const { asGiven, rejected } = unmoved;
-  const seen = statesOf(world, managed, { ...options, asGiven, isRejected: isRejectedBy(managed, rejected, options) });
-  const blockers = await restartBlockers(act, { namespace: world.context.namespace, pods: world.pods, daemons: managed, states: seen });
-  const states = seen.map((state) => (blockers.get(state.daemon)?.type === "spec" ? { ...state, isRejected: true } : state));
+  const seen = statesOf(world, managed, {
+    ...options,
+    asGiven,
+    isRejected: isRejectedBy(managed, rejected, options),
+  });
+  const blockers = await restartBlockers(act, {
+    namespace: world.context.namespace,
+    pods: world.pods,
+    daemons: managed,
+    states: seen,
+  });
+  const states = seen.map((state) =>
+    blockers.get(state.daemon)?.type === "spec" ? { ...state, isRejected: true } : state,
+  );
   const unfit = options.mayChange ? unfitOf(managed, blockers, options) : [];
   const decision = decideRollout(states, options);
-  const apply = (daemons: readonly string[]) => mapSomeAtOnce(among(managed, daemons), (each) => applyOne(act, each, options, unmoved));
+  const apply = (daemons: readonly string[]) =>
+    mapSomeAtOnce(among(managed, daemons), (each) => applyOne(act, each, options, unmoved));
   const pending = pendingOf(managed, states, options);
   const progress = progressOf(managed, states, options.goal);
   const result = (held?: Held<Own>, changed: readonly string[] = []): Rollout<Own> => ({
     pending,
-    moving: [...new Set([...decision.awaited, ...decision.cure, ...changed])].filter((daemon) => !rejected.has(daemon)),
+    moving: [...new Set([...decision.awaited, ...decision.cure, ...changed])].filter(
+      (daemon) => !rejected.has(daemon),
+    ),
     ...(held === undefined ? {} : { held }),
     ...(rejected.size + unfit.length === 0 ? {} : { rejected: [...rejected.values(), ...unfit] }),
     ...(unfit.length === 0 ? {} : { unfit }),
@@ -187,20 +208,34 @@ async function takeTurn<Own>(
 
   const atOnce = [...decision.make, ...decision.relabel, ...decision.cure];
   const [hasty] = atOnce;
-  if (hasty !== undefined && options.asSeen !== undefined && !(await options.asSeen())) return result(justChanged(hasty));
-  const isRefused = (daemons: readonly string[]) => refusesPod(world, act, { daemons, managed, states }, options, unmoved);
-  if ((await isRefused(decision.cure)) || (await keepDeletedClaims(act, among(managed, decision.cure), unmoved))) return result();
+  if (hasty !== undefined && options.asSeen !== undefined && !(await options.asSeen()))
+    return result(justChanged(hasty));
+  const isRefused = (daemons: readonly string[]) =>
+    refusesPod(world, act, { daemons, managed, states }, options, unmoved);
+  if (
+    (await isRefused(decision.cure)) ||
+    (await keepDeletedClaims(act, among(managed, decision.cure), unmoved))
+  )
+    return result();
   // a pass that looked for all missing Deployments first might reach its time limit before it creates one, and so might the next
   const missing = new Set(options.asSeen === undefined ? decision.make : []);
   for (const some of portionsOf(atOnce)) {
     const unsure = some.filter((daemon) => missing.has(daemon));
-    await apply([...(await goneIndeed(act, managed, unsure)), ...some.filter((daemon) => !missing.has(daemon))]);
+    await apply([
+      ...(await goneIndeed(act, managed, unsure)),
+      ...some.filter((daemon) => !missing.has(daemon)),
+    ]);
   }
 
   const [next] = [...decision.candidates, ...decision.last];
   // the pass decides on what it read at its start; the next pass reports what this one changed
   const behind = next === undefined && pending.length === 0 ? options.behind?.() : undefined;
-  if (behind !== undefined) return result({ daemon: behind.daemon, why: { type: "behind", why: behind.why }, recheckAfterMs: 2000 });
+  if (behind !== undefined)
+    return result({
+      daemon: behind.daemon,
+      why: { type: "behind", why: behind.why },
+      recheckAfterMs: 2000,
+    });
   if (next === undefined) return result();
   const obstacle = obstacleTo<Own>(decision, options.mayChange);
   if (obstacle !== undefined) return result({ daemon: next, why: obstacle });
@@ -209,13 +244,18 @@ async function takeTurn<Own>(
   // daemons that no other waits for come last, or when the others may need them
   const isDueForLast = "held" in choice ? choice.isRefused : stop.length === 0;
   const change = isDueForLast ? decision.last : stop;
-  if (change.length > 0 && !(await (options.asSeen?.() ?? areAsSeen(world, act, options, managed)))) return result(justChanged(next));
-  if ((await isRefused(stop)) || (await keepDeletedClaims(act, among(managed, change), unmoved))) return result();
+  if (change.length > 0 && !(await (options.asSeen?.() ?? areAsSeen(world, act, options, managed))))
+    return result(justChanged(next));
+  if ((await isRefused(stop)) || (await keepDeletedClaims(act, among(managed, change), unmoved)))
+    return result();
   await apply(change);
   return result("held" in choice ? choice.held : undefined, change);
 }
 
-const fitFieldsOf = (daemon: string, { type, fieldsOf, ruleField }: Pick<RolloutOptions<unknown>, FieldOptions>): FitFields => ({
+const fitFieldsOf = (
+  daemon: string,
+  { type, fieldsOf, ruleField }: Pick<RolloutOptions<unknown>, FieldOptions>,
+): FitFields => ({
   ...(fieldsOf?.(daemon) ?? type.fields),
   ruleField,
 });
@@ -231,7 +271,12 @@ function unfitOf(
   return managed.flatMap(({ daemon, wanted }) => {
     const blocker = blockers.get(daemon);
     if (blocker?.type !== "spec") return [];
-    return [{ object: `Deployment ${wanted.metadata.name}`, trouble: unfitTrouble(blocker.nodes, fitFieldsOf(daemon, options)) }];
+    return [
+      {
+        object: `Deployment ${wanted.metadata.name}`,
+        trouble: unfitTrouble(blocker.nodes, fitFieldsOf(daemon, options)),
+      },
+    ];
   });
 }
 
@@ -242,7 +287,15 @@ function unfitOf(
 async function refusesPod(
   { pods }: RolloutWorld,
   { kube }: RolloutAct,
-  { daemons, managed, states }: { daemons: readonly string[]; managed: readonly BuiltDaemon[]; states: readonly DaemonState[] },
+  {
+    daemons,
+    managed,
+    states,
+  }: {
+    daemons: readonly string[];
+    managed: readonly BuiltDaemon[];
+    states: readonly DaemonState[];
+  },
   options: Pick<RolloutOptions<unknown>, "changeKey" | FieldOptions>,
   { rejected }: Unmoved,
 ): Promise<boolean> {
@@ -261,11 +314,16 @@ async function refusesPod(
 }
 
 /** Whether the Pod of one of these daemons keeps a deleted claim, which is then recorded. */
-async function keepDeletedClaims({ live }: RolloutAct, daemons: readonly BuiltDaemon[], { rejected }: Unmoved): Promise<boolean> {
+async function keepDeletedClaims(
+  { live }: RolloutAct,
+  daemons: readonly BuiltDaemon[],
+  { rejected }: Unmoved,
+): Promise<boolean> {
   const before = rejected.size;
   await mapSomeAtOnce(daemons, async ({ daemon, wanted, found }) => {
     const trouble = await deletedClaimTrouble(live, found);
-    if (trouble !== undefined) rejected.set(daemon, { object: `Deployment ${wanted.metadata.name}`, trouble });
+    if (trouble !== undefined)
+      rejected.set(daemon, { object: `Deployment ${wanted.metadata.name}`, trouble });
   });
   return rejected.size > before;
 }
@@ -274,13 +332,19 @@ async function keepDeletedClaims({ live }: RolloutAct, daemons: readonly BuiltDa
 async function applyOne(
   act: RolloutAct,
   { daemon, wanted, found }: BuiltDaemon,
-  { type, fieldsOf, prepare, afterChange }: Pick<RolloutOptions<unknown>, "type" | "fieldsOf" | "prepare" | "afterChange">,
+  {
+    type,
+    fieldsOf,
+    prepare,
+    afterChange,
+  }: Pick<RolloutOptions<unknown>, "type" | "fieldsOf" | "prepare" | "afterChange">,
   { asGiven, rejected }: Unmoved,
 ): Promise<void> {
   await prepare?.(daemon);
   const why = await rejectionOf(async () => {
     const applied = (await act.apply(Deployment, wanted)) as Deployment;
-    if (found !== undefined && applied.metadata.resourceVersion === found.metadata.resourceVersion) asGiven.add(daemon);
+    if (found !== undefined && applied.metadata.resourceVersion === found.metadata.resourceVersion)
+      asGiven.add(daemon);
     else await afterChange?.(daemon, { found, applied });
   });
   if (why === undefined) return;
@@ -295,24 +359,43 @@ function isRejectedBy(
   { changeKey }: Pick<DaemonFacts, "changeKey">,
 ): (daemon: string) => boolean {
   // a quota may forbid only new Deployments
-  const isThere = new Set(managed.flatMap(({ daemon, found }) => (found === undefined ? [] : [daemon])));
+  const isThere = new Set(
+    managed.flatMap(({ daemon, found }) => (found === undefined ? [] : [daemon])),
+  );
   const changeOf = (daemon: string) => `${isThere.has(daemon)} ${changeKey?.(daemon) ?? ""}`;
   const keys = Map.groupBy(rejected.keys(), changeOf);
-  return (daemon) => rejected.has(daemon) || (keys.get(changeOf(daemon))?.length ?? 0) >= mostRejections;
+  return (daemon) =>
+    rejected.has(daemon) || (keys.get(changeOf(daemon))?.length ?? 0) >= mostRejections;
 }
 
-const justChanged = (daemon: string): Held<never> => ({ daemon, why: { type: "justChanged" }, recheckAfterMs: 1000 });
+const justChanged = (daemon: string): Held<never> => ({
+  daemon,
+  why: { type: "justChanged" },
+  recheckAfterMs: 1000,
+});
 
 /** Why no daemon of the type may be stopped now, whatever Ceph says. */
-function obstacleTo<Own>({ awaited: [awaited] }: RolloutDecision, mayChange: boolean): HoldReason<Own> | undefined {
+function obstacleTo<Own>(
+  { awaited: [awaited] }: RolloutDecision,
+  mayChange: boolean,
+): HoldReason<Own> | undefined {
   if (!mayChange) return { type: "notItsTurn" };
   return awaited === undefined ? undefined : { type: "awaits", daemon: awaited };
 }
 
-function pendingOf(managed: readonly BuiltDaemon[], states: readonly DaemonState[], { serves }: Pick<DaemonFacts, "serves">): string[] {
-  const different = new Set(states.filter(({ lacks }) => lacks !== "nothing").map(({ daemon }) => daemon));
+function pendingOf(
+  managed: readonly BuiltDaemon[],
+  states: readonly DaemonState[],
+  { serves }: Pick<DaemonFacts, "serves">,
+): string[] {
+  const different = new Set(
+    states.filter(({ lacks }) => lacks !== "nothing").map(({ daemon }) => daemon),
+  );
   return managed
-    .filter(({ daemon, found }) => different.has(daemon) || found === undefined || !isSettled(found, serves(daemon)))
+    .filter(
+      ({ daemon, found }) =>
+        different.has(daemon) || found === undefined || !isSettled(found, serves(daemon)),
+    )
     .map(({ daemon }) => daemon);
 }
 
@@ -320,7 +403,11 @@ function pendingOf(managed: readonly BuiltDaemon[], states: readonly DaemonState
  * The daemons whose Deployments are missing in the API server, too, and not only in the operator's cache. An existing Deployment without
  * the labels by which the operator finds it gets them back; the next pass sees it.
  */
-async function goneIndeed(act: RolloutAct, managed: readonly BuiltDaemon[], missing: readonly string[]): Promise<string[]> {
+async function goneIndeed(
+  act: RolloutAct,
+  managed: readonly BuiltDaemon[],
+  missing: readonly string[],
+): Promise<string[]> {
   const gone = await mapSomeAtOnce(among(managed, missing), async ({ daemon, wanted }) => {
     const found = await act.live.get(Deployment, keyOf(wanted));
     if (found !== undefined) await makeFindable(act, found, wanted);
@@ -330,12 +417,20 @@ async function goneIndeed(act: RolloutAct, managed: readonly BuiltDaemon[], miss
 }
 
 /** Restores a Deployment's labels, except the version, which says what it runs. */
-async function makeFindable(act: RolloutAct, { metadata }: Stored<Deployment>, wanted: Deployment): Promise<void> {
+async function makeFindable(
+  act: RolloutAct,
+  { metadata }: Stored<Deployment>,
+  wanted: Deployment,
+): Promise<void> {
   const { [cephVersionLabel]: _version, ...labels } = wanted.metadata.labels ?? {};
-  const isFound = ["app", "rook_cluster"].every((label) => metadata.labels?.[label] === labels[label]);
+  const isFound = ["app", "rook_cluster"].every(
+    (label) => metadata.labels?.[label] === labels[label],
+  );
   if (isFound || metadata.labels?.[doNotReconcileLabel] !== undefined) return;
   const { uid, resourceVersion } = metadata;
-  await act.kube.mergePatch(Deployment, keyOf(wanted), { metadata: { uid, resourceVersion, labels } });
+  await act.kube.mergePatch(Deployment, keyOf(wanted), {
+    metadata: { uid, resourceVersion, labels },
+  });
 }
 
 /** Whether the Deployments of this type are unchanged in the API server: a daemon whose Deployment changed meanwhile is stopping. */
@@ -345,9 +440,17 @@ async function areAsSeen(
   { type }: Pick<DaemonFacts, "type">,
   managed: readonly BuiltDaemon[],
 ): Promise<boolean> {
-  const now = await live.list(Deployment, { namespace, labels: { app: type.app, rook_cluster: namespace } });
-  const versions = new Map(now.map((deployment) => [deployment.metadata.name, specVersionOf(deployment)]));
-  return managed.every(({ found }) => found === undefined || versions.get(found.metadata.name) === specVersionOf(found));
+  const now = await live.list(Deployment, {
+    namespace,
+    labels: { app: type.app, rook_cluster: namespace },
+  });
+  const versions = new Map(
+    now.map((deployment) => [deployment.metadata.name, specVersionOf(deployment)]),
+  );
+  return managed.every(
+    ({ found }) =>
+      found === undefined || versions.get(found.metadata.name) === specVersionOf(found),
+  );
 }
 
 /** Candidates whose nodes take no Pods now come last, and do not delay the others. */
@@ -362,9 +465,17 @@ async function choose<Own>(
   const free = candidates.filter((daemon) => !blockers.has(daemon));
   const blocker = blockers.get(first);
   if (free.length === 0 && blocker?.type === "nodes")
-    return { held: { daemon: first, why: { ...blocker, type: "noNode", fields: fitFieldsOf(first, options) } }, isRefused: true };
+    return {
+      held: {
+        daemon: first,
+        why: { ...blocker, type: "noNode", fields: fitFieldsOf(first, options) },
+      },
+      isRefused: true,
+    };
   const choice = await askKind(free, states, options);
-  return "held" in choice ? { ...choice, held: { ...choice.held, why: { type: "own", why: choice.held.why } } } : choice;
+  return "held" in choice
+    ? { ...choice, held: { ...choice.held, why: { type: "own", why: choice.held.why } } }
+    : choice;
 }
 
 async function askKind<Own>(
@@ -379,14 +490,25 @@ async function askKind<Own>(
   return why === undefined ? { stop: [first] } : { held: { daemon: first, why }, isRefused: true };
 }
 
-function progressOf(managed: readonly BuiltDaemon[], states: readonly DaemonState[], goal: BuiltImage | undefined): Progress | undefined {
-  const images = new Map(managed.map(({ daemon, found }) => [daemon, found && imageOfDeployment(found)?.image]));
-  const hasGoal = ({ daemon }: DaemonState) => goal !== undefined && images.get(daemon) === goal.image;
+function progressOf(
+  managed: readonly BuiltDaemon[],
+  states: readonly DaemonState[],
+  goal: BuiltImage | undefined,
+): Progress | undefined {
+  const images = new Map(
+    managed.map(({ daemon, found }) => [daemon, found && imageOfDeployment(found)?.image]),
+  );
+  const hasGoal = ({ daemon }: DaemonState) =>
+    goal !== undefined && images.get(daemon) === goal.image;
   const isThere = (state: DaemonState) =>
-    state.lacks !== "template" && state.lacks !== "deployment" && state.isBack && (goal === undefined || hasGoal(state));
+    state.lacks !== "template" &&
+    state.lacks !== "deployment" &&
+    state.isBack &&
+    (goal === undefined || hasGoal(state));
   const done = states.filter(isThere).length;
   const isUnderWay =
-    states.some(({ lacks }) => lacks === "template") || (goal !== undefined && done < states.length && states.some(hasGoal));
+    states.some(({ lacks }) => lacks === "template") ||
+    (goal !== undefined && done < states.length && states.some(hasGoal));
   if (!isUnderWay) return undefined;
   return { done, of: states.length, ...(goal === undefined ? {} : { label: goal.label }) };
 }

@@ -7,7 +7,12 @@ import { certificates } from "./certificates.ts";
 import { Certificate, CertificateRequest, Issuer } from "./kinds.ts";
 
 const key = (name: string) => ({ namespace: "default", name });
-const spec = { secretName: "tls", issuerName: "root", dnsNames: ["a.example.org", "*.b.example.org"], durationSeconds: 900 };
+const spec = {
+  secretName: "tls",
+  issuerName: "root",
+  dnsNames: ["a.example.org", "*.b.example.org"],
+  durationSeconds: 900,
+};
 
 async function cluster() {
   const clock = createVirtualClock();
@@ -19,7 +24,8 @@ async function cluster() {
   await kube.create(Certificate, Certificate.build(key("web"), spec));
   await manager.reconcile(Issuer, key("root"));
   const pass = () => manager.reconcile(Certificate, key("web"));
-  const pem = async (name: string, field: string) => atob((await kube.get(Secret, key(name)))?.data?.[field] ?? "");
+  const pem = async (name: string, field: string) =>
+    atob((await kube.get(Secret, key(name)))?.data?.[field] ?? "");
   return {
     clock,
     kube,
@@ -37,7 +43,10 @@ async function cluster() {
     },
     conditions: async () => {
       const found = await kube.get(Certificate, key("web"));
-      const [ready, issuing] = [currentCondition(found, "Ready"), currentCondition(found, "Issuing")];
+      const [ready, issuing] = [
+        currentCondition(found, "Ready"),
+        currentCondition(found, "Issuing"),
+      ];
       return `Ready=${ready?.status} Issuing=${issuing?.status} ${ready?.reason}`;
     },
   };
@@ -50,7 +59,10 @@ test("a Certificate gets a Secret with its names, signed by the Issuer", async (
   await issue();
   expect(await conditions()).toBe("Ready=True Issuing=False Valid");
   const certificate = await issued();
-  expect([certificate.subjectAltName, certificate.ca]).toEqual(["DNS:a.example.org, DNS:*.b.example.org", false]);
+  expect([certificate.subjectAltName, certificate.ca]).toEqual([
+    "DNS:a.example.org, DNS:*.b.example.org",
+    false,
+  ]);
   expect(await pem("tls", "ca.crt")).toBe(await pem("root-ca", "tls.crt"));
   expect(certificate.verify(new X509Certificate(await pem("tls", "ca.crt")).publicKey)).toBe(true);
 });
@@ -70,23 +82,28 @@ test("it stays Ready while it is renewed, until it expires", async () => {
   expect((await issued()).serialNumber).not.toBe(serialNumber);
 });
 
-test.each([{ dnsNames: ["c.example.org"] }, { durationSeconds: 1800 }, { issuerName: "other" }])("%j issues it again", async (change) => {
-  const { kube, manager, pass, issue, conditions } = await cluster();
-  await kube.create(Issuer, Issuer.build(key("other"), {}));
-  await manager.reconcile(Issuer, key("other"));
-  await issue();
-  await kube.mergePatch(Certificate, key("web"), { spec: change });
-  await pass();
-  expect(await conditions()).toBe("Ready=False Issuing=True SpecChanged");
-  await issue();
-  expect(await conditions()).toBe("Ready=True Issuing=False Valid");
-});
+test.each([{ dnsNames: ["c.example.org"] }, { durationSeconds: 1800 }, { issuerName: "other" }])(
+  "%j issues it again",
+  async (change) => {
+    const { kube, manager, pass, issue, conditions } = await cluster();
+    await kube.create(Issuer, Issuer.build(key("other"), {}));
+    await manager.reconcile(Issuer, key("other"));
+    await issue();
+    await kube.mergePatch(Certificate, key("web"), { spec: change });
+    await pass();
+    expect(await conditions()).toBe("Ready=False Issuing=True SpecChanged");
+    await issue();
+    expect(await conditions()).toBe("Ready=True Issuing=False Valid");
+  },
+);
 
 test("it names a missing Issuer, and follows when the name is corrected", async () => {
   const { kube, issue, conditions } = await cluster();
   await kube.mergePatch(Certificate, key("web"), { spec: { issuerName: "other" } });
   await issue();
-  expect(currentCondition(await kube.get(Certificate, key("web")), "Ready")?.message).toBe("Issuer other does not exist.");
+  expect(currentCondition(await kube.get(Certificate, key("web")), "Ready")?.message).toBe(
+    "Issuer other does not exist.",
+  );
   await kube.mergePatch(Certificate, key("web"), { spec });
   await issue();
   expect(await conditions()).toBe("Ready=True Issuing=False Valid");
@@ -105,13 +122,23 @@ test("an Issuer reports a damaged authority, and does not replace it", async () 
   const { kube, manager, pem } = await cluster();
   await kube.mergePatch(Secret, key("root-ca"), { data: { "tls.crt": btoa("damaged") } });
   await manager.reconcile(Issuer, key("root"));
-  expect(currentCondition(await kube.get(Issuer, key("root")), "Ready")).toMatchObject({ status: "False", reason: "Damaged" });
+  expect(currentCondition(await kube.get(Issuer, key("root")), "Ready")).toMatchObject({
+    status: "False",
+    reason: "Damaged",
+  });
   expect(await pem("root-ca", "tls.crt")).toBe("damaged");
 });
 
 test("an unreadable request is reported", async () => {
   const { kube, manager } = await cluster();
-  await kube.create(CertificateRequest, CertificateRequest.build(key("odd"), { issuerName: "root", request: "Hello" }));
-  await expect(manager.reconcile(CertificateRequest, key("odd"))).rejects.toThrow("spec.request is no signed PKCS #10 request");
-  expect(currentCondition(await kube.get(CertificateRequest, key("odd")), "Ready")?.reason).toBe("InvalidSpec");
+  await kube.create(
+    CertificateRequest,
+    CertificateRequest.build(key("odd"), { issuerName: "root", request: "Hello" }),
+  );
+  await expect(manager.reconcile(CertificateRequest, key("odd"))).rejects.toThrow(
+    "spec.request is no signed PKCS #10 request",
+  );
+  expect(currentCondition(await kube.get(CertificateRequest, key("odd")), "Ready")?.reason).toBe(
+    "InvalidSpec",
+  );
 });

@@ -19,15 +19,22 @@ const durationSeconds = z
 export const Issuer = defineResource({
   group,
   kind: "Issuer",
-  description: "A certificate authority. Its key and certificate are in the Secret NAME-ca, which is created if it is missing.",
+  description:
+    "A certificate authority. Its key and certificate are in the Secret NAME-ca, which is created if it is missing.",
   spec: z.object({}),
 });
 
 export const Certificate = defineResource({
   group,
   kind: "Certificate",
-  description: "A TLS Secret that is renewed after two thirds of its lifetime, and issued again after a change.",
-  spec: z.object({ secretName: name, issuerName: name, dnsNames: z.array(dnsName).min(1).max(100), durationSeconds }),
+  description:
+    "A TLS Secret that is renewed after two thirds of its lifetime, and issued again after a change.",
+  spec: z.object({
+    secretName: name,
+    issuerName: name,
+    dnsNames: z.array(dnsName).min(1).max(100),
+    durationSeconds,
+  }),
   status: z.object({ notAfter: z.string() }),
   columns: [{ name: "Expires", type: "string", jsonPath: ".status.notAfter" }],
 });

@@ -1,4 +1,10 @@
-import { createPrivateKey, createPublicKey, generateKeyPairSync, subtle, X509Certificate } from "node:crypto";
+import {
+  createPrivateKey,
+  createPublicKey,
+  generateKeyPairSync,
+  subtle,
+  X509Certificate,
+} from "node:crypto";
 import * as x509 from "@peculiar/x509";
 import { TerminalError } from "jackdaw/runtime";
 
@@ -6,23 +12,35 @@ const algorithm = { name: "ECDSA", namedCurve: "P-256", hash: "SHA-256" } as con
 
 /** A new private key. Keys, requests and certificates are in PEM format, and times in milliseconds since 1970. */
 export function createKey(): string {
-  return generateKeyPairSync("ec", algorithm).privateKey.export({ type: "pkcs8", format: "pem" }).toString();
+  return generateKeyPairSync("ec", algorithm)
+    .privateKey.export({ type: "pkcs8", format: "pem" })
+    .toString();
 }
 
 /** What a certificate says; undefined if it cannot be read, or belongs to another key. */
-export function readCertificate(pem: string, key: string): { dnsNames: string[]; notBefore: number; notAfter: number } | undefined {
+export function readCertificate(
+  pem: string,
+  key: string,
+): { dnsNames: string[]; notBefore: number; notAfter: number } | undefined {
   try {
     const found = new X509Certificate(pem);
-    const dnsNames = (found.subjectAltName ?? "").split(", ").map((each) => each.replace(/^DNS:/, ""));
+    const dnsNames = (found.subjectAltName ?? "")
+      .split(", ")
+      .map((each) => each.replace(/^DNS:/, ""));
     const [notBefore, notAfter] = [Date.parse(found.validFrom), Date.parse(found.validTo)];
-    return found.checkPrivateKey(createPrivateKey(key)) ? { dnsNames, notBefore, notAfter } : undefined;
+    return found.checkPrivateKey(createPrivateKey(key))
+      ? { dnsNames, notBefore, notAfter }
+      : undefined;
   } catch {
     return undefined;
   }
 }
 
 export async function createAuthority(key: string, name: string, now: number): Promise<string> {
-  const extensions = [new x509.BasicConstraintsExtension(true, 0, true), new x509.KeyUsagesExtension(x509.KeyUsageFlags.keyCertSign, true)];
+  const extensions = [
+    new x509.BasicConstraintsExtension(true, 0, true),
+    new x509.KeyUsagesExtension(x509.KeyUsageFlags.keyCertSign, true),
+  ];
   const keys = await importKeys(key);
   const made = await x509.X509CertificateGenerator.createSelfSigned({
     name: [{ CN: [name.slice(0, 64)] }],
@@ -51,10 +69,17 @@ export async function createRequest(key: string, dnsNames: readonly string[]): P
 }
 
 /** Takes only the key and the names from the request, so that it cannot ask to be an authority. */
-export async function sign(pem: string, ca: { key: string; certificate: string }, from: number, seconds: number): Promise<string> {
+export async function sign(
+  pem: string,
+  ca: { key: string; certificate: string },
+  from: number,
+  seconds: number,
+): Promise<string> {
   const request = await readRequest(pem).catch(() => undefined);
   if (request === undefined)
-    throw new TerminalError("spec.request is no signed PKCS #10 request in PEM format.", { reason: "InvalidSpec" });
+    throw new TerminalError("spec.request is no signed PKCS #10 request in PEM format.", {
+      reason: "InvalidSpec",
+    });
   const authority = new x509.X509Certificate(ca.certificate);
   const made = await x509.X509CertificateGenerator.create({
     issuer: authority.subjectName,
@@ -62,7 +87,10 @@ export async function sign(pem: string, ca: { key: string; certificate: string }
     notAfter: new Date(from + seconds * 1000),
     publicKey: request.publicKey,
     signingKey: (await importKeys(ca.key)).privateKey,
-    extensions: [...request.getExtensions("2.5.29.17"), await x509.AuthorityKeyIdentifierExtension.create(authority.publicKey)],
+    extensions: [
+      ...request.getExtensions("2.5.29.17"),
+      await x509.AuthorityKeyIdentifierExtension.create(authority.publicKey),
+    ],
   });
   return `${made.toString()}\n`;
 }
@@ -73,7 +101,19 @@ async function readRequest(pem: string) {
 }
 
 async function importKeys(pem: string) {
-  const privateKey = await subtle.importKey("jwk", createPrivateKey(pem).export({ format: "jwk" }), algorithm, false, ["sign"]);
-  const publicKey = await subtle.importKey("jwk", createPublicKey(pem).export({ format: "jwk" }), algorithm, true, ["verify"]);
+  const privateKey = await subtle.importKey(
+    "jwk",
+    createPrivateKey(pem).export({ format: "jwk" }),
+    algorithm,
+    false,
+    ["sign"],
+  );
+  const publicKey = await subtle.importKey(
+    "jwk",
+    createPublicKey(pem).export({ format: "jwk" }),
+    algorithm,
+    true,
+    ["verify"],
+  );
   return { privateKey, publicKey };
 }

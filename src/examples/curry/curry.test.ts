@@ -18,7 +18,14 @@ async function kitchen() {
 }
 
 test("the next action follows from the conditions alone", () => {
-  const seen: Conditions = { CarrotsCut: true, PotatoesCut: true, MeatCooked: true, WaterAdded: false, Simmered: false, Ready: false };
+  const seen: Conditions = {
+    CarrotsCut: true,
+    PotatoesCut: true,
+    MeatCooked: true,
+    WaterAdded: false,
+    Simmered: false,
+    Ready: false,
+  };
   expect(nextAction(seen)).toBe("AddWater");
   expect(nextAction({ ...seen, WaterAdded: true })).toBe("Simmer");
   expect(nextAction({ ...seen, CarrotsCut: false })).toBe("CutCarrots");
@@ -31,7 +38,10 @@ test("a pass takes one action", async () => {
   expect(await pot()).toEqual({ carrots: "200 g" });
   await manager.reconcile(Curry, key);
   expect(await pot()).toEqual({ carrots: "200 g", potatoes: "400 g" });
-  expect(currentCondition(await dinner(), "Ready")).toMatchObject({ status: "False", message: "The next action is CutPotatoes." });
+  expect(currentCondition(await dinner(), "Ready")).toMatchObject({
+    status: "False",
+    message: "The next action is CutPotatoes.",
+  });
 });
 
 test("the curry simmers for its time, is served, and then causes no write", async () => {
@@ -42,7 +52,13 @@ test("the curry simmers for its time, is served, and then causes no write", asyn
   expect(isConditionTrue(await dinner(), "Simmered")).toBe(false);
   await clock.advance(200);
   expect(isConditionTrue(await dinner(), "Ready")).toBe(true);
-  expect(await pot()).toEqual({ carrots: "200 g", potatoes: "400 g", meat: "320 g", water: "800 ml", dish: "Curry for 4" });
+  expect(await pot()).toEqual({
+    carrots: "200 g",
+    potatoes: "400 g",
+    meat: "320 g",
+    water: "800 ml",
+    dish: "Curry for 4",
+  });
   kube.clearWrites();
   expect(await manager.reconcile(Curry, key)).toEqual({});
   expect(kube.writes()).toEqual([]);
@@ -57,7 +73,10 @@ test.each([
   await clock.advance(10_000);
   await kube.mergePatch<ConfigMap | Curry>(kind, key, patch);
   await clock.advance(1_000);
-  expect(currentCondition(await dinner(), "Ready")).toMatchObject({ status: "False", message: "The next action is Simmer." });
+  expect(currentCondition(await dinner(), "Ready")).toMatchObject({
+    status: "False",
+    message: "The next action is Simmer.",
+  });
   await clock.advance(5_000);
   expect(await pot()).toMatchObject({ dish });
 });

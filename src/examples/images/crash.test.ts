@@ -1,5 +1,11 @@
 import { describe, expect, test } from "@jest/globals";
-import { type AnyFaultKind, crashTest, type OperatorParts, type Workload, type World } from "jackdaw/crashtest";
+import {
+  type AnyFaultKind,
+  crashTest,
+  type OperatorParts,
+  type Workload,
+  type World,
+} from "jackdaw/crashtest";
 import { Job, type Kind, type KubeObject, type Pod } from "jackdaw/kube";
 import { isConditionTrue } from "jackdaw/runtime";
 import { problemsOf, type Spoil, withFault } from "../../../test/support/seed-fault.ts";
@@ -7,7 +13,10 @@ import { images } from "./images.ts";
 import { Build, Ensure, Image } from "./kinds.ts";
 
 const [first, second] = ["1".repeat(40), "2".repeat(40)];
-const app = Image.build({ name: "app" }, { repository: "https://example.org/app.git", destination: "example.org/app" });
+const app = Image.build(
+  { name: "app" },
+  { repository: "https://example.org/app.git", destination: "example.org/app" },
+);
 
 /** The branch, and every push to the registry: an image that is built twice is there twice. */
 interface Servers {
@@ -35,7 +44,11 @@ function hasPushed({ user, service }: World<Servers>, ...revisions: string[]): v
   expect(user.list(Ensure).map(({ spec }) => spec.revision)).toEqual([service.head]);
 }
 
-const create: Workload<Servers> = { name: "create", act: ({ user }) => user.create(Image, app), check: (world) => hasPushed(world, first) };
+const create: Workload<Servers> = {
+  name: "create",
+  act: ({ user }) => user.create(Image, app),
+  check: (world) => hasPushed(world, first),
+};
 const commit: Workload<Servers, AnyFaultKind> = {
   name: "commit",
   before: create.act,
@@ -55,19 +68,31 @@ const remove: Workload<Servers> = {
 crashTest({ ...scenario, workloads: [create, commit, remove] });
 
 describe("a seeded fault is caught", () => {
-  const problems = <T extends KubeObject>(workload: Workload<Servers>, plans: string, kind: Kind<T>, spoil: Spoil<T>) =>
-    problemsOf({ ...scenario, operator: (parts) => withFault(scenario.operator(parts), kind, spoil) }, workload, plans);
+  const problems = <T extends KubeObject>(
+    workload: Workload<Servers>,
+    plans: string,
+    kind: Kind<T>,
+    spoil: Spoil<T>,
+  ) =>
+    problemsOf(
+      { ...scenario, operator: (parts) => withFault(scenario.operator(parts), kind, spoil) },
+      workload,
+      plans,
+    );
 
   test("a remembered value: the process knows which Jobs are its own, and replaces the others", async () => {
     const found = await problems(create, "write:kill", Build, (reconcile) => {
       const started = new Set<string>();
       return async (build, pass) => {
-        if (!started.has(build.metadata.uid)) for (const job of await pass.owned(Job)) await pass.remove(Job, job);
+        if (!started.has(build.metadata.uid))
+          for (const job of await pass.owned(Job)) await pass.remove(Job, job);
         started.add(build.metadata.uid);
         return reconcile(build, pass);
       };
     });
-    expect(found).toContainEqual(expect.stringMatching(/^write:kill:\d+: added Job default\/app-\w+: 2 times instead of 1/));
+    expect(found).toContainEqual(
+      expect.stringMatching(/^write:kill:\d+: added Job default\/app-\w+: 2 times instead of 1/),
+    );
   });
 
   test("a missing owner: the Ensure outlives its Image", async () => {
@@ -83,10 +108,18 @@ describe("a seeded fault is caught", () => {
   });
 
   test("a believed status: without one, the Ensure starts from the beginning", async () => {
-    const found = await problems(create, "wipeStatus", Ensure, (reconcile) => async (ensure, pass) => {
-      if (ensure.status === undefined) for (const build of await pass.owned(Build)) await pass.remove(Build, build);
-      return reconcile(ensure, pass);
-    });
-    expect(found).toContainEqual(expect.stringMatching(/^wipeStatus:\d+: added Build default\/app-\w+: 2 times instead of 1/));
+    const found = await problems(
+      create,
+      "wipeStatus",
+      Ensure,
+      (reconcile) => async (ensure, pass) => {
+        if (ensure.status === undefined)
+          for (const build of await pass.owned(Build)) await pass.remove(Build, build);
+        return reconcile(ensure, pass);
+      },
+    );
+    expect(found).toContainEqual(
+      expect.stringMatching(/^wipeStatus:\d+: added Build default\/app-\w+: 2 times instead of 1/),
+    );
   });
 });

@@ -20,7 +20,9 @@ async function cluster(name = "app") {
   images({
     headOf: async (_repository, branch) => servers.heads.get(branch),
     hasImage: (image) =>
-      servers.isDown ? Promise.reject(new Error("The registry is down.")) : Promise.resolve(servers.tags.has(image.slice(-40))),
+      servers.isDown
+        ? Promise.reject(new Error("The registry is down."))
+        : Promise.resolve(servers.tags.has(image.slice(-40))),
   }).setup(manager);
   for (const crd of manager.crds()) await kube.create(CustomResourceDefinition, crd);
   const image = await kube.create(Image, Image.build({ name }, spec));
@@ -36,7 +38,12 @@ async function cluster(name = "app") {
     },
     endJobs: async (type: "Complete" | "Failed") => {
       for (const job of await kube.list(Job))
-        await kube.mergePatch(Job, keyOf(job), { status: { conditions: [{ type, status: "True" }] } }, { subresource: "status" });
+        await kube.mergePatch(
+          Job,
+          keyOf(job),
+          { status: { conditions: [{ type, status: "True" }] } },
+          { subresource: "status" },
+        );
     },
   };
 }
@@ -70,7 +77,8 @@ test("nothing is built if the image exists, or the registry does not answer", as
 
 test("a failed build is reported, and stays until a later commit has its image", async () => {
   const { kube, servers, start, reason, endJobs } = await cluster();
-  const revisions = async () => (await kube.list(Ensure)).map((ensure) => ensure.spec.revision).sort();
+  const revisions = async () =>
+    (await kube.list(Ensure)).map((ensure) => ensure.spec.revision).sort();
   start();
   await reason();
   await endJobs("Failed");
@@ -101,13 +109,21 @@ test.each([
   { repository: "https://me:secret@example.org/app" },
   { destination: "example.org/app:v1" },
   { branch: "*" },
-])("%j is refused", (wrong) => expect(() => Image.parse({ ...spec, ...wrong })).toThrow(`spec.${Object.keys(wrong)[0]}`));
+])("%j is refused", (wrong) =>
+  expect(() => Image.parse({ ...spec, ...wrong })).toThrow(`spec.${Object.keys(wrong)[0]}`),
+);
 
 test("only 404 means that an image is missing", async () => {
-  const server = createServer(({ url = "" }, response) => response.writeHead(Number(url.split("/").at(-1))).end()).listen(0, "127.0.0.1");
+  const server = createServer(({ url = "" }, response) =>
+    response.writeHead(Number(url.split("/").at(-1))).end(),
+  ).listen(0, "127.0.0.1");
   await once(server, "listening");
   const has = (tag: number) =>
-    remotes.hasImage(`127.0.0.1:${(server.address() as AddressInfo).port}/app:${tag}`, true, new AbortController().signal);
+    remotes.hasImage(
+      `127.0.0.1:${(server.address() as AddressInfo).port}/app:${tag}`,
+      true,
+      new AbortController().signal,
+    );
   try {
     expect([await has(200), await has(404)]).toEqual([true, false]);
     await expect(has(401)).rejects.toThrow("The registry answers 401");

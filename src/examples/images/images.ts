@@ -44,7 +44,12 @@ function reconcileImage(remotes: Remotes): ReconcileFunction<Image> {
     const image = revision === undefined ? undefined : `${destination}:${revision}`;
     setStatus({ image });
     if (revision === undefined || image === undefined)
-      return setCondition({ type: "Ready", status: false, reason: "NoBranch", message: `${repository} has no branch ${branch}.` });
+      return setCondition({
+        type: "Ready",
+        status: false,
+        reason: "NoBranch",
+        message: `${repository} has no branch ${branch}.`,
+      });
     const wanted = { repository, revision, image, insecure };
     // the name follows from the content, so no pass creates a second Ensure for it; a Job's name has at most 63 characters
     const hash = createHash("sha256")
@@ -53,28 +58,47 @@ function reconcileImage(remotes: Remotes): ReconcileFunction<Image> {
     const name = `${metadata.name.slice(0, 52).replaceAll(".", "-")}-${hash.slice(0, 10)}`;
     const ensure = await create(Ensure, { metadata: { name }, spec: wanted });
     setCondition(conditionOf(ensure));
-    if (isConditionTrue(ensure, "Ready")) for (const old of await owned(Ensure)) if (old.metadata.name !== name) await remove(Ensure, old);
+    if (isConditionTrue(ensure, "Ready"))
+      for (const old of await owned(Ensure))
+        if (old.metadata.name !== name) await remove(Ensure, old);
   };
 }
 
 /** Creates a Check, and has a Build for as long as the Check misses the image. */
-const reconcileEnsure: ReconcileFunction<Ensure> = async ({ metadata: { name }, spec }, { create, owned, remove, live, setCondition }) => {
-  const check = await create(Check, { metadata: { name }, spec: { image: spec.image, insecure: spec.insecure } });
+const reconcileEnsure: ReconcileFunction<Ensure> = async (
+  { metadata: { name }, spec },
+  { create, owned, remove, live, setCondition },
+) => {
+  const check = await create(Check, {
+    metadata: { name },
+    spec: { image: spec.image, insecure: spec.insecure },
+  });
   let [build] = await owned(Build);
   setCondition(conditionOf(check));
   // without the finished Build, an image that is lost later gets a new one
   if (isConditionTrue(check, "Ready") && build !== undefined) return remove(Build, build);
   if (!isMissing(check)) return;
   // a build is costly, and the cache may be behind
-  if (build === undefined && isMissing(await live.get(Check, keyOf(check)))) build = await create(Build, { metadata: { name }, spec });
+  if (build === undefined && isMissing(await live.get(Check, keyOf(check))))
+    build = await create(Build, { metadata: { name }, spec });
   if (build !== undefined && !isConditionTrue(build, "Ready")) setCondition(conditionOf(build));
 };
 
-const reconcileBuild: ReconcileFunction<Build> = async ({ metadata: { name }, spec }, { create, setCondition }) => {
+const reconcileBuild: ReconcileFunction<Build> = async (
+  { metadata: { name }, spec },
+  { create, setCondition },
+) => {
   const job = await create(Job, buildJob(name, spec));
-  const ready = (status: boolean, reason: string, message: string) => setCondition({ type: "Ready", status, reason, message });
-  if (jobEnd(job, "Complete")) return ready(true, "Pushed", `Job ${name} has pushed ${spec.image}.`);
-  if (jobEnd(job, "Failed")) return ready(false, "BuildFailed", `Job ${name} has failed; read its log, and delete the Job to try again.`);
+  const ready = (status: boolean, reason: string, message: string) =>
+    setCondition({ type: "Ready", status, reason, message });
+  if (jobEnd(job, "Complete"))
+    return ready(true, "Pushed", `Job ${name} has pushed ${spec.image}.`);
+  if (jobEnd(job, "Failed"))
+    return ready(
+      false,
+      "BuildFailed",
+      `Job ${name} has failed; read its log, and delete the Job to try again.`,
+    );
   ready(false, "Building", `Job ${name} builds ${spec.image}.`);
 };
 

@@ -18,7 +18,8 @@ const revisionSpec = z.object({ repository, revision, image, insecure });
 export const Image = defineResource({
   group,
   kind: "Image",
-  description: "Keeps an image of the newest commit of a branch in a registry. The tag is the commit.",
+  description:
+    "Keeps an image of the newest commit of a branch in a registry. The tag is the commit.",
   spec: z.object({
     repository,
     branch: z
@@ -32,13 +33,23 @@ export const Image = defineResource({
       .regex(/^[a-z0-9][a-z0-9.:-]*(\/[a-z0-9][a-z0-9._-]*)+$/)
       .describe("Registry and name, without a tag."),
     insecure,
-    intervalSeconds: z.int().min(1).max(86_400).default(60).describe("How often the operator asks for new commits."),
+    intervalSeconds: z
+      .int()
+      .min(1)
+      .max(86_400)
+      .default(60)
+      .describe("How often the operator asks for new commits."),
   }),
   status: z.object({ image: z.string().describe("The image of the newest commit.") }),
 });
 export type Image = ObjectOf<typeof Image>;
 
-export const Ensure = defineResource({ group, kind: "Ensure", description: "Ready if one commit has its image.", spec: revisionSpec });
+export const Ensure = defineResource({
+  group,
+  kind: "Ensure",
+  description: "Ready if one commit has its image.",
+  spec: revisionSpec,
+});
 export type Ensure = ObjectOf<typeof Ensure>;
 
 export const Check = defineResource({
@@ -48,5 +59,10 @@ export const Check = defineResource({
   spec: z.object({ image, insecure }),
 });
 
-export const Build = defineResource({ group, kind: "Build", description: "Ready if a Job has pushed the image.", spec: revisionSpec });
+export const Build = defineResource({
+  group,
+  kind: "Build",
+  description: "Ready if a Job has pushed the image.",
+  spec: revisionSpec,
+});
 export type Build = ObjectOf<typeof Build>;

@@ -22,7 +22,11 @@ export const remotes: Readonly<Remotes> = {
   async headOf(repository, branch, signal) {
     const ref = `refs/heads/${branch}`;
     const env = { ...process.env, GIT_TERMINAL_PROMPT: "0" };
-    const { stdout } = await promisify(execFile)("git", ["-c", "credential.helper=", "ls-remote", "--", repository, ref], { env, signal });
+    const { stdout } = await promisify(execFile)(
+      "git",
+      ["-c", "credential.helper=", "ls-remote", "--", repository, ref],
+      { env, signal },
+    );
     // git also prints the refs that only end with this name
     const lines = stdout.split("\n").map((line) => line.split("\t"));
     return lines.find(([, name]) => name === ref)?.[0];
@@ -30,10 +34,17 @@ export const remotes: Readonly<Remotes> = {
   async hasImage(image, insecure, signal) {
     const [, host, name, tag] = /^([^/]+)\/(.+):([^:]+)$/.exec(image) ?? [];
     const url = `${insecure ? "http" : "https"}://${host}/v2/${name}/manifests/${tag}`;
-    const { status } = await fetch(url, { method: "HEAD", headers: { accept: manifestTypes.join(", ") }, signal }).catch((error: Error) => {
-      throw new Error(`The registry does not answer at ${url}: ${(error.cause instanceof Error ? error.cause : error).message}`);
+    const { status } = await fetch(url, {
+      method: "HEAD",
+      headers: { accept: manifestTypes.join(", ") },
+      signal,
+    }).catch((error: Error) => {
+      throw new Error(
+        `The registry does not answer at ${url}: ${(error.cause instanceof Error ? error.cause : error).message}`,
+      );
     });
-    if (status !== 200 && status !== 404) throw new Error(`The registry answers ${status} at ${url}; it must allow anonymous access.`);
+    if (status !== 200 && status !== 404)
+      throw new Error(`The registry answers ${status} at ${url}; it must allow anonymous access.`);
     return status === 200;
   },
 };

@@ -22,12 +22,14 @@ export function decide(wanted: number, newest: SetView, older: readonly SetView[
   const empty = older.find(({ size, pods }) => size === 0 && pods === 0);
   if (empty !== undefined) return { type: "delete", set: empty };
   const [old] = older;
-  if (old === undefined && newest.size !== wanted) return { type: "scale", set: newest, size: wanted };
+  if (old === undefined && newest.size !== wanted)
+    return { type: "scale", set: newest, size: wanted };
 
   // an update that never became ready must not block the one that corrects it
   const sum = (count: "size" | "ready") => all.reduce((total, set) => total + set[count], 0);
   const failed = older.find(({ size, ready }) => size > 0 && ready === 0);
-  if (failed !== undefined && sum("ready") >= wanted) return { type: "scale", set: failed, size: 0 };
+  if (failed !== undefined && sum("ready") >= wanted)
+    return { type: "scale", set: failed, size: 0 };
   if (older.length > 0 && older.every(({ ready }) => ready === 0) && newest.size < wanted)
     return { type: "scale", set: newest, size: wanted };
 
@@ -35,5 +37,7 @@ export function decide(wanted: number, newest: SetView, older: readonly SetView[
   const unready = all.find(({ size, pods, ready }) => pods !== size || ready !== size);
   if (unready !== undefined) return { type: "wait", set: unready };
   if (old === undefined) return { type: "done" };
-  return sum("size") > wanted ? { type: "scale", set: old, size: old.size - 1 } : { type: "scale", set: newest, size: newest.size + 1 };
+  return sum("size") > wanted
+    ? { type: "scale", set: old, size: old.size - 1 }
+    : { type: "scale", set: newest, size: newest.size + 1 };
 }

@@ -1,7 +1,14 @@
 import { expect, test } from "@jest/globals";
 import { asStored, CustomResourceDefinition, keyOf, Node, Pod, ReplicaSet } from "jackdaw/kube";
 import { createManager, currentCondition, isConditionTrue } from "jackdaw/runtime";
-import { createFakeKube, createSimControllers, createVirtualClock, newNode, runningNodeStatus, typedStore } from "jackdaw/simkube";
+import {
+  createFakeKube,
+  createSimControllers,
+  createVirtualClock,
+  newNode,
+  runningNodeStatus,
+  typedStore,
+} from "jackdaw/simkube";
 import { Rollout, rollout } from "./rollout.ts";
 
 const key = { namespace: "default", name: "web" };
@@ -11,12 +18,18 @@ async function begin(image = "web:1") {
   const clock = createVirtualClock();
   const kube = asStored(createFakeKube({ now: () => clock.now() }));
   const store = typedStore(kube.store);
-  store.setStatus(Node, store.create(Node, newNode("node1", { address: "192.0.2.1", disks: "" })), runningNodeStatus([], clock.now()));
+  store.setStatus(
+    Node,
+    store.create(Node, newNode("node1", { address: "192.0.2.1", disks: "" })),
+    runningNodeStatus([], clock.now()),
+  );
   createSimControllers({
     store: kube.store,
     clock,
     behaviour: ({ spec }) =>
-      spec?.containers[0]?.image === "typo" ? { type: "noImage", message: "" } : { type: "serve", readyAfterMs: 2000 },
+      spec?.containers[0]?.image === "typo"
+        ? { type: "noImage", message: "" }
+        : { type: "serve", readyAfterMs: 2000 },
   });
   await kube.create(CustomResourceDefinition, Rollout.crd());
   await kube.create(Rollout, Rollout.build(key, { replicas: 3, image }));
@@ -25,7 +38,11 @@ async function begin(image = "web:1") {
   void manager.run(new AbortController().signal);
   await clock.advance(10_000);
   const sizes = () =>
-    Object.fromEntries(store.list(ReplicaSet).map(({ spec }) => [String(spec?.template?.spec?.containers[0]?.image), spec?.replicas]));
+    Object.fromEntries(
+      store
+        .list(ReplicaSet)
+        .map(({ spec }) => [String(spec?.template?.spec?.containers[0]?.image), spec?.replicas]),
+    );
   const change = (spec: object) => kube.mergePatch(Rollout, key, { spec });
   return { clock, kube, manager, sizes, change, web: () => kube.get(Rollout, key) };
 }
@@ -37,7 +54,11 @@ test("replicas move one by one, the new one first", async () => {
   await change({ image: "web:2" });
   await clock.advance(20_000);
   expect([...seen]).toEqual(["3/-", "3/0", "3/1", "2/1", "2/2", "1/2", "1/3", "0/3", "-/3"]);
-  expect((await web())?.status).toMatchObject({ readyReplicas: 3, updatedReplicas: 3, conditions: [{ type: "Ready", status: "True" }] });
+  expect((await web())?.status).toMatchObject({
+    readyReplicas: 3,
+    updatedReplicas: 3,
+    conditions: [{ type: "Ready", status: "True" }],
+  });
   kube.clearWrites();
   await manager.reconcile(Rollout, key);
   expect(kube.writes()).toEqual([]);
@@ -52,7 +73,9 @@ test("the roll-out waits until a ReplicaSet has restored a deleted Pod", async (
   await clock.advance(2_000);
   expect(sizes()).toEqual({ "web:1": 3, "web:2": 1 });
   expect((await web())?.status?.updatedReplicas).toBe(1);
-  expect(currentCondition(await web(), "Ready")?.message).toMatch(/^ReplicaSet web-\w+ has 2 of 3 Pods ready\.$/);
+  expect(currentCondition(await web(), "Ready")?.message).toMatch(
+    /^ReplicaSet web-\w+ has 2 of 3 Pods ready\.$/,
+  );
   await clock.advance(20_000);
   expect(sizes()).toEqual({ "web:2": 3 });
 });

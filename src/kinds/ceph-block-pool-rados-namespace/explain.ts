@@ -19,7 +19,10 @@ export type NamespaceFact =
   | { readonly type: "emptying"; readonly left: number };
 
 /** The sentence for a fact. */
-export function explainNamespace({ pool, namespace }: { readonly pool: string; readonly namespace: string }, fact: NamespaceFact): string {
+export function explainNamespace(
+  { pool, namespace }: { readonly pool: string; readonly namespace: string },
+  fact: NamespaceFact,
+): string {
   const it = `RADOS namespace ${namespace} of pool ${pool}`;
   switch (fact.type) {
     case "poolMissing":

@@ -16,9 +16,14 @@ export const radosNamespaceKind = defineChildKind<CephBlockPoolRadosNamespace>({
     "A RADOS namespace in the pool `blockPoolName`, which separates the RBD images of several tenants, and a ClientProfile for CSI volumes in it. The operator adopts an existing one, and several objects may share one. " +
     "Deleting the last of them removes the RADOS namespace. The deletion waits while the namespace contains images, also in the trash. With the annotation " +
     '`rook.io/force-deletion: "true"` the operator deletes them too, with their snapshots. The default namespace of a pool always stays.',
-  crd: async () => (await import("../../api/ceph-block-pool-rados-namespace/schema.ts")).namespaceCrd,
+  crd: async () =>
+    (await import("../../api/ceph-block-pool-rados-namespace/schema.ts")).namespaceCrd,
   reasons: namespaceReasons,
-  deletionCondition: { type: "RadosNamespaceDeletionIsBlocked", blocked: "RadosNamespaceNotEmpty", free: "RadosNamespaceEmpty" },
+  deletionCondition: {
+    type: "RadosNamespaceDeletionIsBlocked",
+    blocked: "RadosNamespaceNotEmpty",
+    free: "RadosNamespaceEmpty",
+  },
   isDependent: true,
   reads: [],
   moreTriggers: () => [triggerMarked(ClientProfile, CephBlockPoolRadosNamespace)],
@@ -26,5 +31,8 @@ export const radosNamespaceKind = defineChildKind<CephBlockPoolRadosNamespace>({
   reconcile: reconcileNamespace,
   pools: ({ object }) => [object.spec.blockPoolName],
   remove: removeNamespace,
-  external: { reconcile: referToNamespace, remove: (world, act) => removeProfile(world, act).then(() => done) },
+  external: {
+    reconcile: referToNamespace,
+    remove: (world, act) => removeProfile(world, act).then(() => done),
+  },
 });

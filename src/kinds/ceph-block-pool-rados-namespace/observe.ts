@@ -1,4 +1,7 @@
-import { type CephBlockPoolRadosNamespace, placeOf } from "../../api/ceph-block-pool-rados-namespace/rados-namespace.ts";
+import {
+  type CephBlockPoolRadosNamespace,
+  placeOf,
+} from "../../api/ceph-block-pool-rados-namespace/rados-namespace.ts";
 import type { Ceph } from "../../ceph/ceph.ts";
 import { isCephError } from "../../ceph/ceph-error.ts";
 import { poolDetails } from "../../ceph/commands/pool.ts";
@@ -38,11 +41,18 @@ export async function look({ object }: World, { ceph }: Act): Promise<View> {
 }
 
 /** `pool/namespace` */
-export const thingOf = (object: CephBlockPoolRadosNamespace): string => `${placeOf(object).pool}/${placeOf(object).namespace}`;
+export const thingOf = (object: CephBlockPoolRadosNamespace): string =>
+  `${placeOf(object).pool}/${placeOf(object).namespace}`;
 
 /** What users have in a namespace; empty for one that does not exist. */
 export async function imagesOf(ceph: Ceph, place: RbdPlace): Promise<Dependents[]> {
   const { images, trash, groups } = await rbdContents(ceph, place);
-  const lists = Object.entries({ images, "images in the trash": trash, "groups of images": groups });
-  return lists.flatMap(([what, names]) => (names.length === 0 ? [] : [{ what, count: names.length, names }]));
+  const lists = Object.entries({
+    images,
+    "images in the trash": trash,
+    "groups of images": groups,
+  });
+  return lists.flatMap(([what, names]) =>
+    names.length === 0 ? [] : [{ what, count: names.length, names }],
+  );
 }

@@ -1,7 +1,15 @@
-import { CephBlockPoolRadosNamespace, clusterIdOf, placeOf } from "../../api/ceph-block-pool-rados-namespace/rados-namespace.ts";
+import {
+  CephBlockPoolRadosNamespace,
+  clusterIdOf,
+  placeOf,
+} from "../../api/ceph-block-pool-rados-namespace/rados-namespace.ts";
 import type { ProfileSecrets } from "../../api/shared/client-profile.ts";
 import { chosenSecret } from "../../csi/configure/chosen-secret.ts";
-import { type EnsuredProfile, ensureClientProfile, type WantedProfile } from "../../csi/configure/ensure-client-profile.ts";
+import {
+  type EnsuredProfile,
+  ensureClientProfile,
+  type WantedProfile,
+} from "../../csi/configure/ensure-client-profile.ts";
 import { removeClientProfile } from "../../csi/configure/remove-client-profile.ts";
 import { olderOf } from "../../reconcile/older-of.ts";
 import type { Act } from "../../reconcile/pass/pass.ts";
@@ -11,8 +19,13 @@ import type { World } from "./observe.ts";
  * Ensures the ClientProfile with which the CSI drivers create images in the namespace. Objects for the same namespace and with the same
  * clusterID share one, which names the oldest of them.
  */
-export async function ensureProfile({ object, namespace, operatorNamespace }: World, act: Act): Promise<EnsuredProfile> {
-  const owner = olderOf(object, await act.kube.list(CephBlockPoolRadosNamespace, { namespace }), profileOf) ?? object;
+export async function ensureProfile(
+  { object, namespace, operatorNamespace }: World,
+  act: Act,
+): Promise<EnsuredProfile> {
+  const owner =
+    olderOf(object, await act.kube.list(CephBlockPoolRadosNamespace, { namespace }), profileOf) ??
+    object;
   return ensureClientProfile(act, {
     owner: { kind: CephBlockPoolRadosNamespace, namespace, name: owner.metadata.name },
     operatorNamespace,
@@ -22,13 +35,19 @@ export async function ensureProfile({ object, namespace, operatorNamespace }: Wo
 }
 
 /** What the ClientProfile says of the namespace. */
-export function profileSpec(object: CephBlockPoolRadosNamespace, cephCsiSecrets: ProfileSecrets): WantedProfile["spec"] {
+export function profileSpec(
+  object: CephBlockPoolRadosNamespace,
+  cephCsiSecrets: ProfileSecrets,
+): WantedProfile["spec"] {
   const radosNamespace = placeOf(object).namespace;
   return { rbd: { ...(radosNamespace === "" ? {} : { radosNamespace }), cephCsiSecrets } };
 }
 
 /** Deletes the object's ClientProfile, unless another object shares it. */
-export async function removeProfile({ object, namespace, name, operatorNamespace }: World, act: Act): Promise<void> {
+export async function removeProfile(
+  { object, namespace, name, operatorNamespace }: World,
+  act: Act,
+): Promise<void> {
   const all = await act.live.list(CephBlockPoolRadosNamespace, { namespace });
   const isShared = all.some(
     (other) =>

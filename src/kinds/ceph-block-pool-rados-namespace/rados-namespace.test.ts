@@ -1,8 +1,16 @@
 import { beforeAll, beforeEach, describe, expect, test } from "@jest/globals";
 import { csiDefinitions } from "../../../test/support/csi-definitions.ts";
-import { createTestWorld, type TestWorld, type TestWorldState } from "../../../test/support/test-world.ts";
+import {
+  createTestWorld,
+  type TestWorld,
+  type TestWorldState,
+} from "../../../test/support/test-world.ts";
 import { namespaceProblems } from "../../api/ceph-block-pool-rados-namespace/problems.ts";
-import { CephBlockPoolRadosNamespace, clusterIdOf, placeOf } from "../../api/ceph-block-pool-rados-namespace/rados-namespace.ts";
+import {
+  CephBlockPoolRadosNamespace,
+  clusterIdOf,
+  placeOf,
+} from "../../api/ceph-block-pool-rados-namespace/rados-namespace.ts";
 import { ClientProfile } from "../../api/shared/client-profile.ts";
 import { CephError } from "../../ceph/ceph-error.ts";
 import { CustomResourceDefinition } from "../../kube/kinds.ts";
@@ -18,13 +26,21 @@ const CephBlockPool = defineKind<KubeObject & { spec: object }>({
   namespaced: true,
 });
 
-const objectOf = (name: string, spec: Partial<CephBlockPoolRadosNamespace["spec"]> = {}): CephBlockPoolRadosNamespace => ({
+const objectOf = (
+  name: string,
+  spec: Partial<CephBlockPoolRadosNamespace["spec"]> = {},
+): CephBlockPoolRadosNamespace => ({
   apiVersion,
   kind: "CephBlockPoolRadosNamespace",
   metadata: { name, namespace },
   spec: { blockPoolName: "images", ...spec },
 });
-const poolOf = (name: string, spec: object) => ({ apiVersion, kind: "CephBlockPool", metadata: { name, namespace }, spec });
+const poolOf = (name: string, spec: object) => ({
+  apiVersion,
+  kind: "CephBlockPool",
+  metadata: { name, namespace },
+  spec,
+});
 const forced = { metadata: { annotations: { "rook.io/force-deletion": "true" } } };
 
 describe("a CephBlockPoolRadosNamespace", () => {
@@ -48,7 +64,11 @@ describe("a CephBlockPoolRadosNamespace", () => {
   };
   /** Puts two images, one of them with a snapshot, another one in the trash, and a group into the namespace. */
   const fill = () => {
-    world.ceph.setObject("images", "team/rbd_directory", ["id_1", "id_2", "name_a", "name_b"].sort());
+    world.ceph.setObject(
+      "images",
+      "team/rbd_directory",
+      ["id_1", "id_2", "name_a", "name_b"].sort(),
+    );
     world.ceph.setObject("images", "team/rbd_header.1", ["size", "snapshot_000000000000000a"]);
     world.ceph.setObject("images", "team/rbd_trash", ["id_3"]);
     world.ceph.setObject("images", "team/rbd_group_directory", ["id_4", "name_g"]);
@@ -97,7 +117,12 @@ describe("a CephBlockPoolRadosNamespace", () => {
   });
 
   test("adopts an existing one, and changes nothing", async () => {
-    await world.ceph.admin().command({ prefix: "rbd namespace create", pool: "images", namespace: "old" }, { target: "client" });
+    await world.ceph
+      .admin()
+      .command(
+        { prefix: "rbd namespace create", pool: "images", namespace: "old" },
+        { target: "client" },
+      );
     world.ceph.clearCommands();
     await create("old");
     expect(await ready("old")).toMatchObject({ status: "True" });
@@ -105,7 +130,12 @@ describe("a CephBlockPoolRadosNamespace", () => {
   });
 
   test("is created again after a user has removed it, also if a client stopped halfway", async () => {
-    await world.ceph.admin().command({ prefix: "rbd namespace remove", pool: "images", namespace: "team" }, { target: "client" });
+    await world.ceph
+      .admin()
+      .command(
+        { prefix: "rbd namespace remove", pool: "images", namespace: "team" },
+        { target: "client" },
+      );
     await world.settle();
     expect(inCeph()).toEqual(["name_team"]);
 
@@ -118,18 +148,26 @@ describe("a CephBlockPoolRadosNamespace", () => {
     world.ceph.setObject("images", "team/rbd_directory", undefined);
     world.ceph.setObject("images", "team/rbd_trash", ["id_3"]);
     await world.settle();
-    expect((await ready("team"))?.message).toContain("will not replace RADOS namespace images/team, because of images in the trash");
+    expect((await ready("team"))?.message).toContain(
+      "will not replace RADOS namespace images/team, because of images in the trash",
+    );
   });
 
   test("cannot be in an erasure coded pool or in that of another service", async () => {
-    await world.kube.create(CephBlockPool, poolOf("coded", { erasureCoded: { dataChunks: 2, codingChunks: 1 } }));
+    await world.kube.create(
+      CephBlockPool,
+      poolOf("coded", { erasureCoded: { dataChunks: 2, codingChunks: 1 } }),
+    );
     await create("chunks", { blockPoolName: "coded" });
     expect(await ready("chunks")).toMatchObject({
       reason: "PoolUnsuitable",
       message: "Pool coded is erasure coded, and RBD stores its metadata only in replicated pools",
     });
     await create("foreign", { blockPoolName: ".mgr" });
-    expect(await ready("foreign")).toMatchObject({ reason: "PoolUnsuitable", message: expect.stringContaining("belongs to mgr") });
+    expect(await ready("foreign")).toMatchObject({
+      reason: "PoolUnsuitable",
+      message: expect.stringContaining("belongs to mgr"),
+    });
     await remove("chunks");
     await remove("foreign");
     expect([await find("chunks"), await find("foreign")]).toEqual([undefined, undefined]);
@@ -148,11 +186,16 @@ describe("a CephBlockPoolRadosNamespace", () => {
           message:
             'CephBlockPoolRadosNamespace "rook-ceph/team" will not be deleted until all dependents are removed: images: [a b] (2), images in the trash: [3] (1), groups of images: [g] (1)',
         }),
-        expect.objectContaining({ type: "DeletionIsBlocked", status: "True", reason: "ObjectHasDependents" }),
+        expect.objectContaining({
+          type: "DeletionIsBlocked",
+          status: "True",
+          reason: "ObjectHasDependents",
+        }),
       ]),
     );
 
-    for (const object of ["rbd_directory", "rbd_trash", "rbd_group_directory"]) world.ceph.setObject("images", `team/${object}`, []);
+    for (const object of ["rbd_directory", "rbd_trash", "rbd_group_directory"])
+      world.ceph.setObject("images", `team/${object}`, []);
     await world.settle();
     expect(await find("team")).toBeUndefined();
     expect([...(objects()?.keys() ?? [])]).toEqual(["rbd_namespace", "team/rbd_header.1"]);
@@ -161,7 +204,8 @@ describe("a CephBlockPoolRadosNamespace", () => {
   test("keeps an image that appears just after the check, without force", async () => {
     // the check reads the list of groups last
     world.ceph.intercept(({ objname }) => {
-      if (objname === "team/rbd_group_directory") world.ceph.setObject("images", "team/rbd_directory", ["id_1", "name_a"]);
+      if (objname === "team/rbd_group_directory")
+        world.ceph.setObject("images", "team/rbd_directory", ["id_1", "name_a"]);
     });
     await remove("team");
 
@@ -190,7 +234,8 @@ describe("a CephBlockPoolRadosNamespace", () => {
   });
 
   test("has its ClientProfile before its pool exists, so that the driver does not put off a claim for five minutes", async () => {
-    for (const definition of csiDefinitions) await world.kube.create(CustomResourceDefinition, definition);
+    for (const definition of csiDefinitions)
+      await world.kube.create(CustomResourceDefinition, definition);
     await create("early", { blockPoolName: "later", clusterID: "early" });
     expect(await ready("early")).toMatchObject({ reason: "PoolMissing" });
     expect(await world.names(ClientProfile)).toContain("early");
@@ -200,23 +245,35 @@ describe("a CephBlockPoolRadosNamespace", () => {
   });
 
   test("has a ClientProfile for the CSI drivers, which objects with the same clusterID share", async () => {
-    for (const definition of csiDefinitions) await world.kube.create(CustomResourceDefinition, definition);
+    for (const definition of csiDefinitions)
+      await world.kube.create(CustomResourceDefinition, definition);
     await create("again", { name: "team" });
-    const profile = async () => world.kube.get(ClientProfile, { namespace, name: (await find("again"))?.status?.info?.clusterID ?? "" });
+    const profile = async () =>
+      world.kube.get(ClientProfile, {
+        namespace,
+        name: (await find("again"))?.status?.info?.clusterID ?? "",
+      });
     expect(await profile()).toMatchObject({
       metadata: { annotations: { "ceph.rook.io/owner": "cephblockpoolradosnamespaces/team" } },
       spec: {
         cephConnectionRef: { name: namespace },
         rbd: {
           radosNamespace: "team",
-          cephCsiSecrets: { controllerPublishSecret: { name: "rook-csi-rbd-provisioner", namespace } },
+          cephCsiSecrets: {
+            controllerPublishSecret: { name: "rook-csi-rbd-provisioner", namespace },
+          },
         },
       },
     });
-    expect([(await ready("team"))?.status, (await ready("again"))?.status]).toEqual(["True", "True"]);
+    expect([(await ready("team"))?.status, (await ready("again"))?.status]).toEqual([
+      "True",
+      "True",
+    ]);
 
     await remove("team");
-    expect((await profile())?.metadata.annotations).toEqual({ "ceph.rook.io/owner": "cephblockpoolradosnamespaces/again" });
+    expect((await profile())?.metadata.annotations).toEqual({
+      "ceph.rook.io/owner": "cephblockpoolradosnamespaces/again",
+    });
     await remove("again");
     expect(await world.names(ClientProfile)).toEqual([namespace]);
   });
@@ -236,16 +293,21 @@ describe("a CephBlockPoolRadosNamespace", () => {
     await world.settle();
     expect(await world.conditionOf(CephBlockPool, "images", "DeletionIsBlocked")).toMatchObject({
       status: "True",
-      message: expect.stringContaining("CephBlockPoolRadosNamespace: [team] (1), RADOS namespaces: [team] (1)"),
+      message: expect.stringContaining(
+        "CephBlockPoolRadosNamespace: [team] (1), RADOS namespaces: [team] (1)",
+      ),
     });
     await world.kube.mergePatch(CephBlockPool, { namespace, name: "images" }, forced);
     await world.settle();
-    expect((await world.conditionOf(CephBlockPool, "images", "DeletionIsBlocked"))?.message).toMatch(
-      /removed: CephBlockPoolRadosNamespace: \[team\] \(1\)$/,
-    );
+    expect(
+      (await world.conditionOf(CephBlockPool, "images", "DeletionIsBlocked"))?.message,
+    ).toMatch(/removed: CephBlockPoolRadosNamespace: \[team\] \(1\)$/);
 
     await remove("team");
-    expect([await find("team"), await world.kube.get(CephBlockPool, { namespace, name: "images" })]).toEqual([undefined, undefined]);
+    expect([
+      await find("team"),
+      await world.kube.get(CephBlockPool, { namespace, name: "images" }),
+    ]).toEqual([undefined, undefined]);
   });
 
   test("waits while no OSD serves the pool", async () => {
@@ -254,9 +316,15 @@ describe("a CephBlockPoolRadosNamespace", () => {
     });
     await world.settle();
     await create("other");
-    expect(await ready("other")).toMatchObject({ reason: "PoolNotServed", message: expect.stringContaining("osd down") });
+    expect(await ready("other")).toMatchObject({
+      reason: "PoolNotServed",
+      message: expect.stringContaining("osd down"),
+    });
     await remove("team");
-    expect(await ready("team")).toMatchObject({ reason: "PoolNotServed", message: expect.stringContaining("for images") });
+    expect(await ready("team")).toMatchObject({
+      reason: "PoolNotServed",
+      message: expect.stringContaining("for images"),
+    });
 
     hide();
     await world.settle();
@@ -279,7 +347,9 @@ describe("the spec of a CephBlockPoolRadosNamespace", () => {
     expect(clusterIdOf(objectOf("team", { clusterID: "mine" }))).toBe("mine");
     expect(clusterIdOf(objectOf("team"))).toBe(clusterIdOf(objectOf("other", { name: "team" })));
     // of rook-ceph-images-block-
-    expect(clusterIdOf(objectOf("team", { name: "<implicit>" }))).toBe("3add872df98d4e5d69857e7e51a14b33");
+    expect(clusterIdOf(objectOf("team", { name: "<implicit>" }))).toBe(
+      "3add872df98d4e5d69857e7e51a14b33",
+    );
   });
 
   test.each([

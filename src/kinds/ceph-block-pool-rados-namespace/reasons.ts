@@ -8,14 +8,18 @@ export const namespaceReasons = {
   ...profileReasons,
   PoolMissing: {
     meaning: "the pool `blockPoolName` does not exist in Ceph",
-    helps: "create a CephBlockPool with that name; the operator creates the RADOS namespace as soon as the pool exists",
+    helps:
+      "create a CephBlockPool with that name; the operator creates the RADOS namespace as soon as the pool exists",
   },
   PoolNotServed: {
-    meaning: "no OSD serves the pool, so the operator cannot inspect or change its RADOS namespaces",
-    helps: "see `kubectl describe cephblockpool` for what the pool waits for; the operator then continues by itself",
+    meaning:
+      "no OSD serves the pool, so the operator cannot inspect or change its RADOS namespaces",
+    helps:
+      "see `kubectl describe cephblockpool` for what the pool waits for; the operator then continues by itself",
   },
   PoolUnsuitable: {
-    meaning: "the pool cannot contain RADOS namespaces for images: it is erasure coded, or belongs to another service",
+    meaning:
+      "the pool cannot contain RADOS namespaces for images: it is erasure coded, or belongs to another service",
     helps:
       "create an object with the `blockPoolName` of a replicated pool; a StorageClass can still store data in an erasure coded `dataPool`",
   },

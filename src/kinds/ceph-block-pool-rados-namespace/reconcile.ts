@@ -1,10 +1,21 @@
-import { type CephBlockPoolRadosNamespace, clusterIdOf, placeOf } from "../../api/ceph-block-pool-rados-namespace/rados-namespace.ts";
+import {
+  type CephBlockPoolRadosNamespace,
+  clusterIdOf,
+  placeOf,
+} from "../../api/ceph-block-pool-rados-namespace/rados-namespace.ts";
 import { isCephError } from "../../ceph/ceph-error.ts";
 import { createRbdNamespace, removeRbdNamespace } from "../../ceph/commands/rbd.ts";
 import { mayHaveProfile } from "../../csi/configure/ensure-client-profile.ts";
 import type { OwnStatus } from "../../reconcile/child-work.ts";
 import { gate, type Refusal } from "../../reconcile/deletion/gate.ts";
-import { blocked, done, recheck, recheckDelay, type StepOutcome, waiting } from "../../reconcile/pass/outcome.ts";
+import {
+  blocked,
+  done,
+  recheck,
+  recheckDelay,
+  type StepOutcome,
+  waiting,
+} from "../../reconcile/pass/outcome.ts";
 import type { Act } from "../../reconcile/pass/pass.ts";
 import { isDone, type Steps } from "../../reconcile/pass/steps.ts";
 import { explainNamespace, type NamespaceFact } from "./explain.ts";
@@ -17,22 +28,35 @@ import type { NamespaceReason } from "./reasons.ts";
  * Runs all steps in order: the RADOS namespace, its ClientProfile for the CSI drivers, and its mirroring. Several objects may share a
  * namespace.
  */
-export async function reconcileNamespace(world: World, act: Act, { run }: Steps): Promise<OwnStatus<CephBlockPoolRadosNamespace>> {
+export async function reconcileNamespace(
+  world: World,
+  act: Act,
+  { run }: Steps,
+): Promise<OwnStatus<CephBlockPoolRadosNamespace>> {
   const namespace = await run("rados namespace", () => ensureNamespace(world, act));
   const clusterID = clusterIdOf(world.object);
   if (mayHaveProfile(namespace.outcome, { clusterID, namespace: world.namespace }))
     await run("client profile", () => ensureProfile(world, act));
-  const mirroring = isDone(namespace) ? await run("mirroring", () => ensureMirroring(world, act)) : undefined;
+  const mirroring = isDone(namespace)
+    ? await run("mirroring", () => ensureMirroring(world, act))
+    : undefined;
   return { info: { clusterID }, ...mirroring?.found };
 }
 
 /** In an external cluster the namespace is its admin's, and the imported key may not even read it: only the ClientProfile is left. */
-export async function referToNamespace(world: World, act: Act, { run }: Steps): Promise<OwnStatus<CephBlockPoolRadosNamespace>> {
+export async function referToNamespace(
+  world: World,
+  act: Act,
+  { run }: Steps,
+): Promise<OwnStatus<CephBlockPoolRadosNamespace>> {
   await run("client profile", () => ensureProfile(world, act));
   return { info: { clusterID: clusterIdOf(world.object) } };
 }
 
-async function ensureNamespace(world: World, act: Act): Promise<StepOutcome<NamespaceReason> | Refusal> {
+async function ensureNamespace(
+  world: World,
+  act: Act,
+): Promise<StepOutcome<NamespaceReason> | Refusal> {
   const { object, now } = world;
   const { ceph } = act;
   const place = placeOf(object);
@@ -65,11 +89,16 @@ async function ensureNamespace(world: World, act: Act): Promise<StepOutcome<Name
         await createRbdNamespace(ceph, place);
         return done;
       } catch (error) {
-        if (isCephError(error, "EAGAIN")) return waiting("PoolNotServed", say({ type: "unserved", words: error.words }), later);
+        if (isCephError(error, "EAGAIN"))
+          return waiting("PoolNotServed", say({ type: "unserved", words: error.words }), later);
         // another client was faster
         if (isCephError(error, "EEXIST")) return done;
         if (isCephError(error, "EINVAL", "EUNKNOWN"))
-          return blocked("RadosNamespaceRefused", say({ type: "refused", words: error.words }), recheck.refusal);
+          return blocked(
+            "RadosNamespaceRefused",
+            say({ type: "refused", words: error.words }),
+            recheck.refusal,
+          );
         throw error;
       }
   }

@@ -1,12 +1,32 @@
 import { CephBlockPool } from "../../api/ceph-block-pool/ceph-block-pool.ts";
-import { CephBlockPoolRadosNamespace, placeOf } from "../../api/ceph-block-pool-rados-namespace/rados-namespace.ts";
+import {
+  CephBlockPoolRadosNamespace,
+  placeOf,
+} from "../../api/ceph-block-pool-rados-namespace/rados-namespace.ts";
 import { isCephError } from "../../ceph/ceph-error.ts";
-import { emptyRbdNamespace, rbdContents, removeRbdLeftovers, removeRbdNamespace } from "../../ceph/commands/rbd.ts";
+import {
+  emptyRbdNamespace,
+  rbdContents,
+  removeRbdLeftovers,
+  removeRbdNamespace,
+} from "../../ceph/commands/rbd.ts";
 import type { ChildReason } from "../../reconcile/child-kind.ts";
-import { deletionOf, gate, leaveOrWait, type Proof, type Refusal } from "../../reconcile/deletion/gate.ts";
+import {
+  deletionOf,
+  gate,
+  leaveOrWait,
+  type Proof,
+  type Refusal,
+} from "../../reconcile/deletion/gate.ts";
 import { isForced as isForcedObject } from "../../reconcile/deletion/is-forced.ts";
 import { asLastManager } from "../../reconcile/deletion/last-manager.ts";
-import { done, recheck, recheckDelay, type StepOutcome, waiting } from "../../reconcile/pass/outcome.ts";
+import {
+  done,
+  recheck,
+  recheckDelay,
+  type StepOutcome,
+  waiting,
+} from "../../reconcile/pass/outcome.ts";
 import type { Act } from "../../reconcile/pass/pass.ts";
 import { explainNamespace, type NamespaceFact } from "./explain.ts";
 import { stopMirroring } from "./mirroring.ts";
@@ -34,7 +54,12 @@ async function removeFromCeph(world: World, act: Act): Promise<Outcome> {
   const later = recheckDelay(Date.parse(object.metadata.deletionTimestamp ?? ""), now);
   const view = await look(world, act);
   if (view.state === "poolMissing" || view.state === "unsuitable") return done;
-  const { ownership, isForced } = await asLastManager(world, act, CephBlockPoolRadosNamespace, thingOf);
+  const { ownership, isForced } = await asLastManager(
+    world,
+    act,
+    CephBlockPoolRadosNamespace,
+    thingOf,
+  );
   try {
     const permit = await gate(act, {
       what: `delete RADOS namespace ${thingOf(object)}`,
@@ -44,7 +69,8 @@ async function removeFromCeph(world: World, act: Act): Promise<Outcome> {
       isForced,
     });
     if (permit.state !== "permitted") return leaveOrWait(act, permit);
-    if (view.state === "unserved") return waiting("PoolNotServed", say({ type: "contentsUnknown", words: view.words }), later);
+    if (view.state === "unserved")
+      return waiting("PoolNotServed", say({ type: "contentsUnknown", words: view.words }), later);
     if (isForced) {
       await emptyRbdNamespace(permit, place, atOnce);
       const { images, trash } = await rbdContents(permit, place);
@@ -58,18 +84,25 @@ async function removeFromCeph(world: World, act: Act): Promise<Outcome> {
     await removeRbdLeftovers(permit, place);
     return done;
   } catch (error) {
-    if (isCephError(error, "EAGAIN")) return waiting("PoolNotServed", say({ type: "contentsUnknown", words: error.words }), later);
-    if (isCephError(error, "EBUSY")) return waiting("ObjectHasDependents", say({ type: "imagesCame" }), recheck.change);
+    if (isCephError(error, "EAGAIN"))
+      return waiting("PoolNotServed", say({ type: "contentsUnknown", words: error.words }), later);
+    if (isCephError(error, "EBUSY"))
+      return waiting("ObjectHasDependents", say({ type: "imagesCame" }), recheck.change);
     throw error;
   }
 }
 
 /** Undefined unless the namespace ends only with its pool: the default namespace, and each one of a pool that is deleted with its contents. */
-async function whyThePools({ object, namespace }: World, { live }: Act): Promise<Proof | undefined> {
+async function whyThePools(
+  { object, namespace }: World,
+  { live }: Act,
+): Promise<Proof | undefined> {
   const place = placeOf(object);
   const wayOut = "it stays as long as the pool";
   if (place.namespace === "") return { no: "it is the pool's default namespace", wayOut };
   const pool = await live.get(CephBlockPool, { namespace, name: place.pool });
   const isPoolForced = pool?.metadata.deletionTimestamp !== undefined && isForcedObject(pool);
-  return isPoolForced ? { no: "its pool is being deleted with all its contents", wayOut } : undefined;
+  return isPoolForced
+    ? { no: "its pool is being deleted with all its contents", wayOut }
+    : undefined;
 }

@@ -1,5 +1,9 @@
 import { beforeAll, beforeEach, describe, expect, test } from "@jest/globals";
-import { createTestWorld, type TestWorld, type TestWorldState } from "../../../test/support/test-world.ts";
+import {
+  createTestWorld,
+  type TestWorld,
+  type TestWorldState,
+} from "../../../test/support/test-world.ts";
 import { CephBlockPool } from "../../api/ceph-block-pool/ceph-block-pool.ts";
 import { blockPoolProblems } from "../../api/ceph-block-pool/problems.ts";
 import { CephError } from "../../ceph/ceph-error.ts";
@@ -8,7 +12,10 @@ import type { KubeObject } from "../../kube/object.ts";
 const namespace = "rook-ceph";
 const devices = { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] };
 
-const poolOf = (name: string, spec: CephBlockPool["spec"] = { replicated: { size: 3 } }): CephBlockPool => ({
+const poolOf = (
+  name: string,
+  spec: CephBlockPool["spec"] = { replicated: { size: 3 } },
+): CephBlockPool => ({
   apiVersion: "ceph.rook.io/v1",
   kind: "CephBlockPool",
   metadata: { name, namespace },
@@ -17,7 +24,8 @@ const poolOf = (name: string, spec: CephBlockPool["spec"] = { replicated: { size
 
 let atRest: TestWorldState;
 let world: TestWorld;
-const inCeph = (name: string) => world.ceph.state()?.pools.find(({ pool_name }) => pool_name === name);
+const inCeph = (name: string) =>
+  world.ceph.state()?.pools.find(({ pool_name }) => pool_name === name);
 const ready = (name: string) => world.conditionOf(CephBlockPool, name, "Ready");
 const object = (name: string) => world.kube.get(CephBlockPool, { namespace, name });
 const create = async (name: string, spec?: CephBlockPool["spec"]) => {
@@ -28,11 +36,16 @@ const remove = async (name: string) => {
   await world.kube.delete(CephBlockPool, { namespace, name });
   await world.settle();
 };
-const change = async (name: string, patch: Partial<CephBlockPool["spec"]>, metadata: KubeObject["metadata"] = {}) => {
+const change = async (
+  name: string,
+  patch: Partial<CephBlockPool["spec"]>,
+  metadata: KubeObject["metadata"] = {},
+) => {
   await world.kube.mergePatch(CephBlockPool, { namespace, name }, { spec: patch, metadata });
   await world.settle();
 };
-const statsOption = () => world.ceph.state()?.config.get("mgr//mgr/prometheus/rbd_stats_pools")?.value;
+const statsOption = () =>
+  world.ceph.state()?.config.get("mgr//mgr/prometheus/rbd_stats_pools")?.value;
 
 beforeAll(async () => {
   const first = await createTestWorld({ devices });
@@ -61,7 +74,10 @@ describe("a CephBlockPool", () => {
   test("can be erasure coded", async () => {
     await create("coded", { erasureCoded: { dataChunks: 2, codingChunks: 1 } });
 
-    expect((await object("coded"))?.status).toMatchObject({ phase: "Ready", info: { type: "Erasure Coded", failureDomain: "host" } });
+    expect((await object("coded"))?.status).toMatchObject({
+      phase: "Ready",
+      info: { type: "Erasure Coded", failureDomain: "host" },
+    });
   });
 
   test("reports an obstacle, and clears the message once it is removed", async () => {
@@ -88,7 +104,11 @@ describe("a CephBlockPool", () => {
 
   test("adopts a built-in Ceph pool, and leaves it in place when deleted", async () => {
     await create("builtin-mgr", { name: ".mgr", replicated: { size: 2 } });
-    expect(inCeph(".mgr")).toMatchObject({ size: 2, application_metadata: { mgr: {} }, crush_rule: 0 });
+    expect(inCeph(".mgr")).toMatchObject({
+      size: 2,
+      application_metadata: { mgr: {} },
+      crush_rule: 0,
+    });
 
     await remove("builtin-mgr");
     expect([await object("builtin-mgr"), inCeph(".mgr")?.size]).toEqual([undefined, 2]);
@@ -96,7 +116,13 @@ describe("a CephBlockPool", () => {
 
   test("never changes or removes the pool of a file system", async () => {
     const admin = world.ceph.admin();
-    await admin.command({ prefix: "osd pool create", pool: "files", pg_num: 0, pool_type: "replicated", size: 2 });
+    await admin.command({
+      prefix: "osd pool create",
+      pool: "files",
+      pg_num: 0,
+      pool_type: "replicated",
+      size: 2,
+    });
     await admin.command({ prefix: "osd pool application enable", pool: "files", app: "cephfs" });
 
     await create("files");
@@ -127,7 +153,12 @@ describe("a CephBlockPool", () => {
 
 describe("per-image metrics", () => {
   test("are enabled for the pools that ask for it, in addition to entries by others", async () => {
-    await world.ceph.admin().command({ prefix: "config set", who: "mgr", name: "mgr/prometheus/rbd_stats_pools", value: "theirs" });
+    await world.ceph.admin().command({
+      prefix: "config set",
+      who: "mgr",
+      name: "mgr/prometheus/rbd_stats_pools",
+      value: "theirs",
+    });
     await create("counted-b", { replicated: { size: 3 }, enableRBDStats: true });
     await create("counted-a", { replicated: { size: 3 }, enableRBDStats: true });
     expect(statsOption()).toBe("counted-a,counted-b,theirs");
@@ -143,7 +174,10 @@ describe("per-image metrics", () => {
 describe("the deletion of a CephBlockPool", () => {
   const conditions = async (name: string) =>
     Object.fromEntries(
-      ((await object(name))?.status?.conditions ?? []).map(({ type, status, reason }) => [type, `${status} ${reason ?? ""}`]),
+      ((await object(name))?.status?.conditions ?? []).map(({ type, status, reason }) => [
+        type,
+        `${status} ${reason ?? ""}`,
+      ]),
     );
 
   /** Deletes a pool that contains images. */
@@ -179,18 +213,34 @@ describe("the deletion of a CephBlockPool", () => {
     await world.settle();
 
     expect([await object("full"), inCeph("full")]).toEqual([undefined, undefined]);
-    expect(world.ceph.state()?.crushRules.some(({ rule_name }) => rule_name === "full")).toBe(false);
+    expect(world.ceph.state()?.crushRules.some(({ rule_name }) => rule_name === "full")).toBe(
+      false,
+    );
   });
 
   test.each<[string, CephBlockPool["spec"], string, readonly string[], string]>([
-    ["a RADOS namespace", { replicated: { size: 3 } }, "rbd_namespace", ["name_tenant"], "RADOS namespaces: [tenant] (1)"],
+    [
+      "a RADOS namespace",
+      { replicated: { size: 3 } },
+      "rbd_namespace",
+      ["name_tenant"],
+      "RADOS namespaces: [tenant] (1)",
+    ],
     ["objects that are not RBD's", { replicated: { size: 3 } }, "foreign", [], "objects: 1"],
-    ["chunks", { erasureCoded: { dataChunks: 2, codingChunks: 1 } }, "rbd_info rbd_data.1.2.3", [], "objects: 2"],
+    [
+      "chunks",
+      { erasureCoded: { dataChunks: 2, codingChunks: 1 } },
+      "rbd_info rbd_data.1.2.3",
+      [],
+      "objects: 2",
+    ],
   ])("waits for %s, unless it is forced", async (_what, spec, name, keys, said) => {
     await create("held", spec);
     for (const each of name.split(" ")) world.ceph.setObject("held", each, keys);
     await remove("held");
-    expect(await ready("held")).toMatchObject({ message: expect.stringContaining(`until all dependents are removed: ${said}`) });
+    expect(await ready("held")).toMatchObject({
+      message: expect.stringContaining(`until all dependents are removed: ${said}`),
+    });
 
     await change("held", {}, { annotations: { "rook.io/force-deletion": "true" } });
     expect([await object("held"), inCeph("held")]).toEqual([undefined, undefined]);
@@ -209,7 +259,9 @@ describe("the deletion of a CephBlockPool", () => {
       if (prefix === "getomap") throw new CephError("EUNKNOWN", prefix, "osd down");
     });
     await remove("dark");
-    expect(await ready("dark")).toMatchObject({ message: expect.stringContaining("objects that no OSD serves: 1") });
+    expect(await ready("dark")).toMatchObject({
+      message: expect.stringContaining("objects that no OSD serves: 1"),
+    });
 
     hide();
     await world.settle();
@@ -227,10 +279,23 @@ describe("blockPoolProblems", () => {
     [{}, ["replicated.size"]],
     [{ replicated: { size: 0 }, erasureCoded: { dataChunks: 2, codingChunks: 1 } }, []],
     [{ replicated: { size: 3 }, erasureCoded: { dataChunks: 0, codingChunks: 0 } }, []],
-    [{ replicated: { size: 3 }, erasureCoded: { dataChunks: 2, codingChunks: 1 } }, ["erasureCoded"]],
-    [{ erasureCoded: { dataChunks: 1, codingChunks: 0 } }, ["erasureCoded.dataChunks", "erasureCoded.codingChunks"]],
     [
-      { erasureCoded: { dataChunks: 4, codingChunks: 2, crushNumFailureDomains: 2, crushOSDsPerFailureDomain: 2 } },
+      { replicated: { size: 3 }, erasureCoded: { dataChunks: 2, codingChunks: 1 } },
+      ["erasureCoded"],
+    ],
+    [
+      { erasureCoded: { dataChunks: 1, codingChunks: 0 } },
+      ["erasureCoded.dataChunks", "erasureCoded.codingChunks"],
+    ],
+    [
+      {
+        erasureCoded: {
+          dataChunks: 4,
+          codingChunks: 2,
+          crushNumFailureDomains: 2,
+          crushOSDsPerFailureDomain: 2,
+        },
+      },
       ["erasureCoded.crushNumFailureDomains"],
     ],
     [{ replicated: { size: 3 }, quotas: { maxSize: "lots" } }, ["quotas.maxSize"]],
@@ -241,7 +306,10 @@ describe("blockPoolProblems", () => {
     [{ replicated: { size: 3 }, parameters: { min_size: "none" } }, ["parameters.min_size"]],
     [{ replicated: { size: 3 }, parameters: { crush_rule: "mine", pgp_num: "8" } }, []],
     [{ erasureCoded: { dataChunks: 2, codingChunks: 1 }, parameters: { size: "3" } }, []],
-    [{ erasureCoded: { dataChunks: 2, codingChunks: 1 }, parameters: { size: "4" } }, ["parameters.size"]],
+    [
+      { erasureCoded: { dataChunks: 2, codingChunks: 1 }, parameters: { size: "4" } },
+      ["parameters.size"],
+    ],
     [{ name: ".mgr", erasureCoded: { dataChunks: 2, codingChunks: 1 } }, ["erasureCoded"]],
   ])("%j", (spec, fields) => {
     expect(blockPoolProblems(poolOf("a", spec)).map(({ field }) => field)).toEqual(fields);

@@ -1,7 +1,12 @@
 /** What keeps a CephBlockPool from being Ready, in addition to the reasons of `src/pools`. */
 export type BlockPoolFact =
   /** An older CephBlockPool manages the same pool. */
-  | { readonly type: "nameTaken"; readonly pool: string; readonly other: string; readonly since: string | undefined }
+  | {
+      readonly type: "nameTaken";
+      readonly pool: string;
+      readonly other: string;
+      readonly since: string | undefined;
+    }
   /** The operator cannot set the option for per-image metrics yet. */
   | { readonly type: "noMgrForStats" };
 

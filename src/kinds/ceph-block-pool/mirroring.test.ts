@@ -17,7 +17,8 @@ async function poolScene() {
     ...scene,
     setPool: (mirroring: NonNullable<CephBlockPool["spec"]["mirroring"]>, more = {}) =>
       scene.put(CephBlockPool, "images", { ...plain, mirroring, ...more }),
-    setSecret: (...input: Parameters<typeof peerSecret>) => world.kube.apply(Secret, peerSecret(...input), { fieldManager: "user" }),
+    setSecret: (...input: Parameters<typeof peerSecret>) =>
+      world.kube.apply(Secret, peerSecret(...input), { fieldManager: "user" }),
     info: (namespace = "") => mirrorInfo(world.ceph.admin(), { pool: "images", namespace }),
   };
 }
@@ -29,18 +30,29 @@ describe("the mirroring of a pool", () => {
     await setMirrorMode(world.ceph.admin(), { pool: "images", namespace: "" }, "pool");
 
     const { all } = await commandsOfPass();
-    expect([all.includes("osd pool ls"), all.filter((prefix) => /rbd|getomap|service/.test(prefix))]).toEqual([true, []]);
+    expect([
+      all.includes("osd pool ls"),
+      all.filter((prefix) => /rbd|getomap|service/.test(prefix)),
+    ]).toEqual([true, []]);
     expect((await info()).mode).toBe("pool");
   });
 
   test("publishes a token, adds its peer, follows the peer's token, and then writes nothing", async () => {
     const { world, get, setPool, setSecret, info, commandsOfPass } = await poolScene();
     await setSecret();
-    expect(await setPool({ ...withPeer, snapshotSchedules: [{ interval: "24h" }, { interval: "1d" }] })).toMatchObject({ status: "True" });
+    expect(
+      await setPool({ ...withPeer, snapshotSchedules: [{ interval: "24h" }, { interval: "1d" }] }),
+    ).toMatchObject({ status: "True" });
 
     const { fsid, entities } = world.ceph.state() ?? {};
-    const token: unknown = JSON.parse(atob(atob((await get(Secret, "pool-peer-token-images"))?.data?.["token"] ?? "")));
-    expect(token).toMatchObject({ fsid, client_id: "rbd-mirror-peer", key: entities?.get("client.rbd-mirror-peer")?.key });
+    const token: unknown = JSON.parse(
+      atob(atob((await get(Secret, "pool-peer-token-images"))?.data?.["token"] ?? "")),
+    );
+    expect(token).toMatchObject({
+      fsid,
+      client_id: "rbd-mirror-peer",
+      key: entities?.get("client.rbd-mirror-peer")?.key,
+    });
     expect(await get(Secret, "cluster-peer-token-rook-ceph")).toMatchObject({
       metadata: { ownerReferences: [{ kind: "CephCluster" }] },
       data: { token: btoa(btoa(JSON.stringify(token))), cluster: btoa("rook-ceph") },
@@ -66,7 +78,10 @@ describe("the mirroring of a pool", () => {
 
     for (const key of [peerKeyAt(1000), "damaged"]) {
       await setSecret({ key, mon_host: "192.0.2.9:6789" });
-      expect(await setPool(withPeer)).toMatchObject({ reason: "PeerSecretUnusable", message: expect.stringContaining("not a newer one") });
+      expect(await setPool(withPeer)).toMatchObject({
+        reason: "PeerSecretUnusable",
+        message: expect.stringContaining("not a newer one"),
+      });
       expect((await info()).peers).toMatchObject([{ access }]);
     }
     await setSecret({ key: peerKeyAt(3000) });
@@ -79,23 +94,37 @@ describe("the mirroring of a pool", () => {
     const said = async (...input: Parameters<typeof peerSecret>) =>
       setSecret(...input).then(async () => (await setPool(withPeer))?.message);
 
-    expect(await setPool(withPeer)).toMatchObject({ reason: "PeerSecretUnusable", message: expect.stringContaining("does not exist") });
+    expect(await setPool(withPeer)).toMatchObject({
+      reason: "PeerSecretUnusable",
+      message: expect.stringContaining("does not exist"),
+    });
     expect(await said({}, { token: "hello" })).toContain("has no bootstrap token");
     expect(await said({ client_id: undefined })).toContain("has a token without client_id");
-    expect(await said({ fsid: world.ceph.state()?.fsid })).toContain("has the token of this cluster");
+    expect(await said({ fsid: world.ceph.state()?.fsid })).toContain(
+      "has the token of this cluster",
+    );
     expect(await said({}, { direction: "both" })).toContain('has the direction "both"');
     expect(await said({ mon_host: "silent:6789" })).toContain("does not answer at silent:6789");
-    expect(await said({}, { token: peerSecret().data?.["token"] ?? "" })).toBe("Everything matches the spec");
+    expect(await said({}, { token: peerSecret().data?.["token"] ?? "" })).toBe(
+      "Everything matches the spec",
+    );
   });
 
   test("keeps schedules that the spec does not mention, and says so", async () => {
     const { setPool, get } = await poolScene();
     await setPool({ ...on, snapshotSchedules: [{ interval: "1h" }] });
 
-    expect((await setPool(on))?.message).toContain("not in the spec: 1h (mirroring.snapshotSchedules: [] clears them)");
-    expect((await setPool({ ...on, snapshotSchedules: [] }, { statusCheck: { mirror: { disabled: true } } }))?.message).toBe(
-      "Everything matches the spec",
+    expect((await setPool(on))?.message).toContain(
+      "not in the spec: 1h (mirroring.snapshotSchedules: [] clears them)",
     );
+    expect(
+      (
+        await setPool(
+          { ...on, snapshotSchedules: [] },
+          { statusCheck: { mirror: { disabled: true } } },
+        )
+      )?.message,
+    ).toBe("Everything matches the spec");
     expect((await get(CephBlockPool, "images"))?.status).not.toHaveProperty("mirroringStatus");
   });
 
@@ -103,23 +132,33 @@ describe("the mirroring of a pool", () => {
     const { world, setPool } = await poolScene();
     const ready = await setPool({ enabled: true }, { quotas: { maxObjects: 7 } });
 
-    expect(ready).toMatchObject({ reason: "InvalidSpec", message: expect.stringContaining("spec.mirroring.mode is not set") });
-    expect(world.ceph.state()?.pools.find(({ pool_name }) => pool_name === "images")?.quota_max_objects).toBe(7);
+    expect(ready).toMatchObject({
+      reason: "InvalidSpec",
+      message: expect.stringContaining("spec.mirroring.mode is not set"),
+    });
+    expect(
+      world.ceph.state()?.pools.find(({ pool_name }) => pool_name === "images")?.quota_max_objects,
+    ).toBe(7);
   });
 
   test("keeps its peers while an image or a RADOS namespace is mirrored", async () => {
     const { world, put, remove, setPool, setSecret, info, get } = await poolScene();
     await setSecret();
     await setPool(withPeer);
-    await put(CephBlockPoolRadosNamespace, "team", { blockPoolName: "images", mirroring: { mode: "pool" } });
+    await put(CephBlockPoolRadosNamespace, "team", {
+      blockPoolName: "images",
+      mirroring: { mode: "pool" },
+    });
 
-    expect((await setPool({}))?.message).toContain("stays mirrored while its RADOS namespaces team are");
+    expect((await setPool({}))?.message).toContain(
+      "stays mirrored while its RADOS namespaces team are",
+    );
     await remove(CephBlockPoolRadosNamespace, "team");
-    expect([(await setPool({}))?.status, (await info()).mode, await get(Secret, "pool-peer-token-images")]).toEqual([
-      "True",
-      "disabled",
-      undefined,
-    ]);
+    expect([
+      (await setPool({}))?.status,
+      (await info()).mode,
+      await get(Secret, "pool-peer-token-images"),
+    ]).toEqual(["True", "disabled", undefined]);
 
     world.ceph.setObject("images", "rbd_mirroring", ["image_1"]);
     await setPool(withPeer);
@@ -130,16 +169,29 @@ describe("the mirroring of a pool", () => {
   test("is needed by that of a RADOS namespace, and hands over its default namespace in the mode init-only", async () => {
     const { put, setPool, info, commandsOfPass } = await poolScene();
     const setNamespace = (more: object) =>
-      put(CephBlockPoolRadosNamespace, "own", { blockPoolName: "images", name: "<implicit>", ...more });
-    const mirroring = { mode: "image", remoteNamespace: "copies", snapshotSchedules: [{ interval: "1h" }] };
+      put(CephBlockPoolRadosNamespace, "own", {
+        blockPoolName: "images",
+        name: "<implicit>",
+        ...more,
+      });
+    const mirroring = {
+      mode: "image",
+      remoteNamespace: "copies",
+      snapshotSchedules: [{ interval: "1h" }],
+    };
     await setPool({});
 
     expect((await setNamespace({ mirroring }))?.message).toContain("Pool images is not mirrored");
     await setPool(on);
-    expect((await setNamespace({ mirroring }))?.message).toContain("set its mirroring.mode to init-only");
+    expect((await setNamespace({ mirroring }))?.message).toContain(
+      "set its mirroring.mode to init-only",
+    );
     await setPool({ enabled: true, mode: "init-only", snapshotSchedules: [] });
     expect((await setNamespace({ mirroring }))?.status).toBe("True");
-    expect([await info(), (await commandsOfPass()).changing]).toMatchObject([{ mode: "image", remote_namespace: "copies" }, []]);
+    expect([await info(), (await commandsOfPass()).changing]).toMatchObject([
+      { mode: "image", remote_namespace: "copies" },
+      [],
+    ]);
   });
 });
 
@@ -154,21 +206,40 @@ describe("the peer's copies stay", () => {
     await setPool({ enabled: true, mode: "pool" });
     world.ceph.setObject("images", "rbd_mirroring", ["image_1", "mirror_mode pool", peer]);
 
-    const message = expect.stringContaining("If the peer may delete its copies, set mirroring.mode to image, then");
+    const message = expect.stringContaining(
+      "If the peer may delete its copies, set mirroring.mode to image, then",
+    );
     expect(await setPool(mirroring)).toMatchObject({ reason: "MirroringRefused", message });
-    expect(await info()).toMatchObject({ mode: "pool", states: { unknown: 1 }, peers: [{ site_name: peerFsid }] });
+    expect(await info()).toMatchObject({
+      mode: "pool",
+      states: { unknown: 1 },
+      peers: [{ site_name: peerFsid }],
+    });
   });
 
   test.each([
     ["loses its mirroring", {}],
-    ["gets another remoteNamespace", { mirroring: { mode: "pool", remoteNamespace: "other" } } as const],
+    [
+      "gets another remoteNamespace",
+      { mirroring: { mode: "pool", remoteNamespace: "other" } } as const,
+    ],
   ])("if a RADOS namespace in the mode pool %s", async (_what, spec) => {
     const { world, put, setPool, info } = await poolScene();
     await setPool(on);
-    await put(CephBlockPoolRadosNamespace, "team", { blockPoolName: "images", mirroring: { mode: "pool" } });
-    world.ceph.setObject("images", "team/rbd_mirroring", ["image_1", "mirror_mode", "mirror_mode pool"]);
+    await put(CephBlockPoolRadosNamespace, "team", {
+      blockPoolName: "images",
+      mirroring: { mode: "pool" },
+    });
+    world.ceph.setObject("images", "team/rbd_mirroring", [
+      "image_1",
+      "mirror_mode",
+      "mirror_mode pool",
+    ]);
 
-    expect((await put(CephBlockPoolRadosNamespace, "team", { blockPoolName: "images", ...spec }))?.reason).toBe("MirroringRefused");
+    expect(
+      (await put(CephBlockPoolRadosNamespace, "team", { blockPoolName: "images", ...spec }))
+        ?.reason,
+    ).toBe("MirroringRefused");
     expect(await info("team")).toMatchObject({ mode: "pool", states: { unknown: 1 } });
   });
 });
@@ -180,7 +251,10 @@ test("a peer does not get the key of another user", async () => {
   const { peers } = await info();
   await setSecret({ client_id: "other", key: peerKeyAt(2000) });
 
-  expect(await setPool(withPeer)).toMatchObject({ reason: "PeerSecretUnusable", message: expect.stringContaining("client.other") });
+  expect(await setPool(withPeer)).toMatchObject({
+    reason: "PeerSecretUnusable",
+    message: expect.stringContaining("client.other"),
+  });
   expect((await info()).peers).toEqual(peers);
 });
 
@@ -188,17 +262,24 @@ describe("a peer that has only copied from here", () => {
   test("is copied from once its token is there", async () => {
     const { world, setPool, setSecret, info, commandsOfPass } = await poolScene();
     await setPool(on);
-    world.ceph.setObject("images", "rbd_mirroring", ["mirror_mode image", `mirror_peer_1 tx-only ${peerFsid} `]);
+    world.ceph.setObject("images", "rbd_mirroring", [
+      "mirror_mode image",
+      `mirror_peer_1 tx-only ${peerFsid} `,
+    ]);
     await setSecret();
 
     expect((await setPool(withPeer))?.status).toBe("True");
-    expect((await info()).peers).toMatchObject([{ uuid: "1", direction: "rx-tx", client_name: "client.rbd-mirror-peer" }]);
+    expect((await info()).peers).toMatchObject([
+      { uuid: "1", direction: "rx-tx", client_name: "client.rbd-mirror-peer" },
+    ]);
     expect((await commandsOfPass()).changing).toEqual([]);
   });
 
   test("keeps the pool from being Ready if an import has no effect", async () => {
     const { world, setPool, setSecret } = await poolScene();
-    world.ceph.surround(async ({ prefix }, run) => (prefix === "rbd mirror peer import" ? "" : run()));
+    world.ceph.surround(async ({ prefix }, run) =>
+      prefix === "rbd mirror peer import" ? "" : run(),
+    );
     await setSecret();
 
     expect((await setPool(withPeer))?.reason).toBe("PeerRefused");
@@ -206,8 +287,17 @@ describe("a peer that has only copied from here", () => {
 });
 
 describe("a Secret with the name of a token", () => {
-  const copyAs = async ({ world }: Awaited<ReturnType<typeof poolScene>>, name: string, ...fields: Parameters<typeof peerSecret>) =>
-    (await world.kube.create(Secret, { ...peerSecret(...fields), metadata: { namespace: "rook-ceph", name } })).data;
+  const copyAs = async (
+    { world }: Awaited<ReturnType<typeof poolScene>>,
+    name: string,
+    ...fields: Parameters<typeof peerSecret>
+  ) =>
+    (
+      await world.kube.create(Secret, {
+        ...peerSecret(...fields),
+        metadata: { namespace: "rook-ceph", name },
+      })
+    ).data;
 
   test.each([
     ["pool-peer-token-images", "NameTaken"],
@@ -216,7 +306,10 @@ describe("a Secret with the name of a token", () => {
     const scene = await poolScene();
     const data = await copyAs(scene, name);
 
-    expect(await scene.setPool(on)).toMatchObject({ reason, message: expect.stringContaining(`Secret ${name} does not belong`) });
+    expect(await scene.setPool(on)).toMatchObject({
+      reason,
+      message: expect.stringContaining(`Secret ${name} does not belong`),
+    });
     expect((await scene.get(Secret, name))?.data).toEqual(data);
   });
 
@@ -232,7 +325,8 @@ describe("a Secret with the name of a token", () => {
     await copyAs(scene, "pool-peer-token-images");
     await scene.setPool({});
     await scene.put(CephBlockPoolRadosNamespace, "team", { blockPoolName: "images" });
-    for (const namespace of ["", "team"]) await setMirrorMode(scene.world.ceph.admin(), { pool: "images", namespace }, "image");
+    for (const namespace of ["", "team"])
+      await setMirrorMode(scene.world.ceph.admin(), { pool: "images", namespace }, "image");
 
     expect((await scene.commandsOfPass()).changing).toEqual([]);
     expect(await scene.get(Secret, "pool-peer-token-images")).toBeDefined();
@@ -242,7 +336,10 @@ describe("a Secret with the name of a token", () => {
 test("a RADOS namespace stays mirrored while another of its objects asks for that", async () => {
   const { put, setPool, said } = await poolScene();
   await setPool(on);
-  await put(CephBlockPoolRadosNamespace, "team", { blockPoolName: "images", mirroring: { mode: "image" } });
+  await put(CephBlockPoolRadosNamespace, "team", {
+    blockPoolName: "images",
+    mirroring: { mode: "image" },
+  });
   await put(CephBlockPoolRadosNamespace, "second", { blockPoolName: "images", name: "team" });
 
   expect(said("Destroying")).toEqual([]);

@@ -1,6 +1,14 @@
-import { applicationOf, type CephBlockPool, poolNameOf, tokenSecretOf } from "../../api/ceph-block-pool/ceph-block-pool.ts";
+import {
+  applicationOf,
+  type CephBlockPool,
+  poolNameOf,
+  tokenSecretOf,
+} from "../../api/ceph-block-pool/ceph-block-pool.ts";
 import { poolMirroringProblems } from "../../api/ceph-block-pool/problems.ts";
-import { CephBlockPoolRadosNamespace, placeOf } from "../../api/ceph-block-pool-rados-namespace/rados-namespace.ts";
+import {
+  CephBlockPoolRadosNamespace,
+  placeOf,
+} from "../../api/ceph-block-pool-rados-namespace/rados-namespace.ts";
 import type { MirrorStatus } from "../../api/shared/mirror-status-schema.ts";
 import { isErasureCoded } from "../../api/shared/pool-spec.ts";
 import { isCephError } from "../../ceph/ceph-error.ts";
@@ -55,12 +63,18 @@ export function ensureMirroring(world: World, act: Act): Promise<StepResult<Mirr
   return withRefusals(async () => {
     if (object.spec.mirroring?.enabled !== true) return { outcome: await disable(world, act) };
     if (isErasureCoded(object.spec) || applicationOf(object) !== "rbd")
-      return { outcome: done, remarks: [explainMirroring({ type: "notForImages", pool: poolNameOf(object) })] };
+      return {
+        outcome: done,
+        remarks: [explainMirroring({ type: "notForImages", pool: poolNameOf(object) })],
+      };
     // the daemons' own objects in the pool would block its deletion
-    if (object.metadata.deletionTimestamp !== undefined && !(await hasImages(world, act))) return { outcome: await disable(world, act) };
+    if (object.metadata.deletionTimestamp !== undefined && !(await hasImages(world, act)))
+      return { outcome: await disable(world, act) };
     // these stop only mirroring, not the rest of the pool
     const problems = poolMirroringProblems(object);
-    return problems.length > 0 ? { outcome: blocked("InvalidSpec", sayProblems(problems)) } : enable(world, act);
+    return problems.length > 0
+      ? { outcome: blocked("InvalidSpec", sayProblems(problems)) }
+      : enable(world, act);
   });
 }
 
@@ -82,13 +96,30 @@ async function enable(world: World, act: Act): Promise<StepResult<MirrorStatus>>
   const parts: StepOutcome<string>[] = [];
   for (const name of peers?.secretNames ?? []) {
     const secret = await readPeerSecret(world, act, name, ["client_id"]);
-    parts.push("token" in secret ? await ensurePeer(world, act, { ...place, peers: info.peers }, secret) : secret);
-    if ("token" in secret && parts.at(-1) === done && peerOfToken(info.peers, secret.fields) === undefined)
+    parts.push(
+      "token" in secret
+        ? await ensurePeer(world, act, { ...place, peers: info.peers }, secret)
+        : secret,
+    );
+    if (
+      "token" in secret &&
+      parts.at(-1) === done &&
+      peerOfToken(info.peers, secret.fields) === undefined
+    )
       info = await mirrorInfo(act.ceph, place);
   }
 
-  const rest = await scheduleAndReport(world, act, { place, info, schedules: isHandedOver ? undefined : snapshotSchedules, statusCheck });
-  return { ...rest, parts: [...parts, rest.outcome], remarks: [...(token.remarks ?? []), ...(isHandedOver ? [] : (rest.remarks ?? []))] };
+  const rest = await scheduleAndReport(world, act, {
+    place,
+    info,
+    schedules: isHandedOver ? undefined : snapshotSchedules,
+    statusCheck,
+  });
+  return {
+    ...rest,
+    parts: [...parts, rest.outcome],
+    remarks: [...(token.remarks ?? []), ...(isHandedOver ? [] : (rest.remarks ?? []))],
+  };
 }
 
 async function changeMode(
@@ -97,16 +128,28 @@ async function changeMode(
   mode: Exclude<MirrorMode, "disabled">,
 ): Promise<StepOutcome<string>> {
   if (mode !== "init-only") return setMirrorMode(act.ceph, found.place, mode).then(() => done);
-  if (found.info.remote_namespace === null) return mirroringRefused({ type: "needsCeph20", field: "mirroring.mode init-only" });
-  const evidence = { request: { yes: "its mirroring.mode is init-only" }, ownership: { yes: "this CephBlockPool mirrors it" } };
+  if (found.info.remote_namespace === null)
+    return mirroringRefused({ type: "needsCeph20", field: "mirroring.mode init-only" });
+  const evidence = {
+    request: { yes: "its mirroring.mode is init-only" },
+    ownership: { yes: "this CephBlockPool mirrors it" },
+  };
   const permit = await askToEndMirroring(act, found, evidence);
-  return permit.state === "permitted" ? endMirrorMode(permit, found.place, mode).then(() => done) : permit;
+  return permit.state === "permitted"
+    ? endMirrorMode(permit, found.place, mode).then(() => done)
+    : permit;
 }
 
 /** Whether a CephBlockPoolRadosNamespace sets the mode and the schedules of the pool's own images. */
-async function hasMirroredDefaultNamespace({ object, namespace }: World, { kube }: Act): Promise<boolean> {
+async function hasMirroredDefaultNamespace(
+  { object, namespace }: World,
+  { kube }: Act,
+): Promise<boolean> {
   return (await kube.list(CephBlockPoolRadosNamespace, { namespace })).some(
-    (each) => each.spec.mirroring !== undefined && placeOf(each).pool === poolNameOf(object) && placeOf(each).namespace === "",
+    (each) =>
+      each.spec.mirroring !== undefined &&
+      placeOf(each).pool === poolNameOf(object) &&
+      placeOf(each).namespace === "",
   );
 }
 
@@ -117,19 +160,29 @@ async function ensureToken(world: World, act: Act): Promise<StepResult> {
   const type = world.cluster.spec.security?.cephx?.rbdMirrorPeer?.keyType;
   const caps = { mon: "profile rbd-mirror-peer", osd: "profile rbd" };
   const { key } =
-    (await authGet(act.ceph, entity)) ?? (await authGetOrCreate(act.ceph, entity, caps, type && (await allowKeyType(act.ceph, type))));
+    (await authGet(act.ceph, entity)) ??
+    (await authGetOrCreate(act.ceph, entity, caps, type && (await allowKeyType(act.ceph, type))));
   const fields = { ...(await ownAddress(world, act)), client_id: peerUser, key, namespace };
-  const outcome = await handOutToken(world, act, tokenSecretOf(object), { fields, more: { pool: poolNameOf(object) } });
+  const outcome = await handOutToken(world, act, tokenSecretOf(object), {
+    fields,
+    more: { pool: poolNameOf(object) },
+  });
   if (outcome.state !== "done") return { outcome };
   const owner = { ...ownerReference(world.cluster), controller: true };
-  const copy = await handOutToken({ ...world, owner }, act, `cluster-peer-token-${owner.name}`, { fields, more: { cluster: owner.name } });
+  const copy = await handOutToken({ ...world, owner }, act, `cluster-peer-token-${owner.name}`, {
+    fields,
+    more: { cluster: owner.name },
+  });
   // the pool is mirrored without the copy
   return { outcome, remarks: copy.state === "blocked" ? [copy.message] : [] };
 }
 
 /** Whether the pool lists images, or RADOS namespaces that may contain some. */
 async function hasImages({ object }: World, { ceph }: Act): Promise<boolean> {
-  const lists = [await omapKeys(ceph, poolNameOf(object), "rbd_directory"), await omapKeys(ceph, poolNameOf(object), "rbd_namespace")];
+  const lists = [
+    await omapKeys(ceph, poolNameOf(object), "rbd_directory"),
+    await omapKeys(ceph, poolNameOf(object), "rbd_namespace"),
+  ];
   return lists.some((keys) => keys?.some((key) => key.startsWith("name_")));
 }
 
@@ -143,7 +196,9 @@ async function disable(world: World, act: Act): Promise<StepOutcome<string>> {
   if (info.mode !== "disabled") {
     const dependents = async () => {
       const names = await mirroredNamespaces(ceph, place.pool);
-      return names.length === 0 ? [] : [{ what: "mirrored RADOS namespaces", count: names.length, names }];
+      return names.length === 0
+        ? []
+        : [{ what: "mirrored RADOS namespaces", count: names.length, names }];
     };
     const request = { yes: "its CephBlockPool no longer asks for it" };
     const permit = await askToEndMirroring(
@@ -162,7 +217,12 @@ async function disable(world: World, act: Act): Promise<StepOutcome<string>> {
 }
 
 /** Removes the peers of a pool that is about to be deleted: the mons would keep their keys. The peers keep their copies. */
-export async function forgetPeers(world: World, act: Act, permit: Permit, poolId: number): Promise<void> {
+export async function forgetPeers(
+  world: World,
+  act: Act,
+  permit: Permit,
+  poolId: number,
+): Promise<void> {
   if ((await ownTokenSecret(world, act, tokenSecretOf(world.object))) === undefined) return;
   const place = placeOfPool(world);
   // a pool that no OSD serves can still be deleted

@@ -15,7 +15,13 @@ describe("the contents of a pool", () => {
   const make = async (spec: PoolSpec): Promise<void> => {
     const { ceph, clock } = running;
     await ensurePool(
-      { ceph, status: await clusterStatus(ceph), now: clock.now(), isForming: false, record: () => {} },
+      {
+        ceph,
+        status: await clusterStatus(ceph),
+        now: clock.now(),
+        isForming: false,
+        record: () => {},
+      },
       { name: "a", application: "rbd", crushRoot: "default", spec },
     );
     await clock.advance(2000);
@@ -24,7 +30,9 @@ describe("the contents of a pool", () => {
     const { ceph } = running;
     const status = await clusterStatus(ceph);
     const [pool] = (await poolDetails(ceph)).filter(({ pool_name }) => pool_name === "a");
-    return pool === undefined ? ["no pool"] : (await poolContents({ ceph, status }, pool)).map(sayDependents);
+    return pool === undefined
+      ? ["no pool"]
+      : (await poolContents({ ceph, status }, pool)).map(sayDependents);
   };
 
   /** With more data than RBD's metadata object contains. */
@@ -58,14 +66,21 @@ describe("the contents of a pool", () => {
   });
 
   test.each([
-    ["erasure coded", coded, "objects that Ceph cannot count yet (1 of 1 placement groups are inactive, such as 2.0 (unknown)): 1"],
+    [
+      "erasure coded",
+      coded,
+      "objects that Ceph cannot count yet (1 of 1 placement groups are inactive, such as 2.0 (unknown)): 1",
+    ],
     ["replicated", replicated, "objects that no OSD serves: 1"],
-  ])("is unknown for an %s pool while a new mgr knows nothing about its placement groups", async (_type, spec, said) => {
-    await make(spec);
-    fill();
-    for (const osd of [0, 1, 2]) running.setUp(osd, false);
-    expect(await contents()).toEqual([said]);
-  });
+  ])(
+    "is unknown for an %s pool while a new mgr knows nothing about its placement groups",
+    async (_type, spec, said) => {
+      await make(spec);
+      fill();
+      for (const osd of [0, 1, 2]) running.setUp(osd, false);
+      expect(await contents()).toEqual([said]);
+    },
+  );
 
   test("is unknown for a pool without statistics in the mgr", async () => {
     await make(coded);
@@ -73,7 +88,9 @@ describe("the contents of a pool", () => {
     const status = await clusterStatus(ceph);
     const [pool] = (await poolDetails(ceph)).filter(({ pool_name }) => pool_name === "a");
     if (pool === undefined) throw new Error("there is no pool");
-    expect((await poolContents({ ceph, status }, { ...pool, pool_id: 99 })).map(sayDependents)).toEqual([
+    expect(
+      (await poolContents({ ceph, status }, { ...pool, pool_id: 99 })).map(sayDependents),
+    ).toEqual([
       "objects that Ceph cannot count yet (the mgr has no statistics of the pool yet): 1",
     ]);
   });
@@ -91,17 +108,24 @@ describe("the contents of a pool", () => {
     ["is RBD's own if it is small", 8192, { rbd: {} }, []],
     ["is a user's if it is large", 4_194_304, { rbd: {} }, ["objects: 1"]],
     ["is a user's if the pool is not for RBD", 8192, { other: {} }, ["objects: 1"]],
-  ])("of one object in an erasure coded pool %s", async (_what, stored, application_metadata, said) => {
-    await make(coded);
-    const { ceph, fake } = running;
-    const status = await clusterStatus(ceph);
-    const [pool] = (await poolDetails(ceph)).filter(({ pool_name }) => pool_name === "a");
-    if (pool === undefined) throw new Error("there is no pool");
-    const usage = { pools: [{ id: pool.pool_id, stats: { objects: 1, stored } }] };
-    fake.surround(async ({ prefix }, run) => (prefix === "df" ? usage : run()));
+  ])(
+    "of one object in an erasure coded pool %s",
+    async (_what, stored, application_metadata, said) => {
+      await make(coded);
+      const { ceph, fake } = running;
+      const status = await clusterStatus(ceph);
+      const [pool] = (await poolDetails(ceph)).filter(({ pool_name }) => pool_name === "a");
+      if (pool === undefined) throw new Error("there is no pool");
+      const usage = { pools: [{ id: pool.pool_id, stats: { objects: 1, stored } }] };
+      fake.surround(async ({ prefix }, run) => (prefix === "df" ? usage : run()));
 
-    expect((await poolContents({ ceph, status }, { ...pool, application_metadata })).map(sayDependents)).toEqual(said);
-  });
+      expect(
+        (await poolContents({ ceph, status }, { ...pool, application_metadata })).map(
+          sayDependents,
+        ),
+      ).toEqual(said);
+    },
+  );
 
   test.each([
     ["images", "rbd_directory", "name_one"],

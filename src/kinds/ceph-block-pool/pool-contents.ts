@@ -9,8 +9,21 @@ import type { Dependents } from "../../reconcile/deletion/dependents.ts";
 
 /** Objects in which RBD and its CSI driver store their metadata. They stay in a pool after its last image is deleted. */
 const books: readonly string[] = [
-  ...["rbd_directory", "rbd_info", "rbd_trash", "rbd_children", "rbd_namespace", "rbd_task", "rbd_group_directory"],
-  ...["rbd_trash_purge_schedule", "rbd_mirroring", "rbd_mirror_leader", "rbd_mirror_snapshot_schedule"],
+  ...[
+    "rbd_directory",
+    "rbd_info",
+    "rbd_trash",
+    "rbd_children",
+    "rbd_namespace",
+    "rbd_task",
+    "rbd_group_directory",
+  ],
+  ...[
+    "rbd_trash_purge_schedule",
+    "rbd_mirroring",
+    "rbd_mirror_leader",
+    "rbd_mirror_snapshot_schedule",
+  ],
   ...["csi.volumes.default", "csi.snaps.default", "csi.groups.default"],
 ];
 
@@ -22,7 +35,10 @@ const bookBytes = 65_536;
  * empty pool. Images come from RBD's own directory, so that new ones count at once; the count of other objects comes from the mgr and is
  * some seconds old. Objects that no OSD serves or that the mgr cannot have counted are reported too.
  */
-export async function poolContents(pass: { readonly ceph: Ceph; readonly status: CephStatus }, pool: PoolDetail): Promise<Dependents[]> {
+export async function poolContents(
+  pass: { readonly ceph: Ceph; readonly status: CephStatus },
+  pool: PoolDetail,
+): Promise<Dependents[]> {
   const { ceph } = pass;
   const name = pool.pool_name;
   const usage = (await poolUsage(ceph)).find(({ id }) => id === (pool.pool_id ?? pool.pool));
@@ -33,7 +49,8 @@ export async function poolContents(pass: { readonly ceph: Ceph; readonly status:
     why === undefined || left > 0
       ? named("objects", Math.max(0, left), []).map((each) => ({ ...each, countedIn: name }))
       : named(`objects that Ceph cannot count yet (${sayUncounted(why)})`, 1, []);
-  if (pool.type === 3) return others(objects - (why === undefined && hasOnlyItsBook(pool, objects, stored) ? 1 : 0));
+  if (pool.type === 3)
+    return others(objects - (why === undefined && hasOnlyItsBook(pool, objects, stored) ? 1 : 0));
   const found = new Map<string, readonly string[]>();
   // the lists of images come first; the other metadata objects matter only for the count, and only if there are objects
   try {
@@ -49,7 +66,9 @@ export async function poolContents(pass: { readonly ceph: Ceph; readonly status:
       : named("objects that no OSD serves", Math.max(1, objects), []);
   }
   const listed = (book: string, prefix: string) =>
-    (found.get(book) ?? []).filter((key) => key.startsWith(prefix)).map((key) => key.slice(prefix.length));
+    (found.get(book) ?? [])
+      .filter((key) => key.startsWith(prefix))
+      .map((key) => key.slice(prefix.length));
   const lists = [
     ...namesOf("images", listed("rbd_directory", "name_")),
     ...namesOf("images in the trash", listed("rbd_trash", "id_")),
@@ -62,7 +81,11 @@ export async function poolContents(pass: { readonly ceph: Ceph; readonly status:
  * An erasure coded pool contains the data of images that another pool lists, and one small object, `rbd_info`. RBD creates it before the
  * first image and never deletes it. It cannot be looked up by name, because it has no omap.
  */
-function hasOnlyItsBook({ application_metadata }: PoolDetail, objects: number, stored: number): boolean {
+function hasOnlyItsBook(
+  { application_metadata }: PoolDetail,
+  objects: number,
+  stored: number,
+): boolean {
   return objects === 1 && stored <= bookBytes && application_metadata["rbd"] !== undefined;
 }
 

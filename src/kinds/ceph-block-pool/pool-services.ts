@@ -7,7 +7,11 @@ import { type Dependents, dependentObjects } from "../../reconcile/deletion/depe
 import { namedPools } from "../../rgw/placements.ts";
 
 /** The object stores, zones, NFS clusters and NVMe-oF gateways that keep their data in a pool. They need it also while it is empty. */
-export async function servicesOn(live: StoredReader, namespace: string, pool: string): Promise<Dependents[]> {
+export async function servicesOn(
+  live: StoredReader,
+  namespace: string,
+  pool: string,
+): Promise<Dependents[]> {
   const usesPool = ({ metadata: { name }, spec }: CephObjectStore | CephObjectZone) =>
     namedPools(spec.sharedPools ?? {}).all.includes(pool) || pool.startsWith(`${name}.rgw.`);
   const found = await Promise.all([

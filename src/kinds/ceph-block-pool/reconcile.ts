@@ -1,4 +1,9 @@
-import { applicationOf, CephBlockPool, poolNameOf, tokenSecretOf } from "../../api/ceph-block-pool/ceph-block-pool.ts";
+import {
+  applicationOf,
+  CephBlockPool,
+  poolNameOf,
+  tokenSecretOf,
+} from "../../api/ceph-block-pool/ceph-block-pool.ts";
 import { isErasureCoded, type WantedPool } from "../../api/shared/pool-spec.ts";
 import { hasFlag } from "../../ceph/commands/pool.ts";
 import { ensurePool } from "../../pools/ensure-pool.ts";
@@ -18,19 +23,29 @@ import { rbdStats } from "./rbd-stats.ts";
 type World = ChildWorld<CephBlockPool>;
 
 /** Runs all steps in order: the pool with its settings, its per-image metrics, and its mirroring. */
-export async function reconcileBlockPool(world: World, act: Act, { run }: Steps): Promise<OwnStatus<CephBlockPool>> {
+export async function reconcileBlockPool(
+  world: World,
+  act: Act,
+  { run }: Steps,
+): Promise<OwnStatus<CephBlockPool>> {
   const { object } = world;
   if (!isDone(await run("pool name", () => checkPoolName(world, act)))) return {};
   const { found } = await run("pool", async () => {
-    const { outcome, remarks, ...found } = await ensurePool(poolPassOf(world, act), wantedPool(world));
+    const { outcome, remarks, ...found } = await ensurePool(
+      poolPassOf(world, act),
+      wantedPool(world),
+    );
     return { outcome, remarks, found };
   });
   await run("image metrics", () => rbdStats(world, act));
   if (found?.pool === undefined) return {};
   const { pool, failureDomain } = found;
   // a new pool takes no writes yet, and the first step reports that
-  const canMirror = !hasFlag(pool, "creating") && otherService(pool, applicationOf(object)) === undefined;
-  const mirroring = canMirror ? await run("mirroring", () => ensureMirroring(world, act)) : undefined;
+  const canMirror =
+    !hasFlag(pool, "creating") && otherService(pool, applicationOf(object)) === undefined;
+  const mirroring = canMirror
+    ? await run("mirroring", () => ensureMirroring(world, act))
+    : undefined;
   const { found: token } = await run("peer token", async () => ({
     outcome: done,
     found: await ownTokenSecret(world, act, tokenSecretOf(object)),
@@ -45,14 +60,29 @@ export async function reconcileBlockPool(world: World, act: Act, { run }: Steps)
 }
 
 /** Of several objects for one pool, only the oldest manages it. */
-async function checkPoolName({ object, namespace }: World, { kube }: Act): Promise<StepOutcome<"PoolNameTaken">> {
-  const alike = await kube.list(CephBlockPool, { namespace, indexed: { index: byPoolName, key: poolNameOf(object) } });
+async function checkPoolName(
+  { object, namespace }: World,
+  { kube }: Act,
+): Promise<StepOutcome<"PoolNameTaken">> {
+  const alike = await kube.list(CephBlockPool, {
+    namespace,
+    indexed: { index: byPoolName, key: poolNameOf(object) },
+  });
   const older = olderOf(object, alike, poolNameOf);
   if (older === undefined) return done;
   const { name: other, creationTimestamp: since } = older.metadata;
-  return blocked("PoolNameTaken", explainBlockPool({ type: "nameTaken", pool: poolNameOf(object), other, since }), recheck.repair);
+  return blocked(
+    "PoolNameTaken",
+    explainBlockPool({ type: "nameTaken", pool: poolNameOf(object), other, since }),
+    recheck.repair,
+  );
 }
 
 function wantedPool({ object, cluster }: World): WantedPool {
-  return { name: poolNameOf(object), application: applicationOf(object), spec: object.spec, ...clusterDefaultsOf(cluster) };
+  return {
+    name: poolNameOf(object),
+    application: applicationOf(object),
+    spec: object.spec,
+    ...clusterDefaultsOf(cluster),
+  };
 }

@@ -15,7 +15,8 @@ const coded = { erasureCoded: { dataChunks: 2, codingChunks: 1 } };
 async function poolScene() {
   const scene = await createScene();
   const { world } = scene;
-  const has = (name: string) => world.ceph.state()?.pools.some(({ pool_name }) => pool_name === name);
+  const has = (name: string) =>
+    world.ceph.state()?.pools.some(({ pool_name }) => pool_name === name);
   /** A pool that a user has created an hour before. */
   const createByHand = async (name: string, application: string) => {
     await createPool(world.ceph.admin(), { name, type: "replicated", pgNum: 0, size: 1 });
@@ -74,7 +75,9 @@ describe("the pool of a deleted CephBlockPool", () => {
     await force(CephBlockPool, "builtin");
     await remove(CephBlockPool, "builtin");
 
-    expect(said("Destroying")).toEqual([expect.stringContaining("will reduce pool .mgr from 3 to 1 copies")]);
+    expect(said("Destroying")).toEqual([
+      expect.stringContaining("will reduce pool .mgr from 3 to 1 copies"),
+    ]);
   });
 
   test("keeps its images while another deleted object for it is not forced", async () => {
@@ -82,14 +85,20 @@ describe("the pool of a deleted CephBlockPool", () => {
     await put(CephBlockPool, "first", { ...plain, name: ".nfs" });
     world.ceph.setObject(".nfs", "rbd_directory", ["name_a"]);
     await remove(CephBlockPool, "first");
-    const metadata = { namespace: "rook-ceph", name: "copy", finalizers: ["cephblockpool.ceph.rook.io"] };
+    const metadata = {
+      namespace: "rook-ceph",
+      name: "copy",
+      finalizers: ["cephblockpool.ceph.rook.io"],
+    };
     await world.kube.create(CephBlockPool, {
       apiVersion: CephBlockPool.apiVersion,
       kind: "CephBlockPool",
       metadata,
       spec: { ...plain, name: ".nfs" },
     });
-    await world.kube.mergePatch(CephBlockPool, metadata, { metadata: { annotations: { "rook.io/force-deletion": "true" } } });
+    await world.kube.mergePatch(CephBlockPool, metadata, {
+      metadata: { annotations: { "rook.io/force-deletion": "true" } },
+    });
     await remove(CephBlockPool, "copy");
     expect(has(".nfs")).toBe(true);
 
@@ -114,19 +123,36 @@ describe("an empty pool", () => {
   test.each<[string, string, Kind, object]>([
     ["a store's sharedPools", "shared", CephObjectStore, { sharedPools, gateway: { port: 80 } }],
     ["a zone's sharedPools", "shared", CephObjectZone, { sharedPools, zoneGroup: "group" }],
-    ["a store that has no pools in its spec", "user.rgw.buckets.data", CephObjectStore, { gateway: { port: 80 } }],
+    [
+      "a store that has no pools in its spec",
+      "user.rgw.buckets.data",
+      CephObjectStore,
+      { gateway: { port: 80 } },
+    ],
     ["NFS servers", ".nfs", CephNFS, { server: { active: 1 } }],
-    ["NVMe-oF gateways", "shared", CephNVMeOFGateway, { pool: "shared", group: "group", instances: 1 }],
+    [
+      "NVMe-oF gateways",
+      "shared",
+      CephNVMeOFGateway,
+      { pool: "shared", group: "group", instances: 1 },
+    ],
   ])("stays for %s, until it is forced", async (_what, pool, kind, spec) => {
     const { world, put, force, remove, has, ready } = await poolScene();
     const [name, more] = pool === ".nfs" ? ["nfs", { name: pool } as const] : [pool, {}];
     await put(CephBlockPool, name, { ...plain, ...more });
     // so it writes nothing into the pool
-    const metadata = { namespace: "rook-ceph", name: "user", labels: { "ceph.rook.io/do-not-reconcile": "true" } };
+    const metadata = {
+      namespace: "rook-ceph",
+      name: "user",
+      labels: { "ceph.rook.io/do-not-reconcile": "true" },
+    };
     const user = { apiVersion: kind.apiVersion, kind: kind.kind, metadata, spec };
     await world.kube.create(kind, user);
     await remove(CephBlockPool, name);
-    expect([has(pool), (await ready(CephBlockPool, name))?.message]).toEqual([true, expect.stringContaining(`${kind.kind}: [user] (1)`)]);
+    expect([has(pool), (await ready(CephBlockPool, name))?.message]).toEqual([
+      true,
+      expect.stringContaining(`${kind.kind}: [user] (1)`),
+    ]);
 
     await force(CephBlockPool, name);
     expect(has(pool)).toBe(false);

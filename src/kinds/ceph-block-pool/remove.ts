@@ -1,11 +1,22 @@
-import { applicationOf, CephBlockPool, poolNameOf } from "../../api/ceph-block-pool/ceph-block-pool.ts";
+import {
+  applicationOf,
+  CephBlockPool,
+  poolNameOf,
+} from "../../api/ceph-block-pool/ceph-block-pool.ts";
 import { CephBlockPoolRadosNamespace } from "../../api/ceph-block-pool-rados-namespace/rados-namespace.ts";
 import { isErasureCoded } from "../../api/shared/pool-spec.ts";
 import { type PoolDetail, poolDetails } from "../../ceph/commands/pool.ts";
 import { otherService } from "../../pools/plan-settings.ts";
 import { removePool } from "../../pools/remove-pool.ts";
 import { dependentObjects } from "../../reconcile/deletion/dependents.ts";
-import { deletionOf, gate, leaveOrWait, nothing, type Proof, type Refusal } from "../../reconcile/deletion/gate.ts";
+import {
+  deletionOf,
+  gate,
+  leaveOrWait,
+  nothing,
+  type Proof,
+  type Refusal,
+} from "../../reconcile/deletion/gate.ts";
 import { asLastManager, isCreatedSince } from "../../reconcile/deletion/last-manager.ts";
 import type { StepOutcome } from "../../reconcile/pass/outcome.ts";
 import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
@@ -15,20 +26,34 @@ import { servicesOn } from "./pool-services.ts";
 import { rbdStats } from "./rbd-stats.ts";
 
 /** Removes the pool with its CRUSH rule and erasure code profile, unless the pool outlives the object. */
-export async function removeBlockPool(world: ChildWorld<CephBlockPool>, act: Act): Promise<StepOutcome<string> | Refusal> {
+export async function removeBlockPool(
+  world: ChildWorld<CephBlockPool>,
+  act: Act,
+): Promise<StepOutcome<string> | Refusal> {
   const { object, namespace } = world;
   const { ceph, live } = act;
   const name = poolNameOf(object);
   const pool = (await poolDetails(ceph)).find(({ pool_name }) => pool_name === name);
   const { ownership, isForced } = await asLastManager(world, act, CephBlockPool, poolNameOf);
-  const namespaces = () => dependentObjects(live, CephBlockPoolRadosNamespace, namespace, ({ spec }) => spec.blockPoolName === name);
+  const namespaces = () =>
+    dependentObjects(
+      live,
+      CephBlockPoolRadosNamespace,
+      namespace,
+      ({ spec }) => spec.blockPoolName === name,
+    );
   const permit = await gate(act, {
     what: `delete pool ${name}`,
     request: deletionOf(object),
     ownership: whyForeign(object, pool) ?? ownership,
     dependents: pool === undefined ? nothing : namespaces,
     contents: async () =>
-      pool === undefined ? [] : [...(await servicesOn(live, namespace, name)), ...(await poolContents({ ceph, ...world.ceph }, pool))],
+      pool === undefined
+        ? []
+        : [
+            ...(await servicesOn(live, namespace, name)),
+            ...(await poolContents({ ceph, ...world.ceph }, pool)),
+          ],
     isForced,
   });
   if (permit.state !== "permitted" && permit.dependents.length > 0) return permit;
@@ -41,12 +66,19 @@ export async function removeBlockPool(world: ChildWorld<CephBlockPool>, act: Act
 
 /** Undefined if the object has created the pool, or has adopted it: then the pool has the type and the application of its spec. */
 function whyForeign(object: CephBlockPool, pool: PoolDetail | undefined): Proof | undefined {
-  if (poolNameOf(object) === ".mgr") return { no: "the mgr stores its data there", wayOut: "it stays as long as the cluster" };
+  if (poolNameOf(object) === ".mgr")
+    return { no: "the mgr stores its data there", wayOut: "it stays as long as the cluster" };
   if (pool === undefined) return undefined;
   const application = applicationOf(object);
   const service = otherService(pool, application);
-  if (service !== undefined) return { no: `it belongs to ${service}`, wayOut: "it stays as long as that service" };
-  const isAdopted = pool.application_metadata[application] !== undefined && (pool.type === 3) === isErasureCoded(object.spec);
+  if (service !== undefined)
+    return { no: `it belongs to ${service}`, wayOut: "it stays as long as that service" };
+  const isAdopted =
+    pool.application_metadata[application] !== undefined &&
+    (pool.type === 3) === isErasureCoded(object.spec);
   if (isAdopted || isCreatedSince(object, pool.create_time)) return undefined;
-  return { no: "it is older than the CephBlockPool, which has never managed it", wayOut: "to manage it, create one with its settings" };
+  return {
+    no: "it is older than the CephBlockPool, which has never managed it",
+    wayOut: "to manage it, create one with its settings",
+  };
 }

@@ -22,7 +22,12 @@ export interface BucketEntries {
  * Reads a bucket's notifications as the claim's user, so that a label gives no user more than the claim's own keys do. Undefined if the user
  * or the bucket does not exist.
  */
-export async function readEntries(ceph: Ceph, admin: Gateway, { user, bucket }: Binding, id: string): Promise<BucketEntries | undefined> {
+export async function readEntries(
+  ceph: Ceph,
+  admin: Gateway,
+  { user, bucket }: Binding,
+  id: string,
+): Promise<BucketEntries | undefined> {
   const found = await getUser(ceph, admin, user);
   const [keys] = found === undefined ? [] : usableKeysOf(found);
   if (keys === undefined) return undefined;
@@ -32,12 +37,21 @@ export async function readEntries(ceph: Ceph, admin: Gateway, { user, bucket }: 
 }
 
 /** Removes all entries. */
-export async function removeEntries(ceph: Ceph, { owner, bucket, id, entries }: BucketEntries): Promise<void> {
-  for (let left = entries.length; left > 0; left -= 1) await removeNotification(ceph, owner, bucket, id);
+export async function removeEntries(
+  ceph: Ceph,
+  { owner, bucket, id, entries }: BucketEntries,
+): Promise<void> {
+  for (let left = entries.length; left > 0; left -= 1)
+    await removeNotification(ceph, owner, bucket, id);
 }
 
 /** Makes `wanted` the only entry. With `isStale` it is written even if it looks right. */
-export async function ensureEntry(ceph: Ceph, found: BucketEntries, wanted: RgwNotification, isStale: boolean): Promise<void> {
+export async function ensureEntry(
+  ceph: Ceph,
+  found: BucketEntries,
+  wanted: RgwNotification,
+  isStale: boolean,
+): Promise<void> {
   const { owner, bucket, entries } = found;
   // RGW would keep the entry with the former topic, and a request cannot choose which of two to remove
   const hasOtherTopic = entries.some(({ topicArn }) => topicArn !== wanted.topicArn);

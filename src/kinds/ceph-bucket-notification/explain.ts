@@ -1,4 +1,7 @@
-import { type CephBucketNotification, labelOf } from "../../api/ceph-bucket-notification/ceph-bucket-notification.ts";
+import {
+  type CephBucketNotification,
+  labelOf,
+} from "../../api/ceph-bucket-notification/ceph-bucket-notification.ts";
 
 /** Facts to report about a CephBucketNotification. `claim` is the name of an ObjectBucketClaim. */
 export type NotificationFact =
@@ -7,7 +10,10 @@ export type NotificationFact =
   | { readonly type: "invalid"; readonly words: string };
 
 /** The sentence for a fact. */
-export function explainNotification({ metadata: { name }, spec }: CephBucketNotification, fact: NotificationFact): string {
+export function explainNotification(
+  { metadata: { name }, spec }: CephBucketNotification,
+  fact: NotificationFact,
+): string {
   switch (fact.type) {
     case "noTopic":
       return `There is no CephBucketTopic ${spec.topic} in this namespace; create it, or correct spec.topic`;

@@ -41,11 +41,14 @@ const child = defineChildKind<CephBucketNotification>({
 export const notificationKind: Readonly<typeof child> = { ...child, work };
 
 /** The object names no CephCluster: its topic does. */
-async function work(holding: Holding<CephBucketNotification>): Promise<Worked<CephBucketNotification>> {
+async function work(
+  holding: Holding<CephBucketNotification>,
+): Promise<Worked<CephBucketNotification>> {
   const { deps, object } = holding;
   const isDeleting = object.metadata.deletionTimestamp !== undefined;
   const namespace = await findClusterNamespace(isDeleting ? deps.live : deps.kube, object);
-  if (namespace !== undefined) return workOnChild({ ...child, clusterNamespace: () => namespace }, holding);
+  if (namespace !== undefined)
+    return workOnChild({ ...child, clusterNamespace: () => namespace }, holding);
   if (isDeleting) return holding.release(object).then(() => "released");
   return { outcomes: [waiting("TopicMissing", explainNotification(object, { type: "noTopic" }))] };
 }

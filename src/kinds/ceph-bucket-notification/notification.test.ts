@@ -9,7 +9,11 @@ import {
   topicOf,
   topicsIn,
 } from "../../../test/support/notification-objects.ts";
-import { createTestWorld, type TestWorld, type TestWorldState } from "../../../test/support/test-world.ts";
+import {
+  createTestWorld,
+  type TestWorld,
+  type TestWorldState,
+} from "../../../test/support/test-world.ts";
 import { CephBucketNotification } from "../../api/ceph-bucket-notification/ceph-bucket-notification.ts";
 import { CephBucketTopic } from "../../api/ceph-bucket-topic/ceph-bucket-topic.ts";
 import { topicProblems } from "../../api/ceph-bucket-topic/problems.ts";
@@ -26,8 +30,15 @@ const uploads = { namespace: "shop", name: "uploads" };
 
 let world: TestWorld;
 
-async function said(kind: Kind<ManagedObject>, namespace: string, name: string, type = "Ready"): Promise<string> {
-  const condition = (await world.kube.get(kind, { namespace, name }))?.status?.conditions?.find((each) => each.type === type);
+async function said(
+  kind: Kind<ManagedObject>,
+  namespace: string,
+  name: string,
+  type = "Ready",
+): Promise<string> {
+  const condition = (await world.kube.get(kind, { namespace, name }))?.status?.conditions?.find(
+    (each) => each.type === type,
+  );
   return `${condition?.reason}: ${condition?.message}`;
 }
 
@@ -36,8 +47,12 @@ const data = () => world.ceph.state()?.realmData?.get("my-store");
 
 /** A world in which the bucket `photos` of the namespace shop has the notification, and `videos` has none. */
 async function start(version: string): Promise<TestWorld> {
-  world = await createTestWorld({ ...options, spec: { ...oneNodeSpec, cephVersion: { image: `quay.io/ceph/ceph:v${version}` } } });
-  for (const namespace of ["shop", "blog"]) makeCephNamespace(typedStore(world.sim.store), namespace);
+  world = await createTestWorld({
+    ...options,
+    spec: { ...oneNodeSpec, cephVersion: { image: `quay.io/ceph/ceph:v${version}` } },
+  });
+  for (const namespace of ["shop", "blog"])
+    makeCephNamespace(typedStore(world.sim.store), namespace);
   await world.kube.create(CephBucketNotification, notificationOf("shop", { topic: "events" }));
   await world.kube.create(ObjectBucketClaim, claimOf("shop", "photos"));
   await world.kube.create(ObjectBucketClaim, claimOf("shop", "videos", {}));
@@ -60,9 +75,9 @@ describe("topics and notifications", () => {
 
   test("reach only the labelled claim, with the ARN in the topic's status", async () => {
     expect(notifications()).toEqual(["photos uploads events"]);
-    expect((await world.kube.get(CephBucketTopic, { namespace: "shop", name: "events" }))?.status?.ARN).toBe(
-      "arn:aws:sns:my-store::events",
-    );
+    expect(
+      (await world.kube.get(CephBucketTopic, { namespace: "shop", name: "events" }))?.status?.ARN,
+    ).toBe("arn:aws:sns:my-store::events");
   });
 
   test("another namespace can neither redirect a topic, nor send to it, nor remove it", async () => {
@@ -86,19 +101,30 @@ describe("topics and notifications", () => {
   });
 
   test("the topic of an S3 user is neither changed nor removed", async () => {
-    data()?.topics.set("own", { arn: "arn:aws:sns:my-store::own", owner: "someone", attributes: { "push-endpoint": "http://own" } });
+    data()?.topics.set("own", {
+      arn: "arn:aws:sns:my-store::own",
+      owner: "someone",
+      attributes: { "push-endpoint": "http://own" },
+    });
     await world.kube.create(CephBucketTopic, topicOf("shop", "own"));
     await world.settle();
     expect(await said(CephBucketTopic, "shop", "own")).toMatch(/^TopicTaken: .* another S3 user/);
 
     await world.kube.delete(CephBucketTopic, { namespace: "shop", name: "own" });
     await world.settle();
-    expect([(await world.kube.list(CephBucketTopic)).length, topicsIn(world.ceph.state()).at(-1)]).toEqual([1, "own http://own"]);
+    expect([
+      (await world.kube.list(CephBucketTopic)).length,
+      topicsIn(world.ceph.state()).at(-1),
+    ]).toEqual([1, "own http://own"]);
   });
 
   test("a topic waits for its Secret, and says why RGW refuses the password without showing it", async () => {
     const reference = (key: string) => ({ name: "login", key });
-    const kafka = { uri: "kafka://old:old@kafka:9092", userSecretRef: reference("user"), passwordSecretRef: reference("password") };
+    const kafka = {
+      uri: "kafka://old:old@kafka:9092",
+      userSecretRef: reference("user"),
+      passwordSecretRef: reference("password"),
+    };
     await world.kube.create(CephBucketTopic, topicOf("shop", "kafka", { endpoint: { kafka } }));
     await world.settle();
     expect(await said(CephBucketTopic, "shop", "kafka")).toMatch(
@@ -106,29 +132,45 @@ describe("topics and notifications", () => {
     );
 
     const login = { user: btoa("me"), password: btoa("p@ss$&") };
-    await world.kube.create(Secret, { apiVersion: "v1", kind: "Secret", metadata: { namespace: "shop", name: "login" }, data: login });
+    await world.kube.create(Secret, {
+      apiVersion: "v1",
+      kind: "Secret",
+      metadata: { namespace: "shop", name: "login" },
+      data: login,
+    });
     await world.settle();
-    expect(world.ceph.mutations().at(-1)).toMatchObject({ "Attributes.entry.1.value": "kafka://me:p%40ss$&@kafka:9092" });
+    expect(world.ceph.mutations().at(-1)).toMatchObject({
+      "Attributes.entry.1.value": "kafka://me:p%40ss$&@kafka:9092",
+    });
     expect(await said(CephBucketTopic, "shop", "kafka")).toMatch(
       /^TopicRefused: RGW refuses topic kafka: .*400 InvalidArgument.*; it accepts a password only if/,
     );
   });
 
   test("an unknown event is reported, and the bucket keeps what it has", async () => {
-    await world.kube.mergePatch(CephBucketNotification, uploads, { spec: { events: ["s3:ObjectRestore:*"] } });
+    await world.kube.mergePatch(CephBucketNotification, uploads, {
+      spec: { events: ["s3:ObjectRestore:*"] },
+    });
     await world.settle();
 
-    expect(await said(CephBucketNotification, "shop", "uploads")).toMatch(/^NotificationRefused: .*s3:ObjectRestore/);
+    expect(await said(CephBucketNotification, "shop", "uploads")).toMatch(
+      /^NotificationRefused: .*s3:ObjectRestore/,
+    );
     expect(notifications()).toEqual(["photos uploads events"]);
   });
 
   test("a topic's deletion waits for the notification, whose deletion spares those of applications", async () => {
     const [photos, videos] = ["photos", "videos"].map((name) => data()?.buckets.get(name));
-    const own = (photos?.notifications ?? []).map((each) => ({ ...each, topicArn: "arn:aws:sns:my-store::own" }));
+    const own = (photos?.notifications ?? []).map((each) => ({
+      ...each,
+      topicArn: "arn:aws:sns:my-store::own",
+    }));
     if (videos !== undefined) data()?.buckets.set("videos", { ...videos, notifications: own });
     await world.kube.delete(CephBucketTopic, { namespace: "shop", name: "events" });
     await world.settle();
-    expect(await said(CephBucketTopic, "shop", "events", "DeletionIsBlocked")).toContain("CephBucketNotification: [uploads]");
+    expect(await said(CephBucketTopic, "shop", "events", "DeletionIsBlocked")).toContain(
+      "CephBucketNotification: [uploads]",
+    );
 
     await world.kube.delete(CephBucketNotification, uploads);
     await world.settle();
@@ -152,7 +194,11 @@ test.each([
   [{}, "endpoint", []],
   [{ http: { uri: "http://a" }, kafka: { uri: "kafka://a" } }, "endpoint", ["http", "kafka"]],
   [{ amqp: { uri: "http://me:secret@a", exchange: "b" } }, "endpoint.amqp.uri", "…@a"],
-  [{ kafka: { uri: "kafka://a", userSecretRef: { name: "a", key: "b" } } }, "endpoint.kafka.passwordSecretRef", undefined],
+  [
+    { kafka: { uri: "kafka://a", userSecretRef: { name: "a", key: "b" } } },
+    "endpoint.kafka.passwordSecretRef",
+    undefined,
+  ],
 ])("the endpoint %j is refused", (endpoint, field, value) => {
   expect(topicProblems(topicOf("shop", "events", { endpoint }))).toMatchObject([{ field, value }]);
 });

@@ -8,9 +8,13 @@ export const notificationReasons = {
     meaning: "the CephBucketTopic does not exist in the namespace, or has no topic in its store",
     helps: "create it, or see its status",
   },
-  ClaimNotBound: { meaning: "a claim with the notification's label has no bucket yet", helps: "see the status of the claim" },
+  ClaimNotBound: {
+    meaning: "a claim with the notification's label has no bucket yet",
+    helps: "see the status of the claim",
+  },
   NotificationRefused: {
-    meaning: "a labelled claim is in another store than the topic, its user may not change the bucket, or RGW does not know an event",
+    meaning:
+      "a labelled claim is in another store than the topic, its user may not change the bucket, or RGW does not know an event",
     helps: "follow the message; the other claims get the notification",
   },
 } as const satisfies Meanings;

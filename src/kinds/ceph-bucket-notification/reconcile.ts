@@ -29,17 +29,29 @@ interface Target {
 }
 
 /** Runs all steps in order: the topic, the bucket of each labelled claim, and the buckets of the other claims. */
-export async function reconcileNotification(world: World, act: Act, { run, report }: Steps): Promise<object> {
-  const { found: claims } = await run("claims", async () => ({ outcome: done, found: await observeClaims(act.kube, world.object) }));
+export async function reconcileNotification(
+  world: World,
+  act: Act,
+  { run, report }: Steps,
+): Promise<object> {
+  const { found: claims } = await run("claims", async () => ({
+    outcome: done,
+    found: await observeClaims(act.kube, world.object),
+  }));
   if (claims === undefined) return {};
   const labelled = claims.filter(({ isLabelled }) => isLabelled);
   const { found: target } = await run("topic", () => findTarget(world, act));
-  if (target !== undefined) for (const claim of labelled) await run(`claim ${claim.name}`, () => attach(world, act, claim, target));
+  if (target !== undefined)
+    for (const claim of labelled)
+      await run(`claim ${claim.name}`, () => attach(world, act, claim, target));
   // two claims may share a bucket
   const bucketOf = ({ binding }: Claim) => [binding?.store, binding?.bucket];
-  const others = claims.filter((claim) => !labelled.some((each) => isDeepStrictEqual(bucketOf(each), bucketOf(claim))));
+  const others = claims.filter(
+    (claim) => !labelled.some((each) => isDeepStrictEqual(bucketOf(each), bucketOf(claim))),
+  );
   await run("other claims", () => detach(world, act, others));
-  if (labelled.length === 0) report({ outcome: done, remarks: [explainNotification(world.object, { type: "noClaims" })] });
+  if (labelled.length === 0)
+    report({ outcome: done, remarks: [explainNotification(world.object, { type: "noClaims" })] });
   return {};
 }
 
@@ -48,9 +60,14 @@ export async function removeFromBuckets(world: World, act: Act): Promise<Outcome
   return detach(world, act, await observeClaims(act.live, world.object));
 }
 
-async function findTarget({ object, namespace, name }: World, { kube, ceph }: Act): Promise<StepResult<Target>> {
+async function findTarget(
+  { object, namespace, name }: World,
+  { kube, ceph }: Act,
+): Promise<StepResult<Target>> {
   const { spec } = object;
-  const lacks = (type: "noTopic" | "topicNotReady") => ({ outcome: waiting("TopicMissing", explainNotification(object, { type })) });
+  const lacks = (type: "noTopic" | "topicNotReady") => ({
+    outcome: waiting("TopicMissing", explainNotification(object, { type })),
+  });
   const given = await getIfInstalled(kube, CephBucketTopic, namespace, spec.topic);
   if (given === undefined) return lacks("noTopic");
   // the topic of this name leads to the endpoint of another namespace
@@ -61,43 +78,89 @@ async function findTarget({ object, namespace, name }: World, { kube, ceph }: Ac
   const topic = await findOwnTopic(ceph, gateway, given);
   if (topic === undefined || topic === "foreign") return lacks("topicNotReady");
   // Ceph 18 sends to a copy that it makes with each notification, and never updates
-  const copy = await unlessRefused(getTopic(ceph, gateway, `${name}_${spec.topic}`), "AuthorizationError");
+  const copy = await unlessRefused(
+    getTopic(ceph, gateway, `${name}_${spec.topic}`),
+    "AuthorizationError",
+  );
   const { keyFilters = [], metadataFilters = [], tagFilters = [] } = spec.filter ?? {};
-  const events = spec.events?.length ? [...new Set(spec.events)] : ["s3:ObjectCreated:*", "s3:ObjectRemoved:*"];
-  const notification = { id: name, topicArn: topic.arn, events, keyFilters, metadataFilters, tagFilters };
+  const events = spec.events?.length
+    ? [...new Set(spec.events)]
+    : ["s3:ObjectCreated:*", "s3:ObjectRemoved:*"];
+  const notification = {
+    id: name,
+    topicArn: topic.arn,
+    events,
+    keyFilters,
+    metadataFilters,
+    tagFilters,
+  };
   return {
     outcome: done,
-    found: { store: storeOf(given), gateway, notification, isStale: copy !== undefined && !hasSettings(copy, topic) },
+    found: {
+      store: storeOf(given),
+      gateway,
+      notification,
+      isStale: copy !== undefined && !hasSettings(copy, topic),
+    },
   };
 }
 
-async function attach({ object, name }: World, { ceph }: Act, { name: claim, binding }: Claim, target: Target): Promise<Outcome> {
+async function attach(
+  { object, name }: World,
+  { ceph }: Act,
+  { name: claim, binding }: Claim,
+  target: Target,
+): Promise<Outcome> {
   if (binding !== undefined && !isDeepStrictEqual(binding.store, target.store))
-    return blocked("NotificationRefused", explainNotification(object, { type: "otherStore", claim }));
+    return blocked(
+      "NotificationRefused",
+      explainNotification(object, { type: "otherStore", claim }),
+    );
   try {
     const found = binding && (await readEntries(ceph, target.gateway, binding, name));
-    if (found === undefined) return waiting("ClaimNotBound", explainNotification(object, { type: "notBound", claim }), recheck.settling);
+    if (found === undefined)
+      return waiting(
+        "ClaimNotBound",
+        explainNotification(object, { type: "notBound", claim }),
+        recheck.settling,
+      );
     await ensureEntry(ceph, found, target.notification, target.isStale);
     return done;
   } catch (error) {
     const code = refusalCode(error);
     if (!isCephError(error) || (code !== "AccessDenied" && code !== "InvalidArgument")) throw error;
-    const fact = code === "AccessDenied" ? ({ type: "denied", claim } as const) : ({ type: "invalid", words: error.words } as const);
+    const fact =
+      code === "AccessDenied"
+        ? ({ type: "denied", claim } as const)
+        : ({ type: "invalid", words: error.words } as const);
     return blocked("NotificationRefused", explainNotification(object, fact), recheck.refusal);
   }
 }
 
 /** Removes the notification from the buckets of these claims that are in the topic's cluster. */
-async function detach({ object, cluster, name, namespace }: World, act: Act, claims: readonly Claim[]): Promise<Outcome> {
-  const topics = [object.spec.topic, ...(await act.kube.list(CephBucketTopic, { namespace })).map(({ metadata }) => metadata.name)];
+async function detach(
+  { object, cluster, name, namespace }: World,
+  act: Act,
+  claims: readonly Claim[],
+): Promise<Outcome> {
+  const topics = [
+    object.spec.topic,
+    ...(await act.kube.list(CephBucketTopic, { namespace })).map(({ metadata }) => metadata.name),
+  ];
   for (const { binding } of claims) {
     if (binding === undefined || binding.store.namespace !== cluster.metadata.namespace) continue;
     const { outcome, found: reached } = await reachStoreIfAny(act, binding.store);
     if (outcome.state !== "done") return outcome;
     // the user of a granted claim may have no access to them, and then has set none
-    const found = reached && (await unlessRefused(readEntries(act.ceph, reached.gateway, binding, name), "AccessDenied"));
+    const found =
+      reached &&
+      (await unlessRefused(readEntries(act.ceph, reached.gateway, binding, name), "AccessDenied"));
     // an application, or a notification of another namespace, may use the same id with a topic of its own
-    if (found?.entries.some(({ topicArn }) => topics.some((topic) => topic === topicArn.split(":").at(-1))) === true)
+    if (
+      found?.entries.some(({ topicArn }) =>
+        topics.some((topic) => topic === topicArn.split(":").at(-1)),
+      ) === true
+    )
       await removeEntries(act.ceph, found);
   }
   return done;

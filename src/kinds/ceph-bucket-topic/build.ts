@@ -22,7 +22,10 @@ export function topicSettings({ spec }: CephBucketTopic, login: Login | undefine
     options: {
       "verify-ssl": String(disableVerifySSL !== true),
       ...(http && { cloudevents: String(http.sendCloudEvents === true) }),
-      ...(amqp && { "amqp-exchange": amqp.exchange, "amqp-ack-level": (amqp.ackLevel ?? "broker").replace("routeable", "routable") }),
+      ...(amqp && {
+        "amqp-exchange": amqp.exchange,
+        "amqp-ack-level": (amqp.ackLevel ?? "broker").replace("routeable", "routable"),
+      }),
       ...(kafka && {
         "use-ssl": String(kafka.useSSL === true),
         "kafka-ack-level": kafka.ackLevel ?? "broker",

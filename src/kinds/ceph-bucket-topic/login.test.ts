@@ -10,14 +10,27 @@ test.each([
   ["a@b/c:d%ü", "a%40b%2Fc%3Ad%25%C3%BC"],
 ])("the password %j for Kafka reaches RGW as %s", async (password, sent) => {
   const { create, world, kube } = await createStoreScene();
-  await kube.create(Secret, { apiVersion: "v1", kind: "Secret", metadata: keyOf("login"), stringData: { user: "rgw", password } });
+  await kube.create(Secret, {
+    apiVersion: "v1",
+    kind: "Secret",
+    metadata: keyOf("login"),
+    stringData: { user: "rgw", password },
+  });
   const [userSecretRef, passwordSecretRef] = [
     { name: "login", key: "user" },
     { name: "login", key: "password" },
   ];
-  const endpoint = { kafka: { uri: "kafka://kafka:9093", useSSL: true, userSecretRef, passwordSecretRef } };
+  const endpoint = {
+    kafka: { uri: "kafka://kafka:9093", useSSL: true, userSecretRef, passwordSecretRef },
+  };
 
-  await create(CephBucketTopic, "events", { objectStoreName: "my-store", objectStoreNamespace: "rook-ceph", endpoint });
+  await create(CephBucketTopic, "events", {
+    objectStoreName: "my-store",
+    objectStoreNamespace: "rook-ceph",
+    endpoint,
+  });
 
-  expect(JSON.stringify(world.ceph.commands().find(({ prefix }) => prefix === "sns topic set"))).toContain(`//rgw:${sent}@kafka`);
+  expect(
+    JSON.stringify(world.ceph.commands().find(({ prefix }) => prefix === "sns topic set")),
+  ).toContain(`//rgw:${sent}@kafka`);
 });

@@ -5,7 +5,8 @@ import { storeReasons } from "../../rgw/find-gateway.ts";
 export const topicReasons = {
   ...storeReasons,
   TopicTaken: {
-    meaning: "an older CephBucketTopic of any namespace, or another S3 user, has a topic of this name in the store's realm",
+    meaning:
+      "an older CephBucketTopic of any namespace, or another S3 user, has a topic of this name in the store's realm",
     helps: "choose another name",
   },
   SecretMissing: {

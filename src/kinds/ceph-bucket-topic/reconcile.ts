@@ -15,33 +15,56 @@ import { explainTopic } from "./explain.ts";
 type World = ChildWorld<CephBucketTopic>;
 
 /** Runs all steps in order: the store, the login for Kafka, and the topic. */
-export async function reconcileTopic(world: World, act: Act, { run }: Steps): Promise<OwnStatus<CephBucketTopic>> {
+export async function reconcileTopic(
+  world: World,
+  act: Act,
+  { run }: Steps,
+): Promise<OwnStatus<CephBucketTopic>> {
   const { object } = world;
   if (!isDone(await run("topic name", () => checkTopicName(world, act)))) return {};
   const { found: reached } = await run("store", () => reachStore(act.kube, storeOf(object)));
   const { found: given } = await run("kafka login", () => readLogin(world, act));
   if (reached === undefined || given === undefined) return {};
-  const { found: arn } = await run("topic", () => ensureTopic(world, act, reached.gateway, topicSettings(object, given.login)));
+  const { found: arn } = await run("topic", () =>
+    ensureTopic(world, act, reached.gateway, topicSettings(object, given.login)),
+  );
   return { ARN: arn || undefined, secrets: given.secrets };
 }
 
 /** Only the oldest object manages a topic; otherwise one namespace could redirect the notifications of another. */
-async function checkTopicName({ object, name }: World, { kube }: Act): Promise<StepOutcome<"TopicTaken">> {
+async function checkTopicName(
+  { object, name }: World,
+  { kube }: Act,
+): Promise<StepOutcome<"TopicTaken">> {
   const namespace = (await olderTopic(kube, object))?.metadata.namespace;
-  return namespace === undefined ? done : blocked("TopicTaken", explainTopic(name, { type: "olderObject", namespace }));
+  return namespace === undefined
+    ? done
+    : blocked("TopicTaken", explainTopic(name, { type: "olderObject", namespace }));
 }
 
 /** Finds the user and password for Kafka if the spec names Secrets, and those Secrets. */
-async function readLogin({ object, namespace }: World, { kube }: Act): Promise<StepResult<{ login?: Login } & OwnStatus<CephBucketTopic>>> {
+async function readLogin(
+  { object, namespace }: World,
+  { kube }: Act,
+): Promise<StepResult<{ login?: Login } & OwnStatus<CephBucketTopic>>> {
   const { userSecretRef, passwordSecretRef } = object.spec.endpoint.kafka ?? {};
-  if (userSecretRef === undefined || passwordSecretRef === undefined) return { outcome: done, found: {} };
+  if (userSecretRef === undefined || passwordSecretRef === undefined)
+    return { outcome: done, found: {} };
   const secrets = createSecretReader(kube, namespace, "SecretMissing");
   // `echo` ends a value with a line break, but a blank may be part of a password
   const read = (field: string, { name, key }: typeof userSecretRef) =>
-    secrets.text({ name, key, of: `spec.endpoint.kafka.${field}` }, (text) => text.replace(/\r?\n$/, ""));
-  const login = { user: await read("userSecretRef", userSecretRef), password: await read("passwordSecretRef", passwordSecretRef) };
+    secrets.text({ name, key, of: `spec.endpoint.kafka.${field}` }, (text) =>
+      text.replace(/\r?\n$/, ""),
+    );
+  const login = {
+    user: await read("userSecretRef", userSecretRef),
+    password: await read("passwordSecretRef", passwordSecretRef),
+  };
   const outcome = secrets.outcome();
-  return { outcome, found: isDone({ outcome }) ? { login, secrets: secrets.versions() } : undefined };
+  return {
+    outcome,
+    found: isDone({ outcome }) ? { login, secrets: secrets.versions() } : undefined,
+  };
 }
 
 /** Creates or updates the topic, and finds its ARN. */
@@ -51,18 +74,27 @@ async function ensureTopic(
   gateway: Gateway,
   wanted: TopicSettings,
 ): Promise<StepResult<string>> {
-  const taken = { outcome: blocked("TopicTaken", explainTopic(name, { type: "otherOwner" }), recheck.refusal) };
+  const taken = {
+    outcome: blocked("TopicTaken", explainTopic(name, { type: "otherOwner" }), recheck.refusal),
+  };
   try {
     const topic = await findOwnTopic(ceph, gateway, object);
     if (topic === "foreign") return taken;
     const marked = { ...wanted, options: { ...wanted.options, ...topicMark(namespace) } };
-    if (topic !== undefined && hasSettings(topic, marked)) return { outcome: done, found: topic.arn };
+    if (topic !== undefined && hasSettings(topic, marked))
+      return { outcome: done, found: topic.arn };
     return { outcome: done, found: await setTopic(ceph, gateway, name, marked) };
   } catch (error) {
     const code = refusalCode(error);
     if (code === "AuthorizationError") return taken;
     if (!isCephError(error) || code !== "InvalidArgument") throw error;
     const isCleartext = Boolean(URL.parse(wanted.uri)?.password) && gateway.url.startsWith("http:");
-    return { outcome: blocked("TopicRefused", explainTopic(name, { type: "refused", words: error.words, isCleartext }), recheck.refusal) };
+    return {
+      outcome: blocked(
+        "TopicRefused",
+        explainTopic(name, { type: "refused", words: error.words, isCleartext }),
+        recheck.refusal,
+      ),
+    };
   }
 }

@@ -12,12 +12,22 @@ import { findOwnTopic, olderTopic } from "../../rgw/topic-owner.ts";
 type World = ChildWorld<CephBucketTopic>;
 
 /** The CephBucketNotifications that name the topic. RGW would keep them on their buckets. */
-export async function topicDependents({ name, namespace }: World, { live }: Act): Promise<Dependents[]> {
-  return objectDependents((await listIfInstalled(live, CephBucketNotification, namespace)).filter(({ spec }) => spec.topic === name));
+export async function topicDependents(
+  { name, namespace }: World,
+  { live }: Act,
+): Promise<Dependents[]> {
+  return objectDependents(
+    (await listIfInstalled(live, CephBucketNotification, namespace)).filter(
+      ({ spec }) => spec.topic === name,
+    ),
+  );
 }
 
 /** Removes the topic from its store, unless it is that of an older object or of another user. */
-export async function removeBucketTopic({ object, name }: World, act: Act): Promise<StepOutcome<string>> {
+export async function removeBucketTopic(
+  { object, name }: World,
+  act: Act,
+): Promise<StepOutcome<string>> {
   // this object has never had a topic, so it does not wait for the store
   if ((await olderTopic(act.live, object)) !== undefined) return done;
   const { outcome, found } = await reachStoreIfAny(act, storeOf(object));

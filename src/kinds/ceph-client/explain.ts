@@ -5,13 +5,26 @@ export type KeyTypeRefusal =
   /** This Ceph version supports only one type. */
   | { readonly type: "tooOldForTypes" }
   /** The mons accept only these types. */
-  | { readonly type: "notAccepted"; readonly asked: CephxKeyType; readonly accepted: readonly string[] };
+  | {
+      readonly type: "notAccepted";
+      readonly asked: CephxKeyType;
+      readonly accepted: readonly string[];
+    };
 
 /** Facts to report about a CephClient. `user` is its name in Ceph, without `client.`. */
 export type ClientFact =
   /** An older CephClient manages the same user. */
-  | { readonly type: "userTaken"; readonly user: string; readonly other: string; readonly since: string | undefined }
-  | { readonly type: "keyTypeRefused"; readonly asked: CephxKeyType | undefined; readonly refusal: KeyTypeRefusal }
+  | {
+      readonly type: "userTaken";
+      readonly user: string;
+      readonly other: string;
+      readonly since: string | undefined;
+    }
+  | {
+      readonly type: "keyTypeRefused";
+      readonly asked: CephxKeyType | undefined;
+      readonly refusal: KeyTypeRefusal;
+    }
   /** The user already existed, with a key of another type. */
   | { readonly type: "otherKeyType"; readonly user: string; readonly is: CephxKeyType }
   /** The Secret belongs to another object. */

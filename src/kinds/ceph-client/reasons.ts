@@ -8,7 +8,8 @@ export const clientReasons = {
   },
   KeyTypeRefused: {
     meaning: "Ceph does not support or does not accept keys of the type in the spec",
-    helps: "set `security.cephx.keyType` to another type, or let Ceph accept this one as the message says",
+    helps:
+      "set `security.cephx.keyType` to another type, or let Ceph accept this one as the message says",
   },
   SecretTaken: {
     meaning: "the Secret for the key exists and belongs to another object",

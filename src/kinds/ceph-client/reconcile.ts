@@ -11,7 +11,12 @@ import { explainObstacle } from "../../daemons/explain-rotation.ts";
 import { laterImages } from "../../daemons/image/later-images.ts";
 import { generationOf } from "../../daemons/key-record.ts";
 import { keySupport } from "../../daemons/key-rotation.ts";
-import { type Rotatable, recordFirstKey, rotateUserKey, type UserKey } from "../../daemons/rotate-user-key.ts";
+import {
+  type Rotatable,
+  recordFirstKey,
+  rotateUserKey,
+  type UserKey,
+} from "../../daemons/rotate-user-key.ts";
 import { type ObjectIndex, Secret, type Stored } from "../../kube/index.ts";
 import type { OwnStatus } from "../../reconcile/child-work.ts";
 import { handOut } from "../../reconcile/hand-out.ts";
@@ -26,15 +31,26 @@ import { explainClient } from "./explain.ts";
 type World = ChildWorld<CephClient>;
 
 /** Runs all steps in order: the user in Ceph, then its Secret. */
-export async function reconcileClient(world: World, act: Act, { run }: Steps): Promise<OwnStatus<CephClient>> {
+export async function reconcileClient(
+  world: World,
+  act: Act,
+  { run }: Steps,
+): Promise<OwnStatus<CephClient>> {
   const { object } = world;
   if (!isDone(await run("user name", () => checkUserName(world, act)))) return {};
   const { found: user } = await run("user", () => ensureUser(world, act));
   if (user === undefined) return {};
   const { key, record } = user;
-  const version = record?.keyCephVersion === undefined ? {} : { keyCephVersion: record.keyCephVersion };
+  const version =
+    record?.keyCephVersion === undefined ? {} : { keyCephVersion: record.keyCephVersion };
   const cephx = settingsOf(object).isRotated
-    ? { cephx: { keyGeneration: generationOf(record), ...version, keyType: cephxKeyType(key) ?? "" } }
+    ? {
+        cephx: {
+          keyGeneration: generationOf(record),
+          ...version,
+          keyType: cephxKeyType(key) ?? "",
+        },
+      }
     : {};
   if (object.spec.removeSecret === true) {
     await run("secret removal", () => removeSecrets(world, act));
@@ -46,7 +62,9 @@ export async function reconcileClient(world: World, act: Act, { run }: Steps): P
 
 /** The Secrets that an operator created for the CephClient. Users may make it the owner of other Secrets, for garbage collection. */
 async function ownSecrets({ namespace, owner }: World, { kube }: Act): Promise<Stored<Secret>[]> {
-  return (await kube.list(Secret, { namespace, ownerUid: owner.uid })).filter(({ type }) => type === secretType);
+  return (await kube.list(Secret, { namespace, ownerUid: owner.uid })).filter(
+    ({ type }) => type === secretType,
+  );
 }
 
 /** Deletes the CephClient's Secrets, including those under former names. */
@@ -54,7 +72,8 @@ async function removeSecrets(world: World, act: Act): Promise<StepOutcome<never>
   const { namespace } = world;
   const { kube } = act;
   const owned = await ownSecrets(world, act);
-  for (const { name, uid } of owned.map(({ metadata }) => metadata)) await kube.delete(Secret, { namespace, name }, { uid });
+  for (const { name, uid } of owned.map(({ metadata }) => metadata))
+    await kube.delete(Secret, { namespace, name }, { uid });
   return done;
 }
 
@@ -62,12 +81,22 @@ async function removeSecrets(world: World, act: Act): Promise<StepOutcome<never>
 export const byUser: Readonly<ObjectIndex> = { keyOf: userOf };
 
 /** Two CephClients for one user would overwrite each other's capabilities again and again. */
-async function checkUserName({ object, namespace }: World, { kube }: Act): Promise<StepOutcome<"UserTaken">> {
-  const alike = await kube.list(CephClient, { namespace, indexed: { index: byUser, key: userOf(object) } });
+async function checkUserName(
+  { object, namespace }: World,
+  { kube }: Act,
+): Promise<StepOutcome<"UserTaken">> {
+  const alike = await kube.list(CephClient, {
+    namespace,
+    indexed: { index: byUser, key: userOf(object) },
+  });
   const older = olderOf(object, alike, userOf);
   if (older === undefined) return done;
   const { name: other, creationTimestamp: since } = older.metadata;
-  return blocked("UserTaken", explainClient({ type: "userTaken", user: userOf(object), other, since }), recheck.repair);
+  return blocked(
+    "UserTaken",
+    explainClient({ type: "userTaken", user: userOf(object), other, since }),
+    recheck.repair,
+  );
 }
 
 /** Reports an existing key whose type differs from the spec. The key stays, because its clients use it. */
@@ -80,7 +109,10 @@ function otherKeyType(object: CephClient, key: string): string[] {
 const settingsOf = ({ spec }: CephClient) => keySettingsOf(spec.security?.cephx);
 
 /** Creates or updates the user with its capabilities, and rotates its key if that is due. Finds its key, unless Ceph cannot create one. */
-async function ensureUser(world: World, act: Act): Promise<StepResult<UserKey<string>, "KeyTypeRefused">> {
+async function ensureUser(
+  world: World,
+  act: Act,
+): Promise<StepResult<UserKey<string>, "KeyTypeRefused">> {
   const { object } = world;
   const { ceph } = act;
   const settings = settingsOf(object);
@@ -92,49 +124,83 @@ async function ensureUser(world: World, act: Act): Promise<StepResult<UserKey<st
     const decided = await newKeyType(ceph, asked);
     if ("refused" in decided)
       return {
-        outcome: blocked("KeyTypeRefused", explainClient({ type: "keyTypeRefused", asked, refusal: decided.refused }), recheck.refusal),
+        outcome: blocked(
+          "KeyTypeRefused",
+          explainClient({ type: "keyTypeRefused", asked, refusal: decided.refused }),
+          recheck.refusal,
+        ),
       };
     const record = await recordFirstKey(ceph, entity, settings);
     const { key } = await authGetOrCreate(ceph, entity, caps, decided.type);
     return { outcome: done, found: { key, record }, remarks: otherKeyType(object, key) };
   }
   if (!isDeepStrictEqual({ ...found.caps }, { ...caps })) await authCaps(ceph, entity, caps);
-  if (!settings.isRotated) return { outcome: done, found: { key: found.key, record: undefined }, remarks: otherKeyType(object, found.key) };
-  const user = await rotateUserKey(ceph, found, { settings, inStatus: object.status?.cephx, prepare: () => rotatable(world, act) });
-  return { outcome: done, found: user, remarks: user.obstacle === undefined ? [] : [user.obstacle] };
+  if (!settings.isRotated)
+    return {
+      outcome: done,
+      found: { key: found.key, record: undefined },
+      remarks: otherKeyType(object, found.key),
+    };
+  const user = await rotateUserKey(ceph, found, {
+    settings,
+    inStatus: object.status?.cephx,
+    prepare: () => rotatable(world, act),
+  });
+  return {
+    outcome: done,
+    found: user,
+    remarks: user.obstacle === undefined ? [] : [user.obstacle],
+  };
 }
 
 /** How Ceph can rotate the key now, or the remark that says why it cannot. */
-async function rotatable({ object, cluster, deployments, daemonTypes }: World, { ceph }: Act): Promise<Rotatable<string>> {
+async function rotatable(
+  { object, cluster, deployments, daemonTypes }: World,
+  { ceph }: Act,
+): Promise<Rotatable<string>> {
   const versions = await daemonVersions(ceph);
   // the client has to be understood by all daemons that serve it
   const types = daemonTypes.filter(({ type }) => ["mon", "mgr", "osd", "mds"].includes(type));
-  const { plan } = laterImages(cluster.spec.cephVersion?.image ?? "", types, { deployments, versions, lasting: new Set() });
+  const { plan } = laterImages(cluster.spec.cephVersion?.image ?? "", types, {
+    deployments,
+    versions,
+    lasting: new Set(),
+  });
   const support = keySupport(plan, versions);
-  if ("obstacle" in support) return { obstacle: explainObstacle("security.cephx", support.obstacle) };
+  if ("obstacle" in support)
+    return { obstacle: explainObstacle("security.cephx", support.obstacle) };
   const asked = keyTypeOf(object);
   const decided = await newKeyType(ceph, asked);
-  if ("refused" in decided) return { obstacle: explainClient({ type: "keyTypeRefused", asked, refusal: decided.refused }) };
+  if ("refused" in decided)
+    return { obstacle: explainClient({ type: "keyTypeRefused", asked, refusal: decided.refused }) };
   return { type: decided.type, cephVersion: support.cephVersion };
 }
 
 /** Hands out the key. Secrets under former names stay, because applications may still mount them. */
 async function ensureSecret(world: World, act: Act, key: string): Promise<StepResult> {
   const wanted = clientSecret(world.object, key);
-  const former = (await ownSecrets(world, act)).flatMap(({ metadata: { name } }) => (name === wanted.name ? [] : [name]));
+  const former = (await ownSecrets(world, act)).flatMap(({ metadata: { name } }) =>
+    name === wanted.name ? [] : [name],
+  );
   const outcome = await handOut(world, act, Secret, wanted);
-  return { outcome, remarks: former.map((secret) => explainClient({ type: "formerSecret", secret })) };
+  return {
+    outcome,
+    remarks: former.map((secret) => explainClient({ type: "formerSecret", secret })),
+  };
 }
 
 /** The key type to request from Ceph, if any; or why Ceph cannot create a key of the type in the spec. */
-export type NewKeyType = { readonly type: CephxKeyType | undefined } | { readonly refused: KeyTypeRefusal };
+export type NewKeyType =
+  | { readonly type: CephxKeyType | undefined }
+  | { readonly refused: KeyTypeRefusal };
 
 /** Decides the type of a new user's key; undefined means Ceph's default. Queries Ceph only if the spec sets a type. */
 export async function newKeyType(ceph: Ceph, asked: CephxKeyType | undefined): Promise<NewKeyType> {
   if (asked === undefined) return { type: undefined };
   const allowed = (await monDump(ceph)).auth_allowed_ciphers?.map(({ name }) => name);
   // Ceph versions without key types support only aes
-  if (allowed === undefined) return asked === "aes" ? { type: undefined } : { refused: { type: "tooOldForTypes" } };
+  if (allowed === undefined)
+    return asked === "aes" ? { type: undefined } : { refused: { type: "tooOldForTypes" } };
   if (allowed.includes(asked)) return { type: asked };
   return { refused: { type: "notAccepted", asked, accepted: allowed } };
 }

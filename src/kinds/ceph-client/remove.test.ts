@@ -12,7 +12,10 @@ describe("the user of a deleted CephClient", () => {
     await put(CephClient, "backup", { caps: refused });
     await remove(CephClient, "backup");
 
-    expect([world.ceph.state()?.entities.get("client.backup")?.key, await get(CephClient, "backup")]).toEqual([key, undefined]);
+    expect([
+      world.ceph.state()?.entities.get("client.backup")?.key,
+      await get(CephClient, "backup"),
+    ]).toEqual([key, undefined]);
     expect(said("Preserved")).toEqual([expect.stringContaining("its key stays valid")]);
   });
 
@@ -49,7 +52,11 @@ describe("the user of a deleted CephClient", () => {
 
   test("stays if it is reserved, also with the capabilities of the spec", async () => {
     const { world, remove } = await createScene();
-    const metadata = { namespace: "rook-ceph", name: "crash", finalizers: ["cephclient.ceph.rook.io"] };
+    const metadata = {
+      namespace: "rook-ceph",
+      name: "crash",
+      finalizers: ["cephclient.ceph.rook.io"],
+    };
     await authGetOrCreate(world.ceph.admin(), "client.crash.2", caps);
     await world.kube.create(CephClient, {
       apiVersion: CephClient.apiVersion,

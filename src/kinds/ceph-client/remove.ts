@@ -6,7 +6,14 @@ import { orUndefined } from "../../ceph/or-undefined.ts";
 import { removeKeyRecord } from "../../daemons/rotate-user-key.ts";
 import { Secret } from "../../kube/index.ts";
 import { hasFinalizer } from "../../reconcile/deletion/finalizer.ts";
-import { deletionOf, gate, leaveOrWait, nothing, type Proof, type Refusal } from "../../reconcile/deletion/gate.ts";
+import {
+  deletionOf,
+  gate,
+  leaveOrWait,
+  nothing,
+  type Proof,
+  type Refusal,
+} from "../../reconcile/deletion/gate.ts";
 import { asLastManager } from "../../reconcile/deletion/last-manager.ts";
 import { done, type StepOutcome } from "../../reconcile/pass/outcome.ts";
 import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
@@ -20,7 +27,13 @@ export async function removeClient(world: World, act: Act): Promise<StepOutcome<
   const user = await authGet(act.ceph, entity);
   const foreign = await whyForeign(world, act, user);
   const { ownership, heir } = await asLastManager(world, act, CephClient, userOf);
-  if (heir !== undefined && hasFinalizer(CephClient, heir) && user !== undefined && foreign === undefined) await handOver(act, user, heir);
+  if (
+    heir !== undefined &&
+    hasFinalizer(CephClient, heir) &&
+    user !== undefined &&
+    foreign === undefined
+  )
+    await handOver(act, user, heir);
   const permit = await gate(act, {
     what: `delete user ${entity}`,
     request: deletionOf(object),
@@ -34,15 +47,26 @@ export async function removeClient(world: World, act: Act): Promise<StepOutcome<
 }
 
 /** Gives the user the capabilities of the next CephClient at once, so that the key ends with that one even if it is deleted before its next pass. */
-async function handOver({ ceph }: Act, user: AuthEntry, { spec: { caps } }: CephClient): Promise<void> {
+async function handOver(
+  { ceph }: Act,
+  user: AuthEntry,
+  { spec: { caps } }: CephClient,
+): Promise<void> {
   // the next CephClient reports its invalid capabilities itself
-  if (!isDeepStrictEqual({ ...user.caps }, { ...caps })) await orUndefined(authCaps(ceph, user.entity, caps), "EINVAL");
+  if (!isDeepStrictEqual({ ...user.caps }, { ...caps }))
+    await orUndefined(authCaps(ceph, user.entity, caps), "EINVAL");
 }
 
 /** Undefined if the CephClient has managed the user: the user has its capabilities, or it has handed out the user's key. */
-async function whyForeign({ object, namespace, owner }: World, { live }: Act, user: AuthEntry | undefined): Promise<Proof | undefined> {
-  if (isReservedUser(userOf(object))) return { no: "Ceph or the operator needs it", wayOut: "it stays as long as the cluster" };
-  if (user === undefined || isDeepStrictEqual({ ...user.caps }, { ...object.spec.caps })) return undefined;
+async function whyForeign(
+  { object, namespace, owner }: World,
+  { live }: Act,
+  user: AuthEntry | undefined,
+): Promise<Proof | undefined> {
+  if (isReservedUser(userOf(object)))
+    return { no: "Ceph or the operator needs it", wayOut: "it stays as long as the cluster" };
+  if (user === undefined || isDeepStrictEqual({ ...user.caps }, { ...object.spec.caps }))
+    return undefined;
   const secrets = await live.list(Secret, { namespace, ownerUid: owner.uid });
   if (secrets.some(({ data }) => data?.["userKey"] === btoa(user.key))) return undefined;
   return {

@@ -1,6 +1,10 @@
 import { describe, expect, test } from "@jest/globals";
 import { cutPower, live, request, restorePower } from "../../../test/support/mon-world.ts";
-import { createSettledWorld, createTestWorld, type TestWorld } from "../../../test/support/test-world.ts";
+import {
+  createSettledWorld,
+  createTestWorld,
+  type TestWorld,
+} from "../../../test/support/test-world.ts";
 import type { Ceph, CephCommand, CephCommandOptions } from "../../ceph/ceph.ts";
 import { withinLimits } from "../../ceph/limits.ts";
 import { Pod } from "../../kube/kinds.ts";
@@ -10,7 +14,10 @@ import { clusterKind } from "./kind.ts";
 const devices = { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] };
 
 /** Starts a pass in which Ceph falls silent from the first command that `isFirst` accepts: as with librados, the callers wait. */
-function passUntilSilence(world: TestWorld, isFirst: (command: CephCommand, options: CephCommandOptions) => boolean) {
+function passUntilSilence(
+  world: TestWorld,
+  isFirst: (command: CephCommand, options: CephCommandOptions) => boolean,
+) {
   const pass = { isSilent: false, isOver: false };
   const silent = (ceph: Ceph): Ceph => ({
     close: () => ceph.close(),
@@ -23,7 +30,8 @@ function passUntilSilence(world: TestWorld, isFirst: (command: CephCommand, opti
   });
   const connector = {
     ...world.ceph,
-    connect: (...given: Parameters<TestWorld["ceph"]["connect"]>) => silent(world.ceph.connect(...given)),
+    connect: (...given: Parameters<TestWorld["ceph"]["connect"]>) =>
+      silent(world.ceph.connect(...given)),
   };
   const reconciler = createReconciler(clusterKind, { ...world.dependencies, connector });
   void reconciler.reconcile(request, new AbortController().signal).then(() => (pass.isOver = true));
@@ -46,7 +54,10 @@ describe("a pass that waits for Ceph", () => {
     await world.clock.advance(3000);
 
     expect(pass.isOver).toBe(true);
-    expect((await world.cluster()).status).toMatchObject({ phase: "Progressing", ceph: { health: "HEALTH_ERR" } });
+    expect((await world.cluster()).status).toMatchObject({
+      phase: "Progressing",
+      ceph: { health: "HEALTH_ERR" },
+    });
   });
 
   test("goes on waiting while a majority of the mons runs", async () => {

@@ -17,7 +17,9 @@ export function sayObsolete(fields: readonly string[]): string[] {
 export function sayUnmanaged(unmanaged: ReadonlySet<string>): string[] {
   const daemons = [...unmanaged].sort();
   if (daemons.length === 0) return [];
-  return [`${daemons.join(", ")} ${daemons.length > 1 ? "are" : "is"} not reconciled (label ${doNotReconcileLabel})`];
+  return [
+    `${daemons.join(", ")} ${daemons.length > 1 ? "are" : "is"} not reconciled (label ${doNotReconcileLabel})`,
+  ];
 }
 
 const storages: Readonly<Record<UnsupportedStorage, string>> = {
@@ -57,9 +59,13 @@ export function sayIgnoredInput(input: IgnoredInput): string {
 /** Which daemons of Rook keep the operator from taking over their cluster. */
 export function sayUnsupportedDaemons(daemons: readonly UnsupportedDaemon[]): string {
   const groups = Map.groupBy(daemons, (each) =>
-    each.storage === "nodeLabel" ? `placed by the node label ${each.label}, not by hostname` : storages[each.storage],
+    each.storage === "nodeLabel"
+      ? `placed by the node label ${each.label}, not by hostname`
+      : storages[each.storage],
   );
-  const named = [...groups].map(([what, group]) => `${sayObjects(group.map(({ daemon }) => daemon))} (${what})`);
+  const named = [...groups].map(
+    ([what, group]) => `${sayObjects(group.map(({ daemon }) => daemon))} (${what})`,
+  );
   return `Rook created daemons that this operator cannot run yet: ${named.join(", ")}; it changes nothing in this cluster; install Rook's operator again`;
 }
 

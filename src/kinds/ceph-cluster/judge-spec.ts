@@ -14,7 +14,9 @@ export interface SpecVerdict {
 type Consequence = { readonly is: "unmet" | "remark"; readonly meanwhile: string };
 
 /** Clusters were Ready with the values of each `remark` under a release, and stay Ready. */
-const consequences: Readonly<Record<Exclude<ProblemScope["type"], "cluster" | "creation">, Consequence>> = {
+const consequences: Readonly<
+  Record<Exclude<ProblemScope["type"], "cluster" | "creation">, Consequence>
+> = {
   default: { is: "unmet", meanwhile: "the default applies" },
   monFailover: { is: "unmet", meanwhile: "the operator replaces no mon" },
   namelessModule: { is: "unmet", meanwhile: "the operator ignores this entry" },
@@ -29,16 +31,28 @@ const consequences: Readonly<Record<Exclude<ProblemScope["type"], "cluster" | "c
 };
 
 /** Decides what the problems of a spec mean for a new cluster, or for one that `exists`. */
-export function judgeSpec(problems: readonly ClusterProblem[], { exists }: { readonly exists: boolean }): SpecVerdict {
+export function judgeSpec(
+  problems: readonly ClusterProblem[],
+  { exists }: { readonly exists: boolean },
+): SpecVerdict {
   const current = problems.filter(({ scope }) => !exists || scope.type !== "creation");
-  if (current.some(({ scope }) => (exists ? scope.type === "cluster" : scope.type !== "memoryRequest")))
+  if (
+    current.some(({ scope }) =>
+      exists ? scope.type === "cluster" : scope.type !== "memoryRequest",
+    )
+  )
     return { refusal: sayProblems(current), unmet: undefined, remark: undefined };
   const say = (which: Consequence["is"]): string | undefined =>
     sayProblems(
       current.flatMap((problem) => {
         const { type } = problem.scope;
         if (type === "cluster" || type === "creation" || consequences[type].is !== which) return [];
-        return [{ ...problem, message: `${problem.message} (until then ${consequences[type].meanwhile})` }];
+        return [
+          {
+            ...problem,
+            message: `${problem.message} (until then ${consequences[type].meanwhile})`,
+          },
+        ];
       }),
     ) || undefined;
   return { refusal: undefined, unmet: say("unmet"), remark: say("remark") };

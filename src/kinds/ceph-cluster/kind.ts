@@ -26,7 +26,12 @@ import { ServiceMonitor } from "./metrics/service-monitor.ts";
 import { ofMons } from "./mon/pod/ensure-claims.ts";
 import { nodeView } from "./node-view.ts";
 import { names } from "./pass/names.ts";
-import { clusterEvents, clusterReasons, deletionReasons, type EventReason } from "./pass/reasons.ts";
+import {
+  clusterEvents,
+  clusterReasons,
+  deletionReasons,
+  type EventReason,
+} from "./pass/reasons.ts";
 import { updatedTypes } from "./pods/daemon-types.ts";
 import { ofDeviceSets } from "./storage/osd-claims.ts";
 import { clusterTraits } from "./traits.ts";
@@ -61,12 +66,15 @@ export const clusterKind: Readonly<KindDefinition<CephCluster, EventReason>> = {
     { kind: CronJob, where: "homes" },
     { kind: ServiceMonitor, where: "homes" },
     // subvolume groups and RADOS namespaces read these too
-    ...[CephConnection, ClientProfile, Driver, OperatorConfig].map((kind) => ({ kind, where: "operator" as const })),
+    ...[CephConnection, ClientProfile, Driver, OperatorConfig].map((kind) => ({
+      kind,
+      where: "operator" as const,
+    })),
   ],
   uncached: [EndpointSlice],
   triggers: ({ triggerNamespace }) => [
-    ...[Secret, ConfigMap, Service, Deployment, Job, PodDisruptionBudget, ServiceMonitor].map((kind) =>
-      triggerOwner(kind as typeof Deployment, CephCluster),
+    ...[Secret, ConfigMap, Service, Deployment, Job, PodDisruptionBudget, ServiceMonitor].map(
+      (kind) => triggerOwner(kind as typeof Deployment, CephCluster),
     ),
     triggerMapped(PersistentVolumeClaim, ({ metadata }) => triggerNamespace(metadata.namespace)),
     triggerViewed(
@@ -104,12 +112,15 @@ export const clusterKind: Readonly<KindDefinition<CephCluster, EventReason>> = {
   work: workOnCluster,
   gone: async ({ kube, connector }, { namespace }) => {
     // not awaited: a call to a cluster that no longer exists returns late
-    if ((await kube.list(CephCluster, { namespace })).length === 0) void connector.release(namespace);
+    if ((await kube.list(CephCluster, { namespace })).length === 0)
+      void connector.release(namespace);
   },
   intervalFor: ({ spec, status }) => {
     const { healthCheck, storage } = withDefaults(spec);
     const forOsds = storage.removesDeadOsds ? healthCheck.osdIntervalMs : undefined;
     const often = Math.min(healthCheck.statusIntervalMs, forOsds ?? Number.POSITIVE_INFINITY);
-    return status?.phase === "Ready" || status?.phase === "Connected" ? often : Math.min(often, 10_000);
+    return status?.phase === "Ready" || status?.phase === "Connected"
+      ? often
+      : Math.min(often, 10_000);
   },
 };

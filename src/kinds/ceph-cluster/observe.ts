@@ -9,7 +9,15 @@ import { appOf, doNotReconcileLabel } from "../../daemons/labels.ts";
 import { ownerReference } from "../../daemons/pod/metadata.ts";
 import { runningSince } from "../../daemons/pod/pods.ts";
 import { usableSpec } from "../../daemons/usable-spec.ts";
-import { Deployment, Job, type Kind, type KubeObject, Node, Pod, type Stored } from "../../kube/index.ts";
+import {
+  Deployment,
+  Job,
+  type Kind,
+  type KubeObject,
+  Node,
+  Pod,
+  type Stored,
+} from "../../kube/index.ts";
 import { cephIdentity } from "../../reconcile/cluster/ceph-identity.ts";
 import type { OperatorDependencies } from "../../reconcile/dependencies.ts";
 import { guarded } from "../../reconcile/pass/guarded.ts";
@@ -33,7 +41,11 @@ export interface Observed {
 export async function observe(
   deps: OperatorDependencies,
   cluster: Stored<CephCluster>,
-  { signal, release, mayRead = true }: Pick<Act, "signal" | "release"> & { readonly mayRead?: boolean },
+  {
+    signal,
+    release,
+    mayRead = true,
+  }: Pick<Act, "signal" | "release"> & { readonly mayRead?: boolean },
 ): Promise<Observed> {
   const guard = guarded(CephCluster, cluster, deps, signal);
   const { namespace, name } = cluster.metadata;
@@ -44,7 +56,9 @@ export async function observe(
     mayRead ? deps.kube.list(Job, { namespace, labels }) : [],
     deps.kube.list(Node),
   ]);
-  const untouchable = deployments.filter((d) => d.metadata.labels?.[doNotReconcileLabel] !== undefined);
+  const untouchable = deployments.filter(
+    (d) => d.metadata.labels?.[doNotReconcileLabel] !== undefined,
+  );
   const now = deps.clock.now();
   const seen: World = {
     now,
@@ -69,7 +83,9 @@ export async function observe(
     fencesDeadNodes: deps.fencesDeadNodes,
     daemonTypes: deps.daemonTypes,
   };
-  const connection = await connect(deps, seen, (ceph) => guard.ceph(whileDaemonsRun(ceph, deps, seen)));
+  const connection = await connect(deps, seen, (ceph) =>
+    guard.ceph(whileDaemonsRun(ceph, deps, seen)),
+  );
   const ceph = connection && (await askCeph(deps, seen, connection, signal));
   const act = actOf(deps, seen, { kube: guard.kube, ceph: connection ?? unconnected, signal });
   let restarts: Promise<string | undefined> | undefined;
@@ -86,9 +102,15 @@ export async function observe(
 }
 
 /** Applies objects, but not these Deployments. */
-function applyExcept(untouchable: readonly Stored<Deployment>[], apply: Act["apply"]): Act["apply"] {
+function applyExcept(
+  untouchable: readonly Stored<Deployment>[],
+  apply: Act["apply"],
+): Act["apply"] {
   return async <T extends KubeObject>(kind: Kind<T>, object: T) => {
-    const asItIs = kind.kind === Deployment.kind ? untouchable.find((d) => d.metadata.name === object.metadata.name) : undefined;
+    const asItIs =
+      kind.kind === Deployment.kind
+        ? untouchable.find((d) => d.metadata.name === object.metadata.name)
+        : undefined;
     return asItIs === undefined ? apply(kind, object) : (asItIs as KubeObject as Stored<T>);
   };
 }
@@ -100,10 +122,15 @@ function daemonOf({ metadata: { labels = {}, name } }: Stored<Deployment>): stri
 }
 
 /** When each mon's Pod started. Includes Pods that are not ready: the quorum forms seconds before the kubelet runs the probes. */
-const runningMons = ({ pods }: World): number[] => pods.filter((pod) => appOf(pod) === apps.mon).flatMap((pod) => runningSince(pod) ?? []);
+const runningMons = ({ pods }: World): number[] =>
+  pods.filter((pod) => appOf(pod) === apps.mon).flatMap((pod) => runningSince(pod) ?? []);
 
 /** A connection to Ceph; undefined while no mon is running. */
-async function connect(deps: OperatorDependencies, world: World, guard: (connection: Ceph) => Ceph): Promise<Ceph | undefined> {
+async function connect(
+  deps: OperatorDependencies,
+  world: World,
+  guard: (connection: Ceph) => Ceph,
+): Promise<Ceph | undefined> {
   if (runningMons(world).length === 0) return undefined;
   const identity = await cephIdentity(deps.kube, world.context.namespace, world.deployments);
   return identity && guard(deps.connector.connect(identity));
@@ -111,15 +138,24 @@ async function connect(deps: OperatorDependencies, world: World, guard: (connect
 
 /** The connection while no mon exists: every command fails. */
 const unconnected: Readonly<Ceph> = {
-  command: ({ prefix }) => Promise.reject(new CephError("unreachable", prefix, "there are no mons to ask")),
+  command: ({ prefix }) =>
+    Promise.reject(new CephError("unreachable", prefix, "there are no mons to ask")),
   close: () => Promise.resolve(),
 };
 
 /** Ceph's status; undefined while the mons do not answer. */
-async function askCeph(deps: OperatorDependencies, world: World, connection: Ceph, signal: AbortSignal): Promise<World["ceph"]> {
+async function askCeph(
+  deps: OperatorDependencies,
+  world: World,
+  connection: Ceph,
+  signal: AbortSignal,
+): Promise<World["ceph"]> {
   const options = { signal, timeoutMs: patience(deps, world) };
   try {
-    const [status, versions] = await Promise.all([clusterStatus(connection, options), orUndefined(daemonVersions(connection, options))]);
+    const [status, versions] = await Promise.all([
+      clusterStatus(connection, options),
+      orUndefined(daemonVersions(connection, options)),
+    ]);
     return { status, ...(versions === undefined ? {} : { versions }) };
   } catch (error) {
     if (!isCephError(error)) throw error;
@@ -134,5 +170,8 @@ async function askCeph(deps: OperatorDependencies, world: World, connection: Cep
  * first. If Kubernetes shows no majority of the mons, an answer is unlikely, and the status should say so soon.
  */
 function patience({ cephPatienceMs }: OperatorDependencies, world: World): number {
-  return Math.max(cephPatienceMs, Math.min(hasMajority(world) ? 5000 : 1500, (world.now - Math.min(...runningMons(world))) / 6));
+  return Math.max(
+    cephPatienceMs,
+    Math.min(hasMajority(world) ? 5000 : 1500, (world.now - Math.min(...runningMons(world))) / 6),
+  );
 }

@@ -15,7 +15,11 @@ interface KeySteps {
 /** Whether daemons may restart. During a rotation, one that restarted without its next key would have to restart again. */
 export function hasNextKeys({ rotation, rotated, keyrings }: KeySteps): boolean {
   if (rotation === undefined) return true;
-  return rotated.found !== undefined && keyrings.found !== undefined && keyrings.outcome.state !== "blocked";
+  return (
+    rotated.found !== undefined &&
+    keyrings.found !== undefined &&
+    keyrings.outcome.state !== "blocked"
+  );
 }
 
 /** Whether it is the mgrs' turn: the mons run as the spec asks, with their next keys and all their protocols. */

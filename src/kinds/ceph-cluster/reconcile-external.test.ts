@@ -31,29 +31,51 @@ const [identity, endpoints] = [
   { namespace, name: "rook-ceph-mon" },
   { namespace, name: "rook-ceph-mon-endpoints" },
 ];
-const wanted: Export = { namespace, operatorNamespace: "rook-ceph", name: "east", pools: [], filesystem: undefined };
+const wanted: Export = {
+  namespace,
+  operatorNamespace: "rook-ceph",
+  name: "east",
+  pools: [],
+  filesystem: undefined,
+};
 
 let world: TestWorld;
 const pass = () => world.reconcile(key);
 const status = async () => (await world.kube.get(CephCluster, key))?.status;
 const ready = async (kind: Kind = CephCluster, name = namespace) =>
-  ((await world.kube.get(kind, { namespace, name })) as CephCluster).status?.conditions?.find(({ type }) => type === "Ready");
-const listedMons = async (where = namespace) => (await world.kube.get(ConfigMap, { ...endpoints, namespace: where }))?.data?.["data"] ?? "";
+  ((await world.kube.get(kind, { namespace, name })) as CephCluster).status?.conditions?.find(
+    ({ type }) => type === "Ready",
+  );
+const listedMons = async (where = namespace) =>
+  (await world.kube.get(ConfigMap, { ...endpoints, namespace: where }))?.data?.["data"] ?? "";
 const listMons = (data: string) => world.kube.mergePatch(ConfigMap, endpoints, { data: { data } });
 const setSecret = (entries: Record<string, string | null>) =>
   world.kube.mergePatch(Secret, identity, {
-    data: Object.fromEntries(Object.entries(entries).map(([name, text]) => [name, text && btoa(text)])),
+    data: Object.fromEntries(
+      Object.entries(entries).map(([name, text]) => [name, text && btoa(text)]),
+    ),
   });
 const keyOf = (user: string) => world.ceph.state()?.entities.get(user)?.key ?? "";
 const change = (spec: CephClusterSpec) => world.kube.mergePatch(CephCluster, key, { spec });
 const create = (kind: Kind, spec: object) =>
-  world.kube.create(kind, { apiVersion: kind.apiVersion, kind: kind.kind, metadata: { namespace, name: "a" }, spec } as KubeObject);
+  world.kube.create(kind, {
+    apiVersion: kind.apiVersion,
+    kind: kind.kind,
+    metadata: { namespace, name: "a" },
+    spec,
+  } as KubeObject);
 
 beforeEach(async () => {
-  world = await createSettledWorld({ devices: { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] }, nodes: 4 });
-  for (const definition of csiDefinitions) await world.kube.create(CustomResourceDefinition, definition);
+  world = await createSettledWorld({
+    devices: { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] },
+    nodes: 4,
+  });
+  for (const definition of csiDefinitions)
+    await world.kube.create(CustomResourceDefinition, definition);
   for (const object of await exportCluster(world.ceph.admin(), wanted)) {
-    const kind = ([Namespace, Secret, ConfigMap, CephCluster] as Kind[]).find((each) => each.kind === object.kind);
+    const kind = ([Namespace, Secret, ConfigMap, CephCluster] as Kind[]).find(
+      (each) => each.kind === object.kind,
+    );
     if (kind !== undefined) await world.kube.create(kind, object);
   }
   world.ceph.clearCommands();
@@ -63,27 +85,44 @@ describe("an external cluster", () => {
   test.each([
     ["3300", "prefer-crc"],
     ["6789", undefined],
-  ])("whose mons are imported with port %s has CephFS volumes with the ms_mode %s, also in subvolume groups", async (port, mode) => {
-    const pool = { replicated: { size: 1 } };
-    const spec = { metadataPool: pool, dataPools: [pool], metadataServer: { activeCount: 1 } };
-    const metadata = { ...provider, name: "files" };
-    await world.kube.create(CephFilesystem, { apiVersion: CephFilesystem.apiVersion, kind: CephFilesystem.kind, metadata, spec });
-    await listMons((await listedMons()).replaceAll(":6789", `:${port}`));
-    await create(CephFilesystemSubVolumeGroup, { filesystemName: "files", clusterID: "group" });
-    await pass();
-    await world.settle();
+  ])(
+    "whose mons are imported with port %s has CephFS volumes with the ms_mode %s, also in subvolume groups",
+    async (port, mode) => {
+      const pool = { replicated: { size: 1 } };
+      const spec = { metadataPool: pool, dataPools: [pool], metadataServer: { activeCount: 1 } };
+      const metadata = { ...provider, name: "files" };
+      await world.kube.create(CephFilesystem, {
+        apiVersion: CephFilesystem.apiVersion,
+        kind: CephFilesystem.kind,
+        metadata,
+        spec,
+      });
+      await listMons((await listedMons()).replaceAll(":6789", `:${port}`));
+      await create(CephFilesystemSubVolumeGroup, { filesystemName: "files", clusterID: "group" });
+      await pass();
+      await world.settle();
 
-    const profiles = await Promise.all([namespace, "group"].map((name) => world.kube.get(ClientProfile, { ...provider, name })));
-    expect(profiles.map((each) => (each === undefined ? "missing" : each.spec.cephFs?.kernelMountOptions?.["ms_mode"]))).toEqual([
-      mode,
-      mode,
-    ]);
-  });
+      const profiles = await Promise.all(
+        [namespace, "group"].map((name) => world.kube.get(ClientProfile, { ...provider, name })),
+      );
+      expect(
+        profiles.map((each) =>
+          each === undefined ? "missing" : each.spec.cephFs?.kernelMountOptions?.["ms_mode"],
+        ),
+      ).toEqual([mode, mode]);
+    },
+  );
 
   test.each([
     ["a=192.0.2.3:44441", "192.0.2.3:44441"],
-    ["a=pve1.example.org:6789,b=[2001:db8::1]:3300,c=pve1.example.org", "pve1.example.org:6789,[2001:db8::1]:3300"],
-    ["a=192.0.2.3:6789,b=192.0.2.4:3300", "[v2:192.0.2.3:3300,v1:192.0.2.3:6789],[v2:192.0.2.4:3300]"],
+    [
+      "a=pve1.example.org:6789,b=[2001:db8::1]:3300,c=pve1.example.org",
+      "pve1.example.org:6789,[2001:db8::1]:3300",
+    ],
+    [
+      "a=192.0.2.3:6789,b=192.0.2.4:3300",
+      "[v2:192.0.2.3:3300,v1:192.0.2.3:6789],[v2:192.0.2.4:3300]",
+    ],
   ])("with the mons %s is reached at %s", async (listed, monHost) => {
     await listMons(listed);
     expect(await readImport(world.kube, namespace)).toMatchObject({ identity: { monHost } });
@@ -93,23 +132,30 @@ describe("an external cluster", () => {
     await change({ cephConfig: { global: { osd_pool_default_size: "2" } } });
     await pass();
 
-    expect(await ready()).toMatchObject({ status: "True", message: expect.stringContaining("cephConfig has no effect") });
+    expect(await ready()).toMatchObject({
+      status: "True",
+      message: expect.stringContaining("cephConfig has no effect"),
+    });
   });
 
   test("is Connected with what export-external prints, without a daemon or a change in Ceph, and then rests", async () => {
     await pass();
 
-    expect(await status()).toMatchObject({ phase: "Connected", state: "Connected", ceph: { health: "HEALTH_OK" } });
+    expect(await status()).toMatchObject({
+      phase: "Connected",
+      state: "Connected",
+      ceph: { health: "HEALTH_OK" },
+    });
     expect(await ready()).toMatchObject({
       status: "True",
       reason: "ClusterConnected",
       message: expect.stringMatching(/^Cluster connected/),
     });
-    expect([await world.kube.list(Deployment, { namespace }), await world.kube.list(Job, { namespace }), world.ceph.mutations()]).toEqual([
-      [],
-      [],
-      [],
-    ]);
+    expect([
+      await world.kube.list(Deployment, { namespace }),
+      await world.kube.list(Job, { namespace }),
+      world.ceph.mutations(),
+    ]).toEqual([[], [], []]);
     world.kube.clearWrites();
     expect(await pass()).toEqual({});
     expect(world.kube.writes()).toEqual([]);
@@ -122,24 +168,43 @@ describe("an external cluster", () => {
     await pass();
 
     expect(await listedMons()).toBe(await listedMons(provider.namespace));
-    const connection = await world.kube.get(CephConnection, { namespace: "rook-ceph", name: namespace });
-    expect(connection?.spec.monitors).toEqual((await listedMons()).split(",").map((mon) => mon.slice(2)));
+    const connection = await world.kube.get(CephConnection, {
+      namespace: "rook-ceph",
+      name: namespace,
+    });
+    expect(connection?.spec.monitors).toEqual(
+      (await listedMons()).split(",").map((mon) => mon.slice(2)),
+    );
     expect(connection?.spec.monitors).toHaveLength(4);
   });
 
   test.each([
     ["as it is printed", { "ceph-username": null, "ceph-secret": null }],
-    ["after Rook has loaded it", { "ceph-username": "client.admin", "ceph-secret": "admin-secret" }],
-  ])("accepts a mon with a host's name and no port, a key with a line break, and Rook's JSON output %s", async (_when, entries) => {
-    const address = /=([^:]+)/.exec(await listedMons())?.[1] ?? "";
-    await listMons(`ceph-01.example.org=${address}`);
-    await setSecret(entries);
-    const data = { userID: btoa("healthchecker-east"), userKey: btoa(`${keyOf("client.healthchecker-east")}\n`) };
-    await world.kube.create(Secret, { apiVersion: "v1", kind: "Secret", metadata: { namespace, name: "rook-ceph-operator-creds" }, data });
-    await pass();
+    [
+      "after Rook has loaded it",
+      { "ceph-username": "client.admin", "ceph-secret": "admin-secret" },
+    ],
+  ])(
+    "accepts a mon with a host's name and no port, a key with a line break, and Rook's JSON output %s",
+    async (_when, entries) => {
+      const address = /=([^:]+)/.exec(await listedMons())?.[1] ?? "";
+      await listMons(`ceph-01.example.org=${address}`);
+      await setSecret(entries);
+      const data = {
+        userID: btoa("healthchecker-east"),
+        userKey: btoa(`${keyOf("client.healthchecker-east")}\n`),
+      };
+      await world.kube.create(Secret, {
+        apiVersion: "v1",
+        kind: "Secret",
+        metadata: { namespace, name: "rook-ceph-operator-creds" },
+        data,
+      });
+      await pass();
 
-    expect((await status())?.phase).toBe("Connected");
-  });
+      expect((await status())?.phase).toBe("Connected");
+    },
+  );
 
   test.each<[string, () => Promise<unknown>, string, string]>([
     [
@@ -154,7 +219,12 @@ describe("an external cluster", () => {
       "ImportInvalid",
       "entry data of ConfigMap rook-ceph-mon-endpoints is 192.0.2.1:6789; it must be",
     ],
-    ["a silent mon", () => listMons("a=192.0.2.1:6789"), "ClusterConnecting", "do not answer (a=192.0.2.1:6789)"],
+    [
+      "a silent mon",
+      () => listMons("a=192.0.2.1:6789"),
+      "ClusterConnecting",
+      "do not answer (a=192.0.2.1:6789)",
+    ],
     [
       "a damaged key",
       () => setSecret({ "ceph-secret": "hunter2" }),
@@ -167,12 +237,21 @@ describe("an external cluster", () => {
       "ImportInvalid",
       "refuses client.healthchecker-east",
     ],
-    ["a spec that is not external", () => change({ external: { enable: false } }), "InvalidSpec", "was imported from an external cluster"],
+    [
+      "a spec that is not external",
+      () => change({ external: { enable: false } }),
+      "InvalidSpec",
+      "was imported from an external cluster",
+    ],
   ])("with %s says what is wrong, and starts nothing", async (_what, spoil, reason, message) => {
     await spoil();
     await pass();
 
-    expect(await ready()).toMatchObject({ status: "False", reason, message: expect.stringContaining(message) });
+    expect(await ready()).toMatchObject({
+      status: "False",
+      reason,
+      message: expect.stringContaining(message),
+    });
     expect(await world.kube.list(Job, { namespace })).toEqual([]);
   });
 
@@ -188,7 +267,13 @@ describe("an external cluster", () => {
 
   test("has a Service with the mgrs' addresses while monitoring is enabled", async () => {
     const metrics = { namespace, name: "rook-ceph-mgr-external" };
-    await change({ monitoring: { enabled: true, externalMgrEndpoints: [{ ip: "192.0.2.7" }], externalMgrPrometheusPort: 9000 } });
+    await change({
+      monitoring: {
+        enabled: true,
+        externalMgrEndpoints: [{ ip: "192.0.2.7" }],
+        externalMgrPrometheusPort: 9000,
+      },
+    });
     await pass();
     expect((await world.kube.get(Service, metrics))?.spec?.selector).toBeUndefined();
     expect(await world.kube.get(EndpointSlice, metrics)).toMatchObject({
@@ -198,7 +283,10 @@ describe("an external cluster", () => {
 
     await change({ monitoring: { enabled: false } });
     await pass();
-    expect([await world.kube.get(Service, metrics), await world.kube.get(EndpointSlice, metrics)]).toEqual([undefined, undefined]);
+    expect([
+      await world.kube.get(Service, metrics),
+      await world.kube.get(EndpointSlice, metrics),
+    ]).toEqual([undefined, undefined]);
   });
 });
 
@@ -212,7 +300,11 @@ describe("in an external cluster", () => {
 
     await world.kube.delete(CephBlockPoolRadosNamespace, { namespace, name: "a" });
     await world.reconcileOthers();
-    expect([await profile(), await world.names(CephBlockPoolRadosNamespace), world.ceph.mutations()]).toEqual([undefined, [], []]);
+    expect([
+      await profile(),
+      await world.names(CephBlockPoolRadosNamespace),
+      world.ceph.mutations(),
+    ]).toEqual([undefined, [], []]);
   });
 
   test("the admin's key creates pools", async () => {
@@ -228,30 +320,49 @@ describe("in an external cluster", () => {
     await world.settle();
     await setSecret({ "ceph-username": "client.admin", "ceph-secret": keyOf("client.admin") });
     for (const { secret } of csiUsers) await world.kube.delete(Secret, { namespace, name: secret });
-    await change({ security: { cephx: { csi: { keyRotationPolicy: "KeyGeneration", keyGeneration: 2 } } } });
+    await change({
+      security: { cephx: { csi: { keyRotationPolicy: "KeyGeneration", keyGeneration: 2 } } },
+    });
     world.ceph.clearCommands();
     await pass();
 
     expect([keyOf("client.csi-rbd-node") !== "", world.ceph.mutations()]).toEqual([true, []]);
-    expect(await ready()).toMatchObject({ status: "True", message: expect.stringContaining("import them with jackdaw export-external") });
+    expect(await ready()).toMatchObject({
+      status: "True",
+      message: expect.stringContaining("import them with jackdaw export-external"),
+    });
   });
 
   test("a file system is refused before it gets a pool", async () => {
     const pool = { replicated: { size: 3 } };
-    await create(CephFilesystem, { metadataPool: pool, dataPools: [pool], metadataServer: { activeCount: 1 } });
+    await create(CephFilesystem, {
+      metadataPool: pool,
+      dataPools: [pool],
+      metadataServer: { activeCount: 1 },
+    });
     await world.reconcileOthers();
 
-    expect([(await ready(CephFilesystem, "a"))?.reason, world.ceph.mutations()]).toEqual(["ClusterIsExternal", []]);
+    expect([(await ready(CephFilesystem, "a"))?.reason, world.ceph.mutations()]).toEqual([
+      "ClusterIsExternal",
+      [],
+    ]);
   });
 
   test("a deletion wipes no node, even with a confirmation, and keeps the import", async () => {
     const cleanupPolicy = { confirmation: "yes-really-destroy-data" };
-    await change({ dataDirHostPath: "/var/lib/rook", storage: { useAllNodes: true, useAllDevices: true }, cleanupPolicy });
+    await change({
+      dataDirHostPath: "/var/lib/rook",
+      storage: { useAllNodes: true, useAllDevices: true },
+      cleanupPolicy,
+    });
     await pass();
     await world.kube.delete(CephCluster, key);
     await pass();
 
-    expect([await world.kube.get(CephCluster, key), await world.kube.list(Job, { namespace })]).toEqual([undefined, []]);
+    expect([
+      await world.kube.get(CephCluster, key),
+      await world.kube.list(Job, { namespace }),
+    ]).toEqual([undefined, []]);
     expect(await world.kube.get(Secret, identity)).toBeDefined();
   });
 });
@@ -272,6 +383,8 @@ describe("export-external", () => {
     [{ pools: ["imagse"] }, '--pools names "imagse", but the cluster has'],
     [{ filesystem: "myfs" }, '--filesystem names "myfs", but the cluster has none'],
   ])("refuses %j", async (flags, message) => {
-    await expect(exportCluster(world.ceph.admin(), { ...wanted, ...flags })).rejects.toThrow(message);
+    await expect(exportCluster(world.ceph.admin(), { ...wanted, ...flags })).rejects.toThrow(
+      message,
+    );
   });
 });

@@ -1,7 +1,11 @@
 import { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
 import { daemonVersions } from "../../ceph/commands/cluster.ts";
 import { orUndefined } from "../../ceph/or-undefined.ts";
-import { type ExternalObstacle, reachExternal, sayExternalObstacle } from "../../reconcile/cluster/reach-external.ts";
+import {
+  type ExternalObstacle,
+  reachExternal,
+  sayExternalObstacle,
+} from "../../reconcile/cluster/reach-external.ts";
 import type { OperatorDependencies } from "../../reconcile/dependencies.ts";
 import { checkClusterHealth } from "../../reconcile/health/step.ts";
 import { guarded } from "../../reconcile/pass/guarded.ts";
@@ -17,16 +21,28 @@ import type { World } from "./pass/world.ts";
 import type { ClusterFindings } from "./reconcile.ts";
 
 /** Runs every step for a cluster that is managed elsewhere (`external.enable`). The operator starts no daemon for it. */
-export async function reconcileExternal(deps: OperatorDependencies, observed: Observed): Promise<ClusterFindings> {
+export async function reconcileExternal(
+  deps: OperatorDependencies,
+  observed: Observed,
+): Promise<ClusterFindings> {
   const { cluster, context } = observed.world;
   const reached = await reachExternal(deps, context.namespace, observed.act.signal);
   const identity = "imported" in reached ? reached.imported.identity : undefined;
-  if (reached.type !== "reached") return { seen: observed.world, steps: [{ outcome: outcomeOf(reached) }], identity };
+  if (reached.type !== "reached")
+    return { seen: observed.world, steps: [{ outcome: outcomeOf(reached) }], identity };
   const { imported, status } = reached;
-  const act = { ...observed.act, ceph: guarded(CephCluster, cluster, deps, observed.act.signal).ceph(reached.connection) };
+  const act = {
+    ...observed.act,
+    ceph: guarded(CephCluster, cluster, deps, observed.act.signal).ceph(reached.connection),
+  };
   const versions = await orUndefined(daemonVersions(act.ceph));
-  const begun: World = { ...observed.world, ceph: versions === undefined ? { status } : { status, versions } };
-  const { run, report, seen, results } = stepsOf<World, EventReason>(begun, act, { patienceMs: deps.cephPatienceMs });
+  const begun: World = {
+    ...observed.world,
+    ceph: versions === undefined ? { status } : { status, versions },
+  };
+  const { run, report, seen, results } = stepsOf<World, EventReason>(begun, act, {
+    patienceMs: deps.cephPatienceMs,
+  });
 
   const mons = await run("mons", (world) => followMons(world, act, imported));
   await run("csi", (world) => ensureExternalCsi(world, act, mons.found));
@@ -39,8 +55,12 @@ export async function reconcileExternal(deps: OperatorDependencies, observed: Ob
 
 /** Names the fields with options of Ceph, which only the provider sets. Those for daemons get no remark: charts always fill them in. */
 function ignoredOptions({ spec }: CephCluster): string[] {
-  const fields = (["cephConfig", "cephConfigFromSecret"] as const).filter((field) => Object.keys(spec?.[field] ?? {}).length > 0);
-  return fields.map((field) => `${field} has no effect in an external cluster; set these options in the provider`);
+  const fields = (["cephConfig", "cephConfigFromSecret"] as const).filter(
+    (field) => Object.keys(spec?.[field] ?? {}).length > 0,
+  );
+  return fields.map(
+    (field) => `${field} has no effect in an external cluster; set these options in the provider`,
+  );
 }
 
 /** The imported objects have no owner, so that no watch reports their changes. */

@@ -2,7 +2,15 @@ import { describe, expect, test } from "@jest/globals";
 import { createSettledWorld, createTestWorld } from "../../../test/support/test-world.ts";
 import { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
 import { CephError } from "../../ceph/ceph-error.ts";
-import { ConfigMap, Deployment, Job, Pod, PodDisruptionBudget, Secret, Service } from "../../kube/kinds.ts";
+import {
+  ConfigMap,
+  Deployment,
+  Job,
+  Pod,
+  PodDisruptionBudget,
+  Secret,
+  Service,
+} from "../../kube/kinds.ts";
 import { KubeError } from "../../kube/kube-error.ts";
 
 const request = { namespace: "rook-ceph", name: "rook-ceph" };
@@ -27,7 +35,10 @@ describe("reconciling a CephCluster", () => {
         "rook-ceph-osd-2",
       ]),
     );
-    expect(await world.condition("Ready")).toMatchObject({ status: "True", reason: "ClusterCreated" });
+    expect(await world.condition("Ready")).toMatchObject({
+      status: "True",
+      reason: "ClusterCreated",
+    });
     expect(await world.condition("Progressing")).toMatchObject({ status: "False" });
   });
 
@@ -56,8 +67,17 @@ describe("reconciling a CephCluster", () => {
     const world = await createSettledWorld({ devices });
     const key = { namespace: "rook-ceph", name };
     const content = async () => {
-      const { metadata, status: _status, spec, ...rest } = (await world.kube.get(kind as typeof Deployment, key)) as Deployment;
-      return { labels: metadata.labels, spec: name === "rook-ceph-mgr" ? { ...spec, clusterIP: "any", clusterIPs: [] } : spec, ...rest };
+      const {
+        metadata,
+        status: _status,
+        spec,
+        ...rest
+      } = (await world.kube.get(kind as typeof Deployment, key)) as Deployment;
+      return {
+        labels: metadata.labels,
+        spec: name === "rook-ceph-mgr" ? { ...spec, clusterIP: "any", clusterIPs: [] } : spec,
+        ...rest,
+      };
     };
     const before = await content();
 
@@ -95,19 +115,31 @@ describe("reconciling a CephCluster", () => {
       ),
     });
     expect(world.events()).toContainEqual(
-      expect.objectContaining({ reason: "DeviceRefused", message: "node3 /dev/sdc has an ext4 file system; it is not used" }),
+      expect.objectContaining({
+        reason: "DeviceRefused",
+        message: "node3 /dev/sdc has an ext4 file system; it is not used",
+      }),
     );
   });
 
   test("never creates a new identity if mons exist", async () => {
     const world = await createSettledWorld({ devices });
 
-    await world.kube.mergePatch(Secret, { namespace: "rook-ceph", name: "rook-ceph-mon" }, { metadata: { finalizers: null } });
+    await world.kube.mergePatch(
+      Secret,
+      { namespace: "rook-ceph", name: "rook-ceph-mon" },
+      { metadata: { finalizers: null } },
+    );
     await world.kube.delete(Secret, { namespace: "rook-ceph", name: "rook-ceph-mon" });
     await world.settle();
 
-    expect(await world.condition("Ready")).toMatchObject({ status: "False", reason: "IdentityMissing" });
-    expect(await world.kube.get(Secret, { namespace: "rook-ceph", name: "rook-ceph-mon" })).toBeUndefined();
+    expect(await world.condition("Ready")).toMatchObject({
+      status: "False",
+      reason: "IdentityMissing",
+    });
+    expect(
+      await world.kube.get(Secret, { namespace: "rook-ceph", name: "rook-ceph-mon" }),
+    ).toBeUndefined();
   });
 
   test("reports the number of nodes if they are too few for the mons", async () => {
@@ -137,7 +169,9 @@ describe("reconciling a CephCluster", () => {
 
   test("updates one mon at a time, and only while the others are in quorum", async () => {
     const world = await createSettledWorld({ devices });
-    await world.kube.mergePatch(CephCluster, request, { spec: { resources: { mon: { requests: { memory: "2Gi" } } } } });
+    await world.kube.mergePatch(CephCluster, request, {
+      spec: { resources: { mon: { requests: { memory: "2Gi" } } } },
+    });
     world.kube.clearWrites();
 
     await world.reconcile(request);
@@ -148,14 +182,20 @@ describe("reconciling a CephCluster", () => {
     await world.settle();
     expect(await world.condition("Ready")).toMatchObject({ status: "True" });
     const pods = await world.kube.list(Pod, { labels: { app: "rook-ceph-mon" } });
-    expect(pods.map((pod) => pod.spec?.containers[0]?.resources?.requests?.["memory"])).toEqual(["2Gi", "2Gi", "2Gi"]);
+    expect(pods.map((pod) => pod.spec?.containers[0]?.resources?.requests?.["memory"])).toEqual([
+      "2Gi",
+      "2Gi",
+      "2Gi",
+    ]);
   });
 
   test("leaves no key in Ceph of an mgr that the spec requested only briefly", async () => {
     const world = await createTestWorld({ devices, spec: { mgr: { count: 1 } } });
     await world.settle();
     world.kube.intercept(({ kind, name }) =>
-      kind === "Secret" && name === "rook-ceph-mgr-b-keyring" ? new KubeError("serverError", "not now", { httpStatus: 503 }) : undefined,
+      kind === "Secret" && name === "rook-ceph-mgr-b-keyring"
+        ? new KubeError("serverError", "not now", { httpStatus: 503 })
+        : undefined,
     );
     await world.kube.mergePatch(CephCluster, request, { spec: { mgr: { count: 2 } } });
     await world.reconcile(request);
@@ -222,5 +262,10 @@ describe("reconciling a CephCluster", () => {
 
 /** A status without its times. */
 function withoutTimes(status: unknown): unknown {
-  return JSON.parse(JSON.stringify(status).replaceAll(/"(lastTransitionTime|lastUpdated|lastChecked)":"[^"]+"/g, '"$1":""'));
+  return JSON.parse(
+    JSON.stringify(status).replaceAll(
+      /"(lastTransitionTime|lastUpdated|lastChecked)":"[^"]+"/g,
+      '"$1":""',
+    ),
+  );
 }

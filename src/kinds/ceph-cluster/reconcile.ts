@@ -63,9 +63,13 @@ export async function reconcileCluster(
   const rotation = versions?.rotation;
 
   const stored = await run("identity", (world) => ensureIdentity(world, act, { versions }));
-  const rotated = await run("identity keys", (world) => rotateIdentity(world, act, { identity: stored.found, rotation }));
+  const rotated = await run("identity keys", (world) =>
+    rotateIdentity(world, act, { identity: stored.found, rotation }),
+  );
   const identity = rotated.found ?? stored.found;
-  const keyrings = await run("keyrings", (world) => ensureKeyrings(world, act, { identity, versions }));
+  const keyrings = await run("keyrings", (world) =>
+    ensureKeyrings(world, act, { identity, versions }),
+  );
   const keys = { rotation, rotated, keyrings };
   await run("protection", (world) => protectIdentity(world, act, options));
   await run("osd budgets", (world) => ensureOsdBudgets(world, act));
@@ -77,16 +81,22 @@ export async function reconcileCluster(
     readDaemonInputs(world, act, { identity, versions, keyrings: keyrings.found }),
   );
 
-  const plan = await run("mon placement", (world) => placeMons(world, act, { mayStart: daemons !== undefined }));
+  const plan = await run("mon placement", (world) =>
+    placeMons(world, act, { mayStart: daemons !== undefined }),
+  );
   const mons = plan.found?.placed;
   const stretch = await run("tiebreaker", (world) => ensureTiebreaker(world, act, mons));
   const monInputs = { mons: plan.found, daemons, mayChange: hasNextKeys(keys) };
   const quorum = await run("mons", (world) => ensureMons(world, act, monInputs), { needs: plan });
-  const protocols = await run("mon protocols", (world) => ensureProtocols(world, act, plan.found), { needs: quorum });
+  const protocols = await run("mon protocols", (world) => ensureProtocols(world, act, plan.found), {
+    needs: quorum,
+  });
   const csi = await run("csi", (world) => ensureCsi(world, act, { mons, versions }));
   const config = await run("ceph config", (world) => ensureConfig(world, act, { versions }));
 
-  const mgrs = await run("mgrs", (world) => ensureMgrs(world, act, { daemons, mons, monsAreDone: areMonsDone(keys, protocols) }));
+  const mgrs = await run("mgrs", (world) =>
+    ensureMgrs(world, act, { daemons, mons, monsAreDone: areMonsDone(keys, protocols) }),
+  );
   const mgrsAreDone = areMgrsDone(keys, protocols, mgrs);
 
   report(checkKeyStore(begun));
@@ -94,14 +104,22 @@ export async function reconcileCluster(
   const { found: risks } = await run("passphrases", (world) => checkPassphrases(world, act));
   const osdInputs = { daemons, mons, mgrsAreDone, isConfigured: mayCreateOsds(config), risks };
   const osds = await run("osds", (world) => ensureOsds(world, act, osdInputs));
-  const release = await run("osd release", (world) => requireRelease(world, act, { osds: osds.found, versions }), { before: osds });
+  const release = await run(
+    "osd release",
+    (world) => requireRelease(world, act, { osds: osds.found, versions }),
+    { before: osds },
+  );
   const osdsAreDone = areOsdsDone(osds, release);
 
-  await run("stretch mode", (world) => ensureStretchMode(world, act, { state: stretch.found, osdsAreDone }));
+  await run("stretch mode", (world) =>
+    ensureStretchMode(world, act, { state: stretch.found, osdsAreDone }),
+  );
   await run("failure reports", (world) => ensureFailureReports(world, act, stretch.found));
   // the OSDs do not wait for this step, because setting up the dashboard takes seconds
   await run("mgr modules", (world) => ensureModules(world, act, { mgrsAreDone }));
-  await run("crash collectors", (world) => ensureCrashCollectors(world, act, { daemons, osdsAreDone }));
+  await run("crash collectors", (world) =>
+    ensureCrashCollectors(world, act, { daemons, osdsAreDone }),
+  );
   await run("exporters", (world) => ensureExporters(world, act, { daemons, osdsAreDone }));
   await run("log collectors", (world) => ensureLogCollectors(world, act, { daemons, osdsAreDone }));
   await run("disruption budgets", (world) => ensureBudgets(world, act, { mons }));
@@ -110,7 +128,12 @@ export async function reconcileCluster(
   const generations = await run("key generations", async (world) =>
     checkGenerations(world, { identity, keyrings: keyrings.found, versions }),
   );
-  const cipherInputs = { identity, rotation, isRotated: isDone(generations) && osdsAreDone, hasUsers: isDone(csi, peer) };
+  const cipherInputs = {
+    identity,
+    rotation,
+    isRotated: isDone(generations) && osdsAreDone,
+    hasUsers: isDone(csi, peer),
+  };
   await run("ciphers", (world) => ensureCiphers(world, act, cipherInputs));
   await run("health", (world) => checkClusterHealth(world, act));
 

@@ -14,7 +14,15 @@ import { serviceMonitorDefinition } from "../../../test/support/service-monitor-
 import { createSettledWorld, type TestWorld } from "../../../test/support/test-world.ts";
 import { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
 import { failMgr, mgrStat } from "../../ceph/commands/mgr.ts";
-import { asStored, CustomResourceDefinition, Job, type Kind, type Kube, PersistentVolumeClaim, Pod } from "../../kube/index.ts";
+import {
+  asStored,
+  CustomResourceDefinition,
+  Job,
+  type Kind,
+  type Kube,
+  PersistentVolumeClaim,
+  Pod,
+} from "../../kube/index.ts";
 import { createReconciler } from "../../reconcile/create-reconciler.ts";
 import { typedStore } from "../../simkube/controllers/sim-kinds.ts";
 import { clusterKind } from "./kind.ts";
@@ -23,14 +31,16 @@ import { claimLabels } from "./storage/osd-claims.ts";
 
 const key = { namespace, name: "rook-ceph" };
 const start = () => osdWorld([""], withSet({ count: 1 }));
-const ask = (world: TestWorld, set: Partial<GivenSet>) => world.kube.mergePatch(CephCluster, key, { spec: { storage: withSet(set) } });
+const ask = (world: TestWorld, set: Partial<GivenSet>) =>
+  world.kube.mergePatch(CephCluster, key, { spec: { storage: withSet(set) } });
 
 /** Returns a function for a pass whose cache still has the objects of `frozen` as they are now. */
 async function freeze(world: TestWorld, frozen: Kind): Promise<() => Promise<unknown>> {
   const objects = await world.kube.list(frozen, { namespace });
   const old = {
     list: () => Promise.resolve(objects),
-    get: (_kind, { name }) => Promise.resolve(objects.find(({ metadata }) => metadata.name === name)),
+    get: (_kind, { name }) =>
+      Promise.resolve(objects.find(({ metadata }) => metadata.name === name)),
   } as Pick<Kube, "get" | "list">;
   const { kube } = world.dependencies;
   const readerOf = (kind: Kind): Pick<Kube, "get" | "list"> => (kind === frozen ? old : kube);
@@ -39,14 +49,21 @@ async function freeze(world: TestWorld, frozen: Kind): Promise<() => Promise<unk
     get: (kind, place) => readerOf(kind).get(kind, place),
     list: (kind, selection) => readerOf(kind).list(kind, selection),
   };
-  const reconciler = createReconciler(clusterKind, { ...world.dependencies, kube: asStored(cache) });
+  const reconciler = createReconciler(clusterKind, {
+    ...world.dependencies,
+    kube: asStored(cache),
+  });
   return () => reconciler.reconcile(key, new AbortController().signal);
 }
 
 test("a slot whose claim the cache lacks gets no second one", async () => {
   const world = await start();
   const stalePass = await freeze(world, PersistentVolumeClaim);
-  const labels = { [claimLabels.set]: "set1", [claimLabels.index]: "1", [claimLabels.id]: "set1-data-1" };
+  const labels = {
+    [claimLabels.set]: "set1",
+    [claimLabels.index]: "1",
+    [claimLabels.id]: "set1-data-1",
+  };
   // Rook's names are random
   const metadata = { namespace, name: "set1-data-1x7k2p", labels };
   await world.kube.create(PersistentVolumeClaim, {
@@ -66,7 +83,8 @@ test("a slot whose claim the cache lacks gets no second one", async () => {
 test("the Job of a claim that the cache lacks goes on", async () => {
   const world = await start();
   const stalePass = await freeze(world, PersistentVolumeClaim);
-  const preparing = async () => (await world.names(Job)).filter((name) => name.includes("prepare-set1"));
+  const preparing = async () =>
+    (await world.names(Job)).filter((name) => name.includes("prepare-set1"));
   await ask(world, { count: 2 });
   await world.reconcile(key);
   await ask(world, { count: 1 });
@@ -81,7 +99,11 @@ test("a former size of a claim in the cache restarts no OSD", async () => {
   const stalePass = await freeze(world, PersistentVolumeClaim);
   // not through the spec: then the pass would first enlarge the claim again, and stop at the conflict
   for (const name of await world.names(PersistentVolumeClaim))
-    await world.kube.mergePatch(PersistentVolumeClaim, { namespace, name }, { spec: { resources: { requests: { storage: "20Gi" } } } });
+    await world.kube.mergePatch(
+      PersistentVolumeClaim,
+      { namespace, name },
+      { spec: { resources: { requests: { storage: "20Gi" } } } },
+    );
   await world.settle();
   const before = await osdDeployments(world);
   expect((await placedOsds(world))[0]?.claims?.size).toBe("20Gi");
@@ -106,7 +128,9 @@ test("a ServiceMonitor that the cache lacks is removed with monitoring", async (
 });
 
 test("a mgr whose next Pod the cache lacks stays active", async () => {
-  const world = await createSettledWorld({ devices: { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] } });
+  const world = await createSettledWorld({
+    devices: { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] },
+  });
   const [pod] = await world.kube.list(Pod, { labels: { mgr: "b" } });
   await world.kube.delete(Pod, { namespace, name: pod?.metadata.name ?? "" });
   const stalePass = await freeze(world, Pod);

@@ -1,4 +1,8 @@
-import { type CephCluster, type CephClusterStatus, isExternal } from "../../api/ceph-cluster/ceph-cluster.ts";
+import {
+  type CephCluster,
+  type CephClusterStatus,
+  isExternal,
+} from "../../api/ceph-cluster/ceph-cluster.ts";
 import type { CephStatus, CephVersions } from "../../ceph/commands/cluster.ts";
 import { oldestImage } from "../../daemons/image/plan-versions.ts";
 import { appOf } from "../../daemons/labels.ts";
@@ -36,7 +40,9 @@ export function statusFields(
   const time = new Date(seen.now).toISOString().replace(/\.\d+Z$/, "Z");
   return {
     ...(runs === undefined ? {} : { version: { image: runs.image, version: runs.label } }),
-    ...(Object.keys(cephx).length === 0 ? {} : { cephx: { ...seen.cluster.status?.cephx, ...cephx } }),
+    ...(Object.keys(cephx).length === 0
+      ? {}
+      : { cephx: { ...seen.cluster.status?.cephx, ...cephx } }),
     ...cephOf(
       {
         fsid: identity?.fsid,
@@ -68,21 +74,36 @@ interface SaidByCeph {
 
 /** Whether this CephCluster once had a quorum: only then does it get OSDs. */
 function hasRun({ cluster, deployments }: World): boolean {
-  return deployments.some((deployment) => appOf(deployment) === apps.osd && isOwnedBy(deployment, cluster.metadata.uid));
+  return deployments.some(
+    (deployment) => appOf(deployment) === apps.osd && isOwnedBy(deployment, cluster.metadata.uid),
+  );
 }
 
 /** Ceph's own status. While Ceph does not answer, a cluster that has run is in error, and a new one has only its fsid. */
-function cephOf({ fsid, ceph: status, versions, hasRun }: SaidByCeph, time: string): Pick<CephClusterStatus, "ceph"> {
+function cephOf(
+  { fsid, ceph: status, versions, hasRun }: SaidByCeph,
+  time: string,
+): Pick<CephClusterStatus, "ceph"> {
   if (status === undefined && hasRun) {
     const details = { error: { severity: "HEALTH_ERR", message: "the mons do not answer" } };
-    return { ceph: { health: "HEALTH_ERR", details, ...(fsid === undefined ? {} : { fsid }), lastChecked: time } };
+    return {
+      ceph: {
+        health: "HEALTH_ERR",
+        details,
+        ...(fsid === undefined ? {} : { fsid }),
+        lastChecked: time,
+      },
+    };
   }
   if (status === undefined) return fsid === undefined ? {} : { ceph: { fsid } };
   return {
     ceph: {
       health: status.health.status,
       details: Object.fromEntries(
-        Object.entries(status.health.checks).map(([code, check]) => [code, { severity: check.severity, message: check.summary.message }]),
+        Object.entries(status.health.checks).map(([code, check]) => [
+          code,
+          { severity: check.severity, message: check.summary.message },
+        ]),
       ),
       fsid: status.fsid,
       lastChecked: time,
@@ -92,7 +113,13 @@ function cephOf({ fsid, ceph: status, versions, hasRun }: SaidByCeph, time: stri
         bytesAvailable: status.pgmap.bytes_avail,
         lastUpdated: time,
       },
-      ...(versions ? { versions: Object.fromEntries(Object.entries(versions).map(([daemon, counts]) => [daemon, { ...counts }])) } : {}),
+      ...(versions
+        ? {
+            versions: Object.fromEntries(
+              Object.entries(versions).map(([daemon, counts]) => [daemon, { ...counts }]),
+            ),
+          }
+        : {}),
     },
   };
 }
@@ -101,7 +128,8 @@ function cephOf({ fsid, ceph: status, versions, hasRun }: SaidByCeph, time: stri
 export function tellsTheSame(left: CephClusterStatus, right: CephClusterStatus): boolean {
   return (
     isSameJson(essence(left), essence(right)) &&
-    Math.abs((left.ceph?.capacity?.bytesUsed ?? 0) - (right.ceph?.capacity?.bytesUsed ?? 0)) <= (right.ceph?.capacity?.bytesTotal ?? 0) / 20
+    Math.abs((left.ceph?.capacity?.bytesUsed ?? 0) - (right.ceph?.capacity?.bytesUsed ?? 0)) <=
+      (right.ceph?.capacity?.bytesTotal ?? 0) / 20
   );
 }
 

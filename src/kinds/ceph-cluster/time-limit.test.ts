@@ -9,10 +9,14 @@ const request = { namespace: "rook-ceph", name: "rook-ceph" };
 const disks = Array.from({ length: 50 }, (_, n) => `nvme${n}n1`);
 const late = new Error("The pass took too long");
 
-const osds = (world: TestWorld) => world.kube.list(Deployment, { labels: { app: "rook-ceph-osd" } });
+const osds = (world: TestWorld) =>
+  world.kube.list(Deployment, { labels: { app: "rook-ceph-osd" } });
 
 /** One pass whose time is up after so many requests for Deployments. Returns how many objects it began to apply after that. */
-async function passWithTimeFor(requests: number, { dependencies, clock }: TestWorld): Promise<number> {
+async function passWithTimeFor(
+  requests: number,
+  { dependencies, clock }: TestWorld,
+): Promise<number> {
   const { kube, live } = dependencies;
   const limit = new AbortController();
   let [sent, appliedLate] = [0, 0];

@@ -10,9 +10,18 @@ interface Reason {
   readonly message: string;
 }
 
-const done = { reason: "ClusterCreated", message: "Cluster created successfully" } as const satisfies Reason;
-const connected = { reason: "ClusterConnected", message: "Cluster connected successfully" } as const satisfies Reason;
-const unsaid = { reason: "StartingMons", message: "Configuring the Ceph cluster" } as const satisfies Reason;
+const done = {
+  reason: "ClusterCreated",
+  message: "Cluster created successfully",
+} as const satisfies Reason;
+const connected = {
+  reason: "ClusterConnected",
+  message: "Cluster connected successfully",
+} as const satisfies Reason;
+const unsaid = {
+  reason: "StartingMons",
+  message: "Configuring the Ceph cluster",
+} as const satisfies Reason;
 
 /** How a CephCluster reports the common conditions and events. */
 export const clusterTraits: Readonly<StatusTraits<CephCluster, EventReason>> = {
@@ -33,13 +42,25 @@ export const clusterTraits: Readonly<StatusTraits<CephCluster, EventReason>> = {
 const because = (reason: DeletionReason, message: string) => ({ reason, message });
 
 /** Rook's condition that reports whether the deletion is blocked. */
-function blockedBy(who: string, deletion: DeletionState<EventReason>): Pick<Condition, "status" | "reason" | "message"> {
+function blockedBy(
+  who: string,
+  deletion: DeletionState<EventReason>,
+): Pick<Condition, "status" | "reason" | "message"> {
   switch (deletion.state) {
     case "blocked":
       return { status: "True", reason: deletion.reason, message: deletion.message };
     case "going":
-      return { status: "False", ...because("ObjectHasNoDependents", `Nothing depends on ${who} any more`) };
+      return {
+        status: "False",
+        ...because("ObjectHasNoDependents", `Nothing depends on ${who} any more`),
+      };
     case "unknown":
-      return { status: "Unknown", ...because("DependentsUnknown", `Cannot determine how far the deletion of ${who} has progressed`) };
+      return {
+        status: "Unknown",
+        ...because(
+          "DependentsUnknown",
+          `Cannot determine how far the deletion of ${who} has progressed`,
+        ),
+      };
   }
 }

@@ -27,7 +27,11 @@ async function startMaintenance(world: TestWorld, name: string): Promise<void> {
   await world.kube.create(Deployment, {
     apiVersion: "apps/v1",
     kind: "Deployment",
-    metadata: { name: `${name}-maintenance`, namespace, labels: { ...metadata.labels, [doNotReconcileLabel]: "true" } },
+    metadata: {
+      name: `${name}-maintenance`,
+      namespace,
+      labels: { ...metadata.labels, [doNotReconcileLabel]: "true" },
+    },
     ...(spec ? { spec } : {}),
   });
   await world.kube.mergePatch(Deployment, { namespace, name }, { spec: { replicas: 0 } });
@@ -48,7 +52,10 @@ describe("the label do-not-reconcile on a CephCluster", () => {
     await world.settle();
 
     expect(await world.names(Deployment)).toContain("rook-ceph-mgr-a");
-    expect(await world.condition("Ready")).toMatchObject({ status: "True", reason: "ClusterCreated" });
+    expect(await world.condition("Ready")).toMatchObject({
+      status: "True",
+      reason: "ClusterCreated",
+    });
   });
 
   test("also blocks its deletion, and reports it", async () => {
@@ -72,21 +79,30 @@ describe("the label do-not-reconcile on a daemon's Deployment", () => {
     ["rook-ceph-mon-a", "mon.a", { mon: memory("2Gi") }],
     ["rook-ceph-mgr-b", "mgr.b", { mgr: memory("2Gi") }],
     ["rook-ceph-osd-1", "osd.1", { osd: memory("2Gi") }],
-    ["rook-ceph-crashcollector-node1", "rook-ceph-crashcollector-node1", { crashcollector: memory("2Gi") }],
-  ])("keeps %s unchanged, and reports that %s is not reconciled", async (name, daemon, resources) => {
-    const world = await readyWorld();
-    await world.kube.mergePatch(Deployment, { namespace, name }, labelled);
-    const { spec } = await deployment(world, name);
+    [
+      "rook-ceph-crashcollector-node1",
+      "rook-ceph-crashcollector-node1",
+      { crashcollector: memory("2Gi") },
+    ],
+  ])(
+    "keeps %s unchanged, and reports that %s is not reconciled",
+    async (name, daemon, resources) => {
+      const world = await readyWorld();
+      await world.kube.mergePatch(Deployment, { namespace, name }, labelled);
+      const { spec } = await deployment(world, name);
 
-    await world.kube.mergePatch(CephCluster, request, { spec: { resources } });
-    await world.settle();
+      await world.kube.mergePatch(CephCluster, request, { spec: { resources } });
+      await world.settle();
 
-    expect((await deployment(world, name)).spec).toEqual(spec);
-    expect((await world.cluster()).status?.message).toContain(`${daemon} is not reconciled (label ceph.rook.io/do-not-reconcile)`);
-    world.kube.clearWrites();
-    await world.reconcile(request);
-    expect(world.kube.writes()).toEqual([]);
-  });
+      expect((await deployment(world, name)).spec).toEqual(spec);
+      expect((await world.cluster()).status?.message).toContain(
+        `${daemon} is not reconciled (label ceph.rook.io/do-not-reconcile)`,
+      );
+      world.kube.clearWrites();
+      await world.reconcile(request);
+      expect(world.kube.writes()).toEqual([]);
+    },
+  );
 
   test("ignores a maintenance Deployment, and continues with the other daemons", async () => {
     const world = await readyWorld();
@@ -111,20 +127,31 @@ describe("the label do-not-reconcile on a daemon's Deployment", () => {
     await world.settle();
     // the client that scaled it down scales it up
     expect((await deployment(world, "rook-ceph-mon-b")).spec?.replicas).toBe(0);
-    await world.kube.mergePatch(Deployment, { namespace, name: "rook-ceph-mon-b" }, { spec: { replicas: 1 } });
+    await world.kube.mergePatch(
+      Deployment,
+      { namespace, name: "rook-ceph-mon-b" },
+      { spec: { replicas: 1 } },
+    );
     await world.settle();
 
-    expect(await world.condition("Ready")).toMatchObject({ status: "True", message: "Cluster created successfully" });
+    expect(await world.condition("Ready")).toMatchObject({
+      status: "True",
+      message: "Cluster created successfully",
+    });
   });
 });
 
 test("a typo in the spec, once corrected, has cost a daemon no label of an administrator", async () => {
   const world = await readyWorld();
   const mgr = { namespace, name: "rook-ceph-mgr-a" };
-  await world.kube.writesAs("kubectl").mergePatch(Deployment, mgr, { metadata: { labels: { "cost-center": "42" } } });
+  await world.kube
+    .writesAs("kubectl")
+    .mergePatch(Deployment, mgr, { metadata: { labels: { "cost-center": "42" } } });
 
   for (const amount of ["10Gi", "1Gi"]) {
-    await world.kube.mergePatch(CephCluster, request, { spec: { resources: { mgr: { ...memory(amount), limits: { memory: "2Gi" } } } } });
+    await world.kube.mergePatch(CephCluster, request, {
+      spec: { resources: { mgr: { ...memory(amount), limits: { memory: "2Gi" } } } },
+    });
     await world.settle();
   }
 

@@ -27,12 +27,21 @@ export async function wantedDaemons(
   const { ceph, context, deployments } = world;
   if (ceph === undefined) throw new CephError("timedOut", "status", "Ceph does not answer");
   const keyGenerations = await readKeyGenerations(act.kube, context, deployments);
-  const daemons = { ...context, fsid: ceph.status.fsid, isMsgr2Only: isMsgr2Only(context.spec, deployments), keyGenerations };
+  const daemons = {
+    ...context,
+    fsid: ceph.status.fsid,
+    isMsgr2Only: isMsgr2Only(context.spec, deployments),
+    keyGenerations,
+  };
   const { plan } = laterImages(context.spec.image, updatedTypes, {
     deployments,
     versions: ceph.versions ?? { overall: {} },
     lasting: new Set(),
   });
   const rotation = rotationOf(context.spec.security.cephx.daemon, plan, ceph.versions);
-  return [...(await wantedMons(world, act, daemons)), ...wantedMgrs(daemons), ...(await wantedOsds(world, act, daemons, rotation))];
+  return [
+    ...(await wantedMons(world, act, daemons)),
+    ...wantedMgrs(daemons),
+    ...(await wantedOsds(world, act, daemons, rotation)),
+  ];
 }

@@ -17,28 +17,44 @@ const checkEveryMs = 500;
 
 /** Whether Kubernetes shows more than half of the mons running. */
 export function hasMajority(seen: Daemons): boolean {
-  return 2 * running(seen, apps.mon).length > seen.deployments.filter((deployment) => appOf(deployment) === apps.mon).length;
+  return (
+    2 * running(seen, apps.mon).length >
+    seen.deployments.filter((deployment) => appOf(deployment) === apps.mon).length
+  );
 }
 
 function running({ pods, nodes }: Daemons, app: string): Pod[] {
   const isLost = (pod: Pod) => named(nodes, pod.spec?.nodeName).some((node) => !isNodeReady(node));
-  return pods.filter((pod) => appOf(pod) === app && runningSince(pod) !== undefined && !isLost(pod));
+  return pods.filter(
+    (pod) => appOf(pod) === app && runningSince(pod) !== undefined && !isLost(pod),
+  );
 }
 
 /** The connection for one pass, which waits for an answer only while Kubernetes shows the daemons that could give it. */
-export function whileDaemonsRun(connection: Ceph, { kube, clock }: Pick<OperatorDependencies, "kube" | "clock">, begun: World): Ceph {
+export function whileDaemonsRun(
+  connection: Ceph,
+  { kube, clock }: Pick<OperatorDependencies, "kube" | "clock">,
+  begun: World,
+): Ceph {
   const { namespace } = begun.context;
   const [mons, mgr] = [new AbortController(), new AbortController()];
   let pending = 0;
   let cancel: (() => void) | undefined;
 
   const check = async (): Promise<void> => {
-    const [pods, nodes] = await Promise.all([kube.list(Pod, { namespace, labels: { rook_cluster: namespace } }), kube.list(Node)]);
+    const [pods, nodes] = await Promise.all([
+      kube.list(Pod, { namespace, labels: { rook_cluster: namespace } }),
+      kube.list(Node),
+    ]);
     const now = { ...begun, pods, nodes };
-    if (hasMajority(begun) && !hasMajority(now)) for (const each of [mons, mgr]) each.abort("a majority of the mons has stopped");
+    if (hasMajority(begun) && !hasMajority(now))
+      for (const each of [mons, mgr]) each.abort("a majority of the mons has stopped");
     const mgrs = new Set(running(now, apps.mgr).map(({ metadata }) => metadata.uid));
-    const active = running(begun, apps.mgr).filter(({ metadata }) => metadata.labels?.[mgrRoleLabel] !== "standby");
-    if (active.some(({ metadata }) => !mgrs.has(metadata.uid))) mgr.abort("the active mgr has stopped");
+    const active = running(begun, apps.mgr).filter(
+      ({ metadata }) => metadata.labels?.[mgrRoleLabel] !== "standby",
+    );
+    if (active.some(({ metadata }) => !mgrs.has(metadata.uid)))
+      mgr.abort("the active mgr has stopped");
   };
   const checkSoon = (): void => {
     cancel = clock.after(checkEveryMs, () => {
@@ -59,7 +75,8 @@ export function whileDaemonsRun(connection: Ceph, { kube, clock }: Pick<Operator
           signal: options.signal ? AbortSignal.any([options.signal, signal]) : signal,
         });
       } catch (error) {
-        const isOurs = isCephError(error, "aborted") && signal.aborted && options.signal?.aborted !== true;
+        const isOurs =
+          isCephError(error, "aborted") && signal.aborted && options.signal?.aborted !== true;
         throw isOurs ? new CephError("unreachable", command.prefix, String(signal.reason)) : error;
       } finally {
         if (--pending === 0) cancel?.();

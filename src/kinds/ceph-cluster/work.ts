@@ -16,7 +16,13 @@ import { recheck } from "../../reconcile/pass/outcome.ts";
 import { combine, failed } from "../../reconcile/pass/steps.ts";
 import { removeCsi } from "./csi/remove.ts";
 import { askToDelete, deletion } from "./deletion/step.ts";
-import { foregroundDeletion, sayModeChanged, sayObsolete, sayRefusal, sayUnmanaged } from "./explain.ts";
+import {
+  foregroundDeletion,
+  sayModeChanged,
+  sayObsolete,
+  sayRefusal,
+  sayUnmanaged,
+} from "./explain.ts";
 import { inputRemarks } from "./input-remarks.ts";
 import { judgeSpec } from "./judge-spec.ts";
 import { type Observed, observe } from "./observe.ts";
@@ -40,18 +46,22 @@ interface Findings extends ClusterFindings {
 }
 
 /** Runs a pass over a CephCluster: nothing if another CephCluster conflicts with it, else its deletion or all steps. */
-export async function workOnCluster(holding: Holding<CephCluster>): Promise<Worked<CephCluster, EventReason>> {
+export async function workOnCluster(
+  holding: Holding<CephCluster>,
+): Promise<Worked<CephCluster, EventReason>> {
   const { deps, object, signal } = holding;
   const isDeleting = object.metadata.deletionTimestamp !== undefined;
   const refusal = isDeleting ? undefined : await whyNot(deps, object);
-  const cluster = refusal !== undefined ? object : await (isDeleting ? holding.asItIsNow() : holding.hold());
+  const cluster =
+    refusal !== undefined ? object : await (isDeleting ? holding.asItIsNow() : holding.hold());
   if (cluster === undefined) return undefined;
   const { release } = holding;
   const observed = await observe(deps, cluster, { signal, release }).catch((error: unknown) => {
     if (!isDeleting || missingRight(error) === undefined) throw error;
     return undefined;
   });
-  if (observed === undefined) return removeUnseen(deps, await observe(deps, cluster, { signal, release, mayRead: false }));
+  if (observed === undefined)
+    return removeUnseen(deps, await observe(deps, cluster, { signal, release, mayRead: false }));
   const findings = refusal === undefined ? await work(deps, observed) : refused(observed, refusal);
   if (findings === "released") return "released";
   const classes = await deviceClassesOf(findings, observed.act);
@@ -62,12 +72,26 @@ export async function workOnCluster(holding: Holding<CephCluster>): Promise<Work
     outcomes,
     harms,
     status: statusFields({ ...findings, deviceClasses: classes.found }),
-    notes: [...notes, ...(invalid === undefined ? [] : [{ type: "Warning", reason: "InvalidSpec", message: invalid } as const])],
+    notes: [
+      ...notes,
+      ...(invalid === undefined
+        ? []
+        : [{ type: "Warning", reason: "InvalidSpec", message: invalid } as const]),
+    ],
     remarks: [...remarks, ...sayObsolete(obsoleteFields(cluster.spec))],
-    additions: [...(invalid === undefined ? [] : [invalid]), ...additions, ...sayUnmanaged(seen.unmanaged), ...sayHarmfulFields(seen)],
+    additions: [
+      ...(invalid === undefined ? [] : [invalid]),
+      ...additions,
+      ...sayUnmanaged(seen.unmanaged),
+      ...sayHarmfulFields(seen),
+    ],
     warnings,
     deletion: how?.state === "released" ? undefined : how,
-    rechecks: [...unanswered(seen), ...classes.rechecks, ...(how?.state === "blocked" ? [recheck.repair] : [])],
+    rechecks: [
+      ...unanswered(seen),
+      ...classes.rechecks,
+      ...(how?.state === "blocked" ? [recheck.repair] : []),
+    ],
   };
 }
 
@@ -75,7 +99,10 @@ export async function workOnCluster(holding: Holding<CephCluster>): Promise<Work
  * Releases a CephCluster whose objects the operator may not read: deleting a whole namespace deletes the operator's Role there too. The
  * operator still checks what blocks the deletion, but it can neither keep the cluster running nor clean its nodes.
  */
-async function removeUnseen(deps: OperatorDependencies, { world, act }: Observed): Promise<Worked<CephCluster, EventReason>> {
+async function removeUnseen(
+  deps: OperatorDependencies,
+  { world, act }: Observed,
+): Promise<Worked<CephCluster, EventReason>> {
   const deletion = await remove(deps, world, act);
   if (deletion.state === "released") return "released";
   return {
@@ -87,7 +114,10 @@ async function removeUnseen(deps: OperatorDependencies, { world, act }: Observed
 }
 
 /** Why the operator must not create anything for a CephCluster yet, because of another one that exists or existed there. */
-async function whyNot({ kube, live }: OperatorDependencies, cluster: Stored<CephCluster>): Promise<Outcome | undefined> {
+async function whyNot(
+  { kube, live }: OperatorDependencies,
+  cluster: Stored<CephCluster>,
+): Promise<Outcome | undefined> {
   return (await refusalOf(kube, cluster)) ?? formerOf(kube, live, cluster);
 }
 
@@ -100,7 +130,10 @@ function refused({ world: { ceph: _ceph, ...seen } }: Observed, outcome: Outcome
 }
 
 /** Deletes the cluster, or runs all steps. */
-async function work(deps: OperatorDependencies, observed: Observed): Promise<Findings | "released"> {
+async function work(
+  deps: OperatorDependencies,
+  observed: Observed,
+): Promise<Findings | "released"> {
   const { world, act } = observed;
   const { metadata, spec } = world.cluster;
   const isDeleting = metadata.deletionTimestamp !== undefined;
@@ -115,9 +148,12 @@ async function work(deps: OperatorDependencies, observed: Observed): Promise<Fin
   if (deletion?.state === "going") return stop(deletion.outcome, { steps: [deletion] });
   if (deletion?.state === "unknown") return stop(deletion.outcome);
   // Kubernetes has deleted the daemons, and refuses new ones
-  if (deletion !== undefined && (await isNamespaceGoing(deps.live, world.context.namespace))) return { seen: world, steps: [], deletion };
-  if (isDeleting && metadata.finalizers?.includes("foregroundDeletion") === true) return stop(waiting("Deleting", foregroundDeletion));
-  if (await hasChangedMode(observed)) return stop(blocked("InvalidSpec", sayModeChanged(isExternal(world.cluster))));
+  if (deletion !== undefined && (await isNamespaceGoing(deps.live, world.context.namespace)))
+    return { seen: world, steps: [], deletion };
+  if (isDeleting && metadata.finalizers?.includes("foregroundDeletion") === true)
+    return stop(waiting("Deleting", foregroundDeletion));
+  if (await hasChangedMode(observed))
+    return stop(blocked("InvalidSpec", sayModeChanged(isExternal(world.cluster))));
   const problems = validateCluster(spec);
   const {
     refusal,
@@ -132,12 +168,22 @@ async function work(deps: OperatorDependencies, observed: Observed): Promise<Fin
   const unmetSteps = wrong === undefined ? [] : [{ outcome: blocked("InvalidSpec", wrong) }];
   if (isExternal(world.cluster)) {
     const findings = await reconcileExternal(deps, observed);
-    return { ...findings, steps: [...unmetSteps, ...findings.steps], invalid, ...(deletion === undefined ? {} : { deletion }) };
+    return {
+      ...findings,
+      steps: [...unmetSteps, ...findings.steps],
+      invalid,
+      ...(deletion === undefined ? {} : { deletion }),
+    };
   }
   const unsupported = await takeOverRefusal(deps, world.cluster, world.deployments);
-  if (unsupported !== undefined) return stop(blocked("DaemonsNotSupported", sayRefusal(unsupported)));
-  if (await hasLostStretchSpec(world, act)) return stop(blocked("SpecNotSupported", stretchSpecLost));
-  const findings = await reconcileCluster(observed, { patienceMs: deps.cephPatienceMs, isDeleting });
+  if (unsupported !== undefined)
+    return stop(blocked("DaemonsNotSupported", sayRefusal(unsupported)));
+  if (await hasLostStretchSpec(world, act))
+    return stop(blocked("SpecNotSupported", stretchSpecLost));
+  const findings = await reconcileCluster(observed, {
+    patienceMs: deps.cephPatienceMs,
+    isDeleting,
+  });
   const steps = [
     ...unmetSteps,
     ...findings.steps,
@@ -147,20 +193,32 @@ async function work(deps: OperatorDependencies, observed: Observed): Promise<Fin
 }
 
 /** Whether `external.enable` contradicts the namespace: its mons would go unmanaged, or new ones would start with another cluster's fsid. */
-async function hasChangedMode({ world: { cluster, context, deployments }, act }: Observed): Promise<boolean> {
+async function hasChangedMode({
+  world: { cluster, context, deployments },
+  act,
+}: Observed): Promise<boolean> {
   if (isExternal(cluster)) return deployments.some(isMonDeployment);
   const secret = await act.kube.get(Secret, { namespace: context.namespace, name: names.identity });
   return secret !== undefined && isImported(secret);
 }
 
 /** Whether the cluster has its fsid and keys: then it already existed and has data. */
-async function identityExists({ world: { context, deployments }, act }: Observed): Promise<boolean> {
+async function identityExists({
+  world: { context, deployments },
+  act,
+}: Observed): Promise<boolean> {
   return (
-    deployments.some(isMonDeployment) || (await act.kube.get(Secret, { namespace: context.namespace, name: names.identity })) !== undefined
+    deployments.some(isMonDeployment) ||
+    (await act.kube.get(Secret, { namespace: context.namespace, name: names.identity })) !==
+      undefined
   );
 }
 
-async function remove({ dependentKinds }: OperatorDependencies, world: World, act: Act): Promise<Deletion> {
+async function remove(
+  { dependentKinds }: OperatorDependencies,
+  world: World,
+  act: Act,
+): Promise<Deletion> {
   let state: "unknown" | "going" = "unknown";
   try {
     const permit = await askToDelete(world, act, dependentKinds);
@@ -171,7 +229,10 @@ async function remove({ dependentKinds }: OperatorDependencies, world: World, ac
   } catch (error) {
     if (error instanceof ObjectGoneError) throw error;
     const outcome = failed("deletion", world, act, error);
-    return { state, outcome: missingRight(error) === undefined ? outcome : sayHowToLetGo(world, outcome) };
+    return {
+      state,
+      outcome: missingRight(error) === undefined ? outcome : sayHowToLetGo(world, outcome),
+    };
   }
 }
 
@@ -184,11 +245,14 @@ function sayHowToLetGo({ context: { namespace, spec } }: World, outcome: Outcome
 
 /** Fields that other clients added to daemons' Deployments and that cause problems. */
 function sayHarmfulFields({ deployments }: World): string[] {
-  return harmfulFields(deployments.filter(({ metadata }) => metadata.labels?.["ceph_daemon_type"] !== undefined)).map(sayHarmfulField);
+  return harmfulFields(
+    deployments.filter(({ metadata }) => metadata.labels?.["ceph_daemon_type"] !== undefined),
+  ).map(sayHarmfulField);
 }
 
 /** When to ask Ceph again if it did not report its daemons' versions. */
-const unanswered = ({ ceph }: World): number[] => (ceph !== undefined && ceph.versions === undefined ? [unansweredAgainMs] : []);
+const unanswered = ({ ceph }: World): number[] =>
+  ceph !== undefined && ceph.versions === undefined ? [unansweredAgainMs] : [];
 
 /** The device classes of the OSDs, if there are OSDs and Ceph answers. */
 async function deviceClassesOf(

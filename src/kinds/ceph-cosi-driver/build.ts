@@ -8,7 +8,9 @@ const component = "ceph-cosi-driver";
 
 /** The labels of the Deployment and its Pod. They are Rook's, because a selector cannot change. */
 export function driverLabels(namespace: string, name: string): Record<string, string> {
-  const common = ["part-of", "name", "component"].map((label) => [`app.kubernetes.io/${label}`, component] as const);
+  const common = ["part-of", "name", "component"].map(
+    (label) => [`app.kubernetes.io/${label}`, component] as const,
+  );
   return { app: name, rook_cluster: namespace, ...Object.fromEntries(common) };
 }
 
@@ -27,14 +29,24 @@ export function driverDeployment({
   const labels = driverLabels(namespace, name);
   const scheduling = schedulingOf(undefined, spec.placement);
   const common = {
-    env: [{ name: "POD_NAMESPACE", valueFrom: { fieldRef: { apiVersion: "v1", fieldPath: "metadata.namespace" } } }],
+    env: [
+      {
+        name: "POD_NAMESPACE",
+        valueFrom: { fieldRef: { apiVersion: "v1", fieldPath: "metadata.namespace" } },
+      },
+    ],
     volumeMounts: [{ name: "socket", mountPath: "/var/lib/cosi" }],
   };
   // BucketClasses name the driver by this prefix
-  const driver = { name: component, image: spec.image || "quay.io/ceph/cosi:v0.1.4", args: ["--driver-prefix=rook-ceph"] };
+  const driver = {
+    name: component,
+    image: spec.image || "quay.io/ceph/cosi:v0.1.4",
+    args: ["--driver-prefix=rook-ceph"],
+  };
   const sidecar = {
     name: "objectstorage-provisioner-sidecar",
-    image: spec.objectProvisionerImage || "gcr.io/k8s-staging-sig-storage/objectstorage-sidecar:v0.2.2",
+    image:
+      spec.objectProvisionerImage || "gcr.io/k8s-staging-sig-storage/objectstorage-sidecar:v0.2.2",
     args: ["--v=5"],
   };
   return {

@@ -24,22 +24,37 @@ test("with Auto the driver starts after the first store, once it has its service
     return (await world.conditionOf(CephCOSIDriver, name, "Ready"))?.message;
   };
 
-  expect(await messageAfter("cosi", world.kube.create(CephCOSIDriver, driverOf("cosi", { deploymentStrategy: "Auto" })))).toContain(
-    "there is no CephObjectStore",
+  expect(
+    await messageAfter(
+      "cosi",
+      world.kube.create(CephCOSIDriver, driverOf("cosi", { deploymentStrategy: "Auto" })),
+    ),
+  ).toContain("there is no CephObjectStore");
+  expect(await messageAfter("cosi", world.kube.create(CephObjectStore, store))).toContain(
+    "apply manifests/cosi.yaml",
   );
-  expect(await messageAfter("cosi", world.kube.create(CephObjectStore, store))).toContain("apply manifests/cosi.yaml");
   await world.kube.create(...account);
-  expect(await messageAfter("cosi", world.clock.advance(600_000))).toBe("Everything matches the spec");
-  expect(await messageAfter("cosi-2", world.kube.create(CephCOSIDriver, driverOf("cosi-2", { deploymentStrategy: "Always" })))).toContain(
-    "rook-ceph/cosi already runs",
+  expect(await messageAfter("cosi", world.clock.advance(600_000))).toBe(
+    "Everything matches the spec",
   );
-  expect((await world.names(Deployment)).filter((name) => name.startsWith("cosi"))).toEqual(["cosi"]);
+  expect(
+    await messageAfter(
+      "cosi-2",
+      world.kube.create(CephCOSIDriver, driverOf("cosi-2", { deploymentStrategy: "Always" })),
+    ),
+  ).toContain("rook-ceph/cosi already runs");
+  expect((await world.names(Deployment)).filter((name) => name.startsWith("cosi"))).toEqual([
+    "cosi",
+  ]);
 });
 
 test("a driver that is off leaves another Deployment of its name alone", async () => {
   const world = await createSettledWorld(options);
   const labels = { app: "tools", rook_cluster: "rook-ceph" };
-  const template = { metadata: { labels }, spec: { containers: [{ name: "tools", image: "tools" }] } };
+  const template = {
+    metadata: { labels },
+    spec: { containers: [{ name: "tools", image: "tools" }] },
+  };
   const metadata = { namespace: "rook-ceph", name: "tools", labels };
   await world.kube.create(Deployment, {
     apiVersion: "apps/v1",

@@ -24,7 +24,11 @@ export const cosiDriverKind = defineChildKind<CephCOSIDriver>({
         () => triggerNamespace(),
       ),
     ),
-    triggerMapped(Pod, (pod) => (isOfDriver(pod) ? [{ namespace: namespaceOf(pod), name: pod.metadata.labels?.["app"] ?? "" }] : [])),
+    triggerMapped(Pod, (pod) =>
+      isOfDriver(pod)
+        ? [{ namespace: namespaceOf(pod), name: pod.metadata.labels?.["app"] ?? "" }]
+        : [],
+    ),
   ],
   problems: cosiDriverProblems,
   reconcile: reconcileDriver,

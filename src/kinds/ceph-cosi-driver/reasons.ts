@@ -7,7 +7,8 @@ export const cosiDriverReasons = {
     helps: "if its service account is missing, apply `manifests/cosi.yaml`",
   },
   DriverTaken: {
-    meaning: "an older CephCOSIDriver already runs the driver, and COSI allows one driver of a name",
+    meaning:
+      "an older CephCOSIDriver already runs the driver, and COSI allows one driver of a name",
     helps: "delete one of the two",
   },
 } as const satisfies Meanings;

@@ -14,30 +14,51 @@ import { explainDriver } from "./explain.ts";
 type World = ChildWorld<CephCOSIDriver>;
 
 /** Starts the driver if its strategy asks for it and no older object runs one; else stops it. */
-export async function reconcileDriver(world: World, act: Act, { run, report }: Steps): Promise<object> {
+export async function reconcileDriver(
+  world: World,
+  act: Act,
+  { run, report }: Steps,
+): Promise<object> {
   const { object } = world;
   const strategy = strategyOf(object);
-  const isWanted = strategy === "Always" || (strategy === "Auto" && (await listIfInstalled(act.kube, CephObjectStore)).length > 0);
-  const rivals = (await listIfInstalled(act.kube, CephCOSIDriver)).filter((each) => strategyOf(each) !== "Never");
+  const isWanted =
+    strategy === "Always" ||
+    (strategy === "Auto" && (await listIfInstalled(act.kube, CephObjectStore)).length > 0);
+  const rivals = (await listIfInstalled(act.kube, CephCOSIDriver)).filter(
+    (each) => strategyOf(each) !== "Never",
+  );
   const older = olderOf(object, rivals, () => "driver");
   if (!isWanted) report({ outcome: done, remarks: [explainDriver({ type: "off", strategy })] });
-  else if (older !== undefined) report(blocked("DriverTaken", explainDriver({ type: "taken", by: older.metadata })));
-  await run("driver", () => (isWanted && older === undefined ? startDriver(world, act) : stopDriver(world, act)));
+  else if (older !== undefined)
+    report(blocked("DriverTaken", explainDriver({ type: "taken", by: older.metadata })));
+  await run("driver", () =>
+    isWanted && older === undefined ? startDriver(world, act) : stopDriver(world, act),
+  );
   return {};
 }
 
-async function startDriver(world: World, { apply, kube }: Act): Promise<StepOutcome<"DriverStarting">> {
+async function startDriver(
+  world: World,
+  { apply, kube }: Act,
+): Promise<StepOutcome<"DriverStarting">> {
   const { namespace, name, now } = world;
   const deployment = await apply(Deployment, driverDeployment(world));
   if (isSettled(deployment, false)) return done;
   const pods = await kube.list(Pod, { namespace, labels: driverLabels(namespace, name) });
-  const trouble = deploymentTrouble(deployment, pods, { now, fields: { resources: "resources", placement: "placement" } });
+  const trouble = deploymentTrouble(deployment, pods, {
+    now,
+    fields: { resources: "resources", placement: "placement" },
+  });
   return waiting("DriverStarting", explainDriver({ type: "starting", name, trouble }));
 }
 
 /** Deletes the driver's Deployment. One that Rook created has no owner, so Kubernetes would not. */
-export async function stopDriver({ namespace, name, deployments }: World, { kube }: Act): Promise<StepOutcome<never>> {
-  const uid = deployments.find((each) => each.metadata.name === name && isOfDriver(each))?.metadata.uid;
+export async function stopDriver(
+  { namespace, name, deployments }: World,
+  { kube }: Act,
+): Promise<StepOutcome<never>> {
+  const uid = deployments.find((each) => each.metadata.name === name && isOfDriver(each))?.metadata
+    .uid;
   if (uid !== undefined) await kube.delete(Deployment, { namespace, name }, { uid });
   return done;
 }

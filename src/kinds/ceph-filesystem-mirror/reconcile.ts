@@ -11,7 +11,9 @@ export async function reconcileFilesystemMirror(
   act: Act,
   { run }: Steps,
 ): Promise<OwnStatus<CephFilesystemMirror>> {
-  const oldest = await run("other mirrors", () => checkOldestMirror(world, act.kube, CephFilesystemMirror));
+  const oldest = await run("other mirrors", () =>
+    checkOldestMirror(world, act.kube, CephFilesystemMirror),
+  );
   await run("daemon", () => ensureMirrors(world, act, filesystemMirrors), { needs: oldest });
   return {};
 }

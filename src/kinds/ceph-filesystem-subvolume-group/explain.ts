@@ -16,7 +16,10 @@ export type GroupFact =
   | { readonly type: "emptying"; readonly left: number };
 
 /** The sentence for a fact. */
-export function explainGroup({ group, filesystem }: { readonly group: string; readonly filesystem: string }, fact: GroupFact): string {
+export function explainGroup(
+  { group, filesystem }: { readonly group: string; readonly filesystem: string },
+  fact: GroupFact,
+): string {
   const it = `group ${group} of file system ${filesystem}`;
   switch (fact.type) {
     case "taken":

@@ -24,5 +24,8 @@ export const subvolumeGroupKind = defineChildKind<CephFilesystemSubVolumeGroup>(
   reconcile: reconcileGroup,
   pools: poolsOfGroup,
   remove: removeGroup,
-  external: { reconcile: referToGroup, remove: (world, act) => removeProfile(world, act).then(() => done) },
+  external: {
+    reconcile: referToGroup,
+    remove: (world, act) => removeProfile(world, act).then(() => done),
+  },
 });

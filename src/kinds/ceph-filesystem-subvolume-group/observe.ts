@@ -1,4 +1,7 @@
-import { type CephFilesystemSubVolumeGroup, groupNameOf } from "../../api/ceph-filesystem-subvolume-group/subvolume-group.ts";
+import {
+  type CephFilesystemSubVolumeGroup,
+  groupNameOf,
+} from "../../api/ceph-filesystem-subvolume-group/subvolume-group.ts";
 import { isCephError } from "../../ceph/ceph-error.ts";
 import { filesystemIn, fsDump, isServed } from "../../ceph/commands/fs.ts";
 import type { PoolDetail } from "../../ceph/commands/pool.ts";
@@ -23,25 +26,41 @@ export async function look(world: World, act: Act): Promise<View> {
   const { ceph } = act;
   const filesystem = filesystemIn(await fsDump(ceph), object.spec.filesystemName);
   if (filesystem === undefined) return { state: "missing" };
-  if (!isServed(filesystem.mdsmap)) return { state: "unserved", lacks: "mds", why: "no MDS serves it" };
-  if (!world.ceph.status.mgrmap.available) return { state: "unserved", lacks: "mgr", why: "no mgr is active" };
+  if (!isServed(filesystem.mdsmap))
+    return { state: "unserved", lacks: "mds", why: "no MDS serves it" };
+  if (!world.ceph.status.mgrmap.available)
+    return { state: "unserved", lacks: "mgr", why: "no mgr is active" };
   try {
-    return { state: "served", group: await subvolumeGroup(ceph, object.spec.filesystemName, groupNameOf(object)) };
+    return {
+      state: "served",
+      group: await subvolumeGroup(ceph, object.spec.filesystemName, groupNameOf(object)),
+    };
   } catch (error) {
     if (!isCephError(error)) throw error;
-    return { state: "unserved", lacks: "mgr", why: `the mgr module volumes does not respond: ${error.message}` };
+    return {
+      state: "unserved",
+      lacks: "mgr",
+      why: `the mgr module volumes does not respond: ${error.message}`,
+    };
   }
 }
 
 /** The pools that the group's files need: the file system's metadata pool, its first data pool, in which every file has an object, and their own. */
-export async function poolsOfGroup({ object: { spec } }: World, { ceph }: Act, all: readonly PoolDetail[]): Promise<string[]> {
+export async function poolsOfGroup(
+  { object: { spec } }: World,
+  { ceph }: Act,
+  all: readonly PoolDetail[],
+): Promise<string[]> {
   // the key of an external cluster may lack the right
   const map = await orUndefined(fsDump(ceph), "EACCES");
   const mdsmap = map && filesystemIn(map, spec.filesystemName)?.mdsmap;
   if (mdsmap === undefined) return [];
   const ids = [mdsmap.metadata_pool, mdsmap.data_pools[0]];
-  return all.filter(({ pool, pool_name }) => ids.includes(pool) || pool_name === spec.dataPoolName).map(({ pool_name }) => pool_name);
+  return all
+    .filter(({ pool, pool_name }) => ids.includes(pool) || pool_name === spec.dataPoolName)
+    .map(({ pool_name }) => pool_name);
 }
 
 /** `filesystem/group` */
-export const fullNameOf = (object: CephFilesystemSubVolumeGroup): string => `${object.spec.filesystemName}/${groupNameOf(object)}`;
+export const fullNameOf = (object: CephFilesystemSubVolumeGroup): string =>
+  `${object.spec.filesystemName}/${groupNameOf(object)}`;

@@ -1,10 +1,23 @@
 import { isExternal } from "../../api/ceph-cluster/ceph-cluster.ts";
 import { type NormalizedClusterSpec, withDefaults } from "../../api/ceph-cluster/defaults.ts";
-import { CephFilesystemSubVolumeGroup, clusterIdOf, groupNameOf } from "../../api/ceph-filesystem-subvolume-group/subvolume-group.ts";
+import {
+  CephFilesystemSubVolumeGroup,
+  clusterIdOf,
+  groupNameOf,
+} from "../../api/ceph-filesystem-subvolume-group/subvolume-group.ts";
 import type { ProfileSecrets } from "../../api/shared/client-profile.ts";
 import { chosenSecret } from "../../csi/configure/chosen-secret.ts";
-import { type EnsuredProfile, ensureClientProfile, type WantedProfile } from "../../csi/configure/ensure-client-profile.ts";
-import { driverMountOptions, type MountOptions, mountOptionsOf, withProtocolOf } from "../../csi/configure/mount-options.ts";
+import {
+  type EnsuredProfile,
+  ensureClientProfile,
+  type WantedProfile,
+} from "../../csi/configure/ensure-client-profile.ts";
+import {
+  driverMountOptions,
+  type MountOptions,
+  mountOptionsOf,
+  withProtocolOf,
+} from "../../csi/configure/mount-options.ts";
 import { removeClientProfile } from "../../csi/configure/remove-client-profile.ts";
 import { readImport } from "../../daemons/external-import.ts";
 import { specForClients } from "../../daemons/msgr2-only.ts";
@@ -16,11 +29,17 @@ export async function ensureProfile(world: World, act: Act): Promise<EnsuredProf
   const { object, namespace, cluster } = world;
   const imported = isExternal(cluster) ? await readImport(act.kube, namespace) : undefined;
   const given = specForClients(withDefaults(cluster.spec), world.deployments);
-  const clusterSpec = imported !== undefined && "mons" in imported ? withProtocolOf(imported.mons, given) : given;
+  const clusterSpec =
+    imported !== undefined && "mons" in imported ? withProtocolOf(imported.mons, given) : given;
   const ofDriver = await driverMountOptions(act, clusterSpec, world.operatorNamespace);
   return ensureClientProfile(act, {
     ...placeOf(world),
-    spec: profileSpec(object, clusterSpec, await chosenSecret(act.kube, namespace, "cephfsProvisioner"), ofDriver),
+    spec: profileSpec(
+      object,
+      clusterSpec,
+      await chosenSecret(act.kube, namespace, "cephfsProvisioner"),
+      ofDriver,
+    ),
   });
 }
 
@@ -47,7 +66,12 @@ export function removeProfile(world: World, act: Act): Promise<void> {
   return removeClientProfile(act, placeOf(world));
 }
 
-const placeOf = ({ object, namespace, name, operatorNamespace }: World): Omit<WantedProfile, "spec"> => ({
+const placeOf = ({
+  object,
+  namespace,
+  name,
+  operatorNamespace,
+}: World): Omit<WantedProfile, "spec"> => ({
   owner: { kind: CephFilesystemSubVolumeGroup, namespace, name },
   operatorNamespace,
   clusterId: clusterIdOf(object),

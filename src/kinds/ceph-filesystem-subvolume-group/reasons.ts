@@ -7,11 +7,14 @@ export const groupReasons = {
   ...profileReasons,
   FilesystemMissing: {
     meaning: "the file system `filesystemName` does not exist in Ceph",
-    helps: "create a CephFilesystem with that name; the operator creates the group as soon as an MDS serves it",
+    helps:
+      "create a CephFilesystem with that name; the operator creates the group as soon as an MDS serves it",
   },
   FilesystemNotServed: {
-    meaning: "the operator cannot inspect or create groups: no MDS serves the file system, or the mgr module volumes does not respond",
-    helps: "see `kubectl describe cephfilesystem` for what the file system waits for; the operator then continues by itself",
+    meaning:
+      "the operator cannot inspect or create groups: no MDS serves the file system, or the mgr module volumes does not respond",
+    helps:
+      "see `kubectl describe cephfilesystem` for what the file system waits for; the operator then continues by itself",
   },
   MakingGroup: {
     meaning: "the operator is creating the group, or changing its MDS pinning",
@@ -23,11 +26,13 @@ export const groupReasons = {
     helps: "delete one of the two; the group stays as long as the other exists",
   },
   GroupConflict: {
-    meaning: "the group exists and stores its files in another pool than `dataPoolName`, which Ceph cannot change",
+    meaning:
+      "the group exists and stores its files in another pool than `dataPoolName`, which Ceph cannot change",
     helps: "set `dataPoolName` to the pool in the message, or create a group with another name",
   },
   GroupRefused: {
-    meaning: "Ceph rejects a setting, such as a quota below the group's current size, or a pool that does not belong to the file system",
+    meaning:
+      "Ceph rejects a setting, such as a quota below the group's current size, or a pool that does not belong to the file system",
     helps: "correct the spec; the message contains Ceph's error",
   },
   ...healthReasons,

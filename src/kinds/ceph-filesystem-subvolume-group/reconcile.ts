@@ -17,7 +17,15 @@ import {
 import { mayHaveProfile } from "../../csi/configure/ensure-client-profile.ts";
 import type { OwnStatus } from "../../reconcile/child-work.ts";
 import { olderOf } from "../../reconcile/older-of.ts";
-import { blocked, done, recheck, recheckDelay, type StepOutcome, unsure, waiting } from "../../reconcile/pass/outcome.ts";
+import {
+  blocked,
+  done,
+  recheck,
+  recheckDelay,
+  type StepOutcome,
+  unsure,
+  waiting,
+} from "../../reconcile/pass/outcome.ts";
 import type { Act } from "../../reconcile/pass/pass.ts";
 import { isDone, type StepResult, type Steps } from "../../reconcile/pass/steps.ts";
 import { explainGroup, type GroupFact } from "./explain.ts";
@@ -31,10 +39,18 @@ type Outcome = StepOutcome<GroupReason>;
 type Result = StepResult<string, GroupReason>;
 
 /** Runs all steps in order: the group, its quota, its MDS pinning, and its ClientProfile for the CSI drivers. */
-export async function reconcileGroup(world: World, act: Act, { run, report }: Steps): Promise<OwnStatus<CephFilesystemSubVolumeGroup>> {
+export async function reconcileGroup(
+  world: World,
+  act: Act,
+  { run, report }: Steps,
+): Promise<OwnStatus<CephFilesystemSubVolumeGroup>> {
   const { object, namespace } = world;
   const clusterID = clusterIdOf(object);
-  const older = olderOf(object, await act.kube.list(CephFilesystemSubVolumeGroup, { namespace }), fullNameOf);
+  const older = olderOf(
+    object,
+    await act.kube.list(CephFilesystemSubVolumeGroup, { namespace }),
+    fullNameOf,
+  );
   if (older !== undefined) {
     report(groupTaken(object, older));
     return { info: { clusterID } };
@@ -48,13 +64,20 @@ export async function reconcileGroup(world: World, act: Act, { run, report }: St
 }
 
 /** In an external cluster the group is its admin's, and the imported key may not even read it: only the ClientProfile is left. */
-export async function referToGroup(world: World, act: Act, { run }: Steps): Promise<OwnStatus<CephFilesystemSubVolumeGroup>> {
+export async function referToGroup(
+  world: World,
+  act: Act,
+  { run }: Steps,
+): Promise<OwnStatus<CephFilesystemSubVolumeGroup>> {
   await run("client profile", () => ensureProfile(world, act));
   return { info: { clusterID: clusterIdOf(world.object) } };
 }
 
 /** Two objects for one group would overwrite each other's quota and pinning again and again. */
-function groupTaken(object: CephFilesystemSubVolumeGroup, { metadata }: CephFilesystemSubVolumeGroup): Outcome {
+function groupTaken(
+  object: CephFilesystemSubVolumeGroup,
+  { metadata }: CephFilesystemSubVolumeGroup,
+): Outcome {
   return blocked(
     "GroupTaken",
     explainGroup(
@@ -68,7 +91,8 @@ function groupTaken(object: CephFilesystemSubVolumeGroup, { metadata }: CephFile
 async function ensureGroup(world: World, act: Act): Promise<Outcome | Result> {
   const { object, now } = world;
   const { filesystemName } = object.spec;
-  const say = (fact: GroupFact) => explainGroup({ group: groupNameOf(object), filesystem: filesystemName }, fact);
+  const say = (fact: GroupFact) =>
+    explainGroup({ group: groupNameOf(object), filesystem: filesystemName }, fact);
   const later = recheckDelay(Date.parse(object.metadata.creationTimestamp), now);
   const view = await look(world, act);
   switch (view.state) {
@@ -81,16 +105,27 @@ async function ensureGroup(world: World, act: Act): Promise<Outcome | Result> {
     }
     case "served":
       try {
-        const conflict = view.group === undefined ? await make(world, act) : await adjust(world, act, view.group);
-        return conflict === undefined ? { outcome: done, found: await ensurePins(world, act) } : conflict;
+        const conflict =
+          view.group === undefined ? await make(world, act) : await adjust(world, act, view.group);
+        return conflict === undefined
+          ? { outcome: done, found: await ensurePins(world, act) }
+          : conflict;
       } catch (error) {
         // a mgr that does not know the file system yet reports that it does not exist
         if (isCephError(error, "ENOENT", "EAGAIN", "timedOut")) {
-          const wait = waiting("MakingGroup", say({ type: "making", words: error.message }), recheck.settling);
+          const wait = waiting(
+            "MakingGroup",
+            say({ type: "making", words: error.message }),
+            recheck.settling,
+          );
           return view.group === undefined ? wait : unsure(wait);
         }
         if (isCephError(error, "EINVAL", "ERANGE"))
-          return blocked("GroupRefused", say({ type: "refused", words: error.message }), recheck.refusal);
+          return blocked(
+            "GroupRefused",
+            say({ type: "refused", words: error.message }),
+            recheck.refusal,
+          );
         throw error;
       }
   }
@@ -109,7 +144,11 @@ async function make({ object }: World, { ceph }: Act): Promise<undefined> {
  * Updates an existing group. Its files are never moved, and its quota is never set below its current size. Returns an outcome if the group is
  * in another pool than the spec asks for.
  */
-async function adjust({ object }: World, { ceph }: Act, found: SubvolumeGroup): Promise<Outcome | undefined> {
+async function adjust(
+  { object }: World,
+  { ceph }: Act,
+  found: SubvolumeGroup,
+): Promise<Outcome | undefined> {
   const { filesystemName, dataPoolName } = object.spec;
   const name = groupNameOf(object);
   if (dataPoolName !== undefined && dataPoolName !== "" && found.data_pool !== dataPoolName) {
@@ -120,7 +159,8 @@ async function adjust({ object }: World, { ceph }: Act, found: SubvolumeGroup): 
     return blocked("GroupConflict", message, recheck.refusal);
   }
   const quota = quotaOf(object);
-  if (found.bytes_quota !== quota) await resizeSubvolumeGroup(ceph, filesystemName, name, quota, { noShrink: true });
+  if (found.bytes_quota !== quota)
+    await resizeSubvolumeGroup(ceph, filesystemName, name, quota, { noShrink: true });
   return undefined;
 }
 
@@ -131,6 +171,7 @@ async function ensurePins({ object }: World, { ceph }: Act): Promise<string> {
   const wanted = pinsOf(object);
   const found = await subvolumeGroupPins(ceph, filesystemName, name);
   for (const type of ["export", "distributed", "random"] as const)
-    if (found[type] !== wanted[type]) await pinSubvolumeGroup(ceph, filesystemName, name, { type, setting: wanted[type] });
+    if (found[type] !== wanted[type])
+      await pinSubvolumeGroup(ceph, filesystemName, name, { type, setting: wanted[type] });
   return sayPins(wanted);
 }

@@ -1,5 +1,8 @@
 import { CephFilesystem } from "../../api/ceph-filesystem/ceph-filesystem.ts";
-import { CephFilesystemSubVolumeGroup, groupNameOf } from "../../api/ceph-filesystem-subvolume-group/subvolume-group.ts";
+import {
+  CephFilesystemSubVolumeGroup,
+  groupNameOf,
+} from "../../api/ceph-filesystem-subvolume-group/subvolume-group.ts";
 import { isCephError } from "../../ceph/ceph-error.ts";
 import {
   csiGroup,
@@ -13,9 +16,21 @@ import {
 } from "../../ceph/commands/subvolume-groups.ts";
 import type { Permit } from "../../ceph/permit.ts";
 import type { ChildReason } from "../../reconcile/child-kind.ts";
-import { deletionOf, gate, leaveOrWait, type Proof, type Refusal } from "../../reconcile/deletion/gate.ts";
+import {
+  deletionOf,
+  gate,
+  leaveOrWait,
+  type Proof,
+  type Refusal,
+} from "../../reconcile/deletion/gate.ts";
 import { asLastManager, isCreatedSince } from "../../reconcile/deletion/last-manager.ts";
-import { done, recheck, recheckDelay, type StepOutcome, waiting } from "../../reconcile/pass/outcome.ts";
+import {
+  done,
+  recheck,
+  recheckDelay,
+  type StepOutcome,
+  waiting,
+} from "../../reconcile/pass/outcome.ts";
 import type { Act } from "../../reconcile/pass/pass.ts";
 import { explainGroup, type GroupFact } from "./explain.ts";
 import { fullNameOf, look, type View, type World } from "./observe.ts";
@@ -46,19 +61,29 @@ export async function removeGroup(world: World, act: Act): Promise<Outcome> {
     request: deletionOf(object),
     ownership: whyForeign(object, group) ?? ownership,
     contents: async () => {
-      const names = group === undefined ? [] : await subvolumes(act.ceph, object.spec.filesystemName, name);
-      return names.length === 0 ? [] : [{ what: `subvolumes in group ${name}`, count: names.length, names }];
+      const names =
+        group === undefined ? [] : await subvolumes(act.ceph, object.spec.filesystemName, name);
+      return names.length === 0
+        ? []
+        : [{ what: `subvolumes in group ${name}`, count: names.length, names }];
     },
     isForced,
   });
-  const outcome = permit.state === "permitted" ? await removeFromCeph(world, act, { permit, view, isForced }) : leaveOrWait(act, permit);
+  const outcome =
+    permit.state === "permitted"
+      ? await removeFromCeph(world, act, { permit, view, isForced })
+      : leaveOrWait(act, permit);
   if (outcome.state === "done" && "yes" in ownership) await removeProfile(world, act);
   return outcome;
 }
 
 /** Undefined unless the object has refused to adopt a group that existed before it. */
-function whyForeign(object: CephFilesystemSubVolumeGroup, group: SubvolumeGroup | undefined): Proof | undefined {
-  if (group === undefined || group.data_pool === (object.spec.dataPoolName || group.data_pool)) return undefined;
+function whyForeign(
+  object: CephFilesystemSubVolumeGroup,
+  group: SubvolumeGroup | undefined,
+): Proof | undefined {
+  if (group === undefined || group.data_pool === (object.spec.dataPoolName || group.data_pool))
+    return undefined;
   if (isCreatedSince(object, group.created_at)) return undefined;
   return {
     no: "it is older than the object, and in another pool",
@@ -75,7 +100,11 @@ function whyForeign(object: CephFilesystemSubVolumeGroup, group: SubvolumeGroup 
 async function removeFromCeph(
   world: World,
   act: Act,
-  { permit, view, isForced }: { readonly permit: Permit; readonly view: View | undefined; readonly isForced: boolean },
+  {
+    permit,
+    view,
+    isForced,
+  }: { readonly permit: Permit; readonly view: View | undefined; readonly isForced: boolean },
 ): Promise<Outcome> {
   const { object, namespace, now } = world;
   const { ceph, live } = act;
@@ -86,10 +115,15 @@ async function removeFromCeph(
   if (view.state === "unserved") {
     const filesystem = await live.get(CephFilesystem, { namespace, name: filesystemName });
     const since = Date.parse(object.metadata.deletionTimestamp ?? "");
-    const isFilesystemGoing = filesystem === undefined || filesystem.metadata.deletionTimestamp !== undefined;
+    const isFilesystemGoing =
+      filesystem === undefined || filesystem.metadata.deletionTimestamp !== undefined;
     const mayAnswerSoon = view.lacks === "mgr" && now - since < mgrPatienceMs;
     if (isFilesystemGoing && !mayAnswerSoon) return done;
-    return waiting("FilesystemNotServed", say({ type: "contentsUnknown", why: view.why }), recheckDelay(since, now));
+    return waiting(
+      "FilesystemNotServed",
+      say({ type: "contentsUnknown", why: view.why }),
+      recheckDelay(since, now),
+    );
   }
   if (view.group === undefined) return done;
   try {
@@ -98,12 +132,17 @@ async function removeFromCeph(
       if (left > 0) return waiting("Deleting", say({ type: "emptying", left }), recheck.moreWork);
     }
     if (name !== csiGroup) await removeSubvolumeGroup(permit, filesystemName, name);
-    else if (view.group.bytes_quota !== "infinite") await resizeSubvolumeGroup(ceph, filesystemName, name, "infinite");
+    else if (view.group.bytes_quota !== "infinite")
+      await resizeSubvolumeGroup(ceph, filesystemName, name, "infinite");
     return done;
   } catch (error) {
     // new subvolumes, snapshots of deleted ones, or a subvolume that is being cloned
     if (!isCephError(error, "ENOTEMPTY", "EAGAIN")) throw error;
-    return waiting("ObjectHasDependents", say({ type: "removing", words: error.message }), recheck.repair);
+    return waiting(
+      "ObjectHasDependents",
+      say({ type: "removing", words: error.message }),
+      recheck.repair,
+    );
   }
 }
 

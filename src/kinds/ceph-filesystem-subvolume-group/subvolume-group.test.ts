@@ -1,5 +1,9 @@
 import { beforeAll, beforeEach, describe, expect, test } from "@jest/globals";
-import { createTestWorld, type TestWorld, type TestWorldState } from "../../../test/support/test-world.ts";
+import {
+  createTestWorld,
+  type TestWorld,
+  type TestWorldState,
+} from "../../../test/support/test-world.ts";
 import { CephFilesystem } from "../../api/ceph-filesystem/ceph-filesystem.ts";
 import { groupProblems } from "../../api/ceph-filesystem-subvolume-group/problems.ts";
 import {
@@ -18,7 +22,10 @@ import { subvolumeGroupKind } from "./kind.ts";
 const namespace = "rook-ceph";
 const devices = { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] };
 
-const groupOf = (name: string, spec: Partial<CephFilesystemSubVolumeGroup["spec"]> = {}): CephFilesystemSubVolumeGroup => ({
+const groupOf = (
+  name: string,
+  spec: Partial<CephFilesystemSubVolumeGroup["spec"]> = {},
+): CephFilesystemSubVolumeGroup => ({
   apiVersion: "ceph.rook.io/v1",
   kind: "CephFilesystemSubVolumeGroup",
   metadata: { name, namespace },
@@ -42,7 +49,12 @@ const filesystem: CephFilesystem = {
 const team = groupOf("team", { quota: "10Gi", dataPoolName: "myfs-more" });
 const GiB = 1024 ** 3;
 /** All pins of a group in Ceph. */
-const pins = (pinned: Partial<GroupPins>): GroupPins => ({ export: -1, distributed: 0, random: 0, ...pinned });
+const pins = (pinned: Partial<GroupPins>): GroupPins => ({
+  export: -1,
+  distributed: 0,
+  random: 0,
+  ...pinned,
+});
 
 describe("a CephFilesystemSubVolumeGroup", () => {
   let bare: TestWorldState;
@@ -63,7 +75,8 @@ describe("a CephFilesystemSubVolumeGroup", () => {
     await world.kube.delete(CephFilesystemSubVolumeGroup, { namespace, name });
     await world.settle();
   };
-  const admin = (prefix: string, more: object) => world.ceph.admin().command({ prefix, vol_name: "myfs", ...more });
+  const admin = (prefix: string, more: object) =>
+    world.ceph.admin().command({ prefix, vol_name: "myfs", ...more });
 
   beforeAll(async () => {
     const first = await createTestWorld({ devices });
@@ -95,7 +108,11 @@ describe("a CephFilesystemSubVolumeGroup", () => {
   });
 
   test("has its quota, pool and MDS pinning", async () => {
-    expect(groups()?.get("team")).toMatchObject({ quota: 10 * GiB, dataPool: "myfs-more", pins: pins({ distributed: 1 }) });
+    expect(groups()?.get("team")).toMatchObject({
+      quota: 10 * GiB,
+      dataPool: "myfs-more",
+      pins: pins({ distributed: 1 }),
+    });
     expect(await ready("team")).toMatchObject({ status: "True", reason: "ReconcileSucceeded" });
     const { status, metadata } = (await find("team")) ?? {};
     // same as Rook's: the first 16 bytes of the sha256 of rook-ceph-myfs-file-team
@@ -118,19 +135,28 @@ describe("a CephFilesystemSubVolumeGroup", () => {
   });
 
   test("has only the pin of its spec, whoever set another one", async () => {
-    await admin("fs subvolumegroup pin", { group_name: "team", pin_type: "export", pin_setting: "1" });
+    await admin("fs subvolumegroup pin", {
+      group_name: "team",
+      pin_type: "export",
+      pin_setting: "1",
+    });
     world.ceph.clearCommands();
     await world.settle();
 
     expect(groups()?.get("team")).toMatchObject({ pins: pins({ distributed: 1 }) });
-    expect(world.ceph.mutations()).toEqual([expect.objectContaining({ prefix: "fs subvolumegroup pin", pin_setting: "-1" })]);
+    expect(world.ceph.mutations()).toEqual([
+      expect.objectContaining({ prefix: "fs subvolumegroup pin", pin_setting: "-1" }),
+    ]);
   });
 
   test("is created again with its MDS pinning after a user has removed it", async () => {
     await admin("fs subvolumegroup rm", { group_name: "team" });
     await world.settle();
 
-    expect(groups()?.get("team")).toMatchObject({ pins: pins({ distributed: 1 }), dataPool: "myfs-more" });
+    expect(groups()?.get("team")).toMatchObject({
+      pins: pins({ distributed: 1 }),
+      dataPool: "myfs-more",
+    });
     expect(await ready("team")).toMatchObject({ status: "True" });
   });
 
@@ -139,7 +165,9 @@ describe("a CephFilesystemSubVolumeGroup", () => {
     expect(await ready("team")).toMatchObject({
       status: "False",
       reason: "GroupConflict",
-      message: expect.stringContaining("stores its files in pool myfs-more, not in myfs-replicated"),
+      message: expect.stringContaining(
+        "stores its files in pool myfs-more, not in myfs-replicated",
+      ),
     });
     await change("team", { dataPoolName: "myfs-more" });
     expect(await ready("team")).toMatchObject({ status: "True" });
@@ -171,7 +199,9 @@ describe("a CephFilesystemSubVolumeGroup", () => {
     [{ csiMetadataRadosNamespace: "" }, "csiMetadataRadosNamespace"],
     [{ csiMetadataRadosNamespace: "x".repeat(1025) }, "csiMetadataRadosNamespace"],
   ])("is refused by the API server with %j", async (spec, field) => {
-    await expect(world.kube.create(CephFilesystemSubVolumeGroup, groupOf("refused", spec))).rejects.toMatchObject({
+    await expect(
+      world.kube.create(CephFilesystemSubVolumeGroup, groupOf("refused", spec)),
+    ).rejects.toMatchObject({
       message: expect.stringContaining(`spec.${field}`),
     });
   });
@@ -184,13 +214,23 @@ describe("a CephFilesystemSubVolumeGroup", () => {
     expect(await find("myfs-csi")).toBeUndefined();
     expect(groups()?.get("csi")).toMatchObject({ quota: undefined });
     // the CephFilesystem would create a deleted group again
-    expect(world.ceph.mutations().map(({ prefix }) => prefix)).not.toContain("fs subvolumegroup rm");
+    expect(world.ceph.mutations().map(({ prefix }) => prefix)).not.toContain(
+      "fs subvolumegroup rm",
+    );
   });
 
   test("keeps the group while another object manages it, with or without subvolumes", async () => {
-    await create("again", { name: "team", dataPoolName: "myfs-more", quota: "1Gi", pinning: { export: 0 } });
+    await create("again", {
+      name: "team",
+      dataPoolName: "myfs-more",
+      quota: "1Gi",
+      pinning: { export: 0 },
+    });
     // the older one manages the group
-    expect(groups()?.get("team")).toMatchObject({ quota: 10 * GiB, pins: pins({ distributed: 1 }) });
+    expect(groups()?.get("team")).toMatchObject({
+      quota: 10 * GiB,
+      pins: pins({ distributed: 1 }),
+    });
     expect(await ready("again")).toMatchObject({
       status: "False",
       reason: "GroupTaken",
@@ -204,8 +244,13 @@ describe("a CephFilesystemSubVolumeGroup", () => {
 
   test("is deleted with its contents if the user forces it", async () => {
     await create("doomed");
-    for (const sub_name of ["pvc-1", "pvc-2"]) await admin("fs subvolume create", { sub_name, group_name: "doomed" });
-    await admin("fs subvolume snapshot create", { sub_name: "pvc-2", group_name: "doomed", snap_name: "snap-1" });
+    for (const sub_name of ["pvc-1", "pvc-2"])
+      await admin("fs subvolume create", { sub_name, group_name: "doomed" });
+    await admin("fs subvolume snapshot create", {
+      sub_name: "pvc-2",
+      group_name: "doomed",
+      snap_name: "snap-1",
+    });
     await remove("doomed");
     expect(groups()?.get("doomed")?.subvolumes.size).toBe(2);
 
@@ -223,15 +268,17 @@ describe("a CephFilesystemSubVolumeGroup", () => {
     await admin("fs subvolume create", { sub_name: "pvc-1", group_name: "team" });
     await world.kube.delete(CephFilesystem, { namespace, name: "myfs" });
     await remove("team");
-    expect(await world.conditionOf(CephFilesystemSubVolumeGroup, "team", "DeletionIsBlocked")).toMatchObject({
+    expect(
+      await world.conditionOf(CephFilesystemSubVolumeGroup, "team", "DeletionIsBlocked"),
+    ).toMatchObject({
       status: "True",
       reason: "ObjectHasDependents",
       message:
         'CephFilesystemSubVolumeGroup "rook-ceph/team" will not be deleted until all dependents are removed: subvolumes in group team: [pvc-1] (1)',
     });
-    expect((await world.conditionOf(CephFilesystem, "myfs", "DeletionIsBlocked"))?.message).toContain(
-      "CephFilesystemSubVolumeGroup: [team] (1)",
-    );
+    expect(
+      (await world.conditionOf(CephFilesystem, "myfs", "DeletionIsBlocked"))?.message,
+    ).toContain("CephFilesystemSubVolumeGroup: [team] (1)");
 
     await admin("fs subvolume rm", { sub_name: "pvc-1", group_name: "team" });
     await world.settle();
@@ -242,27 +289,40 @@ describe("a CephFilesystemSubVolumeGroup", () => {
 
   test.each([
     ["EACCES", { status: "True" }],
-    ["EIO", { status: "False", reason: "StepFailed", message: expect.stringContaining("health: ") }],
-  ] as const)("its health check ignores only a missing right to read the file system: %s", async (code, wanted) => {
-    await admin("osd set", { key: "pause" });
-    // only the health check reads the OSD map
-    let isChecking = false;
-    world.ceph.intercept(({ prefix }) => {
-      if (prefix === "osd dump") isChecking = true;
-      if (prefix === "fs dump" && isChecking) throw new CephError(code, prefix, "refused");
-    });
-    await createReconciler(subvolumeGroupKind, world.dependencies).reconcile({ namespace, name: "team" }, new AbortController().signal);
-    expect(await ready("team")).toMatchObject(wanted);
-  });
+    [
+      "EIO",
+      { status: "False", reason: "StepFailed", message: expect.stringContaining("health: ") },
+    ],
+  ] as const)(
+    "its health check ignores only a missing right to read the file system: %s",
+    async (code, wanted) => {
+      await admin("osd set", { key: "pause" });
+      // only the health check reads the OSD map
+      let isChecking = false;
+      world.ceph.intercept(({ prefix }) => {
+        if (prefix === "osd dump") isChecking = true;
+        if (prefix === "fs dump" && isChecking) throw new CephError(code, prefix, "refused");
+      });
+      await createReconciler(subvolumeGroupKind, world.dependencies).reconcile(
+        { namespace, name: "team" },
+        new AbortController().signal,
+      );
+      expect(await ready("team")).toMatchObject(wanted);
+    },
+  );
 
   test("waits a minute for a mgr that fails, before it leaves the group to a file system that is being deleted", async () => {
     world.ceph.intercept(({ prefix }) => {
-      if (prefix.startsWith("fs subvolumegroup")) throw new CephError("EINVAL", prefix, "the module is loading");
+      if (prefix.startsWith("fs subvolumegroup"))
+        throw new CephError("EINVAL", prefix, "the module is loading");
     });
     await world.kube.delete(CephFilesystem, { namespace, name: "myfs" });
     await world.kube.delete(CephFilesystemSubVolumeGroup, { namespace, name: "team" });
     await world.reconcileOthers();
-    expect(await ready("team")).toMatchObject({ reason: "FilesystemNotServed", message: expect.stringContaining("the module is loading") });
+    expect(await ready("team")).toMatchObject({
+      reason: "FilesystemNotServed",
+      message: expect.stringContaining("the module is loading"),
+    });
 
     await world.clock.advance(60_000);
     await world.settle();

@@ -35,12 +35,24 @@ export const mdsDaemons: Readonly<ChildDaemons<CephFilesystem, FilesystemReason>
 };
 
 /** The Deployment of an MDS. `mds` is its name: `myfs-a`. The context's owner is the CephFilesystem. */
-export function mdsDeployment(context: DaemonContext, filesystem: CephFilesystem, mds: string, image: BuiltImage): Named<Deployment> {
+export function mdsDeployment(
+  context: DaemonContext,
+  filesystem: CephFilesystem,
+  mds: string,
+  image: BuiltImage,
+): Named<Deployment> {
   const { namespace, operatorNamespace } = context;
   const { metadataServer } = filesystem.spec;
   const { resources, priorityClassName } = metadataServer;
   const ofFilesystem = { [filesystemLabel]: nameOf(filesystem) };
-  const ofMds = { namespace, clusterName: nameOf(filesystem), plural: "cephfilesystems", operatorNamespace, type: mdsType, id: mds };
+  const ofMds = {
+    namespace,
+    clusterName: nameOf(filesystem),
+    plural: "cephfilesystems",
+    operatorNamespace,
+    type: mdsType,
+    id: mds,
+  };
   const keyring = keyringVolume(names.keyring(mds));
   const scheduling = schedulingOf(undefined, metadataServer.placement ?? undefined);
   const peers = { ...appLabels(mdsType.app, namespace), ...ofFilesystem };
@@ -71,14 +83,20 @@ export function mdsDeployment(context: DaemonContext, filesystem: CephFilesystem
     container: {
       args: [...daemonFlags(context, mds), ...rangeFlags(context, ["public"]), "--foreground"],
       env: [{ name: "MDS_ID", value: mds }],
-      volumeMounts: [keyring.mount, { name: "ceph-daemon-data", mountPath: `/var/lib/ceph/mds/ceph-${mds}` }],
+      volumeMounts: [
+        keyring.mount,
+        { name: "ceph-daemon-data", mountPath: `/var/lib/ceph/mds/ceph-${mds}` },
+      ],
     },
     volumes: [keyring.volume, { name: "ceph-daemon-data", emptyDir: {} }],
   });
 }
 
 /** With standbys, evictions leave an MDS for every rank; without, for all ranks but one. Like Rook, undefined if that number is 0. */
-export function mdsBudget(context: DaemonContext, filesystem: CephFilesystem): PodDisruptionBudget | undefined {
+export function mdsBudget(
+  context: DaemonContext,
+  filesystem: CephFilesystem,
+): PodDisruptionBudget | undefined {
   const minAvailable = ranksOf(filesystem) - (standbysOf(filesystem) > 0 ? 0 : 1);
   if (minAvailable < 1) return undefined;
   const selected = { [filesystemLabel]: nameOf(filesystem) };

@@ -16,14 +16,20 @@ import { isBeingRemoved } from "./removal-mark.ts";
  * Lists what users have in a file system: its subvolumes, group by group, or else the objects of files outside of subvolumes. For one that a
  * user has taken offline, for example for repairs, Ceph cannot list the contents.
  */
-export async function contentsOf(world: World, act: Act, filesystem: Filesystem): Promise<Contents> {
+export async function contentsOf(
+  world: World,
+  act: Act,
+  filesystem: Filesystem,
+): Promise<Contents> {
   const { object } = world;
   const { ceph } = act;
   const { status } = world.ceph;
   const { mdsmap } = filesystem;
   const name = nameOf(object);
   const files = async () => {
-    const pools = (await poolDetails(ceph)).filter((each) => mdsmap.data_pools.includes(each.pool_id ?? each.pool ?? -1));
+    const pools = (await poolDetails(ceph)).filter((each) =>
+      mdsmap.data_pools.includes(each.pool_id ?? each.pool ?? -1),
+    );
     return filesIn({ ceph, status }, pools);
   };
   if (!isServed(mdsmap)) {
@@ -36,10 +42,12 @@ export async function contentsOf(world: World, act: Act, filesystem: Filesystem)
   const found: Dependents[] = [];
   try {
     const inNone = await subvolumes(ceph, name);
-    if (inNone.length > 0) found.push({ what: "subvolumes in no group", count: inNone.length, names: inNone });
+    if (inNone.length > 0)
+      found.push({ what: "subvolumes in no group", count: inNone.length, names: inNone });
     for (const group of await subvolumeGroups(ceph, name)) {
       const inGroup = await subvolumes(ceph, name, group);
-      if (inGroup.length > 0) found.push({ what: `subvolumes in group ${group}`, count: inGroup.length, names: inGroup });
+      if (inGroup.length > 0)
+        found.push({ what: `subvolumes in group ${group}`, count: inGroup.length, names: inGroup });
     }
   } catch (error) {
     if (!isCephError(error)) throw error;
@@ -68,7 +76,13 @@ export async function filesIn(
     const why = await whyUncounted({ ceph, status }, pool, usage);
     if (why !== undefined) return { state: "unknown", why: sayUncounted(why) };
     const count = usage?.stats.objects ?? 0;
-    if (count > 0) found.push({ what: `objects of files in pool ${pool.pool_name}`, count, names: [], countedIn: pool.pool_name });
+    if (count > 0)
+      found.push({
+        what: `objects of files in pool ${pool.pool_name}`,
+        count,
+        names: [],
+        countedIn: pool.pool_name,
+      });
   }
   return { state: "known", found };
 }

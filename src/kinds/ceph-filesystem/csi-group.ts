@@ -1,6 +1,10 @@
 import { nameOf } from "../../api/ceph-filesystem/ceph-filesystem.ts";
 import { isCephError } from "../../ceph/ceph-error.ts";
-import { createSubvolumeGroup, csiGroup, subvolumeGroups } from "../../ceph/commands/subvolume-groups.ts";
+import {
+  createSubvolumeGroup,
+  csiGroup,
+  subvolumeGroups,
+} from "../../ceph/commands/subvolume-groups.ts";
 import { done, recheck, unsure, waiting } from "../../reconcile/pass/outcome.ts";
 import type { Act } from "../../reconcile/pass/pass.ts";
 import type { StepResult } from "../../reconcile/pass/steps.ts";
@@ -12,18 +16,26 @@ import type { FilesystemReason } from "./reasons.ts";
  * Creates the subvolume group for the volumes of the CSI driver. Without the mgr module volumes neither the group nor volumes can exist.
  * The file system works anyway, so that is only reported, and a missing mgr leaves Ready as it is.
  */
-export async function ensureCsiGroup(world: World, act: Act): Promise<StepResult<never, FilesystemReason>> {
+export async function ensureCsiGroup(
+  world: World,
+  act: Act,
+): Promise<StepResult<never, FilesystemReason>> {
   const { object } = world;
   const { ceph } = act;
   const name = nameOf(object);
   const later = (why: string) => ({
     outcome: unsure<FilesystemReason>(
-      waiting("MakingCsiGroup", explainFilesystem(object, { type: "csiGroupLater", why }), recheck.settling),
+      waiting(
+        "MakingCsiGroup",
+        explainFilesystem(object, { type: "csiGroupLater", why }),
+        recheck.settling,
+      ),
     ),
   });
   if (!world.ceph.status.mgrmap.available) return later("no mgr is active");
   try {
-    if (!(await subvolumeGroups(ceph, name)).includes(csiGroup)) await createSubvolumeGroup(ceph, name, csiGroup);
+    if (!(await subvolumeGroups(ceph, name)).includes(csiGroup))
+      await createSubvolumeGroup(ceph, name, csiGroup);
     return { outcome: done };
   } catch (error) {
     if (isCephError(error, "EINVAL"))

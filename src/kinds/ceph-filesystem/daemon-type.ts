@@ -11,5 +11,9 @@ export const mdsType: Readonly<CappedDaemonType> = {
   // a healthy MDS may hold the lock for its status for a long time
   question: "version",
   startupFailures: 12,
-  fields: { resources: "metadataServer.resources", placement: "metadataServer.placement", probes: "metadataServer" },
+  fields: {
+    resources: "metadataServer.resources",
+    placement: "metadataServer.placement",
+    probes: "metadataServer",
+  },
 };

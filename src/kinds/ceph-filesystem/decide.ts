@@ -23,7 +23,11 @@ export function wantedSettings(
   versions: MdsVersions,
   now: Pick<MdsMap, "max_mds" | "flags_state">,
 ): FilesystemSettings {
-  const wanted = { allow_standby_replay: spec.standbys > 0, max_mds: spec.ranks, standby_count_wanted: spec.standbys };
+  const wanted = {
+    allow_standby_replay: spec.standbys > 0,
+    max_mds: spec.ranks,
+    standby_count_wanted: spec.standbys,
+  };
   switch (versions) {
     case "alike":
       return wanted;
@@ -42,9 +46,14 @@ export function wantedSettings(
  * Returns the settings that differ, in the order in which they are applied: standby-replay is disabled before the ranks are reduced. Ceph
  * itself sets the number of wanted standbys once rank 0 is active, so the operator sets it only after that.
  */
-export function missingSettings(wanted: FilesystemSettings, map: MdsMap): Partial<FilesystemSettings> {
+export function missingSettings(
+  wanted: FilesystemSettings,
+  map: MdsMap,
+): Partial<FilesystemSettings> {
   return {
-    ...(map.flags_state.allow_standby_replay === wanted.allow_standby_replay ? {} : { allow_standby_replay: wanted.allow_standby_replay }),
+    ...(map.flags_state.allow_standby_replay === wanted.allow_standby_replay
+      ? {}
+      : { allow_standby_replay: wanted.allow_standby_replay }),
     ...(map.max_mds === wanted.max_mds ? {} : { max_mds: wanted.max_mds }),
     ...(map.standby_count_wanted === wanted.standby_count_wanted || !isServed(map)
       ? {}
@@ -58,7 +67,11 @@ export function hasSettled(map: MdsMap, max: number): boolean {
   return (
     map.in.length <= max &&
     map.in.every((rank) => mdss.some((mds) => mds.rank === rank && mds.state === "up:active")) &&
-    mdss.every(({ state }) => state === "up:active" || (state === "up:standby-replay" && map.flags_state.allow_standby_replay))
+    mdss.every(
+      ({ state }) =>
+        state === "up:active" ||
+        (state === "up:standby-replay" && map.flags_state.allow_standby_replay),
+    )
   );
 }
 
@@ -75,7 +88,10 @@ export type MdsHold =
  * Why an MDS must not be stopped, regardless of Ceph's answer; undefined if Ceph decides. `isReduced`: the ranks are reduced for the
  * change.
  */
-export function holdOf({ role }: Pick<MdsView, "role">, { isReduced }: { readonly isReduced: boolean }): MdsHold | undefined {
+export function holdOf(
+  { role }: Pick<MdsView, "role">,
+  { isReduced }: { readonly isReduced: boolean },
+): MdsHold | undefined {
   if (role === "moving") return { type: "moving" };
   return isReduced ? undefined : { type: "ranks" };
 }

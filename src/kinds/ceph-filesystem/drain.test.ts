@@ -7,8 +7,15 @@ import { Pod, PodDisruptionBudget } from "../../kube/kinds.ts";
 const namespace = "rook-ceph";
 
 test("a node can be drained while every MDS of a file system is broken", async () => {
-  const spec = { mon: { count: 1 }, mgr: { count: 1 }, disruptionManagement: { managePodBudgets: true } };
-  const world = await createTestWorld({ devices: { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] }, spec });
+  const spec = {
+    mon: { count: 1 },
+    mgr: { count: 1 },
+    disruptionManagement: { managePodBudgets: true },
+  };
+  const world = await createTestWorld({
+    devices: { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] },
+    spec,
+  });
   await world.kube.create(CephFilesystem, {
     apiVersion: "ceph.rook.io/v1",
     kind: "CephFilesystem",
@@ -20,11 +27,16 @@ test("a node can be drained while every MDS of a file system is broken", async (
     },
   });
   await world.settle();
-  expect(await world.kube.get(PodDisruptionBudget, { namespace, name: "rook-ceph-mds-myfs" })).toMatchObject({ spec: { minAvailable: 1 } });
+  expect(
+    await world.kube.get(PodDisruptionBudget, { namespace, name: "rook-ceph-mds-myfs" }),
+  ).toMatchObject({ spec: { minAvailable: 1 } });
 
-  const mdss = (pods: readonly Pod[]) => pods.filter(({ metadata }) => metadata.labels?.["app"] === "rook-ceph-mds");
+  const mdss = (pods: readonly Pod[]) =>
+    pods.filter(({ metadata }) => metadata.labels?.["app"] === "rook-ceph-mds");
   world.sim.faults.onStart((pod) =>
-    pod.metadata.labels?.["app"] === "rook-ceph-mds" ? { type: "crash", exitCode: 1, message: "broken" } : undefined,
+    pod.metadata.labels?.["app"] === "rook-ceph-mds"
+      ? { type: "crash", exitCode: 1, message: "broken" }
+      : undefined,
   );
   for (const { metadata } of mdss(await world.kube.list(Pod, { namespace })))
     await world.kube.delete(Pod, { namespace, name: metadata.name ?? "" });

@@ -32,7 +32,12 @@ export type FilesystemFact =
   /** A user has taken it from its MDSs; `how` says how. */
   | { readonly type: "takenAway"; readonly how: string }
   | { readonly type: "damaged"; readonly ranks: readonly number[] }
-  | { readonly type: "settingRefused"; readonly setting: string; readonly value: string; readonly words: string }
+  | {
+      readonly type: "settingRefused";
+      readonly setting: string;
+      readonly value: string;
+      readonly words: string;
+    }
   | { readonly type: "csiGroupLater"; readonly why: string }
   | { readonly type: "csiGroupRefused"; readonly words: string }
   /** Its pools have objects of files, although Ceph has no file system on them. */
@@ -94,7 +99,11 @@ export type SurplusFact =
   | { readonly type: "ending" };
 
 /** The sentence for surplus MDSs. */
-export function explainSurplus(filesystem: CephFilesystem, left: readonly string[], fact: SurplusFact): string {
+export function explainSurplus(
+  filesystem: CephFilesystem,
+  left: readonly string[],
+  fact: SurplusFact,
+): string {
   return `Removing surplus MDSs of ${nameOf(filesystem)}: ${left.join(", ")}; ${saySurplus(fact)}`;
 }
 
@@ -126,24 +135,38 @@ export function explainMdsHold(hold: MdsHold): string {
 }
 
 /** The warning about standbys that cannot run. */
-export function explainLostStandbys(lost: readonly { readonly name: string; readonly trouble: Trouble }[], now: number): string[] {
+export function explainLostStandbys(
+  lost: readonly { readonly name: string; readonly trouble: Trouble }[],
+  now: number,
+): string[] {
   const daemons = lost.map(({ name }) => `mds.${name}`);
   const troubled = lost.map(({ name, trouble }) => ({ object: `mds ${name}`, trouble }));
   return sayServedWithout(daemons, sayTroubles(troubled, now));
 }
 
 /** Numbers of active ranks and standby MDSs. */
-export function sayRanks(object: CephFilesystem, mdsmap: MdsMap, standbys: number, versions: MdsVersions): string {
+export function sayRanks(
+  object: CephFilesystem,
+  mdsmap: MdsMap,
+  standbys: number,
+  versions: MdsVersions,
+): string {
   const serving = Object.values(mdsmap.info).filter(({ state }) => state !== "up:standby-replay");
   const active = serving.filter(({ state }) => state === "up:active");
-  const moving = serving.filter(({ state }) => state !== "up:active").map((mds) => `rank ${mds.rank} is ${mds.state} (mds ${mds.name})`);
-  const without = mdsmap.in.filter((rank) => !serving.some((mds) => mds.rank === rank)).map((rank) => `rank ${rank} has no MDS`);
+  const moving = serving
+    .filter(({ state }) => state !== "up:active")
+    .map((mds) => `rank ${mds.rank} is ${mds.state} (mds ${mds.name})`);
+  const without = mdsmap.in
+    .filter((rank) => !serving.some((mds) => mds.rank === rank))
+    .map((rank) => `rank ${rank} has no MDS`);
   const wanted = standbysOf(object);
   return [
     `File system ${nameOf(object)}: ${active.length} ranks active, ${ranksOf(object)} wanted`,
     ...(wanted === 0 || standbys >= wanted ? [] : [`${standbys} of ${wanted} standby MDSs`]),
     ...moving,
     ...without,
-    ...(versions === "mixed" ? ["the other ranks and standby-replay MDSs return once all MDSs run the same Ceph version"] : []),
+    ...(versions === "mixed"
+      ? ["the other ranks and standby-replay MDSs return once all MDSs run the same Ceph version"]
+      : []),
   ].join("; ");
 }

@@ -1,5 +1,9 @@
 import { beforeAll, beforeEach, describe, expect, test } from "@jest/globals";
-import { createTestWorld, type TestWorld, type TestWorldState } from "../../../test/support/test-world.ts";
+import {
+  createTestWorld,
+  type TestWorld,
+  type TestWorldState,
+} from "../../../test/support/test-world.ts";
 import { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
 import { CephFilesystem } from "../../api/ceph-filesystem/ceph-filesystem.ts";
 import type { CephCommand } from "../../ceph/ceph.ts";
@@ -13,7 +17,10 @@ const namespace = "rook-ceph";
 const devices = { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] };
 const key = { namespace, name: "myfs" };
 
-const filesystemOf = (spec: Partial<CephFilesystem["spec"]> = {}, name = "myfs"): CephFilesystem => ({
+const filesystemOf = (
+  spec: Partial<CephFilesystem["spec"]> = {},
+  name = "myfs",
+): CephFilesystem => ({
   apiVersion: "ceph.rook.io/v1",
   kind: "CephFilesystem",
   metadata: { name, namespace },
@@ -61,28 +68,51 @@ describe("a CephFilesystem", () => {
     expect(mdss()).toEqual(["myfs-a 0 active", "myfs-b 0 standby-replay"]);
     expect([...(filesystem()?.groups.keys() ?? [])]).toEqual(["csi"]);
     const { status, metadata } = (await world.kube.get(CephFilesystem, key)) ?? {};
-    expect(status).toMatchObject({ phase: "Ready", observedGeneration: 1, info: { id: "1", active: "myfs-a", standby: "myfs-b" } });
+    expect(status).toMatchObject({
+      phase: "Ready",
+      observedGeneration: 1,
+      info: { id: "1", active: "myfs-a", standby: "myfs-b" },
+    });
     expect(metadata?.finalizers).toEqual(["cephfilesystem.ceph.rook.io"]);
   });
 
-  test.each(["my.fs", `fs-${"x".repeat(50)}`])("can have a name that is not valid for a volume of a Pod: %s", async (name) => {
-    await world.kube.create(CephFilesystem, filesystemOf({}, name));
-    await world.settle();
+  test.each(["my.fs", `fs-${"x".repeat(50)}`])(
+    "can have a name that is not valid for a volume of a Pod: %s",
+    async (name) => {
+      await world.kube.create(CephFilesystem, filesystemOf({}, name));
+      await world.settle();
 
-    expect(await world.conditionOf(CephFilesystem, name, "Ready")).toMatchObject({ status: "True" });
-    expect(mdss()).toEqual(expect.arrayContaining([`${name}-a 0 active`, `${name}-b 0 standby-replay`]));
-  });
+      expect(await world.conditionOf(CephFilesystem, name, "Ready")).toMatchObject({
+        status: "True",
+      });
+      expect(mdss()).toEqual(
+        expect.arrayContaining([`${name}-a 0 active`, `${name}-b 0 standby-replay`]),
+      );
+    },
+  );
 
   test("creates a key for each MDS, and sets its file system", async () => {
     const state = world.ceph.state();
-    expect(state?.entities.get("mds.myfs-a")?.caps).toEqual({ mds: "allow", mon: "allow profile mds", osd: "allow *" });
-    const secret = await world.kube.get(Secret, { namespace, name: "rook-ceph-mds-myfs-a-keyring" });
-    expect(Buffer.from(secret?.data?.["keyring"] ?? "", "base64").toString()).toContain(state?.entities.get("mds.myfs-a")?.key);
+    expect(state?.entities.get("mds.myfs-a")?.caps).toEqual({
+      mds: "allow",
+      mon: "allow profile mds",
+      osd: "allow *",
+    });
+    const secret = await world.kube.get(Secret, {
+      namespace,
+      name: "rook-ceph-mds-myfs-a-keyring",
+    });
+    expect(Buffer.from(secret?.data?.["keyring"] ?? "", "base64").toString()).toContain(
+      state?.entities.get("mds.myfs-a")?.key,
+    );
     expect(state?.config.get("mds.myfs-a//mds_join_fs")?.value).toBe("myfs");
   });
 
   test("has a PodDisruptionBudget that keeps an MDS for each rank", async () => {
-    const budget = await world.kube.get(PodDisruptionBudget, { namespace, name: "rook-ceph-mds-myfs" });
+    const budget = await world.kube.get(PodDisruptionBudget, {
+      namespace,
+      name: "rook-ceph-mds-myfs",
+    });
     expect(budget?.spec).toEqual({
       minAvailable: 1,
       selector: { matchLabels: { rook_file_system: "myfs" } },
@@ -91,7 +121,9 @@ describe("a CephFilesystem", () => {
   });
 
   test("gets another data pool, and keeps one that was removed from the spec", async () => {
-    await change({ dataPools: [{ name: "replicated", replicated: { size: 3 } }, { replicated: { size: 2 } }] });
+    await change({
+      dataPools: [{ name: "replicated", replicated: { size: 3 } }, { replicated: { size: 2 } }],
+    });
     await world.settle();
     expect(pools()).toContain("myfs-data1");
     expect(filesystem()?.dataPools).toHaveLength(2);
@@ -99,16 +131,27 @@ describe("a CephFilesystem", () => {
     await change({ dataPools: [{ name: "replicated", replicated: { size: 3 } }] });
     await world.settle();
     expect(filesystem()?.dataPools).toHaveLength(2);
-    expect((await ready())?.message).toMatch(/data pools that are not in the spec stay: myfs-[a-z0-9]+; to manage them/);
+    expect((await ready())?.message).toMatch(
+      /data pools that are not in the spec stay: myfs-[a-z0-9]+; to manage them/,
+    );
   });
 
   test("sets the cache memory limit of the MDSs", async () => {
-    await change({ metadataServer: { resources: { limits: { memory: "4Gi" }, requests: { memory: "2Gi" } } } });
+    await change({
+      metadataServer: { resources: { limits: { memory: "4Gi" }, requests: { memory: "2Gi" } } },
+    });
     await world.settle();
 
-    expect(world.ceph.state()?.config.get("mds.myfs-b//mds_cache_memory_limit")?.value).toBe(String(2 * 1024 ** 3));
-    const deployment = await world.kube.get(Deployment, { namespace, name: "rook-ceph-mds-myfs-b" });
-    expect(deployment?.spec?.template.spec?.containers[0]?.resources?.limits).toEqual({ memory: "4Gi" });
+    expect(world.ceph.state()?.config.get("mds.myfs-b//mds_cache_memory_limit")?.value).toBe(
+      String(2 * 1024 ** 3),
+    );
+    const deployment = await world.kube.get(Deployment, {
+      namespace,
+      name: "rook-ceph-mds-myfs-b",
+    });
+    expect(deployment?.spec?.template.spec?.containers[0]?.resources?.limits).toEqual({
+      memory: "4Gi",
+    });
     expect(await ready()).toMatchObject({ status: "True" });
   });
 
@@ -129,11 +172,16 @@ describe("a CephFilesystem", () => {
     expect(mdss()?.map((mds) => mds.split(" ")[0])).toEqual(["myfs-a", "myfs-b"]);
     expect(await world.names(Deployment)).not.toContain("rook-ceph-mds-myfs-c");
     expect(await world.names(Secret)).not.toContain("rook-ceph-mds-myfs-d-keyring");
-    expect([...(world.ceph.state()?.entities.keys() ?? [])].filter((entity) => entity.startsWith("mds."))).toEqual([
-      "mds.myfs-a",
-      "mds.myfs-b",
-    ]);
-    expect([...(world.ceph.state()?.config.values() ?? [])].filter(({ section }) => /mds.myfs-[cd]/.test(section))).toEqual([]);
+    expect(
+      [...(world.ceph.state()?.entities.keys() ?? [])].filter((entity) =>
+        entity.startsWith("mds."),
+      ),
+    ).toEqual(["mds.myfs-a", "mds.myfs-b"]);
+    expect(
+      [...(world.ceph.state()?.config.values() ?? [])].filter(({ section }) =>
+        /mds.myfs-[cd]/.test(section),
+      ),
+    ).toEqual([]);
     expect(await ready()).toMatchObject({ status: "True" });
   });
 
@@ -145,9 +193,15 @@ describe("a CephFilesystem", () => {
     const { kube, dependencies } = world;
     const get: StoredKube["get"] = async (kind, request) => {
       const now = await kube.get(kind, request);
-      return now !== undefined && kind.kind === CephFilesystem.kind ? Object.assign(structuredClone(now), older) : now;
+      return now !== undefined && kind.kind === CephFilesystem.kind
+        ? Object.assign(structuredClone(now), older)
+        : now;
     };
-    const reconciler = createReconciler(filesystemKind, { ...dependencies, kube: { ...kube, get }, live: kube });
+    const reconciler = createReconciler(filesystemKind, {
+      ...dependencies,
+      kube: { ...kube, get },
+      live: kube,
+    });
     world.ceph.clearCommands();
     kube.clearWrites();
 
@@ -184,7 +238,9 @@ describe("a CephFilesystem", () => {
       message: expect.stringContaining("ceph fs set myfs joinable true"),
     });
 
-    await world.ceph.admin().command({ prefix: "fs set", fs_name: "myfs", var: "joinable", val: "true" });
+    await world.ceph
+      .admin()
+      .command({ prefix: "fs set", fs_name: "myfs", var: "joinable", val: "true" });
     await world.settle();
     expect(await ready()).toMatchObject({ status: "True" });
   });
@@ -195,7 +251,13 @@ describe("a CephFilesystem", () => {
         placement: {
           nodeAffinity: {
             requiredDuringSchedulingIgnoredDuringExecution: {
-              nodeSelectorTerms: [{ matchExpressions: [{ key: "kubernetes.io/hostname", operator: "In", values: ["nowhere"] }] }],
+              nodeSelectorTerms: [
+                {
+                  matchExpressions: [
+                    { key: "kubernetes.io/hostname", operator: "In", values: ["nowhere"] },
+                  ],
+                },
+              ],
             },
           },
         },
@@ -215,7 +277,10 @@ describe("a CephFilesystem", () => {
   });
 
   test("adds ranks, but stops none, while an MDS has a health warning", async () => {
-    world.ceph.setHealth("MDS_TRIM", { severity: "HEALTH_WARN", message: "1 MDSs behind on trimming" });
+    world.ceph.setHealth("MDS_TRIM", {
+      severity: "HEALTH_WARN",
+      message: "1 MDSs behind on trimming",
+    });
     await change({ metadataServer: { activeCount: 2 } });
     await world.settle();
     expect(await ready()).toMatchObject({ status: "True" });
@@ -239,11 +304,16 @@ describe("a CephFilesystem", () => {
       ["down", "down false"],
       ["joinable", "joinable true"],
     ] as const) {
-      await world.ceph.admin().command({ prefix: "fs set", fs_name: "myfs", var: taken, val: String(taken === "down") });
+      await world.ceph
+        .admin()
+        .command({ prefix: "fs set", fs_name: "myfs", var: taken, val: String(taken === "down") });
       world.ceph.clearCommands();
       await change({ metadataServer: { activeCount: 2 } });
       await world.settle();
-      expect(await ready()).toMatchObject({ reason: "FilesystemFailed", message: expect.stringContaining(`ceph fs set myfs ${back}`) });
+      expect(await ready()).toMatchObject({
+        reason: "FilesystemFailed",
+        message: expect.stringContaining(`ceph fs set myfs ${back}`),
+      });
       expect(world.ceph.mutations().filter(({ prefix }) => prefix === "fs set")).toEqual([]);
 
       const [setting = "", val = ""] = back.split(" ");
@@ -255,23 +325,38 @@ describe("a CephFilesystem", () => {
   });
 
   test("blocks its deletion while it contains subvolumes, and lists them", async () => {
-    await world.ceph.admin().command({ prefix: "fs subvolume create", vol_name: "myfs", sub_name: "pvc-1", group_name: "csi" });
+    await world.ceph.admin().command({
+      prefix: "fs subvolume create",
+      vol_name: "myfs",
+      sub_name: "pvc-1",
+      group_name: "csi",
+    });
     await world.kube.delete(CephFilesystem, key);
     await world.settle();
     expect(await world.conditionOf(CephFilesystem, "myfs", "DeletionIsBlocked")).toMatchObject({
       status: "True",
       reason: "ObjectHasDependents",
-      message: 'CephFilesystem "rook-ceph/myfs" will not be deleted until all dependents are removed: subvolumes in group csi: [pvc-1] (1)',
+      message:
+        'CephFilesystem "rook-ceph/myfs" will not be deleted until all dependents are removed: subvolumes in group csi: [pvc-1] (1)',
     });
     expect(filesystem()).toBeDefined();
 
-    await world.ceph.admin().command({ prefix: "fs subvolume rm", vol_name: "myfs", sub_name: "pvc-1", group_name: "csi" });
+    await world.ceph.admin().command({
+      prefix: "fs subvolume rm",
+      vol_name: "myfs",
+      sub_name: "pvc-1",
+      group_name: "csi",
+    });
     await world.settle();
     expect(await world.kube.get(CephFilesystem, key)).toBeUndefined();
     expect(filesystem()).toBeUndefined();
     expect(pools()).toEqual([".mgr"]);
     expect((await world.names(Deployment)).filter((name) => name.includes("mds"))).toEqual([]);
-    expect([...(world.ceph.state()?.entities.keys() ?? [])].filter((entity) => entity.startsWith("mds."))).toEqual([]);
+    expect(
+      [...(world.ceph.state()?.entities.keys() ?? [])].filter((entity) =>
+        entity.startsWith("mds."),
+      ),
+    ).toEqual([]);
   });
 
   test("blocks its deletion while it contains files outside of subvolumes", async () => {
@@ -279,52 +364,72 @@ describe("a CephFilesystem", () => {
     await world.kube.delete(CephFilesystem, key);
     await world.settle();
     expect(await ready()).toMatchObject({
-      message: expect.stringMatching(/removed: objects of files in pool myfs-replicated: 1; .* run ceph osd pool scrub myfs-replicated$/),
+      message: expect.stringMatching(
+        /removed: objects of files in pool myfs-replicated: 1; .* run ceph osd pool scrub myfs-replicated$/,
+      ),
     });
 
-    await world.kube.mergePatch(CephFilesystem, key, { metadata: { annotations: { "rook.io/force-deletion": "true" } } });
+    await world.kube.mergePatch(CephFilesystem, key, {
+      metadata: { annotations: { "rook.io/force-deletion": "true" } },
+    });
     await world.settle();
     expect([filesystem(), pools()]).toEqual([undefined, [".mgr"]]);
   });
 
-  test.each(["Background", "Foreground"] as const)("keeps serving while its deletion is blocked (%s)", async (propagationPolicy) => {
-    await change({ metadataServer: { activeCount: 2 } });
-    await world.settle();
-    filesystem()?.groups.get("csi")?.subvolumes.add("pvc-1");
-    await world.kube.delete(CephFilesystem, key, { propagationPolicy });
-    await world.settle();
-    await world.kube.delete(Deployment, { namespace, name: "rook-ceph-mds-myfs-a" });
-    await world.settle();
+  test.each(["Background", "Foreground"] as const)(
+    "keeps serving while its deletion is blocked (%s)",
+    async (propagationPolicy) => {
+      await change({ metadataServer: { activeCount: 2 } });
+      await world.settle();
+      filesystem()?.groups.get("csi")?.subvolumes.add("pvc-1");
+      await world.kube.delete(CephFilesystem, key, { propagationPolicy });
+      await world.settle();
+      await world.kube.delete(Deployment, { namespace, name: "rook-ceph-mds-myfs-a" });
+      await world.settle();
 
-    expect(filesystem()?.ranks.size).toBe(2);
-    expect(await world.names(Deployment)).toContain("rook-ceph-mds-myfs-a");
-  });
+      expect(filesystem()?.ranks.size).toBe(2);
+      expect(await world.names(Deployment)).toContain("rook-ceph-mds-myfs-a");
+    },
+  );
 
   test.each<[string, CephCommand]>([
     ["failed", { prefix: "fs fail", fs_name: "myfs", yes_i_really_mean_it: true }],
     ["down", { prefix: "fs set", fs_name: "myfs", var: "down", val: "true" }],
-  ])("keeps its subvolumes if it is %s when it is deleted, until the user forces the deletion", async (_what, command) => {
-    await world.ceph.admin().command({ prefix: "fs subvolume create", vol_name: "myfs", sub_name: "pvc-1", group_name: "csi" });
-    await world.kube.delete(CephFilesystem, key);
-    await world.settle();
-    await world.ceph.admin().command(command);
-    await world.settle();
-    expect(await ready()).toMatchObject({
-      status: "False",
-      reason: "SubvolumesUnknown",
-      message: expect.stringMatching(/ceph fs set myfs (joinable true|down false).*rook\.io\/force-deletion: "true"/),
-    });
-    expect([...(filesystem()?.groups.get("csi")?.subvolumes ?? [])]).toEqual(["pvc-1"]);
+  ])(
+    "keeps its subvolumes if it is %s when it is deleted, until the user forces the deletion",
+    async (_what, command) => {
+      await world.ceph.admin().command({
+        prefix: "fs subvolume create",
+        vol_name: "myfs",
+        sub_name: "pvc-1",
+        group_name: "csi",
+      });
+      await world.kube.delete(CephFilesystem, key);
+      await world.settle();
+      await world.ceph.admin().command(command);
+      await world.settle();
+      expect(await ready()).toMatchObject({
+        status: "False",
+        reason: "SubvolumesUnknown",
+        message: expect.stringMatching(
+          /ceph fs set myfs (joinable true|down false).*rook\.io\/force-deletion: "true"/,
+        ),
+      });
+      expect([...(filesystem()?.groups.get("csi")?.subvolumes ?? [])]).toEqual(["pvc-1"]);
 
-    await world.kube.mergePatch(CephFilesystem, key, { metadata: { annotations: { "rook.io/force-deletion": "true" } } });
-    await world.settle();
-    expect(await world.kube.get(CephFilesystem, key)).toBeUndefined();
-    expect([filesystem(), pools()]).toEqual([undefined, [".mgr"]]);
-  });
+      await world.kube.mergePatch(CephFilesystem, key, {
+        metadata: { annotations: { "rook.io/force-deletion": "true" } },
+      });
+      await world.settle();
+      expect(await world.kube.get(CephFilesystem, key)).toBeUndefined();
+      expect([filesystem(), pools()]).toEqual([undefined, [".mgr"]]);
+    },
+  );
 
   test("continues a deletion that was interrupted after the file system was failed", async () => {
     const stop = world.ceph.intercept(({ prefix }, when) => {
-      if (prefix === "fs rm" && when === "before") throw new CephError("EIO", prefix, "the operator ends here");
+      if (prefix === "fs rm" && when === "before")
+        throw new CephError("EIO", prefix, "the operator ends here");
     });
     await world.kube.delete(CephFilesystem, key);
     await world.settle();
@@ -342,9 +447,14 @@ describe("a CephFilesystem", () => {
     world.ceph.clearCommands();
     const mixed = new Set<string>();
     const stop = world.ceph.intercept(() => {
-      const members = world.ceph.state()?.fsMap.mdss.filter((mds) => mds.filesystem === "myfs") ?? [];
+      const members =
+        world.ceph.state()?.fsMap.mdss.filter((mds) => mds.filesystem === "myfs") ?? [];
       if (new Set(members.map(({ version }) => version)).size > 1)
-        mixed.add(members.map(({ name, version, rank, state }) => `${name} ${version} ${rank} ${state}`).join(", "));
+        mixed.add(
+          members
+            .map(({ name, version, rank, state }) => `${name} ${version} ${rank} ${state}`)
+            .join(", "),
+        );
     });
     await world.kube.mergePatch(
       CephCluster,
@@ -352,7 +462,8 @@ describe("a CephFilesystem", () => {
       { spec: { cephVersion: { image: "quay.io/ceph/ceph:v20.2.5" } } },
     );
     // passes also run while an MDS is terminating
-    const areAt = (wanted: string) => world.ceph.state()?.fsMap.mdss.every(({ version }) => version === wanted) === true;
+    const areAt = (wanted: string) =>
+      world.ceph.state()?.fsMap.mdss.every(({ version }) => version === wanted) === true;
     for (let pass = 0; pass < 400 && !areAt("20.2.5"); pass += 1) {
       await world.reconcile({ namespace, name: "rook-ceph" });
       await world.reconcileOthers();
@@ -362,12 +473,22 @@ describe("a CephFilesystem", () => {
 
     stop();
     expect([...mixed]).toEqual([]);
-    expect(world.ceph.state()?.fsMap.mdss.map(({ version }) => version)).toEqual(["20.2.5", "20.2.5", "20.2.5", "20.2.5"]);
+    expect(world.ceph.state()?.fsMap.mdss.map(({ version }) => version)).toEqual([
+      "20.2.5",
+      "20.2.5",
+      "20.2.5",
+      "20.2.5",
+    ]);
     const settings = world.ceph
       .mutations()
       .filter(({ prefix }) => prefix === "fs set")
       .map(({ var: name, val }) => `${String(name)} ${String(val)}`);
-    expect(settings).toEqual(["allow_standby_replay false", "max_mds 1", "allow_standby_replay true", "max_mds 2"]);
+    expect(settings).toEqual([
+      "allow_standby_replay false",
+      "max_mds 1",
+      "allow_standby_replay true",
+      "max_mds 2",
+    ]);
     expect(await ready()).toMatchObject({ status: "True" });
   });
 });
@@ -377,7 +498,9 @@ describe("a new CephFilesystem", () => {
   const leaveBehind = async () => {
     await world.kube.create(CephFilesystem, filesystemOf({ preserveFilesystemOnDelete: true }));
     await world.settle();
-    await world.ceph.admin().command({ prefix: "fs subvolume create", vol_name: "myfs", sub_name: "kept" });
+    await world.ceph
+      .admin()
+      .command({ prefix: "fs subvolume create", vol_name: "myfs", sub_name: "kept" });
     await world.kube.delete(CephFilesystem, key);
     await world.settle();
   };
@@ -387,26 +510,43 @@ describe("a new CephFilesystem", () => {
   });
 
   test("leaves no key in Ceph for an MDS that was wanted only briefly", async () => {
-    const keys = () => [...(world.ceph.state()?.entities.keys() ?? [])].filter((entity) => entity.startsWith("mds.")).sort();
-    await world.kube.create(CephFilesystem, filesystemOf({ metadataServer: { activeCount: 1, activeStandby: false } }));
+    const keys = () =>
+      [...(world.ceph.state()?.entities.keys() ?? [])]
+        .filter((entity) => entity.startsWith("mds."))
+        .sort();
+    await world.kube.create(
+      CephFilesystem,
+      filesystemOf({ metadataServer: { activeCount: 1, activeStandby: false } }),
+    );
     await world.settle();
     const stop = world.ceph.intercept(({ prefix }, when) => {
-      if (prefix === "config set" && when === "before") throw new CephError("EIO", prefix, "no answer");
+      if (prefix === "config set" && when === "before")
+        throw new CephError("EIO", prefix, "no answer");
     });
-    await world.kube.mergePatch(CephFilesystem, key, { spec: { metadataServer: { activeStandby: true } } });
+    await world.kube.mergePatch(CephFilesystem, key, {
+      spec: { metadataServer: { activeStandby: true } },
+    });
     await world.settle();
     expect(keys()).toEqual(["mds.myfs-a", "mds.myfs-b"]);
 
     stop();
-    await world.kube.mergePatch(CephFilesystem, key, { spec: { metadataServer: { activeStandby: false } } });
+    await world.kube.mergePatch(CephFilesystem, key, {
+      spec: { metadataServer: { activeStandby: false } },
+    });
     await world.settle();
     expect(keys()).toEqual(["mds.myfs-a"]);
   });
 
   test("reports invalid fields of its spec", async () => {
-    await world.kube.create(CephFilesystem, filesystemOf({ dataPools: [{ erasureCoded: { dataChunks: 2, codingChunks: 1 } }] }));
+    await world.kube.create(
+      CephFilesystem,
+      filesystemOf({ dataPools: [{ erasureCoded: { dataChunks: 2, codingChunks: 1 } }] }),
+    );
     await world.settle();
-    expect(await ready()).toMatchObject({ reason: "InvalidSpec", message: expect.stringContaining("spec.dataPools[0].erasureCoded") });
+    expect(await ready()).toMatchObject({
+      reason: "InvalidSpec",
+      message: expect.stringContaining("spec.dataPools[0].erasureCoded"),
+    });
   });
 
   test("reports that Ceph refuses to create a file system on pools with data", async () => {
@@ -450,10 +590,15 @@ describe("a new CephFilesystem", () => {
     await world.settle();
     expect([...(filesystem()?.subvolumes ?? [])]).toEqual(["kept"]);
     expect(pools()).toEqual(expect.arrayContaining(["myfs-metadata", "myfs-replicated"]));
-    await world.kube.create(CephFilesystem, filesystemOf({ dataPools: [], preserveFilesystemOnDelete: true }));
+    await world.kube.create(
+      CephFilesystem,
+      filesystemOf({ dataPools: [], preserveFilesystemOnDelete: true }),
+    );
     await world.settle();
     expect(await ready()).toMatchObject({ status: "True" });
     expect(mdss()).toEqual(["myfs-a 0 active", "myfs-b 0 standby-replay"]);
-    expect(world.ceph.mutations().filter(({ prefix }) => prefix.startsWith("osd pool"))).toEqual([]);
+    expect(world.ceph.mutations().filter(({ prefix }) => prefix.startsWith("osd pool"))).toEqual(
+      [],
+    );
   });
 });

@@ -22,7 +22,11 @@ export const filesystemKind = defineChildKind<CephFilesystem>({
   blockers: [CephFilesystemSubVolumeGroup],
   daemonTypes: [mdsType],
   wantedDaemons: wantedDaemonsOf(mdsDaemons),
-  reads: [...daemonReads, { kind: Secret, where: "homes" }, { kind: PodDisruptionBudget, where: "homes" }],
+  reads: [
+    ...daemonReads,
+    { kind: Secret, where: "homes" },
+    { kind: PodDisruptionBudget, where: "homes" },
+  ],
   problems: filesystemProblems,
   reconcile: reconcileFilesystem,
   pools: poolsInUse,

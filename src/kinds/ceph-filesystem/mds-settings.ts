@@ -6,11 +6,20 @@ import type { Act } from "../../reconcile/pass/pass.ts";
 import type { World } from "./observe.ts";
 
 /** Settings in Ceph that the spec does not contain; a user may have set them by hand. */
-export function leftSettings({ cluster, object }: World, mds: string, current: readonly ConfigSetting[]): string[] {
+export function leftSettings(
+  { cluster, object }: World,
+  mds: string,
+  current: readonly ConfigSetting[],
+): string[] {
   const section = `mds.${mds}`;
   const asked = { ...cluster.spec.cephConfig?.[section], ...mdsSettings(object) };
   return current
-    .filter((each) => settingOwner(each) === section && mdsSettingNames.includes(each.name) && asked[each.name] === undefined)
+    .filter(
+      (each) =>
+        settingOwner(each) === section &&
+        mdsSettingNames.includes(each.name) &&
+        asked[each.name] === undefined,
+    )
     .map(
       ({ name, value }) =>
         `${section} has ${name} ${value} in Ceph, but metadataServer.resources does not require it; to clear it, run ceph config rm ${section} ${name}`,
@@ -27,7 +36,10 @@ export async function ensureSettings(
   const section = `mds.${mds}`;
   const said = cluster.spec.cephConfig?.[section] ?? {};
   for (const [name, value] of Object.entries(mdsSettings(object))) {
-    const isSo = current.some((each) => settingOwner(each) === section && each.name === name && sameValue(each.value, value));
+    const isSo = current.some(
+      (each) =>
+        settingOwner(each) === section && each.name === name && sameValue(each.value, value),
+    );
     if (!isSo && said[name] === undefined) await configSet(ceph, section, name, value);
   }
 }
@@ -37,11 +49,18 @@ export const mdsSettingNames: readonly string[] = ["mds_join_fs", "mds_cache_mem
 
 /** The options of each MDS: its preferred file system, and the memory limit of its cache. */
 export function mdsSettings(filesystem: CephFilesystem): Record<string, string> {
-  const { resources, cacheMemoryLimitFactor, cacheMemoryRequestFactor } = filesystem.spec.metadataServer;
+  const { resources, cacheMemoryLimitFactor, cacheMemoryRequestFactor } =
+    filesystem.spec.metadataServer;
   const limit = bytesOf(resources?.limits?.["memory"]);
   const request = bytesOf(resources?.requests?.["memory"]);
-  const cache = limit > 0 ? limit * (cacheMemoryLimitFactor ?? 0.5) : request * (cacheMemoryRequestFactor ?? 0.8);
-  return { mds_join_fs: nameOf(filesystem), ...(cache > 0 ? { mds_cache_memory_limit: String(Math.floor(cache)) } : {}) };
+  const cache =
+    limit > 0
+      ? limit * (cacheMemoryLimitFactor ?? 0.5)
+      : request * (cacheMemoryRequestFactor ?? 0.8);
+  return {
+    mds_join_fs: nameOf(filesystem),
+    ...(cache > 0 ? { mds_cache_memory_limit: String(Math.floor(cache)) } : {}),
+  };
 }
 
 function bytesOf(quantity: string | number | undefined): number {

@@ -7,7 +7,9 @@ const mds = { namespace: "rook-ceph", name: "rook-ceph-mds-myfs-b" };
 
 /** A file system whose standby MDS a user has scaled to 0. */
 async function worldWithStoppedMds() {
-  const world = await createSettledWorld({ devices: { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] } });
+  const world = await createSettledWorld({
+    devices: { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] },
+  });
   await world.kube.create(CephFilesystem, {
     apiVersion: "ceph.rook.io/v1",
     kind: "CephFilesystem",
@@ -34,9 +36,20 @@ test("an MDS that a user scaled to 0 is reported with the command that starts it
 
 test("an MDS whose Pod the API server refuses is reported with the cause", async () => {
   const world = await worldWithStoppedMds();
-  const refusal = { type: "ReplicaFailure", status: "True", message: `pods "${mds.name}-x" is forbidden: exceeded quota: pods` };
-  await world.kube.mergePatch(Deployment, mds, { status: { conditions: [refusal] } }, { subresource: "status" });
+  const refusal = {
+    type: "ReplicaFailure",
+    status: "True",
+    message: `pods "${mds.name}-x" is forbidden: exceeded quota: pods`,
+  };
+  await world.kube.mergePatch(
+    Deployment,
+    mds,
+    { status: { conditions: [refusal] } },
+    { subresource: "status" },
+  );
   await world.reconcileOthers();
 
-  expect((await world.conditionOf(CephFilesystem, "myfs", "Ready"))?.message).toContain("mds myfs-b has no Pod: exceeded quota: pods; ");
+  expect((await world.conditionOf(CephFilesystem, "myfs", "Ready"))?.message).toContain(
+    "mds myfs-b has no Pod: exceeded quota: pods; ",
+  );
 });

@@ -36,11 +36,36 @@ describe("viewMds", () => {
     ["its Pod is ready", ["ready 10.0.0.7"], "standby", "ready 10.0.0.7"],
     ["Ceph still names the one before it", ["starting 10.0.0.8"], "none", "starting 10.0.0.8"],
     ["an evicted Pod is left", ["Failed 10.0.0.6", "ready 10.0.0.7"], "standby", "ready 10.0.0.7"],
-    ["a Pod that has ended is left", ["Succeeded 10.0.0.6", "ready 10.0.0.7"], "standby", "ready 10.0.0.7"],
-    ["only an evicted Pod is left, which tells why", ["Failed 10.0.0.6"], "standby", "Failed 10.0.0.6"],
-    ["one that is ready stands for those that are not", ["starting 10.0.0.6", "ready 10.0.0.7"], "standby", "ready 10.0.0.7"],
-    ["one that goes does not count", ["leaving 10.0.0.7", "starting 10.0.0.8"], "none", "starting 10.0.0.8"],
-    ["it serves in another network of its node", ["ready 192.168.0.2 host"], "standby", "ready 192.168.0.2 host"],
+    [
+      "a Pod that has ended is left",
+      ["Succeeded 10.0.0.6", "ready 10.0.0.7"],
+      "standby",
+      "ready 10.0.0.7",
+    ],
+    [
+      "only an evicted Pod is left, which tells why",
+      ["Failed 10.0.0.6"],
+      "standby",
+      "Failed 10.0.0.6",
+    ],
+    [
+      "one that is ready stands for those that are not",
+      ["starting 10.0.0.6", "ready 10.0.0.7"],
+      "standby",
+      "ready 10.0.0.7",
+    ],
+    [
+      "one that goes does not count",
+      ["leaving 10.0.0.7", "starting 10.0.0.8"],
+      "none",
+      "starting 10.0.0.8",
+    ],
+    [
+      "it serves in another network of its node",
+      ["ready 192.168.0.2 host"],
+      "standby",
+      "ready 192.168.0.2 host",
+    ],
     ["it has no Pod", [], "standby", undefined],
   ])("%s", (_what, pods, role, pod) => {
     const view = viewMds("myfs-a", [], pods.map(podOf), map);

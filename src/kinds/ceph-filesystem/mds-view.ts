@@ -21,11 +21,18 @@ export interface MdsView {
 }
 
 /** Combines an MDS's Deployment, its Pod, and Ceph's state of exactly that Pod. */
-export function viewMds(name: string, deployments: readonly Stored<Deployment>[], pods: readonly Stored<Pod>[], map: FsMap): MdsView {
+export function viewMds(
+  name: string,
+  deployments: readonly Stored<Deployment>[],
+  pods: readonly Stored<Pod>[],
+  map: FsMap,
+): MdsView {
   const found = deployments.find(({ metadata }) => metadata.labels?.["mds"] === name);
   const pod = currentPod(pods.filter(({ metadata }) => metadata.labels?.["mds"] === name));
   const current = pod && !hasEnded(pod) ? pod : undefined;
-  const info = mdssOf(map).find((each) => each.name === name && each.laggy_since === undefined && isOfPod(each, current));
+  const info = mdssOf(map).find(
+    (each) => each.name === name && each.laggy_since === undefined && isOfPod(each, current),
+  );
   const role = info === undefined ? "none" : roleOf(info);
   return {
     name,
@@ -33,7 +40,8 @@ export function viewMds(name: string, deployments: readonly Stored<Deployment>[]
     state: info === undefined ? "" : `${info.state}${info.rank < 0 ? "" : ` of rank ${info.rank}`}`,
     found,
     pod,
-    isBack: found !== undefined && isSettled(found, false) && (role === "active" || role === "standby"),
+    isBack:
+      found !== undefined && isSettled(found, false) && (role === "active" || role === "standby"),
   };
 }
 
@@ -50,9 +58,13 @@ function isOfPod({ addr }: MdsInfo, pod: Pod | undefined): boolean {
   const { podIP, podIPs = [{ ip: podIP }] } = pod?.status ?? {};
   const chooses =
     pod?.spec?.hostNetwork === true ||
-    pod?.spec?.containers.some(({ args }) => args?.some((arg) => arg.startsWith("--public-network="))) === true;
+    pod?.spec?.containers.some(({ args }) =>
+      args?.some((arg) => arg.startsWith("--public-network=")),
+    ) === true;
   const own = chooses ? [] : podIPs.flatMap(({ ip }) => ip || []);
-  return own.length === 0 || own.includes(addr.replace(/:\d+(\/\d+)?$/, "").replaceAll(/[[\]]/g, ""));
+  return (
+    own.length === 0 || own.includes(addr.replace(/:\d+(\/\d+)?$/, "").replaceAll(/[[\]]/g, ""))
+  );
 }
 
 function roleOf({ state }: MdsInfo): MdsRole {

@@ -19,9 +19,12 @@ export async function ensureMdss(world: World, act: Act, view: View): Promise<St
   const { object } = world;
   const config = await configDump(act.ceph);
   const isReduced = mayMixReleases(view);
-  const mdsOf = (id: string) => view.mdss.find(({ name }) => name === id) ?? { role: "none" as const, state: "" };
+  const mdsOf = (id: string) =>
+    view.mdss.find(({ name }) => name === id) ?? { role: "none" as const, state: "" };
   const away = awayStandbys(world, view);
-  const lost = away.flatMap(({ name, trouble }) => (trouble === undefined ? [] : [{ name, trouble }]));
+  const lost = away.flatMap(({ name, trouble }) =>
+    trouble === undefined ? [] : [{ name, trouble }],
+  );
   const outcome = await ensureDaemons(world, act, mdsDaemons, {
     seen: view,
     spare: lost.map(({ name }) => name),
@@ -38,13 +41,19 @@ export async function ensureMdss(world: World, act: Act, view: View): Promise<St
       explain: explainMdsHold,
     },
     // until the file system exists, its MDSs serve no client
-    budget: ({ context }) => ({ name: names.budget(nameOf(object)), wanted: view.filesystem && mdsBudget(context, object) }),
+    budget: ({ context }) => ({
+      name: names.budget(nameOf(object)),
+      wanted: view.filesystem && mdsBudget(context, object),
+    }),
   });
-  const isRestart = away.length > 0 && outcome.state === "waiting" && outcome.reason === "StartingMDSs";
+  const isRestart =
+    away.length > 0 && outcome.state === "waiting" && outcome.reason === "StartingMDSs";
   return {
     outcome: isRestart ? unsure(outcome) : outcome,
     warnings: outcome.state === "done" ? explainLostStandbys(lost, world.now) : [],
-    remarks: view.mdss.flatMap(({ name }) => (view.unmanaged.has(name) ? [] : leftSettings(world, name, config))),
+    remarks: view.mdss.flatMap(({ name }) =>
+      view.unmanaged.has(name) ? [] : leftSettings(world, name, config),
+    ),
   };
 }
 
@@ -52,9 +61,16 @@ export async function ensureMdss(world: World, act: Act, view: View): Promise<St
  * Why Ceph refuses to stop an MDS now; undefined if it may be stopped. Without standbys in the spec Ceph's refusal is ignored: no MDS could
  * ever take over, so the file system pauses in any case.
  */
-async function refusalOf({ object, cluster }: World, { ceph }: Act, { map }: View, mds: string): Promise<MdsHold | undefined> {
+async function refusalOf(
+  { object, cluster }: World,
+  { ceph }: Act,
+  { map }: View,
+  mds: string,
+): Promise<MdsHold | undefined> {
   if (withDefaults(cluster.spec).upgrade.skipChecks) return undefined;
   const verdict = await mdsOkToStop(ceph, [mds]);
   const others = withoutMds(map).filter((name) => name !== nameOf(object));
-  return verdict.ok || standbysOf(object) === 0 ? undefined : { type: "refused", words: verdict.why, others };
+  return verdict.ok || standbysOf(object) === 0
+    ? undefined
+    : { type: "refused", words: verdict.why, others };
 }

@@ -1,5 +1,14 @@
-import { type CephFilesystem, isMdsOf, mdsNamesOf, nameOf } from "../../api/ceph-filesystem/ceph-filesystem.ts";
-import { type CephVersion, compareCephVersions, parseCephVersion } from "../../ceph/ceph-version.ts";
+import {
+  type CephFilesystem,
+  isMdsOf,
+  mdsNamesOf,
+  nameOf,
+} from "../../api/ceph-filesystem/ceph-filesystem.ts";
+import {
+  type CephVersion,
+  compareCephVersions,
+  parseCephVersion,
+} from "../../ceph/ceph-version.ts";
 import { type Filesystem, type FsMap, filesystemIn, fsDump } from "../../ceph/commands/fs.ts";
 import { mdsVersions } from "../../ceph/commands/mds.ts";
 import { type CephImage, imageOfDeployment } from "../../daemons/image/daemon-images.ts";
@@ -28,18 +37,28 @@ export interface View extends DaemonsSeen {
 /** Reads the state once for a pass. */
 export async function look(world: World, act: Act): Promise<View> {
   const { object, now } = world;
-  const [map, seen, running] = await Promise.all([fsDump(act.ceph), observeDaemons(world, act, mdsDaemons), mdsVersions(act.ceph)]);
+  const [map, seen, running] = await Promise.all([
+    fsDump(act.ceph),
+    observeDaemons(world, act, mdsDaemons),
+    mdsVersions(act.ceph),
+  ]);
   const { own: ours, unmanaged } = seen;
   const pods = seen.pods.filter((each) => appOf(each) === mdsType.app);
   const minded = ours.filter(({ metadata }) => !unmanaged.has(metadata.labels?.["mds"] ?? ""));
   const run = minded.flatMap((deployment) => imageOfDeployment(deployment) ?? []);
   const podsOf = Map.groupBy(pods, ({ metadata }) => metadata.labels?.["mds"]);
-  const isEnding = pods.some(({ metadata }) => metadata.deletionTimestamp !== undefined && isMdsOf(object, metadata.labels?.["mds"] ?? ""));
+  const isEnding = pods.some(
+    ({ metadata }) =>
+      metadata.deletionTimestamp !== undefined && isMdsOf(object, metadata.labels?.["mds"] ?? ""),
+  );
   // a tag may mean different versions on different nodes permanently
-  const haveLasted = !isEnding && minded.every((each) => hasLasted(each, podsOf.get(each.metadata.labels?.["mds"]) ?? [], now));
+  const haveLasted =
+    !isEnding &&
+    minded.every((each) => hasLasted(each, podsOf.get(each.metadata.labels?.["mds"]) ?? [], now));
   const filesystem = filesystemIn(map, nameOf(object));
   const members = new Set(Object.values(filesystem?.mdsmap.info ?? {}).map(({ name }) => name));
-  const isCounted = (mds: string) => !unmanaged.has(mds) && (members.has(mds) || isMdsOf(object, mds));
+  const isCounted = (mds: string) =>
+    !unmanaged.has(mds) && (members.has(mds) || isMdsOf(object, mds));
   return {
     ...seen,
     map,
@@ -48,7 +67,11 @@ export async function look(world: World, act: Act): Promise<View> {
     versions: howVersionsGo(
       seen.target,
       run,
-      haveLasted ? undefined : [...running].flatMap(([mds, version]) => (isCounted(mds) ? (parseCephVersion(version) ?? []) : [])),
+      haveLasted
+        ? undefined
+        : [...running].flatMap(([mds, version]) =>
+            isCounted(mds) ? (parseCephVersion(version) ?? []) : [],
+          ),
     ),
   };
 }
@@ -63,6 +86,12 @@ export function howVersionsGo(
   running: readonly CephVersion[] | undefined,
 ): MdsVersions {
   if (target !== undefined && made.some(({ label }) => label !== target.label)) return "updating";
-  const [first, ...others] = [...(target === undefined ? [] : [target.version]), ...made.map(({ version }) => version), ...(running ?? [])];
-  return first === undefined || others.every((each) => compareCephVersions(each, first) === 0) ? "alike" : "mixed";
+  const [first, ...others] = [
+    ...(target === undefined ? [] : [target.version]),
+    ...made.map(({ version }) => version),
+    ...(running ?? []),
+  ];
+  return first === undefined || others.every((each) => compareCephVersions(each, first) === 0)
+    ? "alike"
+    : "mixed";
 }

@@ -16,7 +16,11 @@ const filesystem: CephFilesystem = {
 };
 
 const [before, after] = ["2026-11-23T09:50:00.850453+0000", "2026-11-23T10:00:01.850453+0000"];
-const poolOf = (pool_name: string, application_metadata: PoolDetail["application_metadata"], create_time: string): PoolDetail => ({
+const poolOf = (
+  pool_name: string,
+  application_metadata: PoolDetail["application_metadata"],
+  create_time: string,
+): PoolDetail => ({
   pool_id: 7,
   pool_name,
   create_time,
@@ -39,7 +43,8 @@ const map = (...data_pools: number[]) => ({
   epoch: 1,
   feature_flags: { enable_multiple: true },
   standbys: [],
-  filesystems: data_pools.length === 0 ? [] : [{ id: 1, mdsmap: { metadata_pool: 1, data_pools } as never }],
+  filesystems:
+    data_pools.length === 0 ? [] : [{ id: 1, mdsmap: { metadata_pool: 1, data_pools } as never }],
 });
 const ours = { cephfs: { data: "myfs" } };
 
@@ -47,12 +52,18 @@ describe("the pools of a CephFilesystem", () => {
   test.each([
     ["a pool for RBD", poolOf("files", { rbd: {} }, before), "rbd"],
     ["a pool for RBD too", poolOf("files", { cephfs: {}, rbd: {} }, before), "rbd"],
-    ["another file system's", poolOf("files", { cephfs: { data: "other" } }, before), "file system other"],
+    [
+      "another file system's",
+      poolOf("files", { cephfs: { data: "other" } }, before),
+      "file system other",
+    ],
     ["its own", poolOf("files", ours, before), undefined],
     ["one that is for nothing yet", poolOf("files", {}, before), undefined],
     ["one that it does not name", poolOf("images", { rbd: {} }, before), undefined],
   ])("%s belongs to another owner or not", (_what, pool, of) => {
-    expect(poolsOfOthers(filesystem, [pool])).toEqual(of === undefined ? [] : [{ pool: pool.pool_name, of }]);
+    expect(poolsOfOthers(filesystem, [pool])).toEqual(
+      of === undefined ? [] : [{ pool: pool.pool_name, of }],
+    );
   });
 
   test.each([
@@ -71,6 +82,8 @@ describe("the pools of a CephFilesystem", () => {
   });
 
   test("in its spec are returned even if they no longer exist, since their rules may be left", () => {
-    expect(poolsToRemove(filesystem, [poolOf("files", { rbd: {} }, after)], map())).toEqual(["myfs-metadata"]);
+    expect(poolsToRemove(filesystem, [poolOf("files", { rbd: {} }, after)], map())).toEqual([
+      "myfs-metadata",
+    ]);
   });
 });

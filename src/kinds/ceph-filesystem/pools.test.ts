@@ -13,14 +13,25 @@ async function after(change: object) {
   const spec = { ...exampleFilesystem.spec, dataPools: [copies, named("replicated")] };
   await world.kube.create(CephFilesystem, { ...exampleFilesystem, spec });
   await world.settle();
-  await world.kube.mergePatch(CephFilesystem, { namespace: "rook-ceph", name: "myfs" }, { spec: change });
+  await world.kube.mergePatch(
+    CephFilesystem,
+    { namespace: "rook-ceph", name: "myfs" },
+    { spec: change },
+  );
   await world.settle();
   const ceph = world.ceph.admin();
-  const pools = await ceph.command<{ pool_name: string }[]>({ prefix: "osd pool ls", detail: "detail" });
-  const { filesystems } = await ceph.command<{ filesystems: { mdsmap: { data_pools: number[] } }[] }>({ prefix: "fs dump" });
+  const pools = await ceph.command<{ pool_name: string }[]>({
+    prefix: "osd pool ls",
+    detail: "detail",
+  });
+  const { filesystems } = await ceph.command<{
+    filesystems: { mdsmap: { data_pools: number[] } }[];
+  }>({ prefix: "fs dump" });
   return {
     ready: await world.conditionOf(CephFilesystem, "myfs", "Ready"),
-    created: pools.map(({ pool_name }) => pool_name).filter((name) => /^myfs-(?!metadata$|data0$|replicated$)/.test(name)),
+    created: pools
+      .map(({ pool_name }) => pool_name)
+      .filter((name) => /^myfs-(?!metadata$|data0$|replicated$)/.test(name)),
     dataPools: filesystems[0]?.mdsmap.data_pools.length,
   };
 }
@@ -28,7 +39,12 @@ async function after(change: object) {
 describe("a file system whose pools differ from its spec, as Rook leaves it when an entry gets a name", () => {
   test("is Ready without its first data pool in the spec, and gets further pools", async () => {
     expect(await after({ dataPools: [named("replicated"), named("more")] })).toMatchObject({
-      ready: { status: "True", message: expect.stringContaining("the first data pool myfs-data0 is not in the spec, and stays") },
+      ready: {
+        status: "True",
+        message: expect.stringContaining(
+          "the first data pool myfs-data0 is not in the spec, and stays",
+        ),
+      },
       created: ["myfs-more"],
       dataPools: 3,
     });
@@ -43,19 +59,26 @@ describe("a file system whose pools differ from its spec, as Rook leaves it when
 
   test("is Ready with another name for the metadata pool, and gets no pool of that name", async () => {
     expect(await after({ metadataPool: named("meta") })).toMatchObject({
-      ready: { status: "True", message: expect.stringContaining("Ceph cannot replace the metadata pool myfs-metadata") },
+      ready: {
+        status: "True",
+        message: expect.stringContaining("Ceph cannot replace the metadata pool myfs-metadata"),
+      },
       created: [],
     });
   });
 
   test("is a conflict if it uses no pool of the spec; no pool is created", async () => {
-    expect(await after({ metadataPool: named("meta"), dataPools: [named("other")] })).toMatchObject({
-      ready: {
-        reason: "FilesystemConflict",
-        message: expect.stringContaining("uses pools myfs-metadata, myfs-data0, myfs-replicated, and none of those in the spec"),
+    expect(await after({ metadataPool: named("meta"), dataPools: [named("other")] })).toMatchObject(
+      {
+        ready: {
+          reason: "FilesystemConflict",
+          message: expect.stringContaining(
+            "uses pools myfs-metadata, myfs-data0, myfs-replicated, and none of those in the spec",
+          ),
+        },
+        created: [],
       },
-      created: [],
-    });
+    );
   });
 });
 
@@ -63,15 +86,27 @@ test("a CephFilesystem on the pools of an earlier file system says how to get th
   const world = await createSettledWorld({ devices });
   const { kube } = world;
   const key = { namespace: "rook-ceph", name: "myfs" };
-  const spec = { ...exampleFilesystem.spec, dataPools: [named("first"), named("more")], preservePoolsOnDelete: true };
-  const create = () => kube.create(CephFilesystem, { ...exampleFilesystem, spec: { ...spec, preserveFilesystemOnDelete: false } });
+  const spec = {
+    ...exampleFilesystem.spec,
+    dataPools: [named("first"), named("more")],
+    preservePoolsOnDelete: true,
+  };
+  const create = () =>
+    kube.create(CephFilesystem, {
+      ...exampleFilesystem,
+      spec: { ...spec, preserveFilesystemOnDelete: false },
+    });
   const readyAfter = async (change: Promise<unknown>) =>
-    change.then(() => world.settle()).then(() => world.conditionOf(CephFilesystem, "myfs", "Ready"));
+    change
+      .then(() => world.settle())
+      .then(() => world.conditionOf(CephFilesystem, "myfs", "Ready"));
   await readyAfter(create());
   await readyAfter(kube.delete(CephFilesystem, key));
   const untag = '"ceph osd pool application rm myfs-more cephfs data"';
 
-  expect((await readyAfter(create()))?.message).toContain(`myfs myfs-metadata myfs-first --force --recover", then ${untag}, then`);
+  expect((await readyAfter(create()))?.message).toContain(
+    `myfs myfs-metadata myfs-first --force --recover", then ${untag}, then`,
+  );
 
   const anew = { metadataPool: named("anew"), dataPools: [named("new"), named("more")] };
   expect(await readyAfter(kube.mergePatch(CephFilesystem, key, { spec: anew }))).toMatchObject({

@@ -1,7 +1,19 @@
-import { type CephFilesystem, dataPoolsOf, metadataPoolOf, nameOf } from "../../api/ceph-filesystem/ceph-filesystem.ts";
+import {
+  type CephFilesystem,
+  dataPoolsOf,
+  metadataPoolOf,
+  nameOf,
+} from "../../api/ceph-filesystem/ceph-filesystem.ts";
 import { type WantedPool } from "../../api/shared/pool-spec.ts";
 import { isCephError } from "../../ceph/ceph-error.ts";
-import { addDataPool, allowSeveralFilesystems, type Filesystem, filesystemIn, fsDump, newFilesystem } from "../../ceph/commands/fs.ts";
+import {
+  addDataPool,
+  allowSeveralFilesystems,
+  type Filesystem,
+  filesystemIn,
+  fsDump,
+  newFilesystem,
+} from "../../ceph/commands/fs.ts";
 import { type PoolDetail, poolDetails } from "../../ceph/commands/pool.ts";
 import { ensurePool } from "../../pools/ensure-pool.ts";
 import { clusterDefaultsOf, poolPassOf } from "../../pools/pool-pass.ts";
@@ -16,7 +28,11 @@ import type { FilesystemReason } from "./reasons.ts";
 type Outcome = StepOutcome<FilesystemReason>;
 
 /** Reconciles the pools and the file system on them. Finds the file system as it is now, if this step has changed it. */
-export async function ensurePools(world: World, act: Act, view: View): Promise<Outcome | StepResult<Filesystem, FilesystemReason>> {
+export async function ensurePools(
+  world: World,
+  act: Act,
+  view: View,
+): Promise<Outcome | StepResult<Filesystem, FilesystemReason>> {
   const { object } = world;
   // a spec without data pools adopts an existing file system, whose pools stay unmanaged
   if (dataPoolsOf(object).length === 0) return done;
@@ -38,23 +54,39 @@ export async function ensurePools(world: World, act: Act, view: View): Promise<O
   const wanted = hasOtherMetadata ? data : [metadata, ...data];
   const found = await Promise.all(wanted.map((pool) => ensurePool(poolPassOf(world, act), pool)));
   const outcomes = found.map(({ outcome }) => outcome);
-  const resultOf = (...parts: Outcome[]) => ({ outcome: parts.find(({ state }) => state !== "done") ?? done, parts });
+  const resultOf = (...parts: Outcome[]) => ({
+    outcome: parts.find(({ state }) => state !== "done") ?? done,
+    parts,
+  });
   if (found.some(({ pool }) => pool === undefined)) return resultOf(...outcomes);
   try {
     if (used === undefined) await make(world, act, view);
     const has = used?.data ?? dataPoolsOf(object).slice(0, 1);
     const more = dataPoolsOf(object).filter((pool) => !has.includes(pool));
     for (const pool of more) await addDataPool(act.ceph, nameOf(object), pool);
-    const beyond = used === undefined ? [] : beyondSpec(object, used).map((fact) => explainFilesystem(object, fact));
+    const beyond =
+      used === undefined
+        ? []
+        : beyondSpec(object, used).map((fact) => explainFilesystem(object, fact));
     return {
       ...resultOf(...outcomes),
       remarks: [...found.flatMap(({ remarks }) => remarks), ...beyond],
-      found: used === undefined || more.length > 0 ? filesystemIn(await fsDump(act.ceph), nameOf(object)) : undefined,
+      found:
+        used === undefined || more.length > 0
+          ? filesystemIn(await fsDump(act.ceph), nameOf(object))
+          : undefined,
     };
   } catch (error) {
     if (!isCephError(error, "EINVAL", "EPERM")) throw error;
     const left = leftOfEarlier(object, there, used, error.message);
-    return resultOf(...outcomes, blocked("FilesystemRefused", left ? explainFilesystem(object, left) : error.message, recheck.refusal));
+    return resultOf(
+      ...outcomes,
+      blocked(
+        "FilesystemRefused",
+        left ? explainFilesystem(object, left) : error.message,
+        recheck.refusal,
+      ),
+    );
   }
 }
 
@@ -66,15 +98,24 @@ function leftOfEarlier(
   words: string,
 ): FilesystemFact | undefined {
   const hasTag = (role: string, pool: string) =>
-    pools.some(({ pool_name, application_metadata }) => pool_name === pool && application_metadata["cephfs"]?.[role] === nameOf(object));
+    pools.some(
+      ({ pool_name, application_metadata }) =>
+        pool_name === pool && application_metadata["cephfs"]?.[role] === nameOf(object),
+    );
   const has = used?.data ?? dataPoolsOf(object).slice(0, 1);
   const more = dataPoolsOf(object).filter((pool) => !has.includes(pool) && hasTag("data", pool));
   if (used !== undefined) return more.length > 0 ? { type: "tagsLeft", more } : undefined;
-  return hasTag("metadata", metadataPoolOf(object)) && words.includes("contains some objects") ? { type: "metadataLeft", more } : undefined;
+  return hasTag("metadata", metadataPoolOf(object)) && words.includes("contains some objects")
+    ? { type: "metadataLeft", more }
+    : undefined;
 }
 
 /** The pools of the file system in Ceph, and those in its spec. */
-export async function poolsInUse({ object }: World, { ceph }: Act, all: readonly PoolDetail[]): Promise<string[]> {
+export async function poolsInUse(
+  { object }: World,
+  { ceph }: Act,
+  all: readonly PoolDetail[],
+): Promise<string[]> {
   const filesystem = filesystemIn(await fsDump(ceph), nameOf(object));
   const used = filesystem && poolsOf(filesystem, all);
   return [used?.metadata ?? metadataPoolOf(object), ...(used?.data ?? []), ...dataPoolsOf(object)];
@@ -87,7 +128,8 @@ interface UsedPools {
 }
 
 function poolsOf({ mdsmap }: Filesystem, pools: readonly PoolDetail[]): UsedPools {
-  const nameOfPool = (id: number) => pools.find(({ pool, pool_id }) => (pool_id ?? pool) === id)?.pool_name ?? String(id);
+  const nameOfPool = (id: number) =>
+    pools.find(({ pool, pool_id }) => (pool_id ?? pool) === id)?.pool_name ?? String(id);
   return { metadata: nameOfPool(mdsmap.metadata_pool), data: mdsmap.data_pools.map(nameOfPool) };
 }
 
@@ -96,15 +138,22 @@ function beyondSpec(object: CephFilesystem, { metadata, data }: UsedPools): File
   const isMore = (pool: string) => !dataPoolsOf(object).includes(pool);
   const more = data.slice(1).filter(isMore);
   return [
-    ...(metadata === metadataPoolOf(object) ? [] : [{ type: "otherMetadataPool", pool: metadata } as const]),
-    ...data.slice(0, 1).flatMap((pool) => (isMore(pool) ? [{ type: "otherFirstPool", pool } as const] : [])),
+    ...(metadata === metadataPoolOf(object)
+      ? []
+      : [{ type: "otherMetadataPool", pool: metadata } as const]),
+    ...data
+      .slice(0, 1)
+      .flatMap((pool) => (isMore(pool) ? [{ type: "otherFirstPool", pool } as const] : [])),
     ...(more.length === 0 ? [] : [{ type: "morePools", pools: more } as const]),
   ];
 }
 
 async function make({ object }: World, { ceph }: Act, { map }: View): Promise<void> {
   if (!map.feature_flags.enable_multiple) await allowSeveralFilesystems(ceph);
-  await newFilesystem(ceph, nameOf(object), { metadata: metadataPoolOf(object), data: dataPoolsOf(object)[0] ?? "" });
+  await newFilesystem(ceph, nameOf(object), {
+    metadata: metadataPoolOf(object),
+    data: dataPoolsOf(object)[0] ?? "",
+  });
 }
 
 function wantedPools({ object, cluster }: World): [metadata: WantedPool, ...data: WantedPool[]] {

@@ -1,16 +1,39 @@
 import { nameOf, ranksOf, standbysOf } from "../../api/ceph-filesystem/ceph-filesystem.ts";
-import { type Filesystem, type MdsInfo, type MdsMap, setFilesystem, takenAway } from "../../ceph/commands/fs.ts";
+import {
+  type Filesystem,
+  type MdsInfo,
+  type MdsMap,
+  setFilesystem,
+  takenAway,
+} from "../../ceph/commands/fs.ts";
 import { failureOf } from "../../ceph/or-undefined.ts";
-import { blocked, done, recheck, recheckDelay, type StepOutcome, waiting } from "../../reconcile/pass/outcome.ts";
+import {
+  blocked,
+  done,
+  recheck,
+  recheckDelay,
+  type StepOutcome,
+  waiting,
+} from "../../reconcile/pass/outcome.ts";
 import type { Act } from "../../reconcile/pass/pass.ts";
-import { type FilesystemSettings, hasSettled, type MdsVersions, missingSettings, wantedSettings } from "./decide.ts";
+import {
+  type FilesystemSettings,
+  hasSettled,
+  type MdsVersions,
+  missingSettings,
+  wantedSettings,
+} from "./decide.ts";
 import { explainFilesystem, sayRanks } from "./explain.ts";
 import type { World } from "./observe.ts";
 import type { FilesystemReason } from "./reasons.ts";
 
 type Outcome = StepOutcome<FilesystemReason>;
 
-const settingNames = ["allow_standby_replay", "max_mds", "standby_count_wanted"] as const satisfies readonly (keyof FilesystemSettings)[];
+const settingNames = [
+  "allow_standby_replay",
+  "max_mds",
+  "standby_count_wanted",
+] as const satisfies readonly (keyof FilesystemSettings)[];
 
 interface RankInputs {
   readonly versions: MdsVersions;
@@ -34,10 +57,23 @@ export async function ensureRanks(
   const { mdsmap } = filesystem;
   // this check comes first, because setting max_mds would bring the file system back
   const taken = takenAway(mdsmap);
-  if (taken !== undefined) return blocked("FilesystemFailed", explainFilesystem(object, { type: "takenAway", how: taken }), recheck.repair);
+  if (taken !== undefined)
+    return blocked(
+      "FilesystemFailed",
+      explainFilesystem(object, { type: "takenAway", how: taken }),
+      recheck.repair,
+    );
   if (mdsmap.damaged.length > 0)
-    return blocked("FilesystemDamaged", explainFilesystem(object, { type: "damaged", ranks: mdsmap.damaged }), recheck.repair);
-  const wanted = wantedSettings({ ranks: ranksOf(object), standbys: standbysOf(object) }, versions, mdsmap);
+    return blocked(
+      "FilesystemDamaged",
+      explainFilesystem(object, { type: "damaged", ranks: mdsmap.damaged }),
+      recheck.repair,
+    );
+  const wanted = wantedSettings(
+    { ranks: ranksOf(object), standbys: standbysOf(object) },
+    versions,
+    mdsmap,
+  );
   const missing = missingSettings(wanted, mdsmap);
   const reason: FilesystemReason = versions === "alike" ? "ScalingMDSs" : "UpdatingMDSs";
   if (Object.keys(missing).length > 0 && !(await asSeen()))
@@ -47,14 +83,30 @@ export async function ensureRanks(
     const value = missing[setting];
     if (value === undefined) continue;
     // fewer MDSs than in the spec do not help an MDS with a warning, and a warning must not block an update
-    const isSure = setting === "max_mds" && (versions === "updating" || wanted.max_mds > mdsmap.max_mds);
+    const isSure =
+      setting === "max_mds" && (versions === "updating" || wanted.max_mds > mdsmap.max_mds);
     const error = await failureOf(setFilesystem(ceph, name, setting, value, { isSure }), "EPERM");
     if (error !== undefined)
-      refused.push(explainFilesystem(object, { type: "settingRefused", setting, value: String(value), words: error.words }));
+      refused.push(
+        explainFilesystem(object, {
+          type: "settingRefused",
+          setting,
+          value: String(value),
+          words: error.words,
+        }),
+      );
   }
-  const isAsked = versions === "alike" && mdsmap.in.length === ranksOf(object) && hasSettled(mdsmap, ranksOf(object));
-  if (isAsked && Object.keys(missing).length === 0 && standbys + away >= standbysOf(object)) return done;
-  return waiting(reason, [sayRanks(object, mdsmap, standbys, versions), ...refused].join("; "), recheckDelay(changedAt(mdsmap), now));
+  const isAsked =
+    versions === "alike" &&
+    mdsmap.in.length === ranksOf(object) &&
+    hasSettled(mdsmap, ranksOf(object));
+  if (isAsked && Object.keys(missing).length === 0 && standbys + away >= standbysOf(object))
+    return done;
+  return waiting(
+    reason,
+    [sayRanks(object, mdsmap, standbys, versions), ...refused].join("; "),
+    recheckDelay(changedAt(mdsmap), now),
+  );
 }
 
 function changedAt({ modified }: MdsMap): number | undefined {

@@ -6,7 +6,8 @@ import type { Meanings } from "../../reconcile/status/meanings.ts";
 /** Reasons of a CephFilesystem's conditions, in addition to those of every kind. */
 export const filesystemReasons = {
   WaitingForDaemons: {
-    meaning: "the Ceph version of the CephCluster's mons is not known yet, so the operator cannot create MDSs",
+    meaning:
+      "the Ceph version of the CephCluster's mons is not known yet, so the operator cannot create MDSs",
     helps: "see `kubectl describe cephcluster` for what the cluster waits for",
   },
   StartingMDSs: {
@@ -14,7 +15,8 @@ export const filesystemReasons = {
     helps: "fix the problem in the message",
   },
   UpdatingMDSs: {
-    meaning: "the operator is updating the MDSs one at a time, standbys first; the message says what the next one waits for",
+    meaning:
+      "the operator is updating the MDSs one at a time, standbys first; the message says what the next one waits for",
     helps: "fix the problem in the message, if there is one",
   },
   ScalingMDSs: {
@@ -28,28 +30,35 @@ export const filesystemReasons = {
   FilesystemRefused: {
     meaning:
       "Ceph refuses to create the file system or to add a pool to it; the message contains Ceph's error, or says that the pools are those of an earlier file system",
-    helps: "to get an earlier file system back, run the commands in the message; a pool with another name in the spec starts empty",
+    helps:
+      "to get an earlier file system back, run the commands in the message; a pool with another name in the spec starts empty",
   },
   PoolTaken: {
-    meaning: "a pool in the spec exists and belongs to another service or file system; the operator does not touch it",
+    meaning:
+      "a pool in the spec exists and belongs to another service or file system; the operator does not touch it",
     helps: "choose another pool name",
   },
   FilesystemConflict: {
-    meaning: "a file system with this name exists, and uses none of the pools in the spec; Ceph cannot replace its pools",
-    helps: "name its pools in the spec, or create a file system with another name and move the files",
+    meaning:
+      "a file system with this name exists, and uses none of the pools in the spec; Ceph cannot replace its pools",
+    helps:
+      "name its pools in the spec, or create a file system with another name and move the files",
   },
   FilesystemFailed: {
-    meaning: "a user has taken the file system offline (`ceph fs fail`, `ceph fs set <name> down true`); the operator does not change it",
+    meaning:
+      "a user has taken the file system offline (`ceph fs fail`, `ceph fs set <name> down true`); the operator does not change it",
     helps: "bring it back with `ceph fs set <name> joinable true`, or `… down false`",
   },
   FilesystemDamaged: {
     meaning: "a rank is marked damaged: its metadata cannot be read",
-    helps: "see Ceph's page on disaster recovery of CephFS; `ceph health detail` names what is damaged",
+    helps:
+      "see Ceph's page on disaster recovery of CephFS; `ceph health detail` names what is damaged",
   },
   SubvolumesUnknown: {
     meaning:
       "the file system is being deleted, but the operator cannot check it for subvolumes: no MDS serves it, a user has taken it offline, or the mgr module volumes does not respond",
-    helps: 'fix the problem in the message; or set the annotation `rook.io/force-deletion: "true"` to delete it with all its data',
+    helps:
+      'fix the problem in the message; or set the annotation `rook.io/force-deletion: "true"` to delete it with all its data',
   },
   ...poolReasons,
   ...mirroringReasons,

@@ -24,11 +24,19 @@ type Status = OwnStatus<CephFilesystem>;
  * Runs all steps in order: the MDSs, which start meanwhile; the pools and the file system on them; the ranks and standbys; mirroring. While the
  * deletion is blocked, a file system that is already gone, or whose removal has begun, is not created again.
  */
-export async function reconcileFilesystem(world: World, act: Act, { run, report }: Steps): Promise<Status> {
+export async function reconcileFilesystem(
+  world: World,
+  act: Act,
+  { run, report }: Steps,
+): Promise<Status> {
   const { object } = world;
   const view = await look(world, act);
   const isDeleting = object.metadata.deletionTimestamp !== undefined;
-  if (isDeleting && (view.filesystem === undefined || (await isBeingRemoved(world, act, view.filesystem)))) return {};
+  if (
+    isDeleting &&
+    (view.filesystem === undefined || (await isBeingRemoved(world, act, view.filesystem)))
+  )
+    return {};
   const problems = view.filesystem === undefined ? newFilesystemProblems(object) : [];
   if (problems.length > 0) {
     report(blocked("InvalidSpec", sayProblems(problems)));
@@ -42,19 +50,33 @@ export async function reconcileFilesystem(world: World, act: Act, { run, report 
   if (filesystem === undefined) return {};
   const standbys = standbysIn(view, object);
   await run("ranks", () =>
-    ensureRanks(world, act, filesystem, { versions: view.versions, standbys: standbys.length, away: away.length, asSeen: view.isAsSeen }),
+    ensureRanks(world, act, filesystem, {
+      versions: view.versions,
+      standbys: standbys.length,
+      away: away.length,
+      asSeen: view.isAsSeen,
+    }),
   );
   await run("surplus mdss", () => removeSurplus(world, act, { ...view, filesystem }));
   if (isServed(filesystem.mdsmap)) await run("csi group", () => ensureCsiGroup(world, act));
   const mirroring = await run("mirroring", () => ensureMirroring(world, act, filesystem));
   const token = (await ownTokenSecret(world, act, names.token(world.name)))?.metadata.name;
-  return { info: { ...infoOf(filesystem, standbys), ...(token ? { fsMirrorBootstrapPeerSecretName: token } : {}) }, ...mirroring.found };
+  return {
+    info: {
+      ...infoOf(filesystem, standbys),
+      ...(token ? { fsMirrorBootstrapPeerSecretName: token } : {}),
+    },
+    ...mirroring.found,
+  };
 }
 
 /** Its standby and standby-replay MDSs. */
 function standbysIn({ map }: View, object: CephFilesystem): string[] {
   return mdssOf(map)
-    .filter(({ name, state, laggy_since }) => state.startsWith("up:standby") && laggy_since === undefined && isMdsOf(object, name))
+    .filter(
+      ({ name, state, laggy_since }) =>
+        state.startsWith("up:standby") && laggy_since === undefined && isMdsOf(object, name),
+    )
     .map(({ name }) => name)
     .sort();
 }

@@ -16,7 +16,11 @@ export async function markRemoval(world: World, act: Act, permit: Permit): Promi
 }
 
 /** Whether an interrupted removal may have failed the file system. */
-export async function isBeingRemoved(world: World, act: Act, { mdsmap }: Filesystem): Promise<boolean> {
+export async function isBeingRemoved(
+  world: World,
+  act: Act,
+  { mdsmap }: Filesystem,
+): Promise<boolean> {
   if (mdsmap.flags_state.joinable) return false;
   const entities = await ownEntities(world, act);
   const keys = await Promise.all(entities.map((entity) => authGet(act.ceph, entity)));
@@ -26,5 +30,7 @@ export async function isBeingRemoved(world: World, act: Act, { mdsmap }: Filesys
 /** The Ceph users of the MDSs whose Secrets belong to this CephFilesystem: `mds.myfs-a`. */
 async function ownEntities({ namespace, owner }: World, { live }: Act): Promise<string[]> {
   const secrets = await live.list(Secret, { namespace, ownerUid: owner.uid });
-  return secrets.flatMap(({ metadata }) => names.mdsOfKeyring(metadata.name) ?? []).map((mds) => `mds.${mds}`);
+  return secrets
+    .flatMap(({ metadata }) => names.mdsOfKeyring(metadata.name) ?? [])
+    .map((mds) => `mds.${mds}`);
 }

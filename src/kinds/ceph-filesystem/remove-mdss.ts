@@ -11,7 +11,11 @@ import type { World } from "./observe.ts";
  * Names of all MDSs of this file system with a remaining Deployment, Secret or setting. It also finds what is deleted last, so that the
  * operator finishes an interrupted removal.
  */
-export async function mdssLeft({ object, namespace, owner }: World, { kube }: Act, config: readonly ConfigSetting[]): Promise<string[]> {
+export async function mdssLeft(
+  { object, namespace, owner }: World,
+  { kube }: Act,
+  config: readonly ConfigSetting[],
+): Promise<string[]> {
   const labels = { rook_cluster: namespace, app: mdsType.app };
   const [deployments, secrets] = await Promise.all([
     kube.list(Deployment, { namespace, labels }),
@@ -20,13 +24,20 @@ export async function mdssLeft({ object, namespace, owner }: World, { kube }: Ac
   const found = [
     ...deployments.flatMap(({ metadata }) => metadata.labels?.["mds"] ?? []),
     ...secrets.flatMap(({ metadata }) => names.mdsOfKeyring(metadata.name) ?? []),
-    ...config.filter(({ name }) => name === "mds_join_fs").flatMap(({ section }) => /^mds\.(.+)$/.exec(section)?.[1] ?? []),
+    ...config
+      .filter(({ name }) => name === "mds_join_fs")
+      .flatMap(({ section }) => /^mds\.(.+)$/.exec(section)?.[1] ?? []),
   ];
   return [...new Set(found)].filter((mds) => isMdsOf(object, mds)).sort();
 }
 
 /** Removes an MDS: first its Deployment; once its Pod is gone, its key, settings and Secret. Returns true when nothing is left. */
-export async function removeMds(world: World, act: Act, mds: string, config: readonly ConfigSetting[]): Promise<boolean> {
+export async function removeMds(
+  world: World,
+  act: Act,
+  mds: string,
+  config: readonly ConfigSetting[],
+): Promise<boolean> {
   const { namespace, owner } = world;
   const { ceph, live, kube } = act;
   const deployment = await live.get(Deployment, { namespace, name: names.mds(mds) });
@@ -34,15 +45,24 @@ export async function removeMds(world: World, act: Act, mds: string, config: rea
     await deleteStored(kube, Deployment, deployment);
     return false;
   }
-  const pods = await live.list(Pod, { namespace, labels: { rook_cluster: namespace, app: mdsType.app, mds } });
+  const pods = await live.list(Pod, {
+    namespace,
+    labels: { rook_cluster: namespace, app: mdsType.app, mds },
+  });
   if (pods.length > 0) return false;
   await removeDaemonUser(ceph, `mds.${mds}`);
   const section = `mds.${mds}`;
   // settings in the CephCluster's cephConfig belong to the CephCluster
   const said = world.cluster.spec.cephConfig?.[section] ?? {};
-  const ours = config.filter((each) => each.section === section && mdsSettingNames.includes(each.name) && said[each.name] === undefined);
+  const ours = config.filter(
+    (each) =>
+      each.section === section &&
+      mdsSettingNames.includes(each.name) &&
+      said[each.name] === undefined,
+  );
   for (const { name } of ours) await configRemove(ceph, section, name);
   const secret = await live.get(Secret, { namespace, name: names.keyring(mds) });
-  if (secret !== undefined && isOwnedBy(secret, owner.uid)) await deleteStored(kube, Secret, secret);
+  if (secret !== undefined && isOwnedBy(secret, owner.uid))
+    await deleteStored(kube, Secret, secret);
   return true;
 }

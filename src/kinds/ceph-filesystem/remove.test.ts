@@ -9,13 +9,30 @@ import type { PoolDetail } from "../../ceph/commands/pool.ts";
 import { Secret } from "../../kube/index.ts";
 
 test("the files in preserved pools keep a new CephFilesystem that Ceph refuses, until it is forced", async () => {
-  const world = await createSettledWorld({ nodes: 1, devices: { node1: ["sdb"] }, spec: oneNodeSpec });
+  const world = await createSettledWorld({
+    nodes: 1,
+    devices: { node1: ["sdb"] },
+    spec: oneNodeSpec,
+  });
   const metadata = { namespace: "rook-ceph", name: "myfs" };
   const pool = { replicated: { size: 1 } };
-  const pools = () => world.ceph.state()?.pools.flatMap(({ pool_name }) => (pool_name.startsWith("myfs") ? pool_name : []));
+  const pools = () =>
+    world.ceph
+      .state()
+      ?.pools.flatMap(({ pool_name }) => (pool_name.startsWith("myfs") ? pool_name : []));
   const createAndDelete = async (preservePoolsOnDelete: boolean) => {
-    const spec = { metadataPool: pool, dataPools: [pool], metadataServer: { activeCount: 1 }, preservePoolsOnDelete };
-    await world.kube.create(CephFilesystem, { apiVersion: "ceph.rook.io/v1", kind: "CephFilesystem", metadata, spec });
+    const spec = {
+      metadataPool: pool,
+      dataPools: [pool],
+      metadataServer: { activeCount: 1 },
+      preservePoolsOnDelete,
+    };
+    await world.kube.create(CephFilesystem, {
+      apiVersion: "ceph.rook.io/v1",
+      kind: "CephFilesystem",
+      metadata,
+      spec,
+    });
     await world.settle();
     await world.kube.delete(CephFilesystem, metadata);
     await world.settle();
@@ -24,27 +41,44 @@ test("the files in preserved pools keep a new CephFilesystem that Ceph refuses, 
   world.ceph.setObject("myfs-data0", "10000000000.00000000", []);
 
   await createAndDelete(false);
-  expect((await world.conditionOf(CephFilesystem, "myfs", "Ready"))?.message).toContain("objects of files in pool myfs-data0: 1;");
+  expect((await world.conditionOf(CephFilesystem, "myfs", "Ready"))?.message).toContain(
+    "objects of files in pool myfs-data0: 1;",
+  );
   expect(pools()).toEqual(["myfs-metadata", "myfs-data0"]);
 
-  await world.kube.mergePatch(CephFilesystem, metadata, { metadata: { annotations: { "rook.io/force-deletion": "true" } } });
+  await world.kube.mergePatch(CephFilesystem, metadata, {
+    metadata: { annotations: { "rook.io/force-deletion": "true" } },
+  });
   await world.settle();
   expect([await world.names(CephFilesystem), pools()]).toEqual([[], []]);
 });
 
 const replicated = { size: 1 };
-const plain = { metadataPool: { replicated }, dataPools: [{ replicated }], metadataServer: { activeCount: 1 } };
+const plain = {
+  metadataPool: { replicated },
+  dataPools: [{ replicated }],
+  metadataServer: { activeCount: 1 },
+};
 
 test("a file system stays if a deleted CephFilesystem only has its name, also if forced", async () => {
   const { world, put, force, remove, said } = await createScene();
   await put(CephFilesystem, "myfs", { ...plain, preserveFilesystemOnDelete: true });
   await remove(CephFilesystem, "myfs");
-  await put(CephFilesystem, "myfs", { ...plain, metadataPool: { name: "m", replicated }, dataPools: [{ name: "d", replicated }] });
+  await put(CephFilesystem, "myfs", {
+    ...plain,
+    metadataPool: { name: "m", replicated },
+    dataPools: [{ name: "d", replicated }],
+  });
   await force(CephFilesystem, "myfs");
   await remove(CephFilesystem, "myfs");
 
-  expect([world.ceph.state()?.fsMap.filesystems.has("myfs"), await world.names(CephFilesystem)]).toEqual([true, []]);
-  expect(said("Preserved")).toContainEqual(expect.stringContaining("it uses none of the pools of the spec"));
+  expect([
+    world.ceph.state()?.fsMap.filesystems.has("myfs"),
+    await world.names(CephFilesystem),
+  ]).toEqual([true, []]);
+  expect(said("Preserved")).toContainEqual(
+    expect.stringContaining("it uses none of the pools of the spec"),
+  );
 });
 
 test("a data pool that has left its file system is checked for files on its own", async () => {
@@ -55,12 +89,15 @@ test("a data pool that has left its file system is checked for files on its own"
   world.ceph.surround(async ({ prefix }, run) => {
     const answer = await run();
     if (prefix === "fs dump")
-      for (const { mdsmap } of (answer as FsMap).filesystems) Object.assign(mdsmap, { data_pools: mdsmap.data_pools.slice(0, 1) });
+      for (const { mdsmap } of (answer as FsMap).filesystems)
+        Object.assign(mdsmap, { data_pools: mdsmap.data_pools.slice(0, 1) });
     return answer;
   });
   await remove(CephFilesystem, "myfs");
 
-  expect((await ready(CephFilesystem, "myfs"))?.message).toContain("objects of files in pool myfs-data1: 1");
+  expect((await ready(CephFilesystem, "myfs"))?.message).toContain(
+    "objects of files in pool myfs-data1: 1",
+  );
 });
 
 test("a file system stays if its CephFilesystem names no data pool", async () => {
@@ -69,7 +106,10 @@ test("a file system stays if its CephFilesystem names no data pool", async () =>
   await put(CephFilesystem, "myfs", { ...plain, dataPools: [] });
   await remove(CephFilesystem, "myfs");
 
-  expect([world.ceph.state()?.fsMap.filesystems.has("myfs"), await world.names(CephFilesystem)]).toEqual([true, []]);
+  expect([
+    world.ceph.state()?.fsMap.filesystems.has("myfs"),
+    await world.names(CephFilesystem),
+  ]).toEqual([true, []]);
 });
 
 describe("a deleted file system under repair", () => {
@@ -83,13 +123,14 @@ describe("a deleted file system under repair", () => {
     const admin = world.ceph.admin();
     const fail = () => admin.command({ prefix: "fs fail", fs_name: "myfs" });
     const loseKeys = async () => {
-      for (const entity of ["mds.myfs-a", "mds.myfs-b"]) await admin.command({ prefix: "auth rm", entity });
+      for (const entity of ["mds.myfs-a", "mds.myfs-b"])
+        await admin.command({ prefix: "auth rm", entity });
     };
     const expectKept = async () => {
       await world.settle();
-      expect(JSON.stringify((await scene.get(CephFilesystem, "myfs"))?.status?.conditions)).toContain(
-        "objects of files in pool myfs-data0: 1",
-      );
+      expect(
+        JSON.stringify((await scene.get(CephFilesystem, "myfs"))?.status?.conditions),
+      ).toContain("objects of files in pool myfs-data0: 1");
       expect(scene.said("Destroying")).toEqual([]);
     };
     return { ...scene, admin, fail, loseKeys, expectKept };
@@ -107,7 +148,9 @@ describe("a deleted file system under repair", () => {
     const { world, expectKept } = await blockedScene({ preservePoolsOnDelete: true });
     world.ceph.surround(async ({ prefix }, run) => {
       const answer = await run();
-      if (prefix === "fs dump") for (const { mdsmap } of (answer as FsMap).filesystems) Object.assign(mdsmap, { in: [], info: {} });
+      if (prefix === "fs dump")
+        for (const { mdsmap } of (answer as FsMap).filesystems)
+          Object.assign(mdsmap, { in: [], info: {} });
       return answer;
     });
 
@@ -120,7 +163,8 @@ describe("a deleted file system under repair", () => {
     await admin.command({ prefix: "fs rm", fs_name: "myfs", yes_i_really_mean_it: true });
     world.ceph.surround(async ({ prefix }, run) => {
       const answer = await run();
-      const unmarked = (pool: PoolDetail) => (pool.pool_name === "myfs-data0" ? { ...pool, application_metadata: { cephfs: {} } } : pool);
+      const unmarked = (pool: PoolDetail) =>
+        pool.pool_name === "myfs-data0" ? { ...pool, application_metadata: { cephfs: {} } } : pool;
       return prefix === "osd pool ls" ? (answer as PoolDetail[]).map(unmarked) : answer;
     });
 
@@ -147,7 +191,8 @@ describe("a deleted file system under repair", () => {
     const admin = world.ceph.admin();
     await admin.command({ prefix: "fs set", fs_name: "myfs", var: "down", val: "true" });
     await world.settle();
-    for (const entity of ["mds.myfs-a", "mds.myfs-b"]) await admin.command({ prefix: "auth rm", entity });
+    for (const entity of ["mds.myfs-a", "mds.myfs-b"])
+      await admin.command({ prefix: "auth rm", entity });
     await remove(CephFilesystem, "myfs");
 
     expect(await ready(CephFilesystem, "myfs")).toMatchObject({ reason: "SubvolumesUnknown" });
@@ -162,7 +207,9 @@ test("an interrupted removal waits while Ceph cannot count the files, and then g
   });
   await remove(CephFilesystem, "myfs");
   let hasNumbers = false;
-  world.ceph.surround(async ({ prefix }, run) => (prefix === "df" && !hasNumbers ? { pools: [] } : run()));
+  world.ceph.surround(async ({ prefix }, run) =>
+    prefix === "df" && !hasNumbers ? { pools: [] } : run(),
+  );
   interrupt();
   expect(await ready(CephFilesystem, "myfs")).toMatchObject({ reason: "SubvolumesUnknown" });
 
@@ -185,18 +232,29 @@ test("a file system stays while the mgr cannot list its subvolumes", async () =>
 test("a file system stays for a subvolume in no group", async () => {
   const { world, put, remove, ready } = await createScene();
   await put(CephFilesystem, "myfs", plain);
-  await world.ceph.admin().command({ prefix: "fs subvolume create", vol_name: "myfs", sub_name: "home" });
+  await world.ceph
+    .admin()
+    .command({ prefix: "fs subvolume create", vol_name: "myfs", sub_name: "home" });
   await remove(CephFilesystem, "myfs");
 
-  expect((await ready(CephFilesystem, "myfs"))?.message).toContain("subvolumes in no group: [home]");
+  expect((await ready(CephFilesystem, "myfs"))?.message).toContain(
+    "subvolumes in no group: [home]",
+  );
 });
 
 test("the Secret of an MDS outlives a CephFilesystem that does not own it", async () => {
   const { world, put, remove } = await createScene();
   await put(CephFilesystem, "myfs", plain);
   const name = "rook-ceph-mds-myfs-a-keyring";
-  await world.kube.mergePatch(Secret, { namespace: "rook-ceph", name }, { metadata: { ownerReferences: null } });
+  await world.kube.mergePatch(
+    Secret,
+    { namespace: "rook-ceph", name },
+    { metadata: { ownerReferences: null } },
+  );
   await remove(CephFilesystem, "myfs");
 
-  expect([await world.names(CephFilesystem), await world.names(Secret)]).toEqual([[], expect.arrayContaining([name])]);
+  expect([await world.names(CephFilesystem), await world.names(Secret)]).toEqual([
+    [],
+    expect.arrayContaining([name]),
+  ]);
 });

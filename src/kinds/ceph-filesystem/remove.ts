@@ -1,7 +1,19 @@
-import { type CephFilesystem, dataPoolsOf, nameOf, names } from "../../api/ceph-filesystem/ceph-filesystem.ts";
+import {
+  type CephFilesystem,
+  dataPoolsOf,
+  nameOf,
+  names,
+} from "../../api/ceph-filesystem/ceph-filesystem.ts";
 import { CephFilesystemSubVolumeGroup } from "../../api/ceph-filesystem-subvolume-group/subvolume-group.ts";
 import { configDump } from "../../ceph/commands/config.ts";
-import { type Filesystem, failFilesystem, filesystemIn, fsDump, removeFilesystem, wasServed } from "../../ceph/commands/fs.ts";
+import {
+  type Filesystem,
+  failFilesystem,
+  filesystemIn,
+  fsDump,
+  removeFilesystem,
+  wasServed,
+} from "../../ceph/commands/fs.ts";
 import { poolDetails } from "../../ceph/commands/pool.ts";
 import { failureOf } from "../../ceph/or-undefined.ts";
 import { volumesOf } from "../../csi/observe/volumes.ts";
@@ -9,7 +21,13 @@ import { ownTokenSecret } from "../../pools/mirroring/tokens.ts";
 import { removePool } from "../../pools/remove-pool.ts";
 import type { ChildReason } from "../../reconcile/child-kind.ts";
 import { type Dependents, dependentObjects } from "../../reconcile/deletion/dependents.ts";
-import { deletionOf, gate, leaveOrWait, type Proof, type Refusal } from "../../reconcile/deletion/gate.ts";
+import {
+  deletionOf,
+  gate,
+  leaveOrWait,
+  type Proof,
+  type Refusal,
+} from "../../reconcile/deletion/gate.ts";
 import { isForced } from "../../reconcile/deletion/is-forced.ts";
 import { blocked, done, recheck, type StepOutcome, waiting } from "../../reconcile/pass/outcome.ts";
 import type { Act } from "../../reconcile/pass/pass.ts";
@@ -29,12 +47,25 @@ type Outcome = StepOutcome<ChildReason<FilesystemReason>> | Refusal;
  * What needs the MDSs, also if the file system is preserved: its CephFilesystemSubVolumeGroups, and its PersistentVolumes, which no node can
  * unmount without them. In a file system that is not preserved, the gate finds the volumes among its contents.
  */
-export async function filesystemDependents(world: World, { live }: Act): Promise<readonly Dependents[]> {
+export async function filesystemDependents(
+  world: World,
+  { live }: Act,
+): Promise<readonly Dependents[]> {
   const { object, namespace, name, cluster } = world;
-  const groups = await dependentObjects(live, CephFilesystemSubVolumeGroup, namespace, ({ spec }) => spec.filesystemName === name);
-  const waitsForVolumes = outlives(object) && !isForced(object) && cluster.spec.cleanupPolicy?.allowUninstallWithVolumes !== true;
+  const groups = await dependentObjects(
+    live,
+    CephFilesystemSubVolumeGroup,
+    namespace,
+    ({ spec }) => spec.filesystemName === name,
+  );
+  const waitsForVolumes =
+    outlives(object) &&
+    !isForced(object) &&
+    cluster.spec.cleanupPolicy?.allowUninstallWithVolumes !== true;
   const volumes = waitsForVolumes ? await volumesOf(live, world, name) : [];
-  return volumes.length === 0 ? groups : [...groups, { what: "PersistentVolume", count: volumes.length, names: volumes }];
+  return volumes.length === 0
+    ? groups
+    : [...groups, { what: "PersistentVolume", count: volumes.length, names: volumes }];
 }
 
 /**
@@ -59,7 +90,11 @@ export async function removeFilesystemOf(world: World, act: Act): Promise<Outcom
   const staying = left.filter((_, index) => gone[index] !== true);
   return staying.length === 0
     ? done
-    : waiting("Deleting", explainFilesystem(object, { type: "endingMdss", mdss: staying }), recheck.change);
+    : waiting(
+        "Deleting",
+        explainFilesystem(object, { type: "endingMdss", mdss: staying }),
+        recheck.change,
+      );
 }
 
 async function removeFromCeph(world: World, act: Act, filesystem: Filesystem): Promise<Outcome> {
@@ -75,25 +110,42 @@ async function removeFromCeph(world: World, act: Act, filesystem: Filesystem): P
   await markRemoval(world, act, permit);
   const token = await ownTokenSecret(world, act, names.token(name));
   if (token !== undefined) await disableMirroring(world, act, permit, { filesystem, token });
-  if (filesystem.mdsmap.flags_state.joinable || Object.keys(filesystem.mdsmap.info).length > 0) await failFilesystem(permit, name);
+  if (filesystem.mdsmap.flags_state.joinable || Object.keys(filesystem.mdsmap.info).length > 0)
+    await failFilesystem(permit, name);
   const error = await failureOf(removeFilesystem(permit, name), "EINVAL");
   if (error === undefined) return done;
-  return waiting("Deleting", explainFilesystem(object, { type: "removing", words: error.message }), recheck.change);
+  return waiting(
+    "Deleting",
+    explainFilesystem(object, { type: "removing", words: error.message }),
+    recheck.change,
+  );
 }
 
 /** Removes the pools that no file system uses. Those whose files no MDS of `former` has shown may have the files of an earlier one. */
-async function removePools({ object, name, ceph: { status } }: World, act: Act, former: Filesystem | undefined): Promise<Outcome> {
+async function removePools(
+  { object, name, ceph: { status } }: World,
+  act: Act,
+  former: Filesystem | undefined,
+): Promise<Outcome> {
   const { ceph } = act;
   const all = await poolDetails(ceph);
   const pools = poolsToRemove(object, all, await fsDump(ceph));
   const checked = former !== undefined && wasServed(former.mdsmap) ? former.mdsmap.data_pools : [];
-  const unchecked = all.filter(({ pool, pool_id, pool_name }) => pools.includes(pool_name) && !checked.includes(pool_id ?? pool ?? -1));
+  const unchecked = all.filter(
+    ({ pool, pool_id, pool_name }) =>
+      pools.includes(pool_name) && !checked.includes(pool_id ?? pool ?? -1),
+  );
   // to add a data pool to a recovered file system, a user first removes its mark
-  const withFiles = unchecked.filter(({ application_metadata }) => application_metadata["cephfs"]?.["metadata"] === undefined);
+  const withFiles = unchecked.filter(
+    ({ application_metadata }) => application_metadata["cephfs"]?.["metadata"] === undefined,
+  );
   if (pools.length === 0) return done;
   const permit = await gate(act, {
     what: `delete the pools of file system ${name}`,
-    request: object.spec.preservePoolsOnDelete === true ? { no: "preservePoolsOnDelete is set", wayOut: reuse } : requestOf(object),
+    request:
+      object.spec.preservePoolsOnDelete === true
+        ? { no: "preservePoolsOnDelete is set", wayOut: reuse }
+        : requestOf(object),
     ownership: { yes: "no other service or file system has them" },
     contents: async () => known(await filesIn({ ceph, status }, withFiles)),
     isForced: isForced(object),
@@ -102,7 +154,11 @@ async function removePools({ object, name, ceph: { status } }: World, act: Act, 
     const found = permit.dependents;
     return found.length === 0
       ? leaveOrWait(act, permit)
-      : blocked(permit.reason, explainFilesystem(object, { type: "filesLeft", found }), recheck.slowWork);
+      : blocked(
+          permit.reason,
+          explainFilesystem(object, { type: "filesLeft", found }),
+          recheck.slowWork,
+        );
   }
   for (const pool of pools) {
     const outcome = await removePool(permit, pool);
@@ -115,17 +171,24 @@ async function removePools({ object, name, ceph: { status } }: World, act: Act, 
 async function unknown(world: World, act: Act, why: string): Promise<Outcome> {
   const view = await look(world, act);
   // their keys would make an interrupted removal look like a repair
-  const needsMdss = view.filesystem !== undefined && !(await isBeingRemoved(world, act, view.filesystem));
+  const needsMdss =
+    view.filesystem !== undefined && !(await isBeingRemoved(world, act, view.filesystem));
   const { outcome } = needsMdss ? await ensureMdss(world, act, view) : { outcome: done };
   const more = "message" in outcome ? outcome.message : undefined;
-  return blocked("SubvolumesUnknown", explainFilesystem(world.object, { type: "contentsUnknown", why, more }), recheck.slowWork);
+  return blocked(
+    "SubvolumesUnknown",
+    explainFilesystem(world.object, { type: "contentsUnknown", why, more }),
+    recheck.slowWork,
+  );
 }
 
 const reuse = "its data stays in Ceph";
 
 /** Whether the user wants the file system to go with its object. */
 function requestOf(object: CephFilesystem): Proof {
-  return outlives(object) ? { no: "preserveFilesystemOnDelete is set, or the spec has no dataPools", wayOut: reuse } : deletionOf(object);
+  return outlives(object)
+    ? { no: "preserveFilesystemOnDelete is set, or the spec has no dataPools", wayOut: reuse }
+    : deletionOf(object);
 }
 
 /**
@@ -133,5 +196,7 @@ function requestOf(object: CephFilesystem): Proof {
  * operator adopted an existing file system. Rook does the same.
  */
 export function outlives(filesystem: CephFilesystem): boolean {
-  return filesystem.spec.preserveFilesystemOnDelete === true || dataPoolsOf(filesystem).length === 0;
+  return (
+    filesystem.spec.preserveFilesystemOnDelete === true || dataPoolsOf(filesystem).length === 0
+  );
 }

@@ -20,6 +20,12 @@ export function awayStandbys({ object, now }: World, { mdss, pods }: View): Away
   if (active.length < ranksOf(object) || !away.every(({ found }) => hasServed(found))) return [];
   return away.map(({ name, found }) => {
     const own = pods.filter(({ metadata }) => metadata.labels?.["mds"] === name);
-    return { name, trouble: found && isSettled(found, true) ? deploymentTrouble(found, own, { now, fields: mdsType.fields }) : undefined };
+    return {
+      name,
+      trouble:
+        found && isSettled(found, true)
+          ? deploymentTrouble(found, own, { now, fields: mdsType.fields })
+          : undefined,
+    };
   });
 }

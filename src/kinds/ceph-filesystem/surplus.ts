@@ -13,25 +13,40 @@ import { mdssLeft, removeMds } from "./remove-mdss.ts";
  * Removes surplus MDSs, once all wanted MDSs run and the surplus ranks have stopped. Standbys are removed at once; an MDS with a rank only
  * when Ceph confirms that another one can take over.
  */
-export async function removeSurplus(world: World, act: Act, view: View): Promise<StepOutcome<FilesystemReason>> {
+export async function removeSurplus(
+  world: World,
+  act: Act,
+  view: View,
+): Promise<StepOutcome<FilesystemReason>> {
   const { object } = world;
   const { ceph, live } = act;
   const config = await configDump(ceph);
   const wanted = mdsNamesOf(object);
-  const left = (await mdssLeft(world, act, config)).filter((mds) => !wanted.includes(mds) && !view.unmanaged.has(mds));
+  const left = (await mdssLeft(world, act, config)).filter(
+    (mds) => !wanted.includes(mds) && !view.unmanaged.has(mds),
+  );
   if (left.length === 0) return done;
-  const wait = (fact: SurplusFact) => waiting<FilesystemReason>("ScalingMDSs", explainSurplus(object, left, fact), recheck.settling);
+  const wait = (fact: SurplusFact) =>
+    waiting<FilesystemReason>("ScalingMDSs", explainSurplus(object, left, fact), recheck.settling);
   const away = view.mdss.find(({ isBack, name }) => !isBack && !view.unmanaged.has(name));
   if (away !== undefined) return wait({ type: "otherFirst", mds: away.name });
   const mdsmap = view.filesystem?.mdsmap;
-  if (mdsmap !== undefined && (mdsmap.max_mds > ranksOf(object) || !hasSettled(mdsmap, ranksOf(object))))
+  if (
+    mdsmap !== undefined &&
+    (mdsmap.max_mds > ranksOf(object) || !hasSettled(mdsmap, ranksOf(object)))
+  )
     return wait({ type: "ranksFirst" });
   // the cache may not contain yet that the spec wants them again
   const now = await live.get(CephFilesystem, { namespace: world.namespace, name: world.name });
   if (now?.metadata.generation !== object.metadata.generation) return wait({ type: "specChanged" });
 
-  const ranked = new Set(Object.values(mdsmap?.info ?? {}).flatMap(({ name, state }) => (state === "up:active" ? [name] : [])));
-  for (const mds of left.filter((each) => !ranked.has(each))) await removeMds(world, act, mds, config);
+  const ranked = new Set(
+    Object.values(mdsmap?.info ?? {}).flatMap(({ name, state }) =>
+      state === "up:active" ? [name] : [],
+    ),
+  );
+  for (const mds of left.filter((each) => !ranked.has(each)))
+    await removeMds(world, act, mds, config);
   const [first] = left.filter((each) => ranked.has(each));
   if (first !== undefined) {
     const verdict = await mdsOkToStop(ceph, [first]);

@@ -1,10 +1,22 @@
-import { CephNFS, logLevelOf, nfsApp, nfsPool, nodeIdOf, serversOf } from "../../api/ceph-nfs/ceph-nfs.ts";
+import {
+  CephNFS,
+  logLevelOf,
+  nfsApp,
+  nfsPool,
+  nodeIdOf,
+  serversOf,
+} from "../../api/ceph-nfs/ceph-nfs.ts";
 import type { BuiltImage } from "../../daemons/image/daemon-images.ts";
 import { appLabels, daemonLabels, daemonSelector } from "../../daemons/labels.ts";
 import type { DaemonContext } from "../../daemons/pod/context.ts";
 import { daemonDeployment } from "../../daemons/pod/daemon-deployment.ts";
 import { movablePod, withHostNetwork } from "../../daemons/pod/movable-pod.ts";
-import { containerPorts, serverProbes, serverService, withContainers } from "../../daemons/pod/other-program.ts";
+import {
+  containerPorts,
+  serverProbes,
+  serverService,
+  withContainers,
+} from "../../daemons/pod/other-program.ts";
 import { keyringVolume } from "../../daemons/pod/pod-parts.ts";
 import { type Deployment, isDnsLabel, type Named, type Service } from "../../kube/index.ts";
 import type { ChildDaemons } from "../../reconcile/daemons/child-daemons.ts";
@@ -20,9 +32,16 @@ const keyring = (server: string) => `${nfsApp}-${server}-keyring`;
 export function nfsServers(name: string): ChildDaemons<CephNFS, NfsReason> {
   return {
     kind: CephNFS,
-    type: { ...nfsType, caps: { mon: "allow r", osd: `allow rw pool=${nfsPool} namespace=${name}` } },
+    type: {
+      ...nfsType,
+      caps: { mon: "allow r", osd: `allow rw pool=${nfsPool} namespace=${name}` },
+    },
     plural: "NFS servers",
-    reasons: { noImage: "WaitingForDaemons", starting: "StartingServers", updating: "UpdatingServers" },
+    reasons: {
+      noImage: "WaitingForDaemons",
+      starting: "StartingServers",
+      updating: "UpdatingServers",
+    },
     ids: serversOf,
     labels: ({ metadata }) => ({ ceph_nfs: metadata.name }),
     keyring,
@@ -31,20 +50,42 @@ export function nfsServers(name: string): ChildDaemons<CephNFS, NfsReason> {
 }
 
 /** The labels of a server, and those that select it. They are Rook's: users' own Services select `ceph_nfs` and `instance`. */
-function labelsOf({ namespace, operatorNamespace }: DaemonContext, { metadata: { name } }: CephNFS, id: string) {
+function labelsOf(
+  { namespace, operatorNamespace }: DaemonContext,
+  { metadata: { name } }: CephNFS,
+  id: string,
+) {
   const own = { ceph_nfs: name, instance: id.slice(name.length + 1) };
   return {
-    labels: { ...daemonLabels({ namespace, clusterName: name, plural: CephNFS.plural, operatorNamespace, type: nfsType, id }), ...own },
+    labels: {
+      ...daemonLabels({
+        namespace,
+        clusterName: name,
+        plural: CephNFS.plural,
+        operatorNamespace,
+        type: nfsType,
+        id,
+      }),
+      ...own,
+    },
     selector: { ...daemonSelector(nfsType, namespace, id), ...own },
   };
 }
 
 /** The Deployment of a server, such as `my-nfs-a`. The context's owner is the CephNFS. */
-export function nfsDeployment(context: DaemonContext, nfs: CephNFS, id: string, image: BuiltImage): Named<Deployment> {
+export function nfsDeployment(
+  context: DaemonContext,
+  nfs: CephNFS,
+  id: string,
+  image: BuiltImage,
+): Named<Deployment> {
   const { server } = nfs.spec;
   const { name } = nfs.metadata;
   const [port, key, security] = [portOf(nfs), keyringVolume(keyring(id)), securityParts(nfs)];
-  const { settings, pod } = movablePod(server, { ...appLabels(nfsApp, context.namespace), ceph_nfs: name });
+  const { settings, pod } = movablePod(server, {
+    ...appLabels(nfsApp, context.namespace),
+    ceph_nfs: name,
+  });
   // the name is part of the Kerberos principal, and tells clients that a new Pod is the same server
   const hostname = `${context.namespace}-${name}`;
   const env = {
@@ -67,14 +108,21 @@ export function nfsDeployment(context: DaemonContext, nfs: CephNFS, id: string, 
     script: ganeshaScript,
     container: {
       args: ["-F", "-L", "STDERR", "-p", "/run/ganesha/ganesha.pid", "-N", logLevelOf(nfs)],
-      env: [...Object.entries(env).map(([variable, value]) => ({ name: variable, value })), ...security.env],
+      env: [
+        ...Object.entries(env).map(([variable, value]) => ({ name: variable, value })),
+        ...security.env,
+      ],
       ports: containerPorts({ nfs: port }),
       volumeMounts: [key.mount, ...security.mounts],
     },
     volumes: [key.volume, ...security.volumes],
   });
   // rpcinfo takes the port as two more bytes of the address
-  const alive = { exec: { command: ["rpcinfo", "-a", `127.0.0.1.${port >> 8}.${port & 255}`, "-T", "tcp", "nfs", "4"] } };
+  const alive = {
+    exec: {
+      command: ["rpcinfo", "-a", `127.0.0.1.${port >> 8}.${port & 255}`, "-T", "tcp", "nfs", "4"],
+    },
+  };
   return withContainers(deployment, (usual) => ({
     containers: [
       {

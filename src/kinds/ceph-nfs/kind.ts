@@ -21,9 +21,14 @@ export const nfsKind = defineChildKind<CephNFS>({
   daemonTypes: [nfsType],
   // only the keys depend on the name
   wantedDaemons: wantedDaemonsOf(nfsServers("")),
-  reads: [...daemonReads, { kind: Service, where: "homes", isLabelled: true }, { kind: Secret, where: "homes" }],
+  reads: [
+    ...daemonReads,
+    { kind: Service, where: "homes", isLabelled: true },
+    { kind: Secret, where: "homes" },
+  ],
   problems: nfsProblems,
   reconcile: reconcileNfs,
   pools: () => [nfsPool],
-  remove: (world, act) => removeDaemons(world, act, nfsServers(world.name), (id) => forgetServer(world, act, id)),
+  remove: (world, act) =>
+    removeDaemons(world, act, nfsServers(world.name), (id) => forgetServer(world, act, id)),
 });

@@ -11,7 +11,11 @@ const server = { active: 1 };
 
 test.each<[string, CephNFS["spec"], string[]]>([
   ["share", { server: { active: 1, logLevel: "debug" } }, []],
-  ["my.share", { server: { active: 0, logLevel: "loud" } }, ["metadata.name", "server.active", "server.logLevel"]],
+  [
+    "my.share",
+    { server: { active: 0, logLevel: "loud" } },
+    ["metadata.name", "server.active", "server.logLevel"],
+  ],
   ["share", { server, security: { sssd: {} } }, ["security.sssd.sidecar"]],
   [
     "share",
@@ -19,9 +23,11 @@ test.each<[string, CephNFS["spec"], string[]]>([
     ["security.kerberos.keytabFile.volumeSource", "security.kerberos.principalName"],
   ],
 ])("%s with %j has the problems %j", (name, spec, fields) => {
-  expect(nfsProblems({ apiVersion: "", kind: "", metadata: { namespace: "rook-ceph", name }, spec }).map(({ field }) => field)).toEqual(
-    fields,
-  );
+  expect(
+    nfsProblems({ apiVersion: "", kind: "", metadata: { namespace: "rook-ceph", name }, spec }).map(
+      ({ field }) => field,
+    ),
+  ).toEqual(fields);
 });
 
 test("leaves the pool to the CephBlockPool that manages it", async () => {
@@ -34,7 +40,9 @@ test("leaves the pool to the CephBlockPool that manages it", async () => {
   });
   await put(CephBlockPool, "builtin", { name: ".nfs", replicated: { size: 1 } });
   expect(await ready(CephNFS, "share")).toMatchObject({ status: "True" });
-  expect(world.ceph.state()?.entities.get("client.nfs-ganesha.share.a")?.caps["osd"]).toBe("allow rw pool=.nfs namespace=share");
+  expect(world.ceph.state()?.entities.get("client.nfs-ganesha.share.a")?.caps["osd"]).toBe(
+    "allow rw pool=.nfs namespace=share",
+  );
 });
 
 test("removes Rook's object for Kerberos with its include, and keeps the exports", async () => {
@@ -42,14 +50,17 @@ test("removes Rook's object for Kerberos with its include, and keeps the exports
   expect((await put(CephNFS, "share", { server }))?.message).toContain("No OSD serves pool .nfs");
   await world.kube.create(CephBlockPool, smallNfsPool);
   await world.settle();
-  const [ofKerberos, ofExport] = ['%url "rados://.nfs/share/kerberos"', '%url "rados://.nfs/share/export-1"'];
+  const [ofKerberos, ofExport] = [
+    '%url "rados://.nfs/share/kerberos"',
+    '%url "rados://.nfs/share/export-1"',
+  ];
   world.ceph.setObject(".nfs", "share/kerberos", []);
   world.ceph.setObject(".nfs", "share/conf-nfs.share", [ofKerberos, ofExport]);
 
   await world.settle();
-  expect([...(world.ceph.state()?.objects.values() ?? [])].flatMap((objects) => [...objects])).toEqual([
-    ["share/conf-nfs.share", [ofExport]],
-  ]);
+  expect(
+    [...(world.ceph.state()?.objects.values() ?? [])].flatMap((objects) => [...objects]),
+  ).toEqual([["share/conf-nfs.share", [ofExport]]]);
 });
 
 test("takes no server of a CephNFS with a longer name, and none with the label do-not-reconcile", async () => {
@@ -58,7 +69,11 @@ test("takes no server of a CephNFS with a longer name, and none with the label d
   await put(CephNFS, "share", { server: { active: 3 } });
   await put(CephNFS, "share-b", { server });
   const labels = { "ceph.rook.io/do-not-reconcile": "true" };
-  await world.kube.mergePatch(Deployment, { namespace: "rook-ceph", name: "rook-ceph-nfs-share-c" }, { metadata: { labels } });
+  await world.kube.mergePatch(
+    Deployment,
+    { namespace: "rook-ceph", name: "rook-ceph-nfs-share-c" },
+    { metadata: { labels } },
+  );
 
   await put(CephNFS, "share", { server });
   expect((await world.names(Deployment)).filter((name) => name.includes("nfs"))).toEqual(
@@ -77,7 +92,11 @@ test("a server restarts with a new key when the CephCluster rotates the keys of 
   const before = await observe();
 
   const security = { cephx: { daemon: { keyRotationPolicy: "KeyGeneration", keyGeneration: 2 } } };
-  await world.kube.mergePatch(CephCluster, { namespace: "rook-ceph", name: "rook-ceph" }, { spec: { security } });
+  await world.kube.mergePatch(
+    CephCluster,
+    { namespace: "rook-ceph", name: "rook-ceph" },
+    { spec: { security } },
+  );
 
   expect(await ready(CephNFS, "share")).toMatchObject({ status: "True" });
   expect((await observe()).key).not.toBe(before.key);

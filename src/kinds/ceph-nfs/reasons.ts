@@ -9,19 +9,23 @@ export const nfsReasons = {
     helps: "see `kubectl describe cephblockpool` for what it waits for",
   },
   PoolNotServed: {
-    meaning: "no OSD serves the pool `.nfs`, in which the servers keep their exports and their clients",
+    meaning:
+      "no OSD serves the pool `.nfs`, in which the servers keep their exports and their clients",
     helps: "add OSDs; or create a CephBlockPool with `name: .nfs` and a size that fits the cluster",
   },
   WaitingForDaemons: {
-    meaning: "the Ceph version of the CephCluster's mons is not known yet, so the operator cannot create servers",
+    meaning:
+      "the Ceph version of the CephCluster's mons is not known yet, so the operator cannot create servers",
     helps: "see `kubectl describe cephcluster` for what the cluster waits for",
   },
   StartingServers: {
-    meaning: "NFS servers are starting, or one has not come back; the message names it and its problem",
+    meaning:
+      "NFS servers are starting, or one has not come back; the message names it and its problem",
     helps: "fix the problem in the message",
   },
   UpdatingServers: {
-    meaning: "the operator is updating the NFS servers one at a time; the message says what the next one waits for",
+    meaning:
+      "the operator is updating the NFS servers one at a time; the message says what the next one waits for",
     helps: "fix the problem in the message, if there is one",
   },
   ...removalReasons,

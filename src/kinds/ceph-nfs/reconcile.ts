@@ -13,7 +13,11 @@ import { explainNfs } from "./explain.ts";
 import { ensureSharedObjects, forgetServer, type World } from "./shared-objects.ts";
 
 /** Runs all steps in order: what the servers share in Ceph, the servers with their Services, and the mgr's module for exports. */
-export async function reconcileNfs(world: World, act: Act, { run }: Steps): Promise<OwnStatus<CephNFS>> {
+export async function reconcileNfs(
+  world: World,
+  act: Act,
+  { run }: Steps,
+): Promise<OwnStatus<CephNFS>> {
   const { object, name } = world;
   const servers = nfsServers(name);
   const seen = await observeDaemons(world, act, servers);
@@ -23,7 +27,9 @@ export async function reconcileNfs(world: World, act: Act, { run }: Steps): Prom
   // a server that restarts without the pool does not come back
   if (isDone(shared)) await run("servers", () => ensureDaemons(world, act, servers, { seen }));
   await run("services", () => ensureServices(world, act, services));
-  await run("surplus servers", () => removeSurplusDaemons(world, act, servers, (id) => forgetServer(world, act, id)));
+  await run("surplus servers", () =>
+    removeSurplusDaemons(world, act, servers, (id) => forgetServer(world, act, id)),
+  );
   await run("mgr module", () => ensureModule(world, act));
   return {};
 }
@@ -31,5 +37,8 @@ export async function reconcileNfs(world: World, act: Act, { run }: Steps): Prom
 /** Servers serve their exports without the module, so Ready does not wait for it. */
 async function ensureModule(world: World, act: Act): Promise<StepResult> {
   const module = await ensureMgrModule(world, act, "nfs");
-  return { outcome: done, remarks: module.state === "refused" ? [explainNfs({ type: "noModule", why: module.why })] : [] };
+  return {
+    outcome: done,
+    remarks: module.state === "refused" ? [explainNfs({ type: "noModule", why: module.why })] : [],
+  };
 }

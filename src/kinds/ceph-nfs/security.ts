@@ -16,8 +16,20 @@ interface Mounted {
 }
 
 /** Nothing without a source. `subPath`: the volume provides this one file. */
-function mounted(name: string, source: Omit<Volume, "name"> | undefined, mountPath: string, subPath?: string): Mounted[] {
-  return source === undefined ? [] : [{ volume: { name, ...source }, mount: { name, mountPath, ...(subPath ? { subPath } : {}) } }];
+function mounted(
+  name: string,
+  source: Omit<Volume, "name"> | undefined,
+  mountPath: string,
+  subPath?: string,
+): Mounted[] {
+  return source === undefined
+    ? []
+    : [
+        {
+          volume: { name, ...source },
+          mount: { name, mountPath, ...(subPath ? { subPath } : {}) },
+        },
+      ];
 }
 
 const mountsOf = (all: readonly Mounted[]) => all.map(({ mount }) => mount);
@@ -35,15 +47,31 @@ export function securityParts({ spec }: CephNFS): SecurityParts {
   const { kerberos, sssd } = spec.security ?? {};
   const ofKerberos = [
     ...mounted("krb5-conf-d", kerberos?.configFiles?.volumeSource, krb5Folder),
-    ...mounted("krb5-keytab", kerberos?.keytabFile?.volumeSource, "/etc/krb5.keytab", "krb5.keytab"),
+    ...mounted(
+      "krb5-keytab",
+      kerberos?.keytabFile?.volumeSource,
+      "/etc/krb5.keytab",
+      "krb5.keytab",
+    ),
   ];
   // without files, the image has its own configuration
   const krb5 = kerberos?.configFiles?.volumeSource
     ? [{ name: "KRB5_CONF", value: `includedir ${krb5Folder}/\n[logging]\ndefault = STDERR\n` }]
     : [];
-  const env = [...krb5, ...(kerberos?.domainName ? [{ name: "IDMAPD_CONF", value: `[General]\nDomain = ${kerberos.domainName}\n` }] : [])];
+  const env = [
+    ...krb5,
+    ...(kerberos?.domainName
+      ? [{ name: "IDMAPD_CONF", value: `[General]\nDomain = ${kerberos.domainName}\n` }]
+      : []),
+  ];
   const sidecar = sssd?.sidecar;
-  if (sidecar === undefined) return { env, mounts: mountsOf(ofKerberos), volumes: ofKerberos.map(({ volume }) => volume), sidecars: [] };
+  if (sidecar === undefined)
+    return {
+      env,
+      mounts: mountsOf(ofKerberos),
+      volumes: ofKerberos.map(({ volume }) => volume),
+      sidecars: [],
+    };
 
   const shared = [
     ...ofKerberos,
@@ -52,7 +80,12 @@ export function securityParts({ spec }: CephNFS): SecurityParts {
   ];
   const all = [
     ...shared,
-    ...mounted("sssd-conf", sidecar.sssdConfigFile?.volumeSource, "/etc/sssd/sssd.conf", "sssd.conf"),
+    ...mounted(
+      "sssd-conf",
+      sidecar.sssdConfigFile?.volumeSource,
+      "/etc/sssd/sssd.conf",
+      "sssd.conf",
+    ),
     ...(sidecar.additionalFiles ?? []).flatMap(({ subPath, volumeSource }, index) =>
       mounted(`sssd-additional-${index}`, volumeSource, `/etc/sssd/rook-additional/${subPath}`),
     ),
@@ -61,14 +94,23 @@ export function securityParts({ spec }: CephNFS): SecurityParts {
     name: "sssd",
     image: sidecar.image,
     command: ["/bin/bash", "-c", sssdScript, "sssd"],
-    args: ["--interactive", "--logger=stderr", ...(sidecar.debugLevel ? [`--debug-level=${sidecar.debugLevel}`] : [])],
+    args: [
+      "--interactive",
+      "--logger=stderr",
+      ...(sidecar.debugLevel ? [`--debug-level=${sidecar.debugLevel}`] : []),
+    ],
     ...(krb5.length > 0 ? { env: krb5 } : {}),
-    ...(sidecar.resources && Object.keys(sidecar.resources).length > 0 ? { resources: sidecar.resources } : {}),
+    ...(sidecar.resources && Object.keys(sidecar.resources).length > 0
+      ? { resources: sidecar.resources }
+      : {}),
     terminationMessagePolicy: "FallbackToLogsOnError",
     volumeMounts: mountsOf(all),
   };
   return {
-    env: [...env, { name: "NSSWITCH_CONF", value: "passwd: files sss\ngroup: files sss\nnetgroup: sss\n" }],
+    env: [
+      ...env,
+      { name: "NSSWITCH_CONF", value: "passwd: files sss\ngroup: files sss\nnetgroup: sss\n" },
+    ],
     mounts: mountsOf(shared),
     volumes: all.map(({ volume }) => volume),
     sidecars: [container],

@@ -1,10 +1,20 @@
-import { CephNVMeOFGateway, gatewaysOf, nvmeofApp, portsOf } from "../../api/ceph-nvmeof-gateway/ceph-nvmeof-gateway.ts";
+import {
+  CephNVMeOFGateway,
+  gatewaysOf,
+  nvmeofApp,
+  portsOf,
+} from "../../api/ceph-nvmeof-gateway/ceph-nvmeof-gateway.ts";
 import type { BuiltImage } from "../../daemons/image/daemon-images.ts";
 import { appLabels, daemonLabels, daemonSelector } from "../../daemons/labels.ts";
 import type { DaemonContext } from "../../daemons/pod/context.ts";
 import { daemonDeployment } from "../../daemons/pod/daemon-deployment.ts";
 import { movablePod, withHostNetwork } from "../../daemons/pod/movable-pod.ts";
-import { containerPorts, serverProbes, serverService, withContainers } from "../../daemons/pod/other-program.ts";
+import {
+  containerPorts,
+  serverProbes,
+  serverService,
+  withContainers,
+} from "../../daemons/pod/other-program.ts";
 import { configVolume, keyringVolume } from "../../daemons/pod/pod-parts.ts";
 import { type Deployment, escapeReferences, type Named, type Service } from "../../kube/index.ts";
 import type { ChildDaemons } from "../../reconcile/daemons/child-daemons.ts";
@@ -23,18 +33,33 @@ export interface GatewayInputs {
 }
 
 /** The gateways, as far as they do not depend on `GatewayInputs`. */
-export const gateways: Readonly<Omit<ChildDaemons<CephNVMeOFGateway, NvmeofReason>, "deployment">> = {
-  kind: CephNVMeOFGateway,
-  type: nvmeofType,
-  plural: "gateways",
-  reasons: { noImage: "WaitingForDaemons", starting: "StartingGateways", updating: "UpdatingGateways" },
-  ids: gatewaysOf,
-  labels: ({ metadata }) => ({ "app.kubernetes.io/part-of": metadata.name }),
-  keyring: (id) => `${gatewayName(id)}-keyring`,
-};
+export const gateways: Readonly<Omit<ChildDaemons<CephNVMeOFGateway, NvmeofReason>, "deployment">> =
+  {
+    kind: CephNVMeOFGateway,
+    type: nvmeofType,
+    plural: "gateways",
+    reasons: {
+      noImage: "WaitingForDaemons",
+      starting: "StartingGateways",
+      updating: "UpdatingGateways",
+    },
+    ids: gatewaysOf,
+    labels: ({ metadata }) => ({ "app.kubernetes.io/part-of": metadata.name }),
+    keyring: (id) => `${gatewayName(id)}-keyring`,
+  };
 
-function labelsOf(context: DaemonContext, { metadata }: CephNVMeOFGateway, id: string): Record<string, string> {
-  return daemonLabels({ ...context, clusterName: metadata.name, plural: CephNVMeOFGateway.plural, type: nvmeofType, id });
+function labelsOf(
+  context: DaemonContext,
+  { metadata }: CephNVMeOFGateway,
+  id: string,
+): Record<string, string> {
+  return daemonLabels({
+    ...context,
+    clusterName: metadata.name,
+    plural: CephNVMeOFGateway.plural,
+    type: nvmeofType,
+    id,
+  });
 }
 
 /** The Deployment of a gateway, such as `nvmeof-a`. `image` is the gateway's, with the version of the cluster as its label. */
@@ -45,7 +70,11 @@ export function gatewayDeployment(
   { image, base }: { readonly image: BuiltImage; readonly base: Sections | undefined },
 ): Named<Deployment> {
   const { spec } = object;
-  const [ports, key, labels] = [portsOf(object), keyringVolume(gateways.keyring(id)), labelsOf(context, object, id)];
+  const [ports, key, labels] = [
+    portsOf(object),
+    keyringVolume(gateways.keyring(id)),
+    labelsOf(context, object, id),
+  ];
   const deployment = daemonDeployment(withHostNetwork(context, spec.hostNetwork), {
     type: nvmeofType,
     id,
@@ -62,7 +91,13 @@ export function gatewayDeployment(
   });
   return withContainers(deployment, (usual) => {
     // the gateway keeps the entry point and the working directory of its image
-    const { command: _command, workingDir: _workingDir, env = [], volumeMounts = [], ...shared } = usual;
+    const {
+      command: _command,
+      workingDir: _workingDir,
+      env = [],
+      volumeMounts = [],
+      ...shared
+    } = usual;
     const conf = { name: "GATEWAY_CONF", value: escapeReferences(gatewayConf(object, id, base)) };
     return {
       initContainers: [{ ...usual, name: "configure", env: [...env, conf] }],
@@ -81,7 +116,11 @@ export function gatewayDeployment(
           // SPDK maps memory and sets the priorities of its threads
           securityContext: { ...shared.securityContext, privileged: true },
           // nothing listens on the port for data until a subsystem has a listener
-          ...serverProbes(ports.gateway, { tcpSocket: { port: ports.gateway } }, spec.livenessProbe),
+          ...serverProbes(
+            ports.gateway,
+            { tcpSocket: { port: ports.gateway } },
+            spec.livenessProbe,
+          ),
         },
       ],
     };
@@ -89,7 +128,11 @@ export function gatewayDeployment(
 }
 
 /** The Service of a gateway. */
-export function gatewayService(context: DaemonContext, object: CephNVMeOFGateway, id: string): Named<Service> {
+export function gatewayService(
+  context: DaemonContext,
+  object: CephNVMeOFGateway,
+  id: string,
+): Named<Service> {
   return serverService(withHostNetwork(context, object.spec.hostNetwork), {
     name: gatewayName(id),
     labels: labelsOf(context, object, id),

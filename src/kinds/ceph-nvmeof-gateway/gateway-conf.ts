@@ -1,4 +1,8 @@
-import { type CephNVMeOFGateway, poolOf, portsOf } from "../../api/ceph-nvmeof-gateway/ceph-nvmeof-gateway.ts";
+import {
+  type CephNVMeOFGateway,
+  poolOf,
+  portsOf,
+} from "../../api/ceph-nvmeof-gateway/ceph-nvmeof-gateway.ts";
 import { gatewayName } from "./daemon-type.ts";
 
 /** Options by section. */
@@ -12,12 +16,16 @@ export function parseSections(text: string): Sections | number {
   const sections = new Map<string, Map<string, string>>();
   let options: Map<string, string> | undefined;
   for (const [index, line] of text.split("\n").entries()) {
-    const [, section, name, value = ""] = /^(?:\[([\w.-]+)\]$|([\w.-]+)\s*[=:](.*))/.exec(line.trim()) ?? [];
-    if (section !== undefined) options = sections.set(section, sections.get(section) ?? new Map()).get(section);
+    const [, section, name, value = ""] =
+      /^(?:\[([\w.-]+)\]$|([\w.-]+)\s*[=:](.*))/.exec(line.trim()) ?? [];
+    if (section !== undefined)
+      options = sections.set(section, sections.get(section) ?? new Map()).get(section);
     else if (name !== undefined && options !== undefined) options.set(name, value.trim());
     else if (!/^\s*(?:[#;]|$)/.test(line)) return index + 1;
   }
-  return Object.fromEntries([...sections].map(([section, each]) => [section, Object.fromEntries(each)]));
+  return Object.fromEntries(
+    [...sections].map(([section, each]) => [section, Object.fromEntries(each)]),
+  );
 }
 
 /** The values with which Rook's gateways run. */
@@ -41,8 +49,19 @@ function defaultsOf(object: CephNVMeOFGateway): Sections {
     },
     discovery: { addr: "0.0.0.0", port: ports.discovery },
     monitor: { port: ports.monitor },
-    mtls: { client_cert: "./client.crt", client_key: "./client.key", server_cert: "./server.crt", server_key: "./server.key" },
-    spdk: { bdevs_per_cluster: 32, mem_size: 4096, rpc_socket: "/var/tmp/spdk.sock", tgt_path: "/usr/local/bin/nvmf_tgt", timeout: "60.0" },
+    mtls: {
+      client_cert: "./client.crt",
+      client_key: "./client.key",
+      server_cert: "./server.crt",
+      server_key: "./server.key",
+    },
+    spdk: {
+      bdevs_per_cluster: 32,
+      mem_size: 4096,
+      rpc_socket: "/var/tmp/spdk.sock",
+      tgt_path: "/usr/local/bin/nvmf_tgt",
+      timeout: "60.0",
+    },
   };
 }
 
@@ -50,7 +69,11 @@ function defaultsOf(object: CephNVMeOFGateway): Sections {
  * The configuration of a gateway: `base` or the defaults, then `nvmeofConfig`, then what must match its entry in the mons and its key. Its
  * Pod replaces `@@POD_IP@@`.
  */
-export function gatewayConf(object: CephNVMeOFGateway, id: string, base = defaultsOf(object)): string {
+export function gatewayConf(
+  object: CephNVMeOFGateway,
+  id: string,
+  base = defaultsOf(object),
+): string {
   const { group, nvmeofConfig = {} } = object.spec;
   const identity = {
     gateway: { name: gatewayName(id), group },
@@ -65,8 +88,13 @@ export function gatewayConf(object: CephNVMeOFGateway, id: string, base = defaul
   const texts = [...sections].map(([section, layers]) => {
     const given = layers.flatMap(([, each]) => Object.entries(each));
     // the gateway ignores the letter case of options, and does not start if it finds one twice
-    const options = new Map(given.map(([name, value]) => [name.toLowerCase(), `${name} = ${value}\n`]));
+    const options = new Map(
+      given.map(([name, value]) => [name.toLowerCase(), `${name} = ${value}\n`]),
+    );
     return `[${section}]\n${[...options.values()].join("")}`;
   });
-  return texts.join("\n").replaceAll("@@POD_NAME@@", gatewayName(id)).replaceAll("@@ANA_GROUP@@", group);
+  return texts
+    .join("\n")
+    .replaceAll("@@POD_NAME@@", gatewayName(id))
+    .replaceAll("@@ANA_GROUP@@", group);
 }

@@ -19,9 +19,14 @@ export const nvmeofKind = defineChildKind<CephNVMeOFGateway>({
   daemonTypes: [gateways.type],
   // their image may come from Ceph; no type restarts after them, so none needs the list
   wantedDaemons: () => Promise.resolve([]),
-  reads: [...daemonReads, { kind: Service, where: "homes", isLabelled: true }, { kind: Secret, where: "homes" }],
+  reads: [
+    ...daemonReads,
+    { kind: Service, where: "homes", isLabelled: true },
+    { kind: Secret, where: "homes" },
+  ],
   problems: nvmeofProblems,
   reconcile: reconcileNvmeof,
   pools: ({ object }) => [poolOf(object)],
-  remove: (world, act) => removeDaemons(world, act, gateways, (id) => forgetGateway(world, act, id)),
+  remove: (world, act) =>
+    removeDaemons(world, act, gateways, (id) => forgetGateway(world, act, id)),
 });

@@ -8,21 +8,28 @@ export const nvmeofReasons = {
     meaning: "the pool of the gateways does not exist in Ceph",
     helps: "create a CephBlockPool with the name in `pool`, or with `spec.name: .nvmeof`",
   },
-  CephTooOld: { meaning: "the mons do not know NVMe-oF gateways", helps: "update the CephCluster to Ceph 20 or later" },
+  CephTooOld: {
+    meaning: "the mons do not know NVMe-oF gateways",
+    helps: "update the CephCluster to Ceph 20 or later",
+  },
   GatewayNotConfigured: {
-    meaning: "neither the spec nor Ceph names an image, or the ConfigMap of `configMapRef` is missing or unreadable",
+    meaning:
+      "neither the spec nor Ceph names an image, or the ConfigMap of `configMapRef` is missing or unreadable",
     helps: "follow the message",
   },
   WaitingForDaemons: {
-    meaning: "the Ceph version of the CephCluster's mons is not known yet, so the operator cannot create gateways",
+    meaning:
+      "the Ceph version of the CephCluster's mons is not known yet, so the operator cannot create gateways",
     helps: "see `kubectl describe cephcluster` for what the cluster waits for",
   },
   StartingGateways: {
-    meaning: "gateways are starting, or one has not come back; the message names it and its problem",
+    meaning:
+      "gateways are starting, or one has not come back; the message names it and its problem",
     helps: "fix the problem in the message",
   },
   UpdatingGateways: {
-    meaning: "the operator is updating the gateways one at a time; the message says what the next one waits for",
+    meaning:
+      "the operator is updating the gateways one at a time; the message says what the next one waits for",
     helps: "fix the problem in the message, if there is one",
   },
   ...removalReasons,

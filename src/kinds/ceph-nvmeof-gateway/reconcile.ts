@@ -1,5 +1,14 @@
-import { type CephNVMeOFGateway, gatewaysOf, poolOf } from "../../api/ceph-nvmeof-gateway/ceph-nvmeof-gateway.ts";
-import { createNvmeGateway, defaultGatewayImage, deleteNvmeGateway, nvmeGateways } from "../../ceph/commands/nvme-gateways.ts";
+import {
+  type CephNVMeOFGateway,
+  gatewaysOf,
+  poolOf,
+} from "../../api/ceph-nvmeof-gateway/ceph-nvmeof-gateway.ts";
+import {
+  createNvmeGateway,
+  defaultGatewayImage,
+  deleteNvmeGateway,
+  nvmeGateways,
+} from "../../ceph/commands/nvme-gateways.ts";
 import { poolDetails } from "../../ceph/commands/pool.ts";
 import { orUndefined, unlessAbsent } from "../../ceph/or-undefined.ts";
 import { ConfigMap } from "../../kube/index.ts";
@@ -22,24 +31,32 @@ type World = ChildWorld<CephNVMeOFGateway>;
 const groupOf = ({ object }: World) => ({ pool: poolOf(object), group: object.spec.group });
 
 /** Runs all steps in order: the group in Ceph, the image and the configuration, then the gateways with their Services. */
-export async function reconcileNvmeof(world: World, act: Act, { run }: Steps): Promise<OwnStatus<CephNVMeOFGateway>> {
+export async function reconcileNvmeof(
+  world: World,
+  act: Act,
+  { run }: Steps,
+): Promise<OwnStatus<CephNVMeOFGateway>> {
   const { object } = world;
   const { found: known } = await run("group", () => observeGroup(world, act));
   const { found: inputs } = await run("configuration", () => readInputs(world, act));
   if (known !== undefined && inputs !== undefined) {
     const daemons: ChildDaemons<CephNVMeOFGateway> = {
       ...gateways,
-      deployment: (context, of, id, { label }) => gatewayDeployment(context, of, id, { ...inputs, image: { image: inputs.image, label } }),
+      deployment: (context, of, id, { label }) =>
+        gatewayDeployment(context, of, id, { ...inputs, image: { image: inputs.image, label } }),
     };
     const seen = await observeDaemons(world, act, daemons);
     const configure = async (id: string) => {
-      if (!known.includes(gatewayName(id))) await createNvmeGateway(act.ceph, groupOf(world), gatewayName(id));
+      if (!known.includes(gatewayName(id)))
+        await createNvmeGateway(act.ceph, groupOf(world), gatewayName(id));
     };
     await run("gateways", () => ensureDaemons(world, act, daemons, { seen, configure }));
     const services = gatewaysOf(object).map((id) => gatewayService(seen.context, object, id));
     await run("services", () => ensureServices(world, act, services));
   }
-  await run("surplus gateways", () => removeSurplusDaemons(world, act, gateways, (id) => forgetGateway(world, act, id)));
+  await run("surplus gateways", () =>
+    removeSurplusDaemons(world, act, gateways, (id) => forgetGateway(world, act, id)),
+  );
   return {};
 }
 
@@ -48,19 +65,25 @@ function knownGateways(world: World, { ceph }: Act): Promise<readonly string[] |
   return orUndefined(nvmeGateways(ceph, groupOf(world)), "EINVAL");
 }
 
-async function observeGroup(world: World, act: Act): Promise<StepOutcome<NvmeofReason> | StepResult<readonly string[]>> {
+async function observeGroup(
+  world: World,
+  act: Act,
+): Promise<StepOutcome<NvmeofReason> | StepResult<readonly string[]>> {
   const found = await knownGateways(world, act);
   if (found === undefined) return blocked("CephTooOld", explainNvmeof({ type: "cephTooOld" }));
   const pool = poolOf(world.object);
   const hasPool = (await poolDetails(act.ceph)).some(({ pool_name }) => pool_name === pool);
-  return hasPool ? { outcome: done, found } : waiting("PoolMissing", explainNvmeof({ type: "poolMissing", pool }), recheck.slowWork);
+  return hasPool
+    ? { outcome: done, found }
+    : waiting("PoolMissing", explainNvmeof({ type: "poolMissing", pool }), recheck.slowWork);
 }
 
 async function readInputs(
   { object, namespace }: World,
   { kube, ceph }: Act,
 ): Promise<StepOutcome<NvmeofReason> | StepResult<GatewayInputs>> {
-  const lacks = (fact: NvmeofFact) => blocked("GatewayNotConfigured", explainNvmeof(fact), recheck.repair);
+  const lacks = (fact: NvmeofFact) =>
+    blocked("GatewayNotConfigured", explainNvmeof(fact), recheck.repair);
   const { configMapRef: configMap } = object.spec;
   const image = object.spec.image ?? (await unlessAbsent(defaultGatewayImage(ceph))) ?? "";
   if (image === "") return lacks({ type: "noImage" });
@@ -68,7 +91,9 @@ async function readInputs(
   const text = (await kube.get(ConfigMap, { namespace, name: configMap }))?.data?.["config"];
   if (text === undefined) return lacks({ type: "noConfig", configMap });
   const base = parseSections(text);
-  return typeof base === "number" ? lacks({ type: "badConfig", configMap, line: base }) : { outcome: done, found: { image, base } };
+  return typeof base === "number"
+    ? lacks({ type: "badConfig", configMap, line: base })
+    : { outcome: done, found: { image, base } };
 }
 
 /** Removes a gateway that has ended from its group, so that the others take over its namespaces for good. */

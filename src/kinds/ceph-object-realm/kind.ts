@@ -22,7 +22,9 @@ export const realmKind = defineChildKind<CephObjectRealm>({
   moreTriggers: (context) => [
     triggerMapped(Secret, (secret) => {
       const { name } = secret.metadata;
-      return name.endsWith("-keys") ? [{ namespace: namespaceOf(secret), name: name.slice(0, -"-keys".length) }] : [];
+      return name.endsWith("-keys")
+        ? [{ namespace: namespaceOf(secret), name: name.slice(0, -"-keys".length) }]
+        : [];
     }),
     triggerNeighbors(CephObjectZoneGroup, context),
   ],

@@ -6,7 +6,8 @@ import { pullReasons } from "../../rgw/multisite-reasons.ts";
 export const realmReasons = {
   ...pullReasons,
   PoolsMissing: {
-    meaning: "the pool `.rgw.root` does not serve yet, or the cluster has no pool whose settings it could copy",
+    meaning:
+      "the pool `.rgw.root` does not serve yet, or the cluster has no pool whose settings it could copy",
     helps: "wait for the OSDs, or create a CephObjectZone with `metadataPool`",
   },
   ...poolReasons,

@@ -1,4 +1,9 @@
-import { type CephObjectRealm, keysSecretOf, pullEndpointOf, realmSpecOf } from "../../api/ceph-object-realm/ceph-object-realm.ts";
+import {
+  type CephObjectRealm,
+  keysSecretOf,
+  pullEndpointOf,
+  realmSpecOf,
+} from "../../api/ceph-object-realm/ceph-object-realm.ts";
 import { getPeriod, getRealm, listRealms, radosgwAdmin } from "../../ceph/commands/rgw.ts";
 import { localZonesOf, type SystemKeys } from "../../ceph/commands/rgw-multisite.ts";
 import { createOnce, Secret } from "../../kube/index.ts";
@@ -17,27 +22,43 @@ type World = ChildWorld<CephObjectRealm>;
 export async function reconcileRealm(world: World, act: Act, { run }: Steps): Promise<object> {
   const url = pullEndpointOf(world.object);
   if (!isDone(await run("root pool", () => ensureRootPool(world, act)))) return {};
-  if (!isDone(await run("realm", () => (url === undefined ? createRealm(world, act) : copyRealm(world, act, url))))) return {};
+  if (
+    !isDone(
+      await run("realm", () =>
+        url === undefined ? createRealm(world, act) : copyRealm(world, act, url),
+      ),
+    )
+  )
+    return {};
   if (url === undefined) await run("realm keys", () => ensureKeys(world, act));
-  if (realmSpecOf(world.object).defaultRealm === true) await run("default realm", () => makeDefault(world, act));
+  if (realmSpecOf(world.object).defaultRealm === true)
+    await run("default realm", () => makeDefault(world, act));
   return {};
 }
 
 async function createRealm({ name }: World, { ceph }: Act): Promise<StepOutcome<never>> {
-  if ((await getRealm(ceph, name)) === undefined) await radosgwAdmin(ceph, "realm create", { realm: name });
+  if ((await getRealm(ceph, name)) === undefined)
+    await radosgwAdmin(ceph, "realm create", { realm: name });
   return done;
 }
 
 /** Pulls the realm once. Afterwards the master zone sends each new period, and this cluster does not depend on it. */
-async function copyRealm({ name, namespace }: World, act: Act, url: string): Promise<StepOutcome<PullReason>> {
-  return (await getPeriod(act.ceph, name))?.master_zone ? done : pull(act, { namespace, realm: name, url });
+async function copyRealm(
+  { name, namespace }: World,
+  act: Act,
+  url: string,
+): Promise<StepOutcome<PullReason>> {
+  return (await getPeriod(act.ceph, name))?.master_zone
+    ? done
+    : pull(act, { namespace, realm: name, url });
 }
 
 /** Creates the Secret if it is missing, and never changes it. */
 async function ensureKeys(world: World, act: Act): Promise<StepOutcome<PullReason>> {
   const { name, namespace, owner } = world;
   const key = { namespace, name: keysSecretOf(name) };
-  if ((await act.kube.get(Secret, key)) !== undefined) return (await readRealmKeys(act.kube, namespace, name)).outcome;
+  if ((await act.kube.get(Secret, key)) !== undefined)
+    return (await readRealmKeys(act.kube, namespace, name)).outcome;
   const secret = realmKeysSecret(key, owner, (await keysInUse(world, act)) ?? newKeys(act));
   await createOnce(() => act.kube.create(Secret, secret));
   return done;
@@ -46,7 +67,12 @@ async function ensureKeys(world: World, act: Act): Promise<StepOutcome<PullReaso
 /** A lost Secret gets the keys that the zones use, because other clusters have them too. */
 async function keysInUse({ name }: World, { ceph }: Act): Promise<SystemKeys | undefined> {
   const realm = await getRealm(ceph, name);
-  return realm && (await localZonesOf(ceph, realm.id)).map((zone) => zone.system_key).find(({ access_key }) => access_key !== "");
+  return (
+    realm &&
+    (await localZonesOf(ceph, realm.id))
+      .map((zone) => zone.system_key)
+      .find(({ access_key }) => access_key !== "")
+  );
 }
 
 function newKeys({ random }: Act): SystemKeys {

@@ -11,8 +11,15 @@ import { removeRootPool, rootStateOf } from "../../rgw/zone-pools.ts";
 type World = ChildWorld<CephObjectRealm>;
 
 /** The CephObjectZoneGroups of the realm. */
-export async function realmDependents({ name, namespace }: World, { live }: Act): Promise<Dependents[]> {
-  return objectDependents((await listIfInstalled(live, CephObjectZoneGroup, namespace)).filter(({ spec }) => spec.realm === name));
+export async function realmDependents(
+  { name, namespace }: World,
+  { live }: Act,
+): Promise<Dependents[]> {
+  return objectDependents(
+    (await listIfInstalled(live, CephObjectZoneGroup, namespace)).filter(
+      ({ spec }) => spec.realm === name,
+    ),
+  );
 }
 
 /** Removes the realm unless a zone of this cluster needs it, and then `.rgw.root` unless anything does. */

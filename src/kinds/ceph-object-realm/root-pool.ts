@@ -21,14 +21,26 @@ export async function ensureRootPool(world: ChildWorld, act: Act): Promise<StepO
   const pools = await poolDetails(act.ceph);
   const root = pools.find(({ pool_name }) => pool_name === rootPool);
   if (root !== undefined)
-    return (await isServing(pass, root)) ? done : waiting("PoolsMissing", explainRealm({ type: "rootNotServing" }), recheck.change);
+    return (await isServing(pass, root))
+      ? done
+      : waiting("PoolsMissing", explainRealm({ type: "rootNotServing" }), recheck.change);
 
   const ofZone = (await listIfInstalled(act.live, CephObjectZone, namespace))
     .flatMap(({ spec }) => givenPool(spec.metadataPool) ?? [])
     .find((spec) => !isErasureCoded(spec) && poolProblems(spec).length === 0);
   const replicated = pools.filter(({ type }) => type === 1);
-  const model = replicated[(await Promise.all(replicated.map((pool) => isServing(pass, pool)))).indexOf(true)];
+  const model =
+    replicated[(await Promise.all(replicated.map((pool) => isServing(pass, pool)))).indexOf(true)];
   const spec = ofZone ?? (model && (await specOfCopies(act.ceph, model)));
-  if (spec === undefined) return waiting("PoolsMissing", explainRealm({ type: "noModelPool" }), recheck.settling);
-  return (await ensurePool(pass, { name: rootPool, application: "rgw", spec, ...clusterDefaultsOf(cluster), initialPgs: 8 })).outcome;
+  if (spec === undefined)
+    return waiting("PoolsMissing", explainRealm({ type: "noModelPool" }), recheck.settling);
+  return (
+    await ensurePool(pass, {
+      name: rootPool,
+      application: "rgw",
+      spec,
+      ...clusterDefaultsOf(cluster),
+      initialPgs: 8,
+    })
+  ).outcome;
 }

@@ -1,4 +1,7 @@
-import { CephObjectStoreAccount, rootSecretOf } from "../../api/ceph-object-store-account/ceph-object-store-account.ts";
+import {
+  CephObjectStoreAccount,
+  rootSecretOf,
+} from "../../api/ceph-object-store-account/ceph-object-store-account.ts";
 import { CephObjectStoreUser } from "../../api/ceph-object-store-user/ceph-object-store-user.ts";
 import { isDnsSubdomain, Secret } from "../../kube/index.ts";
 import { defineChildKind } from "../../reconcile/child-kind.ts";
@@ -22,15 +25,20 @@ export const storeAccountKind = defineChildKind<CephObjectStoreAccount>({
   problems: (account) => {
     const { store, name = account.metadata.name, rootUser } = account.spec;
     return [
-      ...(isDnsSubdomain(store) ? [] : [{ field: "store", value: store, message: "it must be the name of a CephObjectStore" }]),
-      ...(name.trim() === name ? [] : [{ field: "name", value: name, message: "it must not begin or end with a space" }]),
+      ...(isDnsSubdomain(store)
+        ? []
+        : [{ field: "store", value: store, message: "it must be the name of a CephObjectStore" }]),
+      ...(name.trim() === name
+        ? []
+        : [{ field: "name", value: name, message: "it must not begin or end with a space" }]),
       ...(rootUser?.skipCreate === true || isDnsSubdomain(rootSecretOf(account))
         ? []
         : [
             {
               field: "rootUser",
               value: rootUser,
-              message: "the name of the object is too long for that of a Secret; choose a shorter one",
+              message:
+                "the name of the object is too long for that of a Secret; choose a shorter one",
             },
           ]),
     ];

@@ -1,4 +1,7 @@
-import { accountIdOf, type CephObjectStoreAccount } from "../../api/ceph-object-store-account/ceph-object-store-account.ts";
+import {
+  accountIdOf,
+  type CephObjectStoreAccount,
+} from "../../api/ceph-object-store-account/ceph-object-store-account.ts";
 import type { Ceph } from "../../ceph/ceph.ts";
 import { getAccount, type RgwAccount } from "../../ceph/gateway/accounts.ts";
 import { type Gateway, refusalCode } from "../../ceph/gateway/gateway.ts";
@@ -34,8 +37,16 @@ export async function observeAccount(
  * Rook and earlier releases have set no mark. There, the object's UID must show in the account's id or as that of its root user; without a
  * root user, only Rook's proof is left, the id in the status, which a copy of the object lacks.
  */
-function isCreator(object: CephObjectStoreAccount, account: RgwAccount, root: RgwUser | undefined): boolean {
+function isCreator(
+  object: CephObjectStoreAccount,
+  account: RgwAccount,
+  root: RgwUser | undefined,
+): boolean {
   if (markIn([account.email]) !== undefined) return account.email === ownerMark(object);
   if (hasMark(root, adoptionMark(object))) return false;
-  return object.spec.accountID === undefined || root?.account_id === account.id || object.status?.accountID === account.id;
+  return (
+    object.spec.accountID === undefined ||
+    root?.account_id === account.id ||
+    object.status?.accountID === account.id
+  );
 }

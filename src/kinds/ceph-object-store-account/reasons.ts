@@ -6,16 +6,19 @@ import { storeReasons } from "../../rgw/find-gateway.ts";
 export const storeAccountReasons = {
   ...storeReasons,
   AccountsNotSupported: {
-    meaning: "the gateways run a Ceph version without accounts, or do not let the operator read them",
+    meaning:
+      "the gateways run a Ceph version without accounts, or do not let the operator read them",
     helps: "update Ceph to 20.2 or later",
   },
   AccountTaken: {
-    meaning: "the store has another account with this id or name, or the account has another user with the name of the root user",
+    meaning:
+      "the store has another account with this id or name, or the account has another user with the name of the root user",
     helps: "change what the message names",
   },
   AccountInUse: {
     meaning: "a user has deleted it, but the account has users or buckets that no object describes",
-    helps: "list them with `radosgw-admin`; the account stays until their owners have removed or moved them",
+    helps:
+      "list them with `radosgw-admin`; the account stays until their owners have removed or moved them",
   },
   ...handOutReasons,
 } as const satisfies Meanings;

@@ -1,4 +1,8 @@
-import { accountIdOf, CephObjectStoreAccount, rootSecretOf } from "../../api/ceph-object-store-account/ceph-object-store-account.ts";
+import {
+  accountIdOf,
+  CephObjectStoreAccount,
+  rootSecretOf,
+} from "../../api/ceph-object-store-account/ceph-object-store-account.ts";
 import { createAccount, renameAccount } from "../../ceph/gateway/accounts.ts";
 import { type Gateway, refusalCode, unlessRefused } from "../../ceph/gateway/gateway.ts";
 import { type RgwUser, usableKeysOf } from "../../ceph/gateway/users.ts";
@@ -20,9 +24,15 @@ import { removeRootUser } from "./remove.ts";
 type World = ChildWorld<CephObjectStoreAccount>;
 
 /** Runs all steps in order: the account, its root user, and that user's Secret. */
-export async function reconcileAccount(world: World, act: Act, { run, hold }: HoldingSteps): Promise<OwnStatus<CephObjectStoreAccount>> {
+export async function reconcileAccount(
+  world: World,
+  act: Act,
+  { run, hold }: HoldingSteps,
+): Promise<OwnStatus<CephObjectStoreAccount>> {
   const { object, namespace } = world;
-  const { found: reached } = await run("store", () => reachStore(act.kube, { namespace, name: object.spec.store }));
+  const { found: reached } = await run("store", () =>
+    reachStore(act.kube, { namespace, name: object.spec.store }),
+  );
   if (reached === undefined) return { accountID: object.status?.accountID };
   const { gateway } = reached;
   const { found: seen } = await run("account lookup", () => admit(world, act, gateway));
@@ -30,7 +40,8 @@ export async function reconcileAccount(world: World, act: Act, { run, hold }: Ho
   await hold();
   const isEnsured = isDone(await run("account", () => ensureAccount(world, act, gateway, seen)));
   // Rook takes the id in the status as proof that the account is this object's
-  const accountID = seen.isOwn || (seen.account === undefined && isEnsured) ? accountIdOf(object) : undefined;
+  const accountID =
+    seen.isOwn || (seen.account === undefined && isEnsured) ? accountIdOf(object) : undefined;
   if (!isEnsured) return { accountID };
   if (object.spec.rootUser?.skipCreate === true) {
     await run("root user removal", () => dropRootUser(world, act, gateway, seen.root));
@@ -43,21 +54,43 @@ export async function reconcileAccount(world: World, act: Act, { run, hold }: Ho
 const taken = (fact: AccountFact) => blocked("AccountTaken", explainAccount(fact), recheck.repair);
 
 /** Finds the account, if it exists; nothing if the object must not enter it, because a root user gets all its buckets. */
-async function admit({ object, namespace }: World, { kube, ceph }: Act, gateway: Gateway): Promise<StepResult<SeenAccount>> {
+async function admit(
+  { object, namespace }: World,
+  { kube, ceph }: Act,
+  gateway: Gateway,
+): Promise<StepResult<SeenAccount>> {
   const id = accountIdOf(object);
   const found = await unlessRefused(observeAccount(ceph, gateway, object), "AccessDenied");
   if (found === undefined)
-    return { outcome: blocked("AccountsNotSupported", explainAccount({ type: "denied", store: gateway.store }), recheck.repair) };
+    return {
+      outcome: blocked(
+        "AccountsNotSupported",
+        explainAccount({ type: "denied", store: gateway.store }),
+        recheck.repair,
+      ),
+    };
   if (found === "unsupported")
-    return { outcome: blocked("AccountsNotSupported", explainAccount({ type: "tooOld", store: gateway.store }), recheck.refusal) };
+    return {
+      outcome: blocked(
+        "AccountsNotSupported",
+        explainAccount({ type: "tooOld", store: gateway.store }),
+        recheck.refusal,
+      ),
+    };
   if (found.isOwn) return { outcome: done, found };
-  const holders = (await kube.list(CephObjectStoreAccount, { namespace })).filter((each) => hasFinalizer(CephObjectStoreAccount, each));
-  const hasRival = olderOf(object, holders, (each) => `${each.spec.store} ${accountIdOf(each)}`) !== undefined;
+  const holders = (await kube.list(CephObjectStoreAccount, { namespace })).filter((each) =>
+    hasFinalizer(CephObjectStoreAccount, each),
+  );
+  const hasRival =
+    olderOf(object, holders, (each) => `${each.spec.store} ${accountIdOf(each)}`) !== undefined;
   // a restored object says with its finalizer that it means the account that exists; from then on, its root user says so too
   const hasEntered = hasFinalizer(CephObjectStoreAccount, object) || found.root?.account_id === id;
   const isStranger = found.account !== undefined && !hasEntered;
   if (isStranger || hasRival) return { outcome: taken({ type: "idTaken", id }) };
-  const remarks = found.account === undefined ? [] : [explainAccount({ type: "adopted", id, mark: ownerMark(object) })];
+  const remarks =
+    found.account === undefined
+      ? []
+      : [explainAccount({ type: "adopted", id, mark: ownerMark(object) })];
   return { outcome: done, found, remarks };
 }
 
@@ -68,23 +101,41 @@ async function ensureAccount(
   gateway: Gateway,
   { account, isOwn }: SeenAccount,
 ): Promise<StepOutcome<string>> {
-  const wanted = { id: accountIdOf(object), name: object.spec.name ?? name, email: account?.email ? undefined : ownerMark(object) };
+  const wanted = {
+    id: accountIdOf(object),
+    name: object.spec.name ?? name,
+    email: account?.email ? undefined : ownerMark(object),
+  };
   try {
     if (account === undefined) await createAccount(ceph, gateway, wanted);
-    else if (isOwn && (account.name !== wanted.name || wanted.email !== undefined)) await renameAccount(ceph, gateway, wanted);
+    else if (isOwn && (account.name !== wanted.name || wanted.email !== undefined))
+      await renameAccount(ceph, gateway, wanted);
     return done;
   } catch (error) {
-    if (!["AccountAlreadyExists", "BucketAlreadyExists"].includes(refusalCode(error) ?? "")) throw error;
+    if (!["AccountAlreadyExists", "BucketAlreadyExists"].includes(refusalCode(error) ?? ""))
+      throw error;
     return taken({ type: "nameTaken", name: wanted.name });
   }
 }
 
 /** Its id is the UID of the object, as with Rook. */
-async function ensureRootUser(world: World, act: Act, { store, gateway }: ReachedStore, seen: SeenAccount): Promise<StepOutcome<string>> {
+async function ensureRootUser(
+  world: World,
+  act: Act,
+  { store, gateway }: ReachedStore,
+  seen: SeenAccount,
+): Promise<StepOutcome<string>> {
   const { object, name, namespace, owner } = world;
   const displayName = object.spec.rootUser?.displayName ?? `root-${name}`.slice(0, 64);
   const mark = seen.isOwn || seen.account === undefined ? undefined : adoptionMark(object);
-  const wanted = { uid: owner.uid, displayName, mark, hasKey: true, accountId: accountIdOf(object), isRoot: true } as const;
+  const wanted = {
+    uid: owner.uid,
+    displayName,
+    mark,
+    hasKey: true,
+    accountId: accountIdOf(object),
+    isRoot: true,
+  } as const;
   try {
     const user = await ensureRgwUser(act.ceph, gateway, wanted, seen.root);
     if (user === undefined) return notYet;
@@ -93,18 +144,30 @@ async function ensureRootUser(world: World, act: Act, { store, gateway }: Reache
       cephObjectStoreName: labelValue(gateway.store),
       cephObjectStoreNamespace: namespace,
     };
-    return await handOut(world, act, Secret, userSecret(store, usableKeysOf(user), { name: rootSecretOf(object), labels }));
+    return await handOut(
+      world,
+      act,
+      Secret,
+      userSecret(store, usableKeysOf(user), { name: rootSecretOf(object), labels }),
+    );
   } catch (error) {
     if (refusalCode(error) !== "UserAlreadyExists") throw error;
     return taken({ type: "rootNameTaken", name: displayName });
   }
 }
 
-async function dropRootUser({ object, namespace, owner }: World, act: Act, gateway: Gateway, root?: RgwUser): Promise<StepOutcome<never>> {
+async function dropRootUser(
+  { object, namespace, owner }: World,
+  act: Act,
+  gateway: Gateway,
+  root?: RgwUser,
+): Promise<StepOutcome<never>> {
   const { kube } = act;
-  if (root !== undefined) await removeRootUser(act, gateway, root, { yes: "spec.rootUser.skipCreate is true" });
+  if (root !== undefined)
+    await removeRootUser(act, gateway, root, { yes: "spec.rootUser.skipCreate is true" });
   const key = { namespace, name: rootSecretOf(object) };
   const secret = await kube.get(Secret, key);
-  if (secret !== undefined && isOwnedBy(secret, owner.uid)) await kube.delete(Secret, key, { uid: secret.metadata.uid });
+  if (secret !== undefined && isOwnedBy(secret, owner.uid))
+    await kube.delete(Secret, key, { uid: secret.metadata.uid });
   return done;
 }

@@ -1,11 +1,20 @@
-import { accountIdOf, type CephObjectStoreAccount } from "../../api/ceph-object-store-account/ceph-object-store-account.ts";
+import {
+  accountIdOf,
+  type CephObjectStoreAccount,
+} from "../../api/ceph-object-store-account/ceph-object-store-account.ts";
 import { CephObjectStoreUser } from "../../api/ceph-object-store-user/ceph-object-store-user.ts";
 import { listAccountUsers, removeAccount } from "../../ceph/gateway/accounts.ts";
 import { listBuckets, purgeBucket } from "../../ceph/gateway/buckets.ts";
 import { type Gateway, refusalCode } from "../../ceph/gateway/gateway.ts";
 import { type RgwUser, removeUser, usableKeysOf } from "../../ceph/gateway/users.ts";
 import type { Dependents } from "../../reconcile/deletion/dependents.ts";
-import { deletionOf, gate, leaveOrWait, nothing, type Proof } from "../../reconcile/deletion/gate.ts";
+import {
+  deletionOf,
+  gate,
+  leaveOrWait,
+  nothing,
+  type Proof,
+} from "../../reconcile/deletion/gate.ts";
 import { isForced } from "../../reconcile/deletion/is-forced.ts";
 import { blocked, done, recheck, type StepOutcome } from "../../reconcile/pass/outcome.ts";
 import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
@@ -22,7 +31,11 @@ export function removeStoreAccount(world: World, act: Act): Promise<StepOutcome<
   return removeFromStore(act, store, ({ gateway }) => removeOwnAccount(world, act, gateway));
 }
 
-async function removeOwnAccount(world: World, act: Act, gateway: Gateway): Promise<StepOutcome<string>> {
+async function removeOwnAccount(
+  world: World,
+  act: Act,
+  gateway: Gateway,
+): Promise<StepOutcome<string>> {
   const { object, owner } = world;
   const seen = await observeAccount(act.ceph, gateway, object);
   if (seen === "unsupported" || seen.account === undefined) return done;
@@ -33,7 +46,10 @@ async function removeOwnAccount(world: World, act: Act, gateway: Gateway): Promi
     request: deletionOf(object),
     ownership: isOwn
       ? { yes: "the account was created for it" }
-      : { no: "the account was not created for this object", wayOut: "it stays in the store with its users and buckets" },
+      : {
+          no: "the account was not created for this object",
+          wayOut: "it stays in the store with its users and buckets",
+        },
     dependents: () => membersOf(world, act, gateway, root),
     // only the root user can list them; without one, RGW refuses to remove an account with buckets
     contents: () => bucketsOf(act.ceph, gateway, owner.uid),
@@ -44,7 +60,9 @@ async function removeOwnAccount(world: World, act: Act, gateway: Gateway): Promi
     return leaveOrWait(act, permit);
   }
   // a bucket that has appeared since the gate has asked must not go without force
-  if (isForced(object)) for (const bucket of await listBuckets(act.ceph, gateway, owner.uid)) await purgeBucket(permit, gateway, bucket);
+  if (isForced(object))
+    for (const bucket of await listBuckets(act.ceph, gateway, owner.uid))
+      await purgeBucket(permit, gateway, bucket);
   if (root !== undefined) await removeUser(permit, gateway, owner.uid);
   try {
     await removeAccount(permit, gateway, id);
@@ -61,12 +79,19 @@ async function removeOwnAccount(world: World, act: Act, gateway: Gateway): Promi
 }
 
 /** The users in the account. Only its root user can list those that have no object. */
-async function membersOf({ object, namespace, name }: World, act: Act, gateway: Gateway, root: RgwUser | undefined): Promise<Dependents[]> {
+async function membersOf(
+  { object, namespace, name }: World,
+  act: Act,
+  gateway: Gateway,
+  root: RgwUser | undefined,
+): Promise<Dependents[]> {
   const users = (await act.live.list(CephObjectStoreUser, { namespace }))
     .filter(({ spec }) => spec.accountRef?.name === name && spec.store === object.spec.store)
     .map(({ metadata }) => metadata.name);
   const [keys] = root === undefined ? [] : usableKeysOf(root);
-  const others = (keys === undefined ? [] : await listAccountUsers(act.ceph, { ...gateway, keys })).filter((id) => !users.includes(id));
+  const others = (
+    keys === undefined ? [] : await listAccountUsers(act.ceph, { ...gateway, keys })
+  ).filter((id) => !users.includes(id));
   return [
     { what: CephObjectStoreUser.kind, count: users.length, names: users.sort() },
     { what: "users", count: others.length, names: others },
@@ -74,8 +99,18 @@ async function membersOf({ object, namespace, name }: World, act: Act, gateway: 
 }
 
 /** Removes an object's root user, and leaves the account, to which the buckets belong. */
-export async function removeRootUser(act: Act, gateway: Gateway, { user_id }: RgwUser, request: Proof): Promise<void> {
+export async function removeRootUser(
+  act: Act,
+  gateway: Gateway,
+  { user_id }: RgwUser,
+  request: Proof,
+): Promise<void> {
   const ownership = { yes: "the user's id is the object's UID" };
-  const permit = await gate(act, { what: `remove root user ${user_id}`, request, ownership, contents: nothing });
+  const permit = await gate(act, {
+    what: `remove root user ${user_id}`,
+    request,
+    ownership,
+    contents: nothing,
+  });
   if (permit.state === "permitted") await removeUser(permit, gateway, user_id);
 }

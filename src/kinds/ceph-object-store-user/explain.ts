@@ -15,9 +15,16 @@ export type StoreUserFact =
   | { readonly type: "accountMissing"; readonly account: string; readonly store: string }
   | { readonly type: "outsideAccount"; readonly account: string }
   | { readonly type: "lockedOut" }
-  | { readonly type: "placeRefused"; readonly placement: string; readonly storageClass: string | undefined }
+  | {
+      readonly type: "placeRefused";
+      readonly placement: string;
+      readonly storageClass: string | undefined;
+    }
   /** `code` is RGW's. */
-  | { readonly type: "refused"; readonly code: "KeyExists" | "InvalidCapability" | "UserAlreadyExists" };
+  | {
+      readonly type: "refused";
+      readonly code: "KeyExists" | "InvalidCapability" | "UserAlreadyExists";
+    };
 
 /** The sentence for a fact. */
 export function explainStoreUser(fact: StoreUserFact): string {
@@ -51,6 +58,8 @@ export function explainStoreUser(fact: StoreUserFact): string {
 
 const refusals = {
   KeyExists: "Another user of the store has an access key in spec.keys; choose another one",
-  InvalidCapability: "This Ceph version lacks one of spec.capabilities: userInfoWithoutKeys needs 19.2.0, and accounts needs 19.2.3",
-  UserAlreadyExists: "Another user of the account has the name in spec.displayName; choose another one",
+  InvalidCapability:
+    "This Ceph version lacks one of spec.capabilities: userInfoWithoutKeys needs 19.2.0, and accounts needs 19.2.3",
+  UserAlreadyExists:
+    "Another user of the account has the name in spec.displayName; choose another one",
 } as const;

@@ -1,5 +1,8 @@
 import { CephObjectStoreAccount } from "../../api/ceph-object-store-account/ceph-object-store-account.ts";
-import { CephObjectStoreUser, storeOfUser } from "../../api/ceph-object-store-user/ceph-object-store-user.ts";
+import {
+  CephObjectStoreUser,
+  storeOfUser,
+} from "../../api/ceph-object-store-user/ceph-object-store-user.ts";
 import { storeUserProblems } from "../../api/ceph-object-store-user/problems.ts";
 import { type KubeObject, namespaceOf, Secret } from "../../kube/index.ts";
 import { defineChildKind } from "../../reconcile/child-kind.ts";

@@ -1,8 +1,22 @@
-import { allowsUsersIn, type CephObjectStore } from "../../api/ceph-object-store/ceph-object-store.ts";
-import { CephObjectStoreUser, storeOfUser, userSecretOf } from "../../api/ceph-object-store-user/ceph-object-store-user.ts";
+import {
+  allowsUsersIn,
+  type CephObjectStore,
+} from "../../api/ceph-object-store/ceph-object-store.ts";
+import {
+  CephObjectStoreUser,
+  storeOfUser,
+  userSecretOf,
+} from "../../api/ceph-object-store-user/ceph-object-store-user.ts";
 import { isReservedUid } from "../../api/shared/reserved-uid.ts";
 import { getUser, keysOf, type RgwUser } from "../../ceph/gateway/users.ts";
-import { isOwnedBy, type KubeReader, Secret, type Stored, type StoredReader, secretText } from "../../kube/index.ts";
+import {
+  isOwnedBy,
+  type KubeReader,
+  Secret,
+  type Stored,
+  type StoredReader,
+  secretText,
+} from "../../kube/index.ts";
 import { hasFinalizer } from "../../reconcile/deletion/finalizer.ts";
 import { explainMissingRole, findHandout } from "../../reconcile/hand-out.ts";
 import { olderOf } from "../../reconcile/older-of.ts";
@@ -23,7 +37,11 @@ export type SeenUser =
   | { readonly tenure: "adopted"; readonly user: RgwUser }
   /** The object only hands out its keys: it may be a restored one, or the copy of one that another Kubernetes cluster still has. */
   | { readonly tenure: "borrowed"; readonly user: RgwUser }
-  | { readonly tenure: "refused"; readonly user: RgwUser | undefined; readonly refusal: StepOutcome<"UserTaken" | "MissingRights"> };
+  | {
+      readonly tenure: "refused";
+      readonly user: RgwUser | undefined;
+      readonly refusal: StepOutcome<"UserTaken" | "MissingRights">;
+    };
 
 /** Finds the user, and whose it is. It changes nothing. */
 export async function observeUser(
@@ -34,9 +52,15 @@ export async function observeUser(
   const { object, name, namespace } = world;
   const user = await getUser(act.ceph, gateway, name);
   const refuse = (fact: StoreUserFact) =>
-    ({ tenure: "refused", user, refusal: blocked("UserTaken", explainStoreUser(fact), recheck.repair) }) as const;
-  const takenBy = ({ metadata }: CephObjectStoreUser) => refuse({ type: "managedByOther", user: name, namespace: metadata.namespace });
-  if (user === undefined ? isReservedUid(name) : isReservedUser(user, gateway)) return refuse({ type: "reserved", user: name });
+    ({
+      tenure: "refused",
+      user,
+      refusal: blocked("UserTaken", explainStoreUser(fact), recheck.repair),
+    }) as const;
+  const takenBy = ({ metadata }: CephObjectStoreUser) =>
+    refuse({ type: "managedByOther", user: name, namespace: metadata.namespace });
+  if (user === undefined ? isReservedUid(name) : isReservedUser(user, gateway))
+    return refuse({ type: "reserved", user: name });
   if (user !== undefined && hasMark(user, ownerMark(object))) return { tenure: "own", user };
   const rivals = await rivalsOf(act.kube, object, store);
   if (user === undefined) {
@@ -47,24 +71,45 @@ export async function observeUser(
   // without a mark, several objects may look like the creator, and the oldest counts
   for (const rival of markIn(user.placement_tags) === undefined ? older : rivals)
     if (await isCreator(act.live, rival, user)) return takenBy(rival);
-  const isHome = ({ metadata }: CephObjectStoreUser) => metadata.namespace === store.metadata.namespace;
+  const isHome = ({ metadata }: CephObjectStoreUser) =>
+    metadata.namespace === store.metadata.namespace;
   const adopter = older.find(isHome);
   if (adopter !== undefined) return takenBy(adopter);
-  if (allowsUsersIn(store, namespace) && (await isCreator(act.live, object, user))) return { tenure: "own", user };
+  if (allowsUsersIn(store, namespace) && (await isCreator(act.live, object, user)))
+    return { tenure: "own", user };
   const handOver = explainHandOver(object, name);
-  if (isHome(object) && markIn(user.placement_tags) === undefined) return { tenure: "adopted", user };
+  if (isHome(object) && markIn(user.placement_tags) === undefined)
+    return { tenure: "adopted", user };
   const { found: secret, isForbidden } = await secretOf(act.live, object);
-  if (isForbidden) return { tenure: "refused", user, refusal: blocked("MissingRights", explainMissingRole(world), recheck.repair) };
+  if (isForbidden)
+    return {
+      tenure: "refused",
+      user,
+      refusal: blocked("MissingRights", explainMissingRole(world), recheck.repair),
+    };
   const mayBorrow = isHome(object) ? keysOf(user).length > 0 : hasKeys(user, keysIn(secret));
-  return mayBorrow ? { tenure: "borrowed", user } : refuse({ type: "exists", user: name, handOver });
+  return mayBorrow
+    ? { tenure: "borrowed", user }
+    : refuse({ type: "exists", user: name, handOver });
 }
 
 /** The other objects that may have the same user. */
-async function rivalsOf(kube: StoredReader, object: CephObjectStoreUser, store: CephObjectStore): Promise<Stored<CephObjectStoreUser>[]> {
-  const where = (store.spec.allowUsersInNamespaces ?? []).length > 0 ? {} : { namespace: store.metadata.namespace };
-  const userOf = (each: CephObjectStoreUser) => `${storeOfUser(each).namespace}/${storeOfUser(each).name}/${each.metadata.name}`;
+async function rivalsOf(
+  kube: StoredReader,
+  object: CephObjectStoreUser,
+  store: CephObjectStore,
+): Promise<Stored<CephObjectStoreUser>[]> {
+  const where =
+    (store.spec.allowUsersInNamespaces ?? []).length > 0
+      ? {}
+      : { namespace: store.metadata.namespace };
+  const userOf = (each: CephObjectStoreUser) =>
+    `${storeOfUser(each).namespace}/${storeOfUser(each).name}/${each.metadata.name}`;
   return (await kube.list(CephObjectStoreUser, where)).filter(
-    (each) => userOf(each) === userOf(object) && each.metadata.uid !== object.metadata.uid && allowsUsersIn(store, each.metadata.namespace),
+    (each) =>
+      userOf(each) === userOf(object) &&
+      each.metadata.uid !== object.metadata.uid &&
+      allowsUsersIn(store, each.metadata.namespace),
   );
 }
 
@@ -75,16 +120,23 @@ function firstToCreate(
 ): Stored<CephObjectStoreUser> | undefined {
   const hasBegun = (each: CephObjectStoreUser) => hasFinalizer(CephObjectStoreUser, each);
   const older = (all: readonly Stored<CephObjectStoreUser>[]) => olderOf(object, all, () => "");
-  return hasBegun(object) ? older(rivals.filter(hasBegun)) : (rivals.find(hasBegun) ?? older(rivals));
+  return hasBegun(object)
+    ? older(rivals.filter(hasBegun))
+    : (rivals.find(hasBegun) ?? older(rivals));
 }
 
 /**
  * Whether the user was created for this very object. Rook and earlier releases have set no mark. There, the object needs both the finalizer,
  * which an adopting object lacks, and an owned Secret with the user's keys, which a copy of the object lacks.
  */
-async function isCreator(live: KubeReader, object: CephObjectStoreUser, user: RgwUser): Promise<boolean> {
+async function isCreator(
+  live: KubeReader,
+  object: CephObjectStoreUser,
+  user: RgwUser,
+): Promise<boolean> {
   if (markIn(user.placement_tags) !== undefined) return hasMark(user, ownerMark(object));
-  if (hasMark(user, adoptionMark(object)) || !hasFinalizer(CephObjectStoreUser, object)) return false;
+  if (hasMark(user, adoptionMark(object)) || !hasFinalizer(CephObjectStoreUser, object))
+    return false;
   const { found: secret } = await secretOf(live, object);
   if (secret === undefined || !isOwnedBy(secret, object.metadata.uid)) return false;
   // with `spec.keys`, Rook leaves the keys in the Secret empty
@@ -95,4 +147,7 @@ async function isCreator(live: KubeReader, object: CephObjectStoreUser, user: Rg
 const secretOf = (live: KubeReader, object: CephObjectStoreUser) =>
   findHandout(live, Secret, { namespace: object.metadata.namespace, name: userSecretOf(object) });
 
-const keysIn = (secret: Secret | undefined) => ({ accessKey: secretText(secret, "AccessKey"), secretKey: secretText(secret, "SecretKey") });
+const keysIn = (secret: Secret | undefined) => ({
+  accessKey: secretText(secret, "AccessKey"),
+  secretKey: secretText(secret, "SecretKey"),
+});

@@ -14,7 +14,8 @@ export const storeUserReasons = {
     helps: "create the object under another name",
   },
   AccountNotReady: {
-    meaning: "the CephObjectStoreAccount in `accountRef` does not exist, or has no account in this store",
+    meaning:
+      "the CephObjectStoreAccount in `accountRef` does not exist, or has no account in this store",
     helps: "create it, or see `kubectl describe cephobjectstoreaccount`",
   },
   KeysMissing: {

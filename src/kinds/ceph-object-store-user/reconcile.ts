@@ -1,22 +1,51 @@
 import { allowsUsersIn } from "../../api/ceph-object-store/ceph-object-store.ts";
-import { accountIdOf, CephObjectStoreAccount } from "../../api/ceph-object-store-account/ceph-object-store-account.ts";
-import { type CephObjectStoreUser, storeOfUser, userSecretOf } from "../../api/ceph-object-store-user/ceph-object-store-user.ts";
+import {
+  accountIdOf,
+  CephObjectStoreAccount,
+} from "../../api/ceph-object-store-account/ceph-object-store-account.ts";
+import {
+  type CephObjectStoreUser,
+  storeOfUser,
+  userSecretOf,
+} from "../../api/ceph-object-store-user/ceph-object-store-user.ts";
 import type { S3Keys } from "../../ceph/ceph.ts";
 import { getAccount } from "../../ceph/gateway/accounts.ts";
 import { type Gateway, refusalCode } from "../../ceph/gateway/gateway.ts";
-import { activeKeysOf, changeCaps, keysOf, putKey, type RgwUser, setUserPlacement, usableKeysOf } from "../../ceph/gateway/users.ts";
+import {
+  activeKeysOf,
+  changeCaps,
+  keysOf,
+  putKey,
+  type RgwUser,
+  setUserPlacement,
+  usableKeysOf,
+} from "../../ceph/gateway/users.ts";
 import { isDnsSubdomain, Secret } from "../../kube/index.ts";
 import type { HoldingSteps, OwnStatus } from "../../reconcile/child-work.ts";
 import { hasFinalizer } from "../../reconcile/deletion/finalizer.ts";
 import { gate, nothing } from "../../reconcile/deletion/gate.ts";
 import { findHandout, handOut } from "../../reconcile/hand-out.ts";
-import { blocked, done, notYet, recheck, type StepOutcome, waiting } from "../../reconcile/pass/outcome.ts";
+import {
+  blocked,
+  done,
+  notYet,
+  recheck,
+  type StepOutcome,
+  waiting,
+} from "../../reconcile/pass/outcome.ts";
 import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
 import { isDone, type StepResult } from "../../reconcile/pass/steps.ts";
 import { createSecretReader } from "../../reconcile/read-secrets.ts";
 import { type ReachedStore, reachStore } from "../../rgw/in-store.ts";
 import { adoptionMark, explainHandOver, ownerMark } from "../../rgw/owner-mark.ts";
-import { ensureRgwUser, hasKeys, labelValue, markAsFound, revokeKeys, userSecret } from "../../rgw/store-users.ts";
+import {
+  ensureRgwUser,
+  hasKeys,
+  labelValue,
+  markAsFound,
+  revokeKeys,
+  userSecret,
+} from "../../rgw/store-users.ts";
 import { capabilityChanges, wantedUser } from "./decide.ts";
 import { explainStoreUser } from "./explain.ts";
 import { observeUser, type SeenUser } from "./observe.ts";
@@ -24,22 +53,37 @@ import { observeUser, type SeenUser } from "./observe.ts";
 type World = ChildWorld<CephObjectStoreUser>;
 
 /** Runs all steps in order. New keys reach the Secret before former ones are removed. */
-export async function reconcileStoreUser(world: World, act: Act, { run, hold }: HoldingSteps): Promise<OwnStatus<CephObjectStoreUser>> {
+export async function reconcileStoreUser(
+  world: World,
+  act: Act,
+  { run, hold }: HoldingSteps,
+): Promise<OwnStatus<CephObjectStoreUser>> {
   const { object, name, namespace } = world;
   const { found: reached } = await run("store", () => reachStore(act.kube, storeOfUser(object)));
   if (reached === undefined) return {};
   const { store, gateway } = reached;
-  const { found: seen } = await run("user lookup", async () => ({ outcome: done, found: await observeUser(world, act, reached) }));
+  const { found: seen } = await run("user lookup", async () => ({
+    outcome: done,
+    found: await observeUser(world, act, reached),
+  }));
   if (seen === undefined) return {};
   const { tenure } = seen;
   // an earlier release takes the finalizer as the permission to remove the user
   if (tenure === "own") await hold();
   const { found: account } = await run("admission", () => admit(world, act, reached, seen));
   if (account === undefined) return {};
-  const labels = { app: "rook-ceph-rgw", user: labelValue(name), rook_cluster: namespace, rook_object_store: labelValue(gateway.store) };
+  const labels = {
+    app: "rook-ceph-rgw",
+    user: labelValue(name),
+    rook_cluster: namespace,
+    rook_object_store: labelValue(gateway.store),
+  };
   const info = { secretName: userSecretOf(object) };
   const handOutKeys = (keys: readonly S3Keys[]) =>
-    handOut(world, act, Secret, { ...userSecret(store, keys, { name: info.secretName, labels }), template: object.spec.secretTemplate });
+    handOut(world, act, Secret, {
+      ...userSecret(store, keys, { name: info.secretName, labels }),
+      template: object.spec.secretTemplate,
+    });
   if (seen.tenure === "borrowed") {
     const borrowed = await run("borrowed keys", async () => {
       await markAsFound(act.ceph, gateway, seen.user, object);
@@ -48,11 +92,15 @@ export async function reconcileStoreUser(world: World, act: Act, { run, hold }: 
     return isDone(borrowed) ? { info } : {};
   }
   if (tenure === "new") await hold();
-  const wanted = { ...wantedUser(object, account.id), mark: tenure === "adopted" ? adoptionMark(object) : ownerMark(object) };
+  const wanted = {
+    ...wantedUser(object, account.id),
+    mark: tenure === "adopted" ? adoptionMark(object) : ownerMark(object),
+  };
   const { found: user } = await run("user", () =>
     orRefused(async () => {
       const found = await ensureRgwUser(act.ceph, gateway, wanted, seen.user);
-      const isLockedOut = found !== undefined && keysOf(found).length > 0 && activeKeysOf(found).length === 0;
+      const isLockedOut =
+        found !== undefined && keysOf(found).length > 0 && activeKeysOf(found).length === 0;
       return {
         outcome: found === undefined ? notYet : done,
         found,
@@ -62,13 +110,26 @@ export async function reconcileStoreUser(world: World, act: Act, { run, hold }: 
   );
   if (user === undefined) return {};
   await run("capabilities", () => orRefused(() => ensureCapabilities(world, act, gateway, user)));
-  const { found: placed } = await run("placement", () => ensurePlacement(world, act, gateway, user));
+  const { found: placed } = await run("placement", () =>
+    ensurePlacement(world, act, gateway, user),
+  );
   if (placed === undefined) return {};
-  const { found: given } = await run("given keys", () => orRefused(() => ensureGivenKeys(world, act, gateway, user)));
+  const { found: given } = await run("given keys", () =>
+    orRefused(() => ensureGivenKeys(world, act, gateway, user)),
+  );
   if (given === undefined) return {};
-  if (!isDone(await run("secret", () => handOutKeys(wanted.hasKey ? usableKeysOf(user) : given.keys.slice(0, 1))))) return {};
+  if (
+    !isDone(
+      await run("secret", () =>
+        handOutKeys(wanted.hasKey ? usableKeysOf(user) : given.keys.slice(0, 1)),
+      ),
+    )
+  )
+    return {};
   if (wanted.hasKey) return { info: { ...info, ...placed } };
-  await run("former keys", () => removeOtherKeys(world, act, reached, { user, wanted: given.keys }));
+  await run("former keys", () =>
+    removeOtherKeys(world, act, reached, { user, wanted: given.keys }),
+  );
   return { info: { ...info, ...placed }, keys: given.secrets };
 }
 
@@ -80,23 +141,40 @@ async function admit(
   seen: SeenUser,
 ): Promise<StepResult<{ readonly id: string | undefined }>> {
   if (!allowsUsersIn(store, namespace)) {
-    const fact = { type: "namespaceNotAllowed", store: `${store.metadata.namespace}/${gateway.store}`, namespace } as const;
+    const fact = {
+      type: "namespaceNotAllowed",
+      store: `${store.metadata.namespace}/${gateway.store}`,
+      namespace,
+    } as const;
     return { outcome: blocked("NamespaceNotAllowed", explainStoreUser(fact)) };
   }
   if (seen.tenure === "refused") return { outcome: seen.refusal };
   const { user, tenure } = seen;
   const handOver = explainHandOver(object, name);
-  const remarks = tenure === "adopted" || tenure === "borrowed" ? [explainStoreUser({ type: tenure, user: name, handOver })] : [];
+  const remarks =
+    tenure === "adopted" || tenure === "borrowed"
+      ? [explainStoreUser({ type: tenure, user: name, handOver })]
+      : [];
   const account = object.spec.accountRef?.name;
   if (account === undefined) return { outcome: done, found: { id: undefined }, remarks };
-  const found = isDnsSubdomain(account) ? await kube.get(CephObjectStoreAccount, { namespace, name: account }) : undefined;
-  const isUsable = found?.spec.store === gateway.store && hasFinalizer(CephObjectStoreAccount, found);
-  const accountId = isUsable ? (await getAccount(ceph, gateway, accountIdOf(found)))?.id : undefined;
+  const found = isDnsSubdomain(account)
+    ? await kube.get(CephObjectStoreAccount, { namespace, name: account })
+    : undefined;
+  const isUsable =
+    found?.spec.store === gateway.store && hasFinalizer(CephObjectStoreAccount, found);
+  const accountId = isUsable
+    ? (await getAccount(ceph, gateway, accountIdOf(found)))?.id
+    : undefined;
   if (accountId === undefined)
     return {
-      outcome: waiting("AccountNotReady", explainStoreUser({ type: "accountMissing", account, store: gateway.store }), recheck.slowWork),
+      outcome: waiting(
+        "AccountNotReady",
+        explainStoreUser({ type: "accountMissing", account, store: gateway.store }),
+        recheck.slowWork,
+      ),
     };
-  if (user !== undefined && user.account_id !== accountId) remarks.push(explainStoreUser({ type: "outsideAccount", account }));
+  if (user !== undefined && user.account_id !== accountId)
+    remarks.push(explainStoreUser({ type: "outsideAccount", account }));
   return { outcome: done, found: { id: accountId }, remarks };
 }
 
@@ -106,14 +184,23 @@ async function orRefused<T>(step: () => Promise<StepResult<T>>): Promise<StepRes
     return await step();
   } catch (error) {
     const code = refusalCode(error);
-    if (code !== "KeyExists" && code !== "InvalidCapability" && code !== "UserAlreadyExists") throw error;
-    return { outcome: blocked("UserRefused", explainStoreUser({ type: "refused", code }), recheck.repair) };
+    if (code !== "KeyExists" && code !== "InvalidCapability" && code !== "UserAlreadyExists")
+      throw error;
+    return {
+      outcome: blocked("UserRefused", explainStoreUser({ type: "refused", code }), recheck.repair),
+    };
   }
 }
 
-async function ensureCapabilities({ object, name }: World, { ceph }: Act, gateway: Gateway, user: RgwUser): Promise<StepResult> {
+async function ensureCapabilities(
+  { object, name }: World,
+  { ceph }: Act,
+  gateway: Gateway,
+  user: RgwUser,
+): Promise<StepResult> {
   const changes = capabilityChanges(object, user);
-  for (const change of ["rm", "add"] as const) if (changes[change] !== "") await changeCaps(ceph, gateway, name, change, changes[change]);
+  for (const change of ["rm", "add"] as const)
+    if (changes[change] !== "") await changeCaps(ceph, gateway, name, change, changes[change]);
   return { outcome: done };
 }
 
@@ -127,20 +214,35 @@ async function ensurePlacement(
   gateway: Gateway,
   user: RgwUser,
 ): Promise<StepResult<Readonly<Record<string, string>>>> {
-  const infoOf = (defaultPlacement: string | undefined, defaultStorageClass: string | undefined) => ({
+  const infoOf = (
+    defaultPlacement: string | undefined,
+    defaultStorageClass: string | undefined,
+  ) => ({
     ...(defaultPlacement && { defaultPlacement }),
     ...(defaultStorageClass && { defaultStorageClass }),
   });
   const present = infoOf(user.default_placement, user.default_storage_class);
-  const { defaultPlacement: placement = user.default_placement, defaultStorageClass: storageClass } = object.spec;
-  const hasClass = storageClass === undefined || storageClass === (user.default_storage_class || "STANDARD");
-  if (!placement || (placement === user.default_placement && hasClass)) return { outcome: done, found: present };
+  const {
+    defaultPlacement: placement = user.default_placement,
+    defaultStorageClass: storageClass,
+  } = object.spec;
+  const hasClass =
+    storageClass === undefined || storageClass === (user.default_storage_class || "STANDARD");
+  if (!placement || (placement === user.default_placement && hasClass))
+    return { outcome: done, found: present };
   try {
     await setUserPlacement(ceph, gateway, name, placement, storageClass);
   } catch (error) {
     if (refusalCode(error) !== "InvalidArgument") throw error;
-    const outcome = blocked("UserRefused", explainStoreUser({ type: "placeRefused", placement, storageClass }), recheck.repair);
-    const { found: secret } = await findHandout(live, Secret, { namespace, name: userSecretOf(object) });
+    const outcome = blocked(
+      "UserRefused",
+      explainStoreUser({ type: "placeRefused", placement, storageClass }),
+      recheck.repair,
+    );
+    const { found: secret } = await findHandout(live, Secret, {
+      namespace,
+      name: userSecretOf(object),
+    });
     return secret === undefined ? { outcome } : { outcome, found: present };
   }
   return { outcome: done, found: infoOf(placement, storageClass) };
@@ -161,7 +263,9 @@ async function ensureGivenKeys(
 ): Promise<StepResult<GivenKeys>> {
   const secrets = createSecretReader(act.kube, namespace, "KeysMissing");
   const read = async (ref: { name?: string | undefined; key: string } | undefined) =>
-    ref === undefined ? "" : secrets.text({ name: ref.name, key: ref.key, of: "spec.keys" }, (text) => text.trim());
+    ref === undefined
+      ? ""
+      : secrets.text({ name: ref.name, key: ref.key, of: "spec.keys" }, (text) => text.trim());
   const keys = new Map<string, S3Keys>();
   for (const { accessKeyRef, secretKeyRef } of object.spec.keys ?? []) {
     const accessKey = await read(accessKeyRef);
@@ -169,7 +273,8 @@ async function ensureGivenKeys(
   }
   const outcome = secrets.outcome();
   if (!isDone({ outcome })) return { outcome };
-  for (const wanted of keys.values()) if (!hasKeys(user, wanted)) await putKey(act.ceph, gateway, name, wanted);
+  for (const wanted of keys.values())
+    if (!hasKeys(user, wanted)) await putKey(act.ceph, gateway, name, wanted);
   return { outcome, found: { keys: [...keys.values()], secrets: secrets.versions() } };
 }
 
@@ -180,7 +285,9 @@ async function removeOtherKeys(
   reached: ReachedStore,
   { user, wanted }: { readonly user: RgwUser; readonly wanted: readonly S3Keys[] },
 ): Promise<StepOutcome<string>> {
-  const keys = keysOf(user).filter(({ accessKey }) => !wanted.some((each) => each.accessKey === accessKey));
+  const keys = keysOf(user).filter(
+    ({ accessKey }) => !wanted.some((each) => each.accessKey === accessKey),
+  );
   const permit = await gate(act, {
     what: `remove keys of user ${name}`,
     request: { yes: "spec.keys lists others" },

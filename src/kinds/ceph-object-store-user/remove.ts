@@ -1,4 +1,7 @@
-import { type CephObjectStoreUser, storeOfUser } from "../../api/ceph-object-store-user/ceph-object-store-user.ts";
+import {
+  type CephObjectStoreUser,
+  storeOfUser,
+} from "../../api/ceph-object-store-user/ceph-object-store-user.ts";
 import { removeUser } from "../../ceph/gateway/users.ts";
 import { deletionOf, gate, leaveOrWait, nothing } from "../../reconcile/deletion/gate.ts";
 import { done, type StepOutcome } from "../../reconcile/pass/outcome.ts";
@@ -8,11 +11,20 @@ import { bucketsOf } from "../../rgw/store-users.ts";
 import { observeUser } from "./observe.ts";
 
 /** Removes the user from its store, if it was created for this object and owns no bucket. */
-export function removeStoreUser(world: ChildWorld<CephObjectStoreUser>, act: Act): Promise<StepOutcome<string>> {
-  return removeFromStore(act, storeOfUser(world.object), (reached) => removeOwnUser(world, act, reached));
+export function removeStoreUser(
+  world: ChildWorld<CephObjectStoreUser>,
+  act: Act,
+): Promise<StepOutcome<string>> {
+  return removeFromStore(act, storeOfUser(world.object), (reached) =>
+    removeOwnUser(world, act, reached),
+  );
 }
 
-async function removeOwnUser(world: ChildWorld<CephObjectStoreUser>, act: Act, reached: ReachedStore): Promise<StepOutcome<string>> {
+async function removeOwnUser(
+  world: ChildWorld<CephObjectStoreUser>,
+  act: Act,
+  reached: ReachedStore,
+): Promise<StepOutcome<string>> {
   const { object, name } = world;
   const { user, tenure } = await observeUser(world, { ...act, kube: act.live }, reached);
   if (user === undefined) return done;
@@ -22,7 +34,10 @@ async function removeOwnUser(world: ChildWorld<CephObjectStoreUser>, act: Act, r
     ownership:
       tenure === "own"
         ? { yes: "the user was created for it" }
-        : { no: "the user was not created for this object", wayOut: "it stays in the store, and its keys stay valid" },
+        : {
+            no: "the user was not created for this object",
+            wayOut: "it stays in the store, and its keys stay valid",
+          },
     // the buckets of a user in an account belong to the account
     contents: user.account_id ? nothing : () => bucketsOf(act.ceph, reached.gateway, name),
   });

@@ -20,7 +20,14 @@ import { ownedBy } from "../../daemons/pod/metadata.ts";
 import { movablePod, withHostNetwork } from "../../daemons/pod/movable-pod.ts";
 import { withContainers } from "../../daemons/pod/other-program.ts";
 import { spreadOverNodes } from "../../daemons/pod/placement.ts";
-import { changedProbe, daemonFlags, daemonSecurity, imageOf, keyringVolume, lastMessage } from "../../daemons/pod/pod-parts.ts";
+import {
+  changedProbe,
+  daemonFlags,
+  daemonSecurity,
+  imageOf,
+  keyringVolume,
+  lastMessage,
+} from "../../daemons/pod/pod-parts.ts";
 import {
   type Affinity,
   type Container,
@@ -35,7 +42,14 @@ import {
 import type { ChildDaemons } from "../../reconcile/daemons/child-daemons.ts";
 import { rgwType } from "./daemon-type.ts";
 import drainScript from "./drain.sh";
-import { flagsOf, frontendsOf, listenPorts, opsLogFile, protocolOptionsOf, type ServedZone } from "./flags.ts";
+import {
+  flagsOf,
+  frontendsOf,
+  listenPorts,
+  opsLogFile,
+  protocolOptionsOf,
+  type ServedZone,
+} from "./flags.ts";
 import { hashOf, vaultFilesOf } from "./inputs.ts";
 import opsLogScript from "./ops-log.sh";
 import type { StoreReason } from "./reasons.ts";
@@ -51,27 +65,43 @@ export interface GatewayInputs extends ServedZone {
 }
 
 /** How the frame finds the RGWs of each CephObjectStore; `rgwDeployment` builds them. */
-export const rgwDaemons: Readonly<Omit<ChildDaemons<CephObjectStore, StoreReason>, "deployment">> = {
-  kind: CephObjectStore,
-  type: rgwType,
-  plural: "RGWs",
-  reasons: { noImage: "WaitingForDaemons", starting: "StartingRGWs", updating: "UpdatingRGWs" },
-  ids: (store) => [nameOf(store)],
-  labels: (store) => ({ [storeLabel]: nameOf(store) }),
-  keyring: names.keyring,
-};
+export const rgwDaemons: Readonly<Omit<ChildDaemons<CephObjectStore, StoreReason>, "deployment">> =
+  {
+    kind: CephObjectStore,
+    type: rgwType,
+    plural: "RGWs",
+    reasons: { noImage: "WaitingForDaemons", starting: "StartingRGWs", updating: "UpdatingRGWs" },
+    ids: (store) => [nameOf(store)],
+    labels: (store) => ({ [storeLabel]: nameOf(store) }),
+    keyring: names.keyring,
+  };
 
 /** The major version of an image. */
 export function majorOf({ label }: BuiltImage): number {
   return Number.parseInt(label, 10);
 }
 
-function labelsOf({ namespace, operatorNamespace }: DaemonContext, id: string): Record<string, string> {
-  return daemonLabels({ namespace, clusterName: id, plural: "cephobjectstores", operatorNamespace, type: rgwType, id });
+function labelsOf(
+  { namespace, operatorNamespace }: DaemonContext,
+  id: string,
+): Record<string, string> {
+  return daemonLabels({
+    namespace,
+    clusterName: id,
+    plural: "cephobjectstores",
+    operatorNamespace,
+    type: rgwType,
+    id,
+  });
 }
 
 /** The Deployment of all RGWs of a store. The context's owner is the CephObjectStore. */
-export function rgwDeployment(given: DaemonContext, store: CephObjectStore, inputs: GatewayInputs, image: BuiltImage): Named<Deployment> {
+export function rgwDeployment(
+  given: DaemonContext,
+  store: CephObjectStore,
+  inputs: GatewayInputs,
+  image: BuiltImage,
+): Named<Deployment> {
   const id = nameOf(store);
   const gateway = gatewayOf(store);
   const context = withHostNetwork(given, gateway.hostNetwork);
@@ -80,7 +110,9 @@ export function rgwDeployment(given: DaemonContext, store: CephObjectStore, inpu
   const { settings, pod } = movablePod(gateway, peers);
   const mounted = volumesOf(store);
   // Vault's injector needs the token of a service account, and Vault's roles for RGW name Rook's
-  const hasVaultAgent = Object.keys(settings.annotations).some((name) => name.startsWith("vault.hashicorp.com/"));
+  const hasVaultAgent = Object.keys(settings.annotations).some((name) =>
+    name.startsWith("vault.hashicorp.com/"),
+  );
   // a second Pod on another node might wait for such a volume for ever
   const hasClaim = mounted.some(({ volume }) => volume.persistentVolumeClaim !== undefined);
   const deployment = daemonDeployment(context, {
@@ -99,7 +131,10 @@ export function rgwDeployment(given: DaemonContext, store: CephObjectStore, inpu
     pod: {
       ...pod,
       affinity: affinityOf(pod.affinity, peers, hostNetwork),
-      ...(hasVaultAgent && { serviceAccountName: "rook-ceph-rgw", automountServiceAccountToken: true }),
+      ...(hasVaultAgent && {
+        serviceAccountName: "rook-ceph-rgw",
+        automountServiceAccountToken: true,
+      }),
       // 25 s for its clients, and 30 s in which Ceph 20 ends its background work; the others wait for an RGW that was killed
       terminationGracePeriodSeconds: 60,
     },
@@ -111,7 +146,9 @@ export function rgwDeployment(given: DaemonContext, store: CephObjectStore, inpu
     volumes: mounted.map(({ volume }) => volume),
   });
   const sidecars = gateway.opsLogSidecar ? [opsLog(context, image, gateway.opsLogSidecar)] : [];
-  return withContainers(deployment, (usual) => ({ containers: [{ ...usual, ...servingOf(store, hostNetwork) }, ...sidecars] }));
+  return withContainers(deployment, (usual) => ({
+    containers: [{ ...usual, ...servingOf(store, hostNetwork) }, ...sidecars],
+  }));
 }
 
 const settingsAnnotation = "ceph.rook.io/settings-hash";
@@ -120,9 +157,20 @@ const settingsHash = (store: CephObjectStore, filesHash: string, image: BuiltIma
   hashOf([filesHash, protocolOptionsOf(store, majorOf(image))]);
 
 /** Whether a certificate, a token or an option that RGWs read only when they start has changed. False for Rook's RGWs, which record none. */
-export function hasOldSettings(store: CephObjectStore, filesHash: string, deployment: Deployment): boolean {
-  const [image, recorded] = [imageOfDeployment(deployment), deployment.spec?.template.metadata?.annotations?.[settingsAnnotation]];
-  return image !== undefined && recorded !== undefined && recorded !== settingsHash(store, filesHash, image);
+export function hasOldSettings(
+  store: CephObjectStore,
+  filesHash: string,
+  deployment: Deployment,
+): boolean {
+  const [image, recorded] = [
+    imageOfDeployment(deployment),
+    deployment.spec?.template.metadata?.annotations?.[settingsAnnotation],
+  ];
+  return (
+    image !== undefined &&
+    recorded !== undefined &&
+    recorded !== settingsHash(store, filesHash, image)
+  );
 }
 
 const onHostsLabel = { "ceph.rook.io/host-network": "true" } as const;
@@ -131,14 +179,25 @@ const onHostsLabel = { "ceph.rook.io/host-network": "true" } as const;
  * An RGW on the host network keeps all others off its node. One in the Pod network repeats that rule for itself: else the scheduler would not
  * notice for 5 minutes that its predecessor on the host network has ended.
  */
-function affinityOf(given: Affinity | undefined, peers: Record<string, string>, hostNetwork: boolean): Affinity {
+function affinityOf(
+  given: Affinity | undefined,
+  peers: Record<string, string>,
+  hostNetwork: boolean,
+): Affinity {
   if (hostNetwork) return spreadOverNodes(given, peers, true);
   return spreadOverNodes(spreadOverNodes(given, peers, false), { ...peers, ...onHostsLabel }, true);
 }
 
-function commandOf(context: DaemonContext, store: CephObjectStore, zone: ServedZone, major: number): Pick<Container, "args" | "env"> {
+function commandOf(
+  context: DaemonContext,
+  store: CephObjectStore,
+  zone: ServedZone,
+  major: number,
+): Pick<Container, "args" | "env"> {
   const isLocal = major >= 20 && gatewayOf(store).readAffinity?.type === "localize";
-  const flags = Object.entries(flagsOf(store, zone, major)).map(([name, value]) => `--${name.replaceAll("_", "-")}=${value}`);
+  const flags = Object.entries(flagsOf(store, zone, major)).map(
+    ([name, value]) => `--${name.replaceAll("_", "-")}=${value}`,
+  );
   return {
     args: [
       ...daemonFlags(context, names.entity(nameOf(store)).replace(/^client\./, "")),
@@ -148,7 +207,10 @@ function commandOf(context: DaemonContext, store: CephObjectStore, zone: ServedZ
       ...flags.map(escapeReferences),
     ],
     env: [
-      { name: "RGW_FRONTENDS", value: escapeReferences(frontendsOf(store, context.spec.network.hostNetwork)) },
+      {
+        name: "RGW_FRONTENDS",
+        value: escapeReferences(frontendsOf(store, context.spec.network.hostNetwork)),
+      },
       ...(isLocal ? [{ name: "RGW_IS_LOCAL", value: "true" }] : []),
     ],
   };
@@ -158,7 +220,10 @@ function commandOf(context: DaemonContext, store: CephObjectStore, zone: ServedZ
  * An RGW listens once it has opened its zone, and is ready while it answers. Any status counts: an RGW that throttles or reports an error of
  * Ceph would otherwise leave its clients to the others. There is no liveness probe, because a restart does not help an RGW that waits for OSDs.
  */
-function servingOf(store: CephObjectStore, hostNetwork: boolean): Pick<Container, "startupProbe" | "readinessProbe" | "lifecycle"> {
+function servingOf(
+  store: CephObjectStore,
+  hostNetwork: boolean,
+): Pick<Container, "startupProbe" | "readinessProbe" | "lifecycle"> {
   const { http, https } = listenPorts(store, hostNetwork);
   const url = http === undefined ? `https://localhost:${https}/` : `http://localhost:${http}/`;
   const given = store.spec.healthCheck;
@@ -173,19 +238,39 @@ function servingOf(store: CephObjectStore, hostNetwork: boolean): Pick<Container
     ...times,
     periodSeconds: 5,
     failureThreshold: 3,
-    exec: { command: ["curl", "--silent", "--show-error", "--insecure", "--noproxy", "*", "--output", "/dev/null", url] },
+    exec: {
+      command: [
+        "curl",
+        "--silent",
+        "--show-error",
+        "--insecure",
+        "--noproxy",
+        "*",
+        "--output",
+        "/dev/null",
+        url,
+      ],
+    },
   });
-  const ports = [http, https].flatMap((port) => port?.toString(16).toUpperCase().padStart(4, "0") ?? []);
+  const ports = [http, https].flatMap(
+    (port) => port?.toString(16).toUpperCase().padStart(4, "0") ?? [],
+  );
   return {
     ...(startupProbe && { startupProbe }),
     ...(readinessProbe && { readinessProbe }),
-    lifecycle: { preStop: { exec: { command: ["/bin/bash", "-c", drainScript, "drain", ports.join("|")] } } },
+    lifecycle: {
+      preStop: { exec: { command: ["/bin/bash", "-c", drainScript, "drain", ports.join("|")] } },
+    },
   };
 }
 
 const opsLogMount = { name: "ops-log", mountPath: "/var/log/rgw" } as const;
 
-function opsLog(context: DaemonContext, { image }: BuiltImage, { resources }: { readonly resources?: Container["resources"] }): Container {
+function opsLog(
+  context: DaemonContext,
+  { image }: BuiltImage,
+  { resources }: { readonly resources?: Container["resources"] },
+): Container {
   return {
     name: "ops-log",
     ...imageOf(context, image),
@@ -197,28 +282,39 @@ function opsLog(context: DaemonContext, { image }: BuiltImage, { resources }: { 
   };
 }
 
-function volumesOf(store: CephObjectStore): { readonly volume: Volume; readonly mountPath: string }[] {
+function volumesOf(
+  store: CephObjectStore,
+): { readonly volume: Volume; readonly mountPath: string }[] {
   const id = nameOf(store);
   const { caBundleRef, opsLogSidecar, additionalVolumeMounts = [] } = gatewayOf(store);
   const keyring = keyringVolume(names.keyring(id));
   const secret = (name: string, secretName: string | null | undefined, mountPath: string) =>
     secretName ? [{ volume: { name, secret: { secretName, defaultMode: 0o444 } }, mountPath }] : [];
   const vaults = vaultsOf(store).flatMap((vault) => {
-    const sources = vaultFilesOf(vault).map(({ secret: name, key, file }) => ({ secret: { name, items: [{ key, path: file }] } }));
+    const sources = vaultFilesOf(vault).map(({ secret: name, key, file }) => ({
+      secret: { name, items: [{ key, path: file }] },
+    }));
     const volume = { name: `vault-${vault.use}`, projected: { defaultMode: 0o400, sources } };
     return sources.length === 0 ? [] : [{ volume, mountPath: `/etc/vault/given/${vault.use}` }];
   });
   return [
     { volume: keyring.volume, mountPath: keyring.mount.mountPath },
     {
-      volume: { name: "mime-types", configMap: { name: names.mimeTypes(id), optional: true, defaultMode: 0o444 } },
+      volume: {
+        name: "mime-types",
+        configMap: { name: names.mimeTypes(id), optional: true, defaultMode: 0o444 },
+      },
       mountPath: "/etc/ceph/rgw",
     },
     ...secret("rook-ceph-rgw-cert", tlsSecretOf(store), "/etc/ceph/private"),
     ...secret("ca-bundle", caBundleRef, "/etc/ceph/rgw-ca-bundle"),
     ...vaults,
-    ...(vaults.length > 0 ? [{ volume: { name: "vault", emptyDir: { medium: "Memory" } }, mountPath: "/etc/vault/rgw" }] : []),
-    ...(opsLogSidecar ? [{ volume: { name: opsLogMount.name, emptyDir: {} }, mountPath: opsLogMount.mountPath }] : []),
+    ...(vaults.length > 0
+      ? [{ volume: { name: "vault", emptyDir: { medium: "Memory" } }, mountPath: "/etc/vault/rgw" }]
+      : []),
+    ...(opsLogSidecar
+      ? [{ volume: { name: opsLogMount.name, emptyDir: {} }, mountPath: opsLogMount.mountPath }]
+      : []),
     ...additionalVolumeMounts.map(({ subPath, volumeSource }, index) => ({
       volume: { ...volumeSource, name: `additional-${index}` },
       mountPath: `/var/rgw/${subPath}`,
@@ -235,10 +331,15 @@ export function rgwService(
 ): Service {
   const id = nameOf(store);
   const { port, securePort, service, hostNetwork } = gatewayOf(store);
-  const isOnHosts = deployment ? deployment.spec?.template.spec?.hostNetwork === true : (hostNetwork ?? context.spec.network.hostNetwork);
+  const isOnHosts = deployment
+    ? deployment.spec?.template.spec?.hostNetwork === true
+    : (hostNetwork ?? context.spec.network.hostNetwork);
   const { http, https } = listenPorts(store, isOnHosts);
-  const portOf = (name: string, outer: number | null | undefined, targetPort: number | undefined) =>
-    outer && targetPort ? [{ name, port: outer, protocol: "TCP", targetPort }] : [];
+  const portOf = (
+    name: string,
+    outer: number | null | undefined,
+    targetPort: number | undefined,
+  ) => (outer && targetPort ? [{ name, port: outer, protocol: "TCP", targetPort }] : []);
   const annotations = service?.annotations ?? {};
   return {
     apiVersion: "v1",
@@ -255,7 +356,10 @@ export function rgwService(
 }
 
 /** Evictions take one RGW at a time. Like Rook, undefined for a single one. */
-export function rgwBudget(context: DaemonContext, store: CephObjectStore): PodDisruptionBudget | undefined {
+export function rgwBudget(
+  context: DaemonContext,
+  store: CephObjectStore,
+): PodDisruptionBudget | undefined {
   const minAvailable = instancesOf(store) - 1;
   if (minAvailable < 1) return undefined;
   const selected = { rgw: nameOf(store) };
@@ -268,7 +372,11 @@ export function rgwBudget(context: DaemonContext, store: CephObjectStore): PodDi
 }
 
 /** The Secret with the keys of the operator's user. */
-export function adminOpsSecret(context: DaemonContext, store: CephObjectStore, { accessKey, secretKey }: S3Keys): Secret {
+export function adminOpsSecret(
+  context: DaemonContext,
+  store: CephObjectStore,
+  { accessKey, secretKey }: S3Keys,
+): Secret {
   const metadata = ownedBy(context, adminOpsSecretOf(store), {
     app: rgwType.app,
     rook_cluster: context.namespace,

@@ -33,7 +33,11 @@ export function createCertificateGauges(registry: Registry): (cache: Cache) => v
       collect: async () => {
         const found = source === undefined ? [] : await certificatesIn(source);
         gauge.reset();
-        for (const each of found) gauge.set({ namespace: each.namespace, name: each.name, secret: each.secret }, each[end] / 1000);
+        for (const each of found)
+          gauge.set(
+            { namespace: each.namespace, name: each.name, secret: each.secret },
+            each[end] / 1000,
+          );
       },
     });
   }
@@ -43,13 +47,18 @@ export function createCertificateGauges(registry: Registry): (cache: Cache) => v
 }
 
 async function certificatesIn(cache: Cache) {
-  const readable = cache.health().kinds.filter(({ synced, trouble }) => synced && trouble?.isForbidden !== true);
+  const readable = cache
+    .health()
+    .kinds.filter(({ synced, trouble }) => synced && trouble?.isForbidden !== true);
   const cached = ({ kind }: Kind) => readable.filter((each) => each.kind === kind);
   const [ofStores] = cached(CephObjectStore);
   const stores =
     ofStores === undefined
       ? []
-      : await cache.list(CephObjectStore, ofStores.namespace === undefined ? {} : { namespace: ofStores.namespace });
+      : await cache.list(
+          CephObjectStore,
+          ofStores.namespace === undefined ? {} : { namespace: ofStores.namespace },
+        );
   const found = stores.map(async (store) => {
     const { namespace, name } = store.metadata;
     const certificate = cached(Secret).some((each) => (each.namespace ?? namespace) === namespace)
@@ -57,7 +66,15 @@ async function certificatesIn(cache: Cache) {
       : undefined;
     return certificate === undefined
       ? []
-      : [{ namespace, name, secret: certificate.name, from: certificate.from, until: certificate.until }];
+      : [
+          {
+            namespace,
+            name,
+            secret: certificate.name,
+            from: certificate.from,
+            until: certificate.until,
+          },
+        ];
   });
   return (await Promise.all(found)).flat();
 }

@@ -24,10 +24,18 @@ export async function checkCertificate(
   const { name, secret, isPair, from, until } = found;
   if (until - now > Math.min(noticeMs, (until - from) / 6)) return { outcome: done };
   const hasExpired = until < now;
-  const message = explainStore(store, { type: "certificateEnds", secret: name, secretType: secret.type, isPair, until, hasExpired });
+  const message = explainStore(store, {
+    type: "certificateEnds",
+    secret: name,
+    secretType: secret.type,
+    isPair,
+    until,
+    hasExpired,
+  });
   // where the operator is told not to check the certificate, clients are unlikely to
   const isChecked = !isTrue(secretText(secret, "insecureSkipVerify"));
-  if (hasExpired && isChecked) return { outcome: blocked("CertificateExpired", message, recheck.repair) };
+  if (hasExpired && isChecked)
+    return { outcome: blocked("CertificateExpired", message, recheck.repair) };
   return { outcome: done, warnings: [message] };
 }
 
@@ -44,14 +52,26 @@ interface StoreCertificate {
 }
 
 /** Undefined if the store has no certificate, or if its Secret contains none; `readSecrets` reports that. */
-export async function readCertificate(kube: Pick<KubeReader, "get">, store: CephObjectStore): Promise<StoreCertificate | undefined> {
+export async function readCertificate(
+  kube: Pick<KubeReader, "get">,
+  store: CephObjectStore,
+): Promise<StoreCertificate | undefined> {
   const name = tlsSecretOf(store);
-  const secret = name === undefined ? undefined : await kube.get(Secret, { namespace: store.metadata.namespace, name });
+  const secret =
+    name === undefined
+      ? undefined
+      : await kube.get(Secret, { namespace: store.metadata.namespace, name });
   if (name === undefined || secret === undefined) return undefined;
   const pair = secretText(secret, "tls.crt");
   try {
     const { validFrom, validTo } = new X509Certificate(pair ?? secretText(secret, "cert") ?? "");
-    return { name, secret, isPair: pair !== undefined, from: Date.parse(validFrom), until: Date.parse(validTo) };
+    return {
+      name,
+      secret,
+      isPair: pair !== undefined,
+      from: Date.parse(validFrom),
+      until: Date.parse(validTo),
+    };
   } catch {
     return undefined;
   }

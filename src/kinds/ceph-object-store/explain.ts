@@ -1,4 +1,9 @@
-import { type CephObjectStore, gatewayOf, nameOf, names } from "../../api/ceph-object-store/ceph-object-store.ts";
+import {
+  type CephObjectStore,
+  gatewayOf,
+  nameOf,
+  names,
+} from "../../api/ceph-object-store/ceph-object-store.ts";
 import { visible } from "../../ceph/quote.ts";
 import { type Command, command, sayCommand } from "../../daemons/diagnosis/advice.ts";
 import { sayTime } from "../../daemons/diagnosis/trouble.ts";
@@ -20,7 +25,12 @@ export type StoreFact =
   | { readonly type: "rootInactive"; readonly zone: string }
   | { readonly type: "endingGateways" }
   /** The RGWs' version, as a label, has a fault that the version `instead` mends. */
-  | { readonly type: "refusesUploads"; readonly label: string; readonly instead: string; readonly source: string }
+  | {
+      readonly type: "refusesUploads";
+      readonly label: string;
+      readonly instead: string;
+      readonly source: string;
+    }
   | CertificateEnds;
 
 /** The RGWs' certificate is valid `until` then, in milliseconds since 1970. `isPair`: it is in `tls.crt`, and not in `cert`. */
@@ -77,7 +87,9 @@ export function explainStore(store: CephObjectStore, fact: StoreFact): string {
 function explainExpiry(namespace: string, ends: CertificateEnds): string {
   const { secret, until, hasExpired } = ends;
   const at = sayTime(until, Infinity);
-  const what = hasExpired ? `expired at ${at}, so HTTPS clients refuse the RGWs` : `expires at ${at}`;
+  const what = hasExpired
+    ? `expired at ${at}, so HTTPS clients refuse the RGWs`
+    : `expires at ${at}`;
   return `The certificate in Secret ${secret} ${what}; renew it: ${sayCommand(renewalCommand(namespace, ends))}`;
 }
 

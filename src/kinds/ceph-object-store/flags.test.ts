@@ -9,20 +9,53 @@ const storeOf = (spec: CephObjectStore["spec"]): CephObjectStore => ({
   metadata: { namespace: "ns", name: "it" },
   spec,
 });
-const zone = { site: { realm: "r", zonegroup: "g", zone: "z" }, customEndpoints: ["https://lb.example.com:8443/"] };
-const tls = { VAULT_CACERT: "ca", VAULT_CLIENT_CERT: "crt", VAULT_CLIENT_KEY: "key", VAULT_SKIP_VERIFY: "True", VAULT_NAMESPACE: "n" };
-const vault = (more: Record<string, string>) => ({ KMS_PROVIDER: "vault", VAULT_ADDR: "https://vault", ...tls, ...more });
+const zone = {
+  site: { realm: "r", zonegroup: "g", zone: "z" },
+  customEndpoints: ["https://lb.example.com:8443/"],
+};
+const tls = {
+  VAULT_CACERT: "ca",
+  VAULT_CLIENT_CERT: "crt",
+  VAULT_CLIENT_KEY: "key",
+  VAULT_SKIP_VERIFY: "True",
+  VAULT_NAMESPACE: "n",
+};
+const vault = (more: Record<string, string>) => ({
+  KMS_PROVIDER: "vault",
+  VAULT_ADDR: "https://vault",
+  ...tls,
+  ...more,
+});
 
 const full = storeOf({
-  gateway: { port: 80, opsLogSidecar: {}, readAffinity: { type: "balance" }, rgwCommandFlags: { "--rgw-zone": "other" } },
+  gateway: {
+    port: 80,
+    opsLogSidecar: {},
+    readAffinity: { type: "balance" },
+    rgwCommandFlags: { "--rgw-zone": "other" },
+  },
   hosting: { dnsNames: ["s3.example.com"] },
   auth: {
-    keystone: { url: "http://keystone", serviceUserSecretName: "s", acceptedRoles: ["a"], implicitTenants: "Swift", tokenCacheSize: 0 },
+    keystone: {
+      url: "http://keystone",
+      serviceUserSecretName: "s",
+      acceptedRoles: ["a"],
+      implicitTenants: "Swift",
+      tokenCacheSize: 0,
+    },
   },
-  protocols: { s3: { authUseKeystone: true }, swift: { accountInUrl: false, urlPrefix: "/", versioningEnabled: true } },
+  protocols: {
+    s3: { authUseKeystone: true },
+    swift: { accountInUrl: false, urlPrefix: "/", versioningEnabled: true },
+  },
   security: {
-    kms: { tokenSecretName: "token", connectionDetails: vault({ VAULT_SECRET_ENGINE: "kv", VAULT_BACKEND_PATH: "rgw/" }) },
-    s3: { connectionDetails: vault({ VAULT_SECRET_ENGINE: "transit", VAULT_AUTH_METHOD: "agent" }) },
+    kms: {
+      tokenSecretName: "token",
+      connectionDetails: vault({ VAULT_SECRET_ENGINE: "kv", VAULT_BACKEND_PATH: "rgw/" }),
+    },
+    s3: {
+      connectionDetails: vault({ VAULT_SECRET_ENGINE: "transit", VAULT_AUTH_METHOD: "agent" }),
+    },
   },
 });
 
@@ -31,7 +64,11 @@ describe("the options of RGWs", () => {
     const major = Number.parseInt(version, 10);
     const names = Object.keys({ ...flagsOf(full, zone, major), ...protocolOptionsOf(full, major) });
     expect(names.length).toBeGreaterThan(35);
-    expect(names.filter((name) => cephFacts(version).option(name.replace(/^default_/, "")) === undefined)).toEqual([]);
+    expect(
+      names.filter(
+        (name) => cephFacts(version).option(name.replace(/^default_/, "")) === undefined,
+      ),
+    ).toEqual([]);
   });
 
   test("follow the fields, and rgwCommandFlags wins", () => {
@@ -47,11 +84,22 @@ describe("the options of RGWs", () => {
 
   test.each<[CephObjectStore["spec"], boolean, string]>([
     [{ gateway: { port: 80, securePort: 443 } }, false, "beast port=8080"],
-    [{ gateway: { port: 80, securePort: 443, sslCertificateRef: "s" } }, true, "beast port=80 ssl_port=443"],
-    [{ gateway: { port: 80, securePort: 8080, sslCertificateRef: "s" } }, false, "beast port=80 ssl_port=8080"],
+    [
+      { gateway: { port: 80, securePort: 443, sslCertificateRef: "s" } },
+      true,
+      "beast port=80 ssl_port=443",
+    ],
+    [
+      { gateway: { port: 80, securePort: 8080, sslCertificateRef: "s" } },
+      false,
+      "beast port=80 ssl_port=8080",
+    ],
     [
       {
-        gateway: { securePort: 443, service: { annotations: { "service.beta.openshift.io/serving-cert-secret-name": "s" } } },
+        gateway: {
+          securePort: 443,
+          service: { annotations: { "service.beta.openshift.io/serving-cert-secret-name": "s" } },
+        },
         security: { sslOptions: { tlsv1_1: true }, cipherSuites: ["A", "B"], ciphers: [] },
       },
       false,

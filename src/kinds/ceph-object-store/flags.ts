@@ -1,5 +1,9 @@
 import { posix } from "node:path";
-import { type CephObjectStore, gatewayOf, servesApi } from "../../api/ceph-object-store/ceph-object-store.ts";
+import {
+  type CephObjectStore,
+  gatewayOf,
+  servesApi,
+} from "../../api/ceph-object-store/ceph-object-store.ts";
 import { serviceHostOf, tlsSecretOf } from "../../api/ceph-object-store/endpoints.ts";
 import { type Vault, vaultsOf } from "../../api/ceph-object-store/vault.ts";
 import { isTrue } from "../../api/shared/is-true.ts";
@@ -41,20 +45,40 @@ export function frontendsOf(store: CephObjectStore, isOnHosts: boolean): string 
     no_tlsv1_2: sslOptions.tlsv1_2 === false,
   };
   const ssl_options = Object.entries(switches ?? {}).flatMap(([name, isOn]) => (isOn ? name : []));
-  const lists = https === undefined ? {} : { ssl_options, ssl_ciphers: ciphers, ssl_ciphersuites: cipherSuites, tls_groups: tlsGroups };
-  const settings = [["port", http], ["ssl_port", https], ...Object.entries(lists).map(([name, list]) => [name, list?.join(":")])];
-  return ["beast", ...settings.flatMap(([name, value]) => (value ? `${name}=${value}` : []))].join(" ");
+  const lists =
+    https === undefined
+      ? {}
+      : {
+          ssl_options,
+          ssl_ciphers: ciphers,
+          ssl_ciphersuites: cipherSuites,
+          tls_groups: tlsGroups,
+        };
+  const settings = [
+    ["port", http],
+    ["ssl_port", https],
+    ...Object.entries(lists).map(([name, list]) => [name, list?.join(":")]),
+  ];
+  return ["beast", ...settings.flatMap(([name, value]) => (value ? `${name}=${value}` : []))].join(
+    " ",
+  );
 }
 
 /** The file in which an RGW logs each request for `opsLogSidecar`. */
 export const opsLogFile = "/var/log/rgw/ops.log";
 
 /** The options on the command line of the RGWs, for a major version of Ceph. `rgwCommandFlags` overrides the others. */
-export function flagsOf(store: CephObjectStore, { site, customEndpoints }: ServedZone, major: number): Readonly<Record<string, string>> {
+export function flagsOf(
+  store: CephObjectStore,
+  { site, customEndpoints }: ServedZone,
+  major: number,
+): Readonly<Record<string, string>> {
   const { opsLogSidecar, readAffinity, rgwCommandFlags } = gatewayOf(store);
   return defined({
     // any option in Ceph's configuration overrides these
-    ...Object.fromEntries(Object.entries(defaultOptionsOf(store)).map(([name, value]) => [`default_${name}`, value])),
+    ...Object.fromEntries(
+      Object.entries(defaultOptionsOf(store)).map(([name, value]) => [`default_${name}`, value]),
+    ),
     default_rgw_graceful_stop: major >= 20 ? "true" : undefined,
     rgw_realm: site.realm,
     rgw_zonegroup: site.zonegroup,
@@ -80,7 +104,10 @@ export function defaultOptionsOf(store: CephObjectStore): Readonly<Record<string
 }
 
 /** The options that the fields for Keystone and Swift ask for in Ceph's configuration. */
-export function protocolOptionsOf({ spec: { auth, protocols } }: CephObjectStore, major: number): Readonly<Record<string, string>> {
+export function protocolOptionsOf(
+  { spec: { auth, protocols } }: CephObjectStore,
+  major: number,
+): Readonly<Record<string, string>> {
   const { keystone } = auth ?? {};
   const { s3, swift } = protocols ?? {};
   return defined({
@@ -98,17 +125,25 @@ export function protocolOptionsOf({ spec: { auth, protocols } }: CephObjectStore
 }
 
 /** Options by the names that Ceph shows: it also accepts spaces and dashes. */
-export function normalized<T>(options: Readonly<Record<string, T>> | null | undefined): Readonly<Record<string, T>> {
+export function normalized<T>(
+  options: Readonly<Record<string, T>> | null | undefined,
+): Readonly<Record<string, T>> {
   const nameOf = (given: string) =>
     given
       .trim()
       .replace(/^-+/, "")
       .replaceAll(/[\s-]+/g, "_");
-  return Object.fromEntries(Object.entries(options ?? {}).map(([name, value]) => [nameOf(name), value]));
+  return Object.fromEntries(
+    Object.entries(options ?? {}).map(([name, value]) => [nameOf(name), value]),
+  );
 }
 
 function defined(options: Options): Readonly<Record<string, string>> {
-  return Object.fromEntries(Object.entries(options).flatMap(([name, value]) => (value === undefined ? [] : [[name, value]])));
+  return Object.fromEntries(
+    Object.entries(options).flatMap(([name, value]) =>
+      value === undefined ? [] : [[name, value]],
+    ),
+  );
 }
 
 function apisOf(store: CephObjectStore): string | undefined {
@@ -119,15 +154,25 @@ function apisOf(store: CephObjectStore): string | undefined {
 }
 
 /** With this option, RGW takes any other host of a request for the name of a bucket. So it is set only for `hosting`, and lists all. */
-function dnsNamesOf(store: CephObjectStore, customEndpoints: readonly string[]): string | undefined {
+function dnsNamesOf(
+  store: CephObjectStore,
+  customEndpoints: readonly string[],
+): string | undefined {
   const given = hostedNamesOf(store);
-  const ofZone = customEndpoints.flatMap((url) => URL.parse(url.includes("://") ? url : `http://${url}`)?.hostname ?? []);
-  return given.length === 0 ? undefined : [...new Set([...given, serviceHostOf(store), ...ofZone])].join(",");
+  const ofZone = customEndpoints.flatMap(
+    (url) => URL.parse(url.includes("://") ? url : `http://${url}`)?.hostname ?? [],
+  );
+  return given.length === 0
+    ? undefined
+    : [...new Set([...given, serviceHostOf(store), ...ofZone])].join(",");
 }
 
 /** The DNS names in `hosting`. */
 export function hostedNamesOf({ spec: { hosting } }: CephObjectStore): string[] {
-  return [...(hosting?.advertiseEndpoint ? [hosting.advertiseEndpoint.dnsName] : []), ...(hosting?.dnsNames ?? [])];
+  return [
+    ...(hosting?.advertiseEndpoint ? [hosting.advertiseEndpoint.dnsName] : []),
+    ...(hosting?.dnsNames ?? []),
+  ];
 }
 
 function vaultOptions(vault: Vault): Options {
@@ -138,12 +183,24 @@ function vaultOptions(vault: Vault): Options {
     auth: tokenSecret === undefined ? "agent" : "token",
     secret_engine: engine,
     // Rook ignores VAULT_BACKEND_PATH for transit, and existing objects need the same keys
-    prefix: engine === "kv" ? posix.join("/v1", details["VAULT_BACKEND_PATH"] ?? "", "data") : "/v1/transit",
+    prefix:
+      engine === "kv"
+        ? posix.join("/v1", details["VAULT_BACKEND_PATH"] ?? "", "data")
+        : "/v1/transit",
     namespace: details["VAULT_NAMESPACE"],
     verify_ssl: isTrue(details["VAULT_SKIP_VERIFY"]) ? "false" : undefined,
-    ...Object.fromEntries(vaultFilesOf(vault).map(({ option, file }) => [option, `/etc/vault/rgw/${use}/${file}`])),
+    ...Object.fromEntries(
+      vaultFilesOf(vault).map(({ option, file }) => [option, `/etc/vault/rgw/${use}/${file}`]),
+    ),
   };
   const [backend, start] =
-    use === "kms" ? ["rgw_crypt_s3_kms_backend", "rgw_crypt_vault"] : ["rgw_crypt_sse_s3_backend", "rgw_crypt_sse_s3_vault"];
-  return { [backend]: "vault", ...Object.fromEntries(Object.entries(options).map(([name, value]) => [`${start}_${name}`, value])) };
+    use === "kms"
+      ? ["rgw_crypt_s3_kms_backend", "rgw_crypt_vault"]
+      : ["rgw_crypt_sse_s3_backend", "rgw_crypt_sse_s3_vault"];
+  return {
+    [backend]: "vault",
+    ...Object.fromEntries(
+      Object.entries(options).map(([name, value]) => [`${start}_${name}`, value]),
+    ),
+  };
 }

@@ -16,9 +16,18 @@ export interface SecretInputs {
 
 /** The files that a Vault needs: the field that names each Secret, its key, and the name of the file. */
 export function vaultFilesOf({ use, details, tokenSecret }: Vault) {
-  const ofTls = (name: string) => ({ field: `security.${use}.connectionDetails.${name}`, secret: details[name] });
+  const ofTls = (name: string) => ({
+    field: `security.${use}.connectionDetails.${name}`,
+    secret: details[name],
+  });
   return [
-    { field: `security.${use}.tokenSecretName`, secret: tokenSecret, key: "token", file: "vault.token", option: "token_file" },
+    {
+      field: `security.${use}.tokenSecretName`,
+      secret: tokenSecret,
+      key: "token",
+      file: "vault.token",
+      option: "token_file",
+    },
     { ...ofTls("VAULT_CACERT"), key: "cert", file: "vault.ca", option: "ssl_cacert" },
     { ...ofTls("VAULT_CLIENT_CERT"), key: "cert", file: "vault.crt", option: "ssl_clientcert" },
     { ...ofTls("VAULT_CLIENT_KEY"), key: "key", file: "vault.key", option: "ssl_clientkey" },
@@ -34,7 +43,10 @@ const keystoneOptions = {
 } as const;
 
 /** Reads the Secrets that a store names; finds nothing unless all of them can be used. */
-export async function readSecrets(kube: KubeReader, store: CephObjectStore): Promise<StepResult<SecretInputs, "SecretUnusable">> {
+export async function readSecrets(
+  kube: KubeReader,
+  store: CephObjectStore,
+): Promise<StepResult<SecretInputs, "SecretUnusable">> {
   const { caBundleRef, rgwConfigFromSecret } = gatewayOf(store);
   const secrets = createSecretReader(kube, store.metadata.namespace, "SecretUnusable");
 
@@ -44,19 +56,30 @@ export async function readSecrets(kube: KubeReader, store: CephObjectStore): Pro
   if (tls.name !== undefined) {
     const found = await secrets.get(tls);
     const [pair, bundle] = [secretText(found, "tls.crt"), secretText(found, "cert")];
-    const [cert, key] = pair === undefined ? [bundle, bundle] : [pair, secretText(found, "tls.key")];
+    const [cert, key] =
+      pair === undefined ? [bundle, bundle] : [pair, secretText(found, "tls.key")];
     if (found !== undefined && !isKeyPair(cert, key))
-      secrets.refuse(tls, "needs a certificate and its own private key as PEM, in tls.crt and tls.key or both in cert");
+      secrets.refuse(
+        tls,
+        "needs a certificate and its own private key as PEM, in tls.crt and tls.key or both in cert",
+      );
     files.push(cert);
   }
-  if (caBundleRef) files.push(await secrets.text({ of: "spec.gateway.caBundleRef", name: caBundleRef, key: "cabundle" }));
+  if (caBundleRef)
+    files.push(
+      await secrets.text({ of: "spec.gateway.caBundleRef", name: caBundleRef, key: "cabundle" }),
+    );
   for (const { field, secret, key } of vaultsOf(store).flatMap(vaultFilesOf))
     files.push(await secrets.text({ of: `spec.${field}`, name: secret, key }));
 
   const options: Record<string, string> = {};
-  const keystone = { of: "spec.auth.keystone.serviceUserSecretName", name: store.spec.auth?.keystone?.serviceUserSecretName };
+  const keystone = {
+    of: "spec.auth.keystone.serviceUserSecretName",
+    name: store.spec.auth?.keystone?.serviceUserSecretName,
+  };
   if (keystone.name !== undefined) {
-    for (const [key, option] of Object.entries(keystoneOptions)) options[option] = (await secrets.text({ ...keystone, key })).trimEnd();
+    for (const [key, option] of Object.entries(keystoneOptions))
+      options[option] = (await secrets.text({ ...keystone, key })).trimEnd();
     const lacks = keystoneLack(await secrets.get(keystone));
     if (lacks !== undefined) secrets.refuse(keystone, `needs ${lacks}`);
   }
@@ -65,7 +88,9 @@ export async function readSecrets(kube: KubeReader, store: CephObjectStore): Pro
     if (value !== "") options[option] = value.trimEnd();
   }
   const outcome = secrets.outcome();
-  return outcome.state === "done" ? { outcome, found: { options, filesHash: files.length === 0 ? "" : hashOf(files) } } : { outcome };
+  return outcome.state === "done"
+    ? { outcome, found: { options, filesHash: files.length === 0 ? "" : hashOf(files) } }
+    : { outcome };
 }
 
 /** What RGW requires of the variables that it has no option for. */
@@ -76,8 +101,13 @@ function keystoneLack(secret: Secret | undefined): string | undefined {
     OS_USER_DOMAIN_NAME: secretText(secret, "OS_PROJECT_DOMAIN_NAME")?.trim(),
   };
   const [key, value] =
-    Object.entries(required).find(([name, wanted]) => wanted && (secretText(secret, name)?.trim() ?? wanted) !== wanted) ?? [];
-  return key && `${key} with ${key === "OS_USER_DOMAIN_NAME" ? "the value of OS_PROJECT_DOMAIN_NAME" : `the value ${value}`}`;
+    Object.entries(required).find(
+      ([name, wanted]) => wanted && (secretText(secret, name)?.trim() ?? wanted) !== wanted,
+    ) ?? [];
+  return (
+    key &&
+    `${key} with ${key === "OS_USER_DOMAIN_NAME" ? "the value of OS_PROJECT_DOMAIN_NAME" : `the value ${value}`}`
+  );
 }
 
 /** A short hash of any JSON. */

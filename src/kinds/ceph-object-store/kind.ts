@@ -25,7 +25,13 @@ export const objectStoreKind = defineChildKind<CephObjectStore>({
   crd: async () => (await import("../../api/ceph-object-store/schema.ts")).objectStoreCrd,
   reasons: objectStoreReasons,
   isDependent: true,
-  blockers: [CephObjectStoreUser, CephObjectStoreAccount, ObjectBucketClaim, CephObjectStore, CephBlockPool],
+  blockers: [
+    CephObjectStoreUser,
+    CephObjectStoreAccount,
+    ObjectBucketClaim,
+    CephObjectStore,
+    CephBlockPool,
+  ],
   daemonTypes: [rgwType],
   wantedDaemons: wantedRgws,
   hasDaemons: (store) => !isExternal(store),
@@ -41,7 +47,8 @@ export const objectStoreKind = defineChildKind<CephObjectStore>({
     triggerViewed(
       Secret,
       ({ data }) => data,
-      (secret) => (secret.type !== "kubernetes.io/rook" ? context.triggerNamespace(namespaceOf(secret)) : []),
+      (secret) =>
+        secret.type !== "kubernetes.io/rook" ? context.triggerNamespace(namespaceOf(secret)) : [],
     ),
   ],
   problems: objectStoreProblems,

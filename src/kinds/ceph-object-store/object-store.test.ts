@@ -18,29 +18,51 @@ type Spec = CephObjectStore["spec"];
 
 /** A cluster of one node, with the store `it` unless `spec` is null. */
 async function scene(spec: Spec | null = {}) {
-  const world = await createSettledWorld({ nodes: 1, devices: { node1: ["sdb"] }, spec: { mon: { count: 1 }, mgr: { count: 1 } } });
+  const world = await createSettledWorld({
+    nodes: 1,
+    devices: { node1: ["sdb"] },
+    spec: { mon: { count: 1 }, mgr: { count: 1 } },
+  });
   const settled = (change: Promise<unknown>) => change.then(() => world.settle());
   const create = (name: string, own: Spec) => {
     const whole = { metadataPool: pool, dataPool: pool, gateway: { port: 80 }, ...own };
-    return settled(world.kube.create(CephObjectStore, { apiVersion, kind: "CephObjectStore", metadata: { namespace, name }, spec: whole }));
+    return settled(
+      world.kube.create(CephObjectStore, {
+        apiVersion,
+        kind: "CephObjectStore",
+        metadata: { namespace, name },
+        spec: whole,
+      }),
+    );
   };
   if (spec !== null) await create("it", spec);
   return {
     world,
     create,
-    change: (patch: object) => settled(world.kube.mergePatch(CephObjectStore, key, { spec: patch })),
+    change: (patch: object) =>
+      settled(world.kube.mergePatch(CephObjectStore, key, { spec: patch })),
     remove: (name = "it") => settled(world.kube.delete(CephObjectStore, { namespace, name })),
     ready: (name = "it") => world.conditionOf(CephObjectStore, name, "Ready"),
-    template: async () => (await world.kube.get(Deployment, { namespace, name: "rook-ceph-rgw-it-a" }))?.spec?.template,
-    pools: () => (world.ceph.state()?.pools ?? []).flatMap(({ pool_name }) => (pool_name.includes("rgw") ? pool_name : [])),
+    template: async () =>
+      (await world.kube.get(Deployment, { namespace, name: "rook-ceph-rgw-it-a" }))?.spec?.template,
+    pools: () =>
+      (world.ceph.state()?.pools ?? []).flatMap(({ pool_name }) =>
+        pool_name.includes("rgw") ? pool_name : [],
+      ),
     options: async () =>
       (await configDump(world.ceph.admin())).flatMap(({ section, name, value }) =>
         section === "client.rgw.it.a" ? `${name}=${value}` : [],
       ),
     setSecret: (name: string, texts: Record<string, string>) => {
-      const data = Object.fromEntries(Object.entries(texts).map(([field, text]) => [field, btoa(text)]));
+      const data = Object.fromEntries(
+        Object.entries(texts).map(([field, text]) => [field, btoa(text)]),
+      );
       return settled(
-        world.kube.apply(Secret, { apiVersion: "v1", kind: "Secret", metadata: { namespace, name }, data }, { fieldManager: "user" }),
+        world.kube.apply(
+          Secret,
+          { apiVersion: "v1", kind: "Secret", metadata: { namespace, name }, data },
+          { fieldManager: "user" },
+        ),
       );
     },
   };
@@ -51,7 +73,9 @@ describe("a CephObjectStore", () => {
     const { template } = await scene();
     const { command = [], env = [] } = (await template())?.spec?.containers[0] ?? {};
 
-    const parts = /--admin-socket=\/run\/ceph\/ceph-client\.(.*)\.asok/.exec(command.join(" "))?.[1]?.split(".");
+    const parts = /--admin-socket=\/run\/ceph\/ceph-client\.(.*)\.asok/
+      .exec(command.join(" "))?.[1]
+      ?.split(".");
     expect([parts?.[0], parts?.[3]]).toEqual(["rgw", expect.stringMatching(/^\$+POD_NAME$/)]);
     expect(env.map(({ name }) => name)).toContain("POD_NAME");
   });
@@ -60,16 +84,20 @@ describe("a CephObjectStore", () => {
     const { world, ready } = await scene();
     world.ceph.clearCommands();
     await world.reconcileOthers();
-    expect(world.ceph.commands().filter(({ prefix }) => prefix.startsWith("radosgw-admin"))).toEqual([]);
+    expect(
+      world.ceph.commands().filter(({ prefix }) => prefix.startsWith("radosgw-admin")),
+    ).toEqual([]);
     expect(await ready()).toMatchObject({ status: "True" });
 
     world.ceph.intercept(({ prefix }) => {
-      if (prefix === "s3 bucket ls") throw new CephError("timedOut", prefix, "no answer within 5 s");
+      if (prefix === "s3 bucket ls")
+        throw new CephError("timedOut", prefix, "no answer within 5 s");
     });
     await world.reconcileOthers();
     expect(await ready()).toMatchObject({
       reason: "GatewayUnreachable",
-      message: "Waiting for object store it to answer an S3 request at http://rook-ceph-rgw-it.rook-ceph.svc:80: no answer within 5 s",
+      message:
+        "Waiting for object store it to answer an S3 request at http://rook-ceph-rgw-it.rook-ceph.svc:80: no answer within 5 s",
     });
   });
 
@@ -96,12 +124,15 @@ describe("a CephObjectStore", () => {
     await world.reconcileOthers();
     const { defaultRealm, realms } = world.ceph.state()?.rgw ?? {};
     expect([world.ceph.mutations(), defaultRealm]).toEqual([[], realms?.get("it")?.id]);
-    expect((await ready("other"))?.message).toContain("because the older CephObjectStore it also sets it");
+    expect((await ready("other"))?.message).toContain(
+      "because the older CephObjectStore it also sets it",
+    );
   });
 
   test("gets new keys after a user has removed the operator's user", async () => {
     const { world, ready } = await scene();
-    const secret = async () => (await world.kube.get(Secret, { namespace, name: "rook-ceph-rgw-it-admin-ops" }))?.data;
+    const secret = async () =>
+      (await world.kube.get(Secret, { namespace, name: "rook-ceph-rgw-it-admin-ops" }))?.data;
     const before = await secret();
     world.ceph.state()?.realmData?.get("it")?.users.delete("rgw-admin-ops-user");
     await world.settle();
@@ -117,15 +148,23 @@ describe("a CephObjectStore", () => {
     expect(await ready()).toMatchObject({ reason: "NotEnoughDomains" });
     await remove();
     expect([await world.names(CephObjectStore), pools()]).toEqual([[], []]);
-    expect(world.ceph.commands().filter(({ prefix }) => prefix.startsWith("radosgw-admin"))).toEqual([]);
+    expect(
+      world.ceph.commands().filter(({ prefix }) => prefix.startsWith("radosgw-admin")),
+    ).toEqual([]);
   });
 
   test("shares .rgw.root with a younger store, which neither changes nor removes it", async () => {
     const { world, create, ready, remove, pools } = await scene();
     await create("other", { metadataPool: { ...pool, parameters: { noscrub: "true" } } });
-    expect(world.ceph.state()?.pools.find(({ pool_name }) => pool_name === ".rgw.root")?.flags_names).not.toContain("noscrub");
+    expect(
+      world.ceph.state()?.pools.find(({ pool_name }) => pool_name === ".rgw.root")?.flags_names,
+    ).not.toContain("noscrub");
     await remove("other");
-    expect([pools().length, [...(world.ceph.state()?.rgw?.realms.keys() ?? [])], (await ready())?.status]).toEqual([8, ["it"], "True"]);
+    expect([
+      pools().length,
+      [...(world.ceph.state()?.rgw?.realms.keys() ?? [])],
+      (await ready())?.status,
+    ]).toEqual([8, ["it"], "True"]);
   });
 
   test("leaves a zone of its name in another realm alone, also when it is deleted", async () => {
@@ -136,13 +175,20 @@ describe("a CephObjectStore", () => {
     await create("taken", {});
     expect(await ready("taken")).toMatchObject({ reason: "ZoneTaken" });
     await remove("taken");
-    expect([world.ceph.state()?.rgw?.zones.has("taken"), pools()]).toEqual([true, expect.arrayContaining(["taken.rgw.meta"])]);
+    expect([world.ceph.state()?.rgw?.zones.has("taken"), pools()]).toEqual([
+      true,
+      expect.arrayContaining(["taken.rgw.meta"]),
+    ]);
   });
 
   test("leaves a realm of its name with other zonegroups alone, also when it is deleted", async () => {
     const { world, create, ready, remove, pools } = await scene();
-    const [ceph, site] = [world.ceph.admin(), { realm: "company", zonegroup: "europe", zone: "west" }];
-    for (const words of ["realm create", "zonegroup create", "zone create"]) await radosgwAdmin(ceph, words, site, { master: true });
+    const [ceph, site] = [
+      world.ceph.admin(),
+      { realm: "company", zonegroup: "europe", zone: "west" },
+    ];
+    for (const words of ["realm create", "zonegroup create", "zone create"])
+      await radosgwAdmin(ceph, words, site, { master: true });
     await configSet(ceph, "global", "osd_pool_default_size", "1");
     await commitPeriod(ceph, site);
     const before = [structuredClone(world.ceph.state()?.rgw), pools()];
@@ -160,7 +206,10 @@ describe("a CephObjectStore", () => {
     const { world, ready } = await scene();
     const [ceph, site] = [world.ceph.admin(), { realm: "it", zonegroup: "it", zone: "successor" }];
     await configSet(ceph, "global", "osd_pool_default_size", "1");
-    await radosgwAdmin(ceph, "zone create", site, { master: true, endpoints: "http://successor.example.com" });
+    await radosgwAdmin(ceph, "zone create", site, {
+      master: true,
+      endpoints: "http://successor.example.com",
+    });
     await radosgwAdmin(ceph, "zonegroup remove", { ...site, zone: "it" });
     await radosgwAdmin(ceph, "period update", site, { commit: true, "yes-i-really-mean-it": true });
     const before = structuredClone(world.ceph.state()?.rgw);
@@ -168,7 +217,10 @@ describe("a CephObjectStore", () => {
     await world.settle();
 
     expect(structuredClone(world.ceph.state()?.rgw)).toEqual(before);
-    expect(await ready()).toMatchObject({ reason: "ZoneTaken", message: expect.stringContaining("zonegroup it has only other zones") });
+    expect(await ready()).toMatchObject({
+      reason: "ZoneTaken",
+      message: expect.stringContaining("zonegroup it has only other zones"),
+    });
   });
 });
 
@@ -177,7 +229,11 @@ describe("the pools of a CephObjectStore", () => {
     const placement = (dataPoolName: string) => ({
       poolPlacements: [{ name: "fast", default: true, metadataPoolName: "a", dataPoolName }],
     });
-    const { world, ready, change, pools } = await scene({ metadataPool: null, dataPool: null, sharedPools: placement("a") });
+    const { world, ready, change, pools } = await scene({
+      metadataPool: null,
+      dataPool: null,
+      sharedPools: placement("a"),
+    });
     expect((await ready())?.message).toContain("Zone it needs pools that do not exist: a");
 
     for (const name of ["a", "b"])
@@ -190,13 +246,20 @@ describe("the pools of a CephObjectStore", () => {
     await world.settle();
     await change({ sharedPools: placement("b") });
 
-    expect(await ready()).toMatchObject({ status: "True", message: expect.stringContaining("zone it keeps using a:it.fast.data,") });
+    expect(await ready()).toMatchObject({
+      status: "True",
+      message: expect.stringContaining("zone it keeps using a:it.fast.data,"),
+    });
     const { zones, periods } = world.ceph.state()?.rgw ?? {};
-    expect(zones?.get("it")?.placement_pools.map(({ val }) => val.storage_classes["STANDARD"]?.data_pool)).toEqual([
-      "a:it.fast.data",
-      "a:it.fast.data",
+    expect(
+      zones
+        ?.get("it")
+        ?.placement_pools.map(({ val }) => val.storage_classes["STANDARD"]?.data_pool),
+    ).toEqual(["a:it.fast.data", "a:it.fast.data"]);
+    expect([periods?.get("it")?.period_map.zonegroups[0]?.default_placement, pools()]).toEqual([
+      "fast",
+      [".rgw.root"],
     ]);
-    expect([periods?.get("it")?.period_map.zonegroups[0]?.default_placement, pools()]).toEqual(["fast", [".rgw.root"]]);
   });
 
   test("stay, with their store, while another store has them in sharedPools", async () => {
@@ -216,11 +279,18 @@ describe("the pools of a CephObjectStore", () => {
 
   test("stay while another zone has a place in them that its spec no longer names, also if Ceph cannot tell", async () => {
     const { world, create, remove, pools } = await scene();
-    const obstacle = async () => (await world.conditionOf(CephObjectStore, "it", "DeletionIsBlocked"))?.message;
-    const placement = (dataPoolName: string) => ({ poolPlacements: [{ name: "cold", metadataPoolName: "guest.rgw.meta", dataPoolName }] });
+    const obstacle = async () =>
+      (await world.conditionOf(CephObjectStore, "it", "DeletionIsBlocked"))?.message;
+    const placement = (dataPoolName: string) => ({
+      poolPlacements: [{ name: "cold", metadataPoolName: "guest.rgw.meta", dataPoolName }],
+    });
     await create("guest", {});
     for (const place of ["it.rgw.buckets.data", "guest.rgw.buckets.data"]) {
-      await world.kube.mergePatch(CephObjectStore, { namespace, name: "guest" }, { spec: { sharedPools: placement(place) } });
+      await world.kube.mergePatch(
+        CephObjectStore,
+        { namespace, name: "guest" },
+        { spec: { sharedPools: placement(place) } },
+      );
       await world.settle();
     }
     await remove();
@@ -228,12 +298,19 @@ describe("the pools of a CephObjectStore", () => {
 
     // three copies on one node make .rgw.root inactive
     const annotations = { "rook.io/force-deletion": "true" };
-    await world.kube.mergePatch(CephObjectStore, key, { metadata: { annotations }, spec: { metadataPool: { replicated: { size: 3 } } } });
+    await world.kube.mergePatch(CephObjectStore, key, {
+      metadata: { annotations },
+      spec: { metadataPool: { replicated: { size: 3 } } },
+    });
     await world.settle();
     expect(await obstacle()).toContain("(placement groups of .rgw.root are inactive): [guest]");
     expect(pools()).toContain("it.rgw.buckets.data");
 
-    await world.kube.mergePatch(CephObjectStore, { namespace, name: "guest" }, { metadata: { annotations } });
+    await world.kube.mergePatch(
+      CephObjectStore,
+      { namespace, name: "guest" },
+      { metadata: { annotations } },
+    );
     await remove("guest");
     await world.settle();
     expect(await world.names(CephObjectStore)).toEqual([]);
@@ -253,12 +330,24 @@ describe("the settings of a CephObjectStore", () => {
   test("for HTTPS reach neither Pods nor Service before the Secret is whole, and a new certificate restarts the RGWs", async () => {
     const { world, ready, change, template, setSecret } = await scene();
     const ports = async () =>
-      (await world.kube.get(Service, { namespace, name: "rook-ceph-rgw-it" }))?.spec?.ports?.map(({ port }) => port);
-    const [plain, one, two] = [await template(), await makeCertificate(world.clock.now()), await makeCertificate(world.clock.now())];
+      (await world.kube.get(Service, { namespace, name: "rook-ceph-rgw-it" }))?.spec?.ports?.map(
+        ({ port }) => port,
+      );
+    const [plain, one, two] = [
+      await template(),
+      await makeCertificate(world.clock.now()),
+      await makeCertificate(world.clock.now()),
+    ];
     await change({ gateway: { port: 0, securePort: 443, sslCertificateRef: "tls" } });
-    expect((await ready())?.message).toBe("Secret tls of spec.gateway.sslCertificateRef does not exist");
+    expect((await ready())?.message).toBe(
+      "Secret tls of spec.gateway.sslCertificateRef does not exist",
+    );
     await setSecret("tls", { "tls.crt": one.cert, "tls.key": two.key });
-    expect([(await ready())?.reason, await template(), await ports()]).toEqual(["SecretUnusable", plain, [80]]);
+    expect([(await ready())?.reason, await template(), await ports()]).toEqual([
+      "SecretUnusable",
+      plain,
+      [80],
+    ]);
 
     await setSecret("tls", { "tls.crt": one.cert, "tls.key": one.key });
     const first = await template();
@@ -270,7 +359,9 @@ describe("the settings of a CephObjectStore", () => {
   test("for HTTPS give a warning before the certificate expires, and then end Ready until the RGWs have a new one", async () => {
     const { world, ready, change, template, setSecret } = await scene();
     const issue = async (daysLeft: number, more = {}) => {
-      const { cert, key } = await makeCertificate(world.clock.now() + (daysLeft - 365) * 86_400_000);
+      const { cert, key } = await makeCertificate(
+        world.clock.now() + (daysLeft - 365) * 86_400_000,
+      );
       await setSecret("tls", { "tls.crt": cert, "tls.key": key, ...more });
       return ready();
     };
@@ -281,10 +372,18 @@ describe("the settings of a CephObjectStore", () => {
     });
 
     expect(await issue(13)).toMatchObject(warns("expires at 2026-01-14T"));
-    expect(await issue(-1, { insecureSkipVerify: "true" })).toMatchObject(warns("expired at 2025-12-31T"));
-    expect(await issue(-1, { insecureSkipVerify: "false" })).toMatchObject({ status: "False", reason: "CertificateExpired" });
+    expect(await issue(-1, { insecureSkipVerify: "true" })).toMatchObject(
+      warns("expired at 2025-12-31T"),
+    );
+    expect(await issue(-1, { insecureSkipVerify: "false" })).toMatchObject({
+      status: "False",
+      reason: "CertificateExpired",
+    });
     const expired = await template();
-    expect(await issue(15)).toMatchObject({ status: "True", message: expect.not.stringContaining("certificate") });
+    expect(await issue(15)).toMatchObject({
+      status: "True",
+      message: expect.not.stringContaining("certificate"),
+    });
     expect(await template()).not.toEqual(expired);
   });
 
@@ -293,25 +392,47 @@ describe("the settings of a CephObjectStore", () => {
       gateway: { port: 80, rgwConfig: { "rgw max-chunk size": "8M" } },
       protocols: { swift: { urlPrefix: "old" } },
     });
-    expect((await options()).sort()).toEqual(["rgw_max_chunk_size=8388608", "rgw_swift_url_prefix=old"]);
+    expect((await options()).sort()).toEqual([
+      "rgw_max_chunk_size=8388608",
+      "rgw_swift_url_prefix=old",
+    ]);
     await change({ gateway: { rgwConfig: null }, protocols: null });
-    expect((await options()).sort()).toEqual(["rgw_max_chunk_size=8388608", "rgw_swift_url_prefix=old"]);
-    expect((await ready())?.message).toContain("to clear one, run ceph config rm client.rgw.it.a rgw_");
+    expect((await options()).sort()).toEqual([
+      "rgw_max_chunk_size=8388608",
+      "rgw_swift_url_prefix=old",
+    ]);
+    expect((await ready())?.message).toContain(
+      "to clear one, run ceph config rm client.rgw.it.a rgw_",
+    );
 
     await setSecret("mine", { size: "sesame" });
-    await change({ gateway: { rgwConfigFromSecret: { rgw_max_chunk_size: { name: "mine", key: "size" } } } });
-    expect((await ready())?.message).toBe("Ceph refuses option rgw_max_chunk_size of the RGWs: EINVAL");
+    await change({
+      gateway: { rgwConfigFromSecret: { rgw_max_chunk_size: { name: "mine", key: "size" } } },
+    });
+    expect((await ready())?.message).toBe(
+      "Ceph refuses option rgw_max_chunk_size of the RGWs: EINVAL",
+    );
   });
 
   test("for Keystone that were set by hand stay, but Rook's value does not override disableMultisiteSyncTraffic", async () => {
     const { world, ready, change, options } = await scene();
-    const before = { rgw_keystone_admin_password: "sesame", rgw_keystone_url: "http://keystone", rgw_run_sync_thread: "true" };
-    for (const [name, value] of Object.entries(before)) await configSet(world.ceph.admin(), "client.rgw.it.a", name, value);
+    const before = {
+      rgw_keystone_admin_password: "sesame",
+      rgw_keystone_url: "http://keystone",
+      rgw_run_sync_thread: "true",
+    };
+    for (const [name, value] of Object.entries(before))
+      await configSet(world.ceph.admin(), "client.rgw.it.a", name, value);
 
     await change({ gateway: { disableMultisiteSyncTraffic: true } });
 
-    expect((await options()).sort()).toEqual(["rgw_keystone_admin_password=sesame", "rgw_keystone_url=http://keystone"]);
-    expect((await ready())?.message).toContain("stay in Ceph: rgw_keystone_admin_password, rgw_keystone_url;");
+    expect((await options()).sort()).toEqual([
+      "rgw_keystone_admin_password=sesame",
+      "rgw_keystone_url=http://keystone",
+    ]);
+    expect((await ready())?.message).toContain(
+      "stay in Ceph: rgw_keystone_admin_password, rgw_keystone_url;",
+    );
   });
 
   test("can be corrected while one of two RGWs cannot start", async () => {
@@ -320,13 +441,21 @@ describe("the settings of a CephObjectStore", () => {
     expect((await ready())?.message).toMatch(/ RGWs of it: 1 of 2 .*; rgw it cannot be scheduled/);
     await change({ gateway: { hostNetwork: false } });
     await world.settle();
-    expect([(await ready())?.status, (await template())?.spec?.hostNetwork]).toEqual(["True", undefined]);
+    expect([(await ready())?.status, (await template())?.spec?.hostNetwork]).toEqual([
+      "True",
+      undefined,
+    ]);
   });
 
   test("with external endpoints create nothing, and ask for the keys", async () => {
-    const { world, ready, pools, remove } = await scene({ gateway: { port: 80, externalRgwEndpoints: [{ ip: "2001:db8::1" }] } });
+    const { world, ready, pools, remove } = await scene({
+      gateway: { port: 80, externalRgwEndpoints: [{ ip: "2001:db8::1" }] },
+    });
     expect((await ready())?.message).toContain("needs the Secret rgw-admin-ops-user");
-    expect([(await world.kube.get(CephObjectStore, key))?.status?.info, pools()]).toEqual([{ endpoint: "http://[2001:db8::1]:80" }, []]);
+    expect([(await world.kube.get(CephObjectStore, key))?.status?.info, pools()]).toEqual([
+      { endpoint: "http://[2001:db8::1]:80" },
+      [],
+    ]);
     await remove();
     expect(await world.names(CephObjectStore)).toEqual([]);
   });

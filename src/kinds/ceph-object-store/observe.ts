@@ -29,16 +29,25 @@ import type { StoreReason } from "./reasons.ts";
 export type World = ChildWorld<CephObjectStore>;
 
 /** The zone of a store by its objects in Kubernetes; undefined while its CephObjectZone or CephObjectZoneGroup is missing. */
-export async function servedZoneOf(kube: KubeReader, store: CephObjectStore): Promise<ServedZone | undefined> {
+export async function servedZoneOf(
+  kube: KubeReader,
+  store: CephObjectStore,
+): Promise<ServedZone | undefined> {
   const name = joinedZoneOf(store);
   if (name === undefined) return { site: ownSiteOf(store), customEndpoints: [] };
   const { namespace } = store.metadata;
-  const zone = (await listIfInstalled(kube, CephObjectZone, namespace)).find(({ metadata }) => metadata.name === name)?.spec;
+  const zone = (await listIfInstalled(kube, CephObjectZone, namespace)).find(
+    ({ metadata }) => metadata.name === name,
+  )?.spec;
   const group = (await listIfInstalled(kube, CephObjectZoneGroup, namespace)).find(
     ({ metadata }) => metadata.name === zone?.zoneGroup,
   )?.spec;
   return (
-    zone && group && { site: { realm: group.realm, zonegroup: zone.zoneGroup, zone: name }, customEndpoints: zone.customEndpoints ?? [] }
+    zone &&
+    group && {
+      site: { realm: group.realm, zonegroup: zone.zoneGroup, zone: name },
+      customEndpoints: zone.customEndpoints ?? [],
+    }
   );
 }
 
@@ -48,11 +57,15 @@ export function zoneToLeave(
   wanted: ServedZone | undefined,
   deployment: Deployment | undefined,
 ): string | undefined {
-  const args = deployment?.spec?.template.spec?.containers.find(({ name }) => name === "rgw")?.args ?? [];
-  const flag = (name: string) => args.findLast((arg) => arg.startsWith(`--${name}=`))?.split("=")[1];
+  const args =
+    deployment?.spec?.template.spec?.containers.find(({ name }) => name === "rgw")?.args ?? [];
+  const flag = (name: string) =>
+    args.findLast((arg) => arg.startsWith(`--${name}=`))?.split("=")[1];
   const [zonegroup, zone] = [flag("rgw-zonegroup"), flag("rgw-zone")];
   const flags = wanted && flagsOf(store, wanted, 0);
-  return flags === undefined || zonegroup === flags["rgw_zonegroup"] || zone === flags["rgw_zone"] ? undefined : zone;
+  return flags === undefined || zonegroup === flags["rgw_zonegroup"] || zone === flags["rgw_zone"]
+    ? undefined
+    : zone;
 }
 
 /** The `wantedDaemons` of the kind: the RGWs of each store whose Deployment a pass would apply. */
@@ -61,26 +74,44 @@ export const wantedRgws: WantedDaemons = async (deps, cluster, signal) => {
   const wanted = stores
     .filter((store) => !isExternal(store))
     .map(async (store) => {
-      const [zone, { found: secrets }] = await Promise.all([servedZoneOf(deps.kube, store), readSecrets(deps.kube, store)]);
+      const [zone, { found: secrets }] = await Promise.all([
+        servedZoneOf(deps.kube, store),
+        readSecrets(deps.kube, store),
+      ]);
       const deployment = await deps.kube.get(Deployment, {
         namespace: store.metadata.namespace,
         name: names.deployment(nameOf(store)),
       });
       // other daemons must not wait for a move that the store's pass may refuse
-      if (zone === undefined || secrets === undefined || zoneToLeave(store, zone, deployment) !== undefined) return [];
-      const ids = (each: CephObjectStore) => (nameOf(each) === nameOf(store) ? rgwDaemons.ids(each) : []);
-      return wantedDaemonsOf({ ...rgwsWith({ ...zone, filesHash: secrets.filesHash }), ids })(deps, cluster, signal);
+      if (
+        zone === undefined ||
+        secrets === undefined ||
+        zoneToLeave(store, zone, deployment) !== undefined
+      )
+        return [];
+      const ids = (each: CephObjectStore) =>
+        nameOf(each) === nameOf(store) ? rgwDaemons.ids(each) : [];
+      return wantedDaemonsOf({ ...rgwsWith({ ...zone, filesHash: secrets.filesHash }), ids })(
+        deps,
+        cluster,
+        signal,
+      );
     });
   return (await Promise.all(wanted)).flat();
 };
 
 /** The RGWs of a store with these inputs. */
 export function rgwsWith(inputs: GatewayInputs): ChildDaemons<CephObjectStore, StoreReason> {
-  return { ...rgwDaemons, deployment: (context, store, _id, image) => rgwDeployment(context, store, inputs, image) };
+  return {
+    ...rgwDaemons,
+    deployment: (context, store, _id, image) => rgwDeployment(context, store, inputs, image),
+  };
 }
 
 /** The result of a request, or its error. A gateway that does not answer says nothing about Ceph, so it must not fail a step. */
-export async function attempt<T>(request: Promise<T>): Promise<{ readonly answer: T } | { readonly error: CephError }> {
+export async function attempt<T>(
+  request: Promise<T>,
+): Promise<{ readonly answer: T } | { readonly error: CephError }> {
   try {
     return { answer: await request };
   } catch (error) {
@@ -97,7 +128,10 @@ export type Answers =
   | { readonly type: "noKeys"; readonly outcome: StepOutcome<"StoreNotReady"> }
   | { readonly type: "failed"; readonly url: string; readonly error: CephError }
   /** `admin`: how the operator reaches Admin Ops, and its user there. Undefined if the spec disables them. */
-  | { readonly type: "answered"; readonly admin: AdminOps | { readonly url: string; readonly error: CephError } | undefined };
+  | {
+      readonly type: "answered";
+      readonly admin: AdminOps | { readonly url: string; readonly error: CephError } | undefined;
+    };
 
 /** Admin Ops of a store that have just answered. */
 export interface AdminOps {
@@ -107,11 +141,20 @@ export interface AdminOps {
 
 /** Sends an S3 request through the Service, and a request of Admin Ops to the advertised endpoint, each if the RGWs serve that API. */
 export async function askGateways({ object }: World, { kube, ceph }: Act): Promise<Answers> {
-  const [direct, advertised] = await Promise.all([findGateway(kube, object, serviceEndpointOf(object)), findGateway(kube, object)]);
-  if (direct.found === undefined || advertised.found === undefined) return { type: "noKeys", outcome: direct.outcome };
+  const [direct, advertised] = await Promise.all([
+    findGateway(kube, object, serviceEndpointOf(object)),
+    findGateway(kube, object),
+  ]);
+  if (direct.found === undefined || advertised.found === undefined)
+    return { type: "noKeys", outcome: direct.outcome };
   if (servesApi(object, "s3")) {
     // the certificate need not name the Service, and neither this request nor its answer contains a secret
-    const request = { prefix: "s3 bucket ls", method: "GET", path: "/", timeoutMs: patienceMs } as const;
+    const request = {
+      prefix: "s3 bucket ls",
+      method: "GET",
+      path: "/",
+      timeoutMs: patienceMs,
+    } as const;
     const s3 = await attempt(askGateway(ceph, { ...direct.found, isInsecure: true }, request));
     if ("error" in s3) return { type: "failed", url: direct.found.url, error: s3.error };
   }
@@ -119,10 +162,14 @@ export async function askGateways({ object }: World, { kube, ceph }: Act): Promi
   const gateway = advertised.found;
   const own = await attempt(getUser(ceph, gateway, adminOpsUser));
   if ("answer" in own) return { type: "answered", admin: { gateway, user: own.answer } };
-  return servesApi(object, "s3") ? { type: "answered", admin: { url: gateway.url, ...own } } : { type: "failed", url: gateway.url, ...own };
+  return servesApi(object, "s3")
+    ? { type: "answered", admin: { url: gateway.url, ...own } }
+    : { type: "failed", url: gateway.url, ...own };
 }
 
 /** Admin Ops, if they have answered. */
 export function adminOpsOf(answers: Answers | undefined): AdminOps | undefined {
-  return answers?.type === "answered" && answers.admin !== undefined && "gateway" in answers.admin ? answers.admin : undefined;
+  return answers?.type === "answered" && answers.admin !== undefined && "gateway" in answers.admin
+    ? answers.admin
+    : undefined;
 }

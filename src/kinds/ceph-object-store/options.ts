@@ -1,6 +1,12 @@
 import { gatewayOf, nameOf, names } from "../../api/ceph-object-store/ceph-object-store.ts";
 import type { Ceph } from "../../ceph/ceph.ts";
-import { type ConfigSetting, configDump, configRemove, configSet, settingOwner } from "../../ceph/commands/config.ts";
+import {
+  type ConfigSetting,
+  configDump,
+  configRemove,
+  configSet,
+  settingOwner,
+} from "../../ceph/commands/config.ts";
 import { optionType } from "../../ceph/commands/config-help.ts";
 import { failureOf } from "../../ceph/or-undefined.ts";
 import { withoutValue } from "../../ceph/quote.ts";
@@ -28,7 +34,9 @@ export async function ownOptions({ cluster, object }: World, ceph: Ceph): Promis
   const section = names.entity(nameOf(object));
   const { cephConfig, cephConfigFromSecret } = cluster.spec;
   const ofCluster = normalized({ ...cephConfig?.[section], ...cephConfigFromSecret?.[section] });
-  return (await configDump(ceph)).filter((each) => settingOwner(each) === section && !(each.name in ofCluster));
+  return (await configDump(ceph)).filter(
+    (each) => settingOwner(each) === section && !(each.name in ofCluster),
+  );
 }
 
 /**
@@ -44,13 +52,30 @@ export async function ensureOptions(
   const { object, cluster } = world;
   const section = names.entity(nameOf(object));
   const fromSecrets = normalized(secrets.options);
-  const ofCluster = normalized({ ...cluster.spec.cephConfig?.[section], ...cluster.spec.cephConfigFromSecret?.[section] });
-  const wanted = { ...protocolOptionsOf(object, major), ...normalized(gatewayOf(object).rgwConfig), ...fromSecrets };
+  const ofCluster = normalized({
+    ...cluster.spec.cephConfig?.[section],
+    ...cluster.spec.cephConfigFromSecret?.[section],
+  });
+  const wanted = {
+    ...protocolOptionsOf(object, major),
+    ...normalized(gatewayOf(object).rgwConfig),
+    ...fromSecrets,
+  };
   const current = await ownOptions(world, ceph);
   const set = async ([name, value]: readonly [string, string]): Promise<string[]> => {
     const stored = current.find((each) => each.name === name)?.value;
-    if (name in ofCluster || (stored !== undefined && (await isStoredAs({ name, value }, stored, () => optionType(ceph, name))))) return [];
-    const error = await failureOf(configSet(ceph, section, name, value, { isSecret: name in fromSecrets }), "EINVAL", "ENOENT", "EPERM");
+    if (
+      name in ofCluster ||
+      (stored !== undefined &&
+        (await isStoredAs({ name, value }, stored, () => optionType(ceph, name))))
+    )
+      return [];
+    const error = await failureOf(
+      configSet(ceph, section, name, value, { isSecret: name in fromSecrets }),
+      "EINVAL",
+      "ENOENT",
+      "EPERM",
+    );
     if (error === undefined) return [];
     // Ceph's error may repeat the value
     return [
@@ -65,12 +90,15 @@ export async function ensureOptions(
   const refused = (await Promise.all(Object.entries(wanted).map(set))).flat();
   const defaults = defaultOptionsOf(object);
   const others = current
-    .filter(({ name, value }) => !(name in wanted) && defaults[name] !== value && !ofRook.test(name))
+    .filter(
+      ({ name, value }) => !(name in wanted) && defaults[name] !== value && !ofRook.test(name),
+    )
     .map(({ name }) => name);
   if (others.includes(syncOption)) await configRemove(ceph, section, syncOption);
   const options = others.filter((name) => name !== syncOption);
   return {
-    outcome: refused.length === 0 ? done : blocked("OptionRefused", refused.join("; "), recheck.refusal),
+    outcome:
+      refused.length === 0 ? done : blocked("OptionRefused", refused.join("; "), recheck.refusal),
     remarks: options.length === 0 ? [] : [explainStore(object, { type: "optionsLeft", options })],
   };
 }

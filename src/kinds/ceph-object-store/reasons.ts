@@ -4,7 +4,8 @@ import { zonePoolReasons } from "../../rgw/reasons.ts";
 /** Reasons of a CephObjectStore's conditions, in addition to those of every kind. */
 export const objectStoreReasons = {
   WaitingForDaemons: {
-    meaning: "the Ceph version of the CephCluster's mons is not known yet, so the operator cannot create RGWs",
+    meaning:
+      "the Ceph version of the CephCluster's mons is not known yet, so the operator cannot create RGWs",
     helps: "see `kubectl describe cephcluster` for what the cluster waits for",
   },
   WaitingForZone: {
@@ -17,19 +18,23 @@ export const objectStoreReasons = {
     helps: "choose another name for the store, or serve that zone with `zone.name`",
   },
   ZoneHasBuckets: {
-    meaning: "a change of `zone.name` would move the RGWs away from their buckets; the operator changes nothing in the store",
+    meaning:
+      "a change of `zone.name` would move the RGWs away from their buckets; the operator changes nothing in the store",
     helps: "undo the change, and create another store for the other zone",
   },
   SecretUnusable: {
-    meaning: "a Secret that the spec names is missing or lacks a key; RGWs that run stay as they are",
+    meaning:
+      "a Secret that the spec names is missing or lacks a key; RGWs that run stay as they are",
     helps: "create or correct the Secret; the operator then continues by itself",
   },
   CertificateExpired: {
-    meaning: "the certificate of the RGWs has expired, so clients that check it cannot connect; a warning precedes this by up to 14 days",
+    meaning:
+      "the certificate of the RGWs has expired, so clients that check it cannot connect; a warning precedes this by up to 14 days",
     helps: "put a new certificate into the Secret; the operator then restarts the RGWs",
   },
   OptionRefused: {
-    meaning: "Ceph refuses an option of `gateway.rgwConfig`, or one that follows from another field",
+    meaning:
+      "Ceph refuses an option of `gateway.rgwConfig`, or one that follows from another field",
     helps: "correct or remove the option; the operator sets the others",
   },
   StartingRGWs: {
@@ -37,16 +42,20 @@ export const objectStoreReasons = {
     helps: "fix the problem in the message",
   },
   UpdatingRGWs: {
-    meaning: "Kubernetes is replacing the RGWs one at a time, or they wait for the OSDs to update first",
+    meaning:
+      "Kubernetes is replacing the RGWs one at a time, or they wait for the OSDs to update first",
     helps: "fix the problem in the message, if there is one",
   },
   GatewayUnreachable: {
-    meaning: "the operator's S3 request through the Service, or to an external endpoint, got no answer or was refused",
+    meaning:
+      "the operator's S3 request through the Service, or to an external endpoint, got no answer or was refused",
     helps: "check NetworkPolicies between the operator and the RGWs, and the RGWs' logs",
   },
   StoreNotReady: {
-    meaning: "the keys of `rgw-admin-ops-user` are not in their Secret; for an external store, an administrator provides them",
-    helps: "for an external store, create the Secret `rgw-admin-ops-user` with `accessKey` and `secretKey`",
+    meaning:
+      "the keys of `rgw-admin-ops-user` are not in their Secret; for an external store, an administrator provides them",
+    helps:
+      "for an external store, create the Secret `rgw-admin-ops-user` with `accessKey` and `secretKey`",
   },
   ...zonePoolReasons,
 } as const satisfies Meanings;

@@ -1,4 +1,10 @@
-import { type CephObjectStore, gatewayOf, isExternal, joinedZoneOf, names } from "../../api/ceph-object-store/ceph-object-store.ts";
+import {
+  type CephObjectStore,
+  gatewayOf,
+  isExternal,
+  joinedZoneOf,
+  names,
+} from "../../api/ceph-object-store/ceph-object-store.ts";
 import { tlsSecretOf } from "../../api/ceph-object-store/endpoints.ts";
 import { givenPool } from "../../api/shared/zone-pools.ts";
 import { refusalCode } from "../../ceph/gateway/gateway.ts";
@@ -10,7 +16,15 @@ import { poolPassOf } from "../../pools/pool-pass.ts";
 import type { OwnStatus } from "../../reconcile/child-work.ts";
 import { type DaemonsSeen, observeDaemons } from "../../reconcile/daemons/child-daemons.ts";
 import { ensureDaemons } from "../../reconcile/daemons/ensure-daemons.ts";
-import { done, doneFor, notYet, recheck, recheckDelay, type StepOutcome, waiting } from "../../reconcile/pass/outcome.ts";
+import {
+  done,
+  doneFor,
+  notYet,
+  recheck,
+  recheckDelay,
+  type StepOutcome,
+  waiting,
+} from "../../reconcile/pass/outcome.ts";
 import type { Act } from "../../reconcile/pass/pass.ts";
 import { isDone, type StepResult, type Steps } from "../../reconcile/pass/steps.ts";
 import { whyNotDefault } from "../../rgw/default-realm.ts";
@@ -21,7 +35,16 @@ import { checkCertificate } from "./certificate.ts";
 import { explainStore, type StoreFact } from "./explain.ts";
 import { type ServedZone } from "./flags.ts";
 import { readSecrets, type SecretInputs } from "./inputs.ts";
-import { type AdminOps, type Answers, adminOpsOf, askGateways, rgwsWith, servedZoneOf, type World, zoneToLeave } from "./observe.ts";
+import {
+  type AdminOps,
+  type Answers,
+  adminOpsOf,
+  askGateways,
+  rgwsWith,
+  servedZoneOf,
+  type World,
+  zoneToLeave,
+} from "./observe.ts";
 import { ensureOptions } from "./options.ts";
 import type { StoreReason } from "./reasons.ts";
 import { isPinned, replacementOf } from "./replacement.ts";
@@ -33,11 +56,17 @@ import { ensureAdminUser, ensureDashboardUser } from "./users.ts";
  * Runs all steps in order: the Service, the pools and the zone, the RGWs, the operator's user, and the request that proves that they serve.
  * RGWs start only once their zone exists; those that exist are managed whatever the state of their pools.
  */
-export async function reconcileStore(world: World, act: Act, steps: Steps): Promise<OwnStatus<CephObjectStore>> {
+export async function reconcileStore(
+  world: World,
+  act: Act,
+  steps: Steps,
+): Promise<OwnStatus<CephObjectStore>> {
   const { object } = world;
   const { run, report } = steps;
   if (isExternal(object)) {
-    await run("requests", async () => checkAnswers(world, await askGateways(world, act), undefined));
+    await run("requests", async () =>
+      checkAnswers(world, await askGateways(world, act), undefined),
+    );
     return statusOf(object, undefined);
   }
   const { found: rgws } = await run("rgw lookup", () => observeRgws(world, act));
@@ -45,7 +74,11 @@ export async function reconcileStore(world: World, act: Act, steps: Steps): Prom
   const { seen, zone, deployment, image } = rgws;
   const status = statusOf(object, deployment);
   const former = zoneToLeave(object, zone, deployment);
-  if (former !== undefined && !isDone(await run("change of zone", () => checkMove(world, act, former)))) return status;
+  if (
+    former !== undefined &&
+    !isDone(await run("change of zone", () => checkMove(world, act, former)))
+  )
+    return status;
   const isServing = (deployment?.status?.readyReplicas ?? 0) > 0;
   const { found: answers } = await run("requests", async () => ({
     outcome: done,
@@ -54,20 +87,29 @@ export async function reconcileStore(world: World, act: Act, steps: Steps): Prom
   const admin = adminOpsOf(answers);
 
   const { found: secrets } = await run("secrets", () => readSecrets(act.kube, object));
-  if (secrets !== undefined) await run("certificate", () => checkCertificate(act.kube, object, world.now));
+  if (secrets !== undefined)
+    await run("certificate", () => checkCertificate(act.kube, object, world.now));
   await run("service", () => ensureService(world, act, rgws, secrets));
-  const site = await ensureZone(world, act, steps, { admin, isNew: deployment === undefined || former !== undefined });
+  const site = await ensureZone(world, act, steps, {
+    admin,
+    isNew: deployment === undefined || former !== undefined,
+  });
 
   const canRunGateways = site !== undefined || deployment !== undefined;
   if (zone !== undefined && secrets !== undefined && canRunGateways) {
-    if (image !== undefined) await run("options", () => ensureOptions(world, act, secrets, image.version.major));
+    if (image !== undefined)
+      await run("options", () => ensureOptions(world, act, secrets, image.version.major));
     await run("rgws", () => ensureRgws(world, act, { ...rgws, zone }, secrets));
   }
-  const made = site && (await run("admin user", () => ensureAdminUser(world, act, site, { ...seen, answers })));
+  const made =
+    site &&
+    (await run("admin user", () => ensureAdminUser(world, act, site, { ...seen, answers })));
   report(checkAnswers(world, answers, seen, image));
   const keys = admin?.gateway.keys ?? made?.found;
   if (site !== undefined && keys !== undefined)
-    await run("dashboard user", () => ensureDashboardUser(world, act, site, { gateway: admin?.gateway, keys }));
+    await run("dashboard user", () =>
+      ensureDashboardUser(world, act, site, { gateway: admin?.gateway, keys }),
+    );
   return status;
 }
 
@@ -83,9 +125,16 @@ interface Rgws {
 
 async function observeRgws(world: World, act: Act): Promise<StepResult<Rgws>> {
   const { object, name } = world;
-  const [seen, zone] = await Promise.all([observeDaemons(world, act, rgwDaemons), servedZoneOf(act.kube, object)]);
+  const [seen, zone] = await Promise.all([
+    observeDaemons(world, act, rgwDaemons),
+    servedZoneOf(act.kube, object),
+  ]);
   const deployment = seen.own.find(({ metadata }) => metadata.name === names.deployment(name));
-  const replacement = replacementOf(deployment, { now: world.now, nodes: await act.kube.list(Node), pods: seen.pods });
+  const replacement = replacementOf(deployment, {
+    now: world.now,
+    nodes: await act.kube.list(Node),
+    pods: seen.pods,
+  });
   const image = (deployment && imageOfDeployment(deployment)) ?? seen.oldest;
   return { outcome: done, found: { seen, zone, deployment, replacement, image } };
 }
@@ -99,9 +148,12 @@ async function ensureService(
 ): Promise<StepOutcome<never>> {
   const keepsPorts = secrets === undefined && deployment !== undefined;
   const wanted = rgwService(seen.context, object, deployment, replacement);
-  const found = keepsPorts ? await kube.get(Service, { namespace, name: names.service(name) }) : undefined;
+  const found = keepsPorts
+    ? await kube.get(Service, { namespace, name: names.service(name) })
+    : undefined;
   if (found === undefined) await apply(Service, wanted);
-  else if (isPinned(found)) await apply(Service, { ...wanted, spec: { ...wanted.spec, ports: found.spec?.ports ?? [] } });
+  else if (isPinned(found))
+    await apply(Service, { ...wanted, spec: { ...wanted.spec, ports: found.spec?.ports ?? [] } });
   return done;
 }
 
@@ -112,10 +164,17 @@ function ensureRgws(
   { filesHash }: SecretInputs,
 ) {
   const { object, name } = world;
-  const budget = ({ context }: DaemonsSeen) => ({ name: names.budget(name), wanted: rgwBudget(context, object) });
+  const budget = ({ context }: DaemonsSeen) => ({
+    name: names.budget(name),
+    wanted: rgwBudget(context, object),
+  });
   // a certificate or a token expires, however long the OSDs take
   const isUrgent = deployment !== undefined && hasOldSettings(object, filesHash, deployment);
-  return ensureDaemons(world, act, rgwsWith({ ...zone, filesHash, replacement }), { seen, budget, isUrgent });
+  return ensureDaemons(world, act, rgwsWith({ ...zone, filesHash, replacement }), {
+    seen,
+    budget,
+    isUrgent,
+  });
 }
 
 /** The store's own pools and zone, or the zone that a CephObjectZone has made; undefined until RGWs can start in it. `isNew`: none serves it yet. */
@@ -132,16 +191,28 @@ async function ensureZone(
     const { found: isDefault } = await run("default realm", async () => {
       const isAsked = world.object.spec.defaultRealm === true;
       const whyNot = isAsked ? await whyNotDefault(act.kube, world.object) : undefined;
-      return { outcome: done, found: isAsked && whyNot === undefined, remarks: whyNot === undefined ? [] : [whyNot] };
+      return {
+        outcome: done,
+        found: isAsked && whyNot === undefined,
+        remarks: whyNot === undefined ? [] : [whyNot],
+      };
     });
     if (pools.found === undefined || isDefault === undefined) return undefined;
     return (await run("zone", () => ensureOwnSite(world, act, { admin, isDefault }))).found;
   }
   const zone = await run("joined zone", async (): Promise<StepResult<ReadySite, StoreReason>> => {
     if ((await rootStateOf(poolPassOf(world, act))) === "unreadable")
-      return { outcome: waiting("WaitingForZone", explainStore(world.object, { type: "rootInactive", zone: joined }), recheck.slowWork) };
+      return {
+        outcome: waiting(
+          "WaitingForZone",
+          explainStore(world.object, { type: "rootInactive", zone: joined }),
+          recheck.slowWork,
+        ),
+      };
     const found = await findJoinedSite(act.kube, act.ceph, world.namespace, joined);
-    return "missing" in found ? { outcome: waiting("WaitingForZone", found.missing, recheck.settling) } : { outcome: done, found };
+    return "missing" in found
+      ? { outcome: waiting("WaitingForZone", found.missing, recheck.settling) }
+      : { outcome: done, found };
   });
   return zone.found;
 }
@@ -156,7 +227,11 @@ function checkAnswers(
   if (answers === undefined) return { outcome: notYet };
   if (answers.type === "noKeys") return { outcome: answers.outcome };
   if (answers.type === "failed") {
-    const since = seen && youngest(seen.pods.filter(({ metadata }) => metadata.labels?.["rgw"] === object.metadata.name));
+    const since =
+      seen &&
+      youngest(
+        seen.pods.filter(({ metadata }) => metadata.labels?.["rgw"] === object.metadata.name),
+      );
     const { url, error } = answers;
     const message = explainStore(object, {
       type: refusalCode(error) === "NoSuchBucket" ? "unknownHost" : "noAnswer",
@@ -169,14 +244,20 @@ function checkAnswers(
   const { securePort, readAffinity, instances } = gatewayOf(object);
   const facts: StoreFact[] = [];
   if (admin === undefined) facts.push({ type: "noAdminApi" });
-  else if ("error" in admin) facts.push({ type: "noAdminOps", url: admin.url, words: admin.error.words });
-  if (securePort && !isExternal(object) && tlsSecretOf(object) === undefined) facts.push({ type: "noCertificate" });
-  if (readAffinity !== undefined && image !== undefined && image.version.major < 20) facts.push({ type: "noReadAffinity" });
+  else if ("error" in admin)
+    facts.push({ type: "noAdminOps", url: admin.url, words: admin.error.words });
+  if (securePort && !isExternal(object) && tlsSecretOf(object) === undefined)
+    facts.push({ type: "noCertificate" });
+  if (readAffinity !== undefined && image !== undefined && image.version.major < 20)
+    facts.push({ type: "noReadAffinity" });
   const mend = image && mendOfUploads(image.version);
   if (image && mend) facts.push({ type: "refusesUploads", label: image.label, ...mend });
   if ((instances ?? 0) < 0) facts.push({ type: "negativeInstances" });
-  const ownPools = (["metadataPool", "dataPool"] as const).filter((field) => givenPool(object.spec[field]) !== undefined);
-  if (joinedZoneOf(object) !== undefined && ownPools.length > 0) facts.push({ type: "poolsOfZone", fields: ownPools });
+  const ownPools = (["metadataPool", "dataPool"] as const).filter(
+    (field) => givenPool(object.spec[field]) !== undefined,
+  );
+  if (joinedZoneOf(object) !== undefined && ownPools.length > 0)
+    facts.push({ type: "poolsOfZone", fields: ownPools });
   // no watch reports that Admin Ops answer again
   return {
     outcome: admin !== undefined && "error" in admin ? doneFor(recheck.repair) : done,

@@ -8,9 +8,17 @@ import { commitPeriod, radosgwAdmin } from "../../ceph/commands/rgw.ts";
 import { Deployment, Pod } from "../../kube/index.ts";
 
 const own = store(false);
-const withSpec = (spec: CephObjectStore["spec"], name = "west") => ({ ...store(false, name), spec: { gateway: { port: 80 }, ...spec } });
-const blockPool = (name: string, more = {}) => objectOf(CephBlockPool, name, { replicated: { size: 1 }, application: "rgw", ...more });
-const named = <T extends { metadata: object }>(object: T, spec: object) => ({ ...object, metadata: keyOf(own), spec });
+const withSpec = (spec: CephObjectStore["spec"], name = "west") => ({
+  ...store(false, name),
+  spec: { gateway: { port: 80 }, ...spec },
+});
+const blockPool = (name: string, more = {}) =>
+  objectOf(CephBlockPool, name, { replicated: { size: 1 }, application: "rgw", ...more });
+const named = <T extends { metadata: object }>(object: T, spec: object) => ({
+  ...object,
+  metadata: keyOf(own),
+  spec,
+});
 const ownSite = ["west", "west", "west"];
 const noSite = ["", "", ""];
 
@@ -27,7 +35,11 @@ describe("the zone and the pools of a deleted store", () => {
     await remove(own);
 
     expect([sites(), pools()]).toEqual([noSite, []]);
-    expect(world.events().flatMap(({ reason, message }) => (reason === "Destroying" ? message.split(":")[0] : []))).toEqual([
+    expect(
+      world
+        .events()
+        .flatMap(({ reason, message }) => (reason === "Destroying" ? message.split(":")[0] : [])),
+    ).toEqual([
       "The operator will delete the zone and the pools of store west",
       "The operator will delete realm west with its zonegroups",
       "The operator will delete pool .rgw.root",
@@ -36,7 +48,10 @@ describe("the zone and the pools of a deleted store", () => {
 
   test.each([
     ["its spec preserves them", { preservePoolsOnDelete: true }],
-    ["its spec has no pools, so that they may have existed before", { metadataPool: null, dataPool: null }],
+    [
+      "its spec has no pools, so that they may have existed before",
+      { metadataPool: null, dataPool: null },
+    ],
     ["it names a zone", { zone: { name: "other" } }],
   ])("stay if %s", async (_why, spec) => {
     const { world, patch, remove, sites, pools } = await withStore();
@@ -68,7 +83,10 @@ describe("the zone and the pools of a deleted store", () => {
 
     await world.settle();
 
-    expect([await said(own), pools().length]).toEqual([expect.stringContaining("buckets: [photos] (1)"), 8]);
+    expect([await said(own), pools().length]).toEqual([
+      expect.stringContaining("buckets: [photos] (1)"),
+      8,
+    ]);
     expect(await world.names(Deployment)).toContain("rook-ceph-rgw-west-a");
   });
 
@@ -79,12 +97,19 @@ describe("the zone and the pools of a deleted store", () => {
 
     await remove(own);
 
-    expect([await said(own), pools().length]).toEqual([expect.stringContaining("CephBlockPool: [west.rgw.buckets.data]"), 8]);
+    expect([await said(own), pools().length]).toEqual([
+      expect.stringContaining("CephBlockPool: [west.rgw.buckets.data]"),
+      8,
+    ]);
   });
 
   test("stay while a Pod of an RGW is left without its Deployment", async () => {
     const { world, remove, pools } = await withStore();
-    const metadata = { namespace: "rook-ceph", name: "left", labels: { rook_cluster: "rook-ceph", app: "rook-ceph-rgw", rgw: "west" } };
+    const metadata = {
+      namespace: "rook-ceph",
+      name: "left",
+      labels: { rook_cluster: "rook-ceph", app: "rook-ceph-rgw", rgw: "west" },
+    };
     const spec = { containers: [{ name: "rgw", image: "ceph" }], nodeSelector: { lost: "true" } };
     await world.kube.create(Pod, { apiVersion: "v1", kind: "Pod", metadata, spec });
 
@@ -96,21 +121,29 @@ describe("the zone and the pools of a deleted store", () => {
   test.each([
     ["dataPool", "west.rgw.buckets.data"],
     ["metadataPool", "west.rgw.meta"],
-  ])("go, except for the pools of a missing %s, which may have existed before", async (field, pool) => {
-    const { patch, remove, sites, pools } = await withStore();
-    await patch(own, { [field]: null });
+  ])(
+    "go, except for the pools of a missing %s, which may have existed before",
+    async (field, pool) => {
+      const { patch, remove, sites, pools } = await withStore();
+      await patch(own, { [field]: null });
 
-    await remove(own);
+      await remove(own);
 
-    expect([sites(), pools()]).toEqual([noSite, expect.arrayContaining([pool])]);
-  });
+      expect([sites(), pools()]).toEqual([noSite, expect.arrayContaining([pool])]);
+    },
+  );
 
   test.each([
     ["RBD", "rbd"],
     ["CephFS", "cephfs"],
   ])("go, except for a pool that %s uses too", async (_service, app) => {
     const { world, remove, pools } = await withStore();
-    await world.ceph.admin().command({ prefix: "osd pool application enable", pool: "west.rgw.otp", app, yes_i_really_mean_it: true });
+    await world.ceph.admin().command({
+      prefix: "osd pool application enable",
+      pool: "west.rgw.otp",
+      app,
+      yes_i_really_mean_it: true,
+    });
 
     await remove(own);
 
@@ -131,14 +164,24 @@ describe("the zone and the pools of a deleted store", () => {
 test("a deleted store purges its RADOS namespaces in shared pools only if its spec does not preserve them", async () => {
   const { world, create, remove, sites } = await createSiteScene();
   const sharedPools = { metadataPoolName: "shared", dataPoolName: "shared" };
-  const kept = withSpec({ sharedPools: { ...sharedPools, preserveRadosNamespaceDataOnDelete: true } }, "kept");
+  const kept = withSpec(
+    { sharedPools: { ...sharedPools, preserveRadosNamespaceDataOnDelete: true } },
+    "kept",
+  );
   const purged = withSpec({ sharedPools });
   await create(blockPool("shared"), kept, purged);
 
   await remove(kept, purged);
 
-  const namespaces = world.ceph.commands().flatMap((command) => (command.prefix === "rados purge namespaces" ? command["namespaces"] : []));
-  expect([sites(), new Set(namespaces.map((each) => String(each).split(".")[0]))]).toEqual([["kept", "kept", "kept"], new Set(["west"])]);
+  const namespaces = world.ceph
+    .commands()
+    .flatMap((command) =>
+      command.prefix === "rados purge namespaces" ? command["namespaces"] : [],
+    );
+  expect([sites(), new Set(namespaces.map((each) => String(each).split(".")[0]))]).toEqual([
+    ["kept", "kept", "kept"],
+    new Set(["west"]),
+  ]);
 });
 
 test("a deleted store purges no RADOS namespace without its name, although its zone uses one", async () => {
@@ -147,18 +190,27 @@ test("a deleted store purges no RADOS namespace without its name, although its z
   await create(blockPool("shared"), guest);
   world.ceph.surround(async ({ prefix }, run) => {
     const answer = await run();
-    return prefix === "radosgw-admin zone get" ? { ...(answer as object), log_pool: "shared:common.log" } : answer;
+    return prefix === "radosgw-admin zone get"
+      ? { ...(answer as object), log_pool: "shared:common.log" }
+      : answer;
   });
 
   await remove(guest);
 
-  const namespaces = world.ceph.commands().flatMap((command) => (command.prefix === "rados purge namespaces" ? command["namespaces"] : []));
+  const namespaces = world.ceph
+    .commands()
+    .flatMap((command) =>
+      command.prefix === "rados purge namespaces" ? command["namespaces"] : [],
+    );
   expect(new Set(namespaces.map((each) => String(each).split(".")[0]))).toEqual(new Set(["west"]));
 });
 
 test("a deleted store waits for a zone that follows its own; by force, it leaves realm and zonegroup to that zone", async () => {
   const { world, remove, force, said, sites } = await withStore();
-  const [ceph, byHand] = [world.ceph.admin(), { realm: "west", zonegroup: "west", zone: "by-hand" }];
+  const [ceph, byHand] = [
+    world.ceph.admin(),
+    { realm: "west", zonegroup: "west", zone: "by-hand" },
+  ];
   await configSet(ceph, "global", "osd_pool_default_size", "1");
   await radosgwAdmin(ceph, "zone create", byHand);
   await commitPeriod(ceph, { ...byHand, zone: "west" });
@@ -172,10 +224,14 @@ test("a deleted store waits for a zone that follows its own; by force, it leaves
 
 test("a deleted store leaves realm and zonegroup to a zone of this cluster that has become the master", async () => {
   const { world, remove, said, sites } = await withStore();
-  const [ceph, byHand] = [world.ceph.admin(), { realm: "west", zonegroup: "west", zone: "by-hand" }];
+  const [ceph, byHand] = [
+    world.ceph.admin(),
+    { realm: "west", zonegroup: "west", zone: "by-hand" },
+  ];
   await configSet(ceph, "global", "osd_pool_default_size", "1");
   await radosgwAdmin(ceph, "zone create", byHand, { master: true });
-  const commit = () => radosgwAdmin(ceph, "period update", byHand, { commit: true, "yes-i-really-mean-it": true });
+  const commit = () =>
+    radosgwAdmin(ceph, "period update", byHand, { commit: true, "yes-i-really-mean-it": true });
   // the first commit of the new master waits for its new pools
   await commit().catch(() => world.clock.advance(30_000).then(commit));
 
@@ -187,9 +243,13 @@ test("a deleted store leaves realm and zonegroup to a zone of this cluster that 
 test("a deleted store leaves a realm of its name whose zonegroups are those of other clusters", async () => {
   const { world, create, remove, sites } = await createSiteScene();
   await create(store(false, "first"));
-  const [ceph, other] = [world.ceph.admin(), { realm: "west", zonegroup: "europe", zone: "remote" }];
+  const [ceph, other] = [
+    world.ceph.admin(),
+    { realm: "west", zonegroup: "europe", zone: "remote" },
+  ];
   await configSet(ceph, "global", "osd_pool_default_size", "1");
-  for (const words of ["realm create", "zonegroup create", "zone create"]) await radosgwAdmin(ceph, words, other, { master: true });
+  for (const words of ["realm create", "zonegroup create", "zone create"])
+    await radosgwAdmin(ceph, words, other, { master: true });
   await commitPeriod(ceph, other);
   world.ceph.state()?.rgw?.zones.delete("remote");
   await create(own);
@@ -207,13 +267,17 @@ describe(".rgw.root stays after the last store", () => {
     await remove(own);
 
     // the CephBlockPool would create a deleted pool again
-    const deleted = world.ceph.commands().flatMap((command) => (command.prefix === "osd pool delete" ? [command["pool"]] : []));
+    const deleted = world.ceph
+      .commands()
+      .flatMap((command) => (command.prefix === "osd pool delete" ? [command["pool"]] : []));
     expect([pools(), deleted.includes(".rgw.root")]).toEqual([[".rgw.root"], false]);
   });
 
   test("for another store that has no zone yet", async () => {
     const { create, remove, pools } = await withStore();
-    await create(withSpec({ sharedPools: { metadataPoolName: "missing", dataPoolName: "missing" } }, "next"));
+    await create(
+      withSpec({ sharedPools: { metadataPoolName: "missing", dataPoolName: "missing" } }, "next"),
+    );
 
     await remove(own);
 
@@ -251,7 +315,12 @@ describe("a store and a zone of one name in different realms:", () => {
     await create(realm, group, zone);
     world.ceph.clearCommands();
 
-    await create(withSpec({ ...own.spec, dataPool: { replicated: { size: 1 }, parameters: { noscrub: "true" } } }));
+    await create(
+      withSpec({
+        ...own.spec,
+        dataPool: { replicated: { size: 1 }, parameters: { noscrub: "true" } },
+      }),
+    );
 
     expect([await said(own), await said(zone)]).toEqual([
       expect.stringContaining("belongs to another realm"),
@@ -268,9 +337,17 @@ describe("a store and a zone of one name in different realms:", () => {
     await create();
     world.ceph.clearCommands();
 
-    await create(withSpec({ ...own.spec, dataPool: { replicated: { size: 1 }, parameters: { noscrub: "true" } } }));
+    await create(
+      withSpec({
+        ...own.spec,
+        dataPool: { replicated: { size: 1 }, parameters: { noscrub: "true" } },
+      }),
+    );
 
-    expect([await said(own), world.ceph.mutations()]).toEqual([expect.stringContaining("belongs to another realm"), []]);
+    expect([await said(own), world.ceph.mutations()]).toEqual([
+      expect.stringContaining("belongs to another realm"),
+      [],
+    ]);
   });
 });
 
@@ -279,8 +356,13 @@ test("a change of zone.name moves the RGWs only once their zone has no bucket", 
   const { realm, group, zone } = site(true);
   const single = store(false, "single");
   const servedZone = async () => {
-    const deployment = await world.kube.get(Deployment, { ...keyOf(single), name: "rook-ceph-rgw-single-a" });
-    return deployment?.spec?.template.spec?.containers[0]?.args?.find((arg) => arg.startsWith("--rgw-zone="));
+    const deployment = await world.kube.get(Deployment, {
+      ...keyOf(single),
+      name: "rook-ceph-rgw-single-a",
+    });
+    return deployment?.spec?.template.spec?.containers[0]?.args?.find((arg) =>
+      arg.startsWith("--rgw-zone="),
+    );
   };
   await create(realm, group, zone, single);
   addBucket("single");
@@ -293,5 +375,8 @@ test("a change of zone.name moves the RGWs only once their zone has no bucket", 
 
   world.ceph.state()?.realmData?.get("single")?.buckets.clear();
   await create();
-  expect([await said(single), await servedZone()]).toEqual([expect.stringMatching(/^Everything matches the spec/), "--rgw-zone=west"]);
+  expect([await said(single), await servedZone()]).toEqual([
+    expect.stringMatching(/^Everything matches the spec/),
+    "--rgw-zone=west",
+  ]);
 });

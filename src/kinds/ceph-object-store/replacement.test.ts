@@ -16,26 +16,42 @@ const rgws = keyOf("rook-ceph-rgw-it-a");
 
 /** A cluster of three nodes with the store `it`. */
 async function scene(gateway: NonNullable<CephObjectStore["spec"]["gateway"]>) {
-  const world = await createSettledWorld({ devices: { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] } });
-  await world.kube.create(CephObjectStore, objectOf(CephObjectStore, "it", { ...storeSpec(3), gateway }));
+  const world = await createSettledWorld({
+    devices: { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] },
+  });
+  await world.kube.create(
+    CephObjectStore,
+    objectOf(CephObjectStore, "it", { ...storeSpec(3), gateway }),
+  );
   await world.settle();
   const pods = () => world.kube.list(Pod, { namespace: rgws.namespace, labels: { rgw: "it" } });
   return {
     world,
     pods,
     deployment: () => world.kube.get(Deployment, rgws),
-    edit: () => world.kube.mergePatch(CephObjectStore, keyOf("it"), { spec: { gateway: { annotations: { changed: "true" } } } }),
-    selector: async () => (await world.kube.get(Service, keyOf("rook-ceph-rgw-it")))?.spec?.selector,
+    edit: () =>
+      world.kube.mergePatch(CephObjectStore, keyOf("it"), {
+        spec: { gateway: { annotations: { changed: "true" } } },
+      }),
+    selector: async () =>
+      (await world.kube.get(Service, keyOf("rook-ceph-rgw-it")))?.spec?.selector,
     /** Replaces the RGWs by ones like Rook's, which end without draining. */
     leaveToRook: async () => {
       const { spec } = (await world.kube.get(Deployment, rgws)) ?? {};
-      const containers = spec?.template.spec?.containers.map(({ lifecycle: _hook, ...container }) => container);
+      const containers = spec?.template.spec?.containers.map(
+        ({ lifecycle: _hook, ...container }) => container,
+      );
       await world.kube.mergePatch(Deployment, rgws, {
         metadata: { labels: { [doNotReconcileLabel]: "true" } },
-        spec: { strategy: { rollingUpdate: { maxSurge: 0, maxUnavailable: 1 } }, template: { spec: { containers } } },
+        spec: {
+          strategy: { rollingUpdate: { maxSurge: 0, maxUnavailable: 1 } },
+          template: { spec: { containers } },
+        },
       });
       await world.clock.advance(120_000);
-      await world.kube.mergePatch(Deployment, rgws, { metadata: { labels: { [doNotReconcileLabel]: null } } });
+      await world.kube.mergePatch(Deployment, rgws, {
+        metadata: { labels: { [doNotReconcileLabel]: null } },
+      });
     },
     /** For each second: the ready Pods, and those of them in the Service. */
     watch: async (seconds = 90) => {
@@ -44,8 +60,12 @@ async function scene(gateway: NonNullable<CephObjectStore["spec"]["gateway"]>) {
         await world.reconcileOthers();
         await world.clock.advance(1000);
         const ready = (await pods()).filter(isReady);
-        const matchLabels = (await world.kube.get(Service, keyOf("rook-ceph-rgw-it")))?.spec?.selector ?? {};
-        seen.push({ ready, serving: ready.filter(({ metadata }) => selects({ matchLabels }, metadata.labels)) });
+        const matchLabels =
+          (await world.kube.get(Service, keyOf("rook-ceph-rgw-it")))?.spec?.selector ?? {};
+        seen.push({
+          ready,
+          serving: ready.filter(({ metadata }) => selects({ matchLabels }, metadata.labels)),
+        });
       }
       return seen;
     },
@@ -68,9 +88,16 @@ describe("the RGWs of a store", () => {
     const seen = await watch();
 
     expect(Math.min(...seen.map(({ serving }) => serving.length))).toBe(fewest);
-    expect((await pods()).map(isChanged)).toEqual(Array.from({ length: gateway.instances }, () => true));
-    expect(await world.conditionOf(CephObjectStore, "it", "Ready")).toMatchObject({ status: "True" });
-    expect((await deployment())?.spec?.strategy?.rollingUpdate).toEqual({ maxSurge: 1, maxUnavailable: 0 });
+    expect((await pods()).map(isChanged)).toEqual(
+      Array.from({ length: gateway.instances }, () => true),
+    );
+    expect(await world.conditionOf(CephObjectStore, "it", "Ready")).toMatchObject({
+      status: "True",
+    });
+    expect((await deployment())?.spec?.strategy?.rollingUpdate).toEqual({
+      maxSurge: 1,
+      maxUnavailable: 0,
+    });
   });
 
   test("of Rook leave the Service when a successor is ready, and run on for their clients", async () => {
@@ -81,18 +108,30 @@ describe("the RGWs of a store", () => {
 
     const seen = await watch();
 
-    const has = (some: readonly Pod[]) => some.some(({ metadata }) => metadata.uid === rooks?.metadata.uid);
+    const has = (some: readonly Pod[]) =>
+      some.some(({ metadata }) => metadata.uid === rooks?.metadata.uid);
     expect(seen.filter(({ serving }) => serving.length === 0)).toEqual([]);
-    expect(seen.filter(({ ready, serving }) => has(ready) && !has(serving)).length).toBeGreaterThan(20);
-    expect([has(await pods()), (await deployment())?.spec?.minReadySeconds]).toEqual([false, undefined]);
+    expect(seen.filter(({ ready, serving }) => has(ready) && !has(serving)).length).toBeGreaterThan(
+      20,
+    );
+    expect([has(await pods()), (await deployment())?.spec?.minReadySeconds]).toEqual([
+      false,
+      undefined,
+    ]);
     expect(await selector()).toEqual(spec?.selector.matchLabels);
   });
 
   test.each<[string, (world: TestWorld) => Promise<unknown>]>([
-    ["the roll-out stands still", (world) => world.kube.mergePatch(Deployment, rgws, { spec: { minReadySeconds: 500 } })],
+    [
+      "the roll-out stands still",
+      (world) => world.kube.mergePatch(Deployment, rgws, { spec: { minReadySeconds: 500 } }),
+    ],
     [
       "a Secret is missing",
-      (world) => world.kube.mergePatch(CephObjectStore, keyOf("it"), { spec: { gateway: { caBundleRef: "missing" } } }),
+      (world) =>
+        world.kube.mergePatch(CephObjectStore, keyOf("it"), {
+          spec: { gateway: { caBundleRef: "missing" } },
+        }),
     ],
   ])("are all in the Service again after a take-over during which %s", async (_, disturb) => {
     const { world, watch, leaveToRook, selector } = await scene({ port: 80 });
@@ -101,7 +140,9 @@ describe("the RGWs of a store", () => {
     await watch(15);
     expect(await selector()).toHaveProperty("pod-template-hash");
 
-    await world.kube.mergePatch(Deployment, rgws, { metadata: { labels: { [doNotReconcileLabel]: "true" } } });
+    await world.kube.mergePatch(Deployment, rgws, {
+      metadata: { labels: { [doNotReconcileLabel]: "true" } },
+    });
     await disturb(world);
     await watch();
 
@@ -111,33 +152,59 @@ describe("the RGWs of a store", () => {
   test.each([
     ["a later change replaces it", [true, true], true],
     ["a user goes back to Rook's template", [true], false],
-  ])("of Rook stay in the Service if their successor is about to go, because %s", (_, successors, wantsDraining) => {
-    const specOf = (drains: boolean) => ({ containers: [{ name: "rgw", ...(drains && { lifecycle: { preStop: {} } }) }] });
-    const pods = [false, ...successors].map((drains, n) => ({
-      ...{ apiVersion: "v1", kind: "Pod", metadata: { labels: { "pod-template-hash": String(n) } }, spec: specOf(drains) },
-      status: { conditions: [{ type: "Ready", status: n < 2 ? "True" : "False" }] },
-    }));
-    const spec = { selector: {}, template: { spec: specOf(wantsDraining) } };
-    expect(replacementOf({ apiVersion: "apps/v1", kind: "Deployment", metadata: {}, spec }, beside(...pods)).successors).toBeUndefined();
-  });
+  ])(
+    "of Rook stay in the Service if their successor is about to go, because %s",
+    (_, successors, wantsDraining) => {
+      const specOf = (drains: boolean) => ({
+        containers: [{ name: "rgw", ...(drains && { lifecycle: { preStop: {} } }) }],
+      });
+      const pods = [false, ...successors].map((drains, n) => ({
+        ...{
+          apiVersion: "v1",
+          kind: "Pod",
+          metadata: { labels: { "pod-template-hash": String(n) } },
+          spec: specOf(drains),
+        },
+        status: { conditions: [{ type: "Ready", status: n < 2 ? "True" : "False" }] },
+      }));
+      const spec = { selector: {}, template: { spec: specOf(wantsDraining) } };
+      expect(
+        replacementOf(
+          { apiVersion: "apps/v1", kind: "Deployment", metadata: {}, spec },
+          beside(...pods),
+        ).successors,
+      ).toBeUndefined();
+    },
+  );
 
   test("keep the only one running if its successor asks for memory that other namespaces use", async () => {
     const { world, pods, watch } = await scene({ port: 80 });
     const resources = { requests: { memory: "20Gi" } };
     for (const nodeName of ["node1", "node2", "node3"]) {
       const spec = { nodeName, containers: [{ name: "app", image: "app", resources }] };
-      await world.kube.create(Pod, { apiVersion: "v1", kind: "Pod", metadata: { namespace: "default", name: nodeName }, spec });
+      await world.kube.create(Pod, {
+        apiVersion: "v1",
+        kind: "Pod",
+        metadata: { namespace: "default", name: nodeName },
+        spec,
+      });
     }
     await world.kube.mergePatch(CephObjectStore, keyOf("it"), { spec: { gateway: { resources } } });
 
     const seen = await watch();
 
-    expect([Math.min(...seen.map(({ serving }) => serving.length)), (await pods()).length]).toEqual([1, 2]);
+    expect([Math.min(...seen.map(({ serving }) => serving.length)), (await pods()).length]).toEqual(
+      [1, 2],
+    );
   });
 
   test("replace the only one in its place if no other node can take its successor", async () => {
-    const nodeSelectorTerms = [{ matchExpressions: [{ key: "kubernetes.io/hostname", operator: "In", values: ["node1"] }] }];
-    const placement = { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms } } };
+    const nodeSelectorTerms = [
+      { matchExpressions: [{ key: "kubernetes.io/hostname", operator: "In", values: ["node1"] }] },
+    ];
+    const placement = {
+      nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms } },
+    };
     const { pods, edit, watch } = await scene({ port: 80, hostNetwork: true, placement });
     await edit();
     await watch();
@@ -158,29 +225,58 @@ describe("the RGWs of a store", () => {
       status: { conditions: [each] },
     }));
     const nodes = [
-      { apiVersion: "v1", kind: "Node", metadata: { name: "a" }, status: { conditions: [{ type: "Ready", status: "True" }] } },
+      {
+        apiVersion: "v1",
+        kind: "Node",
+        metadata: { name: "a" },
+        status: { conditions: [{ type: "Ready", status: "True" }] },
+      },
     ];
     const startsFirst = (hostNetwork: boolean) => {
       const spec = { selector: {}, template: { spec: { hostNetwork, containers } } };
-      const deployment = { apiVersion: "apps/v1", kind: "Deployment", metadata: {}, spec, status: { replicas: 2, updatedReplicas: 1 } };
-      return replacementOf(deployment, { now: 0, nodes: nodes.map(stored), pods: pods.map(stored) }).startsFirst;
+      const deployment = {
+        apiVersion: "apps/v1",
+        kind: "Deployment",
+        metadata: {},
+        spec,
+        status: { replicas: 2, updatedReplicas: 1 },
+      };
+      return replacementOf(deployment, { now: 0, nodes: nodes.map(stored), pods: pods.map(stored) })
+        .startsFirst;
     };
     expect([startsFirst(true), startsFirst(false)]).toEqual([true, false]);
   });
 
   test("stop first if they mount a claim, which a second node may not get", async () => {
     const volumeSource = { persistentVolumeClaim: { claimName: "scripts" } };
-    const { deployment } = await scene({ port: 80, additionalVolumeMounts: [{ subPath: "scripts", volumeSource }] });
-    expect((await deployment())?.spec?.strategy?.rollingUpdate).toEqual({ maxSurge: 0, maxUnavailable: 1 });
+    const { deployment } = await scene({
+      port: 80,
+      additionalVolumeMounts: [{ subPath: "scripts", volumeSource }],
+    });
+    expect((await deployment())?.spec?.strategy?.rollingUpdate).toEqual({
+      maxSurge: 0,
+      maxUnavailable: 1,
+    });
   });
 
   test.each([
     ["exceeded quota: pods, requested: pods=1", false],
     ["violates PodSecurity", true],
-  ])("stop first only if that makes room for a Pod that is refused with '%s'", (message, startsFirst) => {
-    const status = { replicas: 1, conditions: [{ type: "ReplicaFailure", status: "True", message }] };
-    expect(replacementOf({ apiVersion: "apps/v1", kind: "Deployment", metadata: {}, status }, beside())).toMatchObject({ startsFirst });
-  });
+  ])(
+    "stop first only if that makes room for a Pod that is refused with '%s'",
+    (message, startsFirst) => {
+      const status = {
+        replicas: 1,
+        conditions: [{ type: "ReplicaFailure", status: "True", message }],
+      };
+      expect(
+        replacementOf(
+          { apiVersion: "apps/v1", kind: "Deployment", metadata: {}, status },
+          beside(),
+        ),
+      ).toMatchObject({ startsFirst });
+    },
+  );
 
   test("keep their strategy beside a Pod without a node, while Kubernetes has not seen the last change", () => {
     const status = { observedGeneration: 1, replicas: 2, updatedReplicas: 2 };
@@ -190,7 +286,12 @@ describe("the RGWs of a store", () => {
       metadata: {},
       status: { conditions: [{ type: "PodScheduled", status: "False", reason: "Unschedulable" }] },
     };
-    const deployment = { apiVersion: "apps/v1", kind: "Deployment", metadata: { generation: 2 }, status };
+    const deployment = {
+      apiVersion: "apps/v1",
+      kind: "Deployment",
+      metadata: { generation: 2 },
+      status,
+    };
     expect(replacementOf(deployment, beside(pod))).toMatchObject({ startsFirst: true });
   });
 
@@ -198,28 +299,48 @@ describe("the RGWs of a store", () => {
     { reason: "Unschedulable", nominatedNodeName: "", startsFirst: false },
     { reason: "Unschedulable", nominatedNodeName: "node2", startsFirst: true },
     { reason: "SchedulingGated", nominatedNodeName: "", startsFirst: true },
-  ])("stop first only if the scheduler has found no room: %j", ({ reason, nominatedNodeName, startsFirst }) => {
-    const conditions = [{ type: "PodScheduled", status: "False", reason }];
-    const pod = { apiVersion: "v1", kind: "Pod", metadata: {}, status: { nominatedNodeName, conditions } };
-    const status = { observedGeneration: 2, replicas: 2, updatedReplicas: 1 };
-    const deployment = { apiVersion: "apps/v1", kind: "Deployment", metadata: { generation: 2 }, status };
-    expect(replacementOf(deployment, beside(pod))).toMatchObject({ startsFirst });
-  });
+  ])(
+    "stop first only if the scheduler has found no room: %j",
+    ({ reason, nominatedNodeName, startsFirst }) => {
+      const conditions = [{ type: "PodScheduled", status: "False", reason }];
+      const pod = {
+        apiVersion: "v1",
+        kind: "Pod",
+        metadata: {},
+        status: { nominatedNodeName, conditions },
+      };
+      const status = { observedGeneration: 2, replicas: 2, updatedReplicas: 1 };
+      const deployment = {
+        apiVersion: "apps/v1",
+        kind: "Deployment",
+        metadata: { generation: 2 },
+        status,
+      };
+      expect(replacementOf(deployment, beside(pod))).toMatchObject({ startsFirst });
+    },
+  );
 
   test("get a renewed certificate while a restart of the OSDs is held up, but no other change", async () => {
     const { world, deployment, edit } = await scene({ securePort: 443, sslCertificateRef: "tls" });
     const issue = async () => {
       const { cert, key } = await makeCertificate(world.clock.now());
       const data = { "tls.crt": btoa(cert), "tls.key": btoa(key) };
-      await world.kube.apply(Secret, { apiVersion: "v1", kind: "Secret", metadata: keyOf("tls"), data }, { fieldManager: "cert-manager" });
+      await world.kube.apply(
+        Secret,
+        { apiVersion: "v1", kind: "Secret", metadata: keyOf("tls"), data },
+        { fieldManager: "cert-manager" },
+      );
       await world.settle();
       return (await deployment())?.spec?.template;
     };
     const first = await issue();
     world.ceph.intercept(({ prefix }) => {
-      if (prefix === "osd ok-to-stop") throw new CephError("EBUSY", prefix, "unsafe to stop osd(s) at this time");
+      if (prefix === "osd ok-to-stop")
+        throw new CephError("EBUSY", prefix, "unsafe to stop osd(s) at this time");
     });
-    await world.kube.mergePatch(CephCluster, keyOf("rook-ceph"), { spec: { resources: { osd: { requests: { cpu: "100m" } } } } });
+    await world.kube.mergePatch(CephCluster, keyOf("rook-ceph"), {
+      spec: { resources: { osd: { requests: { cpu: "100m" } } } },
+    });
     await world.settle();
 
     const second = await issue();

@@ -1,7 +1,15 @@
 import { storeLabel } from "../../api/ceph-object-store/ceph-object-store.ts";
 import { needsNoMore, podFit } from "../../daemons/pod/pod-fit.ts";
 import { hasEnded, hasOnlyNewPods, isReady, readySince } from "../../daemons/pod/pods.ts";
-import { type Deployment, type Node, namespaceOf, type Pod, type PodSpec, type Service, type Stored } from "../../kube/index.ts";
+import {
+  type Deployment,
+  type Node,
+  namespaceOf,
+  type Pod,
+  type PodSpec,
+  type Service,
+  type Stored,
+} from "../../kube/index.ts";
 
 /** How the RGWs of a store give way to their successors. */
 export interface Replacement {
@@ -28,9 +36,14 @@ const templateLabel = "pod-template-hash";
  * Decides by the store's Deployment and its Pods. A new RGW starts first, unless Kubernetes has found no room for it. Rook's RGWs end at once
  * when their Pods are deleted, so they leave the Service as soon as a successor is ready, and are deleted only after their clients have left.
  */
-export function replacementOf(deployment: Deployment | undefined, around: Surroundings): Replacement {
+export function replacementOf(
+  deployment: Deployment | undefined,
+  around: Surroundings,
+): Replacement {
   if (deployment === undefined) return { startsFirst: true };
-  const pods = around.pods.filter(({ metadata }) => metadata.labels?.[storeLabel] === deployment.metadata.labels?.[storeLabel]);
+  const pods = around.pods.filter(
+    ({ metadata }) => metadata.labels?.[storeLabel] === deployment.metadata.labels?.[storeLabel],
+  );
   const hasAbrupt = pods.some((pod) => isReady(pod) && !drains(pod.spec));
   return {
     startsFirst: startsFirst(deployment, pods, around),
@@ -40,14 +53,25 @@ export function replacementOf(deployment: Deployment | undefined, around: Surrou
 }
 
 /** Whether the Service selects the Pods of one template only, and so would lose its endpoints with the next template. */
-export const isPinned = ({ spec }: Service): boolean => spec?.selector?.[templateLabel] !== undefined;
+export const isPinned = ({ spec }: Service): boolean =>
+  spec?.selector?.[templateLabel] !== undefined;
 
 /** The labels of the successors, only while they are there to stay, and Kubernetes is about to delete an old RGW for one of them. */
-function successorsOf({ spec }: Deployment, pods: readonly Pod[], now: number): Replacement["successors"] {
-  const successors = pods.filter((pod) => drains(pod.spec) && !hasEnded(pod) && pod.metadata.deletionTimestamp === undefined);
-  const [template, other] = new Set(successors.map(({ metadata }) => metadata.labels?.[templateLabel]));
+function successorsOf(
+  { spec }: Deployment,
+  pods: readonly Pod[],
+  now: number,
+): Replacement["successors"] {
+  const successors = pods.filter(
+    (pod) => drains(pod.spec) && !hasEnded(pod) && pod.metadata.deletionTimestamp === undefined,
+  );
+  const [template, other] = new Set(
+    successors.map(({ metadata }) => metadata.labels?.[templateLabel]),
+  );
   // a roll-out that stands still must not leave all requests to its first Pod
-  const isMoving = successors.some((pod) => isReady(pod) && now - readySince(pod) < 2 * drainSeconds * 1000);
+  const isMoving = successors.some(
+    (pod) => isReady(pod) && now - readySince(pod) < 2 * drainSeconds * 1000,
+  );
   const willStay = other === undefined && drains(spec?.template.spec);
   return template !== undefined && isMoving && willStay ? { [templateLabel]: template } : undefined;
 }
@@ -70,19 +94,34 @@ function startsFirst(deployment: Deployment, pods: readonly Pod[], around: Surro
 /** Whether a new Pod could take the place of `old`. If it asks for more or for other nodes, it may not run at all. */
 function makesRoom(old: Pod, { spec }: Deployment, { nodes, pods }: Surroundings): boolean {
   const node = nodes.find((each) => each.metadata.name === old.spec?.nodeName);
-  if (node === undefined || spec === undefined || !needsNoMore(spec.template.spec, old.spec)) return false;
-  return podFit(namespaceOf(old), nodes, pods)({ template: spec.template, replaces: spec.selector }, node) === undefined;
+  if (node === undefined || spec === undefined || !needsNoMore(spec.template.spec, old.spec))
+    return false;
+  return (
+    podFit(
+      namespaceOf(old),
+      nodes,
+      pods,
+    )({ template: spec.template, replaces: spec.selector }, node) === undefined
+  );
 }
 
 /** Only Kubernetes knows: Pods of other namespaces use the nodes, too. A Pod that fails for another reason must not cost the old one. */
 function lacksRoom({ status }: Deployment, pods: readonly Pod[]): boolean {
-  if (status?.conditions?.some(({ type, message = "" }) => type === "ReplicaFailure" && message.includes("exceeded quota"))) return true;
+  if (
+    status?.conditions?.some(
+      ({ type, message = "" }) => type === "ReplicaFailure" && message.includes("exceeded quota"),
+    )
+  )
+    return true;
   // a Pod behind a scheduling gate has not been tried, and one with a nominated node is about to get room
   const isUnschedulable = (pod: Pod) =>
     !pod.status?.nominatedNodeName &&
-    pod.status?.conditions?.some((each) => each.type === "PodScheduled" && each.reason === "Unschedulable");
+    pod.status?.conditions?.some(
+      (each) => each.type === "PodScheduled" && each.reason === "Unschedulable",
+    );
   // a Pod that has just been replaced is about to make room
-  const isLeaving = (pod: Pod) => pod.metadata.deletionTimestamp !== undefined && !hasEnded(pod) && isServing(pod);
+  const isLeaving = (pod: Pod) =>
+    pod.metadata.deletionTimestamp !== undefined && !hasEnded(pod) && isServing(pod);
   return pods.some(isUnschedulable) && !pods.some(isLeaving);
 }
 

@@ -1,5 +1,9 @@
 import { isDeepStrictEqual } from "node:util";
-import { type CephObjectStore, gatewayOf, ownSiteOf } from "../../api/ceph-object-store/ceph-object-store.ts";
+import {
+  type CephObjectStore,
+  gatewayOf,
+  ownSiteOf,
+} from "../../api/ceph-object-store/ceph-object-store.ts";
 import { advertisedEndpointOf, urlOf } from "../../api/ceph-object-store/endpoints.ts";
 import { CephObjectZone } from "../../api/ceph-object-zone/ceph-object-zone.ts";
 import { getIfInstalled } from "../../api/if-installed.ts";
@@ -54,21 +58,34 @@ export async function ensureOwnSite(
   const committed = period?.period_map.zonegroups.find(({ name }) => name === site.zonegroup);
   const found = {
     site,
-    isMaster: committed === undefined || committed.zones.some(({ id, name }) => name === site.zone && id === period?.master_zone),
+    isMaster:
+      committed === undefined ||
+      committed.zones.some(({ id, name }) => name === site.zone && id === period?.master_zone),
   };
-  if (isDefault && period !== undefined && (await listRealms(ceph)).default_info !== period.realm_id)
+  if (
+    isDefault &&
+    period !== undefined &&
+    (await listRealms(ceph)).default_info !== period.realm_id
+  )
     await radosgwAdmin(ceph, "realm default", { realm: site.realm });
   const isMember = committed?.zones.some(({ name }) => name === site.zone) === true;
   if (isMember && (await isAdopted(kube, object))) return { outcome: done, found };
-  const isSettled = isMember && isDeepStrictEqual(withEndpoints(committed, object, period), committed);
+  const isSettled =
+    isMember && isDeepStrictEqual(withEndpoints(committed, object, period), committed);
   if (isSettled && namedPools(sharedPools ?? {}).all.length === 0) return { outcome: done, found };
 
   const [oldGroup, oldZone] = await Promise.all([getZoneGroup(ceph, site), getZone(ceph, site)]);
   const realmId = period?.realm_id ?? (await getRealm(ceph, site.realm))?.id;
-  const taken = oldGroup && oldGroup.realm_id !== realmId ? "zonegroup" : oldZone && oldZone.realm_id !== realmId ? "zone" : undefined;
+  const taken =
+    oldGroup && oldGroup.realm_id !== realmId
+      ? "zonegroup"
+      : oldZone && oldZone.realm_id !== realmId
+        ? "zone"
+        : undefined;
   if (taken !== undefined) return refusal(object, taken);
   // an administrator may have taken the zone out, as in a failover
-  if (oldGroup?.zones.length && oldGroup.zones.every(({ name }) => name !== site.zone)) return refusal(object, "members");
+  if (oldGroup?.zones.length && oldGroup.zones.every(({ name }) => name !== site.zone))
+    return refusal(object, "members");
   const made = await createMissing(
     ceph,
     { ...object, spec: { ...object.spec, defaultRealm: isDefault } },
@@ -97,11 +114,16 @@ export async function zoneStateOf(world: World, act: Act): Promise<ZoneState> {
   const site = (await servedZoneOf(act.live, world.object))?.site;
   const zone = site && (await getZone(act.ceph, site));
   if (site === undefined || zone === undefined) return { type: "absent" };
-  return zone.realm_id === (await getRealm(act.ceph, site.realm))?.id ? { type: "there", site, zone } : { type: "foreign" };
+  return zone.realm_id === (await getRealm(act.ceph, site.realm))?.id
+    ? { type: "there", site, zone }
+    : { type: "foreign" };
 }
 
 /** Done unless the pools with the name of a new store are those of a zone in another realm. */
-export async function checkZoneName(world: World, act: Act): Promise<StepResult<never, StoreReason>> {
+export async function checkZoneName(
+  world: World,
+  act: Act,
+): Promise<StepResult<never, StoreReason>> {
   const { object, namespace, name } = world;
   const { type } = await zoneStateOf(world, act);
   const mayBeOfZone =
@@ -112,11 +134,16 @@ export async function checkZoneName(world: World, act: Act): Promise<StepResult<
 }
 
 /** Done unless the spec moves the RGWs away from a zone that has buckets, or may have some. Claims would get new keys and empty buckets. */
-export async function checkMove(world: World, act: Act, former: string): Promise<StepOutcome<StoreReason>> {
+export async function checkMove(
+  world: World,
+  act: Act,
+  former: string,
+): Promise<StepOutcome<StoreReason>> {
   const pass = poolPassOf(world, act);
   const root = await rootStateOf(pass);
   const zone = root === "serving" ? await getZone(act.ceph, { zone: former }) : undefined;
-  const buckets = root === "unreadable" ? undefined : await bucketsIn(pass, bucketPlaces(former, {}, zone));
+  const buckets =
+    root === "unreadable" ? undefined : await bucketsIn(pass, bucketPlaces(former, {}, zone));
   if (buckets?.length === 0) return done;
   return blocked(
     "ZoneHasBuckets",
@@ -139,15 +166,32 @@ async function isAdopted(kube: KubeReader, store: CephObjectStore): Promise<bool
   return found !== undefined && "site" in found && isDeepStrictEqual(found.site, site);
 }
 
-function refusal(store: CephObjectStore, what: "zone" | "zonegroup" | "realm" | "members"): StepResult<never, StoreReason> {
-  const message = explainStore(store, what === "members" ? { type: "onlyOtherZones" } : { type: "zoneTaken", what });
+function refusal(
+  store: CephObjectStore,
+  what: "zone" | "zonegroup" | "realm" | "members",
+): StepResult<never, StoreReason> {
+  const message = explainStore(
+    store,
+    what === "members" ? { type: "onlyOtherZones" } : { type: "zoneTaken", what },
+  );
   return { outcome: blocked("ZoneTaken", message, recheck.refusal) };
 }
 
-async function periodByGateway(ceph: Ceph, { realm }: RgwSite, admin: AdminOps | undefined): Promise<RgwPeriod | undefined> {
+async function periodByGateway(
+  ceph: Ceph,
+  { realm }: RgwSite,
+  admin: AdminOps | undefined,
+): Promise<RgwPeriod | undefined> {
   if (admin === undefined) return undefined;
-  const request = { prefix: "rgw period get", method: "GET", path: "/admin/realm/period", parameters: { realm_name: realm } } as const;
-  const result = await attempt(askGateway<RgwPeriod>(ceph, admin.gateway, { ...request, timeoutMs: patienceMs }));
+  const request = {
+    prefix: "rgw period get",
+    method: "GET",
+    path: "/admin/realm/period",
+    parameters: { realm_name: realm },
+  } as const;
+  const result = await attempt(
+    askGateway<RgwPeriod>(ceph, admin.gateway, { ...request, timeoutMs: patienceMs }),
+  );
   return "answer" in result ? result.answer : undefined;
 }
 
@@ -155,15 +199,33 @@ async function periodByGateway(ceph: Ceph, { realm }: RgwSite, admin: AdminOps |
 async function createMissing(
   ceph: Ceph,
   store: CephObjectStore,
-  old: { readonly hasRealm: boolean; readonly group: RgwZoneGroup | undefined; readonly zone: RgwZone | undefined },
+  old: {
+    readonly hasRealm: boolean;
+    readonly group: RgwZoneGroup | undefined;
+    readonly zone: RgwZone | undefined;
+  },
 ): Promise<{ readonly group: RgwZoneGroup; readonly zone: RgwZone } | undefined> {
   const site = ownSiteOf(store);
   const { realm, zonegroup } = site;
-  const options = { master: (old.group?.zones.length ?? 0) === 0, endpoints: endpointsOf(store).join(",") || undefined };
-  if (old.group !== undefined && old.zone !== undefined && old.group.zones.some(({ name }) => name === site.zone))
+  const options = {
+    master: (old.group?.zones.length ?? 0) === 0,
+    endpoints: endpointsOf(store).join(",") || undefined,
+  };
+  if (
+    old.group !== undefined &&
+    old.zone !== undefined &&
+    old.group.zones.some(({ name }) => name === site.zone)
+  )
     return { group: old.group, zone: old.zone };
-  if (!old.hasRealm) await radosgwAdmin(ceph, "realm create", { realm }, { default: store.spec.defaultRealm || undefined });
-  if (old.group === undefined) await radosgwAdmin(ceph, "zonegroup create", { realm, zonegroup }, options);
+  if (!old.hasRealm)
+    await radosgwAdmin(
+      ceph,
+      "realm create",
+      { realm },
+      { default: store.spec.defaultRealm || undefined },
+    );
+  if (old.group === undefined)
+    await radosgwAdmin(ceph, "zonegroup create", { realm, zonegroup }, options);
   // `zone modify` adds a zone to its zonegroup, which `zone create` does last
   await radosgwAdmin(ceph, old.zone === undefined ? "zone create" : "zone modify", site, options);
   const [group, zone] = await Promise.all([getZoneGroup(ceph, site), getZone(ceph, site)]);
@@ -171,11 +233,17 @@ async function createMissing(
 }
 
 function endpointsOf(store: CephObjectStore): string[] {
-  return gatewayOf(store).disableMultisiteSyncTraffic === true ? [] : [urlOf(advertisedEndpointOf(store))];
+  return gatewayOf(store).disableMultisiteSyncTraffic === true
+    ? []
+    : [urlOf(advertisedEndpointOf(store))];
 }
 
 /** The zonegroup with the store's endpoint. Once an administrator has added zones by hand, their replication relies on the present ones. */
-function withEndpoints(group: RgwZoneGroup, store: CephObjectStore, period: RgwPeriod | undefined): RgwZoneGroup {
+function withEndpoints(
+  group: RgwZoneGroup,
+  store: CephObjectStore,
+  period: RgwPeriod | undefined,
+): RgwZoneGroup {
   if (group.zones.length > 1 || (period?.period_map.zonegroups.length ?? 0) > 1) return group;
   const endpoints = endpointsOf(store);
   return { ...group, endpoints, zones: group.zones.map((zone) => ({ ...zone, endpoints })) };

@@ -1,12 +1,24 @@
 import { createHmac } from "node:crypto";
 import { isDeepStrictEqual } from "node:util";
 import { withDefaults } from "../../api/ceph-cluster/defaults.ts";
-import { adminOpsSecretOf, adminOpsUser, gatewayOf, joinedZoneOf } from "../../api/ceph-object-store/ceph-object-store.ts";
+import {
+  adminOpsSecretOf,
+  adminOpsUser,
+  gatewayOf,
+  joinedZoneOf,
+} from "../../api/ceph-object-store/ceph-object-store.ts";
 import type { Ceph, S3Keys } from "../../ceph/ceph.ts";
 import { type ConfigSetting, configDump, configSet } from "../../ceph/commands/config.ts";
 import { findUser, radosgwAdmin } from "../../ceph/commands/rgw.ts";
 import type { Gateway } from "../../ceph/gateway/gateway.ts";
-import { getUser, keysOf, putKey, type RgwUser, removeUser, usableKeysOf } from "../../ceph/gateway/users.ts";
+import {
+  getUser,
+  keysOf,
+  putKey,
+  type RgwUser,
+  removeUser,
+  usableKeysOf,
+} from "../../ceph/gateway/users.ts";
 import { Secret, secretText } from "../../kube/index.ts";
 import type { DaemonsSeen } from "../../reconcile/daemons/child-daemons.ts";
 import { gate } from "../../reconcile/deletion/gate.ts";
@@ -20,7 +32,14 @@ import type { ReadySite } from "./site.ts";
 
 /** The capabilities of the operator's user; accounts exist from Ceph 19 on. */
 function capsFor(major: number): Readonly<Record<string, string>> {
-  return { ...(major >= 19 && { accounts: "*" }), buckets: "*", users: "*", usage: "read", metadata: "read", zone: "read" };
+  return {
+    ...(major >= 19 && { accounts: "*" }),
+    buckets: "*",
+    users: "*",
+    usage: "read",
+    metadata: "read",
+    zone: "read",
+  };
 }
 
 /**
@@ -31,18 +50,29 @@ export async function ensureAdminUser(
   { object, namespace }: World,
   { ceph, kube, apply }: Act,
   { site, isMaster }: ReadySite,
-  { context, oldest, answers }: Pick<DaemonsSeen, "context" | "oldest"> & { readonly answers: Answers | undefined },
+  {
+    context,
+    oldest,
+    answers,
+  }: Pick<DaemonsSeen, "context" | "oldest"> & { readonly answers: Answers | undefined },
 ): Promise<StepResult<S3Keys, never>> {
   if (oldest === undefined) return { outcome: notYet };
   const caps = Object.entries(capsFor(majorOf(oldest)));
   const hasCaps = (user: RgwUser) =>
-    caps.every(([type, perm]) => user.caps.some((cap) => cap.type === type && ["*", perm].includes(cap.perm)));
+    caps.every(([type, perm]) =>
+      user.caps.some((cap) => cap.type === type && ["*", perm].includes(cap.perm)),
+    );
   const secret = await kube.get(Secret, { namespace, name: adminOpsSecretOf(object) });
   const [accessKey, secretKey] = [secretText(secret, "accessKey"), secretText(secret, "secretKey")];
   const known = adminOpsOf(answers)?.user;
   const failure = answers?.type === "answered" ? answers.admin : answers;
   const isRefused = failure !== undefined && "error" in failure && failure.error.code === "EACCES";
-  if (accessKey !== undefined && secretKey !== undefined && !isRefused && (known === undefined || hasCaps(known))) {
+  if (
+    accessKey !== undefined &&
+    secretKey !== undefined &&
+    !isRefused &&
+    (known === undefined || hasCaps(known))
+  ) {
     await apply(Secret, adminOpsSecret(context, object, { accessKey, secretKey }));
     return { outcome: done };
   }
@@ -52,8 +82,12 @@ export async function ensureAdminUser(
   const withCaps = { ...who, caps: caps.map((cap) => cap.join("=")).join(";") };
   let user: RgwUser | "" | undefined = await findUser(ceph, site, adminOpsUser);
   const isNew = user === undefined;
-  user ??= await radosgwAdmin<RgwUser | "">(ceph, "user create", site, { ...withCaps, "display-name": "RGW Admin Ops User" });
-  if (user !== "" && !hasCaps(user)) user = await radosgwAdmin<RgwUser | "">(ceph, "caps add", site, withCaps);
+  user ??= await radosgwAdmin<RgwUser | "">(ceph, "user create", site, {
+    ...withCaps,
+    "display-name": "RGW Admin Ops User",
+  });
+  if (user !== "" && !hasCaps(user))
+    user = await radosgwAdmin<RgwUser | "">(ceph, "caps add", site, withCaps);
   if (user !== "" && keysOf(user).length === 0)
     user = await radosgwAdmin<RgwUser | "">(ceph, "key create", site, {
       ...who,
@@ -72,10 +106,14 @@ export async function ensureAdminUser(
 const dashboardUser = "dashboard-admin";
 
 /** The options of the mgr with the keys of that user, which are the same in all stores. */
-export const dashboardOptions = { accessKey: "mgr/dashboard/RGW_API_ACCESS_KEY", secretKey: "mgr/dashboard/RGW_API_SECRET_KEY" } as const;
+export const dashboardOptions = {
+  accessKey: "mgr/dashboard/RGW_API_ACCESS_KEY",
+  secretKey: "mgr/dashboard/RGW_API_SECRET_KEY",
+} as const;
 
 /** Whether an option has keys for each realm: the dashboard has then created users of its own. */
-export const isByRealm = ({ value }: Pick<ConfigSetting, "value">): boolean => value.startsWith("{");
+export const isByRealm = ({ value }: Pick<ConfigSetting, "value">): boolean =>
+  value.startsWith("{");
 
 /**
  * Gives Ceph's dashboard a system user in the store, or removes that user if the spec disables it. A new store has no `gateway` yet, and
@@ -91,17 +129,38 @@ export async function ensureDashboardUser(
   const { ceph } = act;
   const isDisabled = gatewayOf(object).dashboardEnabled === false;
   // other stores of a zone may want the user
-  if (!isMaster || (isDisabled ? joinedZoneOf(object) !== undefined : !withDefaults(cluster.spec).dashboard.enabled)) return done;
-  const user = await (gateway === undefined ? findUser(ceph, site, dashboardUser) : getUser(ceph, gateway, dashboardUser));
+  if (
+    !isMaster ||
+    (isDisabled
+      ? joinedZoneOf(object) !== undefined
+      : !withDefaults(cluster.spec).dashboard.enabled)
+  )
+    return done;
+  const user = await (gateway === undefined
+    ? findUser(ceph, site, dashboardUser)
+    : getUser(ceph, gateway, dashboardUser));
   if (isDisabled) {
     if (user !== undefined && gateway !== undefined) await removeDashboardUser(act, gateway, user);
     return done;
   }
   const keys = await dashboardKeys(ceph, seed);
-  if (keys === undefined || (user !== undefined && keysOf(user).some((each) => isDeepStrictEqual(each, keys)))) return done;
+  if (
+    keys === undefined ||
+    (user !== undefined && keysOf(user).some((each) => isDeepStrictEqual(each, keys)))
+  )
+    return done;
   // only a system user can create another one over HTTP
-  const options = { uid: dashboardUser, "access-key": keys.accessKey, "secret-key": keys.secretKey };
-  if (user === undefined) await radosgwAdmin(ceph, "user create", site, { ...options, "display-name": dashboardUser, system: true });
+  const options = {
+    uid: dashboardUser,
+    "access-key": keys.accessKey,
+    "secret-key": keys.secretKey,
+  };
+  if (user === undefined)
+    await radosgwAdmin(ceph, "user create", site, {
+      ...options,
+      "display-name": dashboardUser,
+      system: true,
+    });
   else if (gateway !== undefined) await putKey(ceph, gateway, dashboardUser, keys);
   return done;
 }
@@ -111,7 +170,10 @@ async function removeDashboardUser(act: Act, gateway: Gateway, { system }: RgwUs
   const permit = await gate(act, {
     what: `remove user ${dashboardUser}`,
     request: { yes: "spec.gateway.dashboardEnabled is false" },
-    ownership: system === true ? { yes: "it is the dashboard's system user" } : { no: "it is no system user", wayOut: "it stays" },
+    ownership:
+      system === true
+        ? { yes: "it is the dashboard's system user" }
+        : { no: "it is no system user", wayOut: "it stays" },
     contents: () => bucketsOf(act.ceph, gateway, dashboardUser),
   });
   if (permit.state === "permitted") await removeUser(permit, gateway, dashboardUser);
@@ -126,11 +188,18 @@ async function dashboardKeys(ceph: Ceph, { secretKey: seed }: S3Keys): Promise<S
   const keyOf = async (name: string, bytes: number): Promise<string> => {
     const value = config.find((each) => each.name === name)?.value;
     if (value) return value;
-    const made = createHmac("sha256", seed).update(name).digest().toString("hex", 0, bytes).toUpperCase();
+    const made = createHmac("sha256", seed)
+      .update(name)
+      .digest()
+      .toString("hex", 0, bytes)
+      .toUpperCase();
     // the mons know the option only while a mgr with the dashboard is active
     await configSet(ceph, "mgr", name, made, { force: true, isSecret: true });
     return made;
   };
-  const [accessKey, secretKey] = await Promise.all([keyOf(dashboardOptions.accessKey, 10), keyOf(dashboardOptions.secretKey, 20)]);
+  const [accessKey, secretKey] = await Promise.all([
+    keyOf(dashboardOptions.accessKey, 10),
+    keyOf(dashboardOptions.secretKey, 20),
+  ]);
   return isByRealm({ value: accessKey }) ? undefined : { accessKey, secretKey };
 }

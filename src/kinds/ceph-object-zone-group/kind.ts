@@ -17,7 +17,10 @@ export const zoneGroupKind = defineChildKind<CephObjectZoneGroup>({
   reasons: zoneGroupReasons,
   isDependent: true,
   reads: [],
-  moreTriggers: (context) => [CephObjectRealm, CephObjectZoneGroup, CephObjectZone].map((kind) => triggerNeighbors(kind, context)),
+  moreTriggers: (context) =>
+    [CephObjectRealm, CephObjectZoneGroup, CephObjectZone].map((kind) =>
+      triggerNeighbors(kind, context),
+    ),
   problems: ({ spec }) => referenceProblems("realm", spec.realm, CephObjectRealm.kind),
   reconcile: reconcileZoneGroup,
   dependents: zoneGroupDependents,

@@ -5,7 +5,8 @@ import { pullReasons, siteReasons } from "../../rgw/multisite-reasons.ts";
 export const zoneGroupReasons = {
   ...siteReasons,
   NameTaken: {
-    meaning: "a zonegroup of this name belongs to another realm, such as that of a CephObjectStore with the same name",
+    meaning:
+      "a zonegroup of this name belongs to another realm, such as that of a CephObjectStore with the same name",
     helps: "choose another name, or set `realm` to the realm of that zonegroup",
   },
   ...pullReasons,

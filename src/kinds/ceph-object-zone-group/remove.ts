@@ -5,7 +5,13 @@ import { getRealm, getZoneGroup, type RgwZoneGroup } from "../../ceph/commands/r
 import { deleteZoneGroup } from "../../ceph/commands/rgw-multisite.ts";
 import { poolPassOf } from "../../pools/pool-pass.ts";
 import { type Dependents, objectDependents } from "../../reconcile/deletion/dependents.ts";
-import { deletionOf, gate, leaveOrWait, nothing, type Proof } from "../../reconcile/deletion/gate.ts";
+import {
+  deletionOf,
+  gate,
+  leaveOrWait,
+  nothing,
+  type Proof,
+} from "../../reconcile/deletion/gate.ts";
 import { done, type StepOutcome } from "../../reconcile/pass/outcome.ts";
 import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
 import { rootStateOf } from "../../rgw/zone-pools.ts";
@@ -13,8 +19,15 @@ import { rootStateOf } from "../../rgw/zone-pools.ts";
 type World = ChildWorld<CephObjectZoneGroup>;
 
 /** The CephObjectZones of the zonegroup. */
-export async function zoneGroupDependents({ name, namespace }: World, { live }: Act): Promise<Dependents[]> {
-  return objectDependents((await listIfInstalled(live, CephObjectZone, namespace)).filter(({ spec }) => spec.zoneGroup === name));
+export async function zoneGroupDependents(
+  { name, namespace }: World,
+  { live }: Act,
+): Promise<Dependents[]> {
+  return objectDependents(
+    (await listIfInstalled(live, CephObjectZone, namespace)).filter(
+      ({ spec }) => spec.zoneGroup === name,
+    ),
+  );
 }
 
 /** Removes the zonegroup if it is empty. The buckets of a preserved zone contain its id, and zones of other clusters still use it. */
@@ -22,7 +35,10 @@ export async function removeZoneGroup(world: World, act: Act): Promise<StepOutco
   const { name, object } = world;
   const { ceph } = act;
   const site = { realm: object.spec.realm, zonegroup: name };
-  const realm = (await rootStateOf(poolPassOf(world, act))) === "empty" ? undefined : await getRealm(ceph, site.realm);
+  const realm =
+    (await rootStateOf(poolPassOf(world, act))) === "empty"
+      ? undefined
+      : await getRealm(ceph, site.realm);
   const group = realm && (await getZoneGroup(ceph, site));
   if (group === undefined) return done;
   const permit = await gate(act, {
@@ -36,8 +52,16 @@ export async function removeZoneGroup(world: World, act: Act): Promise<StepOutco
   return done;
 }
 
-function ownershipOf({ realm_id, zones: [zone] }: RgwZoneGroup, realmId: string | undefined): Proof {
-  if (realm_id !== realmId) return { no: "it belongs to another realm", wayOut: "it stays with that realm" };
-  if (zone !== undefined) return { no: `zone ${zone.name} lives in it`, wayOut: "a new object of this name manages it again" };
+function ownershipOf(
+  { realm_id, zones: [zone] }: RgwZoneGroup,
+  realmId: string | undefined,
+): Proof {
+  if (realm_id !== realmId)
+    return { no: "it belongs to another realm", wayOut: "it stays with that realm" };
+  if (zone !== undefined)
+    return {
+      no: `zone ${zone.name} lives in it`,
+      wayOut: "a new object of this name manages it again",
+    };
   return { yes: "it is an empty zonegroup of the object's realm" };
 }

@@ -10,7 +10,12 @@ export type ZoneFact =
   | { readonly type: "ofStore" }
   | { readonly type: "olderZone"; readonly older: string }
   | { readonly type: "noMaster" }
-  | { readonly type: "commitFailed"; readonly master: string; readonly endpoints: readonly string[]; readonly words: string }
+  | {
+      readonly type: "commitFailed";
+      readonly master: string;
+      readonly endpoints: readonly string[];
+      readonly words: string;
+    }
   | { readonly type: "emptyZoneGroup"; readonly zonegroup: string }
   | { readonly type: "otherKeys" }
   | { readonly type: "leaving" };
@@ -43,9 +48,12 @@ export function explainZone({ realm, zonegroup, zone }: RgwSite, fact: ZoneFact)
 
 /** The message of a zone that cannot leave its realm, with the way out. Without its master, its pools may have the only copies of objects. */
 export function explainStuck(cause: string, keepsData: boolean): string {
-  const first = keepsData ? "" : "first set spec.preservePoolsOnDelete to true, because no other zone may have its objects; then ";
+  const first = keepsData
+    ? ""
+    : "first set spec.preservePoolsOnDelete to true, because no other zone may have its objects; then ";
   return `${cause}; to delete the zone without removing it from the realm, ${first}set the annotation ${forceDeletion}: "true"`;
 }
 
 /** Why no zone can be read. */
-export const rootUnreadable = "Placement groups of pool .rgw.root are inactive; bring back their OSDs";
+export const rootUnreadable =
+  "Placement groups of pool .rgw.root are inactive; bring back their OSDs";

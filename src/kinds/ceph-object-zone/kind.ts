@@ -1,6 +1,10 @@
 import { CephBlockPool } from "../../api/ceph-block-pool/ceph-block-pool.ts";
 import { CephObjectRealm } from "../../api/ceph-object-realm/ceph-object-realm.ts";
-import { CephObjectStore, joinedZoneOf, nameOf } from "../../api/ceph-object-store/ceph-object-store.ts";
+import {
+  CephObjectStore,
+  joinedZoneOf,
+  nameOf,
+} from "../../api/ceph-object-store/ceph-object-store.ts";
 import { CephObjectZone } from "../../api/ceph-object-zone/ceph-object-zone.ts";
 import { zoneProblems } from "../../api/ceph-object-zone/problems.ts";
 import { CephObjectZoneGroup } from "../../api/ceph-object-zone-group/ceph-object-zone-group.ts";
@@ -24,13 +28,19 @@ export const zoneKind = defineChildKind<CephObjectZone>({
   blockers: [CephBlockPool],
   reads: [],
   moreTriggers: (context) => [
-    ...[CephObjectRealm, CephObjectZoneGroup, CephObjectZone].map((kind) => triggerNeighbors(kind, context)),
+    ...[CephObjectRealm, CephObjectZoneGroup, CephObjectZone].map((kind) =>
+      triggerNeighbors(kind, context),
+    ),
     triggerViewed(
       CephObjectStore,
       ({ spec }) => spec,
-      (store) => [{ namespace: store.metadata.namespace, name: joinedZoneOf(store) ?? nameOf(store) }],
+      (store) => [
+        { namespace: store.metadata.namespace, name: joinedZoneOf(store) ?? nameOf(store) },
+      ],
     ),
-    triggerMapped(Secret, (secret) => (secret.metadata.name.endsWith("-keys") ? context.triggerNamespace(namespaceOf(secret)) : [])),
+    triggerMapped(Secret, (secret) =>
+      secret.metadata.name.endsWith("-keys") ? context.triggerNamespace(namespaceOf(secret)) : [],
+    ),
   ],
   problems: zoneProblems,
   reconcile: reconcileZone,

@@ -1,7 +1,17 @@
 import { beforeAll, beforeEach, describe, expect, test } from "@jest/globals";
 import { oneNodeSpec } from "../../../test/kinds/kind-fixtures.ts";
-import { committedZones, copyOfKeys, rgwPools, siteObjects, westUrl } from "../../../test/support/multisite-objects.ts";
-import { createTestWorld, type TestWorld, type TestWorldState } from "../../../test/support/test-world.ts";
+import {
+  committedZones,
+  copyOfKeys,
+  rgwPools,
+  siteObjects,
+  westUrl,
+} from "../../../test/support/multisite-objects.ts";
+import {
+  createTestWorld,
+  type TestWorld,
+  type TestWorldState,
+} from "../../../test/support/test-world.ts";
 import { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
 import { CephObjectRealm } from "../../api/ceph-object-realm/ceph-object-realm.ts";
 import { CephObjectStore } from "../../api/ceph-object-store/ceph-object-store.ts";
@@ -9,14 +19,31 @@ import { CephObjectZone } from "../../api/ceph-object-zone/ceph-object-zone.ts";
 import { CephObjectZoneGroup } from "../../api/ceph-object-zone-group/ceph-object-zone-group.ts";
 import { configSet } from "../../ceph/commands/config.ts";
 import { radosgwAdmin } from "../../ceph/commands/rgw.ts";
-import { Deployment, type Kind, type KubeObject, type MergePatch, Secret } from "../../kube/index.ts";
+import {
+  Deployment,
+  type Kind,
+  type KubeObject,
+  type MergePatch,
+  Secret,
+} from "../../kube/index.ts";
 import type { ManagedObject } from "../../reconcile/kind-definition.ts";
 import { makeCephNamespace } from "../../simceph/sim-cluster.ts";
 import { typedStore } from "../../simkube/index.ts";
 
 const [first, second] = ["rook-ceph", "storage"];
-const options = { devices: { node1: ["sdb"] }, disks: { node2: "sdb" }, nodes: 2, spec: oneNodeSpec };
-const kinds: readonly Kind[] = [CephObjectRealm, CephObjectZoneGroup, CephObjectZone, CephObjectStore, Secret];
+const options = {
+  devices: { node1: ["sdb"] },
+  disks: { node2: "sdb" },
+  nodes: 2,
+  spec: oneNodeSpec,
+};
+const kinds: readonly Kind[] = [
+  CephObjectRealm,
+  CephObjectZoneGroup,
+  CephObjectZone,
+  CephObjectStore,
+  Secret,
+];
 const west = siteObjects(first, "west");
 const east = siteObjects(second, "east", {}, westUrl);
 
@@ -24,9 +51,13 @@ let world: TestWorld;
 let withMaster: TestWorldState;
 let keys: Secret;
 
-const kindOf = (object: KubeObject) => kinds.find(({ kind }) => kind === object.kind) as Kind<ManagedObject>;
+const kindOf = (object: KubeObject) =>
+  kinds.find(({ kind }) => kind === object.kind) as Kind<ManagedObject>;
 const keyOf = ({ metadata: { namespace = "", name = "" } }: KubeObject) => ({ namespace, name });
-const renamed = <T extends KubeObject>(object: T, name: string): T => ({ ...object, metadata: { ...object.metadata, name } });
+const renamed = <T extends KubeObject>(object: T, name: string): T => ({
+  ...object,
+  metadata: { ...object.metadata, name },
+});
 const read = (object: KubeObject) => world.kube.get(kindOf(object), keyOf(object));
 const zones = () => committedZones(world.ceph.state());
 const commands = () => world.ceph.mutations().map(({ prefix }) => prefix);
@@ -52,7 +83,11 @@ async function said(object: KubeObject, type = "Ready"): Promise<string> {
 }
 
 async function stopMaster(): Promise<void> {
-  await world.kube.mergePatch(Deployment, { namespace: first, name: "rook-ceph-rgw-west-store-a" }, { spec: { replicas: 0 } });
+  await world.kube.mergePatch(
+    Deployment,
+    { namespace: first, name: "rook-ceph-rgw-west-store-a" },
+    { spec: { replicas: 0 } },
+  );
   await patch(west.store, { metadata: { labels: { "ceph.rook.io/do-not-reconcile": "true" } } });
 }
 
@@ -62,13 +97,21 @@ beforeAll(async () => {
   const { apiVersion, kind, spec } = await world.cluster();
   const storage = { nodes: [{ name: "node2", devices: [{ name: "sdb" }] }] };
   const metadata = { namespace: second, name: "other" };
-  await world.kube.create(CephCluster, { apiVersion, kind, metadata, spec: { ...spec, storage, dataDirHostPath: "/var/lib/other" } });
+  await world.kube.create(CephCluster, {
+    apiVersion,
+    kind,
+    metadata,
+    spec: { ...spec, storage, dataDirHostPath: "/var/lib/other" },
+  });
   for (let round = 0; round < 10; round += 1) {
     await world.reconcile(metadata);
     await world.clock.advance(15_000);
   }
   await create(...Object.values(west));
-  keys = copyOfKeys(second, await world.kube.get(Secret, { namespace: first, name: "company-keys" }));
+  keys = copyOfKeys(
+    second,
+    await world.kube.get(Secret, { namespace: first, name: "company-keys" }),
+  );
   withMaster = world.save();
 });
 
@@ -80,20 +123,29 @@ beforeEach(async () => {
 describe("a pulled realm", () => {
   test("says what is wrong with its keys and its URL, and joins once they are right", async () => {
     await create(...Object.values(east));
-    expect(await said(east.realm)).toMatch(/^RealmKeysMissing: Secret company-keys .* does not exist; for a pulled realm, copy it/);
+    expect(await said(east.realm)).toMatch(
+      /^RealmKeysMissing: Secret company-keys .* does not exist; for a pulled realm, copy it/,
+    );
     expect(await said(east.group)).toMatch(/^SiteMissing: Waiting for CephObjectRealm company/);
 
-    await create(copyOfKeys(second, { data: { ...keys.data, "secret-key": btoa("with-a-line-break\n") } }));
+    await create(
+      copyOfKeys(second, { data: { ...keys.data, "secret-key": btoa("with-a-line-break\n") } }),
+    );
     expect(await said(east.realm)).toMatch(/^RealmKeysMissing: .* line break in secret-key/);
     await patch(keys, { data: { "secret-key": btoa("wrong") } });
     expect(await said(east.realm)).toMatch(/^MasterUnreachable: .* refuses the keys/);
     await patch(east.realm, { spec: { pull: { endpoint: "http://nowhere" } } });
-    expect(await said(east.realm)).toMatch(/^MasterUnreachable: .* from http:\/\/nowhere: no gateway answers/);
+    expect(await said(east.realm)).toMatch(
+      /^MasterUnreachable: .* from http:\/\/nowhere: no gateway answers/,
+    );
 
     await patch(keys, { data: keys.data });
     await patch(east.realm, { spec: east.realm.spec });
     expect(await said(east.store)).toMatch(/^ReconcileSucceeded/);
-    expect(zones()).toEqual(["east http://rook-ceph-rgw-east-store.storage.svc:80", `west ${westUrl}`]);
+    expect(zones()).toEqual([
+      "east http://rook-ceph-rgw-east-store.storage.svc:80",
+      `west ${westUrl}`,
+    ]);
   });
 
   test("refuses a zone with the name of the master's, and creates no pools for it", async () => {
@@ -102,7 +154,11 @@ describe("a pulled realm", () => {
     expect(await said(twin)).toMatch(/^NameTaken: .* in another cluster/);
 
     await remove(twin);
-    expect([await read(twin), rgwPools(world.ceph.state(second)), zones()]).toEqual([undefined, [".rgw.root"], [`west ${westUrl}`]]);
+    expect([await read(twin), rgwPools(world.ceph.state(second)), zones()]).toEqual([
+      undefined,
+      [".rgw.root"],
+      [`west ${westUrl}`],
+    ]);
   });
 
   test("commits a change although its period is behind the master's", async () => {
@@ -116,22 +172,31 @@ describe("a pulled realm", () => {
   test("stays Ready without its master, but then leaves only by force", async () => {
     await create(keys, east.realm, east.group, east.zone);
     await stopMaster();
-    expect([await said(east.realm), await said(east.zone)]).toEqual(Array(2).fill(expect.stringMatching(/^ReconcileSucceeded/)));
+    expect([await said(east.realm), await said(east.zone)]).toEqual(
+      Array(2).fill(expect.stringMatching(/^ReconcileSucceeded/)),
+    );
 
     await remove(east.zone);
     expect(await said(east.zone)).toMatch(/no gateway answers.*rook.io\/force-deletion/);
     await patch(east.zone, { metadata: { annotations: { "rook.io/force-deletion": "true" } } });
-    expect([await read(east.zone), world.ceph.state(second)?.rgw?.zones.size]).toEqual([undefined, 0]);
+    expect([await read(east.zone), world.ceph.state(second)?.rgw?.zones.size]).toEqual([
+      undefined,
+      0,
+    ]);
     expect(rgwPools(world.ceph.state(second))).toContain("east.rgw.buckets.data");
   });
 
   test("keeps the master's last gateway until its zone has left", async () => {
     await create(keys, east.realm, east.group, east.zone);
     await remove(...Object.values(west));
-    expect(await said(west.store, "DeletionIsBlocked")).toContain("other zones of the realm: [east]");
+    expect(await said(west.store, "DeletionIsBlocked")).toContain(
+      "other zones of the realm: [east]",
+    );
 
     await remove(keys, east.realm, east.group, east.zone);
-    expect(await Promise.all([...Object.values(west), east.zone, east.realm].map(read))).toEqual(Array(6).fill(undefined));
+    expect(await Promise.all([...Object.values(west), east.zone, east.realm].map(read))).toEqual(
+      Array(6).fill(undefined),
+    );
   });
 });
 
@@ -142,12 +207,18 @@ describe("after a failover, with the former master in pull.endpoint,", () => {
   test("the promoted cluster creates a zonegroup without a pull", async () => {
     await create(keys, east.realm, east.group, east.zone);
     await radosgwAdmin(world.ceph.admin(second), "zone modify", site, { master: true });
-    await radosgwAdmin(world.ceph.admin(second), "period update", site, { commit: true, "yes-i-really-mean-it": true });
+    await radosgwAdmin(world.ceph.admin(second), "period update", site, {
+      commit: true,
+      "yes-i-really-mean-it": true,
+    });
     const [promoted, asia] = [period(), renamed(east.group, "asia")];
 
     await create(asia);
 
-    expect([await said(asia), period()]).toEqual([expect.stringMatching(/^ReconcileSucceeded/), promoted]);
+    expect([await said(asia), period()]).toEqual([
+      expect.stringMatching(/^ReconcileSucceeded/),
+      promoted,
+    ]);
   });
 
   test("a third cluster asks only the new master", async () => {
@@ -155,10 +226,21 @@ describe("after a failover, with the former master in pull.endpoint,", () => {
     // the new master has sent its period to this cluster, and not to the former master
     const { rgw } = world.ceph.state(second) ?? {};
     const [old, group] = [period(), rgw?.zonegroups.get("europe")];
-    if (rgw === undefined || old === undefined || group === undefined) throw new Error("the zone has not joined");
+    if (rgw === undefined || old === undefined || group === undefined)
+      throw new Error("the zone has not joined");
     const north = { id: "north", name: "north", endpoints: ["http://north.example.com"] };
-    const led = { ...group, master_zone: north.id, zones: [...group.zones, north], endpoints: north.endpoints };
-    const promoted = { ...old, realm_epoch: old.realm_epoch + 1, master_zone: north.id, period_map: { zonegroups: [led] } };
+    const led = {
+      ...group,
+      master_zone: north.id,
+      zones: [...group.zones, north],
+      endpoints: north.endpoints,
+    };
+    const promoted = {
+      ...old,
+      realm_epoch: old.realm_epoch + 1,
+      master_zone: north.id,
+      period_map: { zonegroups: [led] },
+    };
     rgw.zonegroups.set("europe", led);
     rgw.periods.set("company", promoted);
     const asia = renamed(east.group, "asia");
@@ -174,13 +256,19 @@ describe("after a failover, with the former master in pull.endpoint,", () => {
 describe("a master zone", () => {
   test("stays in Ceph with its preserved pools, and new objects adopt it with its keys", async () => {
     await remove(...Object.values(west));
-    expect([await read(west.realm), await read(keys), zones().length]).toEqual([undefined, undefined, 1]);
+    expect([await read(west.realm), await read(keys), zones().length]).toEqual([
+      undefined,
+      undefined,
+      1,
+    ]);
     world.ceph.clearCommands();
 
     await create(...Object.values(west));
 
     expect(await said(west.zone)).toBe("ReconcileSucceeded: Everything matches the spec");
-    expect((await world.kube.get(Secret, { namespace: first, name: "company-keys" }))?.data).toEqual(keys.data);
+    expect(
+      (await world.kube.get(Secret, { namespace: first, name: "company-keys" }))?.data,
+    ).toEqual(keys.data);
     expect(commands().filter((prefix) => prefix.endsWith(" create"))).toEqual([]);
   });
 
@@ -190,7 +278,10 @@ describe("a master zone", () => {
 
     await create(renamed(west.zone, "north"));
 
-    expect([zones(), rgwPools(world.ceph.state()).filter((pool) => pool.startsWith("west"))]).toEqual([["north"], []]);
+    expect([
+      zones(),
+      rgwPools(world.ceph.state()).filter((pool) => pool.startsWith("west")),
+    ]).toEqual([["north"], []]);
   });
 
   test("commits for a second zone of its cluster, which needs no gateway to join and leave", async () => {
@@ -213,11 +304,22 @@ describe("a master zone", () => {
   });
 
   test("does not commit an administrator's unfinished change, and keeps its keys", async () => {
-    await radosgwAdmin(world.ceph.admin(), "zone create", { realm: "company", zonegroup: "europe", zone: "by-hand" });
-    await world.kube.mergePatch(Secret, { namespace: first, name: "company-keys" }, { data: { "secret-key": btoa("new") } });
+    await radosgwAdmin(world.ceph.admin(), "zone create", {
+      realm: "company",
+      zonegroup: "europe",
+      zone: "by-hand",
+    });
+    await world.kube.mergePatch(
+      Secret,
+      { namespace: first, name: "company-keys" },
+      { data: { "secret-key": btoa("new") } },
+    );
     await world.settle();
 
-    expect([commands(), await said(west.zone)]).toEqual([[], expect.stringContaining("keeps its keys")]);
+    expect([commands(), await said(west.zone)]).toEqual([
+      [],
+      expect.stringContaining("keeps its keys"),
+    ]);
   });
 });
 
@@ -225,38 +327,67 @@ test("takes over a realm that Rook's commands have made, and changes nothing in 
   const ceph = world.ceph.admin();
   const site = { realm: "rooks", zonegroup: "rooks-group", zone: "rooks-zone" };
   const [access, secret] = ["VzFjNFltMVc=", "WVY1MFIx-_8="];
-  const [system, endpoints] = [{ "access-key": access, "secret-key": secret }, "http://rook-ceph-rgw-rooks-store.rook-ceph.svc:80"];
+  const [system, endpoints] = [
+    { "access-key": access, "secret-key": secret },
+    "http://rook-ceph-rgw-rooks-store.rook-ceph.svc:80",
+  ];
   await configSet(ceph, "global", "osd_pool_default_size", "1");
   await radosgwAdmin(ceph, "realm create", site);
   await radosgwAdmin(ceph, "zonegroup create", site, { master: true, endpoints });
   await radosgwAdmin(ceph, "zone create", site, { master: true, endpoints, ...system });
   await radosgwAdmin(ceph, "period update", site, { commit: true });
-  await radosgwAdmin(ceph, "user create", site, { uid: "rooks-system-user", "display-name": "rooks.user", system: true, ...system });
+  await radosgwAdmin(ceph, "user create", site, {
+    uid: "rooks-system-user",
+    "display-name": "rooks.user",
+    system: true,
+    ...system,
+  });
   const { spec: _spec, ...realm } = renamed(west.realm, site.realm);
   const group = { ...renamed(west.group, site.zonegroup), spec: { realm: site.realm } };
   const sharedPools = { preserveRadosNamespaceDataOnDelete: false };
-  const zone = { ...renamed(west.zone, site.zone), spec: { ...west.zone.spec, zoneGroup: site.zonegroup, sharedPools } };
-  const store = { ...renamed(west.store, "rooks-store"), spec: { ...west.store.spec, zone: { name: site.zone } } };
-  const given = renamed(copyOfKeys(first, { data: { "access-key": btoa(access), "secret-key": btoa(secret) } }), "rooks-keys");
+  const zone = {
+    ...renamed(west.zone, site.zone),
+    spec: { ...west.zone.spec, zoneGroup: site.zonegroup, sharedPools },
+  };
+  const store = {
+    ...renamed(west.store, "rooks-store"),
+    spec: { ...west.store.spec, zone: { name: site.zone } },
+  };
+  const given = renamed(
+    copyOfKeys(first, { data: { "access-key": btoa(access), "secret-key": btoa(secret) } }),
+    "rooks-keys",
+  );
 
   await create(given, realm, group, zone, store);
 
   expect(await Promise.all([realm, group, zone].map((each) => said(each)))).toEqual(
     Array(3).fill("ReconcileSucceeded: Everything matches the spec"),
   );
-  expect(world.ceph.mutations().filter(({ prefix, uid }) => prefix.startsWith("radosgw-admin") && !String(uid).includes("admin"))).toEqual(
-    [],
-  );
+  expect(
+    world.ceph
+      .mutations()
+      .filter(
+        ({ prefix, uid }) => prefix.startsWith("radosgw-admin") && !String(uid).includes("admin"),
+      ),
+  ).toEqual([]);
 });
 
 describe("a store with a realm of its own", () => {
-  const single = { ...renamed(west.store, "single"), spec: { ...west.zone.spec, zoneGroup: undefined, gateway: { port: 80 } } };
+  const single = {
+    ...renamed(west.store, "single"),
+    spec: { ...west.zone.spec, zoneGroup: undefined, gateway: { port: 80 } },
+  };
 
   test("keeps its zone and zonegroup from objects of another realm", async () => {
     const [group, zone] = [renamed(west.group, "single"), renamed(west.zone, "single")];
     await create(single);
-    await create(group, { ...zone, spec: { ...zone.spec, preservePoolsOnDelete: false } } as CephObjectZone);
-    expect([await said(group), await said(zone)]).toEqual(Array(2).fill(expect.stringMatching(/^NameTaken/)));
+    await create(group, {
+      ...zone,
+      spec: { ...zone.spec, preservePoolsOnDelete: false },
+    } as CephObjectZone);
+    expect([await said(group), await said(zone)]).toEqual(
+      Array(2).fill(expect.stringMatching(/^NameTaken/)),
+    );
     world.ceph.clearCommands();
 
     await remove(group, zone);
@@ -267,12 +398,17 @@ describe("a store with a realm of its own", () => {
     await create(single);
     world.ceph.clearCommands();
     const group = { ...renamed(west.group, "single"), spec: { realm: "single" } };
-    const zone = { ...renamed(west.zone, "single"), spec: { ...west.zone.spec, zoneGroup: "single" } };
+    const zone = {
+      ...renamed(west.zone, "single"),
+      spec: { ...west.zone.spec, zoneGroup: "single" },
+    };
 
     await create(renamed(west.realm, "single"), group, zone);
     await patch(single, { spec: { zone: { name: "single" } } });
 
-    expect([await said(zone), await said(single)]).toEqual(Array(2).fill(expect.stringMatching(/^ReconcileSucceeded/)));
+    expect([await said(zone), await said(single)]).toEqual(
+      Array(2).fill(expect.stringMatching(/^ReconcileSucceeded/)),
+    );
     expect(commands()).toEqual(["radosgw-admin zone modify", "radosgw-admin user create"]);
   });
 
@@ -280,7 +416,10 @@ describe("a store with a realm of its own", () => {
     await create(single);
     const customEndpoints = ["https://s3.example.com"];
     const group = { ...renamed(west.group, "single"), spec: { realm: "single" } };
-    const zone = { ...renamed(west.zone, "single"), spec: { ...west.zone.spec, zoneGroup: "single", customEndpoints } };
+    const zone = {
+      ...renamed(west.zone, "single"),
+      spec: { ...west.zone.spec, zoneGroup: "single", customEndpoints },
+    };
     await create(renamed(west.realm, "single"), group, zone);
     world.ceph.clearCommands();
 
@@ -299,6 +438,8 @@ describe("the store of a zone", () => {
 
   test("names the pool that keeps it from reading its zone", async () => {
     await patch(west.zone, { spec: { metadataPool: { replicated: { size: 3 } } } });
-    expect(await said(west.store)).toMatch(/^WaitingForZone: .*placement groups of pool .rgw.root are inactive/);
+    expect(await said(west.store)).toMatch(
+      /^WaitingForZone: .*placement groups of pool .rgw.root are inactive/,
+    );
   });
 });

@@ -42,12 +42,22 @@ export interface Master {
 }
 
 /** The master zone of the realm; undefined while it has none. */
-export async function observeMaster(ceph: Ceph, realm: string, { zone, group, period }: ZoneView): Promise<Master | undefined> {
-  const leading = group.is_master ? group : period.period_map.zonegroups.find(({ id }) => id === period.master_zonegroup);
+export async function observeMaster(
+  ceph: Ceph,
+  realm: string,
+  { zone, group, period }: ZoneView,
+): Promise<Master | undefined> {
+  const leading = group.is_master
+    ? group
+    : period.period_map.zonegroups.find(({ id }) => id === period.master_zonegroup);
   const entry = leading?.zones.find(({ id }) => id === leading.master_zone);
   if (leading === undefined || entry === undefined) return undefined;
   const site = { realm, zonegroup: leading.name, zone: entry.name };
-  return { site, endpoints: entry.endpoints, isLocal: entry.id === zone?.id || entry.id === (await getZone(ceph, site))?.id };
+  return {
+    site,
+    endpoints: entry.endpoints,
+    isLocal: entry.id === zone?.id || entry.id === (await getZone(ceph, site))?.id,
+  };
 }
 
 /** The URLs at which other zones should reach this one, each once. */
@@ -57,7 +67,9 @@ export async function wantedEndpoints(
   site: RgwSite,
 ): Promise<string[]> {
   if (spec.customEndpoints?.length) return [...new Set(spec.customEndpoints)];
-  const stores = (await storesOfZone(kube, namespace, site)).filter((store) => gatewayOf(store).disableMultisiteSyncTraffic !== true);
+  const stores = (await storesOfZone(kube, namespace, site)).filter(
+    (store) => gatewayOf(store).disableMultisiteSyncTraffic !== true,
+  );
   const endpoints = stores.map(advertisedEndpointOf).filter(({ port }) => port > 0);
   return [...new Set(endpoints.map(urlOf))].sort();
 }

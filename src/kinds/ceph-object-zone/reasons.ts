@@ -6,11 +6,13 @@ import { zonePoolReasons } from "../../rgw/reasons.ts";
 export const zoneReasons = {
   ...siteReasons,
   NameTaken: {
-    meaning: "a zone of this name belongs to another cluster, realm or zonegroup, or to a CephObjectStore without `zone.name`",
+    meaning:
+      "a zone of this name belongs to another cluster, realm or zonegroup, or to a CephObjectStore without `zone.name`",
     helps: "choose another name; the zones of a realm need different names in all clusters",
   },
   ZoneGroupEmpty: {
-    meaning: "another zonegroup of the realm has no zone, and Ceph commits no period until each has one",
+    meaning:
+      "another zonegroup of the realm has no zone, and Ceph commits no period until each has one",
     helps: "create a CephObjectZone in that zonegroup, or delete the CephObjectZoneGroup",
   },
   ...pullReasons,

@@ -7,7 +7,10 @@ import { radosgwAdmin } from "../../ceph/commands/rgw.ts";
 import type { KubeObject } from "../../kube/index.ts";
 
 const { realm, group, zone, store: joined } = site(false);
-const renamed = <T extends KubeObject>(object: T, name: string): T => ({ ...object, metadata: { ...object.metadata, name } });
+const renamed = <T extends KubeObject>(object: T, name: string): T => ({
+  ...object,
+  metadata: { ...object.metadata, name },
+});
 const whole = ["company", "europe", "west"];
 
 async function withZone(...more: KubeObject[]) {
@@ -19,7 +22,10 @@ async function withZone(...more: KubeObject[]) {
 
 describe("a deleted zone that does not preserve its pools", () => {
   const sharedPools = { metadataPoolName: "west.rgw.meta", dataPoolName: "west.rgw.buckets.data" };
-  const guest: CephObjectStore = { ...store(false, "guest"), spec: { gateway: { port: 80 }, sharedPools } };
+  const guest: CephObjectStore = {
+    ...store(false, "guest"),
+    spec: { gateway: { port: 80 }, sharedPools },
+  };
 
   test.each([
     ["CephObjectStore: [west-store]", joined],
@@ -30,7 +36,10 @@ describe("a deleted zone that does not preserve its pools", () => {
 
     await remove(zone);
 
-    expect([await said(zone), pools()]).toEqual([expect.stringContaining(words), expect.arrayContaining(["west.rgw.buckets.data"])]);
+    expect([await said(zone), pools()]).toEqual([
+      expect.stringContaining(words),
+      expect.arrayContaining(["west.rgw.buckets.data"]),
+    ]);
   });
 
   test("waits for its missing zonegroup, advises to preserve the pools, and keeps them even by force", async () => {
@@ -57,7 +66,11 @@ describe("a deleted zone that does not preserve its pools", () => {
     const { world, create, remove, said } = await createSiteScene();
     const adopting = { ...zone, spec: { ...zone.spec, zoneGroup: "west" } };
     await create(store(false));
-    await create(renamed(realm, "west"), { ...renamed(group, "west"), spec: { realm: "west" } } as KubeObject, adopting);
+    await create(
+      renamed(realm, "west"),
+      { ...renamed(group, "west"), spec: { realm: "west" } } as KubeObject,
+      adopting,
+    );
     world.ceph.clearCommands();
 
     await remove(adopting);
@@ -70,7 +83,11 @@ describe("a deleted zone that does not preserve its pools", () => {
     await create(store(false));
     // an invalid store does not create its zone again
     await patch(store(false), { gateway: { port: 0 } });
-    await radosgwAdmin(world.ceph.admin(), "zone delete", { realm: "west", zonegroup: "west", zone: "west" });
+    await radosgwAdmin(world.ceph.admin(), "zone delete", {
+      realm: "west",
+      zonegroup: "west",
+      zone: "west",
+    });
     await create(zone);
 
     await remove(zone);
@@ -85,14 +102,29 @@ describe("a deleted zone that does not preserve its pools", () => {
 
     await remove(zone);
 
-    expect([await said(zone), pools().length]).toEqual([expect.stringContaining("Cannot check the pools of zone west for buckets"), 8]);
+    expect([await said(zone), pools().length]).toEqual([
+      expect.stringContaining("Cannot check the pools of zone west for buckets"),
+      8,
+    ]);
   });
 
   test("keeps its data in shared pools if its spec preserves that", async () => {
     const { world, create, remove, said, sites } = await createSiteScene();
-    const shared = { metadataPoolName: "shared", dataPoolName: "shared", preserveRadosNamespaceDataOnDelete: true };
-    const sharing = { ...zone, spec: { zoneGroup: zone.spec.zoneGroup, preservePoolsOnDelete: false, sharedPools: shared } };
-    await create(objectOf(CephBlockPool, "shared", { replicated: { size: 1 }, application: "rgw" }), realm, group, sharing);
+    const shared = {
+      metadataPoolName: "shared",
+      dataPoolName: "shared",
+      preserveRadosNamespaceDataOnDelete: true,
+    };
+    const sharing = {
+      ...zone,
+      spec: { zoneGroup: zone.spec.zoneGroup, preservePoolsOnDelete: false, sharedPools: shared },
+    };
+    await create(
+      objectOf(CephBlockPool, "shared", { replicated: { size: 1 }, application: "rgw" }),
+      realm,
+      group,
+      sharing,
+    );
     world.ceph.clearCommands();
 
     await remove(sharing);

@@ -11,12 +11,20 @@ const name = "rook-ceph-rbd-mirror-a";
 test("a second CephRBDMirror waits, and its deletion takes nothing from the first", async () => {
   const { world, put, remove, get } = await createScene();
   await put(CephRBDMirror, "first", { count: 1 });
-  const [before, key] = [await get(Deployment, name), world.ceph.state()?.entities.get("client.rbd-mirror.a")?.key];
+  const [before, key] = [
+    await get(Deployment, name),
+    world.ceph.state()?.entities.get("client.rbd-mirror.a")?.key,
+  ];
 
-  expect(await put(CephRBDMirror, "second", { count: 1 })).toMatchObject({ reason: "MirrorExists" });
+  expect(await put(CephRBDMirror, "second", { count: 1 })).toMatchObject({
+    reason: "MirrorExists",
+  });
   await remove(CephRBDMirror, "second");
   expect(await get(CephRBDMirror, "second")).toBeUndefined();
-  expect([await get(Deployment, name), world.ceph.state()?.entities.get("client.rbd-mirror.a")?.key]).toEqual([before, key]);
+  expect([
+    await get(Deployment, name),
+    world.ceph.state()?.entities.get("client.rbd-mirror.a")?.key,
+  ]).toEqual([before, key]);
 });
 
 test("Rook's Deployment, with its replicas and the user's labels in its selector, is replaced", async () => {
@@ -35,21 +43,26 @@ test("Rook's Deployment, with its replicas and the user's labels in its selector
 
   expect(await ready(CephRBDMirror, "mirror")).toMatchObject({ status: "True" });
   const replaced = await get(Deployment, name);
-  expect([replaced?.metadata.uid === ofRook.uid, replaced?.spec?.replicas, replaced?.spec?.selector.matchLabels?.["team"]]).toEqual([
-    false,
-    1,
-    undefined,
-  ]);
+  expect([
+    replaced?.metadata.uid === ofRook.uid,
+    replaced?.spec?.replicas,
+    replaced?.spec?.selector.matchLabels?.["team"],
+  ]).toEqual([false, 1, undefined]);
 });
 
 test("its own peers go to the pool that their Secret names", async () => {
   const { world, put, ready } = await createScene();
   await world.kube.create(Secret, peerSecret({}, { pool: "images", direction: "rx-only" }));
 
-  expect((await put(CephRBDMirror, "mirror", { count: 1, peers: { secretNames: ["peer"] } }))?.message).toContain(
-    "Pool images is not mirrored",
-  );
-  await put(CephBlockPool, "images", { replicated: { size: 1 }, mirroring: { enabled: true, mode: "image" } });
+  expect(
+    (await put(CephRBDMirror, "mirror", { count: 1, peers: { secretNames: ["peer"] } }))?.message,
+  ).toContain("Pool images is not mirrored");
+  await put(CephBlockPool, "images", {
+    replicated: { size: 1 },
+    mirroring: { enabled: true, mode: "image" },
+  });
   expect(await ready(CephRBDMirror, "mirror")).toMatchObject({ status: "True" });
-  expect((await mirrorInfo(world.ceph.admin(), { pool: "images", namespace: "" })).peers).toMatchObject([{ direction: "rx-only" }]);
+  expect(
+    (await mirrorInfo(world.ceph.admin(), { pool: "images", namespace: "" })).peers,
+  ).toMatchObject([{ direction: "rx-only" }]);
 });

@@ -15,23 +15,35 @@ import { rbdMirrors } from "./build.ts";
 type World = ChildWorld<CephRBDMirror>;
 
 /** Runs all steps in order: the daemons, then the peers that the spec names. */
-export async function reconcileRbdMirror(world: World, act: Act, { run }: Steps): Promise<OwnStatus<CephRBDMirror>> {
-  if (!isDone(await run("other mirrors", () => checkOldestMirror(world, act.kube, CephRBDMirror)))) return {};
+export async function reconcileRbdMirror(
+  world: World,
+  act: Act,
+  { run }: Steps,
+): Promise<OwnStatus<CephRBDMirror>> {
+  if (!isDone(await run("other mirrors", () => checkOldestMirror(world, act.kube, CephRBDMirror))))
+    return {};
   await run("daemons", () => ensureMirrors(world, act, rbdMirrors));
   await run("surplus daemons", () => removeSurplusDaemons(world, act, rbdMirrors));
   for (const name of world.object.spec.peers?.secretNames ?? [])
-    await run(`peer ${name}`, () => withRefusals(async () => ({ outcome: await ensurePeerOfPool(world, act, name) })));
+    await run(`peer ${name}`, () =>
+      withRefusals(async () => ({ outcome: await ensurePeerOfPool(world, act, name) })),
+    );
   return {};
 }
 
 /** Here the Secret names the pool. */
-async function ensurePeerOfPool(world: World, act: Act, name: string): Promise<StepOutcome<string>> {
+async function ensurePeerOfPool(
+  world: World,
+  act: Act,
+  name: string,
+): Promise<StepOutcome<string>> {
   const secret = await readPeerSecret(world, act, name, ["client_id"]);
   if (!("token" in secret)) return secret;
   const pool = secret.valueOf("pool");
   if (pool === undefined) return unusableSecret(name, { type: "noPool" });
   const exists = (await poolDetails(act.ceph)).some(({ pool_name }) => pool_name === pool);
   const info = exists ? await mirrorInfo(act.ceph, { pool, namespace: "" }) : undefined;
-  if (info === undefined || info.mode === "disabled") return mirroringWaits({ type: "poolNotMirrored", pool }, recheck.repair);
+  if (info === undefined || info.mode === "disabled")
+    return mirroringWaits({ type: "poolNotMirrored", pool }, recheck.repair);
   return ensurePeer(world, act, { pool, peers: info.peers }, secret);
 }

@@ -5,7 +5,14 @@ import { isUidOfClaim } from "../../api/shared/reserved-uid.ts";
 import type { Ceph } from "../../ceph/ceph.ts";
 import { isCephError } from "../../ceph/ceph-error.ts";
 import { isSameQuota, quotaOf } from "../../ceph/gateway/admin-ops.ts";
-import { createBucket, getDocument, placeOf, type RgwBucket, setBucketQuota, setDocument } from "../../ceph/gateway/buckets.ts";
+import {
+  createBucket,
+  getDocument,
+  placeOf,
+  type RgwBucket,
+  setBucketQuota,
+  setDocument,
+} from "../../ceph/gateway/buckets.ts";
 import { type Gateway, refusalCode } from "../../ceph/gateway/gateway.ts";
 import { getUser, type RgwUser, usableKeysOf } from "../../ceph/gateway/users.ts";
 import { blocked, done, recheck, type StepOutcome } from "../../reconcile/pass/outcome.ts";
@@ -30,21 +37,37 @@ async function orRefused(
   try {
     return (await request) ?? done;
   } catch (error) {
-    if (!isCephError(error, "EINVAL", "EACCES", "EEXIST") || refusalCode(error) === undefined) throw error;
-    return blocked("BucketRefused", explainClaim({ type: "refused", what, words: error.words }), recheck.repair);
+    if (!isCephError(error, "EINVAL", "EACCES", "EEXIST") || refusalCode(error) === undefined)
+      throw error;
+    return blocked(
+      "BucketRefused",
+      explainClaim({ type: "refused", what, words: error.words }),
+      recheck.repair,
+    );
   }
 }
 
 /** Creates a bucket that the user of `owner` owns. */
-export function createOwnBucket(ceph: Ceph, owner: Gateway, bucket: string, config: ClaimConfig): Promise<StepOutcome<string>> {
+export function createOwnBucket(
+  ceph: Ceph,
+  owner: Gateway,
+  bucket: string,
+  config: ClaimConfig,
+): Promise<StepOutcome<string>> {
   return orRefused(
     "bucket",
-    createBucket(ceph, owner, bucket, { placement: config.bucketPlacement, storageClass: config.bucketStorageClass }),
+    createBucket(ceph, owner, bucket, {
+      placement: config.bucketPlacement,
+      storageClass: config.bucketStorageClass,
+    }),
   );
 }
 
 /** Refuses a claim that asks for another placement or storage class than its bucket has: RGW cannot move a bucket. */
-export function checkPlace(bucket: RgwBucket | undefined, config: ClaimConfig): StepOutcome<"BucketRefused"> {
+export function checkPlace(
+  bucket: RgwBucket | undefined,
+  config: ClaimConfig,
+): StepOutcome<"BucketRefused"> {
   if (bucket === undefined) return done;
   const { placement, storageClass } = placeOf(bucket);
   for (const [field, found] of [
@@ -72,7 +95,8 @@ export function changePolicy(
   const update = async () => {
     const current = (await getDocument(ceph, owner, bucket, "policy")) as Policy;
     const wanted = change(current);
-    if (!isDeepStrictEqual(wanted, current)) await setDocument(ceph, owner, bucket, "policy", wanted && JSON.stringify(wanted));
+    if (!isDeepStrictEqual(wanted, current))
+      await setDocument(ceph, owner, bucket, "policy", wanted && JSON.stringify(wanted));
   };
   return inTurn(signal, update, `policy of ${bucket}`);
 }
@@ -89,7 +113,10 @@ export async function changeSharedPolicy(
   // the owner of a retained bucket has lost its keys; with a new one, only a mark still says that it is retained
   const mark = found && markOfClaimUser(found);
   if (found !== undefined && mark !== undefined) await ensureMark(ceph, gateway, found, mark);
-  const owner = asUser(gateway, found && isUidOfClaim(bucket.owner) ? await withKey(ceph, gateway, found) : found);
+  const owner = asUser(
+    gateway,
+    found && isUidOfClaim(bucket.owner) ? await withKey(ceph, gateway, found) : found,
+  );
   if (owner !== undefined) await changePolicy(act, owner, bucket.bucket, change);
   return owner !== undefined;
 }
@@ -113,10 +140,18 @@ export async function ensureSettings(
   const { ceph } = act;
   const outcomes: StepOutcome<string>[] = [done];
   const wantedQuota = quotaOf(limitOf(config.bucketMaxSize), limitOf(config.bucketMaxObjects));
-  if ((fields.includes("bucketMaxSize") || fields.includes("bucketMaxObjects")) && !isSameQuota(quota, wantedQuota))
+  if (
+    (fields.includes("bucketMaxSize") || fields.includes("bucketMaxObjects")) &&
+    !isSameQuota(quota, wantedQuota)
+  )
     await setBucketQuota(ceph, gateway, name, uid, wantedQuota);
   if (fields.includes("bucketLifecycle"))
-    outcomes.push(await orRefused("bucketLifecycle", ensureLifecycle(act, { name, owner }, config.bucketLifecycle)));
+    outcomes.push(
+      await orRefused(
+        "bucketLifecycle",
+        ensureLifecycle(act, { name, owner }, config.bucketLifecycle),
+      ),
+    );
   if (fields.includes("bucketPolicy")) {
     const wanted = await policyIn(config.bucketPolicy);
     const change = (current: Policy) => keepingAccess(wanted, current);

@@ -1,6 +1,10 @@
 import type { StoreEndpoint } from "../../api/ceph-object-store/endpoints.ts";
 import type { ClaimConfig } from "../../api/object-bucket-claim/claim-config.ts";
-import { ObjectBucket, ObjectBucketClaim, objectBucketNameOf } from "../../api/object-bucket-claim/object-bucket-claim.ts";
+import {
+  ObjectBucket,
+  ObjectBucketClaim,
+  objectBucketNameOf,
+} from "../../api/object-bucket-claim/object-bucket-claim.ts";
 import { isUidOfClaim } from "../../api/shared/reserved-uid.ts";
 import type { S3Keys } from "../../ceph/ceph.ts";
 import { type Stored } from "../../kube/index.ts";
@@ -21,16 +25,29 @@ export interface Recorded {
 }
 
 /** The ObjectBucket of a claim, with Rook's fields. */
-export function objectBucket(claim: Stored<ObjectBucketClaim>, { source, uid, config, endpoint, bucketId }: Recorded): ObjectBucket {
+export function objectBucket(
+  claim: Stored<ObjectBucketClaim>,
+  { source, uid, config, endpoint, bucketId }: Recorded,
+): ObjectBucket {
   const { namespace, name, uid: claimUid } = claim.metadata;
   return {
     apiVersion: ObjectBucket.apiVersion,
     kind: ObjectBucket.kind,
-    metadata: { name: objectBucketNameOf(claim), labels: source.labels, finalizers: [finalizerOf(ObjectBucket)] },
+    metadata: {
+      name: objectBucketNameOf(claim),
+      labels: source.labels,
+      finalizers: [finalizerOf(ObjectBucket)],
+    },
     spec: {
       storageClassName: source.storageClassName,
       reclaimPolicy: source.reclaimPolicy,
-      claimRef: { apiVersion: ObjectBucketClaim.apiVersion, kind: ObjectBucketClaim.kind, namespace, name, uid: claimUid },
+      claimRef: {
+        apiVersion: ObjectBucketClaim.apiVersion,
+        kind: ObjectBucketClaim.kind,
+        namespace,
+        name,
+        uid: claimUid,
+      },
       endpoint: {
         bucketHost: endpoint.host,
         bucketPort: endpoint.port,
@@ -64,7 +81,17 @@ export function claimSecret(name: string, { labels }: Source, keys: readonly S3K
 }
 
 /** The claim's ConfigMap. */
-export function claimConfigMap(name: string, { labels, bucket }: Source, { host, port }: StoreEndpoint): Handout {
-  const data = () => ({ BUCKET_NAME: bucket, BUCKET_HOST: host, BUCKET_PORT: String(port), BUCKET_REGION: "", BUCKET_SUBREGION: "" });
+export function claimConfigMap(
+  name: string,
+  { labels, bucket }: Source,
+  { host, port }: StoreEndpoint,
+): Handout {
+  const data = () => ({
+    BUCKET_NAME: bucket,
+    BUCKET_HOST: host,
+    BUCKET_PORT: String(port),
+    BUCKET_REGION: "",
+    BUCKET_SUBREGION: "",
+  });
   return { name, labels, data, formerFinalizer };
 }

@@ -1,5 +1,10 @@
 import type { ClaimConfig } from "../../api/object-bucket-claim/claim-config.ts";
-import { bindingOf, ObjectBucket, type ObjectBucketClaim, objectBucketNameOf } from "../../api/object-bucket-claim/object-bucket-claim.ts";
+import {
+  bindingOf,
+  ObjectBucket,
+  type ObjectBucketClaim,
+  objectBucketNameOf,
+} from "../../api/object-bucket-claim/object-bucket-claim.ts";
 import { bucketPath, getBucket, type RgwBucket } from "../../ceph/gateway/buckets.ts";
 import { getUser, type RgwUser } from "../../ceph/gateway/users.ts";
 import { Secret, secretText } from "../../kube/index.ts";
@@ -27,85 +32,163 @@ export interface Choice {
 
 type Asked = ReachedStore & { readonly source: Source; readonly config: ClaimConfig };
 
-const refuse = (reason: string, fact: ClaimFact) => blocked(reason, explainClaim(fact), recheck.repair);
+const refuse = (reason: string, fact: ClaimFact) =>
+  blocked(reason, explainClaim(fact), recheck.repair);
 
 /**
  * Chooses the claim's user, and changes nothing. A claim gets an existing bucket only if its StorageClass names it, its user owns it, or a
  * claim of the same namespace has left it or its keys.
  */
-export async function chooseUser(claim: ObjectBucketClaim, act: Act, asked: Asked): Promise<StepResult<Choice>> {
+export async function chooseUser(
+  claim: ObjectBucketClaim,
+  act: Act,
+  asked: Asked,
+): Promise<StepResult<Choice>> {
   const { source, config, store, gateway } = asked;
   const { bound, isShared } = source;
   if (bound === undefined && store.metadata.deletionTimestamp !== undefined)
-    return { outcome: waiting("StoreMissing", explainClaim({ type: "storeDeleting", store: gateway.store })) };
+    return {
+      outcome: waiting(
+        "StoreMissing",
+        explainClaim({ type: "storeDeleting", store: gateway.store }),
+      ),
+    };
   // without the field, a `bucketOwner` keeps its bucket, as with Rook; a guest has none to keep
   const kept = bound !== undefined && (bound.isGenerated || !isShared) ? bound.user : undefined;
   const uid = config.bucketOwner ?? kept ?? `${objectBucketNameOf(claim)}-${claim.metadata.uid}`;
-  const isNamed = config.bucketOwner !== undefined || (kept !== undefined && bound?.isGenerated === false);
+  const isNamed =
+    config.bucketOwner !== undefined || (kept !== undefined && bound?.isGenerated === false);
   const user = await getUser(act.ceph, gateway, uid);
-  const former = bound === undefined || bound.user === uid ? user : await getUser(act.ceph, gateway, bound.user);
-  const [path, formerPath] = [bucketPath(source.bucket, uid), bucketPath(source.bucket, bound?.user ?? uid)];
+  const former =
+    bound === undefined || bound.user === uid ? user : await getUser(act.ceph, gateway, bound.user);
+  const [path, formerPath] = [
+    bucketPath(source.bucket, uid),
+    bucketPath(source.bucket, bound?.user ?? uid),
+  ];
   const bucket = await getBucket(act.ceph, gateway, isShared ? source.bucket : path);
   const refusal =
-    (isNamed ? refuseOwner(uid, user, asked, path === (isShared ? source.bucket : formerPath)) : undefined) ?? refuseBucket(bucket, asked);
+    (isNamed
+      ? refuseOwner(uid, user, asked, path === (isShared ? source.bucket : formerPath))
+      : undefined) ?? refuseBucket(bucket, asked);
   if (refusal !== undefined) return { outcome: refusal };
   const isOwn = user === undefined || isOwnUser(claim, bound, user) || isLeftTo(claim, user);
-  const choice = { uid, user, tenure: isNamed ? "named" : isOwn ? "own" : "borrowed", bucket, former } as const;
-  const remarks = isNamed && config.bucketOwner === undefined ? [explainClaim({ type: "ownerKept", user: uid })] : [];
+  const choice = {
+    uid,
+    user,
+    tenure: isNamed ? "named" : isOwn ? "own" : "borrowed",
+    bucket,
+    former,
+  } as const;
+  const remarks =
+    isNamed && config.bucketOwner === undefined
+      ? [explainClaim({ type: "ownerKept", user: uid })]
+      : [];
   const chosen = { outcome: done, found: choice, remarks };
   if (isShared) return chosen;
   const taken = { outcome: refuse("BucketTaken", { type: "bucketTaken", bucket: source.bucket }) };
   if (bound === undefined && (await isClaimed(act, source, bucket))) return taken;
   if (bucket === undefined || owns(user, bucket) || owns(former, bucket)) return chosen;
-  return (bound === undefined && !isNamed ? await inherit(claim, act, asked, bucket) : undefined) ?? taken;
+  return (
+    (bound === undefined && !isNamed ? await inherit(claim, act, asked, bucket) : undefined) ??
+    taken
+  );
 }
 
 /** Why a claim must not get the keys of its `bucketOwner`; undefined if it may. */
-function refuseOwner(uid: string, user: RgwUser | undefined, { gateway }: Asked, isInTenant: boolean): StepOutcome<string> | undefined {
-  if (user === undefined) return waiting("OwnerUnusable", explainClaim({ type: "ownerMissing", user: uid }), recheck.slowWork);
+function refuseOwner(
+  uid: string,
+  user: RgwUser | undefined,
+  { gateway }: Asked,
+  isInTenant: boolean,
+): StepOutcome<string> | undefined {
+  if (user === undefined)
+    return waiting(
+      "OwnerUnusable",
+      explainClaim({ type: "ownerMissing", user: uid }),
+      recheck.slowWork,
+    );
   const opensAllBuckets = user.system === true || user.admin === true;
-  if (opensAllBuckets || isReservedUser(user, gateway)) return refuse("OwnerUnusable", { type: "ownerReserved", user: uid });
-  return isInTenant ? undefined : refuse("OwnerUnusable", { type: "ownerInOtherTenant", user: uid });
+  if (opensAllBuckets || isReservedUser(user, gateway))
+    return refuse("OwnerUnusable", { type: "ownerReserved", user: uid });
+  return isInTenant
+    ? undefined
+    : refuse("OwnerUnusable", { type: "ownerInOtherTenant", user: uid });
 }
 
 /** Why the claim cannot go on with what has its bucket's name now; undefined if it can. */
-function refuseBucket(bucket: RgwBucket | undefined, { source, gateway }: Asked): StepOutcome<string> | undefined {
+function refuseBucket(
+  bucket: RgwBucket | undefined,
+  { source, gateway }: Asked,
+): StepOutcome<string> | undefined {
   const { bound, isShared, bucket: name } = source;
   if (bucket !== undefined) {
     const isReplaced = isShared && (bound?.bucketId ?? bucket.marker) !== bucket.marker;
-    return isReplaced ? refuse("BucketMissing", { type: "sharedBucketReplaced", bucket: name }) : undefined;
+    return isReplaced
+      ? refuse("BucketMissing", { type: "sharedBucketReplaced", bucket: name })
+      : undefined;
   }
-  if (isShared) return waiting("BucketMissing", explainClaim({ type: "bucketMissing", bucket: name }), recheck.repair);
+  if (isShared)
+    return waiting(
+      "BucketMissing",
+      explainClaim({ type: "bucketMissing", bucket: name }),
+      recheck.repair,
+    );
   const hadBucket = bound?.bucketId !== undefined || bound?.object.status?.phase === "Bound";
-  return hadBucket ? refuse("BucketMissing", { type: "bucketLost", bucket: name, store: gateway.store }) : undefined;
+  return hadBucket
+    ? refuse("BucketMissing", { type: "bucketLost", bucket: name, store: gateway.store })
+    : undefined;
 }
 
 /** Chooses the bucket's owner, if it comes from a claim of the same namespace; undefined if it does not. */
-async function inherit(claim: ObjectBucketClaim, act: Act, { gateway }: Asked, bucket: RgwBucket): Promise<StepResult<Choice> | undefined> {
+async function inherit(
+  claim: ObjectBucketClaim,
+  act: Act,
+  { gateway }: Asked,
+  bucket: RgwBucket,
+): Promise<StepResult<Choice> | undefined> {
   const uid = bucket.owner;
   const user = await getUser(act.ceph, gateway, uid);
   if (user === undefined || !isOfNamespace(claim, user)) return undefined;
   const found = { uid, user, bucket, former: user };
-  if (isLeftTo(claim, user) || isOwnUser(claim, undefined, user)) return { outcome: done, found: { ...found, tenure: "own" } };
+  if (isLeftTo(claim, user) || isOwnUser(claim, undefined, user))
+    return { outcome: done, found: { ...found, tenure: "own" } };
   // a restored claim looks like one whose original is in use in another cluster, so it gets only the keys that it already has
   const { namespace, name } = claim.metadata;
   const { found: secret } = await findHandout(act.live, Secret, { namespace, name });
-  if (hasKeys(user, { accessKey: secretText(secret, "AWS_ACCESS_KEY_ID"), secretKey: secretText(secret, "AWS_SECRET_ACCESS_KEY") }))
+  if (
+    hasKeys(user, {
+      accessKey: secretText(secret, "AWS_ACCESS_KEY_ID"),
+      secretKey: secretText(secret, "AWS_SECRET_ACCESS_KEY"),
+    })
+  )
     return { outcome: done, found: { ...found, tenure: "borrowed" } };
-  return { outcome: refuse("BucketTaken", { type: "bucketInUse", bucket: bucket.bucket, handOver: explainHandOver(claim, uid) }) };
+  return {
+    outcome: refuse("BucketTaken", {
+      type: "bucketInUse",
+      bucket: bucket.bucket,
+      handOver: explainHandOver(claim, uid),
+    }),
+  };
 }
 
 /** Whether another claim owns the bucket, or is about to. */
-async function isClaimed({ kube, live }: Act, source: Source, bucket: RgwBucket | undefined): Promise<boolean> {
+async function isClaimed(
+  { kube, live }: Act,
+  source: Source,
+  bucket: RgwBucket | undefined,
+): Promise<boolean> {
   // without a bucket, RGW decides a race
   const all = await (bucket === undefined ? kube : live).list(ObjectBucket);
   return all.some((other) => {
     if (other.spec.endpoint?.bucketName !== source.bucket) return false;
-    const binding = other.spec.additionalState?.["shared"] === "true" ? undefined : bindingOf(other);
+    const binding =
+      other.spec.additionalState?.["shared"] === "true" ? undefined : bindingOf(other);
     if (binding === undefined) return false;
     // several stores may serve one zone
     return (
-      binding.user === bucket?.owner || (binding.store.name === source.store.name && binding.store.namespace === source.store.namespace)
+      binding.user === bucket?.owner ||
+      (binding.store.name === source.store.name &&
+        binding.store.namespace === source.store.namespace)
     );
   });
 }

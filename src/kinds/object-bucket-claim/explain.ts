@@ -8,7 +8,11 @@ export type ClaimFact =
   | { readonly type: "objectBucketTaken"; readonly name: string }
   | { readonly type: "bucketTaken"; readonly bucket: string }
   /** Its owner belongs to a claim of the same namespace that this cluster does not have. */
-  | { readonly type: "bucketInUse" | "borrowed"; readonly bucket: string; readonly handOver: string }
+  | {
+      readonly type: "bucketInUse" | "borrowed";
+      readonly bucket: string;
+      readonly handOver: string;
+    }
   | { readonly type: "bucketMissing"; readonly bucket: string }
   | { readonly type: "bucketLost"; readonly bucket: string; readonly store: string }
   | { readonly type: "sharedBucketReplaced"; readonly bucket: string }
@@ -17,19 +21,35 @@ export type ClaimFact =
   | { readonly type: "ownerMissing"; readonly user: string }
   | { readonly type: "ownerWithoutKey"; readonly bucket: string }
   | { readonly type: "misspelled"; readonly key: string; readonly field: string }
-  | { readonly type: "placedElsewhere"; readonly bucket: string; readonly field: string; readonly wanted: string; readonly found: string }
+  | {
+      readonly type: "placedElsewhere";
+      readonly bucket: string;
+      readonly field: string;
+      readonly wanted: string;
+      readonly found: string;
+    }
   /** `words` are RGW's. */
-  | { readonly type: "refused"; readonly what: "bucket" | "bucketPolicy" | "bucketLifecycle"; readonly words: string }
+  | {
+      readonly type: "refused";
+      readonly what: "bucket" | "bucketPolicy" | "bucketLifecycle";
+      readonly words: string;
+    }
   /** RGW has stored a lifecycle rule without the elements `lost`. */
   | { readonly type: "ruleChanged"; readonly rule: string; readonly lost: readonly string[] }
   /** Fields of `additionalConfig` that would change what belongs to others. */
-  | { readonly type: "notOwn"; readonly fields: readonly string[]; readonly what: "bucket" | "user" };
+  | {
+      readonly type: "notOwn";
+      readonly fields: readonly string[];
+      readonly what: "bucket" | "user";
+    };
 
 /** The sentence for a fact. */
 export function explainClaim(fact: ClaimFact): string {
   switch (fact.type) {
     case "classMissing":
-      return fact.storageClass === "" ? "spec.storageClassName is not set" : `There is no StorageClass ${visible(fact.storageClass)}`;
+      return fact.storageClass === ""
+        ? "spec.storageClassName is not set"
+        : `There is no StorageClass ${visible(fact.storageClass)}`;
     case "classWithoutStore":
       return `StorageClass ${fact.storageClass} must name a CephObjectStore in the parameters objectStoreName and objectStoreNamespace`;
     case "storeDeleting":

@@ -1,6 +1,13 @@
 import { CephObjectStore } from "../../api/ceph-object-store/ceph-object-store.ts";
-import { configProblems, unknownFields, usualClaimFields } from "../../api/object-bucket-claim/claim-config.ts";
-import { ObjectBucket, ObjectBucketClaim } from "../../api/object-bucket-claim/object-bucket-claim.ts";
+import {
+  configProblems,
+  unknownFields,
+  usualClaimFields,
+} from "../../api/object-bucket-claim/claim-config.ts";
+import {
+  ObjectBucket,
+  ObjectBucketClaim,
+} from "../../api/object-bucket-claim/object-bucket-claim.ts";
 import { StorageClass } from "../../api/object-bucket-claim/storage-class.ts";
 import { ConfigMap, Secret } from "../../kube/index.ts";
 import { childTraits } from "../../reconcile/child-kind.ts";
@@ -32,7 +39,9 @@ export const claimKind: Readonly<KindDefinition<ObjectBucketClaim, never>> = {
   triggers: (context) => [
     triggerOwner(Secret, ObjectBucketClaim),
     triggerOwner(ConfigMap, ObjectBucketClaim),
-    triggerMapped(ObjectBucket, ({ spec: { claimRef } }) => [{ namespace: claimRef?.["namespace"] ?? "", name: claimRef?.["name"] ?? "" }]),
+    triggerMapped(ObjectBucket, ({ spec: { claimRef } }) => [
+      { namespace: claimRef?.["namespace"] ?? "", name: claimRef?.["name"] ?? "" },
+    ]),
     triggerMapped(StorageClass, () => context.triggerNamespace()),
     ...storeTriggers(context),
   ],
@@ -41,13 +50,17 @@ export const claimKind: Readonly<KindDefinition<ObjectBucketClaim, never>> = {
   traits: {
     ...childTraits({}),
     // applications and Rook know no other phases
-    fieldsOf: ({ isReady }, _deletion, { spec }) => ({ phase: isReady || spec.objectBucketName ? "Bound" : "Pending" }),
+    fieldsOf: ({ isReady }, _deletion, { spec }) => ({
+      phase: isReady || spec.objectBucketName ? "Bound" : "Pending",
+    }),
   },
   withoutEffect: unknownFields,
   work: workOnClaim,
 };
 
-async function workOnClaim(holding: Holding<ObjectBucketClaim>): Promise<Worked<ObjectBucketClaim>> {
+async function workOnClaim(
+  holding: Holding<ObjectBucketClaim>,
+): Promise<Worked<ObjectBucketClaim>> {
   const { deps, object } = holding;
   const isDeleting = object.metadata.deletionTimestamp !== undefined;
   // an administrator may just have changed the reclaim policy
@@ -55,11 +68,16 @@ async function workOnClaim(holding: Holding<ObjectBucketClaim>): Promise<Worked<
   if (source === "foreign") return undefined;
   if (isDeleting) await releaseHandouts(holding);
   const release = () => releaseClaim(holding);
-  if (isDeleting && ("type" in source || source.bound === undefined)) return release().then(() => "released");
+  if (isDeleting && ("type" in source || source.bound === undefined))
+    return release().then(() => "released");
   if ("type" in source)
     return {
       outcomes: [
-        blocked(source.type === "objectBucketTaken" ? "BucketTaken" : "StorageClassUnusable", explainClaim(source), recheck.repair),
+        blocked(
+          source.type === "objectBucketTaken" ? "BucketTaken" : "StorageClassUnusable",
+          explainClaim(source),
+          recheck.repair,
+        ),
       ],
     };
   const ofConfig = await configProblems(object, deps.claimFields ?? usualClaimFields);
@@ -70,8 +88,10 @@ async function workOnClaim(holding: Holding<ObjectBucketClaim>): Promise<Worked<
       holdsItself: true,
       problems: (claim) => [...nameProblems(claim, source), ...ofConfig],
       reconcile: (world, act, steps) => reconcileClaim(world, act, steps, source).then(() => ({})),
-      pools: async (_world, { kube }) => poolsOfStore(kube, await kube.get(CephObjectStore, source.store)),
-      remove: async (_world, act) => (source.bound === undefined ? done : removeClaim(object, act, source, source.bound)),
+      pools: async (_world, { kube }) =>
+        poolsOfStore(kube, await kube.get(CephObjectStore, source.store)),
+      remove: async (_world, act) =>
+        source.bound === undefined ? done : removeClaim(object, act, source, source.bound),
     },
     { ...holding, release },
   );

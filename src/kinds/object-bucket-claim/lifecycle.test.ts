@@ -7,9 +7,16 @@ import { sayProblems } from "../../reconcile/status/say-problems.ts";
 import { ensureLifecycle } from "./lifecycle.ts";
 
 const ready = "ReconcileSucceeded: Everything matches the spec";
-const lifecycleWith = (more: object) => JSON.stringify({ Rules: [{ ID: "tmp", Status: "Enabled", Expiration: { Days: 1 }, ...more }] });
-const configWith = (more: object) => ({ additionalConfig: { bucketLifecycle: lifecycleWith(more) } });
-const specWith = (more: object) => ({ storageClassName: "kept", bucketName: "photos", ...configWith(more) });
+const lifecycleWith = (more: object) =>
+  JSON.stringify({ Rules: [{ ID: "tmp", Status: "Enabled", Expiration: { Days: 1 }, ...more }] });
+const configWith = (more: object) => ({
+  additionalConfig: { bucketLifecycle: lifecycleWith(more) },
+});
+const specWith = (more: object) => ({
+  storageClassName: "kept",
+  bucketName: "photos",
+  ...configWith(more),
+});
 
 describe("a claim's lifecycle", () => {
   test.each([
@@ -22,7 +29,9 @@ describe("a claim's lifecycle", () => {
 
     expect(await create(Claim, "apps/one", specWith(filter))).toBe(ready);
 
-    expect(data.buckets.get("photos")?.lifecycle).toContain("<Filter><Prefix>tmp/</Prefix></Filter><Status>Enabled</Status>");
+    expect(data.buckets.get("photos")?.lifecycle).toContain(
+      "<Filter><Prefix>tmp/</Prefix></Filter><Status>Enabled</Status>",
+    );
   });
 
   test("with an unknown key is refused, and the bucket keeps its rules", async () => {
@@ -39,11 +48,15 @@ describe("a claim's lifecycle", () => {
   test("can be corrected if its tags had each other's values", async () => {
     const { create, patch, data } = await createStoreScene();
     const filter = (tags: object) => ({
-      Filter: { And: { Tags: Object.entries(tags).map(([Key, Value]: unknown[]) => ({ Key, Value })) } },
+      Filter: {
+        And: { Tags: Object.entries(tags).map(([Key, Value]: unknown[]) => ({ Key, Value })) },
+      },
     });
     await create(Claim, "apps/one", specWith(filter({ keep: "yes", temporary: "no" })));
 
-    expect(await patch(Claim, "apps/one", configWith(filter({ keep: "no", temporary: "yes" })))).toBe(ready);
+    expect(
+      await patch(Claim, "apps/one", configWith(filter({ keep: "no", temporary: "yes" }))),
+    ).toBe(ready);
 
     expect(data.buckets.get("photos")?.lifecycle).toContain("<Key>keep</Key><Value>no</Value>");
   });
@@ -55,7 +68,10 @@ describe("a rule with a condition that RGW drops", () => {
   const json = lifecycleWith({ Filter: { ObjectSizeGreaterThan: 9 } });
 
   /** Runs one pass against an RGW that stores the nth write as `store` says. Returns the outcome, and the rule's status after each write. */
-  async function passOver(store: (xml: string, n: number) => string, before = "<LifecycleConfiguration/>") {
+  async function passOver(
+    store: (xml: string, n: number) => string,
+    before = "<LifecycleConfiguration/>",
+  ) {
     const stored: string[] = [];
     const ceph: Ceph = {
       command: async <T>(...[{ method }, options]: Parameters<Ceph["command"]>) => {
@@ -65,14 +81,25 @@ describe("a rule with a condition that RGW drops", () => {
       close: async () => {},
     };
     const owner = { store: "a", url: "http://a", keys: { accessKey: "a", secretKey: "a" } };
-    const outcome = await ensureLifecycle({ ceph, record: () => {} }, { name: "photos", owner }, json);
-    return { outcome, states: stored.map((xml) => /<Status>(\w+)/.exec(xml)?.[1]), last: stored.at(-1) ?? before };
+    const outcome = await ensureLifecycle(
+      { ceph, record: () => {} },
+      { name: "photos", owner },
+      json,
+    );
+    return {
+      outcome,
+      states: stored.map((xml) => /<Status>(\w+)/.exec(xml)?.[1]),
+      last: stored.at(-1) ?? before,
+    };
   }
 
   test("is never enabled, and the message names the condition", async () => {
     expect(await passOver(widened)).toMatchObject({
       states: ["Disabled"],
-      outcome: { reason: "BucketRefused", message: expect.stringContaining("does not keep its ObjectSizeGreaterThan") },
+      outcome: {
+        reason: "BucketRefused",
+        message: expect.stringContaining("does not keep its ObjectSizeGreaterThan"),
+      },
     });
   });
 
@@ -99,19 +126,34 @@ describe("a rule with a condition that RGW drops", () => {
 test.each(
   [
     [lifecycleWith({ Filter: "tmp/" }), '.Rules[0].Filter is "tmp/": it must be an object'],
-    [lifecycleWith({ filter: { Prefx: "a" } }), '.Rules[0].Filter.Prefx is "a": this key is not known'],
+    [
+      lifecycleWith({ filter: { Prefx: "a" } }),
+      '.Rules[0].Filter.Prefx is "a": this key is not known',
+    ],
     [lifecycleWith({ Prefix: "a", prefix: "" }), '.Rules[0].prefix is "": Prefix is given twice'],
     [lifecycleWith({ Prefix: ["a", "b"] }), '.Rules[0].Prefix is ["a","b"]: it must be a text'],
     [lifecycleWith({ Prefix: "a", Filter: { Prefix: "b" } }), ": it has different prefixes"],
-    [lifecycleWith({ Filter: { Tag: { Value: "v" } } }), ".Rules[0].Filter.Tag[0].Key is not set: it must be a text"],
-    [lifecycleWith({ Expiration: { Days: 2 ** 32 + 1 } }), ".Days is 4294967297: it must be a whole number from 0 to 2147483647"],
+    [
+      lifecycleWith({ Filter: { Tag: { Value: "v" } } }),
+      ".Rules[0].Filter.Tag[0].Key is not set: it must be a text",
+    ],
+    [
+      lifecycleWith({ Expiration: { Days: 2 ** 32 + 1 } }),
+      ".Days is 4294967297: it must be a whole number from 0 to 2147483647",
+    ],
     [lifecycleWith({ Expiration: { Days: "1y" } }), '.Days is "1y": it must be a whole number'],
     [lifecycleWith({ prefix: null }), ": its conditions have no value"],
     [lifecycleWith({ Filter: { Prefix: null } }), ": its conditions have no value"],
     [lifecycleWith({ Filter: { And: { Tags: [] } } }), ": its conditions have no value"],
     [lifecycleWith({ Status: true }), ".Status is true: it must be Enabled or Disabled"],
-    ['{"Rules":[{"Filter":{"Prefix":"a"},"Status":"Enabled","Filter":{}}]}', ': one of its objects has the key "Filter" twice'],
-    [`{"Rules":${"[".repeat(20_000)}${"]".repeat(20_000)}}`, ": it is nested more than 20 levels deep"],
+    [
+      '{"Rules":[{"Filter":{"Prefix":"a"},"Status":"Enabled","Filter":{}}]}',
+      ': one of its objects has the key "Filter" twice',
+    ],
+    [
+      `{"Rules":${"[".repeat(20_000)}${"]".repeat(20_000)}}`,
+      ": it is nested more than 20 levels deep",
+    ],
     ["{}", ".Rules is not set: it must be a list of rules"],
     ["Rules: []", ' is "Rules: []": it must be JSON'],
   ].map(([json = "", words = ""]) => [words, json]),
@@ -123,8 +165,13 @@ describe("a policy", () => {
   const statement = { Effect: "Allow", Principal: "*", Action: "s3:GetObject" };
 
   test("gets its keys as RGW demands them, and keeps its conditions", () => {
-    const condition = { IpAddress: { "aws:SourceIp": ["192.0.2.0/24"] }, Bool: { "aws:SecureTransport": true } };
-    const json = JSON.stringify({ statement: { effect: "Deny", principal: { aws: ["a"] }, condition } });
+    const condition = {
+      IpAddress: { "aws:SourceIp": ["192.0.2.0/24"] },
+      Bool: { "aws:SecureTransport": true },
+    };
+    const json = JSON.stringify({
+      statement: { effect: "Deny", principal: { aws: ["a"] }, condition },
+    });
 
     expect(parseDocument("bucketPolicy", json)).toEqual({
       Statement: [{ Effect: "Deny", Principal: { AWS: ["a"] }, Condition: condition }],
@@ -132,10 +179,22 @@ describe("a policy", () => {
   });
 
   test.each([
-    [".Statement[0].Conditions is {}: this key is not known", JSON.stringify({ Statement: { ...statement, Conditions: {} } })],
-    [".Statement[0].Condition is not set: it must be an object", JSON.stringify({ Statement: [{ ...statement, Condition: null }] })],
-    ['.Statement[0].Principal is "ann": it must be "*", or ', JSON.stringify({ Statement: [{ ...statement, Principal: "ann" }] })],
-    ['has the key "Bool" twice', '{"Statement":{"Effect":"Allow","Condition":{"Bool":{"a":true},"Bool":{"b":true}}}}'],
+    [
+      ".Statement[0].Conditions is {}: this key is not known",
+      JSON.stringify({ Statement: { ...statement, Conditions: {} } }),
+    ],
+    [
+      ".Statement[0].Condition is not set: it must be an object",
+      JSON.stringify({ Statement: [{ ...statement, Condition: null }] }),
+    ],
+    [
+      '.Statement[0].Principal is "ann": it must be "*", or ',
+      JSON.stringify({ Statement: [{ ...statement, Principal: "ann" }] }),
+    ],
+    [
+      'has the key "Bool" twice',
+      '{"Statement":{"Effect":"Allow","Condition":{"Bool":{"a":true},"Bool":{"b":true}}}}',
+    ],
     [".Statement is not set: it must be set", "{}"],
   ])("is refused with '%s'", (words, json) => {
     expect(sayProblems(documentProblems("bucketPolicy", json))).toContain(words);

@@ -40,7 +40,9 @@ export async function ensureLifecycle(
   }
   if (areSame(wanted, shown)) return done;
   const [change] = wanted.flatMap((rule) => changeOf(rule, shown));
-  return change === undefined ? notYet : blocked("BucketRefused", explainClaim({ type: "ruleChanged", ...change }), recheck.refusal);
+  return change === undefined
+    ? notYet
+    : blocked("BucketRefused", explainClaim({ type: "ruleChanged", ...change }), recheck.refusal);
 }
 
 async function rulesIn(json: string): Promise<XmlElement[]> {
@@ -49,7 +51,10 @@ async function rulesIn(json: string): Promise<XmlElement[]> {
 }
 
 /** The rule as S3 takes it. All conditions go to one place, because RGW ignores those beside `Filter` and beside `And`. */
-function ruleElement({ ID, Status, Prefix, Filter = {}, ...actions }: LifecycleRule, index: number): XmlElement {
+function ruleElement(
+  { ID, Status, Prefix, Filter = {}, ...actions }: LifecycleRule,
+  index: number,
+): XmlElement {
   const { And = {}, ...outer } = Filter;
   const places = [outer, And];
   const conditions = [
@@ -70,13 +75,20 @@ function ruleElement({ ID, Status, Prefix, Filter = {}, ...actions }: LifecycleR
 
 /** The list `Tags` is a sequence of `Tag`, and so on. RGW refuses a flag that is false beside other fields, and an action without fields. */
 function fieldElements(fields: object): XmlElement[] {
-  return Object.entries(fields).flatMap(([name, value]: [string, string | number | boolean | object | undefined]) => {
-    if (value === undefined || (name === "ExpiredObjectDeleteMarker" && value !== true && value !== "true")) return [];
-    if (Array.isArray(value)) return value.flatMap((item: object) => fieldElements({ [name.replace(/s$/, "")]: item }));
-    if (typeof value !== "object") return [element(name, String(value))];
-    const children = fieldElements(value);
-    return children.length === 0 ? [] : [element(name, children)];
-  });
+  return Object.entries(fields).flatMap(
+    ([name, value]: [string, string | number | boolean | object | undefined]) => {
+      if (
+        value === undefined ||
+        (name === "ExpiredObjectDeleteMarker" && value !== true && value !== "true")
+      )
+        return [];
+      if (Array.isArray(value))
+        return value.flatMap((item: object) => fieldElements({ [name.replace(/s$/, "")]: item }));
+      if (typeof value !== "object") return [element(name, String(value))];
+      const children = fieldElements(value);
+      return children.length === 0 ? [] : [element(name, children)];
+    },
+  );
 }
 
 /** The conditions and actions of a rule, with its ID. RGW rearranges filters, and shows an empty prefix for a rule without any. */
@@ -96,23 +108,33 @@ function treeKey({ name, text, children }: XmlElement): string {
 const meaningOf = (rule: XmlElement) => treeKey(element("Rule", partsOf(rule)));
 
 function areSame(left: readonly XmlElement[], right: readonly XmlElement[]): boolean {
-  const keyOf = (rules: readonly XmlElement[]) => rules.map((rule) => textOf(rule, "Status") + meaningOf(rule)).sort();
+  const keyOf = (rules: readonly XmlElement[]) =>
+    rules.map((rule) => textOf(rule, "Status") + meaningOf(rule)).sort();
   return keyOf(left).join() === keyOf(right).join();
 }
 
 /** The wanted rules, with all disabled that RGW does not show yet. */
 function safeRules(wanted: readonly XmlElement[], shown: readonly XmlElement[]): XmlElement[] {
   const stored = new Set(shown.map(meaningOf));
-  const disabled = (child: XmlElement) => (child.name === "Status" ? element("Status", "Disabled") : child);
-  return wanted.map((rule) => (stored.has(meaningOf(rule)) ? rule : element("Rule", rule.children.map(disabled))));
+  const disabled = (child: XmlElement) =>
+    child.name === "Status" ? element("Status", "Disabled") : child;
+  return wanted.map((rule) =>
+    stored.has(meaningOf(rule)) ? rule : element("Rule", rule.children.map(disabled)),
+  );
 }
 
 /** The elements that RGW has lost of a rule that it keeps disabled; empty if it has lost none, or if the write had no effect, as in a plan. */
-function changeOf(rule: XmlElement, shown: readonly XmlElement[]): { rule: string; lost: string[] }[] {
+function changeOf(
+  rule: XmlElement,
+  shown: readonly XmlElement[],
+): { rule: string; lost: string[] }[] {
   const id = textOf(rule, "ID");
-  const stored = shown.find((each) => textOf(each, "ID") === id && textOf(each, "Status") === "Disabled");
+  const stored = shown.find(
+    (each) => textOf(each, "ID") === id && textOf(each, "Status") === "Disabled",
+  );
   if (stored === undefined || meaningOf(stored) === meaningOf(rule)) return [];
-  const leavesOf = (part: XmlElement): XmlElement[] => (part.children.length === 0 ? [part] : part.children.flatMap(leavesOf));
+  const leavesOf = (part: XmlElement): XmlElement[] =>
+    part.children.length === 0 ? [part] : part.children.flatMap(leavesOf);
   const kept = new Set(partsOf(stored).flatMap(leavesOf).map(treeKey));
   const lost = partsOf(rule)
     .flatMap(leavesOf)

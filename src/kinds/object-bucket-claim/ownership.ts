@@ -20,7 +20,11 @@ export function owns(user: RgwUser | undefined, bucket: RgwBucket): boolean {
  * Whether the user belongs to this very claim: it has the claim's UID in its id or in its mark. The id counts first, because earlier releases
  * let a copy of the claim take the user. They have set no mark, nor has Rook: there, the UID may be in the ObjectBucket that names the user.
  */
-export function isOwnUser(claim: ObjectBucketClaim, bound: Bound | undefined, user: RgwUser): boolean {
+export function isOwnUser(
+  claim: ObjectBucketClaim,
+  bound: Bound | undefined,
+  user: RgwUser,
+): boolean {
   if (user.user_id.endsWith(`-${claim.metadata.uid}`)) return true;
   if (markIn(user.placement_tags) !== undefined) return hasMark(user, ownerMark(claim));
   if (hasMark(user, adoptionMark(claim))) return false;
@@ -34,12 +38,16 @@ export function isOwnUser(claim: ObjectBucketClaim, bound: Bound | undefined, us
 function formerMarkOf({ user_id, display_name }: RgwUser): string | undefined {
   const [, namespace] = /^ObjectBucketClaim ([a-z0-9-]+)\//.exec(display_name) ?? [];
   const { apiVersion, kind } = ObjectBucketClaim;
-  return namespace === undefined || !isUidOfClaim(user_id) ? undefined : namespaceMark({ apiVersion, kind, metadata: { namespace } });
+  return namespace === undefined || !isUidOfClaim(user_id)
+    ? undefined
+    : namespaceMark({ apiVersion, kind, metadata: { namespace } });
 }
 
 /** The mark that a user has, or should have: one that an earlier release has retained shows only by its lack of keys. */
 export function markOfClaimUser(user: RgwUser): string | undefined {
-  return markIn(user.placement_tags) ?? (keysOf(user).length === 0 ? formerMarkOf(user) : undefined);
+  return (
+    markIn(user.placement_tags) ?? (keysOf(user).length === 0 ? formerMarkOf(user) : undefined)
+  );
 }
 
 /** Whether a deleted claim has left the user, with its bucket, to the namespace of this one. */
@@ -49,17 +57,28 @@ export function isLeftTo(claim: ObjectBucketClaim, user: RgwUser): boolean {
 
 /** Whether the user comes from a claim in a namespace with the name of this one's, in any Kubernetes cluster. */
 export function isOfNamespace(claim: ObjectBucketClaim, user: RgwUser): boolean {
-  return `${markIn(user.placement_tags) ?? formerMarkOf(user)}/`.startsWith(`${namespaceMark(claim)}/`);
+  return `${markIn(user.placement_tags) ?? formerMarkOf(user)}/`.startsWith(
+    `${namespaceMark(claim)}/`,
+  );
 }
 
 /** Whether this is the bucket that the claim got, and not one that only has its name. `user` is the one that the ObjectBucket names. */
-export function isBoundBucket(claim: ObjectBucketClaim, bound: Bound, bucket: RgwBucket, user: RgwUser | undefined): boolean {
+export function isBoundBucket(
+  claim: ObjectBucketClaim,
+  bound: Bound,
+  bucket: RgwBucket,
+  user: RgwUser | undefined,
+): boolean {
   // only the claim has the keys with which its own user could have created another bucket
   if (bound.isGenerated && user !== undefined && !isOwnUser(claim, bound, user)) return false;
   if (bound.isGenerated && owns(user, bucket)) return true;
   // objects that are there before the claim is bound come from the `bucketOwner`
-  const mayBeCreated = owns(user, bucket) && (bound.object.status?.phase === "Bound" || objectsIn(bucket) === 0);
-  return bound.isOfClaim && (bound.bucketId === undefined ? mayBeCreated : bound.bucketId === bucket.marker);
+  const mayBeCreated =
+    owns(user, bucket) && (bound.object.status?.phase === "Bound" || objectsIn(bucket) === 0);
+  return (
+    bound.isOfClaim &&
+    (bound.bucketId === undefined ? mayBeCreated : bound.bucketId === bucket.marker)
+  );
 }
 
 /** A bound claim's bucket, with the user that its ObjectBucket names. */
@@ -71,9 +90,15 @@ export interface BoundBucket {
 }
 
 /** Whether the claim may delete the bucket or give it away. Of a `bucketOwner`'s bucket, only Delete says that the claim has created it. */
-export function ownershipOfBucket(claim: ObjectBucketClaim, { source, bound, bucket, user }: BoundBucket, wayOut: string): Proof {
+export function ownershipOfBucket(
+  claim: ObjectBucketClaim,
+  { source, bound, bucket, user }: BoundBucket,
+  wayOut: string,
+): Proof {
   if (!owns(user, bucket)) return { no: "the claim's user does not own it", wayOut };
-  if (!isBoundBucket(claim, bound, bucket, user)) return { no: "it was not created for this claim", wayOut };
-  if (!bound.isGenerated && source.reclaimPolicy !== "Delete") return { no: `user ${bound.user} may have had it before the claim`, wayOut };
+  if (!isBoundBucket(claim, bound, bucket, user))
+    return { no: "it was not created for this claim", wayOut };
+  if (!bound.isGenerated && source.reclaimPolicy !== "Delete")
+    return { no: `user ${bound.user} may have had it before the claim`, wayOut };
   return { yes: "it was created for this claim" };
 }

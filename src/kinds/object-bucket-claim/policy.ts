@@ -8,7 +8,12 @@ export type Policy = Readonly<Record<string, unknown>> | undefined;
 
 /** The valid policy in a claim's `bucketPolicy`, with its keys as S3 spells them. */
 export async function policyIn(json: string | undefined): Promise<Policy> {
-  return json === undefined ? undefined : (await import("../../api/object-bucket-claim/documents.ts")).parseDocument("bucketPolicy", json);
+  return json === undefined
+    ? undefined
+    : (await import("../../api/object-bucket-claim/documents.ts")).parseDocument(
+        "bucketPolicy",
+        json,
+      );
 }
 
 /** What a claim may do in a shared bucket: everything with objects, and nothing to the bucket's settings. */
@@ -27,11 +32,14 @@ const sharedActions: readonly string[] = [
   "s3:ListMultipartUploadParts",
 ];
 
-const statementsOf = (policy: Policy) => [(policy?.["Statement"] ?? []) as Statement | (Statement | null)[]].flat();
+const statementsOf = (policy: Policy) =>
+  [(policy?.["Statement"] ?? []) as Statement | (Statement | null)[]].flat();
 
 function withStatements(policy: Policy, statements: readonly (Statement | null)[]): Policy {
   if (isDeepStrictEqual(statements, statementsOf(policy))) return policy;
-  return statements.length === 0 ? undefined : { Version: "2012-10-17", ...policy, Statement: statements };
+  return statements.length === 0
+    ? undefined
+    : { Version: "2012-10-17", ...policy, Statement: statements };
 }
 
 /** The policy with access for a user. As with Rook, the statement's `Sid` is the user's id; an existing one stays as it is. */
@@ -42,7 +50,13 @@ export function withAccess(policy: Policy, bucket: string, uid: string): Policy 
 
 function accessOf(Sid: string, bucket: string, uid: string): Statement {
   const Resource = [`arn:aws:s3:::${bucket}`, `arn:aws:s3:::${bucket}/*`];
-  return { Sid, Effect: "Allow", Principal: { AWS: [`arn:aws:iam:::user/${uid}`] }, Action: sharedActions, Resource };
+  return {
+    Sid,
+    Effect: "Allow",
+    Principal: { AWS: [`arn:aws:iam:::user/${uid}`] },
+    Action: sharedActions,
+    Resource,
+  };
 }
 
 /** It has the form of a claim's user, so that `keepingAccess` keeps the statement. */
@@ -60,7 +74,9 @@ export function withOwner(policy: Policy, bucket: string, owner: string): Policy
 export function withNewOwner(policy: Policy, bucket: string, owner: string): Policy {
   return withStatements(
     policy,
-    statementsOf(policy).map((statement) => (statement?.["Sid"] === ownerSid ? accessOf(ownerSid, bucket, owner) : statement)),
+    statementsOf(policy).map((statement) =>
+      statement?.["Sid"] === ownerSid ? accessOf(ownerSid, bucket, owner) : statement,
+    ),
   );
 }
 
@@ -74,10 +90,12 @@ export function withoutAccess(policy: Policy, uid: string): Policy {
 
 /** The policy that a claim sets, with the access that other claims have in the current one. */
 export function keepingAccess(wanted: Policy, current: Policy): Policy {
-  const isOfClaim = (statement: Statement | null) => typeof statement?.["Sid"] === "string" && isUidOfClaim(statement["Sid"]);
+  const isOfClaim = (statement: Statement | null) =>
+    typeof statement?.["Sid"] === "string" && isUidOfClaim(statement["Sid"]);
   const own = statementsOf(wanted);
   const kept = statementsOf(current).filter(
-    (statement) => isOfClaim(statement) && !own.some((each) => each?.["Sid"] === statement?.["Sid"]),
+    (statement) =>
+      isOfClaim(statement) && !own.some((each) => each?.["Sid"] === statement?.["Sid"]),
   );
   return withStatements(wanted, [...own, ...kept]);
 }

@@ -11,11 +11,14 @@ export const claimReasons = {
   },
   ...storeReasons,
   BucketTaken: {
-    meaning: "a bucket of this name belongs to another claim or user, or another claim has an ObjectBucket of the same name",
-    helps: "change what the message names; to share a bucket, an administrator names it in a StorageClass",
+    meaning:
+      "a bucket of this name belongs to another claim or user, or another claim has an ObjectBucket of the same name",
+    helps:
+      "change what the message names; to share a bucket, an administrator names it in a StorageClass",
   },
   BucketMissing: {
-    meaning: "the bucket that the StorageClass names does not exist; or the bucket to which the claim is bound is gone",
+    meaning:
+      "the bucket that the StorageClass names does not exist; or the bucket to which the claim is bound is gone",
     helps: "follow the message; the operator never puts an empty bucket in the place of a lost one",
   },
   OwnerUnusable: {

@@ -1,9 +1,24 @@
 import { advertisedEndpointOf } from "../../api/ceph-object-store/endpoints.ts";
-import { type ClaimConfig, type ClaimField, claimFields, configOf, misspelledFields } from "../../api/object-bucket-claim/claim-config.ts";
-import { ObjectBucket, ObjectBucketClaim } from "../../api/object-bucket-claim/object-bucket-claim.ts";
+import {
+  type ClaimConfig,
+  type ClaimField,
+  claimFields,
+  configOf,
+  misspelledFields,
+} from "../../api/object-bucket-claim/claim-config.ts";
+import {
+  ObjectBucket,
+  ObjectBucketClaim,
+} from "../../api/object-bucket-claim/object-bucket-claim.ts";
 import { limitOf } from "../../api/shared/limit.ts";
 import { quotaOf } from "../../ceph/gateway/admin-ops.ts";
-import { bucketPath, getBucket, linkBucket, objectsIn, type RgwBucket } from "../../ceph/gateway/buckets.ts";
+import {
+  bucketPath,
+  getBucket,
+  linkBucket,
+  objectsIn,
+  type RgwBucket,
+} from "../../ceph/gateway/buckets.ts";
 import { type RgwUser, usableKeysOf } from "../../ceph/gateway/users.ts";
 import { ConfigMap, mergePatchTo, Secret, type Stored } from "../../kube/index.ts";
 import type { HoldingSteps } from "../../reconcile/child-work.ts";
@@ -15,7 +30,15 @@ import { isDone, type StepResult } from "../../reconcile/pass/steps.ts";
 import { type ReachedStore, reachStore } from "../../rgw/in-store.ts";
 import { explainHandOver, ownerMark } from "../../rgw/owner-mark.ts";
 import { ensureRgwUser, markAsFound } from "../../rgw/store-users.ts";
-import { asUser, changePolicy, changeSharedPolicy, checkPlace, createOwnBucket, ensureSettings, type OwnBucket } from "./bucket.ts";
+import {
+  asUser,
+  changePolicy,
+  changeSharedPolicy,
+  checkPlace,
+  createOwnBucket,
+  ensureSettings,
+  type OwnBucket,
+} from "./bucket.ts";
 import { claimConfigMap, claimSecret, objectBucket } from "./build.ts";
 import { type Choice, chooseUser } from "./choose-user.ts";
 import { explainClaim } from "./explain.ts";
@@ -42,65 +65,128 @@ export async function reconcileClaim(
 ): Promise<void> {
   const { object: claim, name } = world;
   const config = configOf(claim.spec.additionalConfig);
-  report({ outcome: done, remarks: misspelledFields(claim).map((each) => explainClaim({ type: "misspelled", ...each })) });
+  report({
+    outcome: done,
+    remarks: misspelledFields(claim).map((each) => explainClaim({ type: "misspelled", ...each })),
+  });
   // a bound claim has keys to take away, whatever stops its pass
   const heldEarly = source.bound === undefined ? undefined : await hold();
   const { found: reached } = await run("store", () => reachStore(act.kube, source.store));
   if (reached === undefined) return;
-  const { found: choice } = await run("choice of user", () => chooseUser(claim, act, { ...reached, source, config }));
+  const { found: choice } = await run("choice of user", () =>
+    chooseUser(claim, act, { ...reached, source, config }),
+  );
   if (choice === undefined) return;
-  if (!isDone(await run("placement", async () => ({ outcome: checkPlace(choice.bucket, config) })))) return;
+  if (!isDone(await run("placement", async () => ({ outcome: checkPlace(choice.bucket, config) }))))
+    return;
   const known = { ...choice, ...reached, claim, source, config };
   const endpoint = advertisedEndpointOf(reached.store);
-  const recorded = { source: isKept(known) ? { ...source, reclaimPolicy: "Retain" } : source, uid: choice.uid, config, endpoint };
+  const recorded = {
+    source: isKept(known) ? { ...source, reclaimPolicy: "Retain" } : source,
+    uid: choice.uid,
+    config,
+    endpoint,
+  };
   // the mark comes first, because an ObjectBucket would make the claim look like the creator of a user without one
-  if (choice.tenure === "borrowed" && !isDone(await run("borrowed user", () => borrowUser(act, known)))) return;
+  if (
+    choice.tenure === "borrowed" &&
+    !isDone(await run("borrowed user", () => borrowUser(act, known)))
+  )
+    return;
   const held = heldEarly ?? (await hold());
   const { found: record } = await run("new object bucket", async () => {
     const first = objectBucket(claim, { ...recorded, bucketId: choice.bucket?.marker });
-    return { outcome: done, found: source.bound?.object ?? (await act.kube.create(ObjectBucket, first)) };
+    return {
+      outcome: done,
+      found: source.bound?.object ?? (await act.kube.create(ObjectBucket, first)),
+    };
   });
   if (record === undefined) return;
   const { found: user } = await run("user", () => ensureUser(act, known));
   if (user === undefined) return;
-  const bucket = await run("bucket", () => (source.isShared ? ensureAccess(act, known, user) : ensureBucket(act, known, user)));
+  const bucket = await run("bucket", () =>
+    source.isShared ? ensureAccess(act, known, user) : ensureBucket(act, known, user),
+  );
   if (!isDone(bucket) || bucket.found === undefined) return;
   const { own, bucketId } = bucket.found;
   const wanted = objectBucket(claim, { ...recorded, bucketId });
-  const { found: updated } = await run("object bucket", () => updateRecord(act, known, { record, wanted, own }));
+  const { found: updated } = await run("object bucket", () =>
+    updateRecord(act, known, { record, wanted, own }),
+  );
   if (updated === undefined) return;
   if (own !== undefined)
-    await run("settings", async () => ({ outcome: done, parts: await ensureSettings(act, own, config, fieldsIn(config)) }));
-  const secret = await run("secret", () => handOut(world, act, Secret, claimSecret(name, source, usableKeysOf(user))));
-  const address = await run("config map", () => handOut(world, act, ConfigMap, claimConfigMap(name, source, endpoint)));
+    await run("settings", async () => ({
+      outcome: done,
+      parts: await ensureSettings(act, own, config, fieldsIn(config)),
+    }));
+  const secret = await run("secret", () =>
+    handOut(world, act, Secret, claimSecret(name, source, usableKeysOf(user))),
+  );
+  const address = await run("config map", () =>
+    handOut(world, act, ConfigMap, claimConfigMap(name, source, endpoint)),
+  );
   if (isDone(secret, address)) await run("binding", () => bind(held, act, source, updated));
 }
 
 /** Whether the ObjectBucket must say Retain: another claim or a `bucketOwner` has the bucket, and this claim has not created it. */
 function isKept({ claim, source: { bound }, tenure, bucket, former }: Known): boolean {
   if (tenure === "borrowed") return true;
-  return tenure === "named" && bucket !== undefined && !(bound !== undefined && isBoundBucket(claim, bound, bucket, former));
+  return (
+    tenure === "named" &&
+    bucket !== undefined &&
+    !(bound !== undefined && isBoundBucket(claim, bound, bucket, former))
+  );
 }
 
-const fieldsIn = (config: ClaimConfig): ClaimField[] => claimFields.filter((field) => config[field] !== undefined);
+const fieldsIn = (config: ClaimConfig): ClaimField[] =>
+  claimFields.filter((field) => config[field] !== undefined);
 
 /** Reports those of the fields that are set. */
-function notOwn(config: ClaimConfig, what: "bucket" | "user", candidates: readonly ClaimField[]): string[] {
+function notOwn(
+  config: ClaimConfig,
+  what: "bucket" | "user",
+  candidates: readonly ClaimField[],
+): string[] {
   const fields = fieldsIn(config).filter((field) => candidates.includes(field));
   return fields.length === 0 ? [] : [explainClaim({ type: "notOwn", fields, what })];
 }
 
-async function borrowUser({ ceph }: Act, { claim, uid, user, source, gateway }: Known): Promise<StepResult> {
+async function borrowUser(
+  { ceph }: Act,
+  { claim, uid, user, source, gateway }: Known,
+): Promise<StepResult> {
   if (user !== undefined) await markAsFound(ceph, gateway, user, claim);
-  return { outcome: done, remarks: [explainClaim({ type: "borrowed", bucket: source.bucket, handOver: explainHandOver(claim, uid) })] };
+  return {
+    outcome: done,
+    remarks: [
+      explainClaim({
+        type: "borrowed",
+        bucket: source.bucket,
+        handOver: explainHandOver(claim, uid),
+      }),
+    ],
+  };
 }
 
 /** Creates or updates the claim's own user, which can own no bucket but the claim's. Any other user stays as it is. */
-async function ensureUser({ ceph }: Act, { claim, uid, user, tenure, source, config, gateway }: Known): Promise<StepResult<RgwUser>> {
+async function ensureUser(
+  { ceph }: Act,
+  { claim, uid, user, tenure, source, config, gateway }: Known,
+): Promise<StepResult<RgwUser>> {
   if (tenure !== "own") {
     if (asUser(gateway, user) !== undefined)
-      return { outcome: done, found: user, remarks: tenure === "named" ? notOwn(config, "user", ["maxObjects", "maxSize"]) : [] };
-    return { outcome: blocked("OwnerUnusable", explainClaim({ type: "ownerWithoutKey", bucket: source.bucket }), recheck.repair) };
+      return {
+        outcome: done,
+        found: user,
+        remarks: tenure === "named" ? notOwn(config, "user", ["maxObjects", "maxSize"]) : [],
+      };
+    return {
+      outcome: blocked(
+        "OwnerUnusable",
+        explainClaim({ type: "ownerWithoutKey", bucket: source.bucket }),
+        recheck.repair,
+      ),
+    };
   }
   const quota = quotaOf(limitOf(config.maxSize), limitOf(config.maxObjects));
   const wanted = {
@@ -128,25 +214,46 @@ async function ensureBucket(act: Act, known: Known, user: RgwUser): Promise<Step
   if (owner === undefined) return { outcome: notYet };
   let outcome: StepOutcome<string> = done;
   if (bucket === undefined) outcome = await createOwnBucket(act.ceph, owner, source.bucket, config);
-  else if (source.bound !== undefined && !owns(user, bucket)) outcome = await moveBucket(act, known, source.bound, bucket);
+  else if (source.bound !== undefined && !owns(user, bucket))
+    outcome = await moveBucket(act, known, source.bound, bucket);
   if (!isDone({ outcome })) return { outcome };
-  const bucketId = (bucket ?? (await getBucket(act.ceph, gateway, bucketPath(source.bucket, uid))))?.marker;
-  const own = { name: source.bucket, quota: bucket?.bucket_quota ?? quotaOf(), uid, gateway, owner };
+  const bucketId = (bucket ?? (await getBucket(act.ceph, gateway, bucketPath(source.bucket, uid))))
+    ?.marker;
+  const own = {
+    name: source.bucket,
+    quota: bucket?.bucket_quota ?? quotaOf(),
+    uid,
+    gateway,
+    owner,
+  };
   return { outcome, found: { bucketId, own: tenure === "borrowed" ? undefined : own } };
 }
 
 /** Gives an empty bucket to the new `bucketOwner`. The former user loses it, so this needs the same ownership as a deletion. */
-async function moveBucket(act: Act, known: Known, bound: Bound, bucket: RgwBucket): Promise<StepOutcome<string>> {
+async function moveBucket(
+  act: Act,
+  known: Known,
+  bound: Bound,
+  bucket: RgwBucket,
+): Promise<StepOutcome<string>> {
   const { claim, uid, former, source, gateway } = known;
   const path = bucketPath(source.bucket, uid);
-  const back = bound.isGenerated ? "remove spec.additionalConfig.bucketOwner" : `set spec.additionalConfig.bucketOwner to ${bound.user}`;
+  const back = bound.isGenerated
+    ? "remove spec.additionalConfig.bucketOwner"
+    : `set spec.additionalConfig.bucketOwner to ${bound.user}`;
   const objects = objectsIn(bucket);
-  const command = (verb: string) => `"radosgw-admin bucket ${verb} --bucket=${path} --uid=${uid.includes("$") ? `'${uid}'` : uid}"`;
+  const command = (verb: string) =>
+    `"radosgw-admin bucket ${verb} --bucket=${path} --uid=${uid.includes("$") ? `'${uid}'` : uid}"`;
   const permit = await gate(act, {
     what: `give bucket ${source.bucket} to user ${uid}`,
     request: { yes: "bucketOwner names that user" },
     ownership: ownershipOfBucket(claim, { source, bound, bucket, user: former }, back),
-    contents: () => Promise.resolve(objects === 0 ? [] : [{ what: "objects, which that user could not read", count: objects, names: [] }]),
+    contents: () =>
+      Promise.resolve(
+        objects === 0
+          ? []
+          : [{ what: "objects, which that user could not read", count: objects, names: [] }],
+      ),
     wayOut: `${back}, or have an administrator run ${command("link")} and then ${command("chown")}`,
   });
   if (permit.state !== "permitted") return blocked("OwnerUnusable", permit.message, recheck.repair);
@@ -155,7 +262,11 @@ async function moveBucket(act: Act, known: Known, bound: Bound, bucket: RgwBucke
 }
 
 /** Adds the user to the policy of a shared bucket, in the place of a former one. */
-async function ensureAccess(act: Act, { uid, bucket, source, config, gateway }: Known, user: RgwUser): Promise<StepResult<Opened>> {
+async function ensureAccess(
+  act: Act,
+  { uid, bucket, source, config, gateway }: Known,
+  user: RgwUser,
+): Promise<StepResult<Opened>> {
   const found = { bucketId: bucket?.marker, own: undefined };
   const former = source.bound?.user ?? uid;
   // RGW counts objects against the quota of the bucket's owner
@@ -167,46 +278,100 @@ async function ensureAccess(act: Act, { uid, bucket, source, config, gateway }: 
     "bucketPolicy",
     "bucketLifecycle",
   ]);
-  if (bucket === undefined || (owns(user, bucket) && former === uid)) return { outcome: done, found, remarks };
+  if (bucket === undefined || (owns(user, bucket) && former === uid))
+    return { outcome: done, found, remarks };
   const isChanged = await changeSharedPolicy(act, gateway, bucket, (policy) =>
-    withAccess(withOwner(former === uid ? policy : withoutAccess(policy, former), source.bucket, bucket.owner), source.bucket, uid),
+    withAccess(
+      withOwner(
+        former === uid ? policy : withoutAccess(policy, former),
+        source.bucket,
+        bucket.owner,
+      ),
+      source.bucket,
+      uid,
+    ),
   );
   if (isChanged) return { outcome: done, found, remarks };
-  return { outcome: blocked("OwnerUnusable", explainClaim({ type: "ownerWithoutKey", bucket: source.bucket }), recheck.repair) };
+  return {
+    outcome: blocked(
+      "OwnerUnusable",
+      explainClaim({ type: "ownerWithoutKey", bucket: source.bucket }),
+      recheck.repair,
+    ),
+  };
 }
 
 /** Removes the user and the settings that only the ObjectBucket still names, and then updates it. */
 async function updateRecord(
   act: Act,
   known: Known,
-  { record, wanted, own }: { readonly record: Stored<ObjectBucket>; readonly wanted: ObjectBucket; readonly own: OwnBucket | undefined },
+  {
+    record,
+    wanted,
+    own,
+  }: {
+    readonly record: Stored<ObjectBucket>;
+    readonly wanted: ObjectBucket;
+    readonly own: OwnBucket | undefined;
+  },
 ): Promise<StepResult<Stored<ObjectBucket>>> {
   const { kube } = act;
   const { claim, uid, former, source, config } = known;
   if (source.bound?.isGenerated === true && source.bound.user !== uid && former !== undefined)
-    await retireUser(act, known, { claim, bound: source.bound, user: former, request: { yes: "bucketOwner names another user" } });
+    await retireUser(act, known, {
+      claim,
+      bound: source.bound,
+      user: former,
+      request: { yes: "bucketOwner names another user" },
+    });
   if (own !== undefined && source.bound !== undefined && source.bound.user !== uid)
     await changePolicy(act, own.owner, own.name, (policy) => withNewOwner(policy, own.name, uid));
-  const removed = fieldsIn(configOf(record.spec.endpoint?.additionalConfig)).filter((field) => config[field] === undefined);
-  const outcomes: StepOutcome<string>[] = own === undefined ? [] : await ensureSettings(act, own, config, removed);
+  const removed = fieldsIn(configOf(record.spec.endpoint?.additionalConfig)).filter(
+    (field) => config[field] === undefined,
+  );
+  const outcomes: StepOutcome<string>[] =
+    own === undefined ? [] : await ensureSettings(act, own, config, removed);
   const refusal = outcomes.find((outcome) => !isDone({ outcome }));
   if (refusal !== undefined) return { outcome: refusal };
   const claimRef = { ...record.spec.claimRef, ...wanted.spec.claimRef };
   const reclaimPolicy = isKept(known) ? "Retain" : record.spec.reclaimPolicy;
-  const spec = mergePatchTo(record.spec, { ...record.spec, ...wanted.spec, claimRef, reclaimPolicy });
+  const spec = mergePatchTo(record.spec, {
+    ...record.spec,
+    ...wanted.spec,
+    claimRef,
+    reclaimPolicy,
+  });
   const { name, uid: recordUid, resourceVersion } = record.metadata;
   const patch = { metadata: { uid: recordUid, resourceVersion }, spec };
-  return { outcome: done, found: spec === undefined ? record : await kube.mergePatch(ObjectBucket, { name }, patch) };
+  return {
+    outcome: done,
+    found: spec === undefined ? record : await kube.mergePatch(ObjectBucket, { name }, patch),
+  };
 }
 
 /** Tells applications, and Rook, that the claim has its bucket. */
-async function bind(claim: ObjectBucketClaim, { kube }: Act, source: Source, record: Stored<ObjectBucket>): Promise<StepOutcome<never>> {
+async function bind(
+  claim: ObjectBucketClaim,
+  { kube }: Act,
+  source: Source,
+  record: Stored<ObjectBucket>,
+): Promise<StepOutcome<never>> {
   const objectBucketName = record.metadata.name;
   if (record.status?.phase !== "Bound")
-    await kube.mergePatch(ObjectBucket, { name: objectBucketName }, { status: { phase: "Bound" } }, { subresource: "status" });
+    await kube.mergePatch(
+      ObjectBucket,
+      { name: objectBucketName },
+      { status: { phase: "Bound" } },
+      { subresource: "status" },
+    );
   const { namespace, name, uid, resourceVersion, labels } = claim.metadata;
-  const spec = mergePatchTo(claim.spec, { ...claim.spec, bucketName: source.bucket, objectBucketName });
+  const spec = mergePatchTo(claim.spec, {
+    ...claim.spec,
+    bucketName: source.bucket,
+    objectBucketName,
+  });
   const metadata = { uid, resourceVersion, labels: { ...source.labels, ...labels } };
-  if (spec !== undefined) await kube.mergePatch(ObjectBucketClaim, { namespace, name }, { metadata, spec });
+  if (spec !== undefined)
+    await kube.mergePatch(ObjectBucketClaim, { namespace, name }, { metadata, spec });
   return done;
 }

@@ -8,10 +8,25 @@ import {
 import { bucketPath, getBucket, purgeBucket, type RgwBucket } from "../../ceph/gateway/buckets.ts";
 import { type Gateway, unlessRefused } from "../../ceph/gateway/gateway.ts";
 import { getUser, keysOf, type RgwUser, removeUser } from "../../ceph/gateway/users.ts";
-import { ConfigMap, isOwnedBy, type Kind, type Kube, type KubeObject, type ObjectKey, Secret, type Stored } from "../../kube/index.ts";
+import {
+  ConfigMap,
+  isOwnedBy,
+  type Kind,
+  type Kube,
+  type KubeObject,
+  type ObjectKey,
+  Secret,
+  type Stored,
+} from "../../kube/index.ts";
 import type { Dependents } from "../../reconcile/deletion/dependents.ts";
 import { finalizerOf, hasFinalizer } from "../../reconcile/deletion/finalizer.ts";
-import { deletionOf, gate, leaveOrWait, nothing, type Proof } from "../../reconcile/deletion/gate.ts";
+import {
+  deletionOf,
+  gate,
+  leaveOrWait,
+  nothing,
+  type Proof,
+} from "../../reconcile/deletion/gate.ts";
 import { isForced } from "../../reconcile/deletion/is-forced.ts";
 import { findHandout } from "../../reconcile/hand-out.ts";
 import type { Holding } from "../../reconcile/kind-definition.ts";
@@ -29,35 +44,64 @@ import { withoutAccess } from "./policy.ts";
 import type { Bound, Source } from "./source.ts";
 
 /** Deletes the bucket if the gate allows it, and takes the claim's access away. */
-export async function removeClaim(claim: Stored<ObjectBucketClaim>, act: Act, source: Source, bound: Bound): Promise<StepOutcome<string>> {
+export async function removeClaim(
+  claim: Stored<ObjectBucketClaim>,
+  act: Act,
+  source: Source,
+  bound: Bound,
+): Promise<StepOutcome<string>> {
   const { outcome, found: reached } = await reachStoreIfAny(act, source.store);
   if (reached === undefined) return outcome;
   const { gateway } = reached;
-  const bucket = await getBucket(act.ceph, gateway, source.isShared ? source.bucket : bucketPath(source.bucket, bound.user));
+  const bucket = await getBucket(
+    act.ceph,
+    gateway,
+    source.isShared ? source.bucket : bucketPath(source.bucket, bound.user),
+  );
   const user = await getUser(act.ceph, gateway, bound.user);
-  const purged = bucket === undefined || source.isShared ? done : await deleteBucket(claim, act, gateway, { source, bound, bucket, user });
+  const purged =
+    bucket === undefined || source.isShared
+      ? done
+      : await deleteBucket(claim, act, gateway, { source, bound, bucket, user });
   if (!isDone({ outcome: purged })) return purged;
   // a guest's keys go first, because the bucket's owner may be unable to change the policy
-  if (bound.isGenerated && user !== undefined) await retireUser(act, reached, { claim, bound, user, request: deletionOf(claim) });
-  const isGuest = source.isShared && bucket !== undefined && (bound.bucketId ?? bucket.marker) === bucket.marker;
+  if (bound.isGenerated && user !== undefined)
+    await retireUser(act, reached, { claim, bound, user, request: deletionOf(claim) });
+  const isGuest =
+    source.isShared && bucket !== undefined && (bound.bucketId ?? bucket.marker) === bucket.marker;
   // the statement of a borrowed user belongs to the claim that has created it
   const isBorrowed = bound.isGenerated && user !== undefined && !isOwnUser(claim, bound, user);
   if (!isGuest || isBorrowed) return done;
-  const change = changeSharedPolicy(act, gateway, bucket, (policy) => withoutAccess(policy, bound.user));
-  const isClosed = (await unlessRefused(change, "AccessDenied", "UserSuspended")) === true || bound.isGenerated;
+  const change = changeSharedPolicy(act, gateway, bucket, (policy) =>
+    withoutAccess(policy, bound.user),
+  );
+  const isClosed =
+    (await unlessRefused(change, "AccessDenied", "UserSuspended")) === true || bound.isGenerated;
   return isClosed
     ? done
-    : blocked("OwnerUnusable", explainClaim({ type: "accessStays", bucket: source.bucket, user: bound.user }), recheck.repair);
+    : blocked(
+        "OwnerUnusable",
+        explainClaim({ type: "accessStays", bucket: source.bucket, user: bound.user }),
+        recheck.repair,
+      );
 }
 
-async function deleteBucket(claim: ObjectBucketClaim, act: Act, gateway: Gateway, found: BoundBucket): Promise<StepOutcome<string>> {
+async function deleteBucket(
+  claim: ObjectBucketClaim,
+  act: Act,
+  gateway: Gateway,
+  found: BoundBucket,
+): Promise<StepOutcome<string>> {
   const { source, bound, bucket } = found;
   const permit = await gate(act, {
     what: `delete bucket ${source.bucket} with its objects`,
     request:
       source.reclaimPolicy === "Delete"
         ? deletionOf(claim)
-        : { no: "its reclaim policy is Retain", wayOut: "a new claim can name it in spec.bucketName" },
+        : {
+            no: "its reclaim policy is Retain",
+            wayOut: "a new claim can name it in spec.bucketName",
+          },
     ownership: ownershipOfBucket(claim, found, "it stays with its owner"),
     contents: () => otherClaimsOf(act, source, bound, bucket),
     isForced: isForced(claim),
@@ -69,16 +113,25 @@ async function deleteBucket(claim: ObjectBucketClaim, act: Act, gateway: Gateway
 }
 
 /** The other claims that are bound to the bucket. They are only counted, because they may be in other namespaces. */
-async function otherClaimsOf({ live }: Act, { store }: Source, bound: Bound, bucket: RgwBucket): Promise<Dependents[]> {
+async function otherClaimsOf(
+  { live }: Act,
+  { store }: Source,
+  bound: Bound,
+  bucket: RgwBucket,
+): Promise<Dependents[]> {
   const records = (await live.list(ObjectBucket)).filter((other) => {
     const [binding, id] = [bindingOf(other), other.spec.additionalState?.["bucketId"]];
-    if (binding?.bucket !== bucket.bucket || other.metadata.uid === bound.object.metadata.uid) return false;
-    const isInStore = binding.store.name === store.name && binding.store.namespace === store.namespace;
+    if (binding?.bucket !== bucket.bucket || other.metadata.uid === bound.object.metadata.uid)
+      return false;
+    const isInStore =
+      binding.store.name === store.name && binding.store.namespace === store.namespace;
     return id === undefined ? isInStore && other.status?.phase === "Bound" : id === bucket.marker;
   });
   // an ObjectBucket outlives a claim that has lost its finalizer
   const claims = records.length === 0 ? [] : await live.list(ObjectBucketClaim);
-  const { length: count } = records.filter((record) => claims.some((claim) => isBoundTo(record, claim)));
+  const { length: count } = records.filter((record) =>
+    claims.some((claim) => isBoundTo(record, claim)),
+  );
   return count === 0 ? [] : [{ what: "other claims of its bucket", count, names: [] }];
 }
 
@@ -91,7 +144,12 @@ export async function retireUser(
     bound,
     user,
     request,
-  }: { readonly claim: Stored<ObjectBucketClaim>; readonly bound: Bound; readonly user: RgwUser; readonly request: Proof },
+  }: {
+    readonly claim: Stored<ObjectBucketClaim>;
+    readonly bound: Bound;
+    readonly user: RgwUser;
+    readonly request: Proof;
+  },
 ): Promise<void> {
   const [{ gateway }, uid] = [reached, user.user_id];
   const hasBucket = (await bucketsOf(act.ceph, gateway, uid)).length > 0;
@@ -111,11 +169,15 @@ export async function retireUser(
 
 /** All four objects of a claim have the same finalizer with Rook. */
 async function release(kube: Kube, kind: Kind, object: KubeObject, key: ObjectKey): Promise<void> {
-  if (hasFinalizer(ObjectBucket, object)) await kube.mergePatch(kind, key, withoutFinalizer(object, finalizerOf(ObjectBucket)));
+  if (hasFinalizer(ObjectBucket, object))
+    await kube.mergePatch(kind, key, withoutFinalizer(object, finalizerOf(ObjectBucket)));
 }
 
 /** Removes Rook's finalizer from the Secret and the ConfigMap of a deleted claim. It comes first, because a foreground deletion waits for them. */
-export async function releaseHandouts({ deps: { kube, live }, object: claim }: Holding<ObjectBucketClaim>): Promise<void> {
+export async function releaseHandouts({
+  deps: { kube, live },
+  object: claim,
+}: Holding<ObjectBucketClaim>): Promise<void> {
   const { namespace, name, uid } = claim.metadata;
   const key = { namespace, name };
   for (const kind of [Secret, ConfigMap] as readonly Kind[]) {

@@ -14,7 +14,9 @@ describe("the policy of a shared bucket", () => {
     const paths = ["a", "b", "c", "d", "e"].map((name) => `apps/${name}`);
 
     await Promise.all(paths.map((path) => create(Claim, path, guest)));
-    expect(new Set(usersIn(data.buckets.get("photos")?.policy))).toEqual(new Set(["owner", ...paths].map((path) => holder(path)?.user_id)));
+    expect(new Set(usersIn(data.buckets.get("photos")?.policy))).toEqual(
+      new Set(["owner", ...paths].map((path) => holder(path)?.user_id)),
+    );
 
     await Promise.all(paths.map((path) => remove(Claim, path)));
     expect(usersIn(data.buckets.get("photos")?.policy)).toEqual([holder("owner")?.user_id]);
@@ -23,7 +25,11 @@ describe("the policy of a shared bucket", () => {
   test("leaves a former bucketOwner no access", async () => {
     const { create, remove, patch, addUser, data } = await createStoreScene();
     for (const uid of ["ann", "bob"]) addUser(uid);
-    await create(Claim, "owner", { storageClassName: "deleted", bucketName: "photos", additionalConfig: { bucketOwner: "ann" } });
+    await create(Claim, "owner", {
+      storageClassName: "deleted",
+      bucketName: "photos",
+      additionalConfig: { bucketOwner: "ann" },
+    });
     await create(Claim, "apps/guest", guest);
     await remove(Claim, "apps/guest");
 

@@ -7,8 +7,13 @@ import { StorageClass } from "../../api/object-bucket-claim/storage-class.ts";
 describe("a claim", () => {
   test("finds its store by the provisioner if objectStoreNamespace has no CephCluster", async () => {
     const { create, kube } = await createStoreScene();
-    await kube.create(StorageClass, bucketClass("copied", "Delete", { objectStoreNamespace: "from-the-example" }));
-    expect(await create(Claim, "apps/one", { storageClassName: "copied", bucketName: "photos" })).toMatch(/^ReconcileSucceeded/);
+    await kube.create(
+      StorageClass,
+      bucketClass("copied", "Delete", { objectStoreNamespace: "from-the-example" }),
+    );
+    expect(
+      await create(Claim, "apps/one", { storageClassName: "copied", bucketName: "photos" }),
+    ).toMatch(/^ReconcileSucceeded/);
   });
 
   test.each([
@@ -16,10 +21,22 @@ describe("a claim", () => {
     [{ bucketName: "auth" }, /^InvalidSpec/],
     [{ bucketName: "swift" }, /^InvalidSpec/],
     [{ storageClassName: "deleted " }, /There is no StorageClass "deleted "$/],
-    [{ additionalConfig: { MaxSize: "1G" } }, /^ReconcileSucceeded: .*MaxSize in additionalConfig has no effect; write maxSize$/],
-    [{ additionalConfig: { bucketLifecycle: "[".repeat(20_000) + "]".repeat(20_000) } }, /^InvalidSpec: .*nested more than 20 levels/],
+    [
+      { additionalConfig: { MaxSize: "1G" } },
+      /^ReconcileSucceeded: .*MaxSize in additionalConfig has no effect; write maxSize$/,
+    ],
+    [
+      { additionalConfig: { bucketLifecycle: "[".repeat(20_000) + "]".repeat(20_000) } },
+      /^InvalidSpec: .*nested more than 20 levels/,
+    ],
   ])("says what is wrong in case %#", async (spec, message) => {
     const { create } = await createStoreScene();
-    expect(await create(Claim, "apps/one", { storageClassName: "deleted", bucketName: "photos", ...spec })).toMatch(message);
+    expect(
+      await create(Claim, "apps/one", {
+        storageClassName: "deleted",
+        bucketName: "photos",
+        ...spec,
+      }),
+    ).toMatch(message);
   });
 });

@@ -10,7 +10,13 @@ import {
 import { isBucketProvisioner, StorageClass } from "../../api/object-bucket-claim/storage-class.ts";
 import { isUidOfClaim } from "../../api/shared/reserved-uid.ts";
 import type { SpecProblem } from "../../api/shared/spec-problem.ts";
-import { isDnsLabel, isDnsSubdomain, type KubeReader, type Stored, type StoredReader } from "../../kube/index.ts";
+import {
+  isDnsLabel,
+  isDnsSubdomain,
+  type KubeReader,
+  type Stored,
+  type StoredReader,
+} from "../../kube/index.ts";
 import { labelValue } from "../../rgw/store-users.ts";
 import type { ClaimFact } from "./explain.ts";
 
@@ -40,20 +46,35 @@ export interface Bound {
 }
 
 /** The source of a claim, or why it has none; `foreign` if another provisioner serves it. */
-export async function sourceOf(kube: StoredReader, claim: ObjectBucketClaim): Promise<Source | ClaimFact | "foreign"> {
+export async function sourceOf(
+  kube: StoredReader,
+  claim: ObjectBucketClaim,
+): Promise<Source | ClaimFact | "foreign"> {
   const name = objectBucketNameOf(claim);
   const found = await kube.get(ObjectBucket, { name });
   const object = found !== undefined && isBoundTo(found, claim) ? found : undefined;
   const storageClassName = (object ?? claim).spec.storageClassName ?? "";
-  const storageClass = isDnsSubdomain(storageClassName) ? await kube.get(StorageClass, { name: storageClassName }) : undefined;
-  const { objectStoreName = "", objectStoreNamespace, bucketName: shared } = storageClass?.parameters ?? {};
+  const storageClass = isDnsSubdomain(storageClassName)
+    ? await kube.get(StorageClass, { name: storageClassName })
+    : undefined;
+  const {
+    objectStoreName = "",
+    objectStoreNamespace,
+    bucketName: shared,
+  } = storageClass?.parameters ?? {};
   if (object !== undefined) {
     const binding = bindingOf(object);
     if (binding === undefined) return "foreign";
     const isGenerated = isUidOfClaim(binding.user) && !object.spec.additionalState?.["bucketOwner"];
     // without the class, the bucket of a `bucketOwner` may be a shared one
-    const classDeletes = storageClass === undefined ? isGenerated : (storageClass.reclaimPolicy ?? "Delete") === "Delete";
-    const [bucketId, isOfClaim] = [object.spec.additionalState?.["bucketId"], object.spec.claimRef?.["uid"] === claim.metadata.uid];
+    const classDeletes =
+      storageClass === undefined
+        ? isGenerated
+        : (storageClass.reclaimPolicy ?? "Delete") === "Delete";
+    const [bucketId, isOfClaim] = [
+      object.spec.additionalState?.["bucketId"],
+      object.spec.claimRef?.["uid"] === claim.metadata.uid,
+    ];
     return {
       store: binding.store,
       bucket: binding.bucket,
@@ -61,19 +82,26 @@ export async function sourceOf(kube: StoredReader, claim: ObjectBucketClaim): Pr
       reclaimPolicy: classDeletes && object.spec.reclaimPolicy === "Delete" ? "Delete" : "Retain",
       // Rook's ObjectBuckets lack the key, and StorageClasses can be deleted
       isShared: object.spec.additionalState?.["shared"] === "true" || shared === binding.bucket,
-      labels: { [provisionerLabel]: object.metadata.labels?.[provisionerLabel] ?? "ceph.rook.io-bucket" },
+      labels: {
+        [provisionerLabel]: object.metadata.labels?.[provisionerLabel] ?? "ceph.rook.io-bucket",
+      },
       bound: { object, user: binding.user, isGenerated, bucketId, isOfClaim },
     };
   }
   if (storageClass === undefined) {
-    const isOfOthers = claim.metadata.labels?.[provisionerLabel]?.includes("ceph.rook.io") === false;
+    const isOfOthers =
+      claim.metadata.labels?.[provisionerLabel]?.includes("ceph.rook.io") === false;
     return isOfOthers ? "foreign" : { type: "classMissing", storageClass: storageClassName };
   }
   const { provisioner, reclaimPolicy = "Delete" } = storageClass;
   if (!isBucketProvisioner(provisioner)) return "foreign";
   if (found !== undefined) return { type: "objectBucketTaken", name };
-  const store = { namespace: await storeNamespaceOf(kube, provisioner, objectStoreNamespace), name: objectStoreName };
-  if (!isDnsLabel(store.namespace) || !isDnsSubdomain(store.name)) return { type: "classWithoutStore", storageClass: storageClassName };
+  const store = {
+    namespace: await storeNamespaceOf(kube, provisioner, objectStoreNamespace),
+    name: objectStoreName,
+  };
+  if (!isDnsLabel(store.namespace) || !isDnsSubdomain(store.name))
+    return { type: "classWithoutStore", storageClass: storageClassName };
   return {
     store,
     bucket: shared || claim.spec.bucketName || generatedName(claim),
@@ -85,7 +113,11 @@ export async function sourceOf(kube: StoredReader, claim: ObjectBucketClaim): Pr
 }
 
 /** Rook goes by the provisioner alone, so a class that works there may have any `objectStoreNamespace`, such as that of an example. */
-async function storeNamespaceOf(kube: KubeReader, provisioner: string, given: string | undefined): Promise<string> {
+async function storeNamespaceOf(
+  kube: KubeReader,
+  provisioner: string,
+  given: string | undefined,
+): Promise<string> {
   const prefix = provisioner.replace(/\.?ceph\.rook\.io\/bucket$/, "");
   if (!given || given === prefix) return prefix;
   const namespaces = (await kube.list(CephCluster)).map(({ metadata }) => metadata.namespace);
@@ -101,23 +133,43 @@ function generatedName({ metadata, spec }: ObjectBucketClaim): string {
 }
 
 /** Problems of the names in a claim, each with a remedy. */
-export function nameProblems(claim: ObjectBucketClaim, { bucket, storageClassName, isShared, bound }: Source): SpecProblem[] {
+export function nameProblems(
+  claim: ObjectBucketClaim,
+  { bucket, storageClassName, isShared, bound }: Source,
+): SpecProblem[] {
   const { spec } = claim;
   const fixed = (field: "bucketName" | "storageClassName", value: string): SpecProblem[] =>
     (spec[field] || value) === value
       ? []
-      : [{ field, value: spec[field], message: `the claim is bound with ${value}; set that again, or create another claim` }];
-  if (bound !== undefined) return [...(isShared ? [] : fixed("bucketName", bucket)), ...fixed("storageClassName", storageClassName)];
+      : [
+          {
+            field,
+            value: spec[field],
+            message: `the claim is bound with ${value}; set that again, or create another claim`,
+          },
+        ];
+  if (bound !== undefined)
+    return [
+      ...(isShared ? [] : fixed("bucketName", bucket)),
+      ...fixed("storageClassName", storageClassName),
+    ];
   if (!isDnsSubdomain(objectBucketNameOf(claim)))
     return [
       {
         field: "objectBucketName",
         value: undefined,
-        message: "the name of the claim is too long for that of an ObjectBucket; choose a shorter one",
+        message:
+          "the name of the claim is too long for that of an ObjectBucket; choose a shorter one",
       },
     ];
   if (!isShared && reservedNames.includes(bucket))
-    return [{ field: "bucketName", value: bucket, message: "RGW serves one of its APIs at this path; choose another name" }];
+    return [
+      {
+        field: "bucketName",
+        value: bucket,
+        message: "RGW serves one of its APIs at this path; choose another name",
+      },
+    ];
   if (isShared || (isDnsSubdomain(bucket) && /^(?!(\d+\.){3}\d+$).{3,63}$/.test(bucket))) return [];
   const field = spec.bucketName || !spec.generateBucketName ? "bucketName" : "generateBucketName";
   const message = spec[field]

@@ -31,13 +31,18 @@ export async function applyWhenDifferent<T extends KubeObject>(
   const { fieldManager } = applier;
   const { name = "", namespace } = desired.metadata;
   const found = await kube.get(kind, { name, ...(namespace === undefined ? {} : { namespace }) });
-  if (found !== undefined && isApplied(desired, found, applier)) return { object: found, changed: false };
+  if (found !== undefined && isApplied(desired, found, applier))
+    return { object: found, changed: false };
   const tracked = found && (await withManagers(kube, kind, found, fieldManager));
-  const from = (entry: ManagedFields) => isOfPredecessor(entry, applier, tracked?.metadata.managedFields);
+  const from = (entry: ManagedFields) =>
+    isOfPredecessor(entry, applier, tracked?.metadata.managedFields);
   // first, so that a single change of the object includes everything
   const actual = tracked && (await takeOver(kube, kind, tracked, { fieldManager, from }));
   const apply = () => kube.apply(kind, desired, { fieldManager });
-  const answer = (object: T) => ({ object, changed: object.metadata.resourceVersion !== found?.metadata.resourceVersion });
+  const answer = (object: T) => ({
+    object,
+    changed: object.metadata.resourceVersion !== found?.metadata.resourceVersion,
+  });
   const applied = await apply().catch(async (error: unknown) => {
     if (actual === undefined || !isKubeError(error, "invalid")) throw error;
     const only = await findObstacles(kube, kind, { desired, actual }, fieldManager);
@@ -47,13 +52,25 @@ export async function applyWhenDifferent<T extends KubeObject>(
   });
   if (isApplied(desired, applied, applier)) return answer(applied);
   // the applier has also written fields with another operation, such as creating the object
-  const own = await takeOver(kube, kind, applied, { fieldManager, from: ({ manager }) => manager === fieldManager });
+  const own = await takeOver(kube, kind, applied, {
+    fieldManager,
+    from: ({ manager }) => manager === fieldManager,
+  });
   return answer(own === applied ? applied : await apply());
 }
 
 /** The API server stores `stringData` in `data`, without an owner: the Secret would always differ, and a removed key would stay. */
-function withoutStringData<T extends KubeObject>(secret: T & Pick<Secret, "data" | "stringData">): T {
+function withoutStringData<T extends KubeObject>(
+  secret: T & Pick<Secret, "data" | "stringData">,
+): T {
   if (secret.stringData === undefined) return secret;
-  const encoded = Object.entries(secret.stringData).map(([key, text]) => [key, Buffer.from(text).toString("base64")]);
-  return { ...secret, stringData: undefined, data: { ...secret.data, ...Object.fromEntries(encoded) } };
+  const encoded = Object.entries(secret.stringData).map(([key, text]) => [
+    key,
+    Buffer.from(text).toString("base64"),
+  ]);
+  return {
+    ...secret,
+    stringData: undefined,
+    data: { ...secret.data, ...Object.fromEntries(encoded) },
+  };
 }

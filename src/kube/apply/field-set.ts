@@ -43,11 +43,15 @@ function nodeOf(isOwned: boolean, elements: Record<string, FieldSet>): FieldSet 
  *
  * @example unionOf({ "f:a": {} }, { "f:b": {} }) // { "f:a": {}, "f:b": {} }
  */
-export function unionOf(one: FieldSet | undefined, other: FieldSet | undefined): FieldSet | undefined {
+export function unionOf(
+  one: FieldSet | undefined,
+  other: FieldSet | undefined,
+): FieldSet | undefined {
   if (one === undefined || other === undefined || one === other) return one ?? other;
   const out: Record<string, FieldSet> = {};
   for (const set of [one, other])
-    for (const [element, node] of Object.entries(set)) if (element !== ".") out[element] = unionOf(node, out[element]) ?? node;
+    for (const [element, node] of Object.entries(set))
+      if (element !== ".") out[element] = unionOf(node, out[element]) ?? node;
   return nodeOf(isMember(one) || isMember(other), out);
 }
 

@@ -30,11 +30,50 @@ type Owned = readonly [applied: FieldSet | undefined, written: FieldSet | undefi
 
 /** Fields that the API server sets if a writer omits them, and then attributes to that writer. */
 const filledIn: ReadonlySet<string> = new Set([
-  ...["apiVersion", "creationTimestamp", "type", "protocol", "scheme", "defaultMode", "imagePullPolicy", "restartPolicy"],
-  ...["terminationMessagePath", "terminationMessagePolicy", "terminationGracePeriodSeconds", "dnsPolicy", "schedulerName"],
-  ...["securityContext", "serviceAccount", "successThreshold", "failureThreshold", "periodSeconds", "timeoutSeconds", "targetPort"],
-  ...["replicas", "strategy", "revisionHistoryLimit", "progressDeadlineSeconds", "sessionAffinity", "internalTrafficPolicy"],
-  ...["clusterIP", "clusterIPs", "ipFamilies", "ipFamilyPolicy", "completions", "completionMode", "parallelism", "backoffLimit"],
+  ...[
+    "apiVersion",
+    "creationTimestamp",
+    "type",
+    "protocol",
+    "scheme",
+    "defaultMode",
+    "imagePullPolicy",
+    "restartPolicy",
+  ],
+  ...[
+    "terminationMessagePath",
+    "terminationMessagePolicy",
+    "terminationGracePeriodSeconds",
+    "dnsPolicy",
+    "schedulerName",
+  ],
+  ...[
+    "securityContext",
+    "serviceAccount",
+    "successThreshold",
+    "failureThreshold",
+    "periodSeconds",
+    "timeoutSeconds",
+    "targetPort",
+  ],
+  ...[
+    "replicas",
+    "strategy",
+    "revisionHistoryLimit",
+    "progressDeadlineSeconds",
+    "sessionAffinity",
+    "internalTrafficPolicy",
+  ],
+  ...[
+    "clusterIP",
+    "clusterIPs",
+    "ipFamilies",
+    "ipFamilyPolicy",
+    "completions",
+    "completionMode",
+    "parallelism",
+    "backoffLimit",
+  ],
   ...["suspend", "selector", "manualSelector", "podReplacementPolicy"],
 ]);
 
@@ -67,10 +106,21 @@ const quantities: ReadonlySet<string> = new Set(["limits", "requests", "divisor"
 export function isApplied<T extends KubeObject>(desired: T, actual: T, applier: Applier): boolean {
   if (hasPredecessor(actual, applier)) return false;
   const owned = ownedBy(actual, applier);
-  return withOrWithoutWebhook(desired, actual, applier, ({ apiVersion: _version, kind: _kind, metadata, ...content }) => {
-    const { name: _name, namespace: _namespace, uid: _uid, resourceVersion: _resourceVersion, ...meta } = metadata;
-    return agree({ ...content, metadata: meta }, actual, ...owned, "");
-  });
+  return withOrWithoutWebhook(
+    desired,
+    actual,
+    applier,
+    ({ apiVersion: _version, kind: _kind, metadata, ...content }) => {
+      const {
+        name: _name,
+        namespace: _namespace,
+        uid: _uid,
+        resourceVersion: _resourceVersion,
+        ...meta
+      } = metadata;
+      return agree({ ...content, metadata: meta }, actual, ...owned, "");
+    },
+  );
 }
 
 /**
@@ -78,16 +128,28 @@ export function isApplied<T extends KubeObject>(desired: T, actual: T, applier: 
  *
  * @example isPartApplied(wanted, found, ["spec", "template"], applier) // no Pod would be replaced
  */
-export function isPartApplied<T extends KubeObject>(desired: T, actual: T, path: readonly string[], applier: Applier): boolean {
+export function isPartApplied<T extends KubeObject>(
+  desired: T,
+  actual: T,
+  path: readonly string[],
+  applier: Applier,
+): boolean {
   const [applied, written] = ownedBy(actual, applier).map((set) =>
     path.reduce<FieldSet | undefined>((node, name) => node?.[`f:${name}`], set),
   );
   const part = path.reduce(fieldOf, actual);
-  return withOrWithoutWebhook(desired, actual, applier, (each) => agree(path.reduce(fieldOf, each), part, applied, written, ""));
+  return withOrWithoutWebhook(desired, actual, applier, (each) =>
+    agree(path.reduce(fieldOf, each), part, applied, written, ""),
+  );
 }
 
 /** Whether the desired object passes, as it is or with the images that a webhook would give it. Usually there is no webhook. */
-function withOrWithoutWebhook<T extends KubeObject>(desired: T, actual: T, applier: Applier, passes: (desired: T) => boolean): boolean {
+function withOrWithoutWebhook<T extends KubeObject>(
+  desired: T,
+  actual: T,
+  applier: Applier,
+  passes: (desired: T) => boolean,
+): boolean {
   if (passes(desired)) return true;
   const rewritten = withRewrittenImages(desired, actual, applier);
   return rewritten !== desired && passes(rewritten);
@@ -99,10 +161,16 @@ function withOrWithoutWebhook<T extends KubeObject>(desired: T, actual: T, appli
  *
  * @example found.metadata.managedFields?.some((entry) => isOfPredecessor(entry, { fieldManager: "widgets", predecessors: ["gadgets"] }))
  */
-export function isOfPredecessor(entry: ManagedFields, applier: Applier, all?: readonly ManagedFields[]): boolean {
+export function isOfPredecessor(
+  entry: ManagedFields,
+  applier: Applier,
+  all?: readonly ManagedFields[],
+): boolean {
   const { fieldManager, predecessors = [], predecessorFields = [], creatorFields = [] } = applier;
   const owns = (path: readonly string[]) =>
-    entry.manager !== fieldManager && path.reduce<FieldSet | undefined>((node, element) => node?.[element], entry.fieldsV1) !== undefined;
+    entry.manager !== fieldManager &&
+    path.reduce<FieldSet | undefined>((node, element) => node?.[element], entry.fieldsV1) !==
+      undefined;
   const isOne =
     predecessors.includes(entry.manager ?? "") ||
     predecessorFields.some(owns) ||
@@ -115,13 +183,18 @@ export function isOfPredecessor(entry: ManagedFields, applier: Applier, all?: re
  *
  * @example hasPredecessor(found, { fieldManager: "widgets", predecessors: ["gadgets"] })
  */
-export function hasPredecessor({ metadata: { managedFields = [] } }: KubeObject, applier: Applier): boolean {
+export function hasPredecessor(
+  { metadata: { managedFields = [] } }: KubeObject,
+  applier: Applier,
+): boolean {
   return managedFields.some((entry) => isOfPredecessor(entry, applier, managedFields));
 }
 
 function ownedBy({ metadata: { managedFields = [] } }: KubeObject, applier: Applier): Owned {
   const of = (entry: ManagedFields, operation: string) =>
-    entry.subresource === undefined && entry.manager === applier.fieldManager && entry.operation === operation;
+    entry.subresource === undefined &&
+    entry.manager === applier.fieldManager &&
+    entry.operation === operation;
   const applied = managedFields.find((entry) => of(entry, "Apply"))?.fieldsV1;
   const written = managedFields
     .filter((entry) => of(entry, "Update") || isOfPredecessor(entry, applier, managedFields))
@@ -130,14 +203,26 @@ function ownedBy({ metadata: { managedFields = [] } }: KubeObject, applier: Appl
 }
 
 /** `name` is the field's name, which identifies quantities. */
-function agree(desired: unknown, actual: unknown, applied: FieldSet | undefined, written: FieldSet | undefined, name: string): boolean {
+function agree(
+  desired: unknown,
+  actual: unknown,
+  applied: FieldSet | undefined,
+  written: FieldSet | undefined,
+  name: string,
+): boolean {
   // values that the API server assigns, such as addresses, may be absent from `desired`
-  if (applied === undefined && written === undefined) return isNothing(desired) || isSame(desired, actual, name);
+  if (applied === undefined && written === undefined)
+    return isNothing(desired) || isSame(desired, actual, name);
   if (typeof desired !== "object" || desired === null) return isSame(desired, actual, name);
   const first = firstElement(applied) ?? firstElement(written);
   if (Array.isArray(desired))
-    return first === undefined ? isSame(desired, actual, name) : agreeOnList(desired, actual, applied, written, first);
-  if (first === undefined) return (hasNoFields(desired as Fields) && !selectors.includes(name)) || isSame(desired, actual, name);
+    return first === undefined
+      ? isSame(desired, actual, name)
+      : agreeOnList(desired, actual, applied, written, first);
+  if (first === undefined)
+    return (
+      (hasNoFields(desired as Fields) && !selectors.includes(name)) || isSame(desired, actual, name)
+    );
   return agreeOnFields(desired as Fields, isRecord(actual) ? actual : {}, applied, written, name);
 }
 
@@ -152,14 +237,32 @@ function agreeOnFields(
     const value = desired[name];
     const found = actual[name];
     // equal values agree, whoever owns them; this is the usual case
-    if (typeof value === "object" ? isIdentical(value, found) || areIdentical(value, found) : value === found) continue;
+    if (
+      typeof value === "object"
+        ? isIdentical(value, found) || areIdentical(value, found)
+        : value === found
+    )
+      continue;
     const element = `f:${name}`;
-    if (!agree(value, found, applied?.[element], written?.[element], quantities.has(parent) ? parent : name)) return false;
+    if (
+      !agree(
+        value,
+        found,
+        applied?.[element],
+        written?.[element],
+        quantities.has(parent) ? parent : name,
+      )
+    )
+      return false;
   }
   for (const name in actual) {
     if (!isLeft(name, desired, actual)) continue;
     const element = `f:${name}`;
-    if (applied?.[element] !== undefined || (written?.[element] !== undefined && !filledIn.has(name))) return false;
+    if (
+      applied?.[element] !== undefined ||
+      (written?.[element] !== undefined && !filledIn.has(name))
+    )
+      return false;
   }
   return true;
 }
@@ -178,23 +281,30 @@ function agreeOnList(
   first: string,
 ): boolean {
   const actual: readonly unknown[] = Array.isArray(given) ? given : [];
-  const owns = (element: string) => applied?.[element] !== undefined || written?.[element] !== undefined;
+  const owns = (element: string) =>
+    applied?.[element] !== undefined || written?.[element] !== undefined;
   if (first.startsWith("v:"))
     return (
       desired.every((word) => actual.includes(word) && owns(`v:${JSON.stringify(word)}`)) &&
       actual.every((word) => desired.includes(word) || !owns(`v:${JSON.stringify(word)}`))
     );
   const keys = Object.keys(JSON.parse(first.slice(2)) as Fields);
-  const isOne = (item: unknown, other: unknown) => keys.every((key) => keyOf(item, key) === keyOf(other, key));
+  const isOne = (item: unknown, other: unknown) =>
+    keys.every((key) => keyOf(item, key) === keyOf(other, key));
   for (const [index, item] of desired.entries()) {
     if (isIdentical(item, actual[index])) continue;
     // usually both lists have the same items in the same order
-    const found = isOne(item, actual[index]) ? actual[index] : actual.find((other) => isOne(item, other));
+    const found = isOne(item, actual[index])
+      ? actual[index]
+      : actual.find((other) => isOne(item, other));
     const element = elementOf(item, keys);
-    if (found === undefined || !agree(item, found, applied?.[element], written?.[element], "")) return false;
+    if (found === undefined || !agree(item, found, applied?.[element], written?.[element], ""))
+      return false;
   }
   if (actual.length === desired.length) return true;
-  return actual.every((item) => !owns(elementOf(item, keys)) || desired.some((other) => isOne(item, other)));
+  return actual.every(
+    (item) => !owns(elementOf(item, keys)) || desired.some((other) => isOne(item, other)),
+  );
 }
 
 /** Whether two items, such as variables of a container, are equal and contain no list. Such items agree, whoever owns their fields. */
@@ -202,7 +312,8 @@ function isIdentical(item: unknown, other: unknown): boolean {
   if (!isRecord(item) || !isRecord(other)) return false;
   for (const name in item) {
     const value = item[name];
-    if (typeof value === "object" ? !isIdentical(value, other[name]) : value !== other[name]) return false;
+    if (typeof value === "object" ? !isIdentical(value, other[name]) : value !== other[name])
+      return false;
   }
   for (const name in other) if (item[name] === undefined) return false;
   return true;
@@ -211,7 +322,9 @@ function isIdentical(item: unknown, other: unknown): boolean {
 /** Whether two lists consist of such items. */
 function areIdentical(items: unknown, others: unknown): boolean {
   if (!Array.isArray(items) || !Array.isArray(others)) return false;
-  return items.length === others.length && items.every((item, index) => isIdentical(item, others[index]));
+  return (
+    items.length === others.length && items.every((item, index) => isIdentical(item, others[index]))
+  );
 }
 
 /**
@@ -221,7 +334,8 @@ function areIdentical(items: unknown, others: unknown): boolean {
  */
 export function elementOf(item: unknown, keys: readonly string[]): string {
   let text = "";
-  for (const key of keys) text += `${text === "" ? "" : ","}"${key}":${JSON.stringify(keyOf(item, key))}`;
+  for (const key of keys)
+    text += `${text === "" ? "" : ","}"${key}":${JSON.stringify(keyOf(item, key))}`;
   return `k:{${text}}`;
 }
 
@@ -235,12 +349,22 @@ function isSame(desired: unknown, actual: unknown, name: string): boolean {
   if (desired === actual) return true;
   if (isNothing(desired) || desired === false || desired === 0) return isNothing(actual);
   if (Array.isArray(desired))
-    return Array.isArray(actual) && desired.length === actual.length && desired.every((item, index) => isSame(item, actual[index], name));
+    return (
+      Array.isArray(actual) &&
+      desired.length === actual.length &&
+      desired.every((item, index) => isSame(item, actual[index], name))
+    );
   if (!isRecord(desired)) return quantities.has(name) && sameQuantity(desired, actual);
   if (!isRecord(actual)) return false;
-  for (const field in desired) if (!isSame(desired[field], actual[field], quantities.has(name) ? name : field)) return false;
+  for (const field in desired)
+    if (!isSame(desired[field], actual[field], quantities.has(name) ? name : field)) return false;
   for (const field in actual)
-    if (!filledIn.has(field) && isLeft(field, desired, actual) && !isClaimDefault(name, field, actual[field])) return false;
+    if (
+      !filledIn.has(field) &&
+      isLeft(field, desired, actual) &&
+      !isClaimDefault(name, field, actual[field])
+    )
+      return false;
   return selectors.every((field) => isRecord(desired[field]) === isRecord(actual[field]));
 }
 
@@ -260,7 +384,8 @@ function fieldOf(value: unknown, name: string): unknown {
 }
 
 function isNothing(value: unknown): boolean {
-  if (typeof value !== "object" || value === null) return value === undefined || value === null || value === "";
+  if (typeof value !== "object" || value === null)
+    return value === undefined || value === null || value === "";
   return Array.isArray(value) ? value.length === 0 : hasNoFields(value as Fields);
 }
 
@@ -278,12 +403,20 @@ type Workload = KubeObject & { readonly spec?: { readonly template?: PodTemplate
  *
  * @example pod.spec?.containers.map((each) => requestedImage(pod, each, { fieldManager: "widgets", imageVariable: "IMAGE" }))
  */
-export function requestedImage(object: KubeObject, container: Container, applier: Applier): string | undefined {
+export function requestedImage(
+  object: KubeObject,
+  container: Container,
+  applier: Applier,
+): string | undefined {
   const { image } = container;
-  const requested = expandReferences(container.env?.find(({ name }) => name === applier.imageVariable)?.value ?? "");
+  const requested = expandReferences(
+    container.env?.find(({ name }) => name === applier.imageVariable)?.value ?? "",
+  );
   if (!requested || requested === image) return image;
   const owners = ownersOfImage(object, container);
-  return owners.length === 0 || owners.some((owner) => isApplier(owner, applier)) ? requested : image;
+  return owners.length === 0 || owners.some((owner) => isApplier(owner, applier))
+    ? requested
+    : image;
 }
 
 /**
@@ -292,7 +425,11 @@ export function requestedImage(object: KubeObject, container: Container, applier
  *
  * @example withRewrittenImages(wanted, found, applier) // the image is mirror.example.com/ceph:v20, if that is what a webhook made of it
  */
-export function withRewrittenImages<T extends KubeObject>(desired: T, actual: T, applier: Applier): T {
+export function withRewrittenImages<T extends KubeObject>(
+  desired: T,
+  actual: T,
+  applier: Applier,
+): T {
   const pod = podOf(desired);
   if (pod === undefined) return desired;
   const found = podOf(actual);
@@ -300,23 +437,35 @@ export function withRewrittenImages<T extends KubeObject>(desired: T, actual: T,
   const rewritten = <C extends Container>(container: C): C => {
     const own = all.find(({ name }) => name === container.name);
     const image = own?.image;
-    const isRewritten = own !== undefined && image !== container.image && requestedImage(actual, own, applier) === container.image;
+    const isRewritten =
+      own !== undefined &&
+      image !== container.image &&
+      requestedImage(actual, own, applier) === container.image;
     return isRewritten && image !== undefined ? { ...container, image } : container;
   };
   const containers = pod.containers.map(rewritten);
   const initContainers = pod.initContainers?.map(rewritten);
-  if (areSame(containers, pod.containers) && areSame(initContainers, pod.initContainers)) return desired;
+  if (areSame(containers, pod.containers) && areSame(initContainers, pod.initContainers))
+    return desired;
   const { spec }: Workload = desired;
-  const changed = { ...pod, containers, ...(initContainers === undefined ? {} : { initContainers }) };
+  const changed = {
+    ...pod,
+    containers,
+    ...(initContainers === undefined ? {} : { initContainers }),
+  };
   return { ...desired, spec: { ...spec, template: { ...spec?.template, spec: changed } } };
 }
 
-const areSame = (some: readonly Container[] = [], others: readonly Container[] = []) => some.every((each, index) => each === others[index]);
+const areSame = (some: readonly Container[] = [], others: readonly Container[] = []) =>
+  some.every((each, index) => each === others[index]);
 
 const podOf = ({ spec }: Workload) => spec?.template?.spec;
 
 /** The field managers of a container's image. A webhook's change does not change them. */
-function ownersOfImage({ metadata: { managedFields = [] } }: KubeObject, { name }: Container): string[] {
+function ownersOfImage(
+  { metadata: { managedFields = [] } }: KubeObject,
+  { name }: Container,
+): string[] {
   // names are unique among all containers of a Pod
   const paths = ["f:containers", "f:initContainers"].map((list) => [
     ...["f:spec", "f:template", "f:spec", list],
@@ -324,7 +473,13 @@ function ownersOfImage({ metadata: { managedFields = [] } }: KubeObject, { name 
     "f:image",
   ]);
   return managedFields.flatMap(({ manager = "", fieldsV1 }) =>
-    paths.some((path) => path.reduce<FieldSet | undefined>((node, element) => node?.[element], fieldsV1) !== undefined) ? [manager] : [],
+    paths.some(
+      (path) =>
+        path.reduce<FieldSet | undefined>((node, element) => node?.[element], fieldsV1) !==
+        undefined,
+    )
+      ? [manager]
+      : [],
   );
 }
 

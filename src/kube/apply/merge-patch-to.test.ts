@@ -13,6 +13,7 @@ describe("mergePatchTo", () => {
     ["another type", { a: { b: 1 } }, { a: "text" }, { a: "text" }],
   ])("%s", (_name, old, wanted, patch) => {
     expect(mergePatchTo(old, wanted)).toEqual(patch);
-    if (patch !== undefined) expect(mergePatch(old ?? {}, patch)).toEqual(JSON.parse(JSON.stringify(wanted)));
+    if (patch !== undefined)
+      expect(mergePatch(old ?? {}, patch)).toEqual(JSON.parse(JSON.stringify(wanted)));
   });
 });

@@ -7,7 +7,12 @@ import { elementOf, isRecord } from "./is-applied.ts";
  *
  * @example mergedWith({ a: 1, b: 2 }, { c: 3 }, { "f:a": {}, "f:b": {} }, { "f:b": {} }) // { b: 2, c: 3 }
  */
-export function mergedWith(actual: unknown, desired: unknown, owned: FieldSet | undefined, kept: FieldSet | undefined): unknown {
+export function mergedWith(
+  actual: unknown,
+  desired: unknown,
+  owned: FieldSet | undefined,
+  kept: FieldSet | undefined,
+): unknown {
   if (desired === undefined && owned !== undefined && kept === undefined) return undefined;
   const hasParts = owned === undefined ? isRecord(actual) : firstElement(owned) !== undefined;
   if (!hasParts || typeof actual !== "object" || actual === null) return desired ?? actual;
@@ -15,7 +20,10 @@ export function mergedWith(actual: unknown, desired: unknown, owned: FieldSet | 
   const keys = Array.isArray(actual) ? keysOf(owned).map((key) => `f:${key}`) : [];
   const parts = [...new Set([...has.keys(), ...wants.keys()])].flatMap((element) => {
     // an item that stays keeps its keys
-    const stays = kept?.[element] && { ...Object.fromEntries(keys.map((key) => [key, whole])), ...kept[element] };
+    const stays = kept?.[element] && {
+      ...Object.fromEntries(keys.map((key) => [key, whole])),
+      ...kept[element],
+    };
     const part = mergedWith(has.get(element), wants.get(element), owned?.[element], stays);
     return part === undefined ? [] : [[element.slice("f:".length), part] as const];
   });
@@ -39,13 +47,23 @@ export function absentFrom(value: unknown, set: FieldSet): FieldSet {
 
 /** The fields or items of a value, by their names in a `FieldSet`. */
 function partsByElement(value: unknown, owned: FieldSet | undefined): Map<string, unknown> {
-  if (!Array.isArray(value)) return new Map(Object.entries(isRecord(value) ? value : {}).map(([name, part]) => [`f:${name}`, part]));
+  if (!Array.isArray(value))
+    return new Map(
+      Object.entries(isRecord(value) ? value : {}).map(([name, part]) => [`f:${name}`, part]),
+    );
   const keys = keysOf(owned);
-  return new Map(value.map((item: unknown) => [keys.length === 0 ? `v:${JSON.stringify(item)}` : elementOf(item, keys), item]));
+  return new Map(
+    value.map((item: unknown) => [
+      keys.length === 0 ? `v:${JSON.stringify(item)}` : elementOf(item, keys),
+      item,
+    ]),
+  );
 }
 
 /** The keys of a list's items; none for a set. */
 function keysOf(list: FieldSet | undefined): string[] {
   const first = firstElement(list);
-  return first?.startsWith("k:") === true ? Object.keys(JSON.parse(first.slice("k:".length)) as object) : [];
+  return first?.startsWith("k:") === true
+    ? Object.keys(JSON.parse(first.slice("k:".length)) as object)
+    : [];
 }

@@ -25,21 +25,32 @@ export async function findObstacles<T extends KubeObject>(
   const others = managedFields.filter((entry) => !isApplyOf(entry, fieldManager));
   const owned = unionOfAll(managedFields.map(({ fieldsV1 }) => fieldsV1));
   const suspects = unionOfAll(others.map((entry) => removable(entry, fieldManager)));
-  const resultWith = (kept: FieldSet) => mergedWith(actual, desired, owned, kept) as Readonly<Record<string, unknown>>;
-  const lostWith = (kept: FieldSet) => withoutFields(absentFrom(resultWith(kept), suspects), absentFrom(actual, suspects));
+  const resultWith = (kept: FieldSet) =>
+    mergedWith(actual, desired, owned, kept) as Readonly<Record<string, unknown>>;
+  const lostWith = (kept: FieldSet) =>
+    withoutFields(absentFrom(resultWith(kept), suspects), absentFrom(actual, suspects));
 
   const key = namespace === undefined ? { name } : { namespace, name };
   const answers = new Map<string, boolean>();
   const isAccepted = async (kept: FieldSet): Promise<boolean> => {
     const changes = mergePatchTo({ ...(actual as KubeObject) }, resultWith(kept));
-    const patch = { ...changes, metadata: { ...(changes?.["metadata"] as object | undefined), uid, resourceVersion } };
+    const patch = {
+      ...changes,
+      metadata: { ...(changes?.["metadata"] as object | undefined), uid, resourceVersion },
+    };
     const id = JSON.stringify(patch);
-    const answer = answers.get(id) ?? (await rejectionOf(() => kube.mergePatch(kind, key, patch, { dryRun: true }))) === undefined;
+    const answer =
+      answers.get(id) ??
+      (await rejectionOf(() => kube.mergePatch(kind, key, patch, { dryRun: true }))) === undefined;
     answers.set(id, answer);
     return answer;
   };
 
-  let kept = unionOfAll(others.map((entry) => withoutFields(entry.fieldsV1 ?? whole, removable(entry, fieldManager) ?? whole)));
+  let kept = unionOfAll(
+    others.map((entry) =>
+      withoutFields(entry.fieldsV1 ?? whole, removable(entry, fieldManager) ?? whole),
+    ),
+  );
   if (lostWith(kept) === undefined || !(await isAccepted(kept))) return undefined;
   // a field may be valid only after another one is back, as a mount needs its volume
   for (;;) {
@@ -59,7 +70,8 @@ function removable(entry: ManagedFields, fieldManager: string): FieldSet | undef
   return entry.manager === fieldManager ? all : settings;
 }
 
-const unionOfAll = (sets: readonly (FieldSet | undefined)[]): FieldSet => sets.reduce(unionOf, undefined) ?? whole;
+const unionOfAll = (sets: readonly (FieldSet | undefined)[]): FieldSet =>
+  sets.reduce(unionOf, undefined) ?? whole;
 
 /** Each node of a set as a set of its own, before the nodes below it. */
 function partsOf(set: FieldSet): FieldSet[] {

@@ -6,8 +6,12 @@ import type { FieldSet } from "./field-set.ts";
  *
  * @example ownerOfField(deployment, ["f:spec", "f:replicas"])?.manager // "kubectl"
  */
-export function ownerOfField({ metadata: { managedFields = [] } }: KubeObject, path: readonly string[]): ManagedFields | undefined {
+export function ownerOfField(
+  { metadata: { managedFields = [] } }: KubeObject,
+  path: readonly string[],
+): ManagedFields | undefined {
   return managedFields.find(
-    ({ fieldsV1 }) => path.reduce<FieldSet | undefined>((node, element) => node?.[element], fieldsV1) !== undefined,
+    ({ fieldsV1 }) =>
+      path.reduce<FieldSet | undefined>((node, element) => node?.[element], fieldsV1) !== undefined,
   );
 }

@@ -24,7 +24,11 @@ export async function takeOver<T extends KubeObject>(
     fieldManager,
     from,
     only,
-  }: { readonly fieldManager: string; readonly from: (entry: ManagedFields) => boolean; readonly only?: FieldSet },
+  }: {
+    readonly fieldManager: string;
+    readonly from: (entry: ManagedFields) => boolean;
+    readonly only?: FieldSet;
+  },
 ): Promise<T> {
   const { name = "", namespace, uid, resourceVersion, managedFields = [] } = object.metadata;
   const isOwn = (entry: ManagedFields) => isApplyOf(entry, fieldManager);
@@ -33,21 +37,37 @@ export async function takeOver<T extends KubeObject>(
     const spared = all && only && withoutFields(all, only);
     return { entry, fields: all && spared ? withoutFields(all, spared) : all };
   });
-  const fieldsV1 = taken.reduce<FieldSet | undefined>((all, { fields }) => unionOf(all, fields), undefined);
+  const fieldsV1 = taken.reduce<FieldSet | undefined>(
+    (all, { fields }) => unionOf(all, fields),
+    undefined,
+  );
   if (fieldsV1 === undefined) return object;
   const own = managedFields.find(isOwn);
   const left = taken.flatMap(({ entry, fields }): ManagedFields[] => {
     if (entry === own) return [];
-    const rest = fields === undefined ? entry.fieldsV1 : entry.fieldsV1 && withoutFields(entry.fieldsV1, fields);
+    const rest =
+      fields === undefined
+        ? entry.fieldsV1
+        : entry.fieldsV1 && withoutFields(entry.fieldsV1, fields);
     return rest === undefined ? [] : [{ ...entry, fieldsV1: rest }];
   });
   const [first] = managedFields;
   const mine: ManagedFields = {
-    ...(own ?? { apiVersion: first?.apiVersion ?? kind.apiVersion, fieldsType: "FieldsV1", ...(first?.time ? { time: first.time } : {}) }),
-    ...{ manager: fieldManager, operation: "Apply", fieldsV1: unionOf(fieldsV1, own?.fieldsV1) ?? fieldsV1 },
+    ...(own ?? {
+      apiVersion: first?.apiVersion ?? kind.apiVersion,
+      fieldsType: "FieldsV1",
+      ...(first?.time ? { time: first.time } : {}),
+    }),
+    ...{
+      manager: fieldManager,
+      operation: "Apply",
+      fieldsV1: unionOf(fieldsV1, own?.fieldsV1) ?? fieldsV1,
+    },
   };
   const key = namespace === undefined ? { name } : { namespace, name };
-  return kube.mergePatch(kind, key, { metadata: { uid, resourceVersion, managedFields: [mine, ...left] } });
+  return kube.mergePatch(kind, key, {
+    metadata: { uid, resourceVersion, managedFields: [mine, ...left] },
+  });
 }
 
 /**
@@ -55,7 +75,10 @@ export async function takeOver<T extends KubeObject>(
  *
  * @example isApplyOf({ manager: "widgets", operation: "Update" }, "widgets") // false
  */
-export function isApplyOf({ manager, operation, subresource }: ManagedFields, fieldManager: string): boolean {
+export function isApplyOf(
+  { manager, operation, subresource }: ManagedFields,
+  fieldManager: string,
+): boolean {
   return manager === fieldManager && operation === "Apply" && subresource === undefined;
 }
 
@@ -75,7 +98,11 @@ export async function withManagers<T extends KubeObject>(
 ): Promise<T> {
   const { name, namespace, uid, resourceVersion, managedFields = [] } = object.metadata;
   if (kind.keepsManagers !== true || managedFields.length > 0) return object;
-  const empty = { apiVersion: kind.apiVersion, kind: kind.kind, metadata: { name, namespace, uid, resourceVersion } } as KubeObject as T;
+  const empty = {
+    apiVersion: kind.apiVersion,
+    kind: kind.kind,
+    metadata: { name, namespace, uid, resourceVersion },
+  } as KubeObject as T;
   const { metadata } = await kube.apply(kind, empty, { fieldManager, dryRun: true });
   const others = (metadata.managedFields ?? []).filter(({ manager }) => manager !== fieldManager);
   return { ...object, metadata: { ...object.metadata, managedFields: others } };
@@ -92,7 +119,8 @@ export function transferable({ subresource, fieldsV1 }: ManagedFields): FieldSet
   for (const [part, field] of keptApart) {
     const { [field]: kept, ...rest } = out[part] ?? {};
     if (kept !== undefined) out[part] = rest;
-    if (kept !== undefined && Object.keys(rest).every((element) => element === ".")) delete out[part];
+    if (kept !== undefined && Object.keys(rest).every((element) => element === "."))
+      delete out[part];
   }
   return Object.keys(out).length === 0 ? undefined : out;
 }

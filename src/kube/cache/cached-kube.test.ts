@@ -27,7 +27,13 @@ beforeEach(async () => {
   api = await startScriptedApi();
   clock = createVirtualClock();
   stop = new AbortController();
-  inner = createHttpKube({ credentials: api.credentials, clock, log: silentLogger, userAgent: "test", random: () => 1 });
+  inner = createHttpKube({
+    credentials: api.credentials,
+    clock,
+    log: silentLogger,
+    userAgent: "test",
+    random: () => 1,
+  });
   told = [];
   stream = undefined;
 });
@@ -38,7 +44,13 @@ afterEach(async () => {
 });
 
 const pod = (name: string, version: number, extra: object = {}) => ({
-  metadata: { namespace: "default", name, uid: `${name}-uid`, resourceVersion: String(version), ...extra },
+  metadata: {
+    namespace: "default",
+    name,
+    uid: `${name}-uid`,
+    resourceVersion: String(version),
+    ...extra,
+  },
 });
 const isWatch = (request: ScriptedRequest) => request.query.get("watch") === "true";
 const lists = () => api.requests.filter((request) => request.method === "GET" && !isWatch(request));
@@ -48,7 +60,8 @@ const versions = () => watches().map((request) => request.query.get("resourceVer
 /** Answers lists with these Pods, and watches with a stream that stays open. */
 function serve(version: number, ...items: object[]): void {
   api.answer((request, response) => {
-    if (!isWatch(request)) return sendJson(response, { metadata: { resourceVersion: String(version) }, items });
+    if (!isWatch(request))
+      return sendJson(response, { metadata: { resourceVersion: String(version) }, items });
     stream = response;
     sendEvents(response);
   });
@@ -62,7 +75,8 @@ function startCache(options: Partial<CachedKubeOptions> = {}): CachedKube {
     random: () => 0,
     freeze: true,
     kinds: [{ kind: Pod, namespace: "default", labelKeys: ["app"] }],
-    onChange: (kind, { type, object }) => told.push(`${type} ${kind.kind} ${object.metadata.name} ${object.metadata.resourceVersion}`),
+    onChange: (kind, { type, object }) =>
+      told.push(`${type} ${kind.kind} ${object.metadata.name} ${object.metadata.resourceVersion}`),
     ...options,
   });
   kube.start(stop.signal);
@@ -85,7 +99,11 @@ describe("the cached kube", () => {
     const asked = lists().length;
     expect((await kube.get(Pod, { namespace: "default", name: "a" }))?.kind).toBe("Pod");
     expect(await kube.get(Pod, { namespace: "default", name: "none" })).toBeUndefined();
-    expect((await kube.list(Pod, { namespace: "default", labels: { app: "x" } })).map((each) => each.metadata.name)).toEqual(["a"]);
+    expect(
+      (await kube.list(Pod, { namespace: "default", labels: { app: "x" } })).map(
+        (each) => each.metadata.name,
+      ),
+    ).toEqual(["a"]);
     expect(lists()).toHaveLength(asked);
     await kube.list(Pod);
     await kube.list(ConfigMap, { namespace: "default" });
@@ -128,7 +146,9 @@ describe("the cached kube", () => {
       ],
     });
     await kube.synced();
-    expect((await kube.get(Pod, { namespace: "default", name: "a" }))?.metadata.labels).toBeUndefined();
+    expect(
+      (await kube.get(Pod, { namespace: "default", name: "a" }))?.metadata.labels,
+    ).toBeUndefined();
   });
 
   test("A dry run of an apply does not change the cache", async () => {
@@ -140,9 +160,13 @@ describe("the cached kube", () => {
     const a = { namespace: "default", name: "a" };
     const wanted = { apiVersion: "v1", kind: "Pod", metadata: { ...a, labels: { app: "y" } } };
 
-    expect((await kube.apply(Pod, wanted, { fieldManager: "me", dryRun: true })).metadata.labels).toEqual({ app: "y" });
+    expect(
+      (await kube.apply(Pod, wanted, { fieldManager: "me", dryRun: true })).metadata.labels,
+    ).toEqual({ app: "y" });
     api.once((_request, response) => sendJson(response, pod("a", 1, { labels: { app: "y" } })));
-    expect((await kube.mergePatch(Pod, a, wanted, { dryRun: true })).metadata.labels).toEqual({ app: "y" });
+    expect((await kube.mergePatch(Pod, a, wanted, { dryRun: true })).metadata.labels).toEqual({
+      app: "y",
+    });
     expect((await kube.get(Pod, a))?.metadata.labels).toBeUndefined();
     expect(told).toEqual(["added Pod a 1"]);
   });
@@ -156,15 +180,35 @@ describe("the cached kube", () => {
     api.once((_request, response) => sendJson(response, pod("a", 6, { labels: { app: "y" } })));
     await kube.mergePatch(Pod, a, { metadata: { labels: { app: "y" } } });
     expect(await kube.list(Pod, { namespace: "default", labels: { app: "y" } })).toHaveLength(1);
-    if (stream !== undefined) sendEvents(stream, { type: "MODIFIED", object: pod("a", 6) }, { type: "ADDED", object: pod("b", 7) });
+    if (stream !== undefined)
+      sendEvents(
+        stream,
+        { type: "MODIFIED", object: pod("a", 6) },
+        { type: "ADDED", object: pod("b", 7) },
+      );
     await until(() => told.includes("added Pod b 7"));
-    api.once((_request, response) => sendJson(response, { kind: "Status", details: { name: "a", uid: "a-uid" } }));
+    api.once((_request, response) =>
+      sendJson(response, { kind: "Status", details: { name: "a", uid: "a-uid" } }),
+    );
     expect(await kube.delete(Pod, a)).toBe(true);
     expect(await kube.get(Pod, a)).toBeUndefined();
-    api.once((_request, response) => sendJson(response, { kind: "Pod", ...pod("b", 9, { deletionTimestamp: "2026-01-01T00:00:00Z" }) }));
+    api.once((_request, response) =>
+      sendJson(response, {
+        kind: "Pod",
+        ...pod("b", 9, { deletionTimestamp: "2026-01-01T00:00:00Z" }),
+      }),
+    );
     expect(await kube.delete(Pod, { namespace: "default", name: "b" })).toBe(true);
-    expect((await kube.get(Pod, { namespace: "default", name: "b" }))?.metadata.deletionTimestamp).toBeDefined();
-    expect(told).toEqual(["added Pod a 1", "modified Pod a 6", "added Pod b 7", "deleted Pod a 6", "modified Pod b 9"]);
+    expect(
+      (await kube.get(Pod, { namespace: "default", name: "b" }))?.metadata.deletionTimestamp,
+    ).toBeDefined();
+    expect(told).toEqual([
+      "added Pod a 1",
+      "modified Pod a 6",
+      "added Pod b 7",
+      "deleted Pod a 6",
+      "modified Pod b 9",
+    ]);
   });
 
   test("A handler that throws has no effect", async () => {
@@ -222,7 +266,10 @@ describe("faults of the server", () => {
     for (let attempt = 0; attempt < 8; attempt++) delays.push(await nextAttempt());
     expect(delays).toEqual([800, 1600, 3200, 6400, 12_800, 25_600, 30_000, 30_000]);
     await until(() => lists().length === 9);
-    expect(kube.health()).toMatchObject({ synced: false, details: ["Cannot list pods in default: etcd is away (HTTP 500)"] });
+    expect(kube.health()).toMatchObject({
+      synced: false,
+      details: ["Cannot list pods in default: etcd is away (HTTP 500)"],
+    });
     serve(5, pod("a", 1));
     await nextAttempt();
     await kube.synced();
@@ -231,10 +278,16 @@ describe("faults of the server", () => {
 
   test.each([
     ["503", (response: Parameters<ScriptedAnswer>[1]) => sendStatus(response, 503), 800],
-    ["429 with Retry-After", (response: Parameters<ScriptedAnswer>[1]) => sendStatus(response, 429, { retryAfter: "5" }), 5000],
+    [
+      "429 with Retry-After",
+      (response: Parameters<ScriptedAnswer>[1]) => sendStatus(response, 429, { retryAfter: "5" }),
+      5000,
+    ],
   ])("After %s a watch waits and continues from the same version", async (_name, fault, delay) => {
     serve(5, pod("a", 1));
-    api.once((_request, response) => sendJson(response, { metadata: { resourceVersion: "5" }, items: [pod("a", 1)] }));
+    api.once((_request, response) =>
+      sendJson(response, { metadata: { resourceVersion: "5" }, items: [pod("a", 1)] }),
+    );
     api.once((_request, response) => fault(response));
     await startCache().synced();
     expect(await nextAttempt()).toBe(delay);
@@ -264,7 +317,8 @@ describe("faults of the server", () => {
     serve(5);
     await startCache().synced();
     await until(() => stream !== undefined);
-    if (stream !== undefined) sendEvents(stream, { type: "BOOKMARK", object: { metadata: { resourceVersion: "77" } } });
+    if (stream !== undefined)
+      sendEvents(stream, { type: "BOOKMARK", object: { metadata: { resourceVersion: "77" } } });
     await clock.advance(60_000);
     stream?.end();
     await until(() => watches().length === 2);
@@ -282,7 +336,9 @@ describe("faults of the server", () => {
       response.end();
     });
     stream?.end();
-    expect([await nextAttempt(), await nextAttempt(), await nextAttempt()]).toEqual([800, 1600, 3200]);
+    expect([await nextAttempt(), await nextAttempt(), await nextAttempt()]).toEqual([
+      800, 1600, 3200,
+    ]);
   });
 
   test("A quiet collection with bookmarks is watched over one connection until its time limit", async () => {
@@ -290,7 +346,11 @@ describe("faults of the server", () => {
     await startCache().synced();
     for (let minute = 1; minute <= 9; minute++) {
       await until(() => stream !== undefined);
-      if (stream !== undefined) sendEvents(stream, { type: "BOOKMARK", object: { metadata: { resourceVersion: String(100 + minute) } } });
+      if (stream !== undefined)
+        sendEvents(stream, {
+          type: "BOOKMARK",
+          object: { metadata: { resourceVersion: String(100 + minute) } },
+        });
       await clock.advance(60_000);
     }
     expect(watches()).toHaveLength(1);
@@ -299,8 +359,15 @@ describe("faults of the server", () => {
 
   test("An ERROR event 410 causes a new list, and only differences are reported", async () => {
     serve(50, pod("a", 1), pod("c", 40));
-    api.once((_request, response) => sendJson(response, { metadata: { resourceVersion: "5" }, items: [pod("a", 1), pod("b", 2)] }));
-    api.once((_request, response) => sendEvents(response, { type: "ERROR", object: { kind: "Status", code: 410, message: "too old" } }));
+    api.once((_request, response) =>
+      sendJson(response, { metadata: { resourceVersion: "5" }, items: [pod("a", 1), pod("b", 2)] }),
+    );
+    api.once((_request, response) =>
+      sendEvents(response, {
+        type: "ERROR",
+        object: { kind: "Status", code: 410, message: "too old" },
+      }),
+    );
     await startCache().synced();
     await until(() => watches().length === 2);
     expect(versions()).toEqual(["5", "50"]);
@@ -310,7 +377,12 @@ describe("faults of the server", () => {
   test("After any other ERROR event or an invalid line a watch waits and continues from the last version", async () => {
     serve(5);
     api.once((_request, response) => sendJson(response, { metadata: { resourceVersion: "5" } }));
-    api.once((_request, response) => sendEvents(response, { type: "ERROR", object: { kind: "Status", code: 500, message: "etcd lost" } }));
+    api.once((_request, response) =>
+      sendEvents(response, {
+        type: "ERROR",
+        object: { kind: "Status", code: 500, message: "etcd lost" },
+      }),
+    );
     api.once((_request, response) => {
       sendEvents(response, { type: "ADDED", object: pod("a", 8) });
       response.write("<html>\n");
@@ -318,7 +390,9 @@ describe("faults of the server", () => {
     const kube = startCache();
     await kube.synced();
     await until(() => kube.health().details.length === 1);
-    expect(kube.health().details).toEqual(["Cannot watch pods in default: etcd lost (ERROR event, code 500)"]);
+    expect(kube.health().details).toEqual([
+      "Cannot watch pods in default: etcd lost (ERROR event, code 500)",
+    ]);
     expect(await nextAttempt()).toBe(800);
     expect(await nextAttempt()).toBe(1600);
     await until(() => watches().length === 3);
@@ -330,14 +404,20 @@ describe("faults of the server", () => {
     serve(5);
     await startCache().synced();
     await until(() => stream !== undefined);
-    if (stream !== undefined) sendEvents(stream, { type: "ADDED", object: { metadata: { name: "x", namespace: "default" } } });
+    if (stream !== undefined)
+      sendEvents(stream, {
+        type: "ADDED",
+        object: { metadata: { name: "x", namespace: "default" } },
+      });
     await until(() => watches().length === 2);
     expect(lists()).toHaveLength(2);
   });
 
   test("An object that was re-created between two watches is a deletion and an addition", async () => {
     serve(50, pod("a", 40, { uid: "second" }));
-    api.once((_request, response) => sendJson(response, { metadata: { resourceVersion: "5" }, items: [pod("a", 1)] }));
+    api.once((_request, response) =>
+      sendJson(response, { metadata: { resourceVersion: "5" }, items: [pod("a", 1)] }),
+    );
     api.once((_request, response) => sendStatus(response, 410, { message: "too old" }));
     await startCache().synced();
     await until(() => told.length === 3);
@@ -346,7 +426,9 @@ describe("faults of the server", () => {
 
   test("A missing permission is reported with its verb and resource, and retried", async () => {
     serve(5);
-    api.once((_request, response) => sendStatus(response, 403, { reason: "Forbidden", message: "no" }));
+    api.once((_request, response) =>
+      sendStatus(response, 403, { reason: "Forbidden", message: "no" }),
+    );
     const kube = startCache();
     await until(() => kube.health().details.length === 1);
     expect(kube.health().details).toEqual([
@@ -364,12 +446,16 @@ describe("faults of the server", () => {
     await kube.synced();
     await until(() => stream !== undefined);
     const asked = lists().length;
-    api.answer((_request, response) => sendStatus(response, 403, { reason: "Forbidden", message: "no" }));
+    api.answer((_request, response) =>
+      sendStatus(response, 403, { reason: "Forbidden", message: "no" }),
+    );
     stream?.end();
     await nextAttempt();
     await until(() => kube.health().details.length === 1);
 
-    await expect(kube.get(Pod, { namespace: "default", name: "a" })).rejects.toMatchObject({ code: "forbidden" });
+    await expect(kube.get(Pod, { namespace: "default", name: "a" })).rejects.toMatchObject({
+      code: "forbidden",
+    });
     expect(lists()).toHaveLength(asked + 1);
   });
 
@@ -378,7 +464,9 @@ describe("faults of the server", () => {
     api.once((_request, response) => response.writeHead(404).end("404 page not found\n"));
     const kube = startCache();
     await until(() => kube.health().details.length === 1);
-    expect(kube.health().details).toEqual(["Cannot list pods, which the API server does not know: install its CustomResourceDefinition."]);
+    expect(kube.health().details).toEqual([
+      "Cannot list pods, which the API server does not know: install its CustomResourceDefinition.",
+    ]);
     await nextAttempt();
     await kube.synced();
     expect(kube.health().synced).toBe(true);
@@ -387,7 +475,10 @@ describe("faults of the server", () => {
 
 test("the cache keeps the equal parts of an application's objects once, whether they were listed or watched", async () => {
   const spec = { containers: [{ name: "web", image: "web:1" }] };
-  const ofApp = (name: string, version: number) => ({ ...pod(name, version, { labels: { app: "web" } }), spec });
+  const ofApp = (name: string, version: number) => ({
+    ...pod(name, version, { labels: { app: "web" } }),
+    spec,
+  });
   serve(2, ofApp("a", 1), pod("other", 1), ofApp("b", 2));
   const kube = startCache({ freeze: false });
   await until(() => stream !== undefined, "the watch");

@@ -55,11 +55,23 @@ export function createCachedKube(options: CachedKubeOptions): CachedKube {
   const { kube } = options;
   const { held, sync, look } = holdKinds(options);
 
-  const holders = (kind: Kind, namespace: string | undefined): HeldKind[] => held.filter((each) => each.holds(kind, namespace));
-  const readable = <T extends KubeObject>(kind: Kind<T>, namespace: string | undefined, selection?: ListSelection) =>
-    holders(kind, namespace).flatMap((each) => each.reader(selection) ?? [])[0] as ObjectStore<T> | undefined;
-  const wrote = <T extends KubeObject>(kind: Kind<T>, object: T, { dryRun }: PatchOptions = {}): T => {
-    if (dryRun !== true) for (const each of holders(kind, object.metadata.namespace)) each.wrote(object);
+  const holders = (kind: Kind, namespace: string | undefined): HeldKind[] =>
+    held.filter((each) => each.holds(kind, namespace));
+  const readable = <T extends KubeObject>(
+    kind: Kind<T>,
+    namespace: string | undefined,
+    selection?: ListSelection,
+  ) =>
+    holders(kind, namespace).flatMap((each) => each.reader(selection) ?? [])[0] as
+      | ObjectStore<T>
+      | undefined;
+  const wrote = <T extends KubeObject>(
+    kind: Kind<T>,
+    object: T,
+    { dryRun }: PatchOptions = {},
+  ): T => {
+    if (dryRun !== true)
+      for (const each of holders(kind, object.metadata.namespace)) each.wrote(object);
     return object;
   };
 
@@ -76,13 +88,15 @@ export function createCachedKube(options: CachedKubeOptions): CachedKube {
     create: async (kind, object) => wrote(kind, await kube.create(kind, object)),
     update: async (kind, object) => wrote(kind, await kube.update(kind, object)),
     apply: async (kind, object, how) => wrote(kind, await kube.apply(kind, object, how), how),
-    mergePatch: async (kind, key, patch, how) => wrote(kind, await kube.mergePatch(kind, key, patch, how), how),
+    mergePatch: async (kind, key, patch, how) =>
+      wrote(kind, await kube.mergePatch(kind, key, patch, how), how),
     delete: async (kind, key: ObjectKey, deleteOptions) => {
       if (!tellsDeletes(kube)) return kube.delete(kind, key, deleteOptions);
       const outcome = await kube.deleteAndTell(kind, key, deleteOptions);
       if (outcome.type === "terminating") wrote(kind, outcome.object);
       const uid = outcome.type === "gone" ? (outcome.uid ?? deleteOptions?.uid) : undefined;
-      if (uid !== undefined) for (const each of holders(kind, key.namespace)) each.removed(key, uid);
+      if (uid !== undefined)
+        for (const each of holders(kind, key.namespace)) each.removed(key, uid);
       return outcome.type !== "absent";
     },
     watch: (kind, watchOptions) => kube.watch(kind, watchOptions),
@@ -130,14 +144,20 @@ function holdKinds(options: CachedKubeOptions): {
     try {
       options.onChange(kind, change);
     } catch (error) {
-      log.error("Change handler failed", { kind: kind.kind, name: change.object.metadata.name, error });
+      log.error("Change handler failed", {
+        kind: kind.kind,
+        name: change.object.metadata.name,
+        error,
+      });
     }
   };
   const onProgress = (): void => {
     if (held.every((each) => each.hasLooked())) look.resolve();
     if (held.every((each) => each.isSynced())) sync.resolve();
   };
-  const held = options.kinds.map((spec) => holdKind(spec, { kube, clock, log, random, freeze, onChange, onProgress }));
+  const held = options.kinds.map((spec) =>
+    holdKind(spec, { kube, clock, log, random, freeze, onChange, onProgress }),
+  );
   onProgress();
   return { held, sync, look };
 }

@@ -6,20 +6,29 @@ import { type FollowOptions, followObject } from "./follow-object.ts";
 
 const key = { namespace: "default", name: "settings" };
 
-function setUp({ mayWatch = true, answers = [] as Awaited<ReturnType<FollowOptions["look"]>>[] } = {}) {
+function setUp({
+  mayWatch = true,
+  answers = [] as Awaited<ReturnType<FollowOptions["look"]>>[],
+} = {}) {
   const kube = createFakeKube({ store: createKubeStore() });
   const clock = createVirtualClock();
   const rights = { mayWatch };
   const listForWatch: typeof kube.listForWatch = (kind, options) =>
-    rights.mayWatch ? kube.listForWatch(kind, options) : Promise.reject(new KubeError("forbidden", "cannot list configmaps"));
+    rights.mayWatch
+      ? kube.listForWatch(kind, options)
+      : Promise.reject(new KubeError("forbidden", "cannot list configmaps"));
   const looks: (boolean | undefined)[] = [];
   const look: FollowOptions["look"] = async (isThere) => {
     looks.push(isThere);
     return answers.shift() ?? "done";
   };
   const stop = new AbortController();
-  const ended = followObject({ kube: { ...kube, listForWatch }, kind: ConfigMap, key, clock, againMs: 10_000, look }, stop.signal);
-  const create = (name: string) => kube.create(ConfigMap, { apiVersion: "v1", kind: "ConfigMap", metadata: { ...key, name } });
+  const ended = followObject(
+    { kube: { ...kube, listForWatch }, kind: ConfigMap, key, clock, againMs: 10_000, look },
+    stop.signal,
+  );
+  const create = (name: string) =>
+    kube.create(ConfigMap, { apiVersion: "v1", kind: "ConfigMap", metadata: { ...key, name } });
   return { kube, clock, rights, looks, stop, ended, create };
 }
 

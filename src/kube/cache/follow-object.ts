@@ -29,7 +29,10 @@ export interface FollowOptions {
  * const look = async (isThere: boolean | undefined) => (isThere === true ? "enough" : "done");
  * await followObject({ kube, kind: ConfigMap, key, clock: systemClock, againMs: 10_000, look }, signal);
  */
-export async function followObject({ kube, kind, key, clock, againMs, look }: FollowOptions, signal: AbortSignal): Promise<void> {
+export async function followObject(
+  { kube, kind, key, clock, againMs, look }: FollowOptions,
+  signal: AbortSignal,
+): Promise<void> {
   let isDue = false;
   let isThere = false;
   let pause = new AbortController();
@@ -43,7 +46,10 @@ export async function followObject({ kube, kind, key, clock, againMs, look }: Fo
   };
   const reflector = createReflector({
     ...{ kube, kind, namespace: key.namespace, fields: { "metadata.name": key.name } },
-    sink: { replace: (items) => note(items.length > 0), event: ({ type }) => (type === "bookmark" ? undefined : note(type !== "deleted")) },
+    sink: {
+      replace: (items) => note(items.length > 0),
+      event: ({ type }) => (type === "bookmark" ? undefined : note(type !== "deleted")),
+    },
     // a missing right costs only requests, and a single watch needs no jitter
     ...{ clock, random: () => 0.5, log: silentLogger },
   });

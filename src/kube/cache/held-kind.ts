@@ -91,7 +91,11 @@ export function holdKind(spec: CachedKind, options: HeldKindOptions): HeldKind {
 const onDemandAgainMs = 300_000;
 
 function holdOnDemand(spec: CachedKind, options: HeldKindOptions): HeldKind {
-  const held = holdAlways({ ...spec, isOptional: false }, { ...options, log: silentLogger }, onDemandAgainMs);
+  const held = holdAlways(
+    { ...spec, isOptional: false },
+    { ...options, log: silentLogger },
+    onDemandAgainMs,
+  );
   let stop: AbortSignal | undefined;
   return {
     ...held,
@@ -133,13 +137,15 @@ function holdAlways(spec: CachedKind, options: HeldKindOptions, refusedAgainMs?:
     onProgress();
   };
   const failed = (error: unknown): void => {
-    if (spec.isOptional === true && isKubeError(error, "notFound", "forbidden")) refusal = error.code as typeof refusal;
+    if (spec.isOptional === true && isKubeError(error, "notFound", "forbidden"))
+      refusal = error.code as typeof refusal;
     else if (looked) return;
     looked = true;
     onProgress();
   };
   // the caller keeps the object that it wrote; it cannot change a frozen one
-  const copyOf = (object: KubeObject) => (trim === undefined && Object.isFrozen(object) ? object : structuredClone(object));
+  const copyOf = (object: KubeObject) =>
+    trim === undefined && Object.isFrozen(object) ? object : structuredClone(object);
   const reflector = createReflector({
     // `trim` changes objects, so it must come before they share parts
     kube: sourceOf(kube, failed, trim === undefined ? compact : undefined),
@@ -152,11 +158,17 @@ function holdAlways(spec: CachedKind, options: HeldKindOptions, refusedAgainMs?:
   return {
     run: (signal) => void reflector.run(signal),
     holds: (of, where) =>
-      of.plural === kind.plural && of.apiVersion === kind.apiVersion && (namespace === undefined || namespace === where),
+      of.plural === kind.plural &&
+      of.apiVersion === kind.apiVersion &&
+      (namespace === undefined || namespace === where),
     reader: (selection) => {
       const isCovered = selection === undefined || isWithin(selection, selector);
       // without permission to read the kind, the cache may be long out of date
-      return (synced || refusal === "notFound") && isCovered && reflector.trouble()?.isForbidden !== true ? store : undefined;
+      return (synced || refusal === "notFound") &&
+        isCovered &&
+        reflector.trouble()?.isForbidden !== true
+        ? store
+        : undefined;
     },
     // the watch never reports the deletion of an object that it does not select
     wrote: (object) => (isSelected(object, selector) ? cache.wrote(copyOf(object)) : undefined),
@@ -166,13 +178,23 @@ function holdAlways(spec: CachedKind, options: HeldKindOptions, refusedAgainMs?:
     health: () => {
       const trouble = reflector.trouble();
       const place = namespace === undefined ? {} : { namespace };
-      return { kind: kind.kind, ...place, synced, objects: store.size, ...(trouble === undefined ? {} : { trouble }) };
+      return {
+        kind: kind.kind,
+        ...place,
+        synced,
+        objects: store.size,
+        ...(trouble === undefined ? {} : { trouble }),
+      };
     },
   };
 }
 
 /** Wraps `kube` to call `failed` before the error of a list is thrown, and to compact a list while it is read. */
-function sourceOf(kube: HeldKindOptions["kube"], failed: (error: unknown) => void, compact: Compact | undefined): HeldKindOptions["kube"] {
+function sourceOf(
+  kube: HeldKindOptions["kube"],
+  failed: (error: unknown) => void,
+  compact: Compact | undefined,
+): HeldKindOptions["kube"] {
   return {
     watch: (kind, options) => kube.watch(kind, options),
     listForWatch: async (kind, options) => {

@@ -19,7 +19,8 @@ beforeEach(() => {
   told = [];
   cache = createKindCache({
     store,
-    onChange: ({ type, object: { metadata } }) => told.push(`${type} ${metadata.name} ${metadata.uid} ${metadata.resourceVersion}`),
+    onChange: ({ type, object: { metadata } }) =>
+      told.push(`${type} ${metadata.name} ${metadata.uid} ${metadata.resourceVersion}`),
   });
 });
 
@@ -120,8 +121,16 @@ describe("a new list", () => {
   test("It is reported as changes by UID after the store is complete", () => {
     cache.replace([object(1), object(2, "u2", "y"), object(3, "u3", "z")], "10");
     told.length = 0;
-    cache.replace([object(1), object(12, "u2", "y"), object(13, "u4", "z"), object(14, "u5", "new")], "20");
-    expect(told).toEqual(["modified y u2 12", "deleted z u3 3", "added z u4 13", "added new u5 14"]);
+    cache.replace(
+      [object(1), object(12, "u2", "y"), object(13, "u4", "z"), object(14, "u5", "new")],
+      "20",
+    );
+    expect(told).toEqual([
+      "modified y u2 12",
+      "deleted z u3 3",
+      "added z u4 13",
+      "added new u5 14",
+    ]);
     cache.replace([], "30");
     expect(store.size).toBe(0);
   });

@@ -49,13 +49,15 @@ export function createKindCache<T extends KubeObject>(options: KindCacheOptions<
     if (ahead.size === 0) return;
     for (const [key, own] of ahead) if (version === undefined || own <= version) ahead.delete(key);
   };
-  const isGone = (object: T): boolean => gone.size > 0 && object.metadata.uid !== undefined && gone.has(object.metadata.uid);
+  const isGone = (object: T): boolean =>
+    gone.size > 0 && object.metadata.uid !== undefined && gone.has(object.metadata.uid);
 
   return {
     replace: (items, version) => {
       const listedAt = versionOf(version);
       // etcd was restored from a backup, which has undone later writes
-      if (listedAt !== undefined && seen !== undefined && listedAt < seen) for (const own of [ahead, gone]) own.clear();
+      if (listedAt !== undefined && seen !== undefined && listedAt < seen)
+        for (const own of [ahead, gone]) own.clear();
       moveTo(listedAt);
       const listed = new Set<string>();
       const listedUids = new Set<string | undefined>();
@@ -91,7 +93,11 @@ export function createKindCache<T extends KubeObject>(options: KindCacheOptions<
       const known = ahead.get(key);
       if (known !== undefined && known >= version) return;
       ahead.set(key, version);
-      tell(store.put(prepare(object)).map((change) => (change.type === "modified" ? { ...change, isOwn: true } : change)));
+      tell(
+        store
+          .put(prepare(object))
+          .map((change) => (change.type === "modified" ? { ...change, isOwn: true } : change)),
+      );
     },
     removed: (key, uid) => {
       if (store.get(key)?.metadata.uid !== uid) return;

@@ -1,6 +1,13 @@
 import { expect, test } from "@jest/globals";
 import { createFakeKube, createVirtualClock } from "../../simkube/index.ts";
-import { ConfigMap, createCachedKube, type Kube, KubeError, type Logger, silentLogger } from "../index.ts";
+import {
+  ConfigMap,
+  createCachedKube,
+  type Kube,
+  KubeError,
+  type Logger,
+  silentLogger,
+} from "../index.ts";
 
 const labelled = (name: string, app: string) => ({
   apiVersion: "v1",
@@ -9,7 +16,10 @@ const labelled = (name: string, app: string) => ({
 });
 
 /** A running cache for the ConfigMaps of the apps web and db. The server answers `server.refuses` with `code`. */
-async function start(refuses?: "listForWatch" | "watch", code: "forbidden" | "notFound" = "forbidden") {
+async function start(
+  refuses?: "listForWatch" | "watch",
+  code: "forbidden" | "notFound" = "forbidden",
+) {
   const [clock, inner] = [createVirtualClock(), createFakeKube()];
   const server = { refuses };
   const requests: string[] = [];
@@ -18,7 +28,8 @@ async function start(refuses?: "listForWatch" | "watch", code: "forbidden" | "no
     requests.push(verb);
     if (verb === server.refuses) throw new KubeError(code, "no");
   };
-  const noted = <R>(verb: string, request: () => Promise<R>) => Promise.resolve(verb).then(note).then(request);
+  const noted = <R>(verb: string, request: () => Promise<R>) =>
+    Promise.resolve(verb).then(note).then(request);
   const kube: Kube = {
     ...inner,
     list: (kind, selection) => noted("list", () => inner.list(kind, selection)),
@@ -28,12 +39,21 @@ async function start(refuses?: "listForWatch" | "watch", code: "forbidden" | "no
       yield* inner.watch(kind, options);
     },
   };
-  const log: Logger = { ...silentLogger, warn: (message) => void logged.push(message), child: () => log };
-  const kinds = ["web", "db"].map((app) => ({ kind: ConfigMap, labels: { app }, isOnDemand: true }));
+  const log: Logger = {
+    ...silentLogger,
+    warn: (message) => void logged.push(message),
+    child: () => log,
+  };
+  const kinds = ["web", "db"].map((app) => ({
+    kind: ConfigMap,
+    labels: { app },
+    isOnDemand: true,
+  }));
   const cache = createCachedKube({ kube, clock, log, kinds, onChange: () => {} });
   cache.start(new AbortController().signal);
   await cache.synced();
-  const namesOf = async (app: string) => (await cache.list(ConfigMap, { labels: { app } })).map(({ metadata }) => metadata.name);
+  const namesOf = async (app: string) =>
+    (await cache.list(ConfigMap, { labels: { app } })).map(({ metadata }) => metadata.name);
   return { clock, inner, server, requests, logged, cache, namesOf };
 }
 
@@ -66,18 +86,21 @@ test.each([
   ["watch", "notFound"],
   ["listForWatch", "forbidden"],
   ["listForWatch", "notFound"],
-] as const)("while %s is %s, a kind on demand is read from the server, quietly; later it is watched", async (verb, code) => {
-  const { clock, inner, server, requests, logged, cache, namesOf } = await start(verb, code);
-  await namesOf("web");
-  await clock.advance(290_000);
-  await inner.create(ConfigMap, labelled("a", "web"));
+] as const)(
+  "while %s is %s, a kind on demand is read from the server, quietly; later it is watched",
+  async (verb, code) => {
+    const { clock, inner, server, requests, logged, cache, namesOf } = await start(verb, code);
+    await namesOf("web");
+    await clock.advance(290_000);
+    await inner.create(ConfigMap, labelled("a", "web"));
 
-  expect(await namesOf("web")).toEqual(["a"]);
-  expect(requests.filter((each) => each === verb)).toHaveLength(1);
-  expect([logged, cache.health()]).toEqual([[], { synced: true, details: [], kinds: [] }]);
+    expect(await namesOf("web")).toEqual(["a"]);
+    expect(requests.filter((each) => each === verb)).toHaveLength(1);
+    expect([logged, cache.health()]).toEqual([[], { synced: true, details: [], kinds: [] }]);
 
-  server.refuses = undefined;
-  await clock.advance(60_000);
-  requests.length = 0;
-  expect([await namesOf("web"), requests]).toEqual([["a"], []]);
-});
+    server.refuses = undefined;
+    await clock.advance(60_000);
+    requests.length = 0;
+    expect([await namesOf("web"), requests]).toEqual([["a"], []]);
+  },
+);

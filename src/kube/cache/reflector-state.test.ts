@@ -1,12 +1,27 @@
 import { describe, expect, test } from "@jest/globals";
 import { KubeError } from "../kube-error.ts";
-import { nextReflectorState, type ReflectorOutcome, type ReflectorState } from "./reflector-state.ts";
+import {
+  nextReflectorState,
+  type ReflectorOutcome,
+  type ReflectorState,
+} from "./reflector-state.ts";
 
 const error = (code: KubeError["code"], retryAfterSeconds?: number) =>
   new KubeError(code, "x", retryAfterSeconds === undefined ? {} : { retryAfterSeconds });
-const listing = (failures = 0): ReflectorState & { phase: "listing" } => ({ phase: "listing", failures });
-const watching = (version: string, failures = 0): ReflectorState & { phase: "watching" } => ({ phase: "watching", version, failures });
-const ended = (livedMs: number, cause?: KubeError, version: string | undefined = "9"): ReflectorOutcome => ({
+const listing = (failures = 0): ReflectorState & { phase: "listing" } => ({
+  phase: "listing",
+  failures,
+});
+const watching = (version: string, failures = 0): ReflectorState & { phase: "watching" } => ({
+  phase: "watching",
+  version,
+  failures,
+});
+const ended = (
+  livedMs: number,
+  cause?: KubeError,
+  version: string | undefined = "9",
+): ReflectorOutcome => ({
   type: "watchEnded",
   version,
   livedMs,
@@ -24,16 +39,36 @@ describe("the next step of a reflector", () => {
       { type: "listFailed", error: error("serverError") },
       { phase: "waiting", delayMs: 3200, next: listing(3) },
     ],
-    ["After the wait it goes on", { phase: "waiting", delayMs: 1, next: listing(3) }, { type: "waited" }, listing(3)],
-    ["After a clean end it watches again immediately", watching("5", 1), ended(long), watching("9", 1)],
+    [
+      "After the wait it goes on",
+      { phase: "waiting", delayMs: 1, next: listing(3) },
+      { type: "waited" },
+      listing(3),
+    ],
+    [
+      "After a clean end it watches again immediately",
+      watching("5", 1),
+      ended(long),
+      watching("9", 1),
+    ],
     [
       "After a watch that ends immediately it waits first",
       watching("5"),
       ended(10),
       { phase: "waiting", delayMs: 800, next: watching("9", 1) },
     ],
-    ["A long healthy watch resets the failures", watching("5", 6), ended(healthy), watching("9", 0)],
-    ["A lost connection is retried once immediately", watching("5"), ended(long, error("unreachable")), watching("9", 1)],
+    [
+      "A long healthy watch resets the failures",
+      watching("5", 6),
+      ended(healthy),
+      watching("9", 0),
+    ],
+    [
+      "A lost connection is retried once immediately",
+      watching("5"),
+      ended(long, error("unreachable")),
+      watching("9", 1),
+    ],
     [
       "After losing the connection again it waits",
       watching("5", 1),
@@ -64,7 +99,12 @@ describe("the next step of a reflector", () => {
       ended(10, error("unreachable")),
       { phase: "waiting", delayMs: 3200, next: watching("9", 3) },
     ],
-    ["If the version is too old it lists immediately", watching("5"), ended(10, error("gone")), listing(1)],
+    [
+      "If the version is too old it lists immediately",
+      watching("5"),
+      ended(10, error("gone")),
+      listing(1),
+    ],
     [
       "If the version is repeatedly too old it waits",
       watching("5", 1),
@@ -89,7 +129,12 @@ describe("the next step of a reflector", () => {
       ended(10, error("notFound")),
       { phase: "waiting", delayMs: 30_000, next: listing(1) },
     ],
-    ["Stopping ends it in any phase", { phase: "waiting", delayMs: 1, next: listing() }, { type: "stopped" }, { phase: "stopped" }],
+    [
+      "Stopping ends it in any phase",
+      { phase: "waiting", delayMs: 1, next: listing() },
+      { type: "stopped" },
+      { phase: "stopped" },
+    ],
   ])("%s", (_name, state, outcome, wanted) => {
     expect(nextReflectorState(state, outcome, 0)).toEqual(wanted);
   });

@@ -9,14 +9,24 @@ export type ReflectorState =
 
 type ActiveState =
   | { readonly phase: "listing"; readonly failures: number; readonly refusals?: number }
-  | { readonly phase: "watching"; readonly version: string; readonly failures: number; readonly refusals?: number };
+  | {
+      readonly phase: "watching";
+      readonly version: string;
+      readonly failures: number;
+      readonly refusals?: number;
+    };
 
 /** The outcome of a phase. */
 export type ReflectorOutcome =
   | { readonly type: "listed"; readonly version: string }
   | { readonly type: "listFailed"; readonly error: KubeError }
   /** `version` is the last one seen; undefined if an event had none, so that a change may be missing. */
-  | { readonly type: "watchEnded"; readonly version: string | undefined; readonly livedMs: number; readonly error?: KubeError }
+  | {
+      readonly type: "watchEnded";
+      readonly version: string | undefined;
+      readonly livedMs: number;
+      readonly error?: KubeError;
+    }
   | { readonly type: "waited" }
   | { readonly type: "stopped" };
 
@@ -44,18 +54,30 @@ const refusal = { ...backoff, longestMs: 10_000 } as const;
  * nextReflectorState({ phase: "listing", failures: 0 }, { type: "listed", version: "7" }, Math.random())
  * // { phase: "watching", version: "7", failures: 0 }
  */
-export function nextReflectorState(state: ReflectorState, outcome: ReflectorOutcome, random: number): ReflectorState {
+export function nextReflectorState(
+  state: ReflectorState,
+  outcome: ReflectorOutcome,
+  random: number,
+): ReflectorState {
   if (outcome.type === "stopped" || state.phase === "stopped") return { phase: "stopped" };
   if (state.phase === "waiting") return state.next;
   switch (outcome.type) {
     case "listed":
       return { phase: "watching", version: outcome.version, failures: state.failures };
     case "listFailed":
-      if (outcome.error.code === "forbidden") return refused(state, { phase: "listing", failures: state.failures }, random);
-      return waiting(outcome.error, state.failures, random, { phase: "listing", failures: state.failures + 1 });
+      if (outcome.error.code === "forbidden")
+        return refused(state, { phase: "listing", failures: state.failures }, random);
+      return waiting(outcome.error, state.failures, random, {
+        phase: "listing",
+        failures: state.failures + 1,
+      });
     case "watchEnded":
       if (outcome.error?.code === "forbidden" && outcome.version !== undefined)
-        return refused(state, { phase: "watching", version: outcome.version, failures: state.failures }, random);
+        return refused(
+          state,
+          { phase: "watching", version: outcome.version, failures: state.failures },
+          random,
+        );
       return afterWatch(outcome, outcome.livedMs >= healthyMs ? 0 : state.failures, random);
     case "waited":
     default:
@@ -63,31 +85,56 @@ export function nextReflectorState(state: ReflectorState, outcome: ReflectorOutc
   }
 }
 
-function afterWatch(outcome: ReflectorOutcome & { type: "watchEnded" }, failures: number, random: number): ReflectorState {
+function afterWatch(
+  outcome: ReflectorOutcome & { type: "watchEnded" },
+  failures: number,
+  random: number,
+): ReflectorState {
   const { version, livedMs, error } = outcome;
   const long = livedMs >= shortMs;
   if (version === undefined || error?.code === "gone" || error?.code === "notFound") {
     const next: ActiveState = { phase: "listing", failures: failures + 1 };
-    return error?.code !== "notFound" && (long || failures === 0) ? next : waiting(error, failures, random, next);
+    return error?.code !== "notFound" && (long || failures === 0)
+      ? next
+      : waiting(error, failures, random, next);
   }
-  if (needsList(error, failures)) return waiting(error, failures, random, { phase: "listing", failures: failures + 1 });
+  if (needsList(error, failures))
+    return waiting(error, failures, random, { phase: "listing", failures: failures + 1 });
   if (error === undefined && long) return { phase: "watching", version, failures };
   const next: ActiveState = { phase: "watching", version, failures: failures + 1 };
-  return error?.code === "unreachable" && long && failures === 0 ? next : waiting(error, failures, random, next);
+  return error?.code === "unreachable" && long && failures === 0
+    ? next
+    : waiting(error, failures, random, next);
 }
 
 /** A version is too new after etcd was restored from a backup. A list does not help if the server is overloaded or unreachable. */
 function needsList(error: KubeError | undefined, failures: number): boolean {
-  if (error?.status?.details?.causes?.some(({ reason }) => reason === "ResourceVersionTooLarge") === true) return true;
+  if (
+    error?.status?.details?.causes?.some(({ reason }) => reason === "ResourceVersionTooLarge") ===
+    true
+  )
+    return true;
   return failures >= mostFailures && (error?.code === "serverError" || error?.code === "invalid");
 }
 
 function refused({ refusals = 0 }: ActiveState, next: ActiveState, random: number): ReflectorState {
-  return { phase: "waiting", delayMs: backoffMs(refusal, refusals, random), next: { ...next, refusals: refusals + 1 } };
+  return {
+    phase: "waiting",
+    delayMs: backoffMs(refusal, refusals, random),
+    next: { ...next, refusals: refusals + 1 },
+  };
 }
 
-function waiting(error: KubeError | undefined, failures: number, random: number, next: ActiveState): ReflectorState {
+function waiting(
+  error: KubeError | undefined,
+  failures: number,
+  random: number,
+  next: ActiveState,
+): ReflectorState {
   const askedMs = (error?.retryAfterSeconds ?? 0) * 1000;
-  const delayMs = error?.code === "notFound" ? backoff.longestMs : Math.max(backoffMs(backoff, failures, random), askedMs);
+  const delayMs =
+    error?.code === "notFound"
+      ? backoff.longestMs
+      : Math.max(backoffMs(backoff, failures, random), askedMs);
   return { phase: "waiting", delayMs, next };
 }

@@ -5,7 +5,11 @@ import { isKubeError, KubeError } from "../kube-error.ts";
 import type { Logger } from "../logger.ts";
 import type { Kind, KubeObject } from "../object.ts";
 import { selectorOf } from "../objects/selection.ts";
-import { nextReflectorState, type ReflectorOutcome, type ReflectorState } from "./reflector-state.ts";
+import {
+  nextReflectorState,
+  type ReflectorOutcome,
+  type ReflectorState,
+} from "./reflector-state.ts";
 
 /** The destination for a reflector's data. Must not throw. */
 export interface ReflectorSink<T extends KubeObject> {
@@ -70,7 +74,11 @@ export function createReflector<T extends KubeObject>(options: ReflectorOptions<
 
   const failed = (verb: "list" | "watch", error: KubeError): void => {
     const detail = explainFailure(verb, kind, namespace, error);
-    trouble = { detail, since: trouble?.since ?? clock.now(), isForbidden: error.code === "forbidden" };
+    trouble = {
+      detail,
+      since: trouble?.since ?? clock.now(),
+      isForbidden: error.code === "forbidden",
+    };
   };
 
   const list = async (signal: AbortSignal): Promise<ReflectorOutcome> => {
@@ -94,7 +102,10 @@ export function createReflector<T extends KubeObject>(options: ReflectorOptions<
     try {
       for await (const event of kube.watch(kind, { ...scope, resourceVersion: from, signal })) {
         if (signal.aborted) return { type: "stopped" };
-        version = (event.type === "bookmark" ? event.resourceVersion : event.object.metadata.resourceVersion) || undefined;
+        version =
+          (event.type === "bookmark"
+            ? event.resourceVersion
+            : event.object.metadata.resourceVersion) || undefined;
         if (version === undefined) break;
         trouble = undefined;
         sink.event(event);
@@ -118,7 +129,8 @@ export function createReflector<T extends KubeObject>(options: ReflectorOptions<
   return {
     run: (signal) => (running ??= follow({ list, watch, wait }, { ...options, log }, signal)),
     trouble: () => {
-      if (watchingSince !== undefined && monotonicMs(clock) - watchingSince > surelyOpenMs) trouble = undefined;
+      if (watchingSince !== undefined && monotonicMs(clock) - watchingSince > surelyOpenMs)
+        trouble = undefined;
       return trouble;
     },
   };
@@ -134,20 +146,31 @@ interface Acts {
 /** Follows `nextReflectorState` until the signal aborts. */
 async function follow(
   acts: Acts,
-  { random, log, refusedAgainMs }: Pick<ReflectorOptions<KubeObject>, "random" | "log" | "refusedAgainMs">,
+  {
+    random,
+    log,
+    refusedAgainMs,
+  }: Pick<ReflectorOptions<KubeObject>, "random" | "log" | "refusedAgainMs">,
   signal: AbortSignal,
 ): Promise<void> {
   let state: ReflectorState = { phase: "listing", failures: 0 };
   while (state.phase !== "stopped") {
-    const outcome: ReflectorOutcome = signal.aborted ? { type: "stopped" } : await act(acts, state, signal);
+    const outcome: ReflectorOutcome = signal.aborted
+      ? { type: "stopped" }
+      : await act(acts, state, signal);
     state = signal.aborted ? { phase: "stopped" } : nextReflectorState(state, outcome, random());
     const isRefused = "error" in outcome && isKubeError(outcome.error, "forbidden", "notFound");
-    if (isRefused && state.phase === "waiting") state = { ...state, delayMs: refusedAgainMs ?? state.delayMs };
+    if (isRefused && state.phase === "waiting")
+      state = { ...state, delayMs: refusedAgainMs ?? state.delayMs };
     tell(log, outcome, state);
   }
 }
 
-function act(acts: Acts, state: ReflectorState, signal: AbortSignal): ReflectorOutcome | Promise<ReflectorOutcome> {
+function act(
+  acts: Acts,
+  state: ReflectorState,
+  signal: AbortSignal,
+): ReflectorOutcome | Promise<ReflectorOutcome> {
   switch (state.phase) {
     case "listing":
       return acts.list(signal);
@@ -165,16 +188,25 @@ function act(acts: Acts, state: ReflectorState, signal: AbortSignal): ReflectorO
 function asKubeError(error: unknown): KubeError {
   if (isKubeError(error)) return error;
   const message = (error as { message?: unknown } | null)?.message;
-  return new KubeError("unreachable", typeof message === "string" ? message : String(error), { cause: error });
+  return new KubeError("unreachable", typeof message === "string" ? message : String(error), {
+    cause: error,
+  });
 }
 
 function tell(log: Logger, outcome: ReflectorOutcome, next: ReflectorState): void {
-  if (next.phase === "stopped" || outcome.type === "waited" || outcome.type === "stopped" || outcome.type === "listed") return;
+  if (
+    next.phase === "stopped" ||
+    outcome.type === "waited" ||
+    outcome.type === "stopped" ||
+    outcome.type === "listed"
+  )
+    return;
   const fields = {
     next: next.phase === "waiting" ? next.next.phase : next.phase,
     ...(next.phase === "waiting" ? { delayMs: next.delayMs } : {}),
     ...(outcome.error === undefined ? {} : { error: outcome.error.message }),
   };
-  if (outcome.error === undefined || outcome.error.code === "gone") log.debug("Watch ended", fields);
+  if (outcome.error === undefined || outcome.error.code === "gone")
+    log.debug("Watch ended", fields);
   else log.warn(outcome.type === "listFailed" ? "List failed" : "Watch failed", fields);
 }

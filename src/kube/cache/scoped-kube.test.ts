@@ -48,7 +48,11 @@ const pod = (namespace: string, name: string, app: string): Pod => ({
 });
 
 function startCache(): CachedKube {
-  const reads = async <R>(what: string, namespace: string | undefined, read: () => Promise<R>): Promise<R> => {
+  const reads = async <R>(
+    what: string,
+    namespace: string | undefined,
+    read: () => Promise<R>,
+  ): Promise<R> => {
     asked.push(`${what} in ${namespace ?? "all"}`);
     // a response takes a moment
     await clock.sleep(5);
@@ -58,8 +62,10 @@ function startCache(): CachedKube {
   const kube: Kube = {
     ...fake,
     get: (kind, key) => reads(`get ${kind.kind}`, key.namespace, () => fake.get(kind, key)),
-    list: (kind, selection) => reads(`list ${kind.kind}`, selection?.namespace, () => fake.list(kind, selection)),
-    listForWatch: (kind, how) => reads(`follow ${kind.kind}`, how?.namespace, () => fake.listForWatch(kind, how)),
+    list: (kind, selection) =>
+      reads(`list ${kind.kind}`, selection?.namespace, () => fake.list(kind, selection)),
+    listForWatch: (kind, how) =>
+      reads(`follow ${kind.kind}`, how?.namespace, () => fake.listForWatch(kind, how)),
   };
   const cache = createScopedKube({
     kube,
@@ -70,7 +76,8 @@ function startCache(): CachedKube {
     kinds: [{ kind: Lease }],
     home: Lease,
     inHomes: () => [{ kind: ConfigMap }, { kind: Pod, labels: { app: "web" } }],
-    onChange: (kind, { type, object }) => told.push(`${type} ${kind.kind} ${object.metadata.namespace}/${object.metadata.name}`),
+    onChange: (kind, { type, object }) =>
+      told.push(`${type} ${kind.kind} ${object.metadata.namespace}/${object.metadata.name}`),
     onRecovered: (namespace) => told.push(`recovered ${namespace}`),
   });
   cache.start(stop.signal);
@@ -92,7 +99,9 @@ describe("a cache of some namespaces", () => {
     await after(cache.synced());
 
     expect(told).toEqual(["added Lease home/home", "added ConfigMap home/settings"]);
-    expect(cache.health().kinds.map(({ kind, namespace, objects }) => [kind, namespace, objects])).toEqual([
+    expect(
+      cache.health().kinds.map(({ kind, namespace, objects }) => [kind, namespace, objects]),
+    ).toEqual([
       ["Lease", undefined, 1],
       ["ConfigMap", "home", 1],
       ["Pod", "home", 0],
@@ -100,7 +109,9 @@ describe("a cache of some namespaces", () => {
     asked = [];
     expect(await cache.get(ConfigMap, { namespace: "home", name: "settings" })).toBeDefined();
     expect(asked).toEqual([]);
-    expect(await after(cache.get(ConfigMap, { namespace: "other", name: "settings" }))).toBeDefined();
+    expect(
+      await after(cache.get(ConfigMap, { namespace: "other", name: "settings" })),
+    ).toBeDefined();
     expect(asked).toEqual(["get ConfigMap in other"]);
   });
 
@@ -160,7 +171,11 @@ describe("a cache of some namespaces", () => {
     await after(cache.synced());
     expect(await cache.list(Pod, { namespace: "home", labels: { app: "web" } })).toHaveLength(1);
 
-    await fake.mergePatch(Pod, { namespace: "home", name: "a" }, { metadata: { labels: { app: "mail" } } });
+    await fake.mergePatch(
+      Pod,
+      { namespace: "home", name: "a" },
+      { metadata: { labels: { app: "mail" } } },
+    );
     await clock.advance(100);
     expect(told.at(-1)).toBe("deleted Pod home/a");
     // a list without the labels goes to the server
@@ -179,7 +194,9 @@ describe("a cache of some namespaces", () => {
 
     expect(cache.health().synced).toBe(true);
     expect(await cache.get(ConfigMap, { namespace: "open", name: "settings" })).toBeDefined();
-    await expect(after(cache.get(ConfigMap, { namespace: "closed", name: "settings" }))).rejects.toMatchObject({ code: "forbidden" });
+    await expect(
+      after(cache.get(ConfigMap, { namespace: "closed", name: "settings" })),
+    ).rejects.toMatchObject({ code: "forbidden" });
 
     closed.clear();
     await clock.advance(30_000);

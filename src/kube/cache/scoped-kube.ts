@@ -52,7 +52,8 @@ export function createScopedKube(options: ScopedKubeOptions): CachedKube {
       onChange(kind, change);
     },
   });
-  const holder = (kind: Kind, namespace: string | undefined): CachedKube => homes.holder(kind, namespace) ?? wide;
+  const holder = (kind: Kind, namespace: string | undefined): CachedKube =>
+    homes.holder(kind, namespace) ?? wide;
   /** The same, after the first list of the home has ended. */
   const reader = async (kind: Kind, namespace: string | undefined): Promise<CachedKube> => {
     await homes.holder(kind, namespace)?.looked();
@@ -60,11 +61,13 @@ export function createScopedKube(options: ScopedKubeOptions): CachedKube {
   };
   return {
     get: async (kind, key) => (await reader(kind, key.namespace)).get(kind, key),
-    list: async (kind, selection) => (await reader(kind, selection?.namespace)).list(kind, selection),
+    list: async (kind, selection) =>
+      (await reader(kind, selection?.namespace)).list(kind, selection),
     create: (kind, object) => holder(kind, object.metadata.namespace).create(kind, object),
     update: (kind, object) => holder(kind, object.metadata.namespace).update(kind, object),
     apply: (kind, object, how) => holder(kind, object.metadata.namespace).apply(kind, object, how),
-    mergePatch: (kind, key, patch, how) => holder(kind, key.namespace).mergePatch(kind, key, patch, how),
+    mergePatch: (kind, key, patch, how) =>
+      holder(kind, key.namespace).mergePatch(kind, key, patch, how),
     delete: (kind, key, how) => holder(kind, key.namespace).delete(kind, key, how),
     watch: (kind, how) => kube.watch(kind, how),
     listForWatch: (kind, how) => kube.listForWatch(kind, how),
@@ -107,7 +110,11 @@ function createHomes({ inHomes, onRecovered, ...options }: ScopedKubeOptions): H
 
   const follow = (namespace: string): Home => {
     const kinds = inHomes(namespace).map((each) => ({ ...each, namespace }));
-    const made: Home = { names: new Set(), cache: createCachedKube({ ...options, kinds }), over: new AbortController() };
+    const made: Home = {
+      names: new Set(),
+      cache: createCachedKube({ ...options, kinds }),
+      over: new AbortController(),
+    };
     homes.set(namespace, made);
     made.cache.start(made.over.signal);
     void tellRecovery(made, () => onRecovered(namespace));
@@ -125,7 +132,8 @@ function createHomes({ inHomes, onRecovered, ...options }: ScopedKubeOptions): H
       known?.names.delete(name);
       if (known?.names.size === 0) forget(namespace, known);
     },
-    holder: (kind, namespace) => (held.some((each) => isSameKind(each, kind)) ? homes.get(namespace ?? "")?.cache : undefined),
+    holder: (kind, namespace) =>
+      held.some((each) => isSameKind(each, kind)) ? homes.get(namespace ?? "")?.cache : undefined,
     looked: () => Promise.all([...homes.values()].map(({ cache }) => cache.looked())),
     health: () => [...homes.values()].flatMap(({ cache }) => cache.health().kinds),
     end: () => {

@@ -5,7 +5,11 @@ import type { KubeObject } from "../object.ts";
 import { isSelected } from "../objects/selection.ts";
 import { createObjectStore } from "./store.ts";
 
-const object = (namespace: string, name: string, extra: Partial<KubeObject["metadata"]> = {}): KubeObject => ({
+const object = (
+  namespace: string,
+  name: string,
+  extra: Partial<KubeObject["metadata"]> = {},
+): KubeObject => ({
   apiVersion: "v1",
   kind: "Pod",
   metadata: { namespace, name, uid: `${name}-1`, resourceVersion: "1", ...extra },
@@ -32,14 +36,18 @@ describe("the store", () => {
       },
     };
     const [store, plain] = [createObjectStore([], [index]), createObjectStore()];
-    const keyed = (namespace: string, name: string, key: string) => object(namespace, name, { annotations: { key }, resourceVersion: key });
+    const keyed = (namespace: string, name: string, key: string) =>
+      object(namespace, name, { annotations: { key }, resourceVersion: key });
     for (const each of [store, plain]) {
       for (let n = 0; n < 100; n += 1) each.put(keyed("a", `x${n}`, String(n)));
-      for (const more of [keyed("a", "x1", "7"), keyed("b", "y", "7"), object("a", "z")]) each.put(more);
+      for (const more of [keyed("a", "x1", "7"), keyed("b", "y", "7"), object("a", "z")])
+        each.put(more);
       each.remove({ namespace: "a", name: "x2" });
     }
     const find = (from: typeof store) =>
-      ["7", "1", "2"].map((key) => from.list({ namespace: "a", indexed: { index, key } }).map(({ metadata }) => metadata.name));
+      ["7", "1", "2"].map((key) =>
+        from.list({ namespace: "a", indexed: { index, key } }).map(({ metadata }) => metadata.name),
+      );
     reads = 0;
 
     expect(find(store)).toEqual([["x7", "x1"], [], []]);
@@ -71,37 +79,53 @@ describe("the store", () => {
 
   test("After any sequence of changes, every selection finds exactly the matching objects", () => {
     const letter = fc.constantFrom("a", "b", "c");
-    const meta = fc.record({ namespace: letter, name: letter, app: fc.option(letter), tier: fc.option(letter), owner: fc.option(letter) });
+    const meta = fc.record({
+      namespace: letter,
+      name: letter,
+      app: fc.option(letter),
+      tier: fc.option(letter),
+      owner: fc.option(letter),
+    });
     const act = fc.record({ remove: fc.boolean(), meta });
     const selectionOf = fc.record<ListSelection>(
-      { namespace: letter, ownerUid: letter, labels: fc.dictionary(fc.constantFrom("app", "tier"), letter) },
+      {
+        namespace: letter,
+        ownerUid: letter,
+        labels: fc.dictionary(fc.constantFrom("app", "tier"), letter),
+      },
       { requiredKeys: [] },
     );
     fc.assert(
-      fc.property(fc.array(act, { maxLength: 30 }), fc.array(selectionOf, { maxLength: 5 }), (acts, selections) => {
-        const store = createObjectStore(["app"]);
-        const model = new Map<string, KubeObject>();
-        for (const [version, { remove, meta }] of acts.entries()) {
-          const { namespace, name, app, tier, owner } = meta;
-          const each = object(namespace, name, {
-            resourceVersion: String(version),
-            labels: { ...(app === null ? {} : { app }), ...(tier === null ? {} : { tier }) },
-            ...(owner === null ? {} : { ownerReferences: [{ apiVersion: "v1", kind: "Node", name: "o", uid: owner }] }),
-          });
-          if (remove) {
-            store.remove({ namespace, name });
-            model.delete(`${namespace}/${name}`);
-          } else {
-            store.put(each);
-            model.set(`${namespace}/${name}`, each);
+      fc.property(
+        fc.array(act, { maxLength: 30 }),
+        fc.array(selectionOf, { maxLength: 5 }),
+        (acts, selections) => {
+          const store = createObjectStore(["app"]);
+          const model = new Map<string, KubeObject>();
+          for (const [version, { remove, meta }] of acts.entries()) {
+            const { namespace, name, app, tier, owner } = meta;
+            const each = object(namespace, name, {
+              resourceVersion: String(version),
+              labels: { ...(app === null ? {} : { app }), ...(tier === null ? {} : { tier }) },
+              ...(owner === null
+                ? {}
+                : { ownerReferences: [{ apiVersion: "v1", kind: "Node", name: "o", uid: owner }] }),
+            });
+            if (remove) {
+              store.remove({ namespace, name });
+              model.delete(`${namespace}/${name}`);
+            } else {
+              store.put(each);
+              model.set(`${namespace}/${name}`, each);
+            }
           }
-        }
-        expect(store.size).toBe(model.size);
-        for (const selection of [{}, ...selections]) {
-          const wanted = [...model.values()].filter((each) => isSelected(each, selection));
-          expect(new Set(store.list(selection))).toEqual(new Set(wanted));
-        }
-      }),
+          expect(store.size).toBe(model.size);
+          for (const selection of [{}, ...selections]) {
+            const wanted = [...model.values()].filter((each) => isSelected(each, selection));
+            expect(new Set(store.list(selection))).toEqual(new Set(wanted));
+          }
+        },
+      ),
     );
   });
 });

@@ -38,21 +38,27 @@ export function createObjectStore<T extends KubeObject>(
   const indexes = createIndexes<T>(labelKeys, more);
   let size = 0;
 
-  const get = (key: ObjectKey): T | undefined => byNamespace.get(key.namespace ?? "")?.get(key.name);
+  const get = (key: ObjectKey): T | undefined =>
+    byNamespace.get(key.namespace ?? "")?.get(key.name);
 
   function* values(): Generator<T> {
     for (const names of byNamespace.values()) yield* names.values();
   }
 
   const allIn = (namespace: string | undefined): T[] =>
-    namespace === undefined ? [...byNamespace.keys()].flatMap(allIn) : [...(byNamespace.get(namespace)?.values() ?? [])];
+    namespace === undefined
+      ? [...byNamespace.keys()].flatMap(allIn)
+      : [...(byNamespace.get(namespace)?.values() ?? [])];
 
   /** The smallest indexed set that contains all matching objects. */
   const candidates = (selection: ListSelection): Iterable<T> => {
     if (selection.ownerUid !== undefined) return indexes.ownedBy(selection.ownerUid);
-    const best = (selection.indexed && indexes.withKey(selection.indexed)) ?? indexes.labelled(selection.labels ?? {});
+    const best =
+      (selection.indexed && indexes.withKey(selection.indexed)) ??
+      indexes.labelled(selection.labels ?? {});
     if (best?.size === 0) return best;
-    const names = selection.namespace === undefined ? undefined : byNamespace.get(selection.namespace);
+    const names =
+      selection.namespace === undefined ? undefined : byNamespace.get(selection.namespace);
     if (selection.namespace !== undefined && names === undefined) return [];
     if (best !== undefined && (names === undefined || best.size <= names.size)) return best;
     return names?.values() ?? values();
@@ -114,10 +120,15 @@ interface Indexes<T extends KubeObject> {
   labelled(labels: Readonly<Record<string, string>>): ReadonlySet<T> | undefined;
 }
 
-function createIndexes<T extends KubeObject>(labelKeys: readonly string[], more: readonly ObjectIndex[]): Indexes<T> {
+function createIndexes<T extends KubeObject>(
+  labelKeys: readonly string[],
+  more: readonly ObjectIndex[],
+): Indexes<T> {
   const byOwner = new Map<string, Set<T>>();
   const byLabel = new Map<string, Map<string, Set<T>>>(labelKeys.map((key) => [key, new Map()]));
-  const byIndex = new Map<ObjectIndex, Map<string, Set<T>>>(more.map((index) => [index, new Map()]));
+  const byIndex = new Map<ObjectIndex, Map<string, Set<T>>>(
+    more.map((index) => [index, new Map()]),
+  );
   const none: ReadonlySet<T> = new Set();
   const change = (to: typeof addTo<T>, object: T): void => {
     for (const owner of object.metadata.ownerReferences ?? []) to(byOwner, owner.uid, object);
@@ -134,7 +145,8 @@ function createIndexes<T extends KubeObject>(labelKeys: readonly string[], more:
     add: (object) => change(addTo, object),
     remove: (object) => change(removeFrom, object),
     ownedBy: (uid) => byOwner.get(uid) ?? none,
-    withKey: ({ index, key }) => byIndex.get(index)?.get(key) ?? (byIndex.has(index) ? none : undefined),
+    withKey: ({ index, key }) =>
+      byIndex.get(index)?.get(key) ?? (byIndex.has(index) ? none : undefined),
     labelled: (labels) => {
       let best: ReadonlySet<T> | undefined;
       for (const [key, value] of Object.entries(labels)) {

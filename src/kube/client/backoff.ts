@@ -13,6 +13,10 @@ export interface Backoff {
  *
  * @example backoffMs({ firstMs: 200, longestMs: 60_000, jitter: 0.5 }, 2, Math.random()) // from 400 to 800
  */
-export function backoffMs({ firstMs, longestMs, jitter }: Backoff, failures: number, random: number): number {
+export function backoffMs(
+  { firstMs, longestMs, jitter }: Backoff,
+  failures: number,
+  random: number,
+): number {
   return Math.round(Math.min(firstMs * 2 ** failures, longestMs) * (1 - jitter * random));
 }

@@ -25,12 +25,16 @@ export interface ConnectionPool {
  *
  * @example const agent = await createConnectionPool(credentials, 16).agent();
  */
-export function createConnectionPool(credentials: ClusterCredentials, maxSockets = Number.POSITIVE_INFINITY): ConnectionPool {
+export function createConnectionPool(
+  credentials: ClusterCredentials,
+  maxSockets = Number.POSITIVE_INFINITY,
+): ConnectionPool {
   let current: { readonly agent: http.Agent; readonly builtFor: TlsOptions } | undefined;
   return {
     agent: async () => {
       const builtFor = await credentials.tls();
-      if (current?.builtFor !== builtFor) current = { agent: newAgent(credentials, builtFor, maxSockets), builtFor };
+      if (current?.builtFor !== builtFor)
+        current = { agent: newAgent(credentials, builtFor, maxSockets), builtFor };
       return current.agent;
     },
     close: () => current?.agent.destroy(),
@@ -42,8 +46,12 @@ export function createConnectionPool(credentials: ClusterCredentials, maxSockets
  *
  * @example const headers = { accept: "application/json", ...(await identityHeaders(credentials)) };
  */
-export async function identityHeaders(credentials: ClusterCredentials): Promise<http.OutgoingHttpHeaders> {
-  const repeated = Object.entries(credentials.repeatedHeaders ?? {}).map(([name, values]): [string, string[]] => [name, [...values]]);
+export async function identityHeaders(
+  credentials: ClusterCredentials,
+): Promise<http.OutgoingHttpHeaders> {
+  const repeated = Object.entries(credentials.repeatedHeaders ?? {}).map(
+    ([name, values]): [string, string[]] => [name, [...values]],
+  );
   return { ...Object.fromEntries(repeated), ...(await credentials.headers()) };
 }
 
@@ -52,7 +60,10 @@ export async function identityHeaders(credentials: ClusterCredentials): Promise<
  *
  * @example withoutCredentials("refused: Bearer 1234", { authorization: "Bearer 1234" }) // "refused: [redacted]"
  */
-export function withoutCredentials(text: string, { authorization }: http.OutgoingHttpHeaders): string {
+export function withoutCredentials(
+  text: string,
+  { authorization }: http.OutgoingHttpHeaders,
+): string {
   if (authorization === undefined || authorization === "") return text;
   const secret = authorization.slice(authorization.indexOf(" ") + 1);
   const told = text.replaceAll(authorization, "[redacted]");
@@ -65,33 +76,57 @@ export function withoutCredentials(text: string, { authorization }: http.Outgoin
  *
  * @example throw noAnswer("get Pod default/web", credentials, new Error("socket hang up"));
  */
-export function noAnswer(what: string, { server, proxyUrl }: ClusterCredentials, error: unknown): KubeError {
+export function noAnswer(
+  what: string,
+  { server, proxyUrl }: ClusterCredentials,
+  error: unknown,
+): KubeError {
   if (proxyUrl === undefined)
-    return new KubeError("unreachable", `Cannot ${what}: no answer from ${server}: ${reasonOf(error)}`, { cause: error });
+    return new KubeError(
+      "unreachable",
+      `Cannot ${what}: no answer from ${server}: ${reasonOf(error)}`,
+      { cause: error },
+    );
   const { protocol, host } = new URL(proxyUrl);
   // errors of proxy clients contain the proxy's URL or options
   const reason = reasonOf(error).replaceAll(/\/\/[^/\s]*@/g, "//");
-  const cause = Object.assign(new Error(reason), { code: (error as NodeJS.ErrnoException).code ?? "proxyFailed" });
-  return new KubeError("unreachable", `Cannot ${what}: no answer from ${server} through the proxy ${protocol}//${host}: ${reason}`, {
-    cause,
+  const cause = Object.assign(new Error(reason), {
+    code: (error as NodeJS.ErrnoException).code ?? "proxyFailed",
   });
+  return new KubeError(
+    "unreachable",
+    `Cannot ${what}: no answer from ${server} through the proxy ${protocol}//${host}: ${reason}`,
+    {
+      cause,
+    },
+  );
 }
 
 /** If several addresses fail, the resulting error has no message. */
 function reasonOf(error: unknown): string {
-  const { message, errors, code } = error as { message?: string; errors?: unknown[]; code?: string };
+  const { message, errors, code } = error as {
+    message?: string;
+    errors?: unknown[];
+    code?: string;
+  };
   if (message !== undefined && message !== "") return message;
   return errors?.map(reasonOf).join(", ") ?? code ?? String(error);
 }
 
-function newAgent({ server, proxyUrl }: ClusterCredentials, tls: TlsOptions, maxSockets: number): http.Agent {
+function newAgent(
+  { server, proxyUrl }: ClusterCredentials,
+  tls: TlsOptions,
+  maxSockets: number,
+): http.Agent {
   const proxy = proxyUrl === undefined ? undefined : new URL(checkedProxy(proxyUrl, "proxyUrl"));
   const isSocks = proxy?.protocol.startsWith("socks") === true;
   const common = {
     keepAlive: true,
     maxSockets,
     timeout: keepAliveMs,
-    ...(proxy === undefined || isSocks ? {} : { proxyEnv: { HTTP_PROXY: proxy.href, HTTPS_PROXY: proxy.href } }),
+    ...(proxy === undefined || isSocks
+      ? {}
+      : { proxyEnv: { HTTP_PROXY: proxy.href, HTTPS_PROXY: proxy.href } }),
   };
   const { servername, rejectUnauthorized } = tls;
   const agent = server.startsWith("http:")
@@ -109,9 +144,16 @@ function newAgent({ server, proxyUrl }: ClusterCredentials, tls: TlsOptions, max
 
 /** Trusts what kubectl trusts: each given certificate, also if it is no root, and without any the system's store. */
 function secureContextOf({ ca, cert, key }: TlsOptions, server: string): SecureContext {
-  const trusted = ca || [...new Set([...getCACertificates("default"), ...getCACertificates("system")])];
+  const trusted = ca || [
+    ...new Set([...getCACertificates("default"), ...getCACertificates("system")]),
+  ];
   try {
-    return createSecureContext({ ca: trusted, allowPartialTrustChain: true, ...(cert ? { cert } : {}), ...(key ? { key } : {}) });
+    return createSecureContext({
+      ca: trusted,
+      allowPartialTrustChain: true,
+      ...(cert ? { cert } : {}),
+      ...(key ? { key } : {}),
+    });
   } catch (cause) {
     throw new ConfigurationError(
       `Cannot use the client certificate for ${server} (${reasonOf(cause)}): set a certificate and its key in PEM format.`,
@@ -129,7 +171,10 @@ function connectThroughSocks(agent: http.Agent, proxy: URL): void {
       command: "connect",
       proxy: {
         ...{ type: 5, host: withoutBrackets(proxy.hostname), port: Number(proxy.port || 1080) },
-        ...{ userId: decodeURIComponent(proxy.username), password: decodeURIComponent(proxy.password) },
+        ...{
+          userId: decodeURIComponent(proxy.username),
+          password: decodeURIComponent(proxy.password),
+        },
       },
       destination: { host: options.host ?? "", port: Number(options.port) },
       timeout: Math.min(connectTimeoutMs, options.timeout ?? connectTimeoutMs),

@@ -11,7 +11,11 @@ export type DeleteOutcome<T extends KubeObject> =
 
 /** A `Kube` that also reports the outcome of a delete, for a cache that reflects its own writes immediately. */
 export interface DeleteTeller {
-  deleteAndTell<T extends KubeObject>(kind: Kind<T>, key: ObjectKey, options?: DeleteOptions): Promise<DeleteOutcome<T>>;
+  deleteAndTell<T extends KubeObject>(
+    kind: Kind<T>,
+    key: ObjectKey,
+    options?: DeleteOptions,
+  ): Promise<DeleteOutcome<T>>;
 }
 
 /**

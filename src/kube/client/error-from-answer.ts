@@ -5,7 +5,12 @@ import { KubeError, type KubeErrorCode, type KubeStatus } from "../kube-error.ts
  *
  * @example throw errorFromAnswer("get Pod default/web", 503, "the server is going down", "5"); // code "serverError", 5 s
  */
-export function errorFromAnswer(what: string, httpStatus: number, text: string, retryAfter?: string | string[]): KubeError {
+export function errorFromAnswer(
+  what: string,
+  httpStatus: number,
+  text: string,
+  retryAfter?: string | string[],
+): KubeError {
   const status = parseStatus(text);
   const seconds = retryAfterSeconds(retryAfter) ?? status?.details?.retryAfterSeconds;
   // a body that is not a Status may be a proxy's page: its beginning is enough to recognize it
@@ -44,7 +49,9 @@ export function codeOf(httpStatus: number, status?: KubeStatus): KubeErrorCode {
 function parseStatus(text: string): KubeStatus | undefined {
   try {
     const value = JSON.parse(text) as unknown;
-    return typeof value === "object" && value !== null && (value as KubeStatus).kind === "Status" ? value : undefined;
+    return typeof value === "object" && value !== null && (value as KubeStatus).kind === "Status"
+      ? value
+      : undefined;
   } catch {
     return undefined;
   }

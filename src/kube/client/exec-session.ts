@@ -8,7 +8,13 @@ import { type Clock, systemClock } from "../clock.ts";
 import type { ClusterCredentials } from "../credentials/cluster-credentials.ts";
 import { withRenewedCredentials } from "../credentials/renew-credentials.ts";
 import { KubeError } from "../kube-error.ts";
-import { type ConnectionPool, createConnectionPool, identityHeaders, noAnswer, withoutCredentials } from "./connections.ts";
+import {
+  type ConnectionPool,
+  createConnectionPool,
+  identityHeaders,
+  noAnswer,
+  withoutCredentials,
+} from "./connections.ts";
 import { errorFromAnswer } from "./error-from-answer.ts";
 
 /** A command for a container, and the receivers of its output. */
@@ -54,13 +60,17 @@ const pingMs = 5000;
  * const session = createExecSessions(credentials)({ ...where, command: ["cat"], input: "open", onStdout: console.log, onStderr: console.log });
  * session.write("hello\n");
  */
-export function createExecSessions(credentials: ClusterCredentials, clock: Clock = systemClock): (request: ExecRequest) => ExecSession {
+export function createExecSessions(
+  credentials: ClusterCredentials,
+  clock: Clock = systemClock,
+): (request: ExecRequest) => ExecSession {
   const pool = createConnectionPool(credentials);
   return (request) => {
     const stdin = new Transform({
       readableObjectMode: true,
       transform: (bytes: Buffer, _encoding, done) => {
-        for (let at = 0; at < bytes.length; at += chunkBytes) stdin.push(bytes.subarray(at, at + chunkBytes));
+        for (let at = 0; at < bytes.length; at += chunkBytes)
+          stdin.push(bytes.subarray(at, at + chunkBytes));
         done();
       },
     });
@@ -79,13 +89,21 @@ export function createExecSessions(credentials: ClusterCredentials, clock: Clock
 async function run(
   request: ExecRequest,
   stdin: Readable | null,
-  { credentials, pool, clock }: { credentials: ClusterCredentials; pool: ConnectionPool; clock: Clock },
+  {
+    credentials,
+    pool,
+    clock,
+  }: { credentials: ClusterCredentials; pool: ConnectionPool; clock: Clock },
 ): Promise<number> {
-  const [ws, { Exec, KubeConfig }] = await Promise.all([import("ws"), import("../credentials/client-library.ts")]);
+  const [ws, { Exec, KubeConfig }] = await Promise.all([
+    import("ws"),
+    import("../credentials/client-library.ts"),
+  ]);
   const [agent, headers] = [await pool.agent(), await identityHeaders(credentials)];
   const { namespace, pod, container, command, signal } = request;
   const what = `exec in Pod ${namespace}/${pod}`;
-  const canceled = () => new KubeError("aborted", `${what} was canceled`, { cause: signal?.reason });
+  const canceled = () =>
+    new KubeError("aborted", `${what} was canceled`, { cause: signal?.reason });
   if (signal?.aborted === true) throw canceled();
   const { promise: ended, resolve, reject } = Promise.withResolvers<V1Status>();
   const onAbort = (): void => reject(canceled());
@@ -93,13 +111,31 @@ async function run(
   let connection: WebSocket | undefined;
   // client-node's own connection hides why the server refuses, cannot be canceled, and loses the output if the protocol cannot end the input
   const connect: WebSocketInterface["connect"] = (path, _onText, onMessage) => {
-    const protocols = request.input === "ending" ? ["v5.channel.k8s.io"] : ["v5.channel.k8s.io", "v4.channel.k8s.io"];
-    const socket = new ws.WebSocket(credentials.server + path, protocols, { agent, headers, handshakeTimeout, perMessageDeflate: false });
+    const protocols =
+      request.input === "ending"
+        ? ["v5.channel.k8s.io"]
+        : ["v5.channel.k8s.io", "v4.channel.k8s.io"];
+    const socket = new ws.WebSocket(credentials.server + path, protocols, {
+      agent,
+      headers,
+      handshakeTimeout,
+      perMessageDeflate: false,
+    });
     connection = socket;
     keepAlive(socket, clock);
-    socket.on("unexpected-response", (_request, response) => void refusal(what, response, headers).then(reject));
+    socket.on(
+      "unexpected-response",
+      (_request, response) => void refusal(what, response, headers).then(reject),
+    );
     socket.on("error", (error) => reject(noAnswer(what, credentials, error)));
-    socket.on("close", () => reject(new KubeError("unreachable", `Cannot ${what}: the connection closed before the command exited`)));
+    socket.on("close", () =>
+      reject(
+        new KubeError(
+          "unreachable",
+          `Cannot ${what}: the connection closed before the command exited`,
+        ),
+      ),
+    );
     socket.on("message", (message) => {
       try {
         // client-node throws for other channels than output, errors and status
@@ -118,7 +154,17 @@ async function run(
   };
   const [stdout, stderr] = [sinkOf(request.onStdout, pauseFor), sinkOf(request.onStderr, pauseFor)];
   new Exec(new KubeConfig(), { connect })
-    .exec(encodeURIComponent(namespace), encodeURIComponent(pod), container, [...command], stdout, stderr, stdin, false, resolve)
+    .exec(
+      encodeURIComponent(namespace),
+      encodeURIComponent(pod),
+      container,
+      [...command],
+      stdout,
+      stderr,
+      stdin,
+      false,
+      resolve,
+    )
     .catch(reject);
   try {
     return exitCodeOf(what, await ended);
@@ -149,7 +195,10 @@ function paced(socket: WebSocket, stdin: Readable | null): WebSocket {
   return socket;
 }
 
-function sinkOf(receive: ExecRequest["onStdout"], pauseFor: (delivery: Promise<unknown>) => void): Writable {
+function sinkOf(
+  receive: ExecRequest["onStdout"],
+  pauseFor: (delivery: Promise<unknown>) => void,
+): Writable {
   const sink = new Writable({
     write: (chunk: Buffer, _encoding, done) => {
       const delivery = receive(chunk);
@@ -162,10 +211,21 @@ function sinkOf(receive: ExecRequest["onStdout"], pauseFor: (delivery: Promise<u
   return sink;
 }
 
-async function refusal(what: string, response: IncomingMessage, headers: OutgoingHttpHeaders): Promise<KubeError> {
+async function refusal(
+  what: string,
+  response: IncomingMessage,
+  headers: OutgoingHttpHeaders,
+): Promise<KubeError> {
   const httpStatus = response.statusCode ?? 0;
-  const cause = errorFromAnswer(what, httpStatus, withoutCredentials(await text(response).catch(() => ""), headers));
-  return new KubeError("unreachable", cause.message, { httpStatus, ...(cause.status === undefined ? {} : { status: cause.status }) });
+  const cause = errorFromAnswer(
+    what,
+    httpStatus,
+    withoutCredentials(await text(response).catch(() => ""), headers),
+  );
+  return new KubeError("unreachable", cause.message, {
+    httpStatus,
+    ...(cause.status === undefined ? {} : { status: cause.status }),
+  });
 }
 
 /** @throws KubeError for a failure without an exit code, such as a program that the container lacks */
@@ -173,5 +233,9 @@ function exitCodeOf(what: string, status: V1Status): number {
   if (status.status === "Success") return 0;
   const code = status.details?.causes?.find((cause) => cause.reason === "ExitCode")?.message ?? "";
   if (/^-?\d+$/.test(code)) return Number(code);
-  throw new KubeError("unreachable", `Cannot ${what}: ${status.message ?? "the command failed without an exit code"}`, { status });
+  throw new KubeError(
+    "unreachable",
+    `Cannot ${what}: ${status.message ?? "the command failed without an exit code"}`,
+    { status },
+  );
 }

@@ -19,9 +19,18 @@ export function resourceName(kind: Kind): string {
  * explainFailure("list", Node, undefined, new KubeError("forbidden", "forbidden"))
  * // 'Not allowed to list nodes: give this user a role with the verb "list" on nodes.'
  */
-export function explainFailure(verb: "list" | "watch", kind: Kind, namespace: string | undefined, error: KubeError): string {
+export function explainFailure(
+  verb: "list" | "watch",
+  kind: Kind,
+  namespace: string | undefined,
+  error: KubeError,
+): string {
   const resource = resourceName(kind);
-  const where = !kind.namespaced ? "" : namespace === undefined ? " in all namespaces" : ` in the namespace ${namespace}`;
+  const where = !kind.namespaced
+    ? ""
+    : namespace === undefined
+      ? " in all namespaces"
+      : ` in the namespace ${namespace}`;
   switch (error.code) {
     case "forbidden":
       return `Not allowed to ${verb} ${resource}${where}: give this user a role with the verb "${verb}" on ${resource}.`;

@@ -24,7 +24,8 @@ export async function httpDelete<T extends KubeObject>(
     kind: "DeleteOptions",
     propagationPolicy,
     gracePeriodSeconds,
-    preconditions: uid === undefined && resourceVersion === undefined ? undefined : { uid, resourceVersion },
+    preconditions:
+      uid === undefined && resourceVersion === undefined ? undefined : { uid, resourceVersion },
   };
   const request = {
     method: "DELETE" as const,
@@ -45,7 +46,9 @@ function outcomeOf<T extends KubeObject>(kind: Kind<T>, answer: KubeStatus | T):
   if ("metadata" in answer && answer.kind !== "Status") {
     const object = cleanObject(kind, answer);
     if (object.metadata.deletionTimestamp !== undefined) return { type: "terminating", object };
-    return object.metadata.uid === undefined ? { type: "gone" } : { type: "gone", uid: object.metadata.uid };
+    return object.metadata.uid === undefined
+      ? { type: "gone" }
+      : { type: "gone", uid: object.metadata.uid };
   }
   const uid = (answer as KubeStatus).details?.uid;
   return uid === undefined ? { type: "gone" } : { type: "gone", uid };

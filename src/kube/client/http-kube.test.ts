@@ -47,7 +47,9 @@ function kubeOf(options: Partial<HttpKubeOptions> = {}): HttpKube {
 }
 
 const web = { namespace: "default", name: "web" };
-const pod = (extra: object = {}) => ({ metadata: { ...web, uid: "u1", resourceVersion: "5", ...extra } });
+const pod = (extra: object = {}) => ({
+  metadata: { ...web, uid: "u1", resourceVersion: "5", ...extra },
+});
 
 /** Waits until there is a timer, and advances the clock to it. */
 async function nextTimer(): Promise<void> {
@@ -66,7 +68,10 @@ async function failure(promise: Promise<unknown>): Promise<KubeError> {
   throw new Error("It did not fail");
 }
 
-async function collect(events: AsyncIterable<WatchEvent<Pod>>, into: WatchEvent<Pod>[]): Promise<void> {
+async function collect(
+  events: AsyncIterable<WatchEvent<Pod>>,
+  into: WatchEvent<Pod>[],
+): Promise<void> {
   for await (const event of events) into.push(event);
 }
 
@@ -75,7 +80,10 @@ describe("reading", () => {
     api.once((_request, response) =>
       sendJson(
         response,
-        pod({ managedFields: [{ manager: "x" }], annotations: { "kubectl.kubernetes.io/last-applied-configuration": "{}", kept: "yes" } }),
+        pod({
+          managedFields: [{ manager: "x" }],
+          annotations: { "kubectl.kubernetes.io/last-applied-configuration": "{}", kept: "yes" },
+        }),
       ),
     );
     const object = await kubeOf().get(Pod, web);
@@ -84,13 +92,18 @@ describe("reading", () => {
       kind: "Pod",
       metadata: { ...web, uid: "u1", resourceVersion: "5", annotations: { kept: "yes" } },
     });
-    expect(api.requests[0]).toMatchObject({ method: "GET", path: "/api/v1/namespaces/default/pods/web" });
+    expect(api.requests[0]).toMatchObject({
+      method: "GET",
+      path: "/api/v1/namespaces/default/pods/web",
+    });
     expect(api.requests[0]?.headers["user-agent"]).toBe("test/1");
     expect(seen).toEqual([{ verb: "get", kind: "Pod", code: "200", seconds: 0 }]);
   });
 
   test("An absent object is undefined, but an unknown kind is an error", async () => {
-    api.once((_request, response) => sendStatus(response, 404, { reason: "NotFound", details: { name: "web", kind: "pods" } }));
+    api.once((_request, response) =>
+      sendStatus(response, 404, { reason: "NotFound", details: { name: "web", kind: "pods" } }),
+    );
     api.once((_request, response) => response.writeHead(404).end("404 page not found\n"));
     const kube = kubeOf();
     expect(await kube.get(Pod, web)).toBeUndefined();
@@ -101,10 +114,20 @@ describe("reading", () => {
   });
 
   test("A list is read in pages and filtered by labels on the server and by owner on the client", async () => {
-    const owned = pod({ ownerReferences: [{ apiVersion: "v1", kind: "Node", name: "n", uid: "o1" }] });
-    api.once((_request, response) => sendJson(response, { metadata: { resourceVersion: "9", continue: "t1" }, items: [owned] }));
-    api.once((_request, response) => sendJson(response, { metadata: { resourceVersion: "9" }, items: [pod({ name: "other" })] }));
-    const found = await kubeOf().list(Pod, { namespace: "default", labels: { app: "a", tier: "b" }, ownerUid: "o1" });
+    const owned = pod({
+      ownerReferences: [{ apiVersion: "v1", kind: "Node", name: "n", uid: "o1" }],
+    });
+    api.once((_request, response) =>
+      sendJson(response, { metadata: { resourceVersion: "9", continue: "t1" }, items: [owned] }),
+    );
+    api.once((_request, response) =>
+      sendJson(response, { metadata: { resourceVersion: "9" }, items: [pod({ name: "other" })] }),
+    );
+    const found = await kubeOf().list(Pod, {
+      namespace: "default",
+      labels: { app: "a", tier: "b" },
+      ownerUid: "o1",
+    });
     expect(found.map((each) => [each.kind, each.metadata.name])).toEqual([["Pod", "web"]]);
     expect(api.requests.map((each) => Object.fromEntries(each.query))).toEqual([
       { limit: "500", labelSelector: "app=a,tier=b" },
@@ -113,9 +136,16 @@ describe("reading", () => {
   });
 
   test("A list whose version is compacted between two pages is read again in one request", async () => {
-    api.once((_request, response) => sendJson(response, { metadata: { resourceVersion: "9", continue: "t1" }, items: [pod()] }));
+    api.once((_request, response) =>
+      sendJson(response, { metadata: { resourceVersion: "9", continue: "t1" }, items: [pod()] }),
+    );
     api.once((_request, response) => sendStatus(response, 410, { reason: "Expired" }));
-    api.once((_request, response) => sendJson(response, { metadata: { resourceVersion: "12" }, items: [pod(), pod({ name: "b" })] }));
+    api.once((_request, response) =>
+      sendJson(response, {
+        metadata: { resourceVersion: "12" },
+        items: [pod(), pod({ name: "b" })],
+      }),
+    );
     const { items, resourceVersion } = await kubeOf().listForWatch(Pod);
     expect([items.length, resourceVersion]).toEqual([2, "12"]);
     expect(api.requests[2]?.query.has("limit")).toBe(false);
@@ -132,7 +162,10 @@ describe("reading", () => {
 
   test("A server behind a path prefix is reachable", async () => {
     api.once((_request, response) => sendJson(response, { metadata: {} }));
-    await kubeOf({ credentials: plainCredentials(`${api.credentials.server}/clusters/c1`) }).get(Node, { name: "n" });
+    await kubeOf({ credentials: plainCredentials(`${api.credentials.server}/clusters/c1`) }).get(
+      Node,
+      { name: "n" },
+    );
     expect(api.requests[0]?.path).toBe("/clusters/c1/api/v1/nodes/n");
   });
 });
@@ -171,7 +204,9 @@ describe("trying again", () => {
   });
 
   test("A read fails after four attempts with the server's message", async () => {
-    api.answer((_request, response) => sendStatus(response, 503, { message: "apiserver is shutting down" }));
+    api.answer((_request, response) =>
+      sendStatus(response, 503, { message: "apiserver is shutting down" }),
+    );
     const failed = failure(kubeOf().list(Pod, { namespace: "default" }));
     for (let attempt = 1; attempt < 4; attempt++) {
       await nextTimer();
@@ -186,18 +221,24 @@ describe("trying again", () => {
 
   test("A request fails if the server requests a long delay", async () => {
     api.answer((_request, response) => sendStatus(response, 429, { retryAfter: "60" }));
-    expect(await failure(kubeOf().get(Pod, web))).toMatchObject({ code: "tooManyRequests", retryAfterSeconds: 60 });
+    expect(await failure(kubeOf().get(Pod, web))).toMatchObject({
+      code: "tooManyRequests",
+      retryAfterSeconds: 60,
+    });
     expect(api.requests).toHaveLength(1);
   });
 
   test("A write is not retried after 500 or a lost connection, because the server may have executed it", async () => {
-    api.once((_request, response) => sendStatus(response, 500, { message: ".spec.bogus: field not declared in schema" }));
+    api.once((_request, response) =>
+      sendStatus(response, 500, { message: ".spec.bogus: field not declared in schema" }),
+    );
     api.once((_request, response) => response.destroy());
     const kube = kubeOf();
     const object = { apiVersion: "v1", kind: "ConfigMap", metadata: web };
     expect(await failure(kube.apply(ConfigMap, object, { fieldManager: "test" }))).toMatchObject({
       code: "serverError",
-      message: "Cannot apply ConfigMap default/web: .spec.bogus: field not declared in schema (HTTP 500)",
+      message:
+        "Cannot apply ConfigMap default/web: .spec.bogus: field not declared in schema (HTTP 500)",
     });
     expect(await failure(kube.create(ConfigMap, object))).toMatchObject({ code: "unreachable" });
     expect(api.requests).toHaveLength(2);
@@ -213,13 +254,17 @@ describe("trying again", () => {
 
   test("A missing server is unreachable after four attempts, also for a write", async () => {
     await api[Symbol.asyncDispose]();
-    const failed = failure(kubeOf().create(ConfigMap, { apiVersion: "v1", kind: "ConfigMap", metadata: web }));
+    const failed = failure(
+      kubeOf().create(ConfigMap, { apiVersion: "v1", kind: "ConfigMap", metadata: web }),
+    );
     for (let attempt = 1; attempt < 4; attempt++) {
       await nextTimer();
     }
     const error = await failed;
     expect(error.code).toBe("unreachable");
-    expect(error.message).toMatch(/^Cannot create ConfigMap default\/web: no answer from http:.*ECONNREFUSED/);
+    expect(error.message).toMatch(
+      /^Cannot create ConfigMap default\/web: no answer from http:.*ECONNREFUSED/,
+    );
     expect(seen).toHaveLength(4);
   });
 
@@ -233,7 +278,9 @@ describe("trying again", () => {
       },
     };
     api.answer((request, response) =>
-      request.headers.authorization === "Bearer new" ? sendJson(response, pod()) : sendStatus(response, 401, { message: "Unauthorized" }),
+      request.headers.authorization === "Bearer new"
+        ? sendJson(response, pod())
+        : sendStatus(response, 401, { message: "Unauthorized" }),
     );
     const kube = kubeOf({ credentials });
     expect(await kube.get(Pod, web)).toBeDefined();
@@ -251,29 +298,55 @@ describe("writing", () => {
     [409, "Conflict", "conflict"],
     [422, "Invalid", "invalid"],
   ] as const)("HTTP %d with reason %s is %s", async (status, reason, code) => {
-    api.once((_request, response) => sendStatus(response, status, reason === undefined ? {} : { reason }));
-    expect(await failure(kubeOf().update(Pod, { apiVersion: "v1", kind: "Pod", ...pod() }))).toMatchObject({ code, httpStatus: status });
+    api.once((_request, response) =>
+      sendStatus(response, status, reason === undefined ? {} : { reason }),
+    );
+    expect(
+      await failure(kubeOf().update(Pod, { apiVersion: "v1", kind: "Pod", ...pod() })),
+    ).toMatchObject({ code, httpStatus: status });
   });
 
   test("An apply is forced, sends its field manager, and may be for the status", async () => {
     api.answer((_request, response) => sendJson(response, pod()));
     const kube = kubeOf();
-    await kube.apply(Pod, { apiVersion: "v1", kind: "Pod", metadata: web }, { fieldManager: "me", subresource: "status" });
+    await kube.apply(
+      Pod,
+      { apiVersion: "v1", kind: "Pod", metadata: web },
+      { fieldManager: "me", subresource: "status" },
+    );
     const [request] = api.requests;
-    expect(request).toMatchObject({ method: "PATCH", path: "/api/v1/namespaces/default/pods/web/status" });
+    expect(request).toMatchObject({
+      method: "PATCH",
+      path: "/api/v1/namespaces/default/pods/web/status",
+    });
     expect(Object.fromEntries(request?.query ?? [])).toEqual({ fieldManager: "me", force: "true" });
     expect(request?.headers["content-type"]).toBe("application/apply-patch+yaml");
-    expect(JSON.parse(request?.body ?? "")).toEqual({ apiVersion: "v1", kind: "Pod", metadata: web });
+    expect(JSON.parse(request?.body ?? "")).toEqual({
+      apiVersion: "v1",
+      kind: "Pod",
+      metadata: web,
+    });
   });
 
   test("A delete sends its preconditions and returns the outcome", async () => {
-    api.once((_request, response) => sendJson(response, { kind: "Status", status: "Success", details: { name: "web", uid: "u1" } }));
-    api.once((_request, response) => sendJson(response, { kind: "Pod", ...pod({ deletionTimestamp: "2026-01-01T00:00:00Z" }) }));
+    api.once((_request, response) =>
+      sendJson(response, {
+        kind: "Status",
+        status: "Success",
+        details: { name: "web", uid: "u1" },
+      }),
+    );
+    api.once((_request, response) =>
+      sendJson(response, { kind: "Pod", ...pod({ deletionTimestamp: "2026-01-01T00:00:00Z" }) }),
+    );
     api.once((_request, response) => sendStatus(response, 404, { details: { name: "web" } }));
     const kube = kubeOf();
     const options = { uid: "u1", resourceVersion: "5", propagationPolicy: "Foreground" } as const;
     expect(await kube.deleteAndTell(Pod, web, options)).toEqual({ type: "gone", uid: "u1" });
-    expect(await kube.deleteAndTell(Pod, web)).toMatchObject({ type: "terminating", object: { metadata: { uid: "u1" } } });
+    expect(await kube.deleteAndTell(Pod, web)).toMatchObject({
+      type: "terminating",
+      object: { metadata: { uid: "u1" } },
+    });
     expect(await kube.delete(Pod, web)).toBe(false);
     expect(JSON.parse(api.requests[0]?.body ?? "")).toEqual({
       apiVersion: "v1",
@@ -298,19 +371,29 @@ describe("watching", () => {
   test("Events arrive when they are written, even in pieces, and bookmarks contain the version", async () => {
     api.once((_request, response) => {
       sendEvents(response, { type: "ADDED", object: pod({ managedFields: [] }) });
-      const text = JSON.stringify({ type: "MODIFIED", object: pod({ resourceVersion: "6", labels: { name: "grün" } }) });
+      const text = JSON.stringify({
+        type: "MODIFIED",
+        object: pod({ resourceVersion: "6", labels: { name: "grün" } }),
+      });
       const bytes = Buffer.from(`${text}\n`);
       const cut = bytes.indexOf("ü") + 1;
       response.write(bytes.subarray(0, cut), () => {
         response.write(bytes.subarray(cut));
-        sendEvents(response, { type: "BOOKMARK", object: { metadata: { resourceVersion: "8" } } }, { type: "DELETED", object: pod() });
+        sendEvents(
+          response,
+          { type: "BOOKMARK", object: { metadata: { resourceVersion: "8" } } },
+          { type: "DELETED", object: pod() },
+        );
         response.end();
       });
     });
     const events: WatchEvent<Pod>[] = [];
     await collect(kubeOf().watch(Pod, { namespace: "default", resourceVersion: "4" }), events);
     expect(events.map((event) => event.type)).toEqual(["added", "modified", "bookmark", "deleted"]);
-    expect(events[0]).toEqual({ type: "added", object: { apiVersion: "v1", kind: "Pod", ...pod() } });
+    expect(events[0]).toEqual({
+      type: "added",
+      object: { apiVersion: "v1", kind: "Pod", ...pod() },
+    });
     expect(events[1]).toMatchObject({ object: { metadata: { labels: { name: "grün" } } } });
     expect(Object.fromEntries(api.requests[0]?.query ?? [])).toEqual({
       watch: "true",
@@ -322,13 +405,23 @@ describe("watching", () => {
   });
 
   test.each([
-    ["an ERROR event 410", { type: "ERROR", object: { kind: "Status", code: 410, message: "too old" } }, "gone"],
-    ["an ERROR event 500", { type: "ERROR", object: { kind: "Status", code: 500, message: "etcd lost" } }, "serverError"],
+    [
+      "an ERROR event 410",
+      { type: "ERROR", object: { kind: "Status", code: 410, message: "too old" } },
+      "gone",
+    ],
+    [
+      "an ERROR event 500",
+      { type: "ERROR", object: { kind: "Status", code: 500, message: "etcd lost" } },
+      "serverError",
+    ],
     ["an event of an unknown type", { type: "RENAMED", object: pod() }, "serverError"],
     ["an event without an object", { type: "ADDED" }, "serverError"],
   ])("%s ends the watch with its code", async (_name, event, code) => {
     api.once((_request, response) => sendEvents(response, event));
-    expect((await failure(collect(kubeOf().watch(Pod, { resourceVersion: "4" }), []))).code).toBe(code);
+    expect((await failure(collect(kubeOf().watch(Pod, { resourceVersion: "4" }), []))).code).toBe(
+      code,
+    );
   });
 
   test("An unparsable line ends the watch after the events before it", async () => {
@@ -337,7 +430,9 @@ describe("watching", () => {
       response.write("{not json\n");
     });
     const events: WatchEvent<Pod>[] = [];
-    expect((await failure(collect(kubeOf().watch(Pod, { resourceVersion: "4" }), events))).code).toBe("serverError");
+    expect(
+      (await failure(collect(kubeOf().watch(Pod, { resourceVersion: "4" }), events))).code,
+    ).toBe("serverError");
     expect(events).toHaveLength(1);
   });
 
@@ -357,14 +452,17 @@ describe("watching", () => {
       sendEvents(response, { type: "ADDED", object: pod() });
       setImmediate(() => response.destroy());
     });
-    expect((await failure(collect(kubeOf().watch(Pod, { resourceVersion: "4" }), []))).code).toBe("unreachable");
+    expect((await failure(collect(kubeOf().watch(Pod, { resourceVersion: "4" }), []))).code).toBe(
+      "unreachable",
+    );
   });
 
   test("Silence for 150 s ends the watch without an error; every byte restarts the timeout", async () => {
     let write = () => {};
     api.once((_request, response) => {
       sendEvents(response);
-      write = () => sendEvents(response, { type: "BOOKMARK", object: { metadata: { resourceVersion: "8" } } });
+      write = () =>
+        sendEvents(response, { type: "BOOKMARK", object: { metadata: { resourceVersion: "8" } } });
     });
     const events: WatchEvent<Pod>[] = [];
     const ended = collect(kubeOf().watch(Pod, { resourceVersion: "4" }), events);
@@ -381,17 +479,23 @@ describe("watching", () => {
 
   test("A watch to which the server does not even send a status fails", async () => {
     api.once(() => {});
-    const failed = failure(collect(kubeOf({ patienceMs: 600_000 }).watch(Pod, { resourceVersion: "4" }), []));
+    const failed = failure(
+      collect(kubeOf({ patienceMs: 600_000 }).watch(Pod, { resourceVersion: "4" }), []),
+    );
     await until(() => api.requests.length === 1);
     await clock.advance(150_000);
-    expect(await failed).toMatchObject({ code: "unreachable", message: "Cannot watch pods: no data for 150 s" });
+    expect(await failed).toMatchObject({
+      code: "unreachable",
+      message: "Cannot watch pods: no data for 150 s",
+    });
   });
 
   test("A watch that is overdue by 5 s ends without an error", async () => {
     let write = () => {};
     api.once((_request, response) => {
       sendEvents(response);
-      write = () => sendEvents(response, { type: "BOOKMARK", object: { metadata: { resourceVersion: "8" } } });
+      write = () =>
+        sendEvents(response, { type: "BOOKMARK", object: { metadata: { resourceVersion: "8" } } });
     });
     const events: WatchEvent<Pod>[] = [];
     const ended = collect(kubeOf().watch(Pod, { resourceVersion: "4" }), events);

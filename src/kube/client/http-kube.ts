@@ -50,10 +50,26 @@ export interface HttpKube extends Kube, DeleteTeller {
  * await kube.close();
  */
 export function createHttpKube(options: HttpKubeOptions): HttpKube {
-  const { credentials, clock, log, userAgent, patienceMs, random = Math.random, onRequest } = options;
+  const {
+    credentials,
+    clock,
+    log,
+    userAgent,
+    patienceMs,
+    random = Math.random,
+    onRequest,
+  } = options;
   const transport = createHttpTransport({ credentials, userAgent, log, patienceMs });
-  const { send, sendOnce } = createHttpSender({ transport, credentials, clock, log, random, onRequest });
-  const onWatchOf = (of: Kind) => (code: string, seconds: number) => onRequest?.({ verb: "watch", kind: of.kind, code, seconds });
+  const { send, sendOnce } = createHttpSender({
+    transport,
+    credentials,
+    clock,
+    log,
+    random,
+    onRequest,
+  });
+  const onWatchOf = (of: Kind) => (code: string, seconds: number) =>
+    onRequest?.({ verb: "watch", kind: of.kind, code, seconds });
 
   /** A request whose response is the object. */
   const call = async <T extends KubeObject>(
@@ -61,7 +77,14 @@ export function createHttpKube(options: HttpKubeOptions): HttpKube {
     kind: Kind<T>,
     key: ObjectKey,
     { subresource, ...request }: Omit<TransportRequest, "what"> & WriteOptions,
-  ): Promise<T> => cleanObject(kind, (await send(verb, kind, { ...request, what: nameRequest(verb, kind, key, subresource) })) as T);
+  ): Promise<T> =>
+    cleanObject(
+      kind,
+      (await send(verb, kind, {
+        ...request,
+        what: nameRequest(verb, kind, key, subresource),
+      })) as T,
+    );
 
   return {
     get: async (kind, key) => {
@@ -75,20 +98,37 @@ export function createHttpKube(options: HttpKubeOptions): HttpKube {
     },
     list: (kind, selection = {}) => listSelected(send, kind, selection),
     listForWatch: (kind, options = {}) => listPages(sendOnce, kind, options),
-    watch: (kind, options) => httpWatch({ transport, credentials, clock, random, onAnswer: onWatchOf(kind) }, kind, options),
+    watch: (kind, options) =>
+      httpWatch(
+        { transport, credentials, clock, random, onAnswer: onWatchOf(kind) },
+        kind,
+        options,
+      ),
     create: (kind, object) => {
       const path = collectionPath(kind, object.metadata.namespace);
-      return call("create", kind, keyOf(object), { method: "POST", path, body: JSON.stringify(object) });
+      return call("create", kind, keyOf(object), {
+        method: "POST",
+        path,
+        body: JSON.stringify(object),
+      });
     },
     update: async (kind, object) => {
       const key = keyOf(object);
-      return call("update", kind, key, { method: "PUT", path: objectPath(kind, key), body: JSON.stringify(object) });
+      return call("update", kind, key, {
+        method: "PUT",
+        path: objectPath(kind, key),
+        body: JSON.stringify(object),
+      });
     },
     apply: async (kind, object, { fieldManager, subresource, dryRun }) => {
       const key = keyOf(object);
       return call("apply", kind, key, {
         method: "PATCH",
-        path: objectPath(kind, key, subresource, { fieldManager, force: "true", dryRun: dryRun && "All" }),
+        path: objectPath(kind, key, subresource, {
+          fieldManager,
+          force: "true",
+          dryRun: dryRun && "All",
+        }),
         body: JSON.stringify({ ...object, apiVersion: kind.apiVersion, kind: kind.kind }),
         contentType: "application/apply-patch+yaml",
         ...(subresource === undefined ? {} : { subresource }),
@@ -102,7 +142,8 @@ export function createHttpKube(options: HttpKubeOptions): HttpKube {
         contentType: "application/merge-patch+json",
         ...(subresource === undefined ? {} : { subresource }),
       }),
-    delete: async (kind, key, options) => (await httpDelete(send, kind, key, options)).type !== "absent",
+    delete: async (kind, key, options) =>
+      (await httpDelete(send, kind, key, options)).type !== "absent",
     deleteAndTell: (kind, key, options) => httpDelete(send, kind, key, options),
     close: () => transport.close(),
   };

@@ -37,7 +37,12 @@ export async function listPages<T extends KubeObject>(
   const what = `list ${kind.plural}${namespace === undefined ? "" : ` in ${namespace}`}`;
   const page = async (limit: string | undefined, token: string | undefined) => {
     const path = collectionPath(kind, namespace, { limit, continue: token, ...selectors });
-    const request = { method: "GET" as const, path, what, ...(signal === undefined ? {} : { signal }) };
+    const request = {
+      method: "GET" as const,
+      path,
+      what,
+      ...(signal === undefined ? {} : { signal }),
+    };
     return (await send("list", kind, request)) as ListBody<T>;
   };
   const items: T[] = [];
@@ -54,7 +59,8 @@ export async function listPages<T extends KubeObject>(
     }
     for (const item of body.items ?? []) items.push(compact(cleanObject(kind, item)));
     token = body.metadata?.continue;
-    if (token === undefined || token === "") return { items, resourceVersion: body.metadata?.resourceVersion ?? "" };
+    if (token === undefined || token === "")
+      return { items, resourceVersion: body.metadata?.resourceVersion ?? "" };
   }
 }
 
@@ -64,10 +70,19 @@ export async function listPages<T extends KubeObject>(
  * @throws KubeError
  * @example const pods = await listSelected(send, Pod, { namespace: "default", labels: { app: "web" } });
  */
-export async function listSelected<T extends KubeObject>(send: Send, kind: Kind<T>, selection: ListSelection): Promise<T[]> {
+export async function listSelected<T extends KubeObject>(
+  send: Send,
+  kind: Kind<T>,
+  selection: ListSelection,
+): Promise<T[]> {
   const { ownerUid, about, indexed, ...query } = selection;
-  const fields = { ...query.fields, ...(about === undefined ? {} : { "involvedObject.uid": about }) };
+  const fields = {
+    ...query.fields,
+    ...(about === undefined ? {} : { "involvedObject.uid": about }),
+  };
   const { items } = await listPages(send, kind, { ...query, fields });
   const owned = ownerUid === undefined ? items : items.filter((item) => isOwnedBy(item, ownerUid));
-  return indexed === undefined ? owned : owned.filter((item) => indexed.index.keyOf(item) === indexed.key);
+  return indexed === undefined
+    ? owned
+    : owned.filter((item) => indexed.index.keyOf(item) === indexed.key);
 }

@@ -10,7 +10,11 @@ import type { RequestInfo } from "./request-path.ts";
 import { readRetryable, withRetries, writeRetryable } from "./retry.ts";
 
 /** Sends a request and returns the parsed body if successful; throws a `KubeError` otherwise. */
-export type Send = (verb: RequestInfo["verb"], kind: Kind, request: TransportRequest) => Promise<unknown>;
+export type Send = (
+  verb: RequestInfo["verb"],
+  kind: Kind,
+  request: TransportRequest,
+) => Promise<unknown>;
 
 /** Sends requests with or without retries. Both variants read the credentials again, once, if the server rejects them. */
 export interface HttpSender {
@@ -46,17 +50,28 @@ export function createHttpSender(options: {
       answer = await transport.call(request);
       code = String(answer.status);
       if (answer.status >= 200 && answer.status < 300) return await answer.json();
-      throw errorFromAnswer(request.what, answer.status, await answer.text(), answer.headers["retry-after"]);
+      throw errorFromAnswer(
+        request.what,
+        answer.status,
+        await answer.text(),
+        answer.headers["retry-after"],
+      );
     } catch (cause) {
       const error = transport.unanswered(request, cause);
       if (answer === undefined && error instanceof KubeError) code = error.code;
       throw error;
     } finally {
-      onRequest?.({ verb, kind: kind.kind, code, seconds: (monotonicMs(clock) - startedAt) / 1000 });
+      onRequest?.({
+        verb,
+        kind: kind.kind,
+        code,
+        seconds: (monotonicMs(clock) - startedAt) / 1000,
+      });
     }
   };
 
-  const sendOnce: Send = (verb, kind, request) => withRenewedCredentials(credentials, () => sendAndParse(verb, kind, request), log);
+  const sendOnce: Send = (verb, kind, request) =>
+    withRenewedCredentials(credentials, () => sendAndParse(verb, kind, request), log);
 
   const send: Send = (verb, kind, request) =>
     withRetries(() => sendOnce(verb, kind, request), {

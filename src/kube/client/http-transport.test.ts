@@ -6,13 +6,18 @@ import { createHttpTransport } from "./http-transport.ts";
 test("each distinct warning of the API server is logged once", async () => {
   const api = await startScriptedApi();
   const warnings: unknown[] = [];
-  const log = { ...silentLogger, warn: (_message: string, fields: unknown) => void warnings.push(fields) };
+  const log = {
+    ...silentLogger,
+    warn: (_message: string, fields: unknown) => void warnings.push(fields),
+  };
   const transport = createHttpTransport({ credentials: api.credentials, log, userAgent: "test" });
   const unknownField = String.raw`299 - "unknown field \"spec.a, b\""`;
   try {
     for (const headers of [[unknownField], [unknownField, '299 - "v1 is deprecated"'], []]) {
       api.once((_request, response) => sendJson(response.setHeader("warning", headers), {}));
-      await (await transport.call({ method: "GET", path: "/", what: "get Pod default/web" })).json();
+      await (
+        await transport.call({ method: "GET", path: "/", what: "get Pod default/web" })
+      ).json();
     }
   } finally {
     await transport.close();

@@ -6,7 +6,13 @@ import type { ClusterCredentials } from "../credentials/cluster-credentials.ts";
 import { ConfigurationError } from "../credentials/configuration-error.ts";
 import { KubeError } from "../kube-error.ts";
 import type { Logger } from "../logger.ts";
-import { connectTimeoutMs, createConnectionPool, identityHeaders, noAnswer, withoutCredentials } from "./connections.ts";
+import {
+  connectTimeoutMs,
+  createConnectionPool,
+  identityHeaders,
+  noAnswer,
+  withoutCredentials,
+} from "./connections.ts";
 import { withoutBrackets } from "./proxy.ts";
 
 /** One HTTP request to the API server. */
@@ -68,18 +74,33 @@ export interface HttpTransportOptions {
  * const answer = await transport.call({ method: "GET", path: "/version", what: "get the version" });
  * const version = await answer.json();
  */
-export function createHttpTransport({ credentials, userAgent, log, patienceMs = silenceTimeoutMs }: HttpTransportOptions): HttpTransport {
+export function createHttpTransport({
+  credentials,
+  userAgent,
+  log,
+  patienceMs = silenceTimeoutMs,
+}: HttpTransportOptions): HttpTransport {
   const server = new URL(credentials.server);
   const { request: startRequest } = server.protocol === "http:" ? http : https;
   const prefix = server.pathname.replace(/(?<!\/)\/+$/, "");
-  const pools = { call: createConnectionPool(credentials, callConnections), watch: createConnectionPool(credentials) };
+  const pools = {
+    call: createConnectionPool(credentials, callConnections),
+    watch: createConnectionPool(credentials),
+  };
   const underWay = new Set<http.ClientRequest>();
   const logWarnings = createWarningLog(log);
   let closed = false;
 
-  const send = async (use: "call" | "watch", request: TransportRequest): Promise<TransportAnswer> => {
+  const send = async (
+    use: "call" | "watch",
+    request: TransportRequest,
+  ): Promise<TransportAnswer> => {
     try {
-      const headers = { ...headersOf(request), "user-agent": userAgent, ...(await identityHeaders(credentials)) };
+      const headers = {
+        ...headersOf(request),
+        "user-agent": userAgent,
+        ...(await identityHeaders(credentials)),
+      };
       const agent = await pools[use].agent();
       if (closed) throw new Error("the client is closed");
       const outgoing = startRequest({
@@ -111,10 +132,14 @@ export function createHttpTransport({ credentials, userAgent, log, patienceMs = 
     }
   };
 
-  const unanswered = (request: TransportRequest, error: unknown): KubeError | ConfigurationError => {
+  const unanswered = (
+    request: TransportRequest,
+    error: unknown,
+  ): KubeError | ConfigurationError => {
     if (error instanceof KubeError || error instanceof ConfigurationError) return error;
     const { what, signal } = request;
-    if (closed || signal?.aborted === true) return new KubeError("aborted", `Cannot ${what}: aborted`, { cause: error });
+    if (closed || signal?.aborted === true)
+      return new KubeError("aborted", `Cannot ${what}: aborted`, { cause: error });
     return noAnswer(what, credentials, error);
   };
 
@@ -130,7 +155,9 @@ export function createHttpTransport({ credentials, userAgent, log, patienceMs = 
   };
 }
 
-function createWarningLog(log: Logger): (answer: http.IncomingMessage, request: TransportRequest) => void {
+function createWarningLog(
+  log: Logger,
+): (answer: http.IncomingMessage, request: TransportRequest) => void {
   const logged = new Set<string>();
   return ({ headersDistinct }, { what }) => {
     for (const header of headersDistinct["warning"] ?? []) {
@@ -139,18 +166,30 @@ function createWarningLog(log: Logger): (answer: http.IncomingMessage, request: 
       logged.add(header);
       // the header is: 299 - "TEXT"
       const warning = /^\d{3} \S+ "(.*)"$/.exec(header)?.[1]?.replaceAll(/\\(.)/g, "$1") ?? header;
-      log.warn("The API server sent a warning", { warning: Buffer.from(warning, "latin1").toString(), request: what });
+      log.warn("The API server sent a warning", {
+        warning: Buffer.from(warning, "latin1").toString(),
+        request: what,
+      });
     }
   };
 }
 
-function headersOf({ body, contentType = "application/json" }: TransportRequest): http.OutgoingHttpHeaders {
+function headersOf({
+  body,
+  contentType = "application/json",
+}: TransportRequest): http.OutgoingHttpHeaders {
   const accept = "application/json";
-  return body === undefined ? { accept } : { accept, "content-type": contentType, "content-length": Buffer.byteLength(body) };
+  return body === undefined
+    ? { accept }
+    : { accept, "content-type": contentType, "content-length": Buffer.byteLength(body) };
 }
 
 /** Sends a request; resolves with the head of the response. Later failures surface while reading the body. */
-function answerOf(outgoing: http.ClientRequest, body: string | undefined, patienceMs: number): Promise<http.IncomingMessage> {
+function answerOf(
+  outgoing: http.ClientRequest,
+  body: string | undefined,
+  patienceMs: number,
+): Promise<http.IncomingMessage> {
   return new Promise((resolve, reject) => {
     outgoing.on("error", reject);
     outgoing.once("response", resolve);
@@ -161,7 +200,9 @@ function answerOf(outgoing: http.ClientRequest, body: string | undefined, patien
       const timer = setTimeout(late, connectMs).unref();
       for (const event of ["connect", "close"]) socket.once(event, () => clearTimeout(timer));
     });
-    outgoing.setTimeout(patienceMs, () => outgoing.destroy(new Error(`no data for ${patienceMs / 1000} s`)));
+    outgoing.setTimeout(patienceMs, () =>
+      outgoing.destroy(new Error(`no data for ${patienceMs / 1000} s`)),
+    );
     outgoing.end(body);
   });
 }

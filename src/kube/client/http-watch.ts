@@ -56,7 +56,9 @@ export async function* httpWatch<T extends KubeObject>(
   options.signal?.addEventListener("abort", onCallerAbort, { once: true });
 
   const startedAt = monotonicMs(clock);
-  const watchdog = watchOver(clock, startedAt + timeoutSeconds * 1000 + overtimeMs, () => abort.abort());
+  const watchdog = watchOver(clock, startedAt + timeoutSeconds * 1000 + overtimeMs, () =>
+    abort.abort(),
+  );
   const request: TransportRequest = {
     method: "GET",
     path: collectionPath(kind, options.namespace, {
@@ -78,7 +80,12 @@ export async function* httpWatch<T extends KubeObject>(
       answered = true;
       deps.onAnswer(String(answer.status), elapsed());
       if (answer.status === 200) return answer.body;
-      throw errorFromAnswer(what, answer.status, await answer.text(), answer.headers["retry-after"]);
+      throw errorFromAnswer(
+        what,
+        answer.status,
+        await answer.text(),
+        answer.headers["retry-after"],
+      );
     });
     isStreaming = true;
     for await (const line of linesOf(body, watchdog.heard)) yield parseWatchLine(kind, line, what);
@@ -87,7 +94,8 @@ export async function* httpWatch<T extends KubeObject>(
     const error = watchdog.hasEnded()
       ? new KubeError("unreachable", `Cannot ${what}: no data for ${silenceMs / 1000} s`, { cause })
       : transport.unanswered(request, cause);
-    if (!answered) deps.onAnswer(error instanceof KubeError ? error.code : "unreachable", elapsed());
+    if (!answered)
+      deps.onAnswer(error instanceof KubeError ? error.code : "unreachable", elapsed());
     throw error;
   } finally {
     watchdog.cancel();

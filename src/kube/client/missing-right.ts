@@ -11,7 +11,8 @@ export interface MissingRight {
 }
 
 /** Matches the end of RBAC's message; other admission plugins that forbid a request have different messages. */
-const refusal = /cannot (\S+) resource "([^"]+)" in API group "([^"]*)"(?: in the namespace "([^"]+)")?/;
+const refusal =
+  /cannot (\S+) resource "([^"]+)" in API group "([^"]*)"(?: in the namespace "([^"]+)")?/;
 
 /**
  * The missing permission for which a request failed; undefined for any other failure. Requests that exceed a quota or create objects in a
@@ -23,7 +24,8 @@ const refusal = /cannot (\S+) resource "([^"]+)" in API group "([^"]*)"(?: in th
  */
 export function missingRight(error: unknown): MissingRight | undefined {
   if (!isKubeError(error, "forbidden")) return undefined;
-  const [, verb, plural = "", group, namespace] = refusal.exec(error.status?.message ?? error.message) ?? [];
+  const [, verb, plural = "", group, namespace] =
+    refusal.exec(error.status?.message ?? error.message) ?? [];
   if (verb === undefined) return undefined;
   const [name = "", subresource] = plural.split("/");
   const resource = `${name}${group ? `.${group}` : ""}${subresource === undefined ? "" : `/${subresource}`}`;

@@ -33,25 +33,45 @@ export function createPodExec(
   const start = createExecSessions(credentials);
   return async ({ stdin, ...target }, { signal }) => {
     const [stdout, stderr]: [Buffer[], Buffer[]] = [[], []];
-    const run = async (input: ExecRequest["input"], command = target.command): Promise<ExecResult> => {
-      const output = { onStdout: (chunk: Buffer) => void stdout.push(chunk), onStderr: (chunk: Buffer) => void stderr.push(chunk) };
+    const run = async (
+      input: ExecRequest["input"],
+      command = target.command,
+    ): Promise<ExecResult> => {
+      const output = {
+        onStdout: (chunk: Buffer) => void stdout.push(chunk),
+        onStderr: (chunk: Buffer) => void stderr.push(chunk),
+      };
       const session = start({ ...target, command, input, signal, ...output });
       if (stdin !== undefined) session.write(stdin);
       if (input === "ending") session.endInput();
       const exitCode = await session.exitCode;
-      return { stdout: Buffer.concat(stdout).toString(), stderr: Buffer.concat(stderr).toString(), exitCode };
+      return {
+        stdout: Buffer.concat(stdout).toString(),
+        stderr: Buffer.concat(stderr).toString(),
+        exitCode,
+      };
     };
     if (stdin === undefined || stdin === "") return run("none");
     try {
       return await run("ending");
     } catch (error) {
       if (!isProtocolRefused(error)) throw error;
-      return run("open", ["sh", "-c", `head -c ${Buffer.byteLength(stdin)} | "$@"`, "sh", ...target.command]);
+      return run("open", [
+        "sh",
+        "-c",
+        `head -c ${Buffer.byteLength(stdin)} | "$@"`,
+        "sh",
+        ...target.command,
+      ]);
     }
   };
 }
 
 /** A server refuses an unknown protocol before it starts the command, and without a `Status`, which all its other refusals have. */
 function isProtocolRefused(error: unknown): boolean {
-  return isKubeError(error) && (error.httpStatus === 400 || error.httpStatus === 403) && error.status === undefined;
+  return (
+    isKubeError(error) &&
+    (error.httpStatus === 400 || error.httpStatus === 403) &&
+    error.status === undefined
+  );
 }

@@ -9,12 +9,19 @@ let api: Listening;
 afterEach(() => api.close());
 
 /** Sends lines to a command; resolves to the lines that it has written, and why the session has ended. */
-async function talk(server: Server, command: readonly string[], ...lines: readonly string[]): Promise<string[]> {
+async function talk(
+  server: Server,
+  command: readonly string[],
+  ...lines: readonly string[]
+): Promise<string[]> {
   api = await listenOnLoopback(server);
   const open = createPodSessions(plainCredentials(`http://127.0.0.1:${api.port}`));
   const heard: string[] = [];
   const why = await new Promise<string>((onEnd) => {
-    const session = open({ namespace: "a", pod: "b", container: "c", command }, { onLine: (line) => void heard.push(line), onEnd });
+    const session = open(
+      { namespace: "a", pod: "b", container: "c", command },
+      { onLine: (line) => void heard.push(line), onEnd },
+    );
     for (const line of lines) session.send(line);
   });
   return [...heard, why];
@@ -24,7 +31,9 @@ test.each([
   [403, 'refused (HTTP 403); give this user the verbs "get" and "create" on pods/exec'],
   [404, "refused (HTTP 404)"],
 ])("a session that the API server refuses with %i ends with the cause", async (status, why) => {
-  const server = createServer((_, response) => sendStatus(response, status, { message: "refused" }));
+  const server = createServer((_, response) =>
+    sendStatus(response, status, { message: "refused" }),
+  );
   expect(await talk(server, ["cat"], "hello")).toEqual([why]);
 });
 
@@ -32,5 +41,9 @@ test("a session delivers whole lines, and then the exit code with the last error
   const server = createServer().on("upgrade", acceptExec(["v4.channel.k8s.io"]));
   const long = "€".repeat(100_000);
   const command = ["sh", "-c", "head -n 2; echo first >&2; echo last >&2; exit 3"];
-  expect(await talk(server, command, long, "short")).toEqual([long, "short", "the program exited with code 3: last"]);
+  expect(await talk(server, command, long, "short")).toEqual([
+    long,
+    "short",
+    "the program exited with code 3: last",
+  ]);
 });

@@ -21,7 +21,10 @@ export interface SessionListener {
 }
 
 /** Starts a program in a container, and does not wait for it. */
-export type OpenPodSession = (target: Omit<ExecTarget, "stdin">, listener: SessionListener) => PodSession;
+export type OpenPodSession = (
+  target: Omit<ExecTarget, "stdin">,
+  listener: SessionListener,
+) => PodSession;
 
 /** Characters of standard error that are kept for the message about an exit. */
 const keptErrors = 2000;

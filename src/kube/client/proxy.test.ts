@@ -23,7 +23,9 @@ test.each<[server: string, noProxy: string, isDirect: boolean]>([
   ["https://[fd00::1]", "fd00:0::1", true],
   ["https://[fd00::1]:6443", "[fd00::1]:443,10.0.0.0/8", false],
 ])("%s with NO_PROXY=%s is reached directly: %s", (server, noProxy, isDirect) => {
-  expect(proxyFromEnvironment(server, { HTTPS_PROXY: proxy, NO_PROXY: noProxy })).toBe(isDirect ? undefined : proxy);
+  expect(proxyFromEnvironment(server, { HTTPS_PROXY: proxy, NO_PROXY: noProxy })).toBe(
+    isDirect ? undefined : proxy,
+  );
 });
 
 test.each<[server: string, env: Record<string, string>, expected: string | undefined]>([
@@ -37,6 +39,11 @@ test.each<[server: string, env: Record<string, string>, expected: string | undef
   expect(proxyFromEnvironment(server, env)).toBe(expected);
 });
 
-test.each(["ftp://me:secret@proxy", "http://me:secret%@proxy", "http://me:sec/ret@proxy"])("%s is refused, and not quoted", (url) => {
-  expect(() => proxyFromEnvironment("https://a", { https_proxy: url })).toThrow(/^https_proxy is not the URL of a proxy: [^@]*$/);
-});
+test.each(["ftp://me:secret@proxy", "http://me:secret%@proxy", "http://me:sec/ret@proxy"])(
+  "%s is refused, and not quoted",
+  (url) => {
+    expect(() => proxyFromEnvironment("https://a", { https_proxy: url })).toThrow(
+      /^https_proxy is not the URL of a proxy: [^@]*$/,
+    );
+  },
+);

@@ -18,9 +18,17 @@ export function proxyFromEnvironment(server: string, env: Environment): string |
   const variable = nameOf(protocol === "https:" ? "HTTPS_PROXY" : "HTTP_PROXY");
   const proxy = env[variable]?.trim() ?? "";
   if (proxy === "") return undefined;
-  const target = { host: withoutBrackets(hostname), port: port || (protocol === "https:" ? "443" : "80") };
-  const exceptions = ["127.0.0.0/8", "::1", ...(env[nameOf("NO_PROXY")] ?? "").toLowerCase().split(",")];
-  if (target.host === "localhost" || exceptions.some((each) => covers(each.trim(), target))) return undefined;
+  const target = {
+    host: withoutBrackets(hostname),
+    port: port || (protocol === "https:" ? "443" : "80"),
+  };
+  const exceptions = [
+    "127.0.0.0/8",
+    "::1",
+    ...(env[nameOf("NO_PROXY")] ?? "").toLowerCase().split(","),
+  ];
+  if (target.host === "localhost" || exceptions.some((each) => covers(each.trim(), target)))
+    return undefined;
   return checkedProxy(proxy.includes("://") ? proxy : `http://${proxy}`, variable);
 }
 
@@ -32,7 +40,12 @@ export function proxyFromEnvironment(server: string, env: Environment): string |
  */
 export function checkedProxy(url: string, source: string): string {
   const parsed = URL.parse(url);
-  if (parsed === null || parsed.hostname === "" || !schemes.includes(parsed.protocol) || !isEncoded(parsed.username + parsed.password))
+  if (
+    parsed === null ||
+    parsed.hostname === "" ||
+    !schemes.includes(parsed.protocol) ||
+    !isEncoded(parsed.username + parsed.password)
+  )
     throw new ConfigurationError(
       `${source} is not the URL of a proxy: write http://HOST:PORT, https://HOST:PORT or socks5://HOST:PORT, and percent-encode a password.`,
     );
@@ -49,15 +62,21 @@ export function withoutBrackets(hostname: string): string {
 }
 
 /** Whether an entry of `NO_PROXY` applies: `*`, a network, or an address or a domain with an optional port. */
-function covers(entry: string, { host, port }: { readonly host: string; readonly port: string }): boolean {
+function covers(
+  entry: string,
+  { host, port }: { readonly host: string; readonly port: string },
+): boolean {
   if (entry === "*") return true;
   const [, network, bits] = /^(.+)\/(\d+)$/.exec(entry) ?? [];
   if (network !== undefined) return isInNetwork(host, network, Number(bits));
   const [, name = entry, onlyPort = port] = /^(\[.+\]|[^:]+):(\d+)$/.exec(entry) ?? [];
   if (name === "" || onlyPort !== port) return false;
-  if (isIP(host) !== 0) return isInNetwork(host, withoutBrackets(name), isIP(host) === 4 ? 32 : 128);
+  if (isIP(host) !== 0)
+    return isInNetwork(host, withoutBrackets(name), isIP(host) === 4 ? 32 : 128);
   const domain = name.replace(/^\*\./, ".");
-  return domain.startsWith(".") ? host.endsWith(domain) : host === domain || host.endsWith(`.${domain}`);
+  return domain.startsWith(".")
+    ? host.endsWith(domain)
+    : host === domain || host.endsWith(`.${domain}`);
 }
 
 function isInNetwork(address: string, network: string, bits: number): boolean {

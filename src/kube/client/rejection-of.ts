@@ -28,7 +28,9 @@ function isRejection(error: KubeError): boolean {
       return missingRight(error) === undefined;
     case "serverError":
       // the webhook does not answer, and its failurePolicy is Fail; or the object does not fit in etcd
-      return /failed calling webhook|request is too large|message larger than max/.test(error.message);
+      return /failed calling webhook|request is too large|message larger than max/.test(
+        error.message,
+      );
     case "unauthorized":
     case "notFound":
     case "alreadyExists":

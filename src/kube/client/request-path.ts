@@ -3,14 +3,18 @@ import { KubeError } from "../kube-error.ts";
 import type { Kind, ObjectKey } from "../object.ts";
 
 /** In a path, these would lead to another object, or to the whole collection. */
-const isSegment = (text: string) => Boolean(text) && text !== "." && text !== ".." && !/[/%]/.test(text);
+const isSegment = (text: string) =>
+  Boolean(text) && text !== "." && text !== ".." && !/[/%]/.test(text);
 
 /**
  * Whether an object can have this name and namespace at all.
  *
  * @example canExist(Secret, { namespace: "default", name: "" }) // false
  */
-export function canExist(kind: Kind, { namespace, name = "" }: Partial<Record<keyof ObjectKey, string | undefined>>): boolean {
+export function canExist(
+  kind: Kind,
+  { namespace, name = "" }: Partial<Record<keyof ObjectKey, string | undefined>>,
+): boolean {
   return isSegment(name) && (!kind.namespaced || !namespace || isSegment(namespace));
 }
 
@@ -23,7 +27,10 @@ export function canExist(kind: Kind, { namespace, name = "" }: Partial<Record<ke
 export function checkKey(kind: Kind, key: Parameters<typeof canExist>[1]): void {
   if (canExist(kind, key)) return;
   const shown = JSON.stringify({ namespace: key.namespace, name: key.name });
-  throw new KubeError("invalid", `No ${kind.kind} can be ${shown}: a name must not be empty, "." or "..", or contain "/" or "%"`);
+  throw new KubeError(
+    "invalid",
+    `No ${kind.kind} can be ${shown}: a name must not be empty, "." or "..", or contain "/" or "%"`,
+  );
 }
 
 /**
@@ -36,8 +43,13 @@ export function collectionPath(
   namespace: string | undefined,
   query: Readonly<Record<string, string | undefined>> = {},
 ): string {
-  const root = kind.apiVersion.includes("/") ? `/apis/${kind.apiVersion}` : `/api/${kind.apiVersion}`;
-  const scope = kind.namespaced && namespace !== undefined ? `/namespaces/${encodeURIComponent(namespace)}` : "";
+  const root = kind.apiVersion.includes("/")
+    ? `/apis/${kind.apiVersion}`
+    : `/api/${kind.apiVersion}`;
+  const scope =
+    kind.namespaced && namespace !== undefined
+      ? `/namespaces/${encodeURIComponent(namespace)}`
+      : "";
   return `${root}${scope}/${kind.plural}${queryText(query)}`;
 }
 
@@ -60,7 +72,8 @@ export function objectPath(
 
 function queryText(query: Readonly<Record<string, string | undefined>>): string {
   const parameters = new URLSearchParams();
-  for (const [name, value] of Object.entries(query)) if (value !== undefined) parameters.set(name, value);
+  for (const [name, value] of Object.entries(query))
+    if (value !== undefined) parameters.set(name, value);
   const text = parameters.toString();
   return text === "" ? "" : `?${text}`;
 }
@@ -79,7 +92,12 @@ export interface RequestInfo {
  *
  * @example nameRequest("apply", Deployment, { namespace: "default", name: "web" }, "status") // "apply status of Deployment default/web"
  */
-export function nameRequest(verb: string, kind: Kind, key: ObjectKey, subresource?: WriteOptions["subresource"]): string {
+export function nameRequest(
+  verb: string,
+  kind: Kind,
+  key: ObjectKey,
+  subresource?: WriteOptions["subresource"],
+): string {
   const part = subresource === undefined ? "" : `${subresource} of `;
   return `${verb} ${part}${kind.kind} ${key.namespace === undefined ? "" : `${key.namespace}/`}${key.name}`;
 }

@@ -52,7 +52,8 @@ export function withRetries<T>(operation: () => Promise<T>, options: RetryOption
 export function requestedDelayMs(error: unknown): number {
   const seen = new Set<unknown>();
   for (let each = error; each instanceof Error && !seen.has(each); each = each.cause) {
-    if (isKubeError(each) && each.retryAfterSeconds !== undefined) return Math.min(each.retryAfterSeconds * 1000, longestRequestedMs);
+    if (isKubeError(each) && each.retryAfterSeconds !== undefined)
+      return Math.min(each.retryAfterSeconds * 1000, longestRequestedMs);
     seen.add(each);
   }
   return 0;
@@ -74,6 +75,8 @@ export function readRetryable(error: KubeError): boolean {
  */
 export function writeRetryable(error: KubeError): boolean {
   return (
-    error.code === "tooManyRequests" || (error.code === "unreachable" && (error.cause as NodeJS.ErrnoException)?.code === "ECONNREFUSED")
+    error.code === "tooManyRequests" ||
+    (error.code === "unreachable" &&
+      (error.cause as NodeJS.ErrnoException)?.code === "ECONNREFUSED")
   );
 }

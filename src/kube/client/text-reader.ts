@@ -19,7 +19,9 @@ export interface TextReader {
  * const log = await reader.read("/api/v1/namespaces/default/pods/web/log?tailLines=100", "read the log of Pod default/web");
  * await reader.close();
  */
-export function createTextReader(options: Pick<HttpKubeOptions, "credentials" | "log" | "userAgent" | "patienceMs">): TextReader {
+export function createTextReader(
+  options: Pick<HttpKubeOptions, "credentials" | "log" | "userAgent" | "patienceMs">,
+): TextReader {
   const transport = createHttpTransport(options);
   const readOnce = async (path: string, what: string): Promise<string> => {
     const request = { method: "GET", path, what } as const;
@@ -33,7 +35,8 @@ export function createTextReader(options: Pick<HttpKubeOptions, "credentials" | 
     }
   };
   return {
-    read: (path, what) => withRenewedCredentials(options.credentials, () => readOnce(path, what), options.log),
+    read: (path, what) =>
+      withRenewedCredentials(options.credentials, () => readOnce(path, what), options.log),
     close: () => transport.close(),
   };
 }

@@ -10,7 +10,10 @@ import { codeOf } from "./error-from-answer.ts";
  *
  * @example for await (const line of linesOf(answer.body, () => {})) console.log(parseWatchLine(Pod, line, "watch pods").type);
  */
-export async function* linesOf(chunks: AsyncIterable<Uint8Array>, onData: () => void): AsyncGenerator<string> {
+export async function* linesOf(
+  chunks: AsyncIterable<Uint8Array>,
+  onData: () => void,
+): AsyncGenerator<string> {
   const decoder = new StringDecoder("utf8");
   let rest = "";
   for await (const chunk of chunks) {
@@ -34,15 +37,22 @@ export async function* linesOf(chunks: AsyncIterable<Uint8Array>, onData: () => 
  * event: continuing after it could miss a change
  * @example parseWatchLine(Pod, line, "watch pods") // { type: "added", object: { ... } }
  */
-export function parseWatchLine<T extends KubeObject>(kind: Kind<T>, line: string, what: string): WatchEvent<T> {
+export function parseWatchLine<T extends KubeObject>(
+  kind: Kind<T>,
+  line: string,
+  what: string,
+): WatchEvent<T> {
   let event: { type?: unknown; object?: unknown };
   try {
     event = JSON.parse(line) as typeof event;
   } catch (cause) {
-    throw new KubeError("serverError", `Cannot ${what}: a line of the stream is not JSON`, { cause });
+    throw new KubeError("serverError", `Cannot ${what}: a line of the stream is not JSON`, {
+      cause,
+    });
   }
   const object = event.object;
-  if (typeof object !== "object" || object === null) throw new KubeError("serverError", `Cannot ${what}: an event without an object`);
+  if (typeof object !== "object" || object === null)
+    throw new KubeError("serverError", `Cannot ${what}: an event without an object`);
   switch (event.type) {
     case "ADDED":
       return { type: "added", object: cleanObject(kind, object as T) };
@@ -51,19 +61,31 @@ export function parseWatchLine<T extends KubeObject>(kind: Kind<T>, line: string
     case "DELETED":
       return { type: "deleted", object: cleanObject(kind, object as T) };
     case "BOOKMARK":
-      return { type: "bookmark", resourceVersion: (object as KubeObject).metadata?.resourceVersion ?? "" };
+      return {
+        type: "bookmark",
+        resourceVersion: (object as KubeObject).metadata?.resourceVersion ?? "",
+      };
     case "ERROR":
       throw errorEvent(object, what);
     default:
-      throw new KubeError("serverError", `Cannot ${what}: an event of the unknown type ${JSON.stringify(event.type)}`);
+      throw new KubeError(
+        "serverError",
+        `Cannot ${what}: an event of the unknown type ${JSON.stringify(event.type)}`,
+      );
   }
 }
 
 function errorEvent(status: KubeStatus, what: string): KubeError {
   const httpStatus = status.code ?? 500;
-  return new KubeError(codeOf(httpStatus, status), `Cannot ${what}: ${status.message ?? "no message"} (ERROR event, code ${httpStatus})`, {
-    httpStatus,
-    status,
-    ...(status.details?.retryAfterSeconds === undefined ? {} : { retryAfterSeconds: status.details.retryAfterSeconds }),
-  });
+  return new KubeError(
+    codeOf(httpStatus, status),
+    `Cannot ${what}: ${status.message ?? "no message"} (ERROR event, code ${httpStatus})`,
+    {
+      httpStatus,
+      status,
+      ...(status.details?.retryAfterSeconds === undefined
+        ? {}
+        : { retryAfterSeconds: status.details.retryAfterSeconds }),
+    },
+  );
 }

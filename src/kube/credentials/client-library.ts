@@ -14,6 +14,11 @@ export { KubeConfig };
 export function newKubeConfig(cluster: Cluster, user: User, namespace?: string): KubeConfig {
   const config = new KubeConfig();
   const context = { name: cluster.name, cluster: cluster.name, user: user.name, namespace };
-  config.loadFromOptions({ clusters: [cluster], users: [user], contexts: [context], currentContext: context.name });
+  config.loadFromOptions({
+    clusters: [cluster],
+    users: [user],
+    contexts: [context],
+    currentContext: context.name,
+  });
   return config;
 }

@@ -23,7 +23,12 @@ type PluginCredential = Pick<User, "token" | "certData" | "keyData"> & {
 
 const text = z.string().nullish();
 const answerSchema = z.object({
-  status: z.object({ token: text, clientCertificateData: text, clientKeyData: text, expirationTimestamp: text }),
+  status: z.object({
+    token: text,
+    clientCertificateData: text,
+    clientKeyData: text,
+    expirationTimestamp: text,
+  }),
 });
 
 /**
@@ -37,10 +42,16 @@ const answerSchema = z.object({
 export async function runPlugin(
   plugin: NonNullable<Kubeconfig["userFields"]["exec"]>,
   kubeconfig: Kubeconfig,
-  options: { readonly env: Readonly<Record<string, string | undefined>>; readonly terminal?: Terminal },
+  options: {
+    readonly env: Readonly<Record<string, string | undefined>>;
+    readonly terminal?: Terminal;
+  },
 ): Promise<PluginCredential> {
   const { terminal = { stdin: 0, stderr: 2, isInteractive: isatty(0) } } = options;
-  const failed = (why: string) => new ConfigurationError(`The credential plugin ${plugin.command} of the ${kubeconfig.where.user} ${why}`);
+  const failed = (why: string) =>
+    new ConfigurationError(
+      `The credential plugin ${plugin.command} of the ${kubeconfig.where.user} ${why}`,
+    );
   if (plugin.interactiveMode === "Always" && !terminal.isInteractive)
     throw failed("needs a terminal (interactiveMode: Always): run this command in one.");
   const interactive = terminal.isInteractive && plugin.interactiveMode !== "Never";
@@ -51,7 +62,10 @@ export async function runPlugin(
     KUBERNETES_EXEC_INFO: JSON.stringify({
       kind: "ExecCredential",
       apiVersion: plugin.apiVersion ?? "client.authentication.k8s.io/v1beta1",
-      spec: { interactive, ...(plugin.provideClusterInfo ? { cluster: clusterInfo(kubeconfig) } : {}) },
+      spec: {
+        interactive,
+        ...(plugin.provideClusterInfo ? { cluster: clusterInfo(kubeconfig) } : {}),
+      },
     }),
   };
   const output: Buffer[] = [];
@@ -66,12 +80,18 @@ export async function runPlugin(
   } catch (error) {
     // no cause: it has the arguments, which may be secret
     const { code = "unknown error" } = error as NodeJS.ErrnoException;
-    throw failed(`cannot be started (${code}): install it, or correct exec.command.${plugin.installHint ? `\n${plugin.installHint}` : ""}`);
+    throw failed(
+      `cannot be started (${code}): install it, or correct exec.command.${plugin.installHint ? `\n${plugin.installHint}` : ""}`,
+    );
   }
   const [code, signal] = end;
-  if (code !== 0) throw failed(`failed (${code === null ? String(signal) : `exit code ${JSON.stringify(code)}`}): see its messages above.`);
+  if (code !== 0)
+    throw failed(
+      `failed (${code === null ? String(signal) : `exit code ${JSON.stringify(code)}`}): see its messages above.`,
+    );
   const credential = credentialOf(Buffer.concat(output).toString());
-  if (credential === undefined) throw failed("printed no ExecCredential with a token, or with a certificate and its key.");
+  if (credential === undefined)
+    throw failed("printed no ExecCredential with a token, or with a certificate and its key.");
   return credential;
 }
 
@@ -80,10 +100,14 @@ function clusterInfo({ cluster, clusterFields }: Kubeconfig): object {
     server: cluster.server,
     "tls-server-name": cluster.tlsServerName,
     "insecure-skip-tls-verify": cluster.skipTLSVerify || undefined,
-    "certificate-authority-data": bufferFromFileOrString(cluster.caFile, cluster.caData)?.toString("base64"),
+    "certificate-authority-data": bufferFromFileOrString(cluster.caFile, cluster.caData)?.toString(
+      "base64",
+    ),
     "proxy-url": cluster.proxyUrl,
     "disable-compression": clusterFields["disable-compression"] || undefined,
-    config: clusterFields.extensions?.find(({ name }) => name === "client.authentication.k8s.io/exec")?.extension ?? null,
+    config:
+      clusterFields.extensions?.find(({ name }) => name === "client.authentication.k8s.io/exec")
+        ?.extension ?? null,
   };
 }
 
@@ -94,11 +118,16 @@ function credentialOf(output: string): PluginCredential | undefined {
   } catch {
     return undefined;
   }
-  const [certData = "", keyData = ""] = [status.clientCertificateData, status.clientKeyData].map((pem) =>
-    Buffer.from(pem ?? "").toString("base64"),
+  const [certData = "", keyData = ""] = [status.clientCertificateData, status.clientKeyData].map(
+    (pem) => Buffer.from(pem ?? "").toString("base64"),
   );
   const token = status.token?.trim() ?? "";
   if ((certData === "") !== (keyData === "") || token + certData === "") return undefined;
   const expiresAt = Date.parse(status.expirationTimestamp ?? "");
-  return { token, certData, keyData, expiresAt: Number.isNaN(expiresAt) ? Number.POSITIVE_INFINITY : expiresAt };
+  return {
+    token,
+    certData,
+    keyData,
+    expiresAt: Number.isNaN(expiresAt) ? Number.POSITIVE_INFINITY : expiresAt,
+  };
 }

@@ -11,7 +11,12 @@ import { afterEach, beforeEach, describe, expect, test } from "@jest/globals";
 import { generate, type SelfsignedOptions } from "selfsigned";
 import { stringify } from "yaml";
 import { acceptExec, sendExecStatus } from "../../../test/support/mock-exec.ts";
-import { type Listening, listenOnLoopback, startHttpProxy, startSocksProxy } from "../../../test/support/mock-proxies.ts";
+import {
+  type Listening,
+  listenOnLoopback,
+  startHttpProxy,
+  startSocksProxy,
+} from "../../../test/support/mock-proxies.ts";
 import { sendJson, sendStatus } from "../../../test/support/scripted-api.ts";
 import { type Certificate, makeCertificate } from "../../simkube/http/certificate.ts";
 import { createVirtualClock, type VirtualClock } from "../../simkube/virtual-clock.ts";
@@ -40,15 +45,22 @@ beforeEach(async () => {
   folder = await mkdtemp(join(tmpdir(), "credentials-"));
   clock = createVirtualClock();
   [requests, rejected] = [[], []];
-  const isRejected = ({ headers }: IncomingMessage) => rejected.includes(headers.authorization ?? "");
-  const exec = acceptExec(["v5.channel.k8s.io"], (socket) => sendExecStatus(socket, { status: "Success" }));
-  server = createServer({ ...tls, requestCert: true, rejectUnauthorized: false }, (request, response) => {
-    requests.push(request);
-    if (request.url?.includes("gateway") === true) response.writeHead(400).end(`Refused: ${JSON.stringify(request.headers.authorization)}`);
-    else if (isRejected(request)) sendStatus(response, 401);
-    else if (request.url?.includes("watch=") === true) response.end();
-    else sendJson(response, { metadata: {} });
-  }).on("upgrade", (request, connection, head) => {
+  const isRejected = ({ headers }: IncomingMessage) =>
+    rejected.includes(headers.authorization ?? "");
+  const exec = acceptExec(["v5.channel.k8s.io"], (socket) =>
+    sendExecStatus(socket, { status: "Success" }),
+  );
+  server = createServer(
+    { ...tls, requestCert: true, rejectUnauthorized: false },
+    (request, response) => {
+      requests.push(request);
+      if (request.url?.includes("gateway") === true)
+        response.writeHead(400).end(`Refused: ${JSON.stringify(request.headers.authorization)}`);
+      else if (isRejected(request)) sendStatus(response, 401);
+      else if (request.url?.includes("watch=") === true) response.end();
+      else sendJson(response, { metadata: {} });
+    },
+  ).on("upgrade", (request, connection, head) => {
     requests.push(request);
     if (isRejected(request)) connection.end("HTTP/1.1 401 Unauthorized\r\n\r\n");
     else exec(request, connection, head);
@@ -64,12 +76,17 @@ afterEach(async () => {
 async function write(name: string, content: string | object): Promise<string> {
   const file = join(folder, name);
   await mkdir(dirname(file), { recursive: true });
-  await writeFile(file, typeof content === "string" ? content : stringify(content), { mode: 0o700 });
+  await writeFile(file, typeof content === "string" ? content : stringify(content), {
+    mode: 0o700,
+  });
   return file;
 }
 
 function configOf(user: object, cluster: object = {}) {
-  const usual = { server: `https://127.0.0.1:${api.port}`, "certificate-authority-data": base64(tls.cert) };
+  const usual = {
+    server: `https://127.0.0.1:${api.port}`,
+    "certificate-authority-data": base64(tls.cert),
+  };
   return {
     "current-context": "main",
     contexts: [{ name: "main", context: { cluster: "main", user: "me" } }],
@@ -82,7 +99,13 @@ const load = async (user: object, cluster: object = {}, env = {}) =>
   loadCredentials({ kubeconfig: await write("config", configOf(user, cluster)), env, clock });
 
 function kubeOf(credentials: ClusterCredentials, patienceMs = 30_000) {
-  const kube = createHttpKube({ credentials, clock, log: silentLogger, userAgent: "test/1", patienceMs });
+  const kube = createHttpKube({
+    credentials,
+    clock,
+    log: silentLogger,
+    userAgent: "test/1",
+    patienceMs,
+  });
   toClose.push(kube);
   return kube;
 }
@@ -90,8 +113,10 @@ function kubeOf(credentials: ClusterCredentials, patienceMs = 30_000) {
 /** The three ways to ask the API server. */
 const ways = {
   list: (credentials: ClusterCredentials) => kubeOf(credentials).listForWatch(Pod),
-  watch: (credentials: ClusterCredentials) => kubeOf(credentials).watch(Pod, { resourceVersion: "1" })[Symbol.asyncIterator]().next(),
-  exec: (credentials: ClusterCredentials) => createPodExec(credentials)({ namespace: "a", pod: "b", container: "c", command: ["d"] }, {}),
+  watch: (credentials: ClusterCredentials) =>
+    kubeOf(credentials).watch(Pod, { resourceVersion: "1" })[Symbol.asyncIterator]().next(),
+  exec: (credentials: ClusterCredentials) =>
+    createPodExec(credentials)({ namespace: "a", pod: "b", container: "c", command: ["d"] }, {}),
 };
 
 async function askInAllWays(credentials: ClusterCredentials): Promise<void> {
@@ -118,22 +143,36 @@ describe("several files", () => {
       await write("a", configOf({ token: "first" })),
       await write("b", configOf({ token: "second" })),
     ];
-    await askInAllWays(await loadCredentials({ env: { KUBECONFIG: [join(folder, "missing"), ...files].join(":") } }));
+    await askInAllWays(
+      await loadCredentials({ env: { KUBECONFIG: [join(folder, "missing"), ...files].join(":") } }),
+    );
     expect(tokens()).toEqual(thrice("first"));
   });
 
   test("the current context may be in a later one, and paths start at the folder of their file", async () => {
-    const { users, ...rest } = configOf({ tokenFile: "token" }, { "certificate-authority-data": null, "certificate-authority": "ca.crt" });
+    const { users, ...rest } = configOf(
+      { tokenFile: "token" },
+      { "certificate-authority-data": null, "certificate-authority": "ca.crt" },
+    );
     await Promise.all([write("a/token", "from-file\n"), write("b/ca.crt", tls.cert)]);
-    const files = [await write("a/config", { "current-context": "", users }), await write("b/config", rest)];
+    const files = [
+      await write("a/config", { "current-context": "", users }),
+      await write("b/config", rest),
+    ];
     await askInAllWays(await loadCredentials({ env: { KUBECONFIG: files.join(":") } }));
     expect(tokens()).toEqual(thrice("from-file"));
   });
 
   test("a broken entry of another context does not matter, and client-node gets all others", async () => {
     const config = configOf({ token: "mine" });
-    const broken = await write("b", { clusters: [{ name: "broken", cluster: {} }], contexts: [{ name: 2, context: { cluster: "main" } }] });
-    const credentials = await loadCredentials({ env: { KUBECONFIG: `${await write("a", config)}:${broken}` }, context: "" });
+    const broken = await write("b", {
+      clusters: [{ name: "broken", cluster: {} }],
+      contexts: [{ name: 2, context: { cluster: "main" } }],
+    });
+    const credentials = await loadCredentials({
+      env: { KUBECONFIG: `${await write("a", config)}:${broken}` },
+      context: "",
+    });
     const forClientNode = await credentials.kubeConfig();
     expect(forClientNode.getCurrentUser()?.token).toBe("mine");
     expect(forClientNode.getContexts().map(({ name }) => name)).toEqual(["main", "2"]);
@@ -152,25 +191,42 @@ test.each([
 });
 
 describe("a server whose certificate is from an intermediate CA", () => {
-  const issue = async (name: string, ca: Certificate, extension: NonNullable<SelfsignedOptions["extensions"]>[number]) => {
-    const made = await generate([{ name: "commonName", value: name }], { keyType: "ec", algorithm: "sha256", ca, extensions: [extension] });
+  const issue = async (
+    name: string,
+    ca: Certificate,
+    extension: NonNullable<SelfsignedOptions["extensions"]>[number],
+  ) => {
+    const made = await generate([{ name: "commonName", value: name }], {
+      keyType: "ec",
+      algorithm: "sha256",
+      ca,
+      extensions: [extension],
+    });
     return { cert: made.cert, key: made.private };
   };
-  const authority = (name: string) => issue(name, tls, { name: "basicConstraints", cA: true, critical: true });
-  const trusting = ({ cert }: Certificate) => load({ token: "mine" }, { "certificate-authority-data": base64(cert) });
+  const authority = (name: string) =>
+    issue(name, tls, { name: "basicConstraints", cA: true, critical: true });
+  const trusting = ({ cert }: Certificate) =>
+    load({ token: "mine" }, { "certificate-authority-data": base64(cert) });
   let ca: Certificate;
   let own: Certificate;
 
   beforeEach(async () => {
     ca = await authority("intermediate");
-    own = await issue("server", ca, { name: "subjectAltName", altNames: [{ type: 7, ip: "127.0.0.1" }] });
+    own = await issue("server", ca, {
+      name: "subjectAltName",
+      altNames: [{ type: 7, ip: "127.0.0.1" }],
+    });
     server.setSecureContext(own);
   });
 
-  test.each(["that CA", "its own certificate"])("is trusted if the kubeconfig has %s", async (what) => {
-    await askInAllWays(await trusting(what === "that CA" ? ca : own));
-    expect(tokens()).toEqual(thrice("mine"));
-  });
+  test.each(["that CA", "its own certificate"])(
+    "is trusted if the kubeconfig has %s",
+    async (what) => {
+      await askInAllWays(await trusting(what === "that CA" ? ca : own));
+      expect(tokens()).toEqual(thrice("mine"));
+    },
+  );
 
   test("is trusted if the service account has that CA", async () => {
     await Promise.all([write("token", "mine"), write("ca.crt", ca.cert)]);
@@ -180,7 +236,9 @@ describe("a server whose certificate is from an intermediate CA", () => {
   });
 
   test("is not trusted with another CA of the same root", async () => {
-    await expect(ways.list(await trusting(await authority("other")))).rejects.toThrow("unable to get local issuer certificate");
+    await expect(ways.list(await trusting(await authority("other")))).rejects.toThrow(
+      "unable to get local issuer certificate",
+    );
   });
 
   // a process reads the system's store once, so this needs a new one
@@ -195,10 +253,17 @@ describe("a server whose certificate is from an intermediate CA", () => {
         console.log(String(await answer));
         agent.destroy();
       }`;
-    const given = JSON.stringify([`https://127.0.0.1:${api.port}`, (await authority("other")).cert]);
+    const given = JSON.stringify([
+      `https://127.0.0.1:${api.port}`,
+      (await authority("other")).cert,
+    ]);
     const env = { SSL_CERT_FILE: await write("store.pem", ca.cert), GIVEN: given };
 
-    const { stdout } = await promisify(execFile)(process.execPath, ["--input-type=module", "--eval", program], { env });
+    const { stdout } = await promisify(execFile)(
+      process.execPath,
+      ["--input-type=module", "--eval", program],
+      { env },
+    );
 
     expect(stdout).toBe("200\nUNABLE_TO_GET_ISSUER_CERT_LOCALLY\n");
   });
@@ -216,7 +281,15 @@ describe("a user", () => {
 
   test("impersonates with a UID, groups and extra fields", async () => {
     const extra = { "example.com/scopes": ["a", "b"] };
-    await askInAllWays(await load({ token: "t", as: "José", "as-uid": 7, "as-groups": ["a,b", "c"], "as-user-extra": extra }));
+    await askInAllWays(
+      await load({
+        token: "t",
+        as: "José",
+        "as-uid": 7,
+        "as-groups": ["a,b", "c"],
+        "as-user-extra": extra,
+      }),
+    );
     expect(requests.map(({ headersDistinct }) => ({ ...headersDistinct }))).toMatchObject(
       thrice({
         "impersonate-user": [Buffer.from("José").toString("latin1")],
@@ -232,9 +305,20 @@ describe("a user", () => {
     [{ password: "word" }, `Basic ${base64(":word")}`],
     [{ token: 123 }, "123"],
     [{ token: "t", tokenFile: "missing" }, "t"],
-    [{ token: "t", "client-certificate": "missing", "client-certificate-data": base64(tls.cert) }, "t"],
+    [
+      { token: "t", "client-certificate": "missing", "client-certificate-data": base64(tls.cert) },
+      "t",
+    ],
     [{ token: "t", exec: { command: "./missing" } }, "t"],
-    [{ "auth-provider": { name: "gcp", config: { "access-token": "provided", expiry: "2999-01-01T00:00:00Z" } } }, "provided"],
+    [
+      {
+        "auth-provider": {
+          name: "gcp",
+          config: { "access-token": "provided", expiry: "2999-01-01T00:00:00Z" },
+        },
+      },
+      "provided",
+    ],
   ])("sends its credentials in case %#", async (user, token) => {
     await ways.list(await load(user));
     expect(tokens()).toEqual([token]);
@@ -242,17 +326,24 @@ describe("a user", () => {
 
   test("may be absent, and the cluster's CA still applies", async () => {
     const config = { ...configOf({}), contexts: [{ name: "main", context: { cluster: "main" } }] };
-    await askInAllWays(await loadCredentials({ kubeconfig: await write("config", config), env: {} }));
+    await askInAllWays(
+      await loadCredentials({ kubeconfig: await write("config", config), env: {} }),
+    );
     expect(tokens()).toEqual(thrice(undefined));
   });
 
   test("impersonates also without TLS", async () => {
-    const credentials = await load({ token: "t", as: "guest" }, { server: "http://127.0.0.1:8001" });
+    const credentials = await load(
+      { token: "t", as: "guest" },
+      { server: "http://127.0.0.1:8001" },
+    );
     expect(await credentials.headers()).toEqual({ "impersonate-user": "guest" });
   });
 
   test("sends no token without TLS", async () => {
-    expect(await (await load({ token: "t" }, { server: "http://127.0.0.1:8001" })).headers()).toEqual({});
+    expect(
+      await (await load({ token: "t" }, { server: "http://127.0.0.1:8001" })).headers(),
+    ).toEqual({});
   });
 });
 
@@ -260,18 +351,34 @@ describe("a plugin", () => {
   /** A plugin next to the kubeconfig that counts its runs in `$n`, runs `script`, and prints `status`. */
   async function plugin(more: object = {}, { script = "", status = '"token":"run-$n"' } = {}) {
     const count = 'echo >>"$0.runs"; n=$(($(wc -l <"$0.runs")))';
-    await write("bin/login", `#!/bin/sh\n${count}\n${script}\ncat <<END\n{"kind":"ExecCredential","status":{${status}}}\nEND\n`);
-    return { exec: { apiVersion: "client.authentication.k8s.io/v1", command: "./bin/login", ...more } };
+    await write(
+      "bin/login",
+      `#!/bin/sh\n${count}\n${script}\ncat <<END\n{"kind":"ExecCredential","status":{${status}}}\nEND\n`,
+    );
+    return {
+      exec: { apiVersion: "client.authentication.k8s.io/v1", command: "./bin/login", ...more },
+    };
   }
   const inTerminal = async (user: object, isInteractive: boolean) => {
-    const [stdin, stderr] = [await open(await write("typed", "1234\n")), await open(join(folder, "shown"), "w")];
+    const [stdin, stderr] = [
+      await open(await write("typed", "1234\n")),
+      await open(join(folder, "shown"), "w"),
+    ];
     toClose.push(stdin, stderr);
     const terminal = { stdin: stdin.fd, stderr: stderr.fd, isInteractive };
-    return kubeconfigCredentials({ files: [await write("config", configOf(user))], env: {}, clock, terminal });
+    return kubeconfigCredentials({
+      files: [await write("config", configOf(user))],
+      env: {},
+      clock,
+      terminal,
+    });
   };
 
   test("is found next to the kubeconfig, gets its arguments and variables, and runs once", async () => {
-    const user = await plugin({ args: ["a b"], env: [{ name: "WHO", value: "me" }] }, { status: '"token":"$1-$WHO-$n"' });
+    const user = await plugin(
+      { args: ["a b"], env: [{ name: "WHO", value: "me" }] },
+      { status: '"token":"$1-$WHO-$n"' },
+    );
     const credentials = await load(user);
     await askInAllWays(credentials);
     await clock.advance(3_600_000);
@@ -279,31 +386,53 @@ describe("a plugin", () => {
     expect(new Set(tokens())).toEqual(new Set(["a b-me-1"]));
   });
 
-  test.each([true, false])("gets KUBERNETES_EXEC_INFO, with the cluster: %s", async (provideClusterInfo) => {
-    const user = await plugin({ provideClusterInfo, interactiveMode: "Never" }, { script: 'printf %s "$KUBERNETES_EXEC_INFO" >"$0.info"' });
-    await ways.list(await load(user, { extensions: [{ name: "client.authentication.k8s.io/exec", extension: { audience: "a" } }] }));
-    const cluster = { ...configOf({}).clusters[0]?.cluster, config: { audience: "a" } };
-    expect(JSON.parse(await readFile(join(folder, "bin/login.info"), "utf8"))).toEqual({
-      ...{ kind: "ExecCredential", apiVersion: "client.authentication.k8s.io/v1" },
-      spec: { interactive: false, ...(provideClusterInfo ? { cluster } : {}) },
-    });
-  });
+  test.each([true, false])(
+    "gets KUBERNETES_EXEC_INFO, with the cluster: %s",
+    async (provideClusterInfo) => {
+      const user = await plugin(
+        { provideClusterInfo, interactiveMode: "Never" },
+        { script: 'printf %s "$KUBERNETES_EXEC_INFO" >"$0.info"' },
+      );
+      await ways.list(
+        await load(user, {
+          extensions: [{ name: "client.authentication.k8s.io/exec", extension: { audience: "a" } }],
+        }),
+      );
+      const cluster = { ...configOf({}).clusters[0]?.cluster, config: { audience: "a" } };
+      expect(JSON.parse(await readFile(join(folder, "bin/login.info"), "utf8"))).toEqual({
+        ...{ kind: "ExecCredential", apiVersion: "client.authentication.k8s.io/v1" },
+        spec: { interactive: false, ...(provideClusterInfo ? { cluster } : {}) },
+      });
+    },
+  );
 
   test.each([
     ["IfAvailable", true, "code-1234"],
     ["IfAvailable", false, "code-"],
     ["Never", true, "code-"],
-  ])("shows its prompt, and with %s and a terminal (%s) returns %s", async (interactiveMode, isInteractive, token) => {
-    const user = await plugin({ interactiveMode }, { script: "echo Your code? >&2; read code", status: '"token":"code-$code"' });
-    await ways.list(await inTerminal(user, isInteractive));
-    expect([await readFile(join(folder, "shown"), "utf8"), ...tokens()]).toEqual(["Your code?\n", token]);
-  });
+  ])(
+    "shows its prompt, and with %s and a terminal (%s) returns %s",
+    async (interactiveMode, isInteractive, token) => {
+      const user = await plugin(
+        { interactiveMode },
+        { script: "echo Your code? >&2; read code", status: '"token":"code-$code"' },
+      );
+      await ways.list(await inTerminal(user, isInteractive));
+      expect([await readFile(join(folder, "shown"), "utf8"), ...tokens()]).toEqual([
+        "Your code?\n",
+        token,
+      ]);
+    },
+  );
 
-  test.each(["list", "watch", "exec"] as const)("runs again if the server rejects its token: %s", async (way) => {
-    rejected = ["Bearer run-1"];
-    await ways[way](await load(await plugin()));
-    expect(tokens()).toEqual(["run-1", "run-2"]);
-  });
+  test.each(["list", "watch", "exec"] as const)(
+    "runs again if the server rejects its token: %s",
+    async (way) => {
+      rejected = ["Bearer run-1"];
+      await ways[way](await load(await plugin()));
+      expect(tokens()).toEqual(["run-1", "run-2"]);
+    },
+  );
 
   test("runs again only once for requests that are rejected together", async () => {
     rejected = ["Bearer run-1"];
@@ -314,16 +443,23 @@ describe("a plugin", () => {
 
   test("runs again when its token expires", async () => {
     const expiry = new Date(clock.now() + 10_000).toISOString();
-    const credentials = await load(await plugin({}, { status: `"token":"run-$n","expirationTimestamp":"${expiry}"` }));
+    const credentials = await load(
+      await plugin({}, { status: `"token":"run-$n","expirationTimestamp":"${expiry}"` }),
+    );
     for (const ms of [0, 9_000, 1_000]) await clock.advance(ms).then(() => ways.list(credentials));
     expect(tokens()).toEqual(["run-1", "run-1", "run-2"]);
   });
 
   test("may return a client certificate", async () => {
-    const status = JSON.stringify({ clientCertificateData: tls.cert, clientKeyData: tls.key }).slice(1, -1);
+    const status = JSON.stringify({
+      clientCertificateData: tls.cert,
+      clientKeyData: tls.key,
+    }).slice(1, -1);
     const credentials = await load(await plugin({}, { status }));
     await ways.list(credentials);
-    expect((requests[0]?.socket as TLSSocket | undefined)?.getPeerCertificate().subject.CN).toBe("simulated-kubernetes");
+    expect((requests[0]?.socket as TLSSocket | undefined)?.getPeerCertificate().subject.CN).toBe(
+      "simulated-kubernetes",
+    );
   });
 
   test.each([
@@ -333,12 +469,26 @@ describe("a plugin", () => {
       "cannot be started (ENOENT): install it, or correct exec.command.\nAsk IT.",
     ],
     [{}, { script: `echo ${secret}; exit 3` }, "failed (exit code 3): see its messages above."],
-    [{}, { script: `echo ${secret}` }, "printed no ExecCredential with a token, or with a certificate and its key."],
-    [{}, { status: `"clientKeyData":"${secret}"` }, "printed no ExecCredential with a token, or with a certificate and its key."],
-    [{ interactiveMode: "Always" }, {}, "needs a terminal (interactiveMode: Always): run this command in one."],
+    [
+      {},
+      { script: `echo ${secret}` },
+      "printed no ExecCredential with a token, or with a certificate and its key.",
+    ],
+    [
+      {},
+      { status: `"clientKeyData":"${secret}"` },
+      "printed no ExecCredential with a token, or with a certificate and its key.",
+    ],
+    [
+      { interactiveMode: "Always" },
+      {},
+      "needs a terminal (interactiveMode: Always): run this command in one.",
+    ],
   ])("with %j and %j fails with a sentence", async (more, how, sentence) => {
     const credentials = await inTerminal(await plugin(more, how), false);
-    expect(await complaint(ways.list(credentials))).toContain(` of the user "me" in config ${sentence}`);
+    expect(await complaint(ways.list(credentials))).toContain(
+      ` of the user "me" in config ${sentence}`,
+    );
   });
 });
 
@@ -357,7 +507,13 @@ describe.each([
 
   test("in proxy-url carries all requests, whatever the environment says", async () => {
     const { asked, url } = await startProxy();
-    await askInAllWays(await load({ token: "t" }, { "proxy-url": url }, { HTTPS_PROXY: "ftp://unused", NO_PROXY: "*" }));
+    await askInAllWays(
+      await load(
+        { token: "t" },
+        { "proxy-url": url },
+        { HTTPS_PROXY: "ftp://unused", NO_PROXY: "*" },
+      ),
+    );
     expect([asked, tokens()]).toEqual([thrice(`127.0.0.1:${api.port}`), thrice("t")]);
   });
 
@@ -369,39 +525,75 @@ describe.each([
 
   test("keeps its connection for the next request, and gets the server's name unresolved", async () => {
     const { asked, url } = await startProxy();
-    const kube = kubeOf(await load({ token: "t" }, { server: "https://localhost:1", "proxy-url": url }));
+    const kube = kubeOf(
+      await load({ token: "t" }, { server: "https://localhost:1", "proxy-url": url }),
+    );
     for (let count = 0; count < 3; count++) await kube.list(Pod);
     expect(asked).toEqual(["localhost:1"]);
   });
 
-  test.each(["list", "exec"] as const)("does not stop the check of the server's certificate: %s", async (way) => {
-    const credentials = await load({ token: "t" }, { server: behindProxy.server, "proxy-url": (await startProxy()).url });
-    expect(await complaint(ways[way](credentials))).toContain("does not match certificate");
-    expect(requests).toEqual([]);
-  });
+  test.each(["list", "exec"] as const)(
+    "does not stop the check of the server's certificate: %s",
+    async (way) => {
+      const credentials = await load(
+        { token: "t" },
+        { server: behindProxy.server, "proxy-url": (await startProxy()).url },
+      );
+      expect(await complaint(ways[way](credentials))).toContain("does not match certificate");
+      expect(requests).toEqual([]);
+    },
+  );
 
-  test.each(["list", "watch", "exec"] as const)("that refuses the client is named without its password: %s", async (way) => {
-    const credentials = await load({ token: "t" }, { "proxy-url": (await startProxy(`me:${secret}`)).url });
-    expect(await complaint(ways[way](credentials))).toMatch(new RegExp(`through the proxy ${scheme}://127.0.0.1:\\d+: .*Authentication`));
-  });
+  test.each(["list", "watch", "exec"] as const)(
+    "that refuses the client is named without its password: %s",
+    async (way) => {
+      const credentials = await load(
+        { token: "t" },
+        { "proxy-url": (await startProxy(`me:${secret}`)).url },
+      );
+      expect(await complaint(ways[way](credentials))).toMatch(
+        new RegExp(`through the proxy ${scheme}://127.0.0.1:\\d+: .*Authentication`),
+      );
+    },
+  );
 });
 
-test.each(["http", "socks5"])("a silent %s proxy is given up after the client's patience", async (scheme) => {
-  const proxy = await listenOnLoopback(createTcpServer());
-  toClose.push(proxy);
-  const kube = kubeOf(await load({ token: "t" }, { "proxy-url": `${scheme}://127.0.0.1:${proxy.port}` }), 20);
-  expect(await complaint(kube.listForWatch(Pod))).toMatch(/through the proxy .*(timed out|no data)/);
-});
+test.each(["http", "socks5"])(
+  "a silent %s proxy is given up after the client's patience",
+  async (scheme) => {
+    const proxy = await listenOnLoopback(createTcpServer());
+    toClose.push(proxy);
+    const kube = kubeOf(
+      await load({ token: "t" }, { "proxy-url": `${scheme}://127.0.0.1:${proxy.port}` }),
+      20,
+    );
+    expect(await complaint(kube.listForWatch(Pod))).toMatch(
+      /through the proxy .*(timed out|no data)/,
+    );
+  },
+);
 
 test("in a Pod, ~/.kube/config comes before the service account, unless it has no context or the program prefers its account", async () => {
   await Promise.all([write("token", "t"), write("ca.crt", tls.cert)]);
-  const env = { HOME: folder, KUBERNETES_SERVICE_HOST: "127.0.0.1", KUBERNETES_SERVICE_PORT: "2222" };
+  const env = {
+    HOME: folder,
+    KUBERNETES_SERVICE_HOST: "127.0.0.1",
+    KUBERNETES_SERVICE_PORT: "2222",
+  };
   const portWith = async (config: string | object, prefersServiceAccount = false) => {
     await write(".kube/config", config);
-    return Number(new URL((await loadCredentials({ env, serviceAccountDir: folder, prefersServiceAccount })).server).port);
+    return Number(
+      new URL(
+        (await loadCredentials({ env, serviceAccountDir: folder, prefersServiceAccount })).server,
+      ).port,
+    );
   };
 
-  expect([await portWith(configOf({})), await portWith(""), await portWith(configOf({}), true)]).toEqual([api.port, 2222, 2222]);
+  expect([
+    await portWith(configOf({})),
+    await portWith(""),
+    await portWith(configOf({}), true),
+  ]).toEqual([api.port, 2222, 2222]);
   // a mistake in the file must not lead to another cluster
   await expect(portWith("current-context: gone")).rejects.toThrow('has no context "gone"');
 });
@@ -409,8 +601,12 @@ test("in a Pod, ~/.kube/config comes before the service account, unless it has n
 test("in a Pod, HTTPS_PROXY applies unless NO_PROXY covers the API server", async () => {
   await Promise.all([write("token", "t"), write("ca.crt", tls.cert)]);
   const env = { KUBERNETES_SERVICE_HOST: "10.96.0.1", HTTPS_PROXY: "http://proxy:3128/" };
-  const proxyOf = async (more: object) => (await loadCredentials({ env: { ...env, ...more }, serviceAccountDir: folder })).proxyUrl;
-  expect([await proxyOf({}), await proxyOf({ NO_PROXY: ".svc,10.96.0.0/12" })]).toEqual([env.HTTPS_PROXY, undefined]);
+  const proxyOf = async (more: object) =>
+    (await loadCredentials({ env: { ...env, ...more }, serviceAccountDir: folder })).proxyUrl;
+  expect([await proxyOf({}), await proxyOf({ NO_PROXY: ".svc,10.96.0.0/12" })]).toEqual([
+    env.HTTPS_PROXY,
+    undefined,
+  ]);
 });
 
 describe("an error says what is wrong, and contains no secret", () => {
@@ -422,38 +618,75 @@ describe("an error says what is wrong, and contains no secret", () => {
     [`token: *${secret}`, "config is not a kubeconfig: invalid YAML in an alias"],
     [secret, "The kubeconfig config is invalid: its content must be a map."],
     [`users: ${secret}`, "The kubeconfig config is invalid: users must be a list."],
-    ["contexts: [{name: a}]", "config has no current context: select one with --context (available: a)."],
-    ["current-context: b", 'config has no context "b": select another with --context (it has no contexts).'],
-    ["{current-context: a, contexts: [{name: a, context: {cluster: c}}]}", 'refers to the cluster "c", which does not exist'],
+    [
+      "contexts: [{name: a}]",
+      "config has no current context: select one with --context (available: a).",
+    ],
+    [
+      "current-context: b",
+      'config has no context "b": select another with --context (it has no contexts).',
+    ],
+    [
+      "{current-context: a, contexts: [{name: a, context: {cluster: c}}]}",
+      'refers to the cluster "c", which does not exist',
+    ],
   ])("for the file %j", async (content, sentence) => {
-    expect(await complaint(loadCredentials({ kubeconfig: await write("config", content), env: {} }))).toContain(sentence);
+    expect(
+      await complaint(loadCredentials({ kubeconfig: await write("config", content), env: {} })),
+    ).toContain(sentence);
   });
 
   test.each<[user: object, cluster: object, sentence: string]>([
     [{ token: [secret] }, {}, 'The user "me" in config is invalid: token must be a string.'],
     [{ exec: { args: [secret] } }, {}, "exec.command must be a string."],
-    [{ exec: { command: "a", interactiveMode: "never" } }, {}, "exec.interactiveMode must be one of Never, IfAvailable, Always."],
-    [{ tokenFile: secret }, {}, 'Cannot read the file in tokenFile of the user "me" in config (ENOENT)'],
+    [
+      { exec: { command: "a", interactiveMode: "never" } },
+      {},
+      "exec.interactiveMode must be one of Never, IfAvailable, Always.",
+    ],
+    [
+      { tokenFile: secret },
+      {},
+      'Cannot read the file in tokenFile of the user "me" in config (ENOENT)',
+    ],
     [
       { "client-certificate-data": base64(tls.cert), "client-key-data": base64(secret) },
       {},
       "Cannot use the client certificate for https:",
     ],
     [{ "as-groups": ["a"] }, {}, "require a user in the field as."],
-    [{}, { server: "127.0.0.1:6443" }, 'The cluster "main" in config is invalid: server must be a URL'],
+    [
+      {},
+      { server: "127.0.0.1:6443" },
+      'The cluster "main" in config is invalid: server must be a URL',
+    ],
     [{}, { server: `https://me:${secret}@127.0.0.1:1` }, "no answer from https://127.0.0.1:1: "],
-    [{}, { "proxy-url": `socks4://me:${secret}@127.0.0.1` }, 'proxy-url of the cluster "main" in config is not the URL of a proxy'],
+    [
+      {},
+      { "proxy-url": `socks4://me:${secret}@127.0.0.1` },
+      'proxy-url of the cluster "main" in config is not the URL of a proxy',
+    ],
   ])("for the user and the cluster in case %#", async (user, cluster, sentence) => {
     expect(await complaint(load(user, cluster).then(ways.list))).toContain(sentence);
   });
 
   test("for a gateway that quotes the request", async () => {
-    const credentials = await load({ token: secret }, { server: `https://127.0.0.1:${api.port}/gateway` });
-    expect(await complaint(ways.list(credentials))).toBe('Cannot list pods: Refused: "[redacted]" (HTTP 400)');
+    const credentials = await load(
+      { token: secret },
+      { server: `https://127.0.0.1:${api.port}/gateway` },
+    );
+    expect(await complaint(ways.list(credentials))).toBe(
+      'Cannot list pods: Refused: "[redacted]" (HTTP 400)',
+    );
   });
 
-  test.each([stringify, JSON.stringify])("for a kubeconfig in KUBECONFIG itself", async (format) => {
-    const KUBECONFIG = format(configOf({ token: secret }));
-    expect(await complaint(loadCredentials({ env: { KUBECONFIG } }))).toMatch(/^KUBECONFIG seems to contain a kubeconfig, not a path/);
-  });
+  test.each([stringify, JSON.stringify])(
+    "for a kubeconfig in KUBECONFIG itself",
+    async (format) => {
+      const KUBECONFIG = format(configOf({ token: secret }));
+      expect(await complaint(loadCredentials({ env: { KUBECONFIG } }))).toMatch(
+        /^KUBECONFIG seems to contain a kubeconfig, not a path/,
+      );
+    },
+  );
 });

@@ -26,12 +26,19 @@ export interface LoadCredentialsOptions {
  * @throws ConfigurationError with one sentence that says what to do.
  * @example const credentials = await loadCredentials({ env: process.env });
  */
-export async function loadCredentials(options: LoadCredentialsOptions): Promise<ClusterCredentials> {
+export async function loadCredentials(
+  options: LoadCredentialsOptions,
+): Promise<ClusterCredentials> {
   const { env, clock = systemClock } = options;
   const context = options.context || undefined;
   // loaded on demand: a Pod needs no checks of a kubeconfig
   const fromFiles = async (files: readonly string[]) =>
-    (await import("./kubeconfig-credentials.ts")).kubeconfigCredentials({ files, context, env, clock });
+    (await import("./kubeconfig-credentials.ts")).kubeconfigCredentials({
+      files,
+      context,
+      env,
+      clock,
+    });
   if (options.kubeconfig) return fromFiles(await present([options.kubeconfig], "--kubeconfig"));
   const named = (env["KUBECONFIG"] ?? "").split(delimiter).filter((file) => file !== "");
   if (named.length > 0) return fromFiles(await present(named, "KUBECONFIG"));
@@ -39,7 +46,9 @@ export async function loadCredentials(options: LoadCredentialsOptions): Promise<
   const host = env["KUBERNETES_SERVICE_HOST"];
   const dir = options.serviceAccountDir ?? "/var/run/secrets/kubernetes.io/serviceaccount";
   const hasAccount = context === undefined && host && (await isThere(join(dir, "token")));
-  const fromAccount = hasAccount ? () => inClusterCredentials(host, dir, { env, clock }) : undefined;
+  const fromAccount = hasAccount
+    ? () => inClusterCredentials(host, dir, { env, clock })
+    : undefined;
   if (fromAccount !== undefined && options.prefersServiceAccount) return fromAccount();
   const home = env["HOME"] ?? env["USERPROFILE"];
   const usual = home === undefined || home === "" ? undefined : join(home, ".kube", "config");
@@ -48,7 +57,9 @@ export async function loadCredentials(options: LoadCredentialsOptions): Promise<
       fromAccount && error instanceof NoContextError ? fromAccount() : Promise.reject(error),
     );
   if (fromAccount !== undefined) return fromAccount();
-  throw new ConfigurationError(`No kubeconfig found: set one with --kubeconfig or KUBECONFIG, or create ${usual ?? "~/.kube/config"}.`);
+  throw new ConfigurationError(
+    `No kubeconfig found: set one with --kubeconfig or KUBECONFIG, or create ${usual ?? "~/.kube/config"}.`,
+  );
 }
 
 /** client-node reads the token and the CA. Its own `loadFromCluster` accepts no other variables than the process's, and no other folder. */
@@ -60,11 +71,21 @@ async function inClusterCredentials(
   const { newKubeConfig } = await import("./client-library.ts");
   const server = `https://${host.includes(":") ? `[${host}]` : host}:${options.env["KUBERNETES_SERVICE_PORT"] ?? "443"}`;
   const cluster = { name: "in-cluster", server, caFile: join(dir, "ca.crt"), skipTLSVerify: false };
-  const user = { name: "service-account", authProvider: { name: "tokenFile", config: { tokenFile: join(dir, "token") } } };
+  const user = {
+    name: "service-account",
+    authProvider: { name: "tokenFile", config: { tokenFile: join(dir, "token") } },
+  };
   const namespace = await readFile(join(dir, "namespace"), "utf8").catch(() => undefined);
-  const where = { cluster: `cluster of the service account in ${dir}`, user: `service account in ${dir}` };
+  const where = {
+    cluster: `cluster of the service account in ${dir}`,
+    user: `service account in ${dir}`,
+  };
   const renew = async () => ({ config: newKubeConfig(cluster, user) });
-  const credentials = credentialsFrom(newKubeConfig(cluster, user, namespace), { ...options, where, renew });
+  const credentials = credentialsFrom(newKubeConfig(cluster, user, namespace), {
+    ...options,
+    where,
+    renew,
+  });
   // an unreadable file fails the start, not each request
   await credentials.headers();
   return credentials;
@@ -77,7 +98,9 @@ async function present(files: string[], setting: string): Promise<string[]> {
   if (there.length > 0) return there;
   // the error for a missing file would print these credentials
   if (files.some((file) => /[\n{]/.test(file) || file.length > 255))
-    throw new ConfigurationError(`${setting} seems to contain a kubeconfig, not a path: write it to a file, and set the file's path.`);
+    throw new ConfigurationError(
+      `${setting} seems to contain a kubeconfig, not a path: write it to a file, and set the file's path.`,
+    );
   return files;
 }
 

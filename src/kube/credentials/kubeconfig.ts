@@ -20,7 +20,12 @@ const userSchema = z.object({
   "as-user-extra": z.record(z.string(), z.array(scalar)).nullish(),
   exec: z.optional(
     z.object({
-      ...{ apiVersion: text, command: scalar, installHint: text, provideClusterInfo: z.boolean().optional() },
+      ...{
+        apiVersion: text,
+        command: scalar,
+        installHint: text,
+        provideClusterInfo: z.boolean().optional(),
+      },
       args: z.array(scalar).nullish(),
       env: z.array(z.object({ name: scalar, value: text })).nullish(),
       interactiveMode: z.enum(["Never", "IfAvailable", "Always"]).optional(),
@@ -34,7 +39,12 @@ const clusterSchema = z.object({
 });
 /** Only the entries of the selected context are checked further. */
 const entries = z.array(z.looseObject({ name: text })).nullish();
-const fileSchema = z.object({ "current-context": text, clusters: entries, users: entries, contexts: entries });
+const fileSchema = z.object({
+  "current-context": text,
+  clusters: entries,
+  users: entries,
+  contexts: entries,
+});
 
 /** Some kubeconfig files with their selected context. The paths in them are absolute. */
 export interface Kubeconfig {
@@ -55,45 +65,93 @@ export interface Kubeconfig {
  * @throws ConfigurationError that names the file and the field or line, but quotes none of its content except names
  * @example const { cluster, user } = await readKubeconfig(["kubeconfig.yaml"], "staging");
  */
-export async function readKubeconfig(files: readonly string[], wanted: string | undefined): Promise<Kubeconfig> {
+export async function readKubeconfig(
+  files: readonly string[],
+  wanted: string | undefined,
+): Promise<Kubeconfig> {
   const read: (z.output<typeof fileSchema> & { readonly file: string })[] = [];
-  for (const file of files) read.push({ file, ...checked(fileSchema, parsed(await contentOf(file), file) ?? {}, `kubeconfig ${file}`) });
+  for (const file of files)
+    read.push({
+      file,
+      ...checked(fileSchema, parsed(await contentOf(file), file) ?? {}, `kubeconfig ${file}`),
+    });
   const entriesOf = (section: "cluster" | "user" | "context") =>
     read
-      .flatMap(({ file, [`${section}s` as const]: list }) => (list ?? []).map((entry) => ({ file, entry })))
-      .filter(({ entry }, at, all) => all.findIndex((each) => each.entry.name === entry.name) === at)
-      .map(({ file, entry }) => ({ name: entry.name, file, [section]: forLibrary(entry[section], dirname(file)) }));
-  const all = { clusters: entriesOf("cluster"), users: entriesOf("user"), contexts: entriesOf("context") };
-  const name = wanted ?? read.find((each) => each["current-context"] !== undefined)?.["current-context"];
+      .flatMap(({ file, [`${section}s` as const]: list }) =>
+        (list ?? []).map((entry) => ({ file, entry })),
+      )
+      .filter(
+        ({ entry }, at, all) => all.findIndex((each) => each.entry.name === entry.name) === at,
+      )
+      .map(({ file, entry }) => ({
+        name: entry.name,
+        file,
+        [section]: forLibrary(entry[section], dirname(file)),
+      }));
+  const all = {
+    clusters: entriesOf("cluster"),
+    users: entriesOf("user"),
+    contexts: entriesOf("context"),
+  };
+  const name =
+    wanted ?? read.find((each) => each["current-context"] !== undefined)?.["current-context"];
   const config = new KubeConfig();
-  config.loadFromString(JSON.stringify({ ...all, "current-context": name }), { onInvalidEntry: "filter" });
+  config.loadFromString(JSON.stringify({ ...all, "current-context": name }), {
+    onInvalidEntry: "filter",
+  });
 
   const source = files.join(delimiter);
   const context = config.getContextObject(name ?? "");
   const names = all.contexts.flatMap((each) => each.name ?? []);
   if (name === undefined || !names.includes(name)) {
-    const problem = name === undefined ? "no current context: select one" : `no context "${name}": select another`;
+    const problem =
+      name === undefined
+        ? "no current context: select one"
+        : `no context "${name}": select another`;
     throw new (name === undefined ? NoContextError : ConfigurationError)(
       `${source} has ${problem} with --context (${names.length > 0 ? `available: ${names.join(", ")}` : "it has no contexts"}).`,
     );
   }
   const missing = (what: string) =>
-    new ConfigurationError(`The context "${name}" of ${source} refers to the ${what}: correct the kubeconfig.`);
+    new ConfigurationError(
+      `The context "${name}" of ${source} refers to the ${what}: correct the kubeconfig.`,
+    );
   const cluster = config.getCurrentCluster();
-  if (context === null || cluster === null) throw missing(`cluster "${context?.cluster ?? ""}", which does not exist or has no server`);
+  if (context === null || cluster === null)
+    throw missing(`cluster "${context?.cluster ?? ""}", which does not exist or has no server`);
   // no credentials are sent without TLS
   const isAnonymous = !context.user || /^http:/i.test(cluster.server);
   const user = config.getCurrentUser() ?? (isAnonymous ? { name: "anonymous" } : undefined);
   if (user === undefined) throw missing(`user "${context.user}", which does not exist`);
   const ofCluster = all.clusters.find((each) => each.name === cluster.name);
   const ofUser = all.users.find((each) => each.name === context.user);
-  const where = { cluster: `cluster "${cluster.name}" in ${ofCluster?.file}`, user: `user "${user.name}" in ${ofUser?.file ?? source}` };
+  const where = {
+    cluster: `cluster "${cluster.name}" in ${ofCluster?.file}`,
+    user: `user "${user.name}" in ${ofUser?.file ?? source}`,
+  };
   const clusterFields = checked(clusterSchema, ofCluster?.["cluster"], where.cluster);
-  return { config, cluster, user, where, clusterFields, userFields: checked(userSchema, ofUser?.["user"] ?? {}, where.user) };
+  return {
+    config,
+    cluster,
+    user,
+    where,
+    clusterFields,
+    userFields: checked(userSchema, ofUser?.["user"] ?? {}, where.user),
+  };
 }
 
-const pathFields: readonly string[] = ["certificate-authority", "client-certificate", "client-key", "tokenFile", "token-file"];
-const flagFields: readonly string[] = ["insecure-skip-tls-verify", "disable-compression", "provideClusterInfo"];
+const pathFields: readonly string[] = [
+  "certificate-authority",
+  "client-certificate",
+  "client-key",
+  "tokenFile",
+  "token-file",
+];
+const flagFields: readonly string[] = [
+  "insecure-skip-tls-verify",
+  "disable-compression",
+  "provideClusterInfo",
+];
 
 /** The fields of an entry, written so that client-node reads them as kubectl does. */
 function forLibrary(entry: unknown, folder: string): unknown {
@@ -103,10 +161,13 @@ function forLibrary(entry: unknown, folder: string): unknown {
     const { data } = scalar.safeParse(value);
     if (flagFields.includes(name)) return /^(true|yes|on)$/i.test(data ?? "");
     // a command without a folder is searched in PATH
-    const isPath = pathFields.includes(name) || (name === "command" && data?.includes(sep) === true);
+    const isPath =
+      pathFields.includes(name) || (name === "command" && data?.includes(sep) === true);
     return isPath && data !== undefined ? resolve(folder, data) : (data ?? value);
   };
-  const given = new Map(Object.entries(entry).filter(([, value]) => value !== null && value !== ""));
+  const given = new Map(
+    Object.entries(entry).filter(([, value]) => value !== null && value !== ""),
+  );
   const inEffect = [...given].filter(([name]) => !given.has(`${name}-data`));
   const {
     "token-file": alias,
@@ -115,7 +176,12 @@ function forLibrary(entry: unknown, folder: string): unknown {
   } = Object.fromEntries(inEffect.map(([name, value]) => [name, corrected(name, value)]));
   // the file takes precedence if it has a token, and only client-node's provider reads it again
   if (typeof tokenFile === "string" && (!given.has("token") || hasContent(tokenFile)))
-    return { ...fields, token: undefined, exec: undefined, "auth-provider": { name: "tokenFile", config: { tokenFile } } };
+    return {
+      ...fields,
+      token: undefined,
+      exec: undefined,
+      "auth-provider": { name: "tokenFile", config: { tokenFile } },
+    };
   return given.has("token") ? { ...fields, exec: undefined, "auth-provider": undefined } : fields;
 }
 
@@ -142,18 +208,28 @@ async function contentOf(file: string): Promise<string> {
 /** As for kubectl, a byte order mark may announce UTF-16, which Windows PowerShell writes. */
 function textOf(bytes: Buffer): string {
   const mark = bytes.toString("hex", 0, 2);
-  return new TextDecoder(mark === "fffe" ? "utf-16le" : mark === "feff" ? "utf-16be" : "utf-8").decode(bytes);
+  return new TextDecoder(
+    mark === "fffe" ? "utf-16le" : mark === "feff" ? "utf-16be" : "utf-8",
+  ).decode(bytes);
 }
 
 /** The parser's own errors quote the file, so neither their messages nor they as causes are passed on. */
 function parsed(content: string, file: string): unknown {
   const lineCounter = new LineCounter();
-  const document = parseDocument(content, { lineCounter, uniqueKeys: false, merge: true, logLevel: "silent" });
-  const invalid = (why: string) => new ConfigurationError(`${file} is not a kubeconfig: invalid YAML ${why}; correct the file.`);
+  const document = parseDocument(content, {
+    lineCounter,
+    uniqueKeys: false,
+    merge: true,
+    logLevel: "silent",
+  });
+  const invalid = (why: string) =>
+    new ConfigurationError(`${file} is not a kubeconfig: invalid YAML ${why}; correct the file.`);
   const [error] = document.errors;
   if (error !== undefined) {
     const { line, col } = lineCounter.linePos(error.pos[0]);
-    throw invalid(`at line ${line}, column ${col} (${error.code.toLowerCase().replaceAll("_", " ")})`);
+    throw invalid(
+      `at line ${line}, column ${col} (${error.code.toLowerCase().replaceAll("_", " ")})`,
+    );
   }
   try {
     return document.toJS();
@@ -166,7 +242,8 @@ function checked<T>(schema: z.ZodType<T>, value: unknown, where: string): T {
   const { data, error } = schema.safeParse(value);
   if (error === undefined) return data;
   const [issue] = error.issues;
-  const field = issue === undefined || issue.path.length === 0 ? "its content" : issue.path.join(".");
+  const field =
+    issue === undefined || issue.path.length === 0 ? "its content" : issue.path.join(".");
   const wanted =
     issue?.code === "invalid_value"
       ? `one of ${issue.values.join(", ")}`

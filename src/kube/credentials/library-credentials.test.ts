@@ -4,7 +4,11 @@ import { newKubeConfig } from "./client-library.ts";
 import { credentialsFrom } from "./library-credentials.ts";
 
 test("a server never gets the token of a context that the program selects later", async () => {
-  const configOf = (name: string) => newKubeConfig({ name, server: `https://${name}.invalid`, skipTLSVerify: true }, { name, token: name });
+  const configOf = (name: string) =>
+    newKubeConfig(
+      { name, server: `https://${name}.invalid`, skipTLSVerify: true },
+      { name, token: name },
+    );
   const config = configOf("first");
   const credentials = credentialsFrom(config, { clock: systemClock });
   expect(await credentials.headers()).toEqual({ authorization: "Bearer first" });

@@ -13,7 +13,8 @@ export async function withRenewedCredentials<T>(
   request: () => Promise<T>,
   log: Logger = silentLogger,
 ): Promise<T> {
-  const identity = async (): Promise<string> => `${(await credentials.headers())["authorization"]} ${(await credentials.tls()).cert}`;
+  const identity = async (): Promise<string> =>
+    `${(await credentials.headers())["authorization"]} ${(await credentials.tls()).cert}`;
   const before = await identity();
   try {
     return await request();

@@ -6,5 +6,8 @@ import type { KubeObject } from "../object.ts";
  * @example const own = pods.filter((pod) => isOwnedBy(pod, job.metadata.uid));
  */
 export function isOwnedBy(object: KubeObject | undefined, uid: string | undefined): boolean {
-  return uid !== undefined && object?.metadata.ownerReferences?.some((owner) => owner.uid === uid) === true;
+  return (
+    uid !== undefined &&
+    object?.metadata.ownerReferences?.some((owner) => owner.uid === uid) === true
+  );
 }

@@ -6,9 +6,14 @@
  */
 export function isSameJson(left: unknown, right: unknown): boolean {
   if (left === right) return true;
-  if (typeof left !== "object" || typeof right !== "object" || left === null || right === null) return false;
+  if (typeof left !== "object" || typeof right !== "object" || left === null || right === null)
+    return false;
   if (Array.isArray(left))
-    return Array.isArray(right) && left.length === right.length && left.every((item, index) => isSameJson(item, right[index]));
+    return (
+      Array.isArray(right) &&
+      left.length === right.length &&
+      left.every((item, index) => isSameJson(item, right[index]))
+    );
   return !Array.isArray(right) && haveSameFields(left as Fields, right as Fields);
 }
 

@@ -13,7 +13,9 @@ export function podsOfJob(live: KubeReader, job: Job): Promise<Pod[]> {
   return live.list(Pod, {
     namespace: job.metadata.namespace ?? "",
     // the API server cannot select by owner, and would send all Pods of the namespace
-    ...(job.spec?.manualSelector === true ? {} : { labels: { "job-name": job.metadata.name ?? "" } }),
+    ...(job.spec?.manualSelector === true
+      ? {}
+      : { labels: { "job-name": job.metadata.name ?? "" } }),
     ...(job.metadata.uid === undefined ? {} : { ownerUid: job.metadata.uid }),
   });
 }
@@ -66,8 +68,13 @@ export function isOutdated(
   { pods, now }: { readonly pods: readonly Pod[]; readonly now: number },
   applier: Applier,
 ): boolean {
-  if (hasJobEnded(job) || now - Date.parse(job.metadata.creationTimestamp ?? "") < jobRetryMs) return false;
+  if (hasJobEnded(job) || now - Date.parse(job.metadata.creationTimestamp ?? "") < jobRetryMs)
+    return false;
   const own = pods.filter((pod) => isOwnedBy(pod, job.metadata.uid));
-  const hasBegun = own.some((pod) => pod.status?.containerStatuses?.some(({ state }) => state?.running ?? state?.terminated) === true);
+  const hasBegun = own.some(
+    (pod) =>
+      pod.status?.containerStatuses?.some(({ state }) => state?.running ?? state?.terminated) ===
+      true,
+  );
   return !hasBegun && !isPartApplied(wanted, job, ["spec", "template"], applier);
 }

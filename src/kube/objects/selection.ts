@@ -16,7 +16,11 @@ export function isSelected(object: KubeObject, selection: ListSelection): boolea
   if (indexed !== undefined && indexed.index.keyOf(object) !== indexed.key) return false;
   if (about !== undefined && fieldOf(object, "involvedObject.uid") !== about) return false;
   if (expressions?.every((expression) => meets(labels ?? {}, expression)) === false) return false;
-  if (fields !== undefined && !Object.entries(fields).every(([path, value]) => hasField(object, path, value))) return false;
+  if (
+    fields !== undefined &&
+    !Object.entries(fields).every(([path, value]) => hasField(object, path, value))
+  )
+    return false;
   for (const key in selection.labels) if (labels?.[key] !== selection.labels[key]) return false;
   return true;
 }
@@ -31,7 +35,9 @@ export function isWithin(inner: Selector, outer: Selector): boolean {
     inner.expressions?.some((each) => formatExpression(each) === formatExpression(expression));
   return (
     Object.entries(outer.labels ?? {}).every(([name, value]) => inner.labels?.[name] === value) &&
-    Object.entries(outer.fields ?? {}).every(([path, value]) => JSON.stringify(inner.fields?.[path]) === JSON.stringify(value)) &&
+    Object.entries(outer.fields ?? {}).every(
+      ([path, value]) => JSON.stringify(inner.fields?.[path]) === JSON.stringify(value),
+    ) &&
     (outer.expressions ?? []).every(has)
   );
 }
@@ -41,8 +47,16 @@ export function isWithin(inner: Selector, outer: Selector): boolean {
  *
  * @example selectorOf({ labels: { app: "web" }, fields: undefined }) // { labels: { app: "web" } }
  */
-export function selectorOf({ labels, expressions, fields }: { readonly [K in keyof Selector]?: Selector[K] | undefined }): Selector {
-  return { ...(labels && { labels }), ...(expressions && { expressions }), ...(fields && { fields }) };
+export function selectorOf({
+  labels,
+  expressions,
+  fields,
+}: { readonly [K in keyof Selector]?: Selector[K] | undefined }): Selector {
+  return {
+    ...(labels && { labels }),
+    ...(expressions && { expressions }),
+    ...(fields && { fields }),
+  };
 }
 
 /**
@@ -56,23 +70,31 @@ export function selectorQuery({ labels = {}, expressions = [], fields = {} }: Se
   fieldSelector: string | undefined;
 } {
   const escaped = (value: string) => value.replaceAll(/[\\,=]/g, "\\$&");
-  const byLabel = [...Object.entries(labels).map(([name, value]) => `${name}=${value}`), ...expressions.map(formatExpression)];
+  const byLabel = [
+    ...Object.entries(labels).map(([name, value]) => `${name}=${value}`),
+    ...expressions.map(formatExpression),
+  ];
   const byField = Object.entries(fields).map(([path, value]) =>
     typeof value === "string" ? `${path}=${escaped(value)}` : `${path}!=${escaped(value.not)}`,
   );
-  return { labelSelector: byLabel.join(",") || undefined, fieldSelector: byField.join(",") || undefined };
+  return {
+    labelSelector: byLabel.join(",") || undefined,
+    fieldSelector: byField.join(",") || undefined,
+  };
 }
 
 function meets(labels: Readonly<Record<string, string>>, expression: UncheckedExpression): boolean {
   const { key, operator, values = [] } = checked(expression);
   const value = Object.hasOwn(labels, key) ? labels[key] : undefined;
-  if (operator === "Exists" || operator === "DoesNotExist") return (value !== undefined) === (operator === "Exists");
+  if (operator === "Exists" || operator === "DoesNotExist")
+    return (value !== undefined) === (operator === "Exists");
   return (value !== undefined && values.includes(value)) === (operator === "In");
 }
 
 function formatExpression(expression: UncheckedExpression): string {
   const { key, operator, values = [] } = checked(expression);
-  if (operator === "Exists" || operator === "DoesNotExist") return operator === "Exists" ? key : `!${key}`;
+  if (operator === "Exists" || operator === "DoesNotExist")
+    return operator === "Exists" ? key : `!${key}`;
   return `${key} ${operator.toLowerCase()} (${values.join(",")})`;
 }
 
@@ -82,10 +104,17 @@ function checked(expression: UncheckedExpression): UncheckedExpression {
   if (operator === "Exists" || operator === "DoesNotExist") return expression;
   if ((operator === "In" || operator === "NotIn") && values.length > 0) return expression;
   const remedy = "use In or NotIn with at least one value, Exists or DoesNotExist";
-  throw new KubeError("invalid", `The selector for the label ${key} has the operator ${operator} and ${values.length} values; ${remedy}.`);
+  throw new KubeError(
+    "invalid",
+    `The selector for the label ${key} has the operator ${operator} and ${values.length} values; ${remedy}.`,
+  );
 }
 
-function hasField(object: KubeObject, path: string, value: NonNullable<Selector["fields"]>[string]): boolean {
+function hasField(
+  object: KubeObject,
+  path: string,
+  value: NonNullable<Selector["fields"]>[string],
+): boolean {
   const found = fieldOf(object, path);
   // the API server omits a boolean that is false
   const is = (text: string) => found === text || (found === "" && text === "false");
@@ -94,6 +123,13 @@ function hasField(object: KubeObject, path: string, value: NonNullable<Selector[
 
 /** A field as text; empty if it is absent. */
 function fieldOf(object: KubeObject, path: string): string {
-  const found = path.split(".").reduce<unknown>((at, name) => (at as Record<string, unknown> | null | undefined)?.[name], object);
-  return typeof found === "string" || typeof found === "number" || typeof found === "boolean" ? String(found) : "";
+  const found = path
+    .split(".")
+    .reduce<unknown>(
+      (at, name) => (at as Record<string, unknown> | null | undefined)?.[name],
+      object,
+    );
+  return typeof found === "string" || typeof found === "number" || typeof found === "boolean"
+    ? String(found)
+    : "";
 }

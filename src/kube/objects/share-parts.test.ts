@@ -5,7 +5,11 @@ import { shareParts } from "./share-parts.ts";
 
 describe("sharing parts with a model", () => {
   test("keeps equal parts once, at any depth", () => {
-    const pod = (id: number) => ({ name: `osd-${id}`, volumes: [{ name: "dev" }], env: [{ value: "same" }, { value: String(id) }] });
+    const pod = (id: number) => ({
+      name: `osd-${id}`,
+      volumes: [{ name: "dev" }],
+      env: [{ value: "same" }, { value: String(id) }],
+    });
     const model = pod(0);
 
     const shared = shareParts(pod(1), model);

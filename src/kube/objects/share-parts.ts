@@ -5,7 +5,8 @@
  * @example shareParts(pod, otherPod).spec?.volumes === otherPod.spec?.volumes // true, if they are equal
  */
 export function shareParts<T>(value: T, model: unknown): T {
-  if (value !== model && isObject(value) && isObject(model)) return (shareFields(value, model) ? model : value) as T;
+  if (value !== model && isObject(value) && isObject(model))
+    return (shareFields(value, model) ? model : value) as T;
   return value;
 }
 
@@ -21,7 +22,10 @@ function shareFields(value: Fields, model: Fields): boolean {
   for (let index = 0; index < names.length; index += 1) {
     const name = names[index] ?? "";
     const isInPlace = name === others[index];
-    const [own, other] = [value[name], isInPlace || Object.hasOwn(model, name) ? model[name] : undefined];
+    const [own, other] = [
+      value[name],
+      isInPlace || Object.hasOwn(model, name) ? model[name] : undefined,
+    ];
     // equal strings are still two copies
     const isSame = own === other || (isObject(own) && isObject(other) && shareFields(own, other));
     if (isSame) value[name] = other;

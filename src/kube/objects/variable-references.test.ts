@@ -22,7 +22,9 @@ test.each([
 test("an escaped text reaches the container unchanged", () => {
   const texts = fc.string({ unit: fc.constantFrom("$", "(", ")", "A", "$(B)") });
 
-  fc.assert(fc.property(texts, (text) => expandReferences(escapeReferences(text), variables) === text));
+  fc.assert(
+    fc.property(texts, (text) => expandReferences(escapeReferences(text), variables) === text),
+  );
 });
 
 test("a text without references needs no escape", () => {

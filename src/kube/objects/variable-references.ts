@@ -17,5 +17,7 @@ export function escapeReferences(text: string): string {
  */
 export function expandReferences(text: string, variables?: ReadonlyMap<string, string>): string {
   if (!text.includes("$")) return text;
-  return text.replaceAll(/\$(?:\$|\(([^)]*)\))/g, (whole, name?: string) => (name === undefined ? "$" : (variables?.get(name) ?? whole)));
+  return text.replaceAll(/\$(?:\$|\(([^)]*)\))/g, (whole, name?: string) =>
+    name === undefined ? "$" : (variables?.get(name) ?? whole),
+  );
 }

@@ -16,13 +16,26 @@ export type MirroringFact =
   | { readonly type: "secret"; readonly secret: string; readonly flaw: SecretFlaw }
   | { readonly type: "peerSilent"; readonly secret: string; readonly monHost: string }
   | { readonly type: "peerOnlyCopies" | "tokenTaken"; readonly secret: string }
-  | { readonly type: "peerRefuses"; readonly secret: string; readonly code: string; readonly words: string }
+  | {
+      readonly type: "peerRefuses";
+      readonly secret: string;
+      readonly code: string;
+      readonly words: string;
+    }
   | { readonly type: "waits" | "refused"; readonly words: string }
   | { readonly type: "noMgr" | "justEnabled" }
   | { readonly type: "module"; readonly module: string; readonly why: string | undefined }
-  | { readonly type: "images"; readonly place: string; readonly count: number; readonly mode: MirrorMode }
+  | {
+      readonly type: "images";
+      readonly place: string;
+      readonly count: number;
+      readonly mode: MirrorMode;
+    }
   | { readonly type: "namespaces"; readonly pool: string; readonly names: readonly string[] }
-  | { readonly type: "poolNotMirrored" | "poolMirrorsItself" | "notForImages"; readonly pool: string }
+  | {
+      readonly type: "poolNotMirrored" | "poolMirrorsItself" | "notForImages";
+      readonly pool: string;
+    }
   | { readonly type: "targetMarked"; readonly uuid: string; readonly words: string }
   | { readonly type: "needsCeph20"; readonly field: string }
   /** A directory has the periods `counts` beyond its spec; with `holdsChange`, a new count of another period waits for that. */

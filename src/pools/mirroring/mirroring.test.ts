@@ -4,8 +4,17 @@ import { objectOf } from "../../../test/support/store-objects.ts";
 import { createSettledWorld } from "../../../test/support/test-world.ts";
 import { CephBlockPool } from "../../api/ceph-block-pool/ceph-block-pool.ts";
 import { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
-import { isSameSchedule, mirrorScheduleOf, mirrorScheduleProblems } from "../../api/shared/mirror-settings.ts";
-import { type MirrorInfo, type MirrorPeer, mirrorSchedules, type PoolReport } from "../../ceph/commands/rbd-mirror.ts";
+import {
+  isSameSchedule,
+  mirrorScheduleOf,
+  mirrorScheduleProblems,
+} from "../../api/shared/mirror-settings.ts";
+import {
+  type MirrorInfo,
+  type MirrorPeer,
+  mirrorSchedules,
+  type PoolReport,
+} from "../../ceph/commands/rbd-mirror.ts";
 import { peerOfToken } from "./peers.ts";
 import { mirrorStatusOf } from "./summary.ts";
 
@@ -51,11 +60,17 @@ describe("a schedule", () => {
   ])("%j equals what Ceph 21 makes of it", (spec, interval, start_time) => {
     expect(mirrorScheduleOf(spec, "inUtc").start_time).toBe(start_time.replace(" ", "T"));
     expect(isSameSchedule({ interval, start_time }, spec)).toBe(true);
-    expect(isSameSchedule({ interval, start_time: start_time.replace(/^\d+/, "2000") }, spec)).toBe(false);
+    expect(isSameSchedule({ interval, start_time: start_time.replace(/^\d+/, "2000") }, spec)).toBe(
+      false,
+    );
   });
 
   test("keeps its start in the update to Ceph 21, where a new one gets a date", async () => {
-    const world = await createSettledWorld({ devices: { node1: ["sdb"] }, nodes: 1, spec: oneNodeSpec });
+    const world = await createSettledWorld({
+      devices: { node1: ["sdb"] },
+      nodes: 1,
+      spec: oneNodeSpec,
+    });
     const key = { namespace: "rook-ceph", name: "images" };
     const mirroringWith = (startTime: string) => ({
       enabled: true,
@@ -65,14 +80,26 @@ describe("a schedule", () => {
     const startsAfter = async (change: Promise<unknown>) => {
       await change;
       await world.settle();
-      return (await mirrorSchedules(world.ceph.admin(), { pool: "images", namespace: "" })).map(({ start_time }) => start_time);
+      return (await mirrorSchedules(world.ceph.admin(), { pool: "images", namespace: "" })).map(
+        ({ start_time }) => start_time,
+      );
     };
-    const setStart = (startTime: string) => world.kube.mergePatch(CephBlockPool, key, { spec: { mirroring: mirroringWith(startTime) } });
-    const spec = { replicated: { size: 1, requireSafeReplicaSize: false }, mirroring: mirroringWith("14:00-05:00") };
-    const update = { spec: { cephVersion: { image: "quay.io/ceph/ceph:v21.2.0", allowUnsupported: true } } };
+    const setStart = (startTime: string) =>
+      world.kube.mergePatch(CephBlockPool, key, { spec: { mirroring: mirroringWith(startTime) } });
+    const spec = {
+      replicated: { size: 1, requireSafeReplicaSize: false },
+      mirroring: mirroringWith("14:00-05:00"),
+    };
+    const update = {
+      spec: { cephVersion: { image: "quay.io/ceph/ceph:v21.2.0", allowUnsupported: true } },
+    };
 
-    expect(await startsAfter(world.kube.create(CephBlockPool, objectOf(CephBlockPool, "images", spec)))).toEqual(["14:00:00-05:00"]);
-    expect(await startsAfter(world.kube.mergePatch(CephCluster, { ...key, name: "rook-ceph" }, update))).toEqual(["1970-01-01 19:00:00"]);
+    expect(
+      await startsAfter(world.kube.create(CephBlockPool, objectOf(CephBlockPool, "images", spec))),
+    ).toEqual(["14:00:00-05:00"]);
+    expect(
+      await startsAfter(world.kube.mergePatch(CephCluster, { ...key, name: "rook-ceph" }, update)),
+    ).toEqual(["1970-01-01 19:00:00"]);
     world.ceph.clearCommands();
     await world.settle();
     expect(world.ceph.mutations()).toEqual([]);
@@ -81,8 +108,14 @@ describe("a schedule", () => {
   });
 
   test("names its invalid fields", () => {
-    expect(mirrorScheduleProblems([{ interval: "1w" }, { interval: "0h", startTime: "25:00" }]).map(({ field }) => field)).toEqual(
-      ["[0].interval", "[1].interval", "[1].startTime"].map((field) => `mirroring.snapshotSchedules${field}`),
+    expect(
+      mirrorScheduleProblems([{ interval: "1w" }, { interval: "0h", startTime: "25:00" }]).map(
+        ({ field }) => field,
+      ),
+    ).toEqual(
+      ["[0].interval", "[1].interval", "[1].startTime"].map(
+        (field) => `mirroring.snapshotSchedules${field}`,
+      ),
     );
   });
 });
@@ -103,7 +136,9 @@ describe("the status", () => {
     [{ error: 1, unknown: 1 }, [leader], "ERROR"],
     [{}, [{ ...leader, callouts: { 1: { level: "error", text: "unable to connect" } } }], "ERROR"],
   ])("of %j with %j is %s", (states, reports, health) => {
-    expect(statusOf(states, reports).mirroringStatus).toMatchObject({ summary: { health, states } });
+    expect(statusOf(states, reports).mirroringStatus).toMatchObject({
+      summary: { health, states },
+    });
   });
 
   test("has no key", () => {

@@ -1,23 +1,45 @@
 import type { Ceph } from "../../ceph/ceph.ts";
-import { importMirrorPeer, type MirrorPeer, mirrorInfo, receiveFromPeer, setPeerAccess } from "../../ceph/commands/rbd-mirror.ts";
+import {
+  importMirrorPeer,
+  type MirrorPeer,
+  mirrorInfo,
+  receiveFromPeer,
+  setPeerAccess,
+} from "../../ceph/commands/rbd-mirror.ts";
 import { blocked, done, recheck, type StepOutcome } from "../../reconcile/pass/outcome.ts";
 import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
 import { explainMirroring } from "./explain.ts";
 import type { MirroringReason } from "./reasons.ts";
-import { outdatedToken, type PeerSecret, type TokenField, tryImport, unusableSecret } from "./tokens.ts";
+import {
+  outdatedToken,
+  type PeerSecret,
+  type TokenField,
+  tryImport,
+  unusableSecret,
+} from "./tokens.ts";
 
 /** The addresses in a mon_host, whatever its form. */
-const addressesIn = (monHost = "") => monHost.match(/(?<!\d)\d+(?:\.\d+){3}|\[[\da-f:]+\]/gi) ?? ([] as string[]);
+const addressesIn = (monHost = "") =>
+  monHost.match(/(?<!\d)\d+(?:\.\d+){3}|\[[\da-f:]+\]/gi) ?? ([] as string[]);
 
 /** The peer from which the pool copies and that a token belongs to. Its key or its mons may have changed, and it may have a name. */
-export function peerOfToken(peers: readonly MirrorPeer[], token: Readonly<Record<TokenField, string>>): MirrorPeer | undefined {
-  const receiving = peers.filter(({ direction, access }) => direction !== "tx-only" && access.key !== undefined);
+export function peerOfToken(
+  peers: readonly MirrorPeer[],
+  token: Readonly<Record<TokenField, string>>,
+): MirrorPeer | undefined {
+  const receiving = peers.filter(
+    ({ direction, access }) => direction !== "tx-only" && access.key !== undefined,
+  );
   const mons = new Set(addressesIn(token.mon_host));
   return (
-    receiving.find(({ site_name, access }) => site_name === token.fsid || access.key === token.key) ??
+    receiving.find(
+      ({ site_name, access }) => site_name === token.fsid || access.key === token.key,
+    ) ??
     // a peer whose name is another fsid is another cluster, also at the same addresses
     receiving.find(
-      ({ site_name, access }) => !/^[\da-f-]{36}$/.test(site_name) && addressesIn(access.mon_host).some((mon) => mons.has(mon)),
+      ({ site_name, access }) =>
+        !/^[\da-f-]{36}$/.test(site_name) &&
+        addressesIn(access.mon_host).some((mon) => mons.has(mon)),
     )
   );
 }
@@ -35,24 +57,39 @@ export async function ensurePeer(
   const { fsid, mon_host, key } = secret.fields;
   const direction = secret.valueOf("direction") ?? "rx-tx";
   if (fsid === world.ceph.status.fsid) return unusableSecret(secret.name, { type: "ownToken" });
-  if (direction !== "rx-tx" && direction !== "rx-only") return unusableSecret(secret.name, { type: "direction", value: direction });
+  if (direction !== "rx-tx" && direction !== "rx-only")
+    return unusableSecret(secret.name, { type: "direction", value: direction });
   const peer = peerOfToken(peers, secret.fields);
   if (peer === undefined)
-    return (await tryImport(secret, () => importMirrorPeer(ceph, pool, secret.token, direction))) ?? receive(ceph, pool, secret);
+    return (
+      (await tryImport(secret, () => importMirrorPeer(ceph, pool, secret.token, direction))) ??
+      receive(ceph, pool, secret)
+    );
   const user = `client.${secret.fields.client_id}`;
-  if (peer.client_name !== user) return unusableSecret(secret.name, { type: "otherUser", user, present: peer.client_name });
+  if (peer.client_name !== user)
+    return unusableSecret(secret.name, { type: "otherUser", user, present: peer.client_name });
   const outdated = outdatedToken(secret, peer.access.key);
   if (outdated !== undefined) return outdated;
-  if (peer.access.key !== key || peer.access.mon_host !== mon_host) await setPeerAccess(ceph, pool, peer.uuid, { mon_host, key });
+  if (peer.access.key !== key || peer.access.mon_host !== mon_host)
+    await setPeerAccess(ceph, pool, peer.uuid, { mon_host, key });
   return done;
 }
 
 /** Finishes an import. A peer that so far only copied from here has got the token's key, but neither its user nor another direction. */
-async function receive(ceph: Ceph, pool: string, { name, fields }: PeerSecret<"client_id">): Promise<StepOutcome<MirroringReason>> {
+async function receive(
+  ceph: Ceph,
+  pool: string,
+  { name, fields }: PeerSecret<"client_id">,
+): Promise<StepOutcome<MirroringReason>> {
   const { peers } = await mirrorInfo(ceph, { pool, namespace: "" });
   if (peerOfToken(peers, fields) !== undefined) return done;
   const peer = peers.find(({ access }) => access.key === fields.key);
-  if (peer === undefined) return blocked("PeerRefused", explainMirroring({ type: "peerOnlyCopies", secret: name }), recheck.repair);
+  if (peer === undefined)
+    return blocked(
+      "PeerRefused",
+      explainMirroring({ type: "peerOnlyCopies", secret: name }),
+      recheck.repair,
+    );
   await receiveFromPeer(ceph, pool, peer.uuid, `client.${fields.client_id}`);
   return done;
 }

@@ -1,4 +1,9 @@
-import { isSameSchedule, mirrorScheduleOf, type ScheduleSpec, statusCheckOf } from "../../api/shared/mirror-settings.ts";
+import {
+  isSameSchedule,
+  mirrorScheduleOf,
+  type ScheduleSpec,
+  statusCheckOf,
+} from "../../api/shared/mirror-settings.ts";
 import type { MirrorStatus } from "../../api/shared/mirror-status-schema.ts";
 import type { PoolSpec } from "../../api/shared/pool-spec.ts";
 import type { Ceph } from "../../ceph/ceph.ts";
@@ -13,7 +18,15 @@ import {
   removeMirrorSchedule,
 } from "../../ceph/commands/rbd-mirror.ts";
 import { type Evidence, gate, type Permission } from "../../reconcile/deletion/gate.ts";
-import { blocked, done, doneFor, recheck, type StepOutcome, unsure, waiting } from "../../reconcile/pass/outcome.ts";
+import {
+  blocked,
+  done,
+  doneFor,
+  recheck,
+  type StepOutcome,
+  unsure,
+  waiting,
+} from "../../reconcile/pass/outcome.ts";
 import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
 import type { StepResult } from "../../reconcile/pass/steps.ts";
 import { explainMirroring, type MirroringFact } from "./explain.ts";
@@ -22,7 +35,10 @@ import { mirrorStatusOf } from "./summary.ts";
 // What the mirroring of a pool and of a RADOS namespace have in common.
 
 /** The outcome for something that ends by itself. */
-export const mirroringWaits = (fact: MirroringFact, againMs: number = recheck.settling): StepOutcome<"ConfiguringMirroring"> =>
+export const mirroringWaits = (
+  fact: MirroringFact,
+  againMs: number = recheck.settling,
+): StepOutcome<"ConfiguringMirroring"> =>
   waiting("ConfiguringMirroring", explainMirroring(fact), againMs);
 
 /** The outcome for something that a user has to change. */
@@ -35,8 +51,10 @@ export async function withRefusals<T>(step: () => Promise<StepResult<T>>): Promi
     return await step();
   } catch (error) {
     // a module of the mgr answers so while it starts
-    if (isCephError(error, "EAGAIN", "EOPNOTSUPP")) return { outcome: unsure(mirroringWaits({ type: "waits", words: error.words })) };
-    if (isCephError(error, "EINVAL", "EBUSY")) return { outcome: mirroringRefused({ type: "refused", words: error.message }) };
+    if (isCephError(error, "EAGAIN", "EOPNOTSUPP"))
+      return { outcome: unsure(mirroringWaits({ type: "waits", words: error.words })) };
+    if (isCephError(error, "EINVAL", "EBUSY"))
+      return { outcome: mirroringRefused({ type: "refused", words: error.message }) };
     throw error;
   }
 }
@@ -59,19 +77,31 @@ export async function askToEndMirroring(
     ...evidence,
   });
   if (permit.state === "permitted") return permit;
-  if (permit.dependents.length === 0) return blocked("MirroringRefused", permit.message, permit.recheckAfterMs);
+  if (permit.dependents.length === 0)
+    return blocked("MirroringRefused", permit.message, permit.recheckAfterMs);
   const names = permit.dependents.flatMap((each) => each.names);
-  return mirroringRefused(names.length > 0 ? { type: "namespaces", pool, names } : { type: "images", place, count, mode });
+  return mirroringRefused(
+    names.length > 0 ? { type: "namespaces", pool, names } : { type: "images", place, count, mode },
+  );
 }
 
 /** The mgr refuses every command about the schedules of a namespace in another mode than `image`. */
-export const canSchedule = ({ namespace }: RbdPlace, { mode }: MirrorInfo): boolean => namespace === "" || mode === "image";
+export const canSchedule = ({ namespace }: RbdPlace, { mode }: MirrorInfo): boolean =>
+  namespace === "" || mode === "image";
 
 /** Makes the schedules equal to `wanted`, and returns them. New ones come first, so that there is no time without one. */
-export async function ensureSchedules(ceph: Ceph, place: RbdPlace, wanted: readonly ScheduleSpec[]): Promise<readonly MirrorSchedule[]> {
+export async function ensureSchedules(
+  ceph: Ceph,
+  place: RbdPlace,
+  wanted: readonly ScheduleSpec[],
+): Promise<readonly MirrorSchedule[]> {
   const found = await mirrorSchedules(ceph, place);
-  const missing = wanted.filter((spec) => !found.some((schedule) => isSameSchedule(schedule, spec)));
-  const surplus = found.filter((schedule) => !wanted.some((spec) => isSameSchedule(schedule, spec)));
+  const missing = wanted.filter(
+    (spec) => !found.some((schedule) => isSameSchedule(schedule, spec)),
+  );
+  const surplus = found.filter(
+    (schedule) => !wanted.some((spec) => isSameSchedule(schedule, spec)),
+  );
   for (const spec of missing) await addSchedule(ceph, place, spec);
   for (const schedule of surplus) await removeMirrorSchedule(ceph, place, schedule);
   return missing.length + surplus.length === 0 ? found : mirrorSchedules(ceph, place);
@@ -97,15 +127,27 @@ export interface Mirrored {
 }
 
 /** The part of mirroring that needs the mgr: the schedules, and the fields of the status. */
-export async function scheduleAndReport(world: ChildWorld, { ceph }: Act, mirrored: Mirrored): Promise<StepResult<MirrorStatus>> {
+export async function scheduleAndReport(
+  world: ChildWorld,
+  { ceph }: Act,
+  mirrored: Mirrored,
+): Promise<StepResult<MirrorStatus>> {
   const { place, info, schedules: wanted } = mirrored;
   const { isOn, everyMs } = statusCheckOf(mirrored.statusCheck);
   if (wanted === undefined && !isOn) return { outcome: done };
-  if (!world.ceph.status.mgrmap.available) return { outcome: unsure(mirroringWaits({ type: "noMgr" })) };
-  const schedules = canSchedule(place, info) ? await (wanted ? ensureSchedules(ceph, place, wanted) : mirrorSchedules(ceph, place)) : [];
+  if (!world.ceph.status.mgrmap.available)
+    return { outcome: unsure(mirroringWaits({ type: "noMgr" })) };
+  const schedules = canSchedule(place, info)
+    ? await (wanted ? ensureSchedules(ceph, place, wanted) : mirrorSchedules(ceph, place))
+    : [];
   return {
     outcome: everyMs === undefined ? done : doneFor(everyMs),
-    found: isOn ? mirrorStatusOf(place, info, { reports: await poolReports(ceph, place.pool), schedules }) : undefined,
-    remarks: wanted === undefined && schedules.length > 0 ? [explainMirroring({ type: "otherSchedules", schedules })] : [],
+    found: isOn
+      ? mirrorStatusOf(place, info, { reports: await poolReports(ceph, place.pool), schedules })
+      : undefined,
+    remarks:
+      wanted === undefined && schedules.length > 0
+        ? [explainMirroring({ type: "otherSchedules", schedules })]
+        : [],
   };
 }

@@ -3,7 +3,8 @@ import type { Meanings } from "../../reconcile/status/meanings.ts";
 /** Reasons of the kinds that configure mirroring. */
 export const mirroringReasons = {
   ConfiguringMirroring: {
-    meaning: "mirroring waits for the OSDs of a pool, for the mgr or one of its modules, or for the mirroring of the pool",
+    meaning:
+      "mirroring waits for the OSDs of a pool, for the mgr or one of its modules, or for the mirroring of the pool",
     helps: "see the message; the operator continues by itself",
   },
   MirroringRefused: {
@@ -12,12 +13,15 @@ export const mirroringReasons = {
     helps: "follow the message",
   },
   PeerSecretUnusable: {
-    meaning: "a Secret of `peers.secretNames` is missing, has no token of another cluster, or an outdated one",
+    meaning:
+      "a Secret of `peers.secretNames` is missing, has no token of another cluster, or an outdated one",
     helps: "copy the token Secret of the other cluster ([mirroring](../mirroring.md))",
   },
   PeerRefused: {
-    meaning: "the cluster of a token does not answer, refuses its key, or has no such pool or file system",
-    helps: "check that this cluster's Pods and the operator reach the other's mons, OSDs and MDSs, and that the token is current",
+    meaning:
+      "the cluster of a token does not answer, refuses its key, or has no such pool or file system",
+    helps:
+      "check that this cluster's Pods and the operator reach the other's mons, OSDs and MDSs, and that the token is current",
   },
 } as const satisfies Meanings;
 

@@ -8,17 +8,24 @@ const healths = ["OK", "WARNING", "ERROR"] as const;
 export function mirrorStatusOf(
   place: RbdPlace,
   { mode, site_name, peers, states }: MirrorInfo,
-  { reports, schedules }: { readonly reports: readonly PoolReport[]; readonly schedules: readonly MirrorSchedule[] },
+  {
+    reports,
+    schedules,
+  }: { readonly reports: readonly PoolReport[]; readonly schedules: readonly MirrorSchedule[] },
 ): MirrorStatus {
   const callouts = reports.flatMap((report) => Object.values(report.callouts ?? {}));
   const levels = callouts.map(({ level }) => ["warning", "error"].indexOf(level) + 1);
   const ofDaemons = Math.max(reports.some(({ leader }) => leader === true) ? 0 : 1, ...levels);
   const ofImages = Math.max(
     0,
-    ...Object.keys(states).map((state) => (state === "error" ? 2 : ["replaying", "stopped"].includes(state) ? 0 : 1)),
+    ...Object.keys(states).map((state) =>
+      state === "error" ? 2 : ["replaying", "stopped"].includes(state) ? 0 : 1,
+    ),
   );
   const details = [...new Set(callouts.map(({ text }) => text))].sort().join("; ");
-  const items = schedules.map(({ interval, start_time }) => (start_time === null ? { interval } : { interval, start_time }));
+  const items = schedules.map(({ interval, start_time }) =>
+    start_time === null ? { interval } : { interval, start_time },
+  );
   return {
     mirroringStatus: {
       summary: {

@@ -6,9 +6,24 @@ import { createFakeKube } from "../../simkube/index.ts";
 import { ownsMirroring } from "./tokens.ts";
 
 test("a token Secret that only the cache still has proves nothing", async () => {
-  const owner = { apiVersion: "ceph.rook.io/v1", kind: "CephBlockPool", name: "images", uid: "pool" };
-  const cached = { apiVersion: "v1", kind: Secret.kind, metadata: { name: "pool-peer-token-images", ownerReferences: [owner] } };
+  const owner = {
+    apiVersion: "ceph.rook.io/v1",
+    kind: "CephBlockPool",
+    name: "images",
+    uid: "pool",
+  };
+  const cached = {
+    apiVersion: "v1",
+    kind: Secret.kind,
+    metadata: { name: "pool-peer-token-images", ownerReferences: [owner] },
+  };
   const live: Act["live"] = asStored(createFakeKube());
 
-  expect(await ownsMirroring({ namespace: "default", owner } as ChildWorld, { live } as Act, stored(cached))).toHaveProperty("no");
+  expect(
+    await ownsMirroring(
+      { namespace: "default", owner } as ChildWorld,
+      { live } as Act,
+      stored(cached),
+    ),
+  ).toHaveProperty("no");
 });

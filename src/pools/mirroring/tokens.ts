@@ -30,7 +30,11 @@ const decode = (text: string) => Buffer.from(text, "base64").toString().trim();
 
 /** The outcome for an unusable Secret. No watch reports its change. */
 export function unusableSecret(secret: string, flaw: SecretFlaw): StepOutcome<MirroringReason> {
-  return blocked("PeerSecretUnusable", explainMirroring({ type: "secret", secret, flaw }), recheck.repair);
+  return blocked(
+    "PeerSecretUnusable",
+    explainMirroring({ type: "secret", secret, flaw }),
+    recheck.repair,
+  );
 }
 
 /** Reads the Secret of a peer, whose token must also have the fields `more`; an outcome if it is unusable. */
@@ -41,20 +45,33 @@ export async function readPeerSecret<F extends string>(
   more: readonly F[],
 ): Promise<PeerSecret<F> | StepOutcome<MirroringReason>> {
   const secrets = createSecretReader(kube, namespace, "PeerSecretUnusable");
-  const secret = await secrets.get({ of: "peers.secretNames", name, remedy: "create it with the token of the other cluster" });
+  const secret = await secrets.get({
+    of: "peers.secretNames",
+    name,
+    remedy: "create it with the token of the other cluster",
+  });
   if (secret === undefined) return secrets.outcome();
   const valueOf = (key: string) => secretText(secret, key)?.trim() || undefined;
   const once = decode(valueOf("token") ?? "");
   // a token that was copied from the data of a Secret is in base64 twice
   const fields = objectIn(once) ?? objectIn(decode(once));
   if (fields === undefined) return unusableSecret(name, { type: "noToken" });
-  const missing = ["fsid", "mon_host", "key", ...more].filter((field) => typeof fields[field] !== "string");
+  const missing = ["fsid", "mon_host", "key", ...more].filter(
+    (field) => typeof fields[field] !== "string",
+  );
   if (missing.length > 0) return unusableSecret(name, { type: "otherToken", fields: missing });
-  return { name, token: base64(JSON.stringify(fields)), fields: fields as PeerSecret<F>["fields"], valueOf };
+  return {
+    name,
+    token: base64(JSON.stringify(fields)),
+    fields: fields as PeerSecret<F>["fields"],
+    valueOf,
+  };
 }
 
 function objectIn(text: string): Readonly<Record<string, unknown>> | undefined {
-  return text.startsWith("{") ? (parseJson(text) as Record<string, unknown> | undefined) : undefined;
+  return text.startsWith("{")
+    ? (parseJson(text) as Record<string, unknown> | undefined)
+    : undefined;
 }
 
 /**
@@ -65,7 +82,9 @@ export function outdatedToken(
   { name, fields: { key } }: PeerSecret<never>,
   present: string | undefined,
 ): StepOutcome<MirroringReason> | undefined {
-  return present === undefined || present === key || isNewerKey(key, present) ? undefined : unusableSecret(name, { type: "oldKey" });
+  return present === undefined || present === key || isNewerKey(key, present)
+    ? undefined
+    : unusableSecret(name, { type: "oldKey" });
 }
 
 /** Runs the command that adds the peer of a Secret; returns the outcome if the peer is silent or refuses. */
@@ -77,17 +96,30 @@ export async function tryImport(
     await send();
     return undefined;
   } catch (error) {
-    if (!isCephError(error) || error.code === "aborted" || error.code === "unreachable") throw error;
+    if (!isCephError(error) || error.code === "aborted" || error.code === "unreachable")
+      throw error;
     if (error.unanswered)
-      return waiting("PeerRefused", explainMirroring({ type: "peerSilent", secret, monHost: fields.mon_host }), recheck.repair);
-    return blocked("PeerRefused", explainMirroring({ type: "peerRefuses", secret, code: error.code, words: error.words }), recheck.repair);
+      return waiting(
+        "PeerRefused",
+        explainMirroring({ type: "peerSilent", secret, monHost: fields.mon_host }),
+        recheck.repair,
+      );
+    return blocked(
+      "PeerRefused",
+      explainMirroring({ type: "peerRefuses", secret, code: error.code, words: error.words }),
+      recheck.repair,
+    );
   }
 }
 
 /** The fields by which a peer finds this cluster. They follow its mons. */
-export async function ownAddress({ namespace, deployments }: ChildWorld, { kube }: Act): Promise<{ fsid: string; mon_host: string }> {
+export async function ownAddress(
+  { namespace, deployments }: ChildWorld,
+  { kube }: Act,
+): Promise<{ fsid: string; mon_host: string }> {
   const identity = await cephIdentity(kube, namespace, deployments);
-  if (identity === undefined) throw new CephError("EAGAIN", "mon dump", "the addresses of the mons are not known");
+  if (identity === undefined)
+    throw new CephError("EAGAIN", "mon dump", "the addresses of the mons are not known");
   return { fsid: identity.fsid, mon_host: identity.monHost };
 }
 
@@ -95,7 +127,11 @@ export async function ownAddress({ namespace, deployments }: ChildWorld, { kube 
  * The object's token Secret, if it exists. The operator creates it before it enables mirroring, and deletes it after it has disabled
  * mirroring. Without it the operator asks Ceph nothing, and leaves alone what a user has set up by hand.
  */
-export async function ownTokenSecret({ namespace, owner }: ChildWorld, { kube }: Act, name: string): Promise<Stored<Secret> | undefined> {
+export async function ownTokenSecret(
+  { namespace, owner }: ChildWorld,
+  { kube }: Act,
+  name: string,
+): Promise<Stored<Secret> | undefined> {
   const secret = await kube.get(Secret, { namespace, name });
   return isOwnedBy(secret, owner.uid) ? secret : undefined;
 }
@@ -108,7 +144,10 @@ export async function ownsMirroring(
 ): Promise<Proof> {
   return isOwnedBy(await live.get(Secret, { namespace, name }), owner.uid)
     ? { yes: `Secret ${name} shows that the operator has enabled it` }
-    : { no: `Secret ${name} no longer shows that the operator has enabled it`, wayOut: "it stays until a user ends it" };
+    : {
+        no: `Secret ${name} no longer shows that the operator has enabled it`,
+        wayOut: "it stays until a user ends it",
+      };
 }
 
 /** Marks the token Secrets that this operator has written. */

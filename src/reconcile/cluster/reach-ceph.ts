@@ -17,28 +17,55 @@ export type Reached =
   | { readonly state: "unreachable"; readonly message: string; readonly recheckAfterMs?: number };
 
 /** Checks whether the Ceph cluster of a CephCluster responds, with a short timeout. Only Ceph itself can show that. */
-export async function reachCeph(deps: OperatorDependencies, cluster: CephCluster, signal: AbortSignal): Promise<Reached> {
+export async function reachCeph(
+  deps: OperatorDependencies,
+  cluster: CephCluster,
+  signal: AbortSignal,
+): Promise<Reached> {
   const { namespace } = cluster.metadata;
   if (isExternal(cluster)) {
     const reached = await reachExternal(deps, namespace, signal);
-    if (reached.type === "reached") return { state: "reached", connection: reached.connection, status: reached.status };
-    return { state: "unreachable", message: sayExternalObstacle(reached), recheckAfterMs: recheck.slowWork };
+    if (reached.type === "reached")
+      return { state: "reached", connection: reached.connection, status: reached.status };
+    return {
+      state: "unreachable",
+      message: sayExternalObstacle(reached),
+      recheckAfterMs: recheck.slowWork,
+    };
   }
   const labels = { rook_cluster: namespace };
   const pods = await deps.kube.list(Pod, { namespace, labels: { ...labels, app: apps.mon } });
   if (!pods.some((pod) => runningSince(pod) !== undefined))
-    return { state: "unreachable", message: `no mon of the cluster in namespace ${namespace} is running` };
-  const identity = await cephIdentity(deps.kube, namespace, await deps.kube.list(Deployment, { namespace, labels }));
-  if (identity === undefined) return { state: "unreachable", message: `the cluster in namespace ${namespace} has no mons yet` };
+    return {
+      state: "unreachable",
+      message: `no mon of the cluster in namespace ${namespace} is running`,
+    };
+  const identity = await cephIdentity(
+    deps.kube,
+    namespace,
+    await deps.kube.list(Deployment, { namespace, labels }),
+  );
+  if (identity === undefined)
+    return {
+      state: "unreachable",
+      message: `the cluster in namespace ${namespace} has no mons yet`,
+    };
   const connection = deps.connector.connect(identity);
   try {
     return {
       state: "reached",
       connection,
-      status: await clusterStatus(connection, { signal, timeoutMs: Math.max(deps.cephPatienceMs, 2000) }),
+      status: await clusterStatus(connection, {
+        signal,
+        timeoutMs: Math.max(deps.cephPatienceMs, 2000),
+      }),
     };
   } catch (error) {
     if (!isCephError(error)) throw error;
-    return { state: "unreachable", message: `Ceph does not answer: ${error.message}`, recheckAfterMs: recheck.slowWork };
+    return {
+      state: "unreachable",
+      message: `Ceph does not answer: ${error.message}`,
+      recheckAfterMs: recheck.slowWork,
+    };
   }
 }

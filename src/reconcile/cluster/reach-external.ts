@@ -2,14 +2,23 @@ import type { Ceph } from "../../ceph/ceph.ts";
 import { isCephError } from "../../ceph/ceph-error.ts";
 import { type CephStatus, clusterStatus } from "../../ceph/commands/cluster.ts";
 import { visible } from "../../ceph/quote.ts";
-import { type ExternalImport, formatExternalMons, type ImportProblem, readImport } from "../../daemons/external-import.ts";
+import {
+  type ExternalImport,
+  formatExternalMons,
+  type ImportProblem,
+  readImport,
+} from "../../daemons/external-import.ts";
 import { names } from "../../daemons/names.ts";
 import type { OperatorDependencies } from "../dependencies.ts";
 
 /** Why the operator cannot use an external cluster. */
 export type ExternalObstacle =
   | ImportProblem
-  | { readonly type: "silent" | "refused"; readonly imported: ExternalImport; readonly words: string }
+  | {
+      readonly type: "silent" | "refused";
+      readonly imported: ExternalImport;
+      readonly words: string;
+    }
   | { readonly type: "otherCluster"; readonly imported: ExternalImport; readonly fsid: string };
 
 /** An external cluster that answers. */
@@ -39,7 +48,11 @@ export async function reachExternal(
       : { type: "otherCluster", imported, fsid: status.fsid };
   } catch (error) {
     if (!isCephError(error)) throw error;
-    return { type: isCephError(error, "EACCES", "EPERM") ? "refused" : "silent", imported, words: error.words };
+    return {
+      type: isCephError(error, "EACCES", "EPERM") ? "refused" : "silent",
+      imported,
+      words: error.words,
+    };
   }
 }
 

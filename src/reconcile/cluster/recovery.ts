@@ -12,7 +12,10 @@ export function explainRecovery(sign: ConfigMap): string {
 }
 
 /** The parts of that message. */
-export function recoveryWords({ metadata: { namespace, creationTimestamp }, data }: ConfigMap): { what: string; help: Advice[] } {
+export function recoveryWords({ metadata: { namespace, creationTimestamp }, data }: ConfigMap): {
+  what: string;
+  help: Advice[];
+} {
   const backup = data?.[backupKey];
   const again = "if the command was interrupted, run it again";
   return {
@@ -20,7 +23,10 @@ export function recoveryWords({ metadata: { namespace, creationTimestamp }, data
     help: [
       backup === undefined
         ? advise(again, command`jackdaw recover --namespace ${namespace}`)
-        : advise(`${again} with the backup of ${backup}`, command`jackdaw recover --namespace ${namespace} --from FILE --key FILE`),
+        : advise(
+            `${again} with the backup of ${backup}`,
+            command`jackdaw recover --namespace ${namespace} --from FILE --key FILE`,
+          ),
     ],
   };
 }

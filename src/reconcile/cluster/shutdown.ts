@@ -12,6 +12,9 @@ export function explainShutdown(record: ConfigMap): string {
 export function shutdownWords({ metadata, data }: ConfigMap): { what: string; help: Advice[] } {
   const what = `The cluster is shut down since ${metadata.creationTimestamp}`;
   return data?.["phase"] === "starting"
-    ? { what: `${what}, but its start has begun`, help: [advise("if the command has ended, run it again", command`jackdaw start`)] }
+    ? {
+        what: `${what}, but its start has begun`,
+        help: [advise("if the command has ended, run it again", command`jackdaw start`)],
+      }
     : { what, help: [advise("to start it, switch the nodes on, and run", command`jackdaw start`)] };
 }

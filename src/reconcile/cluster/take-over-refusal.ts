@@ -3,7 +3,11 @@ import { withDefaults } from "../../api/ceph-cluster/defaults.ts";
 import { driversIn } from "../../csi/observe/drivers.ts";
 import { monsInCsiConfig } from "../../csi/observe/rooks-config.ts";
 import { isMonDeployment } from "../../daemons/known-mons.ts";
-import { rookVersionOf, type UnsupportedDaemon, unsupportedDaemons } from "../../daemons/unsupported-daemons.ts";
+import {
+  rookVersionOf,
+  type UnsupportedDaemon,
+  unsupportedDaemons,
+} from "../../daemons/unsupported-daemons.ts";
 import type { Deployment, Stored } from "../../kube/index.ts";
 import type { OperatorDependencies } from "../dependencies.ts";
 
@@ -30,15 +34,23 @@ export async function takeOverRefusal(
   if (daemons.length > 0) return { type: "daemons", daemons };
   if (!isAllRooks(deployments)) return undefined;
   if (cluster.spec.mon?.floatingMon?.name) return { type: "monField", field: "mon.floatingMon" };
-  if (cluster.spec.network?.multiClusterService?.enabled === true) return { type: "monField", field: "network.multiClusterService" };
+  if (cluster.spec.network?.multiClusterService?.enabled === true)
+    return { type: "monField", field: "network.multiClusterService" };
   // mons keep their network when the spec changes; Rook restarts mgrs and OSDs
-  const others = deployments.filter(({ metadata }) => ["rook-ceph-mgr", "rook-ceph-osd"].includes(metadata.labels?.["app"] ?? ""));
-  const isOnHosts = others.length > 0 && others.every(({ spec }) => spec?.template.spec?.hostNetwork === true);
+  const others = deployments.filter(({ metadata }) =>
+    ["rook-ceph-mgr", "rook-ceph-osd"].includes(metadata.labels?.["app"] ?? ""),
+  );
+  const isOnHosts =
+    others.length > 0 && others.every(({ spec }) => spec?.template.spec?.hostNetwork === true);
   if (isOnHosts && !withDefaults(cluster.spec).network.hostNetwork) return { type: "hostNetwork" };
   const version = olderRookOf(deployments);
   if (version === undefined) return undefined;
-  const listed = await monsInCsiConfig(live, { namespace: cluster.metadata.namespace, operatorNamespace });
-  if (listed?.length === 0 || ((await driversIn(live, operatorNamespace)) ?? []).length > 0) return undefined;
+  const listed = await monsInCsiConfig(live, {
+    namespace: cluster.metadata.namespace,
+    operatorNamespace,
+  });
+  if (listed?.length === 0 || ((await driversIn(live, operatorNamespace)) ?? []).length > 0)
+    return undefined;
   return { type: "oldCsi", version };
 }
 

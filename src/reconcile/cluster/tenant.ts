@@ -7,12 +7,16 @@ import { Secret, type Stored, type StoredReader } from "../../kube/index.ts";
  * the one with an existing identity. Without an identity it is the oldest, and of two from the same second the first by name. Undefined if
  * there is no CephCluster.
  */
-export async function tenantOf(kube: StoredReader, namespace: string): Promise<Stored<CephCluster> | undefined> {
+export async function tenantOf(
+  kube: StoredReader,
+  namespace: string,
+): Promise<Stored<CephCluster> | undefined> {
   const clusters = await kube.list(CephCluster, { namespace });
   if (clusters.length < 2) return clusters[0];
   const identity = await kube.get(Secret, { namespace, name: names.identity });
   const owners = (identity?.metadata.ownerReferences ?? []).map(({ uid }) => uid);
-  const ageOf = ({ metadata: { creationTimestamp, name } }: Stored<CephCluster>) => `${creationTimestamp} ${name}`;
+  const ageOf = ({ metadata: { creationTimestamp, name } }: Stored<CephCluster>) =>
+    `${creationTimestamp} ${name}`;
   const sorted = [...clusters].sort((a, b) => (ageOf(a) < ageOf(b) ? -1 : 1));
   return sorted.find(({ metadata }) => owners.includes(metadata.uid)) ?? sorted[0];
 }

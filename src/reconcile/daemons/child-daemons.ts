@@ -49,7 +49,12 @@ export interface ChildDaemons<T extends KubeObject, R extends string = string> {
   /** The name of the Secret with a daemon's key. */
   readonly keyring: (id: string) => string;
   /** The owner in `context` is the object. */
-  readonly deployment: (context: DaemonContext, object: T, id: string, image: BuiltImage) => Named<Deployment>;
+  readonly deployment: (
+    context: DaemonContext,
+    object: T,
+    id: string,
+    image: BuiltImage,
+  ) => Named<Deployment>;
 }
 
 /** The PodDisruptionBudget of an object's daemons; `wanted` is undefined if they need none now. */
@@ -94,7 +99,8 @@ export async function observeDaemons<T extends KubeObject>(
   const earlier = world.daemonTypes.filter(({ updateTurn }) => updateTurn < type.updateTurn);
   const [findEarlier, find] = [daemonFinder(earlier), daemonFinder([type])];
   const ownLabels = Object.entries({ app: type.app, ...labels(object) });
-  const isOwn = ({ metadata }: Deployment) => ownLabels.every(([label, value]) => metadata.labels?.[label] === value);
+  const isOwn = ({ metadata }: Deployment) =>
+    ownLabels.every(([label, value]) => metadata.labels?.[label] === value);
   const own = deployments.filter(isOwn);
   const compare = async (): Promise<boolean> => {
     const [liveCluster, liveObject, liveDeployments] = await Promise.all([
@@ -105,12 +111,18 @@ export async function observeDaemons<T extends KubeObject>(
     if (liveCluster === undefined || liveObject === undefined) return false;
     const tellsImage = (each: Deployment) => findEarlier(each) !== undefined || isOwn(each);
     const seen = [cluster, object, ...deployments.filter(tellsImage)].map(specVersionOf);
-    const versions = new Set([liveCluster, liveObject, ...liveDeployments.filter(tellsImage)].map(specVersionOf));
+    const versions = new Set(
+      [liveCluster, liveObject, ...liveDeployments.filter(tellsImage)].map(specVersionOf),
+    );
     return versions.size === seen.length && seen.every((each) => versions.has(each));
   };
   let compared: Promise<boolean> | undefined;
   const lasting = lastingTypes(earlier, { deployments, pods, now });
-  const images = laterImages(cluster.spec.cephVersion?.image ?? "", earlier, { deployments, versions, lasting });
+  const images = laterImages(cluster.spec.cephVersion?.image ?? "", earlier, {
+    deployments,
+    versions,
+    lasting,
+  });
   const context = await contextOf(kube, world, world.ceph.status.fsid);
   return {
     ...images,
@@ -119,26 +131,52 @@ export async function observeDaemons<T extends KubeObject>(
     deployments,
     pods,
     own,
-    unmanaged: new Set(own.flatMap((each) => (each.metadata.labels?.[doNotReconcileLabel] === undefined ? [] : (find(each)?.id ?? [])))),
+    unmanaged: new Set(
+      own.flatMap((each) =>
+        each.metadata.labels?.[doNotReconcileLabel] === undefined ? [] : (find(each)?.id ?? []),
+      ),
+    ),
     isAsSeen: () => (compared ??= compare()),
   };
 }
 
 /** The `wantedDaemons` of a kind: the daemons of all its objects in a CephCluster. */
-export function wantedDaemonsOf<T extends KubeObject>({ kind, type, ids, keyring, deployment }: ChildDaemons<T>): WantedDaemons {
+export function wantedDaemonsOf<T extends KubeObject>({
+  kind,
+  type,
+  ids,
+  keyring,
+  deployment,
+}: ChildDaemons<T>): WantedDaemons {
   return async ({ kube, operatorNamespace, hostAccess, daemonTypes }, cluster) => {
     const { namespace } = cluster.metadata;
     const objects = await kube.list(kind, { namespace });
-    const deployments = await kube.list(Deployment, { namespace, labels: { rook_cluster: namespace } });
-    const { fsid } = (objects.length === 0 ? undefined : await cephIdentity(kube, namespace, deployments)) ?? {};
+    const deployments = await kube.list(Deployment, {
+      namespace,
+      labels: { rook_cluster: namespace },
+    });
+    const { fsid } =
+      (objects.length === 0 ? undefined : await cephIdentity(kube, namespace, deployments)) ?? {};
     if (fsid === undefined) return [];
     const earlier = daemonTypes.filter(({ updateTurn }) => updateTurn < type.updateTurn);
     const wanted = objects
-      .filter(({ metadata }) => metadata.deletionTimestamp === undefined && metadata.labels?.[doNotReconcileLabel] === undefined)
+      .filter(
+        ({ metadata }) =>
+          metadata.deletionTimestamp === undefined &&
+          metadata.labels?.[doNotReconcileLabel] === undefined,
+      )
       .map(async (object) => {
-        const present = await contextOf(kube, { cluster, namespace, object, deployments, operatorNamespace, hostAccess }, fsid);
+        const present = await contextOf(
+          kube,
+          { cluster, namespace, object, deployments, operatorNamespace, hostAccess },
+          fsid,
+        );
         const { security } = present.spec;
-        const { plan } = laterImages(present.spec.image, earlier, { deployments, versions: { overall: {} }, lasting: new Set() });
+        const { plan } = laterImages(present.spec.image, earlier, {
+          deployments,
+          versions: { overall: {} },
+          lasting: new Set(),
+        });
         const facts = {
           settings: security.cephx.daemon,
           rotation: rotationOf(security.cephx.daemon, plan, undefined),
@@ -158,13 +196,18 @@ export function wantedDaemonsOf<T extends KubeObject>({ kind, type, ids, keyring
 }
 
 /** What Rook has written about the keys of an object's daemons. */
-export function keyStatusOf({ status }: KubeObject & { readonly status?: { readonly cephx?: { readonly daemon?: unknown } } }): unknown {
+export function keyStatusOf({
+  status,
+}: KubeObject & { readonly status?: { readonly cephx?: { readonly daemon?: unknown } } }): unknown {
   return status?.cephx?.daemon;
 }
 
 async function contextOf(
   kube: StoredReader,
-  world: Pick<ChildWorld, "cluster" | "namespace" | "object" | "deployments" | "operatorNamespace" | "hostAccess">,
+  world: Pick<
+    ChildWorld,
+    "cluster" | "namespace" | "object" | "deployments" | "operatorNamespace" | "hostAccess"
+  >,
   fsid: string,
 ): Promise<DaemonContext> {
   const { cluster, namespace, object, deployments, operatorNamespace, hostAccess } = world;

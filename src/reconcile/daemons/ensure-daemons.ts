@@ -1,21 +1,48 @@
-import { currentPod, type DaemonView, explainAway, type InCeph } from "../../daemons/daemon-view.ts";
+import {
+  currentPod,
+  type DaemonView,
+  explainAway,
+  type InCeph,
+} from "../../daemons/daemon-view.ts";
 import { rejectionTrouble } from "../../daemons/diagnosis/rejection-trouble.ts";
 import type { Troubled } from "../../daemons/diagnosis/trouble.ts";
 import { ensureDaemonKey } from "../../daemons/ensure-daemon-key.ts";
-import { type BuiltImage, daemonFinder, imageOfDeployment } from "../../daemons/image/daemon-images.ts";
+import {
+  type BuiltImage,
+  daemonFinder,
+  imageOfDeployment,
+} from "../../daemons/image/daemon-images.ts";
 import { type KeyGenerations, withRecords } from "../../daemons/key-record.ts";
-import { type CurrentKey, commitBeforeStart, type RotationFacts } from "../../daemons/key-rotation.ts";
+import {
+  type CurrentKey,
+  commitBeforeStart,
+  type RotationFacts,
+} from "../../daemons/key-rotation.ts";
 import { keyTypeOf } from "../../daemons/key-type.ts";
 import { hasBudgets } from "../../daemons/pod/has-budgets.ts";
 import { ownedBy } from "../../daemons/pod/metadata.ts";
 import { hasEnded, isReady, isRolling, isSettled, youngest } from "../../daemons/pod/pods.ts";
 import { sayHold } from "../../daemons/rollout/explain.ts";
 import { type Rollout, rollOut } from "../../daemons/rollout/roll-out.ts";
-import { type Deployment, deleteStored, isOwnedBy, type KubeObject, Node, PodDisruptionBudget, rejectionOf } from "../../kube/index.ts";
+import {
+  type Deployment,
+  deleteStored,
+  isOwnedBy,
+  type KubeObject,
+  Node,
+  PodDisruptionBudget,
+  rejectionOf,
+} from "../../kube/index.ts";
 import { done, recheck, recheckDelay, type StepOutcome, waiting } from "../pass/outcome.ts";
 import type { Act, ChildWorld } from "../pass/pass.ts";
 import { withRejections } from "../pass/with-rejections.ts";
-import { type ChildDaemons, type DaemonBudget, type DaemonsSeen, keyStatusOf, observeDaemons } from "./child-daemons.ts";
+import {
+  type ChildDaemons,
+  type DaemonBudget,
+  type DaemonsSeen,
+  keyStatusOf,
+  observeDaemons,
+} from "./child-daemons.ts";
 
 /** What a kind knows of its daemons in one pass. `Hold` is why one of them must not be stopped. */
 export interface DaemonOptions<Hold> {
@@ -63,14 +90,24 @@ export async function ensureDaemons<T extends KubeObject, R extends string, Hold
   const seen = options.seen ?? (await observeDaemons(world, act, daemons));
   const { context, oldest } = seen;
   if (oldest === undefined)
-    return waiting(reasons.noImage, `Waiting for the mons of the CephCluster: the ${plural} need to know their image`, recheck.settling);
+    return waiting(
+      reasons.noImage,
+      `Waiting for the mons of the CephCluster: the ${plural} need to know their image`,
+      recheck.settling,
+    );
   const find = daemonFinder([type]);
   const all = daemons.ids(world.object).map((name): DaemonView => {
     const found = seen.own.find((each) => find(each)?.id === name);
     const inCeph = options.inCeph?.(name);
-    const isBack = found !== undefined && isSettled(found, false) && inCeph?.isListed !== false && inCeph?.transition === undefined;
+    const isBack =
+      found !== undefined &&
+      isSettled(found, false) &&
+      inCeph?.isListed !== false &&
+      inCeph?.transition === undefined;
     const pods = seen.pods.filter((each) => find(each)?.id === name);
-    const lagging = isRolling(found) ? currentPod(pods.filter((each) => !isReady(each) && !hasEnded(each))) : undefined;
+    const lagging = isRolling(found)
+      ? currentPod(pods.filter((each) => !isReady(each) && !hasEnded(each)))
+      : undefined;
     return { name, found, pod: currentPod(pods), lagging, inCeph, isBack };
   });
   const managed = all.filter(({ name }) => !seen.unmanaged.has(name));
@@ -80,13 +117,25 @@ export async function ensureDaemons<T extends KubeObject, R extends string, Hold
   const restartsFirst = () => (first ??= act.restartsBefore(type.updateTurn));
   const keys = await ensureKeys(world, act, daemons, { ...options, seen, managed, restartsFirst });
   const withKeys = { ...seen, context: { ...context, keyGenerations: keys.generations } };
-  const rollout = await rollOutDaemons(world, act, daemons, { ...options, seen: withKeys, managed, oldest, restartsFirst });
+  const rollout = await rollOutDaemons(world, act, daemons, {
+    ...options,
+    seen: withKeys,
+    managed,
+    oldest,
+    restartsFirst,
+  });
   const rejectedBudget = options.budget && (await ensureBudget(world, act, options.budget(seen)));
 
-  const awaited = managed.filter(({ name }) => rollout.progress !== undefined || options.spare?.includes(name) !== true);
-  const open = awaited.filter(({ name, isBack }) => !isBack || rollout.pending.includes(`${type.type}.${name}`));
+  const awaited = managed.filter(
+    ({ name }) => rollout.progress !== undefined || options.spare?.includes(name) !== true,
+  );
+  const open = awaited.filter(
+    ({ name, isBack }) => !isBack || rollout.pending.includes(`${type.type}.${name}`),
+  );
   const pods = managed.flatMap(({ pod }) => pod ?? []);
-  const again = rollout.held?.recheckAfterMs ?? recheckDelay(pods.length < managed.length ? undefined : youngest(pods), world.now);
+  const again =
+    rollout.held?.recheckAfterMs ??
+    recheckDelay(pods.length < managed.length ? undefined : youngest(pods), world.now);
   const reason = isUpdating(all, rollout) ? reasons.updating : reasons.starting;
   const settled = keys.isWaiting
     ? waiting(
@@ -95,9 +144,16 @@ export async function ensureDaemons<T extends KubeObject, R extends string, Hold
         recheck.slowWork,
       )
     : done;
-  const outcome = open.length === 0 ? settled : waiting(reason, explainProgress(world, daemons, { all, open, rollout }, options), again);
+  const outcome =
+    open.length === 0
+      ? settled
+      : waiting(reason, explainProgress(world, daemons, { all, open, rollout }, options), again);
   const rejected = [...keys.rejected, ...(rollout.rejected ?? [])];
-  return withRejections<R | "StepFailed">(withRejections(outcome, reason, rejected), "StepFailed", rejectedBudget);
+  return withRejections<R | "StepFailed">(
+    withRejections(outcome, reason, rejected),
+    "StepFailed",
+    rejectedBudget,
+  );
 }
 
 /** What the steps of `ensureDaemons` share. `restartsFirst` returns the type of daemons that restarts before these. */
@@ -113,7 +169,11 @@ async function ensureKeys<T extends KubeObject>(
   act: Act,
   { type, keyring }: ChildDaemons<T>,
   { seen, managed, restartsFirst, configure }: Managed & Pick<DaemonOptions<never>, "configure">,
-): Promise<{ readonly generations: KeyGenerations; readonly isWaiting: boolean; readonly rejected: readonly Troubled[] }> {
+): Promise<{
+  readonly generations: KeyGenerations;
+  readonly isWaiting: boolean;
+  readonly rejected: readonly Troubled[];
+}> {
   const { context, deployments, target } = seen;
   const keyType = keyTypeOf({ context, versions: seen.plan });
   const rotation: RotationFacts = {
@@ -128,7 +188,17 @@ async function ensureKeys<T extends KubeObject>(
     managed.map(async ({ name: id }) => {
       const name = keyring(id);
       const troubled = await attempt(`Secret ${name}`, async () => {
-        found.set(name, await ensureDaemonKey(act, { type, id, secret: ownedBy(context, name), keyType, now, rotation }));
+        found.set(
+          name,
+          await ensureDaemonKey(act, {
+            type,
+            id,
+            secret: ownedBy(context, name),
+            keyType,
+            now,
+            rotation,
+          }),
+        );
       });
       await configure?.(id);
       return troubled;
@@ -158,26 +228,41 @@ function rollOutDaemons<T extends KubeObject, Hold>(
   input: DaemonOptions<Hold> & Managed & { readonly oldest: BuiltImage },
 ): Promise<Rollout<AnyHold<Hold>>> {
   const { seen, managed, oldest, stopping, restartOrder = [] } = input;
-  const [others] = input.mayMixReleases === false ? managed.flatMap(({ found }) => (found && imageOfDeployment(found)) ?? []) : [];
-  const inOrder = managed.toSorted((a, b) => restartOrder.indexOf(a.name) - restartOrder.indexOf(b.name));
+  const [others] =
+    input.mayMixReleases === false
+      ? managed.flatMap(({ found }) => (found && imageOfDeployment(found)) ?? [])
+      : [];
+  const inOrder = managed.toSorted(
+    (a, b) => restartOrder.indexOf(a.name) - restartOrder.indexOf(b.name),
+  );
   const views = new Map(inOrder.map((view) => [`${type.type}.${view.name}`, view]));
-  const serves = ({ inCeph, pod }: Partial<DaemonView> = {}) => inCeph?.isListed ?? (pod !== undefined && isReady(pod));
+  const serves = ({ inCeph, pod }: Partial<DaemonView> = {}) =>
+    inCeph?.isListed ?? (pod !== undefined && isReady(pod));
   return rollOut<AnyHold<Hold>>(
     { ...seen, now, unmanaged: new Set() },
     act,
-    [...views].map(([daemon, { name }]) => ({ daemon, build: (image) => deployment(seen.context, object, name, image) })),
+    [...views].map(([daemon, { name }]) => ({
+      daemon,
+      build: (image) => deployment(seen.context, object, name, image),
+    })),
     {
       type,
       imageFor: (daemon) => {
         const found = views.get(daemon)?.found;
-        return (found === undefined ? others : undefined) ?? seen.target ?? (found && imageOfDeployment(found)) ?? oldest;
+        return (
+          (found === undefined ? others : undefined) ??
+          seen.target ??
+          (found && imageOfDeployment(found)) ??
+          oldest
+        );
       },
       serves: (daemon) => serves(views.get(daemon)),
       isSteady: (daemon) => views.get(daemon)?.inCeph?.transition === undefined,
       changesIdle: true,
       mayChange: true,
       asSeen: seen.isAsSeen,
-      afterChange: (daemon, change) => commitBeforeStart(act, type.user?.(daemon.slice(type.type.length + 1)) ?? daemon, change),
+      afterChange: (daemon, change) =>
+        commitBeforeStart(act, type.user?.(daemon.slice(type.type.length + 1)) ?? daemon, change),
       mayStop: async (daemon) => {
         const id = daemon.slice(type.type.length + 1);
         const hold = stopping?.holdOf?.(id);
@@ -197,18 +282,27 @@ async function ensureBudget(
   { kube, apply }: Act,
   { name, wanted }: DaemonBudget,
 ): Promise<Troubled[]> {
-  const isManaged = hasBudgets(cluster.spec.disruptionManagement?.managePodBudgets === true, await kube.list(Node));
-  if (isManaged && wanted !== undefined) return attempt(`PodDisruptionBudget ${name}`, () => apply(PodDisruptionBudget, wanted));
+  const isManaged = hasBudgets(
+    cluster.spec.disruptionManagement?.managePodBudgets === true,
+    await kube.list(Node),
+  );
+  if (isManaged && wanted !== undefined)
+    return attempt(`PodDisruptionBudget ${name}`, () => apply(PodDisruptionBudget, wanted));
   const found = await kube.get(PodDisruptionBudget, { namespace, name });
-  if (found !== undefined && isOwnedBy(found, owner.uid)) await deleteStored(kube, PodDisruptionBudget, found);
+  if (found !== undefined && isOwnedBy(found, owner.uid))
+    await deleteStored(kube, PodDisruptionBudget, found);
   return [];
 }
 
 /** Whether the operator changes a Deployment, or Kubernetes replaces the Pods of one that has several. */
 function isUpdating(all: readonly DaemonView[], { progress }: Rollout<unknown>): boolean {
   const hasOldPods = ({ metadata, status = {} }: Deployment) =>
-    (status.replicas ?? 0) > (status.observedGeneration === metadata.generation ? (status.updatedReplicas ?? 0) : 0);
-  return progress !== undefined || all.some(({ found }) => found !== undefined && isRolling(found) && hasOldPods(found));
+    (status.replicas ?? 0) >
+    (status.observedGeneration === metadata.generation ? (status.updatedReplicas ?? 0) : 0);
+  return (
+    progress !== undefined ||
+    all.some(({ found }) => found !== undefined && isRolling(found) && hasOldPods(found))
+  );
 }
 
 /** The ready Pods with the wanted template, of a Deployment with several. */
@@ -227,19 +321,30 @@ function explainProgress<T extends KubeObject, Hold>(
     all,
     open,
     rollout,
-  }: { readonly all: readonly DaemonView[]; readonly open: readonly DaemonView[]; readonly rollout: Rollout<AnyHold<Hold>> },
+  }: {
+    readonly all: readonly DaemonView[];
+    readonly open: readonly DaemonView[];
+    readonly rollout: Rollout<AnyHold<Hold>>;
+  },
   { stopping }: DaemonOptions<Hold>,
 ): string {
   const { held, rejected } = rollout;
-  const podsOf = (views: readonly DaemonView[], count: (view: DaemonView) => number) => views.reduce((sum, each) => sum + count(each), 0);
+  const podsOf = (views: readonly DaemonView[], count: (view: DaemonView) => number) =>
+    views.reduce((sum, each) => sum + count(each), 0);
   const total = podsOf(all, ({ found }) => (isRolling(found) ? (found?.spec?.replicas ?? 1) : 1));
-  const running = podsOf(all, ({ found, isBack }) => (isRolling(found) ? (found?.status?.availableReplicas ?? 0) : Number(isBack)));
-  const updated = podsOf(all, (view) => (isRolling(view.found) ? replacedPods(view, rollout) : Number(!open.includes(view))));
+  const running = podsOf(all, ({ found, isBack }) =>
+    isRolling(found) ? (found?.status?.availableReplicas ?? 0) : Number(isBack),
+  );
+  const updated = podsOf(all, (view) =>
+    isRolling(view.found) ? replacedPods(view, rollout) : Number(!open.includes(view)),
+  );
   const head = isUpdating(all, rollout)
     ? `Updating ${plural} of ${name}: ${updated} of ${total} updated`
     : `Starting ${plural} of ${name}: ${running} of ${total} running`;
   const explainHold = (hold: AnyHold<Hold>) =>
-    "own" in hold ? (stopping?.explain(hold.own) ?? "") : `the ${hold.first} daemons restart first; see the CephCluster`;
+    "own" in hold
+      ? (stopping?.explain(hold.own) ?? "")
+      : `the ${hold.first} daemons restart first; see the CephCluster`;
   // a Deployment that the API server rejects is not being created
   const away = open.filter(({ found }) => found !== undefined || rejected === undefined);
   return [

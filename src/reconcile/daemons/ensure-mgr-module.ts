@@ -3,11 +3,20 @@ import { failureOf } from "../../ceph/or-undefined.ts";
 import type { Act, ChildWorld } from "../pass/pass.ts";
 
 /** Whether a module of the mgr answers commands. `why` is a clause about the module. */
-export type ModuleState = { readonly state: "running" | "starting" } | { readonly state: "refused"; readonly why: string };
+export type ModuleState =
+  | { readonly state: "running" | "starting" }
+  | { readonly state: "refused"; readonly why: string };
 
 /** Enables a module that an object needs, unless the CephCluster disables it. The module stays enabled after the object is deleted. */
-export async function ensureMgrModule({ cluster, ceph: { status } }: ChildWorld, { ceph }: Act, module: string): Promise<ModuleState> {
-  if (cluster.spec.mgr?.modules?.some(({ name, enabled }) => name === module && enabled !== true) === true)
+export async function ensureMgrModule(
+  { cluster, ceph: { status } }: ChildWorld,
+  { ceph }: Act,
+  module: string,
+): Promise<ModuleState> {
+  if (
+    cluster.spec.mgr?.modules?.some(({ name, enabled }) => name === module && enabled !== true) ===
+    true
+  )
     return { state: "refused", why: "mgr.modules of the CephCluster disables it" };
   if (!status.mgrmap.available) return { state: "starting" };
   if (status.mgrmap.modules.includes(module)) return { state: "running" };

@@ -17,10 +17,15 @@ export async function ensureServices(
   for (const wanted of services) {
     const key = { namespace, name: wanted.metadata.name };
     const found = await kube.get(Service, key);
-    if (found !== undefined && isOwnedBy(found, owner.uid) && isHeadless(found) !== isHeadless(wanted))
+    if (
+      found !== undefined &&
+      isOwnedBy(found, owner.uid) &&
+      isHeadless(found) !== isHeadless(wanted)
+    )
       await deleteStored(kube, Service, found);
     const why = await rejectionOf(() => apply(Service, wanted));
-    if (why !== undefined) rejected.push({ object: `Service ${key.name}`, trouble: rejectionTrouble(why) });
+    if (why !== undefined)
+      rejected.push({ object: `Service ${key.name}`, trouble: rejectionTrouble(why) });
   }
   return withRejections(done, "StepFailed", rejected);
 }

@@ -1,5 +1,9 @@
 import { daemonSelector } from "../../daemons/labels.ts";
-import { type Mirror, type MirrorProgram, mirrorDeployment } from "../../daemons/pod/mirror-deployment.ts";
+import {
+  type Mirror,
+  type MirrorProgram,
+  mirrorDeployment,
+} from "../../daemons/pod/mirror-deployment.ts";
 import { Deployment, deleteStored, isOwnedBy, isSameJson, type Kind } from "../../kube/index.ts";
 import { olderOf } from "../older-of.ts";
 import { blocked, done, recheck, type StepOutcome, waiting } from "../pass/outcome.ts";
@@ -18,15 +22,18 @@ export const mirrorDaemonReasons = {
     helps: "delete one of the two; one object serves all pools, or all file systems",
   },
   WaitingForDaemons: {
-    meaning: "the Ceph version of the CephCluster's mons is not known yet, so the operator cannot create mirror daemons",
+    meaning:
+      "the Ceph version of the CephCluster's mons is not known yet, so the operator cannot create mirror daemons",
     helps: "see `kubectl describe cephcluster` for what the cluster waits for",
   },
   StartingMirrors: {
-    meaning: "mirror daemons are starting, or one has not come back; the message names it and its problem",
+    meaning:
+      "mirror daemons are starting, or one has not come back; the message names it and its problem",
     helps: "fix the problem in the message",
   },
   UpdatingMirrors: {
-    meaning: "the operator is updating the mirror daemons one at a time; the message says what the next one waits for",
+    meaning:
+      "the operator is updating the mirror daemons one at a time; the message says what the next one waits for",
     helps: "fix the problem in the message, if there is one",
   },
   ...removalReasons,
@@ -38,14 +45,21 @@ type Reason = keyof typeof mirrorDaemonReasons;
 export type Mirrors<T extends Mirror> = ChildDaemons<T, Reason> & MirrorProgram;
 
 /** Completes the description of a mirror kind's daemons. */
-export function mirrorDaemons<T extends Mirror>(parts: MirrorProgram & Pick<ChildDaemons<T>, "kind" | "ids">): Mirrors<T> {
+export function mirrorDaemons<T extends Mirror>(
+  parts: MirrorProgram & Pick<ChildDaemons<T>, "kind" | "ids">,
+): Mirrors<T> {
   return {
     ...parts,
     plural: `${parts.program} daemons`,
-    reasons: { noImage: "WaitingForDaemons", starting: "StartingMirrors", updating: "UpdatingMirrors" },
+    reasons: {
+      noImage: "WaitingForDaemons",
+      starting: "StartingMirrors",
+      updating: "UpdatingMirrors",
+    },
     labels: () => ({}),
     keyring: (id) => `${parts.nameOf(id)}-keyring`,
-    deployment: (context, object, id, image) => mirrorDeployment(parts, context, { object, id, image }),
+    deployment: (context, object, id, image) =>
+      mirrorDeployment(parts, context, { object, id, image }),
   };
 }
 
@@ -74,13 +88,21 @@ export async function ensureMirrors<T extends Mirror>(
   const seen = await observeDaemons(world, act, daemons);
   const outdated = seen.own.find((found) => {
     const id = found.metadata.labels?.["ceph_daemon_id"] ?? "";
-    const isSelected = isSameJson(found.spec?.selector.matchLabels, daemonSelector(daemons.type, namespace, id));
+    const isSelected = isSameJson(
+      found.spec?.selector.matchLabels,
+      daemonSelector(daemons.type, namespace, id),
+    );
     return !isSelected && isOwnedBy(found, owner.uid) && !seen.unmanaged.has(id);
   });
-  if (outdated === undefined || seen.oldest === undefined) return ensureDaemons(world, act, daemons, { seen });
+  if (outdated === undefined || seen.oldest === undefined)
+    return ensureDaemons(world, act, daemons, { seen });
   const { name } = outdated.metadata;
   await deleteStored(act.kube, Deployment, outdated);
-  return waiting("UpdatingMirrors", `Replacing Deployment ${name}, because its selector cannot be changed`, recheck.change);
+  return waiting(
+    "UpdatingMirrors",
+    `Replacing Deployment ${name}, because its selector cannot be changed`,
+    recheck.change,
+  );
 }
 
 /** Removes the daemons of an object that is being deleted, unless they are an older object's. */
@@ -89,5 +111,7 @@ export async function removeMirrors<T extends Mirror>(
   act: Act,
   daemons: ChildDaemons<T>,
 ): Promise<StepOutcome<Reason>> {
-  return (await checkOldestMirror(world, act.live, daemons.kind)).state === "done" ? removeDaemons(world, act, daemons) : done;
+  return (await checkOldestMirror(world, act.live, daemons.kind)).state === "done"
+    ? removeDaemons(world, act, daemons)
+    : done;
 }

@@ -1,6 +1,16 @@
 import { removeDaemonUser } from "../../ceph/commands/auth.ts";
 import { doNotReconcileLabel } from "../../daemons/labels.ts";
-import { Deployment, deleteStored, isOwnedBy, type Kind, type KubeObject, Pod, Secret, Service, type Stored } from "../../kube/index.ts";
+import {
+  Deployment,
+  deleteStored,
+  isOwnedBy,
+  type Kind,
+  type KubeObject,
+  Pod,
+  Secret,
+  Service,
+  type Stored,
+} from "../../kube/index.ts";
 import { done, recheck, type StepOutcome, waiting } from "../pass/outcome.ts";
 import type { Act, ChildWorld } from "../pass/pass.ts";
 import type { Meanings } from "../status/meanings.ts";
@@ -8,7 +18,10 @@ import type { ChildDaemons } from "./child-daemons.ts";
 
 /** The reason of kinds that call `removeDaemons`. */
 export const removalReasons = {
-  RemovingDaemons: { meaning: "the operator waits for the Pods of daemons that are no longer wanted to end", helps: "–" },
+  RemovingDaemons: {
+    meaning: "the operator waits for the Pods of daemons that are no longer wanted to end",
+    helps: "–",
+  },
 } as const satisfies Meanings;
 
 type Daemons<T extends KubeObject> = Pick<ChildDaemons<T>, "type" | "plural" | "ids" | "keyring">;
@@ -27,7 +40,8 @@ export async function removeSurplusDaemons<T extends KubeObject>(
   forget?: Forget,
 ): Promise<StepOutcome<"RemovingDaemons">> {
   const unmanaged = world.deployments.filter(
-    ({ metadata: { labels = {} } }) => labels["app"] === daemons.type.app && labels[doNotReconcileLabel] !== undefined,
+    ({ metadata: { labels = {} } }) =>
+      labels["app"] === daemons.type.app && labels[doNotReconcileLabel] !== undefined,
   );
   const kept = new Set([...daemons.ids(world.object), ...unmanaged.flatMap(idOf)]);
   const surplus = (await existingIds(world, act.kube, daemons)).filter((id) => !kept.has(id));
@@ -41,11 +55,15 @@ export async function removeDaemons<T extends KubeObject>(
   daemons: Daemons<T>,
   forget?: Forget,
 ): Promise<StepOutcome<"RemovingDaemons">> {
-  const ids = new Set([...daemons.ids(world.object), ...(await existingIds(world, act.live, daemons))]);
+  const ids = new Set([
+    ...daemons.ids(world.object),
+    ...(await existingIds(world, act.live, daemons)),
+  ]);
   return remove(world, act, daemons, { ids: [...ids], forget });
 }
 
-const idOf = ({ metadata }: KubeObject): string[] => [metadata.labels?.["ceph_daemon_id"] ?? []].flat();
+const idOf = ({ metadata }: KubeObject): string[] =>
+  [metadata.labels?.["ceph_daemon_id"] ?? []].flat();
 
 /** The daemons whose Deployment, Service or Secret the object owns. */
 async function existingIds<T extends KubeObject>(
@@ -77,12 +95,18 @@ async function remove<T extends KubeObject>(
     if (found !== undefined && isOwnedBy(found, owner.uid)) await deleteStored(kube, kind, found);
   };
   // a Pod on a lost node outlasts its grace period; without a key it can do nothing
-  const mayRun = ({ metadata: { deletionTimestamp: end } }: Pod) => end === undefined || Date.parse(end) > now;
+  const mayRun = ({ metadata: { deletionTimestamp: end } }: Pod) =>
+    end === undefined || Date.parse(end) > now;
   const ending: string[] = [];
   for (const id of ids) {
-    const ofDaemon = { namespace, labels: { rook_cluster: namespace, app: type.app, ceph_daemon_id: id } };
+    const ofDaemon = {
+      namespace,
+      labels: { rook_cluster: namespace, app: type.app, ceph_daemon_id: id },
+    };
     for (const service of await live.list(Service, ofDaemon)) await deleteOwn(Service, service);
-    const deployments = (await live.list(Deployment, ofDaemon)).filter((each) => isOwnedBy(each, owner.uid));
+    const deployments = (await live.list(Deployment, ofDaemon)).filter((each) =>
+      isOwnedBy(each, owner.uid),
+    );
     for (const deployment of deployments) await deleteOwn(Deployment, deployment);
     if (deployments.length > 0 || (await live.list(Pod, ofDaemon)).some(mayRun)) {
       ending.push(id);
@@ -94,5 +118,9 @@ async function remove<T extends KubeObject>(
     await deleteOwn(Secret, await live.get(Secret, { namespace, name: keyring(id) }));
   }
   if (ending.length === 0) return done;
-  return waiting("RemovingDaemons", `Removing ${plural} of ${name}: waiting for the Pods of ${ending.join(", ")} to end`, recheck.change);
+  return waiting(
+    "RemovingDaemons",
+    `Removing ${plural} of ${name}: waiting for the Pods of ${ending.join(", ")} to end`,
+    recheck.change,
+  );
 }

@@ -1,6 +1,10 @@
 import { beforeAll, beforeEach, describe, expect, test } from "@jest/globals";
 import { exampleFilesystem } from "../../../test/support/example-filesystem.ts";
-import { createTestWorld, type TestWorld, type TestWorldState } from "../../../test/support/test-world.ts";
+import {
+  createTestWorld,
+  type TestWorld,
+  type TestWorldState,
+} from "../../../test/support/test-world.ts";
 import { CephCluster, type CephClusterSpec } from "../../api/ceph-cluster/ceph-cluster.ts";
 import { CephFilesystem } from "../../api/ceph-filesystem/ceph-filesystem.ts";
 import { imageOfDeployment } from "../../daemons/image/daemon-images.ts";
@@ -15,19 +19,29 @@ let served: TestWorldState;
 let world: TestWorld;
 /** The label `tier` of a daemon's Pods. */
 const tierOf = async (name: string) =>
-  (await world.kube.get(Deployment, { namespace, name: `rook-ceph-${name}` }))?.spec?.template.metadata?.labels?.["tier"];
+  (await world.kube.get(Deployment, { namespace, name: `rook-ceph-${name}` }))?.spec?.template
+    .metadata?.labels?.["tier"];
 const changeMdss = (labels: object) =>
-  world.kube.mergePatch(CephFilesystem, { namespace, name: "myfs" }, { spec: { metadataServer: { labels } } });
-const changeCluster = (spec: object) => world.kube.mergePatch(CephCluster, { namespace, name: "rook-ceph" }, { spec });
+  world.kube.mergePatch(
+    CephFilesystem,
+    { namespace, name: "myfs" },
+    { spec: { metadataServer: { labels } } },
+  );
+const changeCluster = (spec: object) =>
+  world.kube.mergePatch(CephCluster, { namespace, name: "rook-ceph" }, { spec });
 /** The daemons that the kinds list, each with what its Deployment lacks. */
 async function listed(): Promise<string[]> {
   const { dependencies, kube } = world;
   const { signal } = new AbortController();
   const cluster = await world.cluster();
-  const wanted = await Promise.all(dependencies.wantedDaemons.map((ofKind) => ofKind(dependencies, cluster, signal)));
+  const wanted = await Promise.all(
+    dependencies.wantedDaemons.map((ofKind) => ofKind(dependencies, cluster, signal)),
+  );
   const deployments = await kube.list(Deployment, { namespace });
   return wanted.flat().map(({ daemon, build }) => {
-    const found = deployments.find(({ metadata }) => metadata.name === `rook-ceph-${daemon.replace(".", "-")}`);
+    const found = deployments.find(
+      ({ metadata }) => metadata.name === `rook-ceph-${daemon.replace(".", "-")}`,
+    );
     const image = found && imageOfDeployment(found);
     return `${daemon} lacks ${image === undefined ? "an image" : lackOf(build(image), found)}`;
   });
@@ -36,17 +50,42 @@ const ready = () => world.conditionOf(CephFilesystem, "myfs", "Ready");
 
 test.each<[string, CephClusterSpec]>([
   ["in the Pod network", {}],
-  ["on the host network, with resources for one class of OSDs", { network: { provider: "host" }, resources: { "osd-hdd": {} } }],
-  ["with mons on volume claims", { mon: { count: 3, volumeClaimTemplate: { spec: { resources: { requests: { storage: "20Gi" } } } } } }],
-])("the kinds list every daemon of a cluster %s, with the Deployment that it got", async (_, spec) => {
-  world = await createTestWorld({ devices, nodes: 4, spec });
-  await world.settle();
-  await world.kube.create(CephFilesystem, exampleFilesystem);
-  await world.settle();
+  [
+    "on the host network, with resources for one class of OSDs",
+    { network: { provider: "host" }, resources: { "osd-hdd": {} } },
+  ],
+  [
+    "with mons on volume claims",
+    {
+      mon: {
+        count: 3,
+        volumeClaimTemplate: { spec: { resources: { requests: { storage: "20Gi" } } } },
+      },
+    },
+  ],
+])(
+  "the kinds list every daemon of a cluster %s, with the Deployment that it got",
+  async (_, spec) => {
+    world = await createTestWorld({ devices, nodes: 4, spec });
+    await world.settle();
+    await world.kube.create(CephFilesystem, exampleFilesystem);
+    await world.settle();
 
-  const daemons = ["mon.a", "mon.b", "mon.c", "mgr.a", "mgr.b", "osd.0", "osd.1", "osd.2", "mds.myfs-a", "mds.myfs-b"];
-  expect(await listed()).toEqual(daemons.map((daemon) => `${daemon} lacks nothing`));
-});
+    const daemons = [
+      "mon.a",
+      "mon.b",
+      "mon.c",
+      "mgr.a",
+      "mgr.b",
+      "osd.0",
+      "osd.1",
+      "osd.2",
+      "mds.myfs-a",
+      "mds.myfs-b",
+    ];
+    expect(await listed()).toEqual(daemons.map((daemon) => `${daemon} lacks nothing`));
+  },
+);
 
 describe("MDSs whose Pods have to change", () => {
   beforeAll(async () => {
@@ -63,16 +102,22 @@ describe("MDSs whose Pods have to change", () => {
 
   test("wait for an OSD that Ceph does not let stop, and say so; a missing one is created meanwhile", async () => {
     const setMinSize = (size: string) =>
-      world.ceph.admin().command({ prefix: "osd pool set", pool: "myfs-replicated", var: "min_size", val: size });
+      world.ceph
+        .admin()
+        .command({ prefix: "osd pool set", pool: "myfs-replicated", var: "min_size", val: size });
     await setMinSize("3");
     await changeCluster({ labels: { osd: { tier: "gold" } } });
     await changeMdss({ tier: "gold" });
     await world.settle();
 
-    expect([await tierOf("osd-0"), await tierOf("mds-myfs-a"), await tierOf("mds-myfs-b")]).toEqual([undefined, undefined, undefined]);
+    expect([await tierOf("osd-0"), await tierOf("mds-myfs-a"), await tierOf("mds-myfs-b")]).toEqual(
+      [undefined, undefined, undefined],
+    );
     expect(await ready()).toMatchObject({
       status: "False",
-      message: expect.stringContaining("mds.myfs-b waits: the osd daemons restart first; see the CephCluster"),
+      message: expect.stringContaining(
+        "mds.myfs-b waits: the osd daemons restart first; see the CephCluster",
+      ),
     });
 
     await world.kube.delete(Deployment, { namespace, name: "rook-ceph-mds-myfs-b" });
@@ -81,7 +126,11 @@ describe("MDSs whose Pods have to change", () => {
 
     await setMinSize("2");
     await world.settle();
-    expect([await tierOf("osd-0"), await tierOf("osd-2"), await tierOf("mds-myfs-a")]).toEqual(["gold", "gold", "gold"]);
+    expect([await tierOf("osd-0"), await tierOf("osd-2"), await tierOf("mds-myfs-a")]).toEqual([
+      "gold",
+      "gold",
+      "gold",
+    ]);
     expect(await ready()).toMatchObject({ status: "True" });
   });
 
@@ -90,7 +139,13 @@ describe("MDSs whose Pods have to change", () => {
       const { metadata, spec } = object as KubeObject as Deployment;
       if (kind !== Deployment.kind || metadata.labels?.["app"] !== "rook-ceph-mgr") return object;
       const pod = spec?.template.spec;
-      return { ...object, spec: { ...spec, template: { ...spec?.template, spec: { ...pod, enableServiceLinks: true } } } };
+      return {
+        ...object,
+        spec: {
+          ...spec,
+          template: { ...spec?.template, spec: { ...pod, enableServiceLinks: true } },
+        },
+      };
     });
     await changeCluster({ labels: { mgr: { tier: "gold" } } });
     await world.settle();

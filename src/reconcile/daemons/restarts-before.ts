@@ -5,7 +5,13 @@ import { doNotReconcileLabel } from "../../daemons/labels.ts";
 import { applier } from "../../daemons/names.ts";
 import { isReturning } from "../../daemons/rollout/is-returning.ts";
 import { lackOf } from "../../daemons/rollout/lack.ts";
-import { Deployment, hasPredecessor, type Kube, rejectionOf, type Stored } from "../../kube/index.ts";
+import {
+  Deployment,
+  hasPredecessor,
+  type Kube,
+  rejectionOf,
+  type Stored,
+} from "../../kube/index.ts";
 import type { OperatorDependencies } from "../dependencies.ts";
 
 /**
@@ -23,22 +29,33 @@ export async function restartsBefore(
   if (labels?.[doNotReconcileLabel] !== undefined) return undefined;
   const types = deps.daemonTypes.filter(({ updateTurn }) => updateTurn < turn);
   const find = imageFinder(types);
-  const deployments = await deps.kube.list(Deployment, { namespace, labels: { rook_cluster: namespace } });
+  const deployments = await deps.kube.list(Deployment, {
+    namespace,
+    labels: { rook_cluster: namespace },
+  });
   const daemons = deployments.flatMap((found) => {
     const own = find(found);
-    const isLeft = found.metadata.labels?.[doNotReconcileLabel] !== undefined || found.spec?.replicas === 0;
-    return own === undefined || isLeft ? [] : [{ type: own.type, daemon: `${own.type}.${own.id}`, own, found }];
+    const isLeft =
+      found.metadata.labels?.[doNotReconcileLabel] !== undefined || found.spec?.replicas === 0;
+    return own === undefined || isLeft
+      ? []
+      : [{ type: own.type, daemon: `${own.type}.${own.id}`, own, found }];
   });
   const returning = daemons.filter(({ found }) => isReturning(found, deps.clock.now()));
-  if (returning.length > 0) return types.find(({ type }) => returning.some((each) => each.type === type))?.type;
+  if (returning.length > 0)
+    return types.find(({ type }) => returning.some((each) => each.type === type))?.type;
 
-  const wanted = (await Promise.all(deps.wantedDaemons.map((ofKind) => ofKind(deps, cluster, signal)))).flat();
+  const wanted = (
+    await Promise.all(deps.wantedDaemons.map((ofKind) => ofKind(deps, cluster, signal)))
+  ).flat();
   const builders = new Map(wanted.map(({ daemon, build }) => [daemon, build]));
   // the operator may refuse the image of the spec until a daemon has it
   const target = daemons.find(({ own }) => own.image === cluster.spec.cephVersion?.image)?.own;
   const differing = daemons.flatMap(({ type, daemon, own, found }) => {
     const built = builders.get(daemon)?.(target ?? own);
-    return built !== undefined && lackOf(built, found) === "template" ? [{ type, wanted: built, found }] : [];
+    return built !== undefined && lackOf(built, found) === "template"
+      ? [{ type, wanted: built, found }]
+      : [];
   });
   for (const { type } of types) {
     const first = differing.find((each) => each.type === type);
@@ -56,10 +73,14 @@ async function wouldChange(
   { wanted, found }: { readonly wanted: Deployment; readonly found: Deployment },
 ): Promise<boolean> {
   // an apply alone does not remove the fields of a predecessor, nor those of an object without field managers
-  if (hasPredecessor(found, applier) || (found.metadata.managedFields ?? []).length === 0) return true;
+  if (hasPredecessor(found, applier) || (found.metadata.managedFields ?? []).length === 0)
+    return true;
   let isChanged = false;
   await rejectionOf(async () => {
-    const { spec } = await kube.apply(Deployment, wanted, { fieldManager: applier.fieldManager, dryRun: true });
+    const { spec } = await kube.apply(Deployment, wanted, {
+      fieldManager: applier.fieldManager,
+      dryRun: true,
+    });
     isChanged = !isDeepStrictEqual(spec?.template, found.spec?.template);
   });
   return isChanged;

@@ -15,7 +15,9 @@ export interface Dependents {
 
 /** `CephBlockPool: [a b] (2)`, `images: 3`. */
 export function sayDependents({ what, count, names }: Dependents): string {
-  return names.length === 0 ? `${what}: ${count}` : `${what}: [${names.slice(0, 10).join(" ")}${names.length > 10 ? " …" : ""}] (${count})`;
+  return names.length === 0
+    ? `${what}: ${count}`
+    : `${what}: [${names.slice(0, 10).join(" ")}${names.length > 10 ? " …" : ""}] (${count})`;
 }
 
 /** All of them, and what helps if a count is out of date: Ceph divides it among the PGs of a split, and only a scrub corrects that. */

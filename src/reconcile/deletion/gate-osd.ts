@@ -6,7 +6,8 @@ import type { Dependents } from "./dependents.ts";
 import { type Evidence, gate, type Permission, type Proof, type Refusal } from "./gate.ts";
 
 /** An act that ends an OSD in Ceph, or destroys what is left of it. */
-interface OsdEvidence extends Pick<Evidence, "what" | "request" | "dependents" | "isForced" | "wayOut"> {
+interface OsdEvidence
+  extends Pick<Evidence, "what" | "request" | "dependents" | "isForced" | "wayOut"> {
   readonly osd: { readonly id: number; readonly uuid: string };
   /** Read in this pass. */
   readonly dump: OsdMap;
@@ -22,7 +23,8 @@ interface OsdEvidence extends Pick<Evidence, "what" | "request" | "dependents" |
 const withData = "OSDs whose data Ceph still needs";
 
 /** Whether the gate refuses only because Ceph has not restored the OSD's data elsewhere yet. */
-export const isWaitingForData = ({ dependents }: Refusal): boolean => dependents.length === 1 && dependents[0]?.what === withData;
+export const isWaitingForData = ({ dependents }: Refusal): boolean =>
+  dependents.length === 1 && dependents[0]?.what === withData;
 
 /** The gate for an OSD: Ceph's maps must have had it, and it must be destroyed, or be down and have its data elsewhere. */
 export function gateOsd(
@@ -31,12 +33,19 @@ export function gateOsd(
 ): Promise<Permission | Refusal> {
   const holder = withOsdId(dump.osds, osd.id).find(({ state }) => !state.includes("destroyed"));
   const own = holder?.uuid === osd.uuid ? holder : undefined;
-  const lost = own === undefined ? [osd, ...deployed].find(({ id }) => !hasHadOsd(dump, id)) : undefined;
+  const lost =
+    own === undefined ? [osd, ...deployed].find(({ id }) => !hasHadOsd(dump, id)) : undefined;
   const ownership: Proof =
     lost !== undefined
-      ? { no: `Ceph's maps have never had osd.${lost.id}`, wayOut: "keep its devices, and restore the mons' store" }
+      ? {
+          no: `Ceph's maps have never had osd.${lost.id}`,
+          wayOut: "keep its devices, and restore the mons' store",
+        }
       : target === "id" && holder !== own
-        ? { no: `the id ${osd.id} belongs to another OSD now`, wayOut: "repeat the request only if you mean that one" }
+        ? {
+            no: `the id ${osd.id} belongs to another OSD now`,
+            wayOut: "repeat the request only if you mean that one",
+          }
         : { yes: `its uuid is ${osd.uuid}` };
   const itself = (what: string): Dependents[] => [{ what, count: 1, names: [`osd.${osd.id}`] }];
   return gate(act, {
@@ -44,10 +53,13 @@ export function gateOsd(
     ownership,
     dependents: async () => [
       ...(own?.up === 1 ? itself("OSDs that are up") : []),
-      ...(own !== undefined && target === "remains" ? itself("OSDs that Ceph has not destroyed") : []),
+      ...(own !== undefined && target === "remains"
+        ? itself("OSDs that Ceph has not destroyed")
+        : []),
       ...((await evidence.dependents?.()) ?? []),
     ],
-    contents: async () => (own === undefined || (await isSafeToDestroy(act, osd.id)) ? [] : itself(withData)),
+    contents: async () =>
+      own === undefined || (await isSafeToDestroy(act, osd.id)) ? [] : itself(withData),
   });
 }
 

@@ -47,9 +47,22 @@ export interface Refusal {
  *
  * @throws what reading the evidence throws, so that an act with unreadable evidence does not happen
  */
-export async function gate({ ceph, record }: Pick<Act, "ceph" | "record">, evidence: Evidence): Promise<Permission | Refusal> {
-  const { what, request, ownership, isForced = false, wayOut = "remove them first, if nobody needs their data" } = evidence;
-  const refuse = (reason: Refusal["reason"], why: string, dependents: readonly Dependents[] = []): Refusal => ({
+export async function gate(
+  { ceph, record }: Pick<Act, "ceph" | "record">,
+  evidence: Evidence,
+): Promise<Permission | Refusal> {
+  const {
+    what,
+    request,
+    ownership,
+    isForced = false,
+    wayOut = "remove them first, if nobody needs their data",
+  } = evidence;
+  const refuse = (
+    reason: Refusal["reason"],
+    why: string,
+    dependents: readonly Dependents[] = [],
+  ): Refusal => ({
     state: "blocked",
     reason,
     message: `The operator will not ${what}, because ${why}`,
@@ -58,8 +71,16 @@ export async function gate({ ceph, record }: Pick<Act, "ceph" | "record">, evide
   });
   if ("no" in request) return refuse("NotRequested", `${request.no}; ${request.wayOut}`);
   if ("no" in ownership) return refuse("NotOwned", `${ownership.no}; ${ownership.wayOut}`);
-  const dependents = [...((await evidence.dependents?.()) ?? []), ...(isForced ? [] : await evidence.contents())];
-  if (dependents.length > 0) return refuse("ObjectHasDependents", `of ${sayAllDependents(dependents)}; ${wayOut}`, dependents);
+  const dependents = [
+    ...((await evidence.dependents?.()) ?? []),
+    ...(isForced ? [] : await evidence.contents()),
+  ];
+  if (dependents.length > 0)
+    return refuse(
+      "ObjectHasDependents",
+      `of ${sayAllDependents(dependents)}; ${wayOut}`,
+      dependents,
+    );
 
   const message = `The operator will ${what}: ${request.yes}, ${ownership.yes}, and ${isForced ? "a user has forced it" : "nothing needs it"}`;
   let isRecorded = false;
@@ -70,7 +91,10 @@ export async function gate({ ceph, record }: Pick<Act, "ceph" | "record">, evide
     return change();
   };
   const permit = permitted({
-    command: (command, options) => (isMutation(command) ? run(() => ceph.command(command, options)) : ceph.command(command, options)),
+    command: (command, options) =>
+      isMutation(command)
+        ? run(() => ceph.command(command, options))
+        : ceph.command(command, options),
     close: () => ceph.close(),
   });
   return { ...permit, state: "permitted", run };
@@ -90,7 +114,10 @@ export const nothing = (): Promise<readonly Dependents[]> => Promise.resolve([])
  * The outcome of a refused removal. Dependents hold the object. What is not its own, or was not asked for, outlives it, and the event
  * `Preserved` says so.
  */
-export function leaveOrWait({ record }: Pick<Act, "record">, refusal: Refusal): Refusal | typeof done {
+export function leaveOrWait(
+  { record }: Pick<Act, "record">,
+  refusal: Refusal,
+): Refusal | typeof done {
   if (refusal.reason === "ObjectHasDependents") return refusal;
   record({ type: "Normal", reason: "Preserved", message: refusal.message });
   return done;

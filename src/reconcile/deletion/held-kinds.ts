@@ -12,9 +12,14 @@ export interface HeldKinds {
 const required: readonly string[] = ["CephCluster", "Node"];
 
 /** All kinds that the reconcilers of these kinds read, each one once. `watchNamespace` is the only namespace to watch, if set. */
-export function heldKinds(operatorKinds: readonly KindDefinition[], watchNamespace: string | undefined): HeldKinds {
+export function heldKinds(
+  operatorKinds: readonly KindDefinition[],
+  watchNamespace: string | undefined,
+): HeldKinds {
   const own = new Set(operatorKinds.map(({ kind }) => idOf(kind)));
-  const reads = operatorKinds.flatMap((each) => each.reads).filter(({ kind }) => !own.has(idOf(kind)));
+  const reads = operatorKinds
+    .flatMap((each) => each.reads)
+    .filter(({ kind }) => !own.has(idOf(kind)));
   const inHomes = merged(reads.filter(({ where }) => where === "homes"));
   return {
     kinds: [
@@ -36,10 +41,16 @@ export function heldKinds(operatorKinds: readonly KindDefinition[], watchNamespa
 }
 
 /** `held` with the kinds that are cached on demand. */
-export function withOnDemand(held: HeldKinds, operatorKinds: readonly KindDefinition[], operatorNamespace: string): HeldKinds {
+export function withOnDemand(
+  held: HeldKinds,
+  operatorKinds: readonly KindDefinition[],
+  operatorNamespace: string,
+): HeldKinds {
   const all = operatorKinds.flatMap(({ onDemand = [] }) => onDemand);
   const kindsIn = (place: OnDemandKind["where"], namespace: string): CachedKind[] =>
-    all.flatMap(({ where, ...cached }) => (where === place ? [{ ...cached, namespace, isOnDemand: true }] : []));
+    all.flatMap(({ where, ...cached }) =>
+      where === place ? [{ ...cached, namespace, isOnDemand: true }] : [],
+    );
   return {
     kinds: [...held.kinds, ...kindsIn("operator", operatorNamespace)],
     inHomes: (namespace) => [...held.inHomes(namespace), ...kindsIn("homes", namespace)],
@@ -51,7 +62,10 @@ function merged(reads: readonly ReadKind[]): readonly ReadKind[] {
   const all = new Map<string, ReadKind>();
   for (const read of reads) {
     const known = all.get(idOf(read.kind));
-    all.set(idOf(read.kind), { ...read, isLabelled: read.isLabelled === true && known?.isLabelled !== false });
+    all.set(idOf(read.kind), {
+      ...read,
+      isLabelled: read.isLabelled === true && known?.isLabelled !== false,
+    });
   }
   return [...all.values()];
 }

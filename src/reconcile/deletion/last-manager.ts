@@ -14,14 +14,19 @@ export async function asLastManager<T extends KubeObject>(
   thingOf: (each: T) => string,
 ): Promise<Required<Pick<Evidence, "ownership" | "isForced">> & { readonly heir: T | undefined }> {
   const all = await live.list(kind, { namespace });
-  const others = all.filter((each) => each.metadata.uid !== object.metadata.uid && thingOf(each) === thingOf(object));
+  const others = all.filter(
+    (each) => each.metadata.uid !== object.metadata.uid && thingOf(each) === thingOf(object),
+  );
   const heir = others.find(({ metadata }) => metadata.deletionTimestamp === undefined);
   return {
     heir,
     ownership:
       heir === undefined
         ? { yes: `no other ${kind.kind} manages it` }
-        : { no: `${kind.kind} ${heir.metadata.name} manages it too`, wayOut: "it stays as long as that object" },
+        : {
+            no: `${kind.kind} ${heir.metadata.name} manages it too`,
+            wayOut: "it stays as long as that object",
+          },
     isForced: [object, ...others].every(isForced),
   };
 }

@@ -32,7 +32,13 @@ export function explainFault(fault: Fault, cluster: Pick<CephCluster, "spec">): 
     case "inactive": {
       const { count, total, first } = fault;
       const what = `Clients of ${pools} cannot read or write: ${count} of ${total} placement groups are inactive`;
-      return { what, help: osds === "" ? [advise(`see why one is ${first.state}`, command`ceph pg ${first.pgid} query`)] : bringBack };
+      return {
+        what,
+        help:
+          osds === ""
+            ? [advise(`see why one is ${first.state}`, command`ceph pg ${first.pgid} query`)]
+            : bringBack,
+      };
     }
     case "osdsFull":
       return {
@@ -42,7 +48,12 @@ export function explainFault(fault: Fault, cluster: Pick<CephCluster, "spec">): 
     case "quotaReached":
       return {
         what: `Clients cannot write to ${pools}: ${fault.pools.length === 1 ? "it is full by its quota" : "they are full by their quotas"}`,
-        help: [advise("raise quotas in the spec, or delete data; see the usage", command`ceph df detail`)],
+        help: [
+          advise(
+            "raise quotas in the spec, or delete data; see the usage",
+            command`ceph df detail`,
+          ),
+        ],
       };
     case "unfound":
       return {
@@ -59,7 +70,11 @@ export function explainFault(fault: Fault, cluster: Pick<CephCluster, "spec">): 
     case "nearlyFull":
       return {
         what: `${are} nearly full${fault.stopsRecovery ? ", which holds up recovery" : ""}, and one full OSD stops all writes to its pools`,
-        help: [fault.hasRoom ? helpToEvenOut : advise("add OSDs, or delete data; see the usage", command`ceph osd df`)],
+        help: [
+          fault.hasRoom
+            ? helpToEvenOut
+            : advise("add OSDs, or delete data; see the usage", command`ceph osd df`),
+        ],
       };
   }
 }
@@ -67,13 +82,19 @@ export function explainFault(fault: Fault, cluster: Pick<CephCluster, "spec">): 
 /** The same as one sentence for a status. */
 export function formatFault(fault: Fault, cluster: Pick<CephCluster, "spec">): string {
   const { what, help } = explainFault(fault, cluster);
-  return [what, ...help.map(({ text, commands = [] }) => [text, ...commands.map((each) => sayCommand(each))].join(": "))].join("; ");
+  return [
+    what,
+    ...help.map(({ text, commands = [] }) =>
+      [text, ...commands.map((each) => sayCommand(each))].join(": "),
+    ),
+  ].join("; ");
 }
 
 /** For file systems without an MDS, because of which Ceph refuses changes of other daemons. Empty without any. */
 export function sayWithoutMds(filesystems: readonly string[]): string[] {
   if (filesystems.length === 0) return [];
-  const help = "if its CephFilesystem was deleted, create it again, or see docs/troubleshooting.md#a-preserved-file-system";
+  const help =
+    "if its CephFilesystem was deleted, create it again, or see docs/troubleshooting.md#a-preserved-file-system";
   return [`no MDS serves file system ${sayObjects(filesystems.map(visible))}; ${help}`];
 }
 
@@ -89,9 +110,18 @@ const failsafePercent = 97;
 /** Applications must write to delete their data, so they need a higher limit first. */
 function helpWhenFull(ratio: number, { spec }: Pick<CephCluster, "spec">): Advice {
   const percent = Math.max(usualPercent, Math.round(ratio * 100) + 1);
-  if (percent >= failsafePercent) return advise("add OSDs, because a higher limit is not safe; see the usage", command`ceph osd df`);
+  if (percent >= failsafePercent)
+    return advise(
+      "add OSDs, because a higher limit is not safe; see the usage",
+      command`ceph osd df`,
+    );
   // the operator would undo the command
   if (typeof spec?.storage?.fullRatio === "number")
-    return advise(`add OSDs, or raise the CephCluster's storage.fullRatio to ${percent / 100} and delete data`);
-  return advise("add OSDs, or raise the limit and delete data", command`ceph osd set-full-ratio ${percent / 100}`);
+    return advise(
+      `add OSDs, or raise the CephCluster's storage.fullRatio to ${percent / 100} and delete data`,
+    );
+  return advise(
+    "add OSDs, or raise the limit and delete data",
+    command`ceph osd set-full-ratio ${percent / 100}`,
+  );
 }

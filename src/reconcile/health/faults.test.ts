@@ -16,7 +16,8 @@ async function createScene() {
   const { ceph, fake } = scene.running();
   const setUp = (id: number, isUp: boolean) => scene.running().setUp(id, isUp);
   const facts = async () => observeHealth(ceph, await clusterStatus(ceph), 0);
-  const fill = (id: number, used: number) => Object.assign(fake.state()?.osds.get(id) ?? {}, { used });
+  const fill = (id: number, used: number) =>
+    Object.assign(fake.state()?.osds.get(id) ?? {}, { used });
   return { ceph, fake, setUp, facts, fill };
 }
 
@@ -35,17 +36,23 @@ test("a full OSD stops only the pools that use it, also if its check is muted", 
   for (const code of ["OSD_FULL", "POOL_FULL"]) await ceph.command({ prefix: "health mute", code });
 
   expect(healthFaults(await facts(), ["a"])).toEqual([]);
-  expect(healthFaults(await facts(), ["fast"])).toMatchObject([{ code: "osdsFull", osds: [3], stopsClients: true, isClusterWide: false }]);
+  expect(healthFaults(await facts(), ["fast"])).toMatchObject([
+    { code: "osdsFull", osds: [3], stopsClients: true, isClusterWide: false },
+  ]);
 });
 
 test("a pool with one OSD down is degraded, and with two it is inactive, which comes first", async () => {
   const { facts, fill, setUp } = await createScene();
   setUp(0, false);
-  expect(healthFaults(await facts(), ["a"])).toMatchObject([{ code: "degraded", osds: [0], stopsClients: false }]);
+  expect(healthFaults(await facts(), ["a"])).toMatchObject([
+    { code: "degraded", osds: [0], stopsClients: false },
+  ]);
 
   setUp(1, false);
   fill(3, 0.96);
-  expect(healthFaults(await facts(), ["a", "fast"]).map((fault) => formatFault(fault, { spec: {} }))).toEqual([
+  expect(
+    healthFaults(await facts(), ["a", "fast"]).map((fault) => formatFault(fault, { spec: {} })),
+  ).toEqual([
     "Clients of pool a cannot read or write: 1 of 1 placement groups are inactive; bring back osd.0 and osd.1: ceph osd tree down",
     expect.stringContaining("Clients cannot write to pool fast: osd.3 is full"),
   ]);
@@ -60,27 +67,43 @@ test.each([
   ["unknown", 61, ["unknown"], ["inactive"]],
   ["down", 1, ["down"], ["inactive"]],
   ["stale+active+clean", 1, ["stale+active+clean"], ["inactive"]],
-])("PGs that are %s for %d s, of which Ceph calls %j stuck, have the faults %j", async (state_name, seconds, stuck, codes) => {
-  const { ceph, fake } = await createScene();
-  const status = await clusterStatus(ceph);
-  const pgid = `${fake.state()?.pools.at(-1)?.pool}.0`;
-  const [last_change, now] = ["2026-01-31T12:00:00.123456+0000", Date.UTC(2026, 0, 31, 12, 0, seconds)];
-  const command: typeof ceph.command = async <T>(asked: Parameters<typeof ceph.command>[0]) =>
-    asked.prefix === "pg dump_stuck"
-      ? ({ stuck_pg_stats: stuck.map((state) => ({ pgid, state, last_change })) } as T)
-      : ceph.command<T>(asked);
-  const pgmap = { ...status.pgmap, pgs_by_state: [{ state_name, count: 1 }] };
+])(
+  "PGs that are %s for %d s, of which Ceph calls %j stuck, have the faults %j",
+  async (state_name, seconds, stuck, codes) => {
+    const { ceph, fake } = await createScene();
+    const status = await clusterStatus(ceph);
+    const pgid = `${fake.state()?.pools.at(-1)?.pool}.0`;
+    const [last_change, now] = [
+      "2026-01-31T12:00:00.123456+0000",
+      Date.UTC(2026, 0, 31, 12, 0, seconds),
+    ];
+    const command: typeof ceph.command = async <T>(asked: Parameters<typeof ceph.command>[0]) =>
+      asked.prefix === "pg dump_stuck"
+        ? ({ stuck_pg_stats: stuck.map((state) => ({ pgid, state, last_change })) } as T)
+        : ceph.command<T>(asked);
+    const pgmap = { ...status.pgmap, pgs_by_state: [{ state_name, count: 1 }] };
 
-  expect(healthFaults(await observeHealth({ ...ceph, command }, { ...status, pgmap }, now)).map(({ code }) => code)).toEqual(codes);
-  const pass = { ceph: { ...ceph, command }, status: { ...status, pgmap }, now, isForming: false, record: () => {} };
-  const { outcome } = await ensurePool(pass, {
-    name: "fast",
-    application: "rbd",
-    crushRoot: "default",
-    spec: replicated(1, { deviceClass: "ssd" }),
-  });
-  expect(outcome.state).toBe(codes.length === 0 ? "done" : "waiting");
-});
+    expect(
+      healthFaults(await observeHealth({ ...ceph, command }, { ...status, pgmap }, now)).map(
+        ({ code }) => code,
+      ),
+    ).toEqual(codes);
+    const pass = {
+      ceph: { ...ceph, command },
+      status: { ...status, pgmap },
+      now,
+      isForming: false,
+      record: () => {},
+    };
+    const { outcome } = await ensurePool(pass, {
+      name: "fast",
+      application: "rbd",
+      crushRoot: "default",
+      spec: replicated(1, { deviceClass: "ssd" }),
+    });
+    expect(outcome.state).toBe(codes.length === 0 ? "done" : "waiting");
+  },
+);
 
 test.each([
   [0.1, {}, "ceph osd set-full-ratio 0.95"],
@@ -98,5 +121,7 @@ test.each([
     pools: ["a"],
     osds: [0],
   } as const;
-  expect(explainFault(fault, { spec }).help[0]?.commands?.map((each) => sayCommand(each))[0]).toBe(command);
+  expect(explainFault(fault, { spec }).help[0]?.commands?.map((each) => sayCommand(each))[0]).toBe(
+    command,
+  );
 });

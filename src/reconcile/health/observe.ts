@@ -3,7 +3,12 @@ import { isCephError } from "../../ceph/ceph-error.ts";
 import type { CephStatus } from "../../ceph/commands/cluster.ts";
 import { sinceMgrChange } from "../../ceph/commands/mgr.ts";
 import { type OsdMap, osdDump } from "../../ceph/commands/osd.ts";
-import { longUncleanPgs, type StuckPg, undersizedPgs, unservedPgs } from "../../ceph/commands/pg.ts";
+import {
+  longUncleanPgs,
+  type StuckPg,
+  undersizedPgs,
+  unservedPgs,
+} from "../../ceph/commands/pg.ts";
 import { orUndefined } from "../../ceph/or-undefined.ts";
 
 /** The PGs that serve no client. */
@@ -37,16 +42,28 @@ const undersizedSeconds = 60;
 const passing = /peering|activating|creating|premerge|unknown/;
 
 /** Ceph lists a muted check too. */
-const checksOfSpace: readonly string[] = ["OSD_FULL", "OSD_BACKFILLFULL", "OSD_NEARFULL", "POOL_FULL"];
+const checksOfSpace: readonly string[] = [
+  "OSD_FULL",
+  "OSD_BACKFILLFULL",
+  "OSD_NEARFULL",
+  "POOL_FULL",
+];
 
 /** Asks Ceph for the details of what `status` shows, and so nothing in a healthy cluster. Rejects if the mons do not answer. */
-export async function observeHealth(ceph: Ceph, status: CephStatus, now: number): Promise<HealthFacts> {
+export async function observeHealth(
+  ceph: Ceph,
+  status: CephStatus,
+  now: number,
+): Promise<HealthFacts> {
   const { health, pgmap, osdmap, mgrmap } = status;
   // only an active mgr knows the PGs
-  const hasPgs = (word: string) => mgrmap.available && pgmap.pgs_by_state.some(({ state_name }) => state_name.includes(word));
+  const hasPgs = (word: string) =>
+    mgrmap.available && pgmap.pgs_by_state.some(({ state_name }) => state_name.includes(word));
   const [idle, ...lists] = await Promise.all([
     observeInactive(ceph, status, now),
-    osdmap.num_up_osds < osdmap.num_osds && hasPgs("undersized") ? orUndefined(undersizedPgs(ceph, undersizedSeconds)) : [],
+    osdmap.num_up_osds < osdmap.num_osds && hasPgs("undersized")
+      ? orUndefined(undersizedPgs(ceph, undersizedSeconds))
+      : [],
     hasPgs("unfound") ? orUndefined(longUncleanPgs(ceph, inactiveSeconds)) : [],
   ]);
   const [undersized = [], unclean = []] = lists;
@@ -54,12 +71,25 @@ export async function observeHealth(ceph: Ceph, status: CephStatus, now: number)
   const isPaused = health.checks["OSDMAP_FLAGS"]?.summary.message.includes("pause") === true;
   const hasStuckPgs = idle.inactive.length + undersized.length + unfound.length > 0;
   const hasFault = isPaused || hasStuckPgs || checksOfSpace.some((code) => code in health.checks);
-  return { ...idle, status, osdMap: hasFault ? await osdDump(ceph) : undefined, undersized, unfound, lacksPgs: lists.includes(undefined) };
+  return {
+    ...idle,
+    status,
+    osdMap: hasFault ? await osdDump(ceph) : undefined,
+    undersized,
+    unfound,
+    lacksPgs: lists.includes(undefined),
+  };
 }
 
 /** The one check of all kinds whether PGs serve. Asks nothing if `status` shows only active ones, and never rejects with Ceph's errors. */
-export async function observeInactive(ceph: Ceph, { pgmap, mgrmap, osdmap }: CephStatus, now: number): Promise<InactivePgs> {
-  const areActive = pgmap.pgs_by_state.every(({ state_name }) => state_name.includes("active") && !state_name.includes("stale"));
+export async function observeInactive(
+  ceph: Ceph,
+  { pgmap, mgrmap, osdmap }: CephStatus,
+  now: number,
+): Promise<InactivePgs> {
+  const areActive = pgmap.pgs_by_state.every(
+    ({ state_name }) => state_name.includes("active") && !state_name.includes("stale"),
+  );
   if (areActive || !mgrmap.available) return { inactive: [], isUnknown: !areActive };
   try {
     const stuck = (await unservedPgs(ceph, inactiveSeconds)).filter((pg) => !isOnItsWay(pg, now));

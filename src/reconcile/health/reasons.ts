@@ -9,10 +9,12 @@ export const healthReasons = {
   PlacementGroupsInactive: {
     meaning:
       "placement groups have been inactive for 10 s, usually because too few of their OSDs are up, or have been peering for 60 s; for a CephCluster, some of every pool, or any while OSDs are down",
-    helps: "bring back the OSDs that are down in `ceph osd tree`; if all are up, check the network between them",
+    helps:
+      "bring back the OSDs that are down in `ceph osd tree`; if all are up, check the network between them",
   },
   OSDsFull: {
-    meaning: "an OSD is full, and Ceph holds all writes to the pools that use it; for a CephCluster, to every pool. Reads still work",
+    meaning:
+      "an OSD is full, and Ceph holds all writes to the pools that use it; for a CephCluster, to every pool. Reads still work",
     helps: "add OSDs, or [make room](../operating.md#a-full-cluster)",
   },
   PoolQuotaReached: {

@@ -14,13 +14,22 @@ export function hasWantedPod(deployment: Deployment | undefined): deployment is 
  * it while the old Pod of the next roll-out ends, so only a Deployment that has a Pod again has proven its present template.
  */
 export function hasServed(deployment: Deployment | undefined): boolean {
-  return hasWantedPod(deployment) && deployment.status?.conditions?.some(({ reason }) => reason === "NewReplicaSetAvailable") === true;
+  return (
+    hasWantedPod(deployment) &&
+    deployment.status?.conditions?.some(({ reason }) => reason === "NewReplicaSetAvailable") ===
+      true
+  );
 }
 
 /** How the warning about daemons that are away begins. */
 export const servedWithout = "it serves without";
 
 /** The warning about `daemons`, such as `osd.3`. `troubles` say why they are away. */
-export function sayServedWithout(daemons: readonly string[], troubles: readonly string[]): string[] {
-  return daemons.length === 0 ? [] : [[`${servedWithout} ${sayObjects(daemons)}`, ...troubles].join("; ")];
+export function sayServedWithout(
+  daemons: readonly string[],
+  troubles: readonly string[],
+): string[] {
+  return daemons.length === 0
+    ? []
+    : [[`${servedWithout} ${sayObjects(daemons)}`, ...troubles].join("; ")];
 }

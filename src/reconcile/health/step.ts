@@ -1,6 +1,14 @@
 import { isExternal } from "../../api/ceph-cluster/ceph-cluster.ts";
 import type { PoolDetail } from "../../ceph/commands/pool.ts";
-import { blocked, done, doneFor, recheck, type StepOutcome, unsure, waiting } from "../pass/outcome.ts";
+import {
+  blocked,
+  done,
+  doneFor,
+  recheck,
+  type StepOutcome,
+  unsure,
+  waiting,
+} from "../pass/outcome.ts";
 import type { Act, World } from "../pass/pass.ts";
 import type { StepResult } from "../pass/steps.ts";
 import { formatFault, sayPgsUnknown } from "./explain.ts";
@@ -21,8 +29,11 @@ export async function checkClusterHealth(world: World, { ceph }: Act): Promise<R
   const seen = await observeHealth(ceph, world.ceph.status, world.now);
   // the step of the mgrs reports that none is active
   const facts = isOwn && !seen.status.mgrmap.available ? { ...seen, isUnknown: false } : seen;
-  const faults = healthFaults(facts).filter((each) => each.osds.length > 0 || each.isClusterWide || each.code === "unfound");
-  const endsReady = ({ isClusterWide, code }: Fault) => isClusterWide || (code === "inactive" && isOwn);
+  const faults = healthFaults(facts).filter(
+    (each) => each.osds.length > 0 || each.isClusterWide || each.code === "unfound",
+  );
+  const endsReady = ({ isClusterWide, code }: Fault) =>
+    isClusterWide || (code === "inactive" && isOwn);
   return resultOf(faults, world, { facts, endsReady, warnsOf: ["unfound", "nearlyFull"] });
 }
 
@@ -33,14 +44,22 @@ export async function checkClusterHealth(world: World, { ceph }: Act): Promise<R
 export async function checkPoolsHealth(
   world: World,
   { ceph }: Act,
-  { poolsOf, earlier }: { readonly poolsOf: PoolsOf; readonly earlier: readonly StepOutcome<string>[] },
+  {
+    poolsOf,
+    earlier,
+  }: { readonly poolsOf: PoolsOf; readonly earlier: readonly StepOutcome<string>[] },
 ): Promise<Result> {
   const facts = world.ceph && (await observeHealth(ceph, world.ceph.status, world.now));
   if (facts?.osdMap === undefined) return { outcome: doneWith(facts) };
-  const lacksDomains = earlier.some((outcome) => "reason" in outcome && outcome.reason === "NotEnoughDomains");
+  const lacksDomains = earlier.some(
+    (outcome) => "reason" in outcome && outcome.reason === "NotEnoughDomains",
+  );
   // that step names the cause of these PGs, and the right remedy
-  const isExplained = ({ code, osds }: Fault) => code === "inactive" && osds.length === 0 && lacksDomains;
-  const faults = healthFaults(facts, await poolsOf(facts.osdMap.pools)).filter((fault) => !isExplained(fault));
+  const isExplained = ({ code, osds }: Fault) =>
+    code === "inactive" && osds.length === 0 && lacksDomains;
+  const faults = healthFaults(facts, await poolsOf(facts.osdMap.pools)).filter(
+    (fault) => !isExplained(fault),
+  );
   return resultOf(faults, world, { facts, endsReady: () => true, warnsOf: ["unfound"] });
 }
 
@@ -71,7 +90,11 @@ interface Judging {
   readonly warnsOf: readonly Fault["code"][];
 }
 
-function resultOf(faults: readonly Fault[], { cluster }: World, { facts, endsReady, warnsOf }: Judging): Result {
+function resultOf(
+  faults: readonly Fault[],
+  { cluster }: World,
+  { facts, endsReady, warnsOf }: Judging,
+): Result {
   const harms = faults.flatMap((fault) => {
     const reason = reasons[fault.code];
     return reason === undefined ? [] : [{ fault, reason, message: formatFault(fault, cluster) }];
@@ -80,9 +103,18 @@ function resultOf(faults: readonly Fault[], { cluster }: World, { facts, endsRea
     .filter(({ fault }) => endsReady(fault))
     // OSDs often return by themselves, but space does not
     .map(({ fault, reason, message }) =>
-      fault.code === "inactive" ? waiting(reason, message, recheck.slowWork) : blocked(reason, message, recheck.repair),
+      fault.code === "inactive"
+        ? waiting(reason, message, recheck.slowWork)
+        : blocked(reason, message, recheck.repair),
     );
   const [outcome = doneWith(facts)] = parts;
-  const say = (codes: Judging["warnsOf"]) => faults.filter(({ code }) => codes.includes(code)).map((fault) => formatFault(fault, cluster));
-  return { outcome, parts: parts.length === 0 ? [outcome] : parts, harms, remarks: say(["degraded"]), warnings: say(warnsOf) };
+  const say = (codes: Judging["warnsOf"]) =>
+    faults.filter(({ code }) => codes.includes(code)).map((fault) => formatFault(fault, cluster));
+  return {
+    outcome,
+    parts: parts.length === 0 ? [outcome] : parts,
+    harms,
+    remarks: say(["degraded"]),
+    warnings: say(warnsOf),
+  };
 }

@@ -27,7 +27,12 @@ async function begin(finalizers?: string[]) {
   const guard = guarded(CephClient, object, { kube, live: kube, clock: jumping }, limit.signal);
   let made = 0;
   const change = () =>
-    guard.kube.create(ConfigMap, { apiVersion: "v1", kind: "ConfigMap", metadata: { ...key, name: `made-${++made}` }, data: {} });
+    guard.kube.create(ConfigMap, {
+      apiVersion: "v1",
+      kind: "ConfigMap",
+      metadata: { ...key, name: `made-${++made}` },
+      data: {},
+    });
   return { clock, jumping, kube, guard, change, limit };
 }
 
@@ -51,9 +56,16 @@ describe("a pass changes something", () => {
 
   test("nor for one whose deletion is no longer forced", async () => {
     const { clock, kube } = await begin();
-    const forced = await kube.mergePatch(CephClient, key, { metadata: { annotations: { "rook.io/force-deletion": "true" } } });
+    const forced = await kube.mergePatch(CephClient, key, {
+      metadata: { annotations: { "rook.io/force-deletion": "true" } },
+    });
     await kube.mergePatch(CephClient, key, { metadata: { annotations: null } });
-    const guard = guarded(CephClient, forced, { kube, live: kube, clock }, new AbortController().signal);
+    const guard = guarded(
+      CephClient,
+      forced,
+      { kube, live: kube, clock },
+      new AbortController().signal,
+    );
     await expect(guard.kube.delete(ConfigMap, key)).rejects.toThrow("is no longer forced");
   });
 
@@ -68,9 +80,16 @@ describe("a pass changes something", () => {
     const { kube, guard } = await begin();
     await kube.delete(CephClient, key);
     await kube.create(CephClient, client());
-    const theirs = await kube.create(ConfigMap, { apiVersion: "v1", kind: "ConfigMap", metadata: key, data: {} });
+    const theirs = await kube.create(ConfigMap, {
+      apiVersion: "v1",
+      kind: "ConfigMap",
+      metadata: key,
+      data: {},
+    });
 
-    await expect(guard.kube.delete(ConfigMap, key, { uid: theirs.metadata.uid ?? "" })).rejects.toThrow(ObjectGoneError);
+    await expect(
+      guard.kube.delete(ConfigMap, key, { uid: theirs.metadata.uid ?? "" }),
+    ).rejects.toThrow(ObjectGoneError);
 
     expect(await kube.get(ConfigMap, key)).toEqual(theirs);
   });
@@ -79,10 +98,19 @@ describe("a pass changes something", () => {
     const { kube, guard } = await begin();
     await kube.delete(CephClient, key);
     await kube.create(CephClient, client());
-    const theirs = await kube.create(ConfigMap, { apiVersion: "v1", kind: "ConfigMap", metadata: key, data: {} });
+    const theirs = await kube.create(ConfigMap, {
+      apiVersion: "v1",
+      kind: "ConfigMap",
+      metadata: key,
+      data: {},
+    });
 
-    await expect(guard.kube.mergePatch(ConfigMap, key, { data: { a: "b" } })).rejects.toThrow(ObjectGoneError);
-    await expect(guard.kube.update(ConfigMap, { ...theirs, data: { a: "b" } })).rejects.toThrow(ObjectGoneError);
+    await expect(guard.kube.mergePatch(ConfigMap, key, { data: { a: "b" } })).rejects.toThrow(
+      ObjectGoneError,
+    );
+    await expect(guard.kube.update(ConfigMap, { ...theirs, data: { a: "b" } })).rejects.toThrow(
+      ObjectGoneError,
+    );
 
     expect(await kube.get(ConfigMap, key)).toEqual(theirs);
   });
@@ -116,7 +144,9 @@ describe("a pass changes something", () => {
 describe("a pass sends a command", () => {
   const send = async (command: CephCommand, through = (ceph: Ceph) => ceph) => {
     const { guard } = await begin();
-    return through(guard.ceph({ command: async <T>() => "sent" as T, close: async () => {} })).command(command);
+    return through(
+      guard.ceph({ command: async <T>() => "sent" as T, close: async () => {} }),
+    ).command(command);
   };
 
   test.each<CephCommand>([

@@ -2,7 +2,14 @@ import type { Ceph } from "../../ceph/ceph.ts";
 import { isMutation } from "../../ceph/is-mutation.ts";
 import { needsPermit } from "../../ceph/needs-permit.ts";
 import { refuseOversized } from "../../daemons/pod/oversized.ts";
-import { type Clock, type Kind, type KubeReader, monotonicMs, type NamespacedObject, type StoredKube } from "../../kube/index.ts";
+import {
+  type Clock,
+  type Kind,
+  type KubeReader,
+  monotonicMs,
+  type NamespacedObject,
+  type StoredKube,
+} from "../../kube/index.ts";
 import { isForced } from "../deletion/is-forced.ts";
 
 /** The object was deleted, replaced by another one with its name, or has a newer spec, so the pass must stop. A watch event triggers the next. */
@@ -27,7 +34,11 @@ const trustedMs = 2000;
 export function guarded<T extends NamespacedObject>(
   kind: Kind<T>,
   object: T,
-  { kube, live, clock }: { readonly kube: StoredKube; readonly live: KubeReader; readonly clock: Clock },
+  {
+    kube,
+    live,
+    clock,
+  }: { readonly kube: StoredKube; readonly live: KubeReader; readonly clock: Clock },
   signal: AbortSignal,
 ): { readonly kube: StoredKube; readonly ceph: (connection: Ceph) => Ceph } {
   const { namespace, name, uid, generation, deletionTimestamp } = object.metadata;
@@ -35,9 +46,13 @@ export function guarded<T extends NamespacedObject>(
   let askedAt = 0;
   const ask = async (): Promise<void> => {
     const found = await live.get(kind, { namespace, name });
-    if (found?.metadata.uid !== uid || (found?.metadata.deletionTimestamp === undefined) !== (deletionTimestamp === undefined))
+    if (
+      found?.metadata.uid !== uid ||
+      (found?.metadata.deletionTimestamp === undefined) !== (deletionTimestamp === undefined)
+    )
       throw new ObjectGoneError(`${kind.kind} ${namespace}/${name} was deleted or replaced`);
-    if (found?.metadata.generation !== generation) throw new ObjectGoneError(`${kind.kind} ${namespace}/${name} has a newer spec`);
+    if (found?.metadata.generation !== generation)
+      throw new ObjectGoneError(`${kind.kind} ${namespace}/${name} has a newer spec`);
     // an annotation does not change the generation
     if (isForced(object) && found !== undefined && !isForced(found))
       throw new ObjectGoneError(`${kind.kind} ${namespace}/${name} is no longer forced`);
@@ -84,7 +99,8 @@ export function guarded<T extends NamespacedObject>(
 function guardedCeph(connection: Ceph, assure: () => Promise<void>): Ceph {
   return {
     command: async (command, { isPermitted, ...options } = {}) => {
-      if (isPermitted !== true && needsPermit(command)) throw new Error(`${command.prefix} cannot be undone, and has not passed the gate`);
+      if (isPermitted !== true && needsPermit(command))
+        throw new Error(`${command.prefix} cannot be undone, and has not passed the gate`);
       if (isMutation(command)) await assure();
       return connection.command(command, options);
     },

@@ -38,8 +38,17 @@ export function doneFor<R extends string>(recheckAfterMs: number): StepOutcome<R
 export const notYet = { state: "notYet" } as const;
 
 /** A wait; `recheckAfterMs` is needed only if no watch reports its end. */
-export function waiting<R extends string>(reason: R, message: string, recheckAfterMs?: number): StepOutcome<R> {
-  return { state: "waiting", reason, message, ...(recheckAfterMs === undefined ? {} : { recheckAfterMs }) };
+export function waiting<R extends string>(
+  reason: R,
+  message: string,
+  recheckAfterMs?: number,
+): StepOutcome<R> {
+  return {
+    state: "waiting",
+    reason,
+    message,
+    ...(recheckAfterMs === undefined ? {} : { recheckAfterMs }),
+  };
 }
 
 /**
@@ -47,12 +56,23 @@ export function waiting<R extends string>(reason: R, message: string, recheckAft
  * away. For later steps it is a wait like any other.
  */
 export function unsure<R extends string>(outcome: StepOutcome<R>): StepOutcome<R> {
-  return outcome.state === "waiting" || outcome.state === "notYet" ? { ...outcome, isUnsure: true } : outcome;
+  return outcome.state === "waiting" || outcome.state === "notYet"
+    ? { ...outcome, isUnsure: true }
+    : outcome;
 }
 
 /** A problem that a user has to fix; `recheckAfterMs` is needed only if no watch reports the fix. */
-export function blocked<R extends string>(reason: R, message: string, recheckAfterMs?: number): StepOutcome<R> {
-  return { state: "blocked", reason, message, ...(recheckAfterMs === undefined ? {} : { recheckAfterMs }) };
+export function blocked<R extends string>(
+  reason: R,
+  message: string,
+  recheckAfterMs?: number,
+): StepOutcome<R> {
+  return {
+    state: "blocked",
+    reason,
+    message,
+    ...(recheckAfterMs === undefined ? {} : { recheckAfterMs }),
+  };
 }
 
 /**

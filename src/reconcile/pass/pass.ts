@@ -2,7 +2,14 @@ import type { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
 import type { Ceph } from "../../ceph/ceph.ts";
 import type { CephStatus, CephVersions } from "../../ceph/commands/cluster.ts";
 import { applier } from "../../daemons/names.ts";
-import { applyWhenDifferent, type Deployment, type Kind, type KubeObject, type OwnerReference, type Stored } from "../../kube/index.ts";
+import {
+  applyWhenDifferent,
+  type Deployment,
+  type Kind,
+  type KubeObject,
+  type OwnerReference,
+  type Stored,
+} from "../../kube/index.ts";
 import { restartsBefore } from "../daemons/restarts-before.ts";
 import type { OperatorDependencies } from "../dependencies.ts";
 import type { KindEvent } from "./pass-result.ts";
@@ -22,7 +29,9 @@ export interface World<T extends KubeObject = KubeObject> {
 }
 
 /** The world of an object that belongs to a CephCluster. Its steps run only while Ceph answers. */
-export interface ChildWorld<T extends KubeObject = KubeObject> extends World<T>, Pick<OperatorDependencies, "daemonTypes" | "hostAccess"> {
+export interface ChildWorld<T extends KubeObject = KubeObject>
+  extends World<T>,
+    Pick<OperatorDependencies, "daemonTypes" | "hostAccess"> {
   readonly namespace: string;
   readonly name: string;
   /** Owner reference to the object, for objects that are deleted with it. */
@@ -40,7 +49,8 @@ export interface ObservedCeph {
  * The clients through which a pass over one object acts. `kube` and `ceph` change nothing once the object is gone or has a newer spec; see
  * `guarded`. A kind may extend it.
  */
-export interface Act extends Pick<OperatorDependencies, "kube" | "live" | "log" | "random" | "hasCsi" | "inTurn"> {
+export interface Act
+  extends Pick<OperatorDependencies, "kube" | "live" | "log" | "random" | "hasCsi" | "inTurn"> {
   readonly signal: AbortSignal;
   /** Use it only if the world shows that Ceph answers. */
   readonly ceph: Ceph;

@@ -5,12 +5,18 @@ import type { Act, World } from "./pass.ts";
 import { stepsOf } from "./steps.ts";
 
 test.each([
-  ["lets other passes run before each step in a cluster with a thousand daemons", 1000, ["other", "step"]],
+  [
+    "lets other passes run before each step in a cluster with a thousand daemons",
+    1000,
+    ["other", "step"],
+  ],
   ["does not pause in a small cluster", 10, ["step", "other"]],
 ])("a pass %s", async (_how, length, expected) => {
   const order: string[] = [];
   const world = { deployments: Array.from({ length }) } as unknown as World;
-  const { run } = stepsOf(world, { signal: new AbortController().signal } as Act, { patienceMs: 300 });
+  const { run } = stepsOf(world, { signal: new AbortController().signal } as Act, {
+    patienceMs: 300,
+  });
   const other = nextTurn().then(() => order.push("other"));
 
   await run("step", () => {
@@ -23,11 +29,17 @@ test.each([
 });
 
 test("a step that needs an unfinished one does not run, and leaves the status to that one", async () => {
-  const { run, results } = stepsOf({ deployments: [] } as unknown as World, { signal: new AbortController().signal } as Act, {
-    patienceMs: 300,
-  });
+  const { run, results } = stepsOf(
+    { deployments: [] } as unknown as World,
+    { signal: new AbortController().signal } as Act,
+    {
+      patienceMs: 300,
+    },
+  );
   const first = await run("first", async () => done);
-  const second = await run("second", async () => waiting("Starting", "not up yet"), { needs: first });
+  const second = await run("second", async () => waiting("Starting", "not up yet"), {
+    needs: first,
+  });
   const third = await run("third", async () => done, { needs: second });
 
   expect(third.outcome.state).toBe("notYet");

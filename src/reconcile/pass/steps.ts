@@ -43,7 +43,10 @@ export interface Steps<W extends World = World, Own extends string = never> {
   readonly run: <T = never>(
     name: string,
     step: (world: W) => Promise<Answer<T, Own>>,
-    options?: { readonly before?: StepResult<unknown, string, Own>; readonly needs?: Pick<StepResult, "outcome"> },
+    options?: {
+      readonly before?: StepResult<unknown, string, Own>;
+      readonly needs?: Pick<StepResult, "outcome">;
+    },
   ) => Promise<StepResult<T, string, Own>>;
   /** Adds the result of a check that cannot fail. */
   readonly report: (answer: Answer<never, Own>) => void;
@@ -69,8 +72,12 @@ export function stepsOf<W extends World, Own extends string = never>(
   const results: StepResult<unknown, string, Own>[] = [];
   let seen = world;
   let hasFailed = false;
-  const resultOf = <T>(answer: Answer<T, Own>): StepResult<T, string, Own> => ("outcome" in answer ? answer : { outcome: answer });
-  const attempt = async <T>(name: string, step: (world: W) => Promise<Answer<T, Own>>): Promise<Answer<T, Own>> => {
+  const resultOf = <T>(answer: Answer<T, Own>): StepResult<T, string, Own> =>
+    "outcome" in answer ? answer : { outcome: answer };
+  const attempt = async <T>(
+    name: string,
+    step: (world: W) => Promise<Answer<T, Own>>,
+  ): Promise<Answer<T, Own>> => {
     if (areMany(world.deployments)) await letOthersRun();
     act.signal.throwIfAborted();
     if (needsCeph && seen.ceph === undefined) return notYet;
@@ -122,14 +129,27 @@ export function combine<Own extends string>(results: readonly StepResult<unknown
  *
  * @throws the error itself if the pass was aborted
  */
-export function failed(name: string, world: World, { signal, log }: Act, error: unknown): StepOutcome<"StepFailed" | "MissingRights"> {
+export function failed(
+  name: string,
+  world: World,
+  { signal, log }: Act,
+  error: unknown,
+): StepOutcome<"StepFailed" | "MissingRights"> {
   if (signal.aborted) throw error;
   const { kind, metadata } = world.object;
-  log.warn("step failed", { kind, namespace: metadata.namespace, name: metadata.name, step: name, error });
+  log.warn("step failed", {
+    kind,
+    namespace: metadata.namespace,
+    name: metadata.name,
+    step: name,
+    error,
+  });
   const right = missingRight(error);
   if (right !== undefined) return withoutRight(right, world.operatorNamespace);
   const isKeyTooWeak = isExternal(world.cluster) && isCephError(error, "EACCES");
-  const help = isKeyTooWeak ? "; the imported key does not allow this: do it in the external cluster, or import its admin's key" : "";
+  const help = isKeyTooWeak
+    ? "; the imported key does not allow this: do it in the external cluster, or import its admin's key"
+    : "";
   return blocked(
     "StepFailed",
     `${name}: ${error instanceof Error ? error.message : String(error)}${help}`,
@@ -139,13 +159,21 @@ export function failed(name: string, world: World, { signal, log }: Act, error: 
 
 /** The wait of a kind that needs Ceph, if the error is that Ceph did not answer. */
 export function unanswered(error: unknown): StepOutcome<"CephUnreachable"> | undefined {
-  return isCephError(error) && error.unanswered ? waiting("CephUnreachable", error.message, recheck.slowWork) : undefined;
+  return isCephError(error) && error.unanswered
+    ? waiting("CephUnreachable", error.message, recheck.slowWork)
+    : undefined;
 }
 
 /** The world with a new status from Ceph after a question without an answer. */
-async function askAgain<W extends World>(world: W, { ceph, signal }: Act, patienceMs: number): Promise<W> {
+async function askAgain<W extends World>(
+  world: W,
+  { ceph, signal }: Act,
+  patienceMs: number,
+): Promise<W> {
   const { ceph: before, ...others } = world;
   if (before === undefined) return world;
-  const status = await orUndefined(clusterStatus(ceph, { signal, timeoutMs: Math.max(patienceMs, 2000) }));
+  const status = await orUndefined(
+    clusterStatus(ceph, { signal, timeoutMs: Math.max(patienceMs, 2000) }),
+  );
   return status === undefined ? (others as W) : { ...world, ceph: { ...before, status } };
 }

@@ -5,10 +5,15 @@ import { blocked, recheck, type StepOutcome } from "./outcome.ts";
  * Adds the objects that the API server rejects to the outcome of a step that did everything else. Such a step is never done; `reason` counts
  * if nothing else is missing.
  */
-export function withRejections<R extends string>(outcome: StepOutcome<R>, reason: R, rejected: readonly Troubled[] = []): StepOutcome<R> {
+export function withRejections<R extends string>(
+  outcome: StepOutcome<R>,
+  reason: R,
+  rejected: readonly Troubled[] = [],
+): StepOutcome<R> {
   if (rejected.length === 0) return outcome;
   const sentences = sayTroubles(rejected, 0).join("; ");
-  if (outcome.state === "done" || outcome.state === "notYet") return blocked(reason, sentences, recheck.repair);
+  if (outcome.state === "done" || outcome.state === "notYet")
+    return blocked(reason, sentences, recheck.repair);
   return {
     ...outcome,
     message: `${outcome.message}; ${sentences}`,

@@ -4,13 +4,16 @@ import type { EventMeanings, Meanings } from "./meanings.ts";
 export const commonReasons = {
   ReconcileSucceeded: { meaning: "the object matches its spec", helps: "–" },
   InvalidSpec: {
-    meaning: "a field of the spec has an invalid value; the message names the field, its value and what is allowed",
+    meaning:
+      "a field of the spec has an invalid value; the message names the field, its value and what is allowed",
     helps:
       "correct the field; until then the operator changes nothing, or, in a CephCluster that runs, only leaves alone what the message names",
   },
   TooManyObjects: {
-    meaning: "the object is new, and its namespace has reached the [limit](../limits.md#sizes) for its kind; the others are not affected",
-    helps: "delete objects of this kind that are no longer needed; the operator continues within a minute",
+    meaning:
+      "the object is new, and its namespace has reached the [limit](../limits.md#sizes) for its kind; the others are not affected",
+    helps:
+      "delete objects of this kind that are no longer needed; the operator continues within a minute",
   },
   ClusterMissing: {
     meaning: "there is no CephCluster in the namespace",
@@ -22,17 +25,21 @@ export const commonReasons = {
     helps: "delete the object, which takes effect at once; or remove the confirmation",
   },
   ClusterIsExternal: {
-    meaning: "the object needs daemons, but its CephCluster is [external](../external-clusters.md); the operator changes nothing",
+    meaning:
+      "the object needs daemons, but its CephCluster is [external](../external-clusters.md); the operator changes nothing",
     helps: "create the file system or gateway in that cluster itself",
   },
   DaemonsNotSupported: {
     meaning:
       "Rook created daemons of the CephCluster that this operator cannot run yet (OSDs on LVM volumes inside volume claims, or with a KMS other than Vault; daemons placed by a custom hostname label, or on the host network against the spec), or a Rook older than 1.20 runs the CSI drivers; the operator changes nothing in the cluster, and all daemons keep running",
-    helps: "follow the message of the CephCluster, or install Rook's operator again ([moving from Rook](../moving-from-rook.md#go-back))",
+    helps:
+      "follow the message of the CephCluster, or install Rook's operator again ([moving from Rook](../moving-from-rook.md#go-back))",
   },
   CephUnreachable: {
-    meaning: "the Ceph cluster does not respond: it has no mons yet, or no quorum; or the gateways of an object store do not respond",
-    helps: "see `kubectl describe cephcluster` for what the cluster waits for; the operator then continues by itself",
+    meaning:
+      "the Ceph cluster does not respond: it has no mons yet, or no quorum; or the gateways of an object store do not respond",
+    helps:
+      "see `kubectl describe cephcluster` for what the cluster waits for; the operator then continues by itself",
   },
   MissingRights: {
     meaning:
@@ -40,7 +47,8 @@ export const commonReasons = {
     helps: "run the command in the message; the operator continues within 10 s",
   },
   StepFailed: {
-    meaning: "a step failed with an error, usually from Ceph or Kubernetes; the operator retries it",
+    meaning:
+      "a step failed with an error, usually from Ceph or Kubernetes; the operator retries it",
     helps: "see the error in the message",
   },
   Deleting: { meaning: "the operator is removing it from Ceph", helps: "–" },
@@ -49,14 +57,19 @@ export const commonReasons = {
     helps: "delete what the message lists, if nobody needs its data; the object works meanwhile",
   },
   NotRequested: {
-    meaning: "the next step cannot be undone, and the operator is not sure that a user has asked for it",
+    meaning:
+      "the next step cannot be undone, and the operator is not sure that a user has asked for it",
     helps: "follow the message",
   },
   NotOwned: {
-    meaning: "the next step cannot be undone, and the operator has no proof that what it would destroy belongs to this object",
+    meaning:
+      "the next step cannot be undone, and the operator has no proof that what it would destroy belongs to this object",
     helps: "follow the message; `rook.io/force-deletion` does not help",
   },
-  ObjectHasNoDependents: { meaning: "`DeletionIsBlocked=False`: nothing uses it any more", helps: "–" },
+  ObjectHasNoDependents: {
+    meaning: "`DeletionIsBlocked=False`: nothing uses it any more",
+    helps: "–",
+  },
   NotReconciled: {
     meaning:
       "the label `ceph.rook.io/do-not-reconcile` is set, `jackdaw recover` works on the cluster, or it is [shut down](../shutdown.md); `Ready` is Unknown, because the operator does not reconcile the object",
@@ -69,21 +82,43 @@ export type CommonReason = keyof typeof commonReasons;
 /** Event reasons of all kinds. */
 export const commonEvents = {
   ReconcileSucceeded: { type: "Normal", meaning: "`Ready` became true", helps: "–" },
-  ReconcileFailed: { type: "Warning", meaning: "the operator cannot continue until a user fixes a problem", helps: "see the message" },
-  NotReconciled: {
-    type: "Normal",
-    meaning: "the label `ceph.rook.io/do-not-reconcile` is set, `jackdaw recover` works on the cluster, or it is shut down",
+  ReconcileFailed: {
+    type: "Warning",
+    meaning: "the operator cannot continue until a user fixes a problem",
     helps: "see the message",
   },
-  ReconcileSkipped: { type: "Normal", meaning: "accompanies `NotReconciled`, under the name that Rook uses", helps: "see the message" },
-  Destroying: { type: "Normal", meaning: "the operator does something that cannot be undone; the message says why", helps: "–" },
-  Preserved: { type: "Normal", meaning: "something in Ceph outlives its deleted object; the message says why", helps: "see the message" },
+  NotReconciled: {
+    type: "Normal",
+    meaning:
+      "the label `ceph.rook.io/do-not-reconcile` is set, `jackdaw recover` works on the cluster, or it is shut down",
+    helps: "see the message",
+  },
+  ReconcileSkipped: {
+    type: "Normal",
+    meaning: "accompanies `NotReconciled`, under the name that Rook uses",
+    helps: "see the message",
+  },
+  Destroying: {
+    type: "Normal",
+    meaning: "the operator does something that cannot be undone; the message says why",
+    helps: "–",
+  },
+  Preserved: {
+    type: "Normal",
+    meaning: "something in Ceph outlives its deleted object; the message says why",
+    helps: "see the message",
+  },
   AtRisk: {
     type: "Warning",
-    meaning: "data or the access to it is in danger, whether or not the object is Ready; the status repeats the message after `warning:`",
+    meaning:
+      "data or the access to it is in danger, whether or not the object is Ready; the status repeats the message after `warning:`",
     helps: "follow the message soon, while the cause can still be mended",
   },
-  NotYetSupported: { type: "Warning", meaning: "the spec sets fields that have no effect yet; the message lists them", helps: "–" },
+  NotYetSupported: {
+    type: "Warning",
+    meaning: "the spec sets fields that have no effect yet; the message lists them",
+    helps: "–",
+  },
   ObjectHasDependents: {
     type: "Warning",
     meaning: "its deletion waits because something still uses it",

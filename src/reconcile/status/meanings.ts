@@ -2,7 +2,9 @@
 export type Meanings = Readonly<Record<string, Meaning>>;
 
 /** The same for event reasons. */
-export type EventMeanings = Readonly<Record<string, Meaning & { readonly type: "Normal" | "Warning" }>>;
+export type EventMeanings = Readonly<
+  Record<string, Meaning & { readonly type: "Normal" | "Warning" }>
+>;
 
 interface Meaning {
   readonly meaning: string;

@@ -19,7 +19,9 @@ export async function report<T extends ManagedObject, Own extends string>(
   const told = { ...result, remarks: [...(result.remarks ?? []), ...sayUnsupported(unsupported)] };
   const verdict = verdictFor(kind, object, told);
   // a pass that stopped early preserves the findings of an earlier one: they are reported again, but never used for decisions
-  const kept = Object.fromEntries(Object.entries(object.status ?? {}).filter(([field]) => keptFields.includes(field)));
+  const kept = Object.fromEntries(
+    Object.entries(object.status ?? {}).filter(([field]) => keptFields.includes(field)),
+  );
   const wanted = {
     ...kept,
     ...(result.status ?? object.status),
@@ -28,12 +30,22 @@ export async function report<T extends ManagedObject, Own extends string>(
   };
   if (tellsTheSame(kind, object.status, wanted as NonNullable<T["status"]>)) return;
   const { isReady, reason, details } = verdict;
-  deps.log.info(details, { kind: kind.kind.kind, namespace, name, ready: isReady ? "True" : "False", reason });
+  deps.log.info(details, {
+    kind: kind.kind.kind,
+    namespace,
+    name,
+    ready: isReady ? "True" : "False",
+    reason,
+  });
   if (!(await patchStatus(deps, kind.kind, object, wanted))) return;
   for (const note of result.notes ?? []) deps.events.record(object, note);
   const [field] = kind.traits.messageFields ?? [];
-  const said = field === undefined ? verdict.message : String((wanted as Readonly<Record<string, unknown>>)[field]);
-  for (const note of eventsOf(kind, object, { ...told, unsupported, verdict, said })) deps.events.record(object, note);
+  const said =
+    field === undefined
+      ? verdict.message
+      : String((wanted as Readonly<Record<string, unknown>>)[field]);
+  for (const note of eventsOf(kind, object, { ...told, unsupported, verdict, said }))
+    deps.events.record(object, note);
 }
 
 /** The message about spec fields without effect; empty if there are no such fields. */
@@ -53,11 +65,17 @@ function verdictFor<T extends ManagedObject, Own extends string>(
   result: PassResult<Own>,
 ): Verdict {
   const unsaid = traits.unsaid(whoIs(object), result.deletion !== undefined);
-  return verdictOf(staysReady(object, result) ? asDone(result) : result, { done: traits.done(object), unsaid });
+  return verdictOf(staysReady(object, result) ? asDone(result) : result, {
+    done: traits.done(object),
+    unsaid,
+  });
 }
 
 /** Whether the object was Ready with its present spec, and no step has evidence against that. */
-function staysReady({ metadata, status }: ManagedObject, { outcomes }: PassResult<string>): boolean {
+function staysReady(
+  { metadata, status }: ManagedObject,
+  { outcomes }: PassResult<string>,
+): boolean {
   const ready = status?.conditions?.find(({ type }) => type === "Ready");
   const wasReady = ready?.status === "True" && ready.observedGeneration === metadata.generation;
   return wasReady && outcomes.every((outcome) => outcome.state === "done" || "isUnsure" in outcome);
@@ -78,17 +96,34 @@ function commonStatus<T extends ManagedObject, Own extends string>(
 ): ManagedStatus {
   const { isReady, isProgressing, isBlocked, reason, message, details } = verdict;
   const observedGeneration = object.metadata.generation ?? 0;
-  const ofDeletion = deletion === undefined ? [] : traits.deletionConditions(whoIs(object), deletion);
+  const ofDeletion =
+    deletion === undefined ? [] : traits.deletionConditions(whoIs(object), deletion);
   const wanted: ConditionUpdate[] = [
     // it has all findings, because events with them would expire, and crowd out warnings
-    { type: "Progressing", status: isProgressing ? "True" : "False", reason, message: details, observedGeneration },
+    {
+      type: "Progressing",
+      status: isProgressing ? "True" : "False",
+      reason,
+      message: details,
+      observedGeneration,
+    },
     { type: "Ready", status: isReady ? "True" : "False", reason, message, observedGeneration },
-    ...ofDeletion.map((condition) => ({ ...condition, message: cut(condition.message ?? ""), observedGeneration })),
+    ...ofDeletion.map((condition) => ({
+      ...condition,
+      message: cut(condition.message ?? ""),
+      observedGeneration,
+    })),
   ];
-  let conditions = (object.status?.conditions ?? []).filter((c) => wanted.some(({ type }) => type === c.type));
+  let conditions = (object.status?.conditions ?? []).filter((c) =>
+    wanted.some(({ type }) => type === c.type),
+  );
   for (const condition of wanted) conditions = setCondition(conditions, condition, now);
   const open = isBlocked ? traits.blockedPhase : "Progressing";
-  return { phase: deletion !== undefined ? "Deleting" : isReady ? "Ready" : open, observedGeneration, conditions };
+  return {
+    phase: deletion !== undefined ? "Deleting" : isReady ? "Ready" : open,
+    observedGeneration,
+    conditions,
+  };
 }
 
 function tellsTheSame<T extends ManagedObject, Own extends string>(
@@ -113,20 +148,40 @@ function eventsOf<T extends ManagedObject, Own extends string>(
   },
 ): KindEvent<Own>[] {
   const { deletion, unsupported, verdict, said, warnings = [] } = told;
-  const had = (type: string, status: string) => object.status?.conditions?.some((c) => c.type === type && c.status === status) === true;
-  const { details: bare } = verdictFor({ traits, ...kind }, object, { ...told, additions: [], warnings: [] });
-  const notes: KindEvent<Own>[] = warnings.map((message) => ({ type: "Warning", reason: "AtRisk", message }));
+  const had = (type: string, status: string) =>
+    object.status?.conditions?.some((c) => c.type === type && c.status === status) === true;
+  const { details: bare } = verdictFor({ traits, ...kind }, object, {
+    ...told,
+    additions: [],
+    warnings: [],
+  });
+  const notes: KindEvent<Own>[] = warnings.map((message) => ({
+    type: "Warning",
+    reason: "AtRisk",
+    message,
+  }));
   if (unsupported.length > 0)
     notes.push({
       type: "Warning",
       reason: "NotYetSupported",
       message: `These fields of the spec are not yet supported and have no effect: ${unsupported.join(", ")}`,
     });
-  if (verdict.isReady && !had("Ready", "True")) notes.push({ type: "Normal", reason: "ReconcileSucceeded", message: said });
-  if (deletion?.state === "blocked") notes.push({ type: "Warning", reason: deletion.reason, message: deletion.message });
-  if (traits.removalEvent !== undefined && deletion?.state === "going" && !had("DeletionIsBlocked", "False"))
+  if (verdict.isReady && !had("Ready", "True"))
+    notes.push({ type: "Normal", reason: "ReconcileSucceeded", message: said });
+  if (deletion?.state === "blocked")
+    notes.push({ type: "Warning", reason: deletion.reason, message: deletion.message });
+  if (
+    traits.removalEvent !== undefined &&
+    deletion?.state === "going" &&
+    !had("DeletionIsBlocked", "False")
+  )
     notes.push({ type: "Normal", reason: traits.removalEvent, message: bare });
-  if (verdict.isBlocked) notes.push({ type: "Warning", reason: traits.failureEvent?.(verdict.reason) ?? "ReconcileFailed", message: bare });
+  if (verdict.isBlocked)
+    notes.push({
+      type: "Warning",
+      reason: traits.failureEvent?.(verdict.reason) ?? "ReconcileFailed",
+      message: bare,
+    });
   return notes;
 }
 

@@ -10,7 +10,10 @@ const withoutUser = (text: string) => text.replaceAll(/:\/\/[^"]*@/g, "://…@")
 export function sayProblems(problems: readonly SpecProblem[]): string {
   return problems
     .map(({ field, value, size, message }) => {
-      const found = size === undefined ? `is ${shortened(withoutUser(JSON.stringify(value ?? undefined) ?? "not set"))}` : `has ${size}`;
+      const found =
+        size === undefined
+          ? `is ${shortened(withoutUser(JSON.stringify(value ?? undefined) ?? "not set"))}`
+          : `has ${size}`;
       return `${field === "metadata.name" ? "" : "spec."}${shortened(field)} ${found}: ${message}`;
     })
     .join("; ");

@@ -14,7 +14,9 @@ const eventReasons: readonly CommonEvent[] = [reason, "ReconcileSkipped"];
 type Conditioned = KubeObject & { status?: { conditions?: Condition[] | undefined } | undefined };
 
 /** The message for an object with the label do-not-reconcile; undefined without the label. */
-export function labelledNotToReconcile({ metadata: { labels, deletionTimestamp } }: KubeObject): string | undefined {
+export function labelledNotToReconcile({
+  metadata: { labels, deletionTimestamp },
+}: KubeObject): string | undefined {
   if (labels?.[doNotReconcileLabel] === undefined) return undefined;
   const waits = deletionTimestamp === undefined ? "" : "; its deletion then continues";
   return `The label ${doNotReconcileLabel} is set: the operator does not reconcile this object until the label is removed${waits}`;
@@ -44,5 +46,6 @@ export async function tellNotReconciled<T extends Conditioned>(
   const wanted = { ...object.status, ...fields, conditions, observedGeneration: generation };
   if (isDeepStrictEqual({ ...object.status }, wanted)) return;
   if (!(await patchStatus(deps, kind, object, wanted))) return;
-  for (const each of eventReasons) deps.events.record(object, { type: "Normal", reason: each, message });
+  for (const each of eventReasons)
+    deps.events.record(object, { type: "Normal", reason: each, message });
 }

@@ -2,12 +2,24 @@ import { expect, test } from "@jest/globals";
 import { done, notYet, waiting } from "../pass/outcome.ts";
 import { verdictOf } from "./verdict.ts";
 
-const words = { done: { reason: "Done", message: "done" }, unsaid: { reason: "Unsaid", message: "working" } };
-const later = { ...notYet, otherwise: { reason: "Later", message: "agents restart after the OSDs" } };
+const words = {
+  done: { reason: "Done", message: "done" },
+  unsaid: { reason: "Unsaid", message: "working" },
+};
+const later = {
+  ...notYet,
+  otherwise: { reason: "Later", message: "agents restart after the OSDs" },
+};
 
 test("a step that waits for another one says so only if no step has a message", () => {
-  expect(verdictOf({ outcomes: [done, notYet, later] }, words)).toMatchObject({ isProgressing: true, ...later.otherwise });
-  expect(verdictOf({ outcomes: [waiting("Osds", "1 of 3"), later] }, words)).toMatchObject({ reason: "Osds", message: "1 of 3" });
+  expect(verdictOf({ outcomes: [done, notYet, later] }, words)).toMatchObject({
+    isProgressing: true,
+    ...later.otherwise,
+  });
+  expect(verdictOf({ outcomes: [waiting("Osds", "1 of 3"), later] }, words)).toMatchObject({
+    reason: "Osds",
+    message: "1 of 3",
+  });
 });
 
 test("a warning follows the message in every state, however long the message is", () => {
@@ -15,20 +27,36 @@ test("a warning follows the message in every state, however long the message is"
   const deletion = { state: "blocked", reason: "Held", message: "pools exist" } as const;
   const suffix = "; warning: osd.1 has lost its passphrase";
 
-  expect(verdictOf({ outcomes: [done], warnings }, words)).toMatchObject({ isReady: true, message: `done${suffix}` });
-  expect(verdictOf({ outcomes: [waiting("Osds", "x".repeat(2000))], warnings }, words).message).toBe(`${"x".repeat(1023)}…${suffix}`);
-  expect(verdictOf({ outcomes: [], deletion, warnings }, words).message).toBe(`pools exist${suffix}`);
+  expect(verdictOf({ outcomes: [done], warnings }, words)).toMatchObject({
+    isReady: true,
+    message: `done${suffix}`,
+  });
+  expect(
+    verdictOf({ outcomes: [waiting("Osds", "x".repeat(2000))], warnings }, words).message,
+  ).toBe(`${"x".repeat(1023)}…${suffix}`);
+  expect(verdictOf({ outcomes: [], deletion, warnings }, words).message).toBe(
+    `pools exist${suffix}`,
+  );
 });
 
 test("a harm comes first and replaces the messages of its reason, but the first step keeps the reason", () => {
-  const outcomes = [waiting("Osds", "1 of 3"), waiting("Inactive", "pool a waits"), waiting("Inactive", "pool b waits")];
+  const outcomes = [
+    waiting("Osds", "1 of 3"),
+    waiting("Inactive", "pool a waits"),
+    waiting("Inactive", "pool b waits"),
+  ];
   const harms = [{ reason: "Inactive", message: "clients wait" }];
-  expect(verdictOf({ outcomes, harms }, words)).toMatchObject({ reason: "Osds", message: "clients wait; 1 of 3" });
+  expect(verdictOf({ outcomes, harms }, words)).toMatchObject({
+    reason: "Osds",
+    message: "clients wait; 1 of 3",
+  });
 });
 
 test("equal remarks about several pools are said once", () => {
   const remarks = ["a", "b", "c", "d", "e", "f"].map((pool) => `pool ${pool} has a quota`);
-  expect(verdictOf({ outcomes: [done], remarks }, words).message).toBe("done; pool a (also b, c, d and 2 more) has a quota");
+  expect(verdictOf({ outcomes: [done], remarks }, words).message).toBe(
+    "done; pool a (also b, c, d and 2 more) has a quota",
+  );
 });
 
 test("the message omits the findings after the second that would make it longer than 200 characters", () => {

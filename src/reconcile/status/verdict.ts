@@ -54,10 +54,18 @@ export function verdictOf(result: PassResult<string>, words: Words): Verdict {
   const { warnings = [] } = result;
   // the warnings have their own room, so that a long message cannot push them out
   const warning = warnings.length === 0 ? "" : `${warningMark}${cut(warnings.join(warningMark))}`;
-  const join = (middle: readonly string[]) => `${cut([...first, ...middle, ...last].join("; "))}${warning}`;
-  const tooLong = further.findIndex((_, index) => [...first, ...further.slice(0, index + 1)].join("; ").length > usual);
+  const join = (middle: readonly string[]) =>
+    `${cut([...first, ...middle, ...last].join("; "))}${warning}`;
+  const tooLong = further.findIndex(
+    (_, index) => [...first, ...further.slice(0, index + 1)].join("; ").length > usual,
+  );
   const message = join(
-    tooLong === -1 ? further : [...further.slice(0, tooLong), `and ${further.length - tooLong} more, see kubectl describe`],
+    tooLong === -1
+      ? further
+      : [
+          ...further.slice(0, tooLong),
+          `and ${further.length - tooLong} more, see kubectl describe`,
+        ],
   );
   return { ...state, message, details: join(further) };
 }
@@ -66,18 +74,34 @@ function progressOf(result: PassResult<string>, { done, unsaid }: Words): Progre
   const { outcomes, harms = [], remarks = [], additions = [], deletion } = result;
   const atRest = { isProgressing: false, isBlocked: false, last: [] };
   if (outcomes.length === 0 && deletion?.state === "blocked")
-    return { ...atRest, isReady: false, reason: deletion.reason, first: [deletion.message], further: [] };
+    return {
+      ...atRest,
+      isReady: false,
+      reason: deletion.reason,
+      first: [deletion.message],
+      further: [],
+    };
   const worst = harms.map(({ message }) => message);
   if (outcomes.every(({ state }) => state === "done")) {
     const said = sayOnce(remarks);
     const first = [done.message, ...worst, ...additions, ...said.slice(0, keptAfter(harms))];
-    return { ...atRest, isReady: true, reason: done.reason, first, further: said.slice(keptAfter(harms)) };
+    return {
+      ...atRest,
+      isReady: true,
+      reason: done.reason,
+      first,
+      further: said.slice(keptAfter(harms)),
+    };
   }
   const open = outcomes.filter((o) => o.state === "waiting" || o.state === "blocked");
-  const others = open.filter(({ reason, message }) => message !== "" && harms.every((harm) => harm.reason !== reason));
+  const others = open.filter(
+    ({ reason, message }) => message !== "" && harms.every((harm) => harm.reason !== reason),
+  );
   const said = sayOnce(others.map(({ message }) => message));
   const first = [...worst, ...said.slice(0, keptAfter(harms))];
-  const [fallback = unsaid] = outcomes.flatMap((o) => (o.state === "notYet" ? (o.otherwise ?? []) : []));
+  const [fallback = unsaid] = outcomes.flatMap((o) =>
+    o.state === "notYet" ? (o.otherwise ?? []) : [],
+  );
   return {
     isReady: false,
     isProgressing: open.length === 0 || open.some(({ state }) => state === "waiting"),

@@ -34,7 +34,13 @@ function setUp(reconcile: Reconcile, options: Partial<ControllerOptions> = {}): 
     (level: string) =>
     (message: string, fields: LogFields = {}) =>
       void lines.push({ level, message, fields });
-  const log: Logger = { debug: write("debug"), info: write("info"), warn: write("warn"), error: write("error"), child: () => log };
+  const log: Logger = {
+    debug: write("debug"),
+    info: write("info"),
+    warn: write("warn"),
+    error: write("error"),
+    child: () => log,
+  };
   const controller = createController({
     name: "test",
     triggers: [triggerSelf(ConfigMap)],
@@ -53,7 +59,9 @@ function setUp(reconcile: Reconcile, options: Partial<ControllerOptions> = {}): 
   const [stop, abort] = [new AbortController(), new AbortController()];
   const running = controller.run({ stop: stop.signal, abort: abort.signal });
   const metric = async (line: string): Promise<number> => {
-    const found = (await registry.metrics()).split("\n").find((each) => each.startsWith(`${line} `));
+    const found = (await registry.metrics())
+      .split("\n")
+      .find((each) => each.startsWith(`${line} `));
     return Number(found?.slice(line.length + 1));
   };
   return { clock, controller, passes, lines, stop, abort, running, metric };
@@ -70,7 +78,9 @@ describe("a controller", () => {
     controller.enqueue(two);
     await clock.advance(3_600_000);
     expect(passes).toEqual(["0 ns/one", "0 ns/two"]);
-    expect(await metric('controller_runtime_reconcile_total{controller="test",result="success"}')).toBe(2);
+    expect(
+      await metric('controller_runtime_reconcile_total{controller="test",result="success"}'),
+    ).toBe(2);
   });
 
   test("batches the triggers of an object within a period into one pass, and delays none for longer", async () => {
@@ -88,7 +98,10 @@ describe("a controller", () => {
     const { clock, controller, passes } = setUp(async () => ({}));
     const object = { apiVersion: "v1", kind: "ConfigMap", metadata: one };
     controller.onChange(ConfigMap, { type: "added", object });
-    controller.onChange({ ...ConfigMap, kind: "Secret" }, { type: "added", object: { ...object, metadata: two } });
+    controller.onChange(
+      { ...ConfigMap, kind: "Secret" },
+      { type: "added", object: { ...object, metadata: two } },
+    );
     await clock.advance(0);
     expect(passes).toEqual(["0 ns/one"]);
   });
@@ -113,13 +126,17 @@ describe("a controller", () => {
 
   test("runs again if a pass requests it, and counts that separately", async () => {
     let again = true;
-    const { clock, controller, passes, metric } = setUp(async () => (again ? { requeueAfterMs: 3000 } : {}));
+    const { clock, controller, passes, metric } = setUp(async () =>
+      again ? { requeueAfterMs: 3000 } : {},
+    );
     controller.enqueue(one);
     await clock.advance(2999);
     again = false;
     await clock.advance(60_000);
     expect(passes).toEqual(["0 ns/one", "3000 ns/one"]);
-    expect(await metric('controller_runtime_reconcile_total{controller="test",result="requeue_after"}')).toBe(1);
+    expect(
+      await metric('controller_runtime_reconcile_total{controller="test",result="requeue_after"}'),
+    ).toBe(1);
   });
 
   test("does not retry after a terminal error until the next trigger", async () => {
@@ -133,7 +150,9 @@ describe("a controller", () => {
     await clock.advance(0);
     expect(passes).toHaveLength(2);
     expect(lines.filter(({ level }) => level === "error")).toHaveLength(2);
-    expect(await metric('controller_runtime_terminal_reconcile_errors_total{controller="test"}')).toBe(2);
+    expect(
+      await metric('controller_runtime_terminal_reconcile_errors_total{controller="test"}'),
+    ).toBe(2);
   });
 
   test("catches and counts bugs in the program, even if they are thrown synchronously", async () => {
@@ -148,7 +167,9 @@ describe("a controller", () => {
 
   test("reconciles again after the object's interval, which each pass restarts", async () => {
     let interval: number | undefined = 10_000;
-    const { clock, controller, passes } = setUp(async () => ({}), { intervalFor: async () => interval });
+    const { clock, controller, passes } = setUp(async () => ({}), {
+      intervalFor: async () => interval,
+    });
     controller.enqueue(one);
     await clock.advance(10_000);
     interval = 60_000;
@@ -165,11 +186,15 @@ describe("a controller", () => {
     const { clock, controller, metric } = setUp(async () => ({}), { intervalFor: () => 10_000 });
     controller.enqueue(one);
     await clock.advance(0);
-    expect(await metric('controller_runtime_reconcile_total{controller="test",result="success"}')).toBe(1);
+    expect(
+      await metric('controller_runtime_reconcile_total{controller="test",result="success"}'),
+    ).toBe(1);
   });
 
   test("uses the earlier of the interval and the pass's own request", async () => {
-    const { clock, controller, passes } = setUp(async () => ({ requeueAfterMs: 3000 }), { intervalFor: () => 10_000 });
+    const { clock, controller, passes } = setUp(async () => ({ requeueAfterMs: 3000 }), {
+      intervalFor: () => 10_000,
+    });
     controller.enqueue(one);
     await clock.advance(3000);
     expect(passes).toEqual(["0 ns/one", "3000 ns/one"]);
@@ -195,16 +220,22 @@ describe("a controller", () => {
   });
 
   test("reconciles as many objects concurrently as allowed, so that one that hangs delays no other", async () => {
-    const { clock, controller, passes } = setUp(({ name }) => (name === "one" ? new Promise<Result>(() => {}) : Promise.resolve({})), {
-      maxConcurrentReconciles: 2,
-    });
+    const { clock, controller, passes } = setUp(
+      ({ name }) => (name === "one" ? new Promise<Result>(() => {}) : Promise.resolve({})),
+      {
+        maxConcurrentReconciles: 2,
+      },
+    );
     for (const name of ["one", "two", "three"]) controller.enqueue({ namespace: "ns", name });
     await clock.advance(0);
     expect(passes).toEqual(["0 ns/one", "0 ns/two", "0 ns/three"]);
   });
 
   test("aborts the signal of a pass that takes too long, and retries", async () => {
-    const { clock, controller, passes, metric } = setUp((_request, signal) => rejectWhenAborted(signal), { reconcileTimeoutMs: 5000 });
+    const { clock, controller, passes, metric } = setUp(
+      (_request, signal) => rejectWhenAborted(signal),
+      { reconcileTimeoutMs: 5000 },
+    );
     controller.enqueue(one);
     await clock.advance(5200);
     expect(passes).toEqual(["0 ns/one", "5200 ns/one"]);
@@ -212,19 +243,26 @@ describe("a controller", () => {
   });
 
   test("reports that it is unhealthy when a pass ignores its signal", async () => {
-    const { clock, controller } = setUp(() => new Promise<Result>(() => {}), { reconcileTimeoutMs: 5000 });
+    const { clock, controller } = setUp(() => new Promise<Result>(() => {}), {
+      reconcileTimeoutMs: 5000,
+    });
     controller.enqueue(one);
     await clock.advance(15_000);
     expect(controller.health()).toBeUndefined();
     await clock.advance(1000);
-    expect(controller.health()).toBe("A pass of the controller test has run for 16 s and ignores its time limit.");
+    expect(controller.health()).toBe(
+      "A pass of the controller test has run for 16 s and ignores its time limit.",
+    );
   });
 
   test("lets running passes finish when it is stopped, starts no others, and then resolves", async () => {
     let finish = (_result: Result): void => {};
-    const { clock, controller, passes, stop, running } = setUp(() => new Promise<Result>((resolve) => (finish = resolve)), {
-      maxConcurrentReconciles: 1,
-    });
+    const { clock, controller, passes, stop, running } = setUp(
+      () => new Promise<Result>((resolve) => (finish = resolve)),
+      {
+        maxConcurrentReconciles: 1,
+      },
+    );
     controller.enqueue(one);
     controller.enqueue(two);
     await clock.advance(0);
@@ -240,7 +278,9 @@ describe("a controller", () => {
   });
 
   test("does not count a pass that was stopped by a shutdown as a failure", async () => {
-    const { clock, controller, stop, abort, running, lines, metric } = setUp((_request, signal) => rejectWhenAborted(signal));
+    const { clock, controller, stop, abort, running, lines, metric } = setUp((_request, signal) =>
+      rejectWhenAborted(signal),
+    );
     controller.enqueue(one);
     await clock.advance(0);
     stop.abort();
@@ -268,16 +308,20 @@ test("a jump of the time of day does not make a running pass look stuck", async 
   expect([passes.length, controller.health()]).toEqual([1, undefined]);
 });
 
-const overloaded = (retryAfterSeconds: number) => new KubeError("tooManyRequests", "slow down", { retryAfterSeconds });
+const overloaded = (retryAfterSeconds: number) =>
+  new KubeError("tooManyRequests", "slow down", { retryAfterSeconds });
 
 test.each([
   ["32 s", overloaded(32), 32_000],
   ["32 s in the cause of an error", new Error("cannot apply", { cause: overloaded(32) }), 32_000],
   ["a day", overloaded(86_400), 300_000],
   ["no time", overloaded(0), 200],
-])("a pass that fails with a Retry-After of %s is retried accordingly", async (_name, error, delayMs) => {
-  const { clock, controller, passes } = setUp(() => Promise.reject(error));
-  controller.enqueue(one);
-  await clock.advance(delayMs);
-  expect(passes).toEqual(["0 ns/one", `${delayMs} ns/one`]);
-});
+])(
+  "a pass that fails with a Retry-After of %s is retried accordingly",
+  async (_name, error, delayMs) => {
+    const { clock, controller, passes } = setUp(() => Promise.reject(error));
+    controller.enqueue(one);
+    await clock.advance(delayMs);
+    expect(passes).toEqual(["0 ns/one", `${delayMs} ns/one`]);
+  },
+);

@@ -110,7 +110,10 @@ export function createController(options: ControllerOptions): Controller {
     random,
     ...(backoff === undefined ? {} : { backoff }),
     ...(rate === undefined ? {} : { rate }),
-    perGroup: { groupOf: (key) => requestOf(key).namespace, most: options.maxConcurrentPerNamespace ?? maxConcurrentReconciles },
+    perGroup: {
+      groupOf: (key) => requestOf(key).namespace,
+      most: options.maxConcurrentPerNamespace ?? maxConcurrentReconciles,
+    },
     observer: options.metrics.queue(name, () => queue.state()),
   });
 
@@ -120,7 +123,11 @@ export function createController(options: ControllerOptions): Controller {
     const { requeueAfterMs = 0 } = await reconciler.reconcile(request, signal);
     const interval = await intervalFor?.(request);
     const delays = [requeueAfterMs, interval ?? 0].filter((ms) => ms > 0);
-    return { type: "done", againAfterMs: delays.length === 0 ? undefined : Math.min(...delays), asked: requeueAfterMs > 0 };
+    return {
+      type: "done",
+      againAfterMs: delays.length === 0 ? undefined : Math.min(...delays),
+      asked: requeueAfterMs > 0,
+    };
   };
 
   const work = async (abort: AbortSignal): Promise<void> => {
@@ -134,7 +141,10 @@ export function createController(options: ControllerOptions): Controller {
         limitMs: reconcileTimeoutMs,
         onLate: () => {
           metrics.timedOut();
-          log.warn("Pass exceeded its time limit; aborting its signal", { ...request, limitMs: reconcileTimeoutMs });
+          log.warn("Pass exceeded its time limit; aborting its signal", {
+            ...request,
+            limitMs: reconcileTimeoutMs,
+          });
         },
       });
       settle({ queue, metrics, log }, key, outcome, monotonicMs(clock) - startedAt);
@@ -148,7 +158,8 @@ export function createController(options: ControllerOptions): Controller {
     enqueue,
     onChange: (kind, change) => {
       for (const trigger of triggers) {
-        if (trigger.kind.kind !== kind.kind || trigger.kind.apiVersion !== kind.apiVersion) continue;
+        if (trigger.kind.kind !== kind.kind || trigger.kind.apiVersion !== kind.apiVersion)
+          continue;
         for (const request of trigger.requestsFor(change)) enqueue(request);
       }
     },
@@ -168,14 +179,23 @@ export function createController(options: ControllerOptions): Controller {
 /** Runs one pass with a signal that aborts with `abort` and after `limitMs`. Never rejects. */
 async function passOf(
   reconcile: (signal: AbortSignal) => Promise<PassOutcome>,
-  { abort, clock, limitMs, onLate }: { abort: AbortSignal; clock: Clock; limitMs: number; onLate: () => void },
+  {
+    abort,
+    clock,
+    limitMs,
+    onLate,
+  }: { abort: AbortSignal; clock: Clock; limitMs: number; onLate: () => void },
 ): Promise<PassOutcome> {
   const pass = new AbortController();
   const onAbort = (): void => pass.abort(abort.reason);
   const cancelTimer = clock.after(limitMs, () => {
     onLate();
     // named like the reason of `AbortSignal.timeout`, so that a reconciler can tell it from a stop
-    pass.abort(Object.assign(new Error(`The pass took longer than ${limitMs / 1000} s`), { name: "TimeoutError" }));
+    pass.abort(
+      Object.assign(new Error(`The pass took longer than ${limitMs / 1000} s`), {
+        name: "TimeoutError",
+      }),
+    );
   });
   abort.addEventListener("abort", onAbort, { once: true });
   try {
@@ -209,7 +229,11 @@ function settle(
     case "failed": {
       const isConflict = isKubeError(outcome.error, "conflict");
       if (isFault(outcome.error)) metrics.panicked();
-      const retryInMs = queue.retry(key, isConflict ? longestAfterConflictMs : undefined, requestedDelayMs(outcome.error));
+      const retryInMs = queue.retry(
+        key,
+        isConflict ? longestAfterConflictMs : undefined,
+        requestedDelayMs(outcome.error),
+      );
       metrics.ended("error", ms);
       const level = isConflict ? "info" : "error";
       log[level]("Pass failed; retrying", { ...request, ms, retryInMs, error: outcome.error });
@@ -228,7 +252,12 @@ function settle(
 
 /** Whether an error is a bug in the program, like a panic in other languages. */
 function isFault(error: unknown): boolean {
-  return error instanceof TypeError || error instanceof ReferenceError || error instanceof RangeError || !(error instanceof Error);
+  return (
+    error instanceof TypeError ||
+    error instanceof ReferenceError ||
+    error instanceof RangeError ||
+    !(error instanceof Error)
+  );
 }
 
 /** Names in Kubernetes contain no slash. */

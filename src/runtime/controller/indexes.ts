@@ -24,23 +24,33 @@ export interface FilledIndex<T extends KubeObject> extends Index<T> {
  *
  * @example const byNode = createIndex<Pod>((pod) => pod.spec?.nodeName);
  */
-export function createIndex<T extends KubeObject>(valuesOf: (object: Stored<T>) => IndexValues): FilledIndex<T> {
+export function createIndex<T extends KubeObject>(
+  valuesOf: (object: Stored<T>) => IndexValues,
+): FilledIndex<T> {
   const byValue = new Map<string, Map<string, Stored<T>>>();
-  const values = (object: Stored<T>) => [valuesOf(object)].flat().filter((value) => value !== undefined);
+  const values = (object: Stored<T>) =>
+    [valuesOf(object)].flat().filter((value) => value !== undefined);
   return {
     find: (value, namespace) =>
-      [...(byValue.get(value)?.values() ?? [])].filter(({ metadata }) => namespace === undefined || metadata.namespace === namespace),
+      [...(byValue.get(value)?.values() ?? [])].filter(
+        ({ metadata }) => namespace === undefined || metadata.namespace === namespace,
+      ),
     count: (value) => byValue.get(value)?.size ?? 0,
     note: (given) => {
       const change = given as StoreChange<Stored<T>>;
       const { object } = change;
-      for (const value of change.type === "added" ? [] : values(change.type === "modified" ? change.old : object)) {
+      for (const value of change.type === "added"
+        ? []
+        : values(change.type === "modified" ? change.old : object)) {
         const objects = byValue.get(value);
         objects?.delete(object.metadata.uid);
         if (objects?.size === 0) byValue.delete(value);
       }
       for (const value of change.type === "deleted" ? [] : values(object))
-        byValue.set(value, (byValue.get(value) ?? new Map<string, Stored<T>>()).set(object.metadata.uid, object));
+        byValue.set(
+          value,
+          (byValue.get(value) ?? new Map<string, Stored<T>>()).set(object.metadata.uid, object),
+        );
     },
     clear: () => byValue.clear(),
   };

@@ -26,5 +26,7 @@ export function changed<T extends KubeObject>(view: (object: Stored<T>) => unkno
  * @example manager.controller(Secret, { when: matching({ labels: { replicate: "true" } }) });
  */
 export function matching<T extends KubeObject>(selection: ListSelection): Predicate<T> {
-  return (change) => isSelected(change.object, selection) || (change.type === "modified" && isSelected(change.old, selection));
+  return (change) =>
+    isSelected(change.object, selection) ||
+    (change.type === "modified" && isSelected(change.old, selection));
 }

@@ -10,7 +10,10 @@ export class TerminalError extends Error {
   /** The reason of the event, and of the condition `Ready`. */
   readonly reason: "InvalidSpec" | "ReconcileFailed";
 
-  constructor(message: string, options: { cause?: unknown; reason?: TerminalError["reason"] } = {}) {
+  constructor(
+    message: string,
+    options: { cause?: unknown; reason?: TerminalError["reason"] } = {},
+  ) {
     super(message, options.cause === undefined ? undefined : { cause: options.cause });
     this.reason = options.reason ?? "ReconcileFailed";
   }

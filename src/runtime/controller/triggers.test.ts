@@ -3,7 +3,12 @@ import { ConfigMap, Deployment, Pod } from "../../kube/kinds.ts";
 import { defineKind, type KubeObject, type ObjectMeta } from "../../kube/object.ts";
 import { triggerMapped, triggerOwner, triggerSelf, triggerViewed } from "./triggers.ts";
 
-const Widget = defineKind<KubeObject>({ apiVersion: "example.com/v1", kind: "Widget", plural: "widgets", namespaced: true });
+const Widget = defineKind<KubeObject>({
+  apiVersion: "example.com/v1",
+  kind: "Widget",
+  plural: "widgets",
+  namespaced: true,
+});
 const one = { namespace: "ns", name: "one" };
 
 function widget(metadata: ObjectMeta = {}, rest: object = {}): KubeObject {
@@ -31,7 +36,9 @@ describe("an object's own change", () => {
     ["a finalizer", { finalizers: ["example.com/a"] }],
     ["its UID", { uid: "another" }],
   ])("triggers it when %s changes", (_what, metadata) => {
-    expect(trigger.requestsFor({ type: "modified", old: widget(), object: widget(metadata) })).toEqual([one]);
+    expect(
+      trigger.requestsFor({ type: "modified", old: widget(), object: widget(metadata) }),
+    ).toEqual([one]);
   });
 
   test.each<[string, KubeObject]>([
@@ -53,19 +60,37 @@ describe("an object's own change", () => {
   ] as const)("%s (own write of its status: %s)", (_what, isOwn, woken) => {
     const [old, object] = ["New", "Ready"].map((phase) => widget({}, { status: { phase } }));
     if (old === undefined || object === undefined) throw new Error("there are two");
-    expect(trigger.requestsFor({ type: "modified", old, object, ...(isOwn ? { isOwn } : {}) })).toEqual(woken);
+    expect(
+      trigger.requestsFor({ type: "modified", old, object, ...(isOwn ? { isOwn } : {}) }),
+    ).toEqual(woken);
   });
 
   test("triggers it when its status is removed, because the operator has to write it again", () => {
-    expect(trigger.requestsFor({ type: "modified", old: widget({}, { status: { phase: "Ready" } }), object: widget() })).toEqual([one]);
+    expect(
+      trigger.requestsFor({
+        type: "modified",
+        old: widget({}, { status: { phase: "Ready" } }),
+        object: widget(),
+      }),
+    ).toEqual([one]);
   });
 
   test("triggers an object without a generation on any change of its content", () => {
     const old = { ...widget(), metadata: one, data: { a: "1" } };
-    expect(triggerSelf(ConfigMap).requestsFor({ type: "modified", old, object: { ...old, data: { a: "2" } } as KubeObject })).toEqual([
-      one,
-    ]);
-    expect(triggerSelf(ConfigMap).requestsFor({ type: "modified", old, object: { ...old, data: { a: "1" } } as KubeObject })).toEqual([]);
+    expect(
+      triggerSelf(ConfigMap).requestsFor({
+        type: "modified",
+        old,
+        object: { ...old, data: { a: "2" } } as KubeObject,
+      }),
+    ).toEqual([one]);
+    expect(
+      triggerSelf(ConfigMap).requestsFor({
+        type: "modified",
+        old,
+        object: { ...old, data: { a: "1" } } as KubeObject,
+      }),
+    ).toEqual([]);
   });
 });
 
@@ -76,13 +101,22 @@ describe("an owned object's change", () => {
     metadata: {
       namespace: "ns",
       name: "d",
-      ownerReferences: owners.map(([apiVersion, kind, name]) => ({ apiVersion, kind, name, uid: name })),
+      ownerReferences: owners.map(([apiVersion, kind, name]) => ({
+        apiVersion,
+        kind,
+        name,
+        uid: name,
+      })),
     },
   });
   const trigger = triggerOwner(Deployment, Widget);
 
   test("triggers owners of the kind in any version of its group, and no others", () => {
-    const object = ownedBy(["example.com/v2", "Widget", "one"], ["example.org/v1", "Widget", "two"], ["example.com/v1", "Gadget", "three"]);
+    const object = ownedBy(
+      ["example.com/v2", "Widget", "one"],
+      ["example.org/v1", "Widget", "two"],
+      ["example.com/v1", "Gadget", "three"],
+    );
     expect(trigger.requestsFor({ type: "added", object })).toEqual([one]);
     expect(trigger.requestsFor({ type: "deleted", object })).toEqual([one]);
   });
@@ -104,7 +138,9 @@ test("a mapped change triggers the mapping's results for the object before and a
     metadata: { namespace: "ns", name: "p" },
     spec: { nodeName: node, containers: [] },
   });
-  const trigger = triggerMapped(Pod, ({ spec }) => [{ namespace: "nodes", name: spec?.nodeName ?? "" }]);
+  const trigger = triggerMapped(Pod, ({ spec }) => [
+    { namespace: "nodes", name: spec?.nodeName ?? "" },
+  ]);
   expect(trigger.requestsFor({ type: "modified", old: pod("a"), object: pod("b") })).toEqual([
     { namespace: "nodes", name: "a" },
     { namespace: "nodes", name: "b" },
@@ -124,7 +160,19 @@ test("a viewed change triggers only if the view differs, or the object was creat
     () => [one],
   );
   expect(trigger.requestsFor({ type: "added", object: pod("Pending", "1") })).toEqual([one]);
-  expect(trigger.requestsFor({ type: "modified", old: pod("Pending", "1"), object: pod("Pending", "2") })).toEqual([]);
-  expect(trigger.requestsFor({ type: "modified", old: pod("Pending", "2"), object: pod("Running", "3") })).toEqual([one]);
+  expect(
+    trigger.requestsFor({
+      type: "modified",
+      old: pod("Pending", "1"),
+      object: pod("Pending", "2"),
+    }),
+  ).toEqual([]);
+  expect(
+    trigger.requestsFor({
+      type: "modified",
+      old: pod("Pending", "2"),
+      object: pod("Running", "3"),
+    }),
+  ).toEqual([one]);
   expect(trigger.requestsFor({ type: "deleted", object: pod("Running", "3") })).toEqual([one]);
 });

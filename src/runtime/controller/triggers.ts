@@ -21,7 +21,9 @@ export function triggerSelf<T extends KubeObject>(kind: Kind<T>): Trigger {
   return {
     kind,
     requestsFor: (change) =>
-      change.type === "modified" && !asksForMore(change.old, change.object, change.isOwn === true) ? [] : [requestOf(change.object)],
+      change.type === "modified" && !asksForMore(change.old, change.object, change.isOwn === true)
+        ? []
+        : [requestOf(change.object)],
   };
 }
 
@@ -33,8 +35,15 @@ export function triggerSelf<T extends KubeObject>(kind: Kind<T>): Trigger {
 export function triggerOwner<T extends KubeObject>(kind: Kind<T>, owner: Kind): Trigger {
   const ownersOf = (object: KubeObject): Request[] =>
     (object.metadata.ownerReferences ?? [])
-      .filter((reference) => reference.kind === owner.kind && groupOf(reference.apiVersion) === groupOf(owner.apiVersion))
-      .map((reference) => ({ namespace: owner.namespaced ? (object.metadata.namespace ?? "") : "", name: reference.name }));
+      .filter(
+        (reference) =>
+          reference.kind === owner.kind &&
+          groupOf(reference.apiVersion) === groupOf(owner.apiVersion),
+      )
+      .map((reference) => ({
+        namespace: owner.namespaced ? (object.metadata.namespace ?? "") : "",
+        name: reference.name,
+      }));
   return { kind, requestsFor: (change) => forOldAndNew(change, ownersOf) };
 }
 
@@ -43,8 +52,14 @@ export function triggerOwner<T extends KubeObject>(kind: Kind<T>, owner: Kind): 
  *
  * @example const triggers = [triggerMapped(Secret, ({ metadata }) => [{ namespace: metadata.namespace ?? "default", name: "web" }])];
  */
-export function triggerMapped<T extends KubeObject>(kind: Kind<T>, map: (object: Stored<T>) => readonly Request[]): Trigger {
-  return { kind, requestsFor: (change) => forOldAndNew(change, (object) => map(object as Stored<T>)) };
+export function triggerMapped<T extends KubeObject>(
+  kind: Kind<T>,
+  map: (object: Stored<T>) => readonly Request[],
+): Trigger {
+  return {
+    kind,
+    requestsFor: (change) => forOldAndNew(change, (object) => map(object as Stored<T>)),
+  };
 }
 
 /**
@@ -61,15 +76,21 @@ export function triggerViewed<T extends KubeObject>(
   return {
     kind,
     requestsFor: (change) =>
-      change.type === "modified" && isDeepStrictEqual(view(change.old as Stored<T>), view(change.object as Stored<T>))
+      change.type === "modified" &&
+      isDeepStrictEqual(view(change.old as Stored<T>), view(change.object as Stored<T>))
         ? []
         : [...map(change.object as Stored<T>)],
   };
 }
 
 /** Both the old and the new owner, if the owner changed */
-function forOldAndNew(change: StoreChange, map: (object: KubeObject) => readonly Request[]): Request[] {
-  return change.type === "modified" ? [...map(change.old), ...map(change.object)] : [...map(change.object)];
+function forOldAndNew(
+  change: StoreChange,
+  map: (object: KubeObject) => readonly Request[],
+): Request[] {
+  return change.type === "modified"
+    ? [...map(change.old), ...map(change.object)]
+    : [...map(change.object)];
 }
 
 function asksForMore(old: WithStatus, object: WithStatus, isOwn: boolean): boolean {
@@ -83,7 +104,8 @@ function asksForMore(old: WithStatus, object: WithStatus, isOwn: boolean): boole
   ) {
     return true;
   }
-  if (before.generation !== undefined && after.generation !== undefined) return before.generation !== after.generation;
+  if (before.generation !== undefined && after.generation !== undefined)
+    return before.generation !== after.generation;
   return !isDeepStrictEqual(contentOf(old), contentOf(object));
 }
 

@@ -3,7 +3,12 @@ import fc from "fast-check";
 import { createVirtualClock, type VirtualClock } from "../../simkube/virtual-clock.ts";
 import { createWorkQueue, type WorkQueue, type WorkQueueOptions } from "./work-queue.ts";
 
-function setUp(options: Partial<WorkQueueOptions> = {}): { clock: VirtualClock; queue: WorkQueue; handedOut: string[]; take: () => void } {
+function setUp(options: Partial<WorkQueueOptions> = {}): {
+  clock: VirtualClock;
+  queue: WorkQueue;
+  handedOut: string[];
+  take: () => void;
+} {
   const clock = createVirtualClock();
   const queue = createWorkQueue({ clock, random: () => 0, ...options });
   const handedOut: string[] = [];
@@ -23,7 +28,9 @@ describe("a work queue", () => {
   });
 
   test("keeps workers free for other groups, and still returns each key of a large group, in order", async () => {
-    const { clock, queue, handedOut, take } = setUp({ perGroup: { groupOf: (key) => key.slice(0, 1), most: 2 } });
+    const { clock, queue, handedOut, take } = setUp({
+      perGroup: { groupOf: (key) => key.slice(0, 1), most: 2 },
+    });
     for (const key of ["a1", "a2", "a3", "a4", "a5"]) queue.add(key);
     for (let worker = 0; worker < 3; worker++) take();
     await clock.advance(0);
@@ -111,13 +118,18 @@ describe("a work queue", () => {
   test("waits longer after each failure, up to a minute, and resets the delay with forget", () => {
     const { queue } = setUp();
     const delays = Array.from({ length: 11 }, () => queue.retry("a"));
-    expect(delays).toEqual([200, 400, 800, 1600, 3200, 6400, 12_800, 25_600, 51_200, 60_000, 60_000]);
+    expect(delays).toEqual([
+      200, 400, 800, 1600, 3200, 6400, 12_800, 25_600, 51_200, 60_000, 60_000,
+    ]);
     queue.forget("a");
     expect(queue.retry("a")).toBe(200);
   });
 
   test("subtracts a random share from the delay, so that keys do not return together", () => {
-    const { queue } = setUp({ random: () => 0.5, backoff: { firstMs: 1000, longestMs: 60_000, jitter: 0.4 } });
+    const { queue } = setUp({
+      random: () => 0.5,
+      backoff: { firstMs: 1000, longestMs: 60_000, jitter: 0.4 },
+    });
     expect(queue.retry("a")).toBe(800);
   });
 
@@ -167,8 +179,16 @@ describe("a work queue", () => {
 
   test("never returns a key to two workers, and loses none, in any order of calls", async () => {
     const step = fc.oneof(
-      fc.record({ act: fc.constantFrom("add", "retry", "take", "done"), key: fc.constantFrom("a", "b", "c"), ms: fc.constant(0) }),
-      fc.record({ act: fc.constantFrom("addAfter", "advance"), key: fc.constantFrom("a", "b", "c"), ms: fc.integer({ min: 0, max: 500 }) }),
+      fc.record({
+        act: fc.constantFrom("add", "retry", "take", "done"),
+        key: fc.constantFrom("a", "b", "c"),
+        ms: fc.constant(0),
+      }),
+      fc.record({
+        act: fc.constantFrom("addAfter", "advance"),
+        key: fc.constantFrom("a", "b", "c"),
+        ms: fc.integer({ min: 0, max: 500 }),
+      }),
     );
     await fc.assert(
       fc.asyncProperty(fc.array(step, { maxLength: 40 }), async (steps) => {

@@ -117,7 +117,11 @@ export function createWorkQueue(options: WorkQueueOptions): WorkQueue {
       const before = failures.get(key) ?? 0;
       failures.set(key, before + 1);
       const longestMs = Math.min(backoff.longestMs, mostMs);
-      const delayMs = Math.max(backoffMs({ ...backoff, longestMs }, before, random()), bucket.reserve(), leastMs);
+      const delayMs = Math.max(
+        backoffMs({ ...backoff, longestMs }, before, random()),
+        bucket.reserve(),
+        leastMs,
+      );
       observer?.retried();
       addAfter(key, delayMs);
       return delayMs;
@@ -161,7 +165,11 @@ export interface ReadyKeys {
  * const key = await keys.take(); // "default/web"
  * if (key !== undefined) keys.done(key);
  */
-export function createReadyKeys(clock: Clock, observer?: Omit<WorkQueueObserver, "retried">, limit?: GroupLimit): ReadyKeys {
+export function createReadyKeys(
+  clock: Clock,
+  observer?: Omit<WorkQueueObserver, "retried">,
+  limit?: GroupLimit,
+): ReadyKeys {
   const line = createLine(limit);
   /** Ready keys, with the time at which they became ready. */
   const ready = new Map<string, number>();
@@ -220,12 +228,17 @@ export function createReadyKeys(clock: Clock, observer?: Omit<WorkQueueObserver,
       ready.clear();
       for (const resolve of idleWorkers.splice(0)) resolve(undefined);
     },
-    state: () => ({ ready: ready.size, runningMs: [...running.values()].map((since) => monotonicMs(clock) - since) }),
+    state: () => ({
+      ready: ready.size,
+      runningMs: [...running.values()].map((since) => monotonicMs(clock) - since),
+    }),
   };
 }
 
 /** The order of ready keys. Those of a group that is at its limit step aside, and return one by one. */
-function createLine({ groupOf, most }: GroupLimit = { groupOf: () => "", most: Number.POSITIVE_INFINITY }) {
+function createLine(
+  { groupOf, most }: GroupLimit = { groupOf: () => "", most: Number.POSITIVE_INFINITY },
+) {
   const line = new Set<string>();
   const groups = new Map<string, { running: number; readonly aside: Set<string> }>();
   return {

@@ -6,7 +6,11 @@ import { KubeError } from "../../kube/kube-error.ts";
 import { silentLogger } from "../../kube/logger.ts";
 import { createFakeKube, type FakeKube } from "../../simkube/api/fake-kube.ts";
 import { createVirtualClock, type VirtualClock } from "../../simkube/virtual-clock.ts";
-import { createLeaderElection, type LeaderElection, type LeaderElectionOptions } from "./leader-election.ts";
+import {
+  createLeaderElection,
+  type LeaderElection,
+  type LeaderElectionOptions,
+} from "./leader-election.ts";
 import { microTime } from "./lease-record.ts";
 
 const key = { namespace: "ns", name: "operator" };
@@ -25,7 +29,15 @@ function setUp(): World {
     clock,
     kube,
     member: (identity, options = {}) =>
-      createLeaderElection({ kube, clock, random: () => 0, log: silentLogger, ...key, identity, ...options }),
+      createLeaderElection({
+        kube,
+        clock,
+        random: () => 0,
+        log: silentLogger,
+        ...key,
+        identity,
+        ...options,
+      }),
     lease: async () => {
       const spec = (await kube.get(Lease, key))?.spec;
       if (spec === undefined) throw new Error("Lease not found");
@@ -88,7 +100,12 @@ describe("leader election", () => {
       apiVersion: "coordination.k8s.io/v1",
       kind: "Lease",
       metadata: key,
-      spec: { holderIdentity: "a", leaseDurationSeconds: 15, renewTime: ancient, acquireTime: ancient },
+      spec: {
+        holderIdentity: "a",
+        leaseDurationSeconds: 15,
+        renewTime: ancient,
+        acquireTime: ancient,
+      },
     });
     const b = watch(member("b").acquire(never));
     await clock.advance(14_000);
@@ -97,24 +114,33 @@ describe("leader election", () => {
     expect(b.value).toBe(true);
   });
 
-  test.each([12_000, 3_600_000, -3_600_000])("keeps its leader if the time of day jumps by %i ms", async (jumpMs) => {
-    const { clock, member, lease } = setUp();
-    const jumping = jumpingClock(clock);
-    const a = member("a", { clock: jumping });
-    await a.acquire(never);
-    const end = watch(a.hold(never));
-    const b = watch(member("b", { clock: jumping, retryPeriodMs: 300 }).acquire(never));
-    await clock.advance(3_000);
-    jumping.jump(jumpMs);
-    await clock.advance(61_000);
-    expect([end.value, b.value]).toEqual([undefined, undefined]);
-    expect(await lease()).toMatchObject({ holderIdentity: "a", renewTime: microTime(jumping.now()) });
-  });
+  test.each([12_000, 3_600_000, -3_600_000])(
+    "keeps its leader if the time of day jumps by %i ms",
+    async (jumpMs) => {
+      const { clock, member, lease } = setUp();
+      const jumping = jumpingClock(clock);
+      const a = member("a", { clock: jumping });
+      await a.acquire(never);
+      const end = watch(a.hold(never));
+      const b = watch(member("b", { clock: jumping, retryPeriodMs: 300 }).acquire(never));
+      await clock.advance(3_000);
+      jumping.jump(jumpMs);
+      await clock.advance(61_000);
+      expect([end.value, b.value]).toEqual([undefined, undefined]);
+      expect(await lease()).toMatchObject({
+        holderIdentity: "a",
+        renewTime: microTime(jumping.now()),
+      });
+    },
+  );
 
   test("steps down in time, and is replaced in time, if the time of day jumps back", async () => {
     const { clock, kube, member } = setUp();
     const jumping = jumpingClock(clock);
-    const a = member("a", { clock: jumping, kube: { ...kube, update: () => Promise.reject(new KubeError("unreachable", "cut off")) } });
+    const a = member("a", {
+      clock: jumping,
+      kube: { ...kube, update: () => Promise.reject(new KubeError("unreachable", "cut off")) },
+    });
     await a.acquire(never);
     const end = watch(a.hold(never));
     const b = watch(member("b", { clock: jumping }).acquire(never));

@@ -60,10 +60,21 @@ type Attempt = "held" | "byAnother" | "failed";
  */
 export function createLeaderElection(options: LeaderElectionOptions): LeaderElection {
   const { kube, clock, random, namespace, name, identity, onChange } = options;
-  const { leaseDurationMs = 15_000, renewDeadlineMs = 10_000, retryPeriodMs = 2_000, renewIntervalMs = 2_000 } = options;
-  if (renewDeadlineMs >= leaseDurationMs) throw new RangeError("renewDeadlineMs must be less than leaseDurationMs");
+  const {
+    leaseDurationMs = 15_000,
+    renewDeadlineMs = 10_000,
+    retryPeriodMs = 2_000,
+    renewIntervalMs = 2_000,
+  } = options;
+  if (renewDeadlineMs >= leaseDurationMs)
+    throw new RangeError("renewDeadlineMs must be less than leaseDurationMs");
   const log = options.log.child({ lease: `${namespace}/${name}`, identity });
-  const claim = createLeaseClaim({ kube, clock, key: { namespace, name }, timing: { identity, leaseDurationMs } });
+  const claim = createLeaseClaim({
+    kube,
+    clock,
+    key: { namespace, name },
+    timing: { identity, leaseDurationMs },
+  });
   let leads = false;
 
   const lead = (isLeader: boolean): void => {
@@ -84,7 +95,8 @@ export function createLeaderElection(options: LeaderElectionOptions): LeaderElec
           return true;
         }
         const holder = claim.seen()?.spec?.holderIdentity;
-        if (result === "byAnother" && holder !== waitsFor) log.info("Waiting for the leader's Lease", { holder });
+        if (result === "byAnother" && holder !== waitsFor)
+          log.info("Waiting for the leader's Lease", { holder });
         waitsFor = holder;
         await pause(clock, retryPeriodMs * (1 + random()), signal);
       }
@@ -104,7 +116,10 @@ export function createLeaderElection(options: LeaderElectionOptions): LeaderElec
           return "lost";
         }
         // twice as often as a standby; an attempt that failed slowly has waited already
-        delayMs = result === "held" ? renewIntervalMs : Math.max(0, retryPeriodMs / 2 - (monotonicMs(clock) - startedAt));
+        delayMs =
+          result === "held"
+            ? renewIntervalMs
+            : Math.max(0, retryPeriodMs / 2 - (monotonicMs(clock) - startedAt));
       }
     },
     release: async () => {
@@ -132,7 +147,11 @@ async function attempt(act: () => Promise<Attempt>, log: Logger): Promise<Attemp
 }
 
 /** An answer after the deadline counts as a failure. */
-async function answerBy(clock: Clock, deadline: number, act: () => Promise<Attempt>): Promise<Attempt> {
+async function answerBy(
+  clock: Clock,
+  deadline: number,
+  act: () => Promise<Attempt>,
+): Promise<Attempt> {
   const late = new AbortController();
   const timeout = clock.sleep(Math.max(0, deadline - monotonicMs(clock)), late.signal).then(
     () => "failed" as const,

@@ -45,11 +45,18 @@ export function createLeaseClaim({ kube, clock, key, timing }: LeaseClaimOptions
   let renewedAt = 0;
 
   const see = (lease: Lease): void => {
-    if (seen?.lease.metadata.resourceVersion !== lease.metadata.resourceVersion || seen?.lease.metadata.uid !== lease.metadata.uid) {
+    if (
+      seen?.lease.metadata.resourceVersion !== lease.metadata.resourceVersion ||
+      seen?.lease.metadata.uid !== lease.metadata.uid
+    ) {
       seen = { lease, since: monotonicMs(clock) };
     }
   };
-  const write = async (verb: "create" | "update", lease: Lease, sentAt: number): Promise<"held"> => {
+  const write = async (
+    verb: "create" | "update",
+    lease: Lease,
+    sentAt: number,
+  ): Promise<"held"> => {
     see(await kube[verb](Lease, lease));
     renewedAt = sentAt;
     return "held";
@@ -57,10 +64,12 @@ export function createLeaseClaim({ kube, clock, key, timing }: LeaseClaimOptions
   const tryAcquire: LeaseClaim["tryAcquire"] = async () => {
     const sentAt = monotonicMs(clock);
     const lease = await kube.get(Lease, key);
-    if (lease === undefined) return write("create", leaseHeldBy({ metadata: key }, timing, clock.now()), sentAt);
+    if (lease === undefined)
+      return write("create", leaseHeldBy({ metadata: key }, timing, clock.now()), sentAt);
     see(lease);
     const mine = lease.spec?.holderIdentity === identity;
-    if (!mine && monotonicMs(clock) < expiryOf(lease, seen?.since ?? monotonicMs(clock))) return "byAnother";
+    if (!mine && monotonicMs(clock) < expiryOf(lease, seen?.since ?? monotonicMs(clock)))
+      return "byAnother";
     return write("update", leaseHeldBy(lease, timing, clock.now()), sentAt);
   };
 
@@ -74,7 +83,8 @@ export function createLeaseClaim({ kube, clock, key, timing }: LeaseClaimOptions
       } catch (error) {
         if (!isKubeError(error, "conflict", "notFound")) throw error;
         const lease = await kube.get(Lease, key);
-        if (lease === undefined) return write("create", leaseHeldBy({ metadata: key }, timing, clock.now()), sentAt);
+        if (lease === undefined)
+          return write("create", leaseHeldBy({ metadata: key }, timing, clock.now()), sentAt);
         see(lease);
         return lease.spec?.holderIdentity === identity
           ? await write("update", leaseHeldBy(lease, timing, clock.now()), sentAt)

@@ -45,7 +45,16 @@ export function leaseHeldBy(
  */
 export function releasedLease(lease: Lease, now: number): Lease {
   const time = microTime(now);
-  return { ...lease, spec: { ...lease.spec, holderIdentity: "", leaseDurationSeconds: 1, acquireTime: time, renewTime: time } };
+  return {
+    ...lease,
+    spec: {
+      ...lease.spec,
+      holderIdentity: "",
+      leaseDurationSeconds: 1,
+      acquireTime: time,
+      renewTime: time,
+    },
+  };
 }
 
 /**

@@ -44,7 +44,11 @@ export function createEventWriter({
       written.delete(oldest);
     }
   };
-  const countUp = async (id: string, { event, times }: PendingEvent, before: number): Promise<void> => {
+  const countUp = async (
+    id: string,
+    { event, times }: PendingEvent,
+    before: number,
+  ): Promise<void> => {
     const count = before + times;
     await kube.mergePatch(Event, keyOf(event), { count, lastTimestamp: event.lastTimestamp });
     remember(id, count);
@@ -77,6 +81,9 @@ export function createEventWriter({
   };
 }
 
-function keyOf({ metadata: { namespace = "default", name = "" } }: Event): { namespace: string; name: string } {
+function keyOf({ metadata: { namespace = "default", name = "" } }: Event): {
+  namespace: string;
+  name: string;
+} {
   return { namespace, name };
 }

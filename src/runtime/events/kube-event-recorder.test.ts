@@ -6,7 +6,11 @@ import { createFakeKube, type FakeKube } from "../../simkube/api/fake-kube.ts";
 import { createVirtualClock, type VirtualClock } from "../../simkube/virtual-clock.ts";
 import type { EventOutcome } from "../metrics/metrics.ts";
 import type { EventNote } from "./event-recorder.ts";
-import { createKubeEventRecorder, type KubeEventRecorder, type KubeEventRecorderOptions } from "./kube-event-recorder.ts";
+import {
+  createKubeEventRecorder,
+  type KubeEventRecorder,
+  type KubeEventRecorderOptions,
+} from "./kube-event-recorder.ts";
 
 interface World {
   clock: VirtualClock;
@@ -35,7 +39,11 @@ function setUp(): World {
   };
 }
 
-const about: ConfigMap = { apiVersion: "v1", kind: "ConfigMap", metadata: { namespace: "ns", name: "thing", uid: "uid-1" } };
+const about: ConfigMap = {
+  apiVersion: "v1",
+  kind: "ConfigMap",
+  metadata: { namespace: "ns", name: "thing", uid: "uid-1" },
+};
 const note: EventNote = { type: "Warning", reason: "Broken", message: "It is broken." };
 
 describe("the event recorder", () => {
@@ -46,7 +54,13 @@ describe("the event recorder", () => {
     await events.flush();
     const [event] = await kube.list(Event);
     expect(event).toMatchObject({
-      involvedObject: { apiVersion: "v1", kind: "ConfigMap", namespace: "ns", name: "thing", uid: "uid-1" },
+      involvedObject: {
+        apiVersion: "v1",
+        kind: "ConfigMap",
+        namespace: "ns",
+        name: "thing",
+        uid: "uid-1",
+      },
       type: "Warning",
       reason: "Broken",
       message: "It is broken.",
@@ -87,7 +101,10 @@ describe("the event recorder", () => {
   });
 
   test.each<[string, () => [ConfigMap, EventNote]]>([
-    ["another object of the same name", () => [{ ...about, metadata: { ...about.metadata, uid: "uid-2" } }, note]],
+    [
+      "another object of the same name",
+      () => [{ ...about, metadata: { ...about.metadata, uid: "uid-2" } }, note],
+    ],
     ["another reason", () => [about, { ...note, reason: "Bent" }]],
     ["another message", () => [about, { ...note, message: "It is bent." }]],
     ["another type", () => [about, { ...note, type: "Normal" }]],
@@ -128,7 +145,8 @@ describe("the event recorder", () => {
   test("drops and counts excess events, and never waits", async () => {
     const { kube, recorder, outcomes } = setUp();
     const events = recorder({ capacity: 3 });
-    for (let number = 0; number < 10; number++) events.record(about, { ...note, message: `Number ${number}.` });
+    for (let number = 0; number < 10; number++)
+      events.record(about, { ...note, message: `Number ${number}.` });
     await events.flush();
     // one was already being written
     expect(await kube.list(Event)).toHaveLength(4);

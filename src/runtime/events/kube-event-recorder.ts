@@ -99,10 +99,18 @@ export function createKubeEventRecorder(options: KubeEventRecorderOptions): Kube
   };
 }
 
-function eventOf(about: KubeObject, note: EventNote, now: number, { component, instance }: KubeEventRecorderOptions): Event {
+function eventOf(
+  about: KubeObject,
+  note: EventNote,
+  now: number,
+  { component, instance }: KubeEventRecorderOptions,
+): Event {
   const { name = "", namespace, uid = "" } = about.metadata;
   const message = note.message.slice(0, longestMessage);
-  const hash = createHash("sha256").update([uid, note.type, note.reason, message].join("\0")).digest("hex").slice(0, 16);
+  const hash = createHash("sha256")
+    .update([uid, note.type, note.reason, message].join("\0"))
+    .digest("hex")
+    .slice(0, 16);
   const time = `${new Date(now).toISOString().slice(0, 19)}Z`;
   return {
     apiVersion: "v1",
@@ -112,7 +120,13 @@ function eventOf(about: KubeObject, note: EventNote, now: number, { component, i
       name: `${name.slice(0, longestName - hash.length - 1).replace(/[^a-z0-9]+$/, "")}.${hash}`,
       namespace: namespace ?? "default",
     },
-    involvedObject: { apiVersion: about.apiVersion, kind: about.kind, name, uid, ...(namespace === undefined ? {} : { namespace }) },
+    involvedObject: {
+      apiVersion: about.apiVersion,
+      kind: about.kind,
+      name,
+      uid,
+      ...(namespace === undefined ? {} : { namespace }),
+    },
     type: note.type,
     reason: note.reason,
     message,

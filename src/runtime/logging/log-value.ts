@@ -35,7 +35,9 @@ export function redactText(text: string): string {
 export function redactMatches<T>(value: T, patterns: readonly RegExp[]): T {
   if (patterns.length === 0) return value;
   const hide = (_name: string, each: unknown) =>
-    typeof each === "string" ? patterns.reduce((text, pattern) => text.replaceAll(pattern, redacted), each) : each;
+    typeof each === "string"
+      ? patterns.reduce((text, pattern) => text.replaceAll(pattern, redacted), each)
+      : each;
   return JSON.parse(JSON.stringify(value, hide)) as T;
 }
 
@@ -62,7 +64,8 @@ function tellableObject(value: object, depth: number, above: readonly object[]):
   const inside = [...above, value];
   const tell = (each: unknown): unknown => tellable(each, depth + 1, inside);
   if (value instanceof Error) return tellableError(value, tell);
-  if (value instanceof Date) return Number.isNaN(value.getTime()) ? "invalid date" : value.toISOString();
+  if (value instanceof Date)
+    return Number.isNaN(value.getTime()) ? "invalid date" : value.toISOString();
   if (ArrayBuffer.isView(value)) return `[${value.byteLength} bytes]`;
   if (value instanceof Map)
     return tellableFields(
@@ -71,7 +74,10 @@ function tellableObject(value: object, depth: number, above: readonly object[]):
     );
   if (Array.isArray(value) || value instanceof Set) {
     const items = [...(value as Iterable<unknown>)];
-    return [...items.slice(0, mostItems).map(tell), ...(items.length > mostItems ? [`… ${items.length - mostItems} more`] : [])];
+    return [
+      ...items.slice(0, mostItems).map(tell),
+      ...(items.length > mostItems ? [`… ${items.length - mostItems} more`] : []),
+    ];
   }
   return tellableFields(Object.entries(value), tell);
 }
@@ -95,8 +101,13 @@ function framesOf({ stack = "" }: Error): string {
     .join("\n");
 }
 
-function tellableFields(entries: readonly (readonly [string, unknown])[], tell: (value: unknown) => unknown): object {
-  return Object.fromEntries(entries.map(([name, value]) => [name, isSecret(name, value) ? redacted : tell(value)]));
+function tellableFields(
+  entries: readonly (readonly [string, unknown])[],
+  tell: (value: unknown) => unknown,
+): object {
+  return Object.fromEntries(
+    entries.map(([name, value]) => [name, isSecret(name, value) ? redacted : tell(value)]),
+  );
 }
 
 function isSecret(name: string, value: unknown): boolean {

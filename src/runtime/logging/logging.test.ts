@@ -18,9 +18,19 @@ function setUp(options: Partial<WinstonLoggerOptions> = {}): {
       done();
     },
   });
-  const log = createWinstonLogger({ level: "debug", format: "json", stream, clock: { now: () => now }, ...options });
+  const log = createWinstonLogger({
+    level: "debug",
+    format: "json",
+    stream,
+    clock: { now: () => now },
+    ...options,
+  });
   const lines = (): string[] => text.split("\n").slice(0, -1);
-  return { log, lines, entries: () => lines().map((line) => JSON.parse(line) as Record<string, unknown>) };
+  return {
+    log,
+    lines,
+    entries: () => lines().map((line) => JSON.parse(line) as Record<string, unknown>),
+  };
 }
 
 describe("the JSON log", () => {
@@ -28,7 +38,14 @@ describe("the JSON log", () => {
     const { log, entries } = setUp();
     log.child({ controller: "widget" }).child({ name: "one" }).info("Pass done", { ms: 5 });
     expect(entries()).toEqual([
-      { time: "2026-01-01T12:00:00.005Z", level: "info", message: "Pass done", controller: "widget", name: "one", ms: 5 },
+      {
+        time: "2026-01-01T12:00:00.005Z",
+        level: "info",
+        message: "Pass done",
+        controller: "widget",
+        name: "one",
+        ms: 5,
+      },
     ]);
   });
 
@@ -45,7 +62,14 @@ describe("the JSON log", () => {
     const { log, entries } = setUp();
     log.info("Constant", { message: "from a field", level: 3, time: "then" });
     expect(entries()).toEqual([
-      { time: "2026-01-01T12:00:00.005Z", level: "info", message: "Constant", message_: "from a field", level_: 3, time_: "then" },
+      {
+        time: "2026-01-01T12:00:00.005Z",
+        level: "info",
+        message: "Constant",
+        message_: "from a field",
+        level_: 3,
+        time_: "then",
+      },
     ]);
   });
 
@@ -132,18 +156,29 @@ describe("what is logged", () => {
     expect(lines().join("\n")).toContain(", and more");
   });
 
-  test.each(["key", "keyring", "secret", "token", "password", "Authorization", "adminKey", "access_token"])(
-    "never contains a value with the name %s",
-    (name) => {
-      const { log, entries } = setUp();
-      log.info("Said", { [name]: "hush", inside: { [name]: { a: "hush" } } });
-      expect(entries()[0]).toMatchObject({ [name]: "[redacted]", inside: { [name]: "[redacted]" } });
-    },
-  );
+  test.each([
+    "key",
+    "keyring",
+    "secret",
+    "token",
+    "password",
+    "Authorization",
+    "adminKey",
+    "access_token",
+  ])("never contains a value with the name %s", (name) => {
+    const { log, entries } = setUp();
+    log.info("Said", { [name]: "hush", inside: { [name]: { a: "hush" } } });
+    expect(entries()[0]).toMatchObject({ [name]: "[redacted]", inside: { [name]: "[redacted]" } });
+  });
 
   test("still contains names and numbers that only look like secrets", () => {
     const { log, entries } = setUp();
-    const fields = { secretName: "one-keys", monkey: "ape", tokens: 5, hash: "0123456789abcdef0123456789abcdef01234567" };
+    const fields = {
+      secretName: "one-keys",
+      monkey: "ape",
+      tokens: 5,
+      hash: "0123456789abcdef0123456789abcdef01234567",
+    };
     log.info("Said", fields);
     expect(entries()[0]).toMatchObject(fields);
   });
@@ -152,14 +187,26 @@ describe("what is logged", () => {
 describe("the text log", () => {
   test("has one line per entry, and quotes values with spaces", () => {
     const { log, lines } = setUp({ format: "text" });
-    log.warn("Pod is late", { pod: "mon-a", why: "no node fits", seconds: 12, list: ["a"], nothing: undefined });
-    expect(lines()).toEqual(['2026-01-01T12:00:00.005Z warn  Pod is late pod=mon-a why="no node fits" seconds=12 list=["a"]']);
+    log.warn("Pod is late", {
+      pod: "mon-a",
+      why: "no node fits",
+      seconds: 12,
+      list: ["a"],
+      nothing: undefined,
+    });
+    expect(lines()).toEqual([
+      '2026-01-01T12:00:00.005Z warn  Pod is late pod=mon-a why="no node fits" seconds=12 list=["a"]',
+    ]);
   });
 
   test("contains the chain of an error's causes in one sentence, and stacks on separate lines", () => {
     const { log, lines } = setUp({ format: "text" });
-    log.error("Failed", { error: new KubeError("unreachable", "Cannot list pods", { cause: new Error("gone") }) });
-    expect(lines()[0]).toBe('2026-01-01T12:00:00.005Z error Failed error="KubeError unreachable: Cannot list pods; caused by Error: gone"');
+    log.error("Failed", {
+      error: new KubeError("unreachable", "Cannot list pods", { cause: new Error("gone") }),
+    });
+    expect(lines()[0]).toBe(
+      '2026-01-01T12:00:00.005Z error Failed error="KubeError unreachable: Cannot list pods; caused by Error: gone"',
+    );
     expect(lines()[1]).toMatch(/^ {4}at /);
   });
 });

@@ -31,7 +31,9 @@ export interface WinstonLoggerOptions {
  */
 export function createWinstonLogger(options: WinstonLoggerOptions): Logger {
   const { format, stream, clock = systemClock } = options;
-  const secrets = (options.secrets ?? []).map(({ source, flags }) => new RegExp(source, `${flags.replace("g", "")}g`));
+  const secrets = (options.secrets ?? []).map(
+    ({ source, flags }) => new RegExp(source, `${flags.replace("g", "")}g`),
+  );
   const isWanted = (level: LogLevel): boolean => {
     const least = typeof options.level === "function" ? options.level() : options.level;
     return ranks[level] <= ranks[least];
@@ -40,15 +42,27 @@ export function createWinstonLogger(options: WinstonLoggerOptions): Logger {
   const logger = winston.createLogger({
     level: "debug",
     format: winston.format.printf((info) =>
-      toLine(new Date(clock.now()).toISOString(), info.level, String(info.message), info["fields"] as LogFields),
+      toLine(
+        new Date(clock.now()).toISOString(),
+        info.level,
+        String(info.message),
+        info["fields"] as LogFields,
+      ),
     ),
-    transports: [stream === undefined ? new winston.transports.Console() : new winston.transports.Stream({ stream })],
+    transports: [
+      stream === undefined
+        ? new winston.transports.Console()
+        : new winston.transports.Stream({ stream }),
+    ],
   });
   const make = (bound: LogFields): Logger => {
     // fields have a key of their own, because winston appends a field named `message` to the message
     const write = (entryLevel: LogLevel, message: string, fields: LogFields = {}): void => {
       if (!isWanted(entryLevel)) return;
-      const entry = redactMatches({ message: redactText(message), fields: logValue({ ...bound, ...fields }) }, secrets);
+      const entry = redactMatches(
+        { message: redactText(message), fields: logValue({ ...bound, ...fields }) },
+        secrets,
+      );
       logger.log({ level: entryLevel, ...entry });
     };
     return {
@@ -64,7 +78,8 @@ export function createWinstonLogger(options: WinstonLoggerOptions): Logger {
 
 function jsonLine(time: string, level: string, message: string, fields: LogFields): string {
   const entry: Record<string, unknown> = { time, level, message };
-  for (const [name, value] of Object.entries(fields)) entry[name in entry ? `${name}_` : name] = value;
+  for (const [name, value] of Object.entries(fields))
+    entry[name in entry ? `${name}_` : name] = value;
   return JSON.stringify(entry);
 }
 

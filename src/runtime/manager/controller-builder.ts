@@ -4,14 +4,23 @@ import type { Logger } from "../../kube/logger.ts";
 import type { Kind, KubeObject, ObjectKey } from "../../kube/object.ts";
 import { isSameJson } from "../../kube/objects/is-same-json.ts";
 import { keyOf, type Stored } from "../../kube/stored.ts";
-import { type Controller, type ControllerOptions, createController } from "../controller/controller.ts";
+import {
+  type Controller,
+  type ControllerOptions,
+  createController,
+} from "../controller/controller.ts";
 import type { IndexValues } from "../controller/indexes.ts";
 import type { Predicate } from "../controller/predicates.ts";
 import type { Reconciler, Request } from "../controller/reconciler.ts";
 import { type Trigger, triggerMapped, triggerOwner, triggerSelf } from "../controller/triggers.ts";
 import type { RuntimeMetrics } from "../metrics/metrics.ts";
 import { hasFinalizer } from "../pass/finalizers.ts";
-import { createObjectReconciler, type PassDefinition, type PassDependencies, type ReconcileFunction } from "../pass/pass.ts";
+import {
+  createObjectReconciler,
+  type PassDefinition,
+  type PassDependencies,
+  type ReconcileFunction,
+} from "../pass/pass.ts";
 import { isResource } from "../program/resource.ts";
 import { type Declarations, readVerbs } from "./declarations.ts";
 
@@ -26,7 +35,12 @@ export interface ControllerSettings<T extends KubeObject>
   extends WatchSettings<T>,
     Pick<
       ControllerOptions,
-      "gatherMs" | "maxConcurrentReconciles" | "maxConcurrentPerNamespace" | "reconcileTimeoutMs" | "backoff" | "rate"
+      | "gatherMs"
+      | "maxConcurrentReconciles"
+      | "maxConcurrentPerNamespace"
+      | "reconcileTimeoutMs"
+      | "backoff"
+      | "rate"
     > {
   /** In logs and metrics; the kind in lower case if absent. */
   readonly name?: string;
@@ -41,7 +55,11 @@ export interface ControllerBuilder<T extends KubeObject> {
   /** The objects have children of this kind. A change of a child triggers its owner. */
   owns<C extends KubeObject>(kind: Kind<C>, settings?: WatchSettings<C>): this;
   /** The objects name others of this kind, in their own namespace. A change of one triggers all that name it. */
-  references<R extends KubeObject>(kind: Kind<R>, namesOf: (object: Stored<T>) => IndexValues, settings?: WatchSettings<R>): this;
+  references<R extends KubeObject>(
+    kind: Kind<R>,
+    namesOf: (object: Stored<T>) => IndexValues,
+    settings?: WatchSettings<R>,
+  ): this;
   /**
    * A change of an object of this kind triggers the objects or keys that `map` returns for it, before and after the change. A key without
    * a namespace gets that of the changed object.
@@ -106,7 +124,8 @@ export function createControllerBuilder<T extends KubeObject>(
   let finalizer: PassDefinition<T>["finalizer"];
   const add = <W extends KubeObject>(trigger: Trigger, { when }: WatchSettings<W> = {}) => {
     declarations.watch(trigger.kind);
-    const requestsFor = (change: StoreChange) => (when?.(change as StoreChange<Stored<W>>) === false ? [] : trigger.requestsFor(change));
+    const requestsFor = (change: StoreChange) =>
+      when?.(change as StoreChange<Stored<W>>) === false ? [] : trigger.requestsFor(change);
     triggers.push({ kind: trigger.kind, requestsFor });
     return builder;
   };
@@ -121,11 +140,20 @@ export function createControllerBuilder<T extends KubeObject>(
     },
     references: (named, namesOf, how) => {
       const index = declarations.index(kind, namesOf);
-      return builder.watches(named, ({ metadata }) => index.find(metadata.name, kind.namespaced ? metadata.namespace : undefined), how);
+      return builder.watches(
+        named,
+        ({ metadata }) =>
+          index.find(metadata.name, kind.namespaced ? metadata.namespace : undefined),
+        how,
+      );
     },
     watches: (watched, map, how) =>
       add(
-        triggerMapped(watched, (object) => map(object as Stored<typeof object>).map((key) => requestOf(key, object.metadata.namespace))),
+        triggerMapped(watched, (object) =>
+          map(object as Stored<typeof object>).map((key) =>
+            requestOf(key, object.metadata.namespace),
+          ),
+        ),
         how,
       ),
     triggeredBy: (...more) => {
@@ -134,35 +162,57 @@ export function createControllerBuilder<T extends KubeObject>(
     },
     finalize: (name, cleanUp) => {
       if (!/^[a-z0-9.-]+\/[\w.-]+$/.test(name))
-        throw new ConfigurationError(`The finalizer ${JSON.stringify(name)} has no domain; use a name such as example.org/cleanup.`);
+        throw new ConfigurationError(
+          `The finalizer ${JSON.stringify(name)} has no domain; use a name such as example.org/cleanup.`,
+        );
       if (finalizer !== undefined)
-        throw new ConfigurationError(`The controller of ${kind.kind} already has the finalizer ${finalizer.name}.`);
+        throw new ConfigurationError(
+          `The controller of ${kind.kind} already has the finalizer ${finalizer.name}.`,
+        );
       finalizer = { name, cleanUp };
       declarations.allow(kind, ["patch"]);
       return builder;
     },
     reconcile: (reconcile) => {
       checkRightToStatus(kind, settings);
-      return register(kind, settings, triggers, createObjectReconciler({ kind, owns, writing, reconcile, finalizer }, deps), deps);
+      return register(
+        kind,
+        settings,
+        triggers,
+        createObjectReconciler({ kind, owns, writing, reconcile, finalizer }, deps),
+        deps,
+      );
     },
     reconcileRequests: (reconciler) => {
-      if (finalizer !== undefined) throw new ConfigurationError("finalize needs reconcile; reconcileRequests leaves finalizers to you.");
+      if (finalizer !== undefined)
+        throw new ConfigurationError(
+          "finalize needs reconcile; reconcileRequests leaves finalizers to you.",
+        );
       return register(kind, settings, triggers, reconciler, deps);
     },
   };
-  if (settings.writesStatus !== false) declarations.allow({ ...kind, subresource: "status" }, ["patch"]);
+  if (settings.writesStatus !== false)
+    declarations.allow({ ...kind, subresource: "status" }, ["patch"]);
   // if the predicate could hide a deletion, the finalizer would block it for ever
-  const awaitsCleanUp = (object: KubeObject) => finalizer !== undefined && isHeldBy(object, finalizer.name);
-  return add<T>(selfTrigger(kind, writing), { when: (change) => awaitsCleanUp(change.object) || settings.when?.(change) !== false });
+  const awaitsCleanUp = (object: KubeObject) =>
+    finalizer !== undefined && isHeldBy(object, finalizer.name);
+  return add<T>(selfTrigger(kind, writing), {
+    when: (change) => awaitsCleanUp(change.object) || settings.when?.(change) !== false,
+  });
 }
 
 const isHeldBy = (object: KubeObject, finalizer: string) =>
   object.metadata.deletionTimestamp !== undefined && hasFinalizer(object, finalizer);
 
 /** Without that right, the write of `observedGeneration` would fail every pass. */
-function checkRightToStatus(kind: Kind, { writesStatus }: { readonly writesStatus?: boolean }): void {
+function checkRightToStatus(
+  kind: Kind,
+  { writesStatus }: { readonly writesStatus?: boolean },
+): void {
   if (writesStatus === false && isResource(kind))
-    throw new ConfigurationError(`The runtime writes the status of each ${kind.kind}; remove writesStatus, or use reconcileRequests.`);
+    throw new ConfigurationError(
+      `The runtime writes the status of each ${kind.kind}; remove writesStatus, or use reconcileRequests.`,
+    );
 }
 
 /** Without the statuses that are being written, a pass that reports the time would trigger itself without end. */
@@ -173,13 +223,23 @@ function selfTrigger(kind: Kind, writing: ReadonlyMap<string, object>): Trigger 
   return {
     kind,
     requestsFor: (change) =>
-      trigger.requestsFor(change.type === "modified" && isWritten(change.object) ? { ...change, isOwn: true } : change),
+      trigger.requestsFor(
+        change.type === "modified" && isWritten(change.object)
+          ? { ...change, isOwn: true }
+          : change,
+      ),
   };
 }
 
 function register<T extends KubeObject>(
   kind: Kind<T>,
-  { name = kind.kind.toLowerCase(), intervalMs, when: _when, writesStatus: _writesStatus, ...settings }: ControllerSettings<T>,
+  {
+    name = kind.kind.toLowerCase(),
+    intervalMs,
+    when: _when,
+    writesStatus: _writesStatus,
+    ...settings
+  }: ControllerSettings<T>,
   triggers: readonly Trigger[],
   reconciler: Reconciler,
   deps: BuilderDependencies,
@@ -190,9 +250,14 @@ function register<T extends KubeObject>(
   const isWatched = ({ namespace }: Request) => only === undefined || namespace === only;
   const intervalFor = async (request: Request) => {
     const object = await kube.get(kind, kind.namespaced ? request : { name: request.name });
-    return object === undefined ? undefined : typeof intervalMs === "function" ? intervalMs(object) : intervalMs;
+    return object === undefined
+      ? undefined
+      : typeof intervalMs === "function"
+        ? intervalMs(object)
+        : intervalMs;
   };
-  const scoped = (request: Request): Request[] => (isWatched(request) ? [kind.namespaced ? request : { ...request, namespace: "" }] : []);
+  const scoped = (request: Request): Request[] =>
+    isWatched(request) ? [kind.namespaced ? request : { ...request, namespace: "" }] : [];
   const controller = createController({
     ...settings,
     name,
@@ -208,14 +273,16 @@ function register<T extends KubeObject>(
     metrics,
   });
   deps.register({ kind, controller, reconciler });
-  const enqueue = (target: ObjectKey | KubeObject) => scoped(requestOf(target)).forEach((request) => controller.enqueue(request));
+  const enqueue = (target: ObjectKey | KubeObject) =>
+    scoped(requestOf(target)).forEach((request) => controller.enqueue(request));
   return {
     enqueue,
     enqueueAll: (namespace = only) => {
       if (namespace !== undefined && !isWatched({ namespace, name: "" })) return;
       void kube.list(kind, namespace === undefined ? {} : { namespace }).then(
         (objects) => objects.forEach(enqueue),
-        (error: unknown) => log.warn("Failed to enqueue objects", { kind: kind.kind, namespace, error }),
+        (error: unknown) =>
+          log.warn("Failed to enqueue objects", { kind: kind.kind, namespace, error }),
       );
     },
   };

@@ -1,6 +1,17 @@
 import { describe, expect, test } from "@jest/globals";
 import { z } from "zod";
-import { asStored, ConfigMap, CustomResourceDefinition, Event, type Kube, KubeError, Lease, Node, Pod, Secret } from "../../kube/index.ts";
+import {
+  asStored,
+  ConfigMap,
+  CustomResourceDefinition,
+  Event,
+  type Kube,
+  KubeError,
+  Lease,
+  Node,
+  Pod,
+  Secret,
+} from "../../kube/index.ts";
 import { createFakeKube, createVirtualClock } from "../../simkube/index.ts";
 import {
   type ControllerManagerOptions,
@@ -27,10 +38,19 @@ const Widget = defineResource({
   status: z.object({ url: z.string() }),
 });
 type Widget = ObjectOf<typeof Widget>;
-const Fleet = defineResource({ group: "example.org", kind: "Fleet", scope: "Cluster", spec: z.object({}) });
+const Fleet = defineResource({
+  group: "example.org",
+  kind: "Fleet",
+  scope: "Cluster",
+  spec: z.object({}),
+});
 
 const key = { namespace: "default", name: "web" };
-const plain = (kind: "ConfigMap" | "Secret" | "Node", metadata: object) => ({ apiVersion: "v1", kind, metadata });
+const plain = (kind: "ConfigMap" | "Secret" | "Node", metadata: object) => ({
+  apiVersion: "v1",
+  kind,
+  metadata,
+});
 const withChild: ReconcileFunction<Widget> = async ({ metadata: { name }, spec }, { apply }) =>
   void (await apply(ConfigMap, { metadata: { name }, data: { size: String(spec.size) } }));
 
@@ -64,7 +84,10 @@ describe("children", () => {
     await kube.mergePatch(ConfigMap, key, { data: { size: "9", theirs: "stays" } });
     await settle();
     const ownerReferences = [{ kind: "Widget", uid: web.metadata.uid, controller: true }];
-    expect(await kube.get(ConfigMap, key)).toMatchObject({ metadata: { ownerReferences }, data: { size: "1", theirs: "stays" } });
+    expect(await kube.get(ConfigMap, key)).toMatchObject({
+      metadata: { ownerReferences },
+      data: { size: "1", theirs: "stays" },
+    });
     kube.clearWrites();
     await manager.reconcile(Widget, key);
     expect(kube.writes()).toEqual([]);
@@ -72,28 +95,48 @@ describe("children", () => {
 
   test.each([
     [{}, "ConfigMap web was not created by this operator; delete it, or use another name."],
-    [{ ownerReferences: [{ apiVersion: "v1", kind: "Pod", name: "other", uid: "1", controller: true }] }, "belongs to Pod other"],
+    [
+      {
+        ownerReferences: [
+          { apiVersion: "v1", kind: "Pod", name: "other", uid: "1", controller: true },
+        ],
+      },
+      "belongs to Pod other",
+    ],
   ])("an object of another client is not taken over", async (metadata, message) => {
     const { kube, manager, run, ready } = await begin();
     const theirs = await kube.create(ConfigMap, plain("ConfigMap", { ...key, ...metadata }));
     manager.controller(Widget).owns(ConfigMap).reconcile(withChild);
     await run();
     expect(await kube.get(ConfigMap, key)).toEqual(theirs);
-    expect(await ready()).toMatchObject({ status: "False", reason: "ReconcileFailed", message: expect.stringContaining(message) });
+    expect(await ready()).toMatchObject({
+      status: "False",
+      reason: "ReconcileFailed",
+      message: expect.stringContaining(message),
+    });
   });
 
-  test.each(["run", "reconcile"])("with %s, an object that the cache's selector hides is not taken over", async (how) => {
-    const { kube, manager, run, ready } = await begin();
-    const theirs = await kube.create(ConfigMap, { ...plain("ConfigMap", key), data: { size: "theirs" } });
-    manager.cache(ConfigMap, { labels: { app: "web" } });
-    manager.controller(Widget).owns(ConfigMap).reconcile(withChild);
+  test.each(["run", "reconcile"])(
+    "with %s, an object that the cache's selector hides is not taken over",
+    async (how) => {
+      const { kube, manager, run, ready } = await begin();
+      const theirs = await kube.create(ConfigMap, {
+        ...plain("ConfigMap", key),
+        data: { size: "theirs" },
+      });
+      manager.cache(ConfigMap, { labels: { app: "web" } });
+      manager.controller(Widget).owns(ConfigMap).reconcile(withChild);
 
-    if (how === "run") await run();
-    else await expect(manager.reconcile(Widget, key)).rejects.toThrow("was not created by this operator");
+      if (how === "run") await run();
+      else
+        await expect(manager.reconcile(Widget, key)).rejects.toThrow(
+          "was not created by this operator",
+        );
 
-    expect(await kube.get(ConfigMap, key)).toEqual(theirs);
-    expect((await ready())?.message).toContain("was not created by this operator");
-  });
+      expect(await kube.get(ConfigMap, key)).toEqual(theirs);
+      expect((await ready())?.message).toContain("was not created by this operator");
+    },
+  );
 
   test("a child that the cache's selector hides is written only if it differs", async () => {
     const { kube, manager } = await begin();
@@ -124,7 +167,8 @@ describe("children", () => {
       .owns(Secret)
       .reconcile((...given) => use(...given));
     await expect(manager.reconcile(Widget, key)).rejects.toThrow("add .owns(ConfigMap)");
-    use = async (_, { apply }) => void (await apply(Secret, { metadata: { namespace: "other", name: "key" } }));
+    use = async (_, { apply }) =>
+      void (await apply(Secret, { metadata: { namespace: "other", name: "key" } }));
     await expect(manager.reconcile(Widget, key)).rejects.toThrow(
       "Secret key is not in the namespace default, so Widget web cannot own it.",
     );
@@ -153,9 +197,16 @@ describe("children", () => {
       .controller(Fleet)
       .owns(ConfigMap)
       .reconcile(async (_, { apply, get, owned, setCondition }) => {
-        await expect(get(ConfigMap, "web")).rejects.toThrow("Fleet is cluster-scoped; read the ConfigMap with kube.get");
+        await expect(get(ConfigMap, "web")).rejects.toThrow(
+          "Fleet is cluster-scoped; read the ConfigMap with kube.get",
+        );
         await apply(ConfigMap, { metadata: key });
-        setCondition({ type: "Ready", status: true, reason: "Counted", message: String((await owned(ConfigMap)).length) });
+        setCondition({
+          type: "Ready",
+          status: true,
+          reason: "Counted",
+          message: String((await owned(ConfigMap)).length),
+        });
       });
     await run();
     await kube.delete(ConfigMap, key);
@@ -176,9 +227,21 @@ describe("the status", () => {
     });
     kube.clearWrites();
     expect(await run()).toEqual(["web"]);
-    expect(kube.writes()).toEqual([{ verb: "patch", kind: "Widget", name: "web", subresource: "status" }]);
-    const ready = { type: "Ready", status: "True", reason: "Serving", observedGeneration: 1, lastTransitionTime: "2026-01-01T00:00:00Z" };
-    expect((await kube.get(Widget, key))?.status).toEqual({ url: "https://example.org", observedGeneration: 1, conditions: [ready] });
+    expect(kube.writes()).toEqual([
+      { verb: "patch", kind: "Widget", name: "web", subresource: "status" },
+    ]);
+    const ready = {
+      type: "Ready",
+      status: "True",
+      reason: "Serving",
+      observedGeneration: 1,
+      lastTransitionTime: "2026-01-01T00:00:00Z",
+    };
+    expect((await kube.get(Widget, key))?.status).toEqual({
+      url: "https://example.org",
+      observedGeneration: 1,
+      conditions: [ready],
+    });
   });
 
   test("triggers no pass if the watch reports it before the API server answers", async () => {
@@ -189,7 +252,9 @@ describe("the status", () => {
       return answer;
     };
     const manager = createManager({ name: "slow", kube: { ...kube, mergePatch }, clock });
-    manager.controller(Widget).reconcile((_, { setStatus }) => setStatus({ url: String(clock.now()) }));
+    manager
+      .controller(Widget)
+      .reconcile((_, { setStatus }) => setStatus({ url: String(clock.now()) }));
     kube.clearWrites();
     void manager.run(new AbortController().signal);
     await clock.advance(1000);
@@ -201,8 +266,14 @@ describe("the status", () => {
     await kube.mergePatch(Widget, key, { spec: { size: 2 } });
     manager.controller(Widget).reconcile(count);
     expect(await run()).toEqual([]);
-    expect(await ready()).toMatchObject({ status: "False", reason: "InvalidSpec", message: "spec.size: use an odd number" });
-    expect(await kube.list(Event)).toMatchObject([{ type: "Warning", reason: "InvalidSpec", source: { component: "my-widgets" } }]);
+    expect(await ready()).toMatchObject({
+      status: "False",
+      reason: "InvalidSpec",
+      message: "spec.size: use an odd number",
+    });
+    expect(await kube.list(Event)).toMatchObject([
+      { type: "Warning", reason: "InvalidSpec", source: { component: "my-widgets" } },
+    ]);
     await kube.mergePatch(Widget, key, { spec: { size: 3 } });
     expect(await settle()).toEqual(["web"]);
     expect((await kube.get(Widget, key))?.status?.conditions).toEqual([]);
@@ -232,7 +303,11 @@ describe("the status", () => {
         await withChild(widget, pass);
       });
     await run();
-    expect(await ready()).toMatchObject({ status: "False", reason: "ReconcileFailed", message: "The pass took longer than 0.1 s" });
+    expect(await ready()).toMatchObject({
+      status: "False",
+      reason: "ReconcileFailed",
+      message: "The pass took longer than 0.1 s",
+    });
     expect(await kube.list(ConfigMap)).toEqual([]);
   });
 });
@@ -240,27 +315,41 @@ describe("the status", () => {
 test.each([
   ["while it runs", true],
   ["before it starts", false],
-])("a controller cleans up after an object that its predicate no longer accepts, and that is deleted %s", async (_, isRunning) => {
-  const { kube, manager, count, run, settle } = await begin();
-  await kube.mergePatch(Widget, key, { metadata: { finalizers: ["example.org/cleanup"] } });
-  manager
-    .controller(Widget, { when: matching({ labels: { replicate: "true" } }) })
-    .finalize("example.org/cleanup", count)
-    .reconcile(count);
-  if (isRunning) expect(await run()).toEqual([]);
-  await kube.delete(Widget, key);
-  expect(await (isRunning ? settle() : run())).toEqual(["web"]);
-  expect(await kube.get(Widget, key)).toBeUndefined();
-});
+])(
+  "a controller cleans up after an object that its predicate no longer accepts, and that is deleted %s",
+  async (_, isRunning) => {
+    const { kube, manager, count, run, settle } = await begin();
+    await kube.mergePatch(Widget, key, { metadata: { finalizers: ["example.org/cleanup"] } });
+    manager
+      .controller(Widget, { when: matching({ labels: { replicate: "true" } }) })
+      .finalize("example.org/cleanup", count)
+      .reconcile(count);
+    if (isRunning) expect(await run()).toEqual([]);
+    await kube.delete(Widget, key);
+    expect(await (isRunning ? settle() : run())).toEqual(["web"]);
+    expect(await kube.get(Widget, key)).toBeUndefined();
+  },
+);
 
 test.each([
-  [new Error("connect ECONNREFUSED 127.0.0.1:53"), "fetch failed: connect ECONNREFUSED 127.0.0.1:53"],
-  [new AggregateError([new Error("no route to ::1"), new Error("no route to 127.0.0.1")]), "fetch failed: no route to ::1"],
-  [new Error("no answer from https://me:1234@localhost"), "fetch failed: no answer from https://[redacted]@localhost"],
+  [
+    new Error("connect ECONNREFUSED 127.0.0.1:53"),
+    "fetch failed: connect ECONNREFUSED 127.0.0.1:53",
+  ],
+  [
+    new AggregateError([new Error("no route to ::1"), new Error("no route to 127.0.0.1")]),
+    "fetch failed: no route to ::1",
+  ],
+  [
+    new Error("no answer from https://me:1234@localhost"),
+    "fetch failed: no answer from https://[redacted]@localhost",
+  ],
   [new Error("failed"), "fetch failed"],
 ])("the status of a failed pass names the cause %p", async (cause, message) => {
   const { manager, run, ready } = await begin();
-  manager.controller(Widget).reconcile(() => Promise.reject(new TypeError("fetch failed", { cause })));
+  manager
+    .controller(Widget)
+    .reconcile(() => Promise.reject(new TypeError("fetch failed", { cause })));
   await run();
   expect(await ready()).toMatchObject({ status: "False", message });
 });
@@ -313,7 +402,9 @@ describe("triggers", () => {
     const bySize = manager.index(Widget, ({ spec }) => String(spec.size));
     manager
       .controller(Widget)
-      .watches(Node, ({ metadata }) => bySize.find(metadata.name), { when: changed(({ spec }) => spec?.unschedulable) })
+      .watches(Node, ({ metadata }) => bySize.find(metadata.name), {
+        when: changed(({ spec }) => spec?.unschedulable),
+      })
       .reconcile(count);
     await run();
     await kube.mergePatch(Node, { name: "1" }, { metadata: { labels: { seen: "yes" } } });
@@ -371,7 +462,9 @@ describe("triggers", () => {
     const { clock, kube, manager, run, settle, count } = await begin({ namespace: "default" });
     const far = { namespace: "other", name: "far" };
     await kube.create(Widget, Widget.build(far, {}));
-    const { enqueue, enqueueAll } = manager.controller(Widget, { intervalMs: 60_000 }).reconcile(count);
+    const { enqueue, enqueueAll } = manager
+      .controller(Widget, { intervalMs: 60_000 })
+      .reconcile(count);
     expect(await run()).toEqual(["web"]);
     enqueue(far);
     enqueueAll("other");
@@ -383,23 +476,31 @@ describe("triggers", () => {
   });
 });
 
-test.each(["run", "reconcile"])("with %s, get and indexes see only what the cache selects", async (how) => {
-  const { kube, manager, run } = await begin();
-  await kube.create(Secret, plain("Secret", { ...key, name: "shown", labels: { app: "web" } }));
-  await kube.create(Secret, plain("Secret", { ...key, name: "hidden" }));
-  manager.cache(Secret, { labels: { app: "web" } });
-  const index = manager.index(Secret, () => "all");
-  const namesOf = (secrets: readonly (Secret | undefined)[]) => secrets.flatMap((secret) => secret?.metadata.name ?? []).sort();
-  const seen: object[] = [];
-  manager.controller(Widget).reconcile(async (_, { get, list }) => {
-    const got = [await get(Secret, "shown"), await get(Secret, "hidden")];
-    seen.push({ got: namesOf(got), indexed: namesOf(index.find("all")), listed: namesOf(await list(Secret)) });
-  });
+test.each(["run", "reconcile"])(
+  "with %s, get and indexes see only what the cache selects",
+  async (how) => {
+    const { kube, manager, run } = await begin();
+    await kube.create(Secret, plain("Secret", { ...key, name: "shown", labels: { app: "web" } }));
+    await kube.create(Secret, plain("Secret", { ...key, name: "hidden" }));
+    manager.cache(Secret, { labels: { app: "web" } });
+    const index = manager.index(Secret, () => "all");
+    const namesOf = (secrets: readonly (Secret | undefined)[]) =>
+      secrets.flatMap((secret) => secret?.metadata.name ?? []).sort();
+    const seen: object[] = [];
+    manager.controller(Widget).reconcile(async (_, { get, list }) => {
+      const got = [await get(Secret, "shown"), await get(Secret, "hidden")];
+      seen.push({
+        got: namesOf(got),
+        indexed: namesOf(index.find("all")),
+        listed: namesOf(await list(Secret)),
+      });
+    });
 
-  await (how === "run" ? run() : manager.reconcile(Widget, key));
+    await (how === "run" ? run() : manager.reconcile(Widget, key));
 
-  expect(seen).toEqual([{ got: ["shown"], indexed: ["shown"], listed: ["hidden", "shown"] }]);
-});
+    expect(seen).toEqual([{ got: ["shown"], indexed: ["shown"], listed: ["hidden", "shown"] }]);
+  },
+);
 
 test("a setup reads objects that the cache will not select", async () => {
   const { kube, manager } = await begin();
@@ -410,7 +511,9 @@ test("a setup reads objects that the cache will not select", async () => {
 });
 
 test("production waits for the Lease, and names its metrics after the operator", async () => {
-  const { clock, kube, manager, run, settle, count } = await begin({ production: { namespace: "system", port: 0 } });
+  const { clock, kube, manager, run, settle, count } = await begin({
+    production: { namespace: "system", port: 0 },
+  });
   const lease = { namespace: "system", name: "my-widgets" };
   const spec = { holderIdentity: "another", leaseDurationSeconds: 15 };
   await kube.create(Lease, { apiVersion: Lease.apiVersion, kind: "Lease", metadata: lease, spec });
@@ -419,7 +522,9 @@ test("production waits for the Lease, and names its metrics after the operator",
   await clock.advance(20_000);
   expect(await settle()).toEqual(["web"]);
   const text = await manager.registry.metrics();
-  expect(text).toContain('my_widgets_object_not_ready_seconds{kind="Widget",namespace="default",name="web"}');
+  expect(text).toContain(
+    'my_widgets_object_not_ready_seconds{kind="Widget",namespace="default",name="web"}',
+  );
   expect(text).toContain("process_resident_memory_bytes");
   expect(text).not.toContain("jackdaw");
 });
@@ -428,10 +533,14 @@ test("mistakes in a declaration are reported at once", async () => {
   const { kube, manager, count } = await begin();
   expect(() => createManager({ name: "My Widgets", kube })).toThrow('name is "My Widgets"');
   expect(() => manager.controller(Secret).finalize("cleanup", count)).toThrow("has no domain");
-  await expect(manager.run(new AbortController().signal)).rejects.toThrow("The controller of Secret has no reconciler");
+  await expect(manager.run(new AbortController().signal)).rejects.toThrow(
+    "The controller of Secret has no reconciler",
+  );
   const twice = createManager({ name: "twice", kube });
   twice.controller(Widget).reconcile(count);
-  expect(() => twice.controller(Widget).reconcile(count)).toThrow("Two controllers are called widget");
+  expect(() => twice.controller(Widget).reconcile(count)).toThrow(
+    "Two controllers are called widget",
+  );
   const other = await begin();
   await other.run();
   expect(() => other.manager.controller(Pod)).toThrow("declare Pod before run");

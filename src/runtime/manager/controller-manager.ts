@@ -2,7 +2,11 @@ import { randomBytes } from "node:crypto";
 import { hostname } from "node:os";
 import type { KubeConfig } from "@kubernetes/client-node";
 import { Registry } from "prom-client";
-import { type CachedKube, type CachedKubeOptions, createCachedKube } from "../../kube/cache/cached-kube.ts";
+import {
+  type CachedKube,
+  type CachedKubeOptions,
+  createCachedKube,
+} from "../../kube/cache/cached-kube.ts";
 import type { CachedKind } from "../../kube/cache/held-kind.ts";
 import { createHttpKube } from "../../kube/client/http-kube.ts";
 import { type Clock, systemClock } from "../../kube/clock.ts";
@@ -11,7 +15,13 @@ import { credentialsFrom } from "../../kube/credentials/library-credentials.ts";
 import { type CustomResourceDefinition, Event } from "../../kube/kinds.ts";
 import type { Kube } from "../../kube/kube.ts";
 import { type Logger, silentLogger } from "../../kube/logger.ts";
-import { groupOf, isSameKind, type Kind, type KubeObject, type ObjectKey } from "../../kube/object.ts";
+import {
+  groupOf,
+  isSameKind,
+  type Kind,
+  type KubeObject,
+  type ObjectKey,
+} from "../../kube/object.ts";
 import { isSelected, selectorOf } from "../../kube/objects/selection.ts";
 import { asStored, type Stored, type StoredKube } from "../../kube/stored.ts";
 import type { Index, IndexValues } from "../controller/indexes.ts";
@@ -23,8 +33,20 @@ import { createRuntimeMetrics, type RuntimeMetrics } from "../metrics/metrics.ts
 import { registerProcessMetrics } from "../metrics/process-metrics.ts";
 import { readReadiness } from "../metrics/readiness.ts";
 import { isResource, type Resource } from "../program/resource.ts";
-import { type ControllerBuilder, type ControllerSettings, createControllerBuilder, type Registered } from "./controller-builder.ts";
-import { type CacheSettings, createDeclarations, type Declarations, type PolicyRule, type RightTarget, type Verb } from "./declarations.ts";
+import {
+  type ControllerBuilder,
+  type ControllerSettings,
+  createControllerBuilder,
+  type Registered,
+} from "./controller-builder.ts";
+import {
+  type CacheSettings,
+  createDeclarations,
+  type Declarations,
+  type PolicyRule,
+  type RightTarget,
+  type Verb,
+} from "./declarations.ts";
 import { type Manager, type ManagerOptions, manageParts } from "./manager.ts";
 
 /** Options of a manager. Only `name` and `kube` are required. */
@@ -36,9 +58,13 @@ export interface ControllerManagerOptions {
   /** The only namespace to watch; all if absent. */
   readonly namespace?: string | undefined;
   /** Turns on leader election with a Lease in `namespace`, and /healthz, /readyz and /metrics on `port`, 8080 if absent. */
-  readonly production?: { readonly namespace: string; readonly port?: number | undefined } | undefined;
+  readonly production?:
+    | { readonly namespace: string; readonly port?: number | undefined }
+    | undefined;
   /** Leader election alone. `identity` must be new for each process; with its own `kube`, slow writes delay no renewal. */
-  readonly election?: { readonly namespace: string; readonly identity?: string; readonly kube?: Kube | undefined } | undefined;
+  readonly election?:
+    | { readonly namespace: string; readonly identity?: string; readonly kube?: Kube | undefined }
+    | undefined;
   /** The health server alone. */
   readonly health?: ManagerOptions["health"];
   /** Silent if absent. */
@@ -60,16 +86,25 @@ export interface ControllerManagerOptions {
   readonly closeClients?: ManagerOptions["closeClients"];
 }
 
-type KubeConfigManagerOptions = Omit<ControllerManagerOptions, "kube"> & { readonly kubeConfig: KubeConfig; readonly kube?: never };
+type KubeConfigManagerOptions = Omit<ControllerManagerOptions, "kube"> & {
+  readonly kubeConfig: KubeConfig;
+  readonly kube?: never;
+};
 
 /** Runs controllers with one shared cache. Declare everything before `run`. */
 export interface ControllerManager extends Manager {
   /** Starts the declaration of a controller. Changes of an object trigger its pass, except the status that the pass has written. */
-  controller<T extends KubeObject>(kind: Kind<T>, settings?: ControllerSettings<T>): ControllerBuilder<T>;
+  controller<T extends KubeObject>(
+    kind: Kind<T>,
+    settings?: ControllerSettings<T>,
+  ): ControllerBuilder<T>;
   /** Caches a kind, or only a part of it. Objects that the selection excludes trigger nothing, and `get` does not find them. */
   cache<T extends KubeObject>(kind: Kind<T>, settings?: CacheSettings<T>): void;
   /** Caches a kind, and indexes it by the values that the function returns. */
-  index<T extends KubeObject>(kind: Kind<T>, valuesOf: (object: Stored<T>) => IndexValues): Index<T>;
+  index<T extends KubeObject>(
+    kind: Kind<T>,
+    valuesOf: (object: Stored<T>) => IndexValues,
+  ): Index<T>;
   /** Adds a right to `rules`, for requests that no other declaration shows. `{ ...Pod, subresource: "log", names: ["web"] }` narrows it. */
   allow(kind: RightTarget, ...verbs: readonly Verb[]): void;
   /** Adds a background task, which runs while this process is the leader. */
@@ -128,23 +163,38 @@ export function createManager(options: KubeConfigManagerOptions): ControllerMana
  */
 export function createManager(options: ManagerOptions): Manager;
 /** @example createManager({ name: "widgets", kube }); */
-export function createManager(options: ControllerManagerOptions | KubeConfigManagerOptions | ManagerOptions): Manager {
+export function createManager(
+  options: ControllerManagerOptions | KubeConfigManagerOptions | ManagerOptions,
+): Manager {
   if ("controllers" in options) return manageParts(options);
-  return options.kube === undefined ? createConnectedManager(options) : createControllerManager(options);
+  return options.kube === undefined
+    ? createConnectedManager(options)
+    : createControllerManager(options);
 }
 
 function createConnectedManager(options: KubeConfigManagerOptions): ControllerManager {
   const { name, clock = systemClock, log = silentLogger } = options;
-  const { registry = new Registry(), metrics = createRuntimeMetrics(registry, { prefix: metricsPrefixOf(checkedName(name)) }) } = options;
+  const {
+    registry = new Registry(),
+    metrics = createRuntimeMetrics(registry, { prefix: metricsPrefixOf(checkedName(name)) }),
+  } = options;
   const credentials = credentialsFrom(options.kubeConfig, { clock });
-  const kube = createHttpKube({ credentials, clock, log, userAgent: name, onRequest: (info) => metrics.kubeRequest(info) });
+  const kube = createHttpKube({
+    credentials,
+    clock,
+    log,
+    userAgent: name,
+    onRequest: (info) => metrics.kubeRequest(info),
+  });
   const manager = createControllerManager({ ...options, kube, registry, metrics });
   return { ...manager, run: (stop) => manager.run(stop).finally(() => void kube.close()) };
 }
 
 function checkedName(name: string): string {
   if (/^[a-z]([a-z0-9-]{0,54}[a-z0-9])?$/.test(name)) return name;
-  throw new ConfigurationError(`The operator's name is ${JSON.stringify(name)}; use at most 56 lower-case letters, digits and dashes.`);
+  throw new ConfigurationError(
+    `The operator's name is ${JSON.stringify(name)}; use at most 56 lower-case letters, digits and dashes.`,
+  );
 }
 
 /**
@@ -176,9 +226,20 @@ export function forwardTo(current: () => Kube): Kube {
 }
 
 function createControllerManager(options: ControllerManagerOptions): ControllerManager {
-  const { name, kube: live, namespace, clock = systemClock, random = Math.random, log = silentLogger, freeze = false } = options;
+  const {
+    name,
+    kube: live,
+    namespace,
+    clock = systemClock,
+    random = Math.random,
+    log = silentLogger,
+    freeze = false,
+  } = options;
   checkedName(name);
-  const { registry = new Registry(), metrics = createRuntimeMetrics(registry, { prefix: metricsPrefixOf(name) }) } = options;
+  const {
+    registry = new Registry(),
+    metrics = createRuntimeMetrics(registry, { prefix: metricsPrefixOf(name) }),
+  } = options;
   const declarations = createDeclarations(log);
   const registered: Registered[] = [];
   const begun: Kind[] = [];
@@ -199,7 +260,19 @@ function createControllerManager(options: ControllerManagerOptions): ControllerM
   const events = createKubeEventRecorder({ kube: live, clock, log, metrics, component: name });
   declarations.allow(Event, ["get", "create", "patch"]);
   const register = (each: Registered) => void registered.push(withOwnName(each, registered));
-  const deps = { kube, live: asStored(live), events, clock, log, random, metrics, declarations, namespace, register, fieldManager: name };
+  const deps = {
+    kube,
+    live: asStored(live),
+    events,
+    clock,
+    log,
+    random,
+    metrics,
+    declarations,
+    namespace,
+    register,
+    fieldManager: name,
+  };
   const kinds = () => declarations.kinds().map(({ kind }) => kind);
   return {
     controller: (kind, settings = {}) => {
@@ -228,11 +301,20 @@ function createControllerManager(options: ControllerManagerOptions): ControllerM
       declarations.close();
       const running = (cache ??= createCachedKube({ ...cacheOptions, kinds: cachedKinds() }));
       const reported = [...new Set(registered.map(({ kind }) => kind))].filter(isResource);
-      if (reported.length > 0) metrics.objects(() => readReadiness(running, reported, { namespace, now: clock.now() }));
+      if (reported.length > 0)
+        metrics.objects(() => readReadiness(running, reported, { namespace, now: clock.now() }));
       const controllers = [...registered.map(({ controller }) => controller), ...tasks];
       const surroundings = surroundingsOf({ ...options, clock, random, log, metrics, registry });
       const { closeClients } = options;
-      return manageParts({ clock, log, caches: [running], controllers, events, closeClients, ...surroundings }).run(stop);
+      return manageParts({
+        clock,
+        log,
+        caches: [running],
+        controllers,
+        events,
+        closeClients,
+        ...surroundings,
+      }).run(stop);
     },
   };
 }
@@ -242,22 +324,37 @@ function likeCache(live: Kube, cachedKinds: () => readonly CachedKind[]): Kube {
   return {
     ...forwardTo(() => live),
     get: async (kind, key) => {
-      const cached = cachedKinds().find((each) => isSameKind(each.kind, kind) && (each.namespace ?? key.namespace) === key.namespace);
+      const cached = cachedKinds().find(
+        (each) =>
+          isSameKind(each.kind, kind) && (each.namespace ?? key.namespace) === key.namespace,
+      );
       const found = await live.get(kind, key);
-      return found === undefined || cached === undefined || cached.isOnDemand === true || isSelected(found, selectorOf(cached))
+      return found === undefined ||
+        cached === undefined ||
+        cached.isOnDemand === true ||
+        isSelected(found, selectorOf(cached))
         ? found
         : undefined;
     },
   };
 }
 
-function ownCrds(kinds: Readonly<Record<"declared" | "controlled" | "provided", readonly Kind[]>>): CustomResourceDefinition[] {
+function ownCrds(
+  kinds: Readonly<Record<"declared" | "controlled" | "provided", readonly Kind[]>>,
+): CustomResourceDefinition[] {
   const groups = new Set(kinds.controlled.map(({ apiVersion }) => groupOf(apiVersion)));
-  const own = [...kinds.declared.filter(({ apiVersion }) => groups.has(groupOf(apiVersion))), ...kinds.provided].filter(isResource);
-  return [...Map.groupBy(own, ({ apiVersion, plural }) => `${plural}.${groupOf(apiVersion)}`)].flatMap(([name, same]) => {
+  const own = [
+    ...kinds.declared.filter(({ apiVersion }) => groups.has(groupOf(apiVersion))),
+    ...kinds.provided,
+  ].filter(isResource);
+  return [
+    ...Map.groupBy(own, ({ apiVersion, plural }) => `${plural}.${groupOf(apiVersion)}`),
+  ].flatMap(([name, same]) => {
     const versions = [...new Set(same.map(({ apiVersion }) => apiVersion))];
     if (versions.length > 1)
-      throw new ConfigurationError(`The CRD ${name} would have the versions ${versions.join(" and ")}; use only one.`);
+      throw new ConfigurationError(
+        `The CRD ${name} would have the versions ${versions.join(" and ")}; use only one.`,
+      );
     return same[0]?.crd() ?? [];
   });
 }
@@ -265,25 +362,36 @@ function ownCrds(kinds: Readonly<Record<"declared" | "controlled" | "provided", 
 function withOwnName(added: Registered, registered: readonly Registered[]): Registered {
   const { name } = added.controller;
   if (!registered.some(({ controller }) => controller.name === name)) return added;
-  throw new ConfigurationError(`Two controllers are called ${name}; give one of them the option name.`);
+  throw new ConfigurationError(
+    `Two controllers are called ${name}; give one of them the option name.`,
+  );
 }
 
 /** A declaration that does not end with a reconciler would silently do nothing. */
 function checkComplete(begun: readonly Kind[], registered: readonly Registered[]): void {
-  const count = (kinds: readonly Kind[], kind: Kind) => kinds.filter((each) => each === kind).length;
+  const count = (kinds: readonly Kind[], kind: Kind) =>
+    kinds.filter((each) => each === kind).length;
   const ended = registered.map(({ kind }) => kind);
   const open = begun.find((kind) => count(begun, kind) > count(ended, kind));
-  if (open !== undefined) throw new ConfigurationError(`The controller of ${open.kind} has no reconciler; end it with .reconcile(fn).`);
+  if (open !== undefined)
+    throw new ConfigurationError(
+      `The controller of ${open.kind} has no reconciler; end it with .reconcile(fn).`,
+    );
 }
 
 /** The election and the health server that the options ask for. */
 function surroundingsOf(
-  options: ControllerManagerOptions & Required<Pick<ControllerManagerOptions, "clock" | "random" | "log" | "metrics" | "registry">>,
+  options: ControllerManagerOptions &
+    Required<Pick<ControllerManagerOptions, "clock" | "random" | "log" | "metrics" | "registry">>,
 ): Pick<ManagerOptions, "election" | "health" | "drainMs"> {
   const { name, production, clock, random, log, metrics, registry, drainMs } = options;
   const text = async () => ({ text: await registry.metrics(), contentType: registry.contentType });
   const health = options.health ?? (production && { port: production.port ?? 8080, metrics: text });
-  if (production !== undefined && registry.getSingleMetric("process_cpu_seconds_total") === undefined) registerProcessMetrics(registry);
+  if (
+    production !== undefined &&
+    registry.getSingleMetric("process_cpu_seconds_total") === undefined
+  )
+    registerProcessMetrics(registry);
   const wanted: ControllerManagerOptions["election"] = options.election ?? production;
   const election =
     wanted &&
@@ -297,16 +405,26 @@ function surroundingsOf(
       random,
       log,
     });
-  return { ...(election && { election }), ...(health && { health }), ...(drainMs === undefined ? {} : { drainMs }) };
+  return {
+    ...(election && { election }),
+    ...(health && { health }),
+    ...(drainMs === undefined ? {} : { drainMs }),
+  };
 }
 
 async function reconcileOnce(
-  parts: { registered: readonly Registered[]; declarations: Declarations; kube: Kube; events: KubeEventRecorder },
+  parts: {
+    registered: readonly Registered[];
+    declarations: Declarations;
+    kube: Kube;
+    events: KubeEventRecorder;
+  },
   kind: Kind,
   { namespace = kind.namespaced ? "default" : "", name }: ObjectKey,
 ): Promise<Result> {
   const [found, ...others] = parts.registered.filter((each) => isSameKind(each.kind, kind));
-  if (found === undefined || others.length > 0) throw new ConfigurationError(`reconcile needs exactly one controller of ${kind.kind}.`);
+  if (found === undefined || others.length > 0)
+    throw new ConfigurationError(`reconcile needs exactly one controller of ${kind.kind}.`);
   for (const { kind: indexed, index } of parts.declarations.indexes()) {
     const cached = parts.declarations.kinds().find((each) => isSameKind(each.kind, indexed));
     const objects = await parts.kube.list(indexed, selectorOf(cached ?? {}));

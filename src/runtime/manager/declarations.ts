@@ -4,7 +4,12 @@ import { ConfigurationError } from "../../kube/credentials/configuration-error.t
 import type { Logger } from "../../kube/logger.ts";
 import { groupOf, isSameKind, type Kind, type KubeObject } from "../../kube/object.ts";
 import { keyOf, type Stored } from "../../kube/stored.ts";
-import { createIndex, type FilledIndex, type Index, type IndexValues } from "../controller/indexes.ts";
+import {
+  createIndex,
+  type FilledIndex,
+  type Index,
+  type IndexValues,
+} from "../controller/indexes.ts";
 import { withManagers } from "../pass/children.ts";
 
 /** A verb of RBAC. */
@@ -20,7 +25,10 @@ export interface PolicyRule {
 }
 
 /** What a right is for: a kind, or only one of its subresources, or only the objects with these names. */
-export type RightTarget = Kind & { readonly subresource?: string; readonly names?: readonly string[] };
+export type RightTarget = Kind & {
+  readonly subresource?: string;
+  readonly names?: readonly string[];
+};
 
 /** Which objects of a kind are cached, and which of their fields. */
 export type CacheSettings<T extends KubeObject> = Omit<CachedKind<T>, "kind">;
@@ -29,12 +37,21 @@ export const readVerbs: readonly Verb[] = ["get", "list", "watch"];
 
 /** What the controllers of a manager need: watches, indexes and rights. */
 export interface Declarations {
-  watch<T extends KubeObject>(kind: Kind<T>, settings?: CacheSettings<T> & { readonly keepsManagers?: true }): void;
-  index<T extends KubeObject>(kind: Kind<T>, valuesOf: (object: Stored<T>) => IndexValues): Index<T>;
+  watch<T extends KubeObject>(
+    kind: Kind<T>,
+    settings?: CacheSettings<T> & { readonly keepsManagers?: true },
+  ): void;
+  index<T extends KubeObject>(
+    kind: Kind<T>,
+    valuesOf: (object: Stored<T>) => IndexValues,
+  ): Index<T>;
   allow(target: RightTarget, verbs: readonly Verb[]): void;
   /** The kinds to cache. */
   kinds(): CachedKind[];
-  indexes(): readonly { readonly kind: Kind; readonly index: Pick<FilledIndex<KubeObject>, "note" | "clear"> }[];
+  indexes(): readonly {
+    readonly kind: Kind;
+    readonly index: Pick<FilledIndex<KubeObject>, "note" | "clear">;
+  }[];
   rules(scope?: "Namespaced" | "Cluster"): PolicyRule[];
   /** Updates the indexes. */
   note(kind: Kind, change: StoreChange): void;
@@ -54,11 +71,16 @@ export function createDeclarations(log: Logger): Declarations {
   let isClosed = false;
   const declarations: Declarations = {
     watch: (given, { keepsManagers, ...settings } = {}) => {
-      if (isClosed) throw new ConfigurationError(`The manager already runs; declare ${given.kind} before run.`);
+      if (isClosed)
+        throw new ConfigurationError(`The manager already runs; declare ${given.kind} before run.`);
       const id = `${given.apiVersion}/${given.plural}`;
       const known = kinds.get(id);
       const kind = known?.kind ?? given;
-      kinds.set(id, { ...known, ...settings, kind: keepsManagers ? withManagers(kind) : kind } as CachedKind);
+      kinds.set(id, {
+        ...known,
+        ...settings,
+        kind: keepsManagers ? withManagers(kind) : kind,
+      } as CachedKind);
       declarations.allow(kind, readVerbs);
     },
     index: (kind, valuesOf) => {
@@ -70,10 +92,17 @@ export function createDeclarations(log: Logger): Declarations {
     allow: ({ apiVersion, plural, namespaced, subresource, names }, verbs) => {
       // Kubernetes reads an empty list as all names
       if (names?.length === 0) return;
-      const [group, resource] = [groupOf(apiVersion), subresource === undefined ? plural : `${plural}/${subresource}`];
+      const [group, resource] = [
+        groupOf(apiVersion),
+        subresource === undefined ? plural : `${plural}/${subresource}`,
+      ];
       const id = [group, resource, ...(names ?? [])].join(" ");
       const known = rules.get(id);
-      const rule = { apiGroups: [group], resources: [resource], verbs: [...new Set([...(known?.rule.verbs ?? []), ...verbs])] };
+      const rule = {
+        apiGroups: [group],
+        resources: [resource],
+        verbs: [...new Set([...(known?.rule.verbs ?? []), ...verbs])],
+      };
       rules.set(id, {
         rule: { ...rule, ...(names && { resourceNames: [...names] }) },
         namespaced: namespaced && known?.namespaced !== false,
@@ -84,7 +113,9 @@ export function createDeclarations(log: Logger): Declarations {
     rules: (scope) =>
       [...rules]
         .sort(([one], [other]) => (one < other ? -1 : 1))
-        .flatMap(([, { rule, namespaced }]) => (scope === (namespaced ? "Cluster" : "Namespaced") ? [] : [rule])),
+        .flatMap(([, { rule, namespaced }]) =>
+          scope === (namespaced ? "Cluster" : "Namespaced") ? [] : [rule],
+        ),
     note: (changed, change) => {
       for (const { kind, index } of indexes) if (isSameKind(kind, changed)) index.note(change);
     },
@@ -96,7 +127,11 @@ export function createDeclarations(log: Logger): Declarations {
 }
 
 /** A function that throws for one object must not keep its changes from the controllers. */
-function orNothing<T extends KubeObject>(kind: Kind<T>, valuesOf: (object: Stored<T>) => IndexValues, log: Logger) {
+function orNothing<T extends KubeObject>(
+  kind: Kind<T>,
+  valuesOf: (object: Stored<T>) => IndexValues,
+  log: Logger,
+) {
   return (object: Stored<T>): IndexValues => {
     try {
       return valuesOf(object);

@@ -20,18 +20,32 @@ async function start(options: Partial<HealthServerOptions> = {}): Promise<Health
   return server;
 }
 
-async function get(server: HealthServer, path: string, method = "GET"): Promise<{ status: number; type: string | null; body: string }> {
+async function get(
+  server: HealthServer,
+  path: string,
+  method = "GET",
+): Promise<{ status: number; type: string | null; body: string }> {
   const response = await fetch(`http://127.0.0.1:${server.port}${path}`, { method });
-  return { status: response.status, type: response.headers.get("content-type"), body: await response.text() };
+  return {
+    status: response.status,
+    type: response.headers.get("content-type"),
+    body: await response.text(),
+  };
 }
 
 describe("the health server", () => {
   test("returns ok if all checks pass, and a sentence for each failed one", async () => {
     let trouble: string | undefined;
-    const server = await start({ live: { a: () => undefined }, ready: { caches: () => trouble, other: () => undefined } });
+    const server = await start({
+      live: { a: () => undefined },
+      ready: { caches: () => trouble, other: () => undefined },
+    });
     expect(await get(server, "/readyz")).toMatchObject({ status: 200, body: "ok\n" });
     trouble = "Pods are not read yet.";
-    expect(await get(server, "/readyz?verbose")).toMatchObject({ status: 503, body: "caches: Pods are not read yet.\n" });
+    expect(await get(server, "/readyz?verbose")).toMatchObject({
+      status: 503,
+      body: "caches: Pods are not read yet.\n",
+    });
     expect(await get(server, "/healthz")).toMatchObject({ status: 200, body: "ok\n" });
   });
 
@@ -43,7 +57,10 @@ describe("the health server", () => {
         },
       },
     });
-    expect(await get(server, "/healthz")).toMatchObject({ status: 503, body: "a: no way to tell\n" });
+    expect(await get(server, "/healthz")).toMatchObject({
+      status: 503,
+      body: "a: no way to tell\n",
+    });
   });
 
   test("serves the metrics with their content type, and a failure as 500", async () => {
@@ -54,14 +71,24 @@ describe("the health server", () => {
         return { text: "up 1\n", contentType: "text/plain; version=0.0.4" };
       },
     });
-    expect(await get(server, "/metrics")).toEqual({ status: 200, type: "text/plain; version=0.0.4", body: "up 1\n" });
+    expect(await get(server, "/metrics")).toEqual({
+      status: 200,
+      type: "text/plain; version=0.0.4",
+      body: "up 1\n",
+    });
     broken = true;
-    expect(await get(server, "/metrics")).toMatchObject({ status: 500, body: "no metrics today\n" });
+    expect(await get(server, "/metrics")).toMatchObject({
+      status: 500,
+      body: "no metrics today\n",
+    });
   });
 
   test("lists the available paths for an unknown path", async () => {
     const server = await start();
-    expect(await get(server, "/")).toMatchObject({ status: 404, body: "Available paths: /healthz, /readyz and /metrics.\n" });
+    expect(await get(server, "/")).toMatchObject({
+      status: 404,
+      body: "Available paths: /healthz, /readyz and /metrics.\n",
+    });
     expect(await get(server, "/healthz", "POST")).toMatchObject({ status: 405 });
   });
 
@@ -69,7 +96,9 @@ describe("the health server", () => {
     const { port } = await start();
     const second = start({ port });
     await expect(second).rejects.toThrow(ConfigurationError);
-    await expect(second).rejects.toThrow(`The port ${port} for health and metrics is in use: choose another one, or 0 to disable them.`);
+    await expect(second).rejects.toThrow(
+      `The port ${port} for health and metrics is in use: choose another one, or 0 to disable them.`,
+    );
   });
 
   test("releases its port when it is closed", async () => {

@@ -48,13 +48,18 @@ const plain = "text/plain; charset=utf-8";
 export async function startHealthServer(options: HealthServerOptions): Promise<HealthServer> {
   const { port, clock = systemClock } = options;
   const server = createServer((request, response) => {
-    void answer(options, request.method ?? "GET", request.url ?? "/").then((given) => send(response, given));
+    void answer(options, request.method ?? "GET", request.url ?? "/").then((given) =>
+      send(response, given),
+    );
   });
   await new Promise<void>((resolve, reject) => {
     server.once("error", (cause: NodeJS.ErrnoException) => {
       const why = cause.code === "EADDRINUSE" ? "is in use" : `is not available (${cause.message})`;
       reject(
-        new ConfigurationError(`The port ${port} for health and metrics ${why}: choose another one, or 0 to disable them.`, { cause }),
+        new ConfigurationError(
+          `The port ${port} for health and metrics ${why}: choose another one, or 0 to disable them.`,
+          { cause },
+        ),
       );
     });
     server.listen(port, resolve);
@@ -79,7 +84,8 @@ interface Answer {
 }
 
 async function answer(options: HealthServerOptions, method: string, url: string): Promise<Answer> {
-  if (method !== "GET" && method !== "HEAD") return { status: 405, contentType: plain, body: "Only GET is supported.\n" };
+  if (method !== "GET" && method !== "HEAD")
+    return { status: 405, contentType: plain, body: "Only GET is supported.\n" };
   switch (url.replace(/\?.*$/, "")) {
     case "/healthz":
       return judge(options.live);
@@ -93,7 +99,11 @@ async function answer(options: HealthServerOptions, method: string, url: string)
         return { status: 500, contentType: plain, body: `${messageOf(error)}\n` };
       }
     default:
-      return { status: 404, contentType: plain, body: "Available paths: /healthz, /readyz and /metrics.\n" };
+      return {
+        status: 404,
+        contentType: plain,
+        body: "Available paths: /healthz, /readyz and /metrics.\n",
+      };
   }
 }
 
@@ -107,7 +117,11 @@ function judge(checks: Readonly<Record<string, HealthCheck>>): Answer {
     const trouble = troubleOf(check);
     return trouble === undefined ? [] : [`${name}: ${trouble}`];
   });
-  return { status: failures.length === 0 ? 200 : 503, contentType: plain, body: `${failures.length === 0 ? "ok" : failures.join("\n")}\n` };
+  return {
+    status: failures.length === 0 ? 200 : 503,
+    contentType: plain,
+    body: `${failures.length === 0 ? "ok" : failures.join("\n")}\n`,
+  };
 }
 
 function troubleOf(check: HealthCheck): string | undefined {

@@ -20,7 +20,11 @@ interface World {
 }
 
 /** An election that the test controls, and that records its events. */
-function createToldElection(story: string[], acquired: PromiseWithResolvers<boolean>, lost: Promise<"lost">): LeaderElection {
+function createToldElection(
+  story: string[],
+  acquired: PromiseWithResolvers<boolean>,
+  lost: Promise<"lost">,
+): LeaderElection {
   return {
     acquire: (signal) => {
       story.push("asks to lead");
@@ -42,7 +46,9 @@ function createToldElection(story: string[], acquired: PromiseWithResolvers<bool
 }
 
 /** A manager of one cache and one controller with a running pass, which ends on request or when it is aborted. */
-function setUp(options: Partial<ManagerOptions> & { alone?: boolean; heedsAbort?: boolean } = {}): World {
+function setUp(
+  options: Partial<ManagerOptions> & { alone?: boolean; heedsAbort?: boolean } = {},
+): World {
   const { alone = false, heedsAbort = true, ...rest } = options;
   const clock = createVirtualClock();
   const story: string[] = [];
@@ -171,7 +177,11 @@ describe("the manager", () => {
     const renewal = Promise.withResolvers<"stopped">();
     let isReleased = false;
     const { clock, stop, endPass } = await leading({
-      election: { acquire: async () => true, hold: () => renewal.promise, release: async () => void (isReleased = true) },
+      election: {
+        acquire: async () => true,
+        hold: () => renewal.promise,
+        release: async () => void (isReleased = true),
+      },
     });
     stop.abort(new Error("got SIGTERM"));
     endPass();
@@ -203,12 +213,20 @@ describe("the manager", () => {
     const { clock, story, stop, end } = await leading({ heedsAbort: false });
     stop.abort(new Error("got SIGTERM"));
     await clock.advance(12_000);
-    expect(story).toEqual(["takes no more work", "pass is aborted", "events are written", "no longer renews", "caches stop"]);
+    expect(story).toEqual([
+      "takes no more work",
+      "pass is aborted",
+      "events are written",
+      "no longer renews",
+      "caches stop",
+    ]);
     expect(end.value?.exitCode).toBe(0);
   });
 
   test("limits the time for writing events", async () => {
-    const { clock, story, stop, endPass, end } = await leading({ events: { flush: () => new Promise(() => {}) } });
+    const { clock, story, stop, endPass, end } = await leading({
+      events: { flush: () => new Promise(() => {}) },
+    });
     stop.abort(new Error("got SIGTERM"));
     endPass();
     await clock.advance(2_000);
@@ -220,7 +238,10 @@ describe("the manager", () => {
     const { clock, story, lose, end } = await leading({ heedsAbort: false });
     lose();
     await clock.advance(0);
-    expect(end.value).toEqual({ exitCode: 1, reason: "Lost the Lease: another process may be the leader now." });
+    expect(end.value).toEqual({
+      exitCode: 1,
+      reason: "Lost the Lease: another process may be the leader now.",
+    });
     expect(story).toContain("pass is aborted");
     expect(story).not.toContain("releases the Lease");
   });
@@ -228,7 +249,12 @@ describe("the manager", () => {
   test.each([
     { what: "passes and changes end", heedsAbort: true, changesEnd: true, mayStandAgain: true },
     { what: "a pass goes on", heedsAbort: false, changesEnd: true, mayStandAgain: undefined },
-    { what: "a change is not answered", heedsAbort: true, changesEnd: false, mayStandAgain: undefined },
+    {
+      what: "a change is not answered",
+      heedsAbort: true,
+      changesEnd: false,
+      mayStandAgain: undefined,
+    },
   ])(
     "after a lost Lease, says before another may lead whether to stand again: $what",
     async ({ heedsAbort, changesEnd, mayStandAgain }) => {
@@ -251,21 +277,34 @@ describe("the manager", () => {
   });
 
   test("is ready after its caches have synced, also as a standby", async () => {
-    const free = await startHealthServer({ port: 0, live: {}, ready: {}, metrics: async () => ({ text: "", contentType: "text/plain" }) });
+    const free = await startHealthServer({
+      port: 0,
+      live: {},
+      ready: {},
+      metrics: async () => ({ text: "", contentType: "text/plain" }),
+    });
     await free.close();
     let synced = false;
     const sync = Promise.withResolvers<void>();
     const { clock, stop, story, end } = setUp({
-      health: { port: free.port, metrics: async () => ({ text: "up 1\n", contentType: "text/plain" }) },
+      health: {
+        port: free.port,
+        metrics: async () => ({ text: "up 1\n", contentType: "text/plain" }),
+      },
       caches: [
         {
           start: () => {},
           synced: () => sync.promise,
-          health: () => ({ synced, details: synced ? [] : ["Not allowed to list pods."], kinds: [] }),
+          health: () => ({
+            synced,
+            details: synced ? [] : ["Not allowed to list pods."],
+            kinds: [],
+          }),
         },
       ],
     });
-    const get = async (path: string): Promise<string> => (await fetch(`http://127.0.0.1:${free.port}${path}`)).text();
+    const get = async (path: string): Promise<string> =>
+      (await fetch(`http://127.0.0.1:${free.port}${path}`)).text();
     // the server listens a few turns of the event loop later
     for (let turn = 0; turn < 20; turn++) await clock.advance(0);
     expect(await get("/readyz")).toBe("caches: Not allowed to list pods.\n");
@@ -283,7 +322,9 @@ describe("the manager", () => {
 
   test("fails with a reason when a controller fails", async () => {
     const world = await leading({
-      controllers: [{ name: "test", health: () => undefined, run: () => Promise.reject(new Error("broken")) }],
+      controllers: [
+        { name: "test", health: () => undefined, run: () => Promise.reject(new Error("broken")) },
+      ],
     });
     await world.clock.advance(0);
     expect(world.end.value).toEqual({ exitCode: 1, reason: "A controller failed: broken" });

@@ -4,7 +4,12 @@ import type { Logger } from "../../kube/logger.ts";
 import type { Controller } from "../controller/controller.ts";
 import type { LeaderElection } from "../election/leader-election.ts";
 import type { KubeEventRecorder } from "../events/kube-event-recorder.ts";
-import { type HealthCheck, type HealthServer, type MetricsText, startHealthServer } from "./health-server.ts";
+import {
+  type HealthCheck,
+  type HealthServer,
+  type MetricsText,
+  startHealthServer,
+} from "./health-server.ts";
 
 /** The methods of a cache that the manager uses. */
 export type ManagedCache = Pick<CachedKube, "start" | "synced" | "health">;
@@ -65,15 +70,28 @@ const complaintMs = 10_000;
  * @example const { exitCode } = await manageParts({ clock, log, caches: [cache], controllers: [controller] }).run(signal);
  */
 export function manageParts(options: ManagerOptions): Manager {
-  const { clock, log, caches, controllers, election, events, closeClients, drainMs = 10_000 } = options;
+  const {
+    clock,
+    log,
+    caches,
+    controllers,
+    election,
+    events,
+    closeClients,
+    drainMs = 10_000,
+  } = options;
 
   const lead = async (stop: AbortSignal): Promise<ManagerEnd> => {
     const work = new AbortController();
     const abort = new AbortController();
     const hold = new AbortController();
     const holding = election?.hold(hold.signal) ?? new Promise<never>(() => {});
-    const lost = holding.then((end) => (end === "lost" ? ("lost" as const) : new Promise<never>(() => {})));
-    const working = Promise.all(controllers.map((controller) => controller.run({ stop: work.signal, abort: abort.signal })));
+    const lost = holding.then((end) =>
+      end === "lost" ? ("lost" as const) : new Promise<never>(() => {}),
+    );
+    const working = Promise.all(
+      controllers.map((controller) => controller.run({ stop: work.signal, abort: abort.signal })),
+    );
     const quit = (reason: string): ManagerEnd => {
       abort.abort(new Error(reason));
       work.abort(new Error(reason));
@@ -82,10 +100,16 @@ export function manageParts(options: ManagerOptions): Manager {
       return { exitCode: 1, reason };
     };
     try {
-      const event = await Promise.race([lost, working.then(() => "ended" as const), abortOf(stop).then(() => "stop" as const)]);
+      const event = await Promise.race([
+        lost,
+        working.then(() => "ended" as const),
+        abortOf(stop).then(() => "stop" as const),
+      ]);
       if (event === "lost") {
         const end = quit("Lost the Lease: another process may be the leader now.");
-        const hasEnded = closeClients !== undefined && (await within(clock, Promise.all([working, closeClients()]), stepDownMs));
+        const hasEnded =
+          closeClients !== undefined &&
+          (await within(clock, Promise.all([working, closeClients()]), stepDownMs));
         return hasEnded ? { ...end, mayStandAgain: true } : end;
       }
 
@@ -117,7 +141,8 @@ export function manageParts(options: ManagerOptions): Manager {
       try {
         for (const cache of caches) cache.start(ending.signal);
         if (!(await syncCaches(options, stop))) return { exitCode: 0, reason: reasonOf(stop) };
-        if (election !== undefined && !(await election.acquire(stop))) return { exitCode: 0, reason: reasonOf(stop) };
+        if (election !== undefined && !(await election.acquire(stop)))
+          return { exitCode: 0, reason: reasonOf(stop) };
         return await lead(stop);
       } finally {
         ending.abort(new Error("The process stops"));
@@ -128,11 +153,25 @@ export function manageParts(options: ManagerOptions): Manager {
 }
 
 /** Starts the health server if a port is configured. */
-async function startHealth({ clock, log, caches, controllers, health }: ManagerOptions): Promise<HealthServer | undefined> {
+async function startHealth({
+  clock,
+  log,
+  caches,
+  controllers,
+  health,
+}: ManagerOptions): Promise<HealthServer | undefined> {
   if (health === undefined || health.port === 0) return undefined;
-  const live = Object.fromEntries(controllers.map((controller) => [controller.name, () => controller.health()]));
+  const live = Object.fromEntries(
+    controllers.map((controller) => [controller.name, () => controller.health()]),
+  );
   const ready = { ...health.ready, caches: () => troubleOf(caches) };
-  const server = await startHealthServer({ port: health.port, live, ready, metrics: health.metrics, clock });
+  const server = await startHealthServer({
+    port: health.port,
+    live,
+    ready,
+    metrics: health.metrics,
+    clock,
+  });
   log.info("Serving health and metrics", { port: server.port });
   return server;
 }
@@ -141,7 +180,10 @@ async function startHealth({ clock, log, caches, controllers, health }: ManagerO
  * Waits until all caches have synced; false if `stop` aborts first. Until then it regularly logs the obstacles, which the user has to
  * remove.
  */
-async function syncCaches({ clock, log, caches }: ManagerOptions, stop: AbortSignal): Promise<boolean> {
+async function syncCaches(
+  { clock, log, caches }: ManagerOptions,
+  stop: AbortSignal,
+): Promise<boolean> {
   const waiting = new AbortController();
   const complain = async (): Promise<void> => {
     for (;;) {

@@ -26,11 +26,15 @@ export type PassResult = "success" | "requeue_after" | "error" | "terminal";
  * metrics.ended("success", 12);
  * metrics.idle();
  */
-export function createControllerMetrics(registry: Registry): (name: string, maxConcurrentReconciles: number) => ControllerMetrics {
+export function createControllerMetrics(
+  registry: Registry,
+): (name: string, maxConcurrentReconciles: number) => ControllerMetrics {
   const registers = [registry];
   const labelNames = ["controller"] as const;
-  const counter = (name: string, help: string) => new Counter({ name: `controller_runtime_${name}`, help, labelNames, registers });
-  const gauge = (name: string, help: string) => new Gauge({ name: `controller_runtime_${name}`, help, labelNames, registers });
+  const counter = (name: string, help: string) =>
+    new Counter({ name: `controller_runtime_${name}`, help, labelNames, registers });
+  const gauge = (name: string, help: string) =>
+    new Gauge({ name: `controller_runtime_${name}`, help, labelNames, registers });
   const total = new Counter({
     name: "controller_runtime_reconcile_total",
     help: "Passes ended.",
@@ -38,8 +42,14 @@ export function createControllerMetrics(registry: Registry): (name: string, maxC
     registers,
   });
   const errors = counter("reconcile_errors_total", "Passes that failed.");
-  const terminalErrors = counter("terminal_reconcile_errors_total", "Passes that failed and are not retried.");
-  const panics = counter("reconcile_panics_total", "Passes that failed because of a bug in the program.");
+  const terminalErrors = counter(
+    "terminal_reconcile_errors_total",
+    "Passes that failed and are not retried.",
+  );
+  const panics = counter(
+    "reconcile_panics_total",
+    "Passes that failed because of a bug in the program.",
+  );
   const timeouts = counter("reconcile_timeouts_total", "Passes that reached their time limit.");
   const activeWorkers = gauge("active_workers", "Passes in progress.");
   const maxConcurrent = gauge("max_concurrent_reconciles", "Maximum number of concurrent passes.");
@@ -55,7 +65,8 @@ export function createControllerMetrics(registry: Registry): (name: string, maxC
     const labels = { controller };
     maxConcurrent.set(labels, maxConcurrentReconciles);
     activeWorkers.set(labels, 0);
-    for (const result of ["success", "requeue_after", "error"]) total.inc({ controller, result }, 0);
+    for (const result of ["success", "requeue_after", "error"])
+      total.inc({ controller, result }, 0);
     for (const each of [errors, terminalErrors, panics, timeouts]) each.inc(labels, 0);
     return {
       started: () => activeWorkers.inc(labels),

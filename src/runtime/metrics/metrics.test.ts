@@ -11,17 +11,24 @@ interface Described {
 }
 
 async function fromDocs(): Promise<Described[]> {
-  const text = await readFile(new URL("../../../docs/reference/metrics.md", import.meta.url), "utf8");
-  return [...text.matchAll(/^\| `(\w+)` \| (\w+) \| ([^|]*) \|/gm)].map(([, name = "", type = "", labels = ""]) => ({
-    name,
-    type,
-    labels: labels.trim() === "–" ? "" : labels.trim(),
-  }));
+  const text = await readFile(
+    new URL("../../../docs/reference/metrics.md", import.meta.url),
+    "utf8",
+  );
+  return [...text.matchAll(/^\| `(\w+)` \| (\w+) \| ([^|]*) \|/gm)].map(
+    ([, name = "", type = "", labels = ""]) => ({
+      name,
+      type,
+      labels: labels.trim() === "–" ? "" : labels.trim(),
+    }),
+  );
 }
 
 /** prom-client keeps the label names of a metric, but does not type them. */
 function labelsOf(registry: Registry, name: string): string {
-  return (registry.getSingleMetric(name) as unknown as { labelNames: string[] }).labelNames.join(", ");
+  return (registry.getSingleMetric(name) as unknown as { labelNames: string[] }).labelNames.join(
+    ", ",
+  );
 }
 
 async function valueOf(registry: Registry, line: string): Promise<number | undefined> {
@@ -41,7 +48,9 @@ describe("metrics", () => {
     }));
     const byName = (a: Described, b: Described): number => a.name.localeCompare(b.name);
     // the page also has the metrics of object stores, which the runtime does not know
-    const documented = (await fromDocs()).filter(({ name }) => !name.startsWith("jackdaw_certificate_"));
+    const documented = (await fromDocs()).filter(
+      ({ name }) => !name.startsWith("jackdaw_certificate_"),
+    );
     expect(there.sort(byName)).toEqual(documented.sort(byName));
   });
 
@@ -53,20 +62,33 @@ describe("metrics", () => {
     controller.ended("error", 20);
     controller.ended("terminal", 20);
     const labels = 'controller="widget"';
-    expect(await valueOf(registry, `controller_runtime_reconcile_total{${labels},result="success"}`)).toBe(1);
-    expect(await valueOf(registry, `controller_runtime_reconcile_total{${labels},result="error"}`)).toBe(2);
+    expect(
+      await valueOf(registry, `controller_runtime_reconcile_total{${labels},result="success"}`),
+    ).toBe(1);
+    expect(
+      await valueOf(registry, `controller_runtime_reconcile_total{${labels},result="error"}`),
+    ).toBe(2);
     expect(await valueOf(registry, `controller_runtime_reconcile_errors_total{${labels}}`)).toBe(2);
-    expect(await valueOf(registry, `controller_runtime_terminal_reconcile_errors_total{${labels}}`)).toBe(1);
-    expect(await valueOf(registry, `controller_runtime_max_concurrent_reconciles{${labels}}`)).toBe(3);
-    expect(await valueOf(registry, `controller_runtime_reconcile_time_seconds_count{${labels}}`)).toBe(4);
+    expect(
+      await valueOf(registry, `controller_runtime_terminal_reconcile_errors_total{${labels}}`),
+    ).toBe(1);
+    expect(await valueOf(registry, `controller_runtime_max_concurrent_reconciles{${labels}}`)).toBe(
+      3,
+    );
+    expect(
+      await valueOf(registry, `controller_runtime_reconcile_time_seconds_count{${labels}}`),
+    ).toBe(4);
   });
 
   test("of requests count a reopened watch as a restart", async () => {
     const registry = new Registry();
     const metrics = createRuntimeMetrics(registry);
-    for (const code of ["200", "200", "503"]) metrics.kubeRequest({ verb: "watch", kind: "Pod", code, seconds: 0.01 });
+    for (const code of ["200", "200", "503"])
+      metrics.kubeRequest({ verb: "watch", kind: "Pod", code, seconds: 0.01 });
     metrics.kubeRequest({ verb: "get", kind: "Pod", code: "200", seconds: 0.01 });
-    expect(await valueOf(registry, 'jackdaw_kube_requests_total{verb="watch",kind="Pod",code="200"}')).toBe(2);
+    expect(
+      await valueOf(registry, 'jackdaw_kube_requests_total{verb="watch",kind="Pod",code="200"}'),
+    ).toBe(2);
     expect(await valueOf(registry, 'jackdaw_watch_restarts_total{kind="Pod",code="200"}')).toBe(1);
     expect(await valueOf(registry, 'jackdaw_watch_restarts_total{kind="Pod",code="503"}')).toBe(1);
   });
@@ -78,7 +100,12 @@ describe("metrics", () => {
       details: [],
       kinds: [
         { kind: "Pod", namespace: "ns", synced: true, objects: 7 },
-        { kind: "Node", synced: true, objects: 3, trouble: { detail: "Gone.", since: 0, isForbidden: false } },
+        {
+          kind: "Node",
+          synced: true,
+          objects: 3,
+          trouble: { detail: "Gone.", since: 0, isForbidden: false },
+        },
       ],
     }));
     expect(await valueOf(registry, 'jackdaw_cache_objects{kind="Pod",namespace="ns"}')).toBe(7);
@@ -88,12 +115,18 @@ describe("metrics", () => {
 
   test("of a queue show its depth and its longest-running worker at the time of the scrape", async () => {
     const registry = new Registry();
-    const queue = createRuntimeMetrics(registry).queue("widget", () => ({ ready: 2, delayed: 1, runningMs: [500, 2500] }));
+    const queue = createRuntimeMetrics(registry).queue("widget", () => ({
+      ready: 2,
+      delayed: 1,
+      runningMs: [500, 2500],
+    }));
     queue.added();
     const labels = 'name="widget",controller="widget"';
     expect(await valueOf(registry, `workqueue_depth{${labels}}`)).toBe(2);
     expect(await valueOf(registry, `workqueue_unfinished_work_seconds{${labels}}`)).toBe(3);
-    expect(await valueOf(registry, `workqueue_longest_running_processor_seconds{${labels}}`)).toBe(2.5);
+    expect(await valueOf(registry, `workqueue_longest_running_processor_seconds{${labels}}`)).toBe(
+      2.5,
+    );
     expect(await valueOf(registry, `workqueue_adds_total{${labels}}`)).toBe(1);
   });
 

@@ -35,7 +35,10 @@ export type EventOutcome = "created" | "counted" | "dropped";
  * const metrics = createRuntimeMetrics(new Registry(), { prefix: "widgets" });
  * metrics.kubeRequest({ verb: "get", kind: "Pod", code: "200", seconds: 0.004 });
  */
-export function createRuntimeMetrics(registry: Registry, { prefix = "jackdaw" }: { readonly prefix?: string } = {}): RuntimeMetrics {
+export function createRuntimeMetrics(
+  registry: Registry,
+  { prefix = "jackdaw" }: { readonly prefix?: string } = {},
+): RuntimeMetrics {
   const registers = [registry];
   const controllers = createControllerMetrics(registry);
   const queues = createWorkQueueMetrics(registry);
@@ -92,7 +95,11 @@ export function createRuntimeMetrics(registry: Registry, { prefix = "jackdaw" }:
 /** Gauges of the caches' contents, read from the function that was set last. */
 function createCacheGauges(registry: Registry, prefix: string): RuntimeMetrics["caches"] {
   let askCaches: () => CacheHealth = () => ({ synced: true, details: [], kinds: [] });
-  const cacheGauge = (name: string, help: string, valueOf: (kind: CacheHealth["kinds"][number]) => number): void => {
+  const cacheGauge = (
+    name: string,
+    help: string,
+    valueOf: (kind: CacheHealth["kinds"][number]) => number,
+  ): void => {
     const gauge = new Gauge({
       name,
       help,
@@ -100,13 +107,16 @@ function createCacheGauges(registry: Registry, prefix: string): RuntimeMetrics["
       registers: [registry],
       collect: () => {
         gauge.reset();
-        for (const each of askCaches().kinds) gauge.set({ kind: each.kind, namespace: each.namespace ?? "" }, valueOf(each));
+        for (const each of askCaches().kinds)
+          gauge.set({ kind: each.kind, namespace: each.namespace ?? "" }, valueOf(each));
       },
     });
   };
   cacheGauge(`${prefix}_cache_objects`, "Objects in the cache.", ({ objects }) => objects);
-  cacheGauge(`${prefix}_cache_following`, "1 if the cache for the kind is synced and being watched, else 0.", ({ synced, trouble }) =>
-    synced && trouble === undefined ? 1 : 0,
+  cacheGauge(
+    `${prefix}_cache_following`,
+    "1 if the cache for the kind is synced and being watched, else 0.",
+    ({ synced, trouble }) => (synced && trouble === undefined ? 1 : 0),
   );
   return (health) => {
     askCaches = health;

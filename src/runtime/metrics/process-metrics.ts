@@ -28,7 +28,11 @@ export function registerProcessMetrics(registry: Registry): void {
       cpu.inc((user + system) / 1e6);
     },
   });
-  const started = new Gauge({ name: "process_start_time_seconds", help: "When the process started, in seconds since 1970.", registers });
+  const started = new Gauge({
+    name: "process_start_time_seconds",
+    help: "When the process started, in seconds since 1970.",
+    registers,
+  });
   started.set(performance.timeOrigin / 1000);
   const busy: Counter = new Counter({
     name: "nodejs_eventloop_active_seconds_total",

@@ -18,7 +18,10 @@ describe("the time for which an object has not been Ready", () => {
     ["not Ready since this moment", ready("False", "2026-01-01T01:00:00Z"), 1],
     ["without conditions, so it counts from its creation", undefined, 3_600_000],
   ])("%s", (_what, conditions, expected) => {
-    const object = { metadata: { creationTimestamp: "2026-01-01T00:00:00Z" }, status: { conditions } };
+    const object = {
+      metadata: { creationTimestamp: "2026-01-01T00:00:00Z" },
+      status: { conditions },
+    };
     expect(notReadyMs(object, Date.parse("2026-01-01T01:00:00Z"))).toBe(expected);
   });
 });
@@ -32,12 +35,26 @@ test("the metric shows the objects at the time of the scrape, in seconds", async
 
   objects = [web];
 
-  const lines = (await registry.metrics()).split("\n").filter((line) => line.startsWith("widgets_"));
-  expect(lines).toEqual(['widgets_object_not_ready_seconds{kind="Widget",namespace="default",name="web"} 2.5']);
+  const lines = (await registry.metrics())
+    .split("\n")
+    .filter((line) => line.startsWith("widgets_"));
+  expect(lines).toEqual([
+    'widgets_object_not_ready_seconds{kind="Widget",namespace="default",name="web"} 2.5',
+  ]);
 });
 
-const Widget = defineKind({ apiVersion: "example.org/v1", kind: "Widget", plural: "widgets", namespaced: true });
-const Gadget = defineKind({ apiVersion: "example.org/v1", kind: "Gadget", plural: "gadgets", namespaced: true });
+const Widget = defineKind({
+  apiVersion: "example.org/v1",
+  kind: "Widget",
+  plural: "widgets",
+  namespaced: true,
+});
+const Gadget = defineKind({
+  apiVersion: "example.org/v1",
+  kind: "Gadget",
+  plural: "gadgets",
+  namespaced: true,
+});
 
 test("objects of kinds that the cache cannot read are omitted: a scrape does not ask the API server", async () => {
   const trouble = { detail: "Forbidden.", since: 0, isForbidden: true };
@@ -53,7 +70,12 @@ test("objects of kinds that the cache cannot read are omitted: a scrape does not
     }),
     list: async <T extends KubeObject>() => {
       asked.push("list");
-      return [{ ...Widget, metadata: { namespace: "a", name: "web", creationTimestamp: "1970-01-01T00:00:00Z" } } as unknown as T];
+      return [
+        {
+          ...Widget,
+          metadata: { namespace: "a", name: "web", creationTimestamp: "1970-01-01T00:00:00Z" },
+        } as unknown as T,
+      ];
     },
   };
 

@@ -41,7 +41,10 @@ export function notReadyMs({ metadata, status }: ConditionedObject, now: number)
  * const objects = createReadinessGauge(new Registry(), "widgets");
  * objects(() => Promise.resolve([{ kind: "Widget", namespace: "default", name: "web", notReadyMs: 60_000 }]));
  */
-export function createReadinessGauge(registry: Registry, prefix: string): (read: () => Promise<readonly Readiness[]>) => void {
+export function createReadinessGauge(
+  registry: Registry,
+  prefix: string,
+): (read: () => Promise<readonly Readiness[]>) => void {
   let source: () => Promise<readonly Readiness[]> = () => Promise.resolve([]);
   const gauge = new Gauge({
     name: `${prefix}_object_not_ready_seconds`,
@@ -51,7 +54,8 @@ export function createReadinessGauge(registry: Registry, prefix: string): (read:
     collect: async () => {
       const objects = await source();
       gauge.reset();
-      for (const { kind, namespace, name, notReadyMs } of objects) gauge.set({ kind, namespace, name }, notReadyMs / 1000);
+      for (const { kind, namespace, name, notReadyMs } of objects)
+        gauge.set({ kind, namespace, name }, notReadyMs / 1000);
     },
   });
   return (read) => {
@@ -73,7 +77,8 @@ export async function readReadiness(
 ): Promise<Readiness[]> {
   const { namespace, now } = options;
   const health = cache.health().kinds;
-  const isCached = ({ kind }: Kind) => health.some((each) => each.kind === kind && each.synced && each.trouble?.isForbidden !== true);
+  const isCached = ({ kind }: Kind) =>
+    health.some((each) => each.kind === kind && each.synced && each.trouble?.isForbidden !== true);
   const lists = kinds.filter(isCached).map(async (kind) => {
     const objects = await cache.list(kind, namespace === undefined ? {} : { namespace });
     return objects.map((object) => ({

@@ -10,13 +10,22 @@ const buckets = [0.001, 0.01, 0.1, 1, 10, 100, 1000] as const;
  * const observerOf = createWorkQueueMetrics(new Registry());
  * const queue: WorkQueue = createWorkQueue({ clock, random: Math.random, observer: observerOf("widgets", () => queue.state()) });
  */
-export function createWorkQueueMetrics(registry: Registry): (name: string, state: () => WorkQueueState) => WorkQueueObserver {
+export function createWorkQueueMetrics(
+  registry: Registry,
+): (name: string, state: () => WorkQueueState) => WorkQueueObserver {
   const labelNames = ["name", "controller"] as const;
   const registers = [registry];
   const states = new Map<string, () => WorkQueueState>();
-  const counter = (name: string, help: string) => new Counter({ name: `workqueue_${name}`, help, labelNames, registers });
+  const counter = (name: string, help: string) =>
+    new Counter({ name: `workqueue_${name}`, help, labelNames, registers });
   const histogram = (name: string, help: string) =>
-    new Histogram({ name: `workqueue_${name}`, help, labelNames, buckets: [...buckets], registers });
+    new Histogram({
+      name: `workqueue_${name}`,
+      help,
+      labelNames,
+      buckets: [...buckets],
+      registers,
+    });
   const gauge = (name: string, help: string, valueOf: (state: WorkQueueState) => number): void => {
     const metric = new Gauge({
       name: `workqueue_${name}`,

@@ -22,7 +22,10 @@ export interface Children {
   /** Creates a child unless it exists, and returns the one that exists. For what must not change, such as a Job or a generated key. */
   readonly create: <C extends KubeObject>(kind: Kind<C>, draft: Draft<C>) => Promise<Stored<C>>;
   /** The children of a kind, sorted by name, including those that are being deleted. */
-  readonly owned: <C extends KubeObject>(kind: Kind<C>, selection?: Omit<ListSelection, "ownerUid">) => Promise<Stored<C>[]>;
+  readonly owned: <C extends KubeObject>(
+    kind: Kind<C>,
+    selection?: Omit<ListSelection, "ownerUid">,
+  ) => Promise<Stored<C>[]>;
   /** Deletes a child with its own children, but not a newer object with its name. */
   readonly remove: <C extends KubeObject>(kind: Kind<C>, child: Stored<C>) => Promise<void>;
 }
@@ -68,7 +71,11 @@ export function childrenOf(owner: Stored<KubeObject>, options: ChildrenOptions):
       // the cache may lag, or its selector may hide an object of this name
       const found = checked(cached ?? (await live.get(kind, keyOf(wanted))));
       if (cached === undefined) await checkCurrent(owner, options);
-      const writer = { get: async <T>() => found as T | undefined, apply: kube.apply.bind(kube), mergePatch: kube.mergePatch.bind(kube) };
+      const writer = {
+        get: async <T>() => found as T | undefined,
+        apply: kube.apply.bind(kube),
+        mergePatch: kube.mergePatch.bind(kube),
+      };
       const { object, changed } = await applyWhenDifferent(writer, kind, wanted, { fieldManager });
       const child = object as Stored<typeof wanted>;
       return changed ? told("Child applied", child) : child;
@@ -82,14 +89,20 @@ export function childrenOf(owner: Stored<KubeObject>, options: ChildrenOptions):
       try {
         return told("Child created", await kube.create(kind, wanted));
       } catch (error) {
-        const existing = isKubeError(error, "alreadyExists") ? checked(await live.get(kind, keyOf(wanted))) : undefined;
+        const existing = isKubeError(error, "alreadyExists")
+          ? checked(await live.get(kind, keyOf(wanted)))
+          : undefined;
         if (existing === undefined) throw error;
         return existing;
       }
     },
     owned: async (kind, selection) => {
       const { namespace, uid } = owner.metadata;
-      const found = await kube.list(declared(kind), { ...(namespace === undefined ? {} : { namespace }), ...selection, ownerUid: uid });
+      const found = await kube.list(declared(kind), {
+        ...(namespace === undefined ? {} : { namespace }),
+        ...selection,
+        ownerUid: uid,
+      });
       return found.sort((one, other) => (one.metadata.name < other.metadata.name ? -1 : 1));
     },
     remove: async (kind, child) => {
@@ -111,19 +124,31 @@ export function withManagers<C extends KubeObject>(kind: Kind<C>): Kind<C> {
   return kind.keepsManagers === true ? kind : { ...kind, keepsManagers: true };
 }
 
-function complete<C extends KubeObject>(kind: Kind<C>, draft: Draft<C>, owner: Stored<KubeObject>): C {
+function complete<C extends KubeObject>(
+  kind: Kind<C>,
+  draft: Draft<C>,
+  owner: Stored<KubeObject>,
+): C {
   const home = owner.metadata.namespace;
   const { namespace = home, ...metadata } = draft.metadata;
   const child = `${kind.kind} ${metadata.name}`;
   if (home !== undefined && (!kind.namespaced || namespace !== home))
-    throw new ConfigurationError(`${child} is not in the namespace ${home}, so ${owner.kind} ${owner.metadata.name} cannot own it.`);
+    throw new ConfigurationError(
+      `${child} is not in the namespace ${home}, so ${owner.kind} ${owner.metadata.name} cannot own it.`,
+    );
   if (kind.namespaced && namespace === undefined)
-    throw new ConfigurationError(`${child} needs metadata.namespace, because its owner ${owner.kind} is cluster-scoped.`);
+    throw new ConfigurationError(
+      `${child} needs metadata.namespace, because its owner ${owner.kind} is cluster-scoped.`,
+    );
   return {
     ...draft,
     apiVersion: kind.apiVersion,
     kind: kind.kind,
-    metadata: { ...metadata, ...(kind.namespaced ? { namespace } : {}), ownerReferences: [controllerReference(owner)] },
+    metadata: {
+      ...metadata,
+      ...(kind.namespaced ? { namespace } : {}),
+      ownerReferences: [controllerReference(owner)],
+    },
   } as unknown as C;
 }
 
@@ -131,22 +156,44 @@ function complete<C extends KubeObject>(kind: Kind<C>, draft: Draft<C>, owner: S
  * The cache may show that a child is gone before it shows why: the owner was deleted, or its new spec has no such child. A Job would then
  * run once more.
  */
-async function checkCurrent(owner: Stored<KubeObject>, { kind, live, signal }: ChildrenOptions): Promise<void> {
-  const { uid, generation, deletionTimestamp } = (await live.get(kind, keyOf(owner)))?.metadata ?? {};
+async function checkCurrent(
+  owner: Stored<KubeObject>,
+  { kind, live, signal }: ChildrenOptions,
+): Promise<void> {
+  const { uid, generation, deletionTimestamp } =
+    (await live.get(kind, keyOf(owner)))?.metadata ?? {};
   const { metadata } = owner;
-  if (uid !== metadata.uid || generation !== metadata.generation || deletionTimestamp !== metadata.deletionTimestamp)
-    throw new KubeError("conflict", `${owner.kind} ${metadata.name} was changed or deleted; the cache has yet to show that.`);
+  if (
+    uid !== metadata.uid ||
+    generation !== metadata.generation ||
+    deletionTimestamp !== metadata.deletionTimestamp
+  )
+    throw new KubeError(
+      "conflict",
+      `${owner.kind} ${metadata.name} was changed or deleted; the cache has yet to show that.`,
+    );
   signal.throwIfAborted();
 }
 
 /** An object without a controller counts as a child only if this operator has written it. */
-function checkOwner(child: Stored<KubeObject>, owner: Stored<KubeObject>, fieldManager: string): void {
+function checkOwner(
+  child: Stored<KubeObject>,
+  owner: Stored<KubeObject>,
+  fieldManager: string,
+): void {
   const controller = controllerOf(child);
-  const isWritten = child.metadata.managedFields?.some(({ manager }) => manager === fieldManager) === true;
+  const isWritten =
+    child.metadata.managedFields?.some(({ manager }) => manager === fieldManager) === true;
   if (controller === undefined ? isWritten : controller.uid === owner.metadata.uid) return;
   const what = `${child.kind} ${child.metadata.name}`;
   if (controller?.kind === owner.kind && controller.name === owner.metadata.name)
-    throw new KubeError("conflict", `${what} belongs to a deleted ${owner.kind} of the same name; Kubernetes has yet to delete it.`);
-  const whose = controller === undefined ? "was not created by this operator" : `belongs to ${controller.kind} ${controller.name}`;
+    throw new KubeError(
+      "conflict",
+      `${what} belongs to a deleted ${owner.kind} of the same name; Kubernetes has yet to delete it.`,
+    );
+  const whose =
+    controller === undefined
+      ? "was not created by this operator"
+      : `belongs to ${controller.kind} ${controller.name}`;
   throw new ConfigurationError(`${what} ${whose}; delete it, or use another name.`);
 }

@@ -24,14 +24,21 @@ export type ConditionUpdate = Omit<Condition, "lastTransitionTime">;
  * const update: ConditionUpdate = { type: "Ready", status: "True", reason: "Written", message: "The ConfigMap is written." };
  * const conditions = setCondition(widget.status?.conditions ?? [], update, clock.now());
  */
-export function setCondition<C extends Condition>(conditions: C[], update: ConditionUpdate, now: number): C[] {
+export function setCondition<C extends Condition>(
+  conditions: C[],
+  update: ConditionUpdate,
+  now: number,
+): C[] {
   const old = conditions.find((condition) => condition.type === update.type);
-  if (old !== undefined && old.lastTransitionTime !== undefined && saysTheSame(old, update)) return conditions;
+  if (old !== undefined && old.lastTransitionTime !== undefined && saysTheSame(old, update))
+    return conditions;
   const keepsTime = old?.lastTransitionTime !== undefined && old.status === update.status;
   const lastTransitionTime = keepsTime ? old.lastTransitionTime : rfc3339Seconds(now);
   // Every C is a Condition with optional additional fields, which stay unchanged.
   const next = { ...old, ...update, lastTransitionTime } as unknown as C;
-  return old === undefined ? [...conditions, next] : conditions.map((condition) => (condition === old ? next : condition));
+  return old === undefined
+    ? [...conditions, next]
+    : conditions.map((condition) => (condition === old ? next : condition));
 }
 
 /** The fields of an object that have its conditions. */
@@ -45,12 +52,14 @@ export interface WithConditions<C> {
  *
  * @example const why = currentCondition(widget, "Ready")?.message ?? "The Widget has not been reconciled yet.";
  */
-export function currentCondition<C extends { type: string; observedGeneration?: number | undefined }>(
-  object: WithConditions<C> | undefined,
-  type: string,
-): C | undefined {
+export function currentCondition<
+  C extends { type: string; observedGeneration?: number | undefined },
+>(object: WithConditions<C> | undefined, type: string): C | undefined {
   const found = object?.status?.conditions?.find((condition) => condition.type === type);
-  return found?.observedGeneration === undefined || found.observedGeneration === object?.metadata.generation ? found : undefined;
+  return found?.observedGeneration === undefined ||
+    found.observedGeneration === object?.metadata.generation
+    ? found
+    : undefined;
 }
 
 /**
@@ -59,7 +68,9 @@ export function currentCondition<C extends { type: string; observedGeneration?: 
  * @example if (isConditionTrue(await kube.get(Job, { namespace: "default", name: "backup" }), "Complete")) log.info("Done");
  */
 export function isConditionTrue(
-  object: WithConditions<{ type: string; status: string; observedGeneration?: number | undefined }> | undefined,
+  object:
+    | WithConditions<{ type: string; status: string; observedGeneration?: number | undefined }>
+    | undefined,
   type: string,
 ): boolean {
   return currentCondition(object, type)?.status === "True";

@@ -40,8 +40,15 @@ export function withoutFinalizer(object: KubeObject, finalizer: string): MergePa
  *
  * @example const held = await addFinalizer(kube, Widget, widget, "example.org/cleanup");
  */
-export async function addFinalizer<T extends KubeObject>(kube: Patcher, kind: Kind<T>, object: T, finalizer: string): Promise<T> {
-  return hasFinalizer(object, finalizer) ? object : kube.mergePatch(kind, keyOf(object), withFinalizer(object, finalizer));
+export async function addFinalizer<T extends KubeObject>(
+  kube: Patcher,
+  kind: Kind<T>,
+  object: T,
+  finalizer: string,
+): Promise<T> {
+  return hasFinalizer(object, finalizer)
+    ? object
+    : kube.mergePatch(kind, keyOf(object), withFinalizer(object, finalizer));
 }
 
 /**
@@ -49,7 +56,12 @@ export async function addFinalizer<T extends KubeObject>(kube: Patcher, kind: Ki
  *
  * @example await removeFinalizer(kube, Widget, widget, "example.org/cleanup");
  */
-export async function removeFinalizer(kube: Patcher, kind: Kind, object: KubeObject, finalizer: string): Promise<boolean> {
+export async function removeFinalizer(
+  kube: Patcher,
+  kind: Kind,
+  object: KubeObject,
+  finalizer: string,
+): Promise<boolean> {
   try {
     await kube.mergePatch(kind, keyOf(object), withoutFinalizer(object, finalizer));
     return true;
@@ -61,6 +73,9 @@ export async function removeFinalizer(kube: Patcher, kind: Kind, object: KubeObj
 
 type Patcher = Pick<Kube, "mergePatch">;
 
-function patchOf({ metadata: { uid, resourceVersion } }: KubeObject, finalizers: readonly string[]): MergePatch {
+function patchOf(
+  { metadata: { uid, resourceVersion } }: KubeObject,
+  finalizers: readonly string[],
+): MergePatch {
   return { metadata: { uid, resourceVersion, finalizers } };
 }

@@ -6,7 +6,11 @@ import type { Stored } from "../../kube/stored.ts";
  *
  * @example const metadata = { name: "web", ownerReferences: [controllerReference(widget)] };
  */
-export function controllerReference({ apiVersion, kind, metadata: { name, uid } }: Stored<KubeObject>): OwnerReference {
+export function controllerReference({
+  apiVersion,
+  kind,
+  metadata: { name, uid },
+}: Stored<KubeObject>): OwnerReference {
   return { apiVersion, kind, name, uid, controller: true, blockOwnerDeletion: true };
 }
 

@@ -35,9 +35,15 @@ export type StatusInput<T> = T extends { status?: infer S }
 /** The tools of one pass over one object. They can be destructured. */
 export interface Pass<T extends KubeObject = KubeObject> extends Children {
   /** Reads an object in the namespace of the pass. Kinds that a controller declares come from the cache. */
-  readonly get: <O extends KubeObject>(kind: Kind<O>, name: string) => Promise<Stored<O> | undefined>;
+  readonly get: <O extends KubeObject>(
+    kind: Kind<O>,
+    name: string,
+  ) => Promise<Stored<O> | undefined>;
   /** Lists objects in no particular order; in the namespace of the pass, unless the selection names another. */
-  readonly list: <O extends KubeObject>(kind: Kind<O>, selection?: ListSelection) => Promise<Stored<O>[]>;
+  readonly list: <O extends KubeObject>(
+    kind: Kind<O>,
+    selection?: ListSelection,
+  ) => Promise<Stored<O>[]>;
   /** Sets fields of the status. The status is written once, when the pass ends or fails, and only if it has changed. */
   readonly setStatus: (fields: StatusInput<T>) => void;
   /** Sets a condition, in the same write. */
@@ -61,7 +67,10 @@ export interface Pass<T extends KubeObject = KubeObject> extends Children {
  * must not be changed. An error causes a retry with increasing delays, except a `TerminalError`.
  */
 // biome-ignore lint/suspicious/noConfusingVoidType: most reconcilers have no return statement
-export type ReconcileFunction<T extends KubeObject> = (object: Stored<T>, pass: Pass<T>) => Promise<Result | void> | Result | void;
+export type ReconcileFunction<T extends KubeObject> = (
+  object: Stored<T>,
+  pass: Pass<T>,
+) => Promise<Result | void> | Result | void;
 
 /** What all passes of a manager share. */
 export interface PassDependencies {
@@ -80,7 +89,9 @@ export interface PassDefinition<T extends KubeObject> {
   /** The statuses that are being written, by UID: the watch may report one before the API server has answered. */
   readonly writing: Map<string, object>;
   readonly reconcile: ReconcileFunction<T>;
-  readonly finalizer?: { readonly name: string; readonly cleanUp: ReconcileFunction<T> } | undefined;
+  readonly finalizer?:
+    | { readonly name: string; readonly cleanUp: ReconcileFunction<T> }
+    | undefined;
 }
 
 type Status = { conditions?: Condition[] } & Record<string, unknown>;
@@ -93,34 +104,45 @@ const failureReasons: ReadonlySet<string | undefined> = new Set(["InvalidSpec", 
  *
  * @example const reconciler = (deps: PassDependencies) => createObjectReconciler({ kind: Widget, owns: [], writing: new Map(), reconcile: () => {} }, deps);
  */
-export function createObjectReconciler<T extends KubeObject>(definition: PassDefinition<T>, deps: PassDependencies): Reconciler {
+export function createObjectReconciler<T extends KubeObject>(
+  definition: PassDefinition<T>,
+  deps: PassDependencies,
+): Reconciler {
   const { kind, finalizer } = definition;
   const { kube } = deps;
   return {
     reconcile: async (request, signal) => {
       const object = await kube.get(kind, kind.namespaced ? request : { name: request.name });
       if (object === undefined) return {};
-      const run = (current: Stored<T>, fn: ReconcileFunction<T>) => runPass(current, fn, definition, { ...deps, signal });
+      const run = (current: Stored<T>, fn: ReconcileFunction<T>) =>
+        runPass(current, fn, definition, { ...deps, signal });
       if (object.metadata.deletionTimestamp === undefined) {
-        const current = finalizer === undefined ? object : await addFinalizer(kube, kind as Kind<Stored<T>>, object, finalizer.name);
+        const current =
+          finalizer === undefined
+            ? object
+            : await addFinalizer(kube, kind as Kind<Stored<T>>, object, finalizer.name);
         return run(current, (stored, pass) => definition.reconcile(parsed(kind, stored), pass));
       }
       if (finalizer === undefined || !hasFinalizer(object, finalizer.name)) return {};
       // the spec is not checked: an invalid one must not block the deletion
       const result = await run(object, finalizer.cleanUp);
       // no delay would mean no further pass
-      if (result.requeueAfterMs !== undefined) return result.requeueAfterMs > 0 ? result : { requeueAfterMs: 1_000 };
+      if (result.requeueAfterMs !== undefined)
+        return result.requeueAfterMs > 0 ? result : { requeueAfterMs: 1_000 };
       signal.throwIfAborted();
       // the status may have been written since
       const now = await kube.get(kind, keyOf(object));
-      if (now?.metadata.uid === object.metadata.uid) await removeFinalizer(kube, kind, now, finalizer.name);
+      if (now?.metadata.uid === object.metadata.uid)
+        await removeFinalizer(kube, kind, now, finalizer.name);
       return {};
     },
   };
 }
 
 function parsed<T extends KubeObject>(kind: Kind<T>, object: Stored<T>): Stored<T> {
-  return isResource(kind) ? { ...object, spec: kind.parse((object as { spec?: unknown }).spec) } : object;
+  return isResource(kind)
+    ? { ...object, spec: kind.parse((object as { spec?: unknown }).spec) }
+    : object;
 }
 
 async function runPass<T extends KubeObject>(
@@ -139,8 +161,11 @@ async function runPass<T extends KubeObject>(
   const pass: Pass<T> = {
     ...childrenOf(object, { ...deps, kind, owns, log }),
     get: async (of, named) => {
-      if (!of.namespaced || namespace !== undefined) return kube.get(of, { ...within(of), name: named });
-      throw new ConfigurationError(`${kind.kind} is cluster-scoped; read the ${of.kind} with kube.get and its namespace.`);
+      if (!of.namespaced || namespace !== undefined)
+        return kube.get(of, { ...within(of), name: named });
+      throw new ConfigurationError(
+        `${kind.kind} is cluster-scoped; read the ${of.kind} with kube.get and its namespace.`,
+      );
     },
     list: (of, selection) => kube.list(of, { ...within(of), ...selection }),
     setStatus: (fields) => {
@@ -148,7 +173,12 @@ async function runPass<T extends KubeObject>(
     },
     setCondition: ({ status: value, message, ...condition }) => {
       const word = typeof value === "string" ? value : value ? "True" : "False";
-      updates.set(condition.type, { ...condition, message, status: word, observedGeneration: generation });
+      updates.set(condition.type, {
+        ...condition,
+        message,
+        status: word,
+        observedGeneration: generation,
+      });
     },
     record: (note) => events.record(object, note),
     kube,
@@ -168,14 +198,25 @@ async function runPass<T extends KubeObject>(
     result = (await fn(object, pass)) ?? {};
   } catch (error) {
     // without a report, an object whose passes all reach the time limit would keep an outdated status
-    const failure = isOutOfTime(signal) ? failureOf(signal.reason) : signal.aborted ? undefined : failureOf(error);
+    const failure = isOutOfTime(signal)
+      ? failureOf(signal.reason)
+      : signal.aborted
+        ? undefined
+        : failureOf(error);
     if (failure !== undefined) pass.record({ type: "Warning", ...failure });
-    if (failure !== undefined && isResource(kind)) pass.setCondition({ type: "Ready", status: false, ...failure });
+    if (failure !== undefined && isResource(kind))
+      pass.setCondition({ type: "Ready", status: false, ...failure });
     // the first error decides about the retry, unless it asks for none
-    await write().catch((cause: unknown) => (error instanceof TerminalError ? Promise.reject(cause as Error) : undefined));
+    await write().catch((cause: unknown) =>
+      error instanceof TerminalError ? Promise.reject(cause as Error) : undefined,
+    );
     throw error;
   }
-  if (isResource(kind)) status = { ...(updates.has("Ready") ? status : withoutFailure(status)), observedGeneration: generation };
+  if (isResource(kind))
+    status = {
+      ...(updates.has("Ready") ? status : withoutFailure(status)),
+      observedGeneration: generation,
+    };
   await write();
   return result;
 }
@@ -189,9 +230,16 @@ function withConditions(status: Status, updates: Iterable<ConditionUpdate>, now:
 
 /** What users read about an error; undefined for one that a retry mends. */
 function failureOf(error: unknown): { reason: string; message: string } | undefined {
-  if (isKubeError(error) && (error.transient || isKubeError(error, "conflict", "alreadyExists", "aborted"))) return undefined;
+  if (
+    isKubeError(error) &&
+    (error.transient || isKubeError(error, "conflict", "alreadyExists", "aborted"))
+  )
+    return undefined;
   // a TerminalError is written for users as it is
-  const [reason, message] = error instanceof TerminalError ? [error.reason, error.message] : ["ReconcileFailed", withCauses(error)];
+  const [reason, message] =
+    error instanceof TerminalError
+      ? [error.reason, error.message]
+      : ["ReconcileFailed", withCauses(error)];
   return { reason, message: redactText(message).slice(0, 1_024) };
 }
 
@@ -199,16 +247,23 @@ function failureOf(error: unknown): { reason: string; message: string } | undefi
 function withCauses(error: unknown): string {
   const chain = new Set<Error>();
   // Node reports a host with several addresses as an AggregateError without a message
-  const causeOf = (each: Error): unknown => each.cause ?? (each as Partial<AggregateError>).errors?.[0];
+  const causeOf = (each: Error): unknown =>
+    each.cause ?? (each as Partial<AggregateError>).errors?.[0];
   for (let each = error; isError(each) && !chain.has(each); each = causeOf(each)) chain.add(each);
   if (chain.size === 0) return String(error);
-  return [...chain].reduce((text, { message }) => (text.includes(message) ? text : [text, message].filter(Boolean).join(": ")), "");
+  return [...chain].reduce(
+    (text, { message }) =>
+      text.includes(message) ? text : [text, message].filter(Boolean).join(": "),
+    "",
+  );
 }
 
 /** Under a test runner, Node's own errors come from another realm. */
 const isError = (value: unknown): value is Error => value instanceof Error || isNativeError(value);
 
 function withoutFailure(status: Status): Status {
-  const conditions = status.conditions?.filter(({ type, reason }) => type !== "Ready" || !failureReasons.has(reason));
+  const conditions = status.conditions?.filter(
+    ({ type, reason }) => type !== "Ready" || !failureReasons.has(reason),
+  );
   return conditions === undefined ? status : { ...status, conditions };
 }

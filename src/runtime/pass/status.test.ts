@@ -29,16 +29,31 @@ describe("the status of an object that a pass has read", () => {
 
   test("does not overwrite a newer one by another operator", async () => {
     const { live, seen, deps } = await begin();
-    await live.mergePatch(Widget, key, { status: { phase: "Progressing" } }, { subresource: "status" });
-    await expect(patchStatus(deps, Widget, seen, { phase: "Ready" })).rejects.toMatchObject({ code: "conflict" });
+    await live.mergePatch(
+      Widget,
+      key,
+      { status: { phase: "Progressing" } },
+      { subresource: "status" },
+    );
+    await expect(patchStatus(deps, Widget, seen, { phase: "Ready" })).rejects.toMatchObject({
+      code: "conflict",
+    });
     expect((await live.get(Widget, key))?.status).toEqual({ phase: "Progressing" });
   });
 
   test("keeps fields that another client has added and the cache contains", async () => {
     const { live, seen } = await begin();
-    await live.mergePatch(Widget, key, { status: { observedGeneration: 1 } }, { subresource: "status" });
+    await live.mergePatch(
+      Widget,
+      key,
+      { status: { observedGeneration: 1 } },
+      { subresource: "status" },
+    );
     expect(await patchStatus({ kube: live, live }, Widget, seen, { phase: "Ready" })).toBe(true);
-    expect((await live.get(Widget, key))?.status).toEqual({ observedGeneration: 1, phase: "Ready" });
+    expect((await live.get(Widget, key))?.status).toEqual({
+      observedGeneration: 1,
+      phase: "Ready",
+    });
   });
 
   test("is not written if the object was deleted", async () => {

@@ -13,7 +13,10 @@ import { keyOf } from "../../kube/stored.ts";
  * @example await patchStatus({ kube: cache, live: kube }, Widget, widget, { ...widget.status, url: "https://example.org" });
  */
 export async function patchStatus<T extends KubeObject & { status?: object | undefined }>(
-  clients: { readonly kube: Pick<Kube, "get" | "mergePatch">; readonly live: Pick<KubeReader, "get"> },
+  clients: {
+    readonly kube: Pick<Kube, "get" | "mergePatch">;
+    readonly live: Pick<KubeReader, "get">;
+  },
   kind: Kind<T>,
   object: T,
   wanted: object,
@@ -25,15 +28,27 @@ export async function patchStatus<T extends KubeObject & { status?: object | und
   if (now === undefined || now.metadata.uid !== uid) return false;
   const { resourceVersion } = now.metadata;
   // fields that another client has added to the status meanwhile stay
-  const theirs = Object.entries(now.status ?? {}).filter(([field]) => !(field in (object.status ?? {})));
-  const status = mergePatchTo({ ...now.status }, { ...Object.fromEntries(theirs), ...wanted }) ?? {};
+  const theirs = Object.entries(now.status ?? {}).filter(
+    ([field]) => !(field in (object.status ?? {})),
+  );
+  const status =
+    mergePatchTo({ ...now.status }, { ...Object.fromEntries(theirs), ...wanted }) ?? {};
   try {
-    await clients.kube.mergePatch(kind, key, { metadata: { uid, resourceVersion }, status }, { subresource: "status" });
+    await clients.kube.mergePatch(
+      kind,
+      key,
+      { metadata: { uid, resourceVersion }, status },
+      { subresource: "status" },
+    );
     return true;
   } catch (error) {
     if (isKubeError(error, "notFound")) return false;
     // the resourceVersion belongs to a deleted object, and another one has its name now
-    if (isKubeError(error, "conflict", "invalid") && (await clients.live.get(kind, key))?.metadata.uid !== uid) return false;
+    if (
+      isKubeError(error, "conflict", "invalid") &&
+      (await clients.live.get(kind, key))?.metadata.uid !== uid
+    )
+      return false;
     throw error;
   }
 }

@@ -13,13 +13,22 @@ export interface PrinterColumn {
 export interface CrdParts<S extends Structural = Structural> {
   /** `example.org/v1` */
   readonly apiVersion: string;
-  readonly names: { readonly kind: string; readonly listKind?: string; readonly plural: string; readonly categories?: string[] };
+  readonly names: {
+    readonly kind: string;
+    readonly listKind?: string;
+    readonly plural: string;
+    readonly categories?: string[];
+  };
   readonly shortNames: readonly string[] | undefined;
   readonly scope: "Namespaced" | "Cluster";
   readonly columns: readonly PrinterColumn[];
   /** For `kubectl scale` and autoscalers. */
   readonly scale?:
-    | { readonly specReplicasPath: string; readonly statusReplicasPath: string; readonly labelSelectorPath: string }
+    | {
+        readonly specReplicasPath: string;
+        readonly statusReplicasPath: string;
+        readonly labelSelectorPath: string;
+      }
     | undefined;
   /** Of the whole object. */
   readonly schema: S;
@@ -30,7 +39,15 @@ export interface CrdParts<S extends Structural = Structural> {
  *
  * @example const crd = buildCrd({ apiVersion: "example.org/v1", names: { kind: "Widget", plural: "widgets" }, shortNames: [], scope: "Cluster", columns: [], schema: { type: "object" } });
  */
-export function buildCrd<S extends Structural>({ apiVersion, names, shortNames, scope, columns, scale, schema }: CrdParts<S>) {
+export function buildCrd<S extends Structural>({
+  apiVersion,
+  names,
+  shortNames,
+  scope,
+  columns,
+  scale,
+  schema,
+}: CrdParts<S>) {
   const [group = "", version = ""] = apiVersion.split("/");
   return {
     apiVersion: "apiextensions.k8s.io/v1",
@@ -38,7 +55,11 @@ export function buildCrd<S extends Structural>({ apiVersion, names, shortNames, 
     metadata: { name: `${names.plural}.${group}` },
     spec: {
       group,
-      names: { ...names, singular: names.kind.toLowerCase(), ...(shortNames && shortNames.length > 0 && { shortNames: [...shortNames] }) },
+      names: {
+        ...names,
+        singular: names.kind.toLowerCase(),
+        ...(shortNames && shortNames.length > 0 && { shortNames: [...shortNames] }),
+      },
       scope,
       versions: [
         {

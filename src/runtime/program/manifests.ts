@@ -25,7 +25,9 @@ type Description = Pick<ControllerManager, "crds" | "rules" | "kinds">;
 
 function managerWithoutCluster(name: string): ControllerManager {
   const kube = forwardTo(() => {
-    throw new Error(`The setup of ${name} uses the cluster; move that to a reconciler or to manager.add.`);
+    throw new Error(
+      `The setup of ${name} uses the cluster; move that to a reconciler or to manager.add.`,
+    );
   });
   return createManager({ name, kube });
 }
@@ -41,7 +43,9 @@ export function describeOperator({ name, setup }: Operator): Description {
   const result = setup(manager);
   // an `async` setup that awaits nothing has already ended; only `inspect` shows that without waiting
   if (!(isPromise(result) && inspect(result).includes("<pending>"))) return manager;
-  throw new ConfigurationError(`The setup of ${name} is async; use the commands crds and manifests, or await before defineOperator.`);
+  throw new ConfigurationError(
+    `The setup of ${name} is async; use the commands crds and manifests, or await before defineOperator.`,
+  );
 }
 
 /**
@@ -62,7 +66,11 @@ export async function awaitDescription({ name, setup }: Operator): Promise<Descr
  * @param described What the operator declares, if its setup has already run.
  * @example const objects = manifestsOf(operator, { image: "registry.example.org/widgets:1.0" });
  */
-export function manifestsOf(operator: Operator, options: ManifestOptions, described = describeOperator(operator)): KubeObject[] {
+export function manifestsOf(
+  operator: Operator,
+  options: ManifestOptions,
+  described = describeOperator(operator),
+): KubeObject[] {
   const { name } = operator;
   const { namespace = `${name}-system`, watchNamespace } = options;
   const labels = { "app.kubernetes.io/name": name };
@@ -71,29 +79,58 @@ export function manifestsOf(operator: Operator, options: ManifestOptions, descri
   const apiVersion = `${apiGroup}/v1`;
   const subjects = [{ kind: "ServiceAccount", name, namespace }];
   const grant = (kind: "Role" | "ClusterRole", role: ObjectMeta, rules: readonly PolicyRule[]) => {
-    const binding = { apiVersion, kind: `${kind}Binding`, metadata: role, subjects, roleRef: { apiGroup, kind, name: role.name } };
+    const binding = {
+      apiVersion,
+      kind: `${kind}Binding`,
+      metadata: role,
+      subjects,
+      roleRef: { apiGroup, kind, name: role.name },
+    };
     return rules.length === 0 ? [] : [{ apiVersion, kind, metadata: role, rules }, binding];
   };
   // Kubernetes has ClusterRoles with plain names, such as `view`
   const wide = { name: `${name}-operator`, labels };
   const objects = [
     { apiVersion: "v1", kind: "ServiceAccount", metadata },
-    ...grant("ClusterRole", wide, described.rules(watchNamespace === undefined ? undefined : "Cluster")),
-    ...(watchNamespace === undefined ? [] : grant("Role", { ...wide, namespace: watchNamespace }, described.rules("Namespaced"))),
-    ...grant("Role", metadata, [{ apiGroups: ["coordination.k8s.io"], resources: ["leases"], verbs: ["get", "create", "update"] }]),
+    ...grant(
+      "ClusterRole",
+      wide,
+      described.rules(watchNamespace === undefined ? undefined : "Cluster"),
+    ),
+    ...(watchNamespace === undefined
+      ? []
+      : grant("Role", { ...wide, namespace: watchNamespace }, described.rules("Namespaced"))),
+    ...grant("Role", metadata, [
+      {
+        apiGroups: ["coordination.k8s.io"],
+        resources: ["leases"],
+        verbs: ["get", "create", "update"],
+      },
+    ]),
   ];
   // `kubectl delete -f` must not delete a namespace that others use
-  const own = options.namespace === undefined ? [{ apiVersion: "v1", kind: "Namespace", metadata: { name: namespace } }] : [];
+  const own =
+    options.namespace === undefined
+      ? [{ apiVersion: "v1", kind: "Namespace", metadata: { name: namespace } }]
+      : [];
   return [...described.crds(), ...own, ...objects, deploymentOf(metadata, options)];
 }
 
-function deploymentOf(metadata: { name: string; namespace: string; labels: Record<string, string> }, options: ManifestOptions): Deployment {
+function deploymentOf(
+  metadata: { name: string; namespace: string; labels: Record<string, string> },
+  options: ManifestOptions,
+): Deployment {
   const { name, namespace, labels } = metadata;
   const { image, watchNamespace, port, verbose } = options;
-  const flag = (key: string, value: string | number | undefined) => (value === undefined ? [] : [key, String(value)]);
+  const flag = (key: string, value: string | number | undefined) =>
+    value === undefined ? [] : [key, String(value)];
   const served = {
     ports: [{ name: "http", containerPort: port ?? 8080 }],
-    livenessProbe: { httpGet: { path: "/healthz", port: "http" }, timeoutSeconds: 5, failureThreshold: 6 },
+    livenessProbe: {
+      httpGet: { path: "/healthz", port: "http" },
+      timeoutSeconds: 5,
+      failureThreshold: 6,
+    },
     readinessProbe: { httpGet: { path: "/readyz", port: "http" }, timeoutSeconds: 5 },
   };
   const container = {
@@ -109,16 +146,27 @@ function deploymentOf(metadata: { name: string; namespace: string; labels: Recor
     ],
     ...(port === 0 ? {} : served),
     resources: { requests: { cpu: "10m", memory: "128Mi" } },
-    securityContext: { allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: { drop: ["ALL"] } },
+    securityContext: {
+      allowPrivilegeEscalation: false,
+      readOnlyRootFilesystem: true,
+      capabilities: { drop: ["ALL"] },
+    },
   };
-  const securityContext = { runAsNonRoot: true, runAsUser: 1000, seccompProfile: { type: "RuntimeDefault" } };
+  const securityContext = {
+    runAsNonRoot: true,
+    runAsUser: 1000,
+    seccompProfile: { type: "RuntimeDefault" },
+  };
   return {
     apiVersion: "apps/v1",
     kind: "Deployment",
     metadata,
     spec: {
       selector: { matchLabels: labels },
-      template: { metadata: { labels }, spec: { serviceAccountName: name, securityContext, containers: [container] } },
+      template: {
+        metadata: { labels },
+        spec: { serviceAccountName: name, securityContext, containers: [container] },
+      },
     },
   };
 }

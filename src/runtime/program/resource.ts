@@ -20,7 +20,9 @@ type ToJsonSchema = (options: {
   readonly libraryOptions?: Record<string, unknown>;
 }) => Record<string, unknown>;
 
-type Validated<Output> = { readonly value: Output; readonly issues?: undefined } | { readonly issues: readonly Issue[] };
+type Validated<Output> =
+  | { readonly value: Output; readonly issues?: undefined }
+  | { readonly issues: readonly Issue[] };
 
 interface Issue {
   readonly message: string;
@@ -59,7 +61,8 @@ export interface CustomObject<Spec, Status = unknown> extends KubeObject {
 }
 
 /** A kind with its schema. It is accepted wherever a `Kind` is. */
-export interface Resource<T extends CustomObject<unknown> = CustomObject<unknown>, Input = never> extends Kind<T> {
+export interface Resource<T extends CustomObject<unknown> = CustomObject<unknown>, Input = never>
+  extends Kind<T> {
   /** Its CustomResourceDefinition. @throws ConfigurationError if Kubernetes cannot describe a field */
   crd(): CustomResourceDefinition;
   /** Checks a spec, and fills in its defaults. @throws TerminalError that names each invalid field */
@@ -89,12 +92,19 @@ export function defineResource<Input, Spec, Status = unknown>(
   options: ResourceOptions<Input, Spec, Status>,
 ): Resource<CustomObject<Spec, Status>, Input> {
   const { group, version = "v1", kind, plural = pluralOf(kind), scope = "Namespaced" } = options;
-  check("group", group, /^[a-z0-9][a-z0-9-]*(\.[a-z0-9][a-z0-9-]*)+$/, "a domain in lower case, such as example.org");
+  check(
+    "group",
+    group,
+    /^[a-z0-9][a-z0-9-]*(\.[a-z0-9][a-z0-9-]*)+$/,
+    "a domain in lower case, such as example.org",
+  );
   check("version", version, /^[a-z][a-z0-9]*$/, "a name such as v1 or v1alpha1");
   check("kind", kind, /^[A-Z][A-Za-z0-9]*$/, "UpperCamelCase, such as MailQueue");
   check("plural", plural, /^[a-z][a-z0-9-]*$/, "lower case, such as widgets");
   if ((options.spec as Partial<Schema> | undefined)?.["~standard"]?.jsonSchema === undefined)
-    throw new ConfigurationError(`The spec of ${kind} has no JSON Schema; use z.object(…) of zod 4.2 or later, not of zod/mini.`);
+    throw new ConfigurationError(
+      `The spec of ${kind} has no JSON Schema; use z.object(…) of zod 4.2 or later, not of zod/mini.`,
+    );
   const apiVersion = `${group}/${version}`;
   const namespaced = scope === "Namespaced";
   const parse = (spec: unknown): Spec => {
@@ -129,7 +139,10 @@ export function isResource(kind: Kind): kind is Resource {
 }
 
 function check(field: string, value: string, pattern: RegExp, wanted: string): void {
-  if (!pattern.test(value)) throw new ConfigurationError(`The ${field} of a resource is ${JSON.stringify(value)}; use ${wanted}.`);
+  if (!pattern.test(value))
+    throw new ConfigurationError(
+      `The ${field} of a resource is ${JSON.stringify(value)}; use ${wanted}.`,
+    );
 }
 
 function pluralOf(kind: string): string {
@@ -140,7 +153,10 @@ function pluralOf(kind: string): string {
 
 function validate<Output>(schema: Schema<unknown, Output>, value: unknown): Validated<Output> {
   const result = schema["~standard"].validate(value);
-  if ("then" in result) throw new ConfigurationError("The schema of a spec has an asynchronous check; make it in the reconciler.");
+  if ("then" in result)
+    throw new ConfigurationError(
+      "The schema of a spec has an asynchronous check; make it in the reconciler.",
+    );
   return result;
 }
 
@@ -167,8 +183,18 @@ function crdOf(
       kind: { type: "string" },
       metadata: { type: "object" },
       // the API server fills in defaults only inside objects that exist
-      spec: mayBeAbsent && validate(options.spec, {}).issues === undefined ? { ...spec, default: {} } : spec,
-      status: { type: "object", properties: { ...fields, observedGeneration: { type: "integer" }, conditions: conditionsSchema() } },
+      spec:
+        mayBeAbsent && validate(options.spec, {}).issues === undefined
+          ? { ...spec, default: {} }
+          : spec,
+      status: {
+        type: "object",
+        properties: {
+          ...fields,
+          observedGeneration: { type: "integer" },
+          conditions: conditionsSchema(),
+        },
+      },
     },
   };
   const columns: PrinterColumn[] = [
@@ -178,32 +204,57 @@ function crdOf(
     { name: "Message", type: "string", jsonPath: `${ready}.message` },
   ];
   const crd = buildCrd({ ...parts, shortNames, columns, schema });
-  return annotations === undefined ? crd : { ...crd, metadata: { ...crd.metadata, annotations: { ...annotations } } };
+  return annotations === undefined
+    ? crd
+    : { ...crd, metadata: { ...crd.metadata, annotations: { ...annotations } } };
 }
 
 function structuralOf(schema: Schema, path: string): Structural {
   const { input, output } = schema["~standard"].jsonSchema;
-  const options = { target: "openapi-3.0", libraryOptions: { override: withoutStricterChecks } } as const;
+  const options = {
+    target: "openapi-3.0",
+    libraryOptions: { override: withoutStricterChecks },
+  } as const;
   try {
     // fails for a transform, whose result would be stored
     output(options);
   } catch (error) {
-    throw new ConfigurationError(`${path} cannot be described in a CRD: ${(error as Error).message}.`, { cause: error });
+    throw new ConfigurationError(
+      `${path} cannot be described in a CRD: ${(error as Error).message}.`,
+      { cause: error },
+    );
   }
   return withoutNullableEnums(toStructural(input(options), path));
 }
 
 /** Leaves out the checks by which the API server would reject values that zod accepts. */
-function withoutStricterChecks({ zodSchema, jsonSchema }: { zodSchema: ZodString; jsonSchema: Structural }): void {
+function withoutStricterChecks({
+  zodSchema,
+  jsonSchema,
+}: {
+  zodSchema: ZodString;
+  jsonSchema: Structural;
+}): void {
   // the API server's format has no place for `web-1`
   if (zodSchema["_zod"]?.def?.format === "hostname") delete jsonSchema["format"];
   // zod drops the flags of a pattern, so the API server would reject `WEB` for `/^web$/i`
-  if (zodSchema["_zod"]?.def?.checks?.some((each) => /[^dgy]/.test(each["_zod"]?.def?.pattern?.flags ?? ""))) delete jsonSchema["pattern"];
+  if (
+    zodSchema["_zod"]?.def?.checks?.some((each) =>
+      /[^dgy]/.test(each["_zod"]?.def?.pattern?.flags ?? ""),
+    )
+  )
+    delete jsonSchema["pattern"];
 }
 
 /** The part of zod's definition of a string that has its format and its patterns. */
 interface ZodString {
-  readonly _zod?: { readonly def?: { readonly format?: string; readonly pattern?: RegExp; readonly checks?: readonly ZodString[] } };
+  readonly _zod?: {
+    readonly def?: {
+      readonly format?: string;
+      readonly pattern?: RegExp;
+      readonly checks?: readonly ZodString[];
+    };
+  };
 }
 
 function conditionsSchema(): Structural {

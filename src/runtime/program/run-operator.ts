@@ -13,7 +13,11 @@ import type { Kube } from "../../kube/kube.ts";
 import { isKubeError } from "../../kube/kube-error.ts";
 import { groupOf, type Kind } from "../../kube/object.ts";
 import { createWinstonLogger } from "../logging/logging.ts";
-import { type ControllerManager, createManager, metricsPrefixOf } from "../manager/controller-manager.ts";
+import {
+  type ControllerManager,
+  createManager,
+  metricsPrefixOf,
+} from "../manager/controller-manager.ts";
 import { createRuntimeMetrics } from "../metrics/metrics.ts";
 import { awaitDescription, manifestsOf } from "./manifests.ts";
 import type { Operator } from "./operator.ts";
@@ -78,13 +82,24 @@ export async function runOperator(
   { kubeConfig }: { readonly kubeConfig?: KubeConfig | undefined } = {},
 ): Promise<never> {
   const stop = new AbortController();
-  for (const signal of ["SIGINT", "SIGTERM"]) process.once(signal, () => stop.abort(new Error(`Received ${signal}`)));
+  for (const signal of ["SIGINT", "SIGTERM"])
+    process.once(signal, () => stop.abort(new Error(`Received ${signal}`)));
   // the runtime's timers keep no process alive, and without a connection nothing else does
   setInterval(() => {}, 3_600_000);
   const { argv, env, stdout, stderr } = process;
   const program = `node ${basename(argv[1] ?? "main.ts")}`;
-  const exitCode = await runCommand(operator, { program, args: argv.slice(2), env, stdout, stderr, stop: stop.signal, kubeConfig });
-  await Promise.all([stdout, stderr].map((stream) => new Promise((resolve) => stream.write("", resolve))));
+  const exitCode = await runCommand(operator, {
+    program,
+    args: argv.slice(2),
+    env,
+    stdout,
+    stderr,
+    stop: stop.signal,
+    kubeConfig,
+  });
+  await Promise.all(
+    [stdout, stderr].map((stream) => new Promise((resolve) => stream.write("", resolve))),
+  );
   // a pass that ignores its signal must not outlive the Lease
   process.exit(exitCode);
 }
@@ -99,7 +114,11 @@ export async function runCommand(operator: Operator, io: CommandIo): Promise<num
     // in a bundle, this module has only its default export
     const { stringify } = (await import("yaml")).default;
     // Kubernetes reads YAML 1.1, in which `on` and `no` are booleans
-    io.stdout.write(objects.map((object) => stringify(object, { version: "1.1", aliasDuplicateObjects: false })).join("---\n"));
+    io.stdout.write(
+      objects
+        .map((object) => stringify(object, { version: "1.1", aliasDuplicateObjects: false }))
+        .join("---\n"),
+    );
     return 0;
   };
   try {
@@ -110,10 +129,18 @@ export async function runCommand(operator: Operator, io: CommandIo): Promise<num
     }
     if (command === "run") return await run(operator, values, io);
     if (command === "crds") return await print((await describeAndWarn(operator, io)).crds());
-    if (command !== "manifests") throw new ConfigurationError(`There is no command "${command}"; use run, crds or manifests.`);
-    if (!values.image) throw new ConfigurationError("manifests needs the operator's image; add --image NAME.");
+    if (command !== "manifests")
+      throw new ConfigurationError(`There is no command "${command}"; use run, crds or manifests.`);
+    if (!values.image)
+      throw new ConfigurationError("manifests needs the operator's image; add --image NAME.");
     const { image, namespace, "watch-namespace": watchNamespace, port, verbose } = values;
-    const options = { image, namespace, watchNamespace, port: port === undefined ? undefined : Number(port), verbose };
+    const options = {
+      image,
+      namespace,
+      watchNamespace,
+      port: port === undefined ? undefined : Number(port),
+      verbose,
+    };
     return await print(manifestsOf(operator, options, await describeAndWarn(operator, io)));
   } catch (error) {
     if (!(error instanceof ConfigurationError)) throw error;
@@ -123,7 +150,10 @@ export async function runCommand(operator: Operator, io: CommandIo): Promise<num
 }
 
 /** What the operator declares. Names each kind whose CRD it could print and does not: nothing shows whether that kind is its own. */
-async function describeAndWarn(operator: Operator, { stderr }: CommandIo): ReturnType<typeof awaitDescription> {
+async function describeAndWarn(
+  operator: Operator,
+  { stderr }: CommandIo,
+): ReturnType<typeof awaitDescription> {
   const described = await awaitDescription(operator);
   const printed = new Set(described.crds().map(({ metadata }) => metadata.name));
   for (const kind of described.kinds().filter(isResource))
@@ -140,40 +170,81 @@ function readArguments({ args, program }: CommandIo): { values: Flags; command: 
     try {
       return parseArgs({ args: [...args], options: flags, allowPositionals: true });
     } catch (error) {
-      throw new ConfigurationError(`${(error as Error).message.split(/\.\s/)[0]}; see ${program} --help.`, { cause: error });
+      throw new ConfigurationError(
+        `${(error as Error).message.split(/\.\s/)[0]}; see ${program} --help.`,
+        { cause: error },
+      );
     }
   };
   const { values, positionals } = parse();
   const { port = "0" } = values;
-  if (!/^\d+$/.test(port) || Number(port) > 65_535) throw new ConfigurationError(`--port is "${port}"; use a number from 0 to 65535.`);
+  if (!/^\d+$/.test(port) || Number(port) > 65_535)
+    throw new ConfigurationError(`--port is "${port}"; use a number from 0 to 65535.`);
   for (const flag of ["namespace", "watch-namespace"] as const)
     if (!/^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/.test(values[flag] ?? "default"))
-      throw new ConfigurationError(`--${flag} is "${values[flag]}"; use the name of one namespace.`);
+      throw new ConfigurationError(
+        `--${flag} is "${values[flag]}"; use the name of one namespace.`,
+      );
   return { values, command: positionals.join(" ") || "run" };
 }
 
 async function run({ name, setup }: Operator, values: Flags, io: CommandIo): Promise<number> {
-  const { kubeconfig, context, production = false, namespace = `${name}-system`, port = "8080" } = values;
-  const log = createWinstonLogger({ level: values.verbose ? "debug" : "info", format: production ? "json" : "text", stream: io.stdout });
+  const {
+    kubeconfig,
+    context,
+    production = false,
+    namespace = `${name}-system`,
+    port = "8080",
+  } = values;
+  const log = createWinstonLogger({
+    level: values.verbose ? "debug" : "info",
+    format: production ? "json" : "text",
+    stream: io.stdout,
+  });
   const registry = new Registry();
   const metrics = createRuntimeMetrics(registry, { prefix: metricsPrefixOf(name) });
   if (io.kubeConfig !== undefined && (kubeconfig || context))
-    throw new ConfigurationError("This program selects its cluster itself; remove --kubeconfig and --context.");
+    throw new ConfigurationError(
+      "This program selects its cluster itself; remove --kubeconfig and --context.",
+    );
   const credentials = io.kubeConfig
     ? credentialsFrom(io.kubeConfig, { clock: systemClock })
-    : await loadCredentials({ kubeconfig, context, env: io.env, prefersServiceAccount: production });
+    : await loadCredentials({
+        kubeconfig,
+        context,
+        env: io.env,
+        prefersServiceAccount: production,
+      });
   // the API server takes the field manager of other writes than applies from the user agent
-  const client: HttpKubeOptions = { credentials, clock: systemClock, log, userAgent: name, onRequest: (info) => metrics.kubeRequest(info) };
+  const client: HttpKubeOptions = {
+    credentials,
+    clock: systemClock,
+    log,
+    userAgent: name,
+    onRequest: (info) => metrics.kubeRequest(info),
+  };
   const kube = createHttpKube(client);
   const electionKube = createHttpKube({ ...client, patienceMs: electionPatienceMs });
   try {
     const watched = values["watch-namespace"];
-    const serving = { production: { namespace, port: Number(port) }, election: { namespace, kube: electionKube } };
-    const manager = createManager({ name, kube, log, registry, metrics, namespace: watched, ...(production ? serving : {}) });
+    const serving = {
+      production: { namespace, port: Number(port) },
+      election: { namespace, kube: electionKube },
+    };
+    const manager = createManager({
+      name,
+      kube,
+      log,
+      registry,
+      metrics,
+      namespace: watched,
+      ...(production ? serving : {}),
+    });
     await setup(manager);
     log.info("Starting", { operator: name, server: credentials.server });
     const checkKinds = async (): Promise<void> => {
-      for (const kind of manager.kinds()) await checkAccess(kube, kind, watched, () => installHint(manager, kind, io));
+      for (const kind of manager.kinds())
+        await checkAccess(kube, kind, watched, () => installHint(manager, kind, io));
     };
     // a user on the command line gets an error at once; a Pod keeps trying, and reports in its log and at /readyz what it waits for
     if (!production && !io.stop.aborted) await Promise.race([once(io.stop, "abort"), checkKinds()]);
@@ -184,22 +255,36 @@ async function run({ name, setup }: Operator, values: Flags, io: CommandIo): Pro
   }
 }
 
-function installHint(manager: ControllerManager, { apiVersion, plural }: Kind, { program }: CommandIo): string {
+function installHint(
+  manager: ControllerManager,
+  { apiVersion, plural }: Kind,
+  { program }: CommandIo,
+): string {
   return manager.crds().some(({ metadata }) => metadata.name === `${plural}.${groupOf(apiVersion)}`)
     ? `Install it: ${program} crds | kubectl apply -f -`
     : "Install the operator that has this kind; if it is your own, pass it to manager.provide.";
 }
 
 /** Asks for no objects, by a name that none can have. @throws ConfigurationError without a cluster, a CRD or a right */
-async function checkAccess(kube: Kube, kind: Kind, namespace: string | undefined, howToInstall: () => string): Promise<void> {
+async function checkAccess(
+  kube: Kube,
+  kind: Kind,
+  namespace: string | undefined,
+  howToInstall: () => string,
+): Promise<void> {
   try {
-    await kube.list(kind, { ...(namespace === undefined ? {} : { namespace }), fields: { "metadata.name": "-" } });
+    await kube.list(kind, {
+      ...(namespace === undefined ? {} : { namespace }),
+      fields: { "metadata.name": "-" },
+    });
   } catch (error) {
     if (!isKubeError(error)) throw error;
     if (error.code === "notFound" && isResource(kind))
       throw new ConfigurationError(`The cluster has no CRD for ${kind.kind}. ${howToInstall()}`);
     const isTooWide = error.code === "forbidden" && kind.namespaced && namespace === undefined;
     const hint = isTooWide ? " With rights in one namespace, add --watch-namespace NAME." : "";
-    throw new ConfigurationError(`${explainFailure("list", kind, namespace, error)}${hint}`, { cause: error });
+    throw new ConfigurationError(`${explainFailure("list", kind, namespace, error)}${hint}`, {
+      cause: error,
+    });
   }
 }

@@ -11,10 +11,18 @@ export interface Structural {
 }
 
 /** Keywords of JSON Schema that the API server does not know. */
-const unknownKeywords: ReadonlySet<string> = new Set(["$schema", "propertyNames", "readOnly", "deprecated", "examples", "contentEncoding"]);
+const unknownKeywords: ReadonlySet<string> = new Set([
+  "$schema",
+  "propertyNames",
+  "readOnly",
+  "deprecated",
+  "examples",
+  "contentEncoding",
+]);
 
 /** The formats that the API server knows. */
-const knownFormat = /^(int32|int64|float|double|byte|date|date-time|email|hostname|ipv4|ipv6|uuid)$/;
+const knownFormat =
+  /^(int32|int64|float|double|byte|date|date-time|email|hostname|ipv4|ipv6|uuid)$/;
 
 function isKnown([keyword, value]: [string, unknown]): boolean {
   return keyword === "format" ? knownFormat.test(String(value)) : !unknownKeywords.has(keyword);
@@ -29,14 +37,24 @@ function isKnown([keyword, value]: [string, unknown]): boolean {
  * @example toStructural({ anyOf: [{ type: "string" }, { type: "integer" }] }, "spec.port") // { "x-kubernetes-int-or-string": true }
  */
 export function toStructural(schema: Structural, path: string): Structural {
-  const { type, description, nullable, pattern, minimum, maximum, properties, items, additionalProperties, ...rest } = simplified(
-    schema,
-    path,
-  );
+  const {
+    type,
+    description,
+    nullable,
+    pattern,
+    minimum,
+    maximum,
+    properties,
+    items,
+    additionalProperties,
+    ...rest
+  } = simplified(schema, path);
   const isAnything = type === undefined && rest["x-kubernetes-int-or-string"] === undefined;
   // the API server accepts known fields or a type for all values, not both; it prunes the unknown fields of a closed object
   const isOpen = typeof additionalProperties === "object" && properties !== undefined;
-  const fields = Object.entries(properties ?? {}).map(([name, value]) => [name, toStructural(value, `${path}.${name}`)] as const);
+  const fields = Object.entries(properties ?? {}).map(
+    ([name, value]) => [name, toStructural(value, `${path}.${name}`)] as const,
+  );
   const structural = {
     type,
     description,
@@ -49,7 +67,10 @@ export function toStructural(schema: Structural, path: string): Structural {
     // the API server stores no empty map, so Argo CD would find a difference for ever
     properties: fields.length === 0 ? undefined : Object.fromEntries(fields),
     items: items && toStructural(items, `${path}[]`),
-    additionalProperties: typeof additionalProperties === "object" && !isOpen ? toStructural(additionalProperties, `${path}.*`) : undefined,
+    additionalProperties:
+      typeof additionalProperties === "object" && !isOpen
+        ? toStructural(additionalProperties, `${path}.*`)
+        : undefined,
     ...(isAnything || isOpen ? { "x-kubernetes-preserve-unknown-fields": true } : {}),
   };
   return Object.fromEntries(Object.entries(structural).filter(([, value]) => value !== undefined));
@@ -63,17 +84,28 @@ export function toStructural(schema: Structural, path: string): Structural {
  */
 export function withoutNullableEnums(schema: Structural): Structural {
   const { properties, items, additionalProperties } = schema;
-  const fields = Object.entries(properties ?? {}).map(([name, value]) => [name, withoutNullableEnums(value)] as const);
+  const fields = Object.entries(properties ?? {}).map(
+    ([name, value]) => [name, withoutNullableEnums(value)] as const,
+  );
   const converted: Structural = {
     ...schema,
     ...(properties && { properties: Object.fromEntries(fields) }),
     ...(items && { items: withoutNullableEnums(items) }),
-    ...(additionalProperties && { additionalProperties: withoutNullableEnums(additionalProperties) }),
+    ...(additionalProperties && {
+      additionalProperties: withoutNullableEnums(additionalProperties),
+    }),
   };
   const { enum: values, ...rest } = converted;
-  if (!Array.isArray(values) || (schema["nullable"] !== true && !values.includes(null))) return converted;
-  const words = values.filter((value) => typeof value === "string").map((word) => word.replaceAll(/[$()*+.?[\\\]^{|}]/g, "\\$&"));
-  return { ...rest, nullable: true, ...(schema.type === "string" && { pattern: `^(${words.join("|")})$` }) };
+  if (!Array.isArray(values) || (schema["nullable"] !== true && !values.includes(null)))
+    return converted;
+  const words = values
+    .filter((value) => typeof value === "string")
+    .map((word) => word.replaceAll(/[$()*+.?[\\\]^{|}]/g, "\\$&"));
+  return {
+    ...rest,
+    nullable: true,
+    ...(schema.type === "string" && { pattern: `^(${words.join("|")})$` }),
+  };
 }
 
 /** Replaces the two unions that Kubernetes can express: one of several constants, and a string or an integer. */
@@ -81,14 +113,20 @@ function simplified(schema: Structural, path: string): Structural {
   if (schema["x-kubernetes-int-or-string"] === true) return schema;
   // zod puts several patterns of a string into `allOf`
   const { anyOf, oneOf, allOf, ...rest } = schema;
-  const refuse = (what: string, remedy: string) => new ConfigurationError(`${path} is ${what}, which a CRD cannot describe; ${remedy}.`);
+  const refuse = (what: string, remedy: string) =>
+    new ConfigurationError(`${path} is ${what}, which a CRD cannot describe; ${remedy}.`);
   if (schema["$ref"] !== undefined || (allOf !== undefined && schema.type !== "string"))
     throw refuse("a recursive type, an intersection or a schema with an id", "use a plain object");
   const options = (anyOf ?? oneOf) as Structural[] | undefined;
   if (options === undefined) return rest;
   const [type, ...others] = [...new Set(options.map((option) => option.type ?? "any"))].sort();
-  if (type === "integer" && others.join() === "string") return { ...rest, "x-kubernetes-int-or-string": true };
-  if (type !== undefined && others.length === 0 && options.every((option) => Array.isArray(option["enum"])))
+  if (type === "integer" && others.join() === "string")
+    return { ...rest, "x-kubernetes-int-or-string": true };
+  if (
+    type !== undefined &&
+    others.length === 0 &&
+    options.every((option) => Array.isArray(option["enum"]))
+  )
     return { ...rest, type, enum: options.flatMap((option) => option["enum"]) };
   throw refuse("a union", "use an object with an optional field for each case");
 }

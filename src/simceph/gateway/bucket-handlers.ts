@@ -31,10 +31,20 @@ export const bucketHandlers: Readonly<GatewayHandlers> = {
       placement_rule = usualPlacement,
       objects,
     } = bucketIn(call, parameter(call, "bucket"));
-    return { bucket, owner, bucket_quota, marker, placement_rule, usage: objects === 0 ? {} : { "rgw.main": { num_objects: objects } } };
+    return {
+      bucket,
+      owner,
+      bucket_quota,
+      marker,
+      placement_rule,
+      usage: objects === 0 ? {} : { "rgw.main": { num_objects: objects } },
+    };
   },
   "rgw bucket link": (call) =>
-    saveBucket(call, { ...bucketIn(call, parameter(call, "bucket"), "NoSuchKey"), owner: ownerFor(userIn(call, "NoSuchKey")) }),
+    saveBucket(call, {
+      ...bucketIn(call, parameter(call, "bucket"), "NoSuchKey"),
+      owner: ownerFor(userIn(call, "NoSuchKey")),
+    }),
   "rgw bucket quota set": (call) => {
     const path = bucketPath(parameter(call, "bucket") ?? "", userIn(call, "NoSuchKey").user_id);
     return saveBucket(call, { ...bucketIn(call, path), bucket_quota: quotaIn(call) });
@@ -45,32 +55,50 @@ export const bucketHandlers: Readonly<GatewayHandlers> = {
     return "";
   },
   "s3 bucket ls": ({ data, caller }) => {
-    const buckets = bucketsOf(data, ownerFor(caller)).map((name) => `<Bucket><Name>${name}</Name></Bucket>`);
+    const buckets = bucketsOf(data, ownerFor(caller)).map(
+      (name) => `<Bucket><Name>${name}</Name></Bucket>`,
+    );
     return `<ListAllMyBucketsResult><Buckets>${buckets.join("")}</Buckets></ListAllMyBucketsResult>`;
   },
   "s3 bucket create": (call) => {
-    const [bucket, owner, limit] = [nameInPath(call), ownerFor(call.caller), call.caller.max_buckets];
+    const [bucket, owner, limit] = [
+      nameInPath(call),
+      ownerFor(call.caller),
+      call.caller.max_buckets,
+    ];
     if (!/^(?!.*(\.\.|\.-|-\.))(?!(\d+\.){3}\d+$)[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]$/.test(bucket))
       throw refusal(call, 400, "InvalidBucketName");
-    if (limit < 0 || (call.caller.account_id && call.caller.type !== "root")) throw refusal(call, 403, "AccessDenied");
-    if (limit > 0 && bucketsOf(call.data, owner).length >= limit) throw refusal(call, 400, "TooManyBuckets");
+    if (limit < 0 || (call.caller.account_id && call.caller.type !== "root"))
+      throw refusal(call, 403, "AccessDenied");
+    if (limit > 0 && bucketsOf(call.data, owner).length >= limit)
+      throw refusal(call, 400, "TooManyBuckets");
     const found = call.data.buckets.get(bucketPath(bucket, owner));
-    if (found !== undefined && found.owner !== owner) throw refusal(call, 409, "BucketAlreadyExists");
+    if (found !== undefined && found.owner !== owner)
+      throw refusal(call, 409, "BucketAlreadyExists");
     if (found !== undefined) return "";
     const place = placeIn(call);
     const count = (call.data.creations?.[bucket] ?? 0) + 1;
     call.data.creations = { ...call.data.creations, [bucket]: count };
-    return saveBucket(call, { bucket, owner, marker: `${bucket}.${count}`, bucket_quota: quotaOf(), objects: 0, ...place });
+    return saveBucket(call, {
+      bucket,
+      owner,
+      marker: `${bucket}.${count}`,
+      bucket_quota: quotaOf(),
+      objects: 0,
+      ...place,
+    });
   },
   "s3 policy get": (call) => documentOf(call, "policy", "NoSuchBucketPolicy"),
   "s3 policy set": (call) => {
     const effects = [...call.input.matchAll(/"Effect":\s*"([^"]*)"/g)].map(([, effect]) => effect);
-    if (effects.some((effect) => effect !== "Allow" && effect !== "Deny")) throw refusal(call, 400, "InvalidArgument");
+    if (effects.some((effect) => effect !== "Allow" && effect !== "Deny"))
+      throw refusal(call, 400, "InvalidArgument");
     return saveBucket(call, { ...ownBucket(call), policy: call.input });
   },
   "s3 policy rm": (call) => saveBucket(call, { ...ownBucket(call), policy: undefined }),
   "s3 lifecycle get": (call) => documentOf(call, "lifecycle", "NoSuchLifecycleConfiguration"),
-  "s3 lifecycle set": (call) => saveBucket(call, { ...ownBucket(call), lifecycle: storedLifecycle(call) }),
+  "s3 lifecycle set": (call) =>
+    saveBucket(call, { ...ownBucket(call), lifecycle: storedLifecycle(call) }),
   "s3 lifecycle rm": (call) => saveBucket(call, { ...ownBucket(call), lifecycle: undefined }),
 };
 
@@ -81,10 +109,13 @@ function placeIn(call: GatewayCall): Pick<SimBucket, "placement_rule"> {
   const { default_placement, default_storage_class } = call.caller;
   const asked = /<LocationConstraint>:([^<]+)/.exec(call.input)?.[1];
   const placement = asked ?? (default_placement || usualPlacement);
-  const storageClass = parameter(call, "x-amz-storage-class") ?? ((asked === undefined && default_storage_class) || "STANDARD");
+  const storageClass =
+    parameter(call, "x-amz-storage-class") ??
+    ((asked === undefined && default_storage_class) || "STANDARD");
   const rule = storageClass === "STANDARD" ? placement : `${placement}/${storageClass}`;
   if (rule === usualPlacement) return {};
-  if (!hasPlace(call, placement, storageClass)) throw refusal(call, 400, "InvalidLocationConstraint");
+  if (!hasPlace(call, placement, storageClass))
+    throw refusal(call, 400, "InvalidLocationConstraint");
   return { placement_rule: rule };
 }
 
@@ -99,7 +130,9 @@ function bucketIn(call: GatewayCall, name = "", otherwise = "NoSuchBucket"): Sim
 /** The bucket in the path of an S3 request, which the caller must own. */
 export function ownBucket(call: GatewayCall): SimBucket {
   const bucket = bucketIn(call, bucketPath(nameInPath(call), call.caller.user_id));
-  const isMasked = !call.caller.op_mask.includes(call.command["method"] === "GET" ? "read" : "write");
+  const isMasked = !call.caller.op_mask.includes(
+    call.command["method"] === "GET" ? "read" : "write",
+  );
   if (bucket.owner !== ownerFor(call.caller) || isMasked) throw refusal(call, 403, "AccessDenied");
   return bucket;
 }
@@ -110,7 +143,11 @@ export function saveBucket({ data }: GatewayCall, bucket: SimBucket): "" {
   return "";
 }
 
-function documentOf(call: GatewayCall, document: "policy" | "lifecycle", otherwise: string): string {
+function documentOf(
+  call: GatewayCall,
+  document: "policy" | "lifecycle",
+  otherwise: string,
+): string {
   const text = ownBucket(call)[document];
   if (text === undefined) throw refusal(call, 404, otherwise);
   return text;

@@ -30,12 +30,18 @@ export function isAtLeast({ version }: SimCall, major: number): boolean {
 export function parameter(call: SimCall, name: string): string | undefined {
   const value = call.command[name];
   if (value === undefined) return undefined;
-  return isAtLeast(call, 20) ? (new URLSearchParams(`v=${String(value).replaceAll("&", "%26")}`).get("v") ?? "") : String(value);
+  return isAtLeast(call, 20)
+    ? (new URLSearchParams(`v=${String(value).replaceAll("&", "%26")}`).get("v") ?? "")
+    : String(value);
 }
 
 /** The quota in the parameters. */
 export function quotaIn({ command }: SimCall): RgwQuota {
-  return { enabled: command["enabled"] === true, max_size: Number(command["max-size"]), max_objects: Number(command["max-objects"]) };
+  return {
+    enabled: command["enabled"] === true,
+    max_size: Number(command["max-size"]),
+    max_objects: Number(command["max-objects"]),
+  };
 }
 
 /** The user in the parameter `uid`. `$name` is the user `name` of the empty tenant. */
@@ -46,10 +52,18 @@ export function userIn(call: GatewayCall, otherwise = "NoSuchUser"): RgwUser {
 }
 
 /** Whether a zone of the realm has the placement, and that has the storage class. */
-export function hasPlace({ state, realm }: GatewayCall, placement: string, storageClass: string): boolean {
-  const zones = [...(state.rgw?.zones.values() ?? [])].filter(({ realm_id }) => realm_id === state.rgw?.realms.get(realm)?.id);
+export function hasPlace(
+  { state, realm }: GatewayCall,
+  placement: string,
+  storageClass: string,
+): boolean {
+  const zones = [...(state.rgw?.zones.values() ?? [])].filter(
+    ({ realm_id }) => realm_id === state.rgw?.realms.get(realm)?.id,
+  );
   const pools = zones.flatMap(({ placement_pools }) => placement_pools);
-  return pools.some(({ key, val }) => key === placement && (storageClass || "STANDARD") in val.storage_classes);
+  return pools.some(
+    ({ key, val }) => key === placement && (storageClass || "STANDARD") in val.storage_classes,
+  );
 }
 
 /** The owner of the buckets that a user creates. */
@@ -59,5 +73,7 @@ export function ownerFor({ user_id, account_id }: RgwUser): string {
 
 /** The names of the buckets of a user or an account. */
 export function bucketsOf({ buckets }: SimRealmData, owner: string): string[] {
-  return [...buckets.values()].filter((bucket) => bucket.owner === owner).map(({ bucket }) => bucket);
+  return [...buckets.values()]
+    .filter((bucket) => bucket.owner === owner)
+    .map(({ bucket }) => bucket);
 }

@@ -1,4 +1,8 @@
-import { notificationsXml, parseNotifications, type RgwNotification } from "../../ceph/gateway/notifications.ts";
+import {
+  notificationsXml,
+  parseNotifications,
+  type RgwNotification,
+} from "../../ceph/gateway/notifications.ts";
 import { element, writeXml } from "../../ceph/gateway/xml.ts";
 import type { SimTopic } from "../state/sim-realm-data.ts";
 import { ownBucket, saveBucket } from "./bucket-handlers.ts";
@@ -8,20 +12,44 @@ import { type GatewayCall, type GatewayHandlers, isAtLeast, refusal } from "./ga
 export const notificationHandlers: Readonly<GatewayHandlers> = {
   "sns topic get": (call) => {
     const topic = ownTopic(call, nameIn(String(call.command["TopicArn"])));
-    if (topic === undefined) throw refusal(call, 404, isAtLeast(call, 19) ? "NotFound" : "NoSuchKey");
-    const { "push-endpoint": address = "", OpaqueData = "", persistent, ...options } = topic.attributes;
-    const args = Object.entries(isAtLeast(call, 19) ? options : topic.attributes).map(([key, value]) => `${key}=${value}`);
-    const EndPoint = JSON.stringify({ EndpointAddress: address, EndpointArgs: args.sort().join("&"), Persistent: persistent === "true" });
-    const entries = Object.entries({ User: topic.owner, EndPoint, TopicArn: topic.arn, OpaqueData });
-    const attributes = entries.map(([key, value]) => element("entry", [element("key", key), element("value", value)]));
+    if (topic === undefined)
+      throw refusal(call, 404, isAtLeast(call, 19) ? "NotFound" : "NoSuchKey");
+    const {
+      "push-endpoint": address = "",
+      OpaqueData = "",
+      persistent,
+      ...options
+    } = topic.attributes;
+    const args = Object.entries(isAtLeast(call, 19) ? options : topic.attributes).map(
+      ([key, value]) => `${key}=${value}`,
+    );
+    const EndPoint = JSON.stringify({
+      EndpointAddress: address,
+      EndpointArgs: args.sort().join("&"),
+      Persistent: persistent === "true",
+    });
+    const entries = Object.entries({
+      User: topic.owner,
+      EndPoint,
+      TopicArn: topic.arn,
+      OpaqueData,
+    });
+    const attributes = entries.map(([key, value]) =>
+      element("entry", [element("key", key), element("value", value)]),
+    );
     return writeXml(element("Attributes", attributes));
   },
   "sns topic set": (call) => {
     const { command, data, caller } = call;
     const name = String(command["Name"]);
     const keys = Object.keys(command).filter((key) => key.endsWith(".key"));
-    const attributes = Object.fromEntries(keys.map((key) => [String(command[key]), String(command[key.replace(/key$/, "value")])]));
-    if ((isAtLeast(call, 19) && !/^[\w-]{1,256}$/.test(name)) || URL.parse(attributes["push-endpoint"] ?? "")?.password !== "")
+    const attributes = Object.fromEntries(
+      keys.map((key) => [String(command[key]), String(command[key.replace(/key$/, "value")])]),
+    );
+    if (
+      (isAtLeast(call, 19) && !/^[\w-]{1,256}$/.test(name)) ||
+      URL.parse(attributes["push-endpoint"] ?? "")?.password !== ""
+    )
       throw refusal(call, 400, "InvalidArgument");
     ownTopic(call, name);
     const arn = `arn:aws:sns:${call.realm}::${name}`;
@@ -43,7 +71,10 @@ export const notificationHandlers: Readonly<GatewayHandlers> = {
     const bucket = ownBucket(call);
     const first = bucket.notifications?.find(({ id }) => id === call.command["notification"]);
     if (first !== undefined) call.data.topics.delete(keyOf(first));
-    return saveBucket(call, { ...bucket, notifications: bucket.notifications?.filter((each) => each !== first) });
+    return saveBucket(call, {
+      ...bucket,
+      notifications: bucket.notifications?.filter((each) => each !== first),
+    });
   },
 };
 
@@ -55,26 +86,37 @@ const keyOf = ({ id, topicArn }: RgwNotification) => `${id}_${nameIn(topicArn)}`
 function ownTopic(call: GatewayCall, name: string): SimTopic | undefined {
   const topic = call.data.topics.get(name);
   // every policy counts as one that allows all
-  const isClosed = topic !== undefined && topic.owner !== "" && topic.attributes["Policy"] === undefined;
-  if (isClosed && topic.owner !== call.caller.user_id) throw refusal(call, 403, "AuthorizationError");
+  const isClosed =
+    topic !== undefined && topic.owner !== "" && topic.attributes["Policy"] === undefined;
+  if (isClosed && topic.owner !== call.caller.user_id)
+    throw refusal(call, 403, "AuthorizationError");
   return topic;
 }
 
 function addNotification(call: GatewayCall, given: RgwNotification): void {
-  const unknown = isAtLeast(call, 19) ? /^s3:ObjectRestore/ : /^s3:(ObjectRestore|Lifecycle|Replication)|NonCurrent$/;
-  if (given.events.some((event) => unknown.test(event))) throw refusal(call, 400, "InvalidArgument");
+  const unknown = isAtLeast(call, 19)
+    ? /^s3:ObjectRestore/
+    : /^s3:(ObjectRestore|Lifecycle|Replication)|NonCurrent$/;
+  if (given.events.some((event) => unknown.test(event)))
+    throw refusal(call, 400, "InvalidArgument");
   const topic = call.data.topics.get(nameIn(given.topicArn));
   if (topic === undefined) throw refusal(call, 404, "NoSuchKey");
   const bucket = ownBucket(call);
-  const sorted = (rules: RgwNotification["keyFilters"]) => rules.toSorted((a, b) => (a.name < b.name ? -1 : 1));
+  const sorted = (rules: RgwNotification["keyFilters"]) =>
+    rules.toSorted((a, b) => (a.name < b.name ? -1 : 1));
   const added = {
     ...given,
     topicArn: topic.arn,
-    events: given.events.map((event) => (event.endsWith(":AbortMultipartUpload") ? "s3:UnknownEvent" : event)),
+    events: given.events.map((event) =>
+      event.endsWith(":AbortMultipartUpload") ? "s3:UnknownEvent" : event,
+    ),
     keyFilters: sorted(given.keyFilters.filter(({ value }) => value !== "")),
     metadataFilters: sorted(given.metadataFilters),
   };
   if (!isAtLeast(call, 19)) call.data.topics.set(keyOf(added), topic);
   const others = (bucket.notifications ?? []).filter((each) => keyOf(each) !== keyOf(added));
-  saveBucket(call, { ...bucket, notifications: [...others, added].sort((a, b) => (keyOf(a) < keyOf(b) ? -1 : 1)) });
+  saveBucket(call, {
+    ...bucket,
+    notifications: [...others, added].sort((a, b) => (keyOf(a) < keyOf(b) ? -1 : 1)),
+  });
 }

@@ -9,7 +9,8 @@ const only = (parent: XmlElement | undefined, ...names: readonly string[]) =>
 export function storedLifecycle(call: GatewayCall): string {
   const rules = only(parseXml(call.input), "Rule").map((rule) => storedRule(call, rule));
   if (rules.length === 0) throw refusal(call, 400, "MalformedXML");
-  if (new Set(rules.map((rule) => textOf(rule, "ID"))).size < rules.length) throw refusal(call, 400, "InvalidArgument");
+  if (new Set(rules.map((rule) => textOf(rule, "ID"))).size < rules.length)
+    throw refusal(call, 400, "InvalidArgument");
   const sorted = rules.toSorted((a, b) => (textOf(a, "ID") < textOf(b, "ID") ? -1 : 1));
   return writeXml(element("LifecycleConfiguration", sorted));
 }
@@ -34,8 +35,15 @@ function storedRule(call: GatewayCall, rule: XmlElement): XmlElement {
     actions.some(({ name, children }) => name === "Expiration" && children.length !== 1);
   if (isMalformed) throw refusal(call, 400, "MalformedXML");
 
-  const known = ["Prefix", "Tag", "ArchiveZone", ...sinceSquid("ObjectSizeGreaterThan", "ObjectSizeLessThan")];
-  const conditions = only(only(filter, "And")[0] ?? filter, ...known).filter(({ name, text }) => name !== "Prefix" || text !== "");
+  const known = [
+    "Prefix",
+    "Tag",
+    "ArchiveZone",
+    ...sinceSquid("ObjectSizeGreaterThan", "ObjectSizeLessThan"),
+  ];
+  const conditions = only(only(filter, "And")[0] ?? filter, ...known).filter(
+    ({ name, text }) => name !== "Prefix" || text !== "",
+  );
   const scope =
     conditions.length === 0
       ? element("Prefix", filter === undefined ? (prefix?.text ?? "") : "")

@@ -31,12 +31,15 @@ export const userHandlers: Readonly<GatewayHandlers> = {
     if (call.data.users.has(uid)) throw refusal(call, 409, "UserAlreadyExists");
     // older gateways ignore the account
     const account = isAtLeast(call, 19) ? { account_id: parameter(call, "account-id") ?? "" } : {};
-    if (account.account_id && !call.data.accounts.has(account.account_id)) throw refusal(call, 404, "NoSuchKey");
-    const keys = call.command["generate-key"] === false ? [] : [newKey(call.data, uid, call.random)];
+    if (account.account_id && !call.data.accounts.has(account.account_id))
+      throw refusal(call, 404, "NoSuchKey");
+    const keys =
+      call.command["generate-key"] === false ? [] : [newKey(call.data, uid, call.random)];
     const root = call.command["account-root"] === true ? { type: "root" } : {};
     return save(call, withSettings(call, { ...newUser(uid, ""), ...account, ...root, keys }));
   },
-  "rgw user modify": (call) => save(call, { ...withSettings(call, userIn(call)), ...placementIn(call) }),
+  "rgw user modify": (call) =>
+    save(call, { ...withSettings(call, userIn(call)), ...placementIn(call) }),
   "rgw user rm": (call) => {
     const { user_id } = userIn(call);
     if (bucketsOf(call.data, user_id).length > 0) throw refusal(call, 409, "BucketAlreadyExists");
@@ -48,11 +51,20 @@ export const userHandlers: Readonly<GatewayHandlers> = {
   "rgw caps rm": (call) => changeCaps(call, (has, given) => has & ~given),
   "rgw key put": (call) => {
     const user = userIn(call);
-    const [access_key, secret_key = ""] = [parameter(call, "access-key"), parameter(call, "secret-key")];
-    const key = access_key === undefined ? newKey(call.data, user.user_id, call.random) : { user: user.user_id, access_key, secret_key };
+    const [access_key, secret_key = ""] = [
+      parameter(call, "access-key"),
+      parameter(call, "secret-key"),
+    ];
+    const key =
+      access_key === undefined
+        ? newKey(call.data, user.user_id, call.random)
+        : { user: user.user_id, access_key, secret_key };
     if ((holderOf(call, key.access_key) ?? user) !== user) throw refusal(call, 409, "KeyExists");
     const keys = [...user.keys.filter((each) => each.access_key !== key.access_key), key];
-    return save(call, { ...user, keys: keys.sort((a, b) => (a.access_key < b.access_key ? -1 : 1)) }).keys;
+    return save(call, {
+      ...user,
+      keys: keys.sort((a, b) => (a.access_key < b.access_key ? -1 : 1)),
+    }).keys;
   },
   "rgw key rm": (call) => {
     const [user, accessKey = ""] = [userIn(call), parameter(call, "access-key")];
@@ -63,22 +75,29 @@ export const userHandlers: Readonly<GatewayHandlers> = {
   "rgw account get": (call) => accountIn(call),
   "rgw account create": (call) => {
     const [id = "", name = ""] = [parameter(call, "id"), parameter(call, "name")];
-    if (call.data.accounts.has(id) || hasAccountNamed(call, name)) throw refusal(call, 409, "AccountAlreadyExists");
+    if (call.data.accounts.has(id) || hasAccountNamed(call, name))
+      throw refusal(call, 409, "AccountAlreadyExists");
     return call.data.accounts.set(id, { id, name, ...emailIn(call) }).get(id);
   },
   "rgw account modify": (call) => {
     const [account, name = ""] = [accountIn(call), parameter(call, "name")];
-    if (name !== account.name && hasAccountNamed(call, name)) throw refusal(call, 409, "BucketAlreadyExists");
-    return call.data.accounts.set(account.id, { ...account, name, ...emailIn(call) }).get(account.id);
+    if (name !== account.name && hasAccountNamed(call, name))
+      throw refusal(call, 409, "BucketAlreadyExists");
+    return call.data.accounts
+      .set(account.id, { ...account, name, ...emailIn(call) })
+      .get(account.id);
   },
   "iam user ls": ({ data, caller }) => {
-    const members = [...data.users.values()].filter((user) => user.account_id === caller.account_id && user.type !== "root");
+    const members = [...data.users.values()].filter(
+      (user) => user.account_id === caller.account_id && user.type !== "root",
+    );
     const users = members.map(({ user_id }) => element("member", [element("UserId", user_id)]));
     return writeXml(element("Users", users));
   },
   "rgw account rm": (call) => {
     const { id } = accountIn(call);
-    if ([...call.data.users.values()].some(({ account_id }) => account_id === id)) throw refusal(call, 409, "BucketNotEmpty");
+    if ([...call.data.users.values()].some(({ account_id }) => account_id === id))
+      throw refusal(call, 409, "BucketNotEmpty");
     if (bucketsOf(call.data, id).length > 0) throw refusal(call, 409, "BucketAlreadyExists");
     call.data.accounts.delete(id);
     return "";
@@ -91,25 +110,40 @@ function save({ data }: GatewayCall, user: RgwUser): RgwUser {
 }
 
 function holderOf({ data }: GatewayCall, accessKey: string): RgwUser | undefined {
-  return [...data.users.values()].find(({ keys }) => keys.some(({ access_key }) => access_key === accessKey));
+  return [...data.users.values()].find(({ keys }) =>
+    keys.some(({ access_key }) => access_key === accessKey),
+  );
 }
 
 function withSettings(call: GatewayCall, user: RgwUser): RgwUser {
   const { user_id, account_id } = user;
   const name = parameter(call, "display-name") || user.display_name;
-  if (name === "" || (account_id && !/^[\w+=,.@-]{1,64}$/.test(name))) throw refusal(call, 400, "InvalidArgument");
-  const others = [...call.data.users.values()].filter((other) => other.user_id !== user_id && other.account_id === account_id);
-  if (account_id && others.some(({ display_name }) => display_name === name)) throw refusal(call, 409, "UserAlreadyExists");
+  if (name === "" || (account_id && !/^[\w+=,.@-]{1,64}$/.test(name)))
+    throw refusal(call, 400, "InvalidArgument");
+  const others = [...call.data.users.values()].filter(
+    (other) => other.user_id !== user_id && other.account_id === account_id,
+  );
+  if (account_id && others.some(({ display_name }) => display_name === name))
+    throw refusal(call, 409, "UserAlreadyExists");
   const maxBuckets = Math.max(-1, Number(parameter(call, "max-buckets") ?? user.max_buckets));
   const tags = parameter(call, "placement-tags");
   const tagged = tags ? { ...user, placement_tags: tags.split(",") } : user;
-  return { ...tagged, display_name: name, max_buckets: maxBuckets, op_mask: parameter(call, "op-mask") || user.op_mask };
+  return {
+    ...tagged,
+    display_name: name,
+    max_buckets: maxBuckets,
+    op_mask: parameter(call, "op-mask") || user.op_mask,
+  };
 }
 
-function placementIn(call: GatewayCall): Pick<RgwUser, "default_placement" | "default_storage_class"> {
+function placementIn(
+  call: GatewayCall,
+): Pick<RgwUser, "default_placement" | "default_storage_class"> {
   const given = parameter(call, "default-placement");
   if (!given) return {};
-  const [placement = "", storageClass = ""] = isAtLeast(call, 20) ? [given, parameter(call, "default-storage-class")] : given.split("/");
+  const [placement = "", storageClass = ""] = isAtLeast(call, 20)
+    ? [given, parameter(call, "default-storage-class")]
+    : given.split("/");
   if (!hasPlace(call, placement, storageClass)) throw refusal(call, 400, "InvalidArgument");
   return { default_placement: placement, default_storage_class: storageClass };
 }
@@ -122,14 +156,22 @@ function emailIn(call: GatewayCall): { readonly email?: string } {
 /** A permission's index is its bits. */
 const permissions: readonly string[] = ["", "read", "write", "*"];
 
-function changeCaps(call: GatewayCall, change: (has: number, given: number) => number): RgwUser["caps"] {
+function changeCaps(
+  call: GatewayCall,
+  change: (has: number, given: number) => number,
+): RgwUser["caps"] {
   const user = userIn(call);
   const bits = new Map(user.caps.map(({ type, perm }) => [type, permissions.indexOf(perm)]));
-  for (const [type = "", perm = ""] of (parameter(call, "user-caps") ?? "").split(";").map((cap) => cap.split("="))) {
-    if (!isAtLeast(call, 19) && ["accounts", "user-info-without-keys"].includes(type)) throw refusal(call, 400, "InvalidCapability");
+  for (const [type = "", perm = ""] of (parameter(call, "user-caps") ?? "")
+    .split(";")
+    .map((cap) => cap.split("="))) {
+    if (!isAtLeast(call, 19) && ["accounts", "user-info-without-keys"].includes(type))
+      throw refusal(call, 400, "InvalidCapability");
     bits.set(type, change(bits.get(type) ?? 0, Math.max(0, permissions.indexOf(perm))));
   }
-  const caps = [...bits].flatMap(([type, value]) => (value === 0 ? [] : [{ type, perm: permissions[value] ?? "" }]));
+  const caps = [...bits].flatMap(([type, value]) =>
+    value === 0 ? [] : [{ type, perm: permissions[value] ?? "" }],
+  );
   return save(call, { ...user, caps: caps.sort((a, b) => (a.type < b.type ? -1 : 1)) }).caps;
 }
 

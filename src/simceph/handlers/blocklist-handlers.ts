@@ -16,19 +16,28 @@ export const blocklistHandlers: Readonly<SimHandlers> = {
   "osd blocklist": (call) => {
     const { state, command, now } = call;
     const address = text(call, "addr");
-    const [, bracketed, v4, v6, number = "0"] = /^(?:\[(.+)\]:0|([\d.]+)(?::0)?|([\da-f:]+))(?:\/(\d+))?$/i.exec(address) ?? [];
+    const [, bracketed, v4, v6, number = "0"] =
+      /^(?:\[(.+)\]:0|([\d.]+)(?::0)?|([\da-f:]+))(?:\/(\d+))?$/i.exec(address) ?? [];
     const given = bracketed ?? v4 ?? v6 ?? "";
     if (isIP(given) === 0) throw refuse(call, "EINVAL", `unable to parse address ${address}`);
-    const ip = new SocketAddress({ address: given, family: isIP(given) === 6 ? "ipv6" : "ipv4" }).address;
+    const ip = new SocketAddress({ address: given, family: isIP(given) === 6 ? "ipv6" : "ipv4" })
+      .address;
     const [isRange, nonce] = [command["range"] === "range", Number(number)];
-    if (isRange && nonce > (isIP(ip) === 6 ? 128 : 32)) throw refuse(call, "EINVAL", "the range has too many bits");
+    if (isRange && nonce > (isIP(ip) === 6 ? 128 : 32))
+      throw refuse(call, "EINVAL", "the range has too many bits");
     const key = `${isRange ? "cidr:" : ""}${hostPort(ip, 0)}/${nonce}`;
     const isRemoval = text(call, "blocklistop") === "rm";
     if (isRemoval && state.blocklist?.delete(key) !== true) return "";
     changeOsdMap(state, now);
     if (isRemoval) return "";
     const until = Math.min(now + Number(command["expire"] ?? 3600) * 1000, latestMs);
-    state.blocklist = (state.blocklist ?? new Map()).set(key, { ip, nonce, isRange, until, epoch: state.osdEpoch });
+    state.blocklist = (state.blocklist ?? new Map()).set(key, {
+      ip,
+      nonce,
+      isRange,
+      until,
+      epoch: state.osdEpoch,
+    });
     return "";
   },
 };
@@ -40,8 +49,12 @@ export const mountHandlers: Readonly<SimHandlers> = {
   "csi client ls": (call) =>
     list(call, "images").map((image) => {
       const { state, command, now } = call;
-      const watchers = heardWithin(state, clientTimeouts.watchMs, now).filter((each) => each.image === image && !each.isEvicted);
-      const recorded = (state.clients ?? []).filter((each) => each.image === image && each.isRecorded && each.node === command["node"]);
+      const watchers = heardWithin(state, clientTimeouts.watchMs, now).filter(
+        (each) => each.image === image && !each.isEvicted,
+      );
+      const recorded = (state.clients ?? []).filter(
+        (each) => each.image === image && each.isRecorded && each.node === command["node"],
+      );
       const isSilent = watchers.length === 1 && watchers[0]?.silentSince !== undefined;
       const answer = {
         answering: isSilent ? [] : watchers.map(addressOf),
@@ -54,9 +67,15 @@ export const mountHandlers: Readonly<SimHandlers> = {
   "csi mount ls": (call) => {
     const { state, command, now } = call;
     const filesystem = text(call, "filesystem");
-    if (!isServed(state.fsMap, filesystem)) throw new CephError("timedOut", command.prefix, "no MDS serves the file system");
+    if (!isServed(state.fsMap, filesystem))
+      throw new CephError("timedOut", command.prefix, "no MDS serves the file system");
     return heardWithin(state, clientTimeouts.sessionMs, now)
       .filter((client) => client.filesystem === filesystem && !client.isEvicted)
-      .map((client) => ({ address: addressOf(client), hostname: client.node, root: "/", state: "open" }));
+      .map((client) => ({
+        address: addressOf(client),
+        hostname: client.node,
+        root: "/",
+        state: "open",
+      }));
   },
 };

@@ -34,9 +34,11 @@ const grammars: Readonly<Record<string, readonly RegExp[]>> = {
     `profile(?:\\s+|${equals})${word}(?:\\s+(?:pool|namespace)(?:${equals}|\\s+)${word})*${network}`,
   ].map(whole),
   // the old form alone grants everything, as for daemons
-  mds: ["allow", `allow\\s+${mdsRight}(?:\\s+${mdsPlace})*${network}`, `allow(?:\\s+${mdsPlace})+(?:\\s+${mdsRight})?${network}`].map(
-    whole,
-  ),
+  mds: [
+    "allow",
+    `allow\\s+${mdsRight}(?:\\s+${mdsPlace})*${network}`,
+    `allow(?:\\s+${mdsPlace})+(?:\\s+${mdsRight})?${network}`,
+  ].map(whole),
 };
 
 /** Ceph's error for the capabilities of one service; undefined if they are valid. */

@@ -14,7 +14,8 @@ export function checkArguments(call: SimCall): void {
   if (ofModules.test(command.prefix)) return;
   for (const fact of cephFacts(monVersion(call)).command(command.prefix) ?? []) {
     const value = command[fact.name];
-    if (value !== undefined && !fits(fact, value)) throw refuse(call, "EINVAL", `bad or missing field '${fact.name}'`);
+    if (value !== undefined && !fits(fact, value))
+      throw refuse(call, "EINVAL", `bad or missing field '${fact.name}'`);
   }
 }
 

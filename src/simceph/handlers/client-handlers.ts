@@ -6,7 +6,14 @@ import { holdsWrites } from "../state/sim-space.ts";
 import { addReplicatedRule } from "./crush-handlers.ts";
 import { rgwAdminHandlers } from "./rgw-admin-handlers.ts";
 import { rgwPeriodHandlers } from "./rgw-period-handlers.ts";
-import { list, refuse, type SimCall, type SimHandler, type SimHandlers, text } from "./sim-command.ts";
+import {
+  list,
+  refuse,
+  type SimCall,
+  type SimHandler,
+  type SimHandlers,
+  text,
+} from "./sim-command.ts";
 
 type Objects = Map<string, readonly string[]>;
 
@@ -26,7 +33,8 @@ export const clientHandlers: Readonly<SimHandlers> = {
   "rbd namespace create": served((objects, call) => {
     const namespace = text(call, "namespace");
     if (namespace === "") throw refuse(call, "EINVAL", "refused with errno 22");
-    if (Buffer.byteLength(namespace) > longestNamespace) throw refuse(call, "EUNKNOWN", "refused with errno 36");
+    if (Buffer.byteLength(namespace) > longestNamespace)
+      throw refuse(call, "EUNKNOWN", "refused with errno 36");
     const known = objects.get("rbd_namespace") ?? [];
     if (known.includes(`name_${namespace}`)) throw refuse(call, "EEXIST", "refused with errno 17");
     objects.set("rbd_namespace", [...known, `name_${namespace}`]);
@@ -40,7 +48,9 @@ export const clientHandlers: Readonly<SimHandlers> = {
     const known = objects.get("rbd_namespace") ?? [];
     if (!known.includes(`name_${namespace}`)) throw refuse(call, "ENOENT", "refused with errno 2");
     const [directory, trash] = [`${namespace}/rbd_directory`, `${namespace}/rbd_trash`] as const;
-    const images = [...(objects.get(directory) ?? []), ...(objects.get(trash) ?? [])].filter((key) => key.startsWith("id_"));
+    const images = [...(objects.get(directory) ?? []), ...(objects.get(trash) ?? [])].filter(
+      (key) => key.startsWith("id_"),
+    );
     if (images.length > 0) throw refuse(call, "EBUSY", "refused with errno 16");
     for (const object of [directory, trash]) objects.delete(object);
     objects.set(
@@ -59,29 +69,40 @@ export const clientHandlers: Readonly<SimHandlers> = {
     return drop(objects, call, `rbd_header.${text(call, "image_id")}`, [key]);
   }),
   "rados rm": served((objects, call) => {
-    if (!objects.delete(inNamespace(call, text(call, "objname")))) throw refuse(call, "ENOENT", "refused with errno 2");
+    if (!objects.delete(inNamespace(call, text(call, "objname"))))
+      throw refuse(call, "ENOENT", "refused with errno 2");
     return "";
   }),
-  "rados list-inconsistent-obj": (call) => ({ inconsistents: call.state.damagedPgs?.get(text(call, "pgid")) ?? [] }),
+  "rados list-inconsistent-obj": (call) => ({
+    inconsistents: call.state.damagedPgs?.get(text(call, "pgid")) ?? [],
+  }),
   "rados ls": served((objects, call) => {
     const start = inNamespace(call, "");
     const all = new Set([...objects.keys(), ...bucketObjects(call.state, text(call, "pool"))]);
     return [...all].flatMap((name) => (name.startsWith(start) ? name.slice(start.length) : []));
   }),
   "rados purge namespaces": served((objects, call) => {
-    for (const name of objects.keys()) if (list(call, "namespaces").some((each) => name.startsWith(`${each}/`))) objects.delete(name);
+    for (const name of objects.keys())
+      if (list(call, "namespaces").some((each) => name.startsWith(`${each}/`)))
+        objects.delete(name);
     const { rgw, realmData } = call.state;
-    const zone = [...(rgw?.zones.values() ?? [])].find(({ name }) => list(call, "namespaces").includes(`${name}.meta.root`));
-    for (const { id, name } of rgw?.realms.values() ?? []) if (id === zone?.realm_id) realmData?.delete(name);
+    const zone = [...(rgw?.zones.values() ?? [])].find(({ name }) =>
+      list(call, "namespaces").includes(`${name}.meta.root`),
+    );
+    for (const { id, name } of rgw?.realms.values() ?? [])
+      if (id === zone?.realm_id) realmData?.delete(name);
     return true;
   }),
   "fs pin get": (call) => {
     const { state, command } = call;
     const filesystem = state.fsMap.filesystems.get(text(call, "vol_name"));
-    if (filesystem === undefined) throw refuse(call, "ENOENT", "error in mount: No such file or directory [Errno 2]");
-    if (!isServed(state.fsMap, filesystem.name)) throw new CephError("timedOut", command.prefix, "no MDS serves the file system");
+    if (filesystem === undefined)
+      throw refuse(call, "ENOENT", "error in mount: No such file or directory [Errno 2]");
+    if (!isServed(state.fsMap, filesystem.name))
+      throw new CephError("timedOut", command.prefix, "no MDS serves the file system");
     const group = filesystem.groups.get(text(call, "path").replace("/volumes/", ""));
-    if (group === undefined) throw refuse(call, "ENOENT", "error in getxattr: No such file or directory [Errno 2]");
+    if (group === undefined)
+      throw refuse(call, "ENOENT", "error in getxattr: No such file or directory [Errno 2]");
     return group.pins;
   },
 };
@@ -95,7 +116,8 @@ export const rbdTaskHandlers: Readonly<SimHandlers> = {
     if (at === -1) throw refuse(call, "ENOENT", `Image ${text(call, "image_spec")} does not exist`);
     // omaps have no values here: names and ids are in the same order
     const id = keys("id_")[at] ?? "";
-    if (hasSnapshots(objects, call, id)) throw refuse(call, "EBUSY", `Image ${text(call, "image_spec")} has snapshots`);
+    if (hasSnapshots(objects, call, id))
+      throw refuse(call, "EBUSY", `Image ${text(call, "image_spec")} has snapshots`);
     return drop(objects, call, "rbd_directory", [`name_${image}`, id]);
   }),
   "rbd task add trash remove": taskFor("image_id_spec", (objects, call, id) =>
@@ -110,7 +132,10 @@ function hasSnapshots(objects: Objects, call: SimCall, idKey: string): boolean {
 }
 
 /** A task for `pool/namespace/image`. */
-function taskFor(argument: string, handle: (objects: Objects, call: SimCall, image: string) => unknown): SimHandler {
+function taskFor(
+  argument: string,
+  handle: (objects: Objects, call: SimCall, image: string) => unknown,
+): SimHandler {
   return (call) => {
     const [pool = "", namespace = "", image = ""] = text(call, argument).split("/");
     const inPlace = { ...call, command: { ...call.command, pool, namespace } };
@@ -127,7 +152,8 @@ export function inNamespace(call: SimCall, object: string): string {
 function drop(objects: Objects, call: SimCall, name: string, keys: readonly string[]): string {
   const object = inNamespace(call, name);
   const found = objects.get(object) ?? [];
-  if (!keys.some((key) => found.includes(key))) throw refuse(call, "ENOENT", "refused with errno 2");
+  if (!keys.some((key) => found.includes(key)))
+    throw refuse(call, "ENOENT", "refused with errno 2");
   objects.set(
     object,
     found.filter((key) => !keys.includes(key)),
@@ -142,12 +168,17 @@ export function served(handle: (objects: Objects, call: SimCall) => unknown): Si
     const name = text(call, "pool");
     const pool = state.pools.find(({ pool_name }) => pool_name === name);
     if (pool === undefined) throw refuse(call, "ENOENT", `cannot open pool ${name}`);
-    if (!pgState(state, pool).includes("active")) throw new CephError("timedOut", command.prefix, "no answer within 15 s");
-    if (pool.type === 3 && command.prefix === "rbd namespace create") throw refuse(call, "EOPNOTSUPP", "refused with errno 95");
+    if (!pgState(state, pool).includes("active"))
+      throw new CephError("timedOut", command.prefix, "no answer within 15 s");
+    if (pool.type === 3 && command.prefix === "rbd namespace create")
+      throw refuse(call, "EOPNOTSUPP", "refused with errno 95");
     const objects = new Map(state.objects.get(pool.pool));
     const answer = handle(objects, call);
-    const needsSpace = command.prefix.startsWith("nfs config") || objects.size > (state.objects.get(pool.pool)?.size ?? 0);
-    if (needsSpace && holdsWrites(state, name)) throw new CephError("timedOut", command.prefix, "no answer within 15 s");
+    const needsSpace =
+      command.prefix.startsWith("nfs config") ||
+      objects.size > (state.objects.get(pool.pool)?.size ?? 0);
+    if (needsSpace && holdsWrites(state, name))
+      throw new CephError("timedOut", command.prefix, "no answer within 15 s");
     state.objects.set(pool.pool, objects);
     return answer;
   };

@@ -6,14 +6,24 @@ import { refuse, type SimCall, type SimHandlers, text } from "./sim-command.ts";
 export const configHandlers: Readonly<SimHandlers> = {
   "config dump": ({ state }) =>
     [...state.config.values()].sort(
-      (a, b) => a.section.localeCompare(b.section) || a.name.localeCompare(b.name) || a.mask.localeCompare(b.mask),
+      (a, b) =>
+        a.section.localeCompare(b.section) ||
+        a.name.localeCompare(b.name) ||
+        a.mask.localeCompare(b.mask),
     ),
   "config help": (call) => describeOption(call, text(call, "key")),
   "config set": (call) => {
     const { section, mask, name, key } = place(call);
     const value = parseSetting(call, name, text(call, "value"));
     if (isOverridden(call.state, section, name)) return "";
-    call.state.config.set(key, { section, name, value, level: "advanced", can_update_at_runtime: true, mask });
+    call.state.config.set(key, {
+      section,
+      name,
+      value,
+      level: "advanced",
+      can_update_at_runtime: true,
+      mask,
+    });
     return "";
   },
   "config rm": (call) => {
@@ -30,7 +40,9 @@ export const configHandlers: Readonly<SimHandlers> = {
     Object.fromEntries(
       [...state.configKeys].map(([key, value]) => [
         key,
-        /[^\t\n -~]/.test(value) ? `<<< binary blob of length ${Buffer.byteLength(value)} >>>` : value,
+        /[^\t\n -~]/.test(value)
+          ? `<<< binary blob of length ${Buffer.byteLength(value)} >>>`
+          : value,
       ]),
     ),
   "config-key exists": (call) => {
@@ -58,7 +70,11 @@ function place(call: SimCall): { section: string; mask: string; name: string; ke
 
 /** Running OSDs remove these options at once: their scheduler mClock chooses the values, unless it may be overridden. */
 function isOverridden(state: SimState, section: string, name: string): boolean {
-  if (!/^osd_(max_backfills|recovery_max_active(_hdd|_ssd)?)$/.test(name) || !/^osd(\.\d+)?$/.test(section)) return false;
+  if (
+    !/^osd_(max_backfills|recovery_max_active(_hdd|_ssd)?)$/.test(name) ||
+    !/^osd(\.\d+)?$/.test(section)
+  )
+    return false;
   const runs = [...state.osds.values()].some(({ up }) => up);
   return runs && globalSetting(state, "osd_mclock_override_recovery_settings", ["osd"]) !== "true";
 }

@@ -3,7 +3,10 @@ import { cephFacts, type OptionFact } from "../ceph-facts.ts";
 import { monVersion, refuse, type SimCall } from "./sim-command.ts";
 
 /** Parses the section and mask of a setting; rejects unknown ones. */
-export function parseOwner(call: SimCall, who: string): { readonly section: string; readonly mask: string } {
+export function parseOwner(
+  call: SimCall,
+  who: string,
+): { readonly section: string; readonly mask: string } {
   const isMask = (part: string) => part.includes(":");
   const sections = who.split("/").filter((part) => !isMask(part));
   const [section = ""] = sections;
@@ -18,20 +21,28 @@ export function parseOwner(call: SimCall, who: string): { readonly section: stri
 }
 
 /** `config help`; to Ceph, debug levels are texts. */
-export function describeOption(call: SimCall, name: string): { readonly name: string; readonly type: string } {
-  const option = isOfMissingModule(call, name) ? undefined : cephFacts(monVersion(call)).option(name);
+export function describeOption(
+  call: SimCall,
+  name: string,
+): { readonly name: string; readonly type: string } {
+  const option = isOfMissingModule(call, name)
+    ? undefined
+    : cephFacts(monVersion(call)).option(name);
   if (option === undefined) throw refuse(call, "ENOENT", "");
   return { name, type: option.type === "level" ? "str" : option.type };
 }
 
 /** The value as Ceph stores it; rejects unknown options and invalid values. */
 export function parseSetting(call: SimCall, name: string, value: string): string {
-  const option = isOfMissingModule(call, name) ? undefined : cephFacts(monVersion(call)).option(name);
+  const option = isOfMissingModule(call, name)
+    ? undefined
+    : cephFacts(monVersion(call)).option(name);
   if (option === undefined) {
     if (call.command["force"] === true) return value;
     throw refuse(call, "EINVAL", `unrecognized config option '${name}'`);
   }
-  if (option.isElsewhere) throw refuse(call, "EINVAL", `${name} is special and cannot be stored by the mon`);
+  if (option.isElsewhere)
+    throw refuse(call, "EINVAL", `${name} is special and cannot be stored by the mon`);
   const parsed = parseValue(option, value);
   if ("why" in parsed) throw refuse(call, "EINVAL", `error parsing value: ${parsed.why}`);
   return parsed.value;
@@ -47,16 +58,22 @@ type Parsed = { readonly value: string } | { readonly why: string };
 
 function parseValue(option: OptionFact, value: string): Parsed {
   const number = parseNumber(option, value);
-  if (number !== undefined) return "why" in number ? number : (outOfRange(option, number.value) ?? number);
+  if (number !== undefined)
+    return "why" in number ? number : (outOfRange(option, number.value) ?? number);
   const { type, words } = option;
   if (type === "bool") {
     if (/^(true|false)$/i.test(value)) return { value: value.toLowerCase() };
-    return /^-?\d+$/.test(value) ? { value: String(Number(value) !== 0) } : { why: `Expected option value to be integer, got '${value}'` };
+    return /^-?\d+$/.test(value)
+      ? { value: String(Number(value) !== 0) }
+      : { why: `Expected option value to be integer, got '${value}'` };
   }
   if (words !== undefined)
-    return words.includes(value) ? { value } : { why: `'${value}' is not one of the permitted values: ${words.join(", ")}` };
+    return words.includes(value)
+      ? { value }
+      : { why: `'${value}' is not one of the permitted values: ${words.join(", ")}` };
   if (type === "level") {
-    if (!/^\d+(\/\d+)?$/.test(value)) return { why: "value must take the form N or N/M, where N and M are integers" };
+    if (!/^\d+(\/\d+)?$/.test(value))
+      return { why: "value must take the form N or N/M, where N and M are integers" };
     return { value: value.includes("/") ? value : `${Number(value)}/${Number(value)}` };
   }
   if (type === "addr" || type === "addrvec") return parseAddresses(value);
@@ -66,14 +83,19 @@ function parseValue(option: OptionFact, value: string): Parsed {
 /** An address gets its protocol, port and nonce; several stand in brackets. */
 function parseAddresses(value: string): Parsed {
   if (value === "") return { value };
-  const addresses = (value.startsWith("[v") ? value.slice(1, -1).split(",") : [value]).map((each) => {
-    const protocol = /^v[12]:/.exec(each)?.[0];
-    const text = each.slice(protocol?.length ?? 0).replace(/\/0$/, "");
-    const port = isIP(text) === 0 ? /:(\d+)$/.exec(text) : null;
-    const host = text.slice(0, port?.index).replaceAll(/[[\]]/g, "");
-    const shown = isIP(host) === 6 ? `[${new SocketAddress({ address: host, family: "ipv6" }).address}]` : host;
-    return isIP(host) === 0 ? undefined : `${protocol ?? "v2:"}${shown}:${port?.[1] ?? 0}/0`;
-  });
+  const addresses = (value.startsWith("[v") ? value.slice(1, -1).split(",") : [value]).map(
+    (each) => {
+      const protocol = /^v[12]:/.exec(each)?.[0];
+      const text = each.slice(protocol?.length ?? 0).replace(/\/0$/, "");
+      const port = isIP(text) === 0 ? /:(\d+)$/.exec(text) : null;
+      const host = text.slice(0, port?.index).replaceAll(/[[\]]/g, "");
+      const shown =
+        isIP(host) === 6
+          ? `[${new SocketAddress({ address: host, family: "ipv6" }).address}]`
+          : host;
+      return isIP(host) === 0 ? undefined : `${protocol ?? "v2:"}${shown}:${port?.[1] ?? 0}/0`;
+    },
+  );
   if (addresses.includes(undefined)) return { why: "" };
   return { value: addresses.length === 1 ? addresses.join() : `[${addresses.join()}]` };
 }
@@ -91,7 +113,9 @@ function parseText({ name }: OptionFact, value: string): Parsed {
   if (name === "rbd_default_pool" && value === "") return { value: "rbd" };
   const bits = bitsOf[name];
   if (bits === undefined || /^\d+$/.test(value)) return { value };
-  const sum = value.split(",").reduce((total, word) => total + (bits[word.trim()] ?? Number.NaN), 0);
+  const sum = value
+    .split(",")
+    .reduce((total, word) => total + (bits[word.trim()] ?? Number.NaN), 0);
   return Number.isNaN(sum) ? { why: "" } : { value: String(sum) };
 }
 
@@ -114,7 +138,8 @@ function parseNumber({ type }: OptionFact, value: string): Parsed | undefined {
         : { value: String(BigInt(bytes)) };
     }
     case "float":
-      if (value.trim() === "" || Number.isNaN(Number(value))) return { why: `strict_strtod: expected double, got: '${value}'` };
+      if (value.trim() === "" || Number.isNaN(Number(value)))
+        return { why: `strict_strtod: expected double, got: '${value}'` };
       return { value: Number(value).toFixed(6) };
     case "secs":
     case "millisecs":
@@ -126,8 +151,11 @@ function parseNumber({ type }: OptionFact, value: string): Parsed | undefined {
 
 function outOfRange({ type, min, max }: OptionFact, value: string): Parsed | undefined {
   if (type === "secs" || type === "millisecs") return undefined;
-  if (min !== undefined && Number(value) < min) return { why: `Value '${value}' is below minimum ${min}` };
-  return max !== undefined && Number(value) > max ? { why: `Value '${value}' exceeds maximum ${max}` } : undefined;
+  if (min !== undefined && Number(value) < min)
+    return { why: `Value '${value}' is below minimum ${min}` };
+  return max !== undefined && Number(value) > max
+    ? { why: `Value '${value}' exceeds maximum ${max}` }
+    : undefined;
 }
 
 /** Parses `4Gi`, `4G` and `4096B`, with units of 1024. Undefined if invalid. */
@@ -163,7 +191,10 @@ export function parseSeconds(value: string): number | { readonly why: string } {
 }
 
 function parseTime(type: "secs" | "millisecs", value: string): Parsed {
-  if (type === "millisecs") return /^\d/.test(value) ? { value: String(Number.parseInt(value, 10)) } : { why: "expected digit" };
+  if (type === "millisecs")
+    return /^\d/.test(value)
+      ? { value: String(Number.parseInt(value, 10)) }
+      : { why: "expected digit" };
   const time = parseSeconds(value);
   return typeof time === "number" ? { value: String(time) } : time;
 }

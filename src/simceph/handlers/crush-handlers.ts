@@ -15,17 +15,26 @@ export const crushHandlers: Readonly<SimHandlers> = {
   "osd crush create-or-move": (call) => {
     const id = Number(text(call, "id"));
     const osd = call.state.osds.get(id);
-    if (osd === undefined) throw refuse(call, "ENOENT", `osd.${id} does not exist.  create it before updating the crush map`);
+    if (osd === undefined)
+      throw refuse(
+        call,
+        "ENOENT",
+        `osd.${id} does not exist.  create it before updating the crush map`,
+      );
     const args = list(call, "args");
-    if (!args.every(isPlace) || clashes(call.state, osd, parsePlace(args.join(" ")))) throw refuse(call, "EINVAL", "(22) Invalid argument");
+    if (!args.every(isPlace) || clashes(call.state, osd, parsePlace(args.join(" "))))
+      throw refuse(call, "EINVAL", "(22) Invalid argument");
     return "";
   },
   // only hosts move here
   "osd crush move": (call) => {
     const [name, place] = [text(call, "name"), parsePlace(list(call, "args").join(" "))];
-    const osds = [...call.state.osds.values()].filter(({ location }) => location.some((each) => each.join("=") === `host=${name}`));
+    const osds = [...call.state.osds.values()].filter(({ location }) =>
+      location.some((each) => each.join("=") === `host=${name}`),
+    );
     if (osds.length === 0) throw refuse(call, "ENOENT", `item ${name} does not exist`);
-    for (const osd of osds) osd.location = [...place.slice(0, 1), ["host", name], ...place.slice(1)];
+    for (const osd of osds)
+      osd.location = [...place.slice(0, 1), ["host", name], ...place.slice(1)];
     changeOsdMap(call.state, call.now);
     return "";
   },
@@ -34,7 +43,8 @@ export const crushHandlers: Readonly<SimHandlers> = {
   "osd crush reweight": (call) => {
     const name = text(call, "name");
     const osd = call.state.osds.get(Number(/^osd\.(\d+)$/.exec(name)?.[1]));
-    if (osd === undefined || osd.location.length === 0) throw refuse(call, "ENOENT", `device '${name}' does not appear in the crush map`);
+    if (osd === undefined || osd.location.length === 0)
+      throw refuse(call, "ENOENT", `device '${name}' does not appear in the crush map`);
     osd.crushWeight = Math.floor(Number(call.command["weight"]) * 2 ** 16) / 2 ** 16;
     changeOsdMap(call.state, call.now);
     return "";
@@ -43,7 +53,8 @@ export const crushHandlers: Readonly<SimHandlers> = {
   "osd crush rm": (call) => {
     const name = text(call, "name");
     const { nodes } = osdTree(call.state) as OsdTree;
-    if (nodes.some((node) => node.name === name && node.children?.length)) throw refuse(call, "ENOTEMPTY", `bucket '${name}' is not empty`);
+    if (nodes.some((node) => node.name === name && node.children?.length))
+      throw refuse(call, "ENOTEMPTY", `bucket '${name}' is not empty`);
     return "";
   },
   "osd crush rule dump": ({ state }) => state.crushRules,
@@ -65,14 +76,18 @@ export const crushHandlers: Readonly<SimHandlers> = {
   "osd erasure-code-profile get": (call) => {
     const name = text(call, "name");
     const profile = call.state.erasureCodeProfiles.get(name);
-    if (profile === undefined) throw refuse(call, "ENOENT", `unknown erasure code profile '${name}'`);
+    if (profile === undefined)
+      throw refuse(call, "ENOENT", `unknown erasure code profile '${name}'`);
     return profile;
   },
   "osd erasure-code-profile set": (call) => {
     const { state, command } = call;
     const name = text(call, "name");
     const given = Object.fromEntries(
-      list(call, "profile").map((word) => [word.slice(0, word.indexOf("=")), word.slice(word.indexOf("=") + 1)]),
+      list(call, "profile").map((word) => [
+        word.slice(0, word.indexOf("=")),
+        word.slice(word.indexOf("=") + 1),
+      ]),
     );
     const profile: Readonly<Record<string, string>> = {
       ...(given["plugin"] === undefined ? firstProfile : { technique: "reed_sol_van" }),
@@ -87,9 +102,17 @@ export const crushHandlers: Readonly<SimHandlers> = {
     const known = state.erasureCodeProfiles.get(name);
     if (known !== undefined && JSON.stringify(known) === JSON.stringify(profile)) return "";
     if (known !== undefined && command["force"] !== true)
-      throw refuse(call, "EPERM", `will not override erasure code profile ${name} because the existing profile is different`);
+      throw refuse(
+        call,
+        "EPERM",
+        `will not override erasure code profile ${name} because the existing profile is different`,
+      );
     if (known !== undefined && command["yes_i_really_mean_it"] !== true)
-      throw refuse(call, "EPERM", "overriding erasure code profile can be DANGEROUS; add --yes-i-really-mean-it to do it anyway");
+      throw refuse(
+        call,
+        "EPERM",
+        "overriding erasure code profile can be DANGEROUS; add --yes-i-really-mean-it to do it anyway",
+      );
     state.erasureCodeProfiles.set(name, profile);
     changeOsdMap(state, call.now);
     return "";
@@ -110,7 +133,11 @@ function setClass(call: SimCall, deviceClass: string): string {
     const osd = call.state.osds.get(Number(name.replace(/^osd\./, "")));
     if (osd === undefined) throw refuse(call, "ENOENT", `${name} does not exist`);
     if (deviceClass !== "" && osd.deviceClass !== "" && osd.deviceClass !== deviceClass)
-      throw refuse(call, "EBUSY", `${name} has already bound to class '${osd.deviceClass}', can not reset class to '${deviceClass}'`);
+      throw refuse(
+        call,
+        "EBUSY",
+        `${name} has already bound to class '${osd.deviceClass}', can not reset class to '${deviceClass}'`,
+      );
     if (osd.deviceClass === deviceClass) continue;
     osd.deviceClass = deviceClass;
     changeOsdMap(call.state, call.now);
@@ -124,18 +151,36 @@ function isPlace(word: string): boolean {
 }
 
 /** Executes a command that creates a rule for replicated pools. An existing rule of that name stays as it is. */
-export function addReplicatedRule(call: SimCall, secondStep: Pick<ReplicatedRule, "within" | "firstClass"> = {}): string {
+export function addReplicatedRule(
+  call: SimCall,
+  secondStep: Pick<ReplicatedRule, "within" | "firstClass"> = {},
+): string {
   const name = text(call, "name");
   if (call.state.crushRules.some(({ rule_name }) => rule_name === name)) return "";
   const deviceClass = call.command["class"] as string;
-  addRule(call, { name, type: 1, root: text(call, "root"), failureDomain: text(call, "type"), deviceClass, ...secondStep });
+  addRule(call, {
+    name,
+    type: 1,
+    root: text(call, "root"),
+    failureDomain: text(call, "type"),
+    deviceClass,
+    ...secondStep,
+  });
   return "";
 }
 
 /** Adds a rule with the lowest free id if its root and device class exist; returns the id. */
 export function addRule(
   call: SimCall,
-  { name, type, root, failureDomain, deviceClass, firstClass, within }: ReplicatedRule & { type: 1 | 3 },
+  {
+    name,
+    type,
+    root,
+    failureDomain,
+    deviceClass,
+    firstClass,
+    within,
+  }: ReplicatedRule & { type: 1 | 3 },
 ): number {
   const { state } = call;
   const { buckets, devices } = crushMap(state);
@@ -143,9 +188,11 @@ export function addRule(
   if (bucket === undefined) throw refuse(call, "ENOENT", `root item ${root} does not exist`);
   const leaves = within?.type ?? failureDomain;
   for (const each of [failureDomain, leaves])
-    if (each !== "osd" && bucketTypes[each] === undefined) throw refuse(call, "EINVAL", `unknown type ${each}`);
+    if (each !== "osd" && bucketTypes[each] === undefined)
+      throw refuse(call, "EINVAL", `unknown type ${each}`);
   for (const each of [deviceClass, firstClass])
-    if (each && !devices.some((device) => device.class === each)) throw refuse(call, "EINVAL", `device class ${each} does not exist`);
+    if (each && !devices.some((device) => device.class === each))
+      throw refuse(call, "EINVAL", `device class ${each} does not exist`);
   const taken = new Set(state.crushRules.map(({ rule_id }) => rule_id));
   let id = 0;
   while (taken.has(id)) id++;
@@ -157,7 +204,11 @@ export function addRule(
     steps: [
       ...(firstClass === undefined
         ? []
-        : [{ op: "take", item: bucket.id, item_name: `${root}~${firstClass}` }, { op: how, num: 1, type: leaves }, { op: "emit" }]),
+        : [
+            { op: "take", item: bucket.id, item_name: `${root}~${firstClass}` },
+            { op: how, num: 1, type: leaves },
+            { op: "emit" },
+          ]),
       { op: "take", item: bucket.id, item_name: deviceClass ? `${root}~${deviceClass}` : root },
       ...(within === undefined ? [] : [{ op: "choose_firstn", num: 0, type: failureDomain }]),
       { op: how, num: within?.copies ?? 0, type: leaves },
@@ -175,8 +226,15 @@ function crushMap(state: SimState): CrushMap {
   return {
     devices: nodes
       .filter(({ id }) => id >= 0)
-      .map(({ id, name, device_class }) => ({ id, name, ...(device_class ? { class: device_class } : {}) })),
-    types: [{ type_id: 0, name: "osd" }, ...Object.entries(bucketTypes).map(([name, type_id]) => ({ type_id, name }))],
+      .map(({ id, name, device_class }) => ({
+        id,
+        name,
+        ...(device_class ? { class: device_class } : {}),
+      })),
+    types: [
+      { type_id: 0, name: "osd" },
+      ...Object.entries(bucketTypes).map(([name, type_id]) => ({ type_id, name })),
+    ],
     buckets: nodes
       .filter(({ id }) => id < 0)
       .map(({ id, name, type, type_id, children = [] }) => ({

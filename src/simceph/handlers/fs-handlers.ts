@@ -2,7 +2,15 @@ import { hostPort } from "../../ceph/mon-host.ts";
 import { failRanks, isDegraded, preferenceOf, standbysFor } from "../state/mds.ts";
 import type { SimFilesystem, SimMds } from "../state/sim-filesystem.ts";
 import { fullVersion, type SimPool, type SimState, stamp } from "../state/sim-state.ts";
-import { flagValue, list, refuse, type SimCall, type SimHandlers, text, wholeNumber } from "./sim-command.ts";
+import {
+  flagValue,
+  list,
+  refuse,
+  type SimCall,
+  type SimHandlers,
+  text,
+  wholeNumber,
+} from "./sim-command.ts";
 
 /** Commands for file systems and MDSs. */
 export const fsHandlers: Readonly<SimHandlers> = {
@@ -10,8 +18,12 @@ export const fsHandlers: Readonly<SimHandlers> = {
     epoch: state.fsMap.epoch,
     default_fscid: [...state.fsMap.filesystems.values()][0]?.id ?? -1,
     feature_flags: { enable_multiple: state.fsMap.severalAllowed, ever_enabled_multiple: true },
-    standbys: state.fsMap.mdss.filter((mds) => mds.state === "standby").map((mds) => infoOf(state, mds)),
-    filesystems: [...state.fsMap.filesystems.values()].map((filesystem) => mapOf(state, filesystem)),
+    standbys: state.fsMap.mdss
+      .filter((mds) => mds.state === "standby")
+      .map((mds) => infoOf(state, mds)),
+    filesystems: [...state.fsMap.filesystems.values()].map((filesystem) =>
+      mapOf(state, filesystem),
+    ),
   }),
   "fs get": (call) => mapOf(call.state, known(call)),
   "fs ls": ({ state }) =>
@@ -33,13 +45,17 @@ export const fsHandlers: Readonly<SimHandlers> = {
     const { fsMap } = state;
     const name = text(call, "fs_name");
     if (name === "") throw refuse(call, "EINVAL", "Filesystem name may not be empty");
-    const [metadata, data] = [poolNamed(call, text(call, "metadata")), poolNamed(call, text(call, "data"))];
+    const [metadata, data] = [
+      poolNamed(call, text(call, "metadata")),
+      poolNamed(call, text(call, "data")),
+    ];
     const there = fsMap.filesystems.get(name);
     if (there !== undefined) {
       if (there.metadataPool === metadata.pool && there.dataPools[0] === data.pool) return "";
       throw refuse(call, "EINVAL", `filesystem already exists with name '${name}'`);
     }
-    if (fsMap.filesystems.size > 0 && !fsMap.severalAllowed) throw refuse(call, "EINVAL", "Creation of multiple filesystems is disabled.");
+    if (fsMap.filesystems.size > 0 && !fsMap.severalAllowed)
+      throw refuse(call, "EINVAL", "Creation of multiple filesystems is disabled.");
     checkNewPools(call, metadata, data);
     const id = newId(call);
     // the first MDS then reads the rank's metadata, and does not create it
@@ -64,7 +80,11 @@ export const fsHandlers: Readonly<SimHandlers> = {
       subvolumes: new Set(),
       snapshots: new Map(),
     });
-    tag(state, { ...metadata, options: { ...metadata.options, ...ofMetadata } }, { metadata: name });
+    tag(
+      state,
+      { ...metadata, options: { ...metadata.options, ...ofMetadata } },
+      { metadata: name },
+    );
     tag(state, data, { data: name });
     return "";
   },
@@ -72,9 +92,18 @@ export const fsHandlers: Readonly<SimHandlers> = {
     const filesystem = known(call);
     const pool = poolNamed(call, text(call, "pool"));
     const owner = ownerOf(call.state, pool.pool);
-    if (isOfOthers(pool)) throw refuse(call, "EINVAL", `RADOS pool '${pool.pool_name}' has another non-CephFS application enabled.`);
+    if (isOfOthers(pool))
+      throw refuse(
+        call,
+        "EINVAL",
+        `RADOS pool '${pool.pool_name}' has another non-CephFS application enabled.`,
+      );
     if (owner === undefined && pool.type === 3 && !pool.flags_names.includes("ec_overwrites"))
-      throw refuse(call, "EINVAL", `pool '${pool.pool_name}' (id '${pool.pool}') is an erasure-coded pool, with no overwrite support`);
+      throw refuse(
+        call,
+        "EINVAL",
+        `pool '${pool.pool_name}' (id '${pool.pool}') is an erasure-coded pool, with no overwrite support`,
+      );
     checkUntagged(call, pool);
     filesystem.dataPools.push(pool.pool);
     call.state.fsMap.epoch += 1;
@@ -99,15 +128,21 @@ export const fsHandlers: Readonly<SimHandlers> = {
   "fs rm": (call) => {
     const { state, command } = call;
     const filesystem = state.fsMap.filesystems.get(text(call, "fs_name"));
-    if (command["yes_i_really_mean_it"] !== true) throw refuse(call, "EPERM", "this is a DESTRUCTIVE operation");
+    if (command["yes_i_really_mean_it"] !== true)
+      throw refuse(call, "EPERM", "this is a DESTRUCTIVE operation");
     if (filesystem === undefined) return "";
     if (state.fsMap.mdss.some((mds) => mds.filesystem === filesystem.name))
-      throw refuse(call, "EINVAL", "all MDS daemons must be inactive/failed before removing filesystem. See `ceph fs fail`.");
+      throw refuse(
+        call,
+        "EINVAL",
+        "all MDS daemons must be inactive/failed before removing filesystem. See `ceph fs fail`.",
+      );
     state.fsMap.filesystems.delete(filesystem.name);
     state.fsMap.epoch += 1;
     return "";
   },
-  "mds metadata": ({ state }) => state.fsMap.mdss.map(({ name, version }) => ({ name, ceph_version: fullVersion(version) })),
+  "mds metadata": ({ state }) =>
+    state.fsMap.mdss.map(({ name, version }) => ({ name, ceph_version: fullVersion(version) })),
   "mds ok-to-stop": (call) => {
     const { state } = call;
     const ids = list(call, "ids");
@@ -116,7 +151,10 @@ export const fsHandlers: Readonly<SimHandlers> = {
       throw refuse(call, "EBUSY", "one or more filesystems is currently degraded");
     for (const filesystem of filesystems) {
       const ranked = state.fsMap.mdss.filter(
-        (mds) => ids.includes(mds.name) && mds.filesystem === filesystem.name && mds.state !== "standby-replay",
+        (mds) =>
+          ids.includes(mds.name) &&
+          mds.filesystem === filesystem.name &&
+          mds.state !== "standby-replay",
       );
       const left = standbysFor(state, filesystem).filter((mds) => !ids.includes(mds.name));
       if (ranked.length > left.length)
@@ -140,18 +178,36 @@ function checkNewPools(call: SimCall, metadata: SimPool, data: SimPool): void {
   const isForced = call.command["force"] === true;
   for (const pool of [metadata, data]) {
     if (ownerOf(call.state, pool.pool) !== undefined)
-      throw refuse(call, "EINVAL", `Filesystem '${text(call, "fs_name")}' is already using one of the specified RADOS pools.`);
+      throw refuse(
+        call,
+        "EINVAL",
+        `Filesystem '${text(call, "fs_name")}' is already using one of the specified RADOS pools.`,
+      );
     if (isOfOthers(pool) && !isForced)
-      throw refuse(call, "EINVAL", `RADOS pool '${pool.pool_name}' has another non-CephFS application enabled.`);
+      throw refuse(
+        call,
+        "EINVAL",
+        `RADOS pool '${pool.pool_name}' has another non-CephFS application enabled.`,
+      );
   }
-  const isCoded = ({ pool_name, pool }: SimPool) => `pool '${pool_name}' (id '${pool}') is an erasure-coded pool`;
+  const isCoded = ({ pool_name, pool }: SimPool) =>
+    `pool '${pool_name}' (id '${pool}') is an erasure-coded pool`;
   if (metadata.type === 3) throw refuse(call, "EINVAL", isCoded(metadata));
   if (isForced) return;
   for (const pool of [metadata, data])
     if (call.state.fsMap.usedPools.has(pool.pool))
-      throw refuse(call, "EINVAL", `pool '${pool.pool_name}' already contains some objects. Use an empty pool instead.`);
+      throw refuse(
+        call,
+        "EINVAL",
+        `pool '${pool.pool_name}' already contains some objects. Use an empty pool instead.`,
+      );
   for (const pool of [data, metadata]) checkUntagged(call, pool);
-  if (data.type === 3) throw refuse(call, "EINVAL", `${isCoded(data)}. Use of an EC pool for the default data pool is discouraged`);
+  if (data.type === 3)
+    throw refuse(
+      call,
+      "EINVAL",
+      `${isCoded(data)}. Use of an EC pool for the default data pool is discouraged`,
+    );
 }
 
 /** The id of a new file system: the one that the command asks for, or the next one. */
@@ -159,7 +215,8 @@ function newId(call: SimCall): number {
   const { fsMap } = call.state;
   if (call.command["fscid"] === undefined) return fsMap.lastId + 1;
   const id = wholeNumber(call, text(call, "fscid"));
-  if (call.command["force"] !== true) throw refuse(call, "EINVAL", "Pass --force to create a file system with a specific ID");
+  if (call.command["force"] !== true)
+    throw refuse(call, "EINVAL", "Pass --force to create a file system with a specific ID");
   if ([...fsMap.filesystems.values()].some((each) => each.id === id))
     throw refuse(call, "EINVAL", `filesystem already exists with id '${id}'`);
   return id;
@@ -178,27 +235,35 @@ function checkUntagged(call: SimCall, { pool_name, application_metadata }: SimPo
 
 /** The file system to which a pool belongs, if any. */
 export function ownerOf(state: SimState, pool: number): string | undefined {
-  return [...state.fsMap.filesystems.values()].find(({ metadataPool, dataPools }) => metadataPool === pool || dataPools.includes(pool))
-    ?.name;
+  return [...state.fsMap.filesystems.values()].find(
+    ({ metadataPool, dataPools }) => metadataPool === pool || dataPools.includes(pool),
+  )?.name;
 }
 
 function set(call: SimCall, filesystem: SimFilesystem, setting: string, value: string): void {
   switch (setting) {
     case "max_mds":
-      if (wholeNumber(call, value) > 256) throw refuse(call, "EINVAL", "may not have more than 256 MDS ranks");
+      if (wholeNumber(call, value) > 256)
+        throw refuse(call, "EINVAL", "may not have more than 256 MDS ranks");
       if (Number(value) < 1) throw refuse(call, "EINVAL", "You must specify at least one MDS");
       if (asksTwice(call.state) && call.command["yes_i_really_mean_it"] !== true)
-        throw refuse(call, "EPERM", "an MDS has a health warning, which max_mds may make worse; to go on, pass --yes-i-really-mean-it");
+        throw refuse(
+          call,
+          "EPERM",
+          "an MDS has a health warning, which max_mds may make worse; to go on, pass --yes-i-really-mean-it",
+        );
       filesystem.maxMds = Number(value);
       // as in Ceph, setting the number of ranks puts a failed file system back into service
       filesystem.joinable = true;
       return;
     case "down":
       if (!flagValue(call, "val")) filesystem.maxMds = Math.max(filesystem.oldMaxMds, 1);
-      else if (filesystem.maxMds > 0) Object.assign(filesystem, { oldMaxMds: filesystem.maxMds, maxMds: 0 });
+      else if (filesystem.maxMds > 0)
+        Object.assign(filesystem, { oldMaxMds: filesystem.maxMds, maxMds: 0 });
       return;
     case "standby_count_wanted":
-      if (wholeNumber(call, value) < 0) throw refuse(call, "ERANGE", "standby_count_wanted must be non-negative");
+      if (wholeNumber(call, value) < 0)
+        throw refuse(call, "ERANGE", "standby_count_wanted must be non-negative");
       filesystem.standbyCountWanted = Number(value);
       return;
     case "allow_standby_replay":
@@ -215,7 +280,8 @@ function set(call: SimCall, filesystem: SimFilesystem, setting: string, value: s
 /** Since 20.2, changing the number of ranks requires a confirmation while an MDS has a health warning. */
 function asksTwice({ mons, extraChecks }: SimState): boolean {
   return (
-    mons.every(({ version }) => Number(version.split(".")[0]) >= 20) && [...extraChecks.keys()].some((code) => code.startsWith("MDS_"))
+    mons.every(({ version }) => Number(version.split(".")[0]) >= 20) &&
+    [...extraChecks.keys()].some((code) => code.startsWith("MDS_"))
   );
 }
 
@@ -224,7 +290,13 @@ function known(call: SimCall): SimFilesystem {
   const name = text(call, "fs_name");
   const filesystem = call.state.fsMap.filesystems.get(name);
   if (filesystem === undefined)
-    throw refuse(call, "ENOENT", call.command.prefix === "fs get" ? `filesystem '${name}' not found` : `Filesystem not found: '${name}'`);
+    throw refuse(
+      call,
+      "ENOENT",
+      call.command.prefix === "fs get"
+        ? `filesystem '${name}' not found`
+        : `Filesystem not found: '${name}'`,
+    );
   return filesystem;
 }
 
@@ -245,7 +317,10 @@ function tag(state: SimState, pool: SimPool, what: Readonly<Record<string, strin
   const { application_metadata } = pool;
   state.pools[index] = {
     ...pool,
-    application_metadata: { ...application_metadata, cephfs: { ...application_metadata["cephfs"], ...what } },
+    application_metadata: {
+      ...application_metadata,
+      cephfs: { ...application_metadata["cephfs"], ...what },
+    },
   };
 }
 
@@ -267,7 +342,9 @@ function mapOf(state: SimState, filesystem: SimFilesystem): unknown {
       modified: stamp(filesystem.changedAt),
       max_mds: filesystem.maxMds,
       in: [...ranks.keys()].sort((a, b) => a - b),
-      up: Object.fromEntries([...ranks].flatMap(([rank, gid]) => (gid === undefined ? [] : [[`mds_${rank}`, gid]]))),
+      up: Object.fromEntries(
+        [...ranks].flatMap(([rank, gid]) => (gid === undefined ? [] : [[`mds_${rank}`, gid]])),
+      ),
       failed: [...ranks].flatMap(([rank, gid]) => (gid === undefined ? [rank] : [])),
       damaged: [],
       stopped: [...filesystem.stopped],

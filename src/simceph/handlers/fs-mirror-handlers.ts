@@ -4,13 +4,15 @@ import { refuse, type SimCall, type SimHandler, type SimHandlers, text } from ".
 
 function filesystemOf(call: SimCall, argument: string): SimFilesystem {
   const found = call.state.fsMap.filesystems.get(text(call, argument));
-  if (found === undefined) throw refuse(call, "EINVAL", `no such file system: ${text(call, argument)}`);
+  if (found === undefined)
+    throw refuse(call, "EINVAL", `no such file system: ${text(call, argument)}`);
   return found;
 }
 
 function inModule(module: string, handle: SimHandler): SimHandler {
   return (call) => {
-    if (!call.state.mgrModules.has(module)) throw refuse(call, "EOPNOTSUPP", `Module '${module}' is not enabled/loaded`);
+    if (!call.state.mgrModules.has(module))
+      throw refuse(call, "EOPNOTSUPP", `Module '${module}' is not enabled/loaded`);
     return handle(call);
   };
 }
@@ -25,7 +27,8 @@ function peersOf(call: SimCall): NonNullable<SimFilesystem["peers"]> {
 function changing(change: (found: SimSnapshots, call: SimCall) => SimSnapshots): SimHandler {
   return inModule("snap_schedule", (call) => {
     const [filesystem, path] = [filesystemOf(call, "fs"), text(call, "path")];
-    const { [path]: found = { schedules: [], retention: {} }, ...others } = filesystem.scheduled ?? {};
+    const { [path]: found = { schedules: [], retention: {} }, ...others } =
+      filesystem.scheduled ?? {};
     const changed = change(found, call);
     filesystem.scheduled = changed.schedules.length === 0 ? others : { ...others, [path]: changed };
     return "";
@@ -34,7 +37,8 @@ function changing(change: (found: SimSnapshots, call: SimCall) => SimSnapshots):
 
 function countsOf({ schedules }: SimSnapshots, call: SimCall): [period: string, count: number][] {
   const counts = [...text(call, "retention_spec_or_period").matchAll(/(\d+)([nmhdwMy])/g)];
-  if (schedules.length === 0) throw refuse(call, "ENOENT", `No schedule found for ${text(call, "path")}`);
+  if (schedules.length === 0)
+    throw refuse(call, "ENOENT", `No schedule found for ${text(call, "path")}`);
   if (counts.length === 0) throw refuse(call, "ENOENT", "Retention spec is invalid");
   return counts.map(([, count, period = ""]) => [period, Number(count)]);
 }
@@ -52,11 +56,19 @@ export const fsMirrorHandlers: Readonly<SimHandlers> = {
   "fs snapshot mirror peer_list": inModule("mirroring", peersOf),
   "fs snapshot mirror peer_bootstrap import": inModule("mirroring", (call) => {
     const peers = peersOf(call);
-    const { user: client_name = "", site_name = "", filesystem: fs_name = "", ...access } = tokenOf(call, text(call, "token"));
+    const {
+      user: client_name = "",
+      site_name = "",
+      filesystem: fs_name = "",
+      ...access
+    } = tokenOf(call, text(call, "token"));
     const uuid = uuidOf(`${client_name} ${site_name} ${fs_name}`);
     if (uuid in peers) return {};
     peers[uuid] = { client_name, site_name, fs_name };
-    call.state.configKeys.set(`cephfs/mirror/peer/${text(call, "fs_name")}/${uuid}`, JSON.stringify(access));
+    call.state.configKeys.set(
+      `cephfs/mirror/peer/${text(call, "fs_name")}/${uuid}`,
+      JSON.stringify(access),
+    );
     return {};
   }),
   "fs snapshot mirror peer_remove": inModule("mirroring", (call) => {
@@ -64,7 +76,9 @@ export const fsMirrorHandlers: Readonly<SimHandlers> = {
     const key = `cephfs/mirror/peer/${text(call, "fs_name")}/${uuid}`;
     // the mgr first connects to the peer, to remove its mark
     tokenOf(call, btoa(call.state.configKeys.get(key) ?? "{}"));
-    filesystemOf(call, "fs_name").peers = Object.fromEntries(Object.entries(peers).filter(([each]) => each !== uuid));
+    filesystemOf(call, "fs_name").peers = Object.fromEntries(
+      Object.entries(peers).filter(([each]) => each !== uuid),
+    );
     call.state.configKeys.delete(key);
     return {};
   }),
@@ -76,16 +90,27 @@ export const fsMirrorHandlers: Readonly<SimHandlers> = {
   }),
   "fs snap-schedule add": changing((found, call) => {
     const schedule = text(call, "snap_schedule");
-    const start = call.command["start"] === undefined ? `${new Date(call.now).toISOString().slice(0, 10)}T00:00:00` : text(call, "start");
-    if (!/^\d+[hdwMy]$/.test(schedule)) throw refuse(call, "ENOENT", "invalid schedule specified - multiplier should be one of h,d,w,M,y");
-    if (!/^\d{4}-\d\d-\d\d/.test(start)) throw refuse(call, "ENOENT", `Invalid isoformat string: '${start}'`);
+    const start =
+      call.command["start"] === undefined
+        ? `${new Date(call.now).toISOString().slice(0, 10)}T00:00:00`
+        : text(call, "start");
+    if (!/^\d+[hdwMy]$/.test(schedule))
+      throw refuse(
+        call,
+        "ENOENT",
+        "invalid schedule specified - multiplier should be one of h,d,w,M,y",
+      );
+    if (!/^\d{4}-\d\d-\d\d/.test(start))
+      throw refuse(call, "ENOENT", `Invalid isoformat string: '${start}'`);
     if (found.schedules.some((each) => each.schedule === schedule && each.start === start))
       throw refuse(call, "EEXIST", "Found existing schedule");
     return { ...found, schedules: [...found.schedules, { schedule, start }] };
   }),
   "fs snap-schedule remove": changing((found, call) => ({
     ...found,
-    schedules: found.schedules.filter(({ schedule, start }) => schedule !== text(call, "repeat") || start !== text(call, "start")),
+    schedules: found.schedules.filter(
+      ({ schedule, start }) => schedule !== text(call, "repeat") || start !== text(call, "start"),
+    ),
   })),
   "fs snap-schedule retention add": changing((found, call) => {
     const counts = countsOf(found, call);
@@ -95,7 +120,13 @@ export const fsMirrorHandlers: Readonly<SimHandlers> = {
   }),
   "fs snap-schedule retention remove": changing((found, call) => {
     const counts = new Map(countsOf(found, call));
-    if ([...counts].some(([period, count]) => found.retention[period] !== count)) throw refuse(call, "ENOENT", "Retention was not set");
-    return { ...found, retention: Object.fromEntries(Object.entries(found.retention).filter(([period]) => !counts.has(period))) };
+    if ([...counts].some(([period, count]) => found.retention[period] !== count))
+      throw refuse(call, "ENOENT", "Retention was not set");
+    return {
+      ...found,
+      retention: Object.fromEntries(
+        Object.entries(found.retention).filter(([period]) => !counts.has(period)),
+      ),
+    };
   }),
 };

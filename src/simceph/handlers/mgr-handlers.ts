@@ -44,7 +44,9 @@ const others: readonly string[] = [
 export const mgrHandlers: Readonly<SimHandlers> = {
   // from Ceph 20.2.5 on, it also has the pools whose roots overlap
   "osd pool autoscale-status": ({ state }) => state.pools.map(({ pool_name }) => ({ pool_name })),
-  "balancer status": ({ state }) => ({ active: globalSetting(state, "mgr/balancer/active", ["mgr"]) !== "false" }),
+  "balancer status": ({ state }) => ({
+    active: globalSetting(state, "mgr/balancer/active", ["mgr"]) !== "false",
+  }),
   "mgr stat": ({ state }) => ({
     epoch: state.mgrEpoch,
     available: state.mgrs.length > 0,
@@ -64,7 +66,9 @@ export const mgrHandlers: Readonly<SimHandlers> = {
   }),
   "mgr fail": (call) => {
     const { state } = call;
-    const failed = state.mgrs.find(({ name }) => name === (call.command["who"] ?? state.mgrs[0]?.name));
+    const failed = state.mgrs.find(
+      ({ name }) => name === (call.command["who"] ?? state.mgrs[0]?.name),
+    );
     if (failed === undefined) return "";
     if (failed === state.mgrs[0]) changeMgr(state, true, call.now);
     // it comes back as the last standby until its Pod is gone. Unlike a real one, its successor needs no time to load its modules
@@ -88,7 +92,11 @@ export const mgrHandlers: Readonly<SimHandlers> = {
     if (alwaysOn.includes(module) || state.mgrModules.has(module)) return "";
     const [found] = availableModules(state, others.includes(module) ? [module] : []);
     if (found === undefined && call.command["force"] !== true)
-      throw refuse(call, "ENOENT", `all mgr daemons do not support module '${module}', pass --force to force enablement`);
+      throw refuse(
+        call,
+        "ENOENT",
+        `all mgr daemons do not support module '${module}', pass --force to force enablement`,
+      );
     if (found?.can_run === false && call.command["force"] !== true)
       throw refuse(
         call,
@@ -117,5 +125,10 @@ export const mgrHandlers: Readonly<SimHandlers> = {
 function availableModules({ brokenModules }: SimState, names: readonly string[]) {
   return names
     .filter((name) => brokenModules.get(name) !== "")
-    .map((name) => ({ name, can_run: !brokenModules.has(name), error_string: brokenModules.get(name) ?? "", module_options: {} }));
+    .map((name) => ({
+      name,
+      can_run: !brokenModules.has(name),
+      error_string: brokenModules.get(name) ?? "",
+      module_options: {},
+    }));
 }

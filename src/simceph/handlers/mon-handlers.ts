@@ -5,12 +5,24 @@ import { reportedPgs } from "../state/pg-reports.ts";
 import { pgStates } from "../state/placement-groups.ts";
 import { clientTimeouts, heardWithin } from "../state/sim-clients.ts";
 import { healthOf } from "../state/sim-health.ts";
-import { fullVersion, globalSetting, majority, releaseName, type SimMon, type SimState, stamp } from "../state/sim-state.ts";
+import {
+  fullVersion,
+  globalSetting,
+  majority,
+  releaseName,
+  type SimMon,
+  type SimState,
+  stamp,
+} from "../state/sim-state.ts";
 import { parseSeconds } from "./config-rules.ts";
 import { servedUrls } from "./served-urls.ts";
 import { list, monVersion, refuse, type SimCall, type SimHandlers, text } from "./sim-command.ts";
 
-const ciphers: readonly string[] = ["auth_service_cipher", "auth_allowed_ciphers", "auth_preferred_cipher"];
+const ciphers: readonly string[] = [
+  "auth_service_cipher",
+  "auth_allowed_ciphers",
+  "auth_preferred_cipher",
+];
 
 const GiB = 1024 ** 3;
 
@@ -34,15 +46,21 @@ export const monHandlers: Readonly<SimHandlers> = {
     const ids = list(call, "ids");
     const left = state.quorum.filter((name) => !ids.includes(name));
     if (left.length >= majority(state.mons.length)) return "";
-    throw refuse(call, "EBUSY", `not enough monitors would be available (${left.join(",")}) after stopping mons [${ids.join(",")}]`);
+    throw refuse(
+      call,
+      "EBUSY",
+      `not enough monitors would be available (${left.join(",")}) after stopping mons [${ids.join(",")}]`,
+    );
   },
   "mon rm": (call) => {
     const { state, now } = call;
     const name = text(call, "name");
     const kept = state.mons.filter((mon) => mon.name !== name);
     if (kept.length === state.mons.length) return "";
-    if (kept.length === 0) throw refuse(call, "EINVAL", `error: refusing removal of last monitor ${name}`);
-    if (name === state.stretch?.tiebreaker) throw refuse(call, "EINVAL", "you cannot remove stretch mode's tiebreaker monitor");
+    if (kept.length === 0)
+      throw refuse(call, "EINVAL", `error: refusing removal of last monitor ${name}`);
+    if (name === state.stretch?.tiebreaker)
+      throw refuse(call, "EINVAL", "you cannot remove stretch mode's tiebreaker monitor");
     state.mons = kept;
     state.quorum = state.quorum.filter((member) => member !== name);
     changeMonMap(state, now);
@@ -53,7 +71,8 @@ export const monHandlers: Readonly<SimHandlers> = {
     if (mon === undefined) throw refuse(call, "ENOENT", `mon.${text(call, "name")} does not exist`);
     const [address] = parseMonHost(text(call, "addrs"));
     const port = address?.v1 === undefined ? msgr2Port : msgr1Port;
-    if (!/:\d+\]?$/.test(text(call, "addrs"))) throw refuse(call, "EINVAL", "monitor must bind to a non-zero port");
+    if (!/:\d+\]?$/.test(text(call, "addrs")))
+      throw refuse(call, "EINVAL", "monitor must bind to a non-zero port");
     if (address?.host !== mon.host) throw new Error("the simulated mons keep their addresses");
     if (port === mon.port) return "";
     mon.port = port;
@@ -63,7 +82,8 @@ export const monHandlers: Readonly<SimHandlers> = {
   "mon set": (call) => {
     const name = text(call, "name");
     const version = parseCephVersion(monVersion(call));
-    if (version === undefined || !knowsAes256k(version)) throw refuse(call, "EINVAL", "unknown command mon set");
+    if (version === undefined || !knowsAes256k(version))
+      throw refuse(call, "EINVAL", "unknown command mon set");
     // Ceph reports an unknown name and still returns success
     if (!ciphers.includes(name)) return "";
     if (
@@ -74,7 +94,9 @@ export const monHandlers: Readonly<SimHandlers> = {
       throw refuse(call, "EINVAL", "(22) Invalid argument");
     // the mons keep three keys for tickets, and replace one in each period
     if (name === "auth_service_cipher" && call.state.monCiphers.get(name) === "aes")
-      call.state.aesTicketsUntil = call.now + 3000 * Number(globalSetting(call.state, "auth_service_ticket_ttl", ["mon"]) ?? 3600);
+      call.state.aesTicketsUntil =
+        call.now +
+        3000 * Number(globalSetting(call.state, "auth_service_ticket_ttl", ["mon"]) ?? 3600);
     call.state.monCiphers.set(name, text(call, "value"));
     changeMonMap(call.state, call.now);
     return "";
@@ -82,11 +104,17 @@ export const monHandlers: Readonly<SimHandlers> = {
   health: ({ state, command }) => healthOf(state, command["detail"] === "detail"),
   "health mute": (call) => {
     const { command, now } = call;
-    const ttl = command["ttl"] === undefined ? undefined : stamp(now + duration(call, text(call, "ttl")));
+    const ttl =
+      command["ttl"] === undefined ? undefined : stamp(now + duration(call, text(call, "ttl")));
     const code = text(call, "code");
-    const isRaised = code in (healthOf(call.state, false) as { checks: Record<string, unknown> }).checks;
-    if (!isRaised && command["sticky"] !== true) throw refuse(call, "ENOENT", `health alert ${code} is not currently raised`);
-    call.state.mutes.set(code, { sticky: command["sticky"] === true, ...(ttl === undefined ? {} : { ttl }) });
+    const isRaised =
+      code in (healthOf(call.state, false) as { checks: Record<string, unknown> }).checks;
+    if (!isRaised && command["sticky"] !== true)
+      throw refuse(call, "ENOENT", `health alert ${code} is not currently raised`);
+    call.state.mutes.set(code, {
+      sticky: command["sticky"] === true,
+      ...(ttl === undefined ? {} : { ttl }),
+    });
     return "";
   },
   "health unmute": (call) => {
@@ -104,11 +132,17 @@ export const monTellHandlers: Readonly<SimHandlers> = {
       ...{ con_type: "client", entity_name: user },
       addrs: { addrvec: [{ type, addr: hostPort(host, 0), nonce: 1 }] },
     });
-    const old = (quorumAge(state, now) < 30 ? [] : [...state.oldClients]).map((client) => client.split(" at "));
-    const mounts = heardWithin(state, clientTimeouts.sessionMs, now).filter(({ mon }) => mon === command["mon"]);
+    const old = (quorumAge(state, now) < 30 ? [] : [...state.oldClients]).map((client) =>
+      client.split(" at "),
+    );
+    const mounts = heardWithin(state, clientTimeouts.sessionMs, now).filter(
+      ({ mon }) => mon === command["mon"],
+    );
     return [
       ...old.map(([user, host = ""]) => session(user, host, "none")),
-      ...mounts.map(({ ip, image }) => session(`client.csi-${image === undefined ? "cephfs" : "rbd"}-node`, ip, "any")),
+      ...mounts.map(({ ip, image }) =>
+        session(`client.csi-${image === undefined ? "cephfs" : "rbd"}-node`, ip, "any"),
+      ),
     ];
   },
 };
@@ -118,7 +152,10 @@ function status({ state, now }: SimCall): unknown {
   const up = osds.filter((osd) => osd.up);
   const total = up.length * 8 * GiB;
   // the mons count these in their own map, without the mgr
-  const remapped = state.pace === undefined ? [] : pgStates(state).filter(({ state_name }) => state_name.includes("remapped"));
+  const remapped =
+    state.pace === undefined
+      ? []
+      : pgStates(state).filter(({ state_name }) => state_name.includes("remapped"));
   const used = Math.round(up.reduce((sum, osd) => sum + (osd.used ?? 0) * 8 * GiB, 0));
   return {
     fsid: state.fsid,
@@ -127,7 +164,11 @@ function status({ state, now }: SimCall): unknown {
     quorum: quorumRanks(state),
     quorum_names: state.quorum,
     quorum_age: quorumAge(state, now),
-    monmap: { epoch: state.monEpoch, min_mon_release_name: minRelease(state), num_mons: state.mons.length },
+    monmap: {
+      epoch: state.monEpoch,
+      min_mon_release_name: minRelease(state),
+      num_mons: state.mons.length,
+    },
     osdmap: {
       epoch: state.osdEpoch,
       num_osds: osds.length,
@@ -163,7 +204,9 @@ function fsSummary({ fsMap, createdAt }: SimState): unknown {
   return {
     epoch: fsMap.epoch,
     btime: stamp(createdAt),
-    ...(first === undefined ? {} : { id: first.id, up: ranked.length, in: first.ranks.size, max: first.maxMds }),
+    ...(first === undefined
+      ? {}
+      : { id: first.id, up: ranked.length, in: first.ranks.size, max: first.maxMds }),
     by_rank: ranked.map(({ filesystem, rank, name, state, gid }) => ({
       filesystem_id: fsMap.filesystems.get(filesystem ?? "")?.id,
       rank,
@@ -190,7 +233,9 @@ function minRelease(state: SimState): string {
 
 function monMap(state: SimState): Record<string, unknown> {
   const ciphers = [...state.monCiphers].map(([name, value]) => {
-    const parts = value.split(",").map((cipher) => ({ name: cipher, value: cipher === "aes" ? 1 : 2 }));
+    const parts = value
+      .split(",")
+      .map((cipher) => ({ name: cipher, value: cipher === "aes" ? 1 : 2 }));
     return [name, name === "auth_allowed_ciphers" ? parts : parts[0]];
   });
   return {
@@ -226,9 +271,13 @@ function monEntry(mon: SimMon, rank: number): unknown {
 
 function versions(state: SimState): Record<string, Record<string, number>> {
   const running: [type: string, version: string][] = [
-    ...state.mons.filter((mon) => state.quorum.includes(mon.name)).map((mon): [string, string] => ["mon", mon.version]),
+    ...state.mons
+      .filter((mon) => state.quorum.includes(mon.name))
+      .map((mon): [string, string] => ["mon", mon.version]),
     ...state.mgrs.map((mgr): [string, string] => ["mgr", mgr.version]),
-    ...[...state.osds.values()].filter((osd) => osd.up).map((osd): [string, string] => ["osd", osd.version]),
+    ...[...state.osds.values()]
+      .filter((osd) => osd.up)
+      .map((osd): [string, string] => ["osd", osd.version]),
     ...state.fsMap.mdss.map((mds): [string, string] => ["mds", mds.version]),
   ];
   const counts: Record<string, Record<string, number>> = {};
@@ -245,6 +294,7 @@ function versions(state: SimState): Record<string, Record<string, number>> {
 /** Converts `90s`, `1h` or `2d` to milliseconds. */
 function duration(call: SimCall, value: string): number {
   const time = parseSeconds(value);
-  if (typeof time !== "number") throw refuse(call, "EINVAL", `invalid duration: ${value} (${time.why})`);
+  if (typeof time !== "number")
+    throw refuse(call, "EINVAL", `invalid duration: ${value} (${time.why})`);
   return time * 1000;
 }

@@ -16,13 +16,20 @@ export const nvmeHandlers: Readonly<SimHandlers> = {
   "nvme-gw show": (call) => {
     const group = groupOf(call);
     const known = (call.state.nvmeGateways ?? []).filter((each) => each.startsWith(group));
-    const gateways = known.map((each) => ({ "gw-id": each.slice(group.length), Availability: "CREATED" }));
-    return { "num gws": known.length, ...(known.length === 0 ? {} : { "Created Gateways:": gateways }) };
+    const gateways = known.map((each) => ({
+      "gw-id": each.slice(group.length),
+      Availability: "CREATED",
+    }));
+    return {
+      "num gws": known.length,
+      ...(known.length === 0 ? {} : { "Created Gateways:": gateways }),
+    };
   },
   // the default comes with the module cephadm, which Debian's mgr lacks too
   "config get": (call) => {
     const setting = call.state.config.get(`${text(call, "who")}//${text(call, "key")}`);
-    if (setting === undefined) throw refuse(call, "ENOENT", `unrecognized key '${text(call, "key")}'`);
+    if (setting === undefined)
+      throw refuse(call, "ENOENT", `unrecognized key '${text(call, "key")}'`);
     return setting.value;
   },
   "nvme-gw create": (call) => {

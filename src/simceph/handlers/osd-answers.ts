@@ -18,7 +18,11 @@ export const bucketTypes: Readonly<Record<string, number>> = {
 };
 
 /** Assigns the lowest free id to an OSD, like `osd new`; the same uuid gets the same id. */
-export function newOsd(state: SimState, uuid: string, as: { id: number; deviceClass: string; version: string }): SimOsd {
+export function newOsd(
+  state: SimState,
+  uuid: string,
+  as: { id: number; deviceClass: string; version: string },
+): SimOsd {
   const osd: SimOsd = {
     uuid,
     up: false,
@@ -58,7 +62,9 @@ export function osdMap(state: SimState): unknown {
     require_osd_release: state.requireOsdRelease,
     pools: flaggedPools(state),
     osds: byId(state).map((osd) => osdEntry(state, osd)),
-    crush_node_flags: Object.fromEntries([...state.crushNodeFlags].map(([name, flags]) => [name, [...flags].sort()])),
+    crush_node_flags: Object.fromEntries(
+      [...state.crushNodeFlags].map(([name, flags]) => [name, [...flags].sort()]),
+    ),
     ...blocklistAt(state, state.osdEpoch),
   };
 }
@@ -66,8 +72,13 @@ export function osdMap(state: SimState): unknown {
 /** The blocklist in an epoch, without the entries that have gone since. */
 export function blocklistAt({ blocklist }: SimState, epoch: number): object {
   const entries = (areRanges: boolean) =>
-    [...(blocklist ?? [])].flatMap(([key, each]) => (each.isRange === areRanges && each.epoch <= epoch ? [[key, stamp(each.until)]] : []));
-  return { blocklist: Object.fromEntries(entries(false)), range_blocklist: Object.fromEntries(entries(true)) };
+    [...(blocklist ?? [])].flatMap(([key, each]) =>
+      each.isRange === areRanges && each.epoch <= epoch ? [[key, stamp(each.until)]] : [],
+    );
+  return {
+    blocklist: Object.fromEntries(entries(false)),
+    range_blocklist: Object.fromEntries(entries(true)),
+  };
 }
 
 /** Whether an OSD has never been up on its disk. */
@@ -109,14 +120,22 @@ export function osdTree(state: SimState): unknown {
   }
   const buckets = new Map<string, Node>();
   const bucket = (type: string, name: string): Node => {
-    const node = buckets.get(name) ?? { id: -1 - buckets.size, name, type, type_id: bucketTypes[type] ?? 1, children: [] };
+    const node = buckets.get(name) ?? {
+      id: -1 - buckets.size,
+      name,
+      type,
+      type_id: bucketTypes[type] ?? 1,
+      children: [],
+    };
     buckets.set(name, node);
     return node;
   };
   bucket("root", "default");
   for (const osd of byId(state)) {
     let child = osd.id;
-    for (const [type, name] of [...osd.location].sort(([a], [b]) => (bucketTypes[a] ?? 1) - (bucketTypes[b] ?? 1))) {
+    for (const [type, name] of [...osd.location].sort(
+      ([a], [b]) => (bucketTypes[a] ?? 1) - (bucketTypes[b] ?? 1),
+    )) {
       const node = bucket(type, name);
       if (!node.children.includes(child)) node.children.push(child);
       child = node.id;
@@ -149,7 +168,9 @@ function leaf(osd: SimOsd): unknown {
 
 /** An OSD that is out keeps the PGs that lack a copy elsewhere. */
 export function pgsOn(state: SimState, osd: SimOsd): number {
-  return state.pools.filter((pool) => osd.in || pgState(state, pool) !== "active+clean").reduce((sum, { pg_num }) => sum + pg_num, 0);
+  return state.pools
+    .filter((pool) => osd.in || pgState(state, pool) !== "active+clean")
+    .reduce((sum, { pg_num }) => sum + pg_num, 0);
 }
 
 /** `osd df`. */

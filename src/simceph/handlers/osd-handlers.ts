@@ -7,7 +7,16 @@ import { epochOfOsds } from "../state/sim-clients.ts";
 import { osdsOfPool } from "../state/sim-pools.ts";
 import { releaseMajor, releaseName, type SimOsd, stamp } from "../state/sim-state.ts";
 import { newKey } from "./auth-handlers.ts";
-import { blocklistAt, isNew, newOsd, osdMap, osdMetadata, osdTree, osdUsage, pgsOn } from "./osd-answers.ts";
+import {
+  blocklistAt,
+  isNew,
+  newOsd,
+  osdMap,
+  osdMetadata,
+  osdTree,
+  osdUsage,
+  pgsOn,
+} from "./osd-answers.ts";
 import { list, monVersion, refuse, type SimCall, type SimHandlers, text } from "./sim-command.ts";
 
 /** Releases that Ceph knows but the simulation does not support. */
@@ -19,24 +28,37 @@ export const osdHandlers: Readonly<SimHandlers> = {
     const { state, command } = call;
     if (command["epoch"] === undefined) return osdMap(state);
     const at = state.osdEpochs.get(Number(command["epoch"]));
-    if (at === undefined) throw refuse(call, "ENOENT", `there is no map for epoch ${text(call, "epoch")}`);
+    if (at === undefined)
+      throw refuse(call, "ENOENT", `there is no map for epoch ${text(call, "epoch")}`);
     // for old epochs only the time and the blocklist are known
-    return { epoch: Number(command["epoch"]), fsid: state.fsid, modified: stamp(at), ...blocklistAt(state, Number(command["epoch"])) };
+    return {
+      epoch: Number(command["epoch"]),
+      fsid: state.fsid,
+      modified: stamp(at),
+      ...blocklistAt(state, Number(command["epoch"])),
+    };
   },
   "osd tree": ({ state }) => osdTree(state),
   "osd df": ({ state }) => osdUsage(state),
   "pg repair": (call) => {
-    call.state.damagedPgs = new Map([...(call.state.damagedPgs ?? [])].filter(([pg]) => pg !== text(call, "pgid")));
+    call.state.damagedPgs = new Map(
+      [...(call.state.damagedPgs ?? [])].filter(([pg]) => pg !== text(call, "pgid")),
+    );
     return "";
   },
   "osd ls": ({ state }) => [...state.osds.keys()],
-  "osd crush class ls": ({ state }) => [...new Set([...state.osds.values()].filter((osd) => osd.upFrom > 0).map((osd) => osd.deviceClass))],
+  "osd crush class ls": ({ state }) => [
+    ...new Set(
+      [...state.osds.values()].filter((osd) => osd.upFrom > 0).map((osd) => osd.deviceClass),
+    ),
+  ],
   "osd metadata": (call) => {
     if (call.command["id"] === undefined) return [...call.state.osds.values()].map(osdMetadata);
     return osdMetadata(known(call, text(call, "id")));
   },
   "osd new": (call) => {
-    if (!isUuid(text(call, "uuid"))) throw refuse(call, "EINVAL", `invalid UUID value '${text(call, "uuid")}'.`);
+    if (!isUuid(text(call, "uuid")))
+      throw refuse(call, "EINVAL", `invalid UUID value '${text(call, "uuid")}'.`);
     return makeOsd(call);
   },
   "osd purge": (call) => remove(call, (osd) => osd.up),
@@ -44,7 +66,8 @@ export const osdHandlers: Readonly<SimHandlers> = {
   "osd purge-new": (call) => remove(call, (osd) => !isNew(osd)),
   "osd destroy-actual": (call) => destroy(call),
   "osd primary-affinity": (call) => {
-    known(call, text(call, "id")).primaryAffinity = Math.floor(Number(text(call, "weight")) * 0x10000) / 0x10000;
+    known(call, text(call, "id")).primaryAffinity =
+      Math.floor(Number(text(call, "weight")) * 0x10000) / 0x10000;
     changeOsdMap(call.state, call.now);
     return "";
   },
@@ -57,12 +80,24 @@ export const osdHandlers: Readonly<SimHandlers> = {
     const pools = isMgrNew(call.state) ? call.state.pools : poolsThatNeed(call.state, ids);
     const all = call.state.pools.reduce((sum, pool) => sum + pool.pg_num, 0);
     const count = pools.reduce((sum, pool) => sum + pool.pg_num, 0);
-    const report = { ok_to_stop: count === 0, osds: ids, num_ok_pgs: all - count, num_not_ok_pgs: count };
+    const report = {
+      ok_to_stop: count === 0,
+      osds: ids,
+      num_ok_pgs: all - count,
+      num_not_ok_pgs: count,
+    };
     if (count === 0) return report;
-    const pgs = pools.flatMap((pool) => Array.from({ length: pool.pg_num }, (_, n) => `${pool.pool}.${n.toString(16)}`));
-    throw new CephError("EBUSY", call.command.prefix, `unsafe to stop osd(s) at this time (${count} PGs are or would become offline)`, {
-      answer: { ...report, bad_become_inactive: pgs },
-    });
+    const pgs = pools.flatMap((pool) =>
+      Array.from({ length: pool.pg_num }, (_, n) => `${pool.pool}.${n.toString(16)}`),
+    );
+    throw new CephError(
+      "EBUSY",
+      call.command.prefix,
+      `unsafe to stop osd(s) at this time (${count} PGs are or would become offline)`,
+      {
+        answer: { ...report, bad_become_inactive: pgs },
+      },
+    );
   },
   "osd safe-to-destroy": (call) => {
     needMgr(call);
@@ -71,7 +106,10 @@ export const osdHandlers: Readonly<SimHandlers> = {
   },
   "pg stat": (call) => {
     needMgr(call);
-    const num_pg_by_state = pgsOfMgr(call.state).map(({ state_name, count }) => ({ name: state_name, num: count }));
+    const num_pg_by_state = pgsOfMgr(call.state).map(({ state_name, count }) => ({
+      name: state_name,
+      num: count,
+    }));
     return { pg_ready: !isMgrNew(call.state), pg_summary: { num_pg_by_state } };
   },
   "pg ls-by-osd": (call) => {
@@ -81,9 +119,20 @@ export const osdHandlers: Readonly<SimHandlers> = {
     if (!osd.up) throw refuse(call, "EAGAIN", `osd ${osd.id} is not up`);
     const pg_stats = state.pools.flatMap((pool) => {
       const is = pgState(state, pool);
-      if (osdsOfPool(state, pool, [osd]).length === 0 || !list(call, "states").some((word) => is.includes(word))) return [];
+      if (
+        osdsOfPool(state, pool, [osd]).length === 0 ||
+        !list(call, "states").some((word) => is.includes(word))
+      )
+        return [];
       const peers = peersOf(state, pool, osd);
-      return [{ pgid: `${pool.pool}.0`, state: is, acting: [...new Set([osd.id, ...peers])], avail_no_missing: peers.map(String) }];
+      return [
+        {
+          pgid: `${pool.pool}.0`,
+          state: is,
+          acting: [...new Set([osd.id, ...peers])],
+          avail_no_missing: peers.map(String),
+        },
+      ];
     });
     return { pg_ready: !isMgrNew(state), ...(pg_stats.length > 0 && { pg_stats }) };
   },
@@ -97,8 +146,15 @@ export const osdHandlers: Readonly<SimHandlers> = {
   "osd require-osd-release": (call) => {
     const release = text(call, "release");
     checkRelease(call, release);
-    const behind = [...call.state.osds.values()].some((osd) => osd.up && releaseName(osd.version) < release);
-    if (behind) throw refuse(call, "EPERM", `not all up OSDs have CEPH_FEATURE_SERVER_${release.toUpperCase()} feature`);
+    const behind = [...call.state.osds.values()].some(
+      (osd) => osd.up && releaseName(osd.version) < release,
+    );
+    if (behind)
+      throw refuse(
+        call,
+        "EPERM",
+        `not all up OSDs have CEPH_FEATURE_SERVER_${release.toUpperCase()} feature`,
+      );
     if (call.state.requireOsdRelease !== release) changeOsdMap(call.state, call.now);
     call.state.requireOsdRelease = release;
     return "";
@@ -112,7 +168,9 @@ function safeToDestroy(call: SimCall): unknown {
   const isClean = state.pools.every((pool) => pgState(state, pool) === "active+clean");
   const osds = ids.flatMap((id) => state.osds.get(id) ?? []);
   const idsOf = (holds: (osd: SimOsd) => boolean) => osds.filter(holds).map(({ id }) => id);
-  const active = idsOf((osd) => (osd.in && state.pools.length > 0) || (osd.up && pgsOn(state, osd) > 0));
+  const active = idsOf(
+    (osd) => (osd.in && state.pools.length > 0) || (osd.up && pgsOn(state, osd) > 0),
+  );
   const missing = idsOf((osd) => !osd.up && !isClean && !active.includes(osd.id));
   const safe = ids.filter((id) => !active.includes(id) && !missing.includes(id));
   return { safe_to_destroy: safe, active, missing_stats: missing, stored_pgs: [] };
@@ -129,7 +187,8 @@ export function makeOsd(call: SimCall): { osdid: number } {
   const uuid = text(call, "uuid");
   const known = [...state.osds.values()].find((each) => each.uuid === uuid);
   const as = { deviceClass: secrets.crush_device_class ?? "hdd", version: call.version };
-  const osd = known ?? recreated(call, uuid) ?? newOsd(state, uuid, { id: freeId(call, uuid), ...as });
+  const osd =
+    known ?? recreated(call, uuid) ?? newOsd(state, uuid, { id: freeId(call, uuid), ...as });
   if (secrets.dmcrypt_key !== undefined && known === undefined) {
     state.configKeys.set(passphraseKeyOf(osd), secrets.dmcrypt_key);
     state.entities.set(lockboxOf(osd), {
@@ -145,13 +204,16 @@ export function makeOsd(call: SimCall): { osdid: number } {
   return { osdid: osd.id };
 }
 
-export const passphraseKeyOf = ({ uuid }: Pick<SimOsd, "uuid">): string => `dm-crypt/osd/${uuid}/luks`;
+export const passphraseKeyOf = ({ uuid }: Pick<SimOsd, "uuid">): string =>
+  `dm-crypt/osd/${uuid}/luks`;
 
 const lockboxOf = ({ uuid }: SimOsd) => `client.osd-lockbox.${uuid}`;
 
 /** The OSD that takes the requested id of a destroyed one, with its place, weight and class. */
 function recreated({ state, command }: SimCall, uuid: string): SimOsd | undefined {
-  const { isDestroyed, ...before } = state.osds.get(Number(command["id"])) ?? { isDestroyed: undefined };
+  const { isDestroyed, ...before } = state.osds.get(Number(command["id"])) ?? {
+    isDestroyed: undefined,
+  };
   if (!isDestroyed || !("id" in before)) return undefined;
   const osd: SimOsd = { ...before, uuid, isRecreated: true };
   state.osds.set(osd.id, osd);
@@ -167,7 +229,11 @@ function destroy(call: SimCall): string {
   if (osd.up) throw refuse(call, "EBUSY", `osd.${osd.id} is not \`down\`.`);
   for (const entity of [`osd.${osd.id}`, lockboxOf(osd)]) state.entities.delete(entity);
   state.configKeys.delete(passphraseKeyOf(osd));
-  state.osds.set(osd.id, { ...osd, uuid: "00000000-0000-0000-0000-000000000000", isDestroyed: true });
+  state.osds.set(osd.id, {
+    ...osd,
+    uuid: "00000000-0000-0000-0000-000000000000",
+    isDestroyed: true,
+  });
   changeOsdMap(state, call.now);
   return "";
 }
@@ -177,8 +243,10 @@ function freeId(call: SimCall, uuid: string): number {
   const { osds, entities } = call.state;
   let id = call.command["id"] === undefined ? 0 : Number(text(call, "id"));
   if (call.command["id"] === undefined) while (osds.has(id)) id++;
-  if (osds.has(id)) throw refuse(call, "EINVAL", `id ${id} already in use and does not match uuid ${uuid}`);
-  if (entities.has(`osd.${id}`)) throw refuse(call, "EEXIST", `entity osd.${id} exists but key does not match`);
+  if (osds.has(id))
+    throw refuse(call, "EINVAL", `id ${id} already in use and does not match uuid ${uuid}`);
+  if (entities.has(`osd.${id}`))
+    throw refuse(call, "EEXIST", `entity osd.${id} exists but key does not match`);
   return id;
 }
 
@@ -188,14 +256,23 @@ export const osdTellHandlers: Readonly<SimHandlers> = {
     const pool = call.state.pools.find(({ pool_name }) => pool_name === text(call, "pool"));
     if (pool === undefined) throw refuse(call, "ENOENT", "invalid pool");
     const keys = call.state.objects.get(pool.pool)?.get(text(call, "objname"));
-    return keys === undefined ? "error=-2" : `header=${keys.map((key) => ` key=${key} val=\u0004`).join("")}`;
+    return keys === undefined
+      ? "error=-2"
+      : `header=${keys.map((key) => ` key=${key} val=\u0004`).join("")}`;
   },
   version: ({ version }) => ({ version, release: releaseName(version), release_type: "stable" }),
   status: (call) => {
     const osd = known(call, String(call.command["osd"]));
     const { fsid, pools } = call.state;
     const newest = String(epochOfOsds(call.state, call.now));
-    return { cluster_fsid: fsid, osd_fsid: osd.uuid, whoami: osd.id, state: "active", newest_map: newest, num_pgs: pools.length };
+    return {
+      cluster_fsid: fsid,
+      osd_fsid: osd.uuid,
+      whoami: osd.id,
+      state: "active",
+      newest_map: newest,
+      num_pgs: pools.length,
+    };
   },
 };
 
@@ -203,7 +280,12 @@ export const osdTellHandlers: Readonly<SimHandlers> = {
 function osdIds(call: SimCall): number[] {
   return list(call, "ids").map((word) => {
     const id = word.replace(/^osd\./, "");
-    if (!/^\d+$/.test(id)) throw refuse(call, "EINVAL", `Expected option value to be integer, got '${id}'invalid osd id '${id}'`);
+    if (!/^\d+$/.test(id))
+      throw refuse(
+        call,
+        "EINVAL",
+        `Expected option value to be integer, got '${id}'invalid osd id '${id}'`,
+      );
     return Number(id);
   });
 }
@@ -212,9 +294,12 @@ function osdIds(call: SimCall): number[] {
 function checkRelease(call: SimCall, release: string): void {
   const [wanted, required] = [releaseMajor(release), releaseMajor(call.state.requireOsdRelease)];
   const mons = Number.parseInt(monVersion(call), 10);
-  if (wanted === undefined && !formerReleases.includes(release)) throw refuse(call, "EINVAL", `unrecognized release ${release}`);
-  if (wanted !== undefined && wanted > mons) throw refuse(call, "EINVAL", `unrecognized release ${release}`);
-  if (wanted === undefined || wanted < mons - 2) throw refuse(call, "EPERM", "not supported for this release");
+  if (wanted === undefined && !formerReleases.includes(release))
+    throw refuse(call, "EINVAL", `unrecognized release ${release}`);
+  if (wanted !== undefined && wanted > mons)
+    throw refuse(call, "EINVAL", `unrecognized release ${release}`);
+  if (wanted === undefined || wanted < mons - 2)
+    throw refuse(call, "EPERM", "not supported for this release");
   if (required !== undefined && wanted < required)
     throw refuse(call, "EPERM", "require_osd_release cannot be lowered once it has been set");
 }
@@ -229,7 +314,11 @@ function known(call: SimCall, id: string): SimOsd {
 function remove(call: SimCall, isInUse: (osd: SimOsd) => boolean): string {
   const id = Number(text(call, "id").replace(/^osd\./, ""));
   const osd = call.state.osds.get(id);
-  if (osd?.in === true && call.state.pools.length > 0 && call.command["yes_i_really_mean_it"] !== true)
+  if (
+    osd?.in === true &&
+    call.state.pools.length > 0 &&
+    call.command["yes_i_really_mean_it"] !== true
+  )
     throw refuse(call, "EBUSY", `OSD(s) ${id} have PGs currently mapped to them.`);
   if (call.command["yes_i_really_mean_it"] !== true)
     throw refuse(call, "EPERM", "Are you SURE? Did you verify with 'ceph osd safe-to-destroy'?");
@@ -288,8 +377,14 @@ function bucketFlags(call: SimCall, isSet: boolean): string {
   const flags = text(call, "flags").split(",");
   const unknown = flags.find((name) => !flagsOfBuckets.includes(name));
   if (unknown !== undefined) throw refuse(call, "EINVAL", `unrecognized flag '${unknown}'`);
-  const buckets = new Set([...state.osds.values()].flatMap((osd) => [`osd.${osd.id}`, ...osd.location.map(([, name]) => name)]));
-  if (list(call, "who").length === 0) throw refuse(call, "EINVAL", "must specify at least one or more targets to set/unset");
+  const buckets = new Set(
+    [...state.osds.values()].flatMap((osd) => [
+      `osd.${osd.id}`,
+      ...osd.location.map(([, name]) => name),
+    ]),
+  );
+  if (list(call, "who").length === 0)
+    throw refuse(call, "EINVAL", "must specify at least one or more targets to set/unset");
   for (const name of list(call, "who")) {
     if (!buckets.has(name)) throw refuse(call, "EINVAL", `unable to parse item '${name}'`);
     const before = state.crushNodeFlags.get(name) ?? new Set<string>();
@@ -310,7 +405,8 @@ function ratio(call: SimCall, name: "full" | "backfillfull" | "nearfull"): strin
 
 /** The mons forward some commands to the mgr, and wait until one is active. */
 function needMgr(call: SimCall): void {
-  if (call.state.mgrs.length === 0) throw new CephError("timedOut", call.command.prefix, "no mgr is active");
+  if (call.state.mgrs.length === 0)
+    throw new CephError("timedOut", call.command.prefix, "no mgr is active");
 }
 
 /** Whether a string is a uuid in the format of `uuidgen`. */

@@ -8,12 +8,23 @@ const mostOfOsd = 250;
 /**
  * Rejects an invalid number of PGs, or one that is too high for the number of OSDs. `instead`: the pool to change, if it already exists.
  */
-export function checkPgNum(call: SimCall, pgNum: number, size: number, instead?: { readonly pool: number }): void {
+export function checkPgNum(
+  call: SimCall,
+  pgNum: number,
+  size: number,
+  instead?: { readonly pool: number },
+): void {
   const { state } = call;
   if (pgNum < 1 || pgNum > mostOfPool)
-    throw refuse(call, "ERANGE", `'pg_num' must be greater than 0 and less than or equal to ${mostOfPool}`);
+    throw refuse(
+      call,
+      "ERANGE",
+      `'pg_num' must be greater than 0 and less than or equal to ${mostOfPool}`,
+    );
   const most = Number(globalSetting(state, "mon_max_pg_per_osd", ["mon"]) ?? mostOfOsd);
-  const others = state.pools.filter(({ pool }) => pool !== instead?.pool).reduce((sum, pool) => sum + pool.pg_num_target * pool.size, 0);
+  const others = state.pools
+    .filter(({ pool }) => pool !== instead?.pool)
+    .reduce((sum, pool) => sum + pool.pg_num_target * pool.size, 0);
   const each = (others + pgNum * size) / osdsCounted(state);
   if (each > most)
     throw refuse(

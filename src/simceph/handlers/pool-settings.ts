@@ -27,8 +27,20 @@ const numbers: readonly string[] = [
     "recovery_priority",
     "recovery_op_priority",
   ],
-  ...["scrub_min_interval", "scrub_max_interval", "deep_scrub_interval", "scrub_priority", "csum_min_block", "csum_max_block"],
-  ...["compression_required_ratio", "compression_max_blob_size", "compression_min_blob_size", "read_ratio"],
+  ...[
+    "scrub_min_interval",
+    "scrub_max_interval",
+    "deep_scrub_interval",
+    "scrub_priority",
+    "csum_min_block",
+    "csum_max_block",
+  ],
+  ...[
+    "compression_required_ratio",
+    "compression_max_blob_size",
+    "compression_min_blob_size",
+    "read_ratio",
+  ],
 ];
 /** Settings with a fixed set of strings. */
 const words: Readonly<Record<string, readonly string[] | undefined>> = {
@@ -67,7 +79,12 @@ export function poolSetting(call: SimCall, pool: SimPool): unknown {
     pgp_num: pool.pg_placement_num_target,
     crush_rule: call.state.crushRules.find(({ rule_id }) => rule_id === pool.crush_rule)?.rule_name,
     ...Object.fromEntries(flags.map((flag) => [flag, has.has(flag)])),
-    ...(pool.type === 3 ? { allow_ec_overwrites: has.has("ec_overwrites"), erasure_code_profile: pool.erasure_code_profile } : {}),
+    ...(pool.type === 3
+      ? {
+          allow_ec_overwrites: has.has("ec_overwrites"),
+          erasure_code_profile: pool.erasure_code_profile,
+        }
+      : {}),
     pg_autoscale_mode: pool.pg_autoscale_mode,
     fast_read: pool.fast_read,
     ...pool.options,
@@ -75,9 +92,15 @@ export function poolSetting(call: SimCall, pool: SimPool): unknown {
   const name = text(call, "var");
   if (name === "all") return all;
   const isKnown =
-    all[name] !== undefined || numbers.includes(name) || name in words || name === "erasure_code_profile" || name === "allow_ec_overwrites";
-  if (!isKnown) throw refuse(call, "EINVAL", `pool '${pool.pool_name}': invalid variable: '${name}'`);
-  if (all[name] === undefined) throw refuse(call, "ENOENT", `option '${name}' is not set on pool '${pool.pool_name}'`);
+    all[name] !== undefined ||
+    numbers.includes(name) ||
+    name in words ||
+    name === "erasure_code_profile" ||
+    name === "allow_ec_overwrites";
+  if (!isKnown)
+    throw refuse(call, "EINVAL", `pool '${pool.pool_name}': invalid variable: '${name}'`);
+  if (all[name] === undefined)
+    throw refuse(call, "ENOENT", `option '${name}' is not set on pool '${pool.pool_name}'`);
   return { pool: pool.pool_name, pool_id: pool.pool, [name]: all[name] };
 }
 
@@ -86,11 +109,13 @@ export function setPoolSetting(call: SimCall, pool: SimPool): SimPool {
   const name = text(call, "var");
   const value = text(call, "val");
   if (flags.includes(name)) {
-    if (!/^(true|false|0|1)$/.test(value)) throw refuse(call, "EINVAL", "expecting value 'true', 'false', '0', or '1'");
+    if (!/^(true|false|0|1)$/.test(value))
+      throw refuse(call, "EINVAL", "expecting value 'true', 'false', '0', or '1'");
     return withFlag(pool, name, isTrue(value));
   }
   if (name in words) {
-    if (words[name]?.includes(value) === false) throw refuse(call, "EINVAL", `unrecognized ${name} '${value}'`);
+    if (words[name]?.includes(value) === false)
+      throw refuse(call, "EINVAL", `unrecognized ${name} '${value}'`);
     return withOption(pool, name, value === "unset" ? undefined : value);
   }
   return numbers.includes(name)
@@ -102,18 +127,24 @@ export function setPoolSetting(call: SimCall, pool: SimPool): SimPool {
 function parseOption(call: SimCall, pool: SimPool, name: string, value: string): number {
   const number = parseNumber(call, value, sizes.includes(name) ? 1024 : undefined);
   const pgNum = pool.pg_num_target;
-  if (name === "pg_num_min" && number > pgNum) throw refuse(call, "EINVAL", `specified pg_num_min ${value} > pg_num ${pgNum}`);
+  if (name === "pg_num_min" && number > pgNum)
+    throw refuse(call, "EINVAL", `specified pg_num_min ${value} > pg_num ${pgNum}`);
   if (name === "pg_num_max" && number !== 0 && number < pgNum)
     throw refuse(call, "EINVAL", `specified pg_num_max ${value} < pg_num ${pgNum}`);
   const [least = number, most = number] = limits[name] ?? [];
-  if (number < least || number > most) throw refuse(call, "EINVAL", `${name} must be between ${least} and ${most}`);
+  if (number < least || number > most)
+    throw refuse(call, "EINVAL", `${name} must be between ${least} and ${most}`);
   return number;
 }
 
 function parseNumber(call: SimCall, value: string, step?: 1024): number {
   const number = numberOf(value, step);
   if (Number.isNaN(number))
-    throw refuse(call, "EINVAL", `error parsing integer value '${value}': Expected option value to be integer, got '${value}'`);
+    throw refuse(
+      call,
+      "EINVAL",
+      `error parsing integer value '${value}': Expected option value to be integer, got '${value}'`,
+    );
   return number;
 }
 
@@ -124,7 +155,8 @@ function setField(call: SimCall, pool: SimPool, name: string, value: string): Si
   const numeric = () => parseNumber(call, value);
   switch (name) {
     case "size":
-      if (pool.type === 3) throw refuse(call, "EOPNOTSUPP", "can not change the size of an erasure-coded pool");
+      if (pool.type === 3)
+        throw refuse(call, "EOPNOTSUPP", "can not change the size of an erasure-coded pool");
       if (numeric() < 1 || number > 10) throw invalid("pool size must be between 1 and 10");
       if (number === 1 && globalSetting(call.state, "mon_allow_pool_size_one", ["mon"]) !== "true")
         throw refuse(call, "EPERM", "configuring pool size as 1 is disabled by default.");
@@ -132,21 +164,28 @@ function setField(call: SimCall, pool: SimPool, name: string, value: string): Si
         throw refuse(call, "EPERM", "WARNING: setting pool size 1 could lead to data loss");
       return { ...pool, size: numeric(), min_size: smallestSize(number) };
     case "min_size":
-      if (numeric() < 1 || number > pool.size) throw invalid(`pool min_size must be between 1 and size, which is set to ${pool.size}`);
+      if (numeric() < 1 || number > pool.size)
+        throw invalid(`pool min_size must be between 1 and size, which is set to ${pool.size}`);
       return { ...pool, min_size: number };
     case "pg_num":
-      if (numeric() < Number(pool.options["pg_num_min"] ?? number)) throw invalid(`specified pg_num ${value} < pg_num_min`);
-      if (number > Number(pool.options["pg_num_max"] ?? number)) throw invalid(`specified pg_num ${value} > pg_num_max`);
+      if (numeric() < Number(pool.options["pg_num_min"] ?? number))
+        throw invalid(`specified pg_num ${value} < pg_num_min`);
+      if (number > Number(pool.options["pg_num_max"] ?? number))
+        throw invalid(`specified pg_num ${value} > pg_num_max`);
       checkPgNum(call, number, pool.size, pool);
       // pgp_num follows pg_num while they are equal
       return {
         ...pool,
         pg_num: numeric(),
         pg_num_target: number,
-        pg_placement_num_target: pool.pg_placement_num_target === pool.pg_num_target ? number : pool.pg_placement_num_target,
+        pg_placement_num_target:
+          pool.pg_placement_num_target === pool.pg_num_target
+            ? number
+            : pool.pg_placement_num_target,
       };
     case "pgp_num":
-      if (numeric() < 1 || number > pool.pg_num_target) throw invalid(`specified pgp_num ${value} > pg_num ${pool.pg_num_target}`);
+      if (numeric() < 1 || number > pool.pg_num_target)
+        throw invalid(`specified pgp_num ${value} > pg_num ${pool.pg_num_target}`);
       return { ...pool, pg_placement_num_target: number };
     case "pg_autoscale_mode":
       if (!["on", "off", "warn"].includes(value)) throw invalid(`specified invalid mode ${value}`);
@@ -154,16 +193,20 @@ function setField(call: SimCall, pool: SimPool, name: string, value: string): Si
     case "crush_rule": {
       const rule = call.state.crushRules.find(({ rule_name }) => rule_name === value);
       if (rule === undefined) throw refuse(call, "ENOENT", `crush rule ${value} does not exist`);
-      if (rule.type !== pool.type) throw invalid(`crush rule ${rule.rule_id} type does not match pool`);
+      if (rule.type !== pool.type)
+        throw invalid(`crush rule ${rule.rule_id} type does not match pool`);
       return { ...pool, crush_rule: rule.rule_id };
     }
     case "fast_read":
       if (pool.type !== 3) throw invalid("fast read is not supported in replication pool");
-      if (!/^(true|false|0|1)$/.test(value)) throw invalid("expecting value 'true', 'false', '0', or '1'");
+      if (!/^(true|false|0|1)$/.test(value))
+        throw invalid("expecting value 'true', 'false', '0', or '1'");
       return { ...pool, fast_read: isTrue(value) };
     case "allow_ec_overwrites":
-      if (pool.type !== 3) throw invalid("ec overwrites can only be enabled for an erasure coded pool");
-      if (!isTrue(value) && pool.flags_names.includes("ec_overwrites")) throw invalid("ec overwrites cannot be disabled once enabled");
+      if (pool.type !== 3)
+        throw invalid("ec overwrites can only be enabled for an erasure coded pool");
+      if (!isTrue(value) && pool.flags_names.includes("ec_overwrites"))
+        throw invalid("ec overwrites cannot be disabled once enabled");
       return withFlag(pool, "ec_overwrites", isTrue(value));
     default:
       throw invalid(`unrecognized variable '${name}'`);

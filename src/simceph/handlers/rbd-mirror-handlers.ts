@@ -3,7 +3,14 @@ import { isDeepStrictEqual } from "node:util";
 import { CephError } from "../../ceph/ceph-error.ts";
 import type { MirrorSchedule } from "../../ceph/commands/rbd-mirror.ts";
 import { served } from "./client-handlers.ts";
-import { monVersion, refuse, type SimCall, type SimHandler, type SimHandlers, text } from "./sim-command.ts";
+import {
+  monVersion,
+  refuse,
+  type SimCall,
+  type SimHandler,
+  type SimHandlers,
+  text,
+} from "./sim-command.ts";
 
 // Omaps have no values here, so a value follows its key after a space. No daemon copies images: each `image_…` key counts as `unknown`.
 
@@ -14,15 +21,18 @@ function omapOf(objects: Objects, namespace: string, object: string) {
   const name = namespace === "" ? object : `${namespace}/${object}`;
   const keys = () => objects.get(name) ?? [];
   return {
-    values: (key: string) => keys().flatMap((each) => (each.startsWith(key) ? [each.slice(key.length).trim()] : [])),
+    values: (key: string) =>
+      keys().flatMap((each) => (each.startsWith(key) ? [each.slice(key.length).trim()] : [])),
     /** Removes the keys that begin with `key`, and adds `added`. */
     replace: (key: string, ...added: readonly string[]) =>
       void objects.set(name, [...keys().filter((each) => !each.startsWith(key)), ...added].sort()),
   };
 }
 
-const mirroringOf = (objects: Objects, namespace: string) => omapOf(objects, namespace, "rbd_mirroring");
-const modeOf = (objects: Objects, namespace: string) => mirroringOf(objects, namespace).values("mirror_mode ")[0] ?? "disabled";
+const mirroringOf = (objects: Objects, namespace: string) =>
+  omapOf(objects, namespace, "rbd_mirroring");
+const modeOf = (objects: Objects, namespace: string) =>
+  mirroringOf(objects, namespace).values("mirror_mode ")[0] ?? "disabled";
 const mirrored = (objects: Objects) =>
   omapOf(objects, "", "rbd_namespace")
     .values("name_")
@@ -34,14 +44,19 @@ function accessKey(call: SimCall, uuid: string): string {
 }
 
 /** The fields of a bootstrap token. Every peer answers, unless its mon_host contains the word `silent`. */
-export function tokenOf(call: SimCall, token: string): Readonly<Record<string, string | undefined>> {
+export function tokenOf(
+  call: SimCall,
+  token: string,
+): Readonly<Record<string, string | undefined>> {
   const fields = JSON.parse(Buffer.from(token, "base64").toString()) as Record<string, string>;
-  if (fields["mon_host"]?.includes("silent") === true) throw new CephError("timedOut", call.command.prefix, "no answer within 15 s");
+  if (fields["mon_host"]?.includes("silent") === true)
+    throw new CephError("timedOut", call.command.prefix, "no answer within 15 s");
   return fields;
 }
 
 /** The id of a peer; the same in every run. */
-export const uuidOf = (site: string): string => createHash("sha256").update(site).digest("hex").slice(0, 12);
+export const uuidOf = (site: string): string =>
+  createHash("sha256").update(site).digest("hex").slice(0, 12);
 
 /** What clients do to the mirroring of a pool or RADOS namespace. */
 export const rbdMirrorHandlers: Readonly<SimHandlers> = {
@@ -54,7 +69,9 @@ export const rbdMirrorHandlers: Readonly<SimHandlers> = {
       return { uuid, site_name, mirror_uuid: "", client_name, direction, access };
     });
     const images = values("image_").length;
-    const remote_namespace = isTentacle(call) ? (values("remote_namespace ")[0] ?? namespace) : null;
+    const remote_namespace = isTentacle(call)
+      ? (values("remote_namespace ")[0] ?? namespace)
+      : null;
     return {
       mode: modeOf(objects, namespace),
       site_name: call.state.fsid,
@@ -67,11 +84,15 @@ export const rbdMirrorHandlers: Readonly<SimHandlers> = {
   "rbd mirror mode set": served((objects, call) => {
     const [namespace, mode] = [text(call, "namespace"), text(call, "mode")];
     const { values, replace } = mirroringOf(objects, namespace);
-    if (mode === "init-only" && (namespace !== "" || !isTentacle(call))) throw refuse(call, "EINVAL", "error setting mirror mode");
+    if (mode === "init-only" && (namespace !== "" || !isTentacle(call)))
+      throw refuse(call, "EINVAL", "error setting mirror mode");
     const hasChosenImages = modeOf(objects, namespace) === "image" && values("image_").length > 0;
-    if (mode === "disabled" && namespace === "" && mirrored(objects).length > 0) throw refuse(call, "EINVAL", "error setting mirror mode");
-    if (mode === "disabled" && values("mirror_peer_").length > 0) throw refuse(call, "EBUSY", "error setting mirror mode");
-    if ((mode === "disabled" || mode === "init-only") && hasChosenImages) throw refuse(call, "EINVAL", "error setting mirror mode");
+    if (mode === "disabled" && namespace === "" && mirrored(objects).length > 0)
+      throw refuse(call, "EINVAL", "error setting mirror mode");
+    if (mode === "disabled" && values("mirror_peer_").length > 0)
+      throw refuse(call, "EBUSY", "error setting mirror mode");
+    if ((mode === "disabled" || mode === "init-only") && hasChosenImages)
+      throw refuse(call, "EINVAL", "error setting mirror mode");
     // in the mode pool, librbd disables the mirroring of each image
     if (mode === "disabled" || mode === "init-only") replace("image_");
     replace("mirror_mode", ...(mode === "disabled" ? [] : ["mirror_mode", `mirror_mode ${mode}`]));
@@ -79,8 +100,12 @@ export const rbdMirrorHandlers: Readonly<SimHandlers> = {
   }),
   "rbd mirror remote-namespace set": served((objects, call) => {
     const namespace = text(call, "namespace");
-    if (["image", "pool"].includes(modeOf(objects, namespace))) throw refuse(call, "EINVAL", "error setting remote namespace");
-    mirroringOf(objects, namespace).replace("remote_namespace ", `remote_namespace ${text(call, "remote_namespace")}`);
+    if (["image", "pool"].includes(modeOf(objects, namespace)))
+      throw refuse(call, "EINVAL", "error setting remote namespace");
+    mirroringOf(objects, namespace).replace(
+      "remote_namespace ",
+      `remote_namespace ${text(call, "remote_namespace")}`,
+    );
     return "";
   }),
   "rbd mirror peer import": served((objects, call) => {
@@ -88,10 +113,14 @@ export const rbdMirrorHandlers: Readonly<SimHandlers> = {
     if (fsid === call.state.fsid) throw refuse(call, "EINVAL", "error importing bootstrap token");
     const { values, replace } = mirroringOf(objects, "");
     // a peer that exists keeps its direction and its user, and there is no second one
-    const [uuid = uuidOf(fsid), direction, site = fsid] = values("mirror_peer_")[0]?.split(" ") ?? [];
+    const [uuid = uuidOf(fsid), direction, site = fsid] =
+      values("mirror_peer_")[0]?.split(" ") ?? [];
     if (site !== fsid) throw refuse(call, "EINVAL", "error importing bootstrap token");
     if (direction === undefined)
-      replace(`mirror_peer_${uuid}`, `mirror_peer_${uuid} ${text(call, "direction")} ${fsid} client.${client_id}`);
+      replace(
+        `mirror_peer_${uuid}`,
+        `mirror_peer_${uuid} ${text(call, "direction")} ${fsid} client.${client_id}`,
+      );
     call.state.configKeys.set(accessKey(call, uuid), JSON.stringify({ mon_host, key }));
     return "";
   }),
@@ -100,7 +129,10 @@ export const rbdMirrorHandlers: Readonly<SimHandlers> = {
     return "";
   }),
   "rbd mirror peer receive": served((objects, call) => {
-    const [{ values, replace }, key] = [mirroringOf(objects, ""), `mirror_peer_${text(call, "uuid")} `];
+    const [{ values, replace }, key] = [
+      mirroringOf(objects, ""),
+      `mirror_peer_${text(call, "uuid")} `,
+    ];
     const [, site] = values(key)[0]?.split(" ") ?? [];
     if (site === undefined) throw refuse(call, "ENOENT", "error setting mirror peer client");
     replace(key, `${key}rx-tx ${site} ${text(call, "client_name")}`);
@@ -114,7 +146,9 @@ export const rbdMirrorHandlers: Readonly<SimHandlers> = {
 };
 
 /** A command about the schedules of `pool/` or `pool/namespace/`; `level` is how their keys begin. */
-function atLevel(handle: (omap: ReturnType<typeof omapOf>, level: string, call: SimCall) => unknown): SimHandler {
+function atLevel(
+  handle: (omap: ReturnType<typeof omapOf>, level: string, call: SimCall) => unknown,
+): SimHandler {
   return (call) => {
     const level = text(call, "level_spec");
     const [pool = "", namespace = ""] = level.split("/");
@@ -129,9 +163,15 @@ function atLevel(handle: (omap: ReturnType<typeof omapOf>, level: string, call: 
 /** Ceph shows an interval in its largest unit. */
 function scheduleOf(call: SimCall): string {
   const [, count, unit] = /^(\d+)([mhd]?)$/.exec(text(call, "interval")) ?? [];
-  if (count === undefined) throw refuse(call, "EINVAL", `Invalid interval (${text(call, "interval")})`);
+  if (count === undefined)
+    throw refuse(call, "EINVAL", `Invalid interval (${text(call, "interval")})`);
   const minutes = Number(count) * (unit === "d" ? 1440 : unit === "h" ? 60 : 1);
-  const interval = minutes % 1440 === 0 ? `${minutes / 1440}d` : minutes % 60 === 0 ? `${minutes / 60}h` : `${minutes}m`;
+  const interval =
+    minutes % 1440 === 0
+      ? `${minutes / 1440}d`
+      : minutes % 60 === 0
+        ? `${minutes / 60}h`
+        : `${minutes}m`;
   if (call.command["start_time"] === undefined) return `${interval} none`;
   const start = text(call, "start_time").replace(" ", "T");
   if (!hasDates(call)) return `${interval} ${start.replace(/.*T/, "")}`;
@@ -139,13 +179,17 @@ function scheduleOf(call: SimCall): string {
   return `${interval} ${start}`;
 }
 
-const hasDates = ({ state, version }: SimCall) => Number.parseInt(state.mgrs[0]?.version ?? version, 10) >= 21;
+const hasDates = ({ state, version }: SimCall) =>
+  Number.parseInt(state.mgrs[0]?.version ?? version, 10) >= 21;
 
 /** A stored schedule as this release lists it. From 21 on, starts are in UTC, and those of earlier releases on the first day of 1970. */
 function listed(call: SimCall, stored: string): MirrorSchedule {
   const [interval = "", start = "none"] = stored.split(" ");
-  if (start === "none" || !hasDates(call)) return { interval, start_time: start === "none" ? null : start };
-  const date = new Date(`${start.includes("T") ? "" : "1970-01-01T"}${start}${/[+-]\d\d:\d\d$/.test(start) ? "" : "Z"}`);
+  if (start === "none" || !hasDates(call))
+    return { interval, start_time: start === "none" ? null : start };
+  const date = new Date(
+    `${start.includes("T") ? "" : "1970-01-01T"}${start}${/[+-]\d\d:\d\d$/.test(start) ? "" : "Z"}`,
+  );
   return { interval, start_time: date.toISOString().slice(0, 19).replace("T", " ") };
 }
 
@@ -153,7 +197,8 @@ function listed(call: SimCall, stored: string): MirrorSchedule {
 const changeSchedule = (isAdded: boolean) =>
   atLevel(({ values, replace }, level, call) => {
     const given = scheduleOf(call);
-    for (const each of values(level)) if (isDeepStrictEqual(listed(call, each), listed(call, given))) replace(level + each);
+    for (const each of values(level))
+      if (isDeepStrictEqual(listed(call, each), listed(call, given))) replace(level + each);
     if (isAdded) replace(level + given, level + given);
     return "";
   });

@@ -1,5 +1,10 @@
 import { CephError } from "../../ceph/ceph-error.ts";
-import { type RgwRealm, type RgwZone, type RgwZoneGroup, rootPool } from "../../ceph/commands/rgw.ts";
+import {
+  type RgwRealm,
+  type RgwZone,
+  type RgwZoneGroup,
+  rootPool,
+} from "../../ceph/commands/rgw.ts";
 import { pgState } from "../state/placement-groups.ts";
 import { rgwOf, type SimRgw } from "../state/sim-rgw.ts";
 import { poolHandlers } from "./pool-handlers.ts";
@@ -11,7 +16,9 @@ export interface AdminCall extends SimCall {
 }
 
 /** The handlers of radosgw-admin for these words, such as `zone get`. */
-export function adminHandlers(byWords: Readonly<Record<string, (call: AdminCall) => unknown>>): SimHandlers {
+export function adminHandlers(
+  byWords: Readonly<Record<string, (call: AdminCall) => unknown>>,
+): SimHandlers {
   const entries = Object.entries(byWords).map(([words, handle]) => {
     const run = (call: SimCall) => {
       // as the operator runs the program: see `rootPoolCheck`
@@ -30,7 +37,13 @@ function openPool(call: SimCall, name: string): void {
   const find = () => call.state.pools.find(({ pool_name }) => pool_name === name);
   if (find() === undefined)
     for (const command of [
-      { prefix: "osd pool create", pool: name, pg_num: 0, pool_type: "replicated", yes_i_really_mean_it: true },
+      {
+        prefix: "osd pool create",
+        pool: name,
+        pg_num: 0,
+        pool_type: "replicated",
+        yes_i_really_mean_it: true,
+      },
       { prefix: "osd pool application enable", pool: name, app: "rgw" },
     ])
       poolHandlers[command.prefix]?.({ ...call, command });
@@ -44,13 +57,19 @@ export function openZone(call: AdminCall): RgwZone {
   const zone = call.rgw.zones.get(String(call.command["rgw-zone"]));
   if (zone === undefined || !call.rgw.realms.has(String(call.command["rgw-realm"])))
     throw refuse(call, "EIO", "couldn't init storage provider");
-  for (const place of [zone["log_pool"], zone["control_pool"], zone.domain_root]) openPool(call, place?.split(":")[0] ?? "");
+  for (const place of [zone["log_pool"], zone["control_pool"], zone.domain_root])
+    openPool(call, place?.split(":")[0] ?? "");
   return zone;
 }
 
-function named<T>(call: AdminCall, what: "realm" | "zonegroup" | "zone", all: ReadonlyMap<string, T>): T {
+function named<T>(
+  call: AdminCall,
+  what: "realm" | "zonegroup" | "zone",
+  all: ReadonlyMap<string, T>,
+): T {
   const found = all.get(text(call, `rgw-${what}`));
-  if (found === undefined) throw refuse(call, "ENOENT", `failed to load ${what}: (2) No such file or directory`);
+  if (found === undefined)
+    throw refuse(call, "ENOENT", `failed to load ${what}: (2) No such file or directory`);
   return found;
 }
 
@@ -58,7 +77,8 @@ function named<T>(call: AdminCall, what: "realm" | "zonegroup" | "zone", all: Re
 export const realmIn = (call: AdminCall): RgwRealm => named(call, "realm", call.rgw.realms);
 
 /** The zonegroup in `--rgw-zonegroup`. Its name is unique in the cluster, so the realm does not count. */
-export const zoneGroupIn = (call: AdminCall): RgwZoneGroup => named(call, "zonegroup", call.rgw.zonegroups);
+export const zoneGroupIn = (call: AdminCall): RgwZoneGroup =>
+  named(call, "zonegroup", call.rgw.zonegroups);
 
 /** The zone in `--rgw-zone`. Its name is unique in the cluster, so the realm does not count. */
 export const zoneIn = (call: AdminCall): RgwZone => named(call, "zone", call.rgw.zones);

@@ -1,8 +1,23 @@
 import type { RgwRealm, RgwZone, RgwZoneGroup } from "../../ceph/commands/rgw.ts";
 import type { RgwUser } from "../../ceph/gateway/users.ts";
-import { bucketObjects, newKey, newUser, realmData, type SimRealmData } from "../state/sim-realm-data.ts";
+import {
+  bucketObjects,
+  newKey,
+  newUser,
+  realmData,
+  type SimRealmData,
+} from "../state/sim-realm-data.ts";
 import { newZone } from "../state/sim-rgw.ts";
-import { type AdminCall, adminHandlers, endpointsIn, openZone, realmIn, stored, zoneGroupIn, zoneIn } from "./rgw-admin-call.ts";
+import {
+  type AdminCall,
+  adminHandlers,
+  endpointsIn,
+  openZone,
+  realmIn,
+  stored,
+  zoneGroupIn,
+  zoneIn,
+} from "./rgw-admin-call.ts";
 import { monVersion, refuse, type SimHandlers, text } from "./sim-command.ts";
 
 /** The commands of radosgw-admin within one cluster, in the version of the mons. */
@@ -26,7 +41,11 @@ export const rgwAdminHandlers: Readonly<SimHandlers> = adminHandlers({
   "zonegroup modify": (call) => {
     const group = zoneGroupIn(call);
     const is_master = group.is_master || call.command["master"] === true;
-    return stored(call.rgw.zonegroups, { ...group, is_master, endpoints: endpointsIn(call) ?? group.endpoints });
+    return stored(call.rgw.zonegroups, {
+      ...group,
+      is_master,
+      endpoints: endpointsIn(call) ?? group.endpoints,
+    });
   },
   "zonegroup set": (call) => stored(call.rgw.zonegroups, JSON.parse(call.input) as RgwZoneGroup),
   "zonegroup add": (call) => join(call, zoneIn(call)),
@@ -37,7 +56,8 @@ export const rgwAdminHandlers: Readonly<SimHandlers> = adminHandlers({
   "zone create": (call) => {
     const name = text(call, "rgw-zone");
     zoneGroupIn(call);
-    if (call.rgw.zones.has(name)) throw refuse(call, "EEXIST", `failed to create zone ${name}: (17) File exists`);
+    if (call.rgw.zones.has(name))
+      throw refuse(call, "EEXIST", `failed to create zone ${name}: (17) File exists`);
     return modifyZone(call, newZone(name, realmIn(call), majorOf(call)));
   },
   "zone modify": (call) => modifyZone(call, zoneIn(call)),
@@ -71,19 +91,28 @@ function removed(all: Map<string, unknown>, name: string): string {
 function createRealm(call: AdminCall): RgwRealm {
   const { rgw, command } = call;
   const name = text(call, "rgw-realm");
-  if (rgw.realms.has(name)) throw refuse(call, "EEXIST", `ERROR: couldn't create realm ${name}: (17) File exists`);
+  if (rgw.realms.has(name))
+    throw refuse(call, "EEXIST", `ERROR: couldn't create realm ${name}: (17) File exists`);
   const realm = { id: `realm-${name}`, name, current_period: `period-${name}`, epoch: 1 };
   const empty = { master_zonegroup: "", master_zone: "", period_map: { zonegroups: [] } };
-  rgw.periods.set(name, { id: realm.current_period, epoch: 1, realm_id: realm.id, realm_epoch: 1, ...empty });
+  rgw.periods.set(name, {
+    id: realm.current_period,
+    epoch: 1,
+    realm_id: realm.id,
+    realm_epoch: 1,
+    ...empty,
+  });
   // Ceph 18 makes the first realm the default
-  if (command["default"] === true || (majorOf(call) < 19 && rgw.defaultRealm === "")) rgw.defaultRealm = realm.id;
+  if (command["default"] === true || (majorOf(call) < 19 && rgw.defaultRealm === ""))
+    rgw.defaultRealm = realm.id;
   return stored(rgw.realms, realm);
 }
 
 function createZoneGroup(call: AdminCall): RgwZoneGroup {
   const name = text(call, "rgw-zonegroup");
   const realm = realmIn(call);
-  if (call.rgw.zonegroups.has(name)) throw refuse(call, "EEXIST", `failed to create zonegroup ${name}: (17) File exists`);
+  if (call.rgw.zonegroups.has(name))
+    throw refuse(call, "EEXIST", `failed to create zonegroup ${name}: (17) File exists`);
   return stored(call.rgw.zonegroups, {
     id: `zonegroup-${name}`,
     name,
@@ -98,26 +127,40 @@ function createZoneGroup(call: AdminCall): RgwZoneGroup {
 }
 
 function modifyZone(call: AdminCall, zone: RgwZone): RgwZone {
-  const { "access-key": access = zone.system_key.access_key, "secret-key": secret = zone.system_key.secret_key } = call.command;
+  const {
+    "access-key": access = zone.system_key.access_key,
+    "secret-key": secret = zone.system_key.secret_key,
+  } = call.command;
   join(call, zone);
-  return stored(call.rgw.zones, { ...zone, system_key: { access_key: String(access), secret_key: String(secret) } });
+  return stored(call.rgw.zones, {
+    ...zone,
+    system_key: { access_key: String(access), secret_key: String(secret) },
+  });
 }
 
 /** Adds the zone to the command's zonegroup, or changes its entry there. The first zone becomes the master. */
 function join(call: AdminCall, { id, name }: RgwZone): RgwZoneGroup {
   const group = zoneGroupIn(call);
-  const endpoints = endpointsIn(call) ?? group.zones.find((each) => each.id === id)?.endpoints ?? [];
-  const zones = [...group.zones.filter((each) => each.id !== id), { id, name, endpoints }].sort((a, b) => (a.id < b.id ? -1 : 1));
+  const endpoints =
+    endpointsIn(call) ?? group.zones.find((each) => each.id === id)?.endpoints ?? [];
+  const zones = [...group.zones.filter((each) => each.id !== id), { id, name, endpoints }].sort(
+    (a, b) => (a.id < b.id ? -1 : 1),
+  );
   const placement_targets = group.placement_targets.map((target) =>
     target.storage_classes.length === 0 ? { ...target, storage_classes: ["STANDARD"] } : target,
   );
-  const master_zone = call.command["master"] === true || zones.length === 1 ? id : group.master_zone;
+  const master_zone =
+    call.command["master"] === true || zones.length === 1 ? id : group.master_zone;
   return stored(call.rgw.zonegroups, { ...group, zones, placement_targets, master_zone });
 }
 
 function leave(call: AdminCall, group: RgwZoneGroup, { id }: RgwZone): RgwZoneGroup {
   const zones = group.zones.filter((each) => each.id !== id);
-  return stored(call.rgw.zonegroups, { ...group, zones, master_zone: group.master_zone === id ? (zones[0]?.id ?? "") : group.master_zone });
+  return stored(call.rgw.zonegroups, {
+    ...group,
+    zones,
+    master_zone: group.master_zone === id ? (zones[0]?.id ?? "") : group.master_zone,
+  });
 }
 
 function dataOf(call: AdminCall): SimRealmData {
@@ -127,9 +170,14 @@ function dataOf(call: AdminCall): SimRealmData {
 
 function userIn(call: AdminCall): RgwUser {
   const { users } = dataOf(call);
-  const hasKey = ({ keys }: RgwUser) => keys.some(({ access_key }) => access_key === call.command["access-key"]);
-  const user = call.command["uid"] === undefined ? [...users.values()].find(hasKey) : users.get(text(call, "uid"));
-  if (user === undefined) throw refuse(call, "EINVAL", "could not fetch user info: no user info saved");
+  const hasKey = ({ keys }: RgwUser) =>
+    keys.some(({ access_key }) => access_key === call.command["access-key"]);
+  const user =
+    call.command["uid"] === undefined
+      ? [...users.values()].find(hasKey)
+      : users.get(text(call, "uid"));
+  if (user === undefined)
+    throw refuse(call, "EINVAL", "could not fetch user info: no user info saved");
   return user;
 }
 
@@ -141,9 +189,21 @@ function storeUser(call: AdminCall, user: RgwUser): RgwUser {
 function createUser(call: AdminCall): RgwUser {
   const uid = text(call, "uid");
   const group = zoneGroupIn(call);
-  if (!(group.is_master && group.master_zone === zoneIn(call).id) && call.command["yes-i-really-mean-it"] !== true)
-    throw refuse(call, "EINVAL", "Are you sure you want to go ahead? (requires --yes-i-really-mean-it)");
-  if (dataOf(call).users.has(uid)) throw refuse(call, "EEXIST", `could not create user: unable to parse parameters, user: ${uid} exists`);
+  if (
+    !(group.is_master && group.master_zone === zoneIn(call).id) &&
+    call.command["yes-i-really-mean-it"] !== true
+  )
+    throw refuse(
+      call,
+      "EINVAL",
+      "Are you sure you want to go ahead? (requires --yes-i-really-mean-it)",
+    );
+  if (dataOf(call).users.has(uid))
+    throw refuse(
+      call,
+      "EEXIST",
+      `could not create user: unable to parse parameters, user: ${uid} exists`,
+    );
   const user = {
     ...newUser(uid, text(call, "display-name")),
     keys: [keyFor(call)],
@@ -154,14 +214,19 @@ function createUser(call: AdminCall): RgwUser {
 
 function keyFor(call: AdminCall): RgwUser["keys"][number] {
   const made = newKey(dataOf(call), text(call, "uid"), call.random);
-  const { "access-key": access = made.access_key, "secret-key": secret = made.secret_key } = call.command;
+  const { "access-key": access = made.access_key, "secret-key": secret = made.secret_key } =
+    call.command;
   return { ...made, access_key: String(access), secret_key: String(secret) };
 }
 
 function withCaps(call: AdminCall, user: RgwUser): RgwUser {
   const given = String(call.command["caps"] ?? "");
-  if (majorOf(call) < 19 && given.includes("accounts=")) throw refuse(call, "EUNKNOWN", `unable to add caps: ${given}`);
-  const added = [...given.matchAll(/([\w-]+)=([^;]+)/g)].map(([, type = "", perm = ""]) => ({ type, perm }));
+  if (majorOf(call) < 19 && given.includes("accounts="))
+    throw refuse(call, "EUNKNOWN", `unable to add caps: ${given}`);
+  const added = [...given.matchAll(/([\w-]+)=([^;]+)/g)].map(([, type = "", perm = ""]) => ({
+    type,
+    perm,
+  }));
   const caps = new Map([...user.caps, ...added].map((cap) => [cap.type, cap]));
   return { ...user, caps: [...caps.values()].sort((a, b) => (a.type < b.type ? -1 : 1)) };
 }

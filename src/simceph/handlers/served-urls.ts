@@ -11,7 +11,9 @@ export function servedUrls(state: SimState, now: number): Record<string, string>
   const port = optionOf(state, "prometheus/server_port") ?? "9283";
   return {
     ...(url === undefined ? {} : { dashboard: url }),
-    ...(runs(state, "prometheus") ? { prometheus: `http://mgr-${state.mgrs[0]?.name}:${port}/` } : {}),
+    ...(runs(state, "prometheus")
+      ? { prometheus: `http://mgr-${state.mgrs[0]?.name}:${port}/` }
+      : {}),
   };
 }
 
@@ -42,7 +44,11 @@ const optionOf = (state: SimState, name: string) => globalSetting(state, `mgr/${
 function urlOf(state: SimState, mgr: string): Pick<SimDashboard, "url"> {
   const ssl = optionOf(state, "dashboard/ssl") !== "false";
   if (ssl && !state.configKeys.get("mgr/dashboard/crt")) return {};
-  const port = optionOf(state, `dashboard/${ssl ? "ssl_server_port" : "server_port"}`) ?? (ssl ? "8443" : "8080");
-  const prefix = (optionOf(state, "dashboard/url_prefix") ?? "").replace(/^\/*(?=.)/, "/").replace(/\/+$/, "");
+  const port =
+    optionOf(state, `dashboard/${ssl ? "ssl_server_port" : "server_port"}`) ??
+    (ssl ? "8443" : "8080");
+  const prefix = (optionOf(state, "dashboard/url_prefix") ?? "")
+    .replace(/^\/*(?=.)/, "/")
+    .replace(/\/+$/, "");
   return { url: `${ssl ? "https" : "http"}://mgr-${mgr}:${port}${prefix}/` };
 }

@@ -35,7 +35,8 @@ export function monVersion({ state, version }: SimCall): string {
 /** A required string argument. */
 export function text(call: SimCall, name: string): string {
   const value = call.command[name];
-  if (value === undefined || typeof value === "object") throw refuse(call, "EINVAL", `bad or missing field '${name}'`);
+  if (value === undefined || typeof value === "object")
+    throw refuse(call, "EINVAL", `bad or missing field '${name}'`);
   return String(value);
 }
 
@@ -49,13 +50,18 @@ export function list(call: SimCall, name: string): string[] {
 /** A boolean argument in string form. */
 export function flagValue(call: SimCall, name: string): boolean {
   const value = text(call, name);
-  if (!/^(true|yes|1|false|no|0)$/.test(value)) throw refuse(call, "EINVAL", `value must be false|no|0 or true|yes|1, and is '${value}'`);
+  if (!/^(true|yes|1|false|no|0)$/.test(value))
+    throw refuse(call, "EINVAL", `value must be false|no|0 or true|yes|1, and is '${value}'`);
   return /^(true|yes|1)$/.test(value);
 }
 
 /** Parses an integer. */
 export function wholeNumber(call: SimCall, value: string): number {
   if (!/^-?\d+$/.test(value.trim()))
-    throw refuse(call, "EINVAL", `error parsing integer value '${value}': Expected option value to be integer, got '${value}'`);
+    throw refuse(
+      call,
+      "EINVAL",
+      `error parsing integer value '${value}': Expected option value to be integer, got '${value}'`,
+    );
   return Number(value);
 }

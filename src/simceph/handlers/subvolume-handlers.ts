@@ -24,9 +24,15 @@ export const subvolumeHandlers: Readonly<SimHandlers> = {
       there.quota = quota ?? there.quota;
       return "";
     }
-    const pools = filesystem.dataPools.flatMap((id) => call.state.pools.find(({ pool }) => pool === id)?.pool_name ?? []);
+    const pools = filesystem.dataPools.flatMap(
+      (id) => call.state.pools.find(({ pool }) => pool === id)?.pool_name ?? [],
+    );
     if (layout !== undefined && !pools.includes(String(layout)))
-      throw refuse(call, "EINVAL", `Invalid pool layout '${String(layout)}'. It must be a valid data pool`);
+      throw refuse(
+        call,
+        "EINVAL",
+        `Invalid pool layout '${String(layout)}'. It must be a valid data pool`,
+      );
     filesystem.groups.set(name, {
       createdAt: call.now,
       quota,
@@ -39,7 +45,8 @@ export const subvolumeHandlers: Readonly<SimHandlers> = {
   "fs subvolumegroup resize": served((filesystem, call) => {
     const group = known(filesystem, call);
     const size = text(call, "new_size");
-    if (size !== "infinite" && !(Number(size) > 0)) throw refuse(call, "EINVAL", `invalid size option '${size}'`);
+    if (size !== "infinite" && !(Number(size) > 0))
+      throw refuse(call, "EINVAL", `invalid size option '${size}'`);
     group.quota = size === "infinite" ? undefined : Number(size);
     return [{ bytes_used: 0 }, { bytes_quota: group.quota ?? 0 }, { bytes_pcent: "0.00" }];
   }),
@@ -52,25 +59,33 @@ export const subvolumeHandlers: Readonly<SimHandlers> = {
     const name = text(call, "group_name");
     if (call.command["force"] === true && !filesystem.groups.has(name)) return "";
     if (known(filesystem, call).subvolumes.size > 0)
-      throw refuse(call, "ENOTEMPTY", `subvolume group ${name} contains subvolume(s) or retained snapshots of deleted subvolume(s)`);
+      throw refuse(
+        call,
+        "ENOTEMPTY",
+        `subvolume group ${name} contains subvolume(s) or retained snapshots of deleted subvolume(s)`,
+      );
     filesystem.groups.delete(name);
     return "";
   }),
-  "fs subvolume ls": served((filesystem, call) => [...placeOf(filesystem, call)].map((name) => ({ name }))),
+  "fs subvolume ls": served((filesystem, call) =>
+    [...placeOf(filesystem, call)].map((name) => ({ name })),
+  ),
   "fs subvolume create": served((filesystem, call) => {
     placeOf(filesystem, call).add(text(call, "sub_name"));
     return "";
   }),
   "fs subvolume rm": served((filesystem, call) => {
     const name = text(call, "sub_name");
-    if (snapshotsOf(filesystem, call).size > 0) throw refuse(call, "ENOTEMPTY", `subvolume '${name}' has snapshots`);
+    if (snapshotsOf(filesystem, call).size > 0)
+      throw refuse(call, "ENOTEMPTY", `subvolume '${name}' has snapshots`);
     if (!placeOf(filesystem, call).delete(name) && call.command["force"] !== true)
       throw refuse(call, "ENOENT", `subvolume '${name}' does not exist`);
     return "";
   }),
   "fs subvolume snapshot ls": served((filesystem, call) => {
     const name = text(call, "sub_name");
-    if (!placeOf(filesystem, call).has(name)) throw refuse(call, "ENOENT", `subvolume '${name}' does not exist`);
+    if (!placeOf(filesystem, call).has(name))
+      throw refuse(call, "ENOENT", `subvolume '${name}' does not exist`);
     return [...snapshotsOf(filesystem, call)].map((snapshot) => ({ name: snapshot }));
   }),
   "fs subvolume snapshot create": served((filesystem, call) => {
@@ -89,11 +104,13 @@ export const subvolumeHandlers: Readonly<SimHandlers> = {
 function served(handle: (filesystem: SimFilesystem, call: SimCall) => unknown): SimHandler {
   return (call) => {
     const { state, command } = call;
-    if (state.mgrs.length === 0) throw new CephError("timedOut", command.prefix, "no mgr is active");
+    if (state.mgrs.length === 0)
+      throw new CephError("timedOut", command.prefix, "no mgr is active");
     const name = text(call, "vol_name");
     const filesystem = state.fsMap.filesystems.get(name);
     if (filesystem === undefined) throw refuse(call, "ENOENT", `FS '${name}' not found`);
-    if (!isServed(state.fsMap, name)) throw new CephError("timedOut", command.prefix, "no MDS serves the file system");
+    if (!isServed(state.fsMap, name))
+      throw new CephError("timedOut", command.prefix, "no MDS serves the file system");
     return handle(filesystem, call);
   };
 }
@@ -115,5 +132,7 @@ function snapshotsOf({ snapshots }: SimFilesystem, { command }: SimCall): Set<st
 
 /** The subvolumes of the group in the command, or those outside all groups. */
 function placeOf(filesystem: SimFilesystem, call: SimCall): Set<string> {
-  return call.command["group_name"] === undefined ? filesystem.subvolumes : known(filesystem, call).subvolumes;
+  return call.command["group_name"] === undefined
+    ? filesystem.subvolumes
+    : known(filesystem, call).subvolumes;
 }

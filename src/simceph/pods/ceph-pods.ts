@@ -24,7 +24,10 @@ export interface CephPodsOptions {
   readonly folders: SimFolders;
   /** Secrets, ConfigMaps and claims that Pods have mounted. */
   readonly view: Pick<DaemonsAndMounts, "secret" | "configMap" | "claim">;
-  readonly ceph: Pick<FakeCeph, "osdNew" | "states" | "monWasRemoved" | "monAddress" | "haveQuorumWithout">;
+  readonly ceph: Pick<
+    FakeCeph,
+    "osdNew" | "states" | "monWasRemoved" | "monAddress" | "haveQuorumWithout"
+  >;
   /** Milliseconds from the start of a daemon until it is ready; 500 by default. */
   readonly readyMs?: number;
   /** Milliseconds that a Job takes; 300 by default. */
@@ -51,9 +54,19 @@ export function cephPods({
     const version = versionOfImage(image);
     // any other image exists, but does not contain Ceph
     if (app === "rook-ceph-detect-version" && !/ceph/.test(image))
-      return { type: "end", afterMs: jobMs, exitCode: 127, log: "/bin/bash: line 3: ceph-mon: command not found\n" };
-    const hasOwnImage = app === "rook-ceph-operator" || (app === "rook-ceph-nvmeof" && image.includes("/nvmeof:"));
-    if (app.startsWith("rook-ceph-") && !hasOwnImage && (version === undefined || releaseName(version) === "unknown"))
+      return {
+        type: "end",
+        afterMs: jobMs,
+        exitCode: 127,
+        log: "/bin/bash: line 3: ceph-mon: command not found\n",
+      };
+    const hasOwnImage =
+      app === "rook-ceph-operator" || (app === "rook-ceph-nvmeof" && image.includes("/nvmeof:"));
+    if (
+      app.startsWith("rook-ceph-") &&
+      !hasOwnImage &&
+      (version === undefined || releaseName(version) === "unknown")
+    )
       return {
         type: "noImage",
         message: `Back-off pulling image "${image}": the simulated registry has only Ceph images with a version for a tag`,
@@ -62,8 +75,16 @@ export function cephPods({
     const daemon = /^rook-ceph-(mon|mgr|osd|mds)$/.exec(app)?.[1];
     if (daemon !== undefined) {
       const monHost = valueIn(view, pod, "rook-ceph-config", "mon_host") ?? "";
-      const conf = view.configMap(pod.metadata.namespace ?? "", "rook-config-override")?.data?.["config"] ?? "";
-      const failure = startFailure(pod, daemon, { monHost, conf, version: version ?? "", node, monAddress: ceph.monAddress });
+      const conf =
+        view.configMap(pod.metadata.namespace ?? "", "rook-config-override")?.data?.["config"] ??
+        "";
+      const failure = startFailure(pod, daemon, {
+        monHost,
+        conf,
+        version: version ?? "",
+        node,
+        monAddress: ceph.monAddress,
+      });
       if (failure !== undefined) return { type: "crash", ...failure };
     }
     switch (app) {
@@ -80,7 +101,11 @@ export function cephPods({
         return ended(jobMs, findStores(pod, node, folders));
       case "rook-ceph-cleanup": {
         const monKey = valueIn(view, pod, "rook-ceph-mon", "mon-secret");
-        const { exitCode, message } = cleanNode(envOf(pod, "WANTED") ?? "{}", node, { disks, folders, monKey });
+        const { exitCode, message } = cleanNode(envOf(pod, "WANTED") ?? "{}", node, {
+          disks,
+          folders,
+          monKey,
+        });
         return { type: "end", afterMs: jobMs, exitCode, message };
       }
       case "rook-ceph-mon":
@@ -94,19 +119,36 @@ export function cephPods({
 }
 
 /** How a Job for OSDs ends. */
-function osdJobEnd(pod: Pod, node: Node, view: CephPodsOptions["view"], maker: OsdMaker): { exitCode: number; message: string } {
+function osdJobEnd(
+  pod: Pod,
+  node: Node,
+  view: CephPodsOptions["view"],
+  maker: OsdMaker,
+): { exitCode: number; message: string } {
   const { disks, clusterOf } = maker;
   const { app, "ceph.rook.io/pvc": claim } = pod.metadata.labels ?? {};
   const request = envOf(pod, "WANTED");
   // Rook's own Job writes its result to a ConfigMap
   if (request === undefined) return { exitCode: 0, message: "" };
-  if (app === "rook-ceph-osd-wipe") return wipeOsd({ pod, node, request }, { disks, view }, clusterOf);
+  if (app === "rook-ceph-osd-wipe")
+    return wipeOsd({ pod, node, request }, { disks, view }, clusterOf);
   if (app === "rook-ceph-osd-key-rotation") return rotatePassphrase(pod, request, { disks, view });
   if (app === "rook-ceph-osd-key")
-    return { exitCode: 0, message: compareKey(request, node, disks, clusterOf((JSON.parse(request) as { readonly fsid: string }).fsid)) };
+    return {
+      exitCode: 0,
+      message: compareKey(
+        request,
+        node,
+        disks,
+        clusterOf((JSON.parse(request) as { readonly fsid: string }).fsid),
+      ),
+    };
   return {
     exitCode: 0,
-    message: claim === undefined ? prepareDisks(request, node, maker) : prepareClaim(pod, request, { disks, view }, maker),
+    message:
+      claim === undefined
+        ? prepareDisks(request, node, maker)
+        : prepareClaim(pod, request, { disks, view }, maker),
   };
 }
 
@@ -114,8 +156,15 @@ function osdJobEnd(pod: Pod, node: Node, view: CephPodsOptions["view"], maker: O
 function findStores(pod: Pod, node: Node, folders: SimFolders): string {
   const { earlier } = JSON.parse(envOf(pod, "WANTED") ?? "{}") as { readonly earlier: string };
   const dataDir = pod.spec?.volumes?.find(({ name }) => name === "data-dir")?.hostPath?.path ?? "";
-  const stores = [...folders.on(node.metadata.name ?? "")].filter(([path, fsid]) => path.startsWith(`${dataDir}/mon-`) && fsid === earlier);
-  return JSON.stringify(stores.map(([path]) => [path.slice(dataDir.length + 1), Date.parse(pod.metadata.creationTimestamp ?? "") / 1000]));
+  const stores = [...folders.on(node.metadata.name ?? "")].filter(
+    ([path, fsid]) => path.startsWith(`${dataDir}/mon-`) && fsid === earlier,
+  );
+  return JSON.stringify(
+    stores.map(([path]) => [
+      path.slice(dataDir.length + 1),
+      Date.parse(pod.metadata.creationTimestamp ?? "") / 1000,
+    ]),
+  );
 }
 
 /** What the operator's Job says about an image. */
@@ -124,14 +173,25 @@ function versionReport(version: string, hasExporter: boolean): string {
   return `ceph version ${version} (simulated) ${releaseName(version)} (stable)\ntools: ${tools}\n`;
 }
 
-const noExporter: Readonly<PodPlan> = { type: "crash", exitCode: 127, log: "/bin/bash: line 1: exec: ceph-exporter: not found\n" };
+const noExporter: Readonly<PodPlan> = {
+  type: "crash",
+  exitCode: 127,
+  log: "/bin/bash: line 1: exec: ceph-exporter: not found\n",
+};
 
 /** A mon exits if its store is corrupt, or if it knows that it was removed from the monmap. */
-function brokenMon({ metadata }: Pod, node: Node, ceph: Pick<FakeCeph, "monWasRemoved">): PodPlan | undefined {
+function brokenMon(
+  { metadata }: Pod,
+  node: Node,
+  ceph: Pick<FakeCeph, "monWasRemoved">,
+): PodPlan | undefined {
   const id = metadata.labels?.["mon"] ?? "";
   const crash = (log: string): PodPlan => ({ type: "crash", exitCode: 1, log });
-  if (node.metadata.annotations?.[brokenMonsAnnotation]?.split(" ").includes(id) === true) return crash(exitLogs.brokenStore(id));
-  return ceph.monWasRemoved(metadata.namespace ?? "", id, node.metadata.name ?? "") ? crash(exitLogs.removedMon) : undefined;
+  if (node.metadata.annotations?.[brokenMonsAnnotation]?.split(" ").includes(id) === true)
+    return crash(exitLogs.brokenStore(id));
+  return ceph.monWasRemoved(metadata.namespace ?? "", id, node.metadata.name ?? "")
+    ? crash(exitLogs.removedMon)
+    : undefined;
 }
 
 /**
@@ -141,14 +201,22 @@ function brokenMon({ metadata }: Pod, node: Node, ceph: Pick<FakeCeph, "monWasRe
 function monPlan(
   pod: Pod,
   node: Node,
-  { folders, view, ceph, readyMs }: Required<Pick<CephPodsOptions, "folders" | "view" | "ceph" | "readyMs">>,
+  {
+    folders,
+    view,
+    ceph,
+    readyMs,
+  }: Required<Pick<CephPodsOptions, "folders" | "view" | "ceph" | "readyMs">>,
 ): PodPlan {
   const exists = (valueIn(view, pod, "rook-ceph-config", "mon_cluster_exists") ?? "") !== "";
   const id = pod.metadata.labels?.["mon"] ?? "";
   const volume = pod.spec?.volumes?.find(({ name }) => name === "ceph-daemon-data");
   const claim = volume?.persistentVolumeClaim?.claimName;
   // a volume is not part of a node
-  const data = claim === undefined ? volume?.hostPath?.path : `/${view.claim(pod.metadata.namespace ?? "", claim)?.spec?.volumeName ?? ""}`;
+  const data =
+    claim === undefined
+      ? volume?.hostPath?.path
+      : `/${view.claim(pod.metadata.namespace ?? "", claim)?.spec?.volumeName ?? ""}`;
   const fsid = valueIn(view, pod, "rook-ceph-mon", "fsid");
   const nodeName = claim === undefined ? (node.metadata.name ?? "") : "volumes";
   if (data !== undefined && fsid !== undefined) {
@@ -156,11 +224,17 @@ function monPlan(
     const known = folders.on(nodeName).get(path);
     const crash = (message: string): PodPlan => ({ type: "crash", exitCode: 1, message });
     const on = node.metadata.name ?? "";
-    if (known !== undefined && known !== fsid) return crash(`foreignStore mon=${id} node=${on} claim=${claim ?? ""}`);
+    if (known !== undefined && known !== fsid)
+      return crash(`foreignStore mon=${id} node=${on} claim=${claim ?? ""}`);
     if (known === undefined && exists && !ceph.haveQuorumWithout(pod.metadata.namespace ?? "", id))
       return crash(`lostStore mon=${id} node=${on} claim=${claim ?? ""}`);
     folders.write(nodeName, path, fsid);
-    if (claim === undefined) folders.write(nodeName, `${path.slice(0, path.lastIndexOf("/"))}/${pod.metadata.namespace ?? ""}`, "");
+    if (claim === undefined)
+      folders.write(
+        nodeName,
+        `${path.slice(0, path.lastIndexOf("/"))}/${pod.metadata.namespace ?? ""}`,
+        "",
+      );
   }
   return { type: "serve", readyAfterMs: readyMs };
 }
@@ -169,7 +243,12 @@ function ended(afterMs: number, message: string): PodPlan {
   return { type: "end", afterMs, exitCode: 0, message };
 }
 
-function valueIn(view: Pick<DaemonView, "secret">, pod: Pod, name: string, key: string): string | undefined {
+function valueIn(
+  view: Pick<DaemonView, "secret">,
+  pod: Pod,
+  name: string,
+  key: string,
+): string | undefined {
   const value = view.secret(pod.metadata.namespace ?? "", name)?.data?.[key];
   return value === undefined ? undefined : Buffer.from(value, "base64").toString();
 }

@@ -17,31 +17,62 @@ const devicesOf = ({ volumeMounts = [], volumeDevices = [] }: Container) =>
 export function volumesOf(pod: Pod, { disks, view }: ClaimSurroundings): Map<string, SimDisk> {
   const containers = [...(pod.spec?.initContainers ?? []), ...(pod.spec?.containers ?? [])];
   const volumes = containers.flatMap(devicesOf).flatMap(({ name, devicePath }) => {
-    const claimName = pod.spec?.volumes?.find((volume) => volume.name === name)?.persistentVolumeClaim?.claimName ?? "";
+    const claimName =
+      pod.spec?.volumes?.find((volume) => volume.name === name)?.persistentVolumeClaim?.claimName ??
+      "";
     const claim = view.claim(pod.metadata.namespace ?? "", claimName);
     // Rook's containers name the device after the claim
     return claim === undefined
       ? []
-      : [[/^\/(?:mnt|osd-claim-devices)\/(\w+)$/.exec(devicePath)?.[1] ?? claimName, disks.volume(claim)] as const];
+      : [
+          [
+            /^\/(?:mnt|osd-claim-devices)\/(\w+)$/.exec(devicePath)?.[1] ?? claimName,
+            disks.volume(claim),
+          ] as const,
+        ];
   });
   return new Map(volumes);
 }
 
 /** The passphrase that a Pod gets. The simulated Vault always answers, and never changes one. */
-export function passphraseOf(pod: Pod, request: string, surroundings: ClaimSurroundings): string | undefined {
-  const { claims, vault } = JSON.parse(request) as { readonly claims: { readonly data: string }; readonly vault?: object };
-  const name = pod.spec?.volumes?.find((volume) => volume.name === "encryption")?.projected?.sources?.[0]?.secret?.name ?? "";
-  const inSecret = surroundings.view.secret(pod.metadata.namespace ?? "", name)?.data?.["dmcrypt-key"];
+export function passphraseOf(
+  pod: Pod,
+  request: string,
+  surroundings: ClaimSurroundings,
+): string | undefined {
+  const { claims, vault } = JSON.parse(request) as {
+    readonly claims: { readonly data: string };
+    readonly vault?: object;
+  };
+  const name =
+    pod.spec?.volumes?.find((volume) => volume.name === "encryption")?.projected?.sources?.[0]
+      ?.secret?.name ?? "";
+  const inSecret = surroundings.view.secret(pod.metadata.namespace ?? "", name)?.data?.[
+    "dmcrypt-key"
+  ];
   const needed = volumesOf(pod, surroundings).get("data")?.passphrase ?? inSecret;
-  return vault && (inSecret === undefined || inSecret !== needed) ? `in Vault for ${claims.data}` : inSecret;
+  return vault && (inSecret === undefined || inSecret !== needed)
+    ? `in Vault for ${claims.data}`
+    : inSecret;
 }
 
 /** Simulates how rotate_passphrase.py ends. The passphrase stays the same. */
-export function rotatePassphrase(pod: Pod, request: string, surroundings: ClaimSurroundings): { exitCode: number; message: string } {
-  const { osd, claims, passphraseIn } = JSON.parse(request) as Pick<Wanted, "claims"> & { osd: number; passphraseIn: string };
+export function rotatePassphrase(
+  pod: Pod,
+  request: string,
+  surroundings: ClaimSurroundings,
+): { exitCode: number; message: string } {
+  const { osd, claims, passphraseIn } = JSON.parse(request) as Pick<Wanted, "claims"> & {
+    osd: number;
+    passphraseIn: string;
+  };
   const claim = surroundings.view.claim(pod.metadata.namespace ?? "", claims.data);
-  const opens = claim !== undefined && surroundings.disks.volume(claim).passphrase === passphraseOf(pod, request, surroundings);
-  return opens ? { exitCode: 0, message: "" } : { exitCode: 1, message: `passphraseWrong osd=${osd} place=${passphraseIn}` };
+  const opens =
+    claim !== undefined &&
+    surroundings.disks.volume(claim).passphrase === passphraseOf(pod, request, surroundings);
+  return opens
+    ? { exitCode: 0, message: "" }
+    : { exitCode: 1, message: `passphraseWrong osd=${osd} place=${passphraseIn}` };
 }
 
 /** The input of a claim's Job in its variable WANTED. */
@@ -54,7 +85,12 @@ interface Wanted {
 }
 
 /** Simulates prepare_claim.py, and returns its answer. */
-export function prepareClaim(pod: Pod, request: string, surroundings: ClaimSurroundings, maker: OsdMaker): string {
+export function prepareClaim(
+  pod: Pod,
+  request: string,
+  surroundings: ClaimSurroundings,
+  maker: OsdMaker,
+): string {
   const wanted = JSON.parse(request) as Wanted;
   const { fsid, deviceClass } = wanted;
   const volumes = volumesOf(pod, surroundings);
@@ -69,21 +105,35 @@ export function prepareClaim(pod: Pod, request: string, surroundings: ClaimSurro
     if (refused !== undefined) return answerOf([], [["data", ...refused]]);
     for (const volume of volumes.values()) {
       if (passphrase !== undefined) volume.passphrase = passphrase;
-      if (volume !== data) surroundings.disks.write(undefined, volume, { type: "metadata", fsid, usedMiB: { [uuid]: 0 } });
+      if (volume !== data)
+        surroundings.disks.write(undefined, volume, {
+          type: "metadata",
+          fsid,
+          usedMiB: { [uuid]: 0 },
+        });
     }
   }
   if (data.content.type !== "osd") return answerOf([], [["data", "unfinished"]]);
   const { id, uuid } = data.content;
   const roles = [...volumes].filter(
-    ([, { content }]) => content === data.content || (content.type === "metadata" && uuid in content.usedMiB),
+    ([, { content }]) =>
+      content === data.content || (content.type === "metadata" && uuid in content.usedMiB),
   );
-  const form = [...roles.map(([role]) => role), ...(data.passphrase === undefined ? [] : ["encrypted"])].join(" ");
+  const form = [
+    ...roles.map(([role]) => role),
+    ...(data.passphrase === undefined ? [] : ["encrypted"]),
+  ].join(" ");
   return answerOf([[id, uuid, form, isNew ? deviceClass : ""]], []);
 }
 
-function refusalOf(disk: SimDisk, { fsid, claims }: Wanted, passphrase: string | undefined): string[] | undefined {
+function refusalOf(
+  disk: SimDisk,
+  { fsid, claims }: Wanted,
+  passphrase: string | undefined,
+): string[] | undefined {
   const { content, sizeGiB, passphrase: needed } = disk;
-  if (needed !== undefined && needed !== passphrase) return ["locked", `rook-ceph-osd-encryption-key-${claims.data}`];
+  if (needed !== undefined && needed !== passphrase)
+    return ["locked", `rook-ceph-osd-encryption-key-${claims.data}`];
   if (content.type === "osd") return content.fsid === fsid ? undefined : ["foreign", content.fsid];
   if (content.type === "filesystem") return ["fileSystem", content.name];
   return sizeGiB < 5 ? ["tooSmall", sizeGiB.toFixed(1)] : undefined;

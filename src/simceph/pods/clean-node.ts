@@ -13,7 +13,15 @@ interface Wanted {
 export function cleanNode(
   text: string,
   node: Node,
-  { disks, folders, monKey }: { readonly disks: SimDisks; readonly folders: SimFolders; readonly monKey: string | undefined },
+  {
+    disks,
+    folders,
+    monKey,
+  }: {
+    readonly disks: SimDisks;
+    readonly folders: SimFolders;
+    readonly monKey: string | undefined;
+  },
 ): { readonly exitCode: number; readonly message: string } {
   const { fsid, namespace, dataDir } = JSON.parse(text) as Wanted;
   if (monKey === undefined) return { exitCode: 1, message: "keyUnknown" };
@@ -27,5 +35,8 @@ export function cleanNode(
     else if (isMons || path === `${dataDir}/${namespace}`) removed.push(path);
   }
   for (const path of removed) folders.remove(name, path);
-  return { exitCode: 0, message: JSON.stringify({ wiped: wiped.map((disk) => `/dev/${disk.name}`), removed, kept }) };
+  return {
+    exitCode: 0,
+    message: JSON.stringify({ wiped: wiped.map((disk) => `/dev/${disk.name}`), removed, kept }),
+  };
 }

@@ -5,10 +5,17 @@ import type { SimDisk, SimDisks } from "./sim-disks.ts";
 const caps = { mgr: "allow profile osd", mon: "allow profile osd", osd: "allow *" } as const;
 
 /** Simulates compare_key.py for simulated disks and returns its answer. `ceph` is the OSD's cluster. */
-export function compareKey(text: string, node: Node, disks: SimDisks, ceph: SimState | undefined): string {
+export function compareKey(
+  text: string,
+  node: Node,
+  disks: SimDisks,
+  ceph: SimState | undefined,
+): string {
   const { osd, uuid } = JSON.parse(text) as { readonly osd: number; readonly uuid: string };
   if (ceph?.osds.get(osd)?.uuid !== uuid) return "purged";
-  const disk = disks.on(node).find(({ content }) => content.type === "osd" && content.uuid === uuid);
+  const disk = disks
+    .on(node)
+    .find(({ content }) => content.type === "osd" && content.uuid === uuid);
   return disk === undefined ? "absent" : repairKey(disk, osd, ceph);
 }
 

@@ -19,7 +19,10 @@ const subsystems = [
  * words, so the end of the log that the kubelet reports does not contain them (seen with 18.2.7).
  */
 export function crashDump(words: string): string {
-  const levels = Array.from({ length: 120 }, (_, index) => `   1/ 5 ${subsystems[index % subsystems.length] ?? ""}`);
+  const levels = Array.from(
+    { length: 120 },
+    (_, index) => `   1/ 5 ${subsystems[index % subsystems.length] ?? ""}`,
+  );
   return [
     words,
     "*** Caught signal (Aborted) **",

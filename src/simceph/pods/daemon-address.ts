@@ -11,18 +11,36 @@ export function chosenFamily(container: Container | undefined): IpFamily | undef
  * only to the Pod's address of its own family, and a node's address does not lead to Pods in the Pod network. If a daemon binds both
  * families but gets only one address, Ceph announces the unspecified address of the other family first.
  */
-export function daemonAddress(pod: Pod, container: Container | undefined, announced: string | undefined): string | undefined {
-  const { podIP = "", podIPs = [{ ip: podIP }], hostIP = "", hostIPs = [{ ip: hostIP }] } = pod.status ?? {};
+export function daemonAddress(
+  pod: Pod,
+  container: Container | undefined,
+  announced: string | undefined,
+): string | undefined {
+  const {
+    podIP = "",
+    podIPs = [{ ip: podIP }],
+    hostIP = "",
+    hostIPs = [{ ip: hostIP }],
+  } = pod.status ?? {};
   const own = podIPs.flatMap(({ ip }) => ip ?? []);
   const words = [...(container?.command ?? []), ...(container?.args ?? [])];
-  const bound = (["IPv4", "IPv6"] as const).filter((family) => words.includes(`--ms-bind-${family.toLowerCase()}=true`));
+  const bound = (["IPv4", "IPv6"] as const).filter((family) =>
+    words.includes(`--ms-bind-${family.toLowerCase()}=true`),
+  );
   const isGiven = words.some((word) => word.endsWith("=$(ROOK_POD_IP)"));
-  const [address] = isGiven ? [podIP] : own.filter((ip) => familyOf(ip) === (chosenFamily(container) ?? bound[0] ?? familyOf(podIP)));
+  const [address] = isGiven
+    ? [podIP]
+    : own.filter((ip) => familyOf(ip) === (chosenFamily(container) ?? bound[0] ?? familyOf(podIP)));
   if (announced === undefined) {
-    const isFound = bound.length === 0 || (bound.length === 1 && address !== undefined && familyOf(address) === bound[0]);
+    const isFound =
+      bound.length === 0 ||
+      (bound.length === 1 && address !== undefined && familyOf(address) === bound[0]);
     return isFound ? (address ?? "") : undefined;
   }
   if (pod.spec?.hostNetwork === true || podIP === "") return announced;
-  const isBehindService = !hostIPs.some(({ ip }) => ip === announced) && address !== undefined && familyOf(address) === familyOf(announced);
+  const isBehindService =
+    !hostIPs.some(({ ip }) => ip === announced) &&
+    address !== undefined &&
+    familyOf(address) === familyOf(announced);
   return isBehindService ? announced : undefined;
 }

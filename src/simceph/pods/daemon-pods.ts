@@ -35,7 +35,12 @@ export interface DaemonPod {
 }
 
 /** The Pods of one type of daemon in a namespace, by id. A terminating Pod counts while it is ready. */
-export function daemonPods(view: DaemonView, namespace: string, type: SimDaemonType, defaultVersion: string): DaemonPod[] {
+export function daemonPods(
+  view: DaemonView,
+  namespace: string,
+  type: SimDaemonType,
+  defaultVersion: string,
+): DaemonPod[] {
   return view
     .pods(namespace, `rook-ceph-${type}`)
     .flatMap((pod) => {
@@ -45,9 +50,20 @@ export function daemonPods(view: DaemonView, namespace: string, type: SimDaemonT
     .sort((a, b) => Number(a.id) - Number(b.id) || (a.id < b.id ? -1 : 1));
 }
 
-function daemonPod(view: DaemonView, pod: Pod, type: string, id: string, defaultVersion: string): DaemonPod {
-  const container = pod.spec?.containers.find((candidate) => candidate.name === type) ?? pod.spec?.containers[0];
-  const address = daemonAddress(pod, container, type === "mon" ? flag(container, "--public-addr") : undefined);
+function daemonPod(
+  view: DaemonView,
+  pod: Pod,
+  type: string,
+  id: string,
+  defaultVersion: string,
+): DaemonPod {
+  const container =
+    pod.spec?.containers.find((candidate) => candidate.name === type) ?? pod.spec?.containers[0];
+  const address = daemonAddress(
+    pod,
+    container,
+    type === "mon" ? flag(container, "--public-addr") : undefined,
+  );
   const ready = pod.status?.conditions?.find(({ type }) => type === "Ready");
   return {
     id,

@@ -22,12 +22,17 @@ function podOf(daemon: string, ...args: string[]): Pod {
   };
 }
 
-test.each(["mon", "mgr", "osd", "mds"])("a %s aborts if mon_host contains an address twice", (daemon) => {
-  const twice = `${monHost},${formatMonHost([usualMonAddress("10.0.0.1")])}`;
+test.each(["mon", "mgr", "osd", "mds"])(
+  "a %s aborts if mon_host contains an address twice",
+  (daemon) => {
+    const twice = `${monHost},${formatMonHost([usualMonAddress("10.0.0.1")])}`;
 
-  expect(startFailure(podOf(daemon), daemon, { ...where, monHost: twice })).toMatchObject({ exitCode: 134 });
-  expect(startFailure(podOf(daemon), daemon, where)).toBeUndefined();
-});
+    expect(startFailure(podOf(daemon), daemon, { ...where, monHost: twice })).toMatchObject({
+      exitCode: 134,
+    });
+    expect(startFailure(podOf(daemon), daemon, where)).toBeUndefined();
+  },
+);
 
 test.each([
   ["", undefined],
@@ -35,9 +40,14 @@ test.each([
   ["[global\nx = 1", /parse error: expected '"\]"' in line 1 at position 8/],
   ["mon_lease 5\n", /parse error: expected '<eoi>' in line 1 at position 1/],
 ])("a daemon exits only if its ceph.conf has a syntax error: %j", (conf, message) => {
-  const failure = startFailure(podOf("mon", "--id=a", "--mon-lease=abc"), "mon", { ...where, conf });
+  const failure = startFailure(podOf("mon", "--id=a", "--mon-lease=abc"), "mon", {
+    ...where,
+    conf,
+  });
 
-  expect(failure).toEqual(message === undefined ? undefined : { exitCode: 1, log: expect.stringMatching(message) });
+  expect(failure).toEqual(
+    message === undefined ? undefined : { exitCode: 1, log: expect.stringMatching(message) },
+  );
 });
 
 test.each([
@@ -47,9 +57,12 @@ test.each([
   [false, "[v2:10.0.0.1:3300,v1:10.0.0.1:6789],[v2:10.0.0.1:3300]"],
   [false, "[v2:10.0.0.1:3300],[v2:10.0.0.1:3300]"],
   [false, "10.0.0.1:6789,10.0.0.1:6789"],
-])("librados crashes only on a mon with several addresses if an earlier mon has one of them: %j, %s", (isDeadly, text) => {
-  expect(namesOneMonTwice(text)).toBe(isDeadly);
-});
+])(
+  "librados crashes only on a mon with several addresses if an earlier mon has one of them: %j, %s",
+  (isDeadly, text) => {
+    expect(namesOneMonTwice(text)).toBe(isDeadly);
+  },
+);
 
 test("an MDS whose name starts with a digit exits", () => {
   expect(startFailure(podOf("mds", "--id=1fs-a"), "mds", where)?.log).toContain("mds.1fs-a");
@@ -63,21 +76,58 @@ test.each([
   const args = ["--foreground", "--default-log-to-file=false", "--ms-bind-ipv4=true"];
 
   expect(startFailure(podOf(daemon, ...args), daemon, where)).toBeUndefined();
-  expect(startFailure(podOf(daemon, ...args, "--colour=blue"), daemon, where)).toEqual({ exitCode: 1, log: message });
+  expect(startFailure(podOf(daemon, ...args, "--colour=blue"), daemon, where)).toEqual({
+    exitCode: 1,
+    log: message,
+  });
   expect(startFailure(podOf("mgr", "--colour=blue"), "mgr", where)).toBeUndefined();
 });
 
-test.each<[what: string, args: string[], onHost: boolean, inMap: string | undefined, bound: string | undefined]>([
-  ["a Service's address, and its own one to bind", ["--public-addr=10.0.0.1", "--public-bind-addr=$(IP)"], false, undefined, undefined],
+test.each<
+  [
+    what: string,
+    args: string[],
+    onHost: boolean,
+    inMap: string | undefined,
+    bound: string | undefined,
+  ]
+>([
+  [
+    "a Service's address, and its own one to bind",
+    ["--public-addr=10.0.0.1", "--public-bind-addr=$(IP)"],
+    false,
+    undefined,
+    undefined,
+  ],
   ["a Service's address alone", ["--public-addr=10.0.0.1"], false, undefined, "10.0.0.1"],
-  ["its node's address on the host network", ["--public-addr=192.0.2.1"], true, undefined, undefined],
-  ["its node's address in the Pods' network", ["--public-addr=192.0.2.1"], false, undefined, "192.0.2.1"],
-  ["its node's address, if the monmap contains a Service's", ["--public-addr=192.0.2.1"], true, "10.0.0.1", "10.0.0.1"],
+  [
+    "its node's address on the host network",
+    ["--public-addr=192.0.2.1"],
+    true,
+    undefined,
+    undefined,
+  ],
+  [
+    "its node's address in the Pods' network",
+    ["--public-addr=192.0.2.1"],
+    false,
+    undefined,
+    "192.0.2.1",
+  ],
+  [
+    "its node's address, if the monmap contains a Service's",
+    ["--public-addr=192.0.2.1"],
+    true,
+    "10.0.0.1",
+    "10.0.0.1",
+  ],
 ])("a mon binds only an address of its Pod: %s", (_what, args, onHost, inMap, bound) => {
   const pod = podOf("mon", "--id=a", ...args);
   const made = onHost ? { ...pod, spec: { containers: [], ...pod.spec, hostNetwork: true } } : pod;
 
   expect(startFailure(made, "mon", { ...where, monAddress: () => inMap })).toEqual(
-    bound === undefined ? undefined : { exitCode: 1, log: `unable to bind monitor to [v2:${bound}:3300,v1:${bound}:6789]` },
+    bound === undefined
+      ? undefined
+      : { exitCode: 1, log: `unable to bind monitor to [v2:${bound}:3300,v1:${bound}:6789]` },
   );
 });

@@ -50,12 +50,22 @@ export function startFailure(
     return { exitCode: 1, message: `noAddress family=${family} addresses=${ofNode.join(",")}` };
   const id = flagsOf(container).find(([name]) => name === "id")?.[1] ?? "";
   if (daemon === "mds" && /^\d/.test(id))
-    return { exitCode: 1, log: `MDS id 'mds.${id}' is invalid. MDS names may not start with a numeric digit.` };
+    return {
+      exitCode: 1,
+      log: `MDS id 'mds.${id}' is invalid. MDS names may not start with a numeric digit.`,
+    };
   // mgrs and MDSs accept any address
   if (daemon !== "mon" && daemon !== "osd") return undefined;
   const unknown = flagsOf(container).find(([name]) => !isKnownFlag(name, version));
-  if (unknown === undefined) return daemon === "mon" ? bindFailure(pod, container, { node, monAddress }) : undefined;
-  return { exitCode: 1, log: daemon === "mon" ? `too many arguments: [--${unknown[0]}]` : `unrecognized arg --${unknown[0]}` };
+  if (unknown === undefined)
+    return daemon === "mon" ? bindFailure(pod, container, { node, monAddress }) : undefined;
+  return {
+    exitCode: 1,
+    log:
+      daemon === "mon"
+        ? `too many arguments: [--${unknown[0]}]`
+        : `unrecognized arg --${unknown[0]}`,
+  };
 }
 
 /**
@@ -68,13 +78,19 @@ function bindFailure(
   { node, monAddress }: Pick<DaemonSurroundings, "node" | "monAddress">,
 ): ContainerEnd | undefined {
   const flags = new Map(flagsOf(container));
-  const address = monAddress(flags.get("fsid") ?? "", flags.get("id") ?? "") ?? flags.get("public-addr");
+  const address =
+    monAddress(flags.get("fsid") ?? "", flags.get("id") ?? "") ?? flags.get("public-addr");
   // an address in this annotation also belongs to the node
   const ofNode = [...nodeIps(node), node.metadata.annotations?.["network.rook.io/mon-ip"]];
   const isOwn =
-    chosenFamily(container) !== undefined || flags.has("public-bind-addr") || (pod.spec?.hostNetwork === true && ofNode.includes(address));
+    chosenFamily(container) !== undefined ||
+    flags.has("public-bind-addr") ||
+    (pod.spec?.hostNetwork === true && ofNode.includes(address));
   if (address === undefined || isOwn) return undefined;
-  return { exitCode: 1, log: `unable to bind monitor to ${formatMonHost([usualMonAddress(address)])}` };
+  return {
+    exitCode: 1,
+    log: `unable to bind monitor to ${formatMonHost([usualMonAddress(address)])}`,
+  };
 }
 
 /** The failed assertion with which librados crashes the whole process if mon_host contains an address twice. */
@@ -106,7 +122,9 @@ export function createMonHostCheck(): typeof namesOneMonTwice {
 
 function isKnownFlag(flag: string, version: string): boolean {
   if (otherFlags.includes(flag)) return true;
-  return cephFacts(version).option(flag.replace(/^default-/, "").replaceAll("-", "_")) !== undefined;
+  return (
+    cephFacts(version).option(flag.replace(/^default-/, "").replaceAll("-", "_")) !== undefined
+  );
 }
 
 /** Long flags, with their values if an equals sign precedes them. */

@@ -60,7 +60,9 @@ export function daemonsIn(kubeStore: KubeStore): DaemonsAndMounts {
     claim: (namespace, name) => store.get(PersistentVolumeClaim, { namespace, name }),
     machine: (name) => {
       const node = store.get(NodeKind, { name });
-      return node && { isConnected: isConnected(node), bootID: node.status?.nodeInfo?.bootID ?? "" };
+      return (
+        node && { isConnected: isConnected(node), bootID: node.status?.nodeInfo?.bootID ?? "" }
+      );
     },
     version: () => version,
   };
@@ -68,5 +70,9 @@ export function daemonsIn(kubeStore: KubeStore): DaemonsAndMounts {
 
 /** A daemon on the host network keeps listening on the address that its node had when it started. */
 function isReachable({ spec, status }: Pod, node: Node): boolean {
-  return spec?.hostNetwork !== true || status?.podIP === undefined || nodeIps(node).includes(status.podIP);
+  return (
+    spec?.hostNetwork !== true ||
+    status?.podIP === undefined ||
+    nodeIps(node).includes(status.podIP)
+  );
 }

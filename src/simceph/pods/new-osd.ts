@@ -38,11 +38,21 @@ export function createOsd(
   { fsid, node, disk, uuid, reuse = [], more, ...asked }: NewOsd,
 ): string[] | undefined {
   const deviceClass = asked.deviceClass || disk.deviceClass;
-  const places = reuse.flatMap((id) => clusterOf(fsid)?.osds.get(id) ?? []).filter(({ isDestroyed }) => isDestroyed);
-  const waiting = (places.find((each) => each.deviceClass === (deviceClass || "hdd")) ?? places[0])?.id;
-  const options = { fsid, ...(deviceClass ? { deviceClass } : {}), ...(more.lvm?.isEncrypted && { hasLockbox: true }) };
+  const places = reuse
+    .flatMap((id) => clusterOf(fsid)?.osds.get(id) ?? [])
+    .filter(({ isDestroyed }) => isDestroyed);
+  const waiting = (places.find((each) => each.deviceClass === (deviceClass || "hdd")) ?? places[0])
+    ?.id;
+  const options = {
+    fsid,
+    ...(deviceClass ? { deviceClass } : {}),
+    ...(more.lvm?.isEncrypted && { hasLockbox: true }),
+  };
   try {
-    const id = waiting === undefined ? idFor(uuid, osdNew, options) : osdNew(uuid, { ...options, id: waiting });
+    const id =
+      waiting === undefined
+        ? idFor(uuid, osdNew, options)
+        : osdNew(uuid, { ...options, id: waiting });
     disks.write(node, disk, { type: "osd", fsid, uuid, id, usesGiB: disk.sizeGiB, ...more });
     const osd = clusterOf(fsid)?.osds.get(id);
     if (osd !== undefined && asked.deviceClass) osd.deviceClass = asked.deviceClass;
@@ -61,7 +71,10 @@ function idFor(uuid: string, osdNew: OsdMaker["osdNew"], options: OsdOptions): n
     try {
       return osdNew(uuid, { ...options, ...(id === undefined ? {} : { id }) });
     } catch (error) {
-      const [, taken] = (error instanceof CephError && /\b(?:entity osd\.|id )(\d+) (?:exists|already in use)\b/.exec(error.words)) || [];
+      const [, taken] =
+        (error instanceof CephError &&
+          /\b(?:entity osd\.|id )(\d+) (?:exists|already in use)\b/.exec(error.words)) ||
+        [];
       if (taken === undefined) throw error;
       id = Number(taken) + 1;
     }
@@ -78,12 +91,23 @@ const room = 4000;
 export function answerOf(found: readonly Osd[], why: readonly Refused[], lvm: object = {}): string {
   const told = (osds: readonly (readonly unknown[])[], refused: readonly Refused[], more: number) =>
     JSON.stringify({ osds, refused, more, ...(Object.keys(lvm).length > 0 && { lvm }) });
-  const osds = found.map(([id, uuid, ...rest]) => [id, uuid.slice(0, 6), ...rest.filter((word) => word !== "")]);
+  const osds = found.map(([id, uuid, ...rest]) => [
+    id,
+    uuid.slice(0, 6),
+    ...rest.filter((word) => word !== ""),
+  ]);
   if (told(osds, why, 0).length <= room) return told(osds, why, 0);
-  const refused = why.map((each) => each.map((words) => (words.length <= 100 ? words : `${words.slice(0, 97)}...`)));
+  const refused = why.map((each) =>
+    each.map((words) => (words.length <= 100 ? words : `${words.slice(0, 97)}...`)),
+  );
   for (const few of [5, 0]) {
-    while (told(osds, refused, why.length - refused.length).length > room && refused.length > few) refused.pop();
-    for (let index = osds.length - 1; index >= 0 && told(osds, refused, why.length - refused.length).length > room; index -= 1)
+    while (told(osds, refused, why.length - refused.length).length > room && refused.length > few)
+      refused.pop();
+    for (
+      let index = osds.length - 1;
+      index >= 0 && told(osds, refused, why.length - refused.length).length > room;
+      index -= 1
+    )
       osds[index] = (osds[index] ?? []).slice(0, 2);
   }
   return told(osds, refused, why.length - refused.length);
@@ -99,5 +123,11 @@ export function nameUuid(namespace: string, name: string): string {
   bytes[6] = ((bytes[6] ?? 0) & 0x0f) | 0x50;
   bytes[8] = ((bytes[8] ?? 0) & 0x3f) | 0x80;
   const hex = bytes.toString("hex");
-  return [hex.slice(0, 8), hex.slice(8, 12), hex.slice(12, 16), hex.slice(16, 20), hex.slice(20)].join("-");
+  return [
+    hex.slice(0, 8),
+    hex.slice(8, 12),
+    hex.slice(12, 16),
+    hex.slice(16, 20),
+    hex.slice(20),
+  ].join("-");
 }

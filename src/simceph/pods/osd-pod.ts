@@ -15,7 +15,8 @@ interface OsdSurroundings extends ClaimSurroundings {
   readonly readyMs: number;
 }
 
-const envOf = (pod: Pod, name: string) => pod.spec?.containers[0]?.env?.find((variable) => variable.name === name)?.value;
+const envOf = (pod: Pod, name: string) =>
+  pod.spec?.containers[0]?.env?.find((variable) => variable.name === name)?.value;
 
 /** The disks and volumes that an OSD's Pod can reach. */
 export function disksOfOsd(pod: Pod, node: Node, surroundings: ClaimSurroundings): SimDisk[] {
@@ -33,7 +34,10 @@ export function osdPlan(pod: Pod, node: Node, surroundings: OsdSurroundings): Po
   const disk = reached.find(({ content }) => content.type === "osd" && content.uuid === uuid);
   const isLvm = envOf(pod, "ROOK_CV_MODE") === "lvm";
   if (disk?.content.type !== "osd" || isLvm !== (disk.content.lvm !== undefined)) {
-    const [id = "", device = ""] = [envOf(pod, "ROOK_OSD_ID"), envOf(pod, "OSD_DEVICE") ?? envOf(pod, "ROOK_BLOCK_PATH")];
+    const [id = "", device = ""] = [
+      envOf(pod, "ROOK_OSD_ID"),
+      envOf(pod, "OSD_DEVICE") ?? envOf(pod, "ROOK_BLOCK_PATH"),
+    ];
     return {
       type: "crash",
       exitCode: 1,
@@ -46,22 +50,33 @@ export function osdPlan(pod: Pod, node: Node, surroundings: OsdSurroundings): Po
   const message = activate(pod, { disk, content, reached, state }, surroundings);
   if (message !== undefined) return { type: "crash", exitCode: 1, message };
   const osd = state?.osds.get(id);
-  const isExpanded = pod.spec?.containers[0]?.command?.some((part) => part.includes("bluefs-bdev-expand")) === true;
+  const isExpanded =
+    pod.spec?.containers[0]?.command?.some((part) => part.includes("bluefs-bdev-expand")) === true;
   if (isExpanded) disk.content = { ...content, usesGiB: disk.sizeGiB };
   if (isExpanded && osd !== undefined) osd.sizeKib += (disk.sizeGiB - usesGiB) * 2 ** 20;
   const before = pod.spec?.initContainers ?? [];
-  const compared = before.find(({ name }) => name === "compare")?.env?.find(({ name }) => name === "WANTED")?.value;
+  const compared = before
+    .find(({ name }) => name === "compare")
+    ?.env?.find(({ name }) => name === "WANTED")?.value;
   const entity = state?.entities.get(`osd.${id}`);
-  const commits = before.some(({ command }) => command?.some((part) => part.includes(`auth commit-pending osd.${id};`)));
+  const commits = before.some(({ command }) =>
+    command?.some((part) => part.includes(`auth commit-pending osd.${id};`)),
+  );
   if (commits && entity !== undefined) commitPendingKey(entity);
   if (compared !== undefined) compareKey(compared, node, surroundings.disks, state);
   // Rook's Pods ask Ceph for the key, and leave the disk as it is
   const asksCeph = before.some(({ name }) => name === "cephx-keyring-update");
-  const isKnown = asksCeph || disk.osdKey === undefined || disk.osdKey === state?.entities.get(`osd.${id}`)?.key;
+  const isKnown =
+    asksCeph || disk.osdKey === undefined || disk.osdKey === state?.entities.get(`osd.${id}`)?.key;
   const isRefused =
-    state !== undefined && osd !== undefined && updatesCrushOnStart(state) && clashes(state, osd, placeInPod(pod.spec?.containers[0]));
+    state !== undefined &&
+    osd !== undefined &&
+    updatesCrushOnStart(state) &&
+    clashes(state, osd, placeInPod(pod.spec?.containers[0]));
   if (!isKnown) return { type: "crash", exitCode: 1, log: exitLogs.refusedKey };
-  return isRefused ? { type: "crash", exitCode: 1, log: exitLogs.refusedPlace } : { type: "serve", readyAfterMs: surroundings.readyMs };
+  return isRefused
+    ? { type: "crash", exitCode: 1, log: exitLogs.refusedPlace }
+    : { type: "serve", readyAfterMs: surroundings.readyMs };
 }
 
 interface FoundOsd {
@@ -72,19 +87,29 @@ interface FoundOsd {
 }
 
 /** Simulates activate_osd.py, if the Pod runs it; returns the answer with which it gives up. */
-function activate(pod: Pod, { disk, content, reached, state }: FoundOsd, surroundings: ClaimSurroundings): string | undefined {
-  const request = pod.spec?.initContainers?.find(({ name }) => name === "activate")?.env?.find(({ name }) => name === "WANTED")?.value;
+function activate(
+  pod: Pod,
+  { disk, content, reached, state }: FoundOsd,
+  surroundings: ClaimSurroundings,
+): string | undefined {
+  const request = pod.spec?.initContainers
+    ?.find(({ name }) => name === "activate")
+    ?.env?.find(({ name }) => name === "WANTED")?.value;
   if (request === undefined) return undefined;
   const { passphraseIn: place, takesPendingKey } = JSON.parse(request) as {
     readonly passphraseIn?: string;
     readonly takesPendingKey?: true;
   };
   const { id, uuid, lvm } = content;
-  const hasMetadata = reached.some((each) => each.content.type === "metadata" && uuid in each.content.usedMiB);
-  if (lvm?.metadataDevice !== undefined && !hasMetadata) return `metadataMissing osd=${id} device=${lvm.metadataDevice}`;
+  const hasMetadata = reached.some(
+    (each) => each.content.type === "metadata" && uuid in each.content.usedMiB,
+  );
+  if (lvm?.metadataDevice !== undefined && !hasMetadata)
+    return `metadataMissing osd=${id} device=${lvm.metadataDevice}`;
   if (disk.passphrase !== undefined && disk.passphrase !== passphraseOf(pod, request, surroundings))
     return `passphraseWrong osd=${id} place=${place ?? ""}`;
-  if (lvm?.isEncrypted && !state?.configKeys.has(passphraseKeyOf(content))) return `passphraseLost osd=${id} place=${place ?? ""}`;
+  if (lvm?.isEncrypted && !state?.configKeys.has(passphraseKeyOf(content)))
+    return `passphraseLost osd=${id} place=${place ?? ""}`;
   if (state?.osds.get(id)?.uuid !== uuid) return undefined;
   for (const name of takesPendingKey ? [`osd.${id}`, `client.osd-lockbox.${uuid}`] : []) {
     const entity = state.entities.get(name);

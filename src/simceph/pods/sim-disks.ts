@@ -18,7 +18,11 @@ export type DiskContent =
   | { readonly type: "empty" }
   | OsdContent
   /** The databases and logs of OSDs, by their uuids. */
-  | { readonly type: "metadata"; readonly fsid: string; readonly usedMiB: Readonly<Record<string, number>> }
+  | {
+      readonly type: "metadata";
+      readonly fsid: string;
+      readonly usedMiB: Readonly<Record<string, number>>;
+    }
   /** A table with so many equal partitions, which this cluster wrote for its OSDs. */
   | { readonly type: "divided"; readonly fsid: string; readonly count: number }
   /** A foreign file system, by its name. */
@@ -46,9 +50,16 @@ const obstacles: Readonly<Record<string, readonly string[]>> = {
   db: ["companion", "DB", "0d9c3a52-5d8e-4f6c-9f0b-6a3f1e2d4c5b"],
   broken: ["unreadable", "Input/output error"],
   udev: ["udevSignature", "vdo"],
-  "no-label": ["labelUnreadable", "bdev(/dev/sdc) _aio_start io_setup(2) failed with EAGAIN; try increasing /proc/sys/fs/aio-max-nr"],
+  "no-label": [
+    "labelUnreadable",
+    "bdev(/dev/sdc) _aio_start io_setup(2) failed with EAGAIN; try increasing /proc/sys/fs/aio-max-nr",
+  ],
   slow: ["mkfsSilent", "600"],
-  aio: ["mkfsFailed", "1", "bdev(/dev/sdc) _aio_start io_setup(2) failed with EAGAIN; try increasing /proc/sys/fs/aio-max-nr"],
+  aio: [
+    "mkfsFailed",
+    "1",
+    "bdev(/dev/sdc) _aio_start io_setup(2) failed with EAGAIN; try increasing /proc/sys/fs/aio-max-nr",
+  ],
   refused: ["cephRefused", "osd new", "EPERM", "osds may not be made now"],
   late: ["unreached"],
   full: ["unmade", "[Errno 28] No space left on device: '/var/lib/ceph/osd/ceph-3'"],
@@ -125,7 +136,10 @@ function contentOf(word: string | undefined): DiskContent {
   const [, fsid] = /^!osd-of-(.+)$/.exec(word) ?? [];
   if (fsid !== undefined) return { type: "osd", fsid, uuid: fsid, id: 0 };
   const why = obstacles[word.slice(1)];
-  if (why === undefined) throw new Error(`a simulated disk cannot be ${word}; known are ${Object.keys(obstacles).join(", ")}`);
+  if (why === undefined)
+    throw new Error(
+      `a simulated disk cannot be ${word}; known are ${Object.keys(obstacles).join(", ")}`,
+    );
   return { type: "obstacle", why };
 }
 
@@ -149,8 +163,14 @@ export function partitionsOf(disk: SimDisk): readonly SimDisk[] {
 
 /** Wipes a cluster's OSDs from a disk, and its partition table if nothing else is left; returns what it wiped. */
 export function wipeCluster(disks: SimDisks, node: Node, disk: SimDisk, fsid: string): SimDisk[] {
-  const wiped = partitionsOf(disk).flatMap((partition) => wipeCluster(disks, node, partition, fsid));
-  if (!("fsid" in disk.content) || disk.content.fsid !== fsid || partitionsOf(disk).some(({ content }) => content.type !== "empty"))
+  const wiped = partitionsOf(disk).flatMap((partition) =>
+    wipeCluster(disks, node, partition, fsid),
+  );
+  if (
+    !("fsid" in disk.content) ||
+    disk.content.fsid !== fsid ||
+    partitionsOf(disk).some(({ content }) => content.type !== "empty")
+  )
     return wiped;
   disks.write(node, disk, { type: "empty" });
   return [...wiped, disk];
@@ -170,9 +190,13 @@ export function createSimDisks(from?: SimDisksState): SimDisks {
           const [, bare = word, grownBy] = /^(.+)\+(\d+)$/.exec(word) ?? [];
           const [named] = parseDisks(bare);
           if (named === undefined) return [];
-          const id = named.serial === undefined ? `${node.metadata.name ?? ""} ${bare}` : `#${named.serial}`;
+          const id =
+            named.serial === undefined ? `${node.metadata.name ?? ""} ${bare}` : `#${named.serial}`;
           const before = known.get(id);
-          const disk = before === undefined || before.name === named.name ? (before ?? named) : { ...before, name: named.name };
+          const disk =
+            before === undefined || before.name === named.name
+              ? (before ?? named)
+              : { ...before, name: named.name };
           if (grownBy !== undefined) disk.sizeGiB = named.sizeGiB + Number(grownBy);
           known.set(id, disk);
           return [disk, ...partitionsOf(disk)];
@@ -180,15 +204,26 @@ export function createSimDisks(from?: SimDisksState): SimDisks {
     volume({ metadata: { namespace = "", name = "" }, spec, status }) {
       const prefix = `claim ${namespace}/${name} `;
       const id = `${prefix}${spec?.volumeName ?? ""}`;
-      const serial = () => String([...known.keys()].filter((each) => each.startsWith(prefix)).length);
-      const disk = known.get(id) ?? { name, serial: serial(), sizeGiB: 0, content: { type: "empty" } };
+      const serial = () =>
+        String([...known.keys()].filter((each) => each.startsWith(prefix)).length);
+      const disk = known.get(id) ?? {
+        name,
+        serial: serial(),
+        sizeGiB: 0,
+        content: { type: "empty" },
+      };
       disk.sizeGiB = (parseQuantity(status?.capacity?.["storage"] ?? "0") ?? 0) / 2 ** 30;
       known.set(id, disk);
       return disk;
     },
     write(node, disk, content) {
       if (content.type === "empty") delete disk.passphrase;
-      written.push({ node: node?.metadata.name ?? "", disk: disk.name, before: disk.content, after: content });
+      written.push({
+        node: node?.metadata.name ?? "",
+        disk: disk.name,
+        before: disk.content,
+        after: content,
+      });
       disk.content = content;
       delete disk.partitions;
     },

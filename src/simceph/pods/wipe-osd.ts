@@ -18,16 +18,25 @@ export function wipeOsd(
 ): { readonly exitCode: number; readonly message: string } {
   const { fsid, osd, uuid, retires } = JSON.parse(request) as Wanted;
   const { disks } = surroundings;
-  if (clusterOf(fsid)?.osds.get(osd)?.uuid === uuid) return { exitCode: 1, message: `notDestroyed osd=${osd}` };
+  if (clusterOf(fsid)?.osds.get(osd)?.uuid === uuid)
+    return { exitCode: 1, message: `notDestroyed osd=${osd}` };
   const volumes = volumesOf(pod, surroundings);
   const wiped = [...volumes.keys()];
-  for (const volume of volumes.values()) if (volume.content.type !== "empty") disks.write(undefined, volume, { type: "empty" });
+  for (const volume of volumes.values())
+    if (volume.content.type !== "empty") disks.write(undefined, volume, { type: "empty" });
   for (const disk of disks.on(node)) {
     const { content } = disk;
     if (content.type === "metadata")
-      disk.content = { ...content, usedMiB: Object.fromEntries(Object.entries(content.usedMiB).filter(([of]) => of !== uuid)) };
+      disk.content = {
+        ...content,
+        usedMiB: Object.fromEntries(Object.entries(content.usedMiB).filter(([of]) => of !== uuid)),
+      };
     if (content.type !== "osd" || content.uuid !== uuid) continue;
-    disks.write(node, disk, retires ? { type: "obstacle", why: ["retired", String(osd)] } : { type: "empty" });
+    disks.write(
+      node,
+      disk,
+      retires ? { type: "obstacle", why: ["retired", String(osd)] } : { type: "empty" },
+    );
     wiped.push(`/dev/${disk.name}`);
   }
   return { exitCode: 0, message: JSON.stringify({ wiped, left: [] }) };

@@ -3,14 +3,25 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Readable } from "node:stream";
 import { afterEach, beforeEach, describe, expect, test } from "@jest/globals";
-import { createSettledWorld, createTestWorld, type TestWorld } from "../../../test/support/test-world.ts";
+import {
+  createSettledWorld,
+  createTestWorld,
+  type TestWorld,
+} from "../../../test/support/test-world.ts";
 import { CephObjectStore } from "../../api/ceph-object-store/ceph-object-store.ts";
 import type { CephConnector, CephIdentity } from "../../ceph/ceph.ts";
 import { script, scriptRequest } from "../../ceph/exec/script-call.ts";
 import { createSessionConnector } from "../../ceph/exec/session-connector.ts";
 import { getUser } from "../../ceph/gateway/users.ts";
 import { formatMonHost, monAddressAt } from "../../ceph/mon-host.ts";
-import { type ClusterCredentials, createPodExec, createPodSessions, loadCredentials, Pod, systemClock } from "../../kube/index.ts";
+import {
+  type ClusterCredentials,
+  createPodExec,
+  createPodSessions,
+  loadCredentials,
+  Pod,
+  systemClock,
+} from "../../kube/index.ts";
 import { commandFor } from "../../scripts/python-program.ts";
 import { type ApiServer, startApiServer } from "../../simkube/index.ts";
 import { cephPrograms } from "./ceph-programs.ts";
@@ -23,11 +34,18 @@ let pod: string;
 
 beforeEach(async () => {
   world = await createSettledWorld({ devices: { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] } });
-  server = await startApiServer({ store: world.sim.store, clock: systemClock, exec: cephPrograms(world.ceph, world.clock) });
+  server = await startApiServer({
+    store: world.sim.store,
+    clock: systemClock,
+    exec: cephPrograms(world.ceph, world.clock),
+  });
   const folder = await mkdtemp(join(tmpdir(), "jackdaw-programs-"));
   const kubeconfig = join(folder, "kubeconfig");
   const cluster = `{ server: "${server.url}", insecure-skip-tls-verify: true }`;
-  await writeFile(kubeconfig, `{ clusters: [{ name: a, cluster: ${cluster} }], contexts: [{ name: a, context: { cluster: a } }] }`);
+  await writeFile(
+    kubeconfig,
+    `{ clusters: [{ name: a, cluster: ${cluster} }], contexts: [{ name: a, context: { cluster: a } }] }`,
+  );
   credentials = await loadCredentials({ kubeconfig, context: "a", env: {}, clock: systemClock });
   await rm(folder, { recursive: true });
   const pods = await world.kube.list(Pod, { labels: { mon: "a" } });
@@ -36,15 +54,22 @@ beforeEach(async () => {
 afterEach(() => server.close());
 
 const exec = (line: string, where = {}) =>
-  createPodExec(credentials)({ namespace, pod, container: "mon", command: line.split(" "), ...where }, {});
+  createPodExec(credentials)(
+    { namespace, pod, container: "mon", command: line.split(" "), ...where },
+    {},
+  );
 const printed = async (line: string) => (await exec(line)).stdout;
 
 test("ceph prints the state of the cluster, and changes it", async () => {
   expect(await exec("ceph osd out osd.1 2")).toMatchObject({ exitCode: 0 });
   await exec("ceph osd set noout");
 
-  expect(await printed("ceph -s")).toMatch(/health: HEALTH_WARN\n[^]*osd: 3 osds: 3 up, 1 in\n +flags noout\n/);
-  expect(await printed("ceph health detail")).toContain("\n[WRN] OSDMAP_FLAGS: noout flag(s) set\n");
+  expect(await printed("ceph -s")).toMatch(
+    /health: HEALTH_WARN\n[^]*osd: 3 osds: 3 up, 1 in\n +flags noout\n/,
+  );
+  expect(await printed("ceph health detail")).toContain(
+    "\n[WRN] OSDMAP_FLAGS: noout flag(s) set\n",
+  );
   expect(await printed("ceph osd tree")).toContain(
     [
       "ID  CLASS  WEIGHT   TYPE NAME       STATUS  REWEIGHT  PRI-AFF",
@@ -55,13 +80,14 @@ test("ceph prints the state of the cluster, and changes it", async () => {
       " 1    hdd  0.00780          osd.1       up         0  1.00000",
     ].join("\n"),
   );
-  expect((await printed("ceph osd df")).match(/\d+ +up$|TOTAL +\d+ GiB/gm)?.map((text) => text.split(/ +/).join(" "))).toEqual([
-    "1 up",
-    "0 up",
-    "0 up",
-    "TOTAL 24 GiB",
-  ]);
-  expect(JSON.parse(await printed("ceph --connect-timeout 5 status -f json"))).toMatchObject({ osdmap: { num_in_osds: 1 } });
+  expect(
+    (await printed("ceph osd df"))
+      .match(/\d+ +up$|TOTAL +\d+ GiB/gm)
+      ?.map((text) => text.split(/ +/).join(" ")),
+  ).toEqual(["1 up", "0 up", "0 up", "TOTAL 24 GiB"]);
+  expect(JSON.parse(await printed("ceph --connect-timeout 5 status -f json"))).toMatchObject({
+    osdmap: { num_in_osds: 1 },
+  });
 });
 
 test.each([
@@ -72,7 +98,11 @@ test.each([
   ["ceph", 22, "no valid command found"],
   ["bash", 127, "bash: not found"],
 ])("%s exits with %d", async (line, exitCode, words) => {
-  expect(await exec(line)).toEqual({ exitCode, stdout: "", stderr: expect.stringContaining(words) });
+  expect(await exec(line)).toEqual({
+    exitCode,
+    stdout: "",
+    stderr: expect.stringContaining(words),
+  });
 });
 
 test.each([
@@ -89,8 +119,18 @@ describe("an operator outside the cluster", () => {
   beforeEach(() => {
     const state = world.ceph.state();
     const [user, monHost] = ["client.admin", state?.mons[0]?.host ?? ""];
-    identity = { namespace, fsid: state?.fsid ?? "", monHost, user, key: state?.entities.get(user)?.key ?? "" };
-    connector = createSessionConnector({ open: createPodSessions(credentials), kube: world.kube, clock: systemClock });
+    identity = {
+      namespace,
+      fsid: state?.fsid ?? "",
+      monHost,
+      user,
+      key: state?.entities.get(user)?.key ?? "",
+    };
+    connector = createSessionConnector({
+      open: createPodSessions(credentials),
+      kube: world.kube,
+      clock: systemClock,
+    });
   });
   afterEach(() => connector.close());
 
@@ -98,19 +138,40 @@ describe("an operator outside the cluster", () => {
     const ceph = connector.connect(identity);
 
     expect(await ceph.command({ prefix: "osd ls" })).toEqual([0, 1, 2]);
-    expect(await ceph.command({ prefix: "version" }, { target: "osd.1" })).toMatchObject({ version: "20.2.4" });
-    await expect(ceph.command({ prefix: "auth get", entity: "client.none" })).rejects.toMatchObject({ code: "ENOENT" });
-    await expect(connector.connect({ ...identity, key: "wrong" }).command({ prefix: "status" })).rejects.toMatchObject({ code: "EACCES" });
+    expect(await ceph.command({ prefix: "version" }, { target: "osd.1" })).toMatchObject({
+      version: "20.2.4",
+    });
+    await expect(ceph.command({ prefix: "auth get", entity: "client.none" })).rejects.toMatchObject(
+      { code: "ENOENT" },
+    );
+    await expect(
+      connector.connect({ ...identity, key: "wrong" }).command({ prefix: "status" }),
+    ).rejects.toMatchObject({ code: "EACCES" });
   });
 
   test("can be the first to ask the mons of a new cluster", async () => {
     const { ceph: _formed, ...sim } = world.save().sim;
-    const fresh = await createTestWorld({ devices: {}, from: { ...world.save(), sim: { ...sim, ceph: new Map() } } });
+    const fresh = await createTestWorld({
+      devices: {},
+      from: { ...world.save(), sim: { ...sim, ceph: new Map() } },
+    });
     await fresh.clock.advance(100);
     const [mon] = await fresh.kube.list(Pod, { labels: { mon: "a" } });
-    const monHost = formatMonHost(world.ceph.state()?.mons.map(({ host, port }) => monAddressAt(host, port)) ?? []);
-    const stdin = Readable.from([`${script}\n`, JSON.stringify(scriptRequest({ ...identity, monHost }, { prefix: "fsid" }, {}))]);
-    const call = { pod: mon as Pod, container: "mon", command: commandFor(script), stdin, stdout: () => {}, stderr: () => {} };
+    const monHost = formatMonHost(
+      world.ceph.state()?.mons.map(({ host, port }) => monAddressAt(host, port)) ?? [],
+    );
+    const stdin = Readable.from([
+      `${script}\n`,
+      JSON.stringify(scriptRequest({ ...identity, monHost }, { prefix: "fsid" }, {})),
+    ]);
+    const call = {
+      pod: mon as Pod,
+      container: "mon",
+      command: commandFor(script),
+      stdin,
+      stdout: () => {},
+      stderr: () => {},
+    };
 
     await cephPrograms(fresh.ceph, fresh.clock)(call);
 
@@ -121,16 +182,30 @@ describe("an operator outside the cluster", () => {
     const pool = { replicated: { size: 3 } };
     const spec = { metadataPool: pool, dataPool: pool, gateway: { port: 80, instances: 1 } };
     const { apiVersion, kind } = CephObjectStore;
-    await world.kube.create(CephObjectStore, { apiVersion, kind, metadata: { namespace, name: "s3" }, spec });
+    await world.kube.create(CephObjectStore, {
+      apiVersion,
+      kind,
+      metadata: { namespace, name: "s3" },
+      spec,
+    });
     await world.settle();
     const ceph = connector.connect(identity);
     const [user] = world.ceph.state()?.realmData?.get("s3")?.users.values() ?? [];
-    const keys = { accessKey: user?.keys[0]?.access_key ?? "", secretKey: user?.keys[0]?.secret_key ?? "" };
+    const keys = {
+      accessKey: user?.keys[0]?.access_key ?? "",
+      secretKey: user?.keys[0]?.secret_key ?? "",
+    };
     const gateway = { store: "s3", url: "http://rook-ceph-rgw-s3.rook-ceph.svc", keys };
 
-    expect(await ceph.command({ prefix: "radosgw-admin realm list" }, { target: "client" })).toMatchObject({ realms: ["s3"] });
-    expect(await getUser(ceph, gateway, user?.user_id ?? "")).toMatchObject({ user_id: "rgw-admin-ops-user" });
+    expect(
+      await ceph.command({ prefix: "radosgw-admin realm list" }, { target: "client" }),
+    ).toMatchObject({ realms: ["s3"] });
+    expect(await getUser(ceph, gateway, user?.user_id ?? "")).toMatchObject({
+      user_id: "rgw-admin-ops-user",
+    });
     expect(await getUser(ceph, gateway, "missing")).toBeUndefined();
-    await expect(getUser(ceph, { ...gateway, store: "none" }, "missing")).rejects.toMatchObject({ code: "unreachable" });
+    await expect(getUser(ceph, { ...gateway, store: "none" }, "missing")).rejects.toMatchObject({
+      code: "unreachable",
+    });
   });
 });

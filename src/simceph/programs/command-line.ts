@@ -8,35 +8,53 @@ import type { ArgumentValue } from "../handlers/check-arguments.ts";
  *
  * @throws CephError `EINVAL`
  */
-export function parseCommandLine(args: readonly string[], version: string): { readonly command: CephCommand; readonly format: string } {
+export function parseCommandLine(
+  args: readonly string[],
+  version: string,
+): { readonly command: CephCommand; readonly format: string } {
   const words: string[] = [];
   const flags = new Map<string, string>();
   for (let at = 0; at < args.length; at += 1) {
     const word = args[at] ?? "";
     const [, name, value] = /^--([^=]+)(?:=(.*))?$/s.exec(word === "-f" ? "--format" : word) ?? [];
-    if (name === undefined || name === "status") words.push(word === "-s" || name === "status" ? "status" : word);
-    else flags.set(name.replaceAll("-", "_"), value ?? (["format", "connect-timeout"].includes(name) ? (args[++at] ?? "") : "true"));
+    if (name === undefined || name === "status")
+      words.push(word === "-s" || name === "status" ? "status" : word);
+    else
+      flags.set(
+        name.replaceAll("-", "_"),
+        value ?? (["format", "connect-timeout"].includes(name) ? (args[++at] ?? "") : "true"),
+      );
   }
   const format = flags.get("format") ?? "plain";
-  if (!["plain", "json", "json-pretty"].includes(format)) throw invalid(`the format "${format}" is not plain, json or json-pretty`);
+  if (!["plain", "json", "json-pretty"].includes(format))
+    throw invalid(`the format "${format}" is not plain, json or json-pretty`);
   for (const name of ["format", "connect_timeout"]) flags.delete(name);
   // the longest prefix wins: `osd pool ls`, not `osd pool` with the argument `ls`
   for (let length = words.length; length > 0; length -= 1) {
     const prefix = words.slice(0, length).join(" ");
     const facts = cephFacts(version).command(prefix);
-    if (facts !== undefined) return { command: { prefix, ...argumentsOf(facts, words.slice(length), flags) }, format };
+    if (facts !== undefined)
+      return { command: { prefix, ...argumentsOf(facts, words.slice(length), flags) }, format };
   }
-  throw invalid(`no valid command found in "${args.join(" ")}"; try status, health detail, osd tree or osd df`);
+  throw invalid(
+    `no valid command found in "${args.join(" ")}"; try status, health detail, osd tree or osd df`,
+  );
 }
 
-function argumentsOf(facts: readonly ArgumentFact[], words: string[], flags: Map<string, string>): Record<string, ArgumentValue> {
+function argumentsOf(
+  facts: readonly ArgumentFact[],
+  words: string[],
+  flags: Map<string, string>,
+): Record<string, ArgumentValue> {
   const values: Record<string, ArgumentValue> = {};
   for (const fact of facts) {
     const flag = flags.get(fact.name);
     const isNext = fact.type !== "bool" && words[0] !== undefined && accepts(fact, words[0]);
-    const [first, ...more] = flag !== undefined ? [flag] : words.splice(0, !isNext ? 0 : fact.isMany ? words.length : 1);
+    const [first, ...more] =
+      flag !== undefined ? [flag] : words.splice(0, !isNext ? 0 : fact.isMany ? words.length : 1);
     flags.delete(fact.name);
-    if (first !== undefined) values[fact.name] = fact.isMany ? [first, ...more] : valueOf(fact, first);
+    if (first !== undefined)
+      values[fact.name] = fact.isMany ? [first, ...more] : valueOf(fact, first);
     else if (!fact.isOptional) throw invalid(`missing or invalid parameter ${fact.name}`);
   }
   const unused = [...words, ...[...flags.keys()].map((name) => `--${name}`)];

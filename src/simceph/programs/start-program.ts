@@ -6,7 +6,9 @@ import type { SimCommand } from "../../simkube/index.ts";
  * Plays a command of `commandFor`: takes the program from the input, and returns it with its arguments and the rest of the input. Undefined
  * for another command, and if the input ends too early.
  */
-export async function startProgram(call: SimCommand): Promise<(SimCommand & { readonly program: string }) | undefined> {
+export async function startProgram(
+  call: SimCommand,
+): Promise<(SimCommand & { readonly program: string }) | undefined> {
   const starter = toolCommand([]).slice(0, -1);
   if (starter.some((word, index) => word !== call.command[index])) return undefined;
   const size = Number(call.command[starter.length]);
@@ -22,5 +24,10 @@ export async function startProgram(call: SimCommand): Promise<(SimCommand & { re
     yield* chunks;
   }
   const program = taken.subarray(0, size - 1).toString();
-  return { ...call, program, command: call.command.slice(starter.length + 1), stdin: Readable.from(rest()) };
+  return {
+    ...call,
+    program,
+    command: call.command.slice(starter.length + 1),
+    stdin: Readable.from(rest()),
+  };
 }

@@ -41,7 +41,8 @@ export function clashes(state: SimState, osd: SimOsd, asked: CrushPlace): boolea
 /** The type of the bucket with this name. A bucket exists while it has OSDs, and the first root always. */
 function typeOf(state: SimState, name: string): string | undefined {
   if (name === "default") return "root";
-  for (const { location } of state.osds.values()) for (const [type, each] of location) if (each === name) return type;
+  for (const { location } of state.osds.values())
+    for (const [type, each] of location) if (each === name) return type;
   return undefined;
 }
 
@@ -51,15 +52,23 @@ function typeOf(state: SimState, name: string): string | undefined {
  */
 export function placeOf(state: SimState, osd: SimOsd, asked: CrushPlace): CrushPlace {
   const upward = upwardOf(asked);
-  const isIn = ({ location }: SimOsd, [type, name]: CrushPlace[number]) => location.some((each) => each[0] === type && each[1] === name);
+  const isIn = ({ location }: SimOsd, [type, name]: CrushPlace[number]) =>
+    location.some((each) => each[0] === type && each[1] === name);
   const [lowest] = upward;
   if (lowest !== undefined && isIn(osd, lowest)) return osd.location;
   for (const bucket of upward) {
     const other = [...state.osds.values()].find((each) => each !== osd && isIn(each, bucket));
     if (other === undefined) continue;
-    const place = [...other.location.filter((each) => rank(each) >= rank(bucket)), ...asked.filter((each) => rank(each) < rank(bucket))];
+    const place = [
+      ...other.location.filter((each) => rank(each) >= rank(bucket)),
+      ...asked.filter((each) => rank(each) < rank(bucket)),
+    ];
     // root and host first, in the order in which OSDs report them
-    return place.sort((a, b) => Number(b[0] === "root") - Number(a[0] === "root") || Number(b[0] === "host") - Number(a[0] === "host"));
+    return place.sort(
+      (a, b) =>
+        Number(b[0] === "root") - Number(a[0] === "root") ||
+        Number(b[0] === "host") - Number(a[0] === "host"),
+    );
   }
   return asked;
 }

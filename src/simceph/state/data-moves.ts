@@ -30,8 +30,14 @@ export function advanceMoves(state: SimState, now: number): void {
   for (const osd of state.osds.values()) {
     const { type, waitsUntil, until } = osd.move ?? {};
     if (type === undefined || until === undefined || (waitsUntil ?? until) > now) continue;
-    const isForbidden = state.osdFlags.has("norecover") || (type !== "recovery" && state.osdFlags.has("nobackfill"));
-    if (isForbidden || (osd.in && !osd.up) || state.pools.some((pool) => !pgState(state, pool).includes("active"))) continue;
+    const isForbidden =
+      state.osdFlags.has("norecover") || (type !== "recovery" && state.osdFlags.has("nobackfill"));
+    if (
+      isForbidden ||
+      (osd.in && !osd.up) ||
+      state.pools.some((pool) => !pgState(state, pool).includes("active"))
+    )
+      continue;
     if (until <= now) delete osd.move;
     else osd.move = { type, until };
   }

@@ -8,7 +8,9 @@ import type { SimState } from "./sim-state.ts";
 export function dueAt(state: SimState, now: number): number | undefined {
   const osds = state.pace === undefined ? [] : [...state.osds.values()];
   const times = [
-    ...[...state.fsMap.mdss, ...(state.lateReports ?? []), state.lastMgrReport].map((each) => each?.until),
+    ...[...state.fsMap.mdss, ...(state.lateReports ?? []), state.lastMgrReport].map(
+      (each) => each?.until,
+    ),
     ...state.pools.map(poolMadeAt),
     ...osds.flatMap(({ move, upAt }) => [move?.until, upAt]),
   ];

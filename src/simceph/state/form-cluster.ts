@@ -18,12 +18,19 @@ const all = { mds: "allow *", mgr: "allow *", mon: "allow *", osd: "allow *" } a
 export function formCluster(identity: CephIdentity, from: Observation): SimState | undefined {
   const { view, namespace, version, now } = from;
   const hosts = parseMonHost(identity.monHost).map(({ host }) => host);
-  const pods = daemonPods(view, namespace, "mon", version).filter(({ fsid }) => fsid === undefined || fsid === identity.fsid);
+  const pods = daemonPods(view, namespace, "mon", version).filter(
+    ({ fsid }) => fsid === undefined || fsid === identity.fsid,
+  );
   const ready = pods.filter((pod) => pod.ready && hosts.includes(pod.host));
   if (hosts.length === 0 || ready.length < majority(hosts.length)) return undefined;
   const secret = view.secret(namespace, monsKeyring);
   const keyring = Buffer.from(secret?.data?.["keyring"] ?? "", "base64").toString();
-  const entities = new Map(parseKeyring(keyring).map(({ entity, key, caps }): [string, SimEntity] => [entity, { key, caps: { ...caps } }]));
+  const entities = new Map(
+    parseKeyring(keyring).map(({ entity, key, caps }): [string, SimEntity] => [
+      entity,
+      { key, caps: { ...caps } },
+    ]),
+  );
   if (!entities.has(identity.user)) entities.set(identity.user, { key: identity.key, caps: all });
   const first = ready[0];
   const running = first?.version ?? version;

@@ -21,7 +21,10 @@ let ceph: Ceph;
 /** `myfs-a 0 active` of every MDS, sorted. */
 async function mdss(): Promise<string[]> {
   const map = await fs.fsDump(ceph);
-  const all = [...map.standbys, ...map.filesystems.flatMap(({ mdsmap }) => Object.values(mdsmap.info))];
+  const all = [
+    ...map.standbys,
+    ...map.filesystems.flatMap(({ mdsmap }) => Object.values(mdsmap.info)),
+  ];
   return all.map(({ name, rank, state }) => `${name} ${rank} ${state.slice("up:".length)}`).sort();
 }
 
@@ -57,10 +60,12 @@ beforeEach(async () => {
     pods.set("mon", id, { host });
   pods.set("mgr", "a");
   await clusterStatus(ceph);
-  for (const name of ["meta", "data", "more"]) await createPool(ceph, { name, type: "replicated", pgNum: 8 });
+  for (const name of ["meta", "data", "more"])
+    await createPool(ceph, { name, type: "replicated", pgNum: 8 });
 });
 
-const healthChecks = async () => Object.keys((await ceph.command<HealthReport>({ prefix: "health", detail: "detail" })).checks);
+const healthChecks = async () =>
+  Object.keys((await ceph.command<HealthReport>({ prefix: "health", detail: "detail" })).checks);
 
 const newFs = () => fs.newFilesystem(ceph, "myfs", { metadata: "meta", data: "data" });
 
@@ -75,7 +80,9 @@ describe("MDSs of the simulated Ceph", () => {
     expect(await mdss()).toEqual(["myfs-a 0 creating"]);
     await wait();
     expect(await mdss()).toEqual(["myfs-a 0 active"]);
-    expect(await daemonVersions(ceph)).toMatchObject({ mds: { [`ceph version 20.2.4 (${"0".repeat(40)}) tentacle (stable)`]: 1 } });
+    expect(await daemonVersions(ceph)).toMatchObject({
+      mds: { [`ceph version 20.2.4 (${"0".repeat(40)}) tentacle (stable)`]: 1 },
+    });
     expect(await healthChecks()).toContain("MDS_INSUFFICIENT_STANDBY");
   });
 
@@ -115,7 +122,11 @@ describe("MDSs of the simulated Ceph", () => {
     for (const name of ["myfs-a", "myfs-b", "myfs-c"]) await startMds(name);
     await wait();
     await fs.setFilesystem(ceph, "myfs", "allow_standby_replay", true);
-    expect(await mdss()).toEqual(["myfs-a 0 active", "myfs-b 0 standby-replay", "myfs-c -1 standby"]);
+    expect(await mdss()).toEqual([
+      "myfs-a 0 active",
+      "myfs-b 0 standby-replay",
+      "myfs-c -1 standby",
+    ]);
 
     pods.remove("mds", "myfs-a");
     expect(await mdss()).toEqual(["myfs-b 0 replay", "myfs-c -1 standby"]);
@@ -128,7 +139,10 @@ describe("MDSs of the simulated Ceph", () => {
     await newFs();
     await startMds("myfs-a");
     await wait();
-    expect(await mdsOkToStop(ceph, ["myfs-a"])).toMatchObject({ ok: false, why: expect.stringContaining("insufficent standby") });
+    expect(await mdsOkToStop(ceph, ["myfs-a"])).toMatchObject({
+      ok: false,
+      why: expect.stringContaining("insufficent standby"),
+    });
     expect(await mdsOkToStop(ceph, ["myfs-z"])).toEqual({ ok: true });
 
     await startMds("myfs-b");
@@ -136,14 +150,19 @@ describe("MDSs of the simulated Ceph", () => {
     expect(await mdsOkToStop(ceph, ["myfs-a", "myfs-b"])).toMatchObject({ ok: false });
 
     pods.remove("mds", "myfs-a");
-    expect(await mdsOkToStop(ceph, ["myfs-a"])).toMatchObject({ ok: false, why: expect.stringContaining("degraded") });
+    expect(await mdsOkToStop(ceph, ["myfs-a"])).toMatchObject({
+      ok: false,
+      why: expect.stringContaining("degraded"),
+    });
   });
 
   test("a file system is removed once it has failed, and its pools cannot be used for another", async () => {
     await newFs();
     await startMds("myfs-a");
     await wait();
-    await expect(fs.removeFilesystem(permitted(ceph), "myfs")).rejects.toMatchObject({ code: "EINVAL" });
+    await expect(fs.removeFilesystem(permitted(ceph), "myfs")).rejects.toMatchObject({
+      code: "EINVAL",
+    });
 
     await fs.failFilesystem(permitted(ceph), "myfs");
     expect(await mdsMap()).toMatchObject({ failed: [0], flags_state: { joinable: false } });
@@ -152,7 +171,9 @@ describe("MDSs of the simulated Ceph", () => {
     await expect(deletePool(permitted(ceph), "data")).rejects.toMatchObject({ code: "EBUSY" });
     await fs.removeFilesystem(permitted(ceph), "myfs");
     await fs.removeFilesystem(permitted(ceph), "myfs");
-    await expect(fs.failFilesystem(permitted(ceph), "myfs")).rejects.toMatchObject({ code: "ENOENT" });
+    await expect(fs.failFilesystem(permitted(ceph), "myfs")).rejects.toMatchObject({
+      code: "ENOENT",
+    });
     await expect(newFs()).rejects.toMatchObject({
       code: "EINVAL",
       message: expect.stringContaining("'meta' already contains some objects"),
@@ -181,16 +202,29 @@ describe("subvolume groups of the simulated Ceph", () => {
     await groups.createSubvolumeGroup(ceph, "myfs", "csi", { size: 1024 });
     await groups.createSubvolumeGroup(ceph, "myfs", "csi", { size: 2048 });
     expect(await groups.subvolumeGroups(ceph, "myfs")).toEqual(["csi"]);
-    expect(await groups.subvolumeGroup(ceph, "myfs", "csi")).toMatchObject({ bytes_quota: 2048, data_pool: "data" });
+    expect(await groups.subvolumeGroup(ceph, "myfs", "csi")).toMatchObject({
+      bytes_quota: 2048,
+      data_pool: "data",
+    });
     expect(await groups.subvolumeGroup(ceph, "myfs", "none")).toBeUndefined();
 
     await groups.resizeSubvolumeGroup(ceph, "myfs", "csi", "infinite");
-    expect(await groups.subvolumeGroup(ceph, "myfs", "csi")).toMatchObject({ bytes_quota: "infinite" });
+    expect(await groups.subvolumeGroup(ceph, "myfs", "csi")).toMatchObject({
+      bytes_quota: "infinite",
+    });
     await groups.pinSubvolumeGroup(ceph, "myfs", "csi", { type: "distributed", setting: 1 });
     await groups.pinSubvolumeGroup(ceph, "myfs", "csi", { type: "export", setting: 0 });
-    expect(await groups.subvolumeGroupPins(ceph, "myfs", "csi")).toEqual({ export: 0, distributed: 1, random: 0 });
-    await expect(groups.subvolumeGroupPins(ceph, "myfs", "none")).rejects.toMatchObject({ code: "ENOENT" });
-    await expect(groups.createSubvolumeGroup(ceph, "myfs", "other", { pool_layout: "nopool" })).rejects.toMatchObject({ code: "EINVAL" });
+    expect(await groups.subvolumeGroupPins(ceph, "myfs", "csi")).toEqual({
+      export: 0,
+      distributed: 1,
+      random: 0,
+    });
+    await expect(groups.subvolumeGroupPins(ceph, "myfs", "none")).rejects.toMatchObject({
+      code: "ENOENT",
+    });
+    await expect(
+      groups.createSubvolumeGroup(ceph, "myfs", "other", { pool_layout: "nopool" }),
+    ).rejects.toMatchObject({ code: "EINVAL" });
 
     await groups.removeSubvolumeGroup(permitted(ceph), "myfs", "csi");
     await groups.removeSubvolumeGroup(permitted(ceph), "myfs", "csi");
@@ -199,12 +233,21 @@ describe("subvolume groups of the simulated Ceph", () => {
 
   test("are not removed while they contain subvolumes", async () => {
     await groups.createSubvolumeGroup(ceph, "myfs", "csi");
-    await fake.admin().command({ prefix: "fs subvolume create", vol_name: "myfs", sub_name: "one", group_name: "csi" });
-    await fake.admin().command({ prefix: "fs subvolume create", vol_name: "myfs", sub_name: "two" });
+    await fake.admin().command({
+      prefix: "fs subvolume create",
+      vol_name: "myfs",
+      sub_name: "one",
+      group_name: "csi",
+    });
+    await fake
+      .admin()
+      .command({ prefix: "fs subvolume create", vol_name: "myfs", sub_name: "two" });
 
     expect(await groups.subvolumes(ceph, "myfs", "csi")).toEqual(["one"]);
     expect(await groups.subvolumes(ceph, "myfs")).toEqual(["two"]);
-    await expect(groups.removeSubvolumeGroup(permitted(ceph), "myfs", "csi")).rejects.toMatchObject({ code: "ENOTEMPTY" });
+    await expect(groups.removeSubvolumeGroup(permitted(ceph), "myfs", "csi")).rejects.toMatchObject(
+      { code: "ENOTEMPTY" },
+    );
     await expect(groups.subvolumes(ceph, "myfs", "none")).rejects.toMatchObject({ code: "ENOENT" });
   });
 

@@ -63,7 +63,8 @@ export function assignRanks(state: SimState, now: number): void {
 
 /** All ranks of a file system lose their MDSs, which restart if they can authenticate. */
 export function failRanks(state: SimState, filesystem: SimFilesystem): void {
-  for (const mds of state.fsMap.mdss) if (mds.filesystem === filesystem.name) leaveRank(state, mds, true);
+  for (const mds of state.fsMap.mdss)
+    if (mds.filesystem === filesystem.name) leaveRank(state, mds, true);
   state.fsMap.mdss = state.fsMap.mdss.filter((mds) => hasKey(state, mds.name));
 }
 
@@ -80,7 +81,9 @@ export function isDegraded(state: SimState, filesystem: SimFilesystem): boolean 
 /** The MDSs that could take over a rank of this file system: its standby-replay MDSs, and standbys for it or for any file system. */
 export function standbysFor(state: SimState, filesystem: SimFilesystem): SimMds[] {
   return state.fsMap.mdss.filter((mds) =>
-    mds.state === "standby" ? true : mds.state === "standby-replay" && mds.filesystem === filesystem.name,
+    mds.state === "standby"
+      ? true
+      : mds.state === "standby-replay" && mds.filesystem === filesystem.name,
   );
 }
 
@@ -93,7 +96,8 @@ function fillRanks(state: SimState, filesystem: SimFilesystem, now: number): voi
   for (const [rank, gid] of filesystem.ranks) {
     if (gid !== undefined) continue;
     const follower = state.fsMap.mdss.find(
-      (mds) => mds.state === "standby-replay" && mds.filesystem === filesystem.name && mds.rank === rank,
+      (mds) =>
+        mds.state === "standby-replay" && mds.filesystem === filesystem.name && mds.rank === rank,
     );
     const next = follower ?? bestStandby(state, filesystem);
     if (next !== undefined) take(state, filesystem, next, rank, "replay", now);
@@ -109,9 +113,12 @@ function resize(state: SimState, filesystem: SimFilesystem, now: number): void {
     if (next === undefined) return;
     take(state, filesystem, next, rank, "creating", now);
     filesystem.standbyCountWanted ??= 1;
-    for (const pool of [filesystem.metadataPool, ...filesystem.dataPools.slice(0, 1)]) state.fsMap.usedPools.add(pool);
+    for (const pool of [filesystem.metadataPool, ...filesystem.dataPools.slice(0, 1)])
+      state.fsMap.usedPools.add(pool);
   }
-  const isStopping = state.fsMap.mdss.some((mds) => mds.filesystem === filesystem.name && mds.state === "stopping");
+  const isStopping = state.fsMap.mdss.some(
+    (mds) => mds.filesystem === filesystem.name && mds.state === "stopping",
+  );
   if (ranks.size > filesystem.maxMds && isWhole && !isStopping) {
     const last = state.fsMap.mdss.find(({ gid }) => gid === ranks.get(ranks.size - 1));
     if (last === undefined) return;
@@ -123,7 +130,10 @@ function resize(state: SimState, filesystem: SimFilesystem, now: number): void {
 }
 
 function follow(state: SimState, filesystem: SimFilesystem): void {
-  const followers = () => state.fsMap.mdss.filter((mds) => mds.state === "standby-replay" && mds.filesystem === filesystem.name);
+  const followers = () =>
+    state.fsMap.mdss.filter(
+      (mds) => mds.state === "standby-replay" && mds.filesystem === filesystem.name,
+    );
   if (!filesystem.allowStandbyReplay) {
     for (const mds of followers()) standBy(state, mds);
     return;
@@ -148,7 +158,14 @@ function bestStandby(state: SimState, filesystem: SimFilesystem): SimMds | undef
   );
 }
 
-function take(state: SimState, filesystem: SimFilesystem, mds: SimMds, rank: number, how: "replay" | "creating", now: number): void {
+function take(
+  state: SimState,
+  filesystem: SimFilesystem,
+  mds: SimMds,
+  rank: number,
+  how: "replay" | "creating",
+  now: number,
+): void {
   filesystem.ranks.set(rank, mds.gid);
   filesystem.stopped.delete(rank);
   Object.assign(mds, { state: how, filesystem: filesystem.name, rank, until: now + takeOverMs });
@@ -167,5 +184,11 @@ function leaveRank(state: SimState, mds: SimMds, staysBehind = false): void {
 function standBy(state: SimState, mds: SimMds): void {
   state.fsMap.lastGid += 1;
   state.fsMap.epoch += 1;
-  Object.assign(mds, { gid: state.fsMap.lastGid, state: "standby", filesystem: undefined, rank: -1, until: undefined });
+  Object.assign(mds, {
+    gid: state.fsMap.lastGid,
+    state: "standby",
+    filesystem: undefined,
+    rank: -1,
+    until: undefined,
+  });
 }

@@ -36,7 +36,9 @@ export function observe(state: SimState, from: Observation): void {
   markOut(state, now);
   observeClients(state, view, now);
   // other state that determines which daemons are up: keys, flags and the OSD map
-  const noup = [state.osdFlags, ...state.crushNodeFlags.values()].filter((flags) => flags.has("noup")).length;
+  const noup = [state.osdFlags, ...state.crushNodeFlags.values()].filter((flags) =>
+    flags.has("noup"),
+  ).length;
   const seen = `${view.version?.() ?? Number.NaN} ${state.entities.size} ${state.osds.size} ${state.monEpoch} ${noup}`;
   if (state.seen === seen) {
     if (hasQuorum(state)) assignRanks(state, now);
@@ -44,7 +46,9 @@ export function observe(state: SimState, from: Observation): void {
   }
   state.seen = view.version === undefined ? "" : seen;
   const pods = (type: SimDaemonType) =>
-    daemonPods(view, namespace, type, version).filter(({ fsid }) => fsid === undefined || fsid === state.fsid);
+    daemonPods(view, namespace, type, version).filter(
+      ({ fsid }) => fsid === undefined || fsid === state.fsid,
+    );
   observeMons(
     state,
     pods("mon").filter(({ version: its }) => major(its) >= state.minMonRelease),
@@ -95,18 +99,24 @@ export function changeMonMap(state: SimState, now: number): void {
 }
 
 /** Whether a mon with its store on this node was removed from the monmap. Such a mon exits on every start. */
-export function wasRemoved(state: SimState, mon: { readonly id: string; readonly nodeName: string }): boolean {
+export function wasRemoved(
+  state: SimState,
+  mon: { readonly id: string; readonly nodeName: string },
+): boolean {
   return state.monStores.has(storeOf(mon)) && !state.mons.some(({ name }) => name === mon.id);
 }
 
-const storeOf = ({ id, nodeName }: { readonly id: string; readonly nodeName: string }) => `${nodeName} ${id}`;
+const storeOf = ({ id, nodeName }: { readonly id: string; readonly nodeName: string }) =>
+  `${nodeName} ${id}`;
 
 function observeMons(state: SimState, pods: readonly DaemonPod[], now: number): void {
   const ready = pods.filter((pod) => pod.ready);
   // a mon whose own addresses differ from those in the monmap runs, but does not join others
   const joins = (mon: SimMon, pod: DaemonPod) =>
-    pod.host === mon.host && (state.mons.length === 1 || pod.isMsgr2Only === (mon.port === msgr2Port));
-  const inQuorum = () => state.mons.filter((mon) => mon.runsElsewhere === true || ready.some((pod) => joins(mon, pod)));
+    pod.host === mon.host &&
+    (state.mons.length === 1 || pod.isMsgr2Only === (mon.port === msgr2Port));
+  const inQuorum = () =>
+    state.mons.filter((mon) => mon.runsElsewhere === true || ready.some((pod) => joins(mon, pod)));
   for (const mon of state.mons) {
     const pod = ready.find(({ host }) => host === mon.host);
     if (pod === undefined) continue;
@@ -115,7 +125,9 @@ function observeMons(state: SimState, pods: readonly DaemonPod[], now: number): 
     if (pod.monLocation !== undefined) mon.location = pod.monLocation;
   }
   if (inQuorum().length >= majority(state.mons.length)) {
-    for (const pod of ready.filter((each) => !state.mons.some((mon) => mon.host === each.host) && !wasRemoved(state, each))) {
+    for (const pod of ready.filter(
+      (each) => !state.mons.some((mon) => mon.host === each.host) && !wasRemoved(state, each),
+    )) {
       if (state.stretch !== undefined && pod.monLocation === undefined) continue;
       // a mon comes back with a different address: remove the old entry
       state.mons = [...state.mons.filter(({ name }) => name !== pod.id), monOf(pod)];
@@ -124,8 +136,12 @@ function observeMons(state: SimState, pods: readonly DaemonPod[], now: number): 
   }
   const quorum = inQuorum().map(({ name }) => name);
   if (quorum.length === state.mons.length)
-    state.minMonRelease = Math.max(state.minMonRelease, Math.min(...state.mons.map((mon) => major(mon.version))));
-  if (quorum.length >= majority(state.mons.length)) for (const pod of ready) if (quorum.includes(pod.id)) state.monStores.add(storeOf(pod));
+    state.minMonRelease = Math.max(
+      state.minMonRelease,
+      Math.min(...state.mons.map((mon) => major(mon.version))),
+    );
+  if (quorum.length >= majority(state.mons.length))
+    for (const pod of ready) if (quorum.includes(pod.id)) state.monStores.add(storeOf(pod));
   if (quorum.join() === state.quorum.join()) return;
   state.quorum = quorum;
   state.quorumSince = now;
@@ -134,7 +150,9 @@ function observeMons(state: SimState, pods: readonly DaemonPod[], now: number): 
 
 /** A mon joins with the addresses that the other daemons have for it. */
 function monOf(pod: DaemonPod): SimMon {
-  const address = parseMonHost(pod.env("ROOK_CEPH_MON_HOST") ?? "").find(({ host }) => host === pod.host);
+  const address = parseMonHost(pod.env("ROOK_CEPH_MON_HOST") ?? "").find(
+    ({ host }) => host === pod.host,
+  );
   const isNew = address !== undefined && address.v1 === undefined;
   return {
     name: pod.id,
@@ -150,7 +168,9 @@ function observeMgrs(state: SimState, pods: readonly DaemonPod[], now: number): 
     .filter((pod) => pod.ready && state.entities.has(`mgr.${pod.id}`))
     .map(({ id, uid, version }): SimMgr => ({ name: id, pod: uid, version }));
   // an mgr in a new Pod was down in between, even if unobserved, and queues behind the other standbys
-  const stayed = state.mgrs.flatMap((mgr) => running.find(({ name, pod }) => name === mgr.name && pod === mgr.pod) ?? []);
+  const stayed = state.mgrs.flatMap(
+    (mgr) => running.find(({ name, pod }) => name === mgr.name && pod === mgr.pod) ?? [],
+  );
   const mgrs = [...stayed, ...running.filter((mgr) => !stayed.includes(mgr))];
   if (JSON.stringify(mgrs) === JSON.stringify(state.mgrs)) return;
   if (mgrs[0]?.pod !== state.mgrs[0]?.pod) changeMgr(state, mgrs.length > 0, now);
@@ -174,13 +194,24 @@ function hasMonInZone({ stretch, mons }: SimState, { location }: SimOsd): boolea
 }
 
 function observeOsds(state: SimState, pods: readonly DaemonPod[], now: number): void {
-  const running = new Map(pods.filter(({ ready, hangs }) => ready && !hangs).map((pod) => [Number(pod.id), pod]));
+  const running = new Map(
+    pods.filter(({ ready, hangs }) => ready && !hangs).map((pod) => [Number(pod.id), pod]),
+  );
   for (const osd of state.osds.values()) {
     const pod = running.get(osd.id);
-    const flags = [`osd.${osd.id}`, ...osd.location.map(([, name]) => name)].map((name) => state.crushNodeFlags.get(name));
-    const isKeptDown = [state.osdFlags, ...flags].some((each) => each?.has("noup")) && !(osd.up && osd.pod === pod?.uid);
-    const mayJoin = pod !== undefined && suitsRelease(pod.version, state.requireOsdRelease) && !isKeptDown;
-    const up = mayJoin && state.entities.has(`osd.${osd.id}`) && hasMonInZone(state, osd) && hasBooted(state, osd, pod, now);
+    const flags = [`osd.${osd.id}`, ...osd.location.map(([, name]) => name)].map((name) =>
+      state.crushNodeFlags.get(name),
+    );
+    const isKeptDown =
+      [state.osdFlags, ...flags].some((each) => each?.has("noup")) &&
+      !(osd.up && osd.pod === pod?.uid);
+    const mayJoin =
+      pod !== undefined && suitsRelease(pod.version, state.requireOsdRelease) && !isKeptDown;
+    const up =
+      mayJoin &&
+      state.entities.has(`osd.${osd.id}`) &&
+      hasMonInZone(state, osd) &&
+      hasBooted(state, osd, pod, now);
     // a new Pod: the OSD was down in between, even if unobserved
     if (osd.up && (!up || pod?.uid !== osd.pod)) goDown(state, osd, now);
     if (pod !== undefined && up) {
@@ -198,7 +229,8 @@ function observeOsds(state: SimState, pods: readonly DaemonPod[], now: number): 
     const isFirst = osd.upFrom === 0 || osd.isRecreated === true;
     delete osd.isRecreated;
     osd.upFrom = state.osdEpoch;
-    if (pod !== undefined && updatesCrushOnStart(state)) osd.location = placeOf(state, osd, askedPlace(pod));
+    if (pod !== undefined && updatesCrushOnStart(state))
+      osd.location = placeOf(state, osd, askedPlace(pod));
     if (isFirst && !state.osdFlags.has("noin")) markOsd(state, osd, true, now);
   }
 }
@@ -234,7 +266,9 @@ function markOut(state: SimState, now: number): void {
   for (const osd of osds) {
     if (!osd.in || osd.up || osd.upFrom === 0 || now - osd.downStamp < downOutMs) continue;
     const names = [`osd.${osd.id}`, ...osd.location.map(([, name]) => name)];
-    const stays = state.osdFlags.has("noout") || names.some((name) => state.crushNodeFlags.get(name)?.has("noout") === true);
+    const stays =
+      state.osdFlags.has("noout") ||
+      names.some((name) => state.crushNodeFlags.get(name)?.has("noout") === true);
     if (stays) continue;
     if (osds.filter((each) => each.in).length / osds.length < minInRatio) return;
     markOsd(state, osd, false, now);

@@ -9,7 +9,9 @@ export function reportedPgs(state: SimState): readonly PgCount[] {
 
 /** The PGs as the active mgr knows them: a new one knows none, and each hears of a change late. */
 export function pgsOfMgr(state: SimState): readonly PgCount[] {
-  return isMgrNew(state) ? allAre(state, "unknown") : (state.lateReports?.[0]?.pgs ?? pgStates(state));
+  return isMgrNew(state)
+    ? allAre(state, "unknown")
+    : (state.lateReports?.[0]?.pgs ?? pgStates(state));
 }
 
 /** Whether the OSDs have not yet reported to the active mgr. */
@@ -36,9 +38,12 @@ export function delayReports(state: SimState, now: number): void {
 /** Forgets the reports that newer ones have replaced. */
 export function advanceReports(state: SimState, now: number): void {
   if ((state.lastMgrReport?.until ?? Number.POSITIVE_INFINITY) <= now) delete state.lastMgrReport;
-  if (state.lateReports !== undefined) state.lateReports = state.lateReports.filter(({ until }) => until > now);
+  if (state.lateReports !== undefined)
+    state.lateReports = state.lateReports.filter(({ until }) => until > now);
 }
 
 function allAre({ pools }: SimState, state_name: string): PgCount[] {
-  return pools.length === 0 ? [] : [{ state_name, count: pools.reduce((sum, { pg_num }) => sum + pg_num, 0) }];
+  return pools.length === 0
+    ? []
+    : [{ state_name, count: pools.reduce((sum, { pg_num }) => sum + pg_num, 0) }];
 }

@@ -21,7 +21,8 @@ export function pgStates(state: SimState): PgCount[] {
     counts.set(name, (counts.get(name) ?? 0) + pool.pg_num);
   }
   const [clean = 0, damaged = 0] = [counts.get("active+clean"), state.damagedPgs?.size];
-  if (damaged > 0 && clean > damaged) counts.set("active+clean", clean - damaged).set("active+clean+inconsistent", damaged);
+  if (damaged > 0 && clean > damaged)
+    counts.set("active+clean", clean - damaged).set("active+clean+inconsistent", damaged);
   return [...counts].map(([state_name, count]) => ({ state_name, count }));
 }
 
@@ -29,25 +30,43 @@ export function pgStates(state: SimState): PgCount[] {
 export function pgState(state: SimState, pool: SimPool): string {
   const copies = copiesLeft(state, pool, (osd) => !osd.up);
   if (copies === 0) return "unknown";
-  const undersized = copies >= pool.size ? [] : state.pace === undefined ? ["undersized"] : ["undersized", "degraded"];
+  const undersized =
+    copies >= pool.size
+      ? []
+      : state.pace === undefined
+        ? ["undersized"]
+        : ["undersized", "degraded"];
   if (copies < pool.min_size) return [...undersized, "peered"].join("+");
-  const moving = state.pace === undefined ? [] : osdsOfPool(state, pool, [...state.osds.values()].filter(isMoving));
+  const moving =
+    state.pace === undefined
+      ? []
+      : osdsOfPool(state, pool, [...state.osds.values()].filter(isMoving));
   const recovery = moving.find(({ move }) => move?.type === "recovery")?.move;
   // the data of an OSD that is down moves only if another one can take it
-  const hasTarget = () => copiesOf(state, pool, osdsThatAre(state, isIn), (osd) => !osd.up) > copies;
-  const backfill = moving.find(({ move, up }) => move?.type !== "recovery" && (up || hasTarget()))?.move;
+  const hasTarget = () =>
+    copiesOf(state, pool, osdsThatAre(state, isIn), (osd) => !osd.up) > copies;
+  const backfill = moving.find(
+    ({ move, up }) => move?.type !== "recovery" && (up || hasTarget()),
+  )?.move;
   const words = new Set([
     ...(recovery === undefined
       ? undersized
-      : [recovery.waitsUntil === undefined ? "recovering" : "recovery_wait", ...undersized, "degraded"]),
-    ...(backfill === undefined ? [] : ["remapped", backfill.waitsUntil === undefined ? "backfilling" : "backfill_wait"]),
+      : [
+          recovery.waitsUntil === undefined ? "recovering" : "recovery_wait",
+          ...undersized,
+          "degraded",
+        ]),
+    ...(backfill === undefined
+      ? []
+      : ["remapped", backfill.waitsUntil === undefined ? "backfilling" : "backfill_wait"]),
   ]);
   return ["active", ...(words.size === 0 ? ["clean"] : words)].join("+");
 }
 
 const isIn = (osd: SimOsd) => osd.in;
 const isMoving = ({ move, up }: SimOsd) => move !== undefined && (up || move.type === "leave");
-const osdsThatAre = ({ osds }: SimState, holds: (osd: SimOsd) => boolean) => [...osds.values()].filter(holds);
+const osdsThatAre = ({ osds }: SimState, holds: (osd: SimOsd) => boolean) =>
+  [...osds.values()].filter(holds);
 
 /**
  * Pools with PGs that could become unavailable without these OSDs, because the copies of a PG may be in exactly the affected failure
@@ -55,15 +74,21 @@ const osdsThatAre = ({ osds }: SimState, holds: (osd: SimOsd) => boolean) => [..
  */
 export function poolsThatNeed(state: SimState, stopped: readonly number[]): readonly SimPool[] {
   if (!stopped.some((id) => state.osds.get(id)?.up)) return [];
-  return state.pools.filter((pool) => copiesLeft(state, pool, (osd) => lacksCopy(osd) || stopped.includes(osd.id)) < pool.min_size);
+  return state.pools.filter(
+    (pool) =>
+      copiesLeft(state, pool, (osd) => lacksCopy(osd) || stopped.includes(osd.id)) < pool.min_size,
+  );
 }
 
 const lacksCopy = (osd: SimOsd) => !osd.up || osd.move?.type === "recovery";
 
 /** The OSDs with a complete copy of the weakest PG of a pool that this OSD serves. Those farthest from it stand for the others. */
 export function peersOf(state: SimState, pool: SimPool, osd: SimOsd): number[] {
-  const shared = ({ location }: SimOsd) => location.filter(([, name]) => osd.location.some(([, own]) => own === name)).length;
-  const others = osdsThatAre(state, (each) => each !== osd && !lacksCopy(each)).sort((a, b) => shared(a) - shared(b));
+  const shared = ({ location }: SimOsd) =>
+    location.filter(([, name]) => osd.location.some(([, own]) => own === name)).length;
+  const others = osdsThatAre(state, (each) => each !== osd && !lacksCopy(each)).sort(
+    (a, b) => shared(a) - shared(b),
+  );
   const count = copiesLeft(state, pool, (each) => lacksCopy(each) || each === osd);
   return [...(lacksCopy(osd) ? [] : [osd]), ...others.slice(0, count)].map(({ id }) => id);
 }
@@ -79,11 +104,15 @@ export function finishPools(state: SimState, now: number): void {
 
 /** When the creation of a pool's PGs completes, in milliseconds since 1970; undefined if it is complete. */
 export function poolMadeAt({ flags_names, create_time }: SimPool): number | undefined {
-  return flags_names.includes("creating") ? Date.parse(create_time.replace("+0000", "Z")) + creatingMs : undefined;
+  return flags_names.includes("creating")
+    ? Date.parse(create_time.replace("+0000", "Z")) + creatingMs
+    : undefined;
 }
 
 function copiesLeft(state: SimState, pool: SimPool, lacks: (osd: SimOsd) => boolean): number {
   // an OSD that is being filled has only some of its PGs: it adds no copy to all, but may take one from some
-  const holders = osdsThatAre(state, (osd) => (osd.move?.type === "fill" ? lacks(osd) : osd.in || osd.move?.type === "leave"));
+  const holders = osdsThatAre(state, (osd) =>
+    osd.move?.type === "fill" ? lacks(osd) : osd.in || osd.move?.type === "leave",
+  );
   return copiesOf(state, pool, holders, lacks);
 }

@@ -9,15 +9,30 @@ export interface SimGateway {
 }
 
 /** The RGW that answers at a URL: through the name of its Service, or at an endpoint that its own cluster has committed for its zone. */
-export function gatewayAt(url: string, states: readonly SimState[], view: DaemonView): SimGateway | undefined {
+export function gatewayAt(
+  url: string,
+  states: readonly SimState[],
+  view: DaemonView,
+): SimGateway | undefined {
   for (const state of states.toReversed())
     for (const { metadata, spec, status } of view.pods(state.namespace, "rook-ceph-rgw")) {
-      if (status?.conditions?.some((each) => each.type === "Ready" && each.status === "True") !== true) continue;
-      const words = (spec?.containers ?? []).flatMap(({ command = [], args = [] }) => [...command, ...args]).join(" ");
-      const [realm = "", zone = ""] = ["realm", "zone"].map((name) => new RegExp(`--rgw-${name}=([\\w.-]+)`).exec(words)?.[1]);
-      const zones = state.rgw?.periods.get(realm)?.period_map.zonegroups.flatMap((group) => group.zones) ?? [];
+      if (
+        status?.conditions?.some((each) => each.type === "Ready" && each.status === "True") !== true
+      )
+        continue;
+      const words = (spec?.containers ?? [])
+        .flatMap(({ command = [], args = [] }) => [...command, ...args])
+        .join(" ");
+      const [realm = "", zone = ""] = ["realm", "zone"].map(
+        (name) => new RegExp(`--rgw-${name}=([\\w.-]+)`).exec(words)?.[1],
+      );
+      const zones =
+        state.rgw?.periods.get(realm)?.period_map.zonegroups.flatMap((group) => group.zones) ?? [];
       const service = `rook-ceph-rgw-${metadata.labels?.["rook_object_store"]}.${state.namespace}.svc`;
-      if (URL.parse(url)?.hostname === service || zones.some(({ name, endpoints }) => name === zone && endpoints.includes(url)))
+      if (
+        URL.parse(url)?.hostname === service ||
+        zones.some(({ name, endpoints }) => name === zone && endpoints.includes(url))
+      )
         return { state, realm, zone };
     }
   return undefined;

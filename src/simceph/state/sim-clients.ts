@@ -6,7 +6,11 @@ import type { Mount, SimClient, SimState } from "./sim-state.ts";
 export const clientTimeouts = { watchMs: 30_000, sessionMs: 300_000 } as const;
 
 /** Whether the OSDs with this epoch refuse a client. */
-export function isBlocked({ blocklist }: SimState, { ip, nonce }: SimClient, epoch = Infinity): boolean {
+export function isBlocked(
+  { blocklist }: SimState,
+  { ip, nonce }: SimClient,
+  epoch = Infinity,
+): boolean {
   const family = (address: string) => (isIP(address) === 6 ? "ipv6" : "ipv4");
   return [...(blocklist?.values() ?? [])].some((entry) => {
     if (entry.epoch > epoch) return false;
@@ -20,15 +24,20 @@ export function isBlocked({ blocklist }: SimState, { ip, nonce }: SimClient, epo
 /** The client lasts as long as the present boot of its node. */
 export function addClient(state: SimState, view: DaemonView, mount: Mount): void {
   const { clients = [] } = state;
-  state.clients = [...clients, { ...mount, nonce: clients.length + 1, bootID: view.machine?.(mount.node)?.bootID ?? "" }];
+  state.clients = [
+    ...clients,
+    { ...mount, nonce: clients.length + 1, bootID: view.machine?.(mount.node)?.bootID ?? "" },
+  ];
 }
 
 /** Updates the clients from their nodes, and lets entries of the blocklist expire. */
 export function observeClients(state: SimState, view: DaemonView, now: number): void {
-  for (const [key, { until }] of state.blocklist ?? []) if (until <= now) state.blocklist?.delete(key);
+  for (const [key, { until }] of state.blocklist ?? [])
+    if (until <= now) state.blocklist?.delete(key);
   for (const client of state.clients ?? []) {
     const machine = view.machine?.(client.node);
-    if (machine?.isConnected === true && machine.bootID === client.bootID) delete client.silentSince;
+    if (machine?.isConnected === true && machine.bootID === client.bootID)
+      delete client.silentSince;
     else client.silentSince ??= now;
     if (isBlocked(state, client)) client.isEvicted = true;
   }

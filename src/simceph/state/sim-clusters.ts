@@ -42,11 +42,14 @@ export function createSimClusters(options: {
   /** By fsid, the newest last, because a new cluster may replace a deleted one. */
   const clusters = new Map<string, SimState>(structuredClone(options.from) ?? []);
 
-  const newest = (where = namespace): SimState | undefined => [...clusters.values()].filter((state) => state.namespace === where).at(-1);
+  const newest = (where = namespace): SimState | undefined =>
+    [...clusters.values()].filter((state) => state.namespace === where).at(-1);
   const formed = (fsid?: string): SimState => {
     const state = fsid === undefined ? newest() : clusters.get(fsid);
     if (state === undefined)
-      throw new Error("the simulated Ceph cluster has not formed: no majority of mons was ready when it was last asked");
+      throw new Error(
+        "the simulated Ceph cluster has not formed: no majority of mons was ready when it was last asked",
+      );
     return state;
   };
 
@@ -65,7 +68,8 @@ export function createSimClusters(options: {
     // an external cluster is asked from another namespace
     if (state !== undefined) observe(state, { ...from, namespace: state.namespace });
     if (state !== undefined) observeCiphers(state, from.now);
-    if (state === undefined || !hasQuorum(state)) throw new CephError("timedOut", prefix, "no quorum of mons");
+    if (state === undefined || !hasQuorum(state))
+      throw new CephError("timedOut", prefix, "no quorum of mons");
     if (identity === undefined) return state;
     if (!state.mons.some(({ host }) => identity.monHost.includes(host)))
       throw new CephError("timedOut", prefix, "no mon answers at mon_host");
@@ -78,5 +82,12 @@ export function createSimClusters(options: {
     clusters.set(state.fsid, state);
   };
 
-  return { newest, formed, answering, replace, all: () => [...clusters.values()], save: () => structuredClone(clusters) };
+  return {
+    newest,
+    formed,
+    answering,
+    replace,
+    all: () => [...clusters.values()],
+    save: () => structuredClone(clusters),
+  };
 }

@@ -78,10 +78,20 @@ export interface SimMds {
 }
 
 export function newFsMap(): SimFsMap {
-  return { epoch: 1, lastId: 0, lastGid: 4200, severalAllowed: true, filesystems: new Map(), mdss: [], usedPools: new Set() };
+  return {
+    epoch: 1,
+    lastId: 0,
+    lastGid: 4200,
+    severalAllowed: true,
+    filesystems: new Map(),
+    mdss: [],
+    usedPools: new Set(),
+  };
 }
 
 /** Whether an MDS serves the first rank of the file system: clients can mount it. */
 export function isServed({ mdss }: SimFsMap, filesystem: string): boolean {
-  return mdss.some((mds) => mds.filesystem === filesystem && mds.rank === 0 && mds.state === "active");
+  return mdss.some(
+    (mds) => mds.filesystem === filesystem && mds.rank === 0 && mds.state === "active",
+  );
 }

@@ -29,17 +29,25 @@ export function logIn(state: SimState, user: string, key: string): boolean {
 
 /** Gives key types to the monmap of an updated cluster, which goes on with aes, and lets the old keys for tickets expire. */
 export function observeCiphers(state: SimState, now: number): void {
-  if (state.aesTicketsUntil !== undefined && state.aesTicketsUntil <= now) delete state.aesTicketsUntil;
+  if (state.aesTicketsUntil !== undefined && state.aesTicketsUntil <= now)
+    delete state.aesTicketsUntil;
   const hasTypes = ({ version }: { readonly version: string }) => {
     const parsed = parseCephVersion(version);
     return parsed !== undefined && knowsAes256k(parsed);
   };
   if (state.monCiphers.size > 0 || !state.mons.every(hasTypes)) return;
-  state.monCiphers.set("auth_service_cipher", "aes").set("auth_allowed_ciphers", "aes,aes256k").set("auth_preferred_cipher", "aes");
+  state.monCiphers
+    .set("auth_service_cipher", "aes")
+    .set("auth_allowed_ciphers", "aes,aes256k")
+    .set("auth_preferred_cipher", "aes");
 }
 
 /** The health checks about the type aes. */
-export function keyChecks({ entities, monCiphers, aesTicketsUntil }: SimState): [string, SimHealthCheck][] {
+export function keyChecks({
+  entities,
+  monCiphers,
+  aesTicketsUntil,
+}: SimState): [string, SimHealthCheck][] {
   if (monCiphers.size === 0) return [];
   const old = [...entities].filter(([, { key }]) => cephxKeyType(key) === "aes");
   const clients = old.filter(([name]) => name.startsWith("client.")).length;
@@ -48,14 +56,47 @@ export function keyChecks({ entities, monCiphers, aesTicketsUntil }: SimState): 
   const tickets = Number(monCiphers.get("auth_service_cipher") === "aes");
   const ticketKeys = tickets > 0 || aesTicketsUntil !== undefined ? 4 : 0;
   const checks = [
-    ["CLIENT_KEY_TYPE", "HEALTH_WARN", clients, `${clients} auth client entities with insecure key types`],
-    ["KEYS_ALLOWED", "HEALTH_WARN", allowed, "Monitors are configured to allow auth using insecure key types"],
-    ["KEYS_CREATABLE", "HEALTH_WARN", allowed, "Monitors are configured to allow creation of insecure key types"],
-    ["ROTATING_SERVICE_KEY_TYPE", "HEALTH_WARN", ticketKeys, `${ticketKeys} rotating auth service keys using insecure key types`],
-    ["SERVICE_KEY_TYPE", "HEALTH_ERR", services, `${services} auth service entities with insecure key types`],
-    ["SERVICE_TICKETS", "HEALTH_ERR", tickets, "Monitors are configured to issue insecure service tickets"],
+    [
+      "CLIENT_KEY_TYPE",
+      "HEALTH_WARN",
+      clients,
+      `${clients} auth client entities with insecure key types`,
+    ],
+    [
+      "KEYS_ALLOWED",
+      "HEALTH_WARN",
+      allowed,
+      "Monitors are configured to allow auth using insecure key types",
+    ],
+    [
+      "KEYS_CREATABLE",
+      "HEALTH_WARN",
+      allowed,
+      "Monitors are configured to allow creation of insecure key types",
+    ],
+    [
+      "ROTATING_SERVICE_KEY_TYPE",
+      "HEALTH_WARN",
+      ticketKeys,
+      `${ticketKeys} rotating auth service keys using insecure key types`,
+    ],
+    [
+      "SERVICE_KEY_TYPE",
+      "HEALTH_ERR",
+      services,
+      `${services} auth service entities with insecure key types`,
+    ],
+    [
+      "SERVICE_TICKETS",
+      "HEALTH_ERR",
+      tickets,
+      "Monitors are configured to issue insecure service tickets",
+    ],
   ] as const;
   return checks
     .filter(([, , count]) => count > 0)
-    .map(([code, severity, count, message]) => [`AUTH_INSECURE_${code}`, { severity, message, count }]);
+    .map(([code, severity, count, message]) => [
+      `AUTH_INSECURE_${code}`,
+      { severity, message, count },
+    ]);
 }

@@ -6,11 +6,20 @@ export const firstRule: Readonly<CrushRule> = {
   rule_id: 0,
   rule_name: "replicated_rule",
   type: 1,
-  steps: [{ op: "take", item: -1, item_name: "default" }, { op: "chooseleaf_firstn", num: 0, type: "host" }, { op: "emit" }],
+  steps: [
+    { op: "take", item: -1, item_name: "default" },
+    { op: "chooseleaf_firstn", num: 0, type: "host" },
+    { op: "emit" },
+  ],
 };
 
 /** The default erasure code profile of a new cluster. */
-export const firstProfile: Readonly<Record<string, string>> = { k: "2", m: "2", plugin: "isa", technique: "reed_sol_van" };
+export const firstProfile: Readonly<Record<string, string>> = {
+  k: "2",
+  m: "2",
+  plugin: "isa",
+  technique: "reed_sol_van",
+};
 
 /** The default `min_size` for a number of copies, if osd_pool_default_min_size is 0. */
 export function smallestSize(size: number): number {
@@ -29,7 +38,12 @@ interface RulePart {
 }
 
 /** The number of copies of each PG in a pool, if CRUSH may choose these OSDs and some of them have lost their data. */
-export function copiesOf(state: SimState, pool: SimPool, osds: readonly SimOsd[], lacks: (osd: SimOsd) => boolean): number {
+export function copiesOf(
+  state: SimState,
+  pool: SimPool,
+  osds: readonly SimOsd[],
+  lacks: (osd: SimOsd) => boolean,
+): number {
   const parts = partsOf(
     state.crushRules.find(({ rule_id }) => rule_id === pool.crush_rule),
     pool.size,
@@ -47,12 +61,19 @@ export function copiesOf(state: SimState, pool: SimPool, osds: readonly SimOsd[]
 /** Those of the OSDs on which CRUSH may place data of the pool. */
 export function osdsOfPool(state: SimState, pool: SimPool, osds: readonly SimOsd[]): SimOsd[] {
   const rule = state.crushRules.find(({ rule_id }) => rule_id === pool.crush_rule);
-  return osds.filter((osd) => partsOf(rule, pool.size).some((part) => domainsIn(part, [osd]).size > 0));
+  return osds.filter((osd) =>
+    partsOf(rule, pool.size).some((part) => domainsIn(part, [osd]).size > 0),
+  );
 }
 
-function domainsIn({ root, deviceClass, failureDomain }: RulePart, osds: readonly SimOsd[]): ReadonlySet<string> {
+function domainsIn(
+  { root, deviceClass, failureDomain }: RulePart,
+  osds: readonly SimOsd[],
+): ReadonlySet<string> {
   const names = osds.flatMap((osd) => {
-    const isBelow = osd.location.some(([, name]) => name === root) && (deviceClass === undefined || osd.deviceClass === deviceClass);
+    const isBelow =
+      osd.location.some(([, name]) => name === root) &&
+      (deviceClass === undefined || osd.deviceClass === deviceClass);
     if (!isBelow) return [];
     if (failureDomain === "osd") return [`osd.${osd.id}`];
     return osd.location.filter(([type]) => type === failureDomain).map(([, name]) => name);
@@ -67,7 +88,9 @@ function partsOf({ steps }: CrushRule = firstRule, size: number): readonly RuleP
   for (const [index, { op, item_name }] of steps.entries()) {
     if (op !== "take") continue;
     const end = steps.findIndex((step, at) => at > index && step.op === "take");
-    const [first, ...more] = steps.slice(index, end === -1 ? undefined : end).filter((step) => step.op.startsWith("choose"));
+    const [first, ...more] = steps
+      .slice(index, end === -1 ? undefined : end)
+      .filter((step) => step.op.startsWith("choose"));
     const copiesEach = more.reduce((product, { num }) => product * (num || 1), 1);
     const domains = first?.num || Math.ceil(left / copiesEach);
     left = Math.max(0, left - domains * copiesEach);

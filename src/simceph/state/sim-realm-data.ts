@@ -35,9 +35,17 @@ export interface SimBucket extends Omit<RgwBucket, "marker" | "usage"> {
 }
 
 /** The data of a realm, which starts empty. */
-export function realmData(state: { realmData?: Map<string, SimRealmData> }, realm: string): SimRealmData {
+export function realmData(
+  state: { realmData?: Map<string, SimRealmData> },
+  realm: string,
+): SimRealmData {
   state.realmData ??= new Map();
-  const data = state.realmData.get(realm) ?? { users: new Map(), buckets: new Map(), accounts: new Map(), topics: new Map() };
+  const data = state.realmData.get(realm) ?? {
+    users: new Map(),
+    buckets: new Map(),
+    accounts: new Map(),
+    topics: new Map(),
+  };
   state.realmData.set(realm, data);
   return data;
 }
@@ -56,9 +64,15 @@ export function newUser(uid: string, displayName: string): RgwUser {
 }
 
 /** A key that no user of the realm has. */
-export function newKey({ users }: SimRealmData, uid: string, random: (n: number) => Uint8Array): RgwUser["keys"][number] {
+export function newKey(
+  { users }: SimRealmData,
+  uid: string,
+  random: (n: number) => Uint8Array,
+): RgwUser["keys"][number] {
   const hex = (bytes: number) => Buffer.from(random(bytes)).toString("hex");
-  const taken = new Set([...users.values()].flatMap(({ keys }) => keys.map(({ access_key }) => access_key)));
+  const taken = new Set(
+    [...users.values()].flatMap(({ keys }) => keys.map(({ access_key }) => access_key)),
+  );
   const start = hex(8).toUpperCase();
   // the random bytes of a test may be all zero
   const accessKey = (count: number) => start + String(count).padStart(4, "0");
@@ -76,7 +90,11 @@ export function bucketObjects(
   return [...zones].flatMap(({ domain_root, realm_id }) => {
     const [own, namespace = ""] = domain_root.split(":");
     const realm = [...(state.rgw?.realms.values() ?? [])].find(({ id }) => id === realm_id);
-    const buckets = own === pool ? (state.realmData?.get(realm?.name ?? "")?.buckets.keys() ?? []) : [];
-    return [...buckets].flatMap((bucket) => [`${namespace}/${bucket}`, `${namespace}/.bucket.meta.${bucket}:1`]);
+    const buckets =
+      own === pool ? (state.realmData?.get(realm?.name ?? "")?.buckets.keys() ?? []) : [];
+    return [...buckets].flatMap((bucket) => [
+      `${namespace}/${bucket}`,
+      `${namespace}/.bucket.meta.${bucket}:1`,
+    ]);
   });
 }

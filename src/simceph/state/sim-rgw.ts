@@ -15,7 +15,13 @@ export interface SimRgw {
 
 /** The contents of `.rgw.root`, which start empty. */
 export function rgwOf(state: { rgw?: SimRgw | undefined }): SimRgw {
-  state.rgw ??= { realms: new Map(), periods: new Map(), zonegroups: new Map(), zones: new Map(), defaultRealm: "" };
+  state.rgw ??= {
+    realms: new Map(),
+    periods: new Map(),
+    zonegroups: new Map(),
+    zones: new Map(),
+    defaultRealm: "",
+  };
   return state.rgw;
 }
 
@@ -57,7 +63,9 @@ export function newZone(name: string, realm: RgwRealm, major: number): RgwZone {
     id: `zone-${name}`,
     name,
     domain_root: place("meta:root"),
-    ...Object.fromEntries(places.flatMap(([field, end, since = 0]) => (major < since ? [] : [[field, place(end)]]))),
+    ...Object.fromEntries(
+      places.flatMap(([field, end, since = 0]) => (major < since ? [] : [[field, place(end)]])),
+    ),
     system_key: { access_key: "", secret_key: "" },
     placement_pools: [{ key: "default-placement", val }],
     realm_id: realm.id,

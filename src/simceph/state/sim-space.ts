@@ -10,22 +10,31 @@ export function levelOf({ osdRatios }: SimState, { used = 0 }: SimOsd): Level | 
 }
 
 function osdsAt(state: SimState, level: Level): SimOsd[] {
-  return [...state.osds.values()].filter((osd) => osd.up && osd.in && levelOf(state, osd) === level);
+  return [...state.osds.values()].filter(
+    (osd) => osd.up && osd.in && levelOf(state, osd) === level,
+  );
 }
 
 /** The pools as Ceph's maps show them: each has the level of its fullest OSD as a flag, and is also `full` at its quota. */
 export function flaggedPools(state: SimState): SimPool[] {
-  const osds = levels.map((level) => ({ level, at: osdsAt(state, level) })).filter(({ at }) => at.length > 0);
+  const osds = levels
+    .map((level) => ({ level, at: osdsAt(state, level) }))
+    .filter(({ at }) => at.length > 0);
   return state.pools.map((pool) => {
-    const isAtQuota = pool.quota_max_bytes > 0 && (state.storedBytes?.get(pool.pool) ?? 0) >= pool.quota_max_bytes;
-    const flags = isAtQuota ? "full,full_quota" : osds.find(({ at }) => osdsOfPool(state, pool, at).length > 0)?.level;
+    const isAtQuota =
+      pool.quota_max_bytes > 0 && (state.storedBytes?.get(pool.pool) ?? 0) >= pool.quota_max_bytes;
+    const flags = isAtQuota
+      ? "full,full_quota"
+      : osds.find(({ at }) => osdsOfPool(state, pool, at).length > 0)?.level;
     return flags === undefined ? pool : { ...pool, flags_names: `${pool.flags_names},${flags}` };
   });
 }
 
 /** Whether clients wait with their writes to the pool. */
 export function holdsWrites(state: SimState, name: string): boolean {
-  const isFull = flaggedPools(state).some(({ pool_name, flags_names }) => pool_name === name && flags_names.split(",").includes("full"));
+  const isFull = flaggedPools(state).some(
+    ({ pool_name, flags_names }) => pool_name === name && flags_names.split(",").includes("full"),
+  );
   return isFull || state.osdFlags.has("pausewr");
 }
 
@@ -33,7 +42,9 @@ export function holdsWrites(state: SimState, name: string): boolean {
 export function spaceChecks(state: SimState): [string, SimHealthCheck][] {
   const pools = flaggedPools(state);
   return levels.flatMap((level) => {
-    const osds = osdsAt(state, level).map(({ id }) => `osd.${id} is ${level.replace(/.(?=full)/, "$& ")}`);
+    const osds = osdsAt(state, level).map(
+      ({ id }) => `osd.${id} is ${level.replace(/.(?=full)/, "$& ")}`,
+    );
     const flagged = pools
       .filter(({ flags_names }) => flags_names.split(",").includes(level))
       .map(({ pool_name, flags_names }) => {
@@ -42,10 +53,18 @@ export function spaceChecks(state: SimState): [string, SimHealthCheck][] {
       });
     const severity = level === "full" ? "HEALTH_ERR" : "HEALTH_WARN";
     const checks: [string, SimHealthCheck][] = [
-      [`OSD_${level.toUpperCase()}`, { severity, message: `${osds.length} ${level} osd(s)`, count: osds.length, detail: osds }],
+      [
+        `OSD_${level.toUpperCase()}`,
+        { severity, message: `${osds.length} ${level} osd(s)`, count: osds.length, detail: osds },
+      ],
       [
         `POOL_${level.toUpperCase()}`,
-        { severity: "HEALTH_WARN", message: `${flagged.length} pool(s) ${level}`, count: flagged.length, detail: flagged },
+        {
+          severity: "HEALTH_WARN",
+          message: `${flagged.length} pool(s) ${level}`,
+          count: flagged.length,
+          detail: flagged,
+        },
       ],
     ];
     return checks.filter(([, { count }]) => count !== 0);

@@ -254,7 +254,13 @@ export function stamp(ms: number): string {
   return new Date(ms).toISOString().replace("Z", "000+0000");
 }
 
-const releases: Readonly<Record<string, string>> = { "17": "quincy", "18": "reef", "19": "squid", "20": "tentacle", "21": "umbrella" };
+const releases: Readonly<Record<string, string>> = {
+  "17": "quincy",
+  "18": "reef",
+  "19": "squid",
+  "20": "tentacle",
+  "21": "umbrella",
+};
 
 /** The release name of a version such as 20.2.4. */
 export function releaseName(version: string): string {
@@ -273,7 +279,11 @@ export function fullVersion(version: string): string {
 }
 
 /** The value of a global option, as the daemons see it. */
-export function globalSetting(state: SimState, name: string, sections: readonly string[]): string | undefined {
+export function globalSetting(
+  state: SimState,
+  name: string,
+  sections: readonly string[],
+): string | undefined {
   for (const section of [...sections, "global"]) {
     const setting = state.config.get(`${section}//${name}`);
     if (setting !== undefined) return setting.value;

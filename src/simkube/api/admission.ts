@@ -25,12 +25,18 @@ export interface AdmissionContext {
  *
  * @throws KubeError `invalid`, `forbidden`
  */
-export function admit(resource: SimResource, next: SimObject, before: SimObject | undefined, context: AdmissionContext): SimObject {
+export function admit(
+  resource: SimResource,
+  next: SimObject,
+  before: SimObject | undefined,
+  context: AdmissionContext,
+): SimObject {
   if (resource.isCustom) return admitCustom(resource, next, before);
   if (resource.kind === "Pod" && before === undefined) admitPod(resource, next, context.isThere);
   const draft = filledIn(resource, next, before);
   refuse(resource, draft, causesOf(resource, draft, before));
-  if (resource.kind === "Service" && before === undefined) return withClusterIp(resource, draft, context);
+  if (resource.kind === "Service" && before === undefined)
+    return withClusterIp(resource, draft, context);
   if (resource.kind === "CustomResourceDefinition") checkDefinition(resource, draft);
   return draft;
 }
@@ -43,15 +49,27 @@ export function admitStatus(resource: SimResource, next: SimObject): SimObject {
   // like the real server, it validates only the status; the other parts stay shared with the stored object
   const { apiVersion, kind, metadata, status } = next;
   const onlyStatus = { ...resource, schema: { type: "object", properties: { status: schema } } };
-  return { ...next, status: bySchema(onlyStatus, { apiVersion, kind, metadata, status })["status"] };
+  return {
+    ...next,
+    status: bySchema(onlyStatus, { apiVersion, kind, metadata, status })["status"],
+  };
 }
 
-function refuse(resource: SimResource, { metadata }: SimObject, causes: Parameters<typeof refusedAs>[2]): void {
+function refuse(
+  resource: SimResource,
+  { metadata }: SimObject,
+  causes: Parameters<typeof refusedAs>[2],
+): void {
   const called = metadata.generateName ?? "";
-  if (causes.length > 0) throw refusedAs(resource, called === "" ? (metadata.name ?? "") : called, causes);
+  if (causes.length > 0)
+    throw refusedAs(resource, called === "" ? (metadata.name ?? "") : called, causes);
 }
 
-function admitCustom(resource: SimResource, next: SimObject, before: SimObject | undefined): SimObject {
+function admitCustom(
+  resource: SimResource,
+  next: SimObject,
+  before: SimObject | undefined,
+): SimObject {
   refuse(resource, next, causesOf(resource, next, before));
   return bySchema(resource, next);
 }
@@ -78,7 +96,9 @@ function filledIn(resource: SimResource, draft: Draft, before: SimObject | undef
       return {
         ...draft,
         spec: { finalizers: ["kubernetes"], ...fieldsOf(draft["spec"]) },
-        status: { phase: draft.metadata.deletionTimestamp === undefined ? "Active" : "Terminating" },
+        status: {
+          phase: draft.metadata.deletionTimestamp === undefined ? "Active" : "Terminating",
+        },
       };
     default:
       return draft;
@@ -90,7 +110,8 @@ function withJobDefaults(draft: Draft): Draft {
   const spec = fieldsOf(draft["spec"]);
   const { labels } = fieldsOf(fieldsOf(spec["template"])["metadata"]) as Draft["metadata"];
   const hasLabels = Object.keys(draft.metadata.labels ?? {}).length > 0;
-  const metadata = hasLabels || labels === undefined ? draft.metadata : { ...draft.metadata, labels };
+  const metadata =
+    hasLabels || labels === undefined ? draft.metadata : { ...draft.metadata, labels };
   return { ...draft, metadata, spec: { backoffLimit: 6, completions: 1, parallelism: 1, ...spec } };
 }
 
@@ -102,7 +123,10 @@ function withServiceDefaults(draft: Draft): Draft {
         return { protocol: "TCP", targetPort: fields["port"], ...fields };
       })
     : spec["ports"];
-  return { ...draft, spec: { type: "ClusterIP", ...spec, ...(ports === undefined ? {} : { ports }) } };
+  return {
+    ...draft,
+    spec: { type: "ClusterIP", ...spec, ...(ports === undefined ? {} : { ports }) },
+  };
 }
 
 /** @throws KubeError `invalid` if the requested address is not available */
@@ -118,12 +142,23 @@ function withClusterIp(resource: SimResource, draft: Draft, context: AdmissionCo
         message: `Invalid value: ["${given}"]: failed to allocate IP ${given}: provided IP is already allocated`,
       },
     ]);
-  if (given === "None") return { ...draft, spec: { ...spec, clusterIP: given, clusterIPs: [given] } };
+  if (given === "None")
+    return { ...draft, spec: { ...spec, clusterIP: given, clusterIPs: [given] } };
   const [asked] = Array.isArray(spec["ipFamilies"]) ? (spec["ipFamilies"] as IpFamily[]) : [];
   const address = typeof given === "string" && given !== "" ? given : undefined;
-  const family = asked ?? (address === undefined ? (context.ipFamilies[0] ?? "IPv4") : familyOf(address));
+  const family =
+    asked ?? (address === undefined ? (context.ipFamilies[0] ?? "IPv4") : familyOf(address));
   const clusterIP = address ?? context.freeClusterIp(family);
-  return { ...draft, spec: { ipFamilyPolicy: "SingleStack", ...spec, ipFamilies: [family], clusterIP, clusterIPs: [clusterIP] } };
+  return {
+    ...draft,
+    spec: {
+      ipFamilyPolicy: "SingleStack",
+      ...spec,
+      ipFamilies: [family],
+      clusterIP,
+      clusterIPs: [clusterIP],
+    },
+  };
 }
 
 /** Keeps the addresses that an update omits, and synchronizes `clusterIP` and `clusterIPs`. */
@@ -141,7 +176,9 @@ function keepClusterIp(draft: Draft, before: SimObject): Draft {
 function withStringData(draft: Draft): Draft {
   if (draft["stringData"] === undefined) return draft;
   const { stringData, ...rest } = draft;
-  const encoded = Object.entries(fieldsOf(stringData)).map(([name, text]) => [name, Buffer.from(String(text)).toString("base64")] as const);
+  const encoded = Object.entries(fieldsOf(stringData)).map(
+    ([name, text]) => [name, Buffer.from(String(text)).toString("base64")] as const,
+  );
   return { ...rest, data: { ...fieldsOf(draft["data"]), ...Object.fromEntries(encoded) } };
 }
 
@@ -167,18 +204,33 @@ const ownPriorityClasses: readonly string[] = ["system-cluster-critical", "syste
  *
  * @throws KubeError `forbidden`
  */
-export function admitPod(resource: SimResource, pod: SimObject, isThere: (resource: string, key: ObjectKey) => boolean): void {
+export function admitPod(
+  resource: SimResource,
+  pod: SimObject,
+  isThere: (resource: string, key: ObjectKey) => boolean,
+): void {
   const { name, generateName, namespace = "" } = pod.metadata;
   const called = generateName ?? name ?? "";
   const { serviceAccountName, priorityClassName } = fieldsOf(pod["spec"]);
-  const account = typeof serviceAccountName === "string" && serviceAccountName !== "" ? serviceAccountName : "default";
+  const account =
+    typeof serviceAccountName === "string" && serviceAccountName !== ""
+      ? serviceAccountName
+      : "default";
   if (!isThere("v1/serviceaccounts", { namespace, name: account }))
-    throw forbiddenAs(resource, called, `error looking up service account ${namespace}/${account}: serviceaccount "${account}" not found`);
+    throw forbiddenAs(
+      resource,
+      called,
+      `error looking up service account ${namespace}/${account}: serviceaccount "${account}" not found`,
+    );
   if (
     typeof priorityClassName === "string" &&
     priorityClassName !== "" &&
     !ownPriorityClasses.includes(priorityClassName) &&
     !isThere("scheduling.k8s.io/v1/priorityclasses", { name: priorityClassName })
   )
-    throw forbiddenAs(resource, called, `no PriorityClass with name ${priorityClassName} was found`);
+    throw forbiddenAs(
+      resource,
+      called,
+      `no PriorityClass with name ${priorityClassName} was found`,
+    );
 }

@@ -12,15 +12,27 @@ import { commitObject, insertObject, throughWebhook } from "./store-writes.ts";
 import { checkApply, checkStatusDoor } from "./writing-rules.ts";
 
 /** Implements server-side apply for `KubeStore`. @throws KubeError */
-export function applyObject(core: StoreCore, resource: SimResource, object: SimObject, applying: Applying): SimObject {
+export function applyObject(
+  core: StoreCore,
+  resource: SimResource,
+  object: SimObject,
+  applying: Applying,
+): SimObject {
   const { fieldManager, force, subresource, dryRun = false } = applying;
   checkStatusDoor(resource, subresource);
   checkApply(object, fieldManager);
   const read = readObject(resource, wireCopy(object), "apply");
   const known = core.collectionOf(resource).objects.get(idOf(object.metadata));
-  if (known === undefined && subresource === "status") throw notFound(resource, object.metadata.name ?? "");
+  if (known === undefined && subresource === "status")
+    throw notFound(resource, object.metadata.name ?? "");
   const by = { manager: fieldManager, subresource, time: timestamp(core.now()) };
-  const { uid, resourceVersion, managedFields: _m, creationTimestamp: _c, ...metadata } = read.metadata;
+  const {
+    uid,
+    resourceVersion,
+    managedFields: _m,
+    creationTimestamp: _c,
+    ...metadata
+  } = read.metadata;
   const said: SimObject = { ...read, metadata };
   const fields = saidBy(resource, throughOwnDoor(resource, said, subresource)) ?? {};
   if (known === undefined)
@@ -29,7 +41,10 @@ export function applyObject(core: StoreCore, resource: SimResource, object: SimO
       managers: (made) => managersAfterApply(resource, { before: made, after: made, fields }, by),
     }).object;
   const managers = managersBeforeApply(resource, known.object, by);
-  const current = { ...known.object, metadata: { ...known.object.metadata, managedFields: managers } };
+  const current = {
+    ...known.object,
+    metadata: { ...known.object.metadata, managedFields: managers },
+  };
   if (!force) refuseDisputed(resource, current, said, applying);
   const others = managers
     .filter((entry) => !isApplier(entry, by))
@@ -37,28 +52,46 @@ export function applyObject(core: StoreCore, resource: SimResource, object: SimO
   const before = managers.find((entry) => isApplier(entry, by))?.fieldsV1;
   const lost = before && withoutFields(before, others);
   const merged = mergeApplied(shapeOf(resource), current, said);
-  const left = (lost === undefined ? merged : withoutLost(shapeOf(resource), merged, lost, others)) as SimObject;
+  const left = (
+    lost === undefined ? merged : withoutLost(shapeOf(resource), merged, lost, others)
+  ) as SimObject;
   const asked: SimObject = {
     ...left,
-    metadata: { ...left.metadata, ...(uid === undefined ? {} : { uid }), ...(resourceVersion === undefined ? {} : { resourceVersion }) },
+    metadata: {
+      ...left.metadata,
+      ...(uid === undefined ? {} : { uid }),
+      ...(resourceVersion === undefined ? {} : { resourceVersion }),
+    },
   };
   const next = throughDoor(resource, current, asked, subresource, core.admission);
   const managedFields = managersAfterApply(resource, { before: current, after: left, fields }, by);
   const managed = { ...next, metadata: { ...next.metadata, managedFields } };
-  const owned = subresource === "status" ? managed : throughWebhook(core, resource, managed, current);
+  const owned =
+    subresource === "status" ? managed : throughWebhook(core, resource, managed, current);
   return dryRun ? owned : commitObject(core, resource, known, owned);
 }
 
 /** The fields of an object that the main resource or a subresource accepts. */
-function throughOwnDoor({ hasStatus }: SimResource, said: SimObject, subresource: "status" | undefined): object {
+function throughOwnDoor(
+  { hasStatus }: SimResource,
+  said: SimObject,
+  subresource: "status" | undefined,
+): object {
   const { status, ...content } = said;
   if (subresource === "status") return { status };
   return hasStatus ? content : said;
 }
 
 /** @throws KubeError `conflict` if it would change fields of other managers */
-function refuseDisputed(resource: SimResource, current: SimObject, said: SimObject, { fieldManager, subresource }: Applying): void {
-  const others = (current.metadata.managedFields ?? []).filter((entry) => !isApplier(entry, { manager: fieldManager, subresource }));
+function refuseDisputed(
+  resource: SimResource,
+  current: SimObject,
+  said: SimObject,
+  { fieldManager, subresource }: Applying,
+): void {
+  const others = (current.metadata.managedFields ?? []).filter(
+    (entry) => !isApplier(entry, { manager: fieldManager, subresource }),
+  );
   const disputes = others.flatMap(({ manager = "", fieldsV1 }) =>
     disputedFields(shapeOf(resource), current, said, fieldsV1).map((field) => ({ manager, field })),
   );
@@ -67,6 +100,10 @@ function refuseDisputed(resource: SimResource, current: SimObject, said: SimObje
     resource,
     current.metadata.name ?? "",
     `Apply failed with ${disputes.length} conflict${disputes.length > 1 ? "s" : ""}: ${disputes.map((d) => `conflict with "${d.manager}": ${d.field}`).join(", ")}`,
-    disputes.map(({ manager, field }) => ({ field, reason: "FieldManagerConflict", message: `conflict with "${manager}"` })),
+    disputes.map(({ manager, field }) => ({
+      field,
+      reason: "FieldManagerConflict",
+      message: `conflict with "${manager}"`,
+    })),
   );
 }

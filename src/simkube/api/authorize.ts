@@ -7,7 +7,15 @@ import type { KubeStore } from "./store.ts";
 
 /** The attributes of a request to the API server. */
 export interface AccessRequest {
-  readonly verb: "get" | "list" | "watch" | "create" | "update" | "patch" | "delete" | "deletecollection";
+  readonly verb:
+    | "get"
+    | "list"
+    | "watch"
+    | "create"
+    | "update"
+    | "patch"
+    | "delete"
+    | "deletecollection";
   readonly kind: Kind;
   readonly subresource?: string | undefined;
   /** Absent: all namespaces, or a cluster-scoped kind. */
@@ -29,12 +37,30 @@ export function accountUser({ namespace = "", name }: ObjectKey): string {
 export function authorize(store: KubeStore, user: string, request: AccessRequest): void {
   const { verb, kind, subresource, name } = request;
   // a namespace counts as an object in itself: a Role there can allow to read it, and the message names it as the place
-  const namespace = kind.plural === "namespaces" && groupOf(kind) === "" && verb !== "create" ? name : request.namespace;
-  if (isAllowed(store, user, { verb, group: groupOf(kind), resource: kind.plural, subresource, namespace, name })) return;
-  const where = namespace === undefined ? "at the cluster scope" : `in the namespace "${namespace}"`;
+  const namespace =
+    kind.plural === "namespaces" && groupOf(kind) === "" && verb !== "create"
+      ? name
+      : request.namespace;
+  if (
+    isAllowed(store, user, {
+      verb,
+      group: groupOf(kind),
+      resource: kind.plural,
+      subresource,
+      namespace,
+      name,
+    })
+  )
+    return;
+  const where =
+    namespace === undefined ? "at the cluster scope" : `in the namespace "${namespace}"`;
   const resource = `${kind.plural}${subresource === undefined ? "" : `/${subresource}`}`;
   const message = `${qualified(kind)}${name === undefined ? "" : ` "${name}"`} is forbidden: User "${user}" cannot ${verb} resource "${resource}" in API group "${groupOf(kind)}" ${where}`;
-  const details = { ...(name === undefined ? {} : { name }), ...(groupOf(kind) === "" ? {} : { group: groupOf(kind) }), kind: kind.plural };
+  const details = {
+    ...(name === undefined ? {} : { name }),
+    ...(groupOf(kind) === "" ? {} : { group: groupOf(kind) }),
+    kind: kind.plural,
+  };
   throw new KubeError("forbidden", message, {
     httpStatus: 403,
     status: { kind: "Status", code: 403, reason: "Forbidden", message, details },
@@ -54,16 +80,27 @@ export function isAllowed(store: KubeStore, user: string, request: Attributes): 
 }
 
 /** The rules that are bound to `user` in a namespace, and in the whole cluster. */
-export function rulesFor(store: KubeStore, user: string, namespace: string | undefined): readonly unknown[] {
-  const inNamespace = namespace === undefined ? [] : store.list(store.resource(RoleBinding), namespace);
+export function rulesFor(
+  store: KubeStore,
+  user: string,
+  namespace: string | undefined,
+): readonly unknown[] {
+  const inNamespace =
+    namespace === undefined ? [] : store.list(store.resource(RoleBinding), namespace);
   const bindings = [...inNamespace, ...store.list(store.resource(ClusterRoleBinding))];
-  return bindings.filter((binding) => isFor(binding, user)).flatMap((binding) => rulesOf(store, binding));
+  return bindings
+    .filter((binding) => isFor(binding, user))
+    .flatMap((binding) => rulesOf(store, binding));
 }
 
 function isFor(binding: SimObject, user: string): boolean {
   return listOf(binding["subjects"]).some((subject) => {
     const { kind, name, namespace } = fieldsOf(subject);
-    return (kind === "ServiceAccount" ? accountUser({ namespace: String(namespace), name: String(name) }) : name) === user;
+    return (
+      (kind === "ServiceAccount"
+        ? accountUser({ namespace: String(namespace), name: String(name) })
+        : name) === user
+    );
   });
 }
 
@@ -72,13 +109,17 @@ function rulesOf(store: KubeStore, { metadata, roleRef }: SimObject): readonly u
   const found =
     kind === "ClusterRole"
       ? store.get(store.resource(ClusterRole), { name: String(name) })
-      : store.get(store.resource(Role), { namespace: metadata.namespace ?? "", name: String(name) });
+      : store.get(store.resource(Role), {
+          namespace: metadata.namespace ?? "",
+          name: String(name),
+        });
   return listOf(found?.["rules"]);
 }
 
 function gives(rule: unknown, { verb, group, resource, subresource, name }: Attributes): boolean {
   const { apiGroups, resources, verbs, resourceNames } = fieldsOf(rule);
-  const has = (list: unknown, wanted: string): boolean => listOf(list).some((each) => each === "*" || each === wanted);
+  const has = (list: unknown, wanted: string): boolean =>
+    listOf(list).some((each) => each === "*" || each === wanted);
   const names = listOf(resourceNames);
   return (
     has(resources, subresource === undefined ? resource : `${resource}/${subresource}`) &&

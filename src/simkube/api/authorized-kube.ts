@@ -6,8 +6,11 @@ import type { FakeKube } from "./fake-kube.ts";
 /** Wraps `kube` for a user: rejects requests that the Roles and ClusterRoles in its store do not allow. See `authorize`. */
 export function authorizedKube(kube: FakeKube, user: string): FakeKube {
   const { store } = kube;
-  const check = (verb: AccessRequest["verb"], kind: Kind, where: Omit<AccessRequest, "verb" | "kind"> = {}): void =>
-    authorize(store, user, { ...where, verb, kind });
+  const check = (
+    verb: AccessRequest["verb"],
+    kind: Kind,
+    where: Omit<AccessRequest, "verb" | "kind"> = {},
+  ): void => authorize(store, user, { ...where, verb, kind });
   const placeOf = ({ metadata: { namespace, name } }: KubeObject) => ({ namespace, name });
   const watch: Kube["watch"] = async function* (kind, options) {
     check("watch", kind, selected(options));
@@ -60,7 +63,10 @@ export function authorizedKube(kube: FakeKube, user: string): FakeKube {
 }
 
 /** A selector for one name makes a request one for that object, which a rule with `resourceNames` allows. */
-function selected({ namespace, fields }: ListSelection = {}): Pick<AccessRequest, "namespace" | "name"> {
+function selected({
+  namespace,
+  fields,
+}: ListSelection = {}): Pick<AccessRequest, "namespace" | "name"> {
   const name = fields?.["metadata.name"];
   return typeof name === "string" ? { namespace, name } : { namespace };
 }

@@ -9,7 +9,8 @@ import { commitObject } from "./store-writes.ts";
 /** Deletes objects without remaining owners; returns whether it deleted any. */
 export function collectGarbage(core: StoreCore): boolean {
   let any = false;
-  for (let owner = core.owners.takeMarked(); owner !== undefined; owner = core.owners.takeMarked()) any = collectFrom(core, owner) || any;
+  for (let owner = core.owners.takeMarked(); owner !== undefined; owner = core.owners.takeMarked())
+    any = collectFrom(core, owner) || any;
   return any;
 }
 
@@ -27,7 +28,12 @@ function collectFrom(core: StoreCore, owner: string): boolean {
     if (waiting === undefined) {
       if (owners.some((o) => core.owners.isAlive(o.uid))) continue;
       if (metadata.deletionTimestamp !== undefined) continue;
-      deleteObject(core, entry.resource, key, metadata.uid === undefined ? {} : { uid: metadata.uid });
+      deleteObject(
+        core,
+        entry.resource,
+        key,
+        metadata.uid === undefined ? {} : { uid: metadata.uid },
+      );
     } else if (mode.includes("orphan")) {
       commitObject(core, entry.resource, entry.stored, {
         ...entry.stored.object,
@@ -35,17 +41,28 @@ function collectFrom(core: StoreCore, owner: string): boolean {
       });
     } else if (mode.includes("foregroundDeletion")) {
       // a foreground deletion waits only for dependents that block it, and deletes them first
-      if (metadata.deletionTimestamp !== undefined || !owners.some((o) => o.uid === owner && o.blockOwnerDeletion === true)) continue;
+      if (
+        metadata.deletionTimestamp !== undefined ||
+        !owners.some((o) => o.uid === owner && o.blockOwnerDeletion === true)
+      )
+        continue;
       deleteObject(core, entry.resource, key, { propagationPolicy: "Foreground" });
     } else continue;
     any = true;
   }
   const blocks = (object: SimObject | undefined) =>
-    object?.metadata.ownerReferences?.some((o) => o.uid === owner && o.blockOwnerDeletion === true) === true;
-  const left = core.owners.dependentsOf(owner).filter((entry) => waiting === undefined || blocks(storedAt(core, entry)?.stored?.object));
+    object?.metadata.ownerReferences?.some(
+      (o) => o.uid === owner && o.blockOwnerDeletion === true,
+    ) === true;
+  const left = core.owners
+    .dependentsOf(owner)
+    .filter((entry) => waiting === undefined || blocks(storedAt(core, entry)?.stored?.object));
   if (waiting === undefined) {
     if (left.length === 0) core.owners.forget(owner);
-  } else if (mode.includes("orphan") || (mode.includes("foregroundDeletion") && left.length === 0)) {
+  } else if (
+    mode.includes("orphan") ||
+    (mode.includes("foregroundDeletion") && left.length === 0)
+  ) {
     const { metadata } = waiting.stored.object;
     const finalizers = mode.filter((f) => f !== "orphan" && f !== "foregroundDeletion");
     const { finalizers: _f, ...rest } = metadata;
@@ -58,13 +75,21 @@ function collectFrom(core: StoreCore, owner: string): boolean {
   return any;
 }
 
-function storedAt(core: StoreCore, entry: string): { resource: SimResource; stored: Stored | undefined } | undefined {
+function storedAt(
+  core: StoreCore,
+  entry: string,
+): { resource: SimResource; stored: Stored | undefined } | undefined {
   const [id = "", key = ""] = entry.split(" ");
   const resource = core.resources.get(id);
-  return resource === undefined ? undefined : { resource, stored: core.collectionOf(resource).objects.get(key) };
+  return resource === undefined
+    ? undefined
+    : { resource, stored: core.collectionOf(resource).objects.get(key) };
 }
 
-function findByUid(core: StoreCore, id: string): { resource: SimResource; stored: Stored } | undefined {
+function findByUid(
+  core: StoreCore,
+  id: string,
+): { resource: SimResource; stored: Stored } | undefined {
   if (!core.owners.isAlive(id)) return undefined;
   for (const resource of core.resources.values())
     for (const stored of core.collectionAt(resourceId(resource))?.objects.values() ?? [])

@@ -35,7 +35,8 @@ export function resourceOfDefinition(definition: SimObject): SimResource[] {
               scale: {
                 specPath: String(scale["specReplicasPath"]),
                 statusPath: String(scale["statusReplicasPath"]),
-                selectorPath: typeof scale["labelSelectorPath"] === "string" ? scale["labelSelectorPath"] : "",
+                selectorPath:
+                  typeof scale["labelSelectorPath"] === "string" ? scale["labelSelectorPath"] : "",
               },
             }),
       },

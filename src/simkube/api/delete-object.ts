@@ -13,7 +13,13 @@ export function deleteObject(
   core: StoreCore,
   resource: SimResource,
   key: ObjectKey,
-  { uid: wantedUid, resourceVersion, propagationPolicy, gracePeriodSeconds, dryRun = false }: Deleting = {},
+  {
+    uid: wantedUid,
+    resourceVersion,
+    propagationPolicy,
+    gracePeriodSeconds,
+    dryRun = false,
+  }: Deleting = {},
 ): SimObject | undefined {
   const stored = core.collectionOf(resource).objects.get(idOf(key));
   if (stored === undefined) return undefined;
@@ -24,9 +30,18 @@ export function deleteObject(
   ];
   for (const [what, wanted, is] of versions)
     if (wanted !== undefined && wanted !== is)
-      throw conflict(resource, key.name, `Precondition failed: ${what} in precondition: ${wanted}, ${what} in object meta: ${is ?? ""}`);
+      throw conflict(
+        resource,
+        key.name,
+        `Precondition failed: ${what} in precondition: ${wanted}, ${what} in object meta: ${is ?? ""}`,
+      );
   if (dryRun) return stored.object;
-  const hold = propagationPolicy === "Foreground" ? "foregroundDeletion" : propagationPolicy === "Orphan" ? "orphan" : undefined;
+  const hold =
+    propagationPolicy === "Foreground"
+      ? "foregroundDeletion"
+      : propagationPolicy === "Orphan"
+        ? "orphan"
+        : undefined;
   const finalizers = [...(metadata.finalizers ?? []), ...(hold === undefined ? [] : [hold])];
   const grace = gracePeriodOf(resource, stored.object, gracePeriodSeconds);
   const doomed: SimObject = {
@@ -44,7 +59,9 @@ export function deleteObject(
       core,
       resource,
       stored,
-      resource.kind === "Namespace" ? admit(resource, doomed, stored.object, core.admission) : doomed,
+      resource.kind === "Namespace"
+        ? admit(resource, doomed, stored.object, core.admission)
+        : doomed,
     );
   removeObject(core, resource, stored, stored.object);
   return stored.object;

@@ -21,17 +21,32 @@ export function throughDoor(
   const expected = next.metadata.resourceVersion;
   const name = current.metadata.name ?? "";
   if (expected !== undefined && expected !== "" && expected !== current.metadata.resourceVersion)
-    throw conflict(resource, name, "the object has been modified; please apply your changes to the latest version and try again");
+    throw conflict(
+      resource,
+      name,
+      "the object has been modified; please apply your changes to the latest version and try again",
+    );
   if (subresource === "status") {
     const { status: _old, ...rest } = current;
     const changed: SimObject = { ...rest, ...("status" in next ? { status: next["status"] } : {}) };
     // for a custom resource's status the API server does not check the UID
-    if (!resource.isCustom && next.metadata.uid !== undefined && next.metadata.uid !== current.metadata.uid)
+    if (
+      !resource.isCustom &&
+      next.metadata.uid !== undefined &&
+      next.metadata.uid !== current.metadata.uid
+    )
       throw refusedAs(resource, name, [immutable("metadata.uid", next.metadata.uid)]);
     return admitStatus(resource, changed);
   }
-  const { creationTimestamp, generation, deletionTimestamp, deletionGracePeriodSeconds } = current.metadata;
-  const { managedFields, deletionTimestamp: _d, deletionGracePeriodSeconds: _g, generation: _n, ...meta } = next.metadata;
+  const { creationTimestamp, generation, deletionTimestamp, deletionGracePeriodSeconds } =
+    current.metadata;
+  const {
+    managedFields,
+    deletionTimestamp: _d,
+    deletionGracePeriodSeconds: _g,
+    generation: _n,
+    ...meta
+  } = next.metadata;
   const metadata: ObjectMeta = {
     ...meta,
     name,
@@ -45,11 +60,22 @@ export function throughDoor(
   };
   const { status, ...rest } = next;
   const kept = resource.hasStatus ? current["status"] : status;
-  return admit(resource, { ...rest, metadata, ...(kept === undefined ? {} : { status: kept }) }, current, admission);
+  return admit(
+    resource,
+    { ...rest, metadata, ...(kept === undefined ? {} : { status: kept }) },
+    current,
+    admission,
+  );
 }
 
 /** An absent list stays unchanged; a list with one empty entry removes it. */
-function ownersOf(given: ObjectMeta["managedFields"], known: ObjectMeta["managedFields"]): Pick<ObjectMeta, "managedFields"> {
-  const managedFields = given === undefined || given.length === 0 ? known : given.filter(({ manager }) => manager !== undefined);
+function ownersOf(
+  given: ObjectMeta["managedFields"],
+  known: ObjectMeta["managedFields"],
+): Pick<ObjectMeta, "managedFields"> {
+  const managedFields =
+    given === undefined || given.length === 0
+      ? known
+      : given.filter(({ manager }) => manager !== undefined);
   return managedFields === undefined ? {} : { managedFields };
 }

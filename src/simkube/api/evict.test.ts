@@ -23,9 +23,12 @@ function budget(name: string, spec: object): void {
     spec: { selector: { matchLabels: labels }, ...spec },
   });
 }
-const pods = () => world.list(Pod, "ns").filter((pod) => pod.metadata.deletionTimestamp === undefined);
-const isReady = (pod: Pod) => pod.status?.conditions?.some((c) => c.type === "Ready" && c.status === "True") === true;
-const evictOne = (pod: Pod | undefined) => evictPod(store, { namespace: "ns", name: pod?.metadata.name ?? "" }, clock.now());
+const pods = () =>
+  world.list(Pod, "ns").filter((pod) => pod.metadata.deletionTimestamp === undefined);
+const isReady = (pod: Pod) =>
+  pod.status?.conditions?.some((c) => c.type === "Ready" && c.status === "True") === true;
+const evictOne = (pod: Pod | undefined) =>
+  evictPod(store, { namespace: "ns", name: pod?.metadata.name ?? "" }, clock.now());
 /** Evicts a ready Pod. */
 const evict = () => evictOne(pods().find(isReady));
 const status = () => world.list(PodDisruptionBudget, "ns")[0]?.status;
@@ -80,7 +83,8 @@ describe("evictions in the simulated cluster", () => {
     expect(evict).toThrow(
       expect.objectContaining({
         httpStatus: 500,
-        message: "This pod has more than one PodDisruptionBudget, which the eviction subresource does not support.",
+        message:
+          "This pod has more than one PodDisruptionBudget, which the eviction subresource does not support.",
       }),
     );
   });
@@ -88,7 +92,8 @@ describe("evictions in the simulated cluster", () => {
   test("a Pod that has not started needs no budget", async () => {
     budget("none", { maxUnavailable: 0 });
     const node = world.get(Node, { name: "node1" });
-    if (node !== undefined) world.change(Node, node, (n) => ({ ...n, spec: { unschedulable: true } }));
+    if (node !== undefined)
+      world.change(Node, node, (n) => ({ ...n, spec: { unschedulable: true } }));
     const [pod] = pods();
     if (pod !== undefined) world.remove(Pod, pod);
     await clock.advance(5000);
@@ -96,13 +101,21 @@ describe("evictions in the simulated cluster", () => {
     expect(waiting?.metadata.name).toBeDefined();
     evictOne(waiting);
     expect(world.get(Node, { name: "node1" })?.spec?.taints).toEqual([
-      { key: "node.kubernetes.io/unschedulable", effect: "NoSchedule", timeAdded: expect.stringMatching(/Z$/) },
+      {
+        key: "node.kubernetes.io/unschedulable",
+        effect: "NoSchedule",
+        timeAdded: expect.stringMatching(/Z$/),
+      },
     ]);
   });
 
   test.each([
     ["may always be evicted if its budget has AlwaysAllow", "AlwaysAllow", undefined],
-    ["may not be evicted if the budget is not fulfilled without it", "IfHealthyBudget", "disruption budget"],
+    [
+      "may not be evicted if the budget is not fulfilled without it",
+      "IfHealthyBudget",
+      "disruption budget",
+    ],
   ])("a Pod that is not ready %s", async (_what, unhealthyPodEvictionPolicy, refusal) => {
     budget("none", { maxUnavailable: 0, unhealthyPodEvictionPolicy });
     plan = { type: "serve", readyAfterMs: Number.POSITIVE_INFINITY };

@@ -6,7 +6,12 @@ import { fieldsOf, type SimObject, timestamp } from "./sim-object.ts";
 import type { Deleting, KubeStore } from "./store.ts";
 
 const podKind = { apiVersion: "v1", kind: "Pod", plural: "pods", namespaced: true } as const;
-const budgetKind = { apiVersion: "policy/v1", kind: "PodDisruptionBudget", plural: "poddisruptionbudgets", namespaced: true } as const;
+const budgetKind = {
+  apiVersion: "policy/v1",
+  kind: "PodDisruptionBudget",
+  plural: "poddisruptionbudgets",
+  namespaced: true,
+} as const;
 
 /**
  * The eviction subresource: deletes a Pod like a drain, unless its disruption budget is exhausted. A Pod that has not started, has ended or
@@ -15,7 +20,12 @@ const budgetKind = { apiVersion: "policy/v1", kind: "PodDisruptionBudget", plura
  *
  * @throws KubeError `tooManyRequests` if the budget is exhausted, `serverError` if several budgets select the Pod, which is not supported
  */
-export function evictPod(store: KubeStore, key: ObjectKey, now: number, options: Deleting = {}): void {
+export function evictPod(
+  store: KubeStore,
+  key: ObjectKey,
+  now: number,
+  options: Deleting = {},
+): void {
   const resource = store.resource(podKind);
   const pod = store.get(resource, key);
   if (pod === undefined) throw notFound(resource, key.name);
@@ -58,12 +68,19 @@ export function allowedBy(budget: SimObject): number {
  *
  * @throws KubeError if the budget does not allow the eviction
  */
-function charge(store: KubeStore, budget: SimObject, pod: SimObject, now: number, dryRun: boolean): void {
+function charge(
+  store: KubeStore,
+  budget: SimObject,
+  pod: SimObject,
+  now: number,
+  dryRun: boolean,
+): void {
   const status = fieldsOf(budget["status"]);
   if (!isReady(pod)) {
     const policy = fieldsOf(budget["spec"])["unhealthyPodEvictionPolicy"];
     const isMet =
-      Number(status["currentHealthy"] ?? 0) >= Number(status["desiredHealthy"] ?? 0) && Number(status["desiredHealthy"] ?? 0) > 0;
+      Number(status["currentHealthy"] ?? 0) >= Number(status["desiredHealthy"] ?? 0) &&
+      Number(status["desiredHealthy"] ?? 0) > 0;
     if (policy === "AlwaysAllow" || isMet) return;
   }
   if (allowedBy(budget) <= 0) throw refused(budget);
@@ -79,7 +96,10 @@ function charge(store: KubeStore, budget: SimObject, pod: SimObject, now: number
         status: {
           ...before,
           disruptionsAllowed: Number(before["disruptionsAllowed"] ?? 0) - 1,
-          disruptedPods: { ...fieldsOf(before["disruptedPods"]), [pod.metadata.name ?? ""]: timestamp(now) },
+          disruptedPods: {
+            ...fieldsOf(before["disruptedPods"]),
+            [pod.metadata.name ?? ""]: timestamp(now),
+          },
         },
       };
     },
@@ -89,28 +109,35 @@ function charge(store: KubeStore, budget: SimObject, pod: SimObject, now: number
 
 function isReady(pod: SimObject): boolean {
   const conditions = fieldsOf(pod["status"])["conditions"];
-  return Array.isArray(conditions) && conditions.map(fieldsOf).some((c) => c["type"] === "Ready" && c["status"] === "True");
+  return (
+    Array.isArray(conditions) &&
+    conditions.map(fieldsOf).some((c) => c["type"] === "Ready" && c["status"] === "True")
+  );
 }
 
 function refused({ metadata, status }: SimObject): KubeError {
   const { currentHealthy, desiredHealthy, observedGeneration } = fieldsOf(status);
   const name = metadata.name ?? "";
   const isCounted = Number(observedGeneration ?? 0) >= (metadata.generation ?? 1);
-  return new KubeError("tooManyRequests", "Cannot evict pod as it would violate the pod's disruption budget.", {
-    httpStatus: 429,
-    status: {
-      kind: "Status",
-      reason: "TooManyRequests",
-      details: {
-        causes: [
-          {
-            reason: "DisruptionBudget",
-            message: isCounted
-              ? `The disruption budget ${name} needs ${Number(desiredHealthy ?? 0)} healthy pods and has ${Number(currentHealthy ?? 0)} currently`
-              : `The disruption budget ${name} is still being processed by the server.`,
-          },
-        ],
+  return new KubeError(
+    "tooManyRequests",
+    "Cannot evict pod as it would violate the pod's disruption budget.",
+    {
+      httpStatus: 429,
+      status: {
+        kind: "Status",
+        reason: "TooManyRequests",
+        details: {
+          causes: [
+            {
+              reason: "DisruptionBudget",
+              message: isCounted
+                ? `The disruption budget ${name} needs ${Number(desiredHealthy ?? 0)} healthy pods and has ${Number(currentHealthy ?? 0)} currently`
+                : `The disruption budget ${name} is still being processed by the server.`,
+            },
+          ],
+        },
       },
     },
-  });
+  );
 }

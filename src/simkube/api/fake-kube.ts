@@ -52,7 +52,11 @@ export function createFakeKube(options: FakeKubeOptions = {}): FakeKube {
     }),
     ...writes,
     watch: <T extends KubeObject>(kind: Kind<T>, watching: WatchOptions) =>
-      follow(store, kind, watching, { endings, epoch: () => epoch, own: (object) => own<T>(object) }),
+      follow(store, kind, watching, {
+        endings,
+        epoch: () => epoch,
+        own: (object) => own<T>(object),
+      }),
     collectGarbage: () => store.collectGarbage(),
     compact: () => store.compact(),
     disconnectWatches() {
@@ -64,7 +68,9 @@ export function createFakeKube(options: FakeKubeOptions = {}): FakeKube {
 
 function select(store: KubeStore, kind: Kind, selection: ListSelection = {}): readonly SimObject[] {
   checkFields(kind, selection.fields);
-  return store.list(store.resource(kind), selection.namespace).filter((object) => isSelected(object, selection));
+  return store
+    .list(store.resource(kind), selection.namespace)
+    .filter((object) => isSelected(object, selection));
 }
 
 /** Yields changes of a kind until the signal aborts or the epoch changes. Calling `endings` makes watches check the epoch. */
@@ -72,7 +78,11 @@ async function* follow<T extends KubeObject>(
   store: KubeStore,
   kind: Kind<T>,
   { resourceVersion, signal, ...selection }: WatchOptions,
-  { endings, epoch, own }: { endings: Set<() => void>; epoch: () => number; own: (object: SimObject) => T },
+  {
+    endings,
+    epoch,
+    own,
+  }: { endings: Set<() => void>; epoch: () => number; own: (object: SimObject) => T },
 ): AsyncGenerator<WatchEvent<T>, void, undefined> {
   const resource = store.resource(kind);
   const began = epoch();
@@ -93,7 +103,8 @@ async function* follow<T extends KubeObject>(
         const shown = asSelected(selects, change);
         if (shown !== undefined) yield { type: shown.type, object: own(shown.object) };
       }
-      if (changes.length === 0) await new Promise<void>((resolve) => void (wake = atNextChange(store, endings, resolve)));
+      if (changes.length === 0)
+        await new Promise<void>((resolve) => void (wake = atNextChange(store, endings, resolve)));
     }
   } finally {
     signal?.removeEventListener("abort", onAbort);

@@ -1,6 +1,13 @@
 import type { DeleteOutcome, DeleteTeller } from "../../kube/client/delete-outcome.ts";
 import { checkKey } from "../../kube/client/request-path.ts";
-import type { ApplyOptions, DeleteOptions, Kube, MergePatch, PatchOptions, WriteOptions } from "../../kube/kube.ts";
+import type {
+  ApplyOptions,
+  DeleteOptions,
+  Kube,
+  MergePatch,
+  PatchOptions,
+  WriteOptions,
+} from "../../kube/kube.ts";
 import { KubeError } from "../../kube/kube-error.ts";
 import type { Kind, KubeObject, ObjectKey } from "../../kube/object.ts";
 import type { KubeStore } from "./kube-store.ts";
@@ -19,7 +26,9 @@ export interface FakeWrite {
 export type Interception = KubeError | "loseReply" | undefined;
 
 /** The write methods of a `Kube`. */
-export interface WritingKube extends Pick<Kube, "create" | "update" | "apply" | "mergePatch" | "delete">, DeleteTeller {}
+export interface WritingKube
+  extends Pick<Kube, "create" | "update" | "apply" | "mergePatch" | "delete">,
+    DeleteTeller {}
 
 /** The same, with methods for tests to observe and intercept the writes. */
 export interface FakeWrites extends WritingKube {
@@ -42,7 +51,8 @@ export function createFakeWrites(store: KubeStore, own: Own, fieldManager: strin
     if (what instanceof KubeError) throw what;
     const result = run();
     written.push(write);
-    if (what === "loseReply") throw new KubeError("unreachable", "the connection was lost before the answer came");
+    if (what === "loseReply")
+      throw new KubeError("unreachable", "the connection was lost before the answer came");
     return result;
   };
   const writesAs = (by: string): WritingKube => writingKube(store, own, act, by);
@@ -70,15 +80,29 @@ function writingKube(store: KubeStore, own: Own, act: Act, by: string): WritingK
   return {
     create: async (kind, object) =>
       act(writeOf("create", kind, object.metadata), () =>
-        own(store.create(store.resource(kind), object as unknown as SimObject, { fieldManager: by })),
+        own(
+          store.create(store.resource(kind), object as unknown as SimObject, { fieldManager: by }),
+        ),
       ),
     update: async (kind, object) =>
       act(writeOf("update", kind, object.metadata), () =>
-        own(store.update(store.resource(kind), object as unknown as SimObject, { fieldManager: by })),
+        own(
+          store.update(store.resource(kind), object as unknown as SimObject, { fieldManager: by }),
+        ),
       ),
-    apply: async <T extends KubeObject>(kind: Kind<T>, object: T, { fieldManager, subresource, dryRun }: ApplyOptions) => {
-      const applying = { fieldManager, force: true, dryRun: dryRun === true, ...doorOf(subresource) };
-      const apply = () => own<T>(store.apply(store.resource(kind), object as unknown as SimObject, applying));
+    apply: async <T extends KubeObject>(
+      kind: Kind<T>,
+      object: T,
+      { fieldManager, subresource, dryRun }: ApplyOptions,
+    ) => {
+      const applying = {
+        fieldManager,
+        force: true,
+        dryRun: dryRun === true,
+        ...doorOf(subresource),
+      };
+      const apply = () =>
+        own<T>(store.apply(store.resource(kind), object as unknown as SimObject, applying));
       return dryRun ? apply() : act(writeOf("apply", kind, object.metadata, subresource), apply);
     },
     mergePatch: async <T extends KubeObject>(
@@ -89,7 +113,14 @@ function writingKube(store: KubeStore, own: Own, act: Act, by: string): WritingK
     ) => {
       const writing = { fieldManager: by, dryRun: dryRun === true, ...doorOf(subresource) };
       const run = () =>
-        own<T>(store.patch(store.resource(kind), key, (current) => mergePatch(current, wireCopy(patch)) as SimObject, writing));
+        own<T>(
+          store.patch(
+            store.resource(kind),
+            key,
+            (current) => mergePatch(current, wireCopy(patch)) as SimObject,
+            writing,
+          ),
+        );
       return dryRun ? run() : act(writeOf("patch", kind, key, subresource), run);
     },
     delete: async (kind, key, given) => (await deleteAndTell(kind, key, given)).type !== "absent",
@@ -98,7 +129,11 @@ function writingKube(store: KubeStore, own: Own, act: Act, by: string): WritingK
 }
 
 function deleting(store: KubeStore, own: Own, act: Act): DeleteTeller["deleteAndTell"] {
-  return async <T extends KubeObject>(kind: Kind<T>, key: ObjectKey, given: DeleteOptions = {}): Promise<DeleteOutcome<T>> => {
+  return async <T extends KubeObject>(
+    kind: Kind<T>,
+    key: ObjectKey,
+    given: DeleteOptions = {},
+  ): Promise<DeleteOutcome<T>> => {
     checkKey(kind, key);
     const resource = store.resource(kind);
     if (store.get(resource, key) === undefined) return { type: "absent" };
@@ -106,14 +141,22 @@ function deleting(store: KubeStore, own: Own, act: Act): DeleteTeller["deleteAnd
       const last = store.delete(resource, key, given);
       if (last === undefined) return { type: "absent" };
       const now = store.get(resource, key);
-      if (now !== undefined && now.metadata.uid === last.metadata.uid) return { type: "terminating", object: own<T>(now) };
-      return last.metadata.uid === undefined ? { type: "gone" } : { type: "gone", uid: last.metadata.uid };
+      if (now !== undefined && now.metadata.uid === last.metadata.uid)
+        return { type: "terminating", object: own<T>(now) };
+      return last.metadata.uid === undefined
+        ? { type: "gone" }
+        : { type: "gone", uid: last.metadata.uid };
     });
   };
 }
 
 /** @throws as the client over HTTP does, before it sends anything */
-function writeOf(verb: FakeWrite["verb"], kind: Kind, key: Parameters<typeof checkKey>[1], subresource?: "status"): FakeWrite {
+function writeOf(
+  verb: FakeWrite["verb"],
+  kind: Kind,
+  key: Parameters<typeof checkKey>[1],
+  subresource?: "status",
+): FakeWrite {
   if (verb !== "create") checkKey(kind, key);
   return { verb, kind: kind.kind, name: key.name ?? "", ...doorOf(subresource) };
 }

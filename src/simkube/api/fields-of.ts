@@ -10,7 +10,8 @@ export function fieldsIn(shape: Shape, value: unknown): FieldSet | undefined {
   const out: Record<string, FieldSet> = {};
   for (const [element, part] of parts.elements) {
     const inner = fieldsIn(part.shape, part.value);
-    if (parts.isList) out[element] = inner === undefined || inner === whole ? whole : { ".": whole, ...inner };
+    if (parts.isList)
+      out[element] = inner === undefined || inner === whole ? whole : { ".": whole, ...inner };
     else if (inner !== undefined) out[element] = inner;
   }
   if (parts.elements.size > 0) return out;
@@ -30,7 +31,8 @@ export function changesBetween(shape: Shape, before: unknown, after: unknown): F
   if (before === undefined) return { changed: fieldsIn(shape, after) };
   if (after === undefined) return { removed: fieldsIn(shape, before) };
   const [was, is] = [partsOf(shape, before), partsOf(shape, after)];
-  if (was === undefined || is === undefined) return isSameJson(before, after) ? {} : { changed: whole };
+  if (was === undefined || is === undefined)
+    return isSameJson(before, after) ? {} : { changed: whole };
   const changed: Record<string, FieldSet> = {};
   const removed: Record<string, FieldSet> = {};
   for (const element of new Set([...was.elements.keys(), ...is.elements.keys()])) {
@@ -47,8 +49,12 @@ function changesOfPart(was: Parts, is: Parts, element: string): FieldChanges {
   if (shape === undefined) return {};
   const { changed, removed } = changesBetween(shape, old?.value, now?.value);
   // list elements are added and removed as a whole
-  const asElement = (set: FieldSet | undefined) => (was.isList && set !== undefined && set !== whole ? { ".": whole, ...set } : set);
-  return { changed: old === undefined ? asElement(changed) : changed, removed: now === undefined ? asElement(removed) : removed };
+  const asElement = (set: FieldSet | undefined) =>
+    was.isList && set !== undefined && set !== whole ? { ".": whole, ...set } : set;
+  return {
+    changed: old === undefined ? asElement(changed) : changed,
+    removed: now === undefined ? asElement(removed) : removed,
+  };
 }
 
 function orNothing(set: Record<string, FieldSet>): FieldSet | undefined {

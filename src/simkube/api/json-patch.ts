@@ -12,10 +12,14 @@ export function jsonPatch(target: unknown, operations: readonly unknown[]): unkn
   for (const operation of operations) {
     const why = refusal(patched, operation as Operation);
     if (why !== undefined)
-      throw new KubeError("invalid", `the server rejected our request due to an error in our request: ${why}`, {
-        httpStatus: 422,
-        status: { kind: "Status", code: 422, reason: "Invalid", message: why },
-      });
+      throw new KubeError(
+        "invalid",
+        `the server rejected our request due to an error in our request: ${why}`,
+        {
+          httpStatus: 422,
+          status: { kind: "Status", code: 422, reason: "Invalid", message: why },
+        },
+      );
   }
   return patched;
 }

@@ -79,7 +79,12 @@ export interface KubeStore {
   update(resource: SimResource, object: SimObject, options?: Writing): SimObject;
   apply(resource: SimResource, object: SimObject, options: Applying): SimObject;
   /** Stores the result of `change` for an object. */
-  patch(resource: SimResource, key: ObjectKey, change: (current: SimObject) => SimObject, options?: Writing): SimObject;
+  patch(
+    resource: SimResource,
+    key: ObjectKey,
+    change: (current: SimObject) => SimObject,
+    options?: Writing,
+  ): SimObject;
   /** Deletes an object and returns its last state; undefined if it did not exist. A finalizer or grace period may delay the deletion. */
   delete(resource: SimResource, key: ObjectKey, options?: Deleting): SimObject | undefined;
   /** Deletes objects without remaining owners; returns whether it deleted any. */

@@ -24,8 +24,21 @@ const notManaged: Readonly<FieldSet> = {
   "f:apiVersion": {},
   "f:kind": {},
   "f:metadata": {
-    ...{ ".": {}, "f:name": {}, "f:namespace": {}, "f:uid": {}, "f:resourceVersion": {}, "f:generation": {}, "f:creationTimestamp": {} },
-    ...{ "f:selfLink": {}, "f:managedFields": {}, "f:deletionTimestamp": {}, "f:deletionGracePeriodSeconds": {} },
+    ...{
+      ".": {},
+      "f:name": {},
+      "f:namespace": {},
+      "f:uid": {},
+      "f:resourceVersion": {},
+      "f:generation": {},
+      "f:creationTimestamp": {},
+    },
+    ...{
+      "f:selfLink": {},
+      "f:managedFields": {},
+      "f:deletionTimestamp": {},
+      "f:deletionGracePeriodSeconds": {},
+    },
   },
 };
 /** Fields of Services that the server sets after it has recorded the field managers, unless the creator did: by the field that decides. */
@@ -37,7 +50,12 @@ const allocated: Readonly<Record<string, FieldSet>> = {
 
 /** The shape of the objects of a kind. */
 export function shapeOf(resource: SimResource): Shape {
-  return shapeOfKind(resource) ?? { type: "object", fields: { metadata: { type: "ref", name: "meta.v1.ObjectMeta" } } };
+  return (
+    shapeOfKind(resource) ?? {
+      type: "object",
+      fields: { metadata: { type: "ref", name: "meta.v1.ObjectMeta" } },
+    }
+  );
 }
 
 /** The fields that a manager owns by writing such an object. */
@@ -46,13 +64,20 @@ export function saidBy(resource: SimResource, said: object): FieldSet | undefine
 }
 
 /** The managed fields of a new object that was created with `given` and stored as `made`. */
-export function managersOfNew(resource: SimResource, { given, made }: { given: SimObject; made: SimObject }, by: Manager): ManagedFields[] {
+export function managersOfNew(
+  resource: SimResource,
+  { given, made }: { given: SimObject; made: SimObject },
+  by: Manager,
+): ManagedFields[] {
   if (!isFollowed(resource)) return [];
   const { status, ...content } = made;
   const fields = saidBy(resource, resource.hasStatus || status === undefined ? content : made);
   const spec = fieldsOf(given["spec"]);
   const said = Object.entries(allocated).reduce(
-    (left, [field, set]) => (spec[field] === undefined && left !== undefined ? withoutFields(left, { ".": {}, "f:spec": set }) : left),
+    (left, [field, set]) =>
+      spec[field] === undefined && left !== undefined
+        ? withoutFields(left, { ".": {}, "f:spec": set })
+        : left,
     fields,
   );
   return said === undefined ? [] : [entryOf(resource, "Update", said, by)];
@@ -62,9 +87,19 @@ export function managersOfNew(resource: SimResource, { given, made }: { given: S
  * The managed fields with which an apply begins. An object without any is not tracked, such as one that is older than Kubernetes 1.18: its
  * first apply gives all present fields to the manager `before-first-apply`.
  */
-export function managersBeforeApply(resource: SimResource, current: SimObject, { time }: Manager): readonly ManagedFields[] {
+export function managersBeforeApply(
+  resource: SimResource,
+  current: SimObject,
+  { time }: Manager,
+): readonly ManagedFields[] {
   const known = current.metadata.managedFields ?? [];
-  return known.length > 0 ? known : managersOfNew(resource, { given: current, made: current }, { manager: "before-first-apply", time });
+  return known.length > 0
+    ? known
+    : managersOfNew(
+        resource,
+        { given: current, made: current },
+        { manager: "before-first-apply", time },
+      );
 }
 
 function isFollowed({ kind }: SimResource): boolean {
@@ -85,8 +120,12 @@ export function managersAfterUpdate(
   const removed = differences.removed && withoutFields(differences.removed, notManaged);
   if (changed === undefined && removed === undefined) return known;
   const isOwn = (entry: ManagedFields) =>
-    entry.manager === by.manager && entry.operation === "Update" && entry.subresource === by.subresource;
-  const others = (known ?? []).filter((entry) => !isOwn(entry)).flatMap((entry) => without(entry, changed, removed));
+    entry.manager === by.manager &&
+    entry.operation === "Update" &&
+    entry.subresource === by.subresource;
+  const others = (known ?? [])
+    .filter((entry) => !isOwn(entry))
+    .flatMap((entry) => without(entry, changed, removed));
   const own = (known ?? []).filter(isOwn).flatMap((entry) => without(entry, removed))[0];
   const fields = unionOf(own?.fieldsV1, changed);
   return fields === undefined ? others : [...others, entryOf(resource, "Update", fields, by)];
@@ -95,25 +134,39 @@ export function managersAfterUpdate(
 /** The same after an apply of `fields`. With force, other managers lose the fields whose values change. */
 export function managersAfterApply(
   resource: SimResource,
-  { before, after, fields }: { readonly before: SimObject; readonly after: SimObject; readonly fields: FieldSet },
+  {
+    before,
+    after,
+    fields,
+  }: { readonly before: SimObject; readonly after: SimObject; readonly fields: FieldSet },
   by: Manager,
 ): readonly ManagedFields[] {
   const known = before.metadata.managedFields ?? [];
   const { changed, removed } = changesBetween(shapeOf(resource), before, after);
   const old = known.find((entry) => isApplier(entry, by));
-  const others = known.filter((entry) => entry !== old).flatMap((entry) => without(entry, changed, removed));
+  const others = known
+    .filter((entry) => entry !== old)
+    .flatMap((entry) => without(entry, changed, removed));
   const isSame = old !== undefined && isSameJson(old.fieldsV1, fields);
   const next = [...others, isSame ? old : entryOf(resource, "Apply", fields, by)];
   // without changes, the time stays unchanged as well
-  return isSame && next.length === known.length && known.every((entry) => next.includes(entry)) ? known : next;
+  return isSame && next.length === known.length && known.every((entry) => next.includes(entry))
+    ? known
+    : next;
 }
 
 /** Whether the entry contains the fields that this manager applied to this subresource. */
-export function isApplier({ manager, operation, subresource }: ManagedFields, by: Omit<Manager, "time">): boolean {
+export function isApplier(
+  { manager, operation, subresource }: ManagedFields,
+  by: Omit<Manager, "time">,
+): boolean {
   return operation === "Apply" && manager === by.manager && subresource === by.subresource;
 }
 
-function without(entry: ManagedFields, ...taken: readonly (FieldSet | undefined)[]): ManagedFields[] {
+function without(
+  entry: ManagedFields,
+  ...taken: readonly (FieldSet | undefined)[]
+): ManagedFields[] {
   const before = entry.fieldsV1 ?? {};
   const left = taken.reduce<FieldSet | undefined>(
     (set, gone) => (set === undefined || gone === undefined ? set : withoutFields(set, gone)),
@@ -129,5 +182,13 @@ function entryOf(
   fieldsV1: FieldSet,
   { manager, subresource, time }: Manager,
 ): ManagedFields {
-  return { manager, operation, apiVersion, time, fieldsType: "FieldsV1", fieldsV1, ...(subresource === undefined ? {} : { subresource }) };
+  return {
+    manager,
+    operation,
+    apiVersion,
+    time,
+    fieldsType: "FieldsV1",
+    fieldsV1,
+    ...(subresource === undefined ? {} : { subresource }),
+  };
 }

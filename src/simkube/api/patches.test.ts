@@ -7,7 +7,10 @@ import { strategicMerge } from "./strategic-merge.ts";
 
 describe("a strategic merge patch", () => {
   const target = {
-    spec: { containers: [{ name: "a", image: "1", env: [{ name: "X", value: "1" }] }, { name: "b" }], tolerations: [{ key: "x" }] },
+    spec: {
+      containers: [{ name: "a", image: "1", env: [{ name: "X", value: "1" }] }, { name: "b" }],
+      tolerations: [{ key: "x" }],
+    },
     metadata: { finalizers: ["one"], labels: { a: "1" } },
   };
   test.each([
@@ -17,17 +20,57 @@ describe("a strategic merge patch", () => {
       "spec.containers.0",
       { name: "a", image: "2", env: [{ name: "X", value: "1" }] },
     ],
-    ["removes an element", { spec: { containers: [{ name: "b", $patch: "delete" }] } }, "spec.containers.length", 1],
+    [
+      "removes an element",
+      { spec: { containers: [{ name: "b", $patch: "delete" }] } },
+      "spec.containers.length",
+      1,
+    ],
     ["adds an element", { spec: { containers: [{ name: "c" }] } }, "spec.containers.length", 3],
-    ["replaces a list", { spec: { containers: [{ $patch: "replace" }, { name: "z" }] } }, "spec.containers", [{ name: "z" }]],
-    ["replaces lists without a key", { spec: { tolerations: [{ key: "y" }] } }, "spec.tolerations", [{ key: "y" }]],
-    ["adds to finalizers", { metadata: { finalizers: ["two"] } }, "metadata.finalizers", ["one", "two"]],
-    ["removes finalizers", { metadata: { "$deleteFromPrimitiveList/finalizers": ["one"] } }, "metadata.finalizers", []],
+    [
+      "replaces a list",
+      { spec: { containers: [{ $patch: "replace" }, { name: "z" }] } },
+      "spec.containers",
+      [{ name: "z" }],
+    ],
+    [
+      "replaces lists without a key",
+      { spec: { tolerations: [{ key: "y" }] } },
+      "spec.tolerations",
+      [{ key: "y" }],
+    ],
+    [
+      "adds to finalizers",
+      { metadata: { finalizers: ["two"] } },
+      "metadata.finalizers",
+      ["one", "two"],
+    ],
+    [
+      "removes finalizers",
+      { metadata: { "$deleteFromPrimitiveList/finalizers": ["one"] } },
+      "metadata.finalizers",
+      [],
+    ],
     ["removes fields", { metadata: { labels: { a: null } } }, "metadata.labels", {}],
-    ["keeps only some fields", { metadata: { $retainKeys: ["labels"] } }, "metadata", { labels: { a: "1" } }],
-    ["replaces an object", { metadata: { $patch: "replace", labels: { b: "2" } } }, "metadata", { labels: { b: "2" } }],
+    [
+      "keeps only some fields",
+      { metadata: { $retainKeys: ["labels"] } },
+      "metadata",
+      { labels: { a: "1" } },
+    ],
+    [
+      "replaces an object",
+      { metadata: { $patch: "replace", labels: { b: "2" } } },
+      "metadata",
+      { labels: { b: "2" } },
+    ],
   ])("%s", (_what, patch, path, wanted) => {
-    const result = path.split(".").reduce<unknown>((at, name) => (at as Record<string, unknown>)[name], strategicMerge(target, patch));
+    const result = path
+      .split(".")
+      .reduce<unknown>(
+        (at, name) => (at as Record<string, unknown>)[name],
+        strategicMerge(target, patch),
+      );
     expect(result).toEqual(wanted);
   });
 });

@@ -14,24 +14,37 @@ export type CameBy = "body" | "patch" | "apply";
  * @throws KubeError `invalid` or `serverError` if a value has the wrong type, or if an applied object has unknown fields or duplicate
  * elements
  */
-export function readObject(resource: SimResource, object: SimObject, by: CameBy, known?: SimObject): SimObject {
+export function readObject(
+  resource: SimResource,
+  object: SimObject,
+  by: CameBy,
+  known?: SimObject,
+): SimObject {
   const name = object.metadata.name ?? "";
   if (resource.isCustom) return readCustom(resource, object, by);
   const shape = shapeOfKind(resource);
   if (shape === undefined) return object;
   const hear: Misfits = {
     unknown: (field) => {
-      if (by === "apply") refuseApplied(resource, object, `.${field}: field not declared in schema`);
+      if (by === "apply")
+        refuseApplied(resource, object, `.${field}: field not declared in schema`);
     },
     wrong: (field, wanted, value) => {
       const said = `cannot read ${JSON.stringify(value)} at ${field} as ${wanted}`;
       if (by === "apply") refuseApplied(resource, object, `.${field}: ${said}`);
       if (by === "patch")
-        throw refusedAs(resource, name, [{ field: "patch", reason: "FieldValueInvalid", message: `Invalid value: ${said}` }]);
-      throw badRequest(`${resource.kind} in version "${resource.apiVersion}" cannot be handled as a ${resource.kind}: ${said}`);
+        throw refusedAs(resource, name, [
+          { field: "patch", reason: "FieldValueInvalid", message: `Invalid value: ${said}` },
+        ]);
+      throw badRequest(
+        `${resource.kind} in version "${resource.apiVersion}" cannot be handled as a ${resource.kind}: ${said}`,
+      );
     },
     ...(by === "apply"
-      ? { twice: (field: string, key: string) => refuseApplied(resource, object, `.${field}: duplicate entries for key [${key}]`) }
+      ? {
+          twice: (field: string, key: string) =>
+            refuseApplied(resource, object, `.${field}: duplicate entries for key [${key}]`),
+        }
       : {}),
   };
   return fit(shape, object, hear, { known }) as SimObject;
@@ -41,8 +54,10 @@ export function readObject(resource: SimResource, object: SimObject, by: CameBy,
 export function unknownFields(resource: SimResource, object: SimObject): string[] {
   const unknown: string[] = [];
   const shape = resource.isCustom ? undefined : shapeOfKind(resource);
-  if (shape !== undefined) fit(shape, object, { unknown: (field) => unknown.push(field), wrong: () => {} });
-  else if (resource.schema !== undefined) prune(resource.schema, object, (field) => unknown.push(field));
+  if (shape !== undefined)
+    fit(shape, object, { unknown: (field) => unknown.push(field), wrong: () => {} });
+  else if (resource.schema !== undefined)
+    prune(resource.schema, object, (field) => unknown.push(field));
   return unknown;
 }
 
@@ -52,21 +67,36 @@ function readCustom(resource: SimResource, object: SimObject, by: CameBy): SimOb
   if (schema === undefined) return object;
   const read = withoutNulls(schema, object) as SimObject;
   if (by !== "apply") return read;
-  prune(schema, object, (field) => refuseApplied(resource, object, `.${field}: field not declared in schema`));
-  const wrong = problemsOf(schema, withSchemaDefaults(schema, read)).find(({ reason }) => reason === "FieldValueTypeInvalid");
+  prune(schema, object, (field) =>
+    refuseApplied(resource, object, `.${field}: field not declared in schema`),
+  );
+  const wrong = problemsOf(schema, withSchemaDefaults(schema, read)).find(
+    ({ reason }) => reason === "FieldValueTypeInvalid",
+  );
   if (wrong !== undefined) refuseApplied(resource, object, `.${wrong.field}: ${wrong.message}`);
   return object;
 }
 
-function refuseApplied({ apiVersion, kind }: SimResource, { metadata }: SimObject, why: string): never {
+function refuseApplied(
+  { apiVersion, kind }: SimResource,
+  { metadata }: SimObject,
+  why: string,
+): never {
   const { namespace = "", name = "" } = metadata;
-  throw new KubeError("serverError", `failed to create typed patch object (${namespace}/${name}; ${apiVersion}, Kind=${kind}): ${why}`, {
-    httpStatus: 500,
-    status: { kind: "Status", code: 500 },
-  });
+  throw new KubeError(
+    "serverError",
+    `failed to create typed patch object (${namespace}/${name}; ${apiVersion}, Kind=${kind}): ${why}`,
+    {
+      httpStatus: 500,
+      status: { kind: "Status", code: 500 },
+    },
+  );
 }
 
 /** The API server's error for a malformed request. */
 export function badRequest(message: string): KubeError {
-  return new KubeError("invalid", message, { httpStatus: 400, status: { kind: "Status", code: 400, reason: "BadRequest", message } });
+  return new KubeError("invalid", message, {
+    httpStatus: 400,
+    status: { kind: "Status", code: 400, reason: "BadRequest", message },
+  });
 }

@@ -22,7 +22,11 @@ export interface SimResource extends Kind {
   readonly hasStatus: boolean;
   /** Whether `metadata.generation` counts changes of the spec. */
   readonly hasGeneration: boolean;
-  readonly scale?: { readonly specPath: string; readonly statusPath: string; readonly selectorPath: string };
+  readonly scale?: {
+    readonly specPath: string;
+    readonly statusPath: string;
+    readonly selectorPath: string;
+  };
   /** For custom resources: the schema for validation, defaults and pruning. */
   readonly schema?: Structural;
   /** Only for custom resources. */
@@ -40,9 +44,18 @@ interface Traits {
   hasScale?: boolean;
 }
 
-const scalePaths = { specPath: ".spec.replicas", statusPath: ".status.replicas", selectorPath: ".status.selector" } as const;
+const scalePaths = {
+  specPath: ".spec.replicas",
+  statusPath: ".status.replicas",
+  selectorPath: ".status.selector",
+} as const;
 
-function builtIn(apiVersion: string, kind: string, plural: string, traits: Traits = {}): SimResource {
+function builtIn(
+  apiVersion: string,
+  kind: string,
+  plural: string,
+  traits: Traits = {},
+): SimResource {
   return {
     apiVersion,
     kind,
@@ -67,27 +80,56 @@ const described: readonly SimResource[] = [
   builtIn("v1", "Event", "events", { shortNames: ["ev"] }),
   builtIn("v1", "Namespace", "namespaces", { ...clusterWide, shortNames: ["ns"], hasStatus: true }),
   builtIn("v1", "Node", "nodes", { ...clusterWide, shortNames: ["no"], hasStatus: true }),
-  builtIn("v1", "PersistentVolumeClaim", "persistentvolumeclaims", { shortNames: ["pvc"], hasStatus: true }),
-  builtIn("v1", "PersistentVolume", "persistentvolumes", { ...clusterWide, shortNames: ["pv"], hasStatus: true }),
+  builtIn("v1", "PersistentVolumeClaim", "persistentvolumeclaims", {
+    shortNames: ["pvc"],
+    hasStatus: true,
+  }),
+  builtIn("v1", "PersistentVolume", "persistentvolumes", {
+    ...clusterWide,
+    shortNames: ["pv"],
+    hasStatus: true,
+  }),
   builtIn("v1", "Pod", "pods", { ...inAll, shortNames: ["po"], hasStatus: true }),
   builtIn("v1", "Secret", "secrets"),
   builtIn("v1", "ServiceAccount", "serviceaccounts", { shortNames: ["sa"] }),
   builtIn("v1", "Service", "services", { ...inAll, shortNames: ["svc"], hasStatus: true }),
   builtIn("apps/v1", "DaemonSet", "daemonsets", { ...workload, shortNames: ["ds"] }),
-  builtIn("apps/v1", "Deployment", "deployments", { ...workload, shortNames: ["deploy"], hasScale: true }),
-  builtIn("apps/v1", "ReplicaSet", "replicasets", { ...workload, shortNames: ["rs"], hasScale: true }),
-  builtIn("apps/v1", "StatefulSet", "statefulsets", { ...workload, shortNames: ["sts"], hasScale: true }),
+  builtIn("apps/v1", "Deployment", "deployments", {
+    ...workload,
+    shortNames: ["deploy"],
+    hasScale: true,
+  }),
+  builtIn("apps/v1", "ReplicaSet", "replicasets", {
+    ...workload,
+    shortNames: ["rs"],
+    hasScale: true,
+  }),
+  builtIn("apps/v1", "StatefulSet", "statefulsets", {
+    ...workload,
+    shortNames: ["sts"],
+    hasScale: true,
+  }),
   builtIn("batch/v1", "CronJob", "cronjobs", { ...workload, shortNames: ["cj"] }),
   builtIn("batch/v1", "Job", "jobs", workload),
   builtIn("coordination.k8s.io/v1", "Lease", "leases"),
   builtIn("discovery.k8s.io/v1", "EndpointSlice", "endpointslices", { hasGeneration: true }),
-  builtIn("policy/v1", "PodDisruptionBudget", "poddisruptionbudgets", { shortNames: ["pdb"], hasStatus: true, hasGeneration: true }),
+  builtIn("policy/v1", "PodDisruptionBudget", "poddisruptionbudgets", {
+    shortNames: ["pdb"],
+    hasStatus: true,
+    hasGeneration: true,
+  }),
   builtIn("rbac.authorization.k8s.io/v1", "ClusterRole", "clusterroles", clusterWide),
   builtIn("rbac.authorization.k8s.io/v1", "ClusterRoleBinding", "clusterrolebindings", clusterWide),
   builtIn("rbac.authorization.k8s.io/v1", "Role", "roles"),
   builtIn("rbac.authorization.k8s.io/v1", "RoleBinding", "rolebindings"),
-  builtIn("scheduling.k8s.io/v1", "PriorityClass", "priorityclasses", { ...clusterWide, shortNames: ["pc"] }),
-  builtIn("storage.k8s.io/v1", "StorageClass", "storageclasses", { ...clusterWide, shortNames: ["sc"] }),
+  builtIn("scheduling.k8s.io/v1", "PriorityClass", "priorityclasses", {
+    ...clusterWide,
+    shortNames: ["pc"],
+  }),
+  builtIn("storage.k8s.io/v1", "StorageClass", "storageclasses", {
+    ...clusterWide,
+    shortNames: ["sc"],
+  }),
   builtIn("apiextensions.k8s.io/v1", "CustomResourceDefinition", "customresourcedefinitions", {
     ...clusterWide,
     shortNames: ["crd", "crds"],
@@ -109,13 +151,20 @@ function plain({ apiVersion, kind, plural, namespaced }: Kind): SimResource {
   const shape = shapeOfKind({ apiVersion, kind });
   const has = (field: string) => shape?.type === "object" && field in shape.fields;
   const shortNames = shortNamesOf[kind] ?? [];
-  return builtIn(apiVersion, kind, plural, { namespaced, shortNames, hasStatus: has("status"), hasGeneration: has("spec") });
+  return builtIn(apiVersion, kind, plural, {
+    namespaced,
+    shortNames,
+    hasStatus: has("status"),
+    hasGeneration: has("spec"),
+  });
 }
 
 /** The served built-in kinds: all that `jackdaw/kube` exports. */
 export const builtInResources: readonly SimResource[] = [
   ...described,
-  ...Object.values<Kind>(kinds).flatMap((kind) => (described.some((each) => isSameKind(each, kind)) ? [] : [plain(kind)])),
+  ...Object.values<Kind>(kinds).flatMap((kind) =>
+    described.some((each) => isSameKind(each, kind)) ? [] : [plain(kind)],
+  ),
 ];
 
 /** A kind without a definition, served as a custom resource with a status and arbitrary fields. */

@@ -29,7 +29,9 @@ function requirement(text: string): (labels: Labels) => boolean {
   if (operator !== undefined) return (labels) => labels[name] === value;
   if (/^!\s*[^=!\s]+$/.test(part)) return (labels) => labels[part.slice(1).trim()] === undefined;
   if (/^[^=!\s]+$/.test(part)) return (labels) => labels[part] !== undefined;
-  throw new KubeError("invalid", `unable to parse requirement: "${part}" is no label selector`, { httpStatus: 400 });
+  throw new KubeError("invalid", `unable to parse requirement: "${part}" is no label selector`, {
+    httpStatus: 400,
+  });
 }
 
 function splitOutsideParentheses(text: string): string[] {
@@ -43,7 +45,8 @@ export function specSelector(spec: unknown): Selector {
   const wanted = Object.entries(fieldsOf(matchLabels));
   const expressions = Array.isArray(matchExpressions) ? matchExpressions.map(expression) : [];
   return ({ metadata }) =>
-    wanted.every(([name, value]) => metadata.labels?.[name] === value) && expressions.every((matches) => matches(metadata.labels ?? {}));
+    wanted.every(([name, value]) => metadata.labels?.[name] === value) &&
+    expressions.every((matches) => matches(metadata.labels ?? {}));
 }
 
 function expression(given: unknown): (labels: Labels) => boolean {
@@ -69,12 +72,16 @@ export function fieldSelector(text: string | undefined, kind?: Kind): Selector {
   if (text === undefined || text.trim() === "") return everything;
   const requirements = text.split(/(?<=(?<!\\)(?:\\\\)*),/).map((part) => {
     const [, path, operator, escaped = ""] = /^([^=!]+)(==|=|!=)(.*)$/.exec(part) ?? [];
-    if (path === undefined) throw new KubeError("invalid", `"${part}" is no field selector`, { httpStatus: 400 });
+    if (path === undefined)
+      throw new KubeError("invalid", `"${part}" is no field selector`, { httpStatus: 400 });
     if (kind !== undefined) checkFields(kind, { [path]: escaped });
     const [names, value] = [path.split("."), escaped.replaceAll(/\\(.)/g, "$1")];
     return (object: SimObject) => {
       const found = names.reduce<unknown>((at, name) => fieldsOf(at)[name], object);
-      const said = typeof found === "string" || typeof found === "number" || typeof found === "boolean" ? String(found) : "";
+      const said =
+        typeof found === "string" || typeof found === "number" || typeof found === "boolean"
+          ? String(found)
+          : "";
       return (said === value) !== (operator === "!=");
     };
   });
@@ -84,7 +91,8 @@ export function fieldSelector(text: string | undefined, kind?: Kind): Selector {
 /** The fields by which the API server selects, besides the name and the namespace. */
 const selectable: Readonly<Record<string, RegExp>> = {
   Pod: /^(spec\.(nodeName|restartPolicy|schedulerName|serviceAccountName|hostNetwork)|status\.(phase|podIP|nominatedNodeName))$/,
-  Event: /^(involvedObject\.(kind|namespace|name|uid|apiVersion|resourceVersion|fieldPath)|reason|reportingComponent|type)$/,
+  Event:
+    /^(involvedObject\.(kind|namespace|name|uid|apiVersion|resourceVersion|fieldPath)|reason|reportingComponent|type)$/,
   Secret: /^type$/,
   Service: /^spec\.(clusterIP|type)$/,
   Namespace: /^status\.phase$/,
@@ -94,7 +102,9 @@ const selectable: Readonly<Record<string, RegExp>> = {
 
 /** @throws KubeError `invalid` for a field by which the API server cannot select objects of this kind */
 export function checkFields({ kind, apiVersion }: Kind, fields: object = {}): void {
-  const unknown = Object.keys(fields).find((path) => !/^metadata\.(name|namespace)$/.test(path) && selectable[kind]?.test(path) !== true);
+  const unknown = Object.keys(fields).find(
+    (path) => !/^metadata\.(name|namespace)$/.test(path) && selectable[kind]?.test(path) !== true,
+  );
   if (unknown === undefined) return;
   const isPlain = selectable[kind] === undefined && !apiVersion.includes(".");
   const message = isPlain

@@ -13,11 +13,16 @@ export function mergeApplied(given: Shape, current: unknown, said: unknown): unk
   if (Array.isArray(said)) return mergeLists(shape, current as readonly unknown[], said);
   const out: Record<string, unknown> = { ...fieldsOf(current) };
   for (const [name, value] of Object.entries(fieldsOf(said)))
-    if (value !== undefined) out[name] = name in out ? mergeApplied(shapeOfField(shape, name), out[name], value) : value;
+    if (value !== undefined)
+      out[name] = name in out ? mergeApplied(shapeOfField(shape, name), out[name], value) : value;
   return out;
 }
 
-function mergeLists(shape: Shape, current: readonly unknown[], said: readonly unknown[]): unknown[] {
+function mergeLists(
+  shape: Shape,
+  current: readonly unknown[],
+  said: readonly unknown[],
+): unknown[] {
   if (shape.type !== "list") return [...said];
   const rest = new Map(current.map((item) => [elementOf(shape.keys, item), item]));
   const out = said.map((item) => {
@@ -27,16 +32,24 @@ function mergeLists(shape: Shape, current: readonly unknown[], said: readonly un
     return known === undefined ? item : mergeApplied(shape.items, known, item);
   });
   // elements of a set keep their positions
-  return shape.keys === undefined ? [...new Set([...current, ...said])] : [...out, ...rest.values()];
+  return shape.keys === undefined
+    ? [...new Set([...current, ...said])]
+    : [...out, ...rest.values()];
 }
 
 /**
  * The value without the fields that no manager owns any more; undefined if nothing is left. `kept` are the fields that another manager
  * still owns.
  */
-export function withoutLost(given: Shape, value: unknown, lost: FieldSet, kept: FieldSet | undefined): unknown {
+export function withoutLost(
+  given: Shape,
+  value: unknown,
+  lost: FieldSet,
+  kept: FieldSet | undefined,
+): unknown {
   const shape = resolved(given);
-  if (partsOf(shape, value) === undefined || !hasElements(lost)) return kept === undefined && isMember(lost) ? undefined : value;
+  if (partsOf(shape, value) === undefined || !hasElements(lost))
+    return kept === undefined && isMember(lost) ? undefined : value;
   if (Array.isArray(value)) {
     const keys = shape.type === "list" ? shape.keys : undefined;
     const items = shape.type === "list" ? shape.items : shape;
@@ -65,14 +78,27 @@ function hasElements(set: FieldSet): boolean {
 }
 
 /** The fields of `said` that would change another manager's values, such as `.spec.replicas`. */
-export function disputedFields(given: Shape, current: unknown, said: unknown, theirs: FieldSet | undefined, path = ""): string[] {
+export function disputedFields(
+  given: Shape,
+  current: unknown,
+  said: unknown,
+  theirs: FieldSet | undefined,
+  path = "",
+): string[] {
   if (theirs === undefined) return [];
   const shape = resolved(given);
   const mine = partsOf(shape, said);
-  if (mine === undefined || !hasElements(theirs)) return isDeepStrictEqual(current, said) ? [] : [path];
+  if (mine === undefined || !hasElements(theirs))
+    return isDeepStrictEqual(current, said) ? [] : [path];
   const there = partsOf(shape, current)?.elements;
   return [...mine.elements].flatMap(([element, part]) =>
-    disputedFields(part.shape, there?.get(element)?.value, part.value, theirs[element], `${path}${sayElement(element)}`),
+    disputedFields(
+      part.shape,
+      there?.get(element)?.value,
+      part.value,
+      theirs[element],
+      `${path}${sayElement(element)}`,
+    ),
   );
 }
 

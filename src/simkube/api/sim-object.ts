@@ -5,7 +5,9 @@ export type SimObject = KubeObject & { readonly [field: string]: unknown };
 
 /** The value of a field as an object; empty if it is not an object. */
 export function fieldsOf(value: unknown): Readonly<Record<string, unknown>> {
-  return typeof value === "object" && value !== null && !Array.isArray(value) ? (value as Record<string, unknown>) : {};
+  return typeof value === "object" && value !== null && !Array.isArray(value)
+    ? (value as Record<string, unknown>)
+    : {};
 }
 
 /** A deep copy, like one received over the network. */
@@ -15,9 +17,16 @@ export function wireCopy<T>(value: T): T {
 
 /** Like `JSON.parse` after `JSON.stringify`, but it shares strings: the scripts in Pods are long, and comparing shared strings costs nothing. */
 function copyOf(value: unknown): unknown {
-  if (typeof value === "string" || typeof value === "boolean" || value === undefined || value === null) return value;
+  if (
+    typeof value === "string" ||
+    typeof value === "boolean" ||
+    value === undefined ||
+    value === null
+  )
+    return value;
   if (Array.isArray(value)) return Array.from(value, (item) => copyOf(item) ?? null);
-  if (typeof value !== "object" || "toJSON" in value || Object.hasOwn(value, "__proto__")) return JSON.parse(JSON.stringify(value));
+  if (typeof value !== "object" || "toJSON" in value || Object.hasOwn(value, "__proto__"))
+    return JSON.parse(JSON.stringify(value));
   const copy: Record<string, unknown> = {};
   for (const name in value) {
     const field = (value as Record<string, unknown>)[name];

@@ -11,8 +11,16 @@ import { idOf, resourceId } from "./store-core.ts";
  *
  * @example const store = createKubeStore({ from: stateWith([crd], [[Widget, await kube.list(Widget)]]) });
  */
-export function stateWith(definitions: readonly SimObject[], found: readonly (readonly [Kind, readonly SimObject[]])[]): KubeStoreState {
-  const resources = new Map([...builtInResources, ...definitions.flatMap(resourceOfDefinition)].map((each) => [resourceId(each), each]));
+export function stateWith(
+  definitions: readonly SimObject[],
+  found: readonly (readonly [Kind, readonly SimObject[]])[],
+): KubeStoreState {
+  const resources = new Map(
+    [...builtInResources, ...definitions.flatMap(resourceOfDefinition)].map((each) => [
+      resourceId(each),
+      each,
+    ]),
+  );
   const objects = new Map<string, Map<string, Stored>>();
   let version = 100;
   for (const [kind, list] of found) {
@@ -22,7 +30,9 @@ export function stateWith(definitions: readonly SimObject[], found: readonly (re
     objects.set(id, collection);
     for (const object of list) {
       version = Math.max(version, Number(object.metadata.resourceVersion) || 0);
-      collection.set(idOf(object.metadata), { object: { ...object, apiVersion: kind.apiVersion, kind: kind.kind } });
+      collection.set(idOf(object.metadata), {
+        object: { ...object, apiVersion: kind.apiVersion, kind: kind.kind },
+      });
     }
   }
   return { webhook: undefined, version, resources, objects };

@@ -41,7 +41,13 @@ export interface StoreCore {
 }
 
 /** An object's key in its collection. */
-export function idOf({ namespace, name }: { namespace?: string | undefined; name?: string | undefined }): string {
+export function idOf({
+  namespace,
+  name,
+}: {
+  namespace?: string | undefined;
+  name?: string | undefined;
+}): string {
   return `${namespace ?? ""}/${name ?? ""}`;
 }
 
@@ -57,11 +63,20 @@ export function entryOf(resource: SimResource, metadata: ObjectMeta): string {
 
 /** Creates a core with the built-in resources, either empty or with the content of `from`. */
 export function createStoreCore(options: KubeStoreOptions): StoreCore {
-  const { now = Date.now, uid = randomUUID, strict = false, keepChanges = 10_000, ipFamilies = ["IPv4"], from } = options;
+  const {
+    now = Date.now,
+    uid = randomUUID,
+    strict = false,
+    keepChanges = 10_000,
+    ipFamilies = ["IPv4"],
+    from,
+  } = options;
   const collections = new Map<string, Collection>();
   const ids = new WeakMap<Kind, string>();
   const isTaken = (clusterIp: string): boolean =>
-    [...(collections.get("v1/services")?.objects.values() ?? [])].some(({ object }) => fieldsOf(object["spec"])["clusterIP"] === clusterIp);
+    [...(collections.get("v1/services")?.objects.values() ?? [])].some(
+      ({ object }) => fieldsOf(object["spec"])["clusterIP"] === clusterIp,
+    );
   const core: StoreCore = {
     now,
     uid,
@@ -89,7 +104,11 @@ export function createStoreCore(options: KubeStoreOptions): StoreCore {
       const id = core.idOfKind(resource);
       const known = collections.get(id);
       if (known !== undefined) return known;
-      const made: Collection = { objects: new Map(), log: createChangeLog(keepChanges), sorted: undefined };
+      const made: Collection = {
+        objects: new Map(),
+        log: createChangeLog(keepChanges),
+        sorted: undefined,
+      };
       made.log.compact(core.version);
       collections.set(id, made);
       return made;
@@ -114,7 +133,8 @@ function fill(core: StoreCore, from: KubeStoreState): void {
       core.owners.born(object.metadata.uid ?? "");
     }
   for (const { resource, objects } of begun)
-    for (const { object } of objects.values()) core.owners.link(entryOf(resource, object.metadata), object.metadata, undefined);
+    for (const { object } of objects.values())
+      core.owners.link(entryOf(resource, object.metadata), object.metadata, undefined);
 }
 
 /** @throws KubeError `notFound` */
@@ -132,7 +152,10 @@ export function findStored(core: StoreCore, resource: SimResource, key: ObjectKe
 export function servedAs({ resources, strict, idOfKind }: StoreCore, kind: Kind): SimResource {
   const known = resources.get(idOfKind(kind));
   if (known !== undefined) return known;
-  if (strict) throw new KubeError("notFound", "the server could not find the requested resource", { httpStatus: 404 });
+  if (strict)
+    throw new KubeError("notFound", "the server could not find the requested resource", {
+      httpStatus: 404,
+    });
   const made = undescribed(kind);
   resources.set(resourceId(kind), made);
   return made;
@@ -143,7 +166,11 @@ export function servedAs({ resources, strict, idOfKind }: StoreCore, kind: Kind)
  *
  * @throws KubeError `gone` if they were dropped
  */
-export function changesSince(core: StoreCore, resource: SimResource, from: number): readonly Change[] {
+export function changesSince(
+  core: StoreCore,
+  resource: SimResource,
+  from: number,
+): readonly Change[] {
   const changes = core.collectionOf(resource).log.since(from);
   if (changes === undefined)
     throw new KubeError("gone", `too old resource version: ${from} (${core.version})`, {
@@ -161,8 +188,10 @@ export function tellChange(core: StoreCore, resource: SimResource, change: Chang
 }
 
 function serve({ resources }: StoreCore, { type, object, before }: Change): void {
-  for (const old of before === undefined ? [] : resourceOfDefinition(before)) resources.delete(resourceId(old));
-  for (const made of type === "deleted" ? [] : resourceOfDefinition(object)) resources.set(resourceId(made), made);
+  for (const old of before === undefined ? [] : resourceOfDefinition(before))
+    resources.delete(resourceId(old));
+  for (const made of type === "deleted" ? [] : resourceOfDefinition(object))
+    resources.set(resourceId(made), made);
 }
 
 /** The core's current content. */
@@ -172,7 +201,10 @@ export function saveCore(core: StoreCore): KubeStoreState {
     version: core.version,
     resources: new Map(core.resources),
     objects: new Map(
-      [...core.collections()].map(([id, { objects }]) => [id, new Map([...objects].map(([key, { object }]) => [key, { object }]))]),
+      [...core.collections()].map(([id, { objects }]) => [
+        id,
+        new Map([...objects].map(([key, { object }]) => [key, { object }])),
+      ]),
     ),
   };
 }
@@ -184,7 +216,10 @@ export function clusterIps(isTaken: (ip: string) => boolean): (family: IpFamily)
     for (;;) {
       last[family] += 1;
       const n = last[family];
-      const ip = family === "IPv6" ? `fd00:10:96::${n.toString(16)}` : `10.96.${Math.floor(n / 250)}.${(n % 250) + 1}`;
+      const ip =
+        family === "IPv6"
+          ? `fd00:10:96::${n.toString(16)}`
+          : `10.96.${Math.floor(n / 250)}.${(n % 250) + 1}`;
       if (!isTaken(ip)) return ip;
     }
   };

@@ -18,12 +18,22 @@ export interface Inserting {
 }
 
 /** Stores a new object with the server's defaults and metadata. @throws KubeError */
-export function insertObject(core: StoreCore, resource: SimResource, given: SimObject, { dryRun, managers }: Inserting): Stored {
+export function insertObject(
+  core: StoreCore,
+  resource: SimResource,
+  given: SimObject,
+  { dryRun, managers }: Inserting,
+): Stored {
   const { name, namespace, generateName } = given.metadata;
   const { status: _status, ...withoutStatus } = given;
   const metadata: ObjectMeta = {
     ...given.metadata,
-    name: name !== undefined && name !== "" ? name : generateName ? `${generateName}${core.suffix()}` : "",
+    name:
+      name !== undefined && name !== ""
+        ? name
+        : generateName
+          ? `${generateName}${core.suffix()}`
+          : "",
     uid: core.uid(),
     resourceVersion: String(core.version + 1),
     creationTimestamp: timestamp(core.now()),
@@ -31,9 +41,15 @@ export function insertObject(core: StoreCore, resource: SimResource, given: SimO
   };
   delete metadata.managedFields;
   if (core.strict && resource.namespaced) checkNamespace(core, resource, namespace);
-  const made = admit(resource, { ...(resource.hasStatus ? withoutStatus : given), metadata }, undefined, core.admission);
+  const made = admit(
+    resource,
+    { ...(resource.hasStatus ? withoutStatus : given), metadata },
+    undefined,
+    core.admission,
+  );
   const managedFields = managers(made);
-  const owned = managedFields.length === 0 ? made : { ...made, metadata: { ...made.metadata, managedFields } };
+  const owned =
+    managedFields.length === 0 ? made : { ...made, metadata: { ...made.metadata, managedFields } };
   const object = throughWebhook(core, resource, owned, undefined);
   const stored: Stored = { object };
   if (dryRun) return stored;
@@ -48,42 +64,77 @@ export function insertObject(core: StoreCore, resource: SimResource, given: SimO
 }
 
 /** The object after the webhook; validated again if the webhook changed it. @throws KubeError */
-export function throughWebhook(core: StoreCore, resource: SimResource, object: SimObject, before: SimObject | undefined): SimObject {
+export function throughWebhook(
+  core: StoreCore,
+  resource: SimResource,
+  object: SimObject,
+  before: SimObject | undefined,
+): SimObject {
   const changed = core.webhook?.(resource, object) ?? object;
   return changed === object ? object : admit(resource, changed, before, core.admission);
 }
 
-function checkNamespace(core: StoreCore, resource: SimResource, namespace: string | undefined): void {
+function checkNamespace(
+  core: StoreCore,
+  resource: SimResource,
+  namespace: string | undefined,
+): void {
   const spaces = core.resources.get("v1/namespaces");
   const found = spaces && core.collectionOf(spaces).objects.get(`/${namespace ?? ""}`)?.object;
   if (spaces !== undefined && found === undefined) throw notFound(spaces, namespace ?? "");
   if (found?.metadata.deletionTimestamp !== undefined)
-    throw new KubeError("forbidden", `unable to create new content in namespace ${namespace ?? ""} because it is being terminated`, {
-      httpStatus: 403,
-      status: { kind: "Status", code: 403, reason: "Forbidden", details: { kind: resource.plural } },
-    });
+    throw new KubeError(
+      "forbidden",
+      `unable to create new content in namespace ${namespace ?? ""} because it is being terminated`,
+      {
+        httpStatus: 403,
+        status: {
+          kind: "Status",
+          code: 403,
+          reason: "Forbidden",
+          details: { kind: resource.plural },
+        },
+      },
+    );
 }
 
 /** Removes an object. `last` is its final state. */
-export function removeObject(core: StoreCore, resource: SimResource, stored: Stored, last: SimObject): void {
+export function removeObject(
+  core: StoreCore,
+  resource: SimResource,
+  stored: Stored,
+  last: SimObject,
+): void {
   const collection = core.collectionOf(resource);
   core.version += 1;
   collection.objects.delete(idOf(last.metadata));
   collection.sorted = undefined;
   core.owners.died(entryOf(resource, last.metadata), last.metadata);
   const object = { ...last, metadata: { ...last.metadata, resourceVersion: String(core.version) } };
-  tellChange(core, resource, { version: core.version, type: "deleted", object, before: stored.object });
+  tellChange(core, resource, {
+    version: core.version,
+    type: "deleted",
+    object,
+    before: stored.object,
+  });
 }
 
 /**
  * Stores the new state of an object, with a new version if it changed. Removes the object if it is being deleted and nothing delays that
  * any more.
  */
-export function commitObject(core: StoreCore, resource: SimResource, stored: Stored, next: SimObject): SimObject {
+export function commitObject(
+  core: StoreCore,
+  resource: SimResource,
+  stored: Stored,
+  next: SimObject,
+): SimObject {
   const current = stored.object;
   if (isSameJson(withoutVersion(current), withoutVersion(next))) return current;
   const { generation } = current.metadata;
-  const becameDoomed = current.metadata.deletionTimestamp === undefined && next.metadata.deletionTimestamp !== undefined;
+  const becameDoomed =
+    current.metadata.deletionTimestamp === undefined &&
+    next.metadata.deletionTimestamp !== undefined;
   const specChanged = becameDoomed || !isSameJson(contentOf(current), contentOf(next));
   const object: SimObject = {
     ...next,

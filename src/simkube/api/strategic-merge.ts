@@ -1,6 +1,7 @@
 type Fields = Record<string, unknown>;
 
-const isFields = (value: unknown): value is Fields => typeof value === "object" && value !== null && !Array.isArray(value);
+const isFields = (value: unknown): value is Fields =>
+  typeof value === "object" && value !== null && !Array.isArray(value);
 
 /** The lists that a strategic merge patch merges, with their merge keys. */
 function listKeyOf(list: string, item: Fields): string | undefined {
@@ -45,7 +46,8 @@ export function strategicMerge(target: unknown, patch: unknown): unknown {
       continue;
     }
     if (value === null || (isFields(value) && value["$patch"] === "delete")) delete out[name];
-    else if (Array.isArray(value)) out[name] = mergedList(name, Array.isArray(out[name]) ? out[name] : [], value);
+    else if (Array.isArray(value))
+      out[name] = mergedList(name, Array.isArray(out[name]) ? out[name] : [], value);
     else out[name] = strategicMerge(out[name], value);
   }
   return out;
@@ -54,7 +56,12 @@ export function strategicMerge(target: unknown, patch: unknown): unknown {
 function mergedList(name: string, old: readonly unknown[], patch: readonly unknown[]): unknown[] {
   if (name === "finalizers") return [...new Set([...old, ...patch])];
   const items = patch.filter(isFields);
-  if (items.length === 0 || items.length !== patch.length || items.some((item) => listKeyOf(name, item) === undefined)) return [...patch];
+  if (
+    items.length === 0 ||
+    items.length !== patch.length ||
+    items.some((item) => listKeyOf(name, item) === undefined)
+  )
+    return [...patch];
   const replaced = items.some((item) => item["$patch"] === "replace");
   const out = replaced ? [] : old.filter(isFields);
   for (const item of items) {

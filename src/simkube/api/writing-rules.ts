@@ -5,7 +5,11 @@ import type { SimResource } from "./resources.ts";
 import type { SimObject } from "./sim-object.ts";
 
 /** Built-in kinds whose updates require the current version, as do those of all custom resources. */
-const conditional: ReadonlySet<string> = new Set(["CustomResourceDefinition", "Lease", "PodDisruptionBudget"]);
+const conditional: ReadonlySet<string> = new Set([
+  "CustomResourceDefinition",
+  "Lease",
+  "PodDisruptionBudget",
+]);
 
 /** @throws KubeError `notFound` if the kind does not have this subresource */
 export function checkStatusDoor(resource: SimResource, subresource: "status" | undefined): void {
@@ -21,35 +25,59 @@ export function checkStatusDoor(resource: SimResource, subresource: "status" | u
  *
  * @throws KubeError `conflict` if the update specifies a UID
  */
-export function isMadeByUpdate(resource: SimResource, { metadata: { name = "", uid = "" } }: SimObject): boolean {
+export function isMadeByUpdate(
+  resource: SimResource,
+  { metadata: { name = "", uid = "" } }: SimObject,
+): boolean {
   if (resource.kind !== "Lease" && resource.kind !== "Event") return false;
-  if (uid !== "") throw conflict(resource, name, `Precondition failed: UID in precondition: ${uid}, UID in object meta: `);
+  if (uid !== "")
+    throw conflict(
+      resource,
+      name,
+      `Precondition failed: UID in precondition: ${uid}, UID in object meta: `,
+    );
   return true;
 }
 
 /** @throws KubeError `conflict` if the update is for a different object of that name, `invalid` if it lacks a required version */
-export function checkUpdate(resource: SimResource, current: SimObject, { metadata }: SimObject): void {
+export function checkUpdate(
+  resource: SimResource,
+  current: SimObject,
+  { metadata }: SimObject,
+): void {
   const name = current.metadata.name ?? "";
   const { uid = "", resourceVersion = "" } = metadata;
   if (uid !== "" && uid !== current.metadata.uid)
-    throw conflict(resource, name, `Precondition failed: UID in precondition: ${uid}, UID in object meta: ${current.metadata.uid ?? ""}`);
+    throw conflict(
+      resource,
+      name,
+      `Precondition failed: UID in precondition: ${uid}, UID in object meta: ${current.metadata.uid ?? ""}`,
+    );
   if (resourceVersion === "" && (resource.isCustom || conditional.has(resource.kind)))
     throw refusedAs(resource, name, [
-      { field: "metadata.resourceVersion", reason: "FieldValueInvalid", message: 'Invalid value: "": must be specified for an update' },
+      {
+        field: "metadata.resourceVersion",
+        reason: "FieldValueInvalid",
+        message: 'Invalid value: "": must be specified for an update',
+      },
     ]);
 }
 
 /** @throws KubeError `invalid` if the field manager is missing, or the object sets fields that only the server may set */
 export function checkApply({ metadata }: SimObject, fieldManager: string): void {
   if (fieldManager === "")
-    throw new KubeError("invalid", 'PatchOptions.meta.k8s.io "" is invalid: fieldManager: Required value: is required for apply patch', {
-      httpStatus: 422,
-      status: {
-        kind: "Status",
-        code: 422,
-        reason: "Invalid",
-        details: { causes: [{ field: "fieldManager", reason: "FieldValueRequired" }] },
+    throw new KubeError(
+      "invalid",
+      'PatchOptions.meta.k8s.io "" is invalid: fieldManager: Required value: is required for apply patch',
+      {
+        httpStatus: 422,
+        status: {
+          kind: "Status",
+          code: 422,
+          reason: "Invalid",
+          details: { causes: [{ field: "fieldManager", reason: "FieldValueRequired" }] },
+        },
       },
-    });
+    );
   if (metadata.managedFields !== undefined) throw badRequest("metadata.managedFields must be nil");
 }

@@ -1,4 +1,9 @@
-import { PodDisruptionBudget as BudgetKind, Deployment, type Pod, type PodDisruptionBudget } from "../../kube/kinds.ts";
+import {
+  PodDisruptionBudget as BudgetKind,
+  Deployment,
+  type Pod,
+  type PodDisruptionBudget,
+} from "../../kube/kinds.ts";
 import { specSelector } from "../api/selectors.ts";
 import type { SimObject } from "../api/sim-object.ts";
 import { isStaying } from "./owned.ts";
@@ -9,7 +14,11 @@ import { ReplicaSet, type TypedStore } from "./sim-kinds.ts";
  * The disruption controller: computes how many of the selected Pods may be evicted now. The expected number of Pods is the replicas of
  * their Deployments. An evicted Pod that still exists does not count as healthy.
  */
-export function reconcileBudget(store: TypedStore, budget: PodDisruptionBudget, pods: readonly Pod[]): void {
+export function reconcileBudget(
+  store: TypedStore,
+  budget: PodDisruptionBudget,
+  pods: readonly Pod[],
+): void {
   const selects = specSelector(budget.spec?.selector);
   const selected = pods.filter((pod) => selects(pod as unknown as SimObject));
   const evicted = Object.fromEntries(
@@ -17,11 +26,15 @@ export function reconcileBudget(store: TypedStore, budget: PodDisruptionBudget, 
       selected.some((pod) => pod.metadata.name === name && isStaying(pod)),
     ),
   );
-  const healthy = selected.filter((pod) => isStaying(pod) && isPodReady(pod) && evicted[pod.metadata.name ?? ""] === undefined).length;
+  const healthy = selected.filter(
+    (pod) => isStaying(pod) && isPodReady(pod) && evicted[pod.metadata.name ?? ""] === undefined,
+  ).length;
   const expected = expectedOf(store, selected);
   const { maxUnavailable, minAvailable } = budget.spec ?? {};
   const desired =
-    maxUnavailable !== undefined ? Math.max(0, expected - countOf(maxUnavailable, expected)) : countOf(minAvailable ?? 0, expected);
+    maxUnavailable !== undefined
+      ? Math.max(0, expected - countOf(maxUnavailable, expected))
+      : countOf(minAvailable ?? 0, expected);
   store.setStatus(BudgetKind, budget, {
     currentHealthy: healthy,
     desiredHealthy: desired,
@@ -38,8 +51,13 @@ function expectedOf(store: TypedStore, pods: readonly Pod[]): number {
   for (const pod of pods) {
     const { namespace = "", ownerReferences, uid = "" } = pod.metadata;
     const owner = ownerReferences?.find((o) => o.controller === true);
-    const set = owner?.kind === "ReplicaSet" ? store.get(ReplicaSet, { namespace, name: owner.name }) : undefined;
-    const above = set?.metadata.ownerReferences?.find((o) => o.controller === true && o.kind === "Deployment");
+    const set =
+      owner?.kind === "ReplicaSet"
+        ? store.get(ReplicaSet, { namespace, name: owner.name })
+        : undefined;
+    const above = set?.metadata.ownerReferences?.find(
+      (o) => o.controller === true && o.kind === "Deployment",
+    );
     const deployment = above && store.get(Deployment, { namespace, name: above.name });
     if (deployment === undefined) asked.set(uid, 1);
     else asked.set(deployment.metadata.uid ?? "", deployment.spec?.replicas ?? 1);
@@ -49,5 +67,9 @@ function expectedOf(store: TypedStore, pods: readonly Pod[]): number {
 
 /** A number, or a percentage of `all`, rounded up. */
 function countOf(value: number | string, all: number): number {
-  return typeof value === "number" ? value : value.endsWith("%") ? Math.ceil((Number.parseFloat(value) / 100) * all) : Number(value);
+  return typeof value === "number"
+    ? value
+    : value.endsWith("%")
+      ? Math.ceil((Number.parseFloat(value) / 100) * all)
+      : Number(value);
 }

@@ -6,12 +6,15 @@ import type { TypedStore } from "./sim-kinds.ts";
 /** The finalizer that keeps a claim while a Pod uses it. */
 const protection = "kubernetes.io/pvc-protection";
 
-const claimNames = ({ spec }: Pod): string[] => (spec?.volumes ?? []).flatMap(({ persistentVolumeClaim: claim }) => claim?.claimName ?? []);
+const claimNames = ({ spec }: Pod): string[] =>
+  (spec?.volumes ?? []).flatMap(({ persistentVolumeClaim: claim }) => claim?.claimName ?? []);
 
 /** The existing claims that a Pod uses. */
 export function claimsOf(store: TypedStore, pod: Pod): PersistentVolumeClaim[] {
   const { namespace = "" } = pod.metadata;
-  return claimNames(pod).flatMap((name) => store.get(PersistentVolumeClaim, { namespace, name }) ?? []);
+  return claimNames(pod).flatMap(
+    (name) => store.get(PersistentVolumeClaim, { namespace, name }) ?? [],
+  );
 }
 
 /** Why the scheduler cannot place a Pod because of its claims. */
@@ -30,18 +33,28 @@ export function missingClaim(store: TypedStore, pod: Pod): string | undefined {
  * Gives a new claim the volume that it names or one of its own, unless it asks for a storage class named `missing`, enlarges it on request, and lets a claim go
  * that is being deleted and that no scheduled Pod uses.
  */
-export function keepClaim({ store }: { readonly store: TypedStore }, claim: PersistentVolumeClaim): void {
+export function keepClaim(
+  { store }: { readonly store: TypedStore },
+  claim: PersistentVolumeClaim,
+): void {
   const { namespace = "", name = "", uid = "", finalizers = [] } = claim.metadata;
   const setFinalizers = (changed: string[]) =>
-    store.change(PersistentVolumeClaim, claim, (now) => ({ ...now, metadata: { ...now.metadata, finalizers: changed } }));
+    store.change(PersistentVolumeClaim, claim, (now) => ({
+      ...now,
+      metadata: { ...now.metadata, finalizers: changed },
+    }));
   if (!isStaying(claim)) {
-    const isUsed = store.list(PodKind, namespace).some((pod) => pod.spec?.nodeName && claimNames(pod).includes(name));
-    if (!isUsed && finalizers.includes(protection)) setFinalizers(finalizers.filter((each) => each !== protection));
+    const isUsed = store
+      .list(PodKind, namespace)
+      .some((pod) => pod.spec?.nodeName && claimNames(pod).includes(name));
+    if (!isUsed && finalizers.includes(protection))
+      setFinalizers(finalizers.filter((each) => each !== protection));
     return;
   }
   if (!finalizers.includes(protection)) setFinalizers([...finalizers, protection]);
   const isSmaller = sizeOf(claim.status?.capacity) < sizeOf(claim.spec?.resources?.requests);
-  if ((claim.status?.phase === "Bound" && !isSmaller) || claim.spec?.storageClassName === "missing") return;
+  if ((claim.status?.phase === "Bound" && !isSmaller) || claim.spec?.storageClassName === "missing")
+    return;
   const bound = store.change(PersistentVolumeClaim, claim, (now) => ({
     ...now,
     spec: { ...now.spec, volumeName: now.spec?.volumeName || `pvc-${uid}` },
@@ -50,8 +63,12 @@ export function keepClaim({ store }: { readonly store: TypedStore }, claim: Pers
     phase: "Bound",
     accessModes: claim.spec?.accessModes,
     // as with local volumes, a claim for a few bytes gets a whole disk
-    capacity: sizeOf(claim.spec?.resources?.requests) < 2 ** 20 ? { storage: "10Gi" } : claim.spec?.resources?.requests,
+    capacity:
+      sizeOf(claim.spec?.resources?.requests) < 2 ** 20
+        ? { storage: "10Gi" }
+        : claim.spec?.resources?.requests,
   });
 }
 
-const sizeOf = (amounts: Readonly<Record<string, string>> | undefined) => parseQuantity(String(amounts?.["storage"] ?? 0)) ?? 0;
+const sizeOf = (amounts: Readonly<Record<string, string>> | undefined) =>
+  parseQuantity(String(amounts?.["storage"] ?? 0)) ?? 0;

@@ -39,7 +39,11 @@ function isComplete(parts: ContainerParts, pod: Pod, life: Life): boolean {
   life.isMounted = true;
   const noVariable = missingVariable(store, pod);
   if (noVariable === undefined) return true;
-  lives.move(pod, life, { type: "waiting", reason: "CreateContainerConfigError", message: noVariable });
+  lives.move(pod, life, {
+    type: "waiting",
+    reason: "CreateContainerConfigError",
+    message: noVariable,
+  });
   startLater(parts, pod, retryMs);
   return false;
 }
@@ -62,7 +66,8 @@ export function startContainers(parts: ContainerParts, pod: Pod, life: Life, nod
       startLater(parts, pod, retryMs);
       return;
     case "unready":
-      if (life.state.type !== "running") lives.move(pod, life, { type: "running", ready: false, since: clock.now() });
+      if (life.state.type !== "running")
+        lives.move(pod, life, { type: "running", ready: false, since: clock.now() });
       complain(parts, pod, plan.warning);
       startLater(parts, pod, retryMs);
       return;
@@ -71,7 +76,13 @@ export function startContainers(parts: ContainerParts, pod: Pod, life: Life, nod
       lives.move(pod, life, { type: "running", ready: true, since: clock.now() });
       if (seconds !== undefined)
         lives.later(pod, seconds * 1000, (now, again) =>
-          lives.move(now, again, { type: "ended", exitCode: 137, message: "", reason: deadlineExceeded, since: clock.now() }),
+          lives.move(now, again, {
+            type: "ended",
+            exitCode: 137,
+            message: "",
+            reason: deadlineExceeded,
+            since: clock.now(),
+          }),
         );
       return;
     }
@@ -79,8 +90,14 @@ export function startContainers(parts: ContainerParts, pod: Pod, life: Life, nod
       const since = clock.now();
       lives.move(pod, life, { type: "running", ready: true, since });
       lives.later(pod, plan.afterMs, (now, again) => {
-        if (plan.exitCode !== 0 && now.spec?.restartPolicy !== "Never") return failContainers(parts, now, again, plan);
-        again.state = { type: "ended", exitCode: plan.exitCode, message: terminationMessage(now, plan), since };
+        if (plan.exitCode !== 0 && now.spec?.restartPolicy !== "Never")
+          return failContainers(parts, now, again, plan);
+        again.state = {
+          type: "ended",
+          exitCode: plan.exitCode,
+          message: terminationMessage(now, plan),
+          since,
+        };
         lives.tell(now, again);
       });
       return;
@@ -94,10 +111,19 @@ export function startContainers(parts: ContainerParts, pod: Pod, life: Life, nod
 }
 
 /** A Pod's containers exit with an error; those of a daemon are restarted after a delay. */
-export function failContainers(parts: ContainerParts, pod: Pod, life: Life, how: ContainerEnd & { readonly reason?: string }): void {
+export function failContainers(
+  parts: ContainerParts,
+  pod: Pod,
+  life: Life,
+  how: ContainerEnd & { readonly reason?: string },
+): void {
   const { clock, lives } = parts;
   const { exitCode, reason } = how;
-  const end = { exitCode, message: terminationMessage(pod, how), ...(reason === undefined ? {} : { reason }) };
+  const end = {
+    exitCode,
+    message: terminationMessage(pod, how),
+    ...(reason === undefined ? {} : { reason }),
+  };
   if (pod.spec?.restartPolicy === "Never") {
     lives.move(pod, life, { ...end, type: "ended", since: clock.now() });
     return;
@@ -117,7 +143,11 @@ function startLater(parts: ContainerParts, pod: Pod, ms: number): void {
   parts.lives.later(pod, ms, (now, life, node) => startContainers(parts, now, life, node));
 }
 
-function complain({ store, clock }: ContainerParts, pod: Pod, warning: Parameters<typeof warn>[2]): void {
+function complain(
+  { store, clock }: ContainerParts,
+  pod: Pod,
+  warning: Parameters<typeof warn>[2],
+): void {
   warn(store, pod, warning, { component: "kubelet", now: clock.now() });
 }
 
@@ -132,8 +162,14 @@ const longestLog = { bytes: 2048, lines: 80 } as const;
  *
  * @example terminationMessage(pod, { exitCode: 1, log: "no such disk\n" }) // "no such disk\n" with that policy, else ""
  */
-export function terminationMessage({ spec }: Pod, { exitCode, message = "", log = "" }: ContainerEnd): string {
-  const isFromLog = message === "" && exitCode !== 0 && spec?.containers[0]?.terminationMessagePolicy === "FallbackToLogsOnError";
+export function terminationMessage(
+  { spec }: Pod,
+  { exitCode, message = "", log = "" }: ContainerEnd,
+): string {
+  const isFromLog =
+    message === "" &&
+    exitCode !== 0 &&
+    spec?.containers[0]?.terminationMessagePolicy === "FallbackToLogsOnError";
   if (!isFromLog) return endOf(message, longestMessage);
   // the last line may end with a line break
   const lines = log.split(/(?<=\n)/).slice(-longestLog.lines);

@@ -6,7 +6,10 @@ import { keyOf } from "./owned.ts";
 /** Sets the condition Established of a CustomResourceDefinition, if it still exists. */
 export function establish(store: KubeStore, definition: SimObject): void {
   const resource = store.resource(CustomResourceDefinition);
-  const spec = definition["spec"] as { names: unknown; versions: { name: string; storage: boolean }[] };
+  const spec = definition["spec"] as {
+    names: unknown;
+    versions: { name: string; storage: boolean }[];
+  };
   const isSo = (type: string, reason: string) => ({
     type,
     status: "True",
@@ -22,7 +25,10 @@ export function establish(store: KubeStore, definition: SimObject): void {
       ...current,
       status: {
         acceptedNames: spec.names,
-        conditions: [isSo("NamesAccepted", "NoConflicts"), isSo("Established", "InitialNamesAccepted")],
+        conditions: [
+          isSo("NamesAccepted", "NoConflicts"),
+          isSo("Established", "InitialNamesAccepted"),
+        ],
         storedVersions: spec.versions.filter((v) => v.storage).map((v) => v.name),
       },
     }),

@@ -8,7 +8,8 @@ import { expandReferences } from "../../kube/objects/variable-references.ts";
 export function withExpandedVariables(pod: Pod): Pod {
   const { spec } = pod;
   if (spec === undefined) return pod;
-  const first = spec.initContainers === undefined ? {} : { initContainers: spec.initContainers.map(expanded) };
+  const first =
+    spec.initContainers === undefined ? {} : { initContainers: spec.initContainers.map(expanded) };
   return { ...pod, spec: { ...spec, ...first, containers: spec.containers.map(expanded) } };
 }
 
@@ -22,5 +23,10 @@ function expanded(container: Container): Container {
     return { ...variable, value };
   });
   const { command, args } = container;
-  return { ...container, ...(env && { env }), ...(command && { command: command.map(expand) }), ...(args && { args: args.map(expand) }) };
+  return {
+    ...container,
+    ...(env && { env }),
+    ...(command && { command: command.map(expand) }),
+    ...(args && { args: args.map(expand) }),
+  };
 }

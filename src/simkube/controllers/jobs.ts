@@ -12,20 +12,41 @@ export function reconcileJob(
   store: TypedStore,
   job: Job,
   now: number,
-  { owned, makePod }: { readonly owned: (uid: string) => readonly Pod[]; readonly makePod: MakePod },
+  {
+    owned,
+    makePod,
+  }: { readonly owned: (uid: string) => readonly Pod[]; readonly makePod: MakePod },
 ): boolean {
-  if (!isStaying(job) || job.status?.conditions?.some((c) => c.status === "True" && c.type !== "Suspended") === true) return false;
+  if (
+    !isStaying(job) ||
+    job.status?.conditions?.some((c) => c.status === "True" && c.type !== "Suspended") === true
+  )
+    return false;
   const pods = owned(job.metadata.uid ?? "");
   if (job.spec?.suspend === true) {
-    for (const pod of pods) if (isStaying(pod) && pod.status?.phase !== "Succeeded") store.remove(PodKind, pod);
-    const time = job.status?.conditions?.find(({ type }) => type === "Suspended")?.lastTransitionTime ?? timestamp(now);
-    const suspended = { type: "Suspended", status: "True", reason: "JobSuspended", message: "Job suspended", lastTransitionTime: time };
+    for (const pod of pods)
+      if (isStaying(pod) && pod.status?.phase !== "Succeeded") store.remove(PodKind, pod);
+    const time =
+      job.status?.conditions?.find(({ type }) => type === "Suspended")?.lastTransitionTime ??
+      timestamp(now);
+    const suspended = {
+      type: "Suspended",
+      status: "True",
+      reason: "JobSuspended",
+      message: "Job suspended",
+      lastTransitionTime: time,
+    };
     store.setStatus(JobKind, job, { conditions: [suspended] });
     return false;
   }
   const succeeded = pods.filter((pod) => pod.status?.phase === "Succeeded").length;
-  const failed = pods.filter((pod) => pod.status?.phase === "Failed" || (!isStaying(pod) && pod.status?.phase !== "Succeeded")).length;
-  const active = pods.filter((pod) => isStaying(pod) && pod.status?.phase !== "Succeeded" && pod.status?.phase !== "Failed").length;
+  const failed = pods.filter(
+    (pod) =>
+      pod.status?.phase === "Failed" || (!isStaying(pod) && pod.status?.phase !== "Succeeded"),
+  ).length;
+  const active = pods.filter(
+    (pod) => isStaying(pod) && pod.status?.phase !== "Succeeded" && pod.status?.phase !== "Failed",
+  ).length;
   const isOver = succeeded > 0 || failed > (job.spec?.backoffLimit ?? 6);
   let refused: string | undefined;
   if (!isOver && active === 0)

@@ -38,7 +38,9 @@ export function createKubelet(options: KubeletOptions): Kubelet {
   const uidOf = (pod: Pod) => pod.metadata.uid ?? "";
   const starts = createStartTimes(clock, timing);
   const startLater = (pod: Pod): void =>
-    lives.later(pod, starts.delayOf(pod), (now, life, node) => startContainers(parts, now, life, node));
+    lives.later(pod, starts.delayOf(pod), (now, life, node) =>
+      startContainers(parts, now, life, node),
+    );
 
   return {
     see(pod) {
@@ -72,7 +74,8 @@ export function createKubelet(options: KubeletOptions): Kubelet {
     boot(pod) {
       starts.boots(pod);
       const life = lives.of(pod);
-      if (life === undefined || life.state.type === "ended" || !isStaying(pod)) return this.see(pod);
+      if (life === undefined || life.state.type === "ended" || !isStaying(pod))
+        return this.see(pod);
       life.restarts += 1;
       life.last = { exitCode: 255, reason: "Unknown", message: "", at: clock.now() };
       life.isMounted = false;
@@ -87,14 +90,16 @@ export function createKubelet(options: KubeletOptions): Kubelet {
     },
     crash(pod, log) {
       const life = lives.of(pod);
-      if (life !== undefined && life.state.type === "running") failContainers(parts, pod, life, { exitCode: 1, log });
+      if (life !== undefined && life.state.type === "running")
+        failContainers(parts, pod, life, { exitCode: 1, log });
     },
   };
 }
 
 /** A kubelet that is back without a reboot corrects what the node controller has said of a Pod, and goes on where it was. */
 function catchUp(lives: PodLives, pod: Pod, life: Life): void {
-  if (pod.status?.conditions?.some(({ reason }) => reason === "NodeNotReady")) lives.tell(pod, life);
+  if (pod.status?.conditions?.some(({ reason }) => reason === "NodeNotReady"))
+    lives.tell(pod, life);
   if (life.overdue !== undefined) lives.later(pod, 0, life.overdue);
 }
 

@@ -9,7 +9,12 @@ import type { TypedStore } from "./sim-kinds.ts";
 export type MakePod = (owner: KubeObject, pod: Pod) => string | undefined;
 
 /** See `MakePod`. */
-export function podMaker(store: TypedStore, faults: Pick<SimFaults, "refusalOf">, component: string, now: () => number): MakePod {
+export function podMaker(
+  store: TypedStore,
+  faults: Pick<SimFaults, "refusalOf">,
+  component: string,
+  now: () => number,
+): MakePod {
   const refusalOf = (pod: Pod): string | undefined => {
     const why = faults.refusalOf(pod);
     if (why !== undefined) return `pods "${pod.metadata.generateName ?? ""}" is forbidden: ${why}`;
@@ -26,7 +31,12 @@ export function podMaker(store: TypedStore, faults: Pick<SimFaults, "refusalOf">
     const { name: _name, ...metadata } = pod.metadata;
     const message = refusalOf(owner.kind === "StatefulSet" ? pod : { ...pod, metadata });
     if (message === undefined) return undefined;
-    warn(store, owner, { reason: "FailedCreate", message: `Error creating: ${message}` }, { component, now: now() });
+    warn(
+      store,
+      owner,
+      { reason: "FailedCreate", message: `Error creating: ${message}` },
+      { component, now: now() },
+    );
     return message;
   };
 }

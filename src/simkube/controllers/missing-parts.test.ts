@@ -1,5 +1,14 @@
 import { beforeEach, describe, expect, test } from "@jest/globals";
-import { type Container, Deployment, Event, Namespace, Node, Pod, Secret, type Volume } from "../../kube/kinds.ts";
+import {
+  type Container,
+  Deployment,
+  Event,
+  Namespace,
+  Node,
+  Pod,
+  Secret,
+  type Volume,
+} from "../../kube/kinds.ts";
 import { createKubeStore } from "../api/store.ts";
 import { createVirtualClock, type VirtualClock } from "../virtual-clock.ts";
 import { newNode, runningNodeStatus } from "./nodes.ts";
@@ -20,23 +29,40 @@ beforeEach(async () => {
   await clock.advance(100);
 });
 
-function start(container: Partial<Container>, spec: { readonly volumes?: Volume[]; readonly serviceAccountName?: string } = {}): void {
+function start(
+  container: Partial<Container>,
+  spec: { readonly volumes?: Volume[]; readonly serviceAccountName?: string } = {},
+): void {
   world.create(Deployment, {
     apiVersion: "apps/v1",
     kind: "Deployment",
     metadata: { namespace: "ns", name: "web" },
     spec: {
       selector: { matchLabels: { app: "web" } },
-      template: { metadata: { labels: { app: "web" } }, spec: { containers: [{ name: "c", image: "1", ...container }], ...spec } },
+      template: {
+        metadata: { labels: { app: "web" } },
+        spec: { containers: [{ name: "c", image: "1", ...container }], ...spec },
+      },
     },
   });
 }
 
 const secret = (data: Record<string, string>): void =>
-  void world.create(Secret, { apiVersion: "v1", kind: "Secret", metadata: { namespace: "ns", name: "keys" }, data });
-const waits = () => world.list(Pod, "ns").map(({ status }) => status?.containerStatuses?.[0]?.state?.waiting?.reason);
-const events = () => [...new Set(world.list(Event, "ns").map(({ reason, message }) => `${reason ?? ""}: ${message ?? ""}`))];
-const isReady = () => world.get(Deployment, { namespace: "ns", name: "web" })?.status?.availableReplicas === 1;
+  void world.create(Secret, {
+    apiVersion: "v1",
+    kind: "Secret",
+    metadata: { namespace: "ns", name: "keys" },
+    data,
+  });
+const waits = () =>
+  world.list(Pod, "ns").map(({ status }) => status?.containerStatuses?.[0]?.state?.waiting?.reason);
+const events = () => [
+  ...new Set(
+    world.list(Event, "ns").map(({ reason, message }) => `${reason ?? ""}: ${message ?? ""}`),
+  ),
+];
+const isReady = () =>
+  world.get(Deployment, { namespace: "ns", name: "web" })?.status?.availableReplicas === 1;
 
 describe("a Pod with missing parts", () => {
   test("does not start before the Secret that it mounts exists", async () => {
@@ -56,18 +82,33 @@ describe("a Pod with missing parts", () => {
     secret({ other: "MQ==" });
     start(
       {},
-      { volumes: [{ name: "keys", projected: { sources: [{ secret: { name: "keys", items: [{ key: "one", path: "one" }] } }] } }] },
+      {
+        volumes: [
+          {
+            name: "keys",
+            projected: {
+              sources: [{ secret: { name: "keys", items: [{ key: "one", path: "one" }] } }],
+            },
+          },
+        ],
+      },
     );
     await clock.advance(60_000);
     expect([waits(), events()]).toEqual([
       ["ContainerCreating"],
-      ['FailedMount: MountVolume.SetUp failed for volume "keys" : references non-existent secret key: one'],
+      [
+        'FailedMount: MountVolume.SetUp failed for volume "keys" : references non-existent secret key: one',
+      ],
     ]);
   });
 
   test("starts without optional parts", async () => {
     start(
-      { env: [{ name: "A", valueFrom: { secretKeyRef: { name: "keys", key: "one", optional: true } } }] },
+      {
+        env: [
+          { name: "A", valueFrom: { secretKeyRef: { name: "keys", key: "one", optional: true } } },
+        ],
+      },
       { volumes: [{ name: "keys", configMap: { name: "keys", optional: true } }] },
     );
     await clock.advance(5000);
@@ -88,9 +129,15 @@ describe("a Pod with missing parts", () => {
     start({}, { serviceAccountName: "worker" });
     await clock.advance(2000);
     expect(world.list(Pod, "ns")).toEqual([]);
-    expect(events()[0]).toContain('error looking up service account ns/worker: serviceaccount "worker" not found');
+    expect(events()[0]).toContain(
+      'error looking up service account ns/worker: serviceaccount "worker" not found',
+    );
 
-    world.create(ServiceAccount, { apiVersion: "v1", kind: "ServiceAccount", metadata: { namespace: "ns", name: "worker" } });
+    world.create(ServiceAccount, {
+      apiVersion: "v1",
+      kind: "ServiceAccount",
+      metadata: { namespace: "ns", name: "worker" },
+    });
     await clock.advance(10_000);
     expect(isReady()).toBe(true);
   });

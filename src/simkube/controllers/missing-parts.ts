@@ -16,13 +16,28 @@ export function missingMount(store: TypedStore, pod: Pod): string | undefined {
 /** Why a Pod's containers cannot be created: the source of an environment variable is missing. */
 export function missingVariable(store: TypedStore, pod: Pod): string | undefined {
   const namespace = pod.metadata.namespace ?? "";
-  const containers: readonly Container[] = [...(pod.spec?.initContainers ?? []), ...(pod.spec?.containers ?? [])];
+  const containers: readonly Container[] = [
+    ...(pod.spec?.initContainers ?? []),
+    ...(pod.spec?.containers ?? []),
+  ];
   for (const { valueFrom } of containers.flatMap(({ env = [] }) => env)) {
     const { secretKeyRef: secret, configMapKeyRef: map } = valueFrom ?? {};
     const keys = (ref: { key: string }) => [ref.key];
     const why =
-      (secret && missing(store, namespace, { kind: Secret, name: secret.name ?? "", keys: keys(secret), optional: secret.optional })) ??
-      (map && missing(store, namespace, { kind: ConfigMap, name: map.name ?? "", keys: keys(map), optional: map.optional }));
+      (secret &&
+        missing(store, namespace, {
+          kind: Secret,
+          name: secret.name ?? "",
+          keys: keys(secret),
+          optional: secret.optional,
+        })) ??
+      (map &&
+        missing(store, namespace, {
+          kind: ConfigMap,
+          name: map.name ?? "",
+          keys: keys(map),
+          optional: map.optional,
+        }));
     if (why !== undefined) return why;
   }
   return undefined;
@@ -36,8 +51,13 @@ interface Wanted {
 }
 
 function wantedBy({ secret, configMap, projected }: Volume): Wanted[] {
-  const keysOf = (items: readonly { key: string }[] | undefined) => (items ?? []).map(({ key }) => key);
-  const one = (kind: Wanted["kind"], name: string, source: { items?: { key: string }[]; optional?: boolean }): Wanted => ({
+  const keysOf = (items: readonly { key: string }[] | undefined) =>
+    (items ?? []).map(({ key }) => key);
+  const one = (
+    kind: Wanted["kind"],
+    name: string,
+    source: { items?: { key: string }[]; optional?: boolean },
+  ): Wanted => ({
     kind,
     name,
     keys: keysOf(source.items),
@@ -53,11 +73,17 @@ function wantedBy({ secret, configMap, projected }: Volume): Wanted[] {
   ];
 }
 
-function missing(store: TypedStore, namespace: string, { kind, name, keys, optional }: Wanted): string | undefined {
+function missing(
+  store: TypedStore,
+  namespace: string,
+  { kind, name, keys, optional }: Wanted,
+): string | undefined {
   if (optional === true) return undefined;
   const what = kind === Secret ? "secret" : "configmap";
   const found: { readonly data?: Readonly<Record<string, string>> } | undefined =
-    kind === Secret ? store.get(Secret, { namespace, name }) : store.get(ConfigMap, { namespace, name });
+    kind === Secret
+      ? store.get(Secret, { namespace, name })
+      : store.get(ConfigMap, { namespace, name });
   if (found === undefined) return `${what} "${name}" not found`;
   const key = keys.find((wanted) => found.data?.[wanted] === undefined);
   return key === undefined ? undefined : `references non-existent ${what} key: ${key}`;

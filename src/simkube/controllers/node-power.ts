@@ -2,7 +2,15 @@ import type { Clock } from "../../kube/clock.ts";
 import { Node, Pod } from "../../kube/kinds.ts";
 import type { Agenda } from "./agenda.ts";
 import type { Kubelet } from "./kubelet.ts";
-import { evict, hasPower, isOutOfService, outOfService, tellBoot, tellLoss, tellReturn } from "./nodes.ts";
+import {
+  evict,
+  hasPower,
+  isOutOfService,
+  outOfService,
+  tellBoot,
+  tellLoss,
+  tellReturn,
+} from "./nodes.ts";
 import { isStaying } from "./owned.ts";
 import type { PodTiming } from "./pod-behaviour.ts";
 import type { TypedStore } from "./sim-kinds.ts";
@@ -41,7 +49,8 @@ export function createNodePower(options: {
           const again = store.get(Node, { name });
           if (wasOff && again !== undefined) tellBoot(store, again);
         });
-        for (const pod of podsOn(name)) agenda.markObject(Pod, pod, (now) => (wasOff ? kubelet.boot(now) : kubelet.see(now)));
+        for (const pod of podsOn(name))
+          agenda.markObject(Pod, pod, (now) => (wasOff ? kubelet.boot(now) : kubelet.see(now)));
         return;
       }
       const after = (ms: number, act: (now: Node) => void) =>
@@ -75,7 +84,8 @@ export function createNodePower(options: {
 function collect(store: TypedStore, name: string, pods: readonly Pod[]): void {
   const node = store.get(Node, { name });
   if (node === undefined || !isOutOfService(node)) return;
-  if (!hasPower(node)) for (const pod of pods.filter((each) => !isStaying(each))) store.remove(Pod, pod, true);
+  if (!hasPower(node))
+    for (const pod of pods.filter((each) => !isStaying(each))) store.remove(Pod, pod, true);
   const { volumesAttached, ...status } = node.status ?? {};
   if (volumesAttached !== undefined) store.setStatus(Node, node, status);
 }

@@ -24,17 +24,22 @@ export function hasPower(node: Node): boolean {
 }
 
 /** Whether the programs that run on a node reach other nodes. */
-export const isConnected = (node: Node): boolean => hasPower(node) || powerOf(node) === "no-kubelet";
+export const isConnected = (node: Node): boolean =>
+  hasPower(node) || powerOf(node) === "no-kubelet";
 
 /** Whether a node boots when it returns. */
 export const isOff = (node: Node | undefined): boolean => powerOf(node) === "off";
 
 /** Whether a node has the taint with which its Pods and volumes leave it without its kubelet. */
 export const isOutOfService = (node: Node | undefined): boolean =>
-  node?.spec?.taints?.some(({ key, effect }) => key === outOfService && effect === "NoExecute") === true;
+  node?.spec?.taints?.some(({ key, effect }) => key === outOfService && effect === "NoExecute") ===
+  true;
 
 /** A node as registered by its kubelet. */
-export function newNode(name: string, options: { readonly address: string; readonly zone?: string; readonly disks: string }): Node {
+export function newNode(
+  name: string,
+  options: { readonly address: string; readonly zone?: string; readonly disks: string },
+): Node {
   return {
     apiVersion: "v1",
     kind: "Node",
@@ -81,7 +86,14 @@ export function runningNodeStatus(addresses: readonly string[], now: number): ob
 
 /** The node lifecycle controller: marks a lost node with a condition and a taint, and its Pods as not ready. */
 export function tellLoss(store: TypedStore, node: Node, pods: readonly Pod[], now: number): void {
-  setReady(store, node, "Unknown", "NodeStatusUnknown", "Kubelet stopped posting node status.", now);
+  setReady(
+    store,
+    node,
+    "Unknown",
+    "NodeStatusUnknown",
+    "Kubelet stopped posting node status.",
+    now,
+  );
   store.change(NodeKind, node, (n) => ({
     ...n,
     spec: {
@@ -99,7 +111,9 @@ export function tellLoss(store: TypedStore, node: Node, pods: readonly Pod[], no
     store.setStatus(PodKind, pod, {
       ...pod.status,
       conditions: conditions.map((c) =>
-        c.type === "Ready" ? { ...c, status: "False", reason: "NodeNotReady", lastTransitionTime: timestamp(now) } : c,
+        c.type === "Ready"
+          ? { ...c, status: "False", reason: "NodeNotReady", lastTransitionTime: timestamp(now) }
+          : c,
       ),
     });
   }
@@ -144,12 +158,22 @@ export function tellReturn(store: TypedStore, node: Node, now: number): void {
 export function evict(store: TypedStore, pods: readonly Pod[], taint = unreachable): void {
   for (const pod of pods) {
     // the first toleration that matches decides
-    const tolerated = (pod.spec?.tolerations ?? []).find((t) => t.key === undefined || t.key === taint);
-    if (isStaying(pod) && (tolerated === undefined || tolerated.tolerationSeconds !== undefined)) store.remove(PodKind, pod);
+    const tolerated = (pod.spec?.tolerations ?? []).find(
+      (t) => t.key === undefined || t.key === taint,
+    );
+    if (isStaying(pod) && (tolerated === undefined || tolerated.tolerationSeconds !== undefined))
+      store.remove(PodKind, pod);
   }
 }
 
-function setReady(store: TypedStore, node: Node, status: string, reason: string, message: string, now: number): void {
+function setReady(
+  store: TypedStore,
+  node: Node,
+  status: string,
+  reason: string,
+  message: string,
+  now: number,
+): void {
   const conditions = node.status?.conditions ?? [];
   if (conditions.some((c) => c.type === "Ready" && c.status === status)) return;
   store.setStatus(NodeKind, node, {

@@ -3,7 +3,14 @@ import type { KubeObject, ObjectKey, OwnerReference } from "../../kube/object.ts
 /** The owner reference to an object's controller. */
 export function controlledBy(owner: KubeObject): OwnerReference {
   const { name = "", uid = "" } = owner.metadata;
-  return { apiVersion: owner.apiVersion, kind: owner.kind, name, uid, controller: true, blockOwnerDeletion: true };
+  return {
+    apiVersion: owner.apiVersion,
+    kind: owner.kind,
+    name,
+    uid,
+    controller: true,
+    blockOwnerDeletion: true,
+  };
 }
 
 /** The UID of an object's controller. */

@@ -23,9 +23,15 @@ export type PodPlan =
    */
   | ({ readonly type: "crash"; readonly reason?: string } & ContainerEnd)
   /** They cannot be created, for the reason in the warning; the kubelet retries every 10 s. */
-  | { readonly type: "stuck"; readonly warning: { readonly reason: string; readonly message: string } }
+  | {
+      readonly type: "stuck";
+      readonly warning: { readonly reason: string; readonly message: string };
+    }
   /** They run but are not ready, for the reason in the warning; the kubelet checks again every 10 s. */
-  | { readonly type: "unready"; readonly warning: { readonly reason: string; readonly message: string } }
+  | {
+      readonly type: "unready";
+      readonly warning: { readonly reason: string; readonly message: string };
+    }
   /** Their image cannot be pulled. */
   | { readonly type: "noImage"; readonly message: string };
 

@@ -39,7 +39,8 @@ export function createPodDesk(options: {
   };
   return {
     see: (pod, isThere) => {
-      if (isThere && !pod.spec?.nodeName && isStaying(pod)) pending.set(pod.metadata.uid ?? "", pod);
+      if (isThere && !pod.spec?.nodeName && isStaying(pod))
+        pending.set(pod.metadata.uid ?? "", pod);
       else pending.delete(pod.metadata.uid ?? "");
       if (isThere) return mark(pod);
       kubelet.forget(pod.metadata.uid ?? "");
@@ -50,21 +51,44 @@ export function createPodDesk(options: {
 }
 
 /** Binds a Pod to a node, or reports in its status why no node is suitable. */
-export function placePod(store: TypedStore, clock: Clock, pod: Pod, podsOn: (node: string) => Pod[]): void {
+export function placePod(
+  store: TypedStore,
+  clock: Clock,
+  pod: Pod,
+  podsOn: (node: string) => Pod[],
+): void {
   const lacking = missingClaim(store, pod);
   const found: Scheduling =
     lacking === undefined
       ? schedule(pod, store.list(Node), (node) =>
-          podsOn(node).filter((other) => other.status?.phase !== "Succeeded" && other.status?.phase !== "Failed"),
+          podsOn(node).filter(
+            (other) => other.status?.phase !== "Succeeded" && other.status?.phase !== "Failed",
+          ),
         )
-      : { type: "unschedulable", message: `0/${store.list(Node).length} nodes are available: ${lacking}.` };
+      : {
+          type: "unschedulable",
+          message: `0/${store.list(Node).length} nodes are available: ${lacking}.`,
+        };
   if (found.type === "placed") {
     store.change(Pod, pod, (p) => ({
       ...p,
-      spec: { ...p.spec, containers: p.spec?.containers ?? [], nodeName: found.node.metadata.name ?? "" },
+      spec: {
+        ...p.spec,
+        containers: p.spec?.containers ?? [],
+        nodeName: found.node.metadata.name ?? "",
+      },
     }));
     return;
   }
-  const said = condition(pod.status?.conditions ?? [], "PodScheduled", false, "Unschedulable", clock.now());
-  store.setStatus(Pod, pod, { phase: "Pending", conditions: [{ ...said, message: found.message }] });
+  const said = condition(
+    pod.status?.conditions ?? [],
+    "PodScheduled",
+    false,
+    "Unschedulable",
+    clock.now(),
+  );
+  store.setStatus(Pod, pod, {
+    phase: "Pending",
+    conditions: [{ ...said, message: found.message }],
+  });
 }

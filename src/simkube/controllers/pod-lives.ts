@@ -47,13 +47,20 @@ export function createPodLives(options: {
 
   const uidOf = (pod: Pod) => pod.metadata.uid ?? "";
   const there: PodLives["there"] = (pod) => {
-    const now = store.get(PodKind, { namespace: pod.metadata.namespace ?? "", name: pod.metadata.name ?? "" });
+    const now = store.get(PodKind, {
+      namespace: pod.metadata.namespace ?? "",
+      name: pod.metadata.name ?? "",
+    });
     if (now === undefined || now.metadata.uid !== pod.metadata.uid) return undefined;
     const node = nodeOf(now);
     return node === undefined || !isAlive(node) ? undefined : { pod: now, node };
   };
   const tell = (pod: Pod, life: Life): void => {
-    store.setStatus(PodKind, pod, podStatus(pod, life.state, { ...life, now: clock.now(), hostIps: nodeIps(nodeOf(pod)) }));
+    store.setStatus(
+      PodKind,
+      pod,
+      podStatus(pod, life.state, { ...life, now: clock.now(), hostIps: nodeIps(nodeOf(pod)) }),
+    );
   };
 
   return {
@@ -65,7 +72,9 @@ export function createPodLives(options: {
         isMounted: false,
         failedMounts: 0,
         restarts: pod.status?.containerStatuses?.[0]?.restartCount ?? 0,
-        podIps: pod.status?.podIPs?.flatMap(({ ip }) => ip ?? []) ?? addressesOf(pod, nodeOf(pod), addresses),
+        podIps:
+          pod.status?.podIPs?.flatMap(({ ip }) => ip ?? []) ??
+          addressesOf(pod, nodeOf(pod), addresses),
         cancel: () => {},
       };
       lives.set(uidOf(pod), life);
@@ -98,14 +107,20 @@ export function createPodLives(options: {
 
 /** A node's internal addresses; its external ones if it has no internal address. */
 export function nodeIps(node: Node | undefined): string[] {
-  const ofType = (wanted: string) => (node?.status?.addresses ?? []).flatMap(({ type, address }) => (type === wanted ? [address] : []));
+  const ofType = (wanted: string) =>
+    (node?.status?.addresses ?? []).flatMap(({ type, address }) =>
+      type === wanted ? [address] : [],
+    );
   const internal = ofType("InternalIP");
   return internal.length > 0 ? internal : ofType("ExternalIP");
 }
 
 /** On the host network the node's addresses; else the nth addresses of the Pod network, one for each of the node's families. */
 function addressesOf({ spec }: Pod, node: Node | undefined, n: number): string[] {
-  const ofPods = { IPv4: `10.244.${Math.floor(n / 250) % 250}.${(n % 250) + 1}`, IPv6: `fd00:10:244::${n.toString(16)}` };
+  const ofPods = {
+    IPv4: `10.244.${Math.floor(n / 250) % 250}.${(n % 250) + 1}`,
+    IPv6: `fd00:10:244::${n.toString(16)}`,
+  };
   const ofNode = nodeIps(node);
   if (ofNode.length === 0) return [ofPods.IPv4];
   return spec?.hostNetwork === true ? ofNode : ofNode.map((address) => ofPods[familyOf(address)]);
@@ -118,5 +133,10 @@ function stateOf(pod: Pod): ContainerState | undefined {
   if (running?.startedAt !== undefined && container?.ready === true)
     return { type: "running", ready: true, since: Date.parse(running.startedAt) };
   if (terminated?.finishedAt === undefined) return undefined;
-  return { type: "ended", exitCode: terminated.exitCode, message: terminated.message ?? "", since: Date.parse(terminated.finishedAt) };
+  return {
+    type: "ended",
+    exitCode: terminated.exitCode,
+    message: terminated.message ?? "",
+    since: Date.parse(terminated.finishedAt),
+  };
 }

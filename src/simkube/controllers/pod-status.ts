@@ -5,7 +5,13 @@ import { timestamp } from "../api/sim-object.ts";
 export type ContainerState =
   | { readonly type: "creating" }
   | { readonly type: "running"; readonly ready: boolean; readonly since: number }
-  | { readonly type: "ended"; readonly exitCode: number; readonly message: string; readonly reason?: string; readonly since: number }
+  | {
+      readonly type: "ended";
+      readonly exitCode: number;
+      readonly message: string;
+      readonly reason?: string;
+      readonly since: number;
+    }
   | { readonly type: "waiting"; readonly reason: string; readonly message: string };
 
 /** How the containers last terminated. */
@@ -44,15 +50,28 @@ export function podStatus(
     ["Ready", ready, ended ? "PodCompleted" : "ContainersNotReady"],
   ];
   return {
-    phase: ended ? (state.exitCode === 0 ? "Succeeded" : "Failed") : state.type === "running" || at.restarts > 0 ? "Running" : "Pending",
+    phase: ended
+      ? state.exitCode === 0
+        ? "Succeeded"
+        : "Failed"
+      : state.type === "running" || at.restarts > 0
+        ? "Running"
+        : "Pending",
     ...(ended && state.reason === deadlineExceeded
-      ? { reason: deadlineExceeded, message: "Pod was active on the node longer than the specified deadline" }
+      ? {
+          reason: deadlineExceeded,
+          message: "Pod was active on the node longer than the specified deadline",
+        }
       : {}),
     hostIP: at.hostIps[0] ?? "",
     hostIPs: at.hostIps.map((ip) => ({ ip })),
-    ...(state.type === "creating" ? {} : { podIP: at.podIps[0], podIPs: at.podIps.map((ip) => ({ ip })) }),
+    ...(state.type === "creating"
+      ? {}
+      : { podIP: at.podIps[0], podIPs: at.podIps.map((ip) => ({ ip })) }),
     startTime: pod.status?.startTime ?? timestamp(at.now),
-    conditions: said.map(([type, isSo, reason]) => condition(pod.status?.conditions ?? [], type, isSo, isSo ? undefined : reason, at.now)),
+    conditions: said.map(([type, isSo, reason]) =>
+      condition(pod.status?.conditions ?? [], type, isSo, isSo ? undefined : reason, at.now),
+    ),
     containerStatuses: (pod.spec?.containers ?? []).map(({ name, image }) => ({
       name,
       image,
@@ -79,14 +98,23 @@ export function podStatus(
 }
 
 /** A condition, with the time of its last change. */
-export function condition(before: Conditions, type: string, isSo: boolean, reason: string | undefined, now: number): Conditions[number] {
+export function condition(
+  before: Conditions,
+  type: string,
+  isSo: boolean,
+  reason: string | undefined,
+  now: number,
+): Conditions[number] {
   const status = isSo ? "True" : "False";
   const known = before.find((c) => c.type === type);
   return {
     type,
     status,
     ...(reason === undefined ? {} : { reason }),
-    lastTransitionTime: known?.status === status && known.lastTransitionTime ? known.lastTransitionTime : timestamp(now),
+    lastTransitionTime:
+      known?.status === status && known.lastTransitionTime
+        ? known.lastTransitionTime
+        : timestamp(now),
   };
 }
 

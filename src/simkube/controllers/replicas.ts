@@ -17,7 +17,9 @@ export type HashTemplate = (template: object) => string;
 export function createTemplateHash(): HashTemplate {
   const known = new WeakMap<object, string>();
   return (template) => {
-    const hash = known.get(template) ?? createHash("sha256").update(JSON.stringify(template)).digest("hex").slice(0, 10);
+    const hash =
+      known.get(template) ??
+      createHash("sha256").update(JSON.stringify(template)).digest("hex").slice(0, 10);
     known.set(template, hash);
     return hash;
   };
@@ -42,34 +44,70 @@ export function reconcileDeployment(
   const current = sets.find((set) => set.metadata.labels?.[hashLabel] === hash);
   const old = sets.filter((set) => set !== current);
   // including terminating Pods: two daemons must never use the same data
-  const oldRunning = old.flatMap((set) => owned.pods(set.metadata.uid ?? "")).filter(isUnfinished).length;
+  const oldRunning = old
+    .flatMap((set) => owned.pods(set.metadata.uid ?? ""))
+    .filter(isUnfinished).length;
   const recreates = spec?.strategy?.type === "Recreate";
 
-  const revision = Math.max(0, ...sets.map((set) => Number(set.metadata.annotations?.[revisionAnnotation] ?? 0)));
-  const scale = (set: ReplicaSet, replicas: number, { minReadySeconds }: { minReadySeconds?: number | undefined } = set.spec): void => {
-    if (set.spec.replicas === replicas && (set.spec.minReadySeconds ?? 0) === (minReadySeconds ?? 0)) return;
-    store.change(ReplicaSet, set, (s) => ({ ...s, spec: { ...s.spec, replicas, minReadySeconds: minReadySeconds ?? 0 } }));
+  const revision = Math.max(
+    0,
+    ...sets.map((set) => Number(set.metadata.annotations?.[revisionAnnotation] ?? 0)),
+  );
+  const scale = (
+    set: ReplicaSet,
+    replicas: number,
+    { minReadySeconds }: { minReadySeconds?: number | undefined } = set.spec,
+  ): void => {
+    if (
+      set.spec.replicas === replicas &&
+      (set.spec.minReadySeconds ?? 0) === (minReadySeconds ?? 0)
+    )
+      return;
+    store.change(ReplicaSet, set, (s) => ({
+      ...s,
+      spec: { ...s.spec, replicas, minReadySeconds: minReadySeconds ?? 0 },
+    }));
   };
   const byRevision = old.toSorted(
-    (a, b) => Number(a.metadata.annotations?.[revisionAnnotation]) - Number(b.metadata.annotations?.[revisionAnnotation]),
+    (a, b) =>
+      Number(a.metadata.annotations?.[revisionAnnotation]) -
+      Number(b.metadata.annotations?.[revisionAnnotation]),
   );
   const { newReplicas, oldReplicas } = recreates
     ? { newReplicas: oldRunning > 0 ? 0 : wanted, oldReplicas: [] }
     : rollingStep(deployment, current, byRevision);
   const name = `${deployment.metadata.name ?? ""}-${hash}`;
   // belongs to a former Deployment of the same name; its deletion triggers this controller again
-  if (current === undefined && store.get(ReplicaSet, { namespace: deployment.metadata.namespace ?? "", name }) !== undefined) return;
-  const newest = current ?? store.create(ReplicaSet, setOf(deployment, { name, hash, revision: revision + 1, replicas: newReplicas }));
+  if (
+    current === undefined &&
+    store.get(ReplicaSet, { namespace: deployment.metadata.namespace ?? "", name }) !== undefined
+  )
+    return;
+  const newest =
+    current ??
+    store.create(
+      ReplicaSet,
+      setOf(deployment, { name, hash, revision: revision + 1, replicas: newReplicas }),
+    );
   // a ReplicaSet that is reused becomes the newest revision
-  if (current !== undefined && Number(current.metadata.annotations?.[revisionAnnotation] ?? 0) < revision)
+  if (
+    current !== undefined &&
+    Number(current.metadata.annotations?.[revisionAnnotation] ?? 0) < revision
+  )
     store.change(ReplicaSet, current, (s) => ({
       ...s,
-      metadata: { ...s.metadata, annotations: { ...s.metadata.annotations, [revisionAnnotation]: String(revision + 1) } },
+      metadata: {
+        ...s.metadata,
+        annotations: { ...s.metadata.annotations, [revisionAnnotation]: String(revision + 1) },
+      },
     }));
   scale(newest, newReplicas, spec ?? {});
   for (const [index, set] of byRevision.entries()) scale(set, oldReplicas[index] ?? 0);
-  const spent = byRevision.filter((set) => set.spec.replicas === 0 && (set.status?.replicas ?? 0) === 0);
-  for (const set of spent.slice(0, Math.max(0, spent.length - (spec?.revisionHistoryLimit ?? 10)))) store.remove(ReplicaSet, set);
+  const spent = byRevision.filter(
+    (set) => set.spec.replicas === 0 && (set.status?.replicas ?? 0) === 0,
+  );
+  for (const set of spent.slice(0, Math.max(0, spent.length - (spec?.revisionHistoryLimit ?? 10))))
+    store.remove(ReplicaSet, set);
   store.setStatus(DeploymentKind, deployment, statusOf(deployment, wanted, [newest, ...old], now));
 }
 
@@ -81,10 +119,12 @@ function rollingStep(
 ): { readonly newReplicas: number; readonly oldReplicas: readonly number[] } {
   const wanted = spec?.replicas ?? 1;
   const { maxSurge = "25%", maxUnavailable = "25%" } = spec?.strategy?.rollingUpdate ?? {};
-  const podsIn = (limit: number | string) => (typeof limit === "number" ? limit : (Number.parseInt(limit, 10) * wanted) / 100);
+  const podsIn = (limit: number | string) =>
+    typeof limit === "number" ? limit : (Number.parseInt(limit, 10) * wanted) / 100;
   const surge = Math.ceil(podsIn(maxSurge));
   const fewest = wanted - (Math.floor(podsIn(maxUnavailable)) || Number(surge === 0));
-  const availableIn = (set: ReplicaSet | undefined) => Math.min(set?.spec.replicas ?? 0, set?.status?.availableReplicas ?? 0);
+  const availableIn = (set: ReplicaSet | undefined) =>
+    Math.min(set?.spec.replicas ?? 0, set?.status?.availableReplicas ?? 0);
   const ofOld = old.reduce((sum, set) => sum + set.spec.replicas, 0);
   let spare = Math.max(0, ofOld + availableIn(current) - fewest);
   const take = (most: number): number => {
@@ -94,14 +134,21 @@ function rollingStep(
   };
   return {
     newReplicas: Math.min(wanted, Math.max(current?.spec.replicas ?? 0, wanted + surge - ofOld)),
-    oldReplicas: old.map((set) => set.spec.replicas - take(set.spec.replicas - availableIn(set))).map((left) => left - take(left)),
+    oldReplicas: old
+      .map((set) => set.spec.replicas - take(set.spec.replicas - availableIn(set)))
+      .map((left) => left - take(left)),
   };
 }
 
 /** The ReplicaSet for a Deployment's current template. */
 function setOf(
   deployment: Deployment,
-  { name, hash, revision, replicas }: { name: string; hash: string; revision: number; replicas: number },
+  {
+    name,
+    hash,
+    revision,
+    replicas,
+  }: { name: string; hash: string; revision: number; replicas: number },
 ): ReplicaSet {
   const { metadata, spec } = deployment;
   const { template, selector } = spec ?? {};
@@ -118,21 +165,36 @@ function setOf(
     spec: {
       replicas,
       selector: { matchLabels: { ...selector?.matchLabels, [hashLabel]: hash } },
-      template: { ...template, metadata: { ...template?.metadata, labels: { ...template?.metadata?.labels, [hashLabel]: hash } } },
+      template: {
+        ...template,
+        metadata: {
+          ...template?.metadata,
+          labels: { ...template?.metadata?.labels, [hashLabel]: hash },
+        },
+      },
     },
   };
 }
 
 /** Computes a Deployment's status from its ReplicaSets, which start with the newest one. */
-function statusOf(deployment: Deployment, wanted: number, sets: readonly ReplicaSet[], now: number): NonNullable<Deployment["status"]> {
-  const sum = (count: (set: ReplicaSet) => number | undefined) => sets.reduce((total, set) => total + (count(set) ?? 0), 0);
+function statusOf(
+  deployment: Deployment,
+  wanted: number,
+  sets: readonly ReplicaSet[],
+  now: number,
+): NonNullable<Deployment["status"]> {
+  const sum = (count: (set: ReplicaSet) => number | undefined) =>
+    sets.reduce((total, set) => total + (count(set) ?? 0), 0);
   const available = sum((set) => set.status?.availableReplicas);
   const ready = sum((set) => set.status?.readyReplicas);
   const replicas = sum((set) => set.status?.replicas);
   const updated = sets[0]?.status?.replicas ?? 0;
   const isAvailable = available >= wanted;
   const before = deployment.status?.conditions?.find((c) => c.type === "Available");
-  const changedAt = before?.status === (isAvailable ? "True" : "False") ? (before.lastTransitionTime ?? timestamp(now)) : timestamp(now);
+  const changedAt =
+    before?.status === (isAvailable ? "True" : "False")
+      ? (before.lastTransitionTime ?? timestamp(now))
+      : timestamp(now);
   return {
     observedGeneration: deployment.metadata.generation ?? 1,
     ...(replicas === 0 ? {} : { replicas }),
@@ -145,11 +207,17 @@ function statusOf(deployment: Deployment, wanted: number, sets: readonly Replica
         type: "Available",
         status: isAvailable ? "True" : "False",
         reason: isAvailable ? "MinimumReplicasAvailable" : "MinimumReplicasUnavailable",
-        message: isAvailable ? "Deployment has minimum availability." : "Deployment does not have minimum availability.",
+        message: isAvailable
+          ? "Deployment has minimum availability."
+          : "Deployment does not have minimum availability.",
         lastTransitionTime: changedAt,
         lastUpdateTime: changedAt,
       },
-      progressOf(deployment, { hasOldPods: replicas > updated, isComplete: isAvailable && updated === wanted }, now),
+      progressOf(
+        deployment,
+        { hasOldPods: replicas > updated, isComplete: isAvailable && updated === wanted },
+        now,
+      ),
       ...sets.flatMap((set) => set.status?.conditions ?? []).slice(0, 1),
     ],
   };
@@ -163,9 +231,19 @@ function progressOf(
 ): SimCondition {
   const before = status?.conditions?.find(({ type }) => type === "Progressing");
   const complete = "NewReplicaSetAvailable";
-  const reason = !hasOldPods && (isComplete || before?.reason === complete) ? complete : "ReplicaSetUpdated";
-  const message = reason === complete ? "The ReplicaSet has successfully progressed." : "The ReplicaSet is progressing.";
-  return { type: "Progressing", status: "True", reason, message, lastTransitionTime: before?.lastTransitionTime ?? timestamp(now) };
+  const reason =
+    !hasOldPods && (isComplete || before?.reason === complete) ? complete : "ReplicaSetUpdated";
+  const message =
+    reason === complete
+      ? "The ReplicaSet has successfully progressed."
+      : "The ReplicaSet is progressing.";
+  return {
+    type: "Progressing",
+    status: "True",
+    reason,
+    message,
+    lastTransitionTime: before?.lastTransitionTime ?? timestamp(now),
+  };
 }
 
 /**
@@ -176,10 +254,15 @@ export function reconcileReplicaSet(
   store: TypedStore,
   set: ReplicaSet,
   now: number,
-  { owned, makePod }: { readonly owned: (uid: string) => readonly Pod[]; readonly makePod: MakePod },
+  {
+    owned,
+    makePod,
+  }: { readonly owned: (uid: string) => readonly Pod[]; readonly makePod: MakePod },
 ): boolean {
   if (!isStaying(set)) return false;
-  const staying = owned(set.metadata.uid ?? "").filter((pod) => isUnfinished(pod) && isStaying(pod));
+  const staying = owned(set.metadata.uid ?? "").filter(
+    (pod) => isUnfinished(pod) && isStaying(pod),
+  );
   let refused: string | undefined;
   for (let n = staying.length; n < set.spec.replicas && refused === undefined; n += 1)
     refused = makePod(set, {
@@ -218,7 +301,15 @@ export function availableAt({ spec: { minReadySeconds = 0 } }: ReplicaSet, pod: 
 /** Like the real controller, keeps the first message while the condition is true. */
 function failureOf(set: ReplicaSet, message: string, now: number): SimCondition {
   const known = set.status?.conditions?.find((c) => c.type === "ReplicaFailure");
-  return known ?? { type: "ReplicaFailure", status: "True", reason: "FailedCreate", message, lastTransitionTime: timestamp(now) };
+  return (
+    known ?? {
+      type: "ReplicaFailure",
+      status: "True",
+      reason: "FailedCreate",
+      message,
+      lastTransitionTime: timestamp(now),
+    }
+  );
 }
 
 export function isPodReady(pod: Pod): boolean {

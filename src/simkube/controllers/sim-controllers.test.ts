@@ -1,5 +1,12 @@
 import { beforeEach, describe, expect, test } from "@jest/globals";
-import { type Deployment, Deployment as DeploymentKind, Job, Node, Pod, PodDisruptionBudget } from "../../kube/kinds.ts";
+import {
+  type Deployment,
+  Deployment as DeploymentKind,
+  Job,
+  Node,
+  Pod,
+  PodDisruptionBudget,
+} from "../../kube/kinds.ts";
 import { createKubeStore, type KubeStore } from "../api/store.ts";
 import { createVirtualClock, type VirtualClock } from "../virtual-clock.ts";
 import { terminationMessage } from "./containers.ts";
@@ -22,19 +29,30 @@ const deployment = (more: object = {}): Deployment => ({
     replicas: 1,
     strategy: { type: "Recreate" },
     selector: { matchLabels: { app: "web" } },
-    template: { metadata: { labels: { app: "web" } }, spec: { containers: [{ name: "c", image: "1" }], ...more } },
+    template: {
+      metadata: { labels: { app: "web" } },
+      spec: { containers: [{ name: "c", image: "1" }], ...more },
+    },
   },
 });
 const pods = () => world.list(Pod, "ns");
 const states = () =>
-  pods().map((pod) => `${pod.metadata.deletionTimestamp ? "ending" : (pod.status?.phase ?? "new")} ${pod.spec?.nodeName ?? ""}`);
+  pods().map(
+    (pod) =>
+      `${pod.metadata.deletionTimestamp ? "ending" : (pod.status?.phase ?? "new")} ${pod.spec?.nodeName ?? ""}`,
+  );
 
 beforeEach(() => {
   clock = createVirtualClock();
   store = createKubeStore({ now: () => clock.now() });
   world = typedStore(store);
   plan = { type: "serve", readyAfterMs: 100 };
-  controllers = createSimControllers({ store, clock, behaviour: () => plan, timing: { stopMs: 1000 } });
+  controllers = createSimControllers({
+    store,
+    clock,
+    behaviour: () => plan,
+    timing: { stopMs: 1000 },
+  });
   for (const name of ["node1", "node2"]) {
     const node = world.create(Node, newNode(name, { address: "192.0.2.1", disks: "" }));
     world.setStatus(Node, node, runningNodeStatus(["192.0.2.1"], clock.now()));
@@ -61,7 +79,9 @@ describe("the simulated controllers", () => {
     await clock.advance(500);
     expect(states()).toEqual(["ending node1"]);
     await clock.advance(5000);
-    expect(pods().map((pod) => [pod.spec?.hostNetwork, pod.status?.phase])).toEqual([[true, "Running"]]);
+    expect(pods().map((pod) => [pod.spec?.hostNetwork, pod.status?.phase])).toEqual([
+      [true, "Running"],
+    ]);
   });
 
   test("a deleted Pod is replaced; deleting a Deployment deletes its dependents", async () => {
@@ -87,7 +107,10 @@ describe("the simulated controllers", () => {
     });
     const node = world.get(Node, { name: "node2" });
     if (node !== undefined)
-      world.change(Node, node, (n) => ({ ...n, metadata: { ...n.metadata, labels: { ...n.metadata.labels, disk: "fast" } } }));
+      world.change(Node, node, (n) => ({
+        ...n,
+        metadata: { ...n.metadata, labels: { ...n.metadata.labels, disk: "fast" } },
+      }));
     await clock.advance(5000);
     expect(states()).toEqual(["Running node2"]);
   });
@@ -101,11 +124,17 @@ describe("the simulated controllers", () => {
       apiVersion: "batch/v1",
       kind: "Job",
       metadata: { namespace: "ns", name: "work" },
-      spec: { backoffLimit: 0, template: { spec: { restartPolicy: "Never", containers: [{ name: "c", image: "1" }] } } },
+      spec: {
+        backoffLimit: 0,
+        template: { spec: { restartPolicy: "Never", containers: [{ name: "c", image: "1" }] } },
+      },
     });
     await clock.advance(5000);
     expect(world.list(Job)[0]?.status?.conditions?.map((c) => c.type)).toEqual([condition]);
-    expect(pods()[0]?.status?.containerStatuses?.[0]?.state?.terminated).toMatchObject({ exitCode, message: "done" });
+    expect(pods()[0]?.status?.containerStatuses?.[0]?.state?.terminated).toMatchObject({
+      exitCode,
+      message: "done",
+    });
   });
 
   test("a crashed container is restarted after a delay", async () => {
@@ -123,27 +152,69 @@ describe("the simulated controllers", () => {
 
   test.each<[string, string | undefined, ContainerEnd, string]>([
     ["nothing from the log by default", undefined, { exitCode: 1, log: "no disk" }, ""],
-    ["the end of the log, if the policy says so", "FallbackToLogsOnError", { exitCode: 1, log: "no disk\n" }, "no disk\n"],
-    ["the file rather than the log", "FallbackToLogsOnError", { exitCode: 1, message: "full", log: "no disk" }, "full"],
-    ["no log of a container that succeeded", "FallbackToLogsOnError", { exitCode: 0, log: "all is well" }, ""],
-    ["the last 80 lines", "FallbackToLogsOnError", { exitCode: 1, log: "first\n".repeat(9) + "last\n".repeat(80) }, "last\n".repeat(80)],
-    ["the last 2048 bytes", "FallbackToLogsOnError", { exitCode: 1, log: `begin${"x".repeat(2048)}` }, "x".repeat(2048)],
-  ])("the message of a terminated container is %s", (_what, terminationMessagePolicy, end, message) => {
-    const container = { name: "c", ...(terminationMessagePolicy === undefined ? {} : { terminationMessagePolicy }) };
-    expect(terminationMessage({ apiVersion: "v1", kind: "Pod", metadata: {}, spec: { containers: [container] } }, end)).toBe(message);
-  });
+    [
+      "the end of the log, if the policy says so",
+      "FallbackToLogsOnError",
+      { exitCode: 1, log: "no disk\n" },
+      "no disk\n",
+    ],
+    [
+      "the file rather than the log",
+      "FallbackToLogsOnError",
+      { exitCode: 1, message: "full", log: "no disk" },
+      "full",
+    ],
+    [
+      "no log of a container that succeeded",
+      "FallbackToLogsOnError",
+      { exitCode: 0, log: "all is well" },
+      "",
+    ],
+    [
+      "the last 80 lines",
+      "FallbackToLogsOnError",
+      { exitCode: 1, log: "first\n".repeat(9) + "last\n".repeat(80) },
+      "last\n".repeat(80),
+    ],
+    [
+      "the last 2048 bytes",
+      "FallbackToLogsOnError",
+      { exitCode: 1, log: `begin${"x".repeat(2048)}` },
+      "x".repeat(2048),
+    ],
+  ])(
+    "the message of a terminated container is %s",
+    (_what, terminationMessagePolicy, end, message) => {
+      const container = {
+        name: "c",
+        ...(terminationMessagePolicy === undefined ? {} : { terminationMessagePolicy }),
+      };
+      expect(
+        terminationMessage(
+          { apiVersion: "v1", kind: "Pod", metadata: {}, spec: { containers: [container] } },
+          end,
+        ),
+      ).toBe(message);
+    },
+  );
 
   test("a node without power is marked lost after 40 s; its Pods are evicted after 5 minutes, and end when the node is deleted", async () => {
     world.create(DeploymentKind, deployment());
     await clock.advance(5000);
     const node = world.get(Node, { name: "node1" });
     if (node === undefined) throw new Error("node1 is not there");
-    world.change(Node, node, (n) => ({ ...n, metadata: { ...n.metadata, annotations: { [powerAnnotation]: "off" } } }));
+    world.change(Node, node, (n) => ({
+      ...n,
+      metadata: { ...n.metadata, annotations: { [powerAnnotation]: "off" } },
+    }));
     await clock.advance(30_000);
     expect(pods()[0]?.status?.conditions?.find((c) => c.type === "Ready")?.status).toBe("True");
     await clock.advance(20_000);
     expect(pods()[0]?.status?.conditions?.find((c) => c.type === "Ready")?.status).toBe("False");
-    expect(world.get(Node, { name: "node1" })?.status?.conditions?.[0]).toMatchObject({ type: "Ready", status: "Unknown" });
+    expect(world.get(Node, { name: "node1" })?.status?.conditions?.[0]).toMatchObject({
+      type: "Ready",
+      status: "Unknown",
+    });
     await clock.advance(310_000);
     expect(states().sort()).toEqual(["Running node2", "ending node1"]);
     world.remove(Node, node);
@@ -154,21 +225,27 @@ describe("the simulated controllers", () => {
   test.each([
     ["was ready", 100],
     ["was still starting", 10_000],
-  ])("a Pod that %s is ready without a restart once its node is no longer cut off", async (_state, readyAfterMs) => {
-    plan = { type: "serve", readyAfterMs };
-    world.create(DeploymentKind, deployment());
-    await clock.advance(5000);
-    const readiness: unknown[] = [];
-    for (const power of ["cut-off", "on"]) {
-      const [node] = world.list(Node);
-      if (node !== undefined)
-        world.change(Node, node, (n) => ({ ...n, metadata: { ...n.metadata, annotations: { [powerAnnotation]: power } } }));
-      await clock.advance(60_000);
-      readiness.push(pods()[0]?.status?.conditions?.find((c) => c.type === "Ready")?.status);
-    }
-    expect(readiness).toEqual(["False", "True"]);
-    expect(pods()[0]?.status?.containerStatuses).toMatchObject([{ restartCount: 0 }]);
-  });
+  ])(
+    "a Pod that %s is ready without a restart once its node is no longer cut off",
+    async (_state, readyAfterMs) => {
+      plan = { type: "serve", readyAfterMs };
+      world.create(DeploymentKind, deployment());
+      await clock.advance(5000);
+      const readiness: unknown[] = [];
+      for (const power of ["cut-off", "on"]) {
+        const [node] = world.list(Node);
+        if (node !== undefined)
+          world.change(Node, node, (n) => ({
+            ...n,
+            metadata: { ...n.metadata, annotations: { [powerAnnotation]: power } },
+          }));
+        await clock.advance(60_000);
+        readiness.push(pods()[0]?.status?.conditions?.find((c) => c.type === "Ready")?.status);
+      }
+      expect(readiness).toEqual(["False", "True"]);
+      expect(pods()[0]?.status?.containerStatuses).toMatchObject([{ restartCount: 0 }]);
+    },
+  );
 
   test("a budget reports how many Pods may be evicted", async () => {
     world.create(DeploymentKind, deployment());
@@ -179,9 +256,16 @@ describe("the simulated controllers", () => {
       spec: { maxUnavailable: 1, selector: { matchLabels: { app: "web" } } },
     });
     await clock.advance(5000);
-    expect(world.list(PodDisruptionBudget)[0]?.status).toMatchObject({ currentHealthy: 1, desiredHealthy: 0, disruptionsAllowed: 1 });
+    expect(world.list(PodDisruptionBudget)[0]?.status).toMatchObject({
+      currentHealthy: 1,
+      desiredHealthy: 0,
+      disruptionsAllowed: 1,
+    });
     controllers.crash({ namespace: "ns", name: pods()[0]?.metadata.name ?? "" }, "boom");
     await clock.advance(100);
-    expect(world.list(PodDisruptionBudget)[0]?.status).toMatchObject({ currentHealthy: 0, disruptionsAllowed: 0 });
+    expect(world.list(PodDisruptionBudget)[0]?.status).toMatchObject({
+      currentHealthy: 0,
+      disruptionsAllowed: 0,
+    });
   });
 });

@@ -47,12 +47,26 @@ export function createSimControllers(options: SimControllersOptions): SimControl
   const { store: raw, clock, behaviour, faults = createSimFaults() } = options;
   const store = typedStore(raw);
   const timing: PodTiming = { ...defaultTiming, ...options.timing };
-  const agenda = createAgenda({ store, clock, reactMs: timing.reactMs, onDone: () => raw.collectGarbage() });
+  const agenda = createAgenda({
+    store,
+    clock,
+    reactMs: timing.reactMs,
+    onDone: () => raw.collectGarbage(),
+  });
   const pods = createPodIndex();
   const podsOn = (node: string) => pods.on(node);
   const sets = createObjectIndex<ReplicaSet>();
-  const nodeOf = (pod: Pod) => (pod.spec?.nodeName ? store.get(Node, { name: pod.spec.nodeName }) : undefined);
-  const kubelet = createKubelet({ store, clock, timing, behaviour, faults, nodeOf, isAlive: hasPower });
+  const nodeOf = (pod: Pod) =>
+    pod.spec?.nodeName ? store.get(Node, { name: pod.spec.nodeName }) : undefined;
+  const kubelet = createKubelet({
+    store,
+    clock,
+    timing,
+    behaviour,
+    faults,
+    nodeOf,
+    isAlive: hasPower,
+  });
   const parts: Parts = {
     raw,
     store,
@@ -61,13 +75,21 @@ export function createSimControllers(options: SimControllersOptions): SimControl
     pods,
     sets,
     desk: createPodDesk({ store, clock, agenda, kubelet, podsOn }),
-    workloads: createWorkloads({ store, clock, faults, agenda, podsOf: (uid) => pods.of(uid), setsOf: (uid) => sets.of(uid) }),
+    workloads: createWorkloads({
+      store,
+      clock,
+      faults,
+      agenda,
+      podsOf: (uid) => pods.of(uid),
+      setsOf: (uid) => sets.of(uid),
+    }),
     power: createNodePower({ store, clock, timing, agenda, kubelet, podsOn }),
   };
 
   const unsubscribe = raw.subscribe((resource, change) => react(parts, resource, change));
   for (const resource of raw.resources())
-    for (const object of raw.list(resource)) react(parts, resource, { version: 0, type: "added", object });
+    for (const object of raw.list(resource))
+      react(parts, resource, { version: 0, type: "added", object });
   return {
     crash: (key, log) => {
       const pod = store.get(Pod, key);
@@ -121,9 +143,15 @@ function react(parts: Parts, resource: SimResource, { type, object, before }: Ch
       if (isThere) agenda.markObject(PersistentVolumeClaim, object, (now) => keepClaim(parts, now));
       return parts.desk.markPending();
     case "Namespace":
-      return !isThere ? undefined : isStaying(object) ? giveAccount(parts, object) : endNamespace(parts, object);
+      return !isThere
+        ? undefined
+        : isStaying(object)
+          ? giveAccount(parts, object)
+          : endNamespace(parts, object);
     case "CustomResourceDefinition":
-      return isThere ? agenda.mark(`crd ${object.metadata.name ?? ""}`, () => establish(raw, object)) : undefined;
+      return isThere
+        ? agenda.mark(`crd ${object.metadata.name ?? ""}`, () => establish(raw, object))
+        : undefined;
     default:
       return isThere && isStaying(object) ? undefined : markGarbage();
   }
@@ -135,15 +163,23 @@ function onPod(parts: Parts, pod: Pod, isThere: boolean): void {
   parts.workloads.markOwner(pod);
   markBudgets(parts, pod.metadata.namespace ?? "");
   if (!isThere)
-    for (const claim of claimsOf(parts.store, pod)) parts.agenda.markObject(PersistentVolumeClaim, claim, (now) => keepClaim(parts, now));
+    for (const claim of claimsOf(parts.store, pod))
+      parts.agenda.markObject(PersistentVolumeClaim, claim, (now) => keepClaim(parts, now));
 }
 
-function onNode({ store, clock, agenda, pods, power, desk }: Parts, node: Node, before: Node | undefined, isThere: boolean): void {
+function onNode(
+  { store, clock, agenda, pods, power, desk }: Parts,
+  node: Node,
+  before: Node | undefined,
+  isThere: boolean,
+): void {
   const name = node.metadata.name ?? "";
   if (!isThere) {
     // the Pod garbage collector: without the node there is no kubelet to terminate them
-    for (const pod of pods.on(name)) agenda.mark(`lost ${pod.metadata.uid ?? ""}`, () => store.remove(Pod, pod, true));
-  } else if (before === undefined || hasPower(before) !== hasPower(node)) power.watch(node, isOff(before));
+    for (const pod of pods.on(name))
+      agenda.mark(`lost ${pod.metadata.uid ?? ""}`, () => store.remove(Pod, pod, true));
+  } else if (before === undefined || hasPower(before) !== hasPower(node))
+    power.watch(node, isOff(before));
   if (isThere && isOutOfService(node) && !isOutOfService(before)) power.empty(name);
   if (isThere && before?.spec?.unschedulable !== node.spec?.unschedulable)
     agenda.mark(`cordon ${name}`, () => {
@@ -156,6 +192,7 @@ function onNode({ store, clock, agenda, pods, power, desk }: Parts, node: Node, 
 function markBudgets({ store, agenda }: Parts, namespace: string): void {
   agenda.mark(`budgets ${namespace}`, () => {
     const pods = store.list(Pod, namespace);
-    for (const budget of store.list(PodDisruptionBudget, namespace)) reconcileBudget(store, budget, pods);
+    for (const budget of store.list(PodDisruptionBudget, namespace))
+      reconcileBudget(store, budget, pods);
   });
 }

@@ -12,12 +12,19 @@ export function warn(
   { component, now }: { readonly component: string; readonly now: number },
 ): void {
   const { name = "", namespace = "default", uid = "" } = about.metadata;
-  const hash = createHash("sha256").update([uid, reason, message].join("\0")).digest("hex").slice(0, 16);
+  const hash = createHash("sha256")
+    .update([uid, reason, message].join("\0"))
+    .digest("hex")
+    .slice(0, 16);
   const key = { namespace, name: `${name}.${hash}` };
   const known = store.get(Event, key);
   const time = timestamp(now);
   if (known !== undefined) {
-    store.change(Event, known, (event) => ({ ...event, count: (event.count ?? 1) + 1, lastTimestamp: time }));
+    store.change(Event, known, (event) => ({
+      ...event,
+      count: (event.count ?? 1) + 1,
+      lastTimestamp: time,
+    }));
     return;
   }
   store.create(Event, {

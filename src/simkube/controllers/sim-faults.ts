@@ -17,7 +17,10 @@ export interface SimFaults {
 export function createSimFaults(): SimFaults {
   const plans = new Set<(pod: Pod, node: Node) => PodPlan | undefined>();
   const refusals = new Set<(pod: Pod) => string | undefined>();
-  const first = <A extends unknown[], R>(all: ReadonlySet<(...given: A) => R | undefined>, ...given: A): R | undefined => {
+  const first = <A extends unknown[], R>(
+    all: ReadonlySet<(...given: A) => R | undefined>,
+    ...given: A
+  ): R | undefined => {
     for (const each of all) {
       const answer = each(...given);
       if (answer !== undefined) return answer;

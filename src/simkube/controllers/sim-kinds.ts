@@ -6,7 +6,12 @@ import type { KubeStore } from "../api/store.ts";
 
 /** A ReplicaSet, only the fields that a Deployment uses. */
 export interface ReplicaSet extends KubeObject {
-  spec: { replicas: number; minReadySeconds?: number; selector: { matchLabels?: Record<string, string> }; template: PodTemplateSpec };
+  spec: {
+    replicas: number;
+    minReadySeconds?: number;
+    selector: { matchLabels?: Record<string, string> };
+    template: PodTemplateSpec;
+  };
   status?: {
     replicas: number;
     readyReplicas: number;
@@ -32,7 +37,12 @@ export const ReplicaSet: Kind<ReplicaSet> = defineKind<ReplicaSet>({
   namespaced: true,
 });
 
-export const ServiceAccount: Kind = defineKind({ apiVersion: "v1", kind: "ServiceAccount", plural: "serviceaccounts", namespaced: true });
+export const ServiceAccount: Kind = defineKind({
+  apiVersion: "v1",
+  kind: "ServiceAccount",
+  plural: "serviceaccounts",
+  namespaced: true,
+});
 
 /** Typed access to a store by kind. Returned objects must not be changed. */
 export interface TypedStore {
@@ -54,9 +64,14 @@ export function typedStore(store: KubeStore): TypedStore {
   return {
     get: (kind, key) => store.get(store.resource(kind), key) as never,
     list: (kind, namespace) => store.list(store.resource(kind), namespace) as never,
-    create: (kind, object) => store.create(store.resource(kind), object as unknown as SimObject) as never,
+    create: (kind, object) =>
+      store.create(store.resource(kind), object as unknown as SimObject) as never,
     change: (kind, object, change) =>
-      store.patch(store.resource(kind), keyOf(object), (current) => change(current as never) as unknown as SimObject) as never,
+      store.patch(
+        store.resource(kind),
+        keyOf(object),
+        (current) => change(current as never) as unknown as SimObject,
+      ) as never,
     setStatus: (kind, object, status) => {
       const [resource, key] = [store.resource(kind), keyOf(object)];
       if (isSameJson(store.get(resource, key)?.["status"], status)) return;

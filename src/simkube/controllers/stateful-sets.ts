@@ -11,16 +11,29 @@ const revisionLabel = "controller-revision-hash";
 export function reconcileStatefulSet(
   store: TypedStore,
   set: StatefulSet,
-  { owned, makePod, hashOf }: { readonly owned: (uid: string) => readonly Pod[]; readonly makePod: MakePod; readonly hashOf: HashTemplate },
+  {
+    owned,
+    makePod,
+    hashOf,
+  }: {
+    readonly owned: (uid: string) => readonly Pod[];
+    readonly makePod: MakePod;
+    readonly hashOf: HashTemplate;
+  },
 ): boolean {
   const { metadata, spec } = set;
   if (!isStaying(set) || spec === undefined) return false;
   const revision = `${metadata.name}-${hashOf(spec.template)}`;
   const isUpdated = (pod: Pod) => pod.metadata.labels?.[revisionLabel] === revision;
   const serves = (pod: Pod | undefined) => pod !== undefined && isStaying(pod) && isPodReady(pod);
-  const ordinalOf = ({ metadata: { name = "" } }: Pod) => Number(name.slice(name.lastIndexOf("-") + 1));
-  const pods = owned(metadata.uid ?? "").toSorted((one, other) => ordinalOf(other) - ordinalOf(one));
-  const wanted = Array.from({ length: spec.replicas ?? 1 }, (_, ordinal) => pods.find((pod) => ordinalOf(pod) === ordinal));
+  const ordinalOf = ({ metadata: { name = "" } }: Pod) =>
+    Number(name.slice(name.lastIndexOf("-") + 1));
+  const pods = owned(metadata.uid ?? "").toSorted(
+    (one, other) => ordinalOf(other) - ordinalOf(one),
+  );
+  const wanted = Array.from({ length: spec.replicas ?? 1 }, (_, ordinal) =>
+    pods.find((pod) => ordinalOf(pod) === ordinal),
+  );
   const ready = pods.filter(serves).length;
   store.setStatus(StatefulSet, set, {
     observedGeneration: metadata.generation,
@@ -32,19 +45,33 @@ export function reconcileStatefulSet(
     updateRevision: revision,
   });
   const next = wanted.findIndex((pod) => !serves(pod));
-  if (next !== -1) return wanted[next] === undefined && makePod(set, podWithClaims(store, set, next, revision)) !== undefined;
+  if (next !== -1)
+    return (
+      wanted[next] === undefined &&
+      makePod(set, podWithClaims(store, set, next, revision)) !== undefined
+    );
   const leaving = pods.find((pod) => !wanted.includes(pod) || !isUpdated(pod));
   if (leaving !== undefined && isStaying(leaving)) store.remove(Pod, leaving);
   return false;
 }
 
 /** Creates the missing claims of a Pod, and returns the Pod to create. */
-function podWithClaims(store: TypedStore, set: StatefulSet, ordinal: number, revision: string): Pod {
+function podWithClaims(
+  store: TypedStore,
+  set: StatefulSet,
+  ordinal: number,
+  revision: string,
+): Pod {
   const [namespace, name] = [set.metadata.namespace ?? "", `${set.metadata.name}-${ordinal}`];
   const { metadata, spec } = set.spec?.template ?? {};
   const claimed = (set.spec?.volumeClaimTemplates ?? []).map((claim) => {
     const key = { namespace, name: `${claim.metadata?.name}-${name}` };
-    const wanted = { ...claim, apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: { ...claim.metadata, ...key } };
+    const wanted = {
+      ...claim,
+      apiVersion: "v1",
+      kind: "PersistentVolumeClaim",
+      metadata: { ...claim.metadata, ...key },
+    };
     try {
       store.create(PersistentVolumeClaim, wanted);
     } catch (error) {

@@ -4,7 +4,12 @@ import type { KubeObject } from "../../kube/object.ts";
 import type { Agenda } from "./agenda.ts";
 import { reconcileJob } from "./jobs.ts";
 import { podMaker } from "./make-pod.ts";
-import { availableAt, createTemplateHash, reconcileDeployment, reconcileReplicaSet } from "./replicas.ts";
+import {
+  availableAt,
+  createTemplateHash,
+  reconcileDeployment,
+  reconcileReplicaSet,
+} from "./replicas.ts";
 import type { SimFaults } from "./sim-faults.ts";
 import { ReplicaSet, type TypedStore } from "./sim-kinds.ts";
 import { reconcileStatefulSet } from "./stateful-sets.ts";
@@ -31,7 +36,10 @@ export function createWorkloads(options: {
   const { store, clock, faults, agenda, podsOf, setsOf } = options;
   const hashOf = createTemplateHash();
   const again = createRetries(clock);
-  const makeFor = (component: string) => ({ owned: podsOf, makePod: podMaker(store, faults, component, () => clock.now()) });
+  const makeFor = (component: string) => ({
+    owned: podsOf,
+    makePod: podMaker(store, faults, component, () => clock.now()),
+  });
   const forSets = makeFor("replicaset-controller");
   const forJobs = makeFor("job-controller");
   const forStatefulSets = { ...makeFor("statefulset-controller"), hashOf };
@@ -42,16 +50,27 @@ export function createWorkloads(options: {
     );
   const markSet = (set: ReplicaSet): void =>
     agenda.markObject(ReplicaSet, set, (now) => {
-      again(set, reconcileReplicaSet(store, now, clock.now(), forSets), [5, 1_000_000], () => markSet(set));
+      again(set, reconcileReplicaSet(store, now, clock.now(), forSets), [5, 1_000_000], () =>
+        markSet(set),
+      );
       // no event says that a Pod has been ready for long enough
-      const waits = now.spec.minReadySeconds ? podsOf(now.metadata.uid ?? "").map((pod) => availableAt(now, pod) - clock.now()) : [];
-      for (const ms of waits) if (ms > 0 && Number.isFinite(ms)) clock.after(ms, () => markSet(set));
+      const waits = now.spec.minReadySeconds
+        ? podsOf(now.metadata.uid ?? "").map((pod) => availableAt(now, pod) - clock.now())
+        : [];
+      for (const ms of waits)
+        if (ms > 0 && Number.isFinite(ms)) clock.after(ms, () => markSet(set));
     });
   const markJob = (job: Job): void =>
-    agenda.markObject(Job, job, (now) => again(job, reconcileJob(store, now, clock.now(), forJobs), [1000, 60_000], () => markJob(job)));
+    agenda.markObject(Job, job, (now) =>
+      again(job, reconcileJob(store, now, clock.now(), forJobs), [1000, 60_000], () =>
+        markJob(job),
+      ),
+    );
   const markStatefulSet = (set: StatefulSet): void =>
     agenda.markObject(StatefulSet, set, (now) =>
-      again(set, reconcileStatefulSet(store, now, forStatefulSets), [5, 1_000_000], () => markStatefulSet(set)),
+      again(set, reconcileStatefulSet(store, now, forStatefulSets), [5, 1_000_000], () =>
+        markStatefulSet(set),
+      ),
     );
   const markOwner = (object: KubeObject): void => {
     const owner = object.metadata.ownerReferences?.find((o) => o.controller === true);
@@ -79,13 +98,21 @@ export function createWorkloads(options: {
 /** Retries after a refusal like the real controllers: after `firstMs`, then with doubled delays. */
 function createRetries(
   clock: Clock,
-): (object: KubeObject, wasRefused: boolean, delays: readonly [firstMs: number, mostMs: number], act: () => void) => void {
+): (
+  object: KubeObject,
+  wasRefused: boolean,
+  delays: readonly [firstMs: number, mostMs: number],
+  act: () => void,
+) => void {
   const refusals = new Map<string, { readonly times: number; readonly cancel: () => void }>();
   return (object, wasRefused, [firstMs, mostMs], act) => {
     const uid = object.metadata.uid ?? "";
     if (!wasRefused) return void refusals.delete(uid);
     const { times, cancel } = refusals.get(uid) ?? { times: 0, cancel: () => {} };
     cancel();
-    refusals.set(uid, { times: times + 1, cancel: clock.after(Math.min(mostMs, firstMs * 2 ** times), act) });
+    refusals.set(uid, {
+      times: times + 1,
+      cancel: clock.after(Math.min(mostMs, firstMs * 2 ** times), act),
+    });
   };
 }

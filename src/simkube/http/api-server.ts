@@ -15,7 +15,12 @@ import { apiGroup, groupList, resourceList, serverVersion } from "./discovery.ts
 import { containerOf, refuseUpgrade, type SimExec, serveExec } from "./exec.ts";
 import { openApiDocument, openApiIndex, openApiV2 } from "./openapi.ts";
 import { decodeProtobuf } from "./protobuf.ts";
-import { answerResource, noProcesses, type ResourceAnswer, selectorOf } from "./resource-requests.ts";
+import {
+  answerResource,
+  noProcesses,
+  type ResourceAnswer,
+  selectorOf,
+} from "./resource-requests.ts";
 import { reviewerAt } from "./reviews.ts";
 import { type ResourceRoute, routeOf } from "./route.ts";
 import { statusOf } from "./status.ts";
@@ -68,12 +73,17 @@ export async function startApiServer(options: ApiServerOptions): Promise<ApiServ
   };
   // as in Go: the path of `exec` can contain a whole script
   const limits = { maxHeaderSize: 2 ** 20 };
-  const server = tls === undefined ? createServer(limits, onRequest) : createTlsServer({ ...tls, ...limits }, onRequest);
+  const server =
+    tls === undefined
+      ? createServer(limits, onRequest)
+      : createTlsServer({ ...tls, ...limits }, onRequest);
   if (exec !== undefined)
     server.on("upgrade", (request: IncomingMessage, connection: Duplex, head: Buffer) => {
       connection.on("error", () => connection.destroy());
       keep({ end: () => connection.destroy() }, connection);
-      upgrade({ ...options, exec }, request, connection, head).catch((error: unknown) => refuseUpgrade(connection, error));
+      upgrade({ ...options, exec }, request, connection, head).catch((error: unknown) =>
+        refuseUpgrade(connection, error),
+      );
     });
   server.keepAliveTimeout = 90_000;
   server.requestTimeout = 0;
@@ -105,19 +115,30 @@ async function handle(
   const { method = "GET" } = request;
   if (/^\/(healthz|livez|readyz)/.test(pathname)) return void response.end("ok");
   const user = userOf(options, request);
-  if (pathname === "/openapi/v2") return void response.writeHead(200, { "content-type": openApiV2.type }).end(openApiV2.body);
+  if (pathname === "/openapi/v2")
+    return void response.writeHead(200, { "content-type": openApiV2.type }).end(openApiV2.body);
   const document = documentAt(pathname, store.resources());
   if (document !== undefined) return sendJson(response, 200, document);
   const review = method === "POST" ? reviewerAt(pathname) : undefined;
-  if (review !== undefined) return sendJson(response, 201, review(store, user, (await readBody(request)).value));
+  if (review !== undefined)
+    return sendJson(response, 201, review(store, user, (await readBody(request)).value));
   const route = knownRoute(store, pathname);
   const accept = request.headers.accept ?? "";
   const isWatch = method === "GET" && ["true", "1"].includes(query.get("watch") ?? "");
-  if (user !== undefined) authorize(store, user, withSelectedName(accessOf(method, route, isWatch), query));
+  if (user !== undefined)
+    authorize(store, user, withSelectedName(accessOf(method, route, isWatch), query));
   if (isWatch) return keep(openWatch(options, route, query, accept, response), response);
   const { type: bodyType, value: body } = await readBody(request);
   const userAgent = request.headers["user-agent"] ?? "";
-  const answer = answerResource(store, { method, route, query, body, bodyType, now: clock.now(), userAgent });
+  const answer = answerResource(store, {
+    method,
+    route,
+    query,
+    body,
+    bodyType,
+    now: clock.now(),
+    userAgent,
+  });
   send(options, response, route.resource, answer, accept);
 }
 
@@ -133,7 +154,8 @@ async function upgrade(
   const user = userOf(options, request);
   const route = knownRoute(store, pathname);
   if (user !== undefined) authorize(store, user, accessOf(request.method ?? "GET", route, false));
-  if (route.resource.kind !== "Pod" || route.subresource !== "exec") throw noProcesses(route.subresource ?? "other protocols");
+  if (route.resource.kind !== "Pod" || route.subresource !== "exec")
+    throw noProcesses(route.subresource ?? "other protocols");
   await serveExec(exec, containerOf(store, route, query), query, { request, connection, head });
 }
 
@@ -147,7 +169,10 @@ function userOf({ token }: ApiServerOptions, { headers }: IncomingMessage): stri
 
 function knownRoute(store: KubeStore, path: string): ResourceRoute {
   const route = routeOf(path, store.resources());
-  if (route === undefined) throw new KubeError("notFound", "the server could not find the requested resource", { httpStatus: 404 });
+  if (route === undefined)
+    throw new KubeError("notFound", "the server could not find the requested resource", {
+      httpStatus: 404,
+    });
   return route;
 }
 
@@ -164,7 +189,8 @@ function openWatch(
   const resourceVersion = query.get("resourceVersion") ?? "";
   const sendInitialEvents = query.get("sendInitialEvents") === "true";
   // reject an old version before the stream starts
-  if (!sendInitialEvents && resourceVersion !== "" && resourceVersion !== "0") store.changesSince(route.resource, Number(resourceVersion));
+  if (!sendInitialEvents && resourceVersion !== "" && resourceVersion !== "0")
+    store.changesSince(route.resource, Number(resourceVersion));
   return streamWatch(
     store,
     clock,
@@ -198,7 +224,11 @@ function send(
 ): void {
   const wantsTable = accept.includes("as=Table");
   const table = (objects: readonly SimObject[], metadata: object) => ({
-    ...tableOf(resource, objects, { now: clock.now(), resourceVersion: String(store.version()), full: false }),
+    ...tableOf(resource, objects, {
+      now: clock.now(),
+      resourceVersion: String(store.version()),
+      full: false,
+    }),
     metadata,
   });
   switch (answer.type) {
@@ -209,11 +239,14 @@ function send(
     case "document":
       return sendJson(response, answer.code, answer.body);
     case "object":
-      for (const warning of answer.warnings) response.appendHeader("warning", `299 - ${JSON.stringify(warning)}`);
+      for (const warning of answer.warnings)
+        response.appendHeader("warning", `299 - ${JSON.stringify(warning)}`);
       return sendJson(
         response,
         answer.code,
-        wantsTable ? table([answer.object], { resourceVersion: answer.object.metadata.resourceVersion }) : whole(resource, answer.object),
+        wantsTable
+          ? table([answer.object], { resourceVersion: answer.object.metadata.resourceVersion })
+          : whole(resource, answer.object),
       );
     case "list":
       return sendJson(
@@ -245,7 +278,8 @@ function sendJson(response: ServerResponse, code: number, body: object): void {
 function documentAt(path: string, resources: readonly SimResource[]): object | undefined {
   const clean = path.replace(/\/$/, "");
   if (clean === "/version") return serverVersion;
-  if (clean === "/api") return { kind: "APIVersions", versions: ["v1"], serverAddressByClientCIDRs: [] };
+  if (clean === "/api")
+    return { kind: "APIVersions", versions: ["v1"], serverAddressByClientCIDRs: [] };
   if (clean === "/apis") return groupList(resources);
   if (clean === "/openapi/v3") return openApiIndex(resources);
   const openApi = /^\/openapi\/v3\/(apis?\/.+)$/.exec(clean)?.[1];
@@ -253,26 +287,43 @@ function documentAt(path: string, resources: readonly SimResource[]): object | u
   if (clean === "/api/v1") return resourceList("v1", resources);
   const [, group, version] = /^\/apis\/([^/]+)(?:\/([^/]+))?$/.exec(clean) ?? [];
   if (group === undefined) return undefined;
-  return version === undefined ? apiGroup(group, resources) : resourceList(`${group}/${version}`, resources);
+  return version === undefined
+    ? apiGroup(group, resources)
+    : resourceList(`${group}/${version}`, resources);
 }
 
-const verbs: Readonly<Record<string, AccessRequest["verb"]>> = { POST: "create", PUT: "update", PATCH: "patch", DELETE: "delete" };
+const verbs: Readonly<Record<string, AccessRequest["verb"]>> = {
+  POST: "create",
+  PUT: "update",
+  PATCH: "patch",
+  DELETE: "delete",
+};
 
 /** The attributes of a request, as in Roles. */
-export function accessOf(method: string, { resource, namespace, name, subresource }: ResourceRoute, isWatch: boolean): AccessRequest {
+export function accessOf(
+  method: string,
+  { resource, namespace, name, subresource }: ResourceRoute,
+  isWatch: boolean,
+): AccessRequest {
   const reads = name !== undefined ? "get" : isWatch ? "watch" : "list";
-  const verb = method === "DELETE" && name === undefined ? "deletecollection" : (verbs[method] ?? reads);
+  const verb =
+    method === "DELETE" && name === undefined ? "deletecollection" : (verbs[method] ?? reads);
   return { verb, kind: resource, subresource, namespace, name };
 }
 
 /** A selector for one name makes a request one for that object, which a rule with `resourceNames` allows. */
 function withSelectedName(access: AccessRequest, query: URLSearchParams): AccessRequest {
   if (access.verb !== "list" && access.verb !== "watch") return access;
-  return { ...access, name: /(?:^|,)metadata\.name==?([^,]+)/.exec(query.get("fieldSelector") ?? "")?.[1] };
+  return {
+    ...access,
+    name: /(?:^|,)metadata\.name==?([^,]+)/.exec(query.get("fieldSelector") ?? "")?.[1],
+  };
 }
 
 /** A request's body: its media type and its parsed JSON, YAML or protobuf; undefined without a body. @throws KubeError `invalid` */
-export async function readBody(request: IncomingMessage): Promise<{ readonly type: string; readonly value: unknown }> {
+export async function readBody(
+  request: IncomingMessage,
+): Promise<{ readonly type: string; readonly value: unknown }> {
   const type = (request.headers["content-type"] ?? "application/json").split(";")[0]?.trim() ?? "";
   const bytes = await buffer(request);
   if (bytes.length === 0) return { type, value: undefined };
@@ -280,8 +331,17 @@ export async function readBody(request: IncomingMessage): Promise<{ readonly typ
   const said = bytes.toString();
   try {
     // JSON is also valid YAML, but its own parser is much faster
-    return { type, value: type.endsWith("yaml") && !said.startsWith("{") ? (parse(said) as unknown) : (JSON.parse(said) as unknown) };
+    return {
+      type,
+      value:
+        type.endsWith("yaml") && !said.startsWith("{")
+          ? (parse(said) as unknown)
+          : (JSON.parse(said) as unknown),
+    };
   } catch (cause) {
-    throw new KubeError("invalid", `the body is no ${type}: ${(cause as Error).message}`, { httpStatus: 400, cause });
+    throw new KubeError("invalid", `the body is no ${type}: ${(cause as Error).message}`, {
+      httpStatus: 400,
+      cause,
+    });
   }
 }

@@ -15,7 +15,11 @@ export interface Column {
   cell(object: SimObject, now: number): Cell;
 }
 
-function column(name: string, cell: Column["cell"], more: { type?: string; priority?: number } = {}): Column {
+function column(
+  name: string,
+  cell: Column["cell"],
+  more: { type?: string; priority?: number } = {},
+): Column {
   return {
     name,
     type: more.type ?? "string",
@@ -28,10 +32,13 @@ function column(name: string, cell: Column["cell"], more: { type?: string; prior
 
 const wide = { priority: 1 } as const;
 const nameColumn: Readonly<Column> = column("Name", (object) => object.metadata.name ?? "");
-const ageColumn: Readonly<Column> = column("Age", (object, now) => age(object.metadata.creationTimestamp, now));
+const ageColumn: Readonly<Column> = column("Age", (object, now) =>
+  age(object.metadata.creationTimestamp, now),
+);
 const at = (path: string) => (object: SimObject) => text(jsonPath(path, object));
 const count = (path: string) => (object: SimObject) => Number(jsonPath(path, object) ?? 0);
-const sizeOf = (path: string) => (object: SimObject) => Object.keys(fieldsOf(jsonPath(path, object))).length;
+const sizeOf = (path: string) => (object: SimObject) =>
+  Object.keys(fieldsOf(jsonPath(path, object))).length;
 
 function text(value: unknown): Cell {
   if (value === undefined || value === null || value === "") return "<none>";
@@ -48,24 +55,42 @@ const byKind: Readonly<Record<string, readonly Column[]>> = {
     column("Available", count(".status.availableReplicas")),
   ],
   Event: [
-    column("Last Seen", (o, now) => age(typeof o["lastTimestamp"] === "string" ? o["lastTimestamp"] : o.metadata.creationTimestamp, now)),
+    column("Last Seen", (o, now) =>
+      age(
+        typeof o["lastTimestamp"] === "string" ? o["lastTimestamp"] : o.metadata.creationTimestamp,
+        now,
+      ),
+    ),
     column("Type", at(".type")),
     column("Reason", at(".reason")),
-    column("Object", (o) => `${String(jsonPath(".involvedObject.kind", o)).toLowerCase()}/${String(jsonPath(".involvedObject.name", o))}`),
+    column(
+      "Object",
+      (o) =>
+        `${String(jsonPath(".involvedObject.kind", o)).toLowerCase()}/${String(jsonPath(".involvedObject.name", o))}`,
+    ),
     column("Message", at(".message")),
   ],
   Job: [
     column("Status", (o) => {
-      if (jsonPath('.status.conditions[?(@.type=="Complete")].status', o) === "True") return "Complete";
-      return jsonPath('.status.conditions[?(@.type=="Failed")].status', o) === "True" ? "Failed" : "Running";
+      if (jsonPath('.status.conditions[?(@.type=="Complete")].status', o) === "True")
+        return "Complete";
+      return jsonPath('.status.conditions[?(@.type=="Failed")].status', o) === "True"
+        ? "Failed"
+        : "Running";
     }),
-    column("Completions", (o) => `${count(".status.succeeded")(o)}/${count(".spec.completions")(o)}`),
+    column(
+      "Completions",
+      (o) => `${count(".status.succeeded")(o)}/${count(".spec.completions")(o)}`,
+    ),
   ],
   Lease: [column("Holder", at(".spec.holderIdentity"))],
   Namespace: [column("Status", at(".status.phase"))],
   Node: [
     column("Status", (o) => {
-      const ready = jsonPath('.status.conditions[?(@.type=="Ready")].status', o) === "True" ? "Ready" : "NotReady";
+      const ready =
+        jsonPath('.status.conditions[?(@.type=="Ready")].status', o) === "True"
+          ? "Ready"
+          : "NotReady";
       return jsonPath(".spec.unschedulable", o) === true ? `${ready},SchedulingDisabled` : ready;
     }),
     column("Roles", () => "<none>"),
@@ -82,9 +107,15 @@ const byKind: Readonly<Record<string, readonly Column[]>> = {
     column("Restarts", (o) => Number(containers(o)[0]?.["restartCount"] ?? 0)),
   ],
   PodDisruptionBudget: [
-    column("Min Available", (o) => (jsonPath(".spec.minAvailable", o) === undefined ? "N/A" : text(jsonPath(".spec.minAvailable", o)))),
+    column("Min Available", (o) =>
+      jsonPath(".spec.minAvailable", o) === undefined
+        ? "N/A"
+        : text(jsonPath(".spec.minAvailable", o)),
+    ),
     column("Max Unavailable", (o) =>
-      jsonPath(".spec.maxUnavailable", o) === undefined ? "N/A" : text(jsonPath(".spec.maxUnavailable", o)),
+      jsonPath(".spec.maxUnavailable", o) === undefined
+        ? "N/A"
+        : text(jsonPath(".spec.maxUnavailable", o)),
     ),
     column("Allowed Disruptions", count(".status.disruptionsAllowed")),
   ],
@@ -101,7 +132,9 @@ const byKind: Readonly<Record<string, readonly Column[]>> = {
     column("Port(s)", (o) => {
       const ports = jsonPath(".spec.ports", o);
       return Array.isArray(ports)
-        ? ports.map((p) => `${String(fieldsOf(p)["port"])}/${text(fieldsOf(p)["protocol"])}`).join(",")
+        ? ports
+            .map((p) => `${String(fieldsOf(p)["port"])}/${text(fieldsOf(p)["protocol"])}`)
+            .join(",")
         : "<none>";
     }),
   ],
@@ -109,7 +142,9 @@ const byKind: Readonly<Record<string, readonly Column[]>> = {
 
 /** The columns after the age, with `-o wide`. */
 const wideByKind: Readonly<Record<string, readonly Column[]>> = {
-  Deployment: [column("Images", (o) => text(jsonPath(".spec.template.spec.containers[0].image", o)), wide)],
+  Deployment: [
+    column("Images", (o) => text(jsonPath(".spec.template.spec.containers[0].image", o)), wide),
+  ],
   Pod: [column("IP", at(".status.podIP"), wide), column("Node", at(".spec.nodeName"), wide)],
 };
 
@@ -118,7 +153,12 @@ export function columnsOf(resource: SimResource): readonly Column[] {
   if (resource.isCustom) return customColumns(resource);
   if (resource.kind === "Event") return byKind["Event"] ?? [];
   const isDated = resource.kind !== "CustomResourceDefinition";
-  return [nameColumn, ...(byKind[resource.kind] ?? []), ...(isDated ? [ageColumn] : []), ...(wideByKind[resource.kind] ?? [])];
+  return [
+    nameColumn,
+    ...(byKind[resource.kind] ?? []),
+    ...(isDated ? [ageColumn] : []),
+    ...(wideByKind[resource.kind] ?? []),
+  ];
 }
 
 function customColumns(resource: SimResource): readonly Column[] {
@@ -131,7 +171,11 @@ function customColumns(resource: SimResource): readonly Column[] {
         (object, now) => {
           const value = jsonPath(path, object);
           if (type === "date") return typeof value === "string" ? age(value, now) : "<unknown>";
-          return value === undefined || value === null ? "" : typeof value === "object" ? JSON.stringify(value) : (value as Cell);
+          return value === undefined || value === null
+            ? ""
+            : typeof value === "object"
+              ? JSON.stringify(value)
+              : (value as Cell);
         },
         { type, priority },
       ),

@@ -35,10 +35,18 @@ export function containerOf(
   if (pod === undefined) throw notFound(resource, name);
   const names = pod.spec?.containers.map((each) => each.name) ?? [];
   const container = query.get("container") || (names.length === 1 ? names[0] : undefined);
-  if (container === undefined) throw badRequest(`a container name must be specified for pod ${name}, choose one of: [${names.join(" ")}]`);
-  if (!names.includes(container)) throw badRequest(`container ${container} is not valid for pod ${name}`);
-  if (pod.spec?.nodeName === undefined) throw badRequest(`pod ${name} does not have a host assigned`);
-  if (pod.status?.containerStatuses?.find((each) => each.name === container)?.state?.running === undefined)
+  if (container === undefined)
+    throw badRequest(
+      `a container name must be specified for pod ${name}, choose one of: [${names.join(" ")}]`,
+    );
+  if (!names.includes(container))
+    throw badRequest(`container ${container} is not valid for pod ${name}`);
+  if (pod.spec?.nodeName === undefined)
+    throw badRequest(`pod ${name} does not have a host assigned`);
+  if (
+    pod.status?.containerStatuses?.find((each) => each.name === container)?.state?.running ===
+    undefined
+  )
     throw badRequest(`container not found ("${container}")`);
   return { pod, container };
 }
@@ -48,14 +56,28 @@ export async function serveExec(
   exec: SimExec,
   where: Pick<SimCommand, "pod" | "container">,
   query: URLSearchParams,
-  { request, connection, head }: { readonly request: IncomingMessage; readonly connection: Duplex; readonly head: Buffer },
+  {
+    request,
+    connection,
+    head,
+  }: { readonly request: IncomingMessage; readonly connection: Duplex; readonly head: Buffer },
 ): Promise<void> {
   const offered = request.headers["sec-websocket-protocol"]?.split(/, */) ?? [];
-  const protocol = ["v5.channel.k8s.io", "v4.channel.k8s.io"].find((each) => offered.includes(each));
-  if (protocol === undefined) throw badRequest("the simulated API server runs commands only over WebSockets; use kubectl 1.30 or later");
+  const protocol = ["v5.channel.k8s.io", "v4.channel.k8s.io"].find((each) =>
+    offered.includes(each),
+  );
+  if (protocol === undefined)
+    throw badRequest(
+      "the simulated API server runs commands only over WebSockets; use kubectl 1.30 or later",
+    );
   const { WebSocketServer } = await import("ws");
   const server = new WebSocketServer({ noServer: true, handleProtocols: () => protocol });
-  server.handleUpgrade(request, connection, head, (socket) => void runOn(socket, exec, where, query));
+  server.handleUpgrade(
+    request,
+    connection,
+    head,
+    (socket) => void runOn(socket, exec, where, query),
+  );
 }
 
 async function runOn(
@@ -66,7 +88,8 @@ async function runOn(
 ): Promise<void> {
   const has = (stream: string) => ["true", "1"].includes(query.get(stream) ?? "");
   const stdin = new PassThrough();
-  const send = (channel: number, text: string) => socket.send(Buffer.concat([Buffer.of(channel), Buffer.from(text)]));
+  const send = (channel: number, text: string) =>
+    socket.send(Buffer.concat([Buffer.of(channel), Buffer.from(text)]));
   const write = (stream: "stdout" | "stderr") => (text: string) => {
     if (has("tty")) send(channels.stdout, text.replaceAll("\n", "\r\n"));
     else if (has(stream)) send(channels[stream], text);
@@ -78,8 +101,17 @@ async function runOn(
     if (message[0] === channels.close && message[1] === channels.stdin) stdin.end();
   });
   if (!has("stdin")) stdin.end();
-  const call = { ...where, command: query.getAll("command"), stdin, stdout: write("stdout"), stderr: write("stderr") };
-  send(channels.status, JSON.stringify(await exec(call).then(statusOfExit, (error: unknown) => statusOf(error).body)));
+  const call = {
+    ...where,
+    command: query.getAll("command"),
+    stdin,
+    stdout: write("stdout"),
+    stderr: write("stderr"),
+  };
+  send(
+    channels.status,
+    JSON.stringify(await exec(call).then(statusOfExit, (error: unknown) => statusOf(error).body)),
+  );
   socket.close(1000);
 }
 

@@ -12,7 +12,15 @@ export function kubeconfigFor(options: {
     apiVersion: "v1",
     kind: "Config",
     "current-context": name,
-    clusters: [{ name, cluster: { server: options.url, "certificate-authority-data": Buffer.from(options.cert).toString("base64") } }],
+    clusters: [
+      {
+        name,
+        cluster: {
+          server: options.url,
+          "certificate-authority-data": Buffer.from(options.cert).toString("base64"),
+        },
+      },
+    ],
     users: [{ name, user: { token: options.token } }],
     contexts: [{ name, context: { cluster: name, user: name, namespace: options.namespace } }],
   });

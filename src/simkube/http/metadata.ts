@@ -9,10 +9,15 @@ import { fieldsOf, type SimObject } from "../api/sim-object.ts";
  *
  * @throws KubeError `invalid` if a value in the metadata of a custom kind has the wrong type
  */
-export function withDecodedMetadata({ apiVersion, kind, isCustom }: SimResource, object: unknown): SimObject {
+export function withDecodedMetadata(
+  { apiVersion, kind, isCustom }: SimResource,
+  object: unknown,
+): SimObject {
   const given = fieldsOf(object);
   const fields = Object.entries(fieldsOf(given["metadata"])).filter(([, value]) => value !== null);
-  const metadata = Object.fromEntries(fields.map(([name, value]) => [name, withEmptyValues(name, value)]));
+  const metadata = Object.fromEntries(
+    fields.map(([name, value]) => [name, withEmptyValues(name, value)]),
+  );
   const shape = isCustom ? shapeNamed("meta.v1.ObjectMeta") : undefined;
   const wrong = (field: string, wanted: string, value: unknown): never => {
     throw badRequest(
@@ -25,7 +30,10 @@ export function withDecodedMetadata({ apiVersion, kind, isCustom }: SimResource,
 }
 
 function withEmptyValues(name: string, value: unknown): unknown {
-  if (Array.isArray(value)) return value.map((item: unknown) => item ?? (name === "finalizers" ? "" : {}));
+  if (Array.isArray(value))
+    return value.map((item: unknown) => item ?? (name === "finalizers" ? "" : {}));
   if (typeof value !== "object" || (name !== "labels" && name !== "annotations")) return value;
-  return Object.fromEntries(Object.entries(fieldsOf(value)).map(([key, text]) => [key, text ?? ""]));
+  return Object.fromEntries(
+    Object.entries(fieldsOf(value)).map(([key, text]) => [key, text ?? ""]),
+  );
 }

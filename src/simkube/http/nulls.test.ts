@@ -110,11 +110,23 @@ test("a CephCluster with null fields is accepted, and keeps those that its kind 
         },
       );
 
-    const { spec } = (await (await send("POST", "", "application/yaml")).json()) as { spec: object };
+    const { spec } = (await (await send("POST", "", "application/yaml")).json()) as {
+      spec: object;
+    };
     // the kind allows some of them; the others are dropped
     expect(spec).toEqual({
-      ...{ cephVersion: { image: "quay.io/ceph/ceph:v20.2.4" }, dataDirHostPath: "/var/lib/ours", mon: { count: 3 } },
-      ...{ annotations: null, labels: {}, resources: null, priorityClassNames: null, placement: {} },
+      ...{
+        cephVersion: { image: "quay.io/ceph/ceph:v20.2.4" },
+        dataDirHostPath: "/var/lib/ours",
+        mon: { count: 3 },
+      },
+      ...{
+        annotations: null,
+        labels: {},
+        resources: null,
+        priorityClassNames: null,
+        placement: {},
+      },
       storage: { useAllNodes: true, config: null, nodes: null },
     });
     // server-side apply accepts them unchanged
@@ -128,13 +140,19 @@ test("the CephCluster with which users of Rook start applies, and the operator m
   const server = await startServer();
   try {
     // as kubectl apply sends it
-    const response = await fetch(`${server.url}/apis/ceph.rook.io/v1/namespaces/rook-ceph/cephclusters?fieldValidation=Strict`, {
-      method: "POST",
-      body: JSON.stringify(parse(usualManifest)),
-      headers: { "content-type": "application/json" },
-    });
+    const response = await fetch(
+      `${server.url}/apis/ceph.rook.io/v1/namespaces/rook-ceph/cephclusters?fieldValidation=Strict`,
+      {
+        method: "POST",
+        body: JSON.stringify(parse(usualManifest)),
+        headers: { "content-type": "application/json" },
+      },
+    );
     const cluster = (await response.json()) as CephCluster;
-    expect({ status: response.status, cluster }).toMatchObject({ status: 201, cluster: { spec: { mon: { count: 3 }, resources: null } } });
+    expect({ status: response.status, cluster }).toMatchObject({
+      status: 201,
+      cluster: { spec: { mon: { count: 3 }, resources: null } },
+    });
 
     const { apiVersion, kind, spec } = cluster;
     const world = await createTestWorld({
@@ -142,7 +160,10 @@ test("the CephCluster with which users of Rook start applies, and the operator m
       cluster: { apiVersion, kind, metadata: { namespace: "rook-ceph", name: "rook-ceph" }, spec },
     });
     await world.settle();
-    expect(await world.condition("Ready")).toMatchObject({ status: "True", reason: "ClusterCreated" });
+    expect(await world.condition("Ready")).toMatchObject({
+      status: "True",
+      reason: "ClusterCreated",
+    });
   } finally {
     await server.close();
   }
@@ -152,29 +173,56 @@ test("the CephCluster with which users of Rook start applies, and the operator m
 function withEachNull(value: unknown, path = ""): [path: string, copy: unknown][] {
   if (typeof value !== "object" || value === null) return [];
   return Object.entries(value).flatMap(([name, part]) =>
-    [[`${path}.${name}`, null] as const, ...withEachNull(part, `${path}.${name}`)].map(([at, changed]): [string, unknown] => [
-      at,
-      Array.isArray(value) ? value.with(Number(name), changed) : { ...value, [name]: changed },
-    ]),
+    [[`${path}.${name}`, null] as const, ...withEachNull(part, `${path}.${name}`)].map(
+      ([at, changed]): [string, unknown] => [
+        at,
+        Array.isArray(value) ? value.with(Number(name), changed) : { ...value, [name]: changed },
+      ],
+    ),
   );
 }
 
 const metadata = {
-  ...{ name: "a", generateName: "a", namespace: "rook-ceph", labels: { a: "b" }, annotations: { a: "b" }, finalizers: ["example.com/a"] },
+  ...{
+    name: "a",
+    generateName: "a",
+    namespace: "rook-ceph",
+    labels: { a: "b" },
+    annotations: { a: "b" },
+    finalizers: ["example.com/a"],
+  },
   ownerReferences: [{ apiVersion: "v1", kind: "Node", name: "n", uid: "u", controller: true }],
-  ...{ uid: "", resourceVersion: "", creationTimestamp: "2026-01-01T00:00:00Z", deletionTimestamp: null, managedFields: [] },
+  ...{
+    uid: "",
+    resourceVersion: "",
+    creationTimestamp: "2026-01-01T00:00:00Z",
+    deletionTimestamp: null,
+    managedFields: [],
+  },
 };
 const template = {
   metadata: { labels: { a: "b" } },
   spec: {
-    containers: [{ name: "c", image: "i", env: [{ name: "A", value: "b" }], ports: [{ containerPort: 80 }], args: ["a"] }],
+    containers: [
+      {
+        name: "c",
+        image: "i",
+        env: [{ name: "A", value: "b" }],
+        ports: [{ containerPort: 80 }],
+        args: ["a"],
+      },
+    ],
     volumes: [{ name: "v", emptyDir: {} }],
     tolerations: [{ operator: "Exists" }],
   },
 };
 
 test.each([
-  ["apis/ceph.rook.io/v1", "CephBlockPool", { spec: { replicated: { size: 3 }, parameters: { a: "b" } } }],
+  [
+    "apis/ceph.rook.io/v1",
+    "CephBlockPool",
+    { spec: { replicated: { size: 3 }, parameters: { a: "b" } } },
+  ],
   ["api/v1", "Secret", { data: { a: "Yg==" }, stringData: { c: "d" } }],
   ["apis/apps/v1", "Deployment", { spec: { selector: { matchLabels: { a: "b" } }, template } }],
 ])("no null anywhere in %s %s makes the server fail", async (api, kind, content) => {
@@ -211,8 +259,18 @@ test.each([
 });
 
 test.each([
-  ["an annotation without a value is empty", "{ name: p, annotations: { a: } }", 201, { metadata: { annotations: { a: "" } } }],
-  ["a name without a value is missing", "{ name: }", 422, { message: expect.stringContaining("metadata.name: Required value") }],
+  [
+    "an annotation without a value is empty",
+    "{ name: p, annotations: { a: } }",
+    201,
+    { metadata: { annotations: { a: "" } } },
+  ],
+  [
+    "a name without a value is missing",
+    "{ name: }",
+    422,
+    { message: expect.stringContaining("metadata.name: Required value") },
+  ],
   [
     "a label must not be a number",
     "{ name: p, labels: { a: 1 } }",
@@ -222,11 +280,14 @@ test.each([
 ])("in a custom resource, %s", async (_name, given, status, answer) => {
   const server = await startServer();
   try {
-    const response = await fetch(`${server.url}/apis/ceph.rook.io/v1/namespaces/rook-ceph/cephblockpools`, {
-      method: "POST",
-      body: `metadata: ${given}\nspec: { replicated: { size: 3 } }`,
-      headers: { "content-type": "application/yaml" },
-    });
+    const response = await fetch(
+      `${server.url}/apis/ceph.rook.io/v1/namespaces/rook-ceph/cephblockpools`,
+      {
+        method: "POST",
+        body: `metadata: ${given}\nspec: { replicated: { size: 3 } }`,
+        headers: { "content-type": "application/yaml" },
+      },
+    );
     expect([response.status, await response.json()]).toMatchObject([status, answer]);
   } finally {
     await server.close();

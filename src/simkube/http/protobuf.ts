@@ -6,7 +6,8 @@ type Message = Readonly<Record<number, Field>>;
 type Type = "string" | "bytes" | "boolean" | Message;
 type Field = readonly [name: string, type: Type, repeated?: "list" | "map"];
 
-const strings = (...names: readonly string[]): Message => Object.fromEntries(names.map((name, index) => [index + 1, [name, "string"]]));
+const strings = (...names: readonly string[]): Message =>
+  Object.fromEntries(names.map((name, index) => [index + 1, [name, "string"]]));
 
 /** The messages of the kinds that this server reads as protobuf. */
 function messages(): Readonly<Record<string, Message>> {
@@ -27,10 +28,16 @@ function messages(): Readonly<Record<string, Message>> {
   };
   const object: Message = { 1: ["metadata", meta] };
   const rule: Message = Object.fromEntries(
-    ["verbs", "apiGroups", "resources", "resourceNames", "nonResourceURLs"].map((name, index) => [index + 1, [name, "string", "list"]]),
+    ["verbs", "apiGroups", "resources", "resourceNames", "nonResourceURLs"].map((name, index) => [
+      index + 1,
+      [name, "string", "list"],
+    ]),
   );
   const expression: Message = { ...strings("key", "operator"), 3: ["values", "string", "list"] };
-  const selector: Message = { 1: ["matchLabels", "string", "map"], 2: ["matchExpressions", expression, "list"] };
+  const selector: Message = {
+    1: ["matchLabels", "string", "map"],
+    2: ["matchExpressions", expression, "list"],
+  };
   const role: Message = { ...object, 2: ["rules", rule, "list"] };
   const binding: Message = {
     ...object,
@@ -38,12 +45,28 @@ function messages(): Readonly<Record<string, Message>> {
     3: ["roleRef", strings("apiGroup", "kind", "name")],
   };
   const access: Message = {
-    1: ["resourceAttributes", strings("namespace", "verb", "group", "version", "resource", "subresource", "name")],
+    1: [
+      "resourceAttributes",
+      strings("namespace", "verb", "group", "version", "resource", "subresource", "name"),
+    ],
     2: ["nonResourceAttributes", strings("path", "verb")],
   };
-  const reference = strings("kind", "namespace", "name", "uid", "apiVersion", "resourceVersion", "fieldPath");
+  const reference = strings(
+    "kind",
+    "namespace",
+    "name",
+    "uid",
+    "apiVersion",
+    "resourceVersion",
+    "fieldPath",
+  );
   return {
-    ConfigMap: { ...object, 2: ["data", "string", "map"], 3: ["binaryData", "bytes", "map"], 4: ["immutable", "boolean"] },
+    ConfigMap: {
+      ...object,
+      2: ["data", "string", "map"],
+      3: ["binaryData", "bytes", "map"],
+      4: ["immutable", "boolean"],
+    },
     Secret: {
       ...object,
       2: ["data", "bytes", "map"],
@@ -59,7 +82,10 @@ function messages(): Readonly<Record<string, Message>> {
       4: ["automountServiceAccountToken", "boolean"],
     },
     Role: role,
-    ClusterRole: { ...role, 3: ["aggregationRule", { 1: ["clusterRoleSelectors", selector, "list"] }] },
+    ClusterRole: {
+      ...role,
+      3: ["aggregationRule", { 1: ["clusterRoleSelectors", selector, "list"] }],
+    },
     RoleBinding: binding,
     ClusterRoleBinding: binding,
     SelfSubjectAccessReview: { ...object, 2: ["spec", access] },
@@ -76,14 +102,21 @@ function messages(): Readonly<Record<string, Message>> {
  */
 export function decodeProtobuf(body: Buffer): object {
   if (body.toString("latin1", 0, 4) !== "k8s\0") throw malformed();
-  const envelope = decode({ 1: ["type", strings("apiVersion", "kind")], 2: ["raw", "bytes"] }, body.subarray(4));
+  const envelope = decode(
+    { 1: ["type", strings("apiVersion", "kind")], 2: ["raw", "bytes"] },
+    body.subarray(4),
+  );
   const { type = {}, raw = "" } = envelope as { type?: { kind?: string }; raw?: string };
   const [, message] = Object.entries(messages()).find(([kind]) => kind === type.kind) ?? [];
   if (message !== undefined) return { ...type, ...decode(message, Buffer.from(raw, "base64")) };
   const remedy = 'add "--dry-run=client -o yaml | kubectl apply -f -" to kubectl create';
-  throw new KubeError("invalid", `the simulated API server reads a ${type.kind} as JSON or YAML, not as protobuf; ${remedy}`, {
-    httpStatus: 415,
-  });
+  throw new KubeError(
+    "invalid",
+    `the simulated API server reads a ${type.kind} as JSON or YAML, not as protobuf; ${remedy}`,
+    {
+      httpStatus: 415,
+    },
+  );
 }
 
 function decode(message: Message, bytes: Buffer): Record<string, unknown> {
@@ -93,8 +126,14 @@ function decode(message: Message, bytes: Buffer): Record<string, unknown> {
     if (name === undefined || type === undefined) continue;
     if (repeated === "list") ((object[name] ??= []) as unknown[]).push(valueOf(type, value));
     else if (repeated === "map") {
-      const entry = decode({ 1: ["key", "string"], 2: ["value", type] }, bytesOf(value)) as { key?: string; value?: string };
-      object[name] = { ...(object[name] as object | undefined), [entry.key ?? ""]: entry.value ?? "" };
+      const entry = decode({ 1: ["key", "string"], 2: ["value", type] }, bytesOf(value)) as {
+        key?: string;
+        value?: string;
+      };
+      object[name] = {
+        ...(object[name] as object | undefined),
+        [entry.key ?? ""]: entry.value ?? "",
+      };
     }
     // Go sends a string that is not set as an empty one
     else if (valueOf(type, value) !== "") object[name] = valueOf(type, value);
@@ -104,7 +143,9 @@ function decode(message: Message, bytes: Buffer): Record<string, unknown> {
 
 function valueOf(type: Type, value: Buffer | number): unknown {
   if (type === "boolean") return value !== 0;
-  return typeof type === "object" ? decode(type, bytesOf(value)) : bytesOf(value).toString(type === "bytes" ? "base64" : "utf8");
+  return typeof type === "object"
+    ? decode(type, bytesOf(value))
+    : bytesOf(value).toString(type === "bytes" ? "base64" : "utf8");
 }
 
 function bytesOf(value: Buffer | number): Buffer {

@@ -29,7 +29,12 @@ export interface ResourceRequest {
 
 /** The response: objects, which the client may request as a Table, or any other document. */
 export type ResourceAnswer =
-  | { readonly type: "object"; readonly code: number; readonly object: SimObject; readonly warnings: readonly string[] }
+  | {
+      readonly type: "object";
+      readonly code: number;
+      readonly object: SimObject;
+      readonly warnings: readonly string[];
+    }
   | { readonly type: "list"; readonly items: readonly SimObject[]; readonly metadata: object }
   | { readonly type: "document"; readonly code: number; readonly body: object }
   | { readonly type: "text"; readonly body: string };
@@ -50,9 +55,16 @@ export function answerResource(store: KubeStore, request: ResourceRequest): Reso
     case "scale":
       return scale(store, request, { ...route, name: route.name });
     case "finalize":
-      return one(store, { ...request, route: { ...route, subresource: undefined } }, { ...route, name: route.name });
+      return one(
+        store,
+        { ...request, route: { ...route, subresource: undefined } },
+        { ...route, name: route.name },
+      );
     case "log":
-      return { type: "text", body: "This Pod is simulated: its containers run no process and write no log.\n" };
+      return {
+        type: "text",
+        body: "This Pod is simulated: its containers run no process and write no log.\n",
+      };
     case "eviction":
       return evict(store, request, { ...route, name: route.name });
     default:
@@ -62,12 +74,17 @@ export function answerResource(store: KubeStore, request: ResourceRequest): Reso
 
 /** The error for a subresource such as `portforward`. */
 export function noProcesses(subresource: string): KubeError {
-  return new KubeError("invalid", `the simulated cluster has no ${subresource}: its Pods run no processes`, { httpStatus: 501 });
+  return new KubeError(
+    "invalid",
+    `the simulated cluster has no ${subresource}: its Pods run no processes`,
+    { httpStatus: 501 },
+  );
 }
 
 type Named = ResourceRoute & { readonly name: string };
 
-const keyOf = ({ namespace, name }: Named): ObjectKey => (namespace === undefined ? { name } : { namespace, name });
+const keyOf = ({ namespace, name }: Named): ObjectKey =>
+  namespace === undefined ? { name } : { namespace, name };
 
 function found(store: KubeStore, route: Named): SimObject {
   const object = store.get(route.resource, keyOf(route));
@@ -78,14 +95,21 @@ function found(store: KubeStore, route: Named): SimObject {
 function one(store: KubeStore, request: ResourceRequest, route: Named): ResourceAnswer {
   const { resource } = route;
   const warnings: string[] = [];
-  const answer = (object: SimObject, code = 200): ResourceAnswer => ({ type: "object", code, object, warnings });
+  const answer = (object: SimObject, code = 200): ResourceAnswer => ({
+    type: "object",
+    code,
+    object,
+    warnings,
+  });
   if (route.subresource === "status" && !resource.hasStatus) throw notFound(resource, route.name);
   const writing = writingOf(request);
   switch (request.method) {
     case "GET":
       return answer(found(store, route));
     case "PUT":
-      return answer(store.update(resource, checked(request, inPlace(request.body, route), warnings), writing));
+      return answer(
+        store.update(resource, checked(request, inPlace(request.body, route), warnings), writing),
+      );
     case "PATCH":
       return patch(store, request, route, warnings);
     case "DELETE": {
@@ -101,13 +125,30 @@ function one(store: KubeStore, request: ResourceRequest, route: Named): Resource
   }
 }
 
-function patch(store: KubeStore, request: ResourceRequest, route: Named, warnings: string[]): ResourceAnswer {
+function patch(
+  store: KubeStore,
+  request: ResourceRequest,
+  route: Named,
+  warnings: string[],
+): ResourceAnswer {
   const { resource } = route;
   const { body, bodyType, query } = request;
   const writing = writingOf(request);
-  const answer = (object: SimObject, code = 200): ResourceAnswer => ({ type: "object", code, object, warnings });
+  const answer = (object: SimObject, code = 200): ResourceAnswer => ({
+    type: "object",
+    code,
+    object,
+    warnings,
+  });
   const change = (make: (current: SimObject) => unknown) =>
-    answer(store.patch(resource, keyOf(route), (current) => checked(request, make(current) as SimObject, warnings), writing));
+    answer(
+      store.patch(
+        resource,
+        keyOf(route),
+        (current) => checked(request, make(current) as SimObject, warnings),
+        writing,
+      ),
+    );
   switch (bodyType) {
     case "application/apply-patch+yaml": {
       const fieldManager = query.get("fieldManager") ?? "";
@@ -115,7 +156,15 @@ function patch(store: KubeStore, request: ResourceRequest, route: Named, warning
       const object = checked(request, inPlace(body, route), warnings);
       const force = query.get("force") === "true";
       const door = route.subresource === "status" ? ({ subresource: "status" } as const) : {};
-      return answer(store.apply(resource, object, { dryRun: writing.dryRun === true, ...door, fieldManager, force }), isThere ? 200 : 201);
+      return answer(
+        store.apply(resource, object, {
+          dryRun: writing.dryRun === true,
+          ...door,
+          fieldManager,
+          force,
+        }),
+        isThere ? 200 : 201,
+      );
     }
     case "application/merge-patch+json":
       return change((current) => mergePatch(wireCopy(current), body));
@@ -138,7 +187,10 @@ function list(store: KubeStore, { route, query }: ResourceRequest): ResourceAnsw
   const items = store.list(route.resource, route.namespace).filter(selectorOf(route, query));
   const limit = Number(query.get("limit") ?? 0);
   const after = query.get("continue") ?? "";
-  const start = after === "" ? 0 : items.findIndex((item) => idOf(item) > Buffer.from(after, "base64url").toString());
+  const start =
+    after === ""
+      ? 0
+      : items.findIndex((item) => idOf(item) > Buffer.from(after, "base64url").toString());
   const rest = start < 0 ? [] : items.slice(start);
   const page = limit > 0 ? rest.slice(0, limit) : rest;
   const last = page.at(-1);
@@ -148,7 +200,12 @@ function list(store: KubeStore, { route, query }: ResourceRequest): ResourceAnsw
     items: page,
     metadata: {
       resourceVersion: String(store.version()),
-      ...(isMore ? { continue: Buffer.from(idOf(last)).toString("base64url"), remainingItemCount: rest.length - page.length } : {}),
+      ...(isMore
+        ? {
+            continue: Buffer.from(idOf(last)).toString("base64url"),
+            remainingItemCount: rest.length - page.length,
+          }
+        : {}),
     },
   };
 }
@@ -170,17 +227,26 @@ function create(store: KubeStore, request: ResourceRequest): ResourceAnswer {
   const { resource } = request.route;
   const warnings: string[] = [];
   const object = checked(request, inPlace(request.body, request.route), warnings);
-  return { type: "object", code: 201, object: store.create(resource, object, writingOf(request)), warnings };
+  return {
+    type: "object",
+    code: 201,
+    object: store.create(resource, object, writingOf(request)),
+    warnings,
+  };
 }
 
 function deleteCollection(store: KubeStore, request: ResourceRequest): ResourceAnswer {
   const { resource } = request.route;
-  const items = store.list(resource, request.route.namespace).filter(selectorOf(request.route, request.query));
+  const items = store
+    .list(resource, request.route.namespace)
+    .filter(selectorOf(request.route, request.query));
   const { propagationPolicy, gracePeriodSeconds, dryRun } = deleteOptions(request);
   for (const { metadata } of items)
     store.delete(
       resource,
-      metadata.namespace === undefined ? { name: metadata.name ?? "" } : { namespace: metadata.namespace, name: metadata.name ?? "" },
+      metadata.namespace === undefined
+        ? { name: metadata.name ?? "" }
+        : { namespace: metadata.namespace, name: metadata.name ?? "" },
       { propagationPolicy, gracePeriodSeconds, dryRun, uid: metadata.uid },
     );
   return { type: "list", items, metadata: { resourceVersion: String(store.version()) } };
@@ -190,14 +256,24 @@ function scale(store: KubeStore, request: ResourceRequest, route: Named): Resour
   const { resource } = route;
   if (resource.scale === undefined) throw notFound(resource, route.name);
   const before = found(store, route);
-  const shown = (object: SimObject): ResourceAnswer => ({ type: "document", code: 200, body: scaleOf(resource, object) });
+  const shown = (object: SimObject): ResourceAnswer => ({
+    type: "document",
+    code: 200,
+    body: scaleOf(resource, object),
+  });
   if (request.method === "GET") return shown(before);
   return shown(
     store.patch(
       resource,
       keyOf(route),
       (current) =>
-        scaledTo(resource, current, request.method === "PATCH" ? mergePatch(scaleOf(resource, current), request.body) : request.body),
+        scaledTo(
+          resource,
+          current,
+          request.method === "PATCH"
+            ? mergePatch(scaleOf(resource, current), request.body)
+            : request.body,
+        ),
       writingOf(request),
     ),
   );
@@ -205,15 +281,24 @@ function scale(store: KubeStore, request: ResourceRequest, route: Named): Resour
 
 /** Evicts a Pod if its disruption budget allows it. */
 function evict(store: KubeStore, request: ResourceRequest, route: Named): ResourceAnswer {
-  const { dryRun, gracePeriodSeconds, uid } = deleteOptions({ ...request, body: fieldsOf(request.body)["deleteOptions"] });
+  const { dryRun, gracePeriodSeconds, uid } = deleteOptions({
+    ...request,
+    body: fieldsOf(request.body)["deleteOptions"],
+  });
   evictPod(store, keyOf(route), request.now, { dryRun, gracePeriodSeconds, uid });
-  return { type: "document", code: 201, body: { kind: "Status", apiVersion: "v1", metadata: {}, status: "Success" } };
+  return {
+    type: "document",
+    code: 201,
+    body: { kind: "Status", apiVersion: "v1", metadata: {}, status: "Success" },
+  };
 }
 
 function writingOf({ route, query, userAgent }: ResourceRequest): Writing {
   const [program = ""] = userAgent.split("/");
   return {
-    ...(route.subresource === "status" || route.subresource === "scale" ? { subresource: route.subresource } : {}),
+    ...(route.subresource === "status" || route.subresource === "scale"
+      ? { subresource: route.subresource }
+      : {}),
     dryRun: query.get("dryRun") === "All",
     fieldManager: query.get("fieldManager") ?? (program === "" ? "unknown" : program),
   };
@@ -230,21 +315,35 @@ function inPlace(body: unknown, { resource, namespace, name }: ResourceRoute): S
   const { namespace: said, ...metadata } = fieldsOf(given["metadata"]);
   const { apiVersion, kind } = resource;
   if ((given["kind"] ?? kind) !== kind || (given["apiVersion"] ?? apiVersion) !== apiVersion)
-    throw badRequest(`${String(given["kind"])} in version "${String(given["apiVersion"])}" cannot be handled as a ${kind}`);
+    throw badRequest(
+      `${String(given["kind"])} in version "${String(given["apiVersion"])}" cannot be handled as a ${kind}`,
+    );
   if (name !== undefined && (metadata["name"] ?? name) !== name)
-    throw badRequest(`the name of the object (${String(metadata["name"])}) does not match the name on the URL (${name})`);
+    throw badRequest(
+      `the name of the object (${String(metadata["name"])}) does not match the name on the URL (${name})`,
+    );
   if (namespace !== undefined && (said ?? namespace) !== namespace)
-    throw badRequest("the namespace of the provided object does not match the namespace sent on the request");
+    throw badRequest(
+      "the namespace of the provided object does not match the namespace sent on the request",
+    );
   return {
     ...given,
     apiVersion,
     kind,
-    metadata: { ...metadata, ...(name === undefined ? {} : { name }), ...(namespace === undefined ? {} : { namespace }) },
+    metadata: {
+      ...metadata,
+      ...(name === undefined ? {} : { name }),
+      ...(namespace === undefined ? {} : { namespace }),
+    },
   };
 }
 
 /** Decodes the object's metadata, and validates its unknown fields as the request demands: rejects them, warns about them, or drops them silently. */
-function checked({ route: { resource }, query, method, bodyType }: ResourceRequest, given: SimObject, warnings: string[]): SimObject {
+function checked(
+  { route: { resource }, query, method, bodyType }: ResourceRequest,
+  given: SimObject,
+  warnings: string[],
+): SimObject {
   // applied objects are always validated
   if (bodyType === "application/apply-patch+yaml") return given;
   const object = withDecodedMetadata(resource, given);
@@ -257,7 +356,9 @@ function checked({ route: { resource }, query, method, bodyType }: ResourceReque
       throw refusedAs(resource, object.metadata.name ?? "", [
         { field: "patch", reason: "FieldValueInvalid", message: `Invalid value: ${said}` },
       ]);
-    throw badRequest(`${resource.kind} in version "${resource.apiVersion}" cannot be handled as a ${resource.kind}: ${said}`);
+    throw badRequest(
+      `${resource.kind} in version "${resource.apiVersion}" cannot be handled as a ${resource.kind}: ${said}`,
+    );
   }
   warnings.push(...unknown);
   return object;
@@ -273,7 +374,10 @@ function deleteOptions({ body, query }: ResourceRequest) {
     dryRun: query.get("dryRun") === "All" || (Array.isArray(dryRun) && dryRun.includes("All")),
     uid: typeof uid === "string" ? uid : undefined,
     resourceVersion: typeof resourceVersion === "string" ? resourceVersion : undefined,
-    propagationPolicy: policy === "Foreground" || policy === "Orphan" || policy === "Background" ? policy : undefined,
+    propagationPolicy:
+      policy === "Foreground" || policy === "Orphan" || policy === "Background"
+        ? policy
+        : undefined,
     gracePeriodSeconds: grace === undefined || grace === null ? undefined : Number(grace),
   } as const;
 }
@@ -289,5 +393,9 @@ function deleted(resource: SimResource, { metadata }: SimObject): object {
 }
 
 function notAllowed(): KubeError {
-  return new KubeError("invalid", "the server does not allow this method on the requested resource", { httpStatus: 405 });
+  return new KubeError(
+    "invalid",
+    "the server does not allow this method on the requested resource",
+    { httpStatus: 405 },
+  );
 }

@@ -33,12 +33,23 @@ const textOf = (value: unknown) => (typeof value === "string" && value !== "" ? 
 
 function accessStatus(store: KubeStore, user: string | undefined, spec: unknown): object {
   if (user === undefined) return { allowed: true };
-  const { verb, group, resource, subresource, namespace, name } = fieldsOf(fieldsOf(spec)["resourceAttributes"]);
-  const asked = { verb: textOf(verb) ?? "", group: textOf(group) ?? "", resource: textOf(resource) ?? "" };
+  const { verb, group, resource, subresource, namespace, name } = fieldsOf(
+    fieldsOf(spec)["resourceAttributes"],
+  );
+  const asked = {
+    verb: textOf(verb) ?? "",
+    group: textOf(group) ?? "",
+    resource: textOf(resource) ?? "",
+  };
   // a review without a resource is about a path, for which this server has no rules
   if (asked.resource === "") return { allowed: false };
   return {
-    allowed: isAllowed(store, user, { ...asked, subresource: textOf(subresource), namespace: textOf(namespace), name: textOf(name) }),
+    allowed: isAllowed(store, user, {
+      ...asked,
+      subresource: textOf(subresource),
+      namespace: textOf(namespace),
+      name: textOf(name),
+    }),
   };
 }
 
@@ -57,10 +68,22 @@ function otherUsersStatus(store: KubeStore, user: string | undefined, spec: unkn
 function rulesStatus(store: KubeStore, user: string | undefined, spec: unknown): object {
   const namespace = textOf(fieldsOf(spec)["namespace"]);
   if (namespace === undefined) throw badRequest("no namespace on request");
-  const rules = user === undefined ? [{ verbs: ["*"], apiGroups: ["*"], resources: ["*"] }] : rulesFor(store, user, namespace);
-  return { resourceRules: rules.filter((rule) => "resources" in fieldsOf(rule)), nonResourceRules: [], incomplete: false };
+  const rules =
+    user === undefined
+      ? [{ verbs: ["*"], apiGroups: ["*"], resources: ["*"] }]
+      : rulesFor(store, user, namespace);
+  return {
+    resourceRules: rules.filter((rule) => "resources" in fieldsOf(rule)),
+    nonResourceRules: [],
+    incomplete: false,
+  };
 }
 
 function userStatus(_store: KubeStore, user: string | undefined): object {
-  return { userInfo: { username: user ?? "admin", groups: [...(user === undefined ? ["system:masters"] : []), "system:authenticated"] } };
+  return {
+    userInfo: {
+      username: user ?? "admin",
+      groups: [...(user === undefined ? ["system:masters"] : []), "system:authenticated"],
+    },
+  };
 }

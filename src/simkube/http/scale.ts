@@ -39,6 +39,8 @@ export function scaledTo(resource: SimResource, object: SimObject, scale: unknow
     ]);
   const names = (resource.scale?.specPath ?? "").split(".").filter(Boolean);
   const put = (value: unknown, [name, ...rest]: readonly string[]): unknown =>
-    name === undefined ? replicas : { ...fieldsOf(value), [name]: put(fieldsOf(value)[name], rest) };
+    name === undefined
+      ? replicas
+      : { ...fieldsOf(value), [name]: put(fieldsOf(value)[name], rest) };
   return put(object, names) as SimObject;
 }

@@ -16,7 +16,15 @@ export function statusOf(error: unknown): { readonly code: number; readonly body
     };
   }
   const message = error instanceof Error ? (error.stack ?? error.message) : String(error);
-  return { code: 500, body: { ...base, message: `the simulated API server failed: ${message}`, reason: "InternalError", code: 500 } };
+  return {
+    code: 500,
+    body: {
+      ...base,
+      message: `the simulated API server failed: ${message}`,
+      reason: "InternalError",
+      code: 500,
+    },
+  };
 }
 
 const base = { kind: "Status", apiVersion: "v1", metadata: {}, status: "Failure" } as const;

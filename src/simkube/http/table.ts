@@ -6,7 +6,12 @@ import { columnsOf } from "./columns.ts";
 export function tableOf(
   resource: SimResource,
   objects: readonly SimObject[],
-  options: { readonly now: number; readonly resourceVersion: string; readonly full: boolean; readonly withColumns?: boolean },
+  options: {
+    readonly now: number;
+    readonly resourceVersion: string;
+    readonly full: boolean;
+    readonly withColumns?: boolean;
+  },
 ): object {
   const columns = columnsOf(resource);
   return {
@@ -16,12 +21,22 @@ export function tableOf(
     columnDefinitions:
       options.withColumns === false
         ? null
-        : columns.map(({ name, type, format, description, priority }) => ({ name, type, format, description, priority })),
+        : columns.map(({ name, type, format, description, priority }) => ({
+            name,
+            type,
+            format,
+            description,
+            priority,
+          })),
     rows: objects.map((object) => ({
       cells: columns.map((column) => column.cell(object, options.now)),
       object: options.full
         ? { ...object, apiVersion: resource.apiVersion, kind: resource.kind }
-        : { kind: "PartialObjectMetadata", apiVersion: "meta.k8s.io/v1", metadata: object.metadata },
+        : {
+            kind: "PartialObjectMetadata",
+            apiVersion: "meta.k8s.io/v1",
+            metadata: object.metadata,
+          },
     })),
   };
 }

@@ -25,9 +25,15 @@ export interface WatchRequest {
 const bookmarkMs = 60_000;
 
 /** Streams changes until the timeout, the client disconnects, or `end` is called. */
-export function streamWatch(store: KubeStore, clock: Clock, request: WatchRequest, response: ServerResponse): { end: () => void } {
+export function streamWatch(
+  store: KubeStore,
+  clock: Clock,
+  request: WatchRequest,
+  response: ServerResponse,
+): { end: () => void } {
   const { resource, selects, bookmarks, show } = request;
-  const fromNow = request.sendInitialEvents || request.resourceVersion === "" || request.resourceVersion === "0";
+  const fromNow =
+    request.sendInitialEvents || request.resourceVersion === "" || request.resourceVersion === "0";
   let from = fromNow ? store.version() : Number(request.resourceVersion);
   let isFirst = true;
   let isOver = false;
@@ -65,12 +71,21 @@ export function streamWatch(store: KubeStore, clock: Clock, request: WatchReques
     response.end();
   };
 
-  response.writeHead(200, { "content-type": "application/json", "cache-control": "no-cache, private" });
+  response.writeHead(200, {
+    "content-type": "application/json",
+    "cache-control": "no-cache, private",
+  });
   response.flushHeaders();
-  if (fromNow) for (const object of store.list(resource)) if (selects(object)) sendObject("ADDED", object);
-  if (request.sendInitialEvents) send("BOOKMARK", bookmarkOf(resource, from, { "k8s.io/initial-events-end": "true" }));
+  if (fromNow)
+    for (const object of store.list(resource)) if (selects(object)) sendObject("ADDED", object);
+  if (request.sendInitialEvents)
+    send("BOOKMARK", bookmarkOf(resource, from, { "k8s.io/initial-events-end": "true" }));
   const unsubscribe = store.subscribe((changed) => {
-    if (changed === resource || (changed.apiVersion === resource.apiVersion && changed.plural === resource.plural)) pump();
+    if (
+      changed === resource ||
+      (changed.apiVersion === resource.apiVersion && changed.plural === resource.plural)
+    )
+      pump();
   });
   const cancelTimeout = clock.after(request.timeoutMs, end);
   let cancelBookmark = () => {};
@@ -88,7 +103,15 @@ export function streamWatch(store: KubeStore, clock: Clock, request: WatchReques
   return { end };
 }
 
-function bookmarkOf({ kind, apiVersion }: SimResource, version: number, annotations?: Readonly<Record<string, string>>): object {
-  const metadata = { resourceVersion: String(version), creationTimestamp: null, ...(annotations === undefined ? {} : { annotations }) };
+function bookmarkOf(
+  { kind, apiVersion }: SimResource,
+  version: number,
+  annotations?: Readonly<Record<string, string>>,
+): object {
+  const metadata = {
+    resourceVersion: String(version),
+    creationTimestamp: null,
+    ...(annotations === undefined ? {} : { annotations }),
+  };
   return { kind, apiVersion, metadata };
 }

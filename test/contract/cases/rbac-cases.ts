@@ -1,4 +1,13 @@
-import { apply, type ContractCase, create, invalid, patch, refused, type Sent, taken } from "../contract-case.ts";
+import {
+  apply,
+  type ContractCase,
+  create,
+  invalid,
+  patch,
+  refused,
+  type Sent,
+  taken,
+} from "../contract-case.ts";
 
 const group = "rbac.authorization.k8s.io";
 const object =
@@ -17,23 +26,61 @@ const clusterRole = (...rules: object[]) => object("ClusterRole", { rules });
 
 const roleRef = { apiGroup: group, kind: "ClusterRole", name: "view" };
 const account = { kind: "ServiceAccount", name: "default" };
-const binding = (content: object = {}, kind = "RoleBinding") => object(kind, { roleRef, subjects: [account], ...content });
+const binding = (content: object = {}, kind = "RoleBinding") =>
+  object(kind, { roleRef, subjects: [account], ...content });
 
 /** Roles and their bindings. */
 export const rbacCases: readonly ContractCase[] = [
   taken("a Role without rules", create(role())),
   taken("a rule for Pods", create(role(rule))),
-  refused("a rule with an empty list of resources", create(role(rule, { ...rule, resources: [] })), invalid("rules[1].resources")),
-  refused("a ClusterRole's rule without resources", apply(clusterRole({ ...rule, resources: [] })), invalid("rules[0].resources")),
-  refused("a rule that loses its resources", patch(role(rule), { rules: [{ ...rule, resources: [] }] }), invalid("rules[0].resources")),
-  refused("an empty rule", create(role({})), invalid("rules[0].apiGroups", "rules[0].resources", "rules[0].verbs")),
+  refused(
+    "a rule with an empty list of resources",
+    create(role(rule, { ...rule, resources: [] })),
+    invalid("rules[1].resources"),
+  ),
+  refused(
+    "a ClusterRole's rule without resources",
+    apply(clusterRole({ ...rule, resources: [] })),
+    invalid("rules[0].resources"),
+  ),
+  refused(
+    "a rule that loses its resources",
+    patch(role(rule), { rules: [{ ...rule, resources: [] }] }),
+    invalid("rules[0].resources"),
+  ),
+  refused(
+    "an empty rule",
+    create(role({})),
+    invalid("rules[0].apiGroups", "rules[0].resources", "rules[0].verbs"),
+  ),
   refused("URLs in a Role", create(role(urls)), invalid("rules[0].nonResourceURLs")),
-  refused("URLs and resources in one rule", create(clusterRole({ ...rule, ...urls })), invalid("rules[0].nonResourceURLs")),
+  refused(
+    "URLs and resources in one rule",
+    create(clusterRole({ ...rule, ...urls })),
+    invalid("rules[0].nonResourceURLs"),
+  ),
   taken("a binding of an account in its own namespace", create(binding())),
-  taken("a binding without API groups", create(binding({ roleRef: { kind: "Role", name: "x" }, subjects: [{ kind: "User", name: "x" }] }))),
-  refused("a binding without a role", create(binding({ roleRef: {} })), invalid("roleRef.kind", "roleRef.name")),
-  refused("a role of another API group", create(binding({ roleRef: { ...roleRef, apiGroup: "apps" } })), invalid("roleRef.apiGroup")),
-  refused("another role of a binding", patch(binding(), { roleRef: { name: "edit" } }), invalid("roleRef")),
+  taken(
+    "a binding without API groups",
+    create(
+      binding({ roleRef: { kind: "Role", name: "x" }, subjects: [{ kind: "User", name: "x" }] }),
+    ),
+  ),
+  refused(
+    "a binding without a role",
+    create(binding({ roleRef: {} })),
+    invalid("roleRef.kind", "roleRef.name"),
+  ),
+  refused(
+    "a role of another API group",
+    create(binding({ roleRef: { ...roleRef, apiGroup: "apps" } })),
+    invalid("roleRef.apiGroup"),
+  ),
+  refused(
+    "another role of a binding",
+    patch(binding(), { roleRef: { name: "edit" } }),
+    invalid("roleRef"),
+  ),
   refused(
     "a ClusterRoleBinding of a Role, and of an account without a namespace",
     create(binding({ roleRef: { ...roleRef, kind: "Role" } }, "ClusterRoleBinding")),
@@ -41,7 +88,11 @@ export const rbacCases: readonly ContractCase[] = [
   ),
   refused(
     "subjects of an unknown kind, without a name, and of the wrong API group",
-    create(binding({ subjects: [{ kind: "Pod", name: "x" }, { kind: "Group" }, { ...account, apiGroup: group }] })),
+    create(
+      binding({
+        subjects: [{ kind: "Pod", name: "x" }, { kind: "Group" }, { ...account, apiGroup: group }],
+      }),
+    ),
     invalid("subjects[0].kind", "subjects[1].name", "subjects[2].apiGroup"),
   ),
 ];

@@ -1,5 +1,23 @@
-import { apply, type ContractCase, create, invalid, patch, refused, taken, unreadable, untyped } from "../contract-case.ts";
-import { container, daemonSet, deployment, main, podSpec, replicaSet, statefulSet } from "../sent-objects.ts";
+import {
+  apply,
+  type ContractCase,
+  create,
+  invalid,
+  patch,
+  refused,
+  taken,
+  unreadable,
+  untyped,
+} from "../contract-case.ts";
+import {
+  container,
+  daemonSet,
+  deployment,
+  main,
+  podSpec,
+  replicaSet,
+  statefulSet,
+} from "../sent-objects.ts";
 
 const inPods = "spec.template.spec";
 const first = `${inPods}.containers[0]`;
@@ -18,16 +36,33 @@ export const workloadCases: readonly ContractCase[] = [
       invalid(`${first}.image`, `${first}.name`),
     );
     return [
-      refused(`a ${name} with an empty selector`, create(sort({ spec: { selector: {} } })), invalid("spec.selector")),
+      refused(
+        `a ${name} with an empty selector`,
+        create(sort({ spec: { selector: {} } })),
+        invalid("spec.selector"),
+      ),
       sort === statefulSet ? { ...badContainer, sinceMinor: 34 } : badContainer,
     ];
   }),
   taken("a Deployment", create(deployment())),
-  refused("no selector", create(deployment({ spec: { selector: undefined } })), invalid("spec.selector", "spec.template.metadata.labels")),
-  refused("an empty selector", create(deployment({ spec: { selector: {} } })), invalid("spec.selector")),
+  refused(
+    "no selector",
+    create(deployment({ spec: { selector: undefined } })),
+    invalid("spec.selector", "spec.template.metadata.labels"),
+  ),
+  refused(
+    "an empty selector",
+    create(deployment({ spec: { selector: {} } })),
+    invalid("spec.selector"),
+  ),
   refused(
     "another selector",
-    patch(deployment(), { spec: { selector: { matchLabels: { app: "other" } }, template: { metadata: { labels: { app: "other" } } } } }),
+    patch(deployment(), {
+      spec: {
+        selector: { matchLabels: { app: "other" } },
+        template: { metadata: { labels: { app: "other" } } },
+      },
+    }),
     invalid("spec.selector"),
   ),
   refused(
@@ -36,27 +71,71 @@ export const workloadCases: readonly ContractCase[] = [
     invalid("spec.template.metadata.labels"),
   ),
   refused("no containers", create(podSpec({ containers: [] })), invalid(`${inPods}.containers`)),
-  refused("a container without an image", create(podSpec({ containers: [{ name: "main" }] })), invalid(`${first}.image`)),
-  refused("a container without a name", create(podSpec({ containers: [{ image: "none:none" }] })), invalid(`${first}.name`)),
-  refused("a container with a bad name", create(container({ name: "Main_1" })), invalid(`${first}.name`)),
-  refused("two containers of one name", create(podSpec({ containers: [main, main] })), invalid(`${inPods}.containers[1].name`)),
+  refused(
+    "a container without an image",
+    create(podSpec({ containers: [{ name: "main" }] })),
+    invalid(`${first}.image`),
+  ),
+  refused(
+    "a container without a name",
+    create(podSpec({ containers: [{ image: "none:none" }] })),
+    invalid(`${first}.name`),
+  ),
+  refused(
+    "a container with a bad name",
+    create(container({ name: "Main_1" })),
+    invalid(`${first}.name`),
+  ),
+  refused(
+    "two containers of one name",
+    create(podSpec({ containers: [main, main] })),
+    invalid(`${inPods}.containers[1].name`),
+  ),
   refused(
     "a container named as one before it",
     create(podSpec({ initContainers: [main], containers: [main] })),
     invalid(`${inPods}.initContainers[0].name`),
   ),
   taken("a variable twice", create(container({ env: [{ name: "A" }, { name: "A", value: "2" }] }))),
-  refused("a variable twice, by an apply", apply(container({ env: [{ name: "A" }, { name: "A", value: "2" }] })), untyped),
-  refused("a variable without a name", create(container({ env: [{ value: "1" }] })), invalid(`${first}.env[0].name`)),
-  refused("a variable with an equals sign", create(container({ env: [{ name: "A=B" }] })), invalid(`${first}.env[0].name`)),
-  refused("a variable that is a number", create(container({ env: [{ name: "A", value: 7 }] })), unreadable),
-  refused("a variable that is a number, by an apply", apply(container({ env: [{ name: "A", value: 7 }] })), untyped),
+  refused(
+    "a variable twice, by an apply",
+    apply(container({ env: [{ name: "A" }, { name: "A", value: "2" }] })),
+    untyped,
+  ),
+  refused(
+    "a variable without a name",
+    create(container({ env: [{ value: "1" }] })),
+    invalid(`${first}.env[0].name`),
+  ),
+  refused(
+    "a variable with an equals sign",
+    create(container({ env: [{ name: "A=B" }] })),
+    invalid(`${first}.env[0].name`),
+  ),
+  refused(
+    "a variable that is a number",
+    create(container({ env: [{ name: "A", value: 7 }] })),
+    unreadable,
+  ),
+  refused(
+    "a variable that is a number, by an apply",
+    apply(container({ env: [{ name: "A", value: 7 }] })),
+    untyped,
+  ),
   refused(
     "a variable with a value and a source",
-    create(container({ env: [{ name: "A", value: "1", valueFrom: { secretKeyRef: { name: "s", key: "k" } } }] })),
+    create(
+      container({
+        env: [{ name: "A", value: "1", valueFrom: { secretKeyRef: { name: "s", key: "k" } } }],
+      }),
+    ),
     invalid(`${first}.env[0].valueFrom`),
   ),
-  refused("a variable of no source", create(container({ env: [{ name: "A", valueFrom: {} }] })), invalid(`${first}.env[0].valueFrom`)),
+  refused(
+    "a variable of no source",
+    create(container({ env: [{ name: "A", valueFrom: {} }] })),
+    invalid(`${first}.env[0].valueFrom`),
+  ),
   refused(
     "a variable of a Secret without a key",
     create(container({ env: [{ name: "A", valueFrom: { secretKeyRef: { name: "s" } } }] })),
@@ -74,18 +153,35 @@ export const workloadCases: readonly ContractCase[] = [
   ),
   refused(
     "a variable of a field that cannot be one",
-    create(container({ env: [{ name: "A", valueFrom: { fieldRef: { fieldPath: "status.phase" } } }] })),
+    create(
+      container({ env: [{ name: "A", valueFrom: { fieldRef: { fieldPath: "status.phase" } } }] }),
+    ),
     invalid(`${first}.env[0].valueFrom.fieldRef.fieldPath`),
   ),
-  refused("a volume twice", create(podSpec({ volumes: [folder("a"), folder("a")] })), invalid(`${inPods}.volumes[1].name`)),
-  refused("a volume in upper case", create(podSpec({ volumes: [folder("Data")] })), invalid(`${inPods}.volumes[0].name`)),
-  refused("a volume's name of 64 characters", create(podSpec({ volumes: [folder("x".repeat(64))] })), invalid(`${inPods}.volumes[0].name`)),
+  refused(
+    "a volume twice",
+    create(podSpec({ volumes: [folder("a"), folder("a")] })),
+    invalid(`${inPods}.volumes[1].name`),
+  ),
+  refused(
+    "a volume in upper case",
+    create(podSpec({ volumes: [folder("Data")] })),
+    invalid(`${inPods}.volumes[0].name`),
+  ),
+  refused(
+    "a volume's name of 64 characters",
+    create(podSpec({ volumes: [folder("x".repeat(64))] })),
+    invalid(`${inPods}.volumes[0].name`),
+  ),
   refused(
     "a volume of two sources",
     create(podSpec({ volumes: [{ ...folder("a"), hostPath: { path: "/x" } }] })),
     invalid(`${inPods}.volumes[0].hostPath`),
   ),
-  taken("a volume of no source, which is an empty folder", create(podSpec({ volumes: [{ name: "a" }] }))),
+  taken(
+    "a volume of no source, which is an empty folder",
+    create(podSpec({ volumes: [{ name: "a" }] })),
+  ),
   refused(
     "a volume of a Secret without a name",
     create(podSpec({ volumes: [{ name: "a", secret: {} }] })),
@@ -108,7 +204,11 @@ export const workloadCases: readonly ContractCase[] = [
   ),
   refused(
     "a file outside its volume",
-    create(podSpec({ volumes: [{ name: "a", configMap: { name: "c", items: [{ key: "k", path: "../x" }] } }] })),
+    create(
+      podSpec({
+        volumes: [{ name: "a", configMap: { name: "c", items: [{ key: "k", path: "../x" }] } }],
+      }),
+    ),
     invalid(`${inPods}.volumes[0].configMap.items[0].path`),
   ),
   refused(
@@ -155,11 +255,25 @@ export const workloadCases: readonly ContractCase[] = [
     create(container({ resources: { requests: { memory: "2Gi" }, limits: { memory: "1Gi" } } })),
     invalid(`${first}.resources.requests`),
   ),
-  refused("a quantity of 2Gib", create(container({ resources: { requests: { memory: "2Gib" } } })), unreadable),
-  refused("a quantity of 2Gib, by an apply", apply(container({ resources: { requests: { memory: "2Gib" } } })), untyped),
+  refused(
+    "a quantity of 2Gib",
+    create(container({ resources: { requests: { memory: "2Gib" } } })),
+    unreadable,
+  ),
+  refused(
+    "a quantity of 2Gib, by an apply",
+    apply(container({ resources: { requests: { memory: "2Gib" } } })),
+    untyped,
+  ),
   refused(
     "a quantity of 2Gib, by a patch",
-    patch(deployment(), { spec: { template: { spec: { containers: [{ ...main, resources: { requests: { memory: "2Gib" } } }] } } } }),
+    patch(deployment(), {
+      spec: {
+        template: {
+          spec: { containers: [{ ...main, resources: { requests: { memory: "2Gib" } } }] },
+        },
+      },
+    }),
     invalid("patch"),
   ),
   refused(
@@ -183,7 +297,11 @@ export const workloadCases: readonly ContractCase[] = [
     create(container({ ports: [{ containerPort: 70_000 }] })),
     invalid(`${first}.ports[0].containerPort`),
   ),
-  refused("a port without a number", create(container({ ports: [{ name: "a" }] })), invalid(`${first}.ports[0].containerPort`)),
+  refused(
+    "a port without a number",
+    create(container({ ports: [{ name: "a" }] })),
+    invalid(`${first}.ports[0].containerPort`),
+  ),
   refused(
     "one name for two ports of a container",
     create(
@@ -215,25 +333,61 @@ export const workloadCases: readonly ContractCase[] = [
     ),
     invalid("spec.strategy.rollingUpdate"),
   ),
-  refused("an unknown strategy", create(deployment({ spec: { strategy: { type: "Slowly" } } })), invalid("spec.strategy")),
+  refused(
+    "an unknown strategy",
+    create(deployment({ spec: { strategy: { type: "Slowly" } } })),
+    invalid("spec.strategy"),
+  ),
   refused("replicas as a text", create(deployment({ spec: { replicas: "1" } })), unreadable),
-  refused("replicas as a text, by an apply", apply(deployment({ spec: { replicas: "1" } })), untyped),
-  refused("replicas as a text, by a patch", patch(deployment(), { spec: { replicas: "1" } }), invalid("patch")),
+  refused(
+    "replicas as a text, by an apply",
+    apply(deployment({ spec: { replicas: "1" } })),
+    untyped,
+  ),
+  refused(
+    "replicas as a text, by a patch",
+    patch(deployment(), { spec: { replicas: "1" } }),
+    invalid("patch"),
+  ),
   refused("-1 replicas", create(deployment({ spec: { replicas: -1 } })), invalid("spec.replicas")),
   refused("half a replica", create(deployment({ spec: { replicas: 0.5 } })), unreadable),
   taken("a field that Deployments do not know", create(deployment({ spec: { moon: 1 } }))),
-  refused("a field that Deployments do not know, by an apply", apply(deployment({ spec: { moon: 1 } })), untyped),
-  refused("Pods that end, of a Deployment", create(podSpec({ restartPolicy: "Never" })), invalid(`${inPods}.restartPolicy`)),
-  refused("an unknown DNS policy", create(podSpec({ dnsPolicy: "Guess" })), invalid(`${inPods}.dnsPolicy`)),
-  refused("a service account's name in upper case", create(podSpec({ serviceAccountName: "Me" })), invalid(`${inPods}.serviceAccountName`)),
-  refused("a node's label with a blank", create(podSpec({ nodeSelector: { a: "b c" } })), invalid(`${inPods}.nodeSelector`)),
+  refused(
+    "a field that Deployments do not know, by an apply",
+    apply(deployment({ spec: { moon: 1 } })),
+    untyped,
+  ),
+  refused(
+    "Pods that end, of a Deployment",
+    create(podSpec({ restartPolicy: "Never" })),
+    invalid(`${inPods}.restartPolicy`),
+  ),
+  refused(
+    "an unknown DNS policy",
+    create(podSpec({ dnsPolicy: "Guess" })),
+    invalid(`${inPods}.dnsPolicy`),
+  ),
+  refused(
+    "a service account's name in upper case",
+    create(podSpec({ serviceAccountName: "Me" })),
+    invalid(`${inPods}.serviceAccountName`),
+  ),
+  refused(
+    "a node's label with a blank",
+    create(podSpec({ nodeSelector: { a: "b c" } })),
+    invalid(`${inPods}.nodeSelector`),
+  ),
   taken("a toleration of everything", create(toleration({ operator: "Exists" }))),
   refused(
     "a toleration of a key with Exists and a value",
     create(toleration({ key: "a", operator: "Exists", value: "b" })),
     invalid(`${inPods}.tolerations[0].operator`),
   ),
-  refused("a toleration of no key", create(toleration({ value: "b" })), invalid(`${inPods}.tolerations[0].operator`)),
+  refused(
+    "a toleration of no key",
+    create(toleration({ value: "b" })),
+    invalid(`${inPods}.tolerations[0].operator`),
+  ),
   refused(
     "an unknown operator of a toleration",
     create(toleration({ key: "a", operator: "Like" })),
@@ -249,31 +403,67 @@ export const workloadCases: readonly ContractCase[] = [
     create(toleration({ key: "a", effect: "NoSchedule", tolerationSeconds: 5 })),
     invalid(`${inPods}.tolerations[0].effect`),
   ),
-  refused("a probe of two sorts", create(probe({ ...exec, tcpSocket: { port: 80 } })), invalid(`${first}.livenessProbe.tcpSocket`)),
-  refused("a probe of no sort", create(probe({ periodSeconds: 5 })), invalid(`${first}.livenessProbe`)),
-  refused("a negative period", create(probe({ ...exec, periodSeconds: -1 })), invalid(`${first}.livenessProbe.periodSeconds`)),
+  refused(
+    "a probe of two sorts",
+    create(probe({ ...exec, tcpSocket: { port: 80 } })),
+    invalid(`${first}.livenessProbe.tcpSocket`),
+  ),
+  refused(
+    "a probe of no sort",
+    create(probe({ periodSeconds: 5 })),
+    invalid(`${first}.livenessProbe`),
+  ),
+  refused(
+    "a negative period",
+    create(probe({ ...exec, periodSeconds: -1 })),
+    invalid(`${first}.livenessProbe.periodSeconds`),
+  ),
   refused(
     "a liveness probe that has to succeed twice",
     create(probe({ ...exec, successThreshold: 2 })),
     invalid(`${first}.livenessProbe.successThreshold`),
   ),
-  refused("an unknown pull policy", create(container({ imagePullPolicy: "Often" })), invalid(`${first}.imagePullPolicy`)),
-  refused("a user below 0", create(container({ securityContext: { runAsUser: -1 } })), invalid(`${first}.securityContext.runAsUser`)),
+  refused(
+    "an unknown pull policy",
+    create(container({ imagePullPolicy: "Often" })),
+    invalid(`${first}.imagePullPolicy`),
+  ),
+  refused(
+    "a user below 0",
+    create(container({ securityContext: { runAsUser: -1 } })),
+    invalid(`${first}.securityContext.runAsUser`),
+  ),
   refused(
     "affinity to no topology",
-    create(podSpec({ affinity: { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [{ labelSelector: {} }] } } })),
-    invalid(`${inPods}.affinity.podAntiAffinity.requiredDuringSchedulingIgnoredDuringExecution[0].topologyKey`),
+    create(
+      podSpec({
+        affinity: {
+          podAntiAffinity: {
+            requiredDuringSchedulingIgnoredDuringExecution: [{ labelSelector: {} }],
+          },
+        },
+      }),
+    ),
+    invalid(
+      `${inPods}.affinity.podAntiAffinity.requiredDuringSchedulingIgnoredDuringExecution[0].topologyKey`,
+    ),
   ),
   refused(
     "a weight of 0",
     create(
       podSpec({
         affinity: {
-          podAntiAffinity: { preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 0, podAffinityTerm: { topologyKey: "a" } }] },
+          podAntiAffinity: {
+            preferredDuringSchedulingIgnoredDuringExecution: [
+              { weight: 0, podAffinityTerm: { topologyKey: "a" } },
+            ],
+          },
         },
       }),
     ),
-    invalid(`${inPods}.affinity.podAntiAffinity.preferredDuringSchedulingIgnoredDuringExecution[0].weight`),
+    invalid(
+      `${inPods}.affinity.podAntiAffinity.preferredDuringSchedulingIgnoredDuringExecution[0].weight`,
+    ),
   ),
   refused(
     "nodes by an operator that is unknown",
@@ -281,7 +471,9 @@ export const workloadCases: readonly ContractCase[] = [
       podSpec({
         affinity: {
           nodeAffinity: {
-            requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms: [{ matchExpressions: [{ key: "a", operator: "Is" }] }] },
+            requiredDuringSchedulingIgnoredDuringExecution: {
+              nodeSelectorTerms: [{ matchExpressions: [{ key: "a", operator: "Is" }] }],
+            },
           },
         },
       }),
@@ -292,17 +484,33 @@ export const workloadCases: readonly ContractCase[] = [
   ),
   refused(
     "nodes of no terms",
-    create(podSpec({ affinity: { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms: [] } } } })),
-    invalid(`${inPods}.affinity.nodeAffinity.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms`),
+    create(
+      podSpec({
+        affinity: {
+          nodeAffinity: {
+            requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms: [] },
+          },
+        },
+      }),
+    ),
+    invalid(
+      `${inPods}.affinity.nodeAffinity.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms`,
+    ),
   ),
   refused(
     "a spread over no topology",
-    create(podSpec({ topologySpreadConstraints: [{ maxSkew: 1, whenUnsatisfiable: "DoNotSchedule" }] })),
+    create(
+      podSpec({ topologySpreadConstraints: [{ maxSkew: 1, whenUnsatisfiable: "DoNotSchedule" }] }),
+    ),
     invalid(`${inPods}.topologySpreadConstraints[0].topologyKey`),
   ),
   refused(
     "a spread of no skew",
-    create(podSpec({ topologySpreadConstraints: [{ topologyKey: "a", whenUnsatisfiable: "DoNotSchedule" }] })),
+    create(
+      podSpec({
+        topologySpreadConstraints: [{ topologyKey: "a", whenUnsatisfiable: "DoNotSchedule" }],
+      }),
+    ),
     invalid(`${inPods}.topologySpreadConstraints[0].maxSkew`),
   ),
   refused(

@@ -33,12 +33,20 @@ export interface CephRefusal {
 }
 
 /** A command to the mons. */
-export function mon(prefix: string, more: Omit<CephCommand, "prefix"> = {}, input?: string): CephCall {
+export function mon(
+  prefix: string,
+  more: Omit<CephCommand, "prefix"> = {},
+  input?: string,
+): CephCall {
   return { command: { prefix, ...more }, ...(input === undefined ? {} : { input }) };
 }
 
 /** A command to the active mgr. */
-export function mgr(prefix: string, more: Omit<CephCommand, "prefix"> = {}, input?: string): CephCall {
+export function mgr(
+  prefix: string,
+  more: Omit<CephCommand, "prefix"> = {},
+  input?: string,
+): CephCall {
   return { ...mon(prefix, more, input), target: "mgr" };
 }
 

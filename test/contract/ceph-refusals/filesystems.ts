@@ -1,9 +1,14 @@
 import { type CephCall, type CephRefusal, client, mgr, mon } from "./ceph-refusal.ts";
 import { deletePool } from "./stage.ts";
 
-const make = (fs_name: string, metadata: string, data: string): CephCall => mon("fs new", { fs_name, metadata, data });
-const set = (name: string, val: string, fs_name = "table-fs"): CephCall => mon("fs set", { fs_name, var: name, val });
-const pools = [mon("osd pool create", { pool: "table-meta2", pg_num: 4 }), mon("osd pool create", { pool: "table-data2", pg_num: 4 })];
+const make = (fs_name: string, metadata: string, data: string): CephCall =>
+  mon("fs new", { fs_name, metadata, data });
+const set = (name: string, val: string, fs_name = "table-fs"): CephCall =>
+  mon("fs set", { fs_name, var: name, val });
+const pools = [
+  mon("osd pool create", { pool: "table-meta2", pg_num: 4 }),
+  mon("osd pool create", { pool: "table-data2", pg_num: 4 }),
+];
 const gone = (fs_name: string) => [
   mon("fs fail", { fs_name, yes_i_really_mean_it: true }),
   mon("fs rm", { fs_name, yes_i_really_mean_it: true }),
@@ -12,7 +17,13 @@ const gone = (fs_name: string) => [
 ];
 
 const making: readonly CephRefusal[] = [
-  { name: "a file system", before: pools, call: make("table-new", "table-meta2", "table-data2"), says: "taken", after: gone("table-new") },
+  {
+    name: "a file system",
+    before: pools,
+    call: make("table-new", "table-meta2", "table-data2"),
+    says: "taken",
+    after: gone("table-new"),
+  },
   {
     name: "a file system's name with a blank",
     before: pools,
@@ -27,7 +38,13 @@ const making: readonly CephRefusal[] = [
     says: "taken",
     after: gone("table/new"),
   },
-  { name: "a file system without a name", before: pools, call: make("", "table-meta2", "table-data2"), says: "EINVAL", after: gone("") },
+  {
+    name: "a file system without a name",
+    before: pools,
+    call: make("", "table-meta2", "table-data2"),
+    says: "EINVAL",
+    after: gone(""),
+  },
   {
     name: "a file system with one pool for both",
     before: pools,
@@ -81,7 +98,11 @@ const making: readonly CephRefusal[] = [
     names: "nowhere",
     after: gone("table-new"),
   },
-  { name: "a file system again", call: make("table-fs", "table-meta", "table-data"), says: "taken" },
+  {
+    name: "a file system again",
+    call: make("table-fs", "table-meta", "table-data"),
+    says: "taken",
+  },
   {
     name: "a file system again, with other pools",
     before: pools,
@@ -92,12 +113,24 @@ const making: readonly CephRefusal[] = [
   },
 ];
 
-const removed = [...pools, make("table-new", "table-meta2", "table-data2"), ...gone("table-new").slice(0, 2)];
-const again = (more: object) => mon("fs new", { fs_name: "table-new", metadata: "table-meta2", data: "table-data2", ...more });
-const untag = (pool: string) => mon("osd pool application rm", { pool, app: "cephfs", key: "data" });
+const removed = [
+  ...pools,
+  make("table-new", "table-meta2", "table-data2"),
+  ...gone("table-new").slice(0, 2),
+];
+const again = (more: object) =>
+  mon("fs new", { fs_name: "table-new", metadata: "table-meta2", data: "table-data2", ...more });
+const untag = (pool: string) =>
+  mon("osd pool application rm", { pool, app: "cephfs", key: "data" });
 
 const recovering: readonly CephRefusal[] = [
-  { name: "a removed file system again", before: removed, call: again({ recover: true }), says: "EINVAL", after: gone("table-new") },
+  {
+    name: "a removed file system again",
+    before: removed,
+    call: again({ recover: true }),
+    says: "EINVAL",
+    after: gone("table-new"),
+  },
   {
     name: "a removed file system again, by force and with an id",
     before: removed,
@@ -105,7 +138,13 @@ const recovering: readonly CephRefusal[] = [
     says: "taken",
     after: gone("table-new"),
   },
-  { name: "a file system's id without force", before: pools, call: again({ fscid: 78 }), says: "EINVAL", after: gone("table-new") },
+  {
+    name: "a file system's id without force",
+    before: pools,
+    call: again({ fscid: 78 }),
+    says: "EINVAL",
+    after: gone("table-new"),
+  },
   {
     name: "a data pool of a removed file system, without its tag",
     before: [
@@ -118,7 +157,12 @@ const recovering: readonly CephRefusal[] = [
     says: "taken",
     after: [...gone("table-new"), deletePool("table-data3")],
   },
-  { name: "the tag removed of a pool that is not for file systems", call: untag("table-rbd"), says: "ENOENT", names: "table-rbd" },
+  {
+    name: "the tag removed of a pool that is not for file systems",
+    call: untag("table-rbd"),
+    says: "ENOENT",
+    names: "table-rbd",
+  },
 ];
 
 const changing: readonly CephRefusal[] = [
@@ -126,19 +170,48 @@ const changing: readonly CephRefusal[] = [
   { name: "max_mds 0", call: set("max_mds", "0"), says: "EINVAL" },
   { name: "max_mds 500", call: set("max_mds", "500"), says: "EINVAL" },
   { name: "max_mds 2", call: set("max_mds", "2"), says: "taken", after: [set("max_mds", "1")] },
-  { name: "standby_count_wanted that is negative", call: set("standby_count_wanted", "-1"), says: "ERANGE" },
-  { name: "standby_count_wanted that is a word", call: set("standby_count_wanted", "one"), says: "EINVAL" },
-  { name: "allow_standby_replay that is neither true nor false", call: set("allow_standby_replay", "maybe"), says: "EINVAL" },
-  { name: "joinable that is neither true nor false", call: set("joinable", "maybe"), says: "EINVAL" },
-  { name: "a file system's setting that is not known", call: set("colour", "blue"), says: "EINVAL" },
-  { name: "a setting of a file system that is not there", call: set("max_mds", "2", "nowhere"), says: "ENOENT", names: "nowhere" },
+  {
+    name: "standby_count_wanted that is negative",
+    call: set("standby_count_wanted", "-1"),
+    says: "ERANGE",
+  },
+  {
+    name: "standby_count_wanted that is a word",
+    call: set("standby_count_wanted", "one"),
+    says: "EINVAL",
+  },
+  {
+    name: "allow_standby_replay that is neither true nor false",
+    call: set("allow_standby_replay", "maybe"),
+    says: "EINVAL",
+  },
+  {
+    name: "joinable that is neither true nor false",
+    call: set("joinable", "maybe"),
+    says: "EINVAL",
+  },
+  {
+    name: "a file system's setting that is not known",
+    call: set("colour", "blue"),
+    says: "EINVAL",
+  },
+  {
+    name: "a setting of a file system that is not there",
+    call: set("max_mds", "2", "nowhere"),
+    says: "ENOENT",
+    names: "nowhere",
+  },
   {
     name: "a file system's value as a number",
     call: mon("fs set", { fs_name: "table-fs", var: "max_mds", val: 2 }),
     says: "EINVAL",
     names: "val",
   },
-  { name: "a data pool that another has", call: mon("fs add_data_pool", { fs_name: "table-fs", pool: "table-meta" }), says: "EINVAL" },
+  {
+    name: "a data pool that another has",
+    call: mon("fs add_data_pool", { fs_name: "table-fs", pool: "table-meta" }),
+    says: "EINVAL",
+  },
   {
     name: "a data pool that it has",
     call: mon("fs add_data_pool", { fs_name: "table-fs", pool: "table-data" }),
@@ -153,10 +226,21 @@ const changing: readonly CephRefusal[] = [
     names: "table-data2",
     after: gone("table-new").slice(2),
   },
-  { name: "a data pool of RBD", call: mon("fs add_data_pool", { fs_name: "table-fs", pool: "table-rbd" }), says: "EINVAL" },
+  {
+    name: "a data pool of RBD",
+    call: mon("fs add_data_pool", { fs_name: "table-fs", pool: "table-rbd" }),
+    says: "EINVAL",
+  },
   {
     name: "an erasure coded data pool without overwriting",
-    before: [mon("osd pool create", { pool: "table-coded2", pg_num: 4, pool_type: "erasure", erasure_code_profile: "table-coded" })],
+    before: [
+      mon("osd pool create", {
+        pool: "table-coded2",
+        pg_num: 4,
+        pool_type: "erasure",
+        erasure_code_profile: "table-coded",
+      }),
+    ],
     call: mon("fs add_data_pool", { fs_name: "table-fs", pool: "table-coded2" }),
     says: "EINVAL",
     after: [deletePool("table-coded2"), mon("osd crush rule rm", { name: "table-coded2" })],
@@ -173,7 +257,11 @@ const changing: readonly CephRefusal[] = [
     says: "ENOENT",
     names: "nowhere",
   },
-  { name: "a flag of file systems that is not known", call: mon("fs flag set", { flag_name: "colour", val: "true" }), says: "EINVAL" },
+  {
+    name: "a flag of file systems that is not known",
+    call: mon("fs flag set", { flag_name: "colour", val: "true" }),
+    says: "EINVAL",
+  },
   {
     name: "several file systems, neither true nor false",
     call: mon("fs flag set", { flag_name: "enable_multiple", val: "maybe" }),
@@ -182,7 +270,11 @@ const changing: readonly CephRefusal[] = [
 ];
 
 const removing: readonly CephRefusal[] = [
-  { name: "a file system removed without being sure", call: mon("fs rm", { fs_name: "table-fs" }), says: "EPERM" },
+  {
+    name: "a file system removed without being sure",
+    call: mon("fs rm", { fs_name: "table-fs" }),
+    says: "EPERM",
+  },
   {
     name: "a file system removed that is not there",
     call: mon("fs rm", { fs_name: "nowhere", yes_i_really_mean_it: true }),
@@ -196,9 +288,23 @@ const removing: readonly CephRefusal[] = [
     says: "taken",
     after: [deletePool("table-meta2"), deletePool("table-data2")],
   },
-  { name: "a file system failed that is not there", call: mon("fs fail", { fs_name: "nowhere" }), says: "ENOENT", names: "nowhere" },
-  { name: "a file system asked for that is not there", call: mon("fs get", { fs_name: "nowhere" }), says: "ENOENT", names: "nowhere" },
-  { name: "whether an MDS can stop that is not there", call: mon("mds ok-to-stop", { ids: ["nobody"] }), says: "taken" },
+  {
+    name: "a file system failed that is not there",
+    call: mon("fs fail", { fs_name: "nowhere" }),
+    says: "ENOENT",
+    names: "nowhere",
+  },
+  {
+    name: "a file system asked for that is not there",
+    call: mon("fs get", { fs_name: "nowhere" }),
+    says: "ENOENT",
+    names: "nowhere",
+  },
+  {
+    name: "whether an MDS can stop that is not there",
+    call: mon("mds ok-to-stop", { ids: ["nobody"] }),
+    says: "taken",
+  },
   {
     name: "a group of a file system that is not there",
     call: mgr("fs subvolumegroup create", { vol_name: "nowhere", group_name: "csi" }),
@@ -221,4 +327,9 @@ const removing: readonly CephRefusal[] = [
 ];
 
 /** What Ceph says to bad commands about file systems. */
-export const filesystemRefusals: readonly CephRefusal[] = [...making, ...recovering, ...changing, ...removing];
+export const filesystemRefusals: readonly CephRefusal[] = [
+  ...making,
+  ...recovering,
+  ...changing,
+  ...removing,
+];

@@ -30,8 +30,16 @@ export const mutants = [
         enough.abort();
         return first as never;`,
     and: [
-      { file: "src/reconcile/pass/guarded.ts", find: "guardedCeph(connection, assure)", put: "guardedCeph(connection, assure, clock)" },
-      { file: "src/reconcile/pass/guarded.ts", find: "Promise<void>): Ceph", put: "Promise<void>, clock: Clock): Ceph" },
+      {
+        file: "src/reconcile/pass/guarded.ts",
+        find: "guardedCeph(connection, assure)",
+        put: "guardedCeph(connection, assure, clock)",
+      },
+      {
+        file: "src/reconcile/pass/guarded.ts",
+        find: "Promise<void>): Ceph",
+        put: "Promise<void>, clock: Clock): Ceph",
+      },
     ],
     workload: "delete-pool",
     plan: "read:slow",
@@ -116,7 +124,11 @@ export const mutants = [
         find: "const settings = settingsOf(object);",
         put: "const settings = settingsOf(object); const { clock } = act as any;",
       },
-      { file: "src/reconcile/pass/pass.ts", find: "restartsBefore: (turn) =>", put: "clock: deps.clock, restartsBefore: (turn) =>" },
+      {
+        file: "src/reconcile/pass/pass.ts",
+        find: "restartsBefore: (turn) =>",
+        put: "clock: deps.clock, restartsBefore: (turn) =>",
+      },
     ],
     workload: "create-client",
     plan: "command:slow",

@@ -21,7 +21,12 @@ export async function createJudge() {
 
   /** What the plan without a fault and some others differ in, one after the other: `{ plan, said }`. */
   async function judged(program, workload, plans) {
-    const { code, out, err } = await run(process.execPath, [program, `${top}test/crash/golden`, workload, ...plans]);
+    const { code, out, err } = await run(process.execPath, [
+      program,
+      `${top}test/crash/golden`,
+      workload,
+      ...plans,
+    ]);
     const all = out.split("\n").flatMap((line) => (line.startsWith("{") ? [JSON.parse(line)] : []));
     return {
       differing: all.filter(({ said }) => said.length > 0),
@@ -46,7 +51,9 @@ export async function createJudge() {
     await rm(program);
     const seen = [];
     for (const plan of new Set(["none", ...plans])) {
-      for (const differing of all.differing.filter((each) => `${each.plan}:`.startsWith(`${plan}:`))) {
+      for (const differing of all.differing.filter((each) =>
+        `${each.plan}:`.startsWith(`${plan}:`),
+      )) {
         const anyway = await saidAnyway(workload, differing.plan);
         const said = differing.said.find((sentence) => !anyway.includes(withoutNumbers(sentence)));
         if (said !== undefined) seen.push({ wanted: plan, plan: differing.plan, said });
@@ -54,12 +61,18 @@ export async function createJudge() {
     }
     // a fault that only breaks the program says nothing about the harness
     const broken = seen.find(({ said }) => /\w is not defined/.test(said));
-    if (broken !== undefined) return { by: [], said: `it is no fault, but breaks the program: ${broken.said}` };
+    if (broken !== undefined)
+      return { by: [], said: `it is no fault, but breaks the program: ${broken.said}` };
     const [first] = seen;
     if (first?.plan === "none") return { by: ["no fault"], plan: "none", said: first.said };
     const missed = plans.filter((plan) => seen.every(({ wanted }) => wanted !== plan));
-    if (first === undefined || missed.length > 0) return { by: [], said: all.failure ?? `nothing is seen by ${missed.join(", ")}` };
-    return { by: seen.map(({ plan }) => kindOf(plan)), plan: seen.map(({ plan }) => plan).join(", "), said: first.said };
+    if (first === undefined || missed.length > 0)
+      return { by: [], said: all.failure ?? `nothing is seen by ${missed.join(", ")}` };
+    return {
+      by: seen.map(({ plan }) => kindOf(plan)),
+      plan: seen.map(({ plan }) => plan).join(", "),
+      said: first.said,
+    };
   }
 
   /** The first test that fails; undefined where all pass. Throws where the file cannot even be read, or runs no test. */
@@ -73,9 +86,14 @@ export async function createJudge() {
       "--runInBand",
     ];
     const env = { ...process.env, SEEDED_FAULT: JSON.stringify(edits) };
-    const { code, err } = await run(process.execPath, [...jest, "--runTestsByPath", test, `--testNamePattern=${named}`], env);
+    const { code, err } = await run(
+      process.execPath,
+      [...jest, "--runTestsByPath", test, `--testNamePattern=${named}`],
+      env,
+    );
     const failure = /● (.*)/.exec(err)?.[1];
-    if (code === 0 && !/Tests:.* passed/.test(err)) throw new Error(`${test} runs no test that is named "${named}"`);
+    if (code === 0 && !/Tests:.* passed/.test(err))
+      throw new Error(`${test} runs no test that is named "${named}"`);
     if (code === 0) return undefined;
     if (code !== 1 || failure === undefined || failure.includes("Test suite failed to run"))
       throw new Error(`${test}: exit status ${code}: ${err.slice(0, 500)}`);
@@ -88,9 +106,12 @@ export async function createJudge() {
     const { test, named } = mutant;
     const known = soundly.get(`${test} ${named}`) ?? failureOf(mutant, []);
     soundly.set(`${test} ${named}`, known);
-    if ((await known) !== undefined) return { by: [], said: `${test} fails without the seeded fault, too` };
+    if ((await known) !== undefined)
+      return { by: [], said: `${test} fails without the seeded fault, too` };
     const failure = await failureOf(mutant, editsOf(mutant));
-    return failure === undefined ? { by: [], said: "the test passes" } : { by: ["a test"], said: failure };
+    return failure === undefined
+      ? { by: [], said: "the test passes" }
+      : { by: ["a test"], said: failure };
   }
 
   return {
@@ -106,14 +127,21 @@ const soundOnly =
   (plan) =>
   ({ differing, failure }) => {
     if (failure !== undefined) throw new Error(`without a seeded fault: ${failure}`);
-    return differing.filter((each) => each.plan === plan).flatMap(({ said }) => said.map(withoutNumbers));
+    return differing
+      .filter((each) => each.plan === plan)
+      .flatMap(({ said }) => said.map(withoutNumbers));
   };
 const withoutNumbers = (sentence) => sentence.replaceAll(/\d+/g, "#");
 const editsOf = ({ file, find, put, and = [] }) => [{ file, find, put }, ...and];
 
 function run(program, args, env = process.env) {
   return new Promise((resolve) => {
-    const child = spawn(program, args, { cwd: top, env, stdio: ["ignore", "pipe", "pipe"], timeout: longestMs });
+    const child = spawn(program, args, {
+      cwd: top,
+      env,
+      stdio: ["ignore", "pipe", "pipe"],
+      timeout: longestMs,
+    });
     const said = { out: "", err: "" };
     child.stdout.on("data", (chunk) => {
       said.out += chunk;

@@ -1,4 +1,9 @@
-import { commandFaults, readFaults, watchFaults, writeFaults } from "../../../src/crashtest/fault.ts";
+import {
+  commandFaults,
+  readFaults,
+  watchFaults,
+  writeFaults,
+} from "../../../src/crashtest/fault.ts";
 
 const kindsOf = (type, faults) => Object.keys(faults).map((how) => `${type}:${how}`);
 

@@ -8,9 +8,19 @@ import { mutants as requests } from "./requests.mjs";
 
 // each area has one file in guards/, which needs no entry here
 const guardFiles = readdirSync(new URL("guards", import.meta.url)).sort();
-const guards = await Promise.all(guardFiles.map(async (file) => (await import(`./guards/${file}`)).mutants));
+const guards = await Promise.all(
+  guardFiles.map(async (file) => (await import(`./guards/${file}`)).mutants),
+);
 
-const all = [...earlier, ...requests, ...answers, ...caches, ...audited, ...harness, ...guards.flat()];
+const all = [
+  ...earlier,
+  ...requests,
+  ...answers,
+  ...caches,
+  ...audited,
+  ...harness,
+  ...guards.flat(),
+];
 
 /**
  * A seeded fault: `what` a developer may get wrong, as places in a file (`file`, `find`, `put`, and `and` for more of them). `workload` and

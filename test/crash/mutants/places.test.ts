@@ -19,7 +19,10 @@ const top = new URL("../../../", import.meta.url);
 const list = new URL("list.mjs", import.meta.url);
 
 test("each mutant finds the places that it changes, each once", async () => {
-  const { mutants, waiting } = (await import(list.href)) as Record<"mutants" | "waiting", readonly Mutant[]>;
+  const { mutants, waiting } = (await import(list.href)) as Record<
+    "mutants" | "waiting",
+    readonly Mutant[]
+  >;
   const lost: string[] = [];
   for (const { name, and = [], ...first } of [...mutants, ...waiting])
     for (const { file, find } of [first, ...and]) {
@@ -37,7 +40,10 @@ async function mutatedTexts(ending: string): Promise<{ name: string; text: strin
   for (const { name, and = [], ...first } of mutants) {
     const places = [first, ...and].filter(({ file }) => file.endsWith(ending));
     for (const [file, changes] of Map.groupBy(places, (place) => place.file)) {
-      const text = changes.reduce((code, { find, put }) => code.replace(find, () => put), await readFile(new URL(file, top), "utf8"));
+      const text = changes.reduce(
+        (code, { find, put }) => code.replace(find, () => put),
+        await readFile(new URL(file, top), "utf8"),
+      );
       texts.push({ name, text });
     }
   }
@@ -57,10 +63,17 @@ test("each mutant leaves code that can be bundled", async () => {
 
 const withPython = hasPython ? test : test.skip; // without python3 nothing compiles the scripts
 
-withPython("each mutant leaves Python that compiles, since any test would catch a syntax error", async () => {
-  const texts = await mutatedTexts(".py");
-  const compileAll = 'import json, sys\nfor each in json.load(sys.stdin): compile(each["text"], each["name"], "exec")';
-  const { status, stderr } = spawnSync("python3", ["-c", compileAll], { input: JSON.stringify(texts), encoding: "utf8" });
-  expect(texts).not.toEqual([]);
-  expect({ status, stderr }).toEqual({ status: 0, stderr: "" });
-});
+withPython(
+  "each mutant leaves Python that compiles, since any test would catch a syntax error",
+  async () => {
+    const texts = await mutatedTexts(".py");
+    const compileAll =
+      'import json, sys\nfor each in json.load(sys.stdin): compile(each["text"], each["name"], "exec")';
+    const { status, stderr } = spawnSync("python3", ["-c", compileAll], {
+      input: JSON.stringify(texts),
+      encoding: "utf8",
+    });
+    expect(texts).not.toEqual([]);
+    expect({ status, stderr }).toEqual({ status: 0, stderr: "" });
+  },
+);

@@ -49,7 +49,13 @@ const deed: fc.Arbitrary<Deed> = fc.oneof(
   { weight: 2, arbitrary: fc.record({ type: fc.constant("pullDisk" as const), node }) },
   { weight: 2, arbitrary: fc.record({ type: fc.constant("putDiskBack" as const), node }) },
   { weight: 1, arbitrary: fc.constant({ type: "restartOperator" as const }) },
-  { weight: 4, arbitrary: fc.record({ type: fc.constant("wait" as const), seconds: fc.integer({ min: 1, max: 400 }) }) },
+  {
+    weight: 4,
+    arbitrary: fc.record({
+      type: fc.constant("wait" as const),
+      seconds: fc.integer({ min: 1, max: 400 }),
+    }),
+  },
 );
 
 /** Any row of deeds, and then peace: the cluster comes to what its spec asks for, and then nothing is written any more. */
@@ -57,7 +63,8 @@ async function comesToRest(startsFresh: boolean, deeds: readonly Deed[]): Promis
   const world = createCrashWorld({ fault: { type: "none" }, nodes });
   world.startOperator();
   world.user.create(CephCluster, clusterOf());
-  if (!startsFresh && !(await world.settle())) throw new Error("does not come to rest before anything happened");
+  if (!startsFresh && !(await world.settle()))
+    throw new Error("does not come to rest before anything happened");
   for (const each of deeds) {
     await act(world, each);
     await world.clock.advance(200);
@@ -66,22 +73,30 @@ async function comesToRest(startsFresh: boolean, deeds: readonly Deed[]): Promis
     annotate(world, n, powerAnnotation, "on");
     annotate(world, n, disksAnnotation, "sdb");
   }
-  if (!(await world.settle(longestBackOffMs))) throw new Error(`does not come to rest: ${sayOf(world)}`);
-  const ready = world.user.get(CephCluster, clusterKey)?.status?.conditions?.find((c) => c.type === "Ready");
+  if (!(await world.settle(longestBackOffMs)))
+    throw new Error(`does not come to rest: ${sayOf(world)}`);
+  const ready = world.user
+    .get(CephCluster, clusterKey)
+    ?.status?.conditions?.find((c) => c.type === "Ready");
   if (ready?.status !== "True") throw new Error(`is not Ready: ${sayOf(world)}`);
   const asked = world.user.get(CephCluster, clusterKey)?.spec?.cephVersion?.image;
-  const others = world.user.list(Deployment, clusterKey.namespace).filter((d) => d.spec?.template.spec?.containers[0]?.image !== asked);
-  if (others.length > 0) throw new Error(`${others.map((d) => d.metadata.name).join(", ")} does not run ${asked ?? ""}`);
+  const others = world.user
+    .list(Deployment, clusterKey.namespace)
+    .filter((d) => d.spec?.template.spec?.containers[0]?.image !== asked);
+  if (others.length > 0)
+    throw new Error(`${others.map((d) => d.metadata.name).join(", ")} does not run ${asked ?? ""}`);
   await expectNothingLeft(world);
 }
 
 async function act(world: CrashWorld, what: Deed): Promise<void> {
-  const pick = <T>(list: readonly T[], index: number): T | undefined => list[index % Math.max(1, list.length)];
+  const pick = <T>(list: readonly T[], index: number): T | undefined =>
+    list[index % Math.max(1, list.length)];
   switch (what.type) {
     case "edit": {
       const cluster = world.user.get(CephCluster, clusterKey);
       const edit = pick(edits, what.which);
-      if (cluster !== undefined) world.user.change(CephCluster, cluster, (c) => ({ ...c, spec: { ...c.spec, ...edit } }));
+      if (cluster !== undefined)
+        world.user.change(CephCluster, cluster, (c) => ({ ...c, spec: { ...c.spec, ...edit } }));
       return;
     }
     case "killPod": {
@@ -97,7 +112,9 @@ async function act(world: CrashWorld, what: Deed): Promise<void> {
     case "deleteSecret": {
       // without its identity a cluster cannot be helped, by design
       const secret = pick(
-        world.user.list(Secret, clusterKey.namespace).filter((s) => s.metadata.name !== "rook-ceph-mon"),
+        world.user
+          .list(Secret, clusterKey.namespace)
+          .filter((s) => s.metadata.name !== "rook-ceph-mon"),
         what.which,
       );
       if (secret !== undefined) world.user.remove(Secret, secret);
@@ -110,7 +127,11 @@ async function act(world: CrashWorld, what: Deed): Promise<void> {
     case "pullDisk": {
       const found = world.user.get(Node, { name: `node${what.node}` });
       // a disk that comes after the look at its node is not looked for until somebody asks for another look
-      if (found === undefined || !world.sim.disks.on(found).some(({ content }) => content.type === "osd")) return;
+      if (
+        found === undefined ||
+        !world.sim.disks.on(found).some(({ content }) => content.type === "osd")
+      )
+        return;
       return annotate(world, what.node, disksAnnotation, "");
     }
     case "putDiskBack":
@@ -138,4 +159,8 @@ function sayOf(world: CrashWorld): string {
 }
 
 /** Edits of a CephCluster, and losses of its Pods, nodes and disks. */
-export const clusterProperty = fc.asyncProperty(fc.boolean(), fc.array(deed, { minLength: 1, maxLength: 12 }), comesToRest);
+export const clusterProperty = fc.asyncProperty(
+  fc.boolean(),
+  fc.array(deed, { minLength: 1, maxLength: 12 }),
+  comesToRest,
+);

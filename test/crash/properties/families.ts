@@ -28,7 +28,12 @@ const twin = { metadata: { name: "twin" }, spec: { name: "it" } };
 const abroad = (spec: object) => ({ metadata: { namespace: elsewhere }, spec });
 
 /** Merge patches for the object of a kind's fixture: what differs at the start, and what makes each of its rivals. */
-const variations: Readonly<Record<string, { readonly first?: object; readonly edit?: object; readonly rivals?: readonly object[] }>> = {
+const variations: Readonly<
+  Record<
+    string,
+    { readonly first?: object; readonly edit?: object; readonly rivals?: readonly object[] }
+  >
+> = {
   CephBlockPool: {
     first: { spec: { mirroring: { enabled: true, mode: "pool" } } },
     edit: { mirroring: null, quotas: { maxSize: "1Gi" } },
@@ -52,35 +57,61 @@ function actorsOf({ kind, good, change = {} }: KindFixture): Actor[] {
   const object = mergePatch(good, first) as KubeObject;
   return [
     { kind, object, edit, isRival: false },
-    ...rivals.map((patch) => ({ kind, object: mergePatch(object, patch) as KubeObject, edit, isRival: true })),
+    ...rivals.map((patch) => ({
+      kind,
+      object: mergePatch(object, patch) as KubeObject,
+      edit,
+      isRival: true,
+    })),
   ];
 }
 
 /** The kinds of each family. Those after `rivals` have the names of others' things in Ceph. */
-const members: Readonly<Record<string, { readonly kinds: readonly string[]; readonly rivals?: Readonly<Record<string, object>> }>> = {
+const members: Readonly<
+  Record<
+    string,
+    { readonly kinds: readonly string[]; readonly rivals?: Readonly<Record<string, object>> }
+  >
+> = {
   block: { kinds: ["CephBlockPool", "CephBlockPoolRadosNamespace", "CephRBDMirror"] },
   file: {
     kinds: ["CephFilesystem", "CephFilesystemSubVolumeGroup", "CephFilesystemMirror"],
     rivals: { CephBlockPool: { metadata: { name: "it-metadata" }, spec: { mirroring: null } } },
   },
-  buckets: { kinds: ["CephObjectStore", "ObjectBucketClaim", "CephObjectStoreUser", "CephObjectStoreAccount"] },
+  buckets: {
+    kinds: [
+      "CephObjectStore",
+      "ObjectBucketClaim",
+      "CephObjectStoreUser",
+      "CephObjectStoreAccount",
+    ],
+  },
   topics: { kinds: ["CephObjectStore", "CephBucketTopic", "CephBucketNotification"] },
-  zones: { kinds: ["CephBlockPool", "CephObjectRealm", "CephObjectZoneGroup", "CephObjectZone"], rivals: { CephObjectStore: {} } },
+  zones: {
+    kinds: ["CephBlockPool", "CephObjectRealm", "CephObjectZoneGroup", "CephObjectZone"],
+    rivals: { CephObjectStore: {} },
+  },
 };
 
 const fixtures = kindFixtures.filter(({ good }) => good !== undefined);
-const fixturesOf = (kinds: readonly string[]) => fixtures.filter(({ kind }) => kinds.includes(kind.kind));
+const fixturesOf = (kinds: readonly string[]) =>
+  fixtures.filter(({ kind }) => kinds.includes(kind.kind));
 
 function familyOf({ kinds, rivals = {} }: (typeof members)[string]): Family {
   const strangers = fixturesOf(Object.keys(rivals))
     .flatMap((fixture) => actorsOf(fixture).slice(0, 1))
-    .map((actor) => ({ ...actor, object: mergePatch(actor.object, rivals[actor.kind.kind]) as KubeObject, isRival: true }));
+    .map((actor) => ({
+      ...actor,
+      object: mergePatch(actor.object, rivals[actor.kind.kind]) as KubeObject,
+      isRival: true,
+    }));
   return {
     actors: [...fixturesOf(kinds).flatMap(actorsOf), ...strangers],
     furnish: ({ user }) => {
       makeNamespace(user, elsewhere);
       giveBucketRights(user);
-      for (const [kind, object] of fixturesOf(kinds).flatMap(({ beside = [] }) => beside)) user.create(kind, object);
+      for (const [kind, object] of fixturesOf(kinds).flatMap(({ beside = [] }) => beside))
+        user.create(kind, object);
     },
   };
 }

@@ -24,11 +24,15 @@ interface Target extends Actor {
 type Act = (world: CrashWorld, target: Target) => void;
 
 const change = (how: (object: KubeObject, target: Target) => unknown): Act => {
-  return ({ user }, target) => void (target.now && user.change(target.kind, target.now, (it) => how(it, target) as KubeObject));
+  return ({ user }, target) =>
+    void (
+      target.now && user.change(target.kind, target.now, (it) => how(it, target) as KubeObject)
+    );
 };
 const inTurn = (...acts: readonly Act[]): Act => {
   return (world, target) => {
-    for (const act of acts) act(world, { ...target, now: world.user.get(target.kind, keyOf(target.object)) });
+    for (const act of acts)
+      act(world, { ...target, now: world.user.get(target.kind, keyOf(target.object)) });
   };
 };
 const keyOf = ({ metadata: { namespace = "", name = "" } }: KubeObject) => ({ namespace, name });
@@ -38,8 +42,15 @@ const create: Act = ({ user }, { kind, object, now }) => void (now ?? user.creat
 
 /** As a backup tool does it: with finalizers and annotations, but with a new UID and without a status. */
 const restore: Act = ({ user }, { kind, backup, now }) => {
-  const lost = { uid: null, resourceVersion: null, creationTimestamp: null, generation: null, managedFields: null };
-  if (now === undefined) user.create(kind, mergePatch(backup, { metadata: lost, status: null }) as KubeObject);
+  const lost = {
+    uid: null,
+    resourceVersion: null,
+    creationTimestamp: null,
+    generation: null,
+    managedFields: null,
+  };
+  if (now === undefined)
+    user.create(kind, mergePatch(backup, { metadata: lost, status: null }) as KubeObject);
 };
 
 const acts = {
@@ -57,7 +68,8 @@ const acts = {
   edit: change((it, { edit }) => mergePatch(it, { spec: edit })),
   undoEdit: change((it, { backup }) => ({ ...it, spec: Reflect.get(backup, "spec") })),
   removeSecrets: ({ user }, { now }) => {
-    const isOwn = ({ metadata }: Secret) => metadata.ownerReferences?.some(({ uid }) => uid === now?.metadata.uid) === true;
+    const isOwn = ({ metadata }: Secret) =>
+      metadata.ownerReferences?.some(({ uid }) => uid === now?.metadata.uid) === true;
     for (const secret of user.list(Secret).filter(isOwn)) user.remove(Secret, secret);
   },
   storeData: ({ sim }) => storeData(sim),
@@ -70,7 +82,8 @@ const acts = {
 /** What a user does to which object, and how many milliseconds pass afterwards. */
 type Deed = readonly [act: keyof typeof acts, actor: string, pauseMs: number];
 
-const nameOf = ({ kind, object }: Actor) => `${kind.kind} ${object.metadata.namespace}/${object.metadata.name}`;
+const nameOf = ({ kind, object }: Actor) =>
+  `${kind.kind} ${object.metadata.namespace}/${object.metadata.name}`;
 
 /** A small cluster in which the family's objects are Ready, except for the rivals, which do not exist yet. */
 async function beginningOf(family: Family): Promise<CrashWorldState> {
@@ -82,31 +95,46 @@ async function beginningOf(family: Family): Promise<CrashWorldState> {
   for (const { kind, object } of first) world.user.create(kind, object);
   await world.settle(20_000);
   for (const actor of first) {
-    const { status, message } = readyOf(world.user.get(actor.kind, keyOf(actor.object)) ?? actor.object);
-    if (status !== "True") throw new Error(`${nameOf(actor)} is not Ready before anything happened: ${message}`);
+    const { status, message } = readyOf(
+      world.user.get(actor.kind, keyOf(actor.object)) ?? actor.object,
+    );
+    if (status !== "True")
+      throw new Error(`${nameOf(actor)} is not Ready before anything happened: ${message}`);
   }
   world.stopOperators();
   return world.save();
 }
 
 /** Whatever users do to their objects, the invariants hold, the operator comes to rest, and each Ready claim reaches a bucket. */
-async function keepsData(family: Family, from: CrashWorldState, deeds: readonly Deed[]): Promise<void> {
+async function keepsData(
+  family: Family,
+  from: CrashWorldState,
+  deeds: readonly Deed[],
+): Promise<void> {
   const world = createCrashWorld({ fault: { type: "none" }, from });
   const get = (kind: Kind, object: KubeObject) => world.user.get(kind, keyOf(object));
   const targets = new Map(
-    family.actors.map((actor) => [nameOf(actor), { ...actor, backup: get(actor.kind, actor.object) ?? actor.object }]),
+    family.actors.map((actor) => [
+      nameOf(actor),
+      { ...actor, backup: get(actor.kind, actor.object) ?? actor.object },
+    ]),
   );
   world.startOperator();
   for (const [act, name, pauseMs] of deeds) {
     const target = targets.get(name);
-    if (target !== undefined) unlessRefused(() => acts[act](world, { ...target, now: get(target.kind, target.object) }));
+    if (target !== undefined)
+      unlessRefused(() => acts[act](world, { ...target, now: get(target.kind, target.object) }));
     await world.clock.advance(pauseMs);
   }
-  if (!(await world.settle(75_000))) throw new Error(world.violations()[0] ?? "does not come to rest");
+  if (!(await world.settle(75_000)))
+    throw new Error(world.violations()[0] ?? "does not come to rest");
   await expectNothingLeft(world);
-  for (const claim of world.user.list(ObjectBucketClaim).filter((each) => readyOf(each).status === "True")) {
+  for (const claim of world.user
+    .list(ObjectBucketClaim)
+    .filter((each) => readyOf(each).status === "True")) {
     const secret = world.sim.store.get(world.sim.store.resource(Secret), keyOf(claim));
-    if (bucketsBehind(world.sim, secret).size === 0) throw new Error(`claim ${claim.metadata.name} is Ready, but its keys open no bucket`);
+    if (bucketsBehind(world.sim, secret).size === 0)
+      throw new Error(`claim ${claim.metadata.name} is Ready, but its keys open no bucket`);
   }
 }
 
@@ -126,11 +154,19 @@ function propertyOf(family: Family): fc.IAsyncProperty<unknown> {
     fc.constantFrom(70_000, 5_000, 100, 0),
   );
   let beginning: Promise<CrashWorldState> | undefined;
-  return fc.asyncProperty(fc.boolean(), fc.array(deed, { minLength: 1, maxLength: 16, size: "max" }), async (hasData, deeds) => {
-    const first = family.actors.slice(0, Number(hasData)).map((actor): Deed => ["storeData", nameOf(actor), 0]);
-    await keepsData(family, await (beginning ??= beginningOf(family)), [...first, ...deeds]);
-  }) as fc.IAsyncProperty<unknown>;
+  return fc.asyncProperty(
+    fc.boolean(),
+    fc.array(deed, { minLength: 1, maxLength: 16, size: "max" }),
+    async (hasData, deeds) => {
+      const first = family.actors
+        .slice(0, Number(hasData))
+        .map((actor): Deed => ["storeData", nameOf(actor), 0]);
+      await keepsData(family, await (beginning ??= beginningOf(family)), [...first, ...deeds]);
+    },
+  ) as fc.IAsyncProperty<unknown>;
 }
 
 /** For each family of kinds: users edit, delete, create again and restore its objects, with and without their finalizers. */
-export const kindProperties = [...families].map(([name, family]) => [name, propertyOf(family)] as const);
+export const kindProperties = [...families].map(
+  ([name, family]) => [name, propertyOf(family)] as const,
+);

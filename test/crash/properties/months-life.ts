@@ -105,7 +105,9 @@ export class Life {
   }
 
   pods(type: string): Pod[] {
-    return this.user.list(Pod, namespace).filter(({ metadata }) => metadata.labels?.["app"] === `rook-ceph-${type}`);
+    return this.user
+      .list(Pod, namespace)
+      .filter(({ metadata }) => metadata.labels?.["app"] === `rook-ceph-${type}`);
   }
 
   note(what: string): void {
@@ -122,7 +124,10 @@ export class Life {
     while (this.now < end) {
       const until = Math.min(end, this.#goAboutErrands());
       await this.#reconcileIfDue();
-      const isSkipped = this.now - Math.max(begun, this.#calm.since) >= 2 * hour && until - this.now >= 6 * hour && this.drains.size === 0;
+      const isSkipped =
+        this.now - Math.max(begun, this.#calm.since) >= 2 * hour &&
+        until - this.now >= 6 * hour &&
+        this.drains.size === 0;
       const before = this.now;
       if (isSkipped) await this.#skipTo(until - hour);
       else await this.#step(until);
@@ -147,17 +152,26 @@ export class Life {
   /** A change in Kubernetes triggers a pass. The passes that the operator asks for grow rarer while nothing happens, to save time. */
   async #reconcileIfDue(): Promise<void> {
     const { world } = this;
-    if (String(world.sim.store.version()) === this.#pass.version && this.now < this.#pass.at) return;
+    if (String(world.sim.store.version()) === this.#pass.version && this.now < this.#pass.at)
+      return;
     const result = await world.reconcile(clusterKey);
     const asked = result.requeueAfterMs ?? minute;
-    this.#pass = { version: String(world.sim.store.version()), at: this.now + Math.max(asked, 2 * second, this.now - this.#calm.since) };
+    this.#pass = {
+      version: String(world.sim.store.version()),
+      at: this.now + Math.max(asked, 2 * second, this.now - this.#calm.since),
+    };
     world.kube.clearWrites();
     world.ceph.clearCommands();
   }
 
   async #step(until: number): Promise<void> {
     const { clock, ceph } = this.world;
-    const next = Math.min(until, this.#pass.at, ceph.dueAt() ?? until, this.now + (clock.untilNextTimer() ?? day));
+    const next = Math.min(
+      until,
+      this.#pass.at,
+      ceph.dueAt() ?? until,
+      this.now + (clock.untilNextTimer() ?? day),
+    );
     // the controllers' answers to a change arrive together
     await clock.advance(Math.max(0, next - this.now) + second);
   }
@@ -165,7 +179,9 @@ export class Life {
   /** The simulated Ceph looks at its daemons only when it is asked. */
   async #lookAtCeph(): Promise<void> {
     const status = await orUndefined(clusterStatus(this.world.ceph.admin()));
-    const maps = status && `quorum ${status.quorum_names.join("")}, ${this.#sayOsds()}, ${status.mgrmap.available ? "" : "no mgr, "}`;
+    const maps =
+      status &&
+      `quorum ${status.quorum_names.join("")}, ${this.#sayOsds()}, ${status.mgrmap.available ? "" : "no mgr, "}`;
     const seen = `${maps ?? "no quorum"}${status?.pgmap.pgs_by_state.map(({ state_name }) => state_name).join() ?? ""}`;
     if (seen === this.#calm.maps) return;
     this.note(`  ${seen}`);
@@ -196,9 +212,11 @@ export class Life {
   #furnish(): void {
     this.world.ceph.setPace(this.hardware);
     this.world.sim.faults.onStart(({ metadata, spec }) => {
-      const uuid = spec?.containers[0]?.env?.find(({ name }) => name === "ROOK_OSD_UUID")?.value ?? "";
+      const uuid =
+        spec?.containers[0]?.env?.find(({ name }) => name === "ROOK_OSD_UUID")?.value ?? "";
       if (this.deadDisks.has(uuid)) return { type: "crash", exitCode: 1, log: diskError };
-      if (metadata.annotations?.[hangsAnnotation] === "and crashes") return { type: "crash", exitCode: 1 };
+      if (metadata.annotations?.[hangsAnnotation] === "and crashes")
+        return { type: "crash", exitCode: 1 };
       const isSlow = metadata.labels?.["app"] === "rook-ceph-mgr" && this.now < this.mgrsStartAt;
       return isSlow ? { type: "serve", readyAfterMs: this.mgrsStartAt - this.now } : undefined;
     });

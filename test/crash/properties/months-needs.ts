@@ -26,28 +26,55 @@ export function watchNeeds(life: Life): Watcher {
     enter: () => {
       watchFences(life.world.sim, life.world.clock, (violation) => broken.push(violation));
       life.world.sim.store.subscribe(({ kind }, { type, object, before }) => {
-        if (kind === "Deployment" && life.isShutDown && (type !== "modified" || object.metadata.generation !== before?.metadata.generation))
+        if (
+          kind === "Deployment" &&
+          life.isShutDown &&
+          (type !== "modified" || object.metadata.generation !== before?.metadata.generation)
+        )
           broken.push(`Deployment ${object.metadata.name} was ${type} during a shutdown`);
-        if (kind === "Pod" && type === "modified" && before?.metadata.deletionTimestamp === undefined)
+        if (
+          kind === "Pod" &&
+          type === "modified" &&
+          before?.metadata.deletionTimestamp === undefined
+        )
           broken.push(...judgeStop(life, object));
         if (kind === "Deployment" && type === "modified" && hangs(object) !== hangs(before)) {
           const id = idOf(object);
           if (hangs(object) && life.ceph.osds.get(id)?.up === true) victims.add(id);
           else victims.delete(id);
           // an update stops after two OSDs that do not come back
-          if (victims.size > 2) broken.push(`an update has stopped osd.${[...victims].join(", osd.")}, and none has come back`);
+          if (victims.size > 2)
+            broken.push(
+              `an update has stopped osd.${[...victims].join(", osd.")}, and none has come back`,
+            );
         }
-        if (kind === "Deployment" && type === "added" && object.metadata.labels?.["app"] === "rook-ceph-mon")
+        if (
+          kind === "Deployment" &&
+          type === "added" &&
+          object.metadata.labels?.["app"] === "rook-ceph-mon"
+        )
           broken.push(...judgeNewMon(life, (id) => lasted.get(outOfQuorum(id)) ?? 0));
       });
     },
     check: (ms) => {
-      const purged = [...osds.values()].filter(({ id, uuid }) => life.ceph.osds.get(id)?.uuid !== uuid && !life.deadDisks.has(uuid));
+      const purged = [...osds.values()].filter(
+        ({ id, uuid }) => life.ceph.osds.get(id)?.uuid !== uuid && !life.deadDisks.has(uuid),
+      );
       osds = new Map(life.ceph.osds);
-      broken.push(...purged.map(({ id }) => `osd.${id} was purged, but its disk works`), ...openDomains(life));
-      const all = [...unsafeBudgets(life), ...blockedDrains(life), ...deadOsds(life), ...absentMons(life)];
+      broken.push(
+        ...purged.map(({ id }) => `osd.${id} was purged, but its disk works`),
+        ...openDomains(life),
+      );
+      const all = [
+        ...unsafeBudgets(life),
+        ...blockedDrains(life),
+        ...deadOsds(life),
+        ...absentMons(life),
+      ];
       // the operator owes nothing during a shutdown but to keep still
-      const states = new Map(all.filter(([, limitMs]) => !life.isShutDown || limitMs === Number.POSITIVE_INFINITY));
+      const states = new Map(
+        all.filter(([, limitMs]) => !life.isShutDown || limitMs === Number.POSITIVE_INFINITY),
+      );
       for (const what of lasted.keys()) if (!states.has(what)) lasted.delete(what);
       for (const [what, limitMs] of states) {
         const sofar = lasted.has(what) ? (lasted.get(what) ?? 0) + ms : 0;
@@ -65,11 +92,14 @@ export function watchNeeds(life: Life): Watcher {
 type Lasting = readonly [what: string, limitMs: number];
 
 const hangs = (object?: SimObject) =>
-  (object as Deployment | undefined)?.spec?.template.metadata?.annotations?.[hangsAnnotation] !== undefined;
+  (object as Deployment | undefined)?.spec?.template.metadata?.annotations?.[hangsAnnotation] !==
+  undefined;
 const idOf = ({ metadata }: Pick<Pod, "metadata">) => Number(metadata.labels?.["ceph-osd-id"]);
 const hasJustFailed = (life: Life) => life.now - life.failedAt < noticedAfterMs;
-const domainOf = ({ site }: Life, { location }: SimOsd) => location.find(([type]) => type === (site.on === "disks" ? "host" : "zone"))?.[1];
-const isInService = (node: Node) => hasPower(node) && node.spec?.unschedulable !== true && !isOutOfService(node);
+const domainOf = ({ site }: Life, { location }: SimOsd) =>
+  location.find(([type]) => type === (site.on === "disks" ? "host" : "zone"))?.[1];
+const isInService = (node: Node) =>
+  hasPower(node) && node.spec?.unschedulable !== true && !isOutOfService(node);
 
 /** A portable OSD may have left a Pod behind on a lost node. */
 function runsOsd({ ceph }: Life, pod: Pod): boolean {
@@ -79,9 +109,14 @@ function runsOsd({ ceph }: Life, pod: Pod): boolean {
 
 /** No eviction and no update may make a PG inactive. */
 function judgeStop(life: Life, pod: Pod): string[] {
-  const isStopped = pod.metadata.deletionTimestamp !== undefined && pod.metadata.labels?.["app"] === "rook-ceph-osd";
-  if (!isStopped || !isReady(pod) || !runsOsd(life, pod) || hasJustFailed(life) || life.isShutDown) return [];
-  const stopping = life.pods("osd").filter((each) => each.metadata.deletionTimestamp !== undefined && runsOsd(life, each));
+  const isStopped =
+    pod.metadata.deletionTimestamp !== undefined &&
+    pod.metadata.labels?.["app"] === "rook-ceph-osd";
+  if (!isStopped || !isReady(pod) || !runsOsd(life, pod) || hasJustFailed(life) || life.isShutDown)
+    return [];
+  const stopping = life
+    .pods("osd")
+    .filter((each) => each.metadata.deletionTimestamp !== undefined && runsOsd(life, each));
   const needing = poolsThatNeed(life.ceph, [idOf(pod), ...stopping.map(idOf)]);
   return needing.length === 0 ? [] : [`osd.${idOf(pod)} was stopped, although PGs need it`];
 }
@@ -89,14 +124,25 @@ function judgeStop(life: Life, pod: Pod): string[] {
 /** Nor may a budget allow one that would, for longer than a pass takes. */
 function unsafeBudgets(life: Life): Lasting[] {
   const { sim } = life.world;
-  return hasJustFailed(life) ? [] : dangerousBudgets(sim, namespace, liveDaemons(sim, namespace)).what.map((what) => [what, 15_000]);
+  return hasJustFailed(life)
+    ? []
+    : dangerousBudgets(sim, namespace, liveDaemons(sim, namespace)).what.map((what) => [
+        what,
+        15_000,
+      ]);
 }
 
 function openDomains(life: Life): string[] {
-  const free = life.pods("osd").filter((pod) => budgetsOf(life.world.sim.store, pod as unknown as SimObject).length === 0);
-  const holding = free.flatMap((pod) => life.ceph.osds.get(idOf(pod)) ?? []).filter((osd) => osd.up && osd.in);
+  const free = life
+    .pods("osd")
+    .filter((pod) => budgetsOf(life.world.sim.store, pod as unknown as SimObject).length === 0);
+  const holding = free
+    .flatMap((pod) => life.ceph.osds.get(idOf(pod)) ?? [])
+    .filter((osd) => osd.up && osd.in);
   const domains = new Set(holding.map((osd) => domainOf(life, osd)));
-  return domains.size > 1 ? [`the failure domains ${[...domains].join(" and ")} are open together`] : [];
+  return domains.size > 1
+    ? [`the failure domains ${[...domains].join(" and ")} are open together`]
+    : [];
 }
 
 /** A drain ends while no copy is missing but those of its own node, and all other daemons run. */
@@ -104,22 +150,42 @@ function blockedDrains(life: Life): Lasting[] {
   const { ceph, site } = life;
   return [...life.drains].flatMap(([name, { daemons }]): Lasting[] => {
     const holders = [...ceph.osds.values()].filter((osd) => osd.in || osd.move !== undefined);
-    const haveCopies = holders.every((osd) => osd.move?.type !== "recovery" && (osd.up || daemons.has(`osd.${osd.id}`)));
+    const haveCopies = holders.every(
+      (osd) => osd.move?.type !== "recovery" && (osd.up || daemons.has(`osd.${osd.id}`)),
+    );
     const filled = holders.filter((osd) => osd.in && osd.move === undefined);
     const hasDomains = new Set(filled.map((osd) => domainOf(life, osd))).size >= 3;
-    const haveMons = ceph.mons.every((mon) => ceph.quorum.includes(mon.name) || daemons.has(`mon.${mon.name}`));
-    const haveNodes = life.user.list(Node).every((node) => (node.metadata.name === name ? hasPower(node) : isInService(node)));
-    const isFree = haveCopies && hasDomains && haveMons && haveNodes && hasQuorum(ceph) && ceph.mgrs.length === site.mgrs;
-    return isFree ? [[`the drain of ${name} does not end, although no copy is missing`, 5 * minute]] : [];
+    const haveMons = ceph.mons.every(
+      (mon) => ceph.quorum.includes(mon.name) || daemons.has(`mon.${mon.name}`),
+    );
+    const haveNodes = life.user
+      .list(Node)
+      .every((node) => (node.metadata.name === name ? hasPower(node) : isInService(node)));
+    const isFree =
+      haveCopies &&
+      hasDomains &&
+      haveMons &&
+      haveNodes &&
+      hasQuorum(ceph) &&
+      ceph.mgrs.length === site.mgrs;
+    return isFree
+      ? [[`the drain of ${name} does not end, although no copy is missing`, 5 * minute]]
+      : [];
   });
 }
 
 function deadOsds(life: Life): Lasting[] {
   const { ceph } = life;
-  const isClean = hasQuorum(ceph) && ceph.mgrs.length > 0 && pgStates(ceph).every(({ state_name }) => state_name === "active+clean");
+  const isClean =
+    hasQuorum(ceph) &&
+    ceph.mgrs.length > 0 &&
+    pgStates(ceph).every(({ state_name }) => state_name === "active+clean");
   if (!isClean || !life.user.list(Node).every(isInService) || life.isUpdateBad) return [];
   const dead = [...ceph.osds.values()].filter((osd) => life.deadDisks.has(osd.uuid) && !osd.in);
-  return dead.map(({ id }) => [`osd.${id} is dead and stays, although Ceph has copied its data`, 4 * hour]);
+  return dead.map(({ id }) => [
+    `osd.${id} is dead and stays, although Ceph has copied its data`,
+    4 * hour,
+  ]);
 }
 
 const outOfQuorum = (id: string) => `mon.${id} is out of quorum`;
@@ -130,23 +196,37 @@ function monsOut(life: Life): (readonly [id: string, node: Node])[] {
   return life.user.list(Deployment, namespace).flatMap(({ metadata, spec }) => {
     const id = metadata.labels?.["mon"];
     if (id === undefined || life.ceph.quorum.includes(id)) return [];
-    return [[id, life.node(spec?.template.spec?.nodeSelector?.["kubernetes.io/hostname"] ?? "")] as const];
+    return [
+      [id, life.node(spec?.template.spec?.nodeSelector?.["kubernetes.io/hostname"] ?? "")] as const,
+    ];
   });
 }
 
 function absentMons(life: Life): Lasting[] {
-  const taken = new Set(life.pods("mon").map(({ spec }) => spec?.nodeName ?? spec?.nodeSelector?.["kubernetes.io/hostname"]));
-  const hasSpare = life.user.list(Node).some((node) => isInService(node) && !taken.has(node.metadata.name));
+  const taken = new Set(
+    life
+      .pods("mon")
+      .map(({ spec }) => spec?.nodeName ?? spec?.nodeSelector?.["kubernetes.io/hostname"]),
+  );
+  const hasSpare = life.user
+    .list(Node)
+    .some((node) => isInService(node) && !taken.has(node.metadata.name));
   return monsOut(life).flatMap(([id, node]): Lasting[] => [
     [outOfQuorum(id), Number.POSITIVE_INFINITY],
-    ...(hasSpare && !hasPower(node) ? [[`mon.${id} is not replaced, although a node is free`, hour] as const] : []),
+    ...(hasSpare && !hasPower(node)
+      ? [[`mon.${id} is not replaced, although a node is free`, hour] as const]
+      : []),
   ]);
 }
 
 /** A mon gets ten minutes beside a quorum, twenty after a drain, and stays once its node has its Pod again. */
 function judgeNewMon(life: Life, outForMs: (id: string) => number): string[] {
   const isLost = monsOut(life).some(([id, node]) => {
-    const isDrained = !life.pods("mon").some(({ metadata, spec }) => metadata.labels?.["mon"] === id && spec?.nodeName !== undefined);
+    const isDrained = !life
+      .pods("mon")
+      .some(
+        ({ metadata, spec }) => metadata.labels?.["mon"] === id && spec?.nodeName !== undefined,
+      );
     const promisedMs = (node.spec?.unschedulable === true || isInService(node) ? 20 : 10) * minute;
     return (isDrained || !isInService(node)) && outForMs(id) >= promisedMs - noticedAfterMs;
   });

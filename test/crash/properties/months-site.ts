@@ -29,9 +29,19 @@ const zones = ["a", "b", "c"];
 /** The sets of a site on claims, with so many OSDs in each zone. */
 export function setsOf(counts: readonly number[]): NonNullable<CephClusterSpec["storage"]> {
   const storageClassDeviceSets = zones.map((zone, index) => {
-    const nodeSelectorTerms = [{ matchExpressions: [{ key: zoneLabel, operator: "In", values: [zone] }] }];
-    const placement = { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms } } };
-    return { name: `set${zone}`, count: counts[index] ?? 0, portable: true, placement, volumeClaimTemplates: [claimTemplate("data")] };
+    const nodeSelectorTerms = [
+      { matchExpressions: [{ key: zoneLabel, operator: "In", values: [zone] }] },
+    ];
+    const placement = {
+      nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms } },
+    };
+    return {
+      name: `set${zone}`,
+      count: counts[index] ?? 0,
+      portable: true,
+      placement,
+      volumeClaimTemplates: [claimTemplate("data")],
+    };
   });
   return { storageClassDeviceSets };
 }
@@ -53,19 +63,32 @@ async function build({ nodes, osdsEach, on, mgrs }: Site): Promise<TestWorldStat
     dashboard: { enabled: false },
     crashCollector: { disable: true },
     removeOSDsIfOutAndSafeToRemove: true,
-    storage: on === "disks" ? { useAllNodes: true, useAllDevices: true } : { storageClassDeviceSets: [] },
+    storage:
+      on === "disks" ? { useAllNodes: true, useAllDevices: true } : { storageClassDeviceSets: [] },
   };
-  const disks = on === "disks" ? Object.fromEntries(names.map((name) => [name, ["sdb", "sdc"].slice(0, osdsEach).join(" ")])) : {};
+  const disks =
+    on === "disks"
+      ? Object.fromEntries(names.map((name) => [name, ["sdb", "sdc"].slice(0, osdsEach).join(" ")]))
+      : {};
   const world = await createTestWorld({ devices: {}, nodes, disks, spec });
   if (on === "claims") {
     for (const [index, name] of names.entries())
-      await world.kube.mergePatch(Node, { name }, { metadata: { labels: { [zoneLabel]: zones[index % 3] } } });
+      await world.kube.mergePatch(
+        Node,
+        { name },
+        { metadata: { labels: { [zoneLabel]: zones[index % 3] } } },
+      );
     await patchSpec(world, { storage: setsOf(zones.map(() => osdsEach)) });
     await world.kube.create(CephBlockPool, {
       apiVersion: "ceph.rook.io/v1",
       kind: "CephBlockPool",
       metadata: { namespace, name: "builtin-mgr" },
-      spec: { name: ".mgr", failureDomain: "zone", enableCrushUpdates: true, replicated: { size: 3 } },
+      spec: {
+        name: ".mgr",
+        failureDomain: "zone",
+        enableCrushUpdates: true,
+        replicated: { size: 3 },
+      },
     });
   }
   await world.settle();

@@ -2,15 +2,35 @@ import * as fc from "fast-check";
 import { CephCluster, type CephClusterSpec } from "../../../src/api/ceph-cluster/ceph-cluster.ts";
 import { shutDown } from "../../../src/cli/shutdown/shutdown.ts";
 import { start } from "../../../src/cli/shutdown/start.ts";
-import { ConfigMap, Node, PersistentVolumeClaim, Pod, PodDisruptionBudget } from "../../../src/kube/kinds.ts";
+import {
+  ConfigMap,
+  Node,
+  PersistentVolumeClaim,
+  Pod,
+  PodDisruptionBudget,
+} from "../../../src/kube/kinds.ts";
 import { hangsAnnotation } from "../../../src/simceph/pods/daemon-pods.ts";
 import { hasQuorum } from "../../../src/simceph/state/observe.ts";
 import { pgStates } from "../../../src/simceph/state/placement-groups.ts";
-import { disksAnnotation, hasPower, isOutOfService, powerAnnotation } from "../../../src/simkube/controllers/nodes.ts";
+import {
+  disksAnnotation,
+  hasPower,
+  isOutOfService,
+  powerAnnotation,
+} from "../../../src/simkube/controllers/nodes.ts";
 import { declareAddresses, runApplication } from "../../support/applications.ts";
 import { cordon, drainNode } from "../../support/drain-node.ts";
 import { toolsIn } from "../../support/shutdown-scene.ts";
-import { day, diskError, type Errand, type Hardware, hour, Life, minute, second } from "./months-life.ts";
+import {
+  day,
+  diskError,
+  type Errand,
+  type Hardware,
+  hour,
+  Life,
+  minute,
+  second,
+} from "./months-life.ts";
 import { watchNeeds } from "./months-needs.ts";
 import { namespace, type Site, setsOf, sites } from "./months-site.ts";
 
@@ -24,7 +44,8 @@ interface Deed {
 }
 
 const nodeOf = ({ site }: Life, which: number) => `node${(which % site.nodes) + 1}`;
-const isComplete = ({ ceph }: Life) => pgStates(ceph).every(({ state_name }) => !/undersized|degraded|unknown/.test(state_name));
+const isComplete = ({ ceph }: Life) =>
+  pgStates(ceph).every(({ state_name }) => !/undersized|degraded|unknown/.test(state_name));
 
 function annotate(life: Life, name: string, key: string, value: string): void {
   life.user.change(Node, life.node(name), (it) => ({
@@ -43,7 +64,8 @@ function edit(life: Life, spec: CephClusterSpec): void {
   life.user.change(CephCluster, life.cluster, (it) => ({ ...it, spec: { ...it.spec, ...spec } }));
 }
 
-const isFree = (life: Life, name: string) => hasPower(life.node(name)) && life.node(name).spec?.unschedulable !== true;
+const isFree = (life: Life, name: string) =>
+  hasPower(life.node(name)) && life.node(name).spec?.unschedulable !== true;
 
 /** A drain, a repair, and an uncordon. The user gives up a drain that has not ended after an hour. */
 function* maintain(life: Life, { which, forMs }: Deed): Errand {
@@ -52,7 +74,10 @@ function* maintain(life: Life, { which, forMs }: Deed): Errand {
   life.note(`${name} is drained`);
   const pods = life.user.list(Pod, namespace).filter(({ spec }) => spec?.nodeName === name);
   const daemons = new Set(
-    pods.map(({ metadata: { labels = {} } }) => `${labels["ceph_daemon_type"] ?? ""}.${labels["ceph_daemon_id"] ?? ""}`),
+    pods.map(
+      ({ metadata: { labels = {} } }) =>
+        `${labels["ceph_daemon_type"] ?? ""}.${labels["ceph_daemon_id"] ?? ""}`,
+    ),
   );
   const drain = drainNode(life.world.sim.store, life.world.clock, name);
   const givenUpAt = life.now + hour;
@@ -70,7 +95,12 @@ function* maintain(life: Life, { which, forMs }: Deed): Errand {
   cordon(life.user, name, false);
 }
 
-function* loseNode(life: Life, name: string, forMs: number, how: "off" | "cut-off" = "off"): Errand {
+function* loseNode(
+  life: Life,
+  name: string,
+  forMs: number,
+  how: "off" | "cut-off" = "off",
+): Errand {
   if (!hasPower(life.node(name))) return;
   life.failedAt = life.now;
   power(life, name, how);
@@ -81,12 +111,19 @@ function* loseNode(life: Life, name: string, forMs: number, how: "off" | "cut-of
 function* addDisk(life: Life, which: number): Errand {
   if (life.site.on === "claims") {
     const sets = life.cluster.spec.storage?.storageClassDeviceSets ?? [];
-    return edit(life, { storage: setsOf(sets.map(({ count }, zone) => count + Number(zone === which % 3))) });
+    return edit(life, {
+      storage: setsOf(sets.map(({ count }, zone) => count + Number(zone === which % 3))),
+    });
   }
   const name = nodeOf(life, which);
   const disks = (life.node(name).metadata.annotations?.[disksAnnotation] ?? "").split(" ");
   life.note(`${name} gets a disk`);
-  annotate(life, name, disksAnnotation, [...disks, `sd${String.fromCodePoint(98 + disks.length)}`].join(" "));
+  annotate(
+    life,
+    name,
+    disksAnnotation,
+    [...disks, `sd${String.fromCodePoint(98 + disks.length)}`].join(" "),
+  );
   yield 0;
 }
 
@@ -95,18 +132,23 @@ function* awaited(command: Promise<number>): Generator<() => boolean, number> {
   const end: { result?: PromiseSettledResult<number> } = {};
   void Promise.allSettled([command]).then(([result]) => Object.assign(end, { result }));
   yield () => end.result !== undefined;
-  if (end.result?.status !== "fulfilled") throw new Error("a command has failed", { cause: end.result?.reason });
+  if (end.result?.status !== "fulfilled")
+    throw new Error("a command has failed", { cause: end.result?.reason });
   return end.result.value;
 }
 
 /** All nodes go off after a shutdown, and one comes back late. The user forces a start that lacks something for good, such as a disk. */
 function* shutDownAll(life: Life, { which, forMs }: Deed): Errand {
   if (life.isShutDown || life.drains.size > 0 || !hasQuorum(life.ceph)) return;
-  const tools = () => ({ ...toolsIn(life.world, (line) => life.note(line)), confirm: async () => true });
+  const tools = () => ({
+    ...toolsIn(life.world, (line) => life.note(line)),
+    confirm: async () => true,
+  });
   const options = { timeoutMs: minute, isForced: false, ignoresBudgets: false, isDryRun: false };
   // the applications' Pods have no controller
   yield* awaited(shutDown(tools(), { ...options, isForced: true }));
-  for (let n = 0; n < life.site.nodes; n += 1) life.start(loseNode(life, nodeOf(life, which + n), forMs + (n === 0 ? 15 * minute : 0)));
+  for (let n = 0; n < life.site.nodes; n += 1)
+    life.start(loseNode(life, nodeOf(life, which + n), forMs + (n === 0 ? 15 * minute : 0)));
   yield forMs;
   if ((yield* awaited(start(tools(), options))) === 0) return;
   yield 30 * minute;
@@ -119,7 +161,12 @@ const errands = {
   maintenance: maintain,
   /** A tool drains one node after the other, and relies on the budgets alone. */
   *rollingReboot(life: Life, deed: Deed): Errand {
-    for (let n = 0; n < 3; n += 1) yield* maintain(life, { ...deed, which: deed.which + n, forMs: Math.min(deed.forMs, 15 * minute) });
+    for (let n = 0; n < 3; n += 1)
+      yield* maintain(life, {
+        ...deed,
+        which: deed.which + n,
+        forMs: Math.min(deed.forMs, 15 * minute),
+      });
   },
   nodeFails: (life: Life, { which, forMs }: Deed) => loseNode(life, nodeOf(life, which), forMs),
   /** A node with an application loses its power or its network. If it comes back fenced, the user reboots it, as the status asks. */
@@ -127,14 +174,18 @@ const errands = {
     const name = nodeOf(life, which);
     if (!isFree(life, name) || isOutOfService(life.node(name))) return;
     declareAddresses(life.user);
-    runApplication(life.world.sim, life.user, { name: `application-${life.ceph.clients?.length ?? 0}`, node: name });
+    runApplication(life.world.sim, life.user, {
+      name: `application-${life.ceph.clients?.length ?? 0}`,
+      node: name,
+    });
     yield* loseNode(life, name, forMs, which % 4 < 2 ? "off" : "cut-off");
     yield 5 * minute;
     if (isOutOfService(life.node(name))) yield* loseNode(life, name, 2 * minute);
   },
   /** The nodes come back over several minutes. */
   *powerCut(life: Life, { which, forMs }: Deed): Errand {
-    for (let n = 0; n < life.site.nodes; n += 1) life.start(loseNode(life, nodeOf(life, which + n), forMs + Math.min(n, 2) * 4 * minute));
+    for (let n = 0; n < life.site.nodes; n += 1)
+      life.start(loseNode(life, nodeOf(life, which + n), forMs + Math.min(n, 2) * 4 * minute));
     yield 0;
   },
   shutdown: shutDownAll,
@@ -157,7 +208,9 @@ const errands = {
     const memory = `${3 + (which % 4)}Gi`;
     edit(
       life,
-      which % 2 ? { resources: { osd: { requests: { memory } } } } : { cephVersion: { image: `quay.io/ceph/ceph:v20.2.${patch}` } },
+      which % 2
+        ? { resources: { osd: { requests: { memory } } } }
+        : { cephVersion: { image: `quay.io/ceph/ceph:v20.2.${patch}` } },
     );
     yield 0;
   },
@@ -205,7 +258,8 @@ async function livesThrough(site: Site, hardware: Hardware, deeds: readonly Deed
 /** As the status asks for the claim of an OSD that was purged. */
 function deleteDeadClaims(life: Life): void {
   for (const [uuid, name] of life.deadDisks) {
-    const claim = name === undefined ? undefined : life.user.get(PersistentVolumeClaim, { namespace, name });
+    const claim =
+      name === undefined ? undefined : life.user.get(PersistentVolumeClaim, { namespace, name });
     if (claim !== undefined && ![...life.ceph.osds.values()].some((osd) => osd.uuid === uuid))
       life.user.remove(PersistentVolumeClaim, claim);
   }
@@ -215,12 +269,16 @@ function lacksOf(life: Life): string[] {
   const { ceph, cluster } = life;
   const budget = life.user.get(PodDisruptionBudget, { namespace, name: "rook-ceph-osd" });
   const lacks = {
-    "the cluster is not Ready": cluster.status?.conditions?.find(({ type }) => type === "Ready")?.status !== "True",
+    "the cluster is not Ready":
+      cluster.status?.conditions?.find(({ type }) => type === "Ready")?.status !== "True",
     "an OSD is down": [...ceph.osds.values()].some(({ up }) => !up),
     "PGs are not clean": pgStates(ceph).some(({ state_name }) => state_name !== "active+clean"),
     "there are not three mons": ceph.quorum.length !== 3 || ceph.mons.length !== 3,
-    "a node is still fenced": life.user.list(Node).some(isOutOfService) || (ceph.blocklist?.size ?? 0) > 0,
-    "a fence is still recorded": Object.keys(life.user.get(ConfigMap, { namespace, name: "jackdaw-fences" })?.data ?? {}).length > 0,
+    "a node is still fenced":
+      life.user.list(Node).some(isOutOfService) || (ceph.blocklist?.size ?? 0) > 0,
+    "a fence is still recorded":
+      Object.keys(life.user.get(ConfigMap, { namespace, name: "jackdaw-fences" })?.data ?? {})
+        .length > 0,
     "noout is still set": ceph.crushNodeFlags.size > 0 || ceph.osdFlags.has("noout"),
     "a node is cordoned": life.user.list(Node).some(({ spec }) => spec?.unschedulable === true),
     "no drain is possible": budget?.status?.disruptionsAllowed !== 1,

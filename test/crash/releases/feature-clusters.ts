@@ -41,7 +41,12 @@ const create =
     }
   };
 
-function ceph(kind: string, name: string, spec: object, namespace = clusterKey.namespace): SimObject {
+function ceph(
+  kind: string,
+  name: string,
+  spec: object,
+  namespace = clusterKey.namespace,
+): SimObject {
   return { apiVersion: "ceph.rook.io/v1", kind, metadata: { namespace, name }, spec };
 }
 
@@ -53,27 +58,66 @@ const addCephNamespace =
   };
 
 const pool = { replicated: { size: 1 } };
-const filesystem = { metadataPool: pool, dataPools: [{ name: "files", ...pool }], metadataServer: { activeCount: 1 } };
-const disksOf = (...nodes: number[]) => ({ nodes: nodes.map((n) => ({ name: `node${n}`, devices: [{ name: "sdb" }] })) });
-const fewDaemons = { mgr: { count: 1 }, dashboard: { enabled: false }, crashCollector: { disable: true } };
-const small = { ...fewDaemons, mon: { count: 1 }, cephConfig: { global: { osd_pool_default_size: "1" } } };
+const filesystem = {
+  metadataPool: pool,
+  dataPools: [{ name: "files", ...pool }],
+  metadataServer: { activeCount: 1 },
+};
+const disksOf = (...nodes: number[]) => ({
+  nodes: nodes.map((n) => ({ name: `node${n}`, devices: [{ name: "sdb" }] })),
+});
+const fewDaemons = {
+  mgr: { count: 1 },
+  dashboard: { enabled: false },
+  crashCollector: { disable: true },
+};
+const small = {
+  ...fewDaemons,
+  mon: { count: 1 },
+  cephConfig: { global: { osd_pool_default_size: "1" } },
+};
 
 function bucketClass(name: string, reclaimPolicy: string, parameters = {}): SimObject {
   return {
-    ...{ apiVersion: "storage.k8s.io/v1", kind: "StorageClass", metadata: { name }, provisioner: "rook-ceph.ceph.rook.io/bucket" },
-    ...{ reclaimPolicy, parameters: { objectStoreName: "store", objectStoreNamespace: clusterKey.namespace, ...parameters } },
+    ...{
+      apiVersion: "storage.k8s.io/v1",
+      kind: "StorageClass",
+      metadata: { name },
+      provisioner: "rook-ceph.ceph.rook.io/bucket",
+    },
+    ...{
+      reclaimPolicy,
+      parameters: {
+        objectStoreName: "store",
+        objectStoreNamespace: clusterKey.namespace,
+        ...parameters,
+      },
+    },
   };
 }
 
 function bucketClaim(name: string, spec: object, labels = {}): SimObject {
-  return { apiVersion: "objectbucket.io/v1alpha1", kind: "ObjectBucketClaim", metadata: { namespace: "apps", name, labels }, spec };
+  return {
+    apiVersion: "objectbucket.io/v1alpha1",
+    kind: "ObjectBucketClaim",
+    metadata: { namespace: "apps", name, labels },
+    spec,
+  };
 }
 
 /** Applications fill the buckets, and an administrator creates a user with a bucket by hand. */
 function useStore({ sim }: CrashWorld): void {
   const { users, buckets } = realmData(sim.ceph.state() ?? {}, "store");
-  users.set("by-hand", { ...newUser("by-hand", "By hand"), keys: [{ user: "by-hand", access_key: "HAND", secret_key: "made" }] });
-  buckets.set("by-hand", { bucket: "by-hand", owner: "by-hand", bucket_quota: quotaOf(), objects: 0 });
+  users.set("by-hand", {
+    ...newUser("by-hand", "By hand"),
+    keys: [{ user: "by-hand", access_key: "HAND", secret_key: "made" }],
+  });
+  buckets.set("by-hand", {
+    bucket: "by-hand",
+    owner: "by-hand",
+    bucket_quota: quotaOf(),
+    objects: 0,
+  });
   for (const [name, bucket] of buckets) buckets.set(name, { ...bucket, objects: 3 });
 }
 
@@ -86,29 +130,65 @@ const buckets: FeatureCluster = {
   spec: small,
   acts: [
     create(
-      ceph("CephObjectStore", "store", { metadataPool: pool, dataPool: pool, gateway: { port: 80 }, allowUsersInNamespaces: ["apps"] }),
+      ceph("CephObjectStore", "store", {
+        metadataPool: pool,
+        dataPool: pool,
+        gateway: { port: 80 },
+        allowUsersInNamespaces: ["apps"],
+      }),
       bucketClass("deleted", "Delete"),
       bucketClass("kept", "Retain"),
       bucketClass("shared", "Delete", { bucketName: "photos" }),
-      { apiVersion: "v1", kind: "Secret", metadata: { ...clusterKey, name: "own-keys" }, data: { id: btoa("OWN"), key: btoa("a+b") } },
+      {
+        apiVersion: "v1",
+        kind: "Secret",
+        metadata: { ...clusterKey, name: "own-keys" },
+        data: { id: btoa("OWN"), key: btoa("a+b") },
+      },
     ),
     create(
-      ceph("CephObjectStoreUser", "backup", { store: "store", quotas: { maxSize: "1Gi" }, capabilities: { usage: "read" } }),
-      ceph("CephObjectStoreUser", "web", { store: "store", clusterNamespace: clusterKey.namespace }, "apps"),
+      ceph("CephObjectStoreUser", "backup", {
+        store: "store",
+        quotas: { maxSize: "1Gi" },
+        capabilities: { usage: "read" },
+      }),
+      ceph(
+        "CephObjectStoreUser",
+        "web",
+        { store: "store", clusterNamespace: clusterKey.namespace },
+        "apps",
+      ),
       ceph("CephObjectStoreUser", "with-keys", {
         store: "store",
-        keys: [{ accessKeyRef: { name: "own-keys", key: "id" }, secretKeyRef: { name: "own-keys", key: "key" } }],
+        keys: [
+          {
+            accessKeyRef: { name: "own-keys", key: "id" },
+            secretKeyRef: { name: "own-keys", key: "key" },
+          },
+        ],
       }),
       ceph("CephObjectStoreAccount", "team", { store: "store" }),
       ceph(
         "CephBucketTopic",
         "events",
-        { objectStoreName: "store", objectStoreNamespace: clusterKey.namespace, endpoint: { http: { uri: "http://events:8080" } } },
+        {
+          objectStoreName: "store",
+          objectStoreNamespace: clusterKey.namespace,
+          endpoint: { http: { uri: "http://events:8080" } },
+        },
         "apps",
       ),
       ceph("CephBucketNotification", "uploads", { topic: "events" }, "apps"),
-      bucketClaim("photos", { storageClassName: "deleted", bucketName: "photos" }, { "bucket-notification-uploads": "uploads" }),
-      bucketClaim("logs", { storageClassName: "deleted", generateBucketName: "logs", additionalConfig: { maxSize: "1Gi" } }),
+      bucketClaim(
+        "photos",
+        { storageClassName: "deleted", bucketName: "photos" },
+        { "bucket-notification-uploads": "uploads" },
+      ),
+      bucketClaim("logs", {
+        storageClassName: "deleted",
+        generateBucketName: "logs",
+        additionalConfig: { maxSize: "1Gi" },
+      }),
       bucketClaim("archive", { storageClassName: "kept", bucketName: "archive" }),
     ),
     create(bucketClaim("guest", { storageClassName: "shared" })),
@@ -124,7 +204,12 @@ const zones: FeatureCluster = {
   acts: [
     create(
       ...Object.values(siteObjects(clusterKey.namespace, "west", { preservePoolsOnDelete: false })),
-      ceph("CephCluster", "other", clusterOf({ ...small, storage: disksOf(2), dataDirHostPath: "/var/lib/other" }).spec, "storage"),
+      ceph(
+        "CephCluster",
+        "other",
+        clusterOf({ ...small, storage: disksOf(2), dataDirHostPath: "/var/lib/other" }).spec,
+        "storage",
+      ),
     ),
     (world) =>
       create(
@@ -136,7 +221,12 @@ const zones: FeatureCluster = {
 
 const claimTemplate = (name: string) => ({
   metadata: { name },
-  spec: { storageClassName: "fast", volumeMode: "Block", accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "10Gi" } } },
+  spec: {
+    storageClassName: "fast",
+    volumeMode: "Block",
+    accessModes: ["ReadWriteOnce"],
+    resources: { requests: { storage: "10Gi" } },
+  },
 });
 
 const nextKey = { keyRotationPolicy: "KeyGeneration", keyGeneration: 2 } as const;
@@ -144,13 +234,21 @@ const nextKey = { keyRotationPolicy: "KeyGeneration", keyGeneration: 2 } as cons
 /** A real `osd new` stores the passphrase of each disk in the mons; the simulated one only creates the user that may read it. */
 function storePassphrases({ sim }: CrashWorld): void {
   const state = sim.ceph.state();
-  for (const { id, uuid } of state?.osds.values() ?? []) state?.configKeys.set(`dm-crypt/osd/${uuid}/luks`, `passphrase of osd.${id}`);
+  for (const { id, uuid } of state?.osds.values() ?? [])
+    state?.configKeys.set(`dm-crypt/osd/${uuid}/luks`, `passphrase of osd.${id}`);
 }
 
 const encryptedDisks: FeatureCluster = {
   nodes: 1,
   disks: () => "sdb sdc nvme0n1",
-  spec: { ...small, storage: { useAllNodes: true, useAllDevices: true, config: { encryptedDevice: "true", metadataDevice: "nvme0n1" } } },
+  spec: {
+    ...small,
+    storage: {
+      useAllNodes: true,
+      useAllDevices: true,
+      config: { encryptedDevice: "true", metadataDevice: "nvme0n1" },
+    },
+  },
   acts: [storePassphrases],
 };
 
@@ -163,7 +261,13 @@ const encryptedClaims: FeatureCluster = {
     security: { keyRotation: { enabled: true } },
     storage: {
       storageClassDeviceSets: [
-        { name: "set1", count: 2, encrypted: true, portable: true, volumeClaimTemplates: ["data", "metadata"].map(claimTemplate) },
+        {
+          name: "set1",
+          count: 2,
+          encrypted: true,
+          portable: true,
+          volumeClaimTemplates: ["data", "metadata"].map(claimTemplate),
+        },
       ],
     },
   },
@@ -183,9 +287,16 @@ const rotatedKeys: FeatureCluster = {
       ceph("CephBlockPool", "images", { ...pool, mirroring: { enabled: true, mode: "image" } }),
     ),
     (world) => {
-      const cephx = { daemon: nextKey, csi: { ...nextKey, keepPriorKeyCountMax: 1 }, rbdMirrorPeer: nextKey };
+      const cephx = {
+        daemon: nextKey,
+        csi: { ...nextKey, keepPriorKeyCountMax: 1 },
+        rbdMirrorPeer: nextKey,
+      };
       setClusterSpec(world, { security: { cephx } });
-      editObject(world, CephClient, "app", (client) => ({ ...client, spec: { ...clientSpec, security: { cephx: nextKey } } }));
+      editObject(world, CephClient, "app", (client) => ({
+        ...client,
+        spec: { ...clientSpec, security: { cephx: nextKey } },
+      }));
     },
   ],
 };
@@ -200,10 +311,17 @@ const mirroring: FeatureCluster = {
       peerSecret(),
       ceph("CephRBDMirror", "mirror", { count: 1 }),
       ceph("CephFilesystemMirror", "mirror", {}),
-      ceph("CephBlockPool", "images", { ...pool, mirroring: { ...mirrored, mode: "image", snapshotSchedules: [{ interval: "24h" }] } }),
+      ceph("CephBlockPool", "images", {
+        ...pool,
+        mirroring: { ...mirrored, mode: "image", snapshotSchedules: [{ interval: "24h" }] },
+      }),
       ceph("CephBlockPoolRadosNamespace", "team", {
         blockPoolName: "images",
-        mirroring: { mode: "image", remoteNamespace: "other", snapshotSchedules: [{ interval: "1h" }] },
+        mirroring: {
+          mode: "image",
+          remoteNamespace: "other",
+          snapshotSchedules: [{ interval: "1h" }],
+        },
       }),
       ceph("CephFilesystem", "myfs", {
         ...filesystem,
@@ -221,7 +339,10 @@ const nfs: FeatureCluster = {
   nodes: 1,
   spec: small,
   acts: [
-    create(ceph("CephFilesystem", "myfs", filesystem), ceph("CephNFS", "share", { server: { active: 2 } })),
+    create(
+      ceph("CephFilesystem", "myfs", filesystem),
+      ceph("CephNFS", "share", { server: { active: 2 } }),
+    ),
     // real servers add themselves when they start
     ({ sim }) => sim.ceph.setObject(".nfs", "share/grace", ["share.a", "share.b"]),
   ],
@@ -230,25 +351,40 @@ const nfs: FeatureCluster = {
 /** A user imports the mons and the admin of the first cluster into the namespace `consumer`. */
 function importCluster(world: CrashWorld): void {
   const metadata = (name: string) => ({ namespace: "consumer", name });
-  const secret = (name: string, data: object) => ({ apiVersion: "v1", kind: "Secret", metadata: metadata(name), data });
+  const secret = (name: string, data: object) => ({
+    apiVersion: "v1",
+    kind: "Secret",
+    metadata: metadata(name),
+    data,
+  });
   const endpoints = "rook-ceph-mon-endpoints";
   const data = { data: mustGet(world, ConfigMap, endpoints).data?.["data"] };
   create(
-    secret("rook-ceph-mon", { ...mustGet(world, Secret, "rook-ceph-mon").data, "mon-secret": btoa("mon-secret") }),
+    secret("rook-ceph-mon", {
+      ...mustGet(world, Secret, "rook-ceph-mon").data,
+      "mon-secret": btoa("mon-secret"),
+    }),
     secret("rook-csi-rbd-node", { userID: btoa("imported"), userKey: btoa("key") }),
     { apiVersion: "v1", kind: "ConfigMap", metadata: metadata(endpoints), data },
     ceph(CephCluster.kind, "external", { external: { enable: true } }, "consumer"),
   )(world);
 }
 
-const external: FeatureCluster = { nodes: 1, prepare: addCephNamespace("consumer"), spec: small, acts: [importCluster] };
+const external: FeatureCluster = {
+  nodes: 1,
+  prepare: addCephNamespace("consumer"),
+  spec: small,
+  acts: [importCluster],
+};
 
 const stretch: FeatureCluster = {
   nodes: stretchZones.length,
   prepare: ({ user }) => {
     for (const [index, node] of user.list(Node).entries())
       user.change(Node, node, (each) =>
-        withMetadata(each, { labels: { ...each.metadata.labels, [zoneLabel]: stretchZones[index] ?? "" } }),
+        withMetadata(each, {
+          labels: { ...each.metadata.labels, [zoneLabel]: stretchZones[index] ?? "" },
+        }),
       );
   },
   spec: { ...fewDaemons, mon: stretchMons, storage: disksOf(1, 2, 3, 4) },

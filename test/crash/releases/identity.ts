@@ -10,14 +10,39 @@ import type { RecordedCluster } from "./recorded-cluster.ts";
 /** Something that clients or data depend on, with its name. */
 type Fact = readonly [name: string, value: unknown];
 
-const named = <T>(each: Iterable<T> | undefined, fact: (it: T) => Fact): Fact[] => [...(each ?? [])].map(fact);
+const named = <T>(each: Iterable<T> | undefined, fact: (it: T) => Fact): Fact[] =>
+  [...(each ?? [])].map(fact);
 
-function ofRados({ mons, stretch, osds, pools, entities, configKeys, objects, fsMap, dashboardUsers }: SimState): Fact[] {
+function ofRados({
+  mons,
+  stretch,
+  osds,
+  pools,
+  entities,
+  configKeys,
+  objects,
+  fsMap,
+  dashboardUsers,
+}: SimState): Fact[] {
   return [
-    ["the set of mons", mons.map(({ name, host, location }) => `${name} ${host} ${location}`).sort()],
+    [
+      "the set of mons",
+      mons.map(({ name, host, location }) => `${name} ${host} ${location}`).sort(),
+    ],
     ["the stretch mode", stretch],
-    ["the set of OSDs", [...osds.values()].map(({ id, uuid, location, deviceClass }) => [id, uuid, location, deviceClass])],
-    ["the set of pools", pools.map(({ pool, pool_name, size, crush_rule }) => [pool, pool_name, size, crush_rule])],
+    [
+      "the set of OSDs",
+      [...osds.values()].map(({ id, uuid, location, deviceClass }) => [
+        id,
+        uuid,
+        location,
+        deviceClass,
+      ]),
+    ],
+    [
+      "the set of pools",
+      pools.map(({ pool, pool_name, size, crush_rule }) => [pool, pool_name, size, crush_rule]),
+    ],
     ...named(fsMap.filesystems.values(), ({ name, id, dataPools, groups, peers, scheduled }) => [
       `file system ${name}`,
       [id, dataPools, [...groups.keys()], peers, scheduled],
@@ -28,7 +53,9 @@ function ofRados({ mons, stretch, osds, pools, entities, configKeys, objects, fs
     ...named(configKeys, ([name, value]) => [`config-key ${name}`, value]),
     // the mode, peers and schedules of mirroring, RADOS namespaces, and the grace database of NFS
     ...[...objects].flatMap(([pool, inPool]) =>
-      [...inPool].flatMap(([name, keys]) => named(["", ...keys], (key) => [`object ${name} ${key} in pool ${pool}`, "exists"])),
+      [...inPool].flatMap(([name, keys]) =>
+        named(["", ...keys], (key) => [`object ${name} ${key} in pool ${pool}`, "exists"]),
+      ),
     ),
   ];
 }
@@ -49,7 +76,10 @@ function ofGateways({ rgw, realmData }: SimState): Fact[] {
         `user ${name} of ${realm}`,
         { ...user, tags: placement_tags.filter((tag) => !isMark(tag)) },
       ]),
-      ...named(buckets, ([name, bucket]) => [`bucket ${name} of ${realm}`, { ...bucket, policy: withoutOwner(bucket.policy) }]),
+      ...named(buckets, ([name, bucket]) => [
+        `bucket ${name} of ${realm}`,
+        { ...bucket, policy: withoutOwner(bucket.policy) },
+      ]),
       ...named(accounts, ([id, { email = "", ...account }]) => [
         `account ${id} of ${realm}`,
         { ...account, email: isMark(email) ? "" : email },
@@ -63,7 +93,8 @@ function ofGateways({ rgw, realmData }: SimState): Fact[] {
 }
 
 /** An update gives the owner of a shared bucket access to the objects of its guests. */
-const withoutOwner = (policy: string | undefined) => policy && withoutAccess(JSON.parse(policy) as Policy, "obc-bucket-owner");
+const withoutOwner = (policy: string | undefined) =>
+  policy && withoutAccess(JSON.parse(policy) as Policy, "obc-bucket-owner");
 
 /** By kind: the fields of the spec that clients or data depend on. An object of these kinds also keeps its UID. */
 const lastingFields: Readonly<Record<string, readonly string[]>> = {
@@ -78,9 +109,16 @@ const lastingFields: Readonly<Record<string, readonly string[]>> = {
 /** Keyrings and the mons' addresses are written from Ceph's keys and maps, which are compared themselves. */
 const derivedEntries = new Set(["keyring", "mon_host"]);
 
-function ofObject({ apiVersion, kind, metadata: { namespace = "", name = "", uid, ownerReferences = [] }, spec, data }: SimObject): Fact[] {
+function ofObject({
+  apiVersion,
+  kind,
+  metadata: { namespace = "", name = "", uid, ownerReferences = [] },
+  spec,
+  data,
+}: SimObject): Fact[] {
   const isOfClaim = ownerReferences.some((owner) => owner.kind === "ObjectBucketClaim");
-  const fields = apiVersion === CephConnection.apiVersion ? ["monitors"] : isOfClaim ? [] : lastingFields[kind];
+  const fields =
+    apiVersion === CephConnection.apiVersion ? ["monitors"] : isOfClaim ? [] : lastingFields[kind];
   if (fields === undefined) return [];
   const what = `${kind} ${namespace}/${name}`;
   const entries = Object.entries(fieldsOf(data)).filter(([key]) => !derivedEntries.has(key));
@@ -90,17 +128,25 @@ function ofObject({ apiVersion, kind, metadata: { namespace = "", name = "", uid
   ];
 }
 
-function identityOf({ ceph, disks, folders }: Omit<SimClusterState, "store">, objects: readonly SimObject[]): Map<string, unknown> {
+function identityOf(
+  { ceph, disks, folders }: Omit<SimClusterState, "store">,
+  objects: readonly SimObject[],
+): Map<string, unknown> {
   const facts: Fact[] = [
     ["the fsid", [...ceph.keys()]],
     ...[...ceph.values()].flatMap((state) =>
-      named([...ofRados(state), ...ofGateways(state)], ([name, value]) => [`${name} in ${state.namespace}`, value]),
+      named([...ofRados(state), ...ofGateways(state)], ([name, value]) => [
+        `${name} in ${state.namespace}`,
+        value,
+      ]),
     ),
     ...named(disks, ([name, { content, passphrase }]) => [
       `disk ${name}`,
       [...["fsid", "uuid", "lvm", "usedMiB"].map((field) => fieldsOf(content)[field]), passphrase],
     ]),
-    ...[...folders].flatMap(([node, paths]) => named(paths.keys(), (path) => [`folder ${path} of ${node}`, "exists"])),
+    ...[...folders].flatMap(([node, paths]) =>
+      named(paths.keys(), (path) => [`folder ${path} of ${node}`, "exists"]),
+    ),
     ...objects.flatMap(ofObject),
   ];
   // a record is JSON, which has no undefined fields
@@ -108,10 +154,18 @@ function identityOf({ ceph, disks, folders }: Omit<SimClusterState, "store">, ob
 }
 
 /** A sentence for each thing of the recorded cluster that clients or data depend on, and that the world has lost or changed. */
-export function changedIdentity({ sim }: Pick<CrashWorld, "sim">, cluster: RecordedCluster): string[] {
+export function changedIdentity(
+  { sim }: Pick<CrashWorld, "sim">,
+  cluster: RecordedCluster,
+): string[] {
   const objects = sim.store.resources().flatMap((resource) => sim.store.list(resource));
-  const now = identityOf({ ceph: sim.ceph.save(), disks: sim.disks.save(), folders: sim.folders.save() }, objects);
+  const now = identityOf(
+    { ceph: sim.ceph.save(), disks: sim.disks.save(), folders: sim.folders.save() },
+    objects,
+  );
   return [...identityOf(cluster, cluster.objects)].flatMap(([what, was]) =>
-    isDeepStrictEqual(now.get(what), was) ? [] : `${what} ${now.has(what) ? "has changed" : "is gone"}`,
+    isDeepStrictEqual(now.get(what), was)
+      ? []
+      : `${what} ${now.has(what) ? "has changed" : "is gone"}`,
   );
 }

@@ -20,17 +20,34 @@ export async function openCluster(cluster: RecordedCluster): Promise<CrashWorldS
   const { store } = emptyWorld(around).sim;
   const objects = new Map([...store.objects].map(([id, collection]) => [id, new Map(collection)]));
   for (const object of cluster.objects) {
-    const resource = [...store.resources.values()].find(({ apiVersion, kind }) => apiVersion === object.apiVersion && kind === object.kind);
-    if (resource === undefined) throw new Error(`the kind ${object.kind} of a release no longer exists`);
+    const resource = [...store.resources.values()].find(
+      ({ apiVersion, kind }) => apiVersion === object.apiVersion && kind === object.kind,
+    );
+    if (resource === undefined)
+      throw new Error(`the kind ${object.kind} of a release no longer exists`);
     const id = resourceId(resource);
     objects.set(id, (objects.get(id) ?? new Map()).set(idOf(object.metadata), { object }));
   }
-  const version = Math.max(store.version, ...cluster.objects.map(({ metadata }) => Number(metadata.resourceVersion)));
+  const version = Math.max(
+    store.version,
+    ...cluster.objects.map(({ metadata }) => Number(metadata.resourceVersion)),
+  );
   const ceph = new Map([...cluster.ceph].map(([fsid, state]) => [fsid, withLaterFields(state)]));
   const [clock, determined] = [createVirtualClock(cluster.now), createDetermined(cluster.serial)];
   const sim = createSimCluster({
-    ...{ clock, nodes: around.nodes, disks: () => "", uid: determined.uid, random: determined.bytes },
-    from: { store: { ...store, objects, version }, ceph, disks: cluster.disks, folders: cluster.folders },
+    ...{
+      clock,
+      nodes: around.nodes,
+      disks: () => "",
+      uid: determined.uid,
+      random: determined.bytes,
+    },
+    from: {
+      store: { ...store, objects, version },
+      ceph,
+      disks: cluster.disks,
+      folders: cluster.folders,
+    },
   });
   // the simulated Ceph notices its daemons only when it is asked
   for (const waitMs of [60_000, 60_000, 3_480_000]) {
@@ -50,7 +67,12 @@ function emptyWorld({ prepare, ...machines }: Surroundings): CrashWorldState {
   const objects = new Map(
     [...sim.store.objects].map(([id, collection]) => [
       id,
-      new Map([...collection].map(([key, { object }]) => [key, { object: { ...object, metadata: { ...object.metadata, uid: uid() } } }])),
+      new Map(
+        [...collection].map(([key, { object }]) => [
+          key,
+          { object: { ...object, metadata: { ...object.metadata, uid: uid() } } },
+        ]),
+      ),
     ]),
   );
   return { ...saved, sim: { ...sim, store: { ...sim.store, objects } } };
@@ -58,18 +80,33 @@ function emptyWorld({ prepare, ...machines }: Surroundings): CrashWorldState {
 
 /** A record never changes: a field that the simulated Ceph gains gets its value for older records here. */
 function withLaterFields(state: SimState): SimState {
-  const filled = <T extends object>(later: Partial<T>, recorded: T): T => ({ ...later, ...recorded });
+  const filled = <T extends object>(later: Partial<T>, recorded: T): T => ({
+    ...later,
+    ...recorded,
+  });
   const disk = { pod: "", crushWeight: 10 / 1024, sizeKib: 10 * 2 ** 20 };
   const filesystems = [...state.fsMap.filesystems].map(([name, filesystem]) => {
     const groups = new Map(
-      [...filesystem.groups].map(([group, each]) => [group, filled({ pins: { export: -1, distributed: 0, random: 0 } }, each)]),
+      [...filesystem.groups].map(([group, each]) => [
+        group,
+        filled({ pins: { export: -1, distributed: 0, random: 0 } }, each),
+      ]),
     );
     return [name, { ...filesystem, groups }] as const;
   });
-  const encrypted = [...state.osds.values()].filter(({ uuid }) => state.entities.has(`client.osd-lockbox.${uuid}`));
+  const encrypted = [...state.osds.values()].filter(({ uuid }) =>
+    state.entities.has(`client.osd-lockbox.${uuid}`),
+  );
   const passphrases = encrypted.map((osd) => [passphraseKeyOf(osd), "passphrase"] as const);
   return {
-    ...filled({ brokenModules: new Map(), oldClients: new Set(), maxOsd: Math.max(-1, ...state.osds.keys()) + 1 }, state),
+    ...filled(
+      {
+        brokenModules: new Map(),
+        oldClients: new Set(),
+        maxOsd: Math.max(-1, ...state.osds.keys()) + 1,
+      },
+      state,
+    ),
     configKeys: new Map([...passphrases, ...state.configKeys]),
     seen: "",
     mons: state.mons.map((mon) => filled({ port: msgr1Port }, mon)),

@@ -17,9 +17,21 @@ const copies = { failureDomain: "host", replicated: { size: 3 } };
 /** What users create in a cluster of three nodes: kind, name and spec. A release gets those whose kinds it has. */
 const children: readonly (readonly [string, string, object])[] = [
   ["CephBlockPool", "images", { ...copies, quotas: { maxSize: "10Gi" } }],
-  ["CephBlockPool", "coded", { failureDomain: "host", erasureCoded: { dataChunks: 2, codingChunks: 1 } }],
+  [
+    "CephBlockPool",
+    "coded",
+    { failureDomain: "host", erasureCoded: { dataChunks: 2, codingChunks: 1 } },
+  ],
   ["CephBlockPoolRadosNamespace", "team", { blockPoolName: "images" }],
-  ["CephFilesystem", "myfs", { metadataPool: copies, dataPools: [{ name: "files", ...copies }], metadataServer: { activeCount: 1 } }],
+  [
+    "CephFilesystem",
+    "myfs",
+    {
+      metadataPool: copies,
+      dataPools: [{ name: "files", ...copies }],
+      metadataServer: { activeCount: 1 },
+    },
+  ],
   ["CephFilesystemSubVolumeGroup", "shared", { filesystemName: "myfs" }],
   ["CephClient", "app", { caps: { mon: "profile rbd", osd: "profile rbd pool=images" } }],
 ];
@@ -42,19 +54,28 @@ export async function recordClusters(tree: string): Promise<RecordedCluster[]> {
     const module = (await import(pathToFileURL(file).href)) as { createCrashWorld: CreateWorld };
     return module.createCrashWorld;
   });
-  let odd: CephClusterSpec = { mon: { count: 1 }, mgr: { count: 1 }, dashboard: { enabled: false } };
+  let odd: CephClusterSpec = {
+    mon: { count: 1 },
+    mgr: { count: 1 },
+    dashboard: { enabled: false },
+  };
   for (const setting of oddSettings)
-    if (notReady(await bringUp(create, "odd-settings", { ...odd, ...setting })).length === 0) odd = { ...odd, ...setting };
+    if (notReady(await bringUp(create, "odd-settings", { ...odd, ...setting })).length === 0)
+      odd = { ...odd, ...setting };
   const specs: readonly (readonly [ClusterName, CephClusterSpec])[] = [
     ["pod-network", {}],
     ["host-network", { network: { provider: "host", connections: { requireMsgr2: true } } }],
     ["odd-settings", odd],
   ];
   const clusters: RecordedCluster[] = [];
-  for (const [name, spec] of specs) clusters.push(recorded(name, await bringUp(create, name, spec)));
+  for (const [name, spec] of specs)
+    clusters.push(recorded(name, await bringUp(create, name, spec)));
   const kinds = create({ fault: { type: "none" }, nodes: 0 }).sim.store.resources();
   if (kinds.some(({ kind }) => kind === "ObjectBucketClaim"))
-    for (const [name, { spec, acts }] of Object.entries(featureClusters) as [ClusterName, FeatureCluster][])
+    for (const [name, { spec, acts }] of Object.entries(featureClusters) as [
+      ClusterName,
+      FeatureCluster,
+    ][])
       clusters.push(recorded(name, await bringUp(create, name, spec, acts)));
   return clusters;
 }
@@ -75,12 +96,18 @@ async function bringUp(
   for (const [kind, child, spec] of name.endsWith("-network") ? children : []) {
     const resource = world.sim.store.resources().find((each) => each.kind === kind);
     if (resource !== undefined)
-      world.sim.store.create(resource, { apiVersion: resource.apiVersion, kind, metadata: { namespace, name: child }, spec });
+      world.sim.store.create(resource, {
+        apiVersion: resource.apiVersion,
+        kind,
+        metadata: { namespace, name: child },
+        spec,
+      });
   }
   await world.settle();
   for (const act of acts) {
     act(world);
-    if (!(await world.settle(20_000))) throw new Error(`cluster ${name} does not come to rest: ${notReady(world).join("; ")}`);
+    if (!(await world.settle(20_000)))
+      throw new Error(`cluster ${name} does not come to rest: ${notReady(world).join("; ")}`);
   }
   world.stopOperators();
   return world;
@@ -98,20 +125,37 @@ function recorded(name: ClusterName, world: CrashWorld): RecordedCluster {
   const { now, serial, sim } = world.save();
   const objects = [...sim.store.objects.values()]
     .flatMap((collection) => [...collection.values()])
-    .filter(({ object }) => (object.metadata.namespace ? !unrecorded.has(object.kind) : recordedGlobally.has(object.kind)))
-    .filter(({ object }) => object.kind !== "Pod" || object.metadata.ownerReferences?.[0]?.kind === "Job")
+    .filter(({ object }) =>
+      object.metadata.namespace ? !unrecorded.has(object.kind) : recordedGlobally.has(object.kind),
+    )
+    .filter(
+      ({ object }) => object.kind !== "Pod" || object.metadata.ownerReferences?.[0]?.kind === "Job",
+    )
     .map(withManagers);
   // the first simulation marked a mon's store with a hash of the cluster's key
   const [fsid = ""] = sim.ceph.keys();
   const marked = (paths: ReadonlyMap<string, string>) =>
-    new Map([...paths].map(([path, mark]) => [path, mark === "" || sim.ceph.has(mark) ? mark : fsid]));
+    new Map(
+      [...paths].map(([path, mark]) => [path, mark === "" || sim.ceph.has(mark) ? mark : fsid]),
+    );
   const folders = new Map([...sim.folders].map(([node, paths]) => [node, marked(paths)]));
   return { name, now, serial, ceph: sim.ceph, disks: sim.disks, folders, objects };
 }
 
 /** The first simulation kept what the operator had applied, instead of `managedFields`: derives them with today's API server. */
-function withManagers({ object, applied }: { readonly object: SimObject; readonly applied?: ReadonlyMap<string, object> }): SimObject {
-  if (applied === undefined || object.kind === "Pod" || object.apiVersion === CephCluster.apiVersion) return object;
+function withManagers({
+  object,
+  applied,
+}: {
+  readonly object: SimObject;
+  readonly applied?: ReadonlyMap<string, object>;
+}): SimObject {
+  if (
+    applied === undefined ||
+    object.kind === "Pod" ||
+    object.apiVersion === CephCluster.apiVersion
+  )
+    return object;
   const { store } = createCrashWorld({ fault: { type: "none" }, nodes: 0 }).sim;
   const resource = store.resources().find(({ kind }) => kind === object.kind);
   if (resource === undefined) throw new Error(`today's simulation has no kind ${object.kind}`);
@@ -124,7 +168,12 @@ function withManagers({ object, applied }: { readonly object: SimObject; readonl
       ? store.create(resource, { ...object, metadata: created }, { fieldManager: "jackdaw" })
       : store.apply(
           resource,
-          { ...said, apiVersion, kind, metadata: { ...fieldsOf(fieldsOf(said)["metadata"]), ...identity } },
+          {
+            ...said,
+            apiVersion,
+            kind,
+            metadata: { ...fieldsOf(fieldsOf(said)["metadata"]), ...identity },
+          },
           { fieldManager: "jackdaw", force: true },
         );
   return { ...object, metadata: { ...metadata, managedFields: made.metadata.managedFields ?? [] } };

@@ -21,18 +21,28 @@ function write(file: string, text: string | Uint8Array): void {
 
 /** The abbreviation of a commit; the one in the list, if it is there. */
 function commitOf(revision: string): string {
-  const { status, stdout: full } = spawnSync("git", ["rev-parse", "--verify", "--end-of-options", `${revision}^{commit}`], {
-    encoding: "utf8",
-  });
+  const { status, stdout: full } = spawnSync(
+    "git",
+    ["rev-parse", "--verify", "--end-of-options", `${revision}^{commit}`],
+    {
+      encoding: "utf8",
+    },
+  );
   if (status !== 0)
-    throw new Error(`COMMIT is "${revision}", but git finds no such commit here; use a tag or commit of a clone with its history`);
+    throw new Error(
+      `COMMIT is "${revision}", but git finds no such commit here; use a tag or commit of a clone with its history`,
+    );
   return releases.find(({ commit }) => full.startsWith(commit))?.commit ?? full.slice(0, 8);
 }
 
 async function recordRelease(commit: string, file: string | undefined): Promise<void> {
-  const clusters = file ?? releases.find((each) => each.commit === commit)?.clusters ?? `test/crash/releases/${commit}.txt`;
+  const clusters =
+    file ??
+    releases.find((each) => each.commit === commit)?.clusters ??
+    `test/crash/releases/${commit}.txt`;
   const other = releases.find((each) => each.clusters === clusters && each.commit !== commit);
-  if (other !== undefined) throw new Error(`${clusters} is the record of release ${other.commit}; choose another FILE`);
+  if (other !== undefined)
+    throw new Error(`${clusters} is the record of release ${other.commit}; choose another FILE`);
   await withCheckout(commit, async (tree) => {
     const [text, offers] = [writeClusters(await recordClusters(tree)), await offersOf(tree)];
     write(clusters, text);
@@ -46,7 +56,12 @@ async function recordRelease(commit: string, file: string | undefined): Promise<
   const all = new Map([...releases, { commit, clusters }].map((each) => [each.commit, each]));
   write(releasesFile, `${JSON.stringify([...all.values()], undefined, 2)}\n`);
   // the imports have another order at their new place
-  execFileSync("node_modules/.bin/biome", ["check", "--write", `test/releases/${commit}`, releasesFile]);
+  execFileSync("node_modules/.bin/biome", [
+    "check",
+    "--write",
+    `test/releases/${commit}`,
+    releasesFile,
+  ]);
   process.stdout.write(`now run: make golden ARGS=update-the-operator-from-${commit}\n`);
 }
 
@@ -56,9 +71,14 @@ const file = given === undefined ? undefined : relative(".", given);
 try {
   if (file?.startsWith("..") !== true) await recordRelease(commitOf(revision ?? "HEAD"), file);
   else if (revision === undefined) write(file, writeClusters(await recordClusters(".")));
-  else throw new Error(`FILE is ${given ?? ""}, but the tests of a release read it: choose a file in test/crash/releases`);
+  else
+    throw new Error(
+      `FILE is ${given ?? ""}, but the tests of a release read it: choose a file in test/crash/releases`,
+    );
 } catch (error) {
-  process.stderr.write(`record-release: ${error instanceof Error ? error.message : String(error)}\n`);
+  process.stderr.write(
+    `record-release: ${error instanceof Error ? error.message : String(error)}\n`,
+  );
   process.exit(1);
 }
 process.exit(0);

@@ -2,12 +2,19 @@ import type { SimClusterState } from "../../../src/simceph/sim-cluster.ts";
 import type { SimObject } from "../../../src/simkube/api/sim-object.ts";
 import { featureClusters, type Surroundings } from "./feature-clusters.ts";
 
-const plainClusters = { "pod-network": { nodes: 3 }, "host-network": { nodes: 3 }, "odd-settings": { nodes: 1 } };
+const plainClusters = {
+  "pod-network": { nodes: 3 },
+  "host-network": { nodes: 3 },
+  "odd-settings": { nodes: 1 },
+};
 
 export type ClusterName = keyof typeof plainClusters | keyof typeof featureClusters;
 
 /** The clusters that a record can have, each with its nodes, disks and namespaces. */
-export const surroundings: Readonly<Record<ClusterName, Surroundings>> = { ...plainClusters, ...featureClusters };
+export const surroundings: Readonly<Record<ClusterName, Surroundings>> = {
+  ...plainClusters,
+  ...featureClusters,
+};
 
 /** A Ready cluster as a release left it in its own simulation: objects, Ceph's maps and keys, disks and host folders. */
 export interface RecordedCluster extends Omit<SimClusterState, "store"> {
@@ -47,12 +54,21 @@ export function clusterNames(text: string): ClusterName[] {
 
 /** Reads one cluster of a record. @throws Error if the record lacks it */
 export function readCluster(text: string, name: ClusterName): RecordedCluster {
-  const after = (word: string) => text.split("\n").flatMap((line) => (line.startsWith(`${word} `) ? line.slice(word.length) : []));
+  const after = (word: string) =>
+    text
+      .split("\n")
+      .flatMap((line) => (line.startsWith(`${word} `) ? line.slice(word.length) : []));
   const [shared, [first, ...objects]] = [after("shared"), after(name)];
   if (first === undefined) throw new Error(`the record has no cluster ${name}`);
-  const untagged = (_key: string, value: { $map?: [unknown, unknown][]; $set?: unknown[]; $shared?: number } | null): unknown => {
+  const untagged = (
+    _key: string,
+    value: { $map?: [unknown, unknown][]; $set?: unknown[]; $shared?: number } | null,
+  ): unknown => {
     if (value?.$shared !== undefined) return JSON.parse(shared[value.$shared] ?? "");
     return value?.$map ? new Map(value.$map) : value?.$set ? new Set(value.$set) : value;
   };
-  return { ...(JSON.parse(first, untagged) as RecordedCluster), objects: objects.map((line) => JSON.parse(line, untagged) as SimObject) };
+  return {
+    ...(JSON.parse(first, untagged) as RecordedCluster),
+    objects: objects.map((line) => JSON.parse(line, untagged) as SimObject),
+  };
 }

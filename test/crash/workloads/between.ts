@@ -19,7 +19,10 @@ const otherFinalizer = "example.com/other-controller";
 const writes =
   (kind: string, name: string, ...verbs: readonly FakeWrite["verb"][]) =>
   (write: FakeWrite): boolean =>
-    write.kind === kind && write.name === name && write.subresource === undefined && verbs.includes(write.verb);
+    write.kind === kind &&
+    write.name === name &&
+    write.subresource === undefined &&
+    verbs.includes(write.verb);
 
 /** Another controller's finalizer comes while the operator is about to add or take away its own, and stays as long as that controller wants. */
 const heldChild = (child: Child): Workload[] => [
@@ -32,7 +35,8 @@ const heldChild = (child: Child): Workload[] => [
       justBefore(world, writes(child.kind, child.name, "patch"), () => child.setHeld(world, true));
       child.create(world);
     },
-    wants: (world) => (child.isHeld(world) ? child.isServed(world) : "another controller's finalizer is gone"),
+    wants: (world) =>
+      child.isHeld(world) ? child.isServed(world) : "another controller's finalizer is gone",
   },
   {
     // the last of its own is done long before the other controller lets go
@@ -70,7 +74,8 @@ const heldChild = (child: Child): Workload[] => [
 
 /** Throws where the other controller does not hold it any more, or it is gone: nobody else may have taken that away. */
 function letChildGo(world: CrashWorld, child: Child): void {
-  if (!child.isHeld(world)) throw new Error(`another controller's finalizer of ${child.kind} is gone`);
+  if (!child.isHeld(world))
+    throw new Error(`another controller's finalizer of ${child.kind} is gone`);
   child.setHeld(world, false);
 }
 
@@ -81,9 +86,12 @@ const holdCluster = (world: CrashWorld): void =>
     withMetadata(c, { finalizers: [...(c.metadata.finalizers ?? []), otherFinalizer] }),
   );
 const letClusterGo = (world: CrashWorld): void => {
-  if (!isHeldByOther(world)) throw new Error("another controller's finalizer of the CephCluster is gone");
+  if (!isHeldByOther(world))
+    throw new Error("another controller's finalizer of the CephCluster is gone");
   editObject(world, CephCluster, clusterKey.name, (c) =>
-    withMetadata(c, { finalizers: (c.metadata.finalizers ?? []).filter((each) => each !== otherFinalizer) }),
+    withMetadata(c, {
+      finalizers: (c.metadata.finalizers ?? []).filter((each) => each !== otherFinalizer),
+    }),
   );
 };
 
@@ -105,7 +113,9 @@ const heldCluster: readonly Workload[] = [
     from: smallCluster(),
     before: holdCluster,
     act: (world) => {
-      justBefore(world, writes(CephCluster.kind, clusterKey.name, "patch"), () => letClusterGo(world));
+      justBefore(world, writes(CephCluster.kind, clusterKey.name, "patch"), () =>
+        letClusterGo(world),
+      );
       removeCluster(world);
     },
     ends: "gone",
@@ -113,13 +123,19 @@ const heldCluster: readonly Workload[] = [
 ];
 
 /** Somebody marks an object in the moment in which the operator is about to write it: what is theirs stays. */
-const marked = <T extends KubeObject>(world: CrashWorld, kind: Kind<T>, name: string): string | undefined =>
+const marked = <T extends KubeObject>(
+  world: CrashWorld,
+  kind: Kind<T>,
+  name: string,
+): string | undefined =>
   world.user.get(kind, { namespace, name })?.metadata.annotations?.["example.com/mark"] === "theirs"
     ? undefined
     : `somebody else's mark of ${kind.kind} ${name} is gone`;
 const mark = <T extends KubeObject>(world: CrashWorld, kind: Kind<T>, name: string): void =>
   editObject(world, kind, name, (object) =>
-    withMetadata(object, { annotations: { ...object.metadata.annotations, "example.com/mark": "theirs" } }),
+    withMetadata(object, {
+      annotations: { ...object.metadata.annotations, "example.com/mark": "theirs" },
+    }),
   );
 
 const editedBetween: readonly Workload[] = [
@@ -128,8 +144,10 @@ const editedBetween: readonly Workload[] = [
     nodes: 3,
     from: smallCluster(),
     act: (world) => {
-      justBefore(world, writes("ConfigMap", "rook-ceph-mon-endpoints", "apply", "update", "patch"), () =>
-        mark(world, ConfigMap, "rook-ceph-mon-endpoints"),
+      justBefore(
+        world,
+        writes("ConfigMap", "rook-ceph-mon-endpoints", "apply", "update", "patch"),
+        () => mark(world, ConfigMap, "rook-ceph-mon-endpoints"),
       );
       setClusterSpec(world, { mon: { count: 3 } });
     },
@@ -141,19 +159,28 @@ const editedBetween: readonly Workload[] = [
     nodes: 3,
     from: smallCluster(),
     act: (world) => {
-      justBefore(world, writes("ConfigMap", "rook-ceph-mon-endpoints", "apply", "update", "patch"), () =>
-        editObject(world, ConfigMap, "rook-ceph-mon-endpoints", (map) => ({ ...map, data: { ...map.data, maxMonId: "7" } })),
+      justBefore(
+        world,
+        writes("ConfigMap", "rook-ceph-mon-endpoints", "apply", "update", "patch"),
+        () =>
+          editObject(world, ConfigMap, "rook-ceph-mon-endpoints", (map) => ({
+            ...map,
+            data: { ...map.data, maxMonId: "7" },
+          })),
       );
       setClusterSpec(world, { mon: { count: 3 } });
     },
-    wants: (world) => (world.sim.ceph.state()?.quorum.length === 3 ? undefined : "there are not three mons"),
+    wants: (world) =>
+      world.sim.ceph.state()?.quorum.length === 3 ? undefined : "there are not three mons",
   },
   {
     name: "mark-deployment-while-it-is-changed",
     nodes: 1,
     from: smallCluster(),
     act: (world) => {
-      justBefore(world, writes("Deployment", "rook-ceph-mgr-a", "apply"), () => mark(world, Deployment, "rook-ceph-mgr-a"));
+      justBefore(world, writes("Deployment", "rook-ceph-mgr-a", "apply"), () =>
+        mark(world, Deployment, "rook-ceph-mgr-a"),
+      );
       setClusterSpec(world, { labels: { mgr: { team: "storage" } } });
     },
     wants: (world) => marked(world, Deployment, "rook-ceph-mgr-a"),
@@ -164,13 +191,18 @@ const editedBetween: readonly Workload[] = [
     from: smallCluster(),
     act: (world) => {
       justBefore(world, writes("Deployment", "rook-ceph-mgr-a", "apply"), () =>
-        editObject(world, Deployment, "rook-ceph-mgr-a", (d) => (d.spec === undefined ? d : { ...d, spec: { ...d.spec, replicas: 0 } })),
+        editObject(world, Deployment, "rook-ceph-mgr-a", (d) =>
+          d.spec === undefined ? d : { ...d, spec: { ...d.spec, replicas: 0 } },
+        ),
       );
       setClusterSpec(world, { labels: { mgr: { team: "storage" } } });
     },
     // who scales a daemon down wins over the operator's change, which comes a moment later
     ends: "StartingMgrs",
-    wants: (world) => (mustGet(world, Deployment, "rook-ceph-mgr-a").spec?.replicas === 0 ? undefined : "the mgr was scaled up again"),
+    wants: (world) =>
+      mustGet(world, Deployment, "rook-ceph-mgr-a").spec?.replicas === 0
+        ? undefined
+        : "the mgr was scaled up again",
   },
   {
     name: "ask-for-more-while-the-cluster-is-told",
@@ -184,7 +216,8 @@ const editedBetween: readonly Workload[] = [
       );
       setClusterSpec(world, { labels: { mgr: { team: "storage" } } });
     },
-    wants: (world) => (world.sim.ceph.state()?.mgrs.length === 2 ? undefined : "there are not two mgrs"),
+    wants: (world) =>
+      world.sim.ceph.state()?.mgrs.length === 2 ? undefined : "there are not two mgrs",
     mayDiffer: {
       what: /^(added|deleted) Pod rook-ceph\/rook-ceph-mgr-a$/,
       times: 1,
@@ -204,7 +237,10 @@ const editedBetween: readonly Workload[] = [
         world,
         writes("Secret", "rook-ceph-mgr-a-keyring", "apply", "create"),
         () =>
-          void world.user.create(Secret, { ...rest, metadata: { namespace, name: "rook-ceph-mgr-a-keyring", labels, ownerReferences } }),
+          void world.user.create(Secret, {
+            ...rest,
+            metadata: { namespace, name: "rook-ceph-mgr-a-keyring", labels, ownerReferences },
+          }),
       );
       world.user.remove(Secret, secret);
     },
@@ -223,12 +259,17 @@ const editedBetween: readonly Workload[] = [
             kind: "Secret",
             type: "kubernetes.io/rook",
             metadata: { namespace, name: "rook-ceph-mon" },
-            data: Object.fromEntries(Object.entries(theirIdentity).map(([key, value]) => [key, btoa(value)])),
+            data: Object.fromEntries(
+              Object.entries(theirIdentity).map(([key, value]) => [key, btoa(value)]),
+            ),
           }),
       );
       world.user.create(CephCluster, smallCluster());
     },
-    wants: (world) => (world.sim.ceph.state()?.fsid === theirIdentity.fsid ? undefined : "it is another cluster than the one restored"),
+    wants: (world) =>
+      world.sim.ceph.state()?.fsid === theirIdentity.fsid
+        ? undefined
+        : "it is another cluster than the one restored",
   },
   {
     // a Job of that name that somebody else has made meanwhile is not the one to be deleted
@@ -240,11 +281,15 @@ const editedBetween: readonly Workload[] = [
         world,
         ({ kind, verb }) => kind === "Job" && verb === "delete",
         () => {
-          const job = world.user.list(Job, namespace).find(({ metadata }) => metadata.name === "rook-ceph-osd-prepare-node1");
+          const job = world.user
+            .list(Job, namespace)
+            .find(({ metadata }) => metadata.name === "rook-ceph-osd-prepare-node1");
           if (job !== undefined) mark(world, Job, "rook-ceph-osd-prepare-node1");
         },
       );
-      setClusterSpec(world, { storage: { nodes: [{ name: "node1", devices: [{ name: "sdb" }, { name: "sdc" }] }] } });
+      setClusterSpec(world, {
+        storage: { nodes: [{ name: "node1", devices: [{ name: "sdb" }, { name: "sdc" }] }] },
+      });
     },
     disks: () => "sdb sdc",
   },
@@ -271,7 +316,8 @@ const editedBetween: readonly Workload[] = [
       const { data } = mustGet(world, Secret, "rook-ceph-client-images");
       const { status } = mustGet(world, CephClient, "images");
       const reason = status?.conditions?.find(({ type }) => type === "Ready")?.reason;
-      if (data?.["theirs"] !== btoa("theirs") || data["userKey"] !== undefined) return "somebody's Secret is not as it was";
+      if (data?.["theirs"] !== btoa("theirs") || data["userKey"] !== undefined)
+        return "somebody's Secret is not as it was";
       return reason === "SecretTaken" ? undefined : `the CephClient says ${reason ?? "nothing"}`;
     },
   },
@@ -283,13 +329,19 @@ const editedBetween: readonly Workload[] = [
       justBefore(
         world,
         ({ kind, subresource }) => kind === "CephClient" && subresource === "status",
-        () => editObject(world, CephClient, "images", (c) => ({ ...c, spec: { caps: { mon: "allow r" } } })),
+        () =>
+          editObject(world, CephClient, "images", (c) => ({
+            ...c,
+            spec: { caps: { mon: "allow r" } },
+          })),
       );
       world.user.create(CephClient, clientOf("images", { caps: { mon: "allow rw" } }));
     },
     wants: (world) =>
       notReady(world, CephClient, "images") ??
-      (world.sim.ceph.state()?.entities.get("client.images")?.caps["mon"] === "allow r" ? undefined : "it has the caps of before"),
+      (world.sim.ceph.state()?.entities.get("client.images")?.caps["mon"] === "allow r"
+        ? undefined
+        : "it has the caps of before"),
     mayDiffer: {
       what: clientChild.asked,
       times: 1,
@@ -306,4 +358,8 @@ const theirIdentity = {
 };
 
 /** What others do between the operator's look and its write. */
-export const betweenWorkloads: readonly Workload[] = [...children.flatMap(heldChild), ...heldCluster, ...editedBetween];
+export const betweenWorkloads: readonly Workload[] = [
+  ...children.flatMap(heldChild),
+  ...heldCluster,
+  ...editedBetween,
+];

@@ -25,8 +25,10 @@ const rotate = (world: CrashWorld, entity: string): void => {
   found.key = anotherKey;
 };
 const remove = (world: CrashWorld, entity: string): void => say(world, "auth rm", { entity });
-const recap = (world: CrashWorld, entity: string): void => say(world, "auth caps", { entity, caps: ["mon", "allow r"] });
-const capsOf = (world: CrashWorld, entity: string) => world.sim.ceph.state()?.entities.get(entity)?.caps;
+const recap = (world: CrashWorld, entity: string): void =>
+  say(world, "auth caps", { entity, caps: ["mon", "allow r"] });
+const capsOf = (world: CrashWorld, entity: string) =>
+  world.sim.ceph.state()?.entities.get(entity)?.caps;
 const poolsOf = (world: CrashWorld): string =>
   (world.sim.ceph.state()?.pools ?? [])
     .map(({ pool_name }) => pool_name)
@@ -37,9 +39,13 @@ const poolsOf = (world: CrashWorld): string =>
 const hasCephsKey =
   (entity: string, secret: string, key?: string) =>
   (world: CrashWorld): string | undefined => {
-    const [inCeph, inSecret] = [world.sim.ceph.state()?.entities.get(entity)?.key, keyringKey(world, secret, entity)];
+    const [inCeph, inSecret] = [
+      world.sim.ceph.state()?.entities.get(entity)?.key,
+      keyringKey(world, secret, entity),
+    ];
     if (inCeph === undefined) return `${entity} is not in Ceph`;
-    if (key !== undefined && inCeph !== key) return `${entity} has another key in Ceph than somebody gave it`;
+    if (key !== undefined && inCeph !== key)
+      return `${entity} has another key in Ceph than somebody gave it`;
     return inCeph === inSecret ? undefined : `Secret ${secret} has not Ceph's key`;
   };
 
@@ -49,7 +55,10 @@ const ofDaemons: readonly Workload[] = (
     ["mds", "mds.myfs-a", "rook-ceph-mds-myfs-a-keyring", filesystemChild],
   ] as const
 ).flatMap(([what, entity, secret, child]): Workload[] => {
-  const ofChild = child === undefined ? {} : { before: child.create, onlyCephTells: "what somebody has changed of its users" };
+  const ofChild =
+    child === undefined
+      ? {}
+      : { before: child.create, onlyCephTells: "what somebody has changed of its users" };
   const common = { nodes: 1, from: smallCluster(), ...ofChild };
   return [
     {
@@ -58,20 +67,29 @@ const ofDaemons: readonly Workload[] = (
       act: (world) => rotate(world, entity),
       wants: hasCephsKey(entity, secret, anotherKey),
     },
-    { ...common, name: `remove-key-of-${what}-by-hand`, act: (world) => remove(world, entity), wants: hasCephsKey(entity, secret) },
+    {
+      ...common,
+      name: `remove-key-of-${what}-by-hand`,
+      act: (world) => remove(world, entity),
+      wants: hasCephsKey(entity, secret),
+    },
     {
       ...common,
       name: `change-caps-of-${what}-by-hand`,
       act: (world) => recap(world, entity),
       wants: (world) =>
-        capsOf(world, entity)?.["mon"] === `allow profile ${what}` ? undefined : `${entity} has the caps that somebody gave it`,
+        capsOf(world, entity)?.["mon"] === `allow profile ${what}`
+          ? undefined
+          : `${entity} has the caps that somebody gave it`,
     },
   ];
 });
 
 /** The OSD's Pod starts anew, as after a power cut, with a key on its disk that Ceph does not know. */
 const restartOsd = (world: CrashWorld): void => {
-  const pod = world.user.list(Pod, clusterKey.namespace).find(({ metadata }) => metadata.labels?.["ceph-osd-id"] === "0");
+  const pod = world.user
+    .list(Pod, clusterKey.namespace)
+    .find(({ metadata }) => metadata.labels?.["ceph-osd-id"] === "0");
   if (pod === undefined) throw new Error("osd.0 has no Pod");
   world.user.remove(Pod, pod);
 };
@@ -81,8 +99,10 @@ const osdRunsWith =
     const state = world.sim.ceph.state();
     const is = state?.entities.get("osd.0");
     if (is === undefined) return "osd.0 is not in Ceph";
-    if (key !== undefined && is.key !== key) return "osd.0 has another key in Ceph than somebody gave it";
-    if (is.caps["osd"] !== "allow *" || is.caps["mon"] !== "allow profile osd") return "osd.0 has not the capabilities of an OSD";
+    if (key !== undefined && is.key !== key)
+      return "osd.0 has another key in Ceph than somebody gave it";
+    if (is.caps["osd"] !== "allow *" || is.caps["mon"] !== "allow profile osd")
+      return "osd.0 has not the capabilities of an OSD";
     return state?.osds.get(0)?.up === true ? undefined : "osd.0 is down";
   };
 
@@ -116,7 +136,10 @@ const ofClient: readonly Workload[] = [
     from: smallCluster(),
     before: clientChild.create,
     act: (world) => rotate(world, "client.images"),
-    wants: (world) => (keyInSecret(world, "images") === anotherKey ? clientChild.isServed(world) : "the Secret has not the key that holds"),
+    wants: (world) =>
+      keyInSecret(world, "images") === anotherKey
+        ? clientChild.isServed(world)
+        : "the Secret has not the key that holds",
   },
   {
     name: "remove-key-of-client-by-hand",
@@ -138,7 +161,9 @@ const ofClient: readonly Workload[] = [
 
 const options = { cephConfig: { global: { osd_pool_default_size: "2" } } };
 const optionIs = (name: string, value: string) => (world: CrashWorld) => {
-  const is = [...(world.sim.ceph.state()?.config.values() ?? [])].find((each) => each.section === "global" && each.name === name)?.value;
+  const is = [...(world.sim.ceph.state()?.config.values() ?? [])].find(
+    (each) => each.section === "global" && each.name === name,
+  )?.value;
   return is === value ? undefined : `${name} is ${is ?? "not set"}`;
 };
 
@@ -154,7 +179,8 @@ const ofCluster: readonly Workload[] = [
     name: "change-option-by-hand",
     nodes: 1,
     from: smallCluster(options),
-    act: (world) => say(world, "config set", { who: "global", name: "osd_pool_default_size", value: "1" }),
+    act: (world) =>
+      say(world, "config set", { who: "global", name: "osd_pool_default_size", value: "1" }),
     wants: optionIs("osd_pool_default_size", "2"),
   },
   {
@@ -162,7 +188,8 @@ const ofCluster: readonly Workload[] = [
     name: "set-other-option-by-hand",
     nodes: 1,
     from: smallCluster(options),
-    act: (world) => say(world, "config set", { who: "global", name: "osd_pool_default_min_size", value: "1" }),
+    act: (world) =>
+      say(world, "config set", { who: "global", name: "osd_pool_default_min_size", value: "1" }),
     wants: optionIs("osd_pool_default_min_size", "1"),
   },
   {
@@ -170,12 +197,16 @@ const ofCluster: readonly Workload[] = [
     nodes: 1,
     from: smallCluster(),
     act: (world) => say(world, "mgr module disable", { module: "prometheus" }),
-    wants: (world) => (world.sim.ceph.state()?.mgrModules.has("prometheus") === true ? undefined : "the module is off"),
+    wants: (world) =>
+      world.sim.ceph.state()?.mgrModules.has("prometheus") === true
+        ? undefined
+        : "the module is off",
   },
 ];
 
 const coded = { failureDomain: "osd", erasureCoded: { dataChunks: 2, codingChunks: 1 } };
-const createPool = (spec: CephBlockPool["spec"]) => (world: CrashWorld) => void world.user.create(CephBlockPool, poolOf("images", spec));
+const createPool = (spec: CephBlockPool["spec"]) => (world: CrashWorld) =>
+  void world.user.create(CephBlockPool, poolOf("images", spec));
 
 const ofPools: readonly Workload[] = [
   {
@@ -183,7 +214,8 @@ const ofPools: readonly Workload[] = [
     nodes: 1,
     from: smallCluster(),
     before: poolChild.create,
-    act: (world) => say(world, "osd pool set-quota", { pool: "images", field: "max_objects", val: "7" }),
+    act: (world) =>
+      say(world, "osd pool set-quota", { pool: "images", field: "max_objects", val: "7" }),
     wants: poolChild.isServed,
   },
   {
@@ -191,9 +223,11 @@ const ofPools: readonly Workload[] = [
     nodes: 1,
     from: smallCluster(),
     before: createPool({ ...onePool, parameters: { compression_mode: "aggressive" } }),
-    act: (world) => say(world, "osd pool set", { pool: "images", var: "compression_mode", val: "force" }),
+    act: (world) =>
+      say(world, "osd pool set", { pool: "images", var: "compression_mode", val: "force" }),
     wants: (world) => {
-      const is = world.sim.ceph.state()?.pools.find(({ pool_name }) => pool_name === "images")?.options["compression_mode"];
+      const is = world.sim.ceph.state()?.pools.find(({ pool_name }) => pool_name === "images")
+        ?.options["compression_mode"];
       return is === "aggressive" ? undefined : `compression_mode is ${is ?? "not set"}`;
     },
   },
@@ -205,7 +239,9 @@ const ofPools: readonly Workload[] = [
     before: createPool({ failureDomain: "osd", replicated: { size: 3 } }),
     act: (world) => say(world, "osd pool set", { pool: "images", var: "size", val: "2" }),
     wants: (world) => {
-      const is = world.sim.ceph.state()?.pools.find(({ pool_name }) => pool_name === "images")?.size;
+      const is = world.sim.ceph
+        .state()
+        ?.pools.find(({ pool_name }) => pool_name === "images")?.size;
       return is === 3 ? undefined : `the pool's size is ${is ?? "nothing"}`;
     },
   },
@@ -221,14 +257,21 @@ const ofPools: readonly Workload[] = [
       const found = pools[at];
       if (found !== undefined) pools[at] = { ...found, pool_name: "kept" };
     },
-    wants: (world) => poolChild.isServed(world) ?? (poolsOf(world) === ".mgr,images,kept" ? undefined : `the pools are ${poolsOf(world)}`),
+    wants: (world) =>
+      poolChild.isServed(world) ??
+      (poolsOf(world) === ".mgr,images,kept" ? undefined : `the pools are ${poolsOf(world)}`),
   },
   {
     name: "delete-pool-by-hand",
     nodes: 1,
     from: smallCluster(),
     before: poolChild.create,
-    act: (world) => say(world, "osd pool delete", { pool: "images", pool2: "images", yes_i_really_really_mean_it: true }),
+    act: (world) =>
+      say(world, "osd pool delete", {
+        pool: "images",
+        pool2: "images",
+        yes_i_really_really_mean_it: true,
+      }),
     wants: poolChild.isServed,
   },
   {
@@ -263,15 +306,25 @@ const ofFilesystems: readonly Workload[] = [
       groupChild.before(world);
       groupChild.create(world);
     },
-    act: (world) => say(world, "fs subvolumegroup resize", { vol_name: "myfs", group_name: "team", new_size: "1" }),
+    act: (world) =>
+      say(world, "fs subvolumegroup resize", {
+        vol_name: "myfs",
+        group_name: "team",
+        new_size: "1",
+      }),
     wants: groupChild.isServed,
   },
 ];
 
 /** Each kind of object, with the daemons' Deployments and all, and Ceph changed behind the operator's back. */
-export const byHandWorkloads: readonly Workload[] = [...ofDaemons, ...ofOsd, ...ofClient, ...ofCluster, ...ofPools, ...ofFilesystems].map(
-  (workload) => ({
-    ...workload,
-    onlyCephTells: "what somebody has changed in it",
-  }),
-);
+export const byHandWorkloads: readonly Workload[] = [
+  ...ofDaemons,
+  ...ofOsd,
+  ...ofClient,
+  ...ofCluster,
+  ...ofPools,
+  ...ofFilesystems,
+].map((workload) => ({
+  ...workload,
+  onlyCephTells: "what somebody has changed in it",
+}));

@@ -5,8 +5,13 @@ import { smallCluster } from "../small-cluster.ts";
 import { setClusterSpec } from "../user-acts.ts";
 import { removeCluster, type Workload } from "../workload.ts";
 
-const three: CephClusterSpec = { mon: { count: 3 }, storage: { nodes: [{ name: "node1", devices: [{ name: "sdb" }] }] } };
-const onClaims = (count: number): CephClusterSpec => ({ mon: { count, volumeClaimTemplate: { spec: { storageClassName: "fast" } } } });
+const three: CephClusterSpec = {
+  mon: { count: 3 },
+  storage: { nodes: [{ name: "node1", devices: [{ name: "sdb" }] }] },
+};
+const onClaims = (count: number): CephClusterSpec => ({
+  mon: { count, volumeClaimTemplate: { spec: { storageClassName: "fast" } } },
+});
 
 /** The claims are those of exactly the mons in quorum, with a volume each. */
 const ofTheMons =
@@ -14,7 +19,9 @@ const ofTheMons =
   ({ sim, user }: CrashWorld): string | undefined => {
     const claims = user
       .list(PersistentVolumeClaim, clusterKey.namespace)
-      .flatMap(({ metadata, status }) => (status?.phase === "Bound" ? [(metadata.name ?? "").replace("rook-ceph-mon-", "")] : []));
+      .flatMap(({ metadata, status }) =>
+        status?.phase === "Bound" ? [(metadata.name ?? "").replace("rook-ceph-mon-", "")] : [],
+      );
     const quorum = [...(sim.ceph.state()?.quorum ?? [])].sort();
     return quorum.length === count && claims.sort().join() === quorum.join()
       ? undefined
@@ -41,14 +48,23 @@ export const claimWorkloads: readonly Workload[] = [
     nodes: 1,
     from: smallCluster(onClaims(1)),
     act: (world) => setClusterSpec(world, { mon: { count: 1 } }),
-    wants: ({ user }) => (user.list(PersistentVolumeClaim, clusterKey.namespace).length === 0 ? undefined : "the claim is still there"),
+    wants: ({ user }) =>
+      user.list(PersistentVolumeClaim, clusterKey.namespace).length === 0
+        ? undefined
+        : "the claim is still there",
   },
   {
     name: "destroy-a-cluster-with-a-mon-on-a-claim",
     nodes: 1,
-    from: smallCluster({ ...onClaims(1), cleanupPolicy: { confirmation: "yes-really-destroy-data" } }),
+    from: smallCluster({
+      ...onClaims(1),
+      cleanupPolicy: { confirmation: "yes-really-destroy-data" },
+    }),
     act: removeCluster,
     ends: "gone",
-    wants: ({ user }) => (user.list(PersistentVolumeClaim, clusterKey.namespace).length === 0 ? undefined : "the claim is still there"),
+    wants: ({ user }) =>
+      user.list(PersistentVolumeClaim, clusterKey.namespace).length === 0
+        ? undefined
+        : "the claim is still there",
   },
 ];

@@ -1,15 +1,38 @@
-import { ConfigMap, Deployment, Job, Node, PodDisruptionBudget, Secret, Service } from "../../../src/kube/kinds.ts";
+import {
+  ConfigMap,
+  Deployment,
+  Job,
+  Node,
+  PodDisruptionBudget,
+  Secret,
+  Service,
+} from "../../../src/kube/kinds.ts";
 import { clusterKey, clusterOf } from "../crash-world.ts";
 import { smallCluster } from "../small-cluster.ts";
-import { change, create, drift, edit, memory, namedDevices, unheld, type Workload } from "../workload.ts";
+import {
+  change,
+  create,
+  drift,
+  edit,
+  memory,
+  namedDevices,
+  unheld,
+  type Workload,
+} from "../workload.ts";
 
 /** The same Ceph by another name. */
 function setImage(deployment: Deployment): Deployment {
   const { spec } = deployment;
   const pod = spec?.template.spec;
   if (spec === undefined || pod === undefined) return deployment;
-  const containers = pod.containers.map((container) => ({ ...container, image: "quay.io/ceph/ceph:v20.2.1" }));
-  return { ...deployment, spec: { ...spec, template: { ...spec.template, spec: { ...pod, containers } } } };
+  const containers = pod.containers.map((container) => ({
+    ...container,
+    image: "quay.io/ceph/ceph:v20.2.1",
+  }));
+  return {
+    ...deployment,
+    spec: { ...spec, template: { ...spec.template, spec: { ...pod, containers } } },
+  };
 }
 
 /** A cluster's making, its drift, edits of its spec, and its end. */
@@ -25,12 +48,23 @@ export const clusterWorkloads: readonly Workload[] = [
   create(
     "create-with-two-osds-on-a-disk",
     smallCluster({
-      storage: { nodes: [{ name: "node1", devices: [{ name: "sdb", config: { osdsPerDevice: "2", deviceClass: "fast" } }] }] },
+      storage: {
+        nodes: [
+          {
+            name: "node1",
+            devices: [{ name: "sdb", config: { osdsPerDevice: "2", deviceClass: "fast" } }],
+          },
+        ],
+      },
     }).spec,
     { nodes: 1, disks: () => "sdb:20" },
   ),
   create("create-on-too-few-nodes", {}, { nodes: 2, ends: "NotEnoughNodes" }),
-  { name: "restart", from: clusterOf(), act: (world) => (world.stopOperators(), world.startOperator()) },
+  {
+    name: "restart",
+    from: clusterOf(),
+    act: (world) => (world.stopOperators(), world.startOperator()),
+  },
 
   drift(Deployment, "rook-ceph-mon-b"),
   drift(Deployment, "rook-ceph-mgr-a"),
@@ -55,15 +89,27 @@ export const clusterWorkloads: readonly Workload[] = [
   // held by its finalizer
   drift(Secret, "rook-ceph-mon"),
   edit(Deployment, "rook-ceph-osd-1", "image", setImage),
-  edit(Service, "rook-ceph-mgr", "ports", (service) => ({ ...service, spec: { ...service.spec, ports: [{ name: "other", port: 1 }] } })),
-  edit(Secret, "rook-ceph-config", "data", (secret) => ({ ...secret, data: { ...secret.data, mon_host: btoa("[v2:10.0.0.1:3300]") } })),
-  edit(PodDisruptionBudget, "rook-ceph-mon-pdb", "size", (budget) => ({ ...budget, spec: { ...budget.spec, maxUnavailable: 3 } })),
+  edit(Service, "rook-ceph-mgr", "ports", (service) => ({
+    ...service,
+    spec: { ...service.spec, ports: [{ name: "other", port: 1 }] },
+  })),
+  edit(Secret, "rook-ceph-config", "data", (secret) => ({
+    ...secret,
+    data: { ...secret.data, mon_host: btoa("[v2:10.0.0.1:3300]") },
+  })),
+  edit(PodDisruptionBudget, "rook-ceph-mon-pdb", "size", (budget) => ({
+    ...budget,
+    spec: { ...budget.spec, maxUnavailable: 3 },
+  })),
   {
     // only its owner has it, in a backup
     name: "lose-secret-rook-ceph-mon",
     from: clusterOf(),
     act: (world) => {
-      const secret = world.user.get(Secret, { namespace: clusterKey.namespace, name: "rook-ceph-mon" });
+      const secret = world.user.get(Secret, {
+        namespace: clusterKey.namespace,
+        name: "rook-ceph-mon",
+      });
       if (secret === undefined) throw new Error("there is no identity to lose");
       world.user.remove(Secret, world.user.change(Secret, secret, unheld));
     },
@@ -73,7 +119,8 @@ export const clusterWorkloads: readonly Workload[] = [
     name: "delete-every-deployment",
     from: clusterOf(),
     act: (world) => {
-      for (const deployment of world.user.list(Deployment, clusterKey.namespace)) world.user.remove(Deployment, deployment);
+      for (const deployment of world.user.list(Deployment, clusterKey.namespace))
+        world.user.remove(Deployment, deployment);
     },
   },
 
@@ -85,7 +132,9 @@ export const clusterWorkloads: readonly Workload[] = [
         world.user
           .list(Deployment, clusterKey.namespace)
           .filter((d) => d.metadata.labels?.["app"] === "rook-ceph-mon")
-          .every((d) => d.spec?.template.spec?.containers[0]?.resources?.requests?.["memory"] === "2Gi")
+          .every(
+            (d) => d.spec?.template.spec?.containers[0]?.resources?.requests?.["memory"] === "2Gi",
+          )
           ? undefined
           : "a mon is as it was",
     },
@@ -95,8 +144,12 @@ export const clusterWorkloads: readonly Workload[] = [
     { mgr: { count: 1 } },
     {
       wants: (world) =>
-        world.user.get(Deployment, { namespace: clusterKey.namespace, name: "rook-ceph-mgr-b" }) === undefined &&
-        world.user.get(Secret, { namespace: clusterKey.namespace, name: "rook-ceph-mgr-b-keyring" }) === undefined &&
+        world.user.get(Deployment, { namespace: clusterKey.namespace, name: "rook-ceph-mgr-b" }) ===
+          undefined &&
+        world.user.get(Secret, {
+          namespace: clusterKey.namespace,
+          name: "rook-ceph-mgr-b-keyring",
+        }) === undefined &&
         world.sim.ceph.state()?.entities.has("mgr.b") === false
           ? undefined
           : "mgr.b or its key is still there",
@@ -114,7 +167,9 @@ export const clusterWorkloads: readonly Workload[] = [
     labels: { osd: { team: "storage" } },
     placement: { osd: { tolerations: [{ key: "storage", operator: "Exists" }] } },
   }),
-  change("ceph-config", { cephConfig: { global: { osd_pool_default_size: "2" }, "osd.*": { osd_max_backfills: "2" } } }),
+  change("ceph-config", {
+    cephConfig: { global: { osd_pool_default_size: "2" }, "osd.*": { osd_max_backfills: "2" } },
+  }),
   change(
     "image",
     { cephVersion: { image: "quay.io/ceph/ceph:v20.2.5" } },
@@ -127,10 +182,19 @@ export const clusterWorkloads: readonly Workload[] = [
   change("crash-collectors-off", { crashCollector: { disable: true } }),
   change("budgets-off", { disruptionManagement: { managePodBudgets: false } }),
   change("mgr-modules", { mgr: { count: 2, modules: [{ name: "telegraf", enabled: true }] } }),
-  change("mute-a-warning", { healthCheck: { muteHealthWarning: { TOO_FEW_OSDS: { policy: "mute" } } } }),
+  change("mute-a-warning", {
+    healthCheck: { muteHealthWarning: { TOO_FEW_OSDS: { policy: "mute" } } },
+  }),
   change(
     "more-devices",
-    { storage: { nodes: [1, 2, 3].map((n) => ({ name: `node${n}`, devices: [{ name: "sdb" }, { name: "sdc" }] })) } },
+    {
+      storage: {
+        nodes: [1, 2, 3].map((n) => ({
+          name: `node${n}`,
+          devices: [{ name: "sdb" }, { name: "sdc" }],
+        })),
+      },
+    },
     {
       disks: () => "sdb sdc",
       from: clusterOf({ storage: namedDevices }),
@@ -140,14 +204,24 @@ export const clusterWorkloads: readonly Workload[] = [
     name: "purged-osd-with-its-deployment-gone",
     from: clusterOf({ storage: namedDevices }),
     act: (world) => {
-      const deployment = world.user.get(Deployment, { namespace: clusterKey.namespace, name: "rook-ceph-osd-1" });
+      const deployment = world.user.get(Deployment, {
+        namespace: clusterKey.namespace,
+        name: "rook-ceph-osd-1",
+      });
       if (deployment !== undefined) world.user.remove(Deployment, deployment);
       const state = world.sim.ceph.state();
       const uuid = state?.osds.get(1)?.uuid;
       const node = world.user
         .list(Node)
-        .find((each) => world.sim.disks.on(each).some(({ content }) => content.type === "osd" && content.uuid === uuid));
-      const job = world.user.get(Job, { namespace: clusterKey.namespace, name: `rook-ceph-osd-prepare-${node?.metadata.name ?? ""}` });
+        .find((each) =>
+          world.sim.disks
+            .on(each)
+            .some(({ content }) => content.type === "osd" && content.uuid === uuid),
+        );
+      const job = world.user.get(Job, {
+        namespace: clusterKey.namespace,
+        name: `rook-ceph-osd-prepare-${node?.metadata.name ?? ""}`,
+      });
       if (job !== undefined) world.user.remove(Job, job);
       state?.osds.delete(1);
       state?.entities.delete("osd.1");

@@ -21,10 +21,15 @@ const release = "csi.ceph.com/cleanup";
 /** A sentence unless the CephConnection has the addresses of all mons, and each user its Secret. */
 function isConnected(world: CrashWorld): string | undefined {
   const mons = (world.sim.ceph.state()?.mons ?? []).map(({ name }) => name);
-  const addresses = mons.map((name) => `${mustGet(world, Service, `rook-ceph-mon-${name}`).spec?.clusterIP ?? ""}:6789`);
+  const addresses = mons.map(
+    (name) => `${mustGet(world, Service, `rook-ceph-mon-${name}`).spec?.clusterIP ?? ""}:6789`,
+  );
   const known = world.user.list(CephConnection).flatMap(({ spec }) => spec.monitors);
-  if ([...known].sort().join() !== addresses.sort().join()) return `the CephConnection has ${known.join()}, not ${addresses.join()}`;
-  const secrets = world.user.list(Secret, namespace).filter(({ metadata }) => metadata.name?.startsWith("rook-csi-") === true);
+  if ([...known].sort().join() !== addresses.sort().join())
+    return `the CephConnection has ${known.join()}, not ${addresses.join()}`;
+  const secrets = world.user
+    .list(Secret, namespace)
+    .filter(({ metadata }) => metadata.name?.startsWith("rook-csi-") === true);
   if (secrets.length !== 4) return `there are ${secrets.length} Secrets for CSI drivers`;
   return world.user.list(ClientProfile).some(({ metadata }) => metadata.name === namespace)
     ? undefined
@@ -33,18 +38,25 @@ function isConnected(world: CrashWorld): string | undefined {
 
 /** A sentence where any object for CSI drivers is left. */
 function isWithoutCsi(world: CrashWorld): string | undefined {
-  const left = [...world.user.list(CephConnection), ...world.user.list(ClientProfile)].map(({ metadata }) => metadata.name ?? "");
+  const left = [...world.user.list(CephConnection), ...world.user.list(ClientProfile)].map(
+    ({ metadata }) => metadata.name ?? "",
+  );
   return left.length === 0 ? undefined : `there is still ${left.join()}`;
 }
 
-const profileOfGroup = (world: CrashWorld) => world.user.list(ClientProfile).find(({ metadata }) => metadata.name === group);
+const profileOfGroup = (world: CrashWorld) =>
+  world.user.list(ClientProfile).find(({ metadata }) => metadata.name === group);
 
 function createGroup(world: CrashWorld): void {
   const copies = { replicated: { size: 1, requireSafeReplicaSize: false } };
   const apiVersion = "ceph.rook.io/v1";
   world.user.create(CephFilesystem, {
     ...{ apiVersion, kind: "CephFilesystem", metadata: { namespace, name: "myfs" } },
-    spec: { metadataPool: copies, dataPools: [{ name: "replicated", ...copies }], metadataServer: { activeCount: 1 } },
+    spec: {
+      metadataPool: copies,
+      dataPools: [{ name: "replicated", ...copies }],
+      metadataServer: { activeCount: 1 },
+    },
   });
   world.user.create(CephFilesystemSubVolumeGroup, {
     ...{ apiVersion, kind: "CephFilesystemSubVolumeGroup", metadata: { namespace, name: group } },
@@ -53,20 +65,33 @@ function createGroup(world: CrashWorld): void {
 }
 
 const tenant = "tenant";
-const profileOfTenant = (world: CrashWorld) => world.user.list(ClientProfile).find(({ spec }) => spec.rbd?.radosNamespace === tenant);
-const createTenant = (world: CrashWorld): void => void world.user.create(CephBlockPoolRadosNamespace, radosNamespaceOf(tenant));
+const profileOfTenant = (world: CrashWorld) =>
+  world.user.list(ClientProfile).find(({ spec }) => spec.rbd?.radosNamespace === tenant);
+const createTenant = (world: CrashWorld): void =>
+  void world.user.create(CephBlockPoolRadosNamespace, radosNamespaceOf(tenant));
 
 function installWithPool(world: CrashWorld): void {
   installCsiOperator(world);
-  world.user.create(CephBlockPool, poolOf("images", { replicated: { size: 1, requireSafeReplicaSize: false } }));
+  world.user.create(
+    CephBlockPool,
+    poolOf("images", { replicated: { size: 1, requireSafeReplicaSize: false } }),
+  );
 }
 
 /** ceph-csi-operator holds each ClientProfile, and releases it 20 s after its deletion. */
 function holdProfiles(world: CrashWorld): void {
   for (const profile of world.user.list(ClientProfile))
-    world.user.change(ClientProfile, profile, (p) => ({ ...p, metadata: { ...p.metadata, finalizers: [release] } }));
+    world.user.change(ClientProfile, profile, (p) => ({
+      ...p,
+      metadata: { ...p.metadata, finalizers: [release] },
+    }));
   world.sim.store.subscribe((resource, { type, object }) => {
-    if (resource.kind !== ClientProfile.kind || type !== "modified" || object.metadata.deletionTimestamp === undefined) return;
+    if (
+      resource.kind !== ClientProfile.kind ||
+      type !== "modified" ||
+      object.metadata.deletionTimestamp === undefined
+    )
+      return;
     world.clock.after(20_000, () => {
       const { namespace: where = "", name = "" } = object.metadata;
       const held = world.user.get(ClientProfile, { namespace: where, name });
@@ -99,16 +124,25 @@ export const csiWorkloads: readonly Workload[] = [
     nodes: 1,
     from: smallCluster(),
     before: installCsiOperator,
-    act: (world) => setClusterSpec(world, { csi: { cephfs: { kernelMountOptions: "ms_mode=secure" }, readAffinity: { enabled: true } } }),
+    act: (world) =>
+      setClusterSpec(world, {
+        csi: { cephfs: { kernelMountOptions: "ms_mode=secure" }, readAffinity: { enabled: true } },
+      }),
     wants: (world) =>
       isConnected(world) ??
-      (mustGet(world, CephConnection, namespace).spec.readAffinity === undefined ? "volumes read from any OSD" : undefined) ??
-      (mustGet(world, ClientProfile, namespace).spec.cephFs?.kernelMountOptions === undefined ? "there are no mount options" : undefined),
+      (mustGet(world, CephConnection, namespace).spec.readAffinity === undefined
+        ? "volumes read from any OSD"
+        : undefined) ??
+      (mustGet(world, ClientProfile, namespace).spec.cephFs?.kernelMountOptions === undefined
+        ? "there are no mount options"
+        : undefined),
   },
   {
     name: "replace-a-mon-with-csi",
     nodes: 4,
-    from: clusterOf({ storage: { nodes: [1, 3, 4].map((n) => ({ name: `node${n}`, devices: [{ name: "sdb" }] })) } }),
+    from: clusterOf({
+      storage: { nodes: [1, 3, 4].map((n) => ({ name: `node${n}`, devices: [{ name: "sdb" }] })) },
+    }),
     before: installCsiOperator,
     act: (world) => {
       const node = world.user.get(Node, { name: "node2" });
@@ -148,7 +182,8 @@ export const csiWorkloads: readonly Workload[] = [
       createGroup(world);
     },
     act: (world) => removeObject(world, CephFilesystemSubVolumeGroup, group),
-    wants: (world) => (profileOfGroup(world) === undefined ? isConnected(world) : "the ClientProfile is still there"),
+    wants: (world) =>
+      profileOfGroup(world) === undefined ? isConnected(world) : "the ClientProfile is still there",
   },
   {
     name: "create-radosnamespace-with-csi",
@@ -158,7 +193,9 @@ export const csiWorkloads: readonly Workload[] = [
     act: createTenant,
     wants: (world) =>
       notReady(world, CephBlockPoolRadosNamespace, tenant) ??
-      (profileOfTenant(world) === undefined ? "the RADOS namespace has no ClientProfile" : undefined),
+      (profileOfTenant(world) === undefined
+        ? "the RADOS namespace has no ClientProfile"
+        : undefined),
   },
   {
     name: "delete-radosnamespace-with-csi",
@@ -169,6 +206,9 @@ export const csiWorkloads: readonly Workload[] = [
       createTenant(world);
     },
     act: (world) => removeObject(world, CephBlockPoolRadosNamespace, tenant),
-    wants: (world) => (profileOfTenant(world) === undefined ? isConnected(world) : "the ClientProfile is still there"),
+    wants: (world) =>
+      profileOfTenant(world) === undefined
+        ? isConnected(world)
+        : "the ClientProfile is still there",
   },
 ];

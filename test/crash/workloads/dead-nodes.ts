@@ -8,7 +8,11 @@ import type { Workload } from "../workload.ts";
 const minute = 60_000;
 
 /** An application runs on node4, which has no daemon. `powers` follow each other, once the mons' start no longer looks like a power cut. */
-function onNode4(name: string, powers: readonly Parameters<typeof setPower>[2][], isFenced: boolean): Workload {
+function onNode4(
+  name: string,
+  powers: readonly Parameters<typeof setPower>[2][],
+  isFenced: boolean,
+): Workload {
   return {
     name,
     nodes: 4,
@@ -22,9 +26,13 @@ function onNode4(name: string, powers: readonly Parameters<typeof setPower>[2][]
       runApplication(sim, user, { name: "db", node: "node4" });
     },
     act: ({ clock, user }) => {
-      for (const [index, power] of powers.entries()) clock.after((2 + 4 * index) * minute, () => setPower(user, "node4", power));
+      for (const [index, power] of powers.entries())
+        clock.after((2 + 4 * index) * minute, () => setPower(user, "node4", power));
     },
-    wants: (world) => (isNode4Fenced(world).every((part) => part === isFenced) ? undefined : `node4 is ${isFenced ? "not " : ""}fenced`),
+    wants: (world) =>
+      isNode4Fenced(world).every((part) => part === isFenced)
+        ? undefined
+        : `node4 is ${isFenced ? "not " : ""}fenced`,
   };
 }
 

@@ -34,7 +34,8 @@ const removeMon = (world: CrashWorld): void => {
 /** A user waits until it is gone, and creates another one. */
 const createWhenGone = (world: CrashWorld, cluster: CephCluster): void =>
   void world.clock.after(30_000, () => {
-    if (world.user.get(CephCluster, clusterKey) === undefined) world.user.create(CephCluster, cluster);
+    if (world.user.get(CephCluster, clusterKey) === undefined)
+      world.user.create(CephCluster, cluster);
     else createWhenGone(world, cluster);
   });
 
@@ -45,7 +46,10 @@ const setPower = (world: CrashWorld, name: string, isOn: boolean): void => {
   const { [powerAnnotation]: _power, ...annotations } = node.metadata.annotations ?? {};
   world.user.change(Node, node, (n) => ({
     ...n,
-    metadata: { ...n.metadata, annotations: isOn ? annotations : { ...annotations, [powerAnnotation]: "off" } },
+    metadata: {
+      ...n.metadata,
+      annotations: isOn ? annotations : { ...annotations, [powerAnnotation]: "off" },
+    },
   }));
 };
 
@@ -58,7 +62,10 @@ const removeNode = (world: CrashWorld, name: string): void => {
 const leftOn = (world: CrashWorld, names: readonly string[]): string | undefined => {
   const left = names.flatMap((name) => {
     const node = world.user.get(Node, { name });
-    const disks = node === undefined ? [] : world.sim.disks.on(node).filter(({ content }) => content.type !== "empty");
+    const disks =
+      node === undefined
+        ? []
+        : world.sim.disks.on(node).filter(({ content }) => content.type !== "empty");
     return [
       ...disks.map((disk) => `${name} /dev/${disk.name}`),
       ...[...world.sim.folders.on(name).keys()].map((path) => `${name} ${path}`),
@@ -73,7 +80,13 @@ const isClean = (world: CrashWorld) => leftOn(world, allNodes);
 
 /** The end of a CephCluster whose data goes with it. */
 const cleanupWorkloads: readonly Workload[] = [
-  { name: "destroy-the-cluster", from: destroyed, act: removeCluster, ends: "gone", wants: isClean },
+  {
+    name: "destroy-the-cluster",
+    from: destroyed,
+    act: removeCluster,
+    ends: "gone",
+    wants: isClean,
+  },
   {
     name: "destroy-a-cluster-on-divided-disks",
     from: smallCluster({
@@ -131,7 +144,9 @@ const cleanupWorkloads: readonly Workload[] = [
     name: "destroy-in-the-foreground",
     from: destroyed,
     act: (world) => {
-      world.sim.store.delete(world.sim.store.resource(CephCluster), clusterKey, { propagationPolicy: "Foreground" });
+      world.sim.store.delete(world.sim.store.resource(CephCluster), clusterKey, {
+        propagationPolicy: "Foreground",
+      });
     },
     ends: "gone",
     wants: isClean,
@@ -178,9 +193,16 @@ export const deletionWorkloads: readonly Workload[] = [
     wants: (world) => {
       const cluster = world.user.get(CephCluster, clusterKey);
       const blocked = cluster?.status?.conditions?.find(({ type }) => type === "DeletionIsBlocked");
-      if (cluster?.metadata.deletionTimestamp === undefined) return "the CephCluster is not being deleted";
-      if (blocked?.status !== "True" || blocked.message?.includes("CephClient: [glance] (1)") !== true) return "the client is not named";
-      return world.user.get(Deployment, { namespace, name: "rook-ceph-mon-b" }) === undefined ? "mon b has not come back" : undefined;
+      if (cluster?.metadata.deletionTimestamp === undefined)
+        return "the CephCluster is not being deleted";
+      if (
+        blocked?.status !== "True" ||
+        blocked.message?.includes("CephClient: [glance] (1)") !== true
+      )
+        return "the client is not named";
+      return world.user.get(Deployment, { namespace, name: "rook-ceph-mon-b" }) === undefined
+        ? "mon b has not come back"
+        : undefined;
     },
   },
   {
@@ -221,14 +243,19 @@ export const deletionWorkloads: readonly Workload[] = [
     },
     wants: (world) => {
       const state = world.sim.ceph.state();
-      return world.sim.ceph.states().length === 1 && state?.osds.size === 3 ? undefined : "it is another cluster";
+      return world.sim.ceph.states().length === 1 && state?.osds.size === 3
+        ? undefined
+        : "it is another cluster";
     },
   },
   {
     // whoever has not heard yet that the cluster is back must not let the client go, whose user would stay in Ceph
     name: "delete-client-whose-cluster-is-just-back",
     nodes: 1,
-    underFaults: { only: ["watch:late", "watch:freeze", "watch:gone"], why: "how a cluster comes back is in the workload before this one" },
+    underFaults: {
+      only: ["watch:late", "watch:freeze", "watch:gone"],
+      why: "how a cluster comes back is in the workload before this one",
+    },
     from: smallCluster(),
     before: (world) => {
       createClient(world, "glance");
@@ -239,6 +266,9 @@ export const deletionWorkloads: readonly Workload[] = [
       world.user.create(CephCluster, smallCluster());
       removeClient(world, "glance");
     },
-    wants: (world) => (world.sim.ceph.state()?.entities.has("client.glance") === true ? "the client's user is left in Ceph" : undefined),
+    wants: (world) =>
+      world.sim.ceph.state()?.entities.has("client.glance") === true
+        ? "the client's user is left in Ceph"
+        : undefined,
   },
 ];

@@ -9,12 +9,16 @@ import type { Workload } from "../workload.ts";
 const key = { namespace: clusterKey.namespace, name: "rook-ceph-exporter" };
 const [reef, tentacle] = ["quay.io/ceph/ceph:v18.2.7", "quay.io/ceph/ceph:v20.2.4"];
 
-const exporterOf = (world: CrashWorld) => world.user.get(Deployment, { ...key, name: `${key.name}-node1` });
-const monitored = (spec: CephClusterSpec = {}) => smallCluster({ monitoring: { enabled: true }, ...spec });
+const exporterOf = (world: CrashWorld) =>
+  world.user.get(Deployment, { ...key, name: `${key.name}-node1` });
+const monitored = (spec: CephClusterSpec = {}) =>
+  smallCluster({ monitoring: { enabled: true }, ...spec });
 
 /** Whether the mgrs export the performance counters of all daemons. */
 const isExportedByMgrs = ({ sim }: CrashWorld) =>
-  [...(sim.ceph.state()?.config.values() ?? [])].some(({ name }) => name === "mgr/prometheus/exclude_perf_counters");
+  [...(sim.ceph.state()?.config.values() ?? [])].some(
+    ({ name }) => name === "mgr/prometheus/exclude_perf_counters",
+  );
 
 /** A sentence unless there is an exporter with this image, which Prometheus finds, and which alone exports the counters. */
 function exportsWith(world: CrashWorld, image: string): string | undefined {
@@ -44,9 +48,11 @@ export const exporterWorkloads: readonly Workload[] = [
     before: installPrometheusOperator,
     act: (world) => setClusterSpec(world, { monitoring: { enabled: true, metricsDisabled: true } }),
     wants: (world) => {
-      const isLeft = [exporterOf(world), world.user.get(Service, key), world.user.get(ServiceMonitor, key)].some(
-        (each) => each !== undefined,
-      );
+      const isLeft = [
+        exporterOf(world),
+        world.user.get(Service, key),
+        world.user.get(ServiceMonitor, key),
+      ].some((each) => each !== undefined);
       return isLeft ? "something of the exporters is still there" : undefined;
     },
   },
@@ -56,8 +62,12 @@ export const exporterWorkloads: readonly Workload[] = [
     exportersSince: 18,
     from: monitored(),
     before: installPrometheusOperator,
-    act: (world) => setClusterSpec(world, { monitoring: { enabled: true, exporter: { port: 9999 } } }),
-    wants: (world) => (world.user.get(Service, key)?.spec?.ports?.[0]?.port === 9999 ? undefined : "the Service has the old port"),
+    act: (world) =>
+      setClusterSpec(world, { monitoring: { enabled: true, exporter: { port: 9999 } } }),
+    wants: (world) =>
+      world.user.get(Service, key)?.spec?.ports?.[0]?.port === 9999
+        ? undefined
+        : "the Service has the old port",
   },
   {
     name: "upgrade-exporters",

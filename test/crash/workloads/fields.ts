@@ -30,31 +30,47 @@ function hasNewValues(world: CrashWorld): string | undefined {
     deviceClass: osds.get(0)?.deviceClass,
   };
   const wanted = { days: "604800", contact: "someone", nearfull: 0.7, deviceClass: "fast" };
-  return JSON.stringify(found) === JSON.stringify(wanted) ? undefined : `Ceph has ${JSON.stringify(found)}`;
+  return JSON.stringify(found) === JSON.stringify(wanted)
+    ? undefined
+    : `Ceph has ${JSON.stringify(found)}`;
 }
 
 /** What fields of OSDs request: resources by class, a rest after flapping, an address range, and the weight of a grown disk. */
 const ofOsds: CephClusterSpec = {
   resources: { "osd-fast": memory("2Gi") },
-  storage: { ...ofOneDisk("fast"), allowOsdCrushWeightUpdate: true, flappingRestartIntervalHours: 1 },
-  network: { provider: "host", addressRanges: { public: ["192.0.2.0/24"], cluster: ["192.0.2.0/24"] } },
+  storage: {
+    ...ofOneDisk("fast"),
+    allowOsdCrushWeightUpdate: true,
+    flappingRestartIntervalHours: 1,
+  },
+  network: {
+    provider: "host",
+    addressRanges: { public: ["192.0.2.0/24"], cluster: ["192.0.2.0/24"] },
+  },
 };
 
 function followsFieldsOfOsds(world: CrashWorld): string | undefined {
-  const [container] = mustGet(world, Deployment, "rook-ceph-osd-0").spec?.template.spec?.containers ?? [];
+  const [container] =
+    mustGet(world, Deployment, "rook-ceph-osd-0").spec?.template.spec?.containers ?? [];
   const found = {
     memory: container?.resources?.requests?.["memory"],
-    rests: container?.env?.some(({ name, value }) => name === "ROOK_OSD_RESTART_INTERVAL" && value === "1"),
+    rests: container?.env?.some(
+      ({ name, value }) => name === "ROOK_OSD_RESTART_INTERVAL" && value === "1",
+    ),
     range: JSON.stringify(container).includes("--cluster-network=192.0.2.0/24"),
     weight: stateOf(world).osds.get(0)?.crushWeight,
   };
   const wanted = { memory: "2Gi", rests: true, range: true, weight: 1 };
-  return JSON.stringify(found) === JSON.stringify(wanted) ? undefined : `osd.0 has ${JSON.stringify(found)}`;
+  return JSON.stringify(found) === JSON.stringify(wanted)
+    ? undefined
+    : `osd.0 has ${JSON.stringify(found)}`;
 }
 
-const monitorOf = (world: CrashWorld) => world.user.get(ServiceMonitor, { namespace, name: "rook-ceph-mgr" });
+const monitorOf = (world: CrashWorld) =>
+  world.user.get(ServiceMonitor, { namespace, name: "rook-ceph-mgr" });
 
-const writesLogFiles = (world: CrashWorld) => [...stateOf(world).config.values()].some(({ name }) => name === "log_to_file");
+const writesLogFiles = (world: CrashWorld) =>
+  [...stateOf(world).config.values()].some(({ name }) => name === "log_to_file");
 
 /** Fields whose values Ceph stores, and that change an existing cluster. */
 export const fieldWorkloads: readonly Workload[] = [
@@ -72,7 +88,9 @@ export const fieldWorkloads: readonly Workload[] = [
     act: (world) =>
       setClusterSpec(world, {
         crashCollector: { disable: true, daysToRetain: 7 },
-        cephConfigFromSecret: { mgr: { "mgr/telemetry/contact": { name: "options", key: "contact" } } },
+        cephConfigFromSecret: {
+          mgr: { "mgr/telemetry/contact": { name: "options", key: "contact" } },
+        },
         storage: { ...ofOneDisk("fast"), allowDeviceClassUpdate: true, nearFullRatio: 0.7 },
       }),
     wants: hasNewValues,
@@ -82,7 +100,8 @@ export const fieldWorkloads: readonly Workload[] = [
     nodes: 1,
     from: smallCluster({ storage: ofOneDisk("fast"), network: { provider: "host" } }),
     // the disk has grown
-    before: (world) => void Object.assign(stateOf(world).osds.get(0) ?? {}, { sizeKib: 2 ** 30, crushWeight: 0.5 }),
+    before: (world) =>
+      void Object.assign(stateOf(world).osds.get(0) ?? {}, { sizeKib: 2 ** 30, crushWeight: 0.5 }),
     act: (world) => setClusterSpec(world, ofOsds),
     wants: followsFieldsOfOsds,
   },
@@ -100,7 +119,8 @@ export const fieldWorkloads: readonly Workload[] = [
     from: smallCluster({ monitoring: { enabled: true } }),
     before: installPrometheusOperator,
     act: (world) => setClusterSpec(world, { monitoring: { enabled: false } }),
-    wants: (world) => (monitorOf(world) === undefined ? undefined : "the ServiceMonitor is still there"),
+    wants: (world) =>
+      monitorOf(world) === undefined ? undefined : "the ServiceMonitor is still there",
   },
   {
     name: "write-log-files",
@@ -121,7 +141,9 @@ export const fieldWorkloads: readonly Workload[] = [
     nodes: 2,
     from: smallCluster(),
     before: (world) =>
-      editObject(world, Deployment, "rook-ceph-osd-1", (it) => (it.spec ? { ...it, spec: { ...it.spec, replicas: 0 } } : it)),
+      editObject(world, Deployment, "rook-ceph-osd-1", (it) =>
+        it.spec ? { ...it, spec: { ...it.spec, replicas: 0 } } : it,
+      ),
     act: (world) => {
       const { osds, osdEpochs, pools } = stateOf(world);
       const osd = osds.get(1);
@@ -129,13 +151,20 @@ export const fieldWorkloads: readonly Workload[] = [
       // the mons keep the times of old maps only for a while, and its data is elsewhere
       osdEpochs.clear();
       const node = world.user.get(Node, { name: "node2" });
-      const readyForLong = { type: "Ready", status: "True", lastTransitionTime: "2025-12-01T00:00:00Z" };
-      if (node !== undefined) world.user.setStatus(Node, node, { ...node.status, conditions: [readyForLong] });
+      const readyForLong = {
+        type: "Ready",
+        status: "True",
+        lastTransitionTime: "2025-12-01T00:00:00Z",
+      };
+      if (node !== undefined)
+        world.user.setStatus(Node, node, { ...node.status, conditions: [readyForLong] });
       for (const [index, pool] of pools.entries()) pools[index] = { ...pool, size: 1, min_size: 1 };
       setClusterSpec(world, { removeOSDsIfOutAndSafeToRemove: true });
     },
     wants: (world) => {
-      const isLeft = stateOf(world).osds.has(1) || world.user.get(Deployment, { namespace, name: "rook-ceph-osd-1" }) !== undefined;
+      const isLeft =
+        stateOf(world).osds.has(1) ||
+        world.user.get(Deployment, { namespace, name: "rook-ceph-osd-1" }) !== undefined;
       return isLeft ? "osd.1 is still there" : undefined;
     },
   },

@@ -1,7 +1,17 @@
 import { CephClient } from "../../../src/api/ceph-client/ceph-client.ts";
 import { CephCluster, type CephClusterSpec } from "../../../src/api/ceph-cluster/ceph-cluster.ts";
 import { fieldManager } from "../../../src/daemons/names.ts";
-import { ConfigMap, type Container, Deployment, Job, Node, Pod, type PodSpec, Secret, Service } from "../../../src/kube/kinds.ts";
+import {
+  ConfigMap,
+  type Container,
+  Deployment,
+  Job,
+  Node,
+  Pod,
+  type PodSpec,
+  Secret,
+  Service,
+} from "../../../src/kube/kinds.ts";
 import type { Kind, KubeObject } from "../../../src/kube/object.ts";
 import type { SimObject } from "../../../src/simkube/api/sim-object.ts";
 import { child as filesystemChild } from "../../kinds/ceph-filesystem/child.ts";
@@ -21,14 +31,27 @@ const withPod = (deployment: Deployment, how: (pod: PodSpec) => PodSpec): Deploy
   if (spec === undefined || pod === undefined) return deployment;
   return { ...deployment, spec: { ...spec, template: { ...spec.template, spec: how(pod) } } };
 };
-const withContainer = (deployment: Deployment, how: (container: Container) => Container): Deployment =>
-  withPod(deployment, (pod) => ({ ...pod, containers: pod.containers.map((each, index) => (index === 0 ? how(each) : each)) }));
+const withContainer = (
+  deployment: Deployment,
+  how: (container: Container) => Container,
+): Deployment =>
+  withPod(deployment, (pod) => ({
+    ...pod,
+    containers: pod.containers.map((each, index) => (index === 0 ? how(each) : each)),
+  }));
 
 /** A sentence where a Deployment differs from what the spec makes of it by this word. */
 const lacks = (name: string, word: string) => (world: CrashWorld) =>
-  JSON.stringify(mustGet(world, Deployment, name).spec).includes(word) ? `${name} still has ${word}` : undefined;
+  JSON.stringify(mustGet(world, Deployment, name).spec).includes(word)
+    ? `${name} still has ${word}`
+    : undefined;
 
-const edited = (what: string, name: string, how: (deployment: Deployment) => Deployment, more: Partial<Workload> = {}): Workload => ({
+const edited = (
+  what: string,
+  name: string,
+  how: (deployment: Deployment) => Deployment,
+  more: Partial<Workload> = {},
+): Workload => ({
   name: `edit-${what}-by-hand-of-${name}`,
   nodes: 1,
   from: smallCluster(),
@@ -41,20 +64,44 @@ const keeps = (name: string, word: string) => (world: CrashWorld) =>
   lacks(name, word)(world) === undefined ? `${name} has lost ${word}` : undefined;
 
 /** Each edit of a Deployment that people make beyond its scale and image. */
-const deployments: readonly Workload[] = ["rook-ceph-mon-a", "rook-ceph-mgr-a", "rook-ceph-osd-0"].flatMap((name): Workload[] => [
-  edited("env", name, (d) => withContainer(d, (c) => ({ ...c, env: [...(c.env ?? []), { name: "HAND_MADE", value: "1" }] })), {
-    wants: keeps(name, "HAND_MADE"),
-  }),
-  edited("args", name, (d) => withContainer(d, (c) => ({ ...c, args: [...(c.args ?? []), "--hand-made"] })), {
-    wants: lacks(name, "--hand-made"),
-  }),
+const deployments: readonly Workload[] = [
+  "rook-ceph-mon-a",
+  "rook-ceph-mgr-a",
+  "rook-ceph-osd-0",
+].flatMap((name): Workload[] => [
+  edited(
+    "env",
+    name,
+    (d) =>
+      withContainer(d, (c) => ({
+        ...c,
+        env: [...(c.env ?? []), { name: "HAND_MADE", value: "1" }],
+      })),
+    {
+      wants: keeps(name, "HAND_MADE"),
+    },
+  ),
+  edited(
+    "args",
+    name,
+    (d) => withContainer(d, (c) => ({ ...c, args: [...(c.args ?? []), "--hand-made"] })),
+    {
+      wants: lacks(name, "--hand-made"),
+    },
+  ),
   edited(
     "volume",
     name,
     (d) =>
       withContainer(
-        withPod(d, (pod) => ({ ...pod, volumes: [...(pod.volumes ?? []), { name: "hand-made", emptyDir: {} }] })),
-        (c) => ({ ...c, volumeMounts: [...(c.volumeMounts ?? []), { name: "hand-made", mountPath: "/hand-made" }] }),
+        withPod(d, (pod) => ({
+          ...pod,
+          volumes: [...(pod.volumes ?? []), { name: "hand-made", emptyDir: {} }],
+        })),
+        (c) => ({
+          ...c,
+          volumeMounts: [...(c.volumeMounts ?? []), { name: "hand-made", mountPath: "/hand-made" }],
+        }),
       ),
     { wants: keeps(name, "hand-made") },
   ),
@@ -67,41 +114,61 @@ const unlabelled = <T extends KubeObject>(kind: Kind<T>, name: string): Workload
   from: smallCluster(),
   act: (world) => editObject(world, kind, name, (object) => withMetadata(object, { labels: {} })),
   wants: (world) =>
-    mustGet(world, kind, name).metadata.labels?.["rook_cluster"] === undefined ? `${kind.kind} ${name} has not its labels` : undefined,
+    mustGet(world, kind, name).metadata.labels?.["rook_cluster"] === undefined
+      ? `${kind.kind} ${name} has not its labels`
+      : undefined,
 });
 
 /** The operator itself writes an object, by an update. */
-const writeAsOperator = <T extends KubeObject>(world: CrashWorld, kind: Kind<T>, name: string, how: (object: T) => T): void => {
+const writeAsOperator = <T extends KubeObject>(
+  world: CrashWorld,
+  kind: Kind<T>,
+  name: string,
+  how: (object: T) => T,
+): void => {
   const { store } = world.sim;
-  store.patch(store.resource(kind), { namespace, name }, (object) => how(object as KubeObject as T) as KubeObject as SimObject, {
-    fieldManager,
-  });
+  store.patch(
+    store.resource(kind),
+    { namespace, name },
+    (object) => how(object as KubeObject as T) as KubeObject as SimObject,
+    {
+      fieldManager,
+    },
+  );
 };
 
 const otherEdits: readonly Workload[] = [
   edited("labels", "rook-ceph-mgr-a", (d) => withMetadata(d, { labels: {} }), {
     wants: (world) =>
-      mustGet(world, Deployment, "rook-ceph-mgr-a").metadata.labels?.["app"] === "rook-ceph-mgr" ? undefined : "the mgr has not its labels",
+      mustGet(world, Deployment, "rook-ceph-mgr-a").metadata.labels?.["app"] === "rook-ceph-mgr"
+        ? undefined
+        : "the mgr has not its labels",
   }),
   edited("labels", "rook-ceph-mon-a", (d) => withMetadata(d, { labels: {} }), {
     wants: (world) =>
-      mustGet(world, Deployment, "rook-ceph-mon-a").metadata.labels?.["app"] === "rook-ceph-mon" ? undefined : "the mon has not its labels",
+      mustGet(world, Deployment, "rook-ceph-mon-a").metadata.labels?.["app"] === "rook-ceph-mon"
+        ? undefined
+        : "the mon has not its labels",
   }),
   edited("labels", "rook-ceph-osd-0", (d) => withMetadata(d, { labels: {} }), {
     wants: (world) =>
-      mustGet(world, Deployment, "rook-ceph-osd-0").metadata.labels?.["app"] === "rook-ceph-osd" ? undefined : "the OSD has not its labels",
+      mustGet(world, Deployment, "rook-ceph-osd-0").metadata.labels?.["app"] === "rook-ceph-osd"
+        ? undefined
+        : "the OSD has not its labels",
   }),
   edited("labels", "rook-ceph-mds-myfs-a", (d) => withMetadata(d, { labels: {} }), {
     before: filesystemChild.create,
     wants: (world) =>
-      mustGet(world, Deployment, "rook-ceph-mds-myfs-a").metadata.labels?.["app"] === "rook-ceph-mds"
+      mustGet(world, Deployment, "rook-ceph-mds-myfs-a").metadata.labels?.["app"] ===
+      "rook-ceph-mds"
         ? filesystemChild.isServed(world)
         : "the MDS has not its labels",
   }),
   edited("labels", "rook-ceph-crashcollector-node1", (d) => withMetadata(d, { labels: {} }), {
     from: smallCluster({ crashCollector: { disable: false } }),
     wants: (world) =>
-      mustGet(world, Deployment, "rook-ceph-crashcollector-node1").metadata.labels?.["app"] === "rook-ceph-crashcollector"
+      mustGet(world, Deployment, "rook-ceph-crashcollector-node1").metadata.labels?.["app"] ===
+      "rook-ceph-crashcollector"
         ? undefined
         : "the crash collector has not its labels",
   }),
@@ -111,33 +178,54 @@ const otherEdits: readonly Workload[] = [
   edited(
     "annotation",
     "rook-ceph-mgr-a",
-    (d) => withMetadata(d, { annotations: { ...d.metadata.annotations, "example.com/mark": "theirs" } }),
+    (d) =>
+      withMetadata(d, { annotations: { ...d.metadata.annotations, "example.com/mark": "theirs" } }),
     {
       wants: (world) =>
-        mustGet(world, Deployment, "rook-ceph-mgr-a").metadata.annotations?.["example.com/mark"] === "theirs"
+        mustGet(world, Deployment, "rook-ceph-mgr-a").metadata.annotations?.["example.com/mark"] ===
+        "theirs"
           ? undefined
           : "somebody else's annotation is gone",
     },
   ),
-  edited("owner", "rook-ceph-mgr-a", (d) => ({ ...d, metadata: { ...d.metadata, ownerReferences: [] } }), {
-    wants: (world) =>
-      mustGet(world, Deployment, "rook-ceph-mgr-a").metadata.ownerReferences?.length === 1 ? undefined : "nobody owns the mgr",
-  }),
-  edited("placement", "rook-ceph-mon-a", (d) => withPod(d, (pod) => ({ ...pod, nodeSelector: {} }))),
+  edited(
+    "owner",
+    "rook-ceph-mgr-a",
+    (d) => ({ ...d, metadata: { ...d.metadata, ownerReferences: [] } }),
+    {
+      wants: (world) =>
+        mustGet(world, Deployment, "rook-ceph-mgr-a").metadata.ownerReferences?.length === 1
+          ? undefined
+          : "nobody owns the mgr",
+    },
+  ),
+  edited("placement", "rook-ceph-mon-a", (d) =>
+    withPod(d, (pod) => ({ ...pod, nodeSelector: {} })),
+  ),
   {
     name: "edit-selector-by-hand-of-service-of-mon",
     nodes: 1,
     from: smallCluster(),
-    act: (world) => editObject(world, Service, "rook-ceph-mon-a", (s) => ({ ...s, spec: { ...s.spec, selector: { app: "another" } } })),
+    act: (world) =>
+      editObject(world, Service, "rook-ceph-mon-a", (s) => ({
+        ...s,
+        spec: { ...s.spec, selector: { app: "another" } },
+      })),
     wants: (world) =>
-      mustGet(world, Service, "rook-ceph-mon-a").spec?.selector?.["app"] === "rook-ceph-mon" ? undefined : "the Service leads elsewhere",
+      mustGet(world, Service, "rook-ceph-mon-a").spec?.selector?.["app"] === "rook-ceph-mon"
+        ? undefined
+        : "the Service leads elsewhere",
   },
   {
     // it is there for users to write into
     name: "edit-override-by-hand",
     nodes: 1,
     from: smallCluster(),
-    act: (world) => editObject(world, ConfigMap, "rook-config-override", (map) => ({ ...map, data: { config: "[global]\nfoo = bar\n" } })),
+    act: (world) =>
+      editObject(world, ConfigMap, "rook-config-override", (map) => ({
+        ...map,
+        data: { config: "[global]\nfoo = bar\n" },
+      })),
     wants: (world) =>
       mustGet(world, ConfigMap, "rook-config-override").data?.["config"]?.includes("foo") === true
         ? undefined
@@ -152,10 +240,16 @@ const otherEdits: readonly Workload[] = [
       world.stopOperators();
       for (const name of ["rook-ceph-mon-a", "rook-ceph-mgr-a", "rook-ceph-osd-0"])
         writeAsOperator(world, Deployment, name, (d) =>
-          withContainer(withMetadata(d, { annotations: {} }), (c) => ({ ...c, env: [...(c.env ?? []), { name: "OLDER", value: "1" }] })),
+          withContainer(withMetadata(d, { annotations: {} }), (c) => ({
+            ...c,
+            env: [...(c.env ?? []), { name: "OLDER", value: "1" }],
+          })),
         );
       for (const name of ["rook-ceph-config", "rook-ceph-mgr-a-keyring"])
-        editObject(world, Secret, name, (s) => ({ ...s, metadata: { ...s.metadata, labels: {}, ownerReferences: [] } }));
+        editObject(world, Secret, name, (s) => ({
+          ...s,
+          metadata: { ...s.metadata, labels: {}, ownerReferences: [] },
+        }));
     },
     act: (world) => (world.stopOperators(), world.startOperator()),
     wants: (world) =>
@@ -165,10 +259,16 @@ const otherEdits: readonly Workload[] = [
   },
 ];
 
-const labelNode = (world: CrashWorld, name: string, labels: Readonly<Record<string, string>>): void => {
+const labelNode = (
+  world: CrashWorld,
+  name: string,
+  labels: Readonly<Record<string, string>>,
+): void => {
   const node = world.user.get(Node, { name });
   if (node === undefined) throw new Error(`there is no ${name}`);
-  world.user.change(Node, node, (it) => withMetadata(it, { labels: { ...it.metadata.labels, ...labels } }));
+  world.user.change(Node, node, (it) =>
+    withMetadata(it, { labels: { ...it.metadata.labels, ...labels } }),
+  );
 };
 const placeIn = (name: string) => ({
   "topology.kubernetes.io/region": `region-${name}`,
@@ -181,23 +281,35 @@ const hostname = (n: number) => `host-${n}.example.com`;
 const withHostnames = { hostnames: hostname, nodes: 1 };
 
 const surroundings: readonly Workload[] = [
-  { name: "create-on-the-host-network", nodes: 1, act: (world) => void world.user.create(CephCluster, smallCluster(hostNetwork)) },
+  {
+    name: "create-on-the-host-network",
+    nodes: 1,
+    act: (world) => void world.user.create(CephCluster, smallCluster(hostNetwork)),
+  },
   {
     name: "more-mons-on-the-host-network",
     nodes: 3,
     from: smallCluster(hostNetwork),
     act: (world) => setClusterSpec(world, { mon: { count: 3 } }),
-    wants: (world) => (world.sim.ceph.state()?.quorum.length === 3 ? undefined : "there are not three mons"),
+    wants: (world) =>
+      world.sim.ceph.state()?.quorum.length === 3 ? undefined : "there are not three mons",
   },
   {
     name: "replace-a-mon-on-the-host-network",
     nodes: 4,
-    from: smallCluster({ ...hostNetwork, mon: { count: 3 }, storage: { nodes: [{ name: "node1", devices: [{ name: "sdb" }] }] } }),
+    from: smallCluster({
+      ...hostNetwork,
+      mon: { count: 3 },
+      storage: { nodes: [{ name: "node1", devices: [{ name: "sdb" }] }] },
+    }),
     act: (world) => {
       const node = world.user.get(Node, { name: "node2" });
       if (node !== undefined) world.user.remove(Node, node);
     },
-    wants: (world) => (world.sim.ceph.state()?.quorum.toSorted().join() === "a,c,d" ? undefined : "mon b has not been replaced"),
+    wants: (world) =>
+      world.sim.ceph.state()?.quorum.toSorted().join() === "a,c,d"
+        ? undefined
+        : "mon b has not been replaced",
   },
   {
     // its node is the only one that could take another mon, which has its address there
@@ -211,9 +323,13 @@ const surroundings: readonly Workload[] = [
     }),
     act: (world) => {
       breakMon(world, "node2", "b");
-      for (const pod of world.user.list(Pod, namespace)) if (pod.metadata.labels?.["mon"] === "b") world.user.remove(Pod, pod);
+      for (const pod of world.user.list(Pod, namespace))
+        if (pod.metadata.labels?.["mon"] === "b") world.user.remove(Pod, pod);
     },
-    wants: (world) => (world.sim.ceph.state()?.quorum.toSorted().join() === "a,c,d" ? undefined : "mon b has not been replaced"),
+    wants: (world) =>
+      world.sim.ceph.state()?.quorum.toSorted().join() === "a,c,d"
+        ? undefined
+        : "mon b has not been replaced",
   },
   {
     name: "label-node-with-a-zone",
@@ -238,8 +354,12 @@ const surroundings: readonly Workload[] = [
       labelNode(world, "node2", placeIn("b"));
       labelNode(world, "node3", placeIn("c"));
     },
-    act: (world) => labelNode(world, "node2", { ...placeIn("d"), "topology.rook.io/rack": "rack-a" }),
-    wants: (world) => ([...(world.sim.ceph.state()?.osds.values() ?? [])].every(({ up }) => up) ? undefined : "an OSD is down"),
+    act: (world) =>
+      labelNode(world, "node2", { ...placeIn("d"), "topology.rook.io/rack": "rack-a" }),
+    wants: (world) =>
+      [...(world.sim.ceph.state()?.osds.values() ?? [])].every(({ up }) => up)
+        ? undefined
+        : "an OSD is down",
   },
   {
     // what runs there goes on, as it does in Kubernetes
@@ -248,7 +368,11 @@ const surroundings: readonly Workload[] = [
     act: (world) => {
       labelNode(world, "node1", { role: "storage" });
       const expression = { key: "role", operator: "In", values: ["storage"] };
-      const nodeAffinity = { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms: [{ matchExpressions: [expression] }] } };
+      const nodeAffinity = {
+        requiredDuringSchedulingIgnoredDuringExecution: {
+          nodeSelectorTerms: [{ matchExpressions: [expression] }],
+        },
+      };
       world.user.create(CephCluster, smallCluster({ placement: { all: { nodeAffinity } } }));
       world.clock.after(60_000, () => labelNode(world, "node1", { role: "none" }));
     },
@@ -260,11 +384,20 @@ const surroundings: readonly Workload[] = [
     from: smallCluster(),
     act: (world) => {
       labelNode(world, "node1", { "kubernetes.io/hostname": "another" });
-      world.clock.after(60_000, () => labelNode(world, "node1", { "kubernetes.io/hostname": "node1" }));
+      world.clock.after(60_000, () =>
+        labelNode(world, "node1", { "kubernetes.io/hostname": "node1" }),
+      );
     },
-    wants: (world) => ([...(world.sim.ceph.state()?.osds.values() ?? [])].every(({ up }) => up) ? undefined : "an OSD is down"),
+    wants: (world) =>
+      [...(world.sim.ceph.state()?.osds.values() ?? [])].every(({ up }) => up)
+        ? undefined
+        : "an OSD is down",
   },
-  { ...withHostnames, name: "create-where-hostnames-differ", act: (world) => void world.user.create(CephCluster, smallCluster()) },
+  {
+    ...withHostnames,
+    name: "create-where-hostnames-differ",
+    act: (world) => void world.user.create(CephCluster, smallCluster()),
+  },
   {
     ...withHostnames,
     name: "destroy-where-hostnames-differ",
@@ -274,18 +407,25 @@ const surroundings: readonly Workload[] = [
       if (cluster !== undefined) world.user.remove(CephCluster, cluster);
     },
     ends: "gone",
-    wants: (world) => (world.sim.folders.on("node1").size === 0 ? undefined : "folders are left on node1"),
+    wants: (world) =>
+      world.sim.folders.on("node1").size === 0 ? undefined : "folders are left on node1",
   },
   {
     name: "replace-a-mon-where-hostnames-differ",
     hostnames: hostname,
     nodes: 4,
-    from: smallCluster({ mon: { count: 3 }, storage: { nodes: [{ name: hostname(1), devices: [{ name: "sdb" }] }] } }),
+    from: smallCluster({
+      mon: { count: 3 },
+      storage: { nodes: [{ name: hostname(1), devices: [{ name: "sdb" }] }] },
+    }),
     act: (world) => {
       const node = world.user.get(Node, { name: "node2" });
       if (node !== undefined) world.user.remove(Node, node);
     },
-    wants: (world) => (world.sim.ceph.state()?.quorum.toSorted().join() === "a,c,d" ? undefined : "mon b has not been replaced"),
+    wants: (world) =>
+      world.sim.ceph.state()?.quorum.toSorted().join() === "a,c,d"
+        ? undefined
+        : "mon b has not been replaced",
   },
   {
     ...withHostnames,
@@ -296,7 +436,10 @@ const surroundings: readonly Workload[] = [
       groupChild.create(world);
       world.user.create(CephClient, clientOf("images", { caps: { mon: "allow r" } }));
     },
-    wants: (world) => filesystemChild.isServed(world) ?? groupChild.isServed(world) ?? notReady(world, CephClient, "images"),
+    wants: (world) =>
+      filesystemChild.isServed(world) ??
+      groupChild.isServed(world) ??
+      notReady(world, CephClient, "images"),
   },
   {
     name: "lose-a-disk-where-hostnames-differ",
@@ -305,11 +448,19 @@ const surroundings: readonly Workload[] = [
     from: smallCluster(),
     act: (world) => {
       for (const deployment of world.user.list(Deployment, namespace))
-        if (deployment.metadata.labels?.["app"] === "rook-ceph-osd") world.user.remove(Deployment, deployment);
+        if (deployment.metadata.labels?.["app"] === "rook-ceph-osd")
+          world.user.remove(Deployment, deployment);
     },
-    wants: (world) => ([...(world.sim.ceph.state()?.osds.values() ?? [])].every(({ up }) => up) ? undefined : "an OSD is down"),
+    wants: (world) =>
+      [...(world.sim.ceph.state()?.osds.values() ?? [])].every(({ up }) => up)
+        ? undefined
+        : "an OSD is down",
   },
 ];
 
 /** What others make of the operator's objects, and networks, labels and hostnames as clusters have them that were not made for a test. */
-export const foreignHandsWorkloads: readonly Workload[] = [...deployments, ...otherEdits, ...surroundings];
+export const foreignHandsWorkloads: readonly Workload[] = [
+  ...deployments,
+  ...otherEdits,
+  ...surroundings,
+];

@@ -16,7 +16,13 @@ const [rooksTurn, operatorsTurn] = [120_000, 600_000];
 /** What must not change while operators do: the identity of the cluster and its data, and what volumes of users depend on. */
 function identityOf({ sim, user }: CrashWorld): string {
   const state = sim.ceph.state();
-  const secrets = ["ceph-mon", "csi-rbd-provisioner", "csi-rbd-node", "csi-cephfs-provisioner", "csi-cephfs-node"];
+  const secrets = [
+    "ceph-mon",
+    "csi-rbd-provisioner",
+    "csi-rbd-node",
+    "csi-cephfs-provisioner",
+    "csi-cephfs-node",
+  ];
   return JSON.stringify({
     fsid: state?.fsid,
     mons: state?.mons.map(({ name, host }) => [name, host]),
@@ -36,19 +42,30 @@ const problems = new WeakMap<CrashWorld, string[]>();
 function letRookRotate(world: CrashWorld): void {
   const state = world.sim.ceph.state();
   const key = (id: number): string => btoa(`rotated key ${id}`);
-  for (const [entity, found] of state?.entities ?? []) if (/^(mon|osd)\./.test(entity)) found.key = key(Number(entity.slice(4)));
+  for (const [entity, found] of state?.entities ?? [])
+    if (/^(mon|osd)\./.test(entity)) found.key = key(Number(entity.slice(4)));
   letRookWrite(world);
   for (const id of state?.osds.keys() ?? [])
     editObject(world, Deployment, `rook-ceph-osd-${id}`, (deployment) => {
       const { spec } = deployment;
       if (spec === undefined) return deployment;
       const annotations = { "cephx-status": '{"keyGeneration":2,"keyCephVersion":"20.2.4-0"}' };
-      return { ...deployment, spec: { ...spec, template: { ...spec.template, metadata: { ...spec.template.metadata, annotations } } } };
+      return {
+        ...deployment,
+        spec: {
+          ...spec,
+          template: { ...spec.template, metadata: { ...spec.template.metadata, annotations } },
+        },
+      };
     });
 }
 
 /** Rook writes its objects, and two minutes later the operator starts. Returns the judge of its turn. */
-function takeTurns(world: CrashWorld, said: string[], rooksActs: (world: CrashWorld) => void = letRookWrite): () => void {
+function takeTurns(
+  world: CrashWorld,
+  said: string[],
+  rooksActs: (world: CrashWorld) => void = letRookWrite,
+): () => void {
   let identity = "";
   world.stopOperators();
   world.byUser(() => rooksActs(world));
@@ -69,22 +86,40 @@ function takeTurns(world: CrashWorld, said: string[], rooksActs: (world: CrashWo
 const exited = ({ user }: CrashWorld): string | undefined =>
   user
     .list(Pod, namespace)
-    .filter(({ status }) => status?.containerStatuses?.some(({ restartCount }) => restartCount > 0) === true)
+    .filter(
+      ({ status }) =>
+        status?.containerStatuses?.some(({ restartCount }) => restartCount > 0) === true,
+    )
     .map(({ metadata }) => `${metadata.generateName ?? ""} has exited`)[0];
 
 /** A cluster goes from Rook to the operator, back, and to the operator again. */
 export const fromRookWorkloads: readonly Workload[] = [
   {
     name: "take-over-a-cluster-from-rook-twice",
-    underFaults: { only: ["write:kill"], why: "these plans are the longest, and take-over-what-rook-made has all faults" },
-    from: clusterOf({ dashboard: { enabled: true, ssl: false }, crashCollector: { disable: false } }),
+    underFaults: {
+      only: ["write:kill"],
+      why: "these plans are the longest, and take-over-what-rook-made has all faults",
+    },
+    from: clusterOf({
+      dashboard: { enabled: true, ssl: false },
+      crashCollector: { disable: false },
+    }),
     before: (world) => {
       const metadata = (name: string) => ({ namespace, name });
       const copies = { replicated: { size: 3 } };
       const apiVersion = "ceph.rook.io/v1";
       const server = { activeCount: 1, activeStandby: true };
-      const spec = { metadataPool: copies, dataPools: [{ name: "replicated", ...copies }], metadataServer: server };
-      world.user.create(CephFilesystem, { apiVersion, kind: "CephFilesystem", metadata: metadata("myfs"), spec });
+      const spec = {
+        metadataPool: copies,
+        dataPools: [{ name: "replicated", ...copies }],
+        metadataServer: server,
+      };
+      world.user.create(CephFilesystem, {
+        apiVersion,
+        kind: "CephFilesystem",
+        metadata: metadata("myfs"),
+        spec,
+      });
       world.user.create(CephClient, {
         apiVersion,
         kind: "CephClient",
@@ -111,7 +146,10 @@ export const fromRookWorkloads: readonly Workload[] = [
   {
     name: "take-over-a-cluster-whose-keys-rook-rotated",
     nodes: 1,
-    underFaults: { only: ["write:kill"], why: "only the keys differ from take-over-what-rook-made, which has all faults" },
+    underFaults: {
+      only: ["write:kill"],
+      why: "only the keys differ from take-over-what-rook-made, which has all faults",
+    },
     from: smallCluster(),
     act: (world) => {
       const said: string[] = [];

@@ -43,7 +43,11 @@ const deletedInChange = (child: Child): Workload => ({
   },
   act: (world) => {
     const stop = world.sim.ceph.intercept(({ prefix }, when) => {
-      if (when !== "after" || !/^(auth caps|auth import|osd pool set|fs set|fs subvolumegroup (resize|pin))/.test(prefix)) return;
+      if (
+        when !== "after" ||
+        !/^(auth caps|auth import|osd pool set|fs set|fs subvolumegroup (resize|pin))/.test(prefix)
+      )
+        return;
       stop();
       world.clock.after(0, () => child.remove(world));
     });
@@ -84,8 +88,13 @@ const deletions: readonly Workload[] = [
     ends: "gone",
     wants: (world) => {
       const node = world.user.get(Node, { name: "node1" });
-      const left = node === undefined ? [] : world.sim.disks.on(node).filter(({ content }) => content.type !== "empty");
-      return left.length === 0 && world.sim.folders.on("node1").size === 0 ? undefined : "data is left on node1";
+      const left =
+        node === undefined
+          ? []
+          : world.sim.disks.on(node).filter(({ content }) => content.type !== "empty");
+      return left.length === 0 && world.sim.folders.on("node1").size === 0
+        ? undefined
+        : "data is left on node1";
     },
     mayDiffer: mgrPod,
   },
@@ -95,7 +104,12 @@ const deletions: readonly Workload[] = [
     from: smallCluster(),
     act: (world) => {
       const stop = world.sim.store.subscribe(({ kind }, { type, object }) => {
-        if (kind !== Deployment.kind || type !== "added" || object.metadata.name !== "rook-ceph-mon-b") return;
+        if (
+          kind !== Deployment.kind ||
+          type !== "added" ||
+          object.metadata.name !== "rook-ceph-mon-b"
+        )
+          return;
         stop();
         world.clock.after(0, () => removeCluster(world));
       });
@@ -121,7 +135,8 @@ const deletions: readonly Workload[] = [
       setClusterSpec(world, { cephVersion: { image: "quay.io/ceph/ceph:v20.2.5" } });
     },
     ends: "gone",
-    wants: (world) => (filesystemChild.isThere(world) ? "the CephFilesystem is still there" : undefined),
+    wants: (world) =>
+      filesystemChild.isThere(world) ? "the CephFilesystem is still there" : undefined,
     otherwise: [
       {
         under: /^command:kill:1$/,
@@ -147,10 +162,13 @@ const deletions: readonly Workload[] = [
 const annotateNode = (world: CrashWorld, name: string, annotation: string, value: string): void => {
   const node = world.user.get(Node, { name });
   if (node === undefined) throw new Error(`there is no ${name}`);
-  world.user.change(Node, node, (it) => withMetadata(it, { annotations: { ...it.metadata.annotations, [annotation]: value } }));
+  world.user.change(Node, node, (it) =>
+    withMetadata(it, { annotations: { ...it.metadata.annotations, [annotation]: value } }),
+  );
 };
 const removePods = (world: CrashWorld, app: string): void => {
-  for (const pod of world.user.list(Pod, namespace)) if (pod.metadata.labels?.["app"] === app) world.user.remove(Pod, pod);
+  for (const pod of world.user.list(Pod, namespace))
+    if (pod.metadata.labels?.["app"] === app) world.user.remove(Pod, pod);
 };
 
 /** Two things that fail at once, neither because of the other. */
@@ -188,7 +206,8 @@ const twoFailures: readonly Workload[] = [
     act: (world) => {
       annotateNode(world, "node2", powerAnnotation, "off");
       breakMon(world, "node3", "c");
-      for (const pod of world.user.list(Pod, namespace)) if (pod.metadata.labels?.["mon"] === "c") world.user.remove(Pod, pod, true);
+      for (const pod of world.user.list(Pod, namespace))
+        if (pod.metadata.labels?.["mon"] === "c") world.user.remove(Pod, pod, true);
       world.clock.after(60_000, () => annotateNode(world, "node2", powerAnnotation, "on"));
     },
     // until the second mon is replaced
@@ -227,11 +246,15 @@ const twoFailures: readonly Workload[] = [
     nodes: 1,
     from: smallCluster(),
     act: (world) => {
-      editObject(world, CephCluster, clusterKey.name, (c) => ({ ...c, spec: { ...c.spec, labels: { mgr: { team: "storage" } } } }));
+      editObject(world, CephCluster, clusterKey.name, (c) => ({
+        ...c,
+        spec: { ...c.spec, labels: { mgr: { team: "storage" } } },
+      }));
       removeObject(world, Deployment, "rook-ceph-mgr-a");
     },
     wants: (world) =>
-      world.user.get(Deployment, { namespace, name: "rook-ceph-mgr-a" })?.spec?.template.metadata?.labels?.["team"] === "storage"
+      world.user.get(Deployment, { namespace, name: "rook-ceph-mgr-a" })?.spec?.template.metadata
+        ?.labels?.["team"] === "storage"
         ? undefined
         : "the mgr has not its label",
   },

@@ -30,7 +30,9 @@ const isMended =
   (world: CrashWorld): string | undefined => {
     const inCeph = world.sim.ceph.state()?.entities.get(entity)?.key;
     if (inCeph === wrongKey) return `${entity} has the wrong key in Ceph`;
-    return keyringKey(world, secret, entity) === inCeph ? undefined : `Secret ${secret} has not Ceph's key of ${entity}`;
+    return keyringKey(world, secret, entity) === inCeph
+      ? undefined
+      : `Secret ${secret} has not Ceph's key of ${entity}`;
   };
 
 const spoilt: readonly Workload[] = [
@@ -70,7 +72,10 @@ const spoilt: readonly Workload[] = [
     from: smallCluster(),
     before: clientChild.create,
     act: (world) => spoil(world, "rook-ceph-client-images"),
-    wants: (world) => (keyInSecret(world, "images") === wrongKey ? "the Secret has the wrong key" : clientChild.isServed(world)),
+    wants: (world) =>
+      keyInSecret(world, "images") === wrongKey
+        ? "the Secret has the wrong key"
+        : clientChild.isServed(world),
   },
   {
     // a key that Ceph does not know gets nobody in: nothing changes until the right one is there again
@@ -80,14 +85,22 @@ const spoilt: readonly Workload[] = [
     act: (world) => {
       const { data } = world.user.get(Secret, { namespace, name: "rook-ceph-mon" }) ?? {};
       spoil(world, "rook-ceph-mon");
-      world.clock.after(60_000, () => editObject(world, Secret, "rook-ceph-mon", (it) => ({ ...it, ...(data ? { data } : {}) })));
+      world.clock.after(60_000, () =>
+        editObject(world, Secret, "rook-ceph-mon", (it) => ({ ...it, ...(data ? { data } : {}) })),
+      );
     },
-    wants: (world) => isMended("rook-ceph-admin-keyring", "client.admin")(world) ?? isMended("rook-ceph-mgr-a-keyring", "mgr.a")(world),
+    wants: (world) =>
+      isMended("rook-ceph-admin-keyring", "client.admin")(world) ??
+      isMended("rook-ceph-mgr-a-keyring", "mgr.a")(world),
   },
 ];
 
 /** Something is lost while Ceph is silent, which speaks again later. */
-const lostInSilence = (what: string, lose: (world: CrashWorld) => void, more: Partial<Workload> = {}): Workload => ({
+const lostInSilence = (
+  what: string,
+  lose: (world: CrashWorld) => void,
+  more: Partial<Workload> = {},
+): Workload => ({
   name: `lose-${what}-while-ceph-is-silent`,
   nodes: 1,
   from: smallCluster(),
@@ -112,9 +125,14 @@ const loseKey =
     removeObject(world, Secret, secret);
     // long after Ceph speaks again
     world.clock.after(110_000, () => {
-      const now = [world.sim.ceph.state()?.entities.get(entity)?.key, keyringKey(world, secret, entity)];
+      const now = [
+        world.sim.ceph.state()?.entities.get(entity)?.key,
+        keyringKey(world, secret, entity),
+      ];
       if (now.some((each) => each !== key))
-        throw new Error(`${entity} runs with a key that ${now[0] === key ? "its Secret" : "Ceph"} has not`);
+        throw new Error(
+          `${entity} runs with a key that ${now[0] === key ? "its Secret" : "Ceph"} has not`,
+        );
     });
   };
 
@@ -127,14 +145,20 @@ const silent: readonly Workload[] = [
     loseKey("rook-ceph-mgr-a-keyring", "mgr.a")(world);
   }),
   lostInSilence("keyring-of-mons", loseKey("rook-ceph-mons-keyring", "client.admin")),
-  lostInSilence("keyring-of-mds", loseKey("rook-ceph-mds-myfs-a-keyring", "mds.myfs-a"), { before: filesystemChild.create }),
-  lostInSilence("secret-of-client", lose(Secret, "rook-ceph-client-images"), { before: clientChild.create, wants: clientChild.isServed }),
+  lostInSilence("keyring-of-mds", loseKey("rook-ceph-mds-myfs-a-keyring", "mds.myfs-a"), {
+    before: filesystemChild.create,
+  }),
+  lostInSilence("secret-of-client", lose(Secret, "rook-ceph-client-images"), {
+    before: clientChild.create,
+    wants: clientChild.isServed,
+  }),
   lostInSilence("deployment-of-mgr", lose(Deployment, "rook-ceph-mgr-a")),
   lostInSilence("deployment-of-mon", lose(Deployment, "rook-ceph-mon-a")),
   lostInSilence("deployment-of-osd", lose(Deployment, "rook-ceph-osd-0")),
   lostInSilence("service-of-mon", lose(Service, "rook-ceph-mon-a")),
   lostInSilence("pod-of-mgr", (world) => {
-    for (const pod of world.user.list(Pod, namespace)) if (pod.metadata.labels?.["mgr"] === "a") world.user.remove(Pod, pod);
+    for (const pod of world.user.list(Pod, namespace))
+      if (pod.metadata.labels?.["mgr"] === "a") world.user.remove(Pod, pod);
   }),
 ];
 

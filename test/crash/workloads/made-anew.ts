@@ -13,7 +13,11 @@ import { removeCluster, type Workload } from "../workload.ts";
 const soonMs = 40;
 
 /** A user makes it again in the very moment in which it is gone. */
-function createWhenGone(world: CrashWorld, { kind, name }: { readonly kind: string; readonly name: string }, create: () => void): void {
+function createWhenGone(
+  world: CrashWorld,
+  { kind, name }: { readonly kind: string; readonly name: string },
+  create: () => void,
+): void {
   const stop = world.sim.store.subscribe((resource, { type, object }) => {
     if (resource.kind !== kind || type !== "deleted" || object.metadata.name !== name) return;
     stop();
@@ -64,7 +68,11 @@ const childWorkloads = (child: Child): Workload[] => [
       why: "of the first nothing is made, or less, where the pass that would make it is that late",
     },
     ...(child.ids && {
-      mayDiffer: { what: child.ids, under: late, why: "where the first was not made, its number is free for the second" },
+      mayDiffer: {
+        what: child.ids,
+        under: late,
+        why: "where the first was not made, its number is free for the second",
+      },
     }),
   },
   {
@@ -76,7 +84,8 @@ const childWorkloads = (child: Child): Workload[] => [
     act: (world) => {
       justBefore(
         world,
-        ({ verb, kind, subresource }) => verb === "patch" && kind === child.kind && subresource === undefined,
+        ({ verb, kind, subresource }) =>
+          verb === "patch" && kind === child.kind && subresource === undefined,
         () => child.remove(world),
       );
       child.create(world);
@@ -90,7 +99,12 @@ const childWorkloads = (child: Child): Workload[] => [
     before: child.before,
     act: (world) => {
       const stop = world.sim.store.subscribe((resource, { type, object }) => {
-        if (resource.kind !== child.kind || type !== "modified" || object.metadata.name !== child.name) return;
+        if (
+          resource.kind !== child.kind ||
+          type !== "modified" ||
+          object.metadata.name !== child.name
+        )
+          return;
         stop();
         world.clock.after(1, () => child.remove(world));
       });
@@ -137,7 +151,11 @@ const childWorkloads = (child: Child): Workload[] => [
       child.create(world);
     },
     wants: child.isChanged,
-    mayDiffer: { what: child.asked, times: 1, why: "made as it was first asked for and then changed, or made as it was changed" },
+    mayDiffer: {
+      what: child.asked,
+      times: 1,
+      why: "made as it was first asked for and then changed, or made as it was changed",
+    },
   },
 ];
 
@@ -170,7 +188,11 @@ export const madeAnewWorkloads: readonly Workload[] = [
     nodes: 1,
     from: destroyed,
     act: (world) => {
-      createWhenGone(world, { kind: CephCluster.kind, name: clusterKey.name }, () => void world.user.create(CephCluster, destroyed));
+      createWhenGone(
+        world,
+        { kind: CephCluster.kind, name: clusterKey.name },
+        () => void world.user.create(CephCluster, destroyed),
+      );
       removeCluster(world);
     },
   },
@@ -210,7 +232,10 @@ export const madeAnewWorkloads: readonly Workload[] = [
     nodes: 1,
     from: smallCluster(),
     act: (world) => {
-      editObject(world, CephCluster, clusterKey.name, (c) => ({ ...c, spec: { ...c.spec, labels: { mgr: { team: "storage" } } } }));
+      editObject(world, CephCluster, clusterKey.name, (c) => ({
+        ...c,
+        spec: { ...c.spec, labels: { mgr: { team: "storage" } } },
+      }));
       world.clock.after(soonMs, () =>
         editObject(world, CephCluster, clusterKey.name, (c) => {
           const { labels: _labels, ...spec } = c.spec;
@@ -229,9 +254,15 @@ export const madeAnewWorkloads: readonly Workload[] = [
     nodes: 1,
     from: smallCluster(),
     act: (world) => {
-      editObject(world, CephCluster, clusterKey.name, (c) => ({ ...c, spec: { ...c.spec, labels: { mgr: { team: "first" } } } }));
+      editObject(world, CephCluster, clusterKey.name, (c) => ({
+        ...c,
+        spec: { ...c.spec, labels: { mgr: { team: "first" } } },
+      }));
       world.clock.after(soonMs, () =>
-        editObject(world, CephCluster, clusterKey.name, (c) => ({ ...c, spec: { ...c.spec, labels: { mgr: { team: "second" } } } })),
+        editObject(world, CephCluster, clusterKey.name, (c) => ({
+          ...c,
+          spec: { ...c.spec, labels: { mgr: { team: "second" } } },
+        })),
       );
     },
     mayDiffer: {
@@ -247,17 +278,23 @@ export const madeAnewWorkloads: readonly Workload[] = [
     act: (world) => {
       justBefore(
         world,
-        ({ kind, verb, subresource }) => kind === CephCluster.kind && verb === "patch" && subresource === undefined,
+        ({ kind, verb, subresource }) =>
+          kind === CephCluster.kind && verb === "patch" && subresource === undefined,
         () =>
           editObject(world, CephCluster, clusterKey.name, (c) =>
-            withMetadata(c, { labels: { team: "storage" }, finalizers: ["example.com/other-controller"] }),
+            withMetadata(c, {
+              labels: { team: "storage" },
+              finalizers: ["example.com/other-controller"],
+            }),
           ),
       );
       world.user.create(CephCluster, smallCluster());
     },
     wants: (world) => {
       const { labels, finalizers = [] } = world.user.get(CephCluster, clusterKey)?.metadata ?? {};
-      return labels?.["team"] === "storage" && finalizers.length === 2 ? undefined : `it is held by ${finalizers.join(", ") || "nobody"}`;
+      return labels?.["team"] === "storage" && finalizers.length === 2
+        ? undefined
+        : `it is held by ${finalizers.join(", ") || "nobody"}`;
     },
   },
 ];

@@ -19,13 +19,30 @@ const onlyHas =
     const found = world.sim.store
       .resources()
       .filter(({ namespaced, kind }) => namespaced && !kinds.includes(kind))
-      .flatMap((resource) => world.sim.store.list(resource, namespace).map(({ metadata }) => `${resource.kind} ${metadata.name ?? ""}`));
-    return found.length === 0 ? undefined : `namespace ${namespace} has ${found.slice(0, 5).join(", ")}`;
+      .flatMap((resource) =>
+        world.sim.store
+          .list(resource, namespace)
+          .map(({ metadata }) => `${resource.kind} ${metadata.name ?? ""}`),
+      );
+    return found.length === 0
+      ? undefined
+      : `namespace ${namespace} has ${found.slice(0, 5).join(", ")}`;
   };
-const operatorsHasNothing = onlyHas(operators, ["Lease", "Event", "ServiceAccount", "Role", "RoleBinding"]);
+const operatorsHasNothing = onlyHas(operators, [
+  "Lease",
+  "Event",
+  "ServiceAccount",
+  "Role",
+  "RoleBinding",
+]);
 const clustersHasNoLease = (world: CrashWorld) =>
   world.sim.store.list(
-    world.sim.store.resource({ apiVersion: "coordination.k8s.io/v1", kind: "Lease", plural: "leases", namespaced: true }),
+    world.sim.store.resource({
+      apiVersion: "coordination.k8s.io/v1",
+      kind: "Lease",
+      plural: "leases",
+      namespaced: true,
+    }),
     clusterKey.namespace,
   ).length === 0
     ? undefined
@@ -65,7 +82,11 @@ const onNode = (name: string): CephClusterSpec => ({
     all: {
       nodeAffinity: {
         requiredDuringSchedulingIgnoredDuringExecution: {
-          nodeSelectorTerms: [{ matchExpressions: [{ key: "kubernetes.io/hostname", operator: "In", values: [name] }] }],
+          nodeSelectorTerms: [
+            {
+              matchExpressions: [{ key: "kubernetes.io/hostname", operator: "In", values: [name] }],
+            },
+          ],
         },
       },
     },
@@ -81,11 +102,15 @@ const createOther = (world: CrashWorld, spec: CephClusterSpec = {}): void => {
   });
 };
 const isOtherReady = (world: CrashWorld): string | undefined => {
-  const conditions: readonly Condition[] | undefined = world.user.get(CephCluster, other)?.status?.conditions;
+  const conditions: readonly Condition[] | undefined = world.user.get(CephCluster, other)?.status
+    ?.conditions;
   const ready = conditions?.find(({ type }) => type === "Ready");
   const state = world.sim.ceph.state(other.namespace);
-  if (ready?.status !== "True") return `the other CephCluster is not Ready: ${ready?.message ?? "nothing said"}`;
-  return state?.osds.size === 1 && state.quorum.length === 1 ? undefined : "the other cluster has not one mon and one OSD";
+  if (ready?.status !== "True")
+    return `the other CephCluster is not Ready: ${ready?.message ?? "nothing said"}`;
+  return state?.osds.size === 1 && state.quorum.length === 1
+    ? undefined
+    : "the other cluster has not one mon and one OSD";
 };
 const removeOther = (world: CrashWorld): void => {
   const cluster = world.user.get(CephCluster, other);
@@ -96,11 +121,14 @@ const removeOther = (world: CrashWorld): void => {
 const holdsData = (world: CrashWorld, name: string): boolean => {
   const node = world.user.get(Node, { name });
   return (
-    node !== undefined && world.sim.disks.on(node).some(({ content }) => content.type === "osd") && world.sim.folders.on(name).size > 0
+    node !== undefined &&
+    world.sim.disks.on(node).some(({ content }) => content.type === "osd") &&
+    world.sim.folders.on(name).size > 0
   );
 };
 const isOtherGone = (world: CrashWorld): string | undefined =>
-  world.user.get(CephCluster, other) !== undefined || world.user.list(Deployment, other.namespace).length > 0
+  world.user.get(CephCluster, other) !== undefined ||
+  world.user.list(Deployment, other.namespace).length > 0
     ? "the other cluster is still there"
     : undefined;
 
@@ -121,8 +149,12 @@ const twoClusters: readonly Workload[] = [
     before: createOther,
     act: (world) => setClusterSpec(world, { labels: { mgr: { team: "storage" } } }),
     wants: (world) => {
-      const generations = world.user.list(Deployment, other.namespace).map(({ metadata }) => metadata.generation);
-      return generations.every((each) => each === 1) ? isOtherReady(world) : "the other cluster's daemons were changed";
+      const generations = world.user
+        .list(Deployment, other.namespace)
+        .map(({ metadata }) => metadata.generation);
+      return generations.every((each) => each === 1)
+        ? isOtherReady(world)
+        : "the other cluster's daemons were changed";
     },
   },
   {
@@ -131,17 +163,23 @@ const twoClusters: readonly Workload[] = [
     from: firstCluster(),
     before: createOther,
     act: removeOther,
-    wants: (world) => isOtherGone(world) ?? (holdsData(world, "node1") && holdsData(world, "node2") ? undefined : "data is gone"),
+    wants: (world) =>
+      isOtherGone(world) ??
+      (holdsData(world, "node1") && holdsData(world, "node2") ? undefined : "data is gone"),
   },
   {
     name: "destroy-one-of-two-clusters",
     nodes: 2,
     from: firstCluster(),
-    before: (world) => createOther(world, { cleanupPolicy: { confirmation: "yes-really-destroy-data" } }),
+    before: (world) =>
+      createOther(world, { cleanupPolicy: { confirmation: "yes-really-destroy-data" } }),
     act: removeOther,
     wants: (world) => {
       if (!holdsData(world, "node1")) return "the first cluster's data is gone";
-      return isOtherGone(world) ?? (holdsData(world, "node2") ? "the other cluster's data is still there" : undefined);
+      return (
+        isOtherGone(world) ??
+        (holdsData(world, "node2") ? "the other cluster's data is still there" : undefined)
+      );
     },
   },
   {
@@ -151,7 +189,8 @@ const twoClusters: readonly Workload[] = [
     before: createOther,
     act: removeCluster,
     ends: "gone",
-    wants: (world) => (holdsData(world, "node2") ? isOtherReady(world) : "the other cluster's data is gone"),
+    wants: (world) =>
+      holdsData(world, "node2") ? isOtherReady(world) : "the other cluster's data is gone",
   },
 ];
 

@@ -11,7 +11,10 @@ import type { Workload } from "../workload.ts";
 
 const onHost: CephClusterSpec = { network: { provider: "host" } };
 const onPods: CephClusterSpec = { network: { provider: "" } };
-const three: CephClusterSpec = { mon: { count: 3 }, storage: { nodes: [{ name: "node1", devices: [{ name: "sdb" }] }] } };
+const three: CephClusterSpec = {
+  mon: { count: 3 },
+  storage: { nodes: [{ name: "node1", devices: [{ name: "sdb" }] }] },
+};
 
 /** Each mon is in quorum, under an address that begins so, and only those that have one have a Service. */
 const listenOn =
@@ -19,11 +22,15 @@ const listenOn =
   ({ sim, user }: CrashWorld): string | undefined => {
     const { mons = [], quorum = [] } = sim.ceph.state() ?? {};
     const others = mons.filter(({ host }) => !host.startsWith(beginning));
-    if (mons.length !== count || quorum.length !== count) return `${quorum.length} of ${mons.length} mons are in quorum, not ${count}`;
-    if (others.length > 0) return `mon ${others.map(({ name, host }) => `${name} listens on ${host}`).join(", mon ")}`;
+    if (mons.length !== count || quorum.length !== count)
+      return `${quorum.length} of ${mons.length} mons are in quorum, not ${count}`;
+    if (others.length > 0)
+      return `mon ${others.map(({ name, host }) => `${name} listens on ${host}`).join(", mon ")}`;
     const addresses = user
       .list(Service, clusterKey.namespace)
-      .flatMap(({ metadata, spec }) => (metadata.labels?.["app"] === "rook-ceph-mon" ? [spec?.clusterIP] : []));
+      .flatMap(({ metadata, spec }) =>
+        metadata.labels?.["app"] === "rook-ceph-mon" ? [spec?.clusterIP] : [],
+      );
     const stray = addresses.filter((address) => !mons.some(({ host }) => host === address));
     return stray.length === 0 ? undefined : `Services lead to no mon: ${stray.join(", ")}`;
   };
@@ -33,7 +40,9 @@ function startElsewhere({ user, clock }: CrashWorld, name: string, address: stri
   const power = (state: "on" | "off") => {
     const node = user.get(Node, { name });
     if (node === undefined) throw new Error(`there is no node ${name}`);
-    user.change(Node, node, (n) => withMetadata(n, { annotations: { ...n.metadata.annotations, [powerAnnotation]: state } }));
+    user.change(Node, node, (n) =>
+      withMetadata(n, { annotations: { ...n.metadata.annotations, [powerAnnotation]: state } }),
+    );
   };
   power("off");
   clock.after(5000, () => {
@@ -42,7 +51,11 @@ function startElsewhere({ user, clock }: CrashWorld, name: string, address: stri
   });
 }
 
-const ownMons: CephClusterSpec = { ...three, ...onHost, healthCheck: { daemonHealth: { mon: { timeout: "60s" } } } };
+const ownMons: CephClusterSpec = {
+  ...three,
+  ...onHost,
+  healthCheck: { daemonHealth: { mon: { timeout: "60s" } } },
+};
 
 const newOnly: CephClusterSpec = { network: { connections: { requireMsgr2: true } } };
 
@@ -51,7 +64,9 @@ const usePort =
   (port: MonPort) =>
   ({ sim }: CrashWorld): string | undefined => {
     const others = (sim.ceph.state()?.mons ?? []).filter((mon) => mon.port !== port);
-    return others.length === 0 ? undefined : `mon ${others.map(({ name }) => name).join(", ")} does not use port ${port}`;
+    return others.length === 0
+      ? undefined
+      : `mon ${others.map(({ name }) => name).join(", ")} does not use port ${port}`;
   };
 
 /** The setting of the network, under mons that live. */
@@ -93,32 +108,46 @@ export const networkWorkloads: readonly Workload[] = [
     name: "encrypt-connections-on-the-host-network",
     nodes: 1,
     from: smallCluster(onHost),
-    act: (world) => setClusterSpec(world, { network: { provider: "host", connections: { encryption: { enabled: true } } } }),
+    act: (world) =>
+      setClusterSpec(world, {
+        network: { provider: "host", connections: { encryption: { enabled: true } } },
+      }),
     wants: usePort(3300),
   },
   {
     name: "attach-networks-of-multus",
     nodes: 1,
     from: smallCluster({}),
-    act: (world) => setClusterSpec(world, { network: { provider: "multus", selectors: { public: "front", cluster: "back" } } }),
+    act: (world) =>
+      setClusterSpec(world, {
+        network: { provider: "multus", selectors: { public: "front", cluster: "back" } },
+      }),
     wants: (world) => {
-      const { annotations } = mustGet(world, Deployment, "rook-ceph-osd-0").spec?.template.metadata ?? {};
+      const { annotations } =
+        mustGet(world, Deployment, "rook-ceph-osd-0").spec?.template.metadata ?? {};
       const attached = annotations?.["k8s.v1.cni.cncf.io/networks"] ?? "nothing";
-      return /front.*back/.test(attached) ? usePort(6789)(world) : `the OSD is attached to ${attached}`;
+      return /front.*back/.test(attached)
+        ? usePort(6789)(world)
+        : `the OSD is attached to ${attached}`;
     },
   },
   {
     name: "create-on-ipv6",
     nodes: 1,
     ipFamilies: ["IPv6"],
-    act: (world) => void world.user.create(CephCluster, smallCluster({ network: { ipFamily: "IPv6" } })),
+    act: (world) =>
+      void world.user.create(CephCluster, smallCluster({ network: { ipFamily: "IPv6" } })),
     wants: listenOn("fd00:10:96:", 1),
   },
   {
     name: "create-on-ipv6-of-the-nodes",
     nodes: 1,
     ipFamilies: ["IPv4", "IPv6"],
-    act: (world) => void world.user.create(CephCluster, smallCluster({ network: { ipFamily: "IPv6", provider: "host" } })),
+    act: (world) =>
+      void world.user.create(
+        CephCluster,
+        smallCluster({ network: { ipFamily: "IPv6", provider: "host" } }),
+      ),
     wants: listenOn("2001:db8:", 1),
   },
   {
@@ -150,7 +179,11 @@ export const networkWorkloads: readonly Workload[] = [
   },
   {
     name: "update-on-the-host-network",
-    from: smallCluster({ ...three, ...onHost, cephVersion: { image: "quay.io/ceph/ceph:v18.2.7" } }),
+    from: smallCluster({
+      ...three,
+      ...onHost,
+      cephVersion: { image: "quay.io/ceph/ceph:v18.2.7" },
+    }),
     act: (world) => setClusterSpec(world, { cephVersion: { image: "quay.io/ceph/ceph:v20.2.4" } }),
     wants: listenOn("192.0.2.", 3),
   },
@@ -161,17 +194,26 @@ export const networkWorkloads: readonly Workload[] = [
     act: (world) => startElsewhere(world, "node2", "192.0.2.102"),
     wants: (world) =>
       listenOn("192.0.2.", 3)(world) ??
-      (world.sim.ceph.state()?.mons.some(({ host }) => host === "192.0.2.102") ? undefined : "no mon listens on the node's new address"),
+      (world.sim.ceph.state()?.mons.some(({ host }) => host === "192.0.2.102")
+        ? undefined
+        : "no mon listens on the node's new address"),
   },
   {
     // librados would end the operator and every daemon that restarts
     name: "mon-endpoints-with-an-address-twice",
     from: smallCluster({ ...three, ...onHost }),
     act: ({ user }) => {
-      const found = user.get(ConfigMap, { namespace: clusterKey.namespace, name: "rook-ceph-mon-endpoints" });
+      const found = user.get(ConfigMap, {
+        namespace: clusterKey.namespace,
+        name: "rook-ceph-mon-endpoints",
+      });
       const data = found?.data?.["data"] ?? "";
       const address = /b=([^,]+)/.exec(data)?.[1] ?? "";
-      if (found !== undefined) user.change(ConfigMap, found, (map) => ({ ...map, data: { ...map.data, data: `${data},d=${address}` } }));
+      if (found !== undefined)
+        user.change(ConfigMap, found, (map) => ({
+          ...map,
+          data: { ...map.data, data: `${data},d=${address}` },
+        }));
     },
     wants: listenOn("192.0.2.", 3),
   },

@@ -14,7 +14,8 @@ const restForMs = 3 * minute;
 /** Two disks in each node, so that a drain that begins with one OSD has more to come. */
 const disks = () => "sdb sdc";
 
-const drain = (world: CrashWorld, name: string) => drainNode(world.sim.store, world.clock, name, world.user);
+const drain = (world: CrashWorld, name: string) =>
+  drainNode(world.sim.store, world.clock, name, world.user);
 
 /** A user drains a node, works on it, and gives it back. */
 function maintain(world: CrashWorld, name: string, minutes: number): void {
@@ -27,10 +28,12 @@ function maintain(world: CrashWorld, name: string, minutes: number): void {
 
 function changeSpec(world: CrashWorld, spec: CephClusterSpec): void {
   const cluster = world.user.get(CephCluster, clusterKey);
-  if (cluster !== undefined) world.user.change(CephCluster, cluster, (c) => ({ ...c, spec: { ...c.spec, ...spec } }));
+  if (cluster !== undefined)
+    world.user.change(CephCluster, cluster, (c) => ({ ...c, spec: { ...c.spec, ...spec } }));
 }
 
-const manage = (managePodBudgets: boolean) => (world: CrashWorld) => changeSpec(world, { disruptionManagement: { managePodBudgets } });
+const manage = (managePodBudgets: boolean) => (world: CrashWorld) =>
+  changeSpec(world, { disruptionManagement: { managePodBudgets } });
 
 /** A machine's Node object goes, with its Pods; after a while, if it is said, it comes back as it was. */
 function loseNode(world: CrashWorld, name: string, backAfterMs?: number): void {
@@ -39,7 +42,12 @@ function loseNode(world: CrashWorld, name: string, backAfterMs?: number): void {
   world.user.remove(Node, node, true);
   if (backAfterMs === undefined) return;
   world.clock.after(backAfterMs, () => {
-    const { uid: _uid, resourceVersion: _version, creationTimestamp: _created, ...metadata } = node.metadata;
+    const {
+      uid: _uid,
+      resourceVersion: _version,
+      creationTimestamp: _created,
+      ...metadata
+    } = node.metadata;
     const back = world.user.create(Node, { apiVersion: "v1", kind: "Node", metadata, spec: {} });
     world.user.setStatus(Node, back, node.status);
   });
@@ -56,7 +64,9 @@ function annotate(world: CrashWorld, name: string, annotation: string, value: st
 
 /** Four OSDs are to be there in the end: a disk has become one. */
 const hasFourOsds = (world: CrashWorld) =>
-  world.user.list(Deployment, clusterKey.namespace).filter((d) => d.metadata.labels?.["app"] === "rook-ceph-osd").length === 4
+  world.user
+    .list(Deployment, clusterKey.namespace)
+    .filter((d) => d.metadata.labels?.["app"] === "rook-ceph-osd").length === 4
     ? undefined
     : "the new disk has not become an OSD";
 
@@ -81,7 +91,13 @@ function shutDownAndStart(world: CrashWorld): void {
 
 /** Drains, disks that come, and nodes that go and come back. */
 export const nodeWorkloads: readonly Workload[] = [
-  { name: "drain-a-node", disks, restForMs, from: clusterOf(), act: (world) => maintain(world, "node2", 2) },
+  {
+    name: "drain-a-node",
+    disks,
+    restForMs,
+    from: clusterOf(),
+    act: (world) => maintain(world, "node2", 2),
+  },
   {
     name: "drain-the-node-of-the-active-mgr",
     mayLack: {
@@ -125,7 +141,9 @@ export const nodeWorkloads: readonly Workload[] = [
     // a virtual disk, or a logical volume: whoever makes it larger restarts its OSD
     name: "grow-a-disk",
     nodes: 1,
-    from: smallCluster({ storage: { useAllNodes: true, useAllDevices: true, allowOsdCrushWeightUpdate: true } }),
+    from: smallCluster({
+      storage: { useAllNodes: true, useAllDevices: true, allowOsdCrushWeightUpdate: true },
+    }),
     act: (world) => {
       annotate(world, "node1", disksAnnotation, "sdb+20");
       for (const pod of world.user.list(Pod, clusterKey.namespace))
@@ -133,8 +151,10 @@ export const nodeWorkloads: readonly Workload[] = [
     },
     wants: (world) => {
       const node = world.user.get(Node, { name: "node1" });
-      const contents = node === undefined ? [] : world.sim.disks.on(node).map(({ content }) => content);
-      if (!contents.some((content) => content.type === "osd" && content.usesGiB === 30)) return "the OSD does not use its whole disk";
+      const contents =
+        node === undefined ? [] : world.sim.disks.on(node).map(({ content }) => content);
+      if (!contents.some((content) => content.type === "osd" && content.usesGiB === 30))
+        return "the OSD does not use its whole disk";
       const weight = world.sim.ceph.state()?.osds.get(0)?.crushWeight ?? 0;
       return weight > 0.02 ? undefined : `the OSD has the weight ${weight} of the smaller disk`;
     },
@@ -161,9 +181,13 @@ export const nodeWorkloads: readonly Workload[] = [
     from: clusterOf(),
     act: (world) => {
       annotate(world, "node1", powerAnnotation, "off");
-      world.clock.after(200, () => changeSpec(world, { resources: { mon: { requests: { memory: "2Gi" } } } }));
+      world.clock.after(200, () =>
+        changeSpec(world, { resources: { mon: { requests: { memory: "2Gi" } } } }),
+      );
       world.clock.after(800, () => {
-        const pod = world.user.list(Pod, clusterKey.namespace).find(({ metadata }) => metadata.labels?.["mon"] === "b");
+        const pod = world.user
+          .list(Pod, clusterKey.namespace)
+          .find(({ metadata }) => metadata.labels?.["mon"] === "b");
         if (pod !== undefined) world.user.remove(Pod, pod);
       });
       world.clock.after(minute, () => annotate(world, "node1", powerAnnotation, "on"));
@@ -171,7 +195,8 @@ export const nodeWorkloads: readonly Workload[] = [
   },
   {
     name: "disk-is-put-in",
-    onlyCephTells: "nothing tells of a new disk: a node is looked at again when the last look is old enough",
+    onlyCephTells:
+      "nothing tells of a new disk: a node is looked at again when the last look is old enough",
     // each node is looked at again once, 24 to 30 minutes after the cluster was made, and the world rests before the next time
     deviceIntervalMs: 24 * minute,
     restForMs: 14 * minute,
@@ -179,7 +204,9 @@ export const nodeWorkloads: readonly Workload[] = [
     act: (world) => {
       annotate(world, "node2", disksAnnotation, "sdb sdc");
       for (const minutes of [12, 22])
-        world.clock.after(minutes * minute, () => annotate(world, "node1", "test/still-there", String(minutes)));
+        world.clock.after(minutes * minute, () =>
+          annotate(world, "node1", "test/still-there", String(minutes)),
+        );
     },
     wants: hasFourOsds,
   },
@@ -202,9 +229,10 @@ export const nodeWorkloads: readonly Workload[] = [
     restForMs: 2 * minute,
     from: clusterOf(),
     act: (world) => {
-      world.sim.ceph
-        .state()
-        ?.entities.set("osd.3", { key: "AQBkZWFkAAAAABAAbGVmdC1vdmVyLWtleS0hIQ==", caps: { mon: "allow profile osd" } });
+      world.sim.ceph.state()?.entities.set("osd.3", {
+        key: "AQBkZWFkAAAAABAAbGVmdC1vdmVyLWtleS0hIQ==",
+        caps: { mon: "allow profile osd" },
+      });
       annotate(world, "node2", powerAnnotation, "off");
       world.clock.after(minute, () => {
         annotate(world, "node2", disksAnnotation, "sdb sdc=!refused sdd");
@@ -235,5 +263,10 @@ export const nodeWorkloads: readonly Workload[] = [
     from: clusterOf(),
     act: shutDownAndStart,
   },
-  { name: "node-is-deleted-and-comes-back", restForMs, from: clusterOf(), act: (world) => loseNode(world, "node2", minute) },
+  {
+    name: "node-is-deleted-and-comes-back",
+    restForMs,
+    from: clusterOf(),
+    act: (world) => loseNode(world, "node2", minute),
+  },
 ];

@@ -1,6 +1,16 @@
 import type { CephClusterSpec } from "../../../src/api/ceph-cluster/ceph-cluster.ts";
-import { osdOfDeployment, type PlacedOsd } from "../../../src/kinds/ceph-cluster/storage/placed-osd.ts";
-import { CronJob, Deployment, Job, Node, PersistentVolumeClaim, Secret } from "../../../src/kube/kinds.ts";
+import {
+  osdOfDeployment,
+  type PlacedOsd,
+} from "../../../src/kinds/ceph-cluster/storage/placed-osd.ts";
+import {
+  CronJob,
+  Deployment,
+  Job,
+  Node,
+  PersistentVolumeClaim,
+  Secret,
+} from "../../../src/kube/kinds.ts";
 import { disksAnnotation } from "../../../src/simkube/controllers/nodes.ts";
 import { claimTemplate, withSet } from "../../support/osd-world.ts";
 import { type CrashWorld, clusterKey } from "../crash-world.ts";
@@ -11,16 +21,24 @@ import { bothRotate } from "./rotation.ts";
 
 const { namespace } = clusterKey;
 
-const osds = ({ user }: CrashWorld): PlacedOsd[] => user.list(Deployment, namespace).flatMap((each) => osdOfDeployment(each) ?? []);
+const osds = ({ user }: CrashWorld): PlacedOsd[] =>
+  user.list(Deployment, namespace).flatMap((each) => osdOfDeployment(each) ?? []);
 
 /** Exactly the OSDs with these ids run, in Ceph and in Kubernetes, and no removal is left. */
 const running =
   (ids: readonly number[], is: (osd: PlacedOsd) => boolean = () => true) =>
   (world: CrashWorld): string | undefined => {
-    const inCeph = [...(world.sim.ceph.state()?.osds.values() ?? [])].filter((osd) => osd.up && osd.in).map(({ id }) => id);
-    const found = [inCeph, osds(world).flatMap((osd) => (is(osd) ? osd.id : []))].map((some) => some.toSorted((a, b) => a - b).join());
-    if (world.user.list(Job, namespace).some(({ metadata }) => metadata.name?.includes("wipe"))) return "a Job that wipes is left";
-    return found.every((some) => some === ids.join()) ? undefined : `Ceph has OSDs ${found[0]}, Kubernetes ${found[1]}`;
+    const inCeph = [...(world.sim.ceph.state()?.osds.values() ?? [])]
+      .filter((osd) => osd.up && osd.in)
+      .map(({ id }) => id);
+    const found = [inCeph, osds(world).flatMap((osd) => (is(osd) ? osd.id : []))].map((some) =>
+      some.toSorted((a, b) => a - b).join(),
+    );
+    if (world.user.list(Job, namespace).some(({ metadata }) => metadata.name?.includes("wipe")))
+      return "a Job that wipes is left";
+    return found.every((some) => some === ids.join())
+      ? undefined
+      : `Ceph has OSDs ${found[0]}, Kubernetes ${found[1]}`;
   };
 
 const isEncrypted = (osd: PlacedOsd) => osd.isEncrypted === true;
@@ -32,12 +50,22 @@ const oneCopy = (storage: CephClusterSpec["storage"], more: CephClusterSpec = {}
 const all = { useAllNodes: true, useAllDevices: true };
 const onVolumes = { ...all, config: { encryptedDevice: "true", metadataDevice: "nvme0n1" } };
 const encryptedSet = (count: number, size = "10Gi") =>
-  withSet({ count, encrypted: true, portable: true, volumeClaimTemplates: [claimTemplate("data", size), claimTemplate("metadata")] });
+  withSet({
+    count,
+    encrypted: true,
+    portable: true,
+    volumeClaimTemplates: [claimTemplate("data", size), claimTemplate("metadata")],
+  });
 const migration = { confirmation: "yes-really-migrate-osds" };
 
 const request = (goal: string) => (world: CrashWorld) =>
   editObject(world, Deployment, "rook-ceph-osd-1", (osd) =>
-    withMetadata(osd, { annotations: { ...osd.metadata.annotations, [`osd.rook.io/${goal}`]: `yes-really-${goal}-osd-1` } }),
+    withMetadata(osd, {
+      annotations: {
+        ...osd.metadata.annotations,
+        [`osd.rook.io/${goal}`]: `yes-really-${goal}-osd-1`,
+      },
+    }),
   );
 
 const ceph = { onlyCephTells: "that an OSD is safe to destroy", restForMs: 30_000 };
@@ -60,11 +88,22 @@ export const osdFormWorkloads: readonly Workload[] = [
     disks: () => "sdb nvme0n1",
     mayDiffer: bothRotate,
     underFaults: {
-      only: ["write:kill", "write:pause", "write:stale", "command:kill", "command:timeOutBefore", "command:timeOutAfter", "twoOperators"],
+      only: [
+        "write:kill",
+        "write:pause",
+        "write:stale",
+        "command:kill",
+        "command:timeOutBefore",
+        "command:timeOutAfter",
+        "twoOperators",
+      ],
       why: "it is long; these faults can part a key from its OSD, and the others only repeat a pass",
     },
     from: oneCopy(onVolumes),
-    act: (world) => setClusterSpec(world, { security: { cephx: { daemon: { keyRotationPolicy: "KeyGeneration", keyGeneration: 2 } } } }),
+    act: (world) =>
+      setClusterSpec(world, {
+        security: { cephx: { daemon: { keyRotationPolicy: "KeyGeneration", keyGeneration: 2 } } },
+      }),
     wants: (world) => {
       const pending = [...(world.sim.ceph.state()?.entities ?? [])].filter(
         ([name, entity]) => name.includes("osd") && "pendingKey" in entity,
@@ -80,7 +119,9 @@ export const osdFormWorkloads: readonly Workload[] = [
     from: oneCopy(encryptedSet(1)),
     act: (world) => setClusterSpec(world, { storage: encryptedSet(2) }),
     wants: (world) =>
-      world.user.list(PersistentVolumeClaim, namespace).length === 4 ? running([0, 1], isEncrypted)(world) : "not four claims",
+      world.user.list(PersistentVolumeClaim, namespace).length === 4
+        ? running([0, 1], isEncrypted)(world)
+        : "not four claims",
   },
   {
     name: "enlarge-the-claim-of-an-osd",
@@ -102,7 +143,8 @@ export const osdFormWorkloads: readonly Workload[] = [
     ...noDisks,
     from: oneCopy(encryptedSet(1)),
     act: (world) => setClusterSpec(world, { security: { keyRotation: { enabled: true } } }),
-    wants: ({ user }) => (user.list(CronJob, namespace).length === 1 ? undefined : "there is no CronJob"),
+    wants: ({ user }) =>
+      user.list(CronJob, namespace).length === 1 ? undefined : "there is no CronJob",
   },
   {
     name: "destroy-a-cluster-with-osds-on-claims",
@@ -111,8 +153,8 @@ export const osdFormWorkloads: readonly Workload[] = [
     act: removeCluster,
     ends: "gone",
     wants: ({ user }) =>
-      [...user.list(PersistentVolumeClaim, namespace), ...user.list(Secret, namespace)].some(({ metadata }) =>
-        metadata.name?.includes("set1"),
+      [...user.list(PersistentVolumeClaim, namespace), ...user.list(Secret, namespace)].some(
+        ({ metadata }) => metadata.name?.includes("set1"),
       )
         ? "a claim or its passphrase is still there"
         : undefined,
@@ -125,14 +167,24 @@ export const osdFormWorkloads: readonly Workload[] = [
     act: (world) => {
       const node = world.user.get(Node, { name: "node1" });
       if (node === undefined) throw new Error("there is no node1");
-      const annotations = { ...node.metadata.annotations, [disksAnnotation]: "sdb#a sdc#b sdd#c nvme0n1" };
+      const annotations = {
+        ...node.metadata.annotations,
+        [disksAnnotation]: "sdb#a sdc#b sdd#c nvme0n1",
+      };
       world.user.change(Node, node, (each) => withMetadata(each, { annotations }));
       request("replace")(world);
     },
     ...ceph,
     wants: running([0, 1], ({ id, device }) => id === 0 || device === "/dev/sdd"),
   },
-  { name: "remove-an-osd", ...twoDisks, from: oneCopy(all), act: request("remove"), ...ceph, wants: running([0]) },
+  {
+    name: "remove-an-osd",
+    ...twoDisks,
+    from: oneCopy(all),
+    act: request("remove"),
+    ...ceph,
+    wants: running([0]),
+  },
   {
     name: "cancel-the-replacement-of-an-osd",
     nodes: 3,
@@ -158,7 +210,10 @@ export const osdFormWorkloads: readonly Workload[] = [
     name: "migrate-osds-on-devices-to-encryption",
     ...twoDisks,
     from: oneCopy(all),
-    act: (world) => setClusterSpec(world, { storage: { ...all, config: { encryptedDevice: "true" }, migration } }),
+    act: (world) =>
+      setClusterSpec(world, {
+        storage: { ...all, config: { encryptedDevice: "true" }, migration },
+      }),
     ...ceph,
     wants: running([0, 1], isEncrypted),
   },
@@ -166,7 +221,8 @@ export const osdFormWorkloads: readonly Workload[] = [
     name: "migrate-osds-on-claims-to-encryption",
     ...noDisks,
     from: oneCopy(withSet({ count: 2 })),
-    act: (world) => setClusterSpec(world, { storage: { ...withSet({ count: 2, encrypted: true }), migration } }),
+    act: (world) =>
+      setClusterSpec(world, { storage: { ...withSet({ count: 2, encrypted: true }), migration } }),
     ...ceph,
     wants: running([0, 1], isEncrypted),
   },

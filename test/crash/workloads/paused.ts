@@ -29,7 +29,11 @@ const childWorkloads = (child: Child): Workload[] => [
       child.create(world);
     },
     wants: child.isGone,
-    mayLack: { what: child.made, under, why: "the earlier it was deleted, the less of it had been made" },
+    mayLack: {
+      what: child.made,
+      under,
+      why: "the earlier it was deleted, the less of it had been made",
+    },
   },
   {
     name: `change-${child.what}-in-the-pause`,
@@ -92,7 +96,10 @@ export const pausedWorkloads: readonly Workload[] = [
       setClusterSpec(world, { labels: { mgr: { team: "first" } } });
     },
     wants: (world) => {
-      const mgr = world.user.get(Deployment, { namespace: clusterKey.namespace, name: "rook-ceph-mgr-a" });
+      const mgr = world.user.get(Deployment, {
+        namespace: clusterKey.namespace,
+        name: "rook-ceph-mgr-a",
+      });
       const is = mgr?.spec?.template.metadata?.labels?.["team"];
       return is === "second" ? undefined : `the mgr's label is ${is ?? "not there"}`;
     },

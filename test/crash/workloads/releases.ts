@@ -7,7 +7,12 @@ import type { CrashWorld } from "../crash-world.ts";
 import { changedIdentity } from "../releases/identity.ts";
 import { notReady } from "../releases/not-ready.ts";
 import { openCluster } from "../releases/open-cluster.ts";
-import { type ClusterName, type RecordedCluster, readCluster, surroundings } from "../releases/recorded-cluster.ts";
+import {
+  type ClusterName,
+  type RecordedCluster,
+  readCluster,
+  surroundings,
+} from "../releases/recorded-cluster.ts";
 import { type Restarts, watchRestarts } from "../restarts.ts";
 import type { Workload } from "../workload.ts";
 
@@ -22,13 +27,22 @@ export function updateFrom({ commit, clusters }: Release, name: ClusterName): Wo
     takesOver: () => openCluster(cluster()),
     act: (world) => {
       // a release without requireMsgr2 has left the mons at both ports
-      const monsTwice = name === "host-network" && world.sim.ceph.state()?.mons.some(({ port }) => port !== msgr2Port) === true;
+      const monsTwice =
+        name === "host-network" &&
+        world.sim.ceph.state()?.mons.some(({ port }) => port !== msgr2Port) === true;
       restarts.set(world, watchRestarts(world, { monsTwice }));
     },
     wants: (world) => {
       const csi =
-        world.user.list(CephConnection).length === world.user.list(CephCluster).length ? [] : ["a CephCluster has no CephConnection"];
-      const problems = [...(restarts.get(world)?.problems() ?? []), ...notReady(world), ...changedIdentity(world, cluster()), ...csi];
+        world.user.list(CephConnection).length === world.user.list(CephCluster).length
+          ? []
+          : ["a CephCluster has no CephConnection"];
+      const problems = [
+        ...(restarts.get(world)?.problems() ?? []),
+        ...notReady(world),
+        ...changedIdentity(world, cluster()),
+        ...csi,
+      ];
       return problems.join("; ") || undefined;
     },
     underFaults: {

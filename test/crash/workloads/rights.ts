@@ -22,9 +22,11 @@ const createWithoutRights = (world: CrashWorld): void => {
 };
 
 const saysWhatToRun = (world: CrashWorld, key: Required<ObjectKey>): string | undefined => {
-  const conditions: readonly Condition[] | undefined = world.user.get(CephCluster, key)?.status?.conditions;
+  const conditions: readonly Condition[] | undefined = world.user.get(CephCluster, key)?.status
+    ?.conditions;
   const ready = conditions?.find(({ type }) => type === "Ready");
-  return ready?.reason === "MissingRights" && ready.message?.includes(`rook rights ${key.namespace} | kubectl apply -f -`)
+  return ready?.reason === "MissingRights" &&
+    ready.message?.includes(`rook rights ${key.namespace} | kubectl apply -f -`)
     ? undefined
     : `${key.namespace}/${key.name} does not say what to run: ${ready?.message ?? "nothing"}`;
 };
@@ -36,10 +38,15 @@ const createOneOfEach = (world: CrashWorld): void => {
 };
 
 const isNamespaceGone = (world: CrashWorld): string | undefined => {
-  if (world.user.get(Namespace, { name: clusterKey.namespace }) !== undefined) return "the namespace is still there";
+  if (world.user.get(Namespace, { name: clusterKey.namespace }) !== undefined)
+    return "the namespace is still there";
   const { pools = [], entities } = world.sim.ceph.state() ?? {};
-  const isKept = pools.some(({ pool_name }) => pool_name === "images") && entities?.has("client.images") === true;
-  return isKept ? undefined : "the operator removed the pool or the client from Ceph, whose data is to stay on the disks";
+  const isKept =
+    pools.some(({ pool_name }) => pool_name === "images") &&
+    entities?.has("client.images") === true;
+  return isKept
+    ? undefined
+    : "the operator removed the pool or the client from Ceph, whose data is to stay on the disks";
 };
 
 /** Namespaces in which the operator has no Role, or loses it. */

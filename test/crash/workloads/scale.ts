@@ -7,14 +7,18 @@ import { notReady, type Workload } from "../workload.ts";
 
 const scale = (world: CrashWorld, name: string, replicas: number): void =>
   editObject(world, Deployment, name, (deployment) =>
-    deployment.spec === undefined ? deployment : { ...deployment, spec: { ...deployment.spec, replicas } },
+    deployment.spec === undefined
+      ? deployment
+      : { ...deployment, spec: { ...deployment.spec, replicas } },
   );
 
 /** A sentence where it runs again, or where the cluster does not say how to start it. */
 const staysDown = (name: string) => (world: CrashWorld) => {
   if (mustGet(world, Deployment, name).spec?.replicas !== 0) return `${name} was scaled up again`;
   const message = mustGet(world, CephCluster, clusterKey.name).status?.message ?? "";
-  return message.includes(`scale deployment ${name} --replicas=1`) ? undefined : `the status does not say how to start ${name}: ${message}`;
+  return message.includes(`scale deployment ${name} --replicas=1`)
+    ? undefined
+    : `the status does not say how to start ${name}: ${message}`;
 };
 
 const daemons: readonly (readonly [name: string, ends: ConditionReason | undefined])[] = [
@@ -33,7 +37,9 @@ export const scaleWorkloads: readonly Workload[] = [
       act: (world) => scale(world, name, 0),
       ...(ends === undefined ? {} : { ends }),
       wants: staysDown(name),
-      ...(name === "rook-ceph-mon-b" ? { onlyCephTells: "that the quorum has been without the mon for a while" } : {}),
+      ...(name === "rook-ceph-mon-b"
+        ? { onlyCephTells: "that the quorum has been without the mon for a while" }
+        : {}),
     }),
   ),
   ...["rook-ceph-mon-b", "rook-ceph-osd-1"].map(
@@ -42,7 +48,9 @@ export const scaleWorkloads: readonly Workload[] = [
       from: clusterOf(),
       act: (world) => {
         scale(world, name, 0);
-        world.clock.after(20_000, () => setClusterSpec(world, { labels: { all: { mark: "marked" } } }));
+        world.clock.after(20_000, () =>
+          setClusterSpec(world, { labels: { all: { mark: "marked" } } }),
+        );
         world.clock.after(60_000, () => scale(world, name, 1));
       },
       wants: (world) => notReady(world, CephCluster, clusterKey.name),

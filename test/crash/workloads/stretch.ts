@@ -13,7 +13,10 @@ function labelNodes(world: CrashWorld): void {
   for (const [index, node] of world.user.list(Node).entries())
     world.user.change(Node, node, (each) => ({
       ...each,
-      metadata: { ...each.metadata, labels: { ...each.metadata.labels, [zoneLabel]: stretchZones[index] ?? "" } },
+      metadata: {
+        ...each.metadata,
+        labels: { ...each.metadata.labels, [zoneLabel]: stretchZones[index] ?? "" },
+      },
     }));
 }
 
@@ -44,8 +47,14 @@ export const stretchWorkloads: readonly Workload[] = [
       setClusterSpec(world, stretched);
     },
     act: (world) => {
-      const { spec } = mustGet(world, Deployment, `rook-ceph-mon-${world.sim.ceph.state()?.stretch?.tiebreaker ?? ""}`);
-      const node = world.user.get(Node, { name: spec?.template.spec?.nodeSelector?.["kubernetes.io/hostname"] ?? "" });
+      const { spec } = mustGet(
+        world,
+        Deployment,
+        `rook-ceph-mon-${world.sim.ceph.state()?.stretch?.tiebreaker ?? ""}`,
+      );
+      const node = world.user.get(Node, {
+        name: spec?.template.spec?.nodeSelector?.["kubernetes.io/hostname"] ?? "",
+      });
       if (node !== undefined) world.user.remove(Node, node);
     },
     wants: hasTiebreaker("f"),

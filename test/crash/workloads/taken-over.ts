@@ -14,7 +14,8 @@ const editEvery = <T extends KubeObject>(kind: Kind<T>, how: (object: T) => T): 
   name: `edit-every-${kind.kind.toLowerCase()}-by-hand`,
   from: clusterOf(),
   act: (world) => {
-    for (const { metadata } of world.user.list(kind, namespace)) editObject(world, kind, metadata.name ?? "", how);
+    for (const { metadata } of world.user.list(kind, namespace))
+      editObject(world, kind, metadata.name ?? "", how);
   },
 });
 
@@ -29,7 +30,10 @@ const onlyCollectorsSeen = (under: RegExp, nodes: number): Otherwise => ({
   under,
   why: "the operator takes these edits back at once, before Kubernetes has replaced a Pod for them",
   deeds: Object.fromEntries(
-    Array.from({ length: nodes }, (_, index) => `Pod rook-ceph/rook-ceph-crashcollector-node${index + 1}`).flatMap((pod) => [
+    Array.from(
+      { length: nodes },
+      (_, index) => `Pod rook-ceph/rook-ceph-crashcollector-node${index + 1}`,
+    ).flatMap((pod) => [
       [`added ${pod}`, 1],
       [`deleted ${pod}`, 1],
     ]),
@@ -51,7 +55,8 @@ export const takenOverWorkloads: readonly Workload[] = [
     otherwise: [
       {
         under: /^wipeStatus:/,
-        without: /^CephCluster rook-ceph\/rook-ceph status\.(cephx\.|conditions\[Ready\]\.lastHeartbeatTime: )/,
+        without:
+          /^CephCluster rook-ceph\/rook-ceph status\.(cephx\.|conditions\[Ready\]\.lastHeartbeatTime: )/,
         why: "the operator keeps what only Rook writes into the status, and cannot write it again",
       },
     ],
@@ -59,14 +64,20 @@ export const takenOverWorkloads: readonly Workload[] = [
   {
     name: "take-over-objects-without-field-managers",
     nodes: 1,
-    underFaults: { only: ["write:kill"], why: "it writes every object once, as the take-over from Rook does under all faults" },
+    underFaults: {
+      only: ["write:kill"],
+      why: "it writes every object once, as the take-over from Rook does under all faults",
+    },
     from: smallCluster(),
     act: (world) => {
       world.stopOperators();
       world.byUser(() => letRookWrite(world));
       for (const kind of recordedKinds)
         for (const { metadata } of world.user.list(kind, namespace))
-          editObject(world, kind, metadata.name ?? "", (object) => ({ ...object, metadata: { ...object.metadata, managedFields: [{}] } }));
+          editObject(world, kind, metadata.name ?? "", (object) => ({
+            ...object,
+            metadata: { ...object.metadata, managedFields: [{}] },
+          }));
       world.startOperator();
     },
     wants: hasNothingOfRook,
@@ -76,8 +87,15 @@ export const takenOverWorkloads: readonly Workload[] = [
       const { spec } = deployment;
       const pod = spec?.template.spec;
       if (spec === undefined || pod === undefined) return deployment;
-      const containers = pod.containers.map((container) => ({ ...container, image: "quay.io/ceph/ceph:v20.2.1", tty: true }));
-      return relabelled({ ...deployment, spec: { ...spec, template: { ...spec.template, spec: { ...pod, containers } } } });
+      const containers = pod.containers.map((container) => ({
+        ...container,
+        image: "quay.io/ceph/ceph:v20.2.1",
+        tty: true,
+      }));
+      return relabelled({
+        ...deployment,
+        spec: { ...spec, template: { ...spec.template, spec: { ...pod, containers } } },
+      });
     }),
     otherwise: [
       onlyCollectorsSeen(/^watch:freeze:2$/, 1),
@@ -85,7 +103,13 @@ export const takenOverWorkloads: readonly Workload[] = [
       onlyCollectorsSeen(/^watch:freeze:([4-9]|1[01])$/, 3),
     ],
   },
-  editEvery(Service, (service) => relabelled({ ...service, spec: { ...service.spec, selector: { app: "another" } } })),
-  editEvery(Secret, (secret) => relabelled({ ...secret, data: { ...secret.data, theirs: btoa("added") } })),
-  editEvery(PodDisruptionBudget, (budget) => relabelled({ ...budget, spec: { ...budget.spec, maxUnavailable: 0 } })),
+  editEvery(Service, (service) =>
+    relabelled({ ...service, spec: { ...service.spec, selector: { app: "another" } } }),
+  ),
+  editEvery(Secret, (secret) =>
+    relabelled({ ...secret, data: { ...secret.data, theirs: btoa("added") } }),
+  ),
+  editEvery(PodDisruptionBudget, (budget) =>
+    relabelled({ ...budget, spec: { ...budget.spec, maxUnavailable: 0 } }),
+  ),
 ];

@@ -4,7 +4,15 @@ import { CephClient } from "../../../src/api/ceph-client/ceph-client.ts";
 import { CephFilesystem } from "../../../src/api/ceph-filesystem/ceph-filesystem.ts";
 import { CephFilesystemSubVolumeGroup } from "../../../src/api/ceph-filesystem-subvolume-group/subvolume-group.ts";
 import type { Kind, KubeObject } from "../../../src/kube/object.ts";
-import { clientOf, filesystemOf, groupOf, keyInSecret, onePool, poolOf, radosNamespaceOf } from "../children.ts";
+import {
+  clientOf,
+  filesystemOf,
+  groupOf,
+  keyInSecret,
+  onePool,
+  poolOf,
+  radosNamespaceOf,
+} from "../children.ts";
 import type { CrashWorld } from "../crash-world.ts";
 import { smallCluster } from "../small-cluster.ts";
 import { removeObject } from "../user-acts.ts";
@@ -25,7 +33,16 @@ interface Twins<T extends KubeObject> {
 }
 
 /** Two objects that name one thing in Ceph, of which one goes, and both, in either order. */
-function twinWorkloads<T extends KubeObject>({ what, kind, before, older, younger, inCeph, asOlder, asYounger }: Twins<T>): Workload[] {
+function twinWorkloads<T extends KubeObject>({
+  what,
+  kind,
+  before,
+  older,
+  younger,
+  inCeph,
+  asOlder,
+  asYounger,
+}: Twins<T>): Workload[] {
   const nameOf = (object: T) => object.metadata.name ?? "";
   const common = {
     nodes: 1,
@@ -39,7 +56,10 @@ function twinWorkloads<T extends KubeObject>({ what, kind, before, older, younge
   };
   const isLeft = (object: T, wanted: string) => (world: CrashWorld) => {
     const is = inCeph(world);
-    return notReady(world, kind, nameOf(object)) ?? (is === wanted ? undefined : `in Ceph it is ${is ?? "not there"}, not ${wanted}`);
+    return (
+      notReady(world, kind, nameOf(object)) ??
+      (is === wanted ? undefined : `in Ceph it is ${is ?? "not there"}, not ${wanted}`)
+    );
   };
   const isGone = (world: CrashWorld): string | undefined => {
     const left = [older, younger].filter(({ metadata }) =>
@@ -82,7 +102,8 @@ function twinWorkloads<T extends KubeObject>({ what, kind, before, older, younge
   ];
 }
 
-const poolNamed = (world: CrashWorld, name: string) => world.sim.ceph.state()?.pools.find(({ pool_name }) => pool_name === name);
+const poolNamed = (world: CrashWorld, name: string) =>
+  world.sim.ceph.state()?.pools.find(({ pool_name }) => pool_name === name);
 
 /** Two objects for one thing in Ceph: it stays as long as one of them is there, and is as that one asks. */
 export const twinsWorkloads: readonly Workload[] = [
@@ -93,8 +114,12 @@ export const twinsWorkloads: readonly Workload[] = [
     younger: clientOf("younger", { name: "images", caps: { mon: "allow rw" } }),
     inCeph: (world) => {
       const entity = world.sim.ceph.state()?.entities.get("client.images");
-      const holders = ["older", "younger"].filter((name) => keyInSecret(world, name) === entity?.key);
-      return entity === undefined ? undefined : `${entity.caps["mon"] ?? ""}, its key with ${holders.join(" and ")}`;
+      const holders = ["older", "younger"].filter(
+        (name) => keyInSecret(world, name) === entity?.key,
+      );
+      return entity === undefined
+        ? undefined
+        : `${entity.caps["mon"] ?? ""}, its key with ${holders.join(" and ")}`;
     },
     asOlder: "allow r, its key with older",
     asYounger: "allow rw, its key with younger",
@@ -144,12 +169,17 @@ export const twinsWorkloads: readonly Workload[] = [
     from: smallCluster(),
     before: (world) => {
       world.user.create(CephFilesystem, filesystemOf("myfs"));
-      world.clock.after(5_000, () => void world.user.create(CephBlockPool, poolOf("twin", { ...onePool, name: ".nfs" })));
+      world.clock.after(
+        5_000,
+        () => void world.user.create(CephBlockPool, poolOf("twin", { ...onePool, name: ".nfs" })),
+      );
       world.clock.after(5_000, () => void world.user.create(CephBlockPool, poolOf("myfs-data")));
     },
     act: (world) => removeObject(world, CephBlockPool, "myfs-data"),
     wants: (world) =>
-      poolNamed(world, "myfs-data") === undefined ? "the file system has lost its pool" : notReady(world, CephFilesystem, "myfs"),
+      poolNamed(world, "myfs-data") === undefined
+        ? "the file system has lost its pool"
+        : notReady(world, CephFilesystem, "myfs"),
   },
   {
     name: "delete-one-of-two-filesystems",
@@ -157,7 +187,10 @@ export const twinsWorkloads: readonly Workload[] = [
     from: smallCluster(),
     before: (world) => {
       world.user.create(CephFilesystem, filesystemOf("myfs"));
-      world.clock.after(5_000, () => void world.user.create(CephFilesystem, filesystemOf("myfs-a")));
+      world.clock.after(
+        5_000,
+        () => void world.user.create(CephFilesystem, filesystemOf("myfs-a")),
+      );
     },
     act: (world) => removeObject(world, CephFilesystem, "myfs"),
     wants: (world) => {
@@ -165,7 +198,10 @@ export const twinsWorkloads: readonly Workload[] = [
         .flatMap(({ pool_name }) => (pool_name.startsWith("myfs") ? [pool_name] : []))
         .sort()
         .join();
-      return notReady(world, CephFilesystem, "myfs-a") ?? (left === "myfs-a-data,myfs-a-metadata" ? undefined : `the pools are ${left}`);
+      return (
+        notReady(world, CephFilesystem, "myfs-a") ??
+        (left === "myfs-a-data,myfs-a-metadata" ? undefined : `the pools are ${left}`)
+      );
     },
   },
 ];

@@ -11,13 +11,21 @@ const tentacle = "quay.io/ceph/ceph:v20.2.4";
 
 /** A cluster without what has nothing to do with an update, so that there are fewer plans. */
 const reefCluster = (spec: CephClusterSpec = {}) =>
-  clusterOf({ cephVersion: { image: reef }, dashboard: { enabled: false }, crashCollector: { disable: true }, ...spec });
+  clusterOf({
+    cephVersion: { image: reef },
+    dashboard: { enabled: false },
+    crashCollector: { disable: true },
+    ...spec,
+  });
 
 /** A user asks for another image. */
 function want(world: CrashWorld, image: string): void {
   const cluster = world.user.get(CephCluster, clusterKey);
   if (cluster !== undefined)
-    world.user.change(CephCluster, cluster, (c) => ({ ...c, spec: { ...c.spec, cephVersion: { ...c.spec?.cephVersion, image } } }));
+    world.user.change(CephCluster, cluster, (c) => ({
+      ...c,
+      spec: { ...c.spec, cephVersion: { ...c.spec?.cephVersion, image } },
+    }));
 }
 
 /** Something happens, once, at the moment at which a daemon's Deployment gets another template. */
@@ -32,8 +40,11 @@ function whenChanged(world: CrashWorld, name: string, happen: () => void): void 
 
 /** A sentence where not every daemon runs this image, or the OSDs' release is not that of the image. */
 function allRun(world: CrashWorld, image: string, release: string): string | undefined {
-  const others = world.user.list(Deployment, clusterKey.namespace).filter((each) => imageOfDeployment(each)?.image !== image);
-  if (others.length > 0) return `${others.map(({ metadata }) => metadata.name).join(", ")} does not run ${image}`;
+  const others = world.user
+    .list(Deployment, clusterKey.namespace)
+    .filter((each) => imageOfDeployment(each)?.image !== image);
+  if (others.length > 0)
+    return `${others.map(({ metadata }) => metadata.name).join(", ")} does not run ${image}`;
   const required = world.sim.ceph.state()?.requireOsdRelease;
   return required === release ? undefined : `OSDs of ${required ?? "no release"} are enough`;
 }
@@ -53,7 +64,8 @@ export const upgradeWorkloads: readonly Workload[] = [
     from: reefCluster(),
     act: (world) => {
       whenChanged(world, "rook-ceph-mon-b", () => {
-        for (const pod of world.user.list(Pod, clusterKey.namespace)) if (pod.metadata.labels?.["osd"] === "1") world.user.remove(Pod, pod);
+        for (const pod of world.user.list(Pod, clusterKey.namespace))
+          if (pod.metadata.labels?.["osd"] === "1") world.user.remove(Pod, pod);
       });
       want(world, tentacle);
     },
@@ -68,7 +80,10 @@ export const upgradeWorkloads: readonly Workload[] = [
         if (node !== undefined)
           world.user.change(Node, node, (each) => ({
             ...each,
-            metadata: { ...each.metadata, annotations: { ...each.metadata.annotations, [powerAnnotation]: state } },
+            metadata: {
+              ...each.metadata,
+              annotations: { ...each.metadata.annotations, [powerAnnotation]: state },
+            },
           }));
       };
       whenChanged(world, "rook-ceph-mon-b", () => {
@@ -87,14 +102,25 @@ export const upgradeWorkloads: readonly Workload[] = [
     from: reefCluster(),
     before: (world) => {
       const node = world.user.get(Node, { name: "node4" });
-      const osds = world.user.list(Deployment, clusterKey.namespace).filter(({ metadata }) => metadata.labels?.["app"] === "rook-ceph-osd");
-      const lost = osds.find(({ spec }) => spec?.template.spec?.nodeSelector?.["kubernetes.io/hostname"] === "node4");
+      const osds = world.user
+        .list(Deployment, clusterKey.namespace)
+        .filter(({ metadata }) => metadata.labels?.["app"] === "rook-ceph-osd");
+      const lost = osds.find(
+        ({ spec }) => spec?.template.spec?.nodeSelector?.["kubernetes.io/hostname"] === "node4",
+      );
       if (node === undefined || lost === undefined) throw new Error("there is no OSD on node4");
-      world.user.change(Node, node, (each) => withMetadata(each, { annotations: { ...each.metadata.annotations, [disksAnnotation]: "" } }));
+      world.user.change(Node, node, (each) =>
+        withMetadata(each, {
+          annotations: { ...each.metadata.annotations, [disksAnnotation]: "" },
+        }),
+      );
       for (const pod of world.user.list(Pod, clusterKey.namespace))
-        if (pod.metadata.labels?.["ceph-osd-id"] === lost.metadata.labels?.["ceph-osd-id"]) world.user.remove(Pod, pod);
+        if (pod.metadata.labels?.["ceph-osd-id"] === lost.metadata.labels?.["ceph-osd-id"])
+          world.user.remove(Pod, pod);
       // as Ceph does after 10 minutes
-      void world.sim.ceph.admin().command({ prefix: "osd out", ids: [lost.metadata.labels?.["ceph-osd-id"] ?? ""] });
+      void world.sim.ceph
+        .admin()
+        .command({ prefix: "osd out", ids: [lost.metadata.labels?.["ceph-osd-id"] ?? ""] });
     },
     act: (world) => want(world, tentacle),
     // PGs are given 6 s after each change
@@ -116,7 +142,8 @@ export const upgradeWorkloads: readonly Workload[] = [
     before: (world) => {
       const pools = world.sim.ceph.state()?.pools;
       const [first] = pools ?? [];
-      if (first !== undefined) pools?.push({ ...first, pool: 2, pool_name: "rbd", size: 2, min_size: 2 });
+      if (first !== undefined)
+        pools?.push({ ...first, pool: 2, pool_name: "rbd", size: 2, min_size: 2 });
     },
     act: (world) => want(world, tentacle),
     ends: "UpdatingOSDs",
@@ -144,7 +171,10 @@ export const upgradeWorkloads: readonly Workload[] = [
         world.user
           .list(Deployment, clusterKey.namespace)
           .filter(({ metadata }) => metadata.labels?.["app"] === "rook-ceph-osd")
-          .every((each) => each.spec?.template.spec?.containers[0]?.resources?.requests?.["memory"] === "4Gi")
+          .every(
+            (each) =>
+              each.spec?.template.spec?.containers[0]?.resources?.requests?.["memory"] === "4Gi",
+          )
           ? undefined
           : "an OSD is as it was",
     },

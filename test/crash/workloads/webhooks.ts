@@ -20,7 +20,10 @@ const meshed = (spec: PodSpec): PodSpec => ({
   // one that appends to a list which the operator says is applied over in each pass, to no effect: docs/limits.md
   tolerations: spec.tolerations ?? [{ key: name, operator: "Exists" }],
   volumes: once(spec.volumes, named, { name, emptyDir: {} }),
-  initContainers: once(spec.initContainers, (item) => item.name === `${name}-first`, { name: `${name}-first`, image: "mesh:1" }),
+  initContainers: once(spec.initContainers, (item) => item.name === `${name}-first`, {
+    name: `${name}-first`,
+    image: "mesh:1",
+  }),
   containers: once(
     spec.containers.map((container) =>
       named(container)
@@ -38,7 +41,10 @@ const meshed = (spec: PodSpec): PodSpec => ({
 
 const annotated = <T extends { metadata?: KubeObject["metadata"] }>(object: T): T => ({
   ...object,
-  metadata: { ...object.metadata, annotations: { ...object.metadata?.annotations, [`example.com/${name}`]: "1" } },
+  metadata: {
+    ...object.metadata,
+    annotations: { ...object.metadata?.annotations, [`example.com/${name}`]: "1" },
+  },
 });
 
 const onDeployments: Webhook = (resource, object) => {
@@ -61,9 +67,16 @@ const mirror = "mirror.example.com";
 
 /** Images from a company's registry instead of their own: the same however often it is asked. */
 const mirrored = <T extends PodSpec>(spec: T): T => {
-  const change = <C extends Container>(container: C): C => ({ ...container, image: container.image?.replace(/^[^/]+/, mirror) });
+  const change = <C extends Container>(container: C): C => ({
+    ...container,
+    image: container.image?.replace(/^[^/]+/, mirror),
+  });
   const { containers, initContainers } = spec;
-  return { ...spec, containers: containers.map(change), ...(initContainers ? { initContainers: initContainers.map(change) } : {}) };
+  return {
+    ...spec,
+    containers: containers.map(change),
+    ...(initContainers ? { initContainers: initContainers.map(change) } : {}),
+  };
 };
 
 const mirrorsPods: Webhook = (resource, object) => {
@@ -76,8 +89,12 @@ const mirrorsPods: Webhook = (resource, object) => {
 const mirrorsAll: Webhook = (resource, object) => {
   const { spec } = object as KubeObject as Deployment | Job;
   const pod = spec?.template?.spec;
-  if ((resource.kind !== Deployment.kind && resource.kind !== Job.kind) || pod === undefined) return mirrorsPods(resource, object);
-  return { ...object, spec: { ...spec, template: { ...spec?.template, spec: mirrored(pod) } } } as KubeObject as SimObject;
+  if ((resource.kind !== Deployment.kind && resource.kind !== Job.kind) || pod === undefined)
+    return mirrorsPods(resource, object);
+  return {
+    ...object,
+    spec: { ...spec, template: { ...spec?.template, spec: mirrored(pod) } },
+  } as KubeObject as SimObject;
 };
 
 /** A sentence where a Pod of the cluster has its image from elsewhere, or another version than this one. */
@@ -87,11 +104,16 @@ const runsMirrored = (world: CrashWorld, version: string): string | undefined =>
     .filter(({ metadata }) => metadata.labels?.["rook_cluster"] !== undefined)
     .flatMap(({ metadata, spec }) => {
       const image = spec?.containers[0]?.image;
-      return image === `${mirror}/ceph/ceph:v${version}` ? [] : [`${metadata.name ?? ""} runs ${image ?? "nothing"}`];
+      return image === `${mirror}/ceph/ceph:v${version}`
+        ? []
+        : [`${metadata.name ?? ""} runs ${image ?? "nothing"}`];
     })[0];
 
 const withCollector = (version: string) =>
-  smallCluster({ crashCollector: { disable: false }, cephVersion: { image: `quay.io/ceph/ceph:v${version}` } });
+  smallCluster({
+    crashCollector: { disable: false },
+    cephVersion: { image: `quay.io/ceph/ceph:v${version}` },
+  });
 
 /** A new cluster, and an update of Ceph, with a webhook that changes images. */
 const mirroring = (what: string, webhook: Webhook): readonly Workload[] => [
@@ -102,7 +124,8 @@ const mirroring = (what: string, webhook: Webhook): readonly Workload[] => [
       world.sim.store.setWebhook(webhook);
       world.user.create(CephCluster, withCollector("20.2.4"));
     },
-    wants: (world) => runsMirrored(world, "20.2.4") ?? notReady(world, CephCluster, clusterKey.name),
+    wants: (world) =>
+      runsMirrored(world, "20.2.4") ?? notReady(world, CephCluster, clusterKey.name),
   },
   {
     name: `upgrade-with-mirrored-images-of-${what}`,

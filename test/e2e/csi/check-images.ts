@@ -3,7 +3,9 @@ import { csiImages } from "../support/csi-images.ts";
 
 const missing = csiImages.missing();
 if (missing.length > 0) {
-  process.stderr.write(`${csiImages.folder} lacks images that the tests need. Set CSI_IMAGES to a folder that has them, or save them:\n`);
+  process.stderr.write(
+    `${csiImages.folder} lacks images that the tests need. Set CSI_IMAGES to a folder that has them, or save them:\n`,
+  );
   process.stdout.write(`mkdir -p '${csiImages.folder}'\n${missing.join("\n")}\n`);
   process.exitCode = 1;
 }

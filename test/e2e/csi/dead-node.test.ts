@@ -1,6 +1,11 @@
 import { afterAll, beforeAll, expect, test } from "@jest/globals";
 import { deployToolbox, readCephCluster, toolbox } from "../support/ceph-cluster.ts";
-import { installOperator, installSmallCluster, upWithCsiImages, whenSmallClusterIsReady } from "../support/csi-cluster.ts";
+import {
+  installOperator,
+  installSmallCluster,
+  upWithCsiImages,
+  whenSmallClusterIsReady,
+} from "../support/csi-cluster.ts";
 import { eventually } from "../support/eventually.ts";
 import { kernelNode } from "../support/kernel-node.ts";
 import { kubectl } from "../support/kubectl.ts";
@@ -27,13 +32,17 @@ afterAll(() => testCluster.down());
 test("the taint that the status names frees the volume of a dead node, and the driver fences the node", async () => {
   await testCluster.setLink(kernelNode.number, "down");
   const namesIt = async () =>
-    expect(JSON.stringify((await readCephCluster()).status?.conditions)).toMatch(/default\/block.*out-of-service/);
+    expect(JSON.stringify((await readCephCluster()).status?.conditions)).toMatch(
+      /default\/block.*out-of-service/,
+    );
   await eventually("the status names the claim and the taint", namesIt, slowly);
   expect(await blocklist()).not.toContain(kernelNode.address);
 
   await kubectl(["taint", "node", kernelNode.name, taint]);
 
-  await kubectl(["wait", "--for=delete", "volumeattachments", "--all", "--timeout=200s"], { seconds: 210 });
+  await kubectl(["wait", "--for=delete", "volumeattachments", "--all", "--timeout=200s"], {
+    seconds: 210,
+  });
   expect(await blocklist()).toContain(kernelNode.address);
 
   await testCluster.setLink(kernelNode.number, "up");

@@ -1,10 +1,20 @@
 import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
 import type { ConfigMap, KubeObject, Node, Pod } from "../../../src/kube/index.ts";
 import { clusterFindings, deployToolbox, toolbox } from "../support/ceph-cluster.ts";
-import { installOperator, installSmallCluster, upWithCsiImages, whenSmallClusterIsReady } from "../support/csi-cluster.ts";
+import {
+  installOperator,
+  installSmallCluster,
+  upWithCsiImages,
+  whenSmallClusterIsReady,
+} from "../support/csi-cluster.ts";
 import { csiImages } from "../support/csi-images.ts";
 import { eventually, rest } from "../support/eventually.ts";
-import { type Guest, kernelNode, onEitherKernelNode, secondKernelNode } from "../support/kernel-node.ts";
+import {
+  type Guest,
+  kernelNode,
+  onEitherKernelNode,
+  secondKernelNode,
+} from "../support/kernel-node.ts";
 import { getObject, kubectl, listObjects } from "../support/kubectl.ts";
 import { namespace } from "../support/operator.ts";
 import { testCluster } from "../support/test-cluster.ts";
@@ -15,7 +25,11 @@ const leaderElection = { leaseDuration: 15, renewDeadline: 10, retryPeriod: 5 };
 
 const blocklist = () => toolbox(["ceph", "osd", "blocklist", "ls"]);
 const says = (words: string) =>
-  eventually(`the status says: ${words}`, async () => expect(await clusterFindings()).toContain(words), slowly);
+  eventually(
+    `the status says: ${words}`,
+    async () => expect(await clusterFindings()).toContain(words),
+    slowly,
+  );
 
 async function isOutOfService({ name }: Guest): Promise<boolean> {
   const { spec } = await getObject<Node>("default", "node", name);
@@ -25,7 +39,9 @@ async function isOutOfService({ name }: Guest): Promise<boolean> {
 /** The node that has the writer, and the one that has not. */
 async function guests(): Promise<{ readonly busy: Guest; readonly idle: Guest }> {
   const isFirst = (await movingWriter.pod()).spec?.nodeName === kernelNode.name;
-  return isFirst ? { busy: kernelNode, idle: secondKernelNode } : { busy: secondKernelNode, idle: kernelNode };
+  return isFirst
+    ? { busy: kernelNode, idle: secondKernelNode }
+    : { busy: secondKernelNode, idle: kernelNode };
 }
 
 /** Takes the writer's node away, and expects that the writer goes on at the other one after its last acknowledged write. */
@@ -37,12 +53,18 @@ async function expectMove(loss: string, { keepsPower = false } = {}): Promise<vo
   const last = await movingWriter.lastWriteOn(busy);
   if (!keepsPower) await busy.setPower("off").then(() => busy.setLink("up"));
 
-  await eventually("the Pod is on the other node", async () => expect((await movingWriter.pod()).spec?.nodeName).toBe(idle.name), slowly);
+  await eventually(
+    "the Pod is on the other node",
+    async () => expect((await movingWriter.pod()).spec?.nodeName).toBe(idle.name),
+    slowly,
+  );
   const moved = Date.now();
   const first = await eventually("it writes there", () => movingWriter.firstWrite(), slowly);
 
   const since = (time: number) => `${Math.round((time - began) / 1000)} s`;
-  process.stdout.write(`${loss}: the Pod had another node after ${since(moved)}, and wrote there after ${since(first)}\n`);
+  process.stdout.write(
+    `${loss}: the Pod had another node after ${since(moved)}, and wrote there after ${since(first)}\n`,
+  );
   expect(last).toBeGreaterThan(0);
   expect(await blocklist()).toContain(`${busy.address}:0/0`);
   await movingWriter.verify(last);
@@ -56,50 +78,90 @@ async function expectInService(node: Guest): Promise<void> {
   };
   await eventually("the taint and the fence are gone", isFree, slowly);
   const ofNode = ["-n", namespace, "pods", `--field-selector=spec.nodeName=${node.name}`];
-  const hasDrivers = async () => expect((await kubectl(["get", ...ofNode])).match(/nodeplugin\S+ +(\d)\/\1 +Running/g)).toHaveLength(2);
+  const hasDrivers = async () =>
+    expect(
+      (await kubectl(["get", ...ofNode])).match(/nodeplugin\S+ +(\d)\/\1 +Running/g),
+    ).toHaveLength(2);
   await eventually("the node has its drivers", hasDrivers, slowly);
 }
 
 /** Where a node writes past its caches: the last block of the RBD image, which ext4 leaves unused, and a file in CephFS. */
 const probes = {
   block: { file: "/dev/rbd0", block: 2 ** 18 - 1 },
-  shared: { file: "$(findmnt --types ceph --noheadings --first-only --output TARGET)/probe", block: 0 },
+  shared: {
+    file: "$(findmnt --types ceph --noheadings --first-only --output TARGET)/probe",
+    block: 0,
+  },
 } as const;
 type Probe = (typeof probes)[keyof typeof probes];
 
 const write = (node: Guest, { file, block }: Probe, words: string) =>
-  node.run(`dd of="${file}" bs=4096 seek=${block} conv=sync,notrunc,fsync oflag=direct status=none`, { input: words, seconds: 180 });
+  node.run(
+    `dd of="${file}" bs=4096 seek=${block} conv=sync,notrunc,fsync oflag=direct status=none`,
+    { input: words, seconds: 180 },
+  );
 const read = (node: Guest, { file, block }: Probe) =>
   node.run(`dd if="${file}" bs=4096 skip=${block} count=1 iflag=direct status=none | tr -d '\\0'`);
 
 /** Moves the operator and the drivers' controllers to a node, and gives each a standby on node1. */
 async function moveLeadersTo(node: Guest, other: Guest): Promise<void> {
-  const sidecars = csiImages.archives.filter((tar) => /csi-(attacher|provisioner|resizer|snapshotter)-/.test(tar));
+  const sidecars = csiImages.archives.filter((tar) =>
+    /csi-(attacher|provisioner|resizer|snapshotter)-/.test(tar),
+  );
   await node.load([testCluster.operatorImage, ...sidecars]);
-  const drivers = (await kubectl(["get", "-n", namespace, "drivers.csi.ceph.io", "-o", "name"])).trim().split("\n");
+  const drivers = (await kubectl(["get", "-n", namespace, "drivers.csi.ceph.io", "-o", "name"]))
+    .trim()
+    .split("\n");
   const patchDrivers = (controllerPlugin: object) =>
-    kubectl(["patch", "-n", namespace, ...drivers, "--type=merge", "-p", JSON.stringify({ spec: { controllerPlugin } })]);
+    kubectl([
+      "patch",
+      "-n",
+      namespace,
+      ...drivers,
+      "--type=merge",
+      "-p",
+      JSON.stringify({ spec: { controllerPlugin } }),
+    ]);
   const { tolerations } = node.scheduling;
-  const addToleration = [{ op: "add", path: "/spec/template/spec/tolerations/-", value: tolerations[0] }];
+  const addToleration = [
+    { op: "add", path: "/spec/template/spec/tolerations/-", value: tolerations[0] },
+  ];
   const theirPods = async () =>
-    (await listObjects<Pod>(namespace, "pods")).filter(({ metadata }) => /ctrlplugin|^rook-ceph-operator/.test(metadata.name ?? ""));
+    (await listObjects<Pod>(namespace, "pods")).filter(({ metadata }) =>
+      /ctrlplugin|^rook-ceph-operator/.test(metadata.name ?? ""),
+    );
   const leadThere = async () => {
     const there = (await theirPods()).filter(({ spec }) => spec?.nodeName === node.name);
-    const leases = await listObjects<KubeObject & { spec: { holderIdentity?: string } }>(namespace, "leases");
-    const holders = leases.filter(({ metadata }) => /^external-attacher|^rook-ceph-operator/.test(metadata.name ?? ""));
-    const isThere = (holder = "") => there.some(({ metadata }) => holder.includes(metadata.name?.slice(-16) ?? "no name"));
+    const leases = await listObjects<KubeObject & { spec: { holderIdentity?: string } }>(
+      namespace,
+      "leases",
+    );
+    const holders = leases.filter(({ metadata }) =>
+      /^external-attacher|^rook-ceph-operator/.test(metadata.name ?? ""),
+    );
+    const isThere = (holder = "") =>
+      there.some(({ metadata }) => holder.includes(metadata.name?.slice(-16) ?? "no name"));
     expect(holders.map(({ spec }) => isThere(spec.holderIdentity))).toEqual([true, true, true]);
   };
 
   await kubectl(["cordon", "node1", other.name]);
   await patchDrivers({ tolerations });
-  await kubectl(["patch", "-n", namespace, "deployment/rook-ceph-operator", "--type=json", "-p", JSON.stringify(addToleration)]);
+  await kubectl([
+    "patch",
+    "-n",
+    namespace,
+    "deployment/rook-ceph-operator",
+    "--type=json",
+    "-p",
+    JSON.stringify(addToleration),
+  ]);
   await eventually("the leaders are on the node", leadThere, { ...slowly, seconds: 400 });
   await kubectl(["cordon", node.name]);
   await kubectl(["uncordon", "node1"]);
   await patchDrivers({ replicas: 2 });
   await kubectl(["scale", "-n", namespace, "deployment/rook-ceph-operator", "--replicas=2"]);
-  const standBy = async () => expect((await theirPods()).filter(({ status }) => status?.phase === "Running")).toHaveLength(6);
+  const standBy = async () =>
+    expect((await theirPods()).filter(({ status }) => status?.phase === "Running")).toHaveLength(6);
   await eventually("the standbys run", standBy, slowly);
   await kubectl(["uncordon", node.name, other.name]);
   await leadThere();
@@ -107,12 +169,18 @@ async function moveLeadersTo(node: Guest, other: Guest): Promise<void> {
 
 beforeAll(async () => {
   const storage = await upWithCsiImages(1);
-  const addSecondNode = () => secondKernelNode.up().then(() => secondKernelNode.load(csiImages.archivesOfNode));
+  const addSecondNode = () =>
+    secondKernelNode.up().then(() => secondKernelNode.load(csiImages.archivesOfNode));
   await Promise.all([addSecondNode(), installOperator("--set=fenceDeadNodes=true")]);
-  await installSmallCluster(storage, { nodePlugin: onEitherKernelNode, leaderElection, enableFencing: true });
+  await installSmallCluster(storage, {
+    nodePlugin: onEitherKernelNode,
+    leaderElection,
+    enableFencing: true,
+  });
   await whenSmallClusterIsReady();
   // a node that was cut off then tries its connections again within seconds, and not minutes
-  for (const node of [kernelNode, secondKernelNode]) await node.run("echo 5000 >/proc/sys/net/ipv4/tcp_rto_max_ms");
+  for (const node of [kernelNode, secondKernelNode])
+    await node.run("echo 5000 >/proc/sys/net/ipv4/tcp_rto_max_ms");
   await volumeWriter.claim({ block: "ceph-block", shared: "ceph-filesystem" });
   // the operator takes a node that is missed within 2 minutes of the mons' start for one that boots after a power cut
   await Promise.all([deployToolbox(), movingWriter.start(), rest(80_000)]);
@@ -141,7 +209,8 @@ describe("with fenceDeadNodes, a StatefulSet that writes to an RBD and a CephFS 
     });
   });
 
-  test("leaves a node without power, and loses no acknowledged write", () => expectMove("loss of power"));
+  test("leaves a node without power, and loses no acknowledged write", () =>
+    expectMove("loss of power"));
 
   test("may return to that node after its boot, without a command", async () => {
     const { idle } = await guests();
@@ -184,7 +253,10 @@ describe("with fenceDeadNodes, a StatefulSet that writes to an RBD and a CephFS 
     await idle.reboot();
 
     await expectInService(idle);
-    const isForgotten = async () => expect((await getObject<ConfigMap>(namespace, "configmap", "jackdaw-fences")).data ?? {}).toEqual({});
+    const isForgotten = async () =>
+      expect(
+        (await getObject<ConfigMap>(namespace, "configmap", "jackdaw-fences")).data ?? {},
+      ).toEqual({});
     await eventually("the record is empty", isForgotten, slowly);
     await movingWriter.verify();
   });

@@ -9,32 +9,62 @@ import { namespace } from "../support/operator.ts";
 import { testCluster } from "../support/test-cluster.ts";
 
 function claim(name: string, storageClassName = name): Promise<void> {
-  const spec = { storageClassName, accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
-  return applyObjects({ apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: { namespace: "default", name }, ...{ spec } });
+  const spec = {
+    storageClassName,
+    accessModes: ["ReadWriteOnce"],
+    resources: { requests: { storage: "1Gi" } },
+  };
+  return applyObjects({
+    apiVersion: "v1",
+    kind: "PersistentVolumeClaim",
+    metadata: { namespace: "default", name },
+    ...{ spec },
+  });
 }
 
 /** A class like one of the chart's, with other parameters, and a claim of the same name. */
-async function claimWith(name: string, like: string, parameters: Record<string, string>): Promise<void> {
+async function claimWith(
+  name: string,
+  like: string,
+  parameters: Record<string, string>,
+): Promise<void> {
   const found = await getObject<StorageClass>(namespace, "storageclass", like);
-  await applyObjects({ ...found, metadata: { name }, ...{ parameters: { ...found.parameters, ...parameters } } });
+  await applyObjects({
+    ...found,
+    metadata: { name },
+    ...{ parameters: { ...found.parameters, ...parameters } },
+  });
   await claim(name);
 }
 
 /** Waits until an object is Ready, and then expects the claim to be bound within 30 s of that time. */
 async function expectBoundAfter(kind: string, object: string, name: string): Promise<void> {
   const { status } = await whenReady(namespace, kind, object, 600);
-  const readyAt = Date.parse(status?.conditions?.find(({ type }) => type === "Ready")?.lastTransitionTime ?? "");
-  await kubectl(["wait", "--for=jsonpath={.status.phase}=Bound", `pvc/${name}`, "--timeout=100s"], { seconds: 110 });
+  const readyAt = Date.parse(
+    status?.conditions?.find(({ type }) => type === "Ready")?.lastTransitionTime ?? "",
+  );
+  await kubectl(["wait", "--for=jsonpath={.status.phase}=Bound", `pvc/${name}`, "--timeout=100s"], {
+    seconds: 110,
+  });
   const volume = await kubectl(["get", `pvc/${name}`, "-o", "jsonpath={.spec.volumeName}"]);
-  const seconds = (Date.parse((await getObject(namespace, "pv", volume)).metadata.creationTimestamp ?? "") - readyAt) / 1000;
+  const seconds =
+    (Date.parse((await getObject(namespace, "pv", volume)).metadata.creationTimestamp ?? "") -
+      readyAt) /
+    1000;
   console.info(`claim ${name} had its volume ${seconds} s after ${kind} ${object} was Ready`);
   expect(seconds).toBeLessThanOrEqual(30);
 }
 
 /** A RADOS namespace and a subvolume group with this name, whose clusterIDs end with -images and -files. */
 async function applyTenant(name: string): Promise<void> {
-  await applyCeph(namespace, "CephBlockPoolRadosNamespace", name, { blockPoolName: "ceph-blockpool", clusterID: `${name}-images` });
-  await applyCeph(namespace, "CephFilesystemSubVolumeGroup", name, { filesystemName: "ceph-filesystem", clusterID: `${name}-files` });
+  await applyCeph(namespace, "CephBlockPoolRadosNamespace", name, {
+    blockPoolName: "ceph-blockpool",
+    clusterID: `${name}-images`,
+  });
+  await applyCeph(namespace, "CephFilesystemSubVolumeGroup", name, {
+    filesystemName: "ceph-filesystem",
+    clusterID: `${name}-files`,
+  });
 }
 
 async function claimFor(tenant: string): Promise<void> {
@@ -48,7 +78,9 @@ async function expectBoundFor(tenant: string): Promise<void> {
 }
 
 const driverPods = async () =>
-  (await listObjects<Pod>(namespace, "pods")).flatMap(({ metadata }) => (metadata.name?.includes("-ctrlplugin-") ? metadata.uid : []));
+  (await listObjects<Pod>(namespace, "pods")).flatMap(({ metadata }) =>
+    metadata.name?.includes("-ctrlplugin-") ? metadata.uid : [],
+  );
 
 describe("claims that come before their storage, with kubelets that sync once a minute", () => {
   let began: number;
@@ -56,7 +88,8 @@ describe("claims that come before their storage, with kubelets that sync once a 
   beforeAll(async () => {
     await testCluster.up(1, { syncFrequency: "1m" });
     const nodes = [{ name: "node1", devices: [{ name: await testCluster.addDisk(1, "12G") }] }];
-    for (const tar of [testCluster.operatorImage, ...csiImages.archives]) await testCluster.loadImage(tar);
+    for (const tar of [testCluster.operatorImage, ...csiImages.archives])
+      await testCluster.loadImage(tar);
     await installOperator();
     await installSmallCluster({ useAllNodes: false, useAllDevices: false, nodes });
     await claim("block", "ceph-block");
@@ -89,7 +122,10 @@ describe("claims that come before their storage, with kubelets that sync once a 
 
   test("are bound soon after a pool that takes five minutes", async () => {
     await new Promise((resolve) => setTimeout(resolve, began + 300_000 - Date.now()));
-    await applyCeph(namespace, "CephBlockPool", "late", { failureDomain: "osd", replicated: { size: 1, requireSafeReplicaSize: false } });
+    await applyCeph(namespace, "CephBlockPool", "late", {
+      failureDomain: "osd",
+      replicated: { size: 1, requireSafeReplicaSize: false },
+    });
 
     await expectBoundAfter("cephblockpool", "late", "late");
   }, 900_000);

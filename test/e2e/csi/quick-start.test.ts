@@ -18,7 +18,11 @@ import { testCluster, top } from "../support/test-cluster.ts";
 import { commitWorkingTree, UserFolder } from "../support/user-folder.ts";
 
 /** The registry of the page is the nodes' own store of images, which has the operator already. */
-const placeholders = { "docker ": "true ", [`REGISTRY/jackdaw:${version}`]: "jackdaw/operator:dev", PACKAGE: `../jackdaw-${version}.tgz` };
+const placeholders = {
+  "docker ": "true ",
+  [`REGISTRY/jackdaw:${version}`]: "jackdaw/operator:dev",
+  PACKAGE: `../jackdaw-${version}.tgz`,
+};
 const env = { KUBECONFIG: testCluster.kubeconfig, ...csiImages.gitVariables };
 const slowly = { seconds: 400, everyMs: 3000 };
 
@@ -53,12 +57,19 @@ async function adaptManifests(folder: string, cluster: string, storage: object):
   for (const name of ["writer", "reader", "restored"])
     await edit(join(folder, `quick-start/${name}.yaml`), (document) => {
       if (document.get("kind") !== "Pod") return;
-      for (const [field, value] of Object.entries(kernelNode.scheduling)) document.setIn(["spec", field], value);
+      for (const [field, value] of Object.entries(kernelNode.scheduling))
+        document.setIn(["spec", field], value);
     });
 }
 
 const ways = [
-  { way: "on one node, from the package", nodes: 1, source: 1, size: 0, cluster: "cluster-test.yaml" },
+  {
+    way: "on one node, from the package",
+    nodes: 1,
+    source: 1,
+    size: 0,
+    cluster: "cluster-test.yaml",
+  },
   { way: "on three nodes, from a clone", nodes: 3, source: 0, size: 1, cluster: "cluster.yaml" },
 ];
 
@@ -73,7 +84,10 @@ describe.each(ways)("the quick start $way", ({ nodes, source, size, cluster }) =
     if (source === 0) {
       await rm(folder.path, { recursive: true });
       await commitWorkingTree(folder.path);
-    } else await run("bash", ["-c", `cd '${top}' && npm pack --pack-destination '${root}'`], { seconds: 600 });
+    } else
+      await run("bash", ["-c", `cd '${top}' && npm pack --pack-destination '${root}'`], {
+        seconds: 600,
+      });
     const [storage] = await Promise.all([upWithCsiImages(nodes), follow("Get Jackdaw", [source])]);
     await adaptManifests(join(folder.path, "manifests"), cluster, storage);
   });
@@ -87,13 +101,23 @@ describe.each(ways)("the quick start $way", ({ nodes, source, size, cluster }) =
     await follow("Install the operator");
     for (const driver of ["rbd", "cephfs"]) {
       const patch = JSON.stringify({ spec: driverOnKernelNode });
-      await kubectl(["patch", "-n", namespace, "drivers.csi.ceph.io", `${namespace}.${driver}.csi.ceph.com`, "--type=merge", "-p", patch]);
+      await kubectl([
+        "patch",
+        "-n",
+        namespace,
+        "drivers.csi.ceph.io",
+        `${namespace}.${driver}.csi.ceph.com`,
+        "--type=merge",
+        "-p",
+        patch,
+      ]);
     }
     await follow("Start Ceph", [size, 2]);
   });
 
   test("writes a file through RBD and CephFS, and reads it from a second Pod", async () => {
-    for (const section of ["Claim volumes", "Write a file", "Read it from a second Pod"]) await follow(section);
+    for (const section of ["Claim volumes", "Write a file", "Read it from a second Pod"])
+      await follow(section);
 
     const mounts = await execInPod("default", "reader", ["cat", "/proc/mounts"]);
     expect(mounts).toMatch(/^\/dev\/rbd\d+ \/block ext4 /m);
@@ -104,7 +128,11 @@ describe.each(ways)("the quick start $way", ({ nodes, source, size, cluster }) =
     await follow("Take a snapshot");
 
     const requests = (await readFile(testCluster.auditLog, "utf8")).split("\n");
-    expect(requests.filter((line) => line.includes('"code":403') && /serviceaccount:rook-ceph:[\w-]*csi/.test(line))).toEqual([]);
+    expect(
+      requests.filter(
+        (line) => line.includes('"code":403') && /serviceaccount:rook-ceph:[\w-]*csi/.test(line),
+      ),
+    ).toEqual([]);
   });
 
   if (nodes === 3) describe("and beyond it", beyondTheQuickStart);
@@ -112,11 +140,18 @@ describe.each(ways)("the quick start $way", ({ nodes, source, size, cluster }) =
   test("removes everything", async () => {
     await follow("Remove everything");
 
-    expect(await kubectl(["get", "crd,clusterrole,csidriver,persistentvolume,storageclass,namespace", "-o", "name"])).not.toMatch(
-      /ceph|persistentvolume\//,
-    );
+    expect(
+      await kubectl([
+        "get",
+        "crd,clusterrole,csidriver,persistentvolume,storageclass,namespace",
+        "-o",
+        "name",
+      ]),
+    ).not.toMatch(/ceph|persistentvolume\//);
     expect(await kernelNode.run("cat /proc/mounts")).not.toMatch(/rbd\d| ceph /);
-    expect(await testCluster.exec(1, "find", "/var/lib", "-maxdepth", "2", "-path", "*/rook/*")).toBe("");
+    expect(
+      await testCluster.exec(1, "find", "/var/lib", "-maxdepth", "2", "-path", "*/rook/*"),
+    ).toBe("");
   });
 });
 
@@ -127,16 +162,22 @@ function beyondTheQuickStart(): void {
     const patch = JSON.stringify({ spec: { resources: { requests: { storage: "2Gi" } } } });
     for (const claim of ["block", "shared"]) await kubectl(["patch", "pvc", claim, "-p", patch]);
 
-    const mebibytes = async () => (await inReader("df -Pm /block /shared | awk 'NR > 1 { print $2 }'")).trim().split("\n").map(Number);
-    await eventually("df shows it", async () => expect((await mebibytes()).map((size) => size > 1900)).toEqual([true, true]), slowly);
+    const mebibytes = async () =>
+      (await inReader("df -Pm /block /shared | awk 'NR > 1 { print $2 }'"))
+        .trim()
+        .split("\n")
+        .map(Number);
+    await eventually(
+      "df shows it",
+      async () => expect((await mebibytes()).map((size) => size > 1900)).toEqual([true, true]),
+      slowly,
+    );
   });
 
   test("a raw block volume of an erasure coded class has its data in the erasure coded pool", async () => {
-    const { provisioner, parameters } = await getObject<KubeObject & { provisioner: string; parameters: object }>(
-      "default",
-      "storageclass",
-      "rook-ceph-block",
-    );
+    const { provisioner, parameters } = await getObject<
+      KubeObject & { provisioner: string; parameters: object }
+    >("default", "storageclass", "rook-ceph-block");
     const metadata = { name: "raw", namespace: "default" };
     const container = {
       name: "shell",
@@ -164,16 +205,27 @@ function beyondTheQuickStart(): void {
         apiVersion: "v1",
         kind: "Pod",
         metadata,
-        spec: { ...kernelNode.scheduling, terminationGracePeriodSeconds: 1, containers: [container], volumes },
+        spec: {
+          ...kernelNode.scheduling,
+          terminationGracePeriodSeconds: 1,
+          containers: [container],
+          volumes,
+        },
       },
     ];
     await applyObjects(...objects);
     await kubectl(["wait", "--for=condition=Ready", "pod/raw", "--timeout=400s"], { seconds: 410 });
 
-    const script = "echo in chunks | dd of=/dev/raw bs=4096 conv=sync,fsync; dd if=/dev/raw bs=4096 count=1 iflag=direct | head -n 1";
+    const script =
+      "echo in chunks | dd of=/dev/raw bs=4096 conv=sync,fsync; dd if=/dev/raw bs=4096 count=1 iflag=direct | head -n 1";
     expect(await execInPod("default", "raw", ["sh", "-ec", script])).toBe("in chunks\n");
     const [operator] = await listObjects(namespace, "pods", "app=rook-ceph-operator");
-    const rados = ["rados", `--conf=/var/lib/rook/${namespace}/${namespace}.config`, "--pool=chunks", "ls"];
+    const rados = [
+      "rados",
+      `--conf=/var/lib/rook/${namespace}/${namespace}.config`,
+      "--pool=chunks",
+      "ls",
+    ];
     expect(await execInPod(namespace, operator?.metadata.name ?? "", rados)).toContain("rbd_data.");
     await kubectl(["delete", "pod/raw", "pvc/raw", "storageclass/raw"], { seconds: 400 });
   });

@@ -35,7 +35,13 @@ const locked = {
   tuneFastDeviceClass: true,
   volumeClaimTemplates: [data, template("metadata", "small"), template("wal", "small")],
 };
-const open = { ...common, name: "open", portable: true, tuneDeviceClass: true, volumeClaimTemplates: [data] };
+const open = {
+  ...common,
+  name: "open",
+  portable: true,
+  tuneDeviceClass: true,
+  volumeClaimTemplates: [data],
+};
 
 async function osdOf(set: string): Promise<PlacedOsd & { readonly claim: string }> {
   const osd = (await deployedOsds()).find(({ claims }) => claims?.set === set);
@@ -47,31 +53,49 @@ const diskOf = async (set: string) =>
   `/dev/disk/by-id/${(await getObject<PersistentVolumeClaim>(namespace, "pvc", (await osdOf(set)).claim)).spec?.volumeName}`;
 const entryOf = async (set: string) => `rook-ceph-osd-encryption-key-${(await osdOf(set)).claim}`;
 const inSecret = async (set: string) =>
-  atob((await getObject<Secret>(namespace, "secret", await entryOf(set))).data?.["dmcrypt-key"] ?? "");
+  atob(
+    (await getObject<Secret>(namespace, "secret", await entryOf(set))).data?.["dmcrypt-key"] ?? "",
+  );
 
 async function opens(set: string, input: string): Promise<boolean> {
   return (
-    (await kernelNode.run(`cryptsetup open --test-passphrase --key-file - ${await diskOf(set)} && echo yes || true`, { input })) !== ""
+    (await kernelNode.run(
+      `cryptsetup open --test-passphrase --key-file - ${await diskOf(set)} && echo yes || true`,
+      { input },
+    )) !== ""
   );
 }
 
 async function rotate(set: string): Promise<void> {
   const from = `cronjob/rook-ceph-osd-key-rotation-${(await osdOf(set)).id}`;
-  await eventually("the CronJob exists", () => kubectl(["create", "-n", namespace, "job", `rotate-${set}`, `--from=${from}`]));
-  await kubectl(["wait", "-n", namespace, "--for=condition=Complete", "--timeout=400s", `job/rotate-${set}`], { seconds: 420 });
+  await eventually("the CronJob exists", () =>
+    kubectl(["create", "-n", namespace, "job", `rotate-${set}`, `--from=${from}`]),
+  );
+  await kubectl(
+    ["wait", "-n", namespace, "--for=condition=Complete", "--timeout=400s", `job/rotate-${set}`],
+    { seconds: 420 },
+  );
 }
 
 describe("OSDs on volume claims", () => {
   let vault: Vault | undefined;
   const inVault = async (set: string) =>
-    (await vault?.run(["kv", "get", `-field=${await entryOf(set)}`, `secret/${await entryOf(set)}`])) ?? "";
+    (await vault?.run([
+      "kv",
+      "get",
+      `-field=${await entryOf(set)}`,
+      `secret/${await entryOf(set)}`,
+    ])) ?? "";
 
   beforeAll(async () => {
     await testCluster.up(1);
     const disks = await kernelNode.up("6G", "6G", "6G", "2G", "2G");
     await kernelNode.offerVolumes("large", disks.slice(0, 3));
     await kernelNode.offerVolumes("small", disks.slice(3));
-    await createKernelCluster({ storage: { storageClassDeviceSets: [locked, open] }, security: { keyRotation: { enabled: true } } });
+    await createKernelCluster({
+      storage: { storageClassDeviceSets: [locked, open] },
+      security: { keyRotation: { enabled: true } },
+    });
     await readyWith(2);
     await writeKeepsakes();
   }, 1_800_000);
@@ -84,13 +108,23 @@ describe("OSDs on volume claims", () => {
   test("use all their volumes, and a portable one is a host of its own", async () => {
     const [first, second] = [await osdOf("locked"), await osdOf("open")];
 
-    expect(await ceph("osd", "metadata", String(first.id))).toMatchObject({ bluefs_dedicated_db: "1", bluefs_dedicated_wal: "1" });
-    expect(await ceph("osd", "find", String(first.id))).toMatchObject({ crush_location: { host: kernelNode.name } });
-    expect(await ceph("osd", "find", String(second.id))).toMatchObject({ crush_location: { host: second.claim } });
+    expect(await ceph("osd", "metadata", String(first.id))).toMatchObject({
+      bluefs_dedicated_db: "1",
+      bluefs_dedicated_wal: "1",
+    });
+    expect(await ceph("osd", "find", String(first.id))).toMatchObject({
+      crush_location: { host: kernelNode.name },
+    });
+    expect(await ceph("osd", "find", String(second.id))).toMatchObject({
+      crush_location: { host: second.claim },
+    });
   });
 
   test("show the written text on a volume only if they are not encrypted", async () => {
-    expect([await showsKeepsake(await diskOf("locked")), await showsKeepsake(await diskOf("open"))]).toEqual([false, true]);
+    expect([
+      await showsKeepsake(await diskOf("locked")),
+      await showsKeepsake(await diskOf("open")),
+    ]).toEqual([false, true]);
   });
 
   test("get a new passphrase in their Secret, and the old one opens nothing", async () => {
@@ -100,14 +134,21 @@ describe("OSDs on volume claims", () => {
 
     expect([await opens("locked", before), await opens("locked", after)]).toEqual([false, true]);
     const texts = await publicTexts();
-    expect([before, after].filter((passphrase) => texts.includes(passphrase) || texts.includes(btoa(passphrase)))).toEqual([]);
+    expect(
+      [before, after].filter(
+        (passphrase) => texts.includes(passphrase) || texts.includes(btoa(passphrase)),
+      ),
+    ).toEqual([]);
   }, 600_000);
 
   test("a migration encrypts one in place, with its passphrase in Vault", async () => {
     vault = await startVault();
     const policy = 'path "secret/*" { capabilities = ["create", "read", "update", "delete"] }';
     await vault.run(["policy", "write", "osds", "-"], policy);
-    const account = ["bound_service_account_names=rook-ceph-osd", `bound_service_account_namespaces=${namespace}`];
+    const account = [
+      "bound_service_account_names=rook-ceph-osd",
+      `bound_service_account_namespaces=${namespace}`,
+    ];
     await vault.run(["write", "auth/kubernetes/role/osds", ...account, "policies=osds"]);
     await applyObjects({
       apiVersion: "v1",
@@ -119,8 +160,20 @@ describe("OSDs on volume claims", () => {
     const before = await osdOf("open");
 
     await patchCluster({
-      security: { kms: { connectionDetails: { KMS_PROVIDER: "vault", VAULT_ADDR: vault.address, VAULT_CACERT: "vault-ca", ...login } } },
-      storage: { storageClassDeviceSets: [locked, { ...open, encrypted: true }], migration: { confirmation: "yes-really-migrate-osds" } },
+      security: {
+        kms: {
+          connectionDetails: {
+            KMS_PROVIDER: "vault",
+            VAULT_ADDR: vault.address,
+            VAULT_CACERT: "vault-ca",
+            ...login,
+          },
+        },
+      },
+      storage: {
+        storageClassDeviceSets: [locked, { ...open, encrypted: true }],
+        migration: { confirmation: "yes-really-migrate-osds" },
+      },
     });
     await readyWith(2, ({ isEncrypted }) => isEncrypted === true);
 
@@ -133,7 +186,10 @@ describe("OSDs on volume claims", () => {
     const before = await inVault("open");
     await rotate("open");
 
-    expect([await opens("open", before), await opens("open", await inVault("open"))]).toEqual([false, true]);
+    expect([await opens("open", before), await opens("open", await inVault("open"))]).toEqual([
+      false,
+      true,
+    ]);
   }, 600_000);
 
   test("come back after a power cut, under other device names", async () => {
@@ -143,7 +199,11 @@ describe("OSDs on volume claims", () => {
   }, 1_200_000);
 
   test("one is replaced by a new volume under its id, and its old volume is closed and wiped", async () => {
-    const [before, disk, passphrase] = [await osdOf("open"), await diskOf("open"), await inVault("open")];
+    const [before, disk, passphrase] = [
+      await osdOf("open"),
+      await diskOf("open"),
+      await inVault("open"),
+    ];
     await kubectl([
       "annotate",
       "-n",
@@ -151,7 +211,11 @@ describe("OSDs on volume claims", () => {
       `deploy/rook-ceph-osd-${before.id}`,
       `osd.rook.io/replace=yes-really-replace-osd-${before.id}`,
     ]);
-    await eventually("the OSD is out", async () => expect((await osdMap()).find(({ osd }) => osd === before.id)?.in).toBe(0), slowly);
+    await eventually(
+      "the OSD is out",
+      async () => expect((await osdMap()).find(({ osd }) => osd === before.id)?.in).toBe(0),
+      slowly,
+    );
     // The mon has outlived the power cut, and keeps the OSDs' old sessions for some minutes. It sends a new map to one session, whose address
     // it may not compare. A client makes an OSD ask for the map only if the OSD has its PG already
     await toolbox(["ceph", "tell", "osd.*", "get_latest_osdmap"]);

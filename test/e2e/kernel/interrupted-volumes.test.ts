@@ -58,21 +58,31 @@ describe("the creation of OSDs on logical volumes", () => {
   afterAll(() => testCluster.down());
 
   test("leaves no volume and no id behind, wherever it is interrupted", async () => {
-    const devices = [{ name: disk, osdsPerDevice: "2", layout: { isEncrypted: true, metadataDevice } }];
-    const wanted = JSON.stringify({ fsid: "11111111-2222-4333-8444-555555555555", node: kernelNode.name, keyType: "aes", devices });
+    const devices = [
+      { name: disk, osdsPerDevice: "2", layout: { isEncrypted: true, metadataDevice } },
+    ];
+    const wanted = JSON.stringify({
+      fsid: "11111111-2222-4333-8444-555555555555",
+      node: kernelNode.name,
+      keyType: "aes",
+      devices,
+    });
     const input = pythonScene("prepare_osds", { standIns, run });
 
-    const output = await kernelNode.run(`cat >/tmp/program; WANTED='${wanted}' python3 /tmp/program`, { input, seconds: 1500 });
+    const output = await kernelNode.run(
+      `cat >/tmp/program; WANTED='${wanted}' python3 /tmp/program`,
+      { input, seconds: 1500 },
+    );
 
     const result = JSON.parse(/RESULT (.*)/.exec(output)?.[1] ?? "") as { stops: number };
-    expect(result).toMatchObject({ known: [0, 1], answer: { osds: [expect.anything(), expect.anything()], refused: [] } });
+    expect(result).toMatchObject({
+      known: [0, 1],
+      answer: { osds: [expect.anything(), expect.anything()], refused: [] },
+    });
     expect(result.stops).toBeGreaterThanOrEqual(10);
-    expect((await kernelNode.run("lvs --noheadings -o lv_name")).match(/osd-[a-z]+/g)?.sort()).toEqual([
-      "osd-block",
-      "osd-block",
-      "osd-db",
-      "osd-db",
-    ]);
+    expect(
+      (await kernelNode.run("lvs --noheadings -o lv_name")).match(/osd-[a-z]+/g)?.sort(),
+    ).toEqual(["osd-block", "osd-block", "osd-db", "osd-db"]);
     expect((await kernelNode.run("dmsetup ls --target crypt")).trim().split("\n")).toHaveLength(4);
   }, 1_800_000);
 });

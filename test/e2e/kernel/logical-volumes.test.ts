@@ -30,8 +30,10 @@ const devices = [
   { name: "/dev/mine/data", config: { encryptedDevice: "true" } },
 ];
 
-const idOn = async (device: string) => (await deployedOsds()).find((osd) => osd.device === device)?.id ?? -1;
-const volumesOn = async (disk: string) => (await kernelNode.run(`pvs --noheadings -o lv_name ${disk}`)).match(/osd-[a-z]+/g)?.sort();
+const idOn = async (device: string) =>
+  (await deployedOsds()).find((osd) => osd.device === device)?.id ?? -1;
+const volumesOn = async (disk: string) =>
+  (await kernelNode.run(`pvs --noheadings -o lv_name ${disk}`)).match(/osd-[a-z]+/g)?.sort();
 
 interface Listed {
   readonly type: string;
@@ -39,7 +41,9 @@ interface Listed {
 }
 
 const listed = async () =>
-  JSON.parse(await kernelNode.run("ceph-volume lvm list --format json", { seconds: 300 })) as Record<string, Listed[]>;
+  JSON.parse(
+    await kernelNode.run("ceph-volume lvm list --format json", { seconds: 300 }),
+  ) as Record<string, Listed[]>;
 
 const openAsCephVolume = `
 from ceph_volume import configuration
@@ -65,9 +69,17 @@ describe("OSDs on logical volumes", () => {
     const [encrypted, plain] = [await idOn(ofEncrypted), await idOn(ofPlain)];
     const found = await listed();
 
-    expect(await ceph("osd", "metadata", String(encrypted))).toMatchObject({ bluefs_dedicated_db: "1", bluefs_dedicated_wal: "1" });
-    expect(await ceph("osd", "metadata", String(plain))).toMatchObject({ bluefs_db_size: String(2 ** 30), bluefs_dedicated_wal: "0" });
-    expect(found[encrypted]?.map(({ type, tags }) => `${type} ${tags["ceph.encrypted"]}`).sort()).toEqual(["block 1", "db 1", "wal 1"]);
+    expect(await ceph("osd", "metadata", String(encrypted))).toMatchObject({
+      bluefs_dedicated_db: "1",
+      bluefs_dedicated_wal: "1",
+    });
+    expect(await ceph("osd", "metadata", String(plain))).toMatchObject({
+      bluefs_db_size: String(2 ** 30),
+      bluefs_dedicated_wal: "0",
+    });
+    expect(
+      found[encrypted]?.map(({ type, tags }) => `${type} ${tags["ceph.encrypted"]}`).sort(),
+    ).toEqual(["block 1", "db 1", "wal 1"]);
     expect(Object.keys(found).sort()).toEqual(["0", "1", "2"]);
   });
 
@@ -94,7 +106,11 @@ describe("OSDs on logical volumes", () => {
   });
 
   test("show the written text on a disk only if they are not encrypted, and their passphrases nowhere", async () => {
-    expect([await showsKeepsake(ofEncrypted), await showsKeepsake(ofPlain), await showsKeepsake(ofUser)]).toEqual([false, true, false]);
+    expect([
+      await showsKeepsake(ofEncrypted),
+      await showsKeepsake(ofPlain),
+      await showsKeepsake(ofUser),
+    ]).toEqual([false, true, false]);
     const texts = await publicTexts();
     for (const { uuid } of (await deployedOsds()).filter(({ isEncrypted }) => isEncrypted)) {
       const passphrase = await toolbox(["ceph", "config-key", "get", `dm-crypt/osd/${uuid}/luks`]);
@@ -103,15 +119,28 @@ describe("OSDs on logical volumes", () => {
   });
 
   test("get new keys, with which ceph-volume could still fetch their passphrases", async () => {
-    const lockboxKeys = async () => Object.values(await listed()).flatMap((volumes) => volumes[0]?.tags["ceph.cephx_lockbox_secret"] || []);
+    const lockboxKeys = async () =>
+      Object.values(await listed()).flatMap(
+        (volumes) => volumes[0]?.tags["ceph.cephx_lockbox_secret"] || [],
+      );
     const before = await lockboxKeys();
-    await patchCluster({ security: { cephx: { daemon: { keyRotationPolicy: "KeyGeneration", keyGeneration: 2 } } } });
+    await patchCluster({
+      security: { cephx: { daemon: { keyRotationPolicy: "KeyGeneration", keyGeneration: 2 } } },
+    });
     const osds = await readyWith(3, ({ takesPendingKey }) => takesPendingKey === true);
     const inCeph = (uuid: string) =>
-      eventually("the toolbox has the new key", () => toolbox(["ceph", "auth", "get-key", `client.osd-lockbox.${uuid}`]), slowly);
+      eventually(
+        "the toolbox has the new key",
+        () => toolbox(["ceph", "auth", "get-key", `client.osd-lockbox.${uuid}`]),
+        slowly,
+      );
 
     const after = await lockboxKeys();
-    expect(after.toSorted()).toEqual((await Promise.all(osds.filter((osd) => osd.isEncrypted).map(({ uuid }) => inCeph(uuid)))).sort());
+    expect(after.toSorted()).toEqual(
+      (
+        await Promise.all(osds.filter((osd) => osd.isEncrypted).map(({ uuid }) => inCeph(uuid)))
+      ).sort(),
+    );
     expect(after.filter((key) => before.includes(key))).toEqual([]);
   }, 1_200_000);
 
@@ -150,12 +179,17 @@ describe("OSDs on logical volumes", () => {
 
   test("are removed with the cluster's data, and a user's volume stays", async () => {
     await patchCluster({ cleanupPolicy: { confirmation: "yes-really-destroy-data" } });
-    await kubectl(["delete", "-n", namespace, "cephcluster", clusterName, "--timeout=600s"], { seconds: 620 });
+    await kubectl(["delete", "-n", namespace, "cephcluster", clusterName, "--timeout=600s"], {
+      seconds: 620,
+    });
 
-    expect(await kernelNode.run(`wipefs ${ofEncrypted} ${ofPlain} ${ofMetadata} /dev/mine/data`)).toBe("");
-    expect((await kernelNode.run("lvs --noheadings -o lv_name,lv_tags; dmsetup ls | cut -f1")).match(/\S+/g)).toEqual([
-      "data",
-      "mine-data",
-    ]);
+    expect(
+      await kernelNode.run(`wipefs ${ofEncrypted} ${ofPlain} ${ofMetadata} /dev/mine/data`),
+    ).toBe("");
+    expect(
+      (await kernelNode.run("lvs --noheadings -o lv_name,lv_tags; dmsetup ls | cut -f1")).match(
+        /\S+/g,
+      ),
+    ).toEqual(["data", "mine-data"]);
   }, 900_000);
 });

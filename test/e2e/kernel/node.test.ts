@@ -1,6 +1,12 @@
 import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
 import type { Pod } from "../../../src/kube/index.ts";
-import { ceph, cephCluster, deployToolbox, toolbox, waitForReady } from "../support/ceph-cluster.ts";
+import {
+  ceph,
+  cephCluster,
+  deployToolbox,
+  toolbox,
+  waitForReady,
+} from "../support/ceph-cluster.ts";
 import { eventually } from "../support/eventually.ts";
 import { kernelNode } from "../support/kernel-node.ts";
 import { applyObjects, execInPod, kubectl, listObjects } from "../support/kubectl.ts";
@@ -8,7 +14,8 @@ import { namespace, operator } from "../support/operator.ts";
 import { testCluster } from "../support/test-cluster.ts";
 
 const oneCopy = { osd_pool_default_size: "1", mon_warn_on_pool_no_redundancy: "false" };
-const osdZero = async () => (await ceph<{ osds: { up: number; up_from: number; uuid: string }[] }>("osd", "dump")).osds[0];
+const osdZero = async () =>
+  (await ceph<{ osds: { up: number; up_from: number; uuid: string }[] }>("osd", "dump")).osds[0];
 
 describe("the node with its own kernel", () => {
   let [ofOsd, spare] = ["", ""];
@@ -17,8 +24,16 @@ describe("the node with its own kernel", () => {
     await testCluster.up(1);
     [ofOsd = "", spare = ""] = await kernelNode.up("8G", "1G");
     await operator.deploy();
-    const { spec, ...rest } = await cephCluster({ mons: 1, mgrs: 1, devices: { [kernelNode.name]: [ofOsd] }, config: oneCopy });
-    const cluster = { ...rest, spec: { ...spec, ...kernelNode.lightLoad, placement: kernelNode.placement } };
+    const { spec, ...rest } = await cephCluster({
+      mons: 1,
+      mgrs: 1,
+      devices: { [kernelNode.name]: [ofOsd] },
+      config: oneCopy,
+    });
+    const cluster = {
+      ...rest,
+      spec: { ...spec, ...kernelNode.lightLoad, placement: kernelNode.placement },
+    };
     await applyObjects(cluster);
     await waitForReady(600);
     await deployToolbox();
@@ -29,9 +44,14 @@ describe("the node with its own kernel", () => {
   test("runs an OSD, and no other daemon", async () => {
     const pods = await listObjects<Pod>(namespace, "pods");
 
-    const apps = pods.filter(({ spec }) => spec?.nodeName === kernelNode.name).map(({ metadata }) => metadata.labels?.["app"]);
+    const apps = pods
+      .filter(({ spec }) => spec?.nodeName === kernelNode.name)
+      .map(({ metadata }) => metadata.labels?.["app"]);
     expect(apps.filter((app) => app !== "rook-ceph-osd-prepare")).toEqual(["rook-ceph-osd"]);
-    expect(await ceph("osd", "metadata", "0")).toMatchObject({ hostname: kernelNode.name, devices: "ubdb" });
+    expect(await ceph("osd", "metadata", "0")).toMatchObject({
+      hostname: kernelNode.name,
+      devices: "ubdb",
+    });
   });
 
   test("gives the input, the output and the exit code of a command", async () => {
@@ -61,7 +81,8 @@ describe("the node with its own kernel", () => {
   });
 
   test("replaces a disk by an empty one in the same bay, unless it is in use", async () => {
-    const signatures = () => kernelNode.run("wipefs --noheadings --output TYPE /dev/disk/by-path/bay1");
+    const signatures = () =>
+      kernelNode.run("wipefs --noheadings --output TYPE /dev/disk/by-path/bay1");
     await kernelNode.run(`vgcreate group ${spare}; lvcreate --size 8M group`);
     expect(await signatures()).toContain("LVM2_member");
     await expect(kernelNode.replaceDisk(1)).rejects.toThrow("is in use");
@@ -70,7 +91,9 @@ describe("the node with its own kernel", () => {
     const fresh = await kernelNode.replaceDisk(1);
 
     expect(await signatures()).toBe("");
-    expect(await kernelNode.kernelNameOf(fresh)).toBe(await kernelNode.kernelNameOf("/dev/disk/by-path/bay1"));
+    expect(await kernelNode.kernelNameOf(fresh)).toBe(
+      await kernelNode.kernelNameOf("/dev/disk/by-path/bay1"),
+    );
     await expect(kernelNode.kernelNameOf(spare)).rejects.toThrow("No such file");
   });
 
@@ -78,7 +101,11 @@ describe("the node with its own kernel", () => {
     const disk = await kernelNode.addDisk("1G");
     await kernelNode.offerVolumes("local", [disk]);
     const metadata = { name: "writer", namespace };
-    const request = { storageClassName: "local", volumeMode: "Block", accessModes: ["ReadWriteOnce"] };
+    const request = {
+      storageClassName: "local",
+      volumeMode: "Block",
+      accessModes: ["ReadWriteOnce"],
+    };
     const claim = {
       ...{ apiVersion: "v1", kind: "PersistentVolumeClaim", metadata },
       spec: { ...request, resources: { requests: { storage: "1Gi" } } },
@@ -88,9 +115,21 @@ describe("the node with its own kernel", () => {
       volumeDevices: [{ name: "disk", devicePath: "/disk" }],
     };
     const volumes = [{ name: "disk", persistentVolumeClaim: { claimName: "writer" } }];
-    const pod = { apiVersion: "v1", kind: "Pod", metadata, spec: { ...kernelNode.placement.osd, containers: [container], volumes } };
+    const pod = {
+      apiVersion: "v1",
+      kind: "Pod",
+      metadata,
+      spec: { ...kernelNode.placement.osd, containers: [container], volumes },
+    };
     await applyObjects(claim, pod);
-    await kubectl(["wait", "-n", namespace, "--for=condition=Ready", "--timeout=110s", "pod/writer"]);
+    await kubectl([
+      "wait",
+      "-n",
+      namespace,
+      "--for=condition=Ready",
+      "--timeout=110s",
+      "pod/writer",
+    ]);
 
     await execInPod(namespace, "writer", ["dd", "of=/disk", "conv=fsync"], { input: "words" });
 

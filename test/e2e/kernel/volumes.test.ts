@@ -3,7 +3,13 @@ import type { CephConnection } from "../../../src/csi/configure/ceph-connection.
 import type { KubeObject, Pod, Secret } from "../../../src/kube/index.ts";
 import { csiDefinitions } from "../../support/csi-definitions.ts";
 import { driverDefinitions } from "../../support/csi-drivers.ts";
-import { clusterFindings, clusterName, createCephCluster, readCephCluster, waitForReady } from "../support/ceph-cluster.ts";
+import {
+  clusterFindings,
+  clusterName,
+  createCephCluster,
+  readCephCluster,
+  waitForReady,
+} from "../support/ceph-cluster.ts";
 import { eventually } from "../support/eventually.ts";
 import { kernelNode } from "../support/kernel-node.ts";
 import { kernelVolumes } from "../support/kernel-volumes.ts";
@@ -18,21 +24,40 @@ const volumes = kernelVolumes("images", "myfs");
 
 const inCluster = (kind: string, name: string, spec: object) =>
   ({ apiVersion: "ceph.rook.io/v1", kind, metadata: { name, namespace }, spec }) as KubeObject;
-const monitors = async () => (await getObject<CephConnection>(namespace, "cephconnection", namespace)).spec.monitors;
-const generation = (keyGeneration: number) => ({ keyRotationPolicy: "KeyGeneration", keyGeneration });
+const monitors = async () =>
+  (await getObject<CephConnection>(namespace, "cephconnection", namespace)).spec.monitors;
+const generation = (keyGeneration: number) => ({
+  keyRotationPolicy: "KeyGeneration",
+  keyGeneration,
+});
 
 async function monNames(): Promise<string[]> {
-  return (await listObjects(namespace, "deployments", "app=rook-ceph-mon")).map(({ metadata }) => metadata.labels?.["mon"] ?? "").sort();
+  return (await listObjects(namespace, "deployments", "app=rook-ceph-mon"))
+    .map(({ metadata }) => metadata.labels?.["mon"] ?? "")
+    .sort();
 }
 
 /** The users with which the node is connected to the mons. Asks at their sockets, because the toolbox learns of new ports and keys late. */
 async function users(): Promise<string[]> {
   const sessionsOf = async (mon: string) => {
-    const command = ["env", "-u", "CEPH_ARGS", "ceph", "--admin-daemon", `/run/ceph/ceph-mon.${mon}.asok`, "sessions"];
-    return JSON.parse(await execInPod(namespace, `deploy/rook-ceph-mon-${mon}`, command)) as { entity_name: string; addrs: object }[];
+    const command = [
+      "env",
+      "-u",
+      "CEPH_ARGS",
+      "ceph",
+      "--admin-daemon",
+      `/run/ceph/ceph-mon.${mon}.asok`,
+      "sessions",
+    ];
+    return JSON.parse(await execInPod(namespace, `deploy/rook-ceph-mon-${mon}`, command)) as {
+      entity_name: string;
+      addrs: object;
+    }[];
   };
   const sessions = (await Promise.all((await monNames()).map(sessionsOf))).flat();
-  const ofNode = sessions.filter(({ addrs }) => JSON.stringify(addrs).includes(`${kernelNode.address}:`));
+  const ofNode = sessions.filter(({ addrs }) =>
+    JSON.stringify(addrs).includes(`${kernelNode.address}:`),
+  );
   return ofNode.map(({ entity_name }) => entity_name).sort();
 }
 
@@ -42,17 +67,42 @@ async function settle(holds: (pod: Pod) => boolean = () => true): Promise<void> 
     "the daemons follow the spec",
     async () => {
       const { metadata, status } = await readCephCluster();
-      expect([status?.observedGeneration, status?.phase, status?.message]).toEqual([metadata.generation, "Ready", expect.anything()]);
-      const pods = await listObjects<Pod>(namespace, "pods", "ceph_daemon_type in (mon,mgr,osd,mds)");
+      expect([status?.observedGeneration, status?.phase, status?.message]).toEqual([
+        metadata.generation,
+        "Ready",
+        expect.anything(),
+      ]);
+      const pods = await listObjects<Pod>(
+        namespace,
+        "pods",
+        "ceph_daemon_type in (mon,mgr,osd,mds)",
+      );
       expect(pods.filter((pod) => !holds(pod)).map((pod) => pod.metadata.name)).toEqual([]);
-      await kubectl(["wait", "-n", namespace, "--for=condition=Ready", "--timeout=0", "cephfilesystem/myfs", "cephblockpool/images"]);
+      await kubectl([
+        "wait",
+        "-n",
+        namespace,
+        "--for=condition=Ready",
+        "--timeout=0",
+        "cephfilesystem/myfs",
+        "cephblockpool/images",
+      ]);
     },
     slowly,
   );
 }
 
 async function change(spec: object, holds?: (pod: Pod) => boolean): Promise<void> {
-  await kubectl(["patch", "-n", namespace, "cephcluster", clusterName, "--type=merge", "-p", JSON.stringify({ spec })]);
+  await kubectl([
+    "patch",
+    "-n",
+    namespace,
+    "cephcluster",
+    clusterName,
+    "--type=merge",
+    "-p",
+    JSON.stringify({ spec }),
+  ]);
   await settle(holds);
 }
 
@@ -78,11 +128,22 @@ describe("volumes that a node's kernel mounts with what the CSI drivers get", ()
     await waitForReady(600);
     await applyObjects(
       inCluster("CephBlockPool", "images", copies),
-      inCluster("CephFilesystem", "myfs", { metadataPool: copies, dataPools: [copies], metadataServer: { activeCount: 1 } }),
+      inCluster("CephFilesystem", "myfs", {
+        metadataPool: copies,
+        dataPools: [copies],
+        metadataServer: { activeCount: 1 },
+      }),
       inCluster("CephFilesystemSubVolumeGroup", "csi", { filesystemName: "myfs" }),
     );
     await settle();
-    await kubectl(["wait", "-n", namespace, "--for=condition=Ready", "--timeout=110s", "cephfilesystemsubvolumegroup/csi"]);
+    await kubectl([
+      "wait",
+      "-n",
+      namespace,
+      "--for=condition=Ready",
+      "--timeout=110s",
+      "cephfilesystemsubvolumegroup/csi",
+    ]);
     await volumes.create();
   });
 
@@ -114,7 +175,10 @@ describe("volumes that a node's kernel mounts with what the CSI drivers get", ()
   });
 
   test("survive the change to encryption, and then insist on it", async () => {
-    await change({ network: { connections: { encryption: { enabled: true } } } }, hasFlag("--ms-service-mode=secure"));
+    await change(
+      { network: { connections: { encryption: { enabled: true } } } },
+      hasFlag("--ms-service-mode=secure"),
+    );
     await useAndMountAgain();
 
     expect(await volumes.modes()).toEqual(["secure", "secure"]);
@@ -122,32 +186,63 @@ describe("volumes that a node's kernel mounts with what the CSI drivers get", ()
 
   test("survive the failover of the only mon that they were mounted with", async () => {
     const [first] = await monitors();
-    await change({ mon: { count: 3, allowMultiplePerNode: true }, healthCheck: { daemonHealth: { mon: { timeout: "20s" } } } });
-    await eventually("there are three mons", async () => expect(await monNames()).toEqual(["a", "b", "c"]), slowly);
+    await change({
+      mon: { count: 3, allowMultiplePerNode: true },
+      healthCheck: { daemonHealth: { mon: { timeout: "20s" } } },
+    });
+    await eventually(
+      "there are three mons",
+      async () => expect(await monNames()).toEqual(["a", "b", "c"]),
+      slowly,
+    );
     await settle();
 
-    await testCluster.exec(1, "sh", "-c", "cd /var/lib/rook/mon-a/data; mv store.db lost; mkdir store.db; touch store.db/CURRENT");
+    await testCluster.exec(
+      1,
+      "sh",
+      "-c",
+      "cd /var/lib/rook/mon-a/data; mv store.db lost; mkdir store.db; touch store.db/CURRENT",
+    );
     await kubectl(["delete", "pod", "-n", namespace, "-l", "mon=a", "--grace-period=1"]);
 
-    await eventually("mon a is replaced", async () => expect(await monNames()).toEqual(["b", "c", "d"]), slowly);
+    await eventually(
+      "mon a is replaced",
+      async () => expect(await monNames()).toEqual(["b", "c", "d"]),
+      slowly,
+    );
     await settle();
     const now = await monitors();
     expect(now).toHaveLength(3);
     expect(now).not.toContain(first);
-    await eventually("the kernel has found the new mons", async () => expect(await users()).toHaveLength(2));
+    await eventually("the kernel has found the new mons", async () =>
+      expect(await users()).toHaveLength(2),
+    );
     await useAndMountAgain();
   });
 
   test("survive a rotation of their keys in three steps", async () => {
-    await change({ security: { cephx: { csi: { ...generation(2), keyType: "aes256k", keepPriorKeyCountMax: 1 } } } });
+    await change({
+      security: {
+        cephx: { csi: { ...generation(2), keyType: "aes256k", keepPriorKeyCountMax: 1 } },
+      },
+    });
     await eventually("the Secrets have the next users", async () => {
-      const secrets = (await listObjects<Secret>(namespace, "secrets")).filter(({ metadata }) => metadata.name?.startsWith("rook-csi-"));
-      expect(secrets.map(({ data }) => atob(data?.["userID"] ?? "").slice(-2))).toEqual([".2", ".2", ".2", ".2"]);
+      const secrets = (await listObjects<Secret>(namespace, "secrets")).filter(({ metadata }) =>
+        metadata.name?.startsWith("rook-csi-"),
+      );
+      expect(secrets.map(({ data }) => atob(data?.["userID"] ?? "").slice(-2))).toEqual([
+        ".2",
+        ".2",
+        ".2",
+        ".2",
+      ]);
     });
     await useAndMountAgain();
     await change({ security: { cephx: { csi: { keepPriorKeyCountMax: 0 } } } });
     await eventually("the old users are gone", async () => {
-      const keys = (await readCephCluster()).status?.["cephx"] as { csi: { priorKeyCount?: number } };
+      const keys = (await readCephCluster()).status?.["cephx"] as {
+        csi: { priorKeyCount?: number };
+      };
       expect(keys.csi.priorKeyCount ?? 0).toBe(0);
     });
 
@@ -157,11 +252,15 @@ describe("volumes that a node's kernel mounts with what the CSI drivers get", ()
 
   test("survive a rotation of the daemons' keys", async () => {
     // an OSD's key is in no Secret: it takes the one that is pending in Ceph
-    const hasNewKey = ({ metadata }: Pod) => /\/2$|^pending$/.test(metadata.annotations?.["cephx-key-identifier"] ?? "");
+    const hasNewKey = ({ metadata }: Pod) =>
+      /\/2$|^pending$/.test(metadata.annotations?.["cephx-key-identifier"] ?? "");
 
     await change({ security: { cephx: { daemon: generation(2) } } }, hasNewKey);
 
     await useAndMountAgain();
-    expect((await readCephCluster()).status?.["cephx"]).toMatchObject({ mon: { keyGeneration: 2 }, osd: { keyGeneration: 2 } });
+    expect((await readCephCluster()).status?.["cephx"]).toMatchObject({
+      mon: { keyGeneration: 2 },
+      osd: { keyGeneration: 2 },
+    });
   });
 });

@@ -33,14 +33,21 @@ ceph --connect-timeout=30 fsid
 `;
 
 describe.each(["sid", "trixie"])("the Ceph of Debian %s", (suite) => {
-  const beside = (...command: string[]) => run(join(top, "test/cluster/ceph-alone"), [suite, ...command], { seconds: 180 });
+  const beside = (...command: string[]) =>
+    run(join(top, "test/cluster/ceph-alone"), [suite, ...command], { seconds: 180 });
 
   test("shows the values of options as the simulation does", async () => {
-    expect(JSON.parse(await beside("python3", "-c", showValues, JSON.stringify(storedValues)))).toEqual(storedValues);
+    expect(
+      JSON.parse(await beside("python3", "-c", showValues, JSON.stringify(storedValues))),
+    ).toEqual(storedValues);
   });
 
   test("lets the admin of a new cluster in with an aes key", async () => {
-    const key = makeCephxKey({ type: "aes", random: (n) => new Uint8Array(n).fill(7), nowSeconds: 1 });
+    const key = makeCephxKey({
+      type: "aes",
+      random: (n) => new Uint8Array(n).fill(7),
+      nowSeconds: 1,
+    });
 
     expect((await beside("bash", "-c", startMon, "start", monScript, key)).trim()).toBe(fsid);
   });
@@ -81,9 +88,17 @@ done
 `;
 
 test("a mgr and an MDS of Ceph 20 start cleanly only if their next keys are committed while the old processes end", async () => {
-  const said = await run(join(top, "test/cluster/ceph-alone"), ["sid", "bash", "-c", restartWithNextKeys], { seconds: 300 });
+  const said = await run(
+    join(top, "test/cluster/ceph-alone"),
+    ["sid", "bash", "-c", restartWithNextKeys],
+    { seconds: 300 },
+  );
 
   expect(said.trim().split("\n")).toEqual(
-    ["mgr", "mds"].flatMap((type) => [`${type} commit reads`, `${type} commit reads`, `${type} pending fails`]),
+    ["mgr", "mds"].flatMap((type) => [
+      `${type} commit reads`,
+      `${type} commit reads`,
+      `${type} pending fails`,
+    ]),
   );
 });

@@ -15,17 +15,34 @@ const clusterValues = {
     {
       name: "images",
       spec: { replicated: { size: 3 } },
-      storageClass: { enabled: true, name: "images", parameters: { objectSize: 4_194_304, mapOptions: null } },
+      storageClass: {
+        enabled: true,
+        name: "images",
+        parameters: { objectSize: 4_194_304, mapOptions: null },
+      },
     },
   ],
-  cephECBlockPools: [{ parameters: { mounter: "rbd-nbd" } }, { mountOptions: ["discard"] }, {}].map((storageClass, index) => ({
-    name: `ec${index}`,
-    spec: { metadataPool: { replicated: { size: 3 } }, dataPool: { erasureCoded: { dataChunks: 2, codingChunks: 1 } } },
-    parameters: { clusterID: "rook-ceph", imageFormat: "2", imageFeatures: "layering" },
-    storageClass: { enabled: true, name: `ec${index}`, ...storageClass },
-  })),
+  cephECBlockPools: [{ parameters: { mounter: "rbd-nbd" } }, { mountOptions: ["discard"] }, {}].map(
+    (storageClass, index) => ({
+      name: `ec${index}`,
+      spec: {
+        metadataPool: { replicated: { size: 3 } },
+        dataPool: { erasureCoded: { dataChunks: 2, codingChunks: 1 } },
+      },
+      parameters: { clusterID: "rook-ceph", imageFormat: "2", imageFeatures: "layering" },
+      storageClass: { enabled: true, name: `ec${index}`, ...storageClass },
+    }),
+  ),
   cephObjectStores: [
-    { name: "photos", spec: {}, storageClass: { enabled: true, name: "photos", parameters: { region: "{{ .Release.Name }}" } } },
+    {
+      name: "photos",
+      spec: {},
+      storageClass: {
+        enabled: true,
+        name: "photos",
+        parameters: { region: "{{ .Release.Name }}" },
+      },
+    },
   ],
   configOverride: "  [global]\n  a = 1\n",
 };
@@ -34,9 +51,16 @@ type Plugins = Readonly<Record<"controllerPlugin" | "nodePlugin", object>>;
 
 /** Everything that volumes depend on, without what each upgrade changes. */
 async function volumeObjects({ list }: HelmBench): Promise<Readonly<Record<string, object>>> {
-  const objects = Object.entries(await list("storageclasses,drivers.csi.ceph.io,operatorconfigs.csi.ceph.io,serviceaccounts,configmaps"));
+  const objects = Object.entries(
+    await list(
+      "storageclasses,drivers.csi.ceph.io,operatorconfigs.csi.ceph.io,serviceaccounts,configmaps",
+    ),
+  );
   return Object.fromEntries(
-    objects.map(([name, { metadata, ...rest }]) => [name, { uid: metadata.uid, marks: metadata.annotations, ...rest }]),
+    objects.map(([name, { metadata, ...rest }]) => [
+      name,
+      { uid: metadata.uid, marks: metadata.annotations, ...rest },
+    ]),
   );
 }
 
@@ -47,7 +71,13 @@ describe.each(helmVersions)(`an upgrade with Helm %i from the charts of ${releas
 
   beforeAll(async () => {
     folder = await mkdtemp(join(tmpdir(), "jackdaw-release-"));
-    await run("sh", ["-c", 'git -C "$0" archive "$1" charts | tar -x -C "$2"', top, release, folder]);
+    await run("sh", [
+      "-c",
+      'git -C "$0" archive "$1" charts | tar -x -C "$2"',
+      top,
+      release,
+      folder,
+    ]);
   });
 
   afterAll(() => rm(folder, { recursive: true }));
@@ -69,25 +99,43 @@ describe.each(helmVersions)(`an upgrade with Helm %i from the charts of ${releas
       await bench.helm(["upgrade", ...present("rook-ceph")], values);
       await bench.helm(["upgrade", ...present("rook-ceph-cluster")], clusterValues);
       const settings: { readonly data?: object } | undefined = before["rook-ceph-operator-config"];
-      const data = { ...settings?.data, ROOK_OBC_ALLOW_ADDITIONAL_CONFIG_FIELDS: "maxObjects,maxSize" };
-      const images: { readonly data?: object } | undefined = before["rook-csi-operator-image-set-configmap"];
-      const config: { readonly spec?: { readonly driverSpecDefaults: Plugins } } | undefined = before["ceph-csi-operator-config"];
+      const data = {
+        ...settings?.data,
+        ROOK_OBC_ALLOW_ADDITIONAL_CONFIG_FIELDS: "maxObjects,maxSize",
+      };
+      const images: { readonly data?: object } | undefined =
+        before["rook-csi-operator-image-set-configmap"];
+      const config: { readonly spec?: { readonly driverSpecDefaults: Plugins } } | undefined =
+        before["ceph-csi-operator-config"];
       const retries = { containerExtraArgs: { "csi-provisioner": ["--retry-interval-max=10s"] } };
       const old = config?.spec?.driverSpecDefaults;
       const defaults = { ...old, controllerPlugin: { ...old?.controllerPlugin, ...retries } };
       const withDefaults = (name: string) => {
         const driver: { readonly spec?: Plugins } | undefined = before[name];
         const own = driver?.spec;
-        const plugin = (field: keyof Plugins) => ({ [field]: { ...defaults[field], ...own?.[field] } });
-        return { [name]: { ...driver, spec: { ...defaults, ...own, ...plugin("controllerPlugin"), ...plugin("nodePlugin") } } };
+        const plugin = (field: keyof Plugins) => ({
+          [field]: { ...defaults[field], ...own?.[field] },
+        });
+        return {
+          [name]: {
+            ...driver,
+            spec: { ...defaults, ...own, ...plugin("controllerPlugin"), ...plugin("nodePlugin") },
+          },
+        };
       };
       expect(await volumeObjects(bench)).toEqual({
         ...before,
         ...withDefaults("rook-ceph.rbd.csi.ceph.com"),
         ...withDefaults("rook-ceph.cephfs.csi.ceph.com"),
-        "ceph-csi-operator-config": { ...config, spec: { ...config?.spec, driverSpecDefaults: defaults } },
+        "ceph-csi-operator-config": {
+          ...config,
+          spec: { ...config?.spec, driverSpecDefaults: defaults },
+        },
         "rook-ceph-operator-config": { ...settings, data },
-        "rook-csi-operator-image-set-configmap": { ...images, data: { ...images?.data, plugin: "quay.io/cephcsi/cephcsi:v3.17.1" } },
+        "rook-csi-operator-image-set-configmap": {
+          ...images,
+          data: { ...images?.data, plugin: "quay.io/cephcsi/cephcsi:v3.17.1" },
+        },
       });
 
       for (const name of ["rook-ceph-cluster", "rook-ceph"]) await bench.helm(["rollback", name]);

@@ -13,24 +13,35 @@ import { testCluster } from "../support/test-cluster.ts";
 const rooksKinds = ["CephObjectStore", "CephWidget"].map((kind) => ({
   apiVersion: "apiextensions.k8s.io/v1",
   kind: "CustomResourceDefinition",
-  metadata: { name: `${kind.toLowerCase()}s.ceph.rook.io`, annotations: { "helm.sh/resource-policy": "keep" } },
+  metadata: {
+    name: `${kind.toLowerCase()}s.ceph.rook.io`,
+    annotations: { "helm.sh/resource-policy": "keep" },
+  },
   spec: {
     group: "ceph.rook.io",
     scope: "Namespaced",
-    names: { kind, listKind: `${kind}List`, plural: `${kind.toLowerCase()}s`, singular: kind.toLowerCase() },
+    names: {
+      kind,
+      listKind: `${kind}List`,
+      plural: `${kind.toLowerCase()}s`,
+      singular: kind.toLowerCase(),
+    },
     versions: [
       {
         name: "v1",
         served: true,
         storage: true,
-        schema: { openAPIV3Schema: { type: "object", "x-kubernetes-preserve-unknown-fields": true } },
+        schema: {
+          openAPIV3Schema: { type: "object", "x-kubernetes-preserve-unknown-fields": true },
+        },
       },
     ],
   },
 }));
 
 const uidOf = async (resource: string): Promise<string> =>
-  (JSON.parse(await kubectl(["get", "-n", namespace, resource, "-o", "json"])) as KubeObject).metadata.uid ?? "";
+  (JSON.parse(await kubectl(["get", "-n", namespace, resource, "-o", "json"])) as KubeObject)
+    .metadata.uid ?? "";
 
 describe("a release of Rook's chart", () => {
   let chart: string;
@@ -40,8 +51,14 @@ describe("a release of Rook's chart", () => {
     // with Rook's name and two kinds: more of Rook's chart makes no difference here
     chart = await mkdtemp(join(tmpdir(), "chart-"));
     await mkdir(join(chart, "templates"));
-    await writeFile(join(chart, "Chart.yaml"), stringify({ apiVersion: "v2", name: "rook-ceph", version: "1.20.6" }));
-    await writeFile(join(chart, "templates/crds.yaml"), rooksKinds.map((kind) => stringify(kind)).join("---\n"));
+    await writeFile(
+      join(chart, "Chart.yaml"),
+      stringify({ apiVersion: "v2", name: "rook-ceph", version: "1.20.6" }),
+    );
+    await writeFile(
+      join(chart, "templates/crds.yaml"),
+      rooksKinds.map((kind) => stringify(kind)).join("---\n"),
+    );
   });
 
   afterAll(async () => {
@@ -59,12 +76,19 @@ describe("a release of Rook's chart", () => {
       spec: { gateway: {} },
     };
     await applyObjects(store);
-    const uids = () => Promise.all([...rooksKinds.map(({ metadata }) => `crd/${metadata.name}`), "cephobjectstore/photos"].map(uidOf));
+    const uids = () =>
+      Promise.all(
+        [...rooksKinds.map(({ metadata }) => `crd/${metadata.name}`), "cephobjectstore/photos"].map(
+          uidOf,
+        ),
+      );
     const before = await uids();
 
     await helm(["upgrade", "rook-ceph", ownChart("rook-ceph")]);
     expect(await uids()).toEqual(before);
-    expect(await kubectl(["get", "-n", namespace, "deploy", "-o", "name"])).toContain("rook-ceph-operator");
+    expect(await kubectl(["get", "-n", namespace, "deploy", "-o", "name"])).toContain(
+      "rook-ceph-operator",
+    );
 
     // Helm deletes the permissions while the operator still stops, and rights.test.ts accepts no refused request
     await operator.scale(0);

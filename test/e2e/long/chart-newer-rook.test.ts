@@ -16,14 +16,21 @@ const manager = "ceph-csi-controller-manager";
 
 function crdOf(kind: string) {
   const plural = `${kind.toLowerCase()}s`;
-  const schema = { openAPIV3Schema: { type: "object", properties: { ofNewerRelease: { type: "string" } } } };
+  const schema = {
+    openAPIV3Schema: { type: "object", properties: { ofNewerRelease: { type: "string" } } },
+  };
   const spec = {
     group: "csi.ceph.io",
     scope: "Namespaced",
     names: { kind, plural },
     versions: [{ name: "v1", served: true, storage: true, schema }],
   };
-  return { apiVersion: "apiextensions.k8s.io/v1", kind: "CustomResourceDefinition", metadata: { name: `${plural}.csi.ceph.io` }, spec };
+  return {
+    apiVersion: "apiextensions.k8s.io/v1",
+    kind: "CustomResourceDefinition",
+    metadata: { name: `${plural}.csi.ceph.io` },
+    spec,
+  };
 }
 
 /** What a release of Rook's operator has of a ceph-csi-operator with this tag. */
@@ -33,17 +40,33 @@ function csiObjects(tag: string, images: Readonly<Record<string, string>>): obje
     "app.kubernetes.io/name": "ceph-csi",
     "app.kubernetes.io/instance": "rook-ceph",
   };
-  const template = { metadata: { labels }, spec: { containers: [{ name: "manager", image: `quay.io/cephcsi/ceph-csi-operator:${tag}` }] } };
+  const template = {
+    metadata: { labels },
+    spec: { containers: [{ name: "manager", image: `quay.io/cephcsi/ceph-csi-operator:${tag}` }] },
+  };
   const [apiVersion, name] = ["rbac.authorization.k8s.io/v1", "ceph-csi-manager-role"];
-  const rules = [{ apiGroups: ["csi.ceph.io"], resources: ["clientprofilereplications"], verbs: ["list"] }];
+  const rules = [
+    { apiGroups: ["csi.ceph.io"], resources: ["clientprofilereplications"], verbs: ["list"] },
+  ];
   const roleRef = { apiGroup: "rbac.authorization.k8s.io", kind: "ClusterRole", name };
   const subjects = [{ kind: "ServiceAccount", name: "ceph-csi", namespace }];
   return [
     ...["ClientProfile", "ClientProfileReplication"].map(crdOf),
     { apiVersion: "v1", kind: "ConfigMap", metadata: { name: imageSet }, data: images },
-    { apiVersion: "apps/v1", kind: "Deployment", metadata: { name: manager }, spec: { selector: { matchLabels: labels }, template } },
+    {
+      apiVersion: "apps/v1",
+      kind: "Deployment",
+      metadata: { name: manager },
+      spec: { selector: { matchLabels: labels }, template },
+    },
     { apiVersion, kind: "ClusterRole", metadata: { name }, rules },
-    { apiVersion, kind: "ClusterRoleBinding", metadata: { name: `${name}binding` }, roleRef, subjects },
+    {
+      apiVersion,
+      kind: "ClusterRoleBinding",
+      metadata: { name: `${name}binding` },
+      roleRef,
+      subjects,
+    },
     {
       apiVersion: "networking.k8s.io/v1",
       kind: "NetworkPolicy",
@@ -54,10 +77,17 @@ function csiObjects(tag: string, images: Readonly<Record<string, string>>): obje
 }
 
 async function csiOf({ list, kubectl }: HelmBench) {
-  const crds = await kubectl(["get", "crd", "clientprofiles.csi.ceph.io", "clientprofilereplications.csi.ceph.io", "--output=json"]);
+  const crds = await kubectl([
+    "get",
+    "crd",
+    "clientprofiles.csi.ceph.io",
+    "clientprofilereplications.csi.ceph.io",
+    "--output=json",
+  ]);
   const ask = ["auth", "can-i", "--list", `--as=system:serviceaccount:${namespace}:ceph-csi`];
   const { plugin, attacher } = (await list<ConfigMap>("configmaps"))[imageSet]?.data ?? {};
-  const image = (await list<Deployment>("deployments"))[manager]?.spec?.template.spec?.containers[0]?.image;
+  const image = (await list<Deployment>("deployments"))[manager]?.spec?.template.spec?.containers[0]
+    ?.image;
   return {
     tags: [image, plugin, attacher].map((each) => each?.replace(/.*:/, "") || "none"),
     newerCrds: crds.match(/"ofNewerRelease": \{\s+"type"/g)?.length,
@@ -71,72 +101,148 @@ describe.each(helmVersions)("with Helm %i, a move from a newer Rook", (version) 
     withHelmBench(version, async (bench) => {
       const { helm, chartOf } = bench;
       const images = { plugin: "", attacher: "registry.k8s.io/sig-storage/csi-attacher:v4.100.0" };
-      await helm(["install", "rook-ceph", await chartOf("rook-ceph", csiObjects("v1.1.0", images)), "--create-namespace"]);
+      await helm([
+        "install",
+        "rook-ceph",
+        await chartOf("rook-ceph", csiObjects("v1.1.0", images)),
+        "--create-namespace",
+      ]);
       const newer = await csiOf(bench);
-      expect(newer).toEqual({ tags: ["v1.1.0", "none", "v4.100.0"], newerCrds: 2, hasNewerRights: true, policies: [manager] });
+      expect(newer).toEqual({
+        tags: ["v1.1.0", "none", "v4.100.0"],
+        newerCrds: 2,
+        hasNewerRights: true,
+        policies: [manager],
+      });
 
       const values = { crds: { enabled: false } };
       const notes = await helm(["upgrade", ...operatorRelease], values);
-      expect(notes).toMatch(/ceph-csi-operator:v1.1.0\n[^]*csi-attacher:v4.100.0\n[^]*plugin: [^]*csi.allowDowngrade/);
+      expect(notes).toMatch(
+        /ceph-csi-operator:v1.1.0\n[^]*csi-attacher:v4.100.0\n[^]*plugin: [^]*csi.allowDowngrade/,
+      );
       expect(await csiOf(bench)).toEqual(newer);
-      await helm(["upgrade", ...operatorRelease], { ...values, csi: { attacher: { tag: "v4.1.0" } } });
+      await helm(["upgrade", ...operatorRelease], {
+        ...values,
+        csi: { attacher: { tag: "v4.1.0" } },
+      });
       expect(await csiOf(bench)).toEqual({ ...newer, tags: ["v1.1.0", "none", "v4.1.0"] });
 
       await helm(["upgrade", ...operatorRelease], { ...values, csi: { allowDowngrade: true } });
-      expect(await csiOf(bench)).toEqual({ tags: ["v1.0.4", "v3.17.1", "v4.12.0"], newerCrds: 1, hasNewerRights: false, policies: [] });
+      expect(await csiOf(bench)).toEqual({
+        tags: ["v1.0.4", "v3.17.1", "v4.12.0"],
+        newerCrds: 1,
+        hasNewerRights: false,
+        policies: [],
+      });
     }));
 
   test("is the only source of what stays: a value that a user removes has its default again", () =>
     withHelmBench(version, async ({ helm, kubectl, list }) => {
       const images = async (values: object) => {
         await helm(["upgrade", "--install", ...operatorRelease, "--create-namespace"], values);
-        return (await kubectl(["get", `deployment/${manager}`, `configmap/${imageSet}`, "--output=json"])).match(
-          /(?<=[\w-]:)v[\d.]+(?=")/g,
-        );
+        return (
+          await kubectl(["get", `deployment/${manager}`, `configmap/${imageSet}`, "--output=json"])
+        ).match(/(?<=[\w-]:)v[\d.]+(?=")/g);
       };
       const pinned = {
         csi: { cephcsi: { tag: "v3.100.0" }, attacher: { tag: "v4.100.0" }, resizer: { tag: "" } },
         "ceph-csi-operator": { controllerManager: { manager: { image: { tag: "v1.100.0" } } } },
       };
-      expect(await images(pinned)).toEqual(expect.arrayContaining(["v1.100.0", "v3.100.0", "v4.100.0"]));
+      expect(await images(pinned)).toEqual(
+        expect.arrayContaining(["v1.100.0", "v3.100.0", "v4.100.0"]),
+      );
       expect(await images({ csi: { attacher: { tag: "v4.12.0" } } })).toEqual(
         expect.arrayContaining(["v1.0.4", "v3.17.1", "v4.12.0", "v2.1.0"]),
       );
 
       const requiresMsgr2 = async (connections: object) => {
-        await helm(["upgrade", "--install", ...clusterRelease], { cephClusterSpec: { network: { connections } } });
-        return (await list<CephCluster>("cephclusters"))[namespace]?.spec.network?.connections?.requireMsgr2;
+        await helm(["upgrade", "--install", ...clusterRelease], {
+          cephClusterSpec: { network: { connections } },
+        });
+        return (await list<CephCluster>("cephclusters"))[namespace]?.spec.network?.connections
+          ?.requireMsgr2;
       };
-      expect([await requiresMsgr2({ requireMsgr2: true }), await requiresMsgr2({})]).toEqual([true, false]);
+      expect([await requiresMsgr2({ requireMsgr2: true }), await requiresMsgr2({})]).toEqual([
+        true,
+        false,
+      ]);
       // earlier releases of the chart set no annotation
       await requiresMsgr2({ requireMsgr2: true });
-      const metadata = { annotations: { "ceph.rook.io/require-msgr2-from": null }, finalizers: ["cephcluster.ceph.rook.io"] };
-      await kubectl(["patch", "cephcluster", namespace, "--type=merge", "--field-manager=jackdaw", "-p", JSON.stringify({ metadata })]);
+      const metadata = {
+        annotations: { "ceph.rook.io/require-msgr2-from": null },
+        finalizers: ["cephcluster.ceph.rook.io"],
+      };
+      await kubectl([
+        "patch",
+        "cephcluster",
+        namespace,
+        "--type=merge",
+        "--field-manager=jackdaw",
+        "-p",
+        JSON.stringify({ metadata }),
+      ]);
       expect(await requiresMsgr2({})).toBe(false);
     }));
 
   test("keeps the protocols of its cluster, and the parameters of its classes", () =>
     withHelmBench(version, async ({ helm, kubectl, chartOf, list }) => {
-      await helm(["install", ...operatorRelease, "--create-namespace", "--set", "csi.installCsiOperator=false"]);
+      await helm([
+        "install",
+        ...operatorRelease,
+        "--create-namespace",
+        "--set",
+        "csi.installCsiOperator=false",
+      ]);
       // kubectl fails at once for a CRD that has no conditions yet
-      await eventually("the kinds are served", () => kubectl(["wait", "crd", "--all", "--for=condition=Established"]), { seconds: 120 });
-      const spec = { metadataPool: { replicated: { size: 3 } }, dataPool: { erasureCoded: { dataChunks: 2, codingChunks: 1 } } };
-      const coded = { name: "coded", spec, parameters: { clusterID: namespace }, storageClass: { enabled: true, name: "coded" } };
+      await eventually(
+        "the kinds are served",
+        () => kubectl(["wait", "crd", "--all", "--for=condition=Established"]),
+        { seconds: 120 },
+      );
+      const spec = {
+        metadataPool: { replicated: { size: 3 } },
+        dataPool: { erasureCoded: { dataChunks: 2, codingChunks: 1 } },
+      };
+      const coded = {
+        name: "coded",
+        spec,
+        parameters: { clusterID: namespace },
+        storageClass: { enabled: true, name: "coded" },
+      };
       const values = { cephFileSystems: [], cephObjectStores: [], cephECBlockPools: [coded] };
-      const rendered = await helmAlone(["template", ...clusterRelease, "--values", "-"], { version, input: JSON.stringify(values) });
-      const secrets = { "csi.storage.k8s.io/controller-modify-secret-name": "a", "csi.storage.k8s.io/node-publish-secret-namespace": "b" };
+      const rendered = await helmAlone(["template", ...clusterRelease, "--values", "-"], {
+        version,
+        input: JSON.stringify(values),
+      });
+      const secrets = {
+        "csi.storage.k8s.io/controller-modify-secret-name": "a",
+        "csi.storage.k8s.io/node-publish-secret-namespace": "b",
+      };
       const rooks = parseAllDocuments(rendered.replace("requireMsgr2: false", "requireMsgr2: true"))
         .map((document) => document.toJS() as { kind: string; parameters?: object })
         .filter(({ kind }) => ["CephCluster", "StorageClass"].includes(kind))
-        .map(({ parameters, ...rest }) => ({ ...rest, ...(parameters && { parameters: { ...parameters, ...secrets } }) }));
+        .map(({ parameters, ...rest }) => ({
+          ...rest,
+          ...(parameters && { parameters: { ...parameters, ...secrets } }),
+        }));
       await helm(["install", "rook-ceph-cluster", await chartOf("rook-ceph-cluster", rooks)]);
       const requiresMsgr2 = async (cephClusterSpec: object) => {
         await helm(["upgrade", ...clusterRelease], { ...values, cephClusterSpec });
-        return (await list<CephCluster>("cephclusters"))[namespace]?.spec.network?.connections?.requireMsgr2;
+        return (await list<CephCluster>("cephclusters"))[namespace]?.spec.network?.connections
+          ?.requireMsgr2;
       };
 
-      expect([await requiresMsgr2({}), await requiresMsgr2({ network: null })]).toEqual([true, true]);
-      expect(await list("storageclasses")).toMatchObject({ "ceph-block": { parameters: secrets }, coded: { parameters: secrets } });
-      expect([await requiresMsgr2({ network: { connections: { requireMsgr2: false } } }), await requiresMsgr2({})]).toEqual([false, false]);
+      expect([await requiresMsgr2({}), await requiresMsgr2({ network: null })]).toEqual([
+        true,
+        true,
+      ]);
+      expect(await list("storageclasses")).toMatchObject({
+        "ceph-block": { parameters: secrets },
+        coded: { parameters: secrets },
+      });
+      expect([
+        await requiresMsgr2({ network: { connections: { requireMsgr2: false } } }),
+        await requiresMsgr2({}),
+      ]).toEqual([false, false]);
     }));
 });

@@ -18,11 +18,17 @@ type Specified = KubeObject & { readonly spec: object };
 
 /** The values of the chart `rook-ceph-cluster` for the objects of a real cluster, and for every optional object of the chart. */
 function valuesOf(number: string): object {
-  const objects = parseAllDocuments(readFileSync(join(folder, `${number}.yaml`), "utf8")).map((document) => document.toJS() as Specified);
+  const objects = parseAllDocuments(readFileSync(join(folder, `${number}.yaml`), "utf8")).map(
+    (document) => document.toJS() as Specified,
+  );
   const ofKind = (kind: string) =>
     objects
       .filter((object) => object.kind === kind)
-      .map(({ metadata: { name }, spec }) => ({ name, spec, storageClass: { enabled: true, name } }));
+      .map(({ metadata: { name }, spec }) => ({
+        name,
+        spec,
+        storageClass: { enabled: true, name },
+      }));
   const host = { name: "ceph.example.com" };
   return {
     toolbox: { enabled: true },
@@ -45,13 +51,18 @@ const render = (number: string) =>
 /** What kubectl prints when it creates objects without effect, a line each. Fails neither for warnings nor for refused objects. */
 async function dryRun(text: string): Promise<string[]> {
   const command = '"$0" kubectl create --dry-run=server --validate=warn -f - 2>&1 || true';
-  const printed = await run("sh", ["-c", command, testCluster.hyperkube], { input: text, env: { KUBECONFIG: testCluster.kubeconfig } });
+  const printed = await run("sh", ["-c", command, testCluster.hyperkube], {
+    input: text,
+    env: { KUBECONFIG: testCluster.kubeconfig },
+  });
   return printed.trim().split("\n");
 }
 
 /** The fields of a real spec that no CRD has, as the API server names them. */
 const unknownFieldsOf = (number: string) =>
-  Object.entries(dropped).flatMap(([field, specs]) => (specs.split(" ").includes(number) ? [`spec.${field.split(" ")[1] ?? ""}`] : []));
+  Object.entries(dropped).flatMap(([field, specs]) =>
+    specs.split(" ").includes(number) ? [`spec.${field.split(" ")[1] ?? ""}`] : [],
+  );
 
 describe("the cluster chart with the spec of a real cluster", () => {
   beforeAll(async () => {
@@ -67,12 +78,18 @@ describe("the cluster chart with the spec of a real cluster", () => {
   test.each(numbers)("%s renders objects that the API server accepts", async (number) => {
     const lines = await dryRun(await render(number));
     const [unknown, others] = [
-      lines.flatMap((line) => /^Warning: unknown field "(.*)"$/.exec(line)?.[1]?.replaceAll(/\[\d+\]/g, "[]") ?? []),
+      lines.flatMap(
+        (line) =>
+          /^Warning: unknown field "(.*)"$/.exec(line)?.[1]?.replaceAll(/\[\d+\]/g, "[]") ?? [],
+      ),
       lines.filter((line) => !/^Warning: unknown field|created \(server dry run\)$/.test(line)),
     ];
 
     expect([...new Set(unknown)].sort()).toEqual(unknownFieldsOf(number).sort());
-    const isRefused = ends[number]?.some((end) => end.endsWith("is refused by the API server")) === true;
-    expect(others.slice(0, 1)).toEqual(isRefused ? [expect.stringMatching(/CephFilesystem .* is invalid/)] : []);
+    const isRefused =
+      ends[number]?.some((end) => end.endsWith("is refused by the API server")) === true;
+    expect(others.slice(0, 1)).toEqual(
+      isRefused ? [expect.stringMatching(/CephFilesystem .* is invalid/)] : [],
+    );
   });
 });

@@ -20,7 +20,9 @@ const constraintsDefinition = {
         name: "v1",
         served: true,
         storage: true,
-        schema: { openAPIV3Schema: { type: "object", "x-kubernetes-preserve-unknown-fields": true } },
+        schema: {
+          openAPIV3Schema: { type: "object", "x-kubernetes-preserve-unknown-fields": true },
+        },
       },
     ],
   },
@@ -33,13 +35,26 @@ describe.each(helmVersions)("with Helm %i", (version) => {
       const data = { ROOK_CSI_ENABLE_RBD: "true", ROOK_CSI_DISABLE_DRIVER: "true" };
       const rook = await chartOf("rook-ceph", [
         { apiVersion: "v1", kind: "ServiceAccount", metadata: { name } },
-        { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "rook-ceph-operator-config" }, data },
+        {
+          apiVersion: "v1",
+          kind: "ConfigMap",
+          metadata: { name: "rook-ceph-operator-config" },
+          data,
+        },
       ]);
       const labels = { app: "driver" };
-      const template = { metadata: { labels }, spec: { serviceAccountName: name, containers: [{ name: "plugin", image: "plugin" }] } };
+      const template = {
+        metadata: { labels },
+        spec: { serviceAccountName: name, containers: [{ name: "plugin", image: "plugin" }] },
+      };
       const spec = { selector: { matchLabels: labels }, template };
       await helm(["install", "rook-ceph", rook, "--create-namespace"]);
-      await kubectl(["create", "--filename=-"], { apiVersion: "apps/v1", kind: "DaemonSet", metadata: { name: "driver" }, spec });
+      await kubectl(["create", "--filename=-"], {
+        apiVersion: "apps/v1",
+        kind: "DaemonSet",
+        metadata: { name: "driver" },
+        spec,
+      });
       await expect(helm(["upgrade", ...operatorRelease])).rejects.toThrow("older than 1.20");
 
       await kubectl(["delete", "daemonset", "driver"]);
@@ -56,19 +71,32 @@ describe.each(helmVersions)("with Helm %i", (version) => {
       const before = await list("securitycontextconstraints");
 
       await helm(["install", ...operatorRelease, "--create-namespace"]);
-      expect(await list("securitycontextconstraints")).toEqual({ ...before, "rook-ceph-csi": expect.anything() });
+      expect(await list("securitycontextconstraints")).toEqual({
+        ...before,
+        "rook-ceph-csi": expect.anything(),
+      });
     }));
 
   test("a driver that runs without a Driver prevents a second one, but the registration of a deleted Driver does not", () =>
     withHelmBench(version, async ({ helm, kubectl, list }) => {
       const name = "rook-ceph.rbd.csi.ceph.com";
       await helm(["install", ...operatorRelease, "--create-namespace"]);
-      await kubectl(["create", "--filename=-"], { apiVersion: "storage.k8s.io/v1", kind: "CSIDriver", metadata: { name }, spec: {} });
+      await kubectl(["create", "--filename=-"], {
+        apiVersion: "storage.k8s.io/v1",
+        kind: "CSIDriver",
+        metadata: { name },
+        spec: {},
+      });
       await kubectl(["wait", "crd", "--all", "--for=condition=Established", "--timeout=60s"]);
       expect(await helm(["install", ...clusterRelease])).toContain(`Driver ${name} (no release)`);
       expect(await list("drivers.csi.ceph.io")).toEqual({});
 
-      await kubectl(["annotate", "csidriver", name, `csi.ceph.io/ownerref=${JSON.stringify({ Namespace: "rook-ceph", Name: name })}`]);
+      await kubectl([
+        "annotate",
+        "csidriver",
+        name,
+        `csi.ceph.io/ownerref=${JSON.stringify({ Namespace: "rook-ceph", Name: name })}`,
+      ]);
       await helm(["upgrade", ...clusterRelease]);
       expect(await list("drivers.csi.ceph.io")).toHaveProperty([name]);
     }));

@@ -44,14 +44,30 @@ describe.each([
 ])("the Job for a claim, with the Ceph of Debian %s,", (suite, release) => {
   test("overwrites a damaged OSD only if that never ran, and gives a replaced one its own class and weight", async () => {
     const env = {
-      WANTED: JSON.stringify({ claims: { data: "claim" }, claimUid: "first", isEncrypted: false, deviceClass: "", ...release }),
+      WANTED: JSON.stringify({
+        claims: { data: "claim" },
+        claimUid: "first",
+        isEncrypted: false,
+        deviceClass: "",
+        ...release,
+      }),
     };
     const input = pythonScene("prepare_claim", { standIns, run: scene });
 
-    const output = await run(join(top, "test/cluster/ceph-alone"), [suite, "python3", "-"], { env, input, seconds: 540 });
+    const output = await run(join(top, "test/cluster/ceph-alone"), [suite, "python3", "-"], {
+      env,
+      input,
+      seconds: 540,
+    });
 
     expect(JSON.parse(/RESULT (.*)/.exec(output)?.[1] ?? "")).toEqual({
-      ...{ empty: 0, state: ["exists", "new"], damaged: "halfWiped", restored: "halfWiped", ...(release.hasCopies && { repaired: 0 }) },
+      ...{
+        empty: 0,
+        state: ["exists", "new"],
+        damaged: "halfWiped",
+        restored: "halfWiped",
+        ...(release.hasCopies && { repaired: 0 }),
+      },
       ...{ replaced: 0, place: [["nvme", 6]], interrupted: 0, damagedAgain: "halfWiped" },
     });
   }, 600_000);

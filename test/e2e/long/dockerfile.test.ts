@@ -16,22 +16,54 @@ let folder: string;
 
 /** With a store of its own, and without a container runtime. */
 async function buildah(...args: string[]): Promise<string> {
-  const store = ["--root", join(folder, "store"), "--runroot", join(folder, "run"), "--storage-driver", "overlay"];
-  return (await run("buildah", [...store, ...args], { seconds: 900, env: { BUILDAH_ISOLATION: "chroot", TMPDIR: folder } })).trim();
+  const store = [
+    "--root",
+    join(folder, "store"),
+    "--runroot",
+    join(folder, "run"),
+    "--storage-driver",
+    "overlay",
+  ];
+  return (
+    await run("buildah", [...store, ...args], {
+      seconds: 900,
+      env: { BUILDAH_ISOLATION: "chroot", TMPDIR: folder },
+    })
+  ).trim();
 }
 
 const npmSetting = async (name: string) => (await run("npm", ["config", "get", name])).trim();
 
 /** Tags the test cluster's Ceph image as the Dockerfile's, and the same with this machine's Node and npm as its image of Node. */
 async function makeStandIns(): Promise<void> {
-  const [node = "", ceph = ""] = (await readFile(join(top, "Dockerfile"), "utf8")).match(/(?<=^FROM )\S+/gm) ?? [];
+  const [node = "", ceph = ""] =
+    (await readFile(join(top, "Dockerfile"), "utf8")).match(/(?<=^FROM )\S+/gm) ?? [];
   const npm = dirname(dirname(await realpath((await run("which", ["npm"])).trim())));
-  await buildah("tag", await buildah("pull", "--quiet", `docker-archive:${join(testCluster.state, "images/ceph-sid.tar")}`), ceph);
+  await buildah(
+    "tag",
+    await buildah(
+      "pull",
+      "--quiet",
+      `docker-archive:${join(testCluster.state, "images/ceph-sid.tar")}`,
+    ),
+    ceph,
+  );
   const container = await buildah("from", "--pull-never", ceph);
-  const copy = 'cp "$0" "$2/bin/node" && cp -r "$1" "$2/lib/npm" && ln -s ../lib/npm/bin/npm-cli.js "$2/bin/npm"';
-  await run("sh", ["-c", copy, process.execPath, npm, join(await buildah("mount", container), "usr/local")]);
+  const copy =
+    'cp "$0" "$2/bin/node" && cp -r "$1" "$2/lib/npm" && ln -s ../lib/npm/bin/npm-cli.js "$2/bin/npm"';
+  await run("sh", [
+    "-c",
+    copy,
+    process.execPath,
+    npm,
+    join(await buildah("mount", container), "usr/local"),
+  ]);
   // the packages come from the cache that `npm ci` has filled
-  const settings = ["npm_config_offline=true", "npm_config_cache=/npm-cache", `npm_config_registry=${await npmSetting("registry")}`];
+  const settings = [
+    "npm_config_offline=true",
+    "npm_config_cache=/npm-cache",
+    `npm_config_registry=${await npmSetting("registry")}`,
+  ];
   await buildah("config", ...settings.flatMap((setting) => ["--env", setting]), container);
   await buildah("commit", "--quiet", "--rm", container, `docker.io/library/${node}`);
 }
@@ -41,7 +73,15 @@ beforeAll(async () => {
   folder = await mkdtemp(join(testCluster.state, "dockerfile-"));
   await commitWorkingTree(join(folder, "clone"));
   await makeStandIns();
-  await buildah("build", "--pull-never", "--volume", `${await npmSetting("cache")}:/npm-cache`, "--tag", image, join(folder, "clone"));
+  await buildah(
+    "build",
+    "--pull-never",
+    "--volume",
+    `${await npmSetting("cache")}:/npm-cache`,
+    "--tag",
+    image,
+    join(folder, "clone"),
+  );
   await buildah("push", "--quiet", image, `docker-archive:${join(folder, "image.tar")}:${image}`);
 }, 1_200_000);
 // the store stays mounted on itself
@@ -53,7 +93,9 @@ afterAll(() =>
 
 test("the image has the bundle and koffi for one platform, and neither source maps nor other packages", async () => {
   const container = await buildah("from", "--pull-never", image);
-  const files = (await buildah("run", container, "--", "find", "/app", "-type", "f", "!", "-name", "*.mjs")).split("\n");
+  const files = (
+    await buildah("run", container, "--", "find", "/app", "-type", "f", "!", "-name", "*.mjs")
+  ).split("\n");
 
   expect(files.sort()).toEqual([
     "/app/licenses.txt",
@@ -61,7 +103,9 @@ test("the image has the bundle and koffi for one platform, and neither source ma
     "/app/node_modules/koffi/index.js",
     "/app/node_modules/koffi/package.json",
   ]);
-  expect(await buildah("run", container, "--", "rook", "version")).toContain(`jackdaw: v${version}`);
+  expect(await buildah("run", container, "--", "rook", "version")).toContain(
+    `jackdaw: v${version}`,
+  );
 });
 
 describe("in a cluster", () => {
@@ -77,7 +121,8 @@ describe("in a cluster", () => {
 
     await waitForReady(400);
 
-    const inOperator = (...command: string[]) => execInPod(namespace, "deployment/rook-ceph-operator", command);
+    const inOperator = (...command: string[]) =>
+      execInPod(namespace, "deployment/rook-ceph-operator", command);
     expect(await inOperator("id", "-un")).toBe("rook\n");
     expect(await inOperator("cat", "/proc/1/maps")).toContain("librados.so");
   }, 900_000);

@@ -2,7 +2,13 @@ import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
 import type { CephCluster } from "../../../src/api/ceph-cluster/ceph-cluster.ts";
 import type { Deployment } from "../../../src/kube/kinds.ts";
 import { inlineCommands } from "../../support/inline-commands.ts";
-import { ceph, clusterName, deployToolbox, readCephCluster, waitForReady } from "../support/ceph-cluster.ts";
+import {
+  ceph,
+  clusterName,
+  deployToolbox,
+  readCephCluster,
+  waitForReady,
+} from "../support/ceph-cluster.ts";
 import { eventually } from "../support/eventually.ts";
 import { getObject, kubectl } from "../support/kubectl.ts";
 import { namespace, operator } from "../support/operator.ts";
@@ -11,10 +17,17 @@ import { run } from "../support/run.ts";
 import { testCluster, top } from "../support/test-cluster.ts";
 
 /** The registry of the pages is the nodes' own store of images, which has the operator under this name. */
-const image = { "REGISTRY/jackdaw:NEWER": "jackdaw/operator:dev", "REGISTRY/jackdaw:0.1.0": "jackdaw/operator:dev" };
+const image = {
+  "REGISTRY/jackdaw:NEWER": "jackdaw/operator:dev",
+  "REGISTRY/jackdaw:0.1.0": "jackdaw/operator:dev",
+};
 
 interface OsdTree {
-  readonly nodes: readonly { readonly name: string; readonly type: string; readonly children?: readonly number[] }[];
+  readonly nodes: readonly {
+    readonly name: string;
+    readonly type: string;
+    readonly children?: readonly number[];
+  }[];
 }
 
 describe("the commands of the pages, on three nodes with two disks each", () => {
@@ -26,17 +39,28 @@ describe("the commands of the pages, on three nodes with two disks each", () => 
     // the disks are loop devices, which the operator uses only if the spec names them
     const nodes = [];
     for (const node of [1, 2, 3]) {
-      const devices = [{ name: await testCluster.addDisk(node) }, { name: await testCluster.addDisk(node) }];
+      const devices = [
+        { name: await testCluster.addDisk(node) },
+        { name: await testCluster.addDisk(node) },
+      ];
       nodes.push({ name: `node${node}`, devices });
     }
     const all = "useAllNodes: true\n    useAllDevices: true";
-    await reader.edit("cluster.yaml", all, `useAllNodes: false\n    nodes: ${JSON.stringify(nodes)}`);
+    await reader.edit(
+      "cluster.yaml",
+      all,
+      `useAllNodes: false\n    nodes: ${JSON.stringify(nodes)}`,
+    );
     // as other tests have it: this machine's disk may be fuller, and Debian's mgr lacks some Python packages
     const config = {
       global: { mon_data_avail_warn: "1", osd_memory_target: "1073741824" },
       mgr: { "mgr/crash/warn_recent_interval": "0" },
     };
-    await reader.edit("cluster.yaml", "spec:\n", `spec:\n  cephConfig: ${JSON.stringify(config)}\n`);
+    await reader.edit(
+      "cluster.yaml",
+      "spec:\n",
+      `spec:\n  cephConfig: ${JSON.stringify(config)}\n`,
+    );
   });
   afterAll(async () => {
     await reader.leave();
@@ -47,9 +71,13 @@ describe("the commands of the pages, on three nodes with two disks each", () => 
     const [, install = ""] = commandsOf("README.md", "Deploy it");
     await testCluster.loadImage(testCluster.operatorImage); // this machine has no docker
     // csi/quick-start.test.ts has the drivers, and the rest of the section
-    const withoutDrivers = { "npx --no jackdaw manifests": `node '${top}/dist/main.mjs' manifests --no-csi` };
+    const withoutDrivers = {
+      "npx --no jackdaw manifests": `node '${top}/dist/main.mjs' manifests --no-csi`,
+    };
 
-    expect(await reader.do(filledIn(install, { ...image, ...withoutDrivers }))).toMatch(/myfs condition met/);
+    expect(await reader.do(filledIn(install, { ...image, ...withoutDrivers }))).toMatch(
+      /myfs condition met/,
+    );
 
     await deployToolbox();
     expect((await ceph<{ num_up_osds: number }>("osd", "stat")).num_up_osds).toBe(6);
@@ -59,7 +87,9 @@ describe("the commands of the pages, on three nodes with two disks each", () => 
     await reader.follow("docs/operating.md", "Change a setting");
 
     await eventually("Ceph has the option", async () =>
-      expect(await ceph("config", "dump")).toContainEqual(expect.objectContaining({ name: "mon_max_pg_per_osd", value: "300" })),
+      expect(await ceph("config", "dump")).toContainEqual(
+        expect.objectContaining({ name: "mon_max_pg_per_osd", value: "300" }),
+      ),
     );
   });
 
@@ -77,13 +107,18 @@ describe("the commands of the pages, on three nodes with two disks each", () => 
   test("operating and reference: update the operator, and its rights in a namespace", async () => {
     await kubectl(["create", "namespace", "other"]);
 
-    const printed = await reader.follow("docs/operating.md", "Update the operator", { ...image, NAMESPACE: "other" });
+    const printed = await reader.follow("docs/operating.md", "Update the operator", {
+      ...image,
+      NAMESPACE: "other",
+    });
 
     expect(printed).toMatch(/successfully rolled out/);
     expect(printed).toMatch(/rolebinding\S* created/);
-    expect(await reader.follow("docs/reference/rights.md", "Rights of the operator", { NAMESPACE: "other" })).toMatch(
-      /rolebinding\S* unchanged/,
-    );
+    expect(
+      await reader.follow("docs/reference/rights.md", "Rights of the operator", {
+        NAMESPACE: "other",
+      }),
+    ).toMatch(/rolebinding\S* unchanged/);
   });
 
   test("operating: back up, and restore", async () => {
@@ -95,30 +130,49 @@ describe("the commands of the pages, on three nodes with two disks each", () => 
       "emptyDir: {}",
     );
 
-    expect(await reader.follow("docs/operating.md", "Back up")).toMatch(/Saved cluster \S+ to \/backups\/rook-ceph-/);
-    await expect(reader.do("kubectl create -f rook-ceph-mon.json")).rejects.toThrow(/already exists/);
+    expect(await reader.follow("docs/operating.md", "Back up")).toMatch(
+      /Saved cluster \S+ to \/backups\/rook-ceph-/,
+    );
+    await expect(reader.do("kubectl create -f rook-ceph-mon.json")).rejects.toThrow(
+      /already exists/,
+    );
   });
 
   test("shutdown: shut down all nodes, and start again", async () => {
     const [stop = "", start = ""] = commandsOf("docs/shutdown.md", "Shut down all nodes");
     await reader.do(`${stop.trim()} --yes`);
     // all daemons end at once, as without power
-    await kubectl(["delete", "pod", "-n", namespace, "-l", `rook_cluster=${namespace}`, "--force", "--grace-period=0"]);
+    await kubectl([
+      "delete",
+      "pod",
+      "-n",
+      namespace,
+      "-l",
+      `rook_cluster=${namespace}`,
+      "--force",
+      "--grace-period=0",
+    ]);
 
     expect(await reader.do(start)).toContain("The shutdown has ended");
 
-    await eventually("every OSD is back", async () => expect(await ceph("osd", "stat")).toMatchObject({ num_up_osds: 6, num_in_osds: 6 }));
+    await eventually("every OSD is back", async () =>
+      expect(await ceph("osd", "stat")).toMatchObject({ num_up_osds: 6, num_in_osds: 6 }),
+    );
     await waitForReady();
   });
 
   test("operating: replace a disk", async () => {
     const tree = await ceph<OsdTree>("osd", "tree");
-    const node = tree.nodes.find(({ type, children }) => type === "host" && children?.includes(1) === true)?.name ?? "no node has osd.1";
+    const node =
+      tree.nodes.find(({ type, children }) => type === "host" && children?.includes(1) === true)
+        ?.name ?? "no node has osd.1";
     const [empty = "", remove = ""] = commandsOf("docs/disks.md", "Remove an OSD by hand");
 
     await eventually("the OSD is safe to destroy", () => reader.do(empty), { seconds: 120 });
     const { spec } = await getObject<Deployment>(namespace, "deployment", "rook-ceph-osd-1");
-    const old = spec?.template.spec?.containers[0]?.env?.find(({ name }) => name === "ROOK_BLOCK_PATH")?.value ?? "";
+    const old =
+      spec?.template.spec?.containers[0]?.env?.find(({ name }) => name === "ROOK_BLOCK_PATH")
+        ?.value ?? "";
     const [stop = "", purge = "", ...rest] = remove.trimEnd().split("\n");
     await reader.do(stop);
     await eventually("the OSD is down, and purged", () => reader.do(purge));
@@ -127,7 +181,16 @@ describe("the commands of the pages, on three nodes with two disks each", () => 
     const { storage } = (await getObject<CephCluster>(namespace, "cephcluster", clusterName)).spec;
     const patch = JSON.stringify({ spec: { storage } });
     const next = await testCluster.addDisk(Number(node.replace("node", "")));
-    await kubectl(["patch", "-n", namespace, "cephcluster", clusterName, "--type=merge", "-p", patch.replace(`"${old}"`, `"${next}"`)]);
+    await kubectl([
+      "patch",
+      "-n",
+      namespace,
+      "cephcluster",
+      clusterName,
+      "--type=merge",
+      "-p",
+      patch.replace(`"${old}"`, `"${next}"`),
+    ]);
     await eventually("a new osd.1 is up", async () => {
       expect(await ceph("osd", "stat")).toMatchObject({ num_osds: 6, num_up_osds: 6 });
     });
@@ -135,9 +198,15 @@ describe("the commands of the pages, on three nodes with two disks each", () => 
   });
 
   test("operating: open the dashboard", async () => {
-    const [password = "", forward = ""] = (commandsOf("docs/operating.md", "Open the dashboard")[0] ?? "").trimEnd().split("\n");
+    const [password = "", forward = ""] = (
+      commandsOf("docs/operating.md", "Open the dashboard")[0] ?? ""
+    )
+      .trimEnd()
+      .split("\n");
 
-    expect(await reader.do(`timeout 5 ${forward} || [ $? = 124 ]`)).toContain("Forwarding from 127.0.0.1:8443");
+    expect(await reader.do(`timeout 5 ${forward} || [ $? = 124 ]`)).toContain(
+      "Forwarding from 127.0.0.1:8443",
+    );
     expect(await reader.do(password)).toMatch(/^\S{10,}$/);
   });
 
@@ -147,7 +216,9 @@ describe("the commands of the pages, on three nodes with two disks each", () => 
 
     // the budgets of the OSDs change once more when the PGs are clean
     await eventually("the operator has nothing to do", async () =>
-      expect(await reader.do(plan.replace("make plan", `make --silent -C ${top} plan`))).toContain("The operator would change nothing."),
+      expect(await reader.do(plan.replace("make plan", `make --silent -C ${top} plan`))).toContain(
+        "The operator would change nothing.",
+      ),
     );
     expect(await reader.follow(page, "Move", image)).toMatch(/successfully rolled out/);
     await reader.follow(page, "Go back", { "-f ": "-f manifests/" });
@@ -156,7 +227,11 @@ describe("the commands of the pages, on three nodes with two disks each", () => 
   });
 
   test("operating: stop the operator, and remove everything", async () => {
-    await reader.do(inlineCommands("docs/operating.md", "kubectl").find((command) => command.includes(" scale ")) ?? "false");
+    await reader.do(
+      inlineCommands("docs/operating.md", "kubectl").find((command) =>
+        command.includes(" scale "),
+      ) ?? "false",
+    );
     await operator.scale(1);
 
     await reader.follow("docs/operating.md", "Stop or remove the operator");

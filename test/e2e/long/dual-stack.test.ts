@@ -1,6 +1,14 @@
 import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
 import type { Deployment, Service } from "../../../src/kube/kinds.ts";
-import { ceph, cephCluster, clusterName, deployToolbox, readCephCluster, toolbox, waitForReady } from "../support/ceph-cluster.ts";
+import {
+  ceph,
+  cephCluster,
+  clusterName,
+  deployToolbox,
+  readCephCluster,
+  toolbox,
+  waitForReady,
+} from "../support/ceph-cluster.ts";
 import { eventually } from "../support/eventually.ts";
 import { applyObjects, getObject, kubectl, listObjects } from "../support/kubectl.ts";
 import { namespace, operator } from "../support/operator.ts";
@@ -13,7 +21,12 @@ describe("where Kubernetes gives addresses of IPv4 and, behind them, of IPv6", (
     await testCluster.up(1, { isDualStack: true });
     const disk = await testCluster.addDisk(1);
     await operator.deploy();
-    const cluster = await cephCluster({ mons: 1, mgrs: 1, devices: { node1: [disk] }, config: oneCopy });
+    const cluster = await cephCluster({
+      mons: 1,
+      mgrs: 1,
+      devices: { node1: [disk] },
+      config: oneCopy,
+    });
     Object.assign(cluster.spec, { network: { ipFamily: "IPv6" } });
     await applyObjects(cluster);
     await waitForReady();
@@ -29,7 +42,16 @@ describe("where Kubernetes gives addresses of IPv4 and, behind them, of IPv6", (
 
   test("its only mon is replaced, and all daemons change, when it asks for IPv4", async () => {
     const patch = JSON.stringify({ spec: { network: { ipFamily: "IPv4" } } });
-    await kubectl(["patch", "-n", namespace, "cephcluster", clusterName, "--type=merge", "-p", patch]);
+    await kubectl([
+      "patch",
+      "-n",
+      namespace,
+      "cephcluster",
+      clusterName,
+      "--type=merge",
+      "-p",
+      patch,
+    ]);
     await expectFamily("IPv4");
     await waitForReady();
     expect(await toolbox(["ceph", "config-key", "get", "witness"])).toBe("kept");
@@ -37,14 +59,31 @@ describe("where Kubernetes gives addresses of IPv4 and, behind them, of IPv6", (
 
   test("dualStack changes no daemon: they listen on the family of ipFamily alone, while Services have both", async () => {
     const generations = async () => {
-      const deployments = await listObjects<Deployment>(namespace, "deployments", "ceph_daemon_type in (mgr,osd)");
-      return deployments.map(({ metadata }) => `${metadata.name ?? ""} ${metadata.generation ?? 0}`).sort();
+      const deployments = await listObjects<Deployment>(
+        namespace,
+        "deployments",
+        "ceph_daemon_type in (mgr,osd)",
+      );
+      return deployments
+        .map(({ metadata }) => `${metadata.name ?? ""} ${metadata.generation ?? 0}`)
+        .sort();
     };
-    const { ipFamily } = (await readCephCluster()).spec["network"] as { readonly ipFamily: "IPv4" | "IPv6" };
+    const { ipFamily } = (await readCephCluster()).spec["network"] as {
+      readonly ipFamily: "IPv4" | "IPv6";
+    };
     await expectFamily(ipFamily);
     const before = await generations();
     const patch = JSON.stringify({ spec: { network: { dualStack: true } } });
-    await kubectl(["patch", "-n", namespace, "cephcluster", clusterName, "--type=merge", "-p", patch]);
+    await kubectl([
+      "patch",
+      "-n",
+      namespace,
+      "cephcluster",
+      clusterName,
+      "--type=merge",
+      "-p",
+      patch,
+    ]);
     await eventually("the operator has seen the change", async () => {
       const { metadata, status } = await readCephCluster();
       expect([status?.observedGeneration, status?.phase]).toEqual([metadata.generation, "Ready"]);
@@ -66,14 +105,29 @@ async function expectFamily(family: "IPv4" | "IPv6"): Promise<void> {
   await eventually(
     `all daemons announce ${family}`,
     async () => {
-      const { mons } = await ceph<{ mons: readonly { readonly public_addrs: Addresses }[] }>("mon", "dump");
+      const { mons } = await ceph<{ mons: readonly { readonly public_addrs: Addresses }[] }>(
+        "mon",
+        "dump",
+      );
       const mgr = await ceph<{ active_addrs: Addresses }>("mgr", "dump");
-      const { osds } = await ceph<{ osds: readonly { readonly up: number; readonly public_addrs: Addresses }[] }>("osd", "dump");
-      const all = [...mons.map((mon) => mon.public_addrs), mgr.active_addrs, ...osds.map((osd) => osd.public_addrs)];
-      const addresses = all.flatMap(({ addrvec }) => addrvec.map(({ addr }) => addr.replace(/:\d+$/, "")));
+      const { osds } = await ceph<{
+        osds: readonly { readonly up: number; readonly public_addrs: Addresses }[];
+      }>("osd", "dump");
+      const all = [
+        ...mons.map((mon) => mon.public_addrs),
+        mgr.active_addrs,
+        ...osds.map((osd) => osd.public_addrs),
+      ];
+      const addresses = all.flatMap(({ addrvec }) =>
+        addrvec.map(({ addr }) => addr.replace(/:\d+$/, "")),
+      );
       expect(osds.map(({ up }) => up)).toEqual([1]);
       expect(addresses.length).toBeGreaterThanOrEqual(3);
-      expect(addresses.filter((address) => !(family === "IPv6" ? /^\[fd98:/ : /^198\.18\./).test(address))).toEqual([]);
+      expect(
+        addresses.filter(
+          (address) => !(family === "IPv6" ? /^\[fd98:/ : /^198\.18\./).test(address),
+        ),
+      ).toEqual([]);
     },
     { seconds: 180, everyMs: 500 },
   );

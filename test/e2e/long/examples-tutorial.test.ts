@@ -5,7 +5,14 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
 import { z } from "zod";
 import { Rollout } from "../../../src/examples/rollout/rollout.ts";
-import { asStored, CustomResourceDefinition, type Kube, loadCredentials, Pod, ReplicaSet } from "../../../src/kube/index.ts";
+import {
+  asStored,
+  CustomResourceDefinition,
+  type Kube,
+  loadCredentials,
+  Pod,
+  ReplicaSet,
+} from "../../../src/kube/index.ts";
 import { currentCondition, defineResource, isConditionTrue } from "../../../src/runtime/index.ts";
 import { version } from "../../../src/version.ts";
 import { openKubes } from "../../contract/open-kubes.ts";
@@ -30,7 +37,8 @@ const asUser = (commands: string) =>
   `export KUBECONFIG='${testCluster.kubeconfig}'; kubectl() { '${testCluster.hyperkube}' kubectl "$@"; }
   ${commands.replaceAll("PACKAGE", `${root}/jackdaw-${version}.tgz`).replaceAll("REGISTRY", registry)}`;
 const type = (commands = "false") => folder.do(asUser(commands));
-const blocksOf = (section: string) => commandBlocks(page).flatMap((block) => (block.section === section ? [block.commands] : []));
+const blocksOf = (section: string) =>
+  commandBlocks(page).flatMap((block) => (block.section === section ? [block.commands] : []));
 
 /** Runs `use` while a controller runs in another terminal, which must then end on Ctrl-C without having logged an error. */
 async function during(command: string, use: () => Promise<void>): Promise<void> {
@@ -51,10 +59,20 @@ async function loadImage(tag: string): Promise<void> {
   const [layer, tar] = [join(root, "layer"), join(root, "image.tar")];
   await cp(process.execPath, join(layer, "usr/local/bin/node"));
   await mkdir(join(layer, "app"));
-  for (const [, from, to] of dockerfile.matchAll(/^COPY (.+) (\S+)$/gm)) await type(`cp -al ${from} '${layer}${to}'`);
+  for (const [, from, to] of dockerfile.matchAll(/^COPY (.+) (\S+)$/gm))
+    await type(`cp -al ${from} '${layer}${to}'`);
   const entrypoint = /^ENTRYPOINT (.+)$/m.exec(dockerfile)?.[1] ?? "";
   const base = join(testCluster.state, "images/ceph-sid.tar");
-  await run(join(top, "test/cluster/image"), [layer, tar, "--base", base, "--entrypoint", entrypoint, "--tag", tag]);
+  await run(join(top, "test/cluster/image"), [
+    layer,
+    tar,
+    "--base",
+    base,
+    "--entrypoint",
+    entrypoint,
+    "--tag",
+    tag,
+  ]);
   await testCluster.loadImage(tar);
 }
 
@@ -65,7 +83,9 @@ beforeAll(async () => {
   await type(`cd ..\n${blocksOf("Create the project").join("")}`);
   for (const [name, text] of filesOfPage(page)) await folder.write(name, text);
   await testCluster.up(1);
-  ({ kube, close } = openKubes(await loadCredentials({ kubeconfig: testCluster.kubeconfig, env: {} })));
+  ({ kube, close } = openKubes(
+    await loadCredentials({ kubeconfig: testCluster.kubeconfig, env: {} }),
+  ));
 }, 600_000);
 
 afterAll(async () => {
@@ -86,7 +106,9 @@ describe("the tutorial", () => {
   });
 
   test("has types that check, and tests that pass", async () => {
-    expect(await type(blocksOf("Test it").join(""))).toMatch(/order survives every fault[^]* pass 2\n/);
+    expect(await type(blocksOf("Test it").join(""))).toMatch(
+      /order survives every fault[^]* pass 2\n/,
+    );
   });
 
   test("runs curry in the cluster, with the rights that it declares, and removes it", async () => {
@@ -96,22 +118,57 @@ describe("the tutorial", () => {
     const printed = await type(deploy);
     expect(printed).toContain('"message":"Child applied"');
     expect(printed).not.toMatch(/"level":"(error|warn)"/);
-    const pod = await kubectl(["get", "pods", "-n", "curry-system", "-o", "jsonpath={.items[0].metadata.name}"]);
-    expect(await kubectl(["get", "lease", "curry", "-n", "curry-system", "-o", "jsonpath={.spec.holderIdentity}"])).toContain(pod);
+    const pod = await kubectl([
+      "get",
+      "pods",
+      "-n",
+      "curry-system",
+      "-o",
+      "jsonpath={.items[0].metadata.name}",
+    ]);
+    expect(
+      await kubectl([
+        "get",
+        "lease",
+        "curry",
+        "-n",
+        "curry-system",
+        "-o",
+        "jsonpath={.spec.holderIdentity}",
+      ]),
+    ).toContain(pod);
     const ask = 'console.log(await (await fetch("http://127.0.0.1:8080/metrics")).text())';
-    const metrics = await kubectl(["exec", "-n", "curry-system", pod, "--", "node", "--input-type=module", "-e", ask]);
-    expect(metrics).toContain('curry_object_not_ready_seconds{kind="Curry",namespace="default",name="dinner"} 0');
+    const metrics = await kubectl([
+      "exec",
+      "-n",
+      "curry-system",
+      pod,
+      "--",
+      "node",
+      "--input-type=module",
+      "-e",
+      ask,
+    ]);
+    expect(metrics).toContain(
+      'curry_object_not_ready_seconds{kind="Curry",namespace="default",name="dinner"} 0',
+    );
     await type(blocksOf("Remove it").join(""));
-    await eventually("the pot is gone", async () => expect(await kubectl(["get", "configmaps", "-o", "name"])).not.toContain("dinner"));
+    await eventually("the pot is gone", async () =>
+      expect(await kubectl(["get", "configmaps", "-o", "name"])).not.toContain("dinner"),
+    );
   });
 });
 
 test("the operator of docs/controllers/runtime.md works", async () => {
   const code = filesOfPage("docs/controllers/runtime.md").get("greeter.ts") ?? "";
   await folder.write("greeter.ts", code);
-  await type("node greeter.ts crds | kubectl apply -f - && kubectl wait --for=condition=Established crd/greetings.example.org");
+  await type(
+    "node greeter.ts crds | kubectl apply -f - && kubectl wait --for=condition=Established crd/greetings.example.org",
+  );
   await during("node greeter.ts", async () => {
-    await applyText("---\n{ apiVersion: example.org/v1, kind: Greeting, metadata: { name: hello }, spec: { text: Hello } }\n");
+    await applyText(
+      "---\n{ apiVersion: example.org/v1, kind: Greeting, metadata: { name: hello }, spec: { text: Hello } }\n",
+    );
     await kubectl(["wait", "--for=condition=Ready", "greeting/hello"]);
   });
   expect(await kubectl(["get", "configmap", "hello", "-o", "jsonpath={.data.text}"])).toBe("Hello");
@@ -121,14 +178,26 @@ test("rollout moves replicas one by one, and waits for a deleted Pod", async () 
   const key = { namespace: "default", name: "web" };
   const stored = asStored(kube);
   const command = (mark: string) => ["sh", "-c", `trap exit TERM; sleep 3600 & wait # ${mark}`];
-  const isReady = async () => expect(isConditionTrue(await kube.get(Rollout, key), "Ready")).toBe(true);
+  const isReady = async () =>
+    expect(isConditionTrue(await kube.get(Rollout, key), "Ready")).toBe(true);
   const sizes = async () =>
-    (await stored.list(ReplicaSet, { namespace: "default" })).map(({ spec }) => spec?.replicas ?? 0).sort((a, b) => a - b);
+    (await stored.list(ReplicaSet, { namespace: "default" }))
+      .map(({ spec }) => spec?.replicas ?? 0)
+      .sort((a, b) => a - b);
   const pods = () => stored.list(Pod, { namespace: "default" });
   await type(`mkdir rollout; cp '${top}'/src/examples/rollout/{main,rollout,decide}.ts rollout`);
-  await type("node rollout/main.ts crds | kubectl apply -f - && kubectl wait --for=condition=Established crd/rollouts.apps.example.org");
+  await type(
+    "node rollout/main.ts crds | kubectl apply -f - && kubectl wait --for=condition=Established crd/rollouts.apps.example.org",
+  );
   await during("node rollout/main.ts", async () => {
-    await kube.create(Rollout, Rollout.build(key, { replicas: 2, image: await testCluster.cephImage(), command: command("old") }));
+    await kube.create(
+      Rollout,
+      Rollout.build(key, {
+        replicas: 2,
+        image: await testCluster.cephImage(),
+        command: command("old"),
+      }),
+    );
     await eventually("the Rollout is Ready", isReady);
     const [victim] = await pods();
 
@@ -137,7 +206,9 @@ test("rollout moves replicas one by one, and waits for a deleted Pod", async () 
     await kube.mergePatch(Rollout, key, { spec: { command: command("new") } });
     await eventually("the first new Pod exists", async () => expect(await pods()).toHaveLength(3));
     await kubectl(["delete", "pod", victim?.metadata.name ?? ""]);
-    const fresh = (await pods()).find(({ spec }) => spec?.containers[0]?.command?.at(-1)?.endsWith("new"));
+    const fresh = (await pods()).find(({ spec }) =>
+      spec?.containers[0]?.command?.at(-1)?.endsWith("new"),
+    );
     const binding = {
       apiVersion: "v1",
       kind: "Binding",
@@ -145,23 +216,36 @@ test("rollout moves replicas one by one, and waits for a deleted Pod", async () 
       target: { kind: "Node", name: "node1" },
     };
     await kubectl(["create", "-f", "-"], { input: JSON.stringify(binding) });
-    await eventually("the new Pod is ready, and the roll-out waits for the old ReplicaSet", async () => {
-      const rollout = await kube.get(Rollout, key);
-      expect(rollout?.status?.updatedReplicas).toBe(1);
-      expect(currentCondition(rollout, "Ready")?.message).toMatch(/has 1 of 2 Pods ready/);
-    });
+    await eventually(
+      "the new Pod is ready, and the roll-out waits for the old ReplicaSet",
+      async () => {
+        const rollout = await kube.get(Rollout, key);
+        expect(rollout?.status?.updatedReplicas).toBe(1);
+        expect(currentCondition(rollout, "Ready")?.message).toMatch(/has 1 of 2 Pods ready/);
+      },
+    );
     expect(await sizes()).toEqual([1, 2]);
 
     await kubectl(["uncordon", "node1"]);
     await eventually("the roll-out has ended", isReady, { seconds: 120 });
     expect(await sizes()).toEqual([2]);
     await kube.delete(Rollout, key);
-    await eventually("the Pods are gone", async () => expect(await pods()).toEqual([]), { seconds: 120 });
+    await eventually("the Pods are gone", async () => expect(await pods()).toEqual([]), {
+      seconds: 120,
+    });
   });
 });
 
 test("the API server accepts the CRD of a cluster-scoped kind with many types, and checks its objects", async () => {
-  const texts = { mail: z.email(), url: z.url(), id: z.uuid(), at: z.iso.datetime(), ip: z.ipv4(), host: z.hostname(), bytes: z.base64() };
+  const texts = {
+    mail: z.email(),
+    url: z.url(),
+    id: z.uuid(),
+    at: z.iso.datetime(),
+    ip: z.ipv4(),
+    host: z.hostname(),
+    bytes: z.base64(),
+  };
   const Sampler = defineResource({
     group: "example.org",
     kind: "Sampler",
@@ -181,11 +265,25 @@ test("the API server accepts the CRD of a cluster-scoped kind with many types, a
   });
   await kube.create(CustomResourceDefinition, Sampler.crd());
   await kubectl(["wait", "--for=condition=Established", "crd/samplers.example.org"]);
-  const given = { mail: "a@example.org", url: "https://example.org", at: "2026-01-01T00:00:00Z", ip: "192.0.2.1", host: "example.org" };
-  const sampler = Sampler.build({ name: "one" }, { texts: given, word: "WEB", anything: [1], open: { other: 1 }, port: "http" });
+  const given = {
+    mail: "a@example.org",
+    url: "https://example.org",
+    at: "2026-01-01T00:00:00Z",
+    ip: "192.0.2.1",
+    host: "example.org",
+  };
+  const sampler = Sampler.build(
+    { name: "one" },
+    { texts: given, word: "WEB", anything: [1], open: { other: 1 }, port: "http" },
+  );
   expect((await kube.create(Sampler, sampler)).spec).toEqual(sampler.spec);
-  await expect(kube.mergePatch(Sampler, { name: "one" }, { spec: { ratio: 0 } })).rejects.toThrow("spec.ratio");
-  await expect(kube.mergePatch(Sampler, { name: "one" }, { spec: { fixed: "b" } })).rejects.toThrow("self == oldSelf");
+  await expect(kube.mergePatch(Sampler, { name: "one" }, { spec: { ratio: 0 } })).rejects.toThrow(
+    "spec.ratio",
+  );
+  await expect(kube.mergePatch(Sampler, { name: "one" }, { spec: { fixed: "b" } })).rejects.toThrow(
+    "self == oldSelf",
+  );
 });
 
-describe("selectors on a real API server", () => selectorsContract(() => ({ kube, namespace: "default" })));
+describe("selectors on a real API server", () =>
+  selectorsContract(() => ({ kube, namespace: "default" })));

@@ -50,24 +50,50 @@ describe.each(["sid", "trixie"])("the Ceph of Debian %s", (suite) => {
     const { ceph, exec, stop } = await startRgwAlone(suite, preparation);
     const images = ["used", "unused"].map((name) => ({ pool: "images", namespace: "", name }));
     const clients = () => imageClients(ceph, images, "node1");
-    const [itself, none] = [[expect.stringContaining(`${address}:0/`)], { answering: [], silent: [], recorded: [] }];
-    const fence = { node: "node1", bootID: "boot", addresses: [address, "2001:db8::1", "10.244.1.0/24"], since: "" };
+    const [itself, none] = [
+      [expect.stringContaining(`${address}:0/`)],
+      { answering: [], silent: [], recorded: [] },
+    ];
+    const fence = {
+      node: "node1",
+      bootID: "boot",
+      addresses: [address, "2001:db8::1", "10.244.1.0/24"],
+      since: "",
+    };
     try {
-      expect(await clients()).toEqual([{ answering: itself, silent: [], recorded: [address] }, none]);
+      expect(await clients()).toEqual([
+        { answering: itself, silent: [], recorded: [address] },
+        none,
+      ]);
 
       await exec("sh", "-c", "kill -STOP $(cat /tmp/pid)");
-      expect(await clients()).toEqual([{ answering: [], silent: itself, recorded: [address] }, none]);
-      expect(await clientSessions(ceph, ["a"])).toContainEqual(expect.objectContaining({ address }));
-      expect(await filesystemMounts(ceph, "shared")).toMatchObject([{ address: itself[0], state: "open" }]);
+      expect(await clients()).toEqual([
+        { answering: [], silent: itself, recorded: [address] },
+        none,
+      ]);
+      expect(await clientSessions(ceph, ["a"])).toContainEqual(
+        expect.objectContaining({ address }),
+      );
+      expect(await filesystemMounts(ceph, "shared")).toMatchObject([
+        { address: itself[0], state: "open" },
+      ]);
 
       for (const each of fence.addresses) await block(ceph, each, fenceEnd - Date.now());
       const osdMap = await osdDump(ceph);
       expect(unblocked(fence, osdMap)).toEqual([]);
-      await eventually("the OSD has the fence", async () => expect(await osdsWithout(ceph, fence, osdMap)).toEqual([]));
+      await eventually("the OSD has the fence", async () =>
+        expect(await osdsWithout(ceph, fence, osdMap)).toEqual([]),
+      );
       // long before the 5 minutes after which the MDS would give up by itself
-      await eventually("the MDS evicts it", async () => expect(await filesystemMounts(ceph, "shared")).toEqual([]), { seconds: 30 });
+      await eventually(
+        "the MDS evicts it",
+        async () => expect(await filesystemMounts(ceph, "shared")).toEqual([]),
+        { seconds: 30 },
+      );
       await exec("sh", "-c", "touch /tmp/write; kill -CONT $(cat /tmp/pid)");
-      await eventually("its write fails", async () => expect(await exec("cat", "/tmp/result")).toContain("refused"));
+      await eventually("its write fails", async () =>
+        expect(await exec("cat", "/tmp/result")).toContain("refused"),
+      );
 
       // the range of a driver is another entry
       await block(ceph, `${address}/32`, 60_000);
@@ -82,10 +108,29 @@ describe.each(["sid", "trixie"])("the Ceph of Debian %s", (suite) => {
 
 test("the chart's rights let the operator change nothing in a Node but its own taint", () =>
   withHelmBench(3, async ({ helm, kubectl, list }) => {
-    const values = { fenceDeadNodes: true, operatorReplicas: 2, crds: { enabled: false }, csi: { installCsiOperator: false } };
-    await helm(["install", "rook-ceph", `${top}/charts/rook-ceph`, "--namespace", "storage", "--create-namespace"], values);
+    const values = {
+      fenceDeadNodes: true,
+      operatorReplicas: 2,
+      crds: { enabled: false },
+      csi: { installCsiOperator: false },
+    };
+    await helm(
+      [
+        "install",
+        "rook-ceph",
+        `${top}/charts/rook-ceph`,
+        "--namespace",
+        "storage",
+        "--create-namespace",
+      ],
+      values,
+    );
     const ofPerson = { key: "maintenance", effect: "NoSchedule" };
-    await kubectl(["create", "-f", "-"], { apiVersion: "v1", kind: "Node", metadata: { name: "node1" } });
+    await kubectl(["create", "-f", "-"], {
+      apiVersion: "v1",
+      kind: "Node",
+      metadata: { name: "node1" },
+    });
     const patch = (change: object, ...flags: string[]) =>
       kubectl(["patch", "node", "node1", "--type=merge", "-p", JSON.stringify(change), ...flags]);
     const asOperator = (change: object, ...flags: string[]) =>
@@ -98,20 +143,37 @@ test("the chart's rights let the operator change nothing in a Node but its own t
       );
     // unlike the operator, kubectl gets an object before it patches it
     await kubectl(["create", "clusterrole", "readers", "--verb=get", "--resource=nodes"]);
-    await kubectl(["create", "clusterrolebinding", "readers", "--clusterrole=readers", "--group=readers"]);
+    await kubectl([
+      "create",
+      "clusterrolebinding",
+      "readers",
+      "--clusterrole=readers",
+      "--group=readers",
+    ]);
     const expectRefusal = (change: object) =>
-      expect(asOperator(change, "--dry-run=server")).rejects.toThrow("only add and remove its own taint");
+      expect(asOperator(change, "--dry-run=server")).rejects.toThrow(
+        "only add and remove its own taint",
+      );
     await patch({ spec: { taints: [ofPerson] } });
-    await eventually("the policy is in force", () => expectRefusal({ metadata: { labels: { a: "b" } } }));
+    await eventually("the policy is in force", () =>
+      expectRefusal({ metadata: { labels: { a: "b" } } }),
+    );
 
     await expectRefusal({ metadata: { annotations: { a: "b" } } });
     await expectRefusal({ spec: { unschedulable: true } });
     await expectRefusal({ spec: { podCIDR: "10.244.1.0/24" } });
     await expectRefusal({ spec: { taints: [taintFor("boot")] } });
-    await expectRefusal({ spec: { taints: [ofPerson, { key: outOfService, value: "nodeshutdown", effect: "NoExecute" }] } });
+    await expectRefusal({
+      spec: {
+        taints: [ofPerson, { key: outOfService, value: "nodeshutdown", effect: "NoExecute" }],
+      },
+    });
     await asOperator({ spec: { taints: [ofPerson, taintFor("boot")] } });
     await asOperator({ spec: { taints: [ofPerson] } });
-    await patch({ metadata: { labels: { a: "b" } }, spec: { unschedulable: true, taints: [taintFor("boot")] } });
+    await patch({
+      metadata: { labels: { a: "b" } },
+      spec: { unschedulable: true, taints: [taintFor("boot")] },
+    });
     await expectRefusal({ spec: { unschedulable: null } });
     await asOperator({ spec: { taints: null } });
 
@@ -125,5 +187,13 @@ test("the chart's rights let the operator change nothing in a Node but its own t
         "jsonpath={.data.JACKDAW_FENCE_DEAD_NODES}",
       ]),
     ).toBe("true");
-    expect(await kubectl(["--namespace=storage", "get", "deployment/rook-ceph-operator", "-o", "jsonpath={.spec.replicas}"])).toBe("2");
+    expect(
+      await kubectl([
+        "--namespace=storage",
+        "get",
+        "deployment/rook-ceph-operator",
+        "-o",
+        "jsonpath={.spec.replicas}",
+      ]),
+    ).toBe("2");
   }));

@@ -20,7 +20,16 @@ import { testCluster } from "../support/test-cluster.ts";
 
 /** Changes the spec, and waits until the cluster follows. */
 async function set(spec: object): Promise<void> {
-  await kubectl(["patch", "-n", namespace, "cephcluster", clusterName, "--type=merge", "-p", JSON.stringify({ spec })]);
+  await kubectl([
+    "patch",
+    "-n",
+    namespace,
+    "cephcluster",
+    clusterName,
+    "--type=merge",
+    "-p",
+    JSON.stringify({ spec }),
+  ]);
   await eventually(
     "the cluster follows its spec",
     async () => {
@@ -31,8 +40,10 @@ async function set(spec: object): Promise<void> {
   );
 }
 
-const say = async (...command: string[]): Promise<string> => (await toolbox(["ceph", ...command])).trim();
-const inOsd = (command: string) => execInPod(namespace, "deploy/rook-ceph-osd-0", ["sh", "-c", command]);
+const say = async (...command: string[]): Promise<string> =>
+  (await toolbox(["ceph", ...command])).trim();
+const inOsd = (command: string) =>
+  execInPod(namespace, "deploy/rook-ceph-osd-0", ["sh", "-c", command]);
 
 /** Whether Ceph has muted the warning that there are fewer OSDs than copies: this cluster has one OSD. */
 async function isMuted(): Promise<boolean | undefined> {
@@ -62,7 +73,12 @@ describe("fields of a running cluster", () => {
       "the dashboard answers",
       async () => {
         // its certificate is self-signed
-        const page = await toolbox(["curl", "--silent", "--insecure", `https://rook-ceph-mgr-dashboard.${namespace}:8443/`]);
+        const page = await toolbox([
+          "curl",
+          "--silent",
+          "--insecure",
+          `https://rook-ceph-mgr-dashboard.${namespace}:8443/`,
+        ]);
         expect(page).toContain("<title>Ceph</title>");
       },
       { seconds: 60 },
@@ -70,20 +86,32 @@ describe("fields of a running cluster", () => {
   });
 
   test("dashboard: its URL is what a browser opens, and its graphs come from the Prometheus in the spec", async () => {
-    const dashboard = { ssl: false, port: 7777, urlPrefix: "/storage", prometheusEndpoint: "http://prometheus.example:9090" };
+    const dashboard = {
+      ssl: false,
+      port: 7777,
+      urlPrefix: "/storage",
+      prometheusEndpoint: "http://prometheus.example:9090",
+    };
     await set({ dashboard });
 
     const answersAt = (path: string) =>
       eventually(
         `the dashboard answers at ${path}`,
         async () => {
-          const page = await toolbox(["curl", "--silent", "--location", `http://rook-ceph-mgr-dashboard.${namespace}:7777${path}`]);
+          const page = await toolbox([
+            "curl",
+            "--silent",
+            "--location",
+            `http://rook-ceph-mgr-dashboard.${namespace}:7777${path}`,
+          ]);
           expect(page).toContain("<title>Ceph</title>");
         },
         { seconds: 60 },
       );
     await answersAt("/storage/");
-    expect(await say("dashboard", "get-prometheus-api-host")).toBe("http://prometheus.example:9090");
+    expect(await say("dashboard", "get-prometheus-api-host")).toBe(
+      "http://prometheus.example:9090",
+    );
 
     // the mgr does not restart for these: only the module does
     await set({ dashboard: { urlPrefix: "/other", prometheusEndpoint: null } });
@@ -100,16 +128,25 @@ describe("fields of a running cluster", () => {
       await eventually(
         `metrics are at port ${served}`,
         async () =>
-          expect(await toolbox(["curl", "--silent", `http://rook-ceph-mgr.${namespace}:${served}/metrics`])).toContain(
-            "ceph_health_status",
-          ),
+          expect(
+            await toolbox([
+              "curl",
+              "--silent",
+              `http://rook-ceph-mgr.${namespace}:${served}/metrics`,
+            ]),
+          ).toContain("ceph_health_status"),
         { seconds: 60 },
       );
     }
   });
 
   test("cephConfigFromSecret, daysToRetain and the usage ratios reach Ceph", async () => {
-    const secret = { apiVersion: "v1", kind: "Secret", metadata: { namespace, name: "options" }, stringData: { grace: "33" } };
+    const secret = {
+      apiVersion: "v1",
+      kind: "Secret",
+      metadata: { namespace, name: "options" },
+      stringData: { grace: "33" },
+    };
     await applyObjects(secret);
     await set({
       cephConfigFromSecret: { osd: { osd_heartbeat_grace: { name: "options", key: "grace" } } },
@@ -127,7 +164,9 @@ describe("fields of a running cluster", () => {
   test("mgr.modules, prometheusEndpointSSLVerify, muteHealthWarning, annotations, placement and priority have their effects", async () => {
     await kubectl(["label", "node", "node1", "example.com/role=storage", "--overwrite"]);
     const matchExpressions = [{ key: "example.com/role", operator: "In", values: ["storage"] }];
-    const nodeAffinity = { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms: [{ matchExpressions }] } };
+    const nodeAffinity = {
+      requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms: [{ matchExpressions }] },
+    };
     await eventually("Ceph warns of too few OSDs", async () => expect(await isMuted()).toBe(false));
     await set({
       mgr: {
@@ -136,7 +175,10 @@ describe("fields of a running cluster", () => {
           { name: "insights", enabled: true },
         ],
       },
-      dashboard: { prometheusEndpoint: "https://prometheus.example", prometheusEndpointSSLVerify: true },
+      dashboard: {
+        prometheusEndpoint: "https://prometheus.example",
+        prometheusEndpointSSLVerify: true,
+      },
       healthCheck: { muteHealthWarning: { TOO_FEW_OSDS: { policy: "mute" } } },
       annotations: { mgr: { "example.com/team": "storage" } },
       placement: { mgr: { nodeAffinity } },
@@ -151,8 +193,14 @@ describe("fields of a running cluster", () => {
     });
     await eventually("the warning is muted", async () => expect(await isMuted()).toBe(true));
     const [mgr] = await listObjects<Pod>(namespace, "pods", "app=rook-ceph-mgr");
-    expect(mgr).toMatchObject({ metadata: { annotations: { "example.com/team": "storage" } }, spec: { affinity: { nodeAffinity } } });
-    expect(mgr?.spec).toMatchObject({ priorityClassName: "system-cluster-critical", priority: 2_000_000_000 });
+    expect(mgr).toMatchObject({
+      metadata: { annotations: { "example.com/team": "storage" } },
+      spec: { affinity: { nodeAffinity } },
+    });
+    expect(mgr?.spec).toMatchObject({
+      priorityClassName: "system-cluster-critical",
+      priority: 2_000_000_000,
+    });
 
     await set({ healthCheck: { muteHealthWarning: { TOO_FEW_OSDS: { policy: "unmute" } } } });
     await eventually("it is not muted any more", async () => expect(await isMuted()).toBe(false));
@@ -162,7 +210,13 @@ describe("fields of a running cluster", () => {
     const ofNode = 1024 * Number(await inOsd("awk '/^MemTotal:/ { print $2 }' /proc/meminfo"));
     const expectTarget = (osds: number) =>
       eventually(`the OSD aims at the share of one of ${osds}`, async () => {
-        const { osd_memory_target: target } = await ceph<Record<string, string>>("tell", "osd.0", "config", "get", "osd_memory_target");
+        const { osd_memory_target: target } = await ceph<Record<string, string>>(
+          "tell",
+          "osd.0",
+          "config",
+          "get",
+          "osd_memory_target",
+        );
         expect(Number(target)).toBeCloseTo(memoryTarget(ofNode, osds), -1);
       });
     await set({ cephConfig: { global: { osd_memory_target: null } } });
@@ -173,7 +227,16 @@ describe("fields of a running cluster", () => {
     await operator.scale(0);
     try {
       const many = JSON.stringify({ data: { node1: "12" } });
-      await kubectl(["patch", "-n", namespace, "configmap", "rook-ceph-osds-per-node", "--type=merge", "-p", many]);
+      await kubectl([
+        "patch",
+        "-n",
+        namespace,
+        "configmap",
+        "rook-ceph-osds-per-node",
+        "--type=merge",
+        "-p",
+        many,
+      ]);
       await kubectl(["delete", "pod", "-n", namespace, "-l", "ceph-osd-id=0", "--timeout=60s"]);
       await expectTarget(12);
     } finally {
@@ -183,7 +246,13 @@ describe("fields of a running cluster", () => {
 
   test("allowDeviceClassUpdate changes the class of an OSD, which keeps running", async () => {
     const { spec } = await readCephCluster();
-    await set({ storage: { ...(spec["storage"] as object), config: { deviceClass: "fast" }, allowDeviceClassUpdate: true } });
+    await set({
+      storage: {
+        ...(spec["storage"] as object),
+        config: { deviceClass: "fast" },
+        allowDeviceClassUpdate: true,
+      },
+    });
 
     expect(await ceph("osd", "crush", "class", "ls")).toEqual(["fast"]);
     expect(await ceph("osd", "stat")).toMatchObject({ num_up_osds: 1, num_in_osds: 1 });
@@ -192,7 +261,13 @@ describe("fields of a running cluster", () => {
   test("an OSD keeps its device class if its Deployment is deleted", async () => {
     const [deviceClass = ""] = await ceph<string[]>("osd", "crush", "class", "ls");
     const { spec } = await readCephCluster();
-    await set({ storage: { ...(spec["storage"] as object), config: { deviceClass }, allowDeviceClassUpdate: false } });
+    await set({
+      storage: {
+        ...(spec["storage"] as object),
+        config: { deviceClass },
+        allowDeviceClassUpdate: false,
+      },
+    });
     const deployment = () => getObject<Deployment>(namespace, "deployment", "rook-ceph-osd-0");
     const { uid } = (await deployment()).metadata;
     await kubectl(["delete", "-n", namespace, "deployment", "rook-ceph-osd-0", "--wait=false"]);
@@ -202,7 +277,10 @@ describe("fields of a running cluster", () => {
       async () => {
         const { metadata, status } = await deployment();
         expect(metadata.uid).not.toBe(uid);
-        expect([metadata.labels?.["device-class"], status?.readyReplicas]).toEqual([deviceClass, 1]);
+        expect([metadata.labels?.["device-class"], status?.readyReplicas]).toEqual([
+          deviceClass,
+          1,
+        ]);
       },
       { seconds: 120 },
     );
@@ -215,7 +293,9 @@ describe("fields of a running cluster", () => {
     const file = "/var/log/ceph/ceph-osd.0.log";
     // an OSD at rest logs nothing by default
     await say("tell", "osd.0", "config", "set", "debug_osd", "10");
-    await eventually("the OSD writes a log file", async () => expect(Number(await inOsd(`stat -c %s ${file}`))).toBeGreaterThan(0));
+    await eventually("the OSD writes a log file", async () =>
+      expect(Number(await inOsd(`stat -c %s ${file}`))).toBeGreaterThan(0),
+    );
     await inOsd(`head -c 2000000 /dev/zero >>${file}`);
 
     // it looks at the files when it starts, and then every 15 minutes
@@ -223,7 +303,9 @@ describe("fields of a running cluster", () => {
     await eventually("the log collector rotates the file", async () =>
       expect(await inOsd("ls /var/log/ceph")).toContain("ceph-osd.0.log.1.gz"),
     );
-    await eventually("the OSD writes to the new file", async () => expect(Number(await inOsd(`stat -c %s ${file}`))).toBeGreaterThan(0));
+    await eventually("the OSD writes to the new file", async () =>
+      expect(Number(await inOsd(`stat -c %s ${file}`))).toBeGreaterThan(0),
+    );
 
     await set({ logCollector: null });
     await eventually("the OSD writes no log file any more", async () =>
@@ -232,7 +314,10 @@ describe("fields of a running cluster", () => {
   });
 
   test("an OSD gets the resources of its class, and rests if it ended itself", async () => {
-    await set({ resources: { "osd-fast": { requests: { memory: "512Mi" } } }, storage: { flappingRestartIntervalHours: 1 } });
+    await set({
+      resources: { "osd-fast": { requests: { memory: "512Mi" } } },
+      storage: { flappingRestartIntervalHours: 1 },
+    });
     await eventually("the OSD has the resources of its class", async () => {
       const [pod] = await listObjects<Pod>(namespace, "pods", "app=rook-ceph-osd");
       expect(pod?.spec?.containers[0]?.resources?.requests?.["memory"]).toBe("512Mi");
@@ -241,7 +326,9 @@ describe("fields of a running cluster", () => {
 
     // as after too many reports that it is down: it shuts down by itself, with exit code 0
     await inOsd("kill -TERM $(pidof ceph-osd)");
-    await eventually("the OSD rests", async () => expect(await inOsd("ls /tmp")).toContain("osd-rests"));
+    await eventually("the OSD rests", async () =>
+      expect(await inOsd("ls /tmp")).toContain("osd-rests"),
+    );
     // longer than three liveness probes take
     await new Promise((resolve) => setTimeout(resolve, 45_000));
     const [resting] = await listObjects<Pod>(namespace, "pods", "app=rook-ceph-osd");
@@ -254,37 +341,63 @@ describe("fields of a running cluster", () => {
 
   test("a mon moves to a volume claim, keeps its data there, and moves back", async () => {
     const storageClassName = "by-hand";
-    const nodeSelectorTerms = [{ matchExpressions: [{ key: "kubernetes.io/hostname", operator: "In", values: ["node1"] }] }];
+    const nodeSelectorTerms = [
+      { matchExpressions: [{ key: "kubernetes.io/hostname", operator: "In", values: ["node1"] }] },
+    ];
     await applyObjects({
       apiVersion: "v1",
       kind: "PersistentVolume",
       metadata: { name: "for-a-mon" },
       spec: {
-        ...{ storageClassName, accessModes: ["ReadWriteOnce"], capacity: { storage: "5Gi" }, persistentVolumeReclaimPolicy: "Retain" },
+        ...{
+          storageClassName,
+          accessModes: ["ReadWriteOnce"],
+          capacity: { storage: "5Gi" },
+          persistentVolumeReclaimPolicy: "Retain",
+        },
         hostPath: { path: "/var/lib/volume-for-a-mon", type: "DirectoryOrCreate" },
         nodeAffinity: { required: { nodeSelectorTerms } },
       },
     } as KubeObject);
-    await set({ mon: { volumeClaimTemplate: { spec: { storageClassName, resources: { requests: { storage: "1Gi" } } } } } });
+    await set({
+      mon: {
+        volumeClaimTemplate: {
+          spec: { storageClassName, resources: { requests: { storage: "1Gi" } } },
+        },
+      },
+    });
     // kubelet may need a minute until the toolbox has the address of the new mon
     const serves = (mon: string) =>
       eventually(
         `the toolbox reaches mon ${mon}`,
-        async () => expect((await ceph<{ quorum_names: string[] }>("quorum_status")).quorum_names).toEqual([mon]),
+        async () =>
+          expect((await ceph<{ quorum_names: string[] }>("quorum_status")).quorum_names).toEqual([
+            mon,
+          ]),
         { seconds: 120 },
       );
     await serves("b");
-    const [claim] = await listObjects<PersistentVolumeClaim>(namespace, "persistentvolumeclaims", "app=rook-ceph-mon");
+    const [claim] = await listObjects<PersistentVolumeClaim>(
+      namespace,
+      "persistentvolumeclaims",
+      "app=rook-ceph-mon",
+    );
     expect([claim?.metadata.name, claim?.status?.phase]).toEqual(["rook-ceph-mon-b", "Bound"]);
 
     const { fsid } = await ceph<{ fsid: string }>("status");
     await kubectl(["delete", "pod", "-n", namespace, "-l", "mon=b"]);
-    await eventually("the mon is back with its data", async () => expect(await ceph("status")).toMatchObject({ fsid }), { seconds: 90 });
+    await eventually(
+      "the mon is back with its data",
+      async () => expect(await ceph("status")).toMatchObject({ fsid }),
+      { seconds: 90 },
+    );
 
     await set({ mon: { volumeClaimTemplate: null } });
     await serves("c");
     await eventually("its claim is gone", async () =>
-      expect(await listObjects(namespace, "persistentvolumeclaims", "app=rook-ceph-mon")).toEqual([]),
+      expect(await listObjects(namespace, "persistentvolumeclaims", "app=rook-ceph-mon")).toEqual(
+        [],
+      ),
     );
     await kubectl(["delete", "persistentvolume", "for-a-mon"]);
   });
@@ -297,13 +410,17 @@ describe("fields of a running cluster", () => {
     await eventually(
       "the operator creates the ServiceMonitor",
       async () =>
-        expect((await getObject(namespace, "servicemonitor", "rook-ceph-mgr")).metadata.labels).toEqual({
+        expect(
+          (await getObject(namespace, "servicemonitor", "rook-ceph-mgr")).metadata.labels,
+        ).toEqual({
           team: "rook",
           release: "prometheus",
         }),
       { seconds: 90 },
     );
     await set({ monitoring: { enabled: false } });
-    await expect(getObject(namespace, "servicemonitor", "rook-ceph-mgr")).rejects.toThrow("not found");
+    await expect(getObject(namespace, "servicemonitor", "rook-ceph-mgr")).rejects.toThrow(
+      "not found",
+    );
   });
 });

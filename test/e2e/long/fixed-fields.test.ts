@@ -24,15 +24,32 @@ describe("an optional field on which data depends", () => {
     ["name", "CephFilesystemSubVolumeGroup", group, "one", "other"],
     ["clusterID", "CephFilesystemSubVolumeGroup", group, "one", "other"],
     ["csiMetadataRadosNamespace", "CephFilesystemSubVolumeGroup", group, "one", "other"],
-  ])("%s of a %s can be added, but neither changed nor removed", async (field, kind, spec, first, other) => {
-    const name = field.toLowerCase();
-    const object = { apiVersion: "ceph.rook.io/v1", kind, metadata: { namespace: "default", name }, spec };
-    const set = (value: string | null) =>
-      kubectl(["patch", "-n", "default", kind, name, "--type=merge", "-p", JSON.stringify({ spec: { [field]: value } })]);
-    await applyObjects(object);
-    await set(first);
+  ])(
+    "%s of a %s can be added, but neither changed nor removed",
+    async (field, kind, spec, first, other) => {
+      const name = field.toLowerCase();
+      const object = {
+        apiVersion: "ceph.rook.io/v1",
+        kind,
+        metadata: { namespace: "default", name },
+        spec,
+      };
+      const set = (value: string | null) =>
+        kubectl([
+          "patch",
+          "-n",
+          "default",
+          kind,
+          name,
+          "--type=merge",
+          "-p",
+          JSON.stringify({ spec: { [field]: value } }),
+        ]);
+      await applyObjects(object);
+      await set(first);
 
-    await expect(set(other)).rejects.toThrow(`${field} cannot be changed`);
-    await expect(set(null)).rejects.toThrow(`${field} cannot be removed`);
-  });
+      await expect(set(other)).rejects.toThrow(`${field} cannot be changed`);
+      await expect(set(null)).rejects.toThrow(`${field} cannot be removed`);
+    },
+  );
 });

@@ -40,10 +40,20 @@ let inPod: SimExec;
 
 beforeAll(async () => {
   world = await createSettledWorld({ devices: { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] } });
-  server = await startApiServer({ store: world.sim.store, clock: systemClock, exec: (call) => inPod(call) });
+  server = await startApiServer({
+    store: world.sim.store,
+    clock: systemClock,
+    exec: (call) => inPod(call),
+  });
   folder = await mkdtemp(join(tmpdir(), "jackdaw-direct-"));
-  const [clusters, contexts] = [[{ name: "a", cluster: { server: server.url } }], [{ name: "a", context: { cluster: "a" } }]];
-  await writeFile(join(folder, "config"), stringify({ "current-context": "a", clusters, contexts }));
+  const [clusters, contexts] = [
+    [{ name: "a", cluster: { server: server.url } }],
+    [{ name: "a", context: { cluster: "a" } }],
+  ];
+  await writeFile(
+    join(folder, "config"),
+    stringify({ "current-context": "a", clusters, contexts }),
+  );
   gateways = await startGateways(join(folder, "config"));
   credentials = await loadCredentials({ kubeconfig: gateways.kubeconfig, env: {} });
   const [mon] = await world.kube.list(Pod, { labels: { mon: "a" } });
@@ -55,10 +65,18 @@ afterAll(() => Promise.all([gateways.stop(), server.close(), rm(folder, { recurs
 describe("behind HAProxy and nginx", () => {
   test("a long command is refused, and a silent one without pings is cut off", async () => {
     inPod = ({ stdin }) => once(stdin.resume(), "end").then(() => 0);
-    await expect(createPodExec(credentials)({ ...inMon, command: ["x".repeat(8192)] }, {})).rejects.toMatchObject({ httpStatus: 414 });
+    await expect(
+      createPodExec(credentials)({ ...inMon, command: ["x".repeat(8192)] }, {}),
+    ).rejects.toMatchObject({ httpStatus: 414 });
 
     const withoutPings = createExecSessions(credentials, createVirtualClock());
-    const { exitCode } = withoutPings({ ...inMon, command: ["cat"], input: "open", onStdout: () => {}, onStderr: () => {} });
+    const { exitCode } = withoutPings({
+      ...inMon,
+      command: ["cat"],
+      input: "open",
+      onStdout: () => {},
+      onStderr: () => {},
+    });
     await expect(exitCode).rejects.toThrow("the connection closed before the command exited");
   });
 
@@ -72,17 +90,31 @@ describe("behind HAProxy and nginx", () => {
       return 0;
     };
     const exec = createPodExec(credentials);
-    const onNode = onNodeBy((target, options) => exec({ ...target, ...inMon }, options), namespace, String);
+    const onNode = onNodeBy(
+      (target, options) => exec({ ...target, ...inMon }, options),
+      namespace,
+      String,
+    );
 
-    expect(await onNode("node1", "setAside", { stores: ["a"], folder: "x" })).toEqual({ action: "setAside", stores: ["a"], folder: "x" });
+    expect(await onNode("node1", "setAside", { stores: ["a"], folder: "x" })).toEqual({
+      action: "setAside",
+      stores: ["a"],
+      folder: "x",
+    });
   });
 
   test("the session of the operator and of the commands gets Ceph's answers", async () => {
     inPod = cephPrograms(world.ceph, world.clock);
     const identity = await identityIn(world.kube, namespace);
-    const connector = createSessionConnector({ open: createPodSessions(credentials), kube: world.kube, clock: systemClock });
+    const connector = createSessionConnector({
+      open: createPodSessions(credentials),
+      kube: world.kube,
+      clock: systemClock,
+    });
     try {
-      expect(identity && (await connector.connect(identity).command({ prefix: "osd ls" }))).toEqual([0, 1, 2]);
+      expect(identity && (await connector.connect(identity).command({ prefix: "osd ls" }))).toEqual(
+        [0, 1, 2],
+      );
     } finally {
       await connector.close();
     }
@@ -96,9 +128,20 @@ describe("behind HAProxy and nginx", () => {
       received = input.subarray(input.indexOf("\n") + 1);
       return 0;
     };
-    const io = { env: {}, stdin: Readable.from([image]), stdout: new PassThrough(), stderr: new PassThrough() };
+    const io = {
+      env: {},
+      stdin: Readable.from([image]),
+      stdout: new PassThrough(),
+      stderr: new PassThrough(),
+    };
 
-    expect(await runTool({ namespace, kubeconfig: gateways.kubeconfig, context: undefined }, ["rbd", "import", "-", "a/b"], io)).toBe(0);
+    expect(
+      await runTool(
+        { namespace, kubeconfig: gateways.kubeconfig, context: undefined },
+        ["rbd", "import", "-", "a/b"],
+        io,
+      ),
+    ).toBe(0);
     expect(received.equals(image)).toBe(true);
   });
 });

@@ -47,21 +47,31 @@ describe.each(["trixie", "sid"])("the health checks of the real Ceph of Debian %
     alone = await startCephAlone("ceph-alone", suite, threeHosts);
     const shell = (script: string) => alone.exec("bash", "-ec", script);
     // this connection does not survive the short time limits of the status
-    const ceph: Ceph = { ...alone.ceph, command: (command, options) => alone.ceph.command(command, { ...options, timeoutMs: 120_000 }) };
+    const ceph: Ceph = {
+      ...alone.ceph,
+      command: (command, options) =>
+        alone.ceph.command(command, { ...options, timeoutMs: 120_000 }),
+    };
     const scrub = "ceph osd pool deep-scrub things";
     const setAsTheOperatorDid = async () => {
-      const options = (await configDump(world.ceph.admin())).filter(({ name }) => name === "mon_data_avail_warn");
+      const options = (await configDump(world.ceph.admin())).filter(
+        ({ name }) => name === "mon_data_avail_warn",
+      );
       for (const { section, name, value } of options) await configSet(ceph, section, name, value);
     };
     subject = {
       ceph,
       look: () => lookAt(world, { ...world.ceph, connect: () => ceph }),
       run: (line) =>
-        line.startsWith("kubectl") ? patchCluster(world, line).then(setAsTheOperatorDid) : shell(line.replace("jackdaw tools ", "")),
+        line.startsWith("kubectl")
+          ? patchCluster(world, line).then(setAsTheOperatorDid)
+          : shell(line.replace("jackdaw tools ", "")),
       truncateCopy: () => shell(`ceph tell osd.1 truncobj things one 1; ${scrub}`),
       changeCopy: () => shell(`ceph tell osd.1 setomapval things two key other; ${scrub}`),
       fillMonDisk: (isFull) =>
-        shell(`cd ${monFolder}; ${isFull ? "fallocate -l $(($(df --output=avail . | tail -1) - 110000))K filler" : "rm filler"}`),
+        shell(
+          `cd ${monFolder}; ${isFull ? "fallocate -l $(($(df --output=avail . | tail -1) - 110000))K filler" : "rm filler"}`,
+        ),
       restartOsd: (id) => shell(`ceph osd down ${id}`),
       wait: (seconds) => rest(seconds * 1000),
     };

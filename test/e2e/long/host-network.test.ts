@@ -1,6 +1,13 @@
 import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
 import type { Service } from "../../../src/kube/kinds.ts";
-import { ceph, cephCluster, clusterName, deployToolbox, readCephCluster, waitForReady } from "../support/ceph-cluster.ts";
+import {
+  ceph,
+  cephCluster,
+  clusterName,
+  deployToolbox,
+  readCephCluster,
+  waitForReady,
+} from "../support/ceph-cluster.ts";
 import { eventually } from "../support/eventually.ts";
 import { kubectl, listObjects } from "../support/kubectl.ts";
 import { monMap, nodeOfMon } from "../support/mon-map.ts";
@@ -15,12 +22,19 @@ describe("mons on the host network, one on each node", () => {
     await testCluster.up(3);
     const disk = await testCluster.addDisk(1);
     await operator.deploy();
-    const cluster = await cephCluster({ mons: 3, mgrs: 1, devices: { node1: [disk] }, config: oneCopy });
+    const cluster = await cephCluster({
+      mons: 3,
+      mgrs: 1,
+      devices: { node1: [disk] },
+      config: oneCopy,
+    });
     const healthCheck = { daemonHealth: { mon: { timeout: "20s" } } };
     Object.assign(cluster.spec, { network: { provider: "host" }, healthCheck });
     const reader = await Reader.create();
     await reader.write("manifests/cluster.yaml", JSON.stringify(cluster));
-    expect(await reader.follow("docs/networks.md", "The host network")).toMatch(/^a=198\.18\.0\.1\d:6789,b=/m);
+    expect(await reader.follow("docs/networks.md", "The host network")).toMatch(
+      /^a=198\.18\.0\.1\d:6789,b=/m,
+    );
     await reader.leave();
     await deployToolbox();
   });
@@ -31,7 +45,15 @@ describe("mons on the host network, one on each node", () => {
     const node = await nodeOfMon("b");
     // a file where the mon's folder should be
     await testCluster.exec(node, "sh", "-c", "cd /var/lib/rook/mon-b && rm -rf data && touch data");
-    await kubectl(["delete", "pod", "-n", namespace, "-l", "app=rook-ceph-mon,mon=b", "--grace-period=1"]);
+    await kubectl([
+      "delete",
+      "pod",
+      "-n",
+      namespace,
+      "-l",
+      "app=rook-ceph-mon,mon=b",
+      "--grace-period=1",
+    ]);
 
     await expectMons(["a", "c", "d"], "nodes");
     expect(await nodeOfMon("d")).toBe(node);
@@ -60,7 +82,11 @@ describe("mons on the host network, one on each node", () => {
       "the OSD has an address of each network",
       async () => {
         const { osds } = await ceph<{ osds: readonly OsdAddresses[] }>("osd", "dump");
-        const found = osds.map(({ up, public_addrs, cluster_addrs }) => [up, hostsOf(public_addrs), hostsOf(cluster_addrs)]);
+        const found = osds.map(({ up, public_addrs, cluster_addrs }) => [
+          up,
+          hostsOf(public_addrs),
+          hostsOf(cluster_addrs),
+        ]);
         expect(found).toEqual([[1, ["198.18.0.11"], ["198.18.100.1"]]]);
       },
       { seconds: 120 },
@@ -80,11 +106,22 @@ interface OsdAddresses {
 }
 
 /** The IP addresses, each once. */
-const hostsOf = ({ addrvec }: Addresses) => [...new Set(addrvec.map(({ addr }) => addr.replace(/:\d+$/, "")))];
+const hostsOf = ({ addrvec }: Addresses) => [
+  ...new Set(addrvec.map(({ addr }) => addr.replace(/:\d+$/, ""))),
+];
 
 async function setNetwork(network: object): Promise<void> {
   const patch = JSON.stringify({ spec: { network } });
-  await kubectl(["patch", "-n", namespace, "cephcluster", clusterName, "--type=merge", "-p", patch]);
+  await kubectl([
+    "patch",
+    "-n",
+    namespace,
+    "cephcluster",
+    clusterName,
+    "--type=merge",
+    "-p",
+    patch,
+  ]);
 }
 
 /** Expects just these mons, each in quorum, on addresses of their own that are all their nodes' or all their Services'. */
@@ -96,7 +133,11 @@ async function expectMons(ids: readonly string[], whose: "nodes" | "services"): 
       const services = await listObjects<Service>(namespace, "services", "app=rook-ceph-mon");
       const addresses = [...map.addresses.values()];
       const ofServices = services.map(({ spec }) => spec?.clusterIP ?? "");
-      expect({ mons: [...map.addresses.keys()].sort(), quorum: map.quorum, different: new Set(addresses).size }).toEqual({
+      expect({
+        mons: [...map.addresses.keys()].sort(),
+        quorum: map.quorum,
+        different: new Set(addresses).size,
+      }).toEqual({
         mons: ids,
         quorum: ids.length,
         different: ids.length,

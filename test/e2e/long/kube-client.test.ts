@@ -14,11 +14,17 @@ import { namespace, operator } from "../support/operator.ts";
 import { testCluster } from "../support/test-cluster.ts";
 
 const where = { namespace, pod: "shell", container: "shell" };
-const echo = { ...where, command: ["sh", "-c", "cat; echo done >&2; exit 3"], stdin: "grün\n".repeat(50_000) };
+const echo = {
+  ...where,
+  command: ["sh", "-c", "cat; echo done >&2; exit 3"],
+  stdin: "grün\n".repeat(50_000),
+};
 
 /** The admin's credentials, with these additional fields of the user. */
 async function credentialsWith(fields: object = {}): Promise<ClusterCredentials> {
-  const config = parse(await readFile(testCluster.kubeconfig, "utf8")) as { users: { user: object }[] };
+  const config = parse(await readFile(testCluster.kubeconfig, "utf8")) as {
+    users: { user: object }[];
+  };
   for (const entry of config.users) entry.user = { ...entry.user, ...fields };
   const kubeconfig = join(testCluster.state, "changed.kubeconfig");
   await writeFile(kubeconfig, stringify(config), { mode: 0o600 });
@@ -29,11 +35,23 @@ describe("exec on a real kubelet", () => {
   beforeAll(async () => {
     await testCluster.up(1);
     await operator.prepare();
-    const container = { name: "shell", image: await testCluster.cephImage(), command: ["sleep", "3600"] };
+    const container = {
+      name: "shell",
+      image: await testCluster.cephImage(),
+      command: ["sleep", "3600"],
+    };
     const spec = { serviceAccountName: "rook-ceph-default", containers: [container] };
-    const pod: Pod = { apiVersion: "v1", kind: "Pod", metadata: { namespace, name: "shell" }, spec };
+    const pod: Pod = {
+      apiVersion: "v1",
+      kind: "Pod",
+      metadata: { namespace, name: "shell" },
+      spec,
+    };
     await applyObjects(pod);
-    await kubectl(["wait", "-n", namespace, "--for=condition=Ready", "--timeout=90s", "pod/shell"], { seconds: 100 });
+    await kubectl(
+      ["wait", "-n", namespace, "--for=condition=Ready", "--timeout=90s", "pod/shell"],
+      { seconds: 100 },
+    );
   });
 
   afterAll(() => testCluster.down());
@@ -41,7 +59,9 @@ describe("exec on a real kubelet", () => {
   test("runs a command with input, and says why another one cannot start", async () => {
     const exec = createPodExec(await credentialsWith());
     expect(await exec(echo, {})).toEqual({ stdout: echo.stdin, stderr: "done\n", exitCode: 3 });
-    await expect(exec({ ...where, command: ["missing-program"] }, {})).rejects.toThrow(/missing-program.*not found/);
+    await expect(exec({ ...where, command: ["missing-program"] }, {})).rejects.toThrow(
+      /missing-program.*not found/,
+    );
   });
 
   test("runs a command with input through a gateway that lacks version 5 of the protocol", async () => {
@@ -49,7 +69,9 @@ describe("exec on a real kubelet", () => {
     const [{ hostname: host, port }, tls] = [new URL(direct.server), await direct.tls()];
     const server = createServer().on("upgrade", ({ url, rawHeaders }, client) => {
       // the server refuses a protocol that it does not know
-      const headers = rawHeaders.map((each, at) => (at % 2 === 0 ? `${each}: ` : `${each.replace("v5.channel", "v9.channel")}\r\n`));
+      const headers = rawHeaders.map((each, at) =>
+        at % 2 === 0 ? `${each}: ` : `${each.replace("v5.channel", "v9.channel")}\r\n`,
+      );
       const api = connect({ host, port: Number(port), ...tls }).on("error", () => client.destroy());
       api.write(`GET ${url} HTTP/1.1\r\n${headers.join("")}\r\n`);
       client.on("close", () => api.destroy());
@@ -66,7 +88,10 @@ describe("exec on a real kubelet", () => {
 
   test("has the rights of the groups that it impersonates", async () => {
     const execAs = async (...groups: string[]) =>
-      createPodExec(await credentialsWith({ as: "guest", "as-groups": groups }))({ ...where, command: ["true"] }, {});
+      createPodExec(await credentialsWith({ as: "guest", "as-groups": groups }))(
+        { ...where, command: ["true"] },
+        {},
+      );
     await expect(execAs("guests")).rejects.toThrow(/User "guest" cannot \w+ resource "pods\/exec"/);
     expect(await execAs("guests", "system:masters")).toMatchObject({ exitCode: 0 });
   });

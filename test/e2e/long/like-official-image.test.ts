@@ -27,14 +27,23 @@ describe("a cluster whose image is like Ceph's official one", () => {
     const folder = await mkdtemp(join(testCluster.state, "like-official-"));
     await testCluster.up(1);
     try {
-      await run("unshare", ["--mount", "bash", "-ec", makeImage, testCluster.cephRoot, folder, top], { seconds: 600 });
+      await run(
+        "unshare",
+        ["--mount", "bash", "-ec", makeImage, testCluster.cephRoot, folder, top],
+        { seconds: 600 },
+      );
       await testCluster.loadImage(join(folder, "image.tar"));
     } finally {
       await rm(folder, { recursive: true });
     }
     await operator.deploy();
     const devices = { node1: [await testCluster.addDisk(1)] };
-    const cluster = await cephCluster({ mons: 1, mgrs: 1, devices, config: { osd_pool_default_size: "1" } });
+    const cluster = await cephCluster({
+      mons: 1,
+      mgrs: 1,
+      devices,
+      config: { osd_pool_default_size: "1" },
+    });
     await applyObjects({ ...cluster, ...{ spec: { ...cluster.spec, cephVersion: { image } } } });
     await waitForReady(400);
     await deployToolbox();
@@ -44,13 +53,27 @@ describe("a cluster whose image is like Ceph's official one", () => {
 
   test("runs a pool, a file system and a store, with daemons of uid 167", async () => {
     await applyCeph(namespace, "CephBlockPool", "images", pool);
-    await applyCeph(namespace, "CephFilesystem", "files", { metadataPool: pool, dataPools: [pool], metadataServer: { activeCount: 1 } });
-    await applyCeph(namespace, "CephObjectStore", "store", { metadataPool: pool, dataPool: pool, gateway: { port: 80 } });
+    await applyCeph(namespace, "CephFilesystem", "files", {
+      metadataPool: pool,
+      dataPools: [pool],
+      metadataServer: { activeCount: 1 },
+    });
+    await applyCeph(namespace, "CephObjectStore", "store", {
+      metadataPool: pool,
+      dataPool: pool,
+      gateway: { port: 80 },
+    });
     await whenReady(namespace, "cephblockpool", "images", 300);
     await whenReady(namespace, "cephfilesystem", "files", 300);
     await whenReady(namespace, "cephobjectstore", "store", 300);
 
-    expect(await toolbox(["sh", "-c", "echo written | rados -p images put object - && rados -p images get object -"])).toBe("written\n");
+    expect(
+      await toolbox([
+        "sh",
+        "-c",
+        "echo written | rados -p images put object - && rados -p images get object -",
+      ]),
+    ).toBe("written\n");
     for (const daemon of ["mon-a", "mgr-a", "osd-0", "mds-files-a", "rgw-store-a"]) {
       const users = await execInPod(namespace, `deploy/rook-ceph-${daemon}`, [
         "ps",

@@ -28,15 +28,18 @@ const patiently = { seconds: 240, everyMs: 2000 };
 /** Of a disk, in TiB. */
 const weight = 8 / 1024;
 const minutes = 60_000;
-const fullSpeed = "ceph config rm osd osd_recovery_sleep; ceph config rm osd osd_recovery_sleep_degraded";
+const fullSpeed =
+  "ceph config rm osd osd_recovery_sleep; ceph config rm osd osd_recovery_sleep_degraded";
 const refusal = /Cannot evict pod as it would violate the pod's disruption budget/;
 
 const shell = (script: string) => toolbox(["bash", "-ec", script], { seconds: 240 });
 const osdBudgets = async () => (await budgets()).filter((each) => each.startsWith("rook-ceph-osd"));
 const osdMap = async () => (await ceph<OsdDump>("osd", "dump")).osds;
-const pgStates = async () => (await ceph<CephStatus>("status")).pgmap.pgs_by_state.map(({ state_name }) => state_name).sort();
+const pgStates = async () =>
+  (await ceph<CephStatus>("status")).pgmap.pgs_by_state.map(({ state_name }) => state_name).sort();
 const expectBackfill = async () => expect((await pgStates()).join()).toContain("backfilling");
-const readyCondition = async () => (await readCephCluster()).status?.conditions?.find(({ type }) => type === "Ready");
+const readyCondition = async () =>
+  (await readCephCluster()).status?.conditions?.find(({ type }) => type === "Ready");
 
 const waitForNode = (node: string, ready: "True" | "Unknown") =>
   kubectl(["wait", `node/${node}`, `--for=condition=Ready=${ready}`, "--timeout=110s"]);
@@ -62,9 +65,18 @@ async function expectOnlyMisplaced(): Promise<void> {
 /** Waits until nothing is left of a drain or a repair. */
 async function expectAtRest(): Promise<void> {
   const attempt = async () => {
-    expect((await osdMap()).map((osd) => [osd.up, osd.in])).toEqual(Array.from({ length: 6 }, () => [1, 1]));
-    expect(await ceph("status")).toMatchObject({ mgrmap: { available: true }, osdmap: { num_remapped_pgs: 0 } });
-    expect([await pgStates(), await flags(), await osdBudgets()]).toEqual([["active+clean"], {}, ["rook-ceph-osd 1"]]);
+    expect((await osdMap()).map((osd) => [osd.up, osd.in])).toEqual(
+      Array.from({ length: 6 }, () => [1, 1]),
+    );
+    expect(await ceph("status")).toMatchObject({
+      mgrmap: { available: true },
+      osdmap: { num_remapped_pgs: 0 },
+    });
+    expect([await pgStates(), await flags(), await osdBudgets()]).toEqual([
+      ["active+clean"],
+      {},
+      ["rook-ceph-osd 1"],
+    ]);
   };
   await eventually("all OSDs serve, all PGs are clean, and no domain is open", attempt, patiently);
   await waitForReady(240);
@@ -72,7 +84,9 @@ async function expectAtRest(): Promise<void> {
 
 /** Expects that only the OSDs of this node may be evicted, and that their data stays where it is. */
 async function expectOnlyOpen(node: string): Promise<void> {
-  const blocked = nodes.filter((each) => each !== node).map((each) => `rook-ceph-osd-host-${each} 0`);
+  const blocked = nodes
+    .filter((each) => each !== node)
+    .map((each) => `rook-ceph-osd-host-${each} 0`);
   expect([await osdBudgets(), await flags()]).toEqual([blocked, { [node]: ["noout"] }]);
 }
 
@@ -88,7 +102,8 @@ beforeAll(async () => {
   await testCluster.up(4);
   await kubectl(["taint", "node", "node4", "example.com/client:NoSchedule"]);
   await kubectl(["label", "node", ...nodes, `${mgrLabel}=true`]);
-  for (const [index, node] of nodes.entries()) devices[node] = [await testCluster.addDisk(index + 1), await testCluster.addDisk(index + 1)];
+  for (const [index, node] of nodes.entries())
+    devices[node] = [await testCluster.addDisk(index + 1), await testCluster.addDisk(index + 1)];
   await operator.deploy();
   // only with this scheduler does a sleep set the pace of a backfill
   const config = {
@@ -99,7 +114,11 @@ beforeAll(async () => {
   };
   const cluster = await cephCluster({ mons: 3, mgrs: 1, devices, config });
   const nodeSelectorTerms = [{ matchExpressions: [{ key: mgrLabel, operator: "Exists" }] }];
-  const placement = { mgr: { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms } } } };
+  const placement = {
+    mgr: {
+      nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms } },
+    },
+  };
   Object.assign(cluster.spec, { placement, removeOSDsIfOutAndSafeToRemove: true });
   await applyObjects(cluster);
   await waitForReady(480);
@@ -132,7 +151,9 @@ describe("a drain", () => {
     for (const number of [1, 2, 3]) await testCluster.setPower(number, "on");
     await kubectl(["uncordon", ...nodes]);
     await kubectl(["label", "--overwrite", "node", ...nodes, `${mgrLabel}=true`]);
-    await shell(`ceph osd crush reweight-subtree default ${weight}; ceph osd unset nobackfill; ${fullSpeed}`);
+    await shell(
+      `ceph osd crush reweight-subtree default ${weight}; ceph osd unset nobackfill; ${fullSpeed}`,
+    );
     await expectAtRest();
   }, 10 * minutes);
 
@@ -150,7 +171,10 @@ describe("a drain", () => {
 
       await eventually("only this node is open", () => expectOnlyOpen(first), patiently);
       await throughout(150, () => expectOnlyOpen(first));
-      expect(await ceph("status")).toMatchObject({ mgrmap: { available: false }, osdmap: { num_up_osds: 4 } });
+      expect(await ceph("status")).toMatchObject({
+        mgrmap: { available: false },
+        osdmap: { num_up_osds: 4 },
+      });
       expect(await pgStates()).toEqual(["active+clean"]);
       await expect(drain(others[0] ?? "", 20, "app=rook-ceph-osd")).rejects.toThrow(refusal);
       expect((await downOsds()).map(({ osd }) => osd)).toEqual(await osdsOn(first));
@@ -185,7 +209,9 @@ describe("a drain", () => {
   test(
     "and a power cut of each node in turn, while data moves, lose no write and delay none by more than 30 s",
     async () => {
-      await shell("ceph config set osd osd_recovery_sleep 1; ceph config set osd osd_recovery_sleep_degraded 0.2");
+      await shell(
+        "ceph config set osd osd_recovery_sleep 1; ceph config set osd osd_recovery_sleep_degraded 0.2",
+      );
       await startClientLoad(pool, undefined, 1);
 
       // nothing waits for Ready: the budgets have to hold a drain back while copies are missing
@@ -220,7 +246,11 @@ describe("an OSD that is down and out", () => {
   let local: LocalOperator | undefined;
 
   // each node is a zone, and by default Ceph marks no whole zone out
-  beforeAll(() => shell("ceph config set mon mon_osd_down_out_interval 20; ceph config set mon mon_osd_down_out_subtree_limit root"));
+  beforeAll(() =>
+    shell(
+      "ceph config set mon mon_osd_down_out_interval 20; ceph config set mon mon_osd_down_out_subtree_limit root",
+    ),
+  );
 
   afterAll(() => local?.stop());
 
@@ -228,15 +258,24 @@ describe("an OSD that is down and out", () => {
     "keeps the cluster from being Ready only while PGs lack copies, and stays a fault",
     async () => {
       const disk = devices["node2"]?.[0] ?? "";
-      const metadata = await ceph<{ id: number; bluestore_bdev_partition_path: string }[]>("osd", "metadata");
+      const metadata = await ceph<{ id: number; bluestore_bdev_partition_path: string }[]>(
+        "osd",
+        "metadata",
+      );
       const id = metadata.find((each) => each.bluestore_bdev_partition_path === disk)?.id;
       const restart = () => kubectl(["delete", "pod", "-n", namespace, "-l", `ceph-osd-id=${id}`]);
       await shell("ceph osd set nobackfill; ceph osd set norecover");
       await testCluster.exec(2, "mv", disk, "/run/pulled-disk");
       await restart();
 
-      await eventually("the OSD is out", async () => expect(await downOsds()).toMatchObject([{ osd: id, in: 0 }]), patiently);
-      await throughout(90, async () => expect(await readyCondition()).toMatchObject({ status: "False" }));
+      await eventually(
+        "the OSD is out",
+        async () => expect(await downOsds()).toMatchObject([{ osd: id, in: 0 }]),
+        patiently,
+      );
+      await throughout(90, async () =>
+        expect(await readyCondition()).toMatchObject({ status: "False" }),
+      );
       expect((await pgStates()).join()).toContain("degraded");
 
       await shell("ceph osd unset nobackfill; ceph osd unset norecover");
@@ -244,9 +283,13 @@ describe("an OSD that is down and out", () => {
       expect(await downOsds()).toMatchObject([{ osd: id, in: 0 }]);
       expect(await pgStates()).toEqual(["active+clean"]);
       expect(await clusterFindings()).toContain(`warning: it serves without osd.${id}`);
-      const printed = await run("bash", ["-c", '"$@" || echo exit=$?', "-", process.execPath, join(top, "dist/main.mjs"), "status"], {
-        env: { KUBECONFIG: testCluster.kubeconfig },
-      });
+      const printed = await run(
+        "bash",
+        ["-c", '"$@" || echo exit=$?', "-", process.execPath, join(top, "dist/main.mjs"), "status"],
+        {
+          env: { KUBECONFIG: testCluster.kubeconfig },
+        },
+      );
       expect(printed).toMatch(new RegExp(`^FAULT +osd\\.${id} on node2 .*exit=2$`, "ms"));
 
       await testCluster.exec(2, "mv", "/run/pulled-disk", disk);
@@ -267,20 +310,32 @@ describe("an OSD that is down and out", () => {
       const number = mgr?.spec?.nodeName === "node3" ? 2 : 3;
       const ids = await osdsOn(`node${number}`);
       await testCluster.setPower(number, "off");
-      await eventually("its OSDs are down", async () => expect(await downOsds()).toHaveLength(2), patiently);
+      await eventually(
+        "its OSDs are down",
+        async () => expect(await downOsds()).toHaveLength(2),
+        patiently,
+      );
       const downSince = Date.now();
       await waitForNode(`node${number}`, "Unknown");
-      await eventually("Ceph has copied their data", () => toolbox(["ceph", "osd", "safe-to-destroy", ...ids.map(String)]), patiently);
+      await eventually(
+        "Ceph has copied their data",
+        () => toolbox(["ceph", "osd", "safe-to-destroy", ...ids.map(String)]),
+        patiently,
+      );
       await rest(downSince + 3 * minutes - Date.now());
 
       // by this operator's clock the OSDs went down an hour ago, and the node's return is less than an hour ago for three more minutes
       local = LocalOperator.start({ aheadMs: 57 * minutes });
-      await eventually("the operator has seen the node", async () => expect(await readyCondition()).toMatchObject({ status: "False" }));
+      await eventually("the operator has seen the node", async () =>
+        expect(await readyCondition()).toMatchObject({ status: "False" }),
+      );
       // OSDs on hard disks take this long to start
       await shell("ceph osd set noup");
       await testCluster.setPower(number, "on");
       await waitForNode(`node${number}`, "True");
-      await throughout(75, async () => expect(await downOsds()).toMatchObject(ids.map((osd) => ({ osd, in: 0 }))));
+      await throughout(75, async () =>
+        expect(await downOsds()).toMatchObject(ids.map((osd) => ({ osd, in: 0 }))),
+      );
       await toolbox(["ceph", "osd", "safe-to-destroy", ...ids.map(String)]);
       await shell("ceph osd unset noup");
 

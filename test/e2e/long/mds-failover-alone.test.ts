@@ -17,15 +17,24 @@ interface Seen {
   readonly after: Readonly<Record<string, number>>;
 }
 
-const { options } = defaultOptions({ health: { checks: {} }, osdmap: { num_osds: 1 } } as CephStatus, [], []);
+const { options } = defaultOptions(
+  { health: { checks: {} }, osdmap: { num_osds: 1 } } as CephStatus,
+  [],
+  [],
+);
 
-test.each(["sid", "trixie"])("Debian %s: an MDS that dies with a mon is replaced within a minute, and a slow one stays", async (suite) => {
-  const command = [suite, "python3", "-c", silentMon, JSON.stringify(options)];
-  const { pause, before, after, ...mdss } = JSON.parse(await run(join(top, "test/cluster/ceph-alone"), command, { seconds: 400 })) as Seen;
-  process.stdout.write(`Debian ${suite}: the standby was active after ${pause.toFixed(1)} s\n`);
+test.each(["sid", "trixie"])(
+  "Debian %s: an MDS that dies with a mon is replaced within a minute, and a slow one stays",
+  async (suite) => {
+    const command = [suite, "python3", "-c", silentMon, JSON.stringify(options)];
+    const { pause, before, after, ...mdss } = JSON.parse(
+      await run(join(top, "test/cluster/ceph-alone"), command, { seconds: 400 }),
+    ) as Seen;
+    process.stdout.write(`Debian ${suite}: the standby was active after ${pause.toFixed(1)} s\n`);
 
-  expect(mdss).toEqual({ withFirstMon: 4, withOtherMons: 3 });
-  expect(after).toEqual(before);
-  // Ceph's default alone is 60 s after the election
-  expect(pause).toBeLessThan(60);
-});
+    expect(mdss).toEqual({ withFirstMon: 4, withOtherMons: 3 });
+    expect(after).toEqual(before);
+    // Ceph's default alone is 60 s after the election
+    expect(pause).toBeLessThan(60);
+  },
+);

@@ -1,7 +1,12 @@
 import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
 import type { CephBlockPool } from "../../../src/api/ceph-block-pool/ceph-block-pool.ts";
 import { omapKeys } from "../../../src/ceph/commands/object.ts";
-import { endMirrorMode, mirrorInfo, receiveFromPeer, removeMirrorPeer } from "../../../src/ceph/commands/rbd-mirror.ts";
+import {
+  endMirrorMode,
+  mirrorInfo,
+  receiveFromPeer,
+  removeMirrorPeer,
+} from "../../../src/ceph/commands/rbd-mirror.ts";
 import { permitted } from "../../../src/ceph/permit.ts";
 import { ensureMirroring } from "../../../src/kinds/ceph-block-pool/mirroring.ts";
 import { ensurePeer } from "../../../src/pools/mirroring/peers.ts";
@@ -30,23 +35,49 @@ describe.each(["sid", "trixie"])("a mirrored pool in the Ceph of Debian %s", (su
     expect(peer?.direction).toBe("tx-only");
 
     await receiveFromPeer(alone.ceph, "images", peer?.uuid ?? "", "client.rbd-mirror-peer");
-    expect((await mirrorInfo(alone.ceph, place)).peers).toMatchObject([{ direction: "rx-tx", client_name: "client.rbd-mirror-peer" }]);
+    expect((await mirrorInfo(alone.ceph, place)).peers).toMatchObject([
+      { direction: "rx-tx", client_name: "client.rbd-mirror-peer" },
+    ]);
   });
 
   test("keeps its image mirrored if its spec loses mirroring, which Ceph itself would not", async () => {
     const { ceph } = alone;
-    const owner = { apiVersion: "ceph.rook.io/v1", kind: "CephBlockPool", name: "images", uid: "pool" };
-    const metadata = { namespace: "default", name: "pool-peer-token-images", ownerReferences: [owner] };
+    const owner = {
+      apiVersion: "ceph.rook.io/v1",
+      kind: "CephBlockPool",
+      name: "images",
+      uid: "pool",
+    };
+    const metadata = {
+      namespace: "default",
+      name: "pool-peer-token-images",
+      ownerReferences: [owner],
+    };
     const token = { apiVersion: "v1", kind: "Secret", metadata };
     const reader = { get: async () => token };
     const object = { metadata: { name: "images" }, spec: {} };
-    const world = { object, namespace: "default", owner, ceph: { status: { mgrmap: { available: true } } } };
+    const world = {
+      object,
+      namespace: "default",
+      owner,
+      ceph: { status: { mgrmap: { available: true } } },
+    };
     const act = { ceph, kube: reader, live: reader, record: () => {} };
 
-    const { outcome } = await ensureMirroring(world as ChildWorld<CephBlockPool>, act as unknown as Act);
-    expect(outcome).toMatchObject({ reason: "MirroringRefused", message: expect.stringContaining("still has mirrored images (1)") });
+    const { outcome } = await ensureMirroring(
+      world as ChildWorld<CephBlockPool>,
+      act as unknown as Act,
+    );
+    expect(outcome).toMatchObject({
+      reason: "MirroringRefused",
+      message: expect.stringContaining("still has mirrored images (1)"),
+    });
     const kept = await mirrorInfo(ceph, place);
-    expect(kept).toMatchObject({ mode: "pool", states: { unknown: 1 }, peers: [{ site_name: "other" }] });
+    expect(kept).toMatchObject({
+      mode: "pool",
+      states: { unknown: 1 },
+      peers: [{ site_name: "other" }],
+    });
 
     await removeMirrorPeer(permitted(ceph), "images", kept.peers[0]?.uuid ?? "");
     await endMirrorMode(permitted(ceph), place, "disabled");
@@ -87,18 +118,38 @@ describe("the source of one-way mirroring between two clusters", () => {
   test("gets the other cluster's image once it has its token", async () => {
     const { ceph } = alone;
     const peers = async () => (await mirrorInfo(ceph, place)).peers;
-    await eventually("the other daemon has announced itself", async () => expect(await peers()).toMatchObject([{ direction: "tx-only" }]), {
-      seconds: 90,
+    await eventually(
+      "the other daemon has announced itself",
+      async () => expect(await peers()).toMatchObject([{ direction: "tx-only" }]),
+      {
+        seconds: 90,
+      },
+    );
+    const fields = await ceph.command<PeerSecret<"client_id">["fields"]>({
+      prefix: "config-key get",
+      key: "token",
     });
-    const fields = await ceph.command<PeerSecret<"client_id">["fields"]>({ prefix: "config-key get", key: "token" });
-    const secret = { name: "peer", fields, token: btoa(JSON.stringify(fields)), valueOf: () => undefined };
+    const secret = {
+      name: "peer",
+      fields,
+      token: btoa(JSON.stringify(fields)),
+      valueOf: () => undefined,
+    };
     const world = { ceph: { status: {} } } as ChildWorld;
 
-    expect(await ensurePeer(world, { ceph } as Act, { ...place, peers: await peers() }, secret)).toEqual({ state: "done" });
+    expect(
+      await ensurePeer(world, { ceph } as Act, { ...place, peers: await peers() }, secret),
+    ).toEqual({ state: "done" });
 
-    expect(await peers()).toMatchObject([{ direction: "rx-tx", client_name: "client.rbd-mirror-peer" }]);
-    await eventually("the image has arrived", async () => expect(await omapKeys(ceph, "images", "rbd_directory")).toContain("name_back"), {
-      seconds: 120,
-    });
+    expect(await peers()).toMatchObject([
+      { direction: "rx-tx", client_name: "client.rbd-mirror-peer" },
+    ]);
+    await eventually(
+      "the image has arrived",
+      async () => expect(await omapKeys(ceph, "images", "rbd_directory")).toContain("name_back"),
+      {
+        seconds: 120,
+      },
+    );
   }, 300_000);
 });

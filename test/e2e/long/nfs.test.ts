@@ -1,6 +1,12 @@
 import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
 import type { Deployment, Service } from "../../../src/kube/index.ts";
-import { ceph, createCephCluster, deployToolbox, toolbox, waitForReady } from "../support/ceph-cluster.ts";
+import {
+  ceph,
+  createCephCluster,
+  deployToolbox,
+  toolbox,
+  waitForReady,
+} from "../support/ceph-cluster.ts";
 import { applyCeph, deleteCeph, whenReady } from "../support/child-objects.ts";
 import { eventually } from "../support/eventually.ts";
 import { applyObjects, execInPod, getObject, kubectl } from "../support/kubectl.ts";
@@ -9,14 +15,18 @@ import { testCluster } from "../support/test-cluster.ts";
 
 const replicated = { size: 1, requireSafeReplicaSize: false };
 const shell = (script: string) => toolbox(["bash", "-ec", script], { seconds: 60 });
-const graceNodes = async () => (await shell("rados -p .nfs -N my-nfs listomapkeys grace")).trim().split("\n");
+const graceNodes = async () =>
+  (await shell("rados -p .nfs -N my-nfs listomapkeys grace")).trim().split("\n");
 const users = async () =>
   (await ceph<{ auth_dump: { entity: string }[] }>("auth", "ls")).auth_dump
     .map(({ entity }) => entity)
     .filter((name) => name.includes("ganesha"));
 
 async function setServers(server: object, security?: object): Promise<void> {
-  await applyCeph(namespace, "CephNFS", "my-nfs", { server: { logLevel: "event", ...server }, security });
+  await applyCeph(namespace, "CephNFS", "my-nfs", {
+    server: { logLevel: "event", ...server },
+    security,
+  });
   await whenReady(namespace, "cephnfs", "my-nfs");
 }
 
@@ -27,7 +37,8 @@ async function urlOf(letter: string, file: string): Promise<string> {
 }
 
 /** A client of NFS 4.0 may have to wait for the grace period of 90 s. */
-const patiently = (what: string, script: string) => eventually(what, () => shell(script), { seconds: 150, everyMs: 3000 });
+const patiently = (what: string, script: string) =>
+  eventually(what, () => shell(script), { seconds: 150, everyMs: 3000 });
 
 describe("a CephNFS on one node", () => {
   beforeAll(async () => {
@@ -38,7 +49,10 @@ describe("a CephNFS on one node", () => {
     await waitForReady(300);
     await deployToolbox();
     const pools = { metadataPool: { replicated }, dataPools: [{ replicated }] };
-    await applyCeph(namespace, "CephFilesystem", "myfs", { ...pools, metadataServer: { activeCount: 1 } });
+    await applyCeph(namespace, "CephFilesystem", "myfs", {
+      ...pools,
+      metadataServer: { activeCount: 1 },
+    });
   }, 600_000);
 
   afterAll(() => testCluster.down());
@@ -62,11 +76,17 @@ describe("a CephNFS on one node", () => {
 
   test("serves the same files from a second server, which leaves the grace database when it is removed", async () => {
     await setServers({ active: 2 });
-    await patiently("the second server serves", `nfs-cat ${await urlOf("b", "before")} | cmp - /tmp/sent`);
+    await patiently(
+      "the second server serves",
+      `nfs-cat ${await urlOf("b", "before")} | cmp - /tmp/sent`,
+    );
     expect(await graceNodes()).toEqual(["my-nfs.a", "my-nfs.b"]);
 
     await setServers({ active: 1 });
-    expect([await graceNodes(), await users()]).toEqual([["my-nfs.a"], ["client.nfs-ganesha.my-nfs.a"]]);
+    expect([await graceNodes(), await users()]).toEqual([
+      ["my-nfs.a"],
+      ["client.nfs-ganesha.my-nfs.a"],
+    ]);
   }, 400_000);
 
   test("starts with settings for Kerberos, and removes those that Rook kept in Ceph", async () => {
@@ -74,17 +94,29 @@ describe("a CephNFS on one node", () => {
       echo 'NFS_KRB5 { Active_krb5 = YES; }' | $in put kerberos -
       printf '%%url "rados://.nfs/my-nfs/kerberos"\\n' | cat - exports | $in put conf-nfs.my-nfs -`);
     const data = { "realm.conf": "[libdefaults]\ndefault_realm = EXAMPLE.COM\n" };
-    const files = { apiVersion: "v1", kind: "ConfigMap", metadata: { namespace, name: "krb5" }, data };
+    const files = {
+      apiVersion: "v1",
+      kind: "ConfigMap",
+      metadata: { namespace, name: "krb5" },
+      data,
+    };
     await applyObjects(files);
 
     await setServers(
       { active: 1 },
-      { kerberos: { domainName: "example.com", configFiles: { volumeSource: { configMap: { name: "krb5" } } } } },
+      {
+        kerberos: {
+          domainName: "example.com",
+          configFiles: { volumeSource: { configMap: { name: "krb5" } } },
+        },
+      },
     );
 
-    expect(await shell("rados -p .nfs -N my-nfs get conf-nfs.my-nfs - | cmp - /tmp/exports; rados -p .nfs -N my-nfs ls")).not.toContain(
-      "kerberos",
-    );
+    expect(
+      await shell(
+        "rados -p .nfs -N my-nfs get conf-nfs.my-nfs - | cmp - /tmp/exports; rados -p .nfs -N my-nfs ls",
+      ),
+    ).not.toContain("kerberos");
     const written = await execInPod(namespace, "deploy/rook-ceph-nfs-my-nfs-a", [
       "cat",
       "/etc/idmapd.conf",
@@ -96,22 +128,34 @@ describe("a CephNFS on one node", () => {
   test("takes over a Deployment with Rook's strategy and containers", async () => {
     const name = "rook-ceph-nfs-my-nfs-a";
     const { metadata, spec } = await getObject<Deployment>(namespace, "deployment", name);
-    const containers = [{ name: "dbus-daemon", image: await testCluster.cephImage(), command: ["sleep", "inf"] }];
-    const template = { metadata: spec?.template.metadata, spec: { containers, terminationGracePeriodSeconds: 1 } };
+    const containers = [
+      { name: "dbus-daemon", image: await testCluster.cephImage(), command: ["sleep", "inf"] },
+    ];
+    const template = {
+      metadata: spec?.template.metadata,
+      spec: { containers, terminationGracePeriodSeconds: 1 },
+    };
     const ofRook = {
       apiVersion: "apps/v1",
       kind: "Deployment",
-      metadata: { namespace, name, labels: { ...metadata.labels, "rook-version": "v1.20.6" }, ownerReferences: metadata.ownerReferences },
+      metadata: {
+        namespace,
+        name,
+        labels: { ...metadata.labels, "rook-version": "v1.20.6" },
+        ownerReferences: metadata.ownerReferences,
+      },
       spec: { selector: spec?.selector, template },
     };
-    await kubectl(["replace", "--field-manager=rook", "-f", "-"], { input: JSON.stringify(ofRook) });
+    await kubectl(["replace", "--field-manager=rook", "-f", "-"], {
+      input: JSON.stringify(ofRook),
+    });
 
     await eventually("it is the operator's", async () => {
       const taken = await getObject<Deployment>(namespace, "deployment", name);
-      expect([taken.spec?.strategy, taken.spec?.template.spec?.containers.map((each) => each.name)]).toEqual([
-        { type: "Recreate" },
-        ["nfs-ganesha"],
-      ]);
+      expect([
+        taken.spec?.strategy,
+        taken.spec?.template.spec?.containers.map((each) => each.name),
+      ]).toEqual([{ type: "Recreate" }, ["nfs-ganesha"]]);
     });
     await whenReady(namespace, "cephnfs", "my-nfs");
   });
@@ -121,6 +165,8 @@ describe("a CephNFS on one node", () => {
 
     expect([await graceNodes(), await users()]).toEqual([[""], []]);
     expect(await ceph("nfs", "export", "ls", "my-nfs")).toEqual(["/share"]);
-    expect(await kubectl(["get", "secrets,deployments,services", "-n", namespace, "-o", "name"])).not.toContain("nfs");
+    expect(
+      await kubectl(["get", "secrets,deployments,services", "-n", namespace, "-o", "name"]),
+    ).not.toContain("nfs");
   });
 });

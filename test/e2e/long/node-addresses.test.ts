@@ -1,5 +1,10 @@
 import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
-import { cephCluster, deployToolbox, readCephCluster, waitForReady } from "../support/ceph-cluster.ts";
+import {
+  cephCluster,
+  deployToolbox,
+  readCephCluster,
+  waitForReady,
+} from "../support/ceph-cluster.ts";
 import { eventually } from "../support/eventually.ts";
 import { applyObjects, kubectl } from "../support/kubectl.ts";
 import { monMap, nodeOfMon } from "../support/mon-map.ts";
@@ -15,7 +20,10 @@ const expectMons = (...ids: readonly string[]): Promise<void> =>
     `the mons are ${ids.join(", ")}`,
     async () => {
       const { addresses, quorum } = await monMap();
-      expect({ ids: [...addresses.keys()].sort(), quorum }).toEqual({ ids: ids.toSorted(), quorum: ids.length });
+      expect({ ids: [...addresses.keys()].sort(), quorum }).toEqual({
+        ids: ids.toSorted(),
+        quorum: ids.length,
+      });
     },
     { seconds: 240 },
   );
@@ -25,7 +33,12 @@ describe("a cluster on the host network whose nodes get other addresses", () => 
     await testCluster.up(3);
     const disk = await testCluster.addDisk(1);
     await operator.deploy();
-    const cluster = await cephCluster({ mons: 3, mgrs: 1, devices: { node1: [disk] }, config: oneCopy });
+    const cluster = await cephCluster({
+      mons: 3,
+      mgrs: 1,
+      devices: { node1: [disk] },
+      config: oneCopy,
+    });
     const healthCheck = { daemonHealth: { mon: { timeout: "20s" } } };
     Object.assign(cluster.spec, { network: { provider: "host" }, healthCheck });
     await applyObjects(cluster);
@@ -51,18 +64,27 @@ describe("a cluster on the host network whose nodes get other addresses", () => 
     await eventually(
       "the status names the addresses",
       async () => {
-        const ready = (await readCephCluster()).status?.conditions?.find(({ type }) => type === "Ready");
+        const ready = (await readCephCluster()).status?.conditions?.find(
+          ({ type }) => type === "Ready",
+        );
         expect(ready?.reason).toBe("MonFailoverBlocked");
-        for (const [mon, address] of former) expect(ready?.message).toContain(`${address} on node${nodes.get(mon) ?? 0}`);
+        for (const [mon, address] of former)
+          expect(ready?.message).toContain(`${address} on node${nodes.get(mon) ?? 0}`);
       },
       { seconds: 120 },
     );
 
-    const [add = "", restartAll = "", remove = "", restartMon = ""] = commandsOf("docs/troubleshooting.md", "All nodes have new addresses")
+    const [add = "", restartAll = "", remove = "", restartMon = ""] = commandsOf(
+      "docs/troubleshooting.md",
+      "All nodes have new addresses",
+    )
       .flatMap((block) => block.trimEnd().split("\n"))
       .map((line) => line.replace(/ +#.*$/, ""));
     const onNodeOf = (mon: string, command: string) =>
-      testCluster.exec(nodes.get(mon) ?? 0, ...filledIn(command, { "192.0.2.1": former.get(mon) ?? "" }).split(" "));
+      testCluster.exec(
+        nodes.get(mon) ?? 0,
+        ...filledIn(command, { "192.0.2.1": former.get(mon) ?? "" }).split(" "),
+      );
     const asAdmin = (command: string) => kubectl(command.split(" ").slice(1));
     for (const mon of former.keys()) await onNodeOf(mon, add);
     await asAdmin(restartAll);
@@ -78,6 +100,10 @@ describe("a cluster on the host network whose nodes get other addresses", () => 
       await expectMons(...after);
       await waitForReady();
     }
-    expect([...(await monMap()).addresses.values()].sort()).toEqual(["198.18.0.201", "198.18.0.202", "198.18.0.203"]);
+    expect([...(await monMap()).addresses.values()].sort()).toEqual([
+      "198.18.0.201",
+      "198.18.0.202",
+      "198.18.0.203",
+    ]);
   }, 900_000);
 });

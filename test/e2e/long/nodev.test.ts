@@ -18,11 +18,19 @@ describe("a node that allows devices neither in a container's root, as with CRI-
 
   afterAll(() => testCluster.down());
 
-  test.each(["/", "/var/lib/ceph/osd"])("mounts %s of a privileged container with nodev", async (target) => {
-    const options = await execInPod(namespace, "deploy/rook-ceph-osd-0", ["findmnt", "--noheadings", "--output=VFS-OPTIONS", target]);
+  test.each(["/", "/var/lib/ceph/osd"])(
+    "mounts %s of a privileged container with nodev",
+    async (target) => {
+      const options = await execInPod(namespace, "deploy/rook-ceph-osd-0", [
+        "findmnt",
+        "--noheadings",
+        "--output=VFS-OPTIONS",
+        target,
+      ]);
 
-    expect(options.trim().split(",")).toContain("nodev");
-  });
+      expect(options.trim().split(",")).toContain("nodev");
+    },
+  );
 
   test("gets an OSD on each disk, from Jobs that succeed", async () => {
     const pods = await listObjects<Pod>(namespace, "pods", "app=rook-ceph-osd-prepare");

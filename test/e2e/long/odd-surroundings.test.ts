@@ -29,12 +29,19 @@ interface CrushNode {
 const patch = (object: string, type: "merge" | "strategic", change: object) =>
   kubectl(["patch", "-n", namespace, object, `--type=${type}`, "-p", JSON.stringify(change)]);
 
-const setStorage = (storage: object) => patch(`cephcluster/${clusterName}`, "merge", { spec: { storage } });
+const setStorage = (storage: object) =>
+  patch(`cephcluster/${clusterName}`, "merge", { spec: { storage } });
 
 const expectRefusal = (reason: string, field: string) =>
   eventually("the status names the field", async () => {
-    const ready = (await readCephCluster()).status?.conditions?.find(({ type }) => type === "Ready");
-    expect(ready).toMatchObject({ status: "False", reason, message: expect.stringContaining(field) });
+    const ready = (await readCephCluster()).status?.conditions?.find(
+      ({ type }) => type === "Ready",
+    );
+    expect(ready).toMatchObject({
+      status: "False",
+      reason,
+      message: expect.stringContaining(field),
+    });
   });
 
 const added = "example.com/mesh";
@@ -65,7 +72,9 @@ function meshed(template: PodTemplateSpec): PodTemplateSpec {
 /** What the operator has written to Deployments since then, in milliseconds since 1970. */
 async function deploymentsWritten(from: number): Promise<string[]> {
   const requests = await apiRequests({ user: operatorUser, from });
-  return requests.filter((request) => isWrite(request) && request.resource === "apps/deployments").map(describeRequest);
+  return requests
+    .filter((request) => isWrite(request) && request.resource === "apps/deployments")
+    .map(describeRequest);
 }
 
 describe("a cluster among labels, webhooks and settings of others", () => {
@@ -81,7 +90,10 @@ describe("a cluster among labels, webhooks and settings of others", () => {
     await kubectl(["label", "node", "node1", "topology.kubernetes.io/zone=default", "--overwrite"]);
     await operator.deploy();
     const cluster = await cephCluster({ mons: 1, mgrs: 1, devices: { node1: [disk] } });
-    const modules = ["pg_autoscaler", "rook", "prometheus"].map((name) => ({ name, enabled: true }));
+    const modules = ["pg_autoscaler", "rook", "prometheus"].map((name) => ({
+      name,
+      enabled: true,
+    }));
     Object.assign(cluster.spec, { mgr: { count: 1, modules } });
     await applyObjects(cluster);
     await waitForReady();
@@ -116,10 +128,18 @@ describe("a cluster among labels, webhooks and settings of others", () => {
   });
 
   test("keeps what a webhook adds to every Deployment, and does not write them again", async () => {
-    await eventually("no Deployment is written for 10 s", async () => expect(await deploymentsWritten(Date.now() - 10_000)).toEqual([]), {
-      everyMs: 1000,
-    });
-    const deployments = await listObjects<Deployment>(namespace, "deployments", `rook_cluster=${namespace}`);
+    await eventually(
+      "no Deployment is written for 10 s",
+      async () => expect(await deploymentsWritten(Date.now() - 10_000)).toEqual([]),
+      {
+        everyMs: 1000,
+      },
+    );
+    const deployments = await listObjects<Deployment>(
+      namespace,
+      "deployments",
+      `rook_cluster=${namespace}`,
+    );
     const parts = deployments.map(({ metadata, spec }) => ({
       app: metadata.labels?.["app"],
       annotation: spec?.template.metadata?.annotations?.[added],
@@ -135,7 +155,9 @@ describe("a cluster among labels, webhooks and settings of others", () => {
     const from = Date.now();
     await operator.restart();
     // a change that concerns Ceph alone: its end shows that the new operator has seen every Deployment
-    await patch(`cephcluster/${clusterName}`, "merge", { spec: { cephConfig: { "osd.0": { osd_memory_target: "1100000000" } } } });
+    await patch(`cephcluster/${clusterName}`, "merge", {
+      spec: { cephConfig: { "osd.0": { osd_memory_target: "1100000000" } } },
+    });
     await eventually("the operator has done a pass", async () => {
       const { metadata, status } = await readCephCluster();
       expect([status?.observedGeneration, status?.phase]).toEqual([metadata.generation, "Ready"]);
@@ -150,14 +172,21 @@ describe("a cluster among labels, webhooks and settings of others", () => {
     await patch("deployment/rook-ceph-osd-0", "strategic", {
       spec: { template: { spec: { containers: [neighbour], tolerations: [toleration] } } },
     });
-    await patch(`cephcluster/${clusterName}`, "merge", { spec: { labels: { osd: { "example.com/team": "storage" } } } });
+    await patch(`cephcluster/${clusterName}`, "merge", {
+      spec: { labels: { osd: { "example.com/team": "storage" } } },
+    });
 
     await eventually(
       "the OSD's Pod has the new label, and what others have added",
       async () => {
         const pods = await listObjects<Pod>(namespace, "pods", "app=rook-ceph-osd");
-        expect(pods).toMatchObject([{ metadata: { labels: { "example.com/team": "storage" } }, status: { phase: "Running" } }]);
-        expect(pods[0]?.spec?.containers.map(({ name }) => name).sort()).toEqual(["neighbour", "osd"]);
+        expect(pods).toMatchObject([
+          { metadata: { labels: { "example.com/team": "storage" } }, status: { phase: "Running" } },
+        ]);
+        expect(pods[0]?.spec?.containers.map(({ name }) => name).sort()).toEqual([
+          "neighbour",
+          "osd",
+        ]);
         expect(pods[0]?.spec?.tolerations).toContainEqual(toleration);
       },
       { seconds: 120 },
@@ -166,23 +195,41 @@ describe("a cluster among labels, webhooks and settings of others", () => {
     const before = await getObject<Deployment>(namespace, "deployment", "rook-ceph-osd-0");
     await operator.restart();
     await waitForReady();
-    expect((await getObject<Deployment>(namespace, "deployment", "rook-ceph-osd-0")).metadata.generation).toBe(before.metadata.generation);
+    expect(
+      (await getObject<Deployment>(namespace, "deployment", "rook-ceph-osd-0")).metadata.generation,
+    ).toBe(before.metadata.generation);
   });
 
   test.each([
     ["databaseSizeMB", "InvalidSpec", { metadataDevice: "sdz", databaseSizeMB: "2G" }],
-    ["osdsPerDevice", "InvalidSpec", { metadataDevice: null, databaseSizeMB: null, osdsPerDevice: "two" }],
+    [
+      "osdsPerDevice",
+      "InvalidSpec",
+      { metadataDevice: null, databaseSizeMB: null, osdsPerDevice: "two" },
+    ],
     ["crushRoot", "InvalidSpec", { osdsPerDevice: null, crushRoot: "my root" }],
-  ])("creates no OSD with a %s that it cannot follow, and reports %s", async (field, reason, config) => {
-    await setStorage({ config, nodes: [{ name: "node1", devices: [{ name: disk }, { name: empty }] }] });
+  ])(
+    "creates no OSD with a %s that it cannot follow, and reports %s",
+    async (field, reason, config) => {
+      await setStorage({
+        config,
+        nodes: [{ name: "node1", devices: [{ name: disk }, { name: empty }] }],
+      });
 
-    await expectRefusal(reason, `storage.config.${field}`);
-    expect(await ceph("osd", "stat")).toMatchObject({ num_osds: 1, num_up_osds: 1 });
-  });
+      await expectRefusal(reason, `storage.config.${field}`);
+      expect(await ceph("osd", "stat")).toMatchObject({ num_osds: 1, num_up_osds: 1 });
+    },
+  );
 
   test("is not Ready while the spec asks for volume claims without a size", async () => {
-    const storageClassDeviceSets = [{ name: "set1", count: 1, volumeClaimTemplates: [{ metadata: { name: "data" } }] }];
-    await setStorage({ config: null, nodes: [{ name: "node1", devices: [{ name: disk }] }], storageClassDeviceSets });
+    const storageClassDeviceSets = [
+      { name: "set1", count: 1, volumeClaimTemplates: [{ metadata: { name: "data" } }] },
+    ];
+    await setStorage({
+      config: null,
+      nodes: [{ name: "node1", devices: [{ name: disk }] }],
+      storageClassDeviceSets,
+    });
 
     await expectRefusal("InvalidSpec", "storageClassDeviceSets");
   });
@@ -193,34 +240,52 @@ describe("a cluster among labels, webhooks and settings of others", () => {
 
     // the operator uses a loop device only if the spec names it
     await eventually("the Job has selected the disk", async () =>
-      expect(await kubectl(["describe", "-n", namespace, "cephcluster", clusterName])).toContain(`${empty} is a loop device`),
+      expect(await kubectl(["describe", "-n", namespace, "cephcluster", clusterName])).toContain(
+        `${empty} is a loop device`,
+      ),
     );
   });
 
   test("uses the default root if crushRoot is empty", async () => {
-    await setStorage({ config: { crushRoot: "" }, nodes: [{ name: "node1", devices: [{ name: disk }, { name: empty }] }] });
-
-    await eventually("the second disk has an OSD", async () => expect(await ceph("osd", "stat")).toMatchObject({ num_up_osds: 2 }), {
-      seconds: 90,
+    await setStorage({
+      config: { crushRoot: "" },
+      nodes: [{ name: "node1", devices: [{ name: disk }, { name: empty }] }],
     });
+
+    await eventually(
+      "the second disk has an OSD",
+      async () => expect(await ceph("osd", "stat")).toMatchObject({ num_up_osds: 2 }),
+      {
+        seconds: 90,
+      },
+    );
     const { nodes } = await ceph<{ nodes: CrushNode[] }>("osd", "tree");
     expect(nodes.filter(({ type }) => type === "root")).toMatchObject([{ name: "default" }]);
   });
 
-  test.each(["/var/lib//rook", "/var/lib/rook/inside"])("refuses a second cluster with the folder %s", async (dataDirHostPath) => {
-    const second = "rook-ceph-second";
-    const manifest = await readFile(join(top, "manifests/second-cluster.yaml"), "utf8");
-    const objects = parseAllDocuments(manifest).map((document) => document.toJS() as KubeObject);
-    await applyObjects(...objects.filter(({ kind }) => kind !== "CephCluster"));
-    const { spec, ...cluster } = await cephCluster({ mons: 1, mgrs: 1, devices: {} });
-    const other = { ...cluster, metadata: { name: clusterName, namespace: second }, spec: { ...spec, dataDirHostPath } };
-    await applyObjects(other);
+  test.each(["/var/lib//rook", "/var/lib/rook/inside"])(
+    "refuses a second cluster with the folder %s",
+    async (dataDirHostPath) => {
+      const second = "rook-ceph-second";
+      const manifest = await readFile(join(top, "manifests/second-cluster.yaml"), "utf8");
+      const objects = parseAllDocuments(manifest).map((document) => document.toJS() as KubeObject);
+      await applyObjects(...objects.filter(({ kind }) => kind !== "CephCluster"));
+      const { spec, ...cluster } = await cephCluster({ mons: 1, mgrs: 1, devices: {} });
+      const other = {
+        ...cluster,
+        metadata: { name: clusterName, namespace: second },
+        spec: { ...spec, dataDirHostPath },
+      };
+      await applyObjects(other);
 
-    await eventually("its status names the folder", async () => {
-      const { status } = await getObject<CephClusterObject>(second, "cephcluster", clusterName);
-      expect(status?.conditions).toContainEqual(expect.objectContaining({ type: "Ready", reason: "DataDirTaken" }));
-    });
-    expect(await listObjects(second, "deployments")).toEqual([]);
-    await kubectl(["delete", "-n", second, "cephcluster", clusterName, "--timeout=30s"]);
-  });
+      await eventually("its status names the folder", async () => {
+        const { status } = await getObject<CephClusterObject>(second, "cephcluster", clusterName);
+        expect(status?.conditions).toContainEqual(
+          expect.objectContaining({ type: "Ready", reason: "DataDirTaken" }),
+        );
+      });
+      expect(await listObjects(second, "deployments")).toEqual([]);
+      await kubectl(["delete", "-n", second, "cephcluster", clusterName, "--timeout=30s"]);
+    },
+  );
 });

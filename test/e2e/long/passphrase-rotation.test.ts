@@ -55,14 +55,20 @@ print("RESULT", json.dumps(results))
 test("the stored passphrase opens every volume wherever a rotation stops, and the next one removes the rest", async () => {
   const inImage =
     'for each in proc dev; do mount --rbind /$each "$0/$each"; done; for each in tmp run; do mount -t tmpfs none "$0/$each"; done; exec chroot "$0" python3 -';
-  const env = { WANTED: JSON.stringify({ osd: 0, claims: { data: "data" }, passphraseIn: "the store" }) };
+  const env = {
+    WANTED: JSON.stringify({ osd: 0, claims: { data: "data" }, passphraseIn: "the store" }),
+  };
   const input = pythonScene("rotate_passphrase", { standIns, run: scene });
 
-  const output = await run("unshare", ["--mount", "--propagation", "private", "sh", "-ec", inImage, testCluster.cephRoot], {
-    env,
-    input,
-    seconds: 600,
-  });
+  const output = await run(
+    "unshare",
+    ["--mount", "--propagation", "private", "sh", "-ec", inImage, testCluster.cephRoot],
+    {
+      env,
+      input,
+      seconds: 600,
+    },
+  );
 
   // the first passphrase is gone, the stored one and a user's own work, and one of the two slots is free
   const afterwards = [false, true, true, true];

@@ -5,7 +5,11 @@ import { commandsOf } from "../support/reader.ts";
 import { top } from "../support/test-cluster.ts";
 
 const [override = ""] = commandsOf("docs/disasters.md", "Prevent a deletion");
-const crds = ["crd/cephclusters.ceph.rook.io", "crd/cephblockpools.ceph.rook.io", "crd/objectbucketclaims.objectbucket.io"];
+const crds = [
+  "crd/cephclusters.ceph.rook.io",
+  "crd/cephblockpools.ceph.rook.io",
+  "crd/objectbucketclaims.objectbucket.io",
+];
 
 /** What the API server answers to a deletion, which it does not carry out. */
 const tryToDelete = ({ kubectl }: HelmBench, object: string) =>
@@ -15,9 +19,17 @@ const tryToDelete = ({ kubectl }: HelmBench, object: string) =>
   );
 
 /** The API server reads policies and CephClusters from a cache, and learns of new kinds every 30 s. */
-async function expectAnswer(bench: HelmBench, objects: readonly string[], answer: string): Promise<void> {
+async function expectAnswer(
+  bench: HelmBench,
+  objects: readonly string[],
+  answer: string,
+): Promise<void> {
   for (const object of objects)
-    await eventually(`${object}: ${answer}`, async () => expect(await tryToDelete(bench, object)).toContain(answer), { seconds: 90 });
+    await eventually(
+      `${object}: ${answer}`,
+      async () => expect(await tryToDelete(bench, object)).toContain(answer),
+      { seconds: 90 },
+    );
 }
 
 test("the policy keeps a cluster's namespace and the CRDs until the CephCluster is gone or annotated, and nothing else", () =>
@@ -25,37 +37,69 @@ test("the policy keeps a cluster's namespace and the CRDs until the CephCluster 
     const { shell, kubectl } = bench;
     const needed = ["namespace/rook-ceph", ...crds];
     const refusal = "CephCluster rook-ceph/my-cluster needs ";
-    await shell("kubectl create namespace rook-ceph; kubectl create namespace other; kubectl apply -f manifests/protection.yaml");
+    await shell(
+      "kubectl create namespace rook-ceph; kubectl create namespace other; kubectl apply -f manifests/protection.yaml",
+    );
     expect(await tryToDelete(bench, "namespace/rook-ceph")).toBe("allowed");
 
     await shell("kubectl apply --server-side -f manifests/crds.yaml -f manifests/csi-crds.yaml");
     await kubectl(["wait", "--for=condition=Established", "crd", "--all"]);
     const metadata = { name: "my-cluster", finalizers: ["cephcluster.ceph.rook.io"] };
-    await kubectl(["create", "-f", "-"], { apiVersion: "ceph.rook.io/v1", kind: "CephCluster", metadata, spec: {} });
+    await kubectl(["create", "-f", "-"], {
+      apiVersion: "ceph.rook.io/v1",
+      kind: "CephCluster",
+      metadata,
+      spec: {},
+    });
     await expectAnswer(bench, needed, refusal);
     await expect(kubectl(["delete", "namespace", "rook-ceph", "--wait=false"])).rejects.toThrow(
       "kubectl -n rook-ceph annotate cephcluster my-cluster ceph.rook.io/unprotected=true",
     );
-    for (const object of ["namespace/other", "crd/drivers.csi.ceph.io"]) expect(await tryToDelete(bench, object)).toBe("allowed");
+    for (const object of ["namespace/other", "crd/drivers.csi.ceph.io"])
+      expect(await tryToDelete(bench, object)).toBe("allowed");
 
     await kubectl(["delete", "cephcluster", "my-cluster", "--wait=false"]);
     await shell(override);
     await expectAnswer(bench, needed, "allowed");
-    await kubectl(["annotate", "cephcluster", "my-cluster", "--overwrite", "ceph.rook.io/unprotected=false"]);
+    await kubectl([
+      "annotate",
+      "cephcluster",
+      "my-cluster",
+      "--overwrite",
+      "ceph.rook.io/unprotected=false",
+    ]);
     await expectAnswer(bench, needed, refusal);
 
-    await kubectl(["patch", "cephcluster", "my-cluster", "--type=merge", "-p", '{"metadata":{"finalizers":null}}']);
+    await kubectl([
+      "patch",
+      "cephcluster",
+      "my-cluster",
+      "--type=merge",
+      "-p",
+      '{"metadata":{"finalizers":null}}',
+    ]);
     await expectAnswer(bench, needed, "allowed");
     await shell("kubectl delete -f manifests/crds.yaml");
-    for (const object of ["namespace/rook-ceph", "namespace/other"]) expect(await tryToDelete(bench, object)).toBe("allowed");
+    for (const object of ["namespace/rook-ceph", "namespace/other"])
+      expect(await tryToDelete(bench, object)).toBe("allowed");
   }));
 
 test("the chart's policy keeps the release's namespace, also while the CephCluster outlives the release", () =>
   withHelmBench(3, async (bench) => {
     const { shell, helm, list } = bench;
-    const install = ["upgrade", "--install", "ceph", `${top}/charts/rook-ceph-cluster`, "--namespace", "storage", "--create-namespace"];
+    const install = [
+      "upgrade",
+      "--install",
+      "ceph",
+      `${top}/charts/rook-ceph-cluster`,
+      "--namespace",
+      "storage",
+      "--create-namespace",
+    ];
     const values = { cephClusterMetadata: { annotations: { "helm.sh/resource-policy": "keep" } } };
-    await shell("kubectl create namespace rook-ceph; kubectl apply --server-side -f manifests/crds.yaml");
+    await shell(
+      "kubectl create namespace rook-ceph; kubectl apply --server-side -f manifests/crds.yaml",
+    );
     await shell("kubectl wait --for=condition=Established crd --all");
     await helm(install, values);
     expect(await list("validatingadmissionpolicies")).toEqual({});

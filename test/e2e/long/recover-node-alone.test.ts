@@ -141,46 +141,67 @@ print("RESULT", json.dumps(seen))
 exit_now(0)
 `;
 
-describe.each(["sid", "trixie"])("the program of jackdaw recover, with the Ceph of Debian %s,", (suite) => {
-  let seen: Record<string, unknown>;
-  const passphrase = { "dm-crypt/osd/some-uuid/luks": "pass+phrase/=" };
+describe.each(["sid", "trixie"])(
+  "the program of jackdaw recover, with the Ceph of Debian %s,",
+  (suite) => {
+    let seen: Record<string, unknown>;
+    const passphrase = { "dm-crypt/osd/some-uuid/luks": "pass+phrase/=" };
 
-  beforeAll(async () => {
-    const input = pythonScene("recover_node", { standIns, run: lostMons });
-    const how = { env: { WANTED: "{}" }, input, seconds: 1140 };
-    const output = await run(join(top, "test/cluster/ceph-alone"), [suite, "python3", "-"], how);
-    seen = JSON.parse(/RESULT (.*)/.exec(output)?.[1] ?? "") as Record<string, unknown>;
-  }, 1_200_000);
+    beforeAll(async () => {
+      const input = pythonScene("recover_node", { standIns, run: lostMons });
+      const how = { env: { WANTED: "{}" }, input, seconds: 1140 };
+      const output = await run(join(top, "test/cluster/ceph-alone"), [suite, "python3", "-"], how);
+      seen = JSON.parse(/RESULT (.*)/.exec(output)?.[1] ?? "") as Record<string, unknown>;
+    }, 1_200_000);
 
-  test("reads the users and passphrases of a sound store", () => {
-    expect(seen["sound"]).toEqual({ damage: null, isUp: [true], hasUser: true, passphrases: passphrase });
-  });
+    test("reads the users and passphrases of a sound store", () => {
+      expect(seen["sound"]).toEqual({
+        damage: null,
+        isUp: [true],
+        hasUser: true,
+        passphrases: passphrase,
+      });
+    });
 
-  test("finds eight wrong bytes wherever they are, and still reads the passphrases", () => {
-    expect(seen["isDamageFound"]).toEqual([true, true, true, true, true, true]);
-    expect(seen["damaged"]).toEqual({ isRefused: true, passphrases: passphrase });
-    expect(seen["withoutMon"]).toEqual(passphrase);
-  });
+    test("finds eight wrong bytes wherever they are, and still reads the passphrases", () => {
+      expect(seen["isDamageFound"]).toEqual([true, true, true, true, true, true]);
+      expect(seen["damaged"]).toEqual({ isRefused: true, passphrases: passphrase });
+      expect(seen["withoutMon"]).toEqual(passphrase);
+    });
 
-  test("tells a full disk from a damaged store", () => {
-    expect(seen["full"]).toMatchObject({ lacksRoom: true, unreadable: expect.stringContaining("MiB are needed") });
-  });
+    test("tells a full disk from a damaged store", () => {
+      expect(seen["full"]).toMatchObject({
+        lacksRoom: true,
+        unreadable: expect.stringContaining("MiB are needed"),
+      });
+    });
 
-  test("knows that the OSD is younger than its cluster", () => {
-    const [cluster = Number.NaN, osd] = (seen["created"] as string[]).map((time) => Date.parse(time));
-    expect(osd).toBeGreaterThan(cluster);
-  });
+    test("knows that the OSD is younger than its cluster", () => {
+      const [cluster = Number.NaN, osd] = (seen["created"] as string[]).map((time) =>
+        Date.parse(time),
+      );
+      expect(osd).toBeGreaterThan(cluster);
+    });
 
-  test("claims no map that the only OSD has trimmed", () => {
-    const [ofOsd, ofStore] = seen["firstMaps"] as number[];
-    expect(ofOsd).toBeGreaterThan(1);
-    expect(ofStore).toBe(ofOsd);
-  });
+    test("claims no map that the only OSD has trimmed", () => {
+      const [ofOsd, ofStore] = seen["firstMaps"] as number[];
+      expect(ofOsd).toBeGreaterThan(1);
+      expect(ofStore).toBe(ofOsd);
+    });
 
-  test("rebuilds a file system with three data pools, and takes the users and passphrases of the former store", () => {
-    const tags = { data: "fs" };
-    expect(seen["rebuilt"]).toEqual({ damage: null, isUp: [true], hasUser: true, passphrases: passphrase });
-    expect(seen["isAdminKept"]).toBe(true);
-    expect(seen["filesystem"]).toEqual({ pools: ["first", "more", "coded"], tags: [tags, tags, tags] });
-  });
-});
+    test("rebuilds a file system with three data pools, and takes the users and passphrases of the former store", () => {
+      const tags = { data: "fs" };
+      expect(seen["rebuilt"]).toEqual({
+        damage: null,
+        isUp: [true],
+        hasUser: true,
+        passphrases: passphrase,
+      });
+      expect(seen["isAdminKept"]).toBe(true);
+      expect(seen["filesystem"]).toEqual({
+        pools: ["first", "more", "coded"],
+        tags: [tags, tags, tags],
+      });
+    });
+  },
+);

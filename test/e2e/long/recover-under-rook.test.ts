@@ -3,7 +3,16 @@
 import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
 import type { Deployment } from "../../../src/kube/kinds.ts";
 import { type CephStatus, ceph, readCephCluster } from "../support/ceph-cluster.ts";
-import { applyStorage, breakMons, checksums, nodes, recover, recoverToTheEnd, renewToolbox, writeData } from "../support/disasters.ts";
+import {
+  applyStorage,
+  breakMons,
+  checksums,
+  nodes,
+  recover,
+  recoverToTheEnd,
+  renewToolbox,
+  writeData,
+} from "../support/disasters.ts";
 import { eventually } from "../support/eventually.ts";
 import { fuseClient } from "../support/fuse-client.ts";
 import { applyObjects, getObject, listObjects } from "../support/kubectl.ts";
@@ -17,11 +26,19 @@ const rook = givenRook();
 /** Waits until Rook has written the Deployments of all daemons, they run, and it calls the cluster Ready. */
 async function whenRookIsDone(): Promise<void> {
   const apps = { mon: 3, mgr: 1, osd: 3, mds: 1, rgw: 1 };
-  const isRooks = ({ metadata, status }: Deployment) => metadata.labels?.["rook-version"] !== undefined && status?.readyReplicas === 1;
+  const isRooks = ({ metadata, status }: Deployment) =>
+    metadata.labels?.["rook-version"] !== undefined && status?.readyReplicas === 1;
   const check = async () => {
     for (const [app, count] of Object.entries(apps)) {
-      const deployments = await listObjects<Deployment>(namespace, "deployments", `app=rook-ceph-${app},!mon_canary`);
-      expect({ app, ready: deployments.map(isRooks) }).toEqual({ app, ready: Array(count).fill(true) });
+      const deployments = await listObjects<Deployment>(
+        namespace,
+        "deployments",
+        `app=rook-ceph-${app},!mon_canary`,
+      );
+      expect({ app, ready: deployments.map(isRooks) }).toEqual({
+        app,
+        ready: Array(count).fill(true),
+      });
     }
     expect((await readCephCluster()).status).toMatchObject({ phase: "Ready" });
   };
@@ -56,15 +73,27 @@ describe("jackdaw recover under Rook's operator", () => {
     await whenRookIsDone();
     expect(await checksums()).toEqual(written);
     const status = await ceph<CephStatus>("status");
-    expect(status).toMatchObject({ fsid, osdmap: { num_osds: 3, num_up_osds: 3 }, quorum_names: { length: 3 } });
+    expect(status).toMatchObject({
+      fsid,
+      osdmap: { num_osds: 3, num_up_osds: 3 },
+      quorum_names: { length: 3 },
+    });
   }
 
   test(
     "restores a lost quorum, although it is killed",
     async () => {
-      await breakMons([1, 2], "cd /var/lib/rook/mon-[a-c]/data; mv store.db lost; mkdir store.db; touch store.db/CURRENT");
-      expect(await recover(["--yes"], "Preparing mon")).toEqual({ code: null, output: expect.stringContaining("Preparing mon") });
-      expect((await getObject<Deployment>(namespace, "deployment", "rook-ceph-operator")).spec?.replicas).toBe(0);
+      await breakMons(
+        [1, 2],
+        "cd /var/lib/rook/mon-[a-c]/data; mv store.db lost; mkdir store.db; touch store.db/CURRENT",
+      );
+      expect(await recover(["--yes"], "Preparing mon")).toEqual({
+        code: null,
+        output: expect.stringContaining("Preparing mon"),
+      });
+      expect(
+        (await getObject<Deployment>(namespace, "deployment", "rook-ceph-operator")).spec?.replicas,
+      ).toBe(0);
 
       await expectRecovery("Starting Rook's operator");
     },
@@ -75,7 +104,8 @@ describe("jackdaw recover under Rook's operator", () => {
     "rebuilds the store after Rook's mons have started empty",
     async () => {
       await breakMons(nodes, "rm -rf /var/lib/rook/mon-*");
-      const hasFormed = async () => expect(await ceph<CephStatus>("status")).toMatchObject({ fsid, osdmap: { num_osds: 0 } });
+      const hasFormed = async () =>
+        expect(await ceph<CephStatus>("status")).toMatchObject({ fsid, osdmap: { num_osds: 0 } });
       await eventually("the mons have formed an empty cluster", hasFormed, { seconds: 180 });
 
       await expectRecovery("rebuild a store from 3 OSDs");

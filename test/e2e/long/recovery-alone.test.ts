@@ -37,11 +37,21 @@ describe.each(["trixie", "sid"])("the real Ceph of Debian %s with data:", (suite
     const shell = (script: string) => exec("bash", "-ec", script);
     subject = {
       ceph,
-      start: (type, id) => shell(`ceph-${type} -i ${id} --pid-file /run/ceph/${type}.${id}.pid >/dev/null 2>&1`),
+      start: (type, id) =>
+        shell(`ceph-${type} -i ${id} --pid-file /run/ceph/${type}.${id}.pid >/dev/null 2>&1`),
       // as the kubelet stops it
       stop: (type, id) => shell(`kill $(cat /run/ceph/${type}.${id}.pid)`),
       write: () => shell("rados -p things bench 100 write -b 4096 --max-objects 100 --no-cleanup"),
-      probe: (id) => exec("python3", "-c", awaitStartScript, `/run/ceph/ceph-osd.${id}.asok`, "status", "10", "active"),
+      probe: (id) =>
+        exec(
+          "python3",
+          "-c",
+          awaitStartScript,
+          `/run/ceph/ceph-osd.${id}.asok`,
+          "status",
+          "10",
+          "active",
+        ),
       wait: (seconds) => rest(seconds * 1000),
     };
   }, 600_000);

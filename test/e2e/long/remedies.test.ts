@@ -1,7 +1,12 @@
 import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
 import { inlineCommands } from "../../support/inline-commands.ts";
 import { daemonRemedy, remedies, remedyPlaceholders } from "../../support/remedies.ts";
-import { createCephCluster, deployToolbox, toolbox, waitForReady } from "../support/ceph-cluster.ts";
+import {
+  createCephCluster,
+  deployToolbox,
+  toolbox,
+  waitForReady,
+} from "../support/ceph-cluster.ts";
 import { chart, helm } from "../support/helm.ts";
 import { applyText, execInPod, getObject, kubectl, listObjects } from "../support/kubectl.ts";
 import { namespace, operator } from "../support/operator.ts";
@@ -23,17 +28,27 @@ spec:
   versions: [{ name: v1, served: true, storage: true, schema: { openAPIV3Schema: { type: object, x-kubernetes-preserve-unknown-fields: true } } }]`,
   objects: ["rook-ceph", "rook-ceph-csi"]
     .map(
-      (name) => `apiVersion: security.openshift.io/v1\nkind: SecurityContextConstraints\nmetadata: { name: ${name} }\nallowHostPID: false`,
+      (name) =>
+        `apiVersion: security.openshift.io/v1\nkind: SecurityContextConstraints\nmetadata: { name: ${name} }\nallowHostPID: false`,
     )
     .join("\n---\n"),
 };
 
 /** Objects that refer to missing ones, so they have a status and nothing in Ceph. */
 const waiting = Object.entries({
-  CephObjectZone: { zoneGroup: "missing", metadataPool: { replicated: { size: 3 } }, dataPool: { replicated: { size: 3 } } },
+  CephObjectZone: {
+    zoneGroup: "missing",
+    metadataPool: { replicated: { size: 3 } },
+    dataPool: { replicated: { size: 3 } },
+  },
   CephObjectStore: { zone: { name: "missing" }, gateway: { port: 80, instances: 1 } },
   CephObjectStoreAccount: { store: "missing" },
-}).map(([kind, spec]) => ({ apiVersion: "ceph.rook.io/v1", kind, metadata: { namespace, name: "waiting" }, spec }));
+}).map(([kind, spec]) => ({
+  apiVersion: "ceph.rook.io/v1",
+  kind,
+  metadata: { namespace, name: "waiting" },
+  spec,
+}));
 
 /** A volume for the teardown to list. Nothing mounts it. */
 const volume = {
@@ -64,10 +79,21 @@ describe("the commands in sentences and tables of the pages, on three nodes", ()
     await createCephCluster({ mons: 1, mgrs: 1, devices });
     await waitForReady();
     await deployToolbox();
-    await reader.do("kubectl apply -f manifests/examples/pool.yaml -f manifests/examples/filesystem.yaml");
-    await kubectl(["wait", "-n", namespace, "--for=condition=Ready", "--timeout=110s", "cephblockpool,cephfilesystem", "--all"]);
+    await reader.do(
+      "kubectl apply -f manifests/examples/pool.yaml -f manifests/examples/filesystem.yaml",
+    );
+    await kubectl([
+      "wait",
+      "-n",
+      namespace,
+      "--for=condition=Ready",
+      "--timeout=110s",
+      "cephblockpool,cephfilesystem",
+      "--all",
+    ]);
     await applyText(waiting.map((object) => JSON.stringify(object)).join("\n---\n"));
-    for (const { kind } of waiting) await kubectl(["wait", "-n", namespace, "--for=condition=Ready=False", `${kind}/waiting`]);
+    for (const { kind } of waiting)
+      await kubectl(["wait", "-n", namespace, "--for=condition=Ready=False", `${kind}/waiting`]);
     // it would repair what some of the commands do
     await operator.scale(0);
   });
@@ -84,16 +110,27 @@ describe("the commands in sentences and tables of the pages, on three nodes", ()
     await applyText(JSON.stringify(volume));
 
     for (const command of commands)
-      expect(await reader.do(command.replace("kubectl", `kubectl -n ${namespace}`))).toMatch(shownBy(command));
+      expect(await reader.do(command.replace("kubectl", `kubectl -n ${namespace}`))).toMatch(
+        shownBy(command),
+      );
   });
 
   test("kubectl: deletes what Helm keeps in the namespace of a cluster", async () => {
     const left = () => listObjects("other", "rolebinding,role,serviceaccount");
-    await helm(["install", "rook-ceph-cluster", chart("rook-ceph-cluster"), "--namespace", "other", "--create-namespace"]);
+    await helm([
+      "install",
+      "rook-ceph-cluster",
+      chart("rook-ceph-cluster"),
+      "--namespace",
+      "other",
+      "--create-namespace",
+    ]);
     await helm(["uninstall", "rook-ceph-cluster", "--namespace", "other"]);
     expect((await left()).map(({ kind }) => kind)).toContain("RoleBinding");
 
-    const command = inlineCommands("docs/charts.md", "kubectl").find((each) => each.includes(" delete ")) ?? "false";
+    const command =
+      inlineCommands("docs/charts.md", "kubectl").find((each) => each.includes(" delete ")) ??
+      "false";
     await reader.do(filledIn(command, { NAMESPACE: "other" }));
 
     expect((await left()).map(({ metadata }) => metadata.name)).toEqual(["default"]);
@@ -101,19 +138,28 @@ describe("the commands in sentences and tables of the pages, on three nodes", ()
 
   test("oc, with kubectl in its place: replaces the constraints of Rook's chart", async () => {
     await applyText(constraints.kind);
-    await kubectl(["wait", "--for=condition=Established", "crd/securitycontextconstraints.security.openshift.io"]);
+    await kubectl([
+      "wait",
+      "--for=condition=Established",
+      "crd/securitycontextconstraints.security.openshift.io",
+    ]);
     await applyText(constraints.objects);
 
-    for (const command of inlineCommands("docs/install.md", "oc")) await reader.do(command.replace("oc", "kubectl"));
+    for (const command of inlineCommands("docs/install.md", "oc"))
+      await reader.do(command.replace("oc", "kubectl"));
 
     expect(await getObject(namespace, "scc", "rook-ceph")).toMatchObject({ allowHostPID: true });
-    expect(await getObject(namespace, "scc", "rook-ceph-csi")).toMatchObject({ allowHostPID: true });
+    expect(await getObject(namespace, "scc", "rook-ceph-csi")).toMatchObject({
+      allowHostPID: true,
+    });
   });
 
   test.each(["osd.0", "mon.a", "mds.myfs-a"])(`${daemonRemedy}, for %s`, async (name) => {
     const command = filledIn(daemonRemedy, { NAME: name }).split(" ");
 
-    expect(await execInPod(namespace, `deploy/rook-ceph-${name.replace(".", "-")}`, command)).toContain('"ops"');
+    expect(
+      await execInPod(namespace, `deploy/rook-ceph-${name.replace(".", "-")}`, command),
+    ).toContain('"ops"');
   });
 
   test.each(remedies)("$command", async ({ command, before, rest = "", after, prints }) => {

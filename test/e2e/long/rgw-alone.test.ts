@@ -25,7 +25,12 @@ describe.each([
     const { ensure } = await bucketWithRules(alone, "expiring");
     const objects = { "keep/small": "a", "keep/large": "a".repeat(2000), "tmp/small": "a" };
     for (const [key, body] of Object.entries(objects))
-      await askGateway(ceph, gateway, { prefix: "s3 object put", method: "PUT", path: `/expiring/${key}`, body });
+      await askGateway(ceph, gateway, {
+        prefix: "s3 object put",
+        method: "PUT",
+        path: `/expiring/${key}`,
+        body,
+      });
     const Expiration = { Date: "2020-01-01T00:00:00Z" };
 
     await ensure([
@@ -36,7 +41,11 @@ describe.each([
     ]);
     await radosgwAdmin(ceph, "lc process", {}, { bucket: "expiring" });
 
-    const listing = await askGateway<string>(ceph, gateway, { prefix: "s3 object ls", method: "GET", path: "/expiring" });
+    const listing = await askGateway<string>(ceph, gateway, {
+      prefix: "s3 object ls",
+      method: "GET",
+      path: "/expiring",
+    });
     expect(elementsOf(parseXml(listing), "Key").map(({ text }) => text)).toEqual(
       major < 19 ? ["keep/large", "keep/small"] : ["keep/small"],
     );

@@ -18,19 +18,35 @@ import { testCluster } from "../support/test-cluster.ts";
 
 const oneCopy = { osd_pool_default_size: "1", mon_warn_on_pool_no_redundancy: "false" };
 const nodeSelectorTerms = [{ matchExpressions: [{ key: "example.com/fast", operator: "Exists" }] }];
-const onFast = { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms } } };
+const onFast = {
+  nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms } },
+};
 
 const patchSpec = (spec: object) =>
-  kubectl(["patch", "-n", namespace, "cephcluster", clusterName, "--type=merge", "-p", JSON.stringify({ spec })]);
+  kubectl([
+    "patch",
+    "-n",
+    namespace,
+    "cephcluster",
+    clusterName,
+    "--type=merge",
+    "-p",
+    JSON.stringify({ spec }),
+  ]);
 
 const podsOf = (type: string) => listObjects<Pod>(namespace, "pods", `app=rook-ceph-${type}`);
-const uidsOf = async (type: string) => (await podsOf(type)).map(({ metadata }) => [metadata.uid, metadata.deletionTimestamp]);
+const uidsOf = async (type: string) =>
+  (await podsOf(type)).map(({ metadata }) => [metadata.uid, metadata.deletionTimestamp]);
 
 /** Waits until the status contains these words, and prints it. */
 async function expectMessage(words: string): Promise<void> {
-  await eventually(`the status says "${words}"`, async () => expect(await clusterFindings()).toContain(words), {
-    seconds: 120,
-  });
+  await eventually(
+    `the status says "${words}"`,
+    async () => expect(await clusterFindings()).toContain(words),
+    {
+      seconds: 120,
+    },
+  );
   process.stdout.write(`    ${(await readCephCluster()).status?.message ?? ""}\n`);
 }
 
@@ -53,8 +69,12 @@ describe("a cluster with one mon on two nodes, with aes keys and encrypted conne
   afterAll(() => testCluster.down());
 
   test("starts, and its mon refuses a client that does not encrypt", async () => {
-    expect((await ceph<MonMap>("mon", "dump")).auth_allowed_ciphers?.map(({ name }) => name)).toEqual(["aes", "aes256k"]);
-    await expect(toolbox(["ceph", "--connect-timeout=10", "--ms-mon-client-mode=crc", "fsid"])).rejects.toThrow(/permission denied/);
+    expect(
+      (await ceph<MonMap>("mon", "dump")).auth_allowed_ciphers?.map(({ name }) => name),
+    ).toEqual(["aes", "aes256k"]);
+    await expect(
+      toolbox(["ceph", "--connect-timeout=10", "--ms-mon-client-mode=crc", "fsid"]),
+    ).rejects.toThrow(/permission denied/);
   });
 
   test("a PriorityClass that does not exist stops no mon", async () => {
@@ -70,7 +90,9 @@ describe("a cluster with one mon on two nodes, with aes keys and encrypted conne
   test("a placement.mon that no node matches stops no mon, and the status names the field", async () => {
     const before = await uidsOf("mon");
     await patchSpec({ placement: { mon: onFast } });
-    await expectMessage("mon a on node1 keeps running there, although its node does not match placement.mon.nodeAffinity");
+    await expectMessage(
+      "mon a on node1 keeps running there, although its node does not match placement.mon.nodeAffinity",
+    );
 
     expect(await uidsOf("mon")).toEqual(before);
     expect((await ceph<{ quorum_names: string[] }>("quorum_status")).quorum_names).toEqual(["a"]);
@@ -80,24 +102,42 @@ describe("a cluster with one mon on two nodes, with aes keys and encrypted conne
     await toolbox(["ceph", "config-key", "set", "witness", "kept"]);
     const began = Date.now();
     await kubectl(["label", "node", "node2", "example.com/fast=yes"]);
-    const places = async () => (await podsOf("mon")).map(({ metadata, spec }) => [metadata.labels?.["mon"], spec?.nodeName]);
-    await eventually("only the new mon is left", async () => expect(await places()).toEqual([["b", "node2"]]), { seconds: 180 });
+    const places = async () =>
+      (await podsOf("mon")).map(({ metadata, spec }) => [metadata.labels?.["mon"], spec?.nodeName]);
+    await eventually(
+      "only the new mon is left",
+      async () => expect(await places()).toEqual([["b", "node2"]]),
+      { seconds: 180 },
+    );
     await waitForReady();
     process.stdout.write(`    the only mon moves: ${((Date.now() - began) / 1000).toFixed(1)} s\n`);
 
     await eventually("the new mon has the maps", async () =>
-      expect(await toolbox(["ceph", "--connect-timeout=10", "config-key", "get", "witness"])).toBe("kept"),
+      expect(await toolbox(["ceph", "--connect-timeout=10", "config-key", "get", "witness"])).toBe(
+        "kept",
+      ),
     );
   });
 
   test("a drain that takes the mon before the last OSD waits; the status names the budget, and its remedy ends the drain", async () => {
     const drain = (pods: string, seconds: number) =>
-      kubectl(["drain", "node2", "--delete-emptydir-data", `--pod-selector=app=rook-ceph-${pods}`, `--timeout=${seconds}s`], {
-        seconds: seconds + 10,
-      });
+      kubectl(
+        [
+          "drain",
+          "node2",
+          "--delete-emptydir-data",
+          `--pod-selector=app=rook-ceph-${pods}`,
+          `--timeout=${seconds}s`,
+        ],
+        {
+          seconds: seconds + 10,
+        },
+      );
     await drain("mon", 60);
     await expect(drain("osd", 10)).rejects.toThrow(/disruption budget/);
-    await expectMessage("PodDisruptionBudget rook-ceph-osd allows no eviction from node2: that cannot change without a quorum of mons");
+    await expectMessage(
+      "PodDisruptionBudget rook-ceph-osd allows no eviction from node2: that cannot change without a quorum of mons",
+    );
 
     await patchSpec({ disruptionManagement: { managePodBudgets: false } });
     await drain("osd", 120);

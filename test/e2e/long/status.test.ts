@@ -3,7 +3,12 @@ import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
 import type { Status, ToldProblem } from "../../../src/cli/status/decide.ts";
 import type { Pod } from "../../../src/kube/kinds.ts";
 import { makeCertificate } from "../../../src/simkube/http/certificate.ts";
-import { clusterName, createCephCluster, promptScrubs, waitForReady } from "../support/ceph-cluster.ts";
+import {
+  clusterName,
+  createCephCluster,
+  promptScrubs,
+  waitForReady,
+} from "../support/ceph-cluster.ts";
 import { eventually } from "../support/eventually.ts";
 import { applyObjects, kubectl, listObjects } from "../support/kubectl.ts";
 import { namespace, operator } from "../support/operator.ts";
@@ -12,21 +17,33 @@ import { run } from "../support/run.ts";
 import { testCluster, top } from "../support/test-cluster.ts";
 
 const driver = "rook-ceph.rbd.csi.ceph.com";
-const smallPool = (size: number) => ({ replicated: { size }, parameters: { pg_num: "4", pg_autoscale_mode: "off" } });
+const smallPool = (size: number) => ({
+  replicated: { size },
+  parameters: { pg_num: "4", pg_autoscale_mode: "off" },
+});
 const inCluster = (kind: string, name: string, spec: object) => ({
   apiVersion: "ceph.rook.io/v1",
   kind,
   metadata: { namespace, name },
   spec,
 });
-const patch = (object: string, spec: object) => kubectl(["patch", "-n", namespace, object, "--type=merge", "-p", JSON.stringify({ spec })]);
+const patch = (object: string, spec: object) =>
+  kubectl(["patch", "-n", namespace, object, "--type=merge", "-p", JSON.stringify({ spec })]);
 
 /** A static volume in the pool `images`, for the claim `default/db`. */
 const volume = {
   ...{ apiVersion: "v1", kind: "PersistentVolume", metadata: { name: "pvc-1" } },
   spec: {
-    ...{ capacity: { storage: "1Gi" }, accessModes: ["ReadWriteOnce"], claimRef: { namespace: "default", name: "db" } },
-    csi: { driver, volumeHandle: "db", volumeAttributes: { clusterID: namespace, pool: "images", staticVolume: "true" } },
+    ...{
+      capacity: { storage: "1Gi" },
+      accessModes: ["ReadWriteOnce"],
+      claimRef: { namespace: "default", name: "db" },
+    },
+    csi: {
+      driver,
+      volumeHandle: "db",
+      volumeAttributes: { clusterID: namespace, pool: "images", staticVolume: "true" },
+    },
   },
 };
 
@@ -34,13 +51,18 @@ let reader: Reader;
 const disks: string[] = [];
 
 /** Runs commands as a user pastes them. */
-const paste = (commands: string) => reader.do(`jackdaw() { '${process.execPath}' '${join(top, "dist/main.mjs")}' "$@"; }\n${commands}`);
+const paste = (commands: string) =>
+  reader.do(
+    `jackdaw() { '${process.execPath}' '${join(top, "dist/main.mjs")}' "$@"; }\n${commands}`,
+  );
 const commandsOf = ({ remedy }: ToldProblem) => remedy.flatMap(({ commands }) => commands);
 
 /** Waits until the first problem is the expected one, and the exit code fits it. */
 function firstProblem(expected: Partial<Record<keyof ToldProblem, unknown>>): Promise<ToldProblem> {
   const attempt = async () => {
-    const [json = "", exitCode] = (await paste("jackdaw status -o json || echo exit=$?")).split("exit=");
+    const [json = "", exitCode] = (await paste("jackdaw status -o json || echo exit=$?")).split(
+      "exit=",
+    );
     const [problem] = (JSON.parse(json) as Status).problems;
     if (problem === undefined) throw new Error("there is no problem");
     expect(problem).toMatchObject(expected);
@@ -52,7 +74,9 @@ function firstProblem(expected: Partial<Record<keyof ToldProblem, unknown>>): Pr
 
 /** Waits until nothing needs a user or the operator. */
 async function expectWell(): Promise<void> {
-  expect(await paste("jackdaw status --wait --timeout 4m 2>&1")).toMatch(/ (is healthy|works, with warnings)\n/);
+  expect(await paste("jackdaw status --wait --timeout 4m 2>&1")).toMatch(
+    / (is healthy|works, with warnings)\n/,
+  );
 }
 
 async function writeCertificate(daysLeft: number): Promise<void> {
@@ -70,7 +94,11 @@ beforeAll(async () => {
   await createCephCluster({ mons: 3, mgrs: 2, devices, config: promptScrubs });
   await waitForReady(280);
   const store = { metadataPool: smallPool(3), dataPool: smallPool(3), gateway: { port: 80 } };
-  await applyObjects(inCluster("CephBlockPool", "images", smallPool(3)), inCluster("CephObjectStore", "my-store", store), volume);
+  await applyObjects(
+    inCluster("CephBlockPool", "images", smallPool(3)),
+    inCluster("CephObjectStore", "my-store", store),
+    volume,
+  );
 }, 600_000);
 
 afterAll(async () => {
@@ -81,7 +109,9 @@ afterAll(async () => {
 describe("the commands for a cluster that is well:", () => {
   test("status waits for its new objects, and counts them", async () => {
     await expectWell();
-    expect(await paste("jackdaw status")).toMatch(/Daemons +mon 3\/3, mgr 2\/2, osd 3\/3, rgw 1\/1\nObjects +3 of 3 Ready\n/);
+    expect(await paste("jackdaw status")).toMatch(
+      /Daemons +mon 3\/3, mgr 2\/2, osd 3\/3, rgw 1\/1\nObjects +3 of 3 Ready\n/,
+    );
   });
 
   test("status helps a user who may only read", async () => {
@@ -99,15 +129,21 @@ describe("the commands for a cluster that is well:", () => {
 
   test("tools runs ceph and rbd, and passes on their exit codes", async () => {
     expect(await paste("jackdaw tools ceph osd tree")).toMatch(/host node2/);
-    expect(await paste("jackdaw tools rbd create --size 8 images/db && jackdaw tools rbd ls images")).toBe("db\n");
-    expect(await paste("jackdaw tools rbd info images/none 2>&1 || echo exit=$?")).toMatch(/No such file or directory\nexit=2\n$/);
+    expect(
+      await paste("jackdaw tools rbd create --size 8 images/db && jackdaw tools rbd ls images"),
+    ).toBe("db\n");
+    expect(await paste("jackdaw tools rbd info images/none 2>&1 || echo exit=$?")).toMatch(
+      /No such file or directory\nexit=2\n$/,
+    );
   });
 
   test("disks lists the device of each OSD", async () => {
     const printed = await paste("jackdaw disks");
 
     for (const [index, disk] of disks.entries())
-      expect(printed).toMatch(new RegExp(`^node${index + 1} +${basename(disk)} +\\d .* 8 GiB .* up`, "m"));
+      expect(printed).toMatch(
+        new RegExp(`^node${index + 1} +${basename(disk)} +\\d .* 8 GiB .* up`, "m"),
+      );
   });
 
   test("volumes finds the image of a claim", async () => {
@@ -123,11 +159,17 @@ describe("the commands for a cluster that is well:", () => {
   });
 
   test("report writes an archive with Ceph's state, and without a key", async () => {
-    const all = await paste("jackdaw report --write report.tar.gz >/dev/null && tar -xzOf report.tar.gz");
+    const all = await paste(
+      "jackdaw report --write report.tar.gz >/dev/null && tar -xzOf report.tar.gz",
+    );
     const key = (await paste("jackdaw tools ceph auth get-key client.admin")).trim();
 
     expect(key).toMatch(/^[\w+/=]{40,}$/);
-    expect([all.includes("num_up_osds"), all.includes(key), all.includes(btoa(key))]).toEqual([true, false, false]);
+    expect([all.includes("num_up_osds"), all.includes(key), all.includes(btoa(key))]).toEqual([
+      true,
+      false,
+      false,
+    ]);
   });
 });
 
@@ -137,18 +179,45 @@ describe("jackdaw status names the cause first, and its remedy ends the problem:
       "for level in nearfull:0.0001 backfillfull:0.0002 full:0.0003; do jackdaw tools ceph osd set-${level%:*}-ratio ${level#*:}; done",
     );
 
-    const problem = await firstProblem({ severity: "outage", code: "OSDsFull", claims: ["default/db"] });
-    const objects = [`cephcluster/${clusterName}`, "cephblockpool/images", "cephobjectstore/my-store"];
-    await kubectl(["wait", "-n", namespace, "--for=condition=Ready=False", "--timeout=110s", ...objects]);
+    const problem = await firstProblem({
+      severity: "outage",
+      code: "OSDsFull",
+      claims: ["default/db"],
+    });
+    const objects = [
+      `cephcluster/${clusterName}`,
+      "cephblockpool/images",
+      "cephobjectstore/my-store",
+    ];
+    await kubectl([
+      "wait",
+      "-n",
+      namespace,
+      "--for=condition=Ready=False",
+      "--timeout=110s",
+      ...objects,
+    ]);
     for (const object of objects)
-      expect(await kubectl(["get", "-n", namespace, object, "-o", "jsonpath={.status.conditions[?(@.type=='Ready')].message}"])).toMatch(
-        /^Clients cannot write: .* full/,
-      );
-    await firstProblem({ code: "OSDsFull", effects: expect.arrayContaining([expect.stringContaining("CephBlockPool images")]) });
+      expect(
+        await kubectl([
+          "get",
+          "-n",
+          namespace,
+          object,
+          "-o",
+          "jsonpath={.status.conditions[?(@.type=='Ready')].message}",
+        ]),
+      ).toMatch(/^Clients cannot write: .* full/);
+    await firstProblem({
+      code: "OSDsFull",
+      effects: expect.arrayContaining([expect.stringContaining("CephBlockPool images")]),
+    });
 
     await paste(commandsOf(problem).join("\n"));
     await expectWell();
-    await paste("jackdaw tools ceph osd set-backfillfull-ratio 0.9; jackdaw tools ceph osd set-nearfull-ratio 0.85");
+    await paste(
+      "jackdaw tools ceph osd set-backfillfull-ratio 0.9; jackdaw tools ceph osd set-nearfull-ratio 0.85",
+    );
   });
 
   test("the operator scaled to 0", async () => {
@@ -161,7 +230,10 @@ describe("jackdaw status names the cause first, and its remedy ends the problem:
   test("a pool with more copies than hosts", async () => {
     await applyObjects(inCluster("CephBlockPool", "wide", smallPool(4)));
 
-    const problem = await firstProblem({ code: "NotEnoughDomains", summary: expect.stringContaining("CephBlockPool wide") });
+    const problem = await firstProblem({
+      code: "NotEnoughDomains",
+      summary: expect.stringContaining("CephBlockPool wide"),
+    });
     await paste(`KUBE_EDITOR="sed -i s/size:.4/size:\\ 3/" ${commandsOf(problem).join("\n")}`);
     await expectWell();
   });
@@ -179,14 +251,28 @@ describe("jackdaw status names the cause first, and its remedy ends the problem:
     const wrong = "quay.io/Ceph/ceph:v20.2.4";
     await patch(`cephcluster/${clusterName}`, { cephVersion: { image: wrong } });
 
-    const problem = await firstProblem({ severity: "fault", detail: expect.stringContaining(`cannot pull its image ${wrong}`) });
-    await paste(`KUBE_EDITOR="sed -i s,${wrong},${await testCluster.cephImage()}," ${commandsOf(problem).join("\n")}`);
+    const problem = await firstProblem({
+      severity: "fault",
+      detail: expect.stringContaining(`cannot pull its image ${wrong}`),
+    });
+    await paste(
+      `KUBE_EDITOR="sed -i s,${wrong},${await testCluster.cephImage()}," ${commandsOf(problem).join("\n")}`,
+    );
     await expectWell();
   });
 
   test("a missing driver", async () => {
-    const spec = { storageClassName: "block", accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
-    const claim = { apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: { namespace: "default", name: "cache" }, spec };
+    const spec = {
+      storageClassName: "block",
+      accessModes: ["ReadWriteOnce"],
+      resources: { requests: { storage: "1Gi" } },
+    };
+    const claim = {
+      apiVersion: "v1",
+      kind: "PersistentVolumeClaim",
+      metadata: { namespace: "default", name: "cache" },
+      spec,
+    };
     const parameters = { clusterID: namespace, pool: "images" };
     const storageClass = {
       apiVersion: "storage.k8s.io/v1",
@@ -199,7 +285,12 @@ describe("jackdaw status names the cause first, and its remedy ends the problem:
 
     await firstProblem({ code: "DriverMissing", claims: ["default/cache"] });
     // these nodes cannot run a driver; this is what a kubelet does when one starts
-    await kubectl(["annotate", "node", "node1", `csi.volume.kubernetes.io/nodeid=${JSON.stringify({ [driver]: "node1" })}`]);
+    await kubectl([
+      "annotate",
+      "node",
+      "node1",
+      `csi.volume.kubernetes.io/nodeid=${JSON.stringify({ [driver]: "node1" })}`,
+    ]);
     await expectWell();
   });
 
@@ -207,8 +298,17 @@ describe("jackdaw status names the cause first, and its remedy ends the problem:
     await writeCertificate(-1);
     await paste(`kubectl -n ${namespace} create secret tls tls --cert=tls.crt --key=tls.key`);
     // the operator asks at the address that the store advertises, and the certificates are not for the Service's name
-    const hosting = { advertiseEndpoint: { dnsName: `rook-ceph-rgw-my-store.${namespace}.svc`, port: 80, useTls: false } };
-    await patch("cephobjectstore/my-store", { gateway: { securePort: 443, sslCertificateRef: "tls" }, hosting });
+    const hosting = {
+      advertiseEndpoint: {
+        dnsName: `rook-ceph-rgw-my-store.${namespace}.svc`,
+        port: 80,
+        useTls: false,
+      },
+    };
+    await patch("cephobjectstore/my-store", {
+      gateway: { securePort: 443, sslCertificateRef: "tls" },
+      hosting,
+    });
 
     const problem = await firstProblem({ severity: "outage", code: "CertificateExpired" });
     await writeCertificate(90);
@@ -217,9 +317,19 @@ describe("jackdaw status names the cause first, and its remedy ends the problem:
   });
 
   test("no quorum", async () => {
-    await kubectl(["scale", "-n", namespace, "deployment", "rook-ceph-mon-b", "rook-ceph-mon-c", "--replicas=0"]);
+    await kubectl([
+      "scale",
+      "-n",
+      namespace,
+      "deployment",
+      "rook-ceph-mon-b",
+      "rook-ceph-mon-c",
+      "--replicas=0",
+    ]);
 
-    const summary = expect.stringMatching(/^mon b on node\d \(also mon c on node\d\) is scaled to 0/);
+    const summary = expect.stringMatching(
+      /^mon b on node\d \(also mon c on node\d\) is scaled to 0/,
+    );
     const problem = await firstProblem({ severity: "outage", summary, claims: ["default/db"] });
     await paste(problem.remedy[0]?.commands.join("\n") ?? "false");
     await expectWell();
@@ -234,7 +344,10 @@ describe("jackdaw status names the cause first, and its remedy ends the problem:
     await run("losetup", ["--detach", disk]);
     await kubectl(["delete", "pod", "-n", namespace, "-l", osd]);
 
-    await firstProblem({ code: "DaemonDown", detail: expect.stringContaining("no device on node node2 contains OSD") });
+    await firstProblem({
+      code: "DaemonDown",
+      detail: expect.stringContaining("no device on node node2 contains OSD"),
+    });
     await run("losetup", [disk, file]);
     await expectWell();
   });

@@ -1,13 +1,21 @@
 import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
 import type { KubeObject, Service } from "../../../src/kube/index.ts";
 import { stretchMons, zoneLabel } from "../../support/stretch-cluster.ts";
-import { type CephStatus, ceph, cephCluster, deployToolbox, toolbox, waitForReady } from "../support/ceph-cluster.ts";
+import {
+  type CephStatus,
+  ceph,
+  cephCluster,
+  deployToolbox,
+  toolbox,
+  waitForReady,
+} from "../support/ceph-cluster.ts";
 import { eventually } from "../support/eventually.ts";
 import { applyObjects, kubectl, listObjects } from "../support/kubectl.ts";
 import { namespace, operator } from "../support/operator.ts";
 import { testCluster } from "../support/test-cluster.ts";
 
-const put = (name: string) => toolbox(["sh", "-c", `echo ${name} | timeout 20 rados -p data put ${name} -`]);
+const put = (name: string) =>
+  toolbox(["sh", "-c", `echo ${name} | timeout 20 rados -p data put ${name} -`]);
 const monServices = () => listObjects<Service>(namespace, "services", "app=rook-ceph-mon");
 const addresses = async () => (await monServices()).map(({ spec }) => spec?.clusterIP);
 
@@ -17,22 +25,39 @@ describe("a stretch cluster with one node in each zone", () => {
     for (const [index, zone] of ["east", "west", "middle"].entries())
       await kubectl(["label", "--overwrite", "node", `node${index + 1}`, `${zoneLabel}=${zone}`]);
     const devices: Record<string, string[]> = {};
-    for (const n of [1, 2]) devices[`node${n}`] = [await testCluster.addDisk(n), await testCluster.addDisk(n)];
+    for (const n of [1, 2])
+      devices[`node${n}`] = [await testCluster.addDisk(n), await testCluster.addDisk(n)];
     // node2 will be cut off
     await kubectl(["cordon", "node2"]);
     await operator.deploy();
     await kubectl(["uncordon", "node2"]);
     const { spec, ...rest } = await cephCluster({ mons: 3, mgrs: 2, devices });
-    const mon = { count: 3, stretchCluster: { ...stretchMons.stretchCluster, subFailureDomain: "osd" } };
+    const mon = {
+      count: 3,
+      stretchCluster: { ...stretchMons.stretchCluster, subFailureDomain: "osd" },
+    };
     const small = { dashboard: { enabled: false }, crashCollector: { disable: true } };
-    const pool = { apiVersion: "ceph.rook.io/v1", kind: "CephBlockPool", metadata: { name: "data", namespace } };
-    const copies = { replicated: { size: 4 }, parameters: { pg_autoscale_mode: "off", pg_num: "8" } };
-    await applyObjects({ ...rest, spec: { ...spec, ...small, mon } } as KubeObject, { ...pool, spec: copies } as KubeObject);
+    const pool = {
+      apiVersion: "ceph.rook.io/v1",
+      kind: "CephBlockPool",
+      metadata: { name: "data", namespace },
+    };
+    const copies = {
+      replicated: { size: 4 },
+      parameters: { pg_autoscale_mode: "off", pg_num: "8" },
+    };
+    await applyObjects(
+      { ...rest, spec: { ...spec, ...small, mon } } as KubeObject,
+      { ...pool, spec: copies } as KubeObject,
+    );
     await waitForReady(420);
     await kubectl(["cordon", "node2"]);
     await deployToolbox();
     await kubectl(["uncordon", "node2"]);
-    await kubectl(["wait", "-n", namespace, "--for=condition=Ready", "--timeout=120s", "cephblockpool/data"], { seconds: 130 });
+    await kubectl(
+      ["wait", "-n", namespace, "--for=condition=Ready", "--timeout=120s", "cephblockpool/data"],
+      { seconds: 130 },
+    );
   }, 900_000);
 
   afterAll(() => testCluster.down());
@@ -58,10 +83,18 @@ describe("a stretch cluster with one node in each zone", () => {
     await kubectl(["cordon", "node2"]);
     await operator.scale(1);
     await kubectl(["uncordon", "node2"]);
-    await eventually("the Services have the old addresses", async () => expect(await addresses()).toEqual(before), { seconds: 90 });
-    await eventually("all mons are in quorum", async () => expect((await ceph<CephStatus>("status")).quorum_names).toHaveLength(3), {
-      seconds: 90,
-    });
+    await eventually(
+      "the Services have the old addresses",
+      async () => expect(await addresses()).toEqual(before),
+      { seconds: 90 },
+    );
+    await eventually(
+      "all mons are in quorum",
+      async () => expect((await ceph<CephStatus>("status")).quorum_names).toHaveLength(3),
+      {
+        seconds: 90,
+      },
+    );
     expect(await toolbox(["rados", "-p", "data", "get", "before", "-"])).toBe("before\n");
     await waitForReady();
   }, 600_000);
@@ -69,9 +102,13 @@ describe("a stretch cluster with one node in each zone", () => {
   test("marks the OSDs of a lost site down, and accepts writes", async () => {
     await testCluster.setLink(2, "down");
     try {
-      await eventually("two OSDs are down", async () => expect((await ceph<CephStatus>("status")).osdmap.num_up_osds).toBe(2), {
-        seconds: 150,
-      });
+      await eventually(
+        "two OSDs are down",
+        async () => expect((await ceph<CephStatus>("status")).osdmap.num_up_osds).toBe(2),
+        {
+          seconds: 150,
+        },
+      );
       await eventually("a write is acknowledged", () => put("during"), { seconds: 90 });
     } finally {
       await testCluster.setLink(2, "up");

@@ -23,9 +23,17 @@ const sites = (a: string, b: string): Placeholders => ({
 
 /** A CephCluster of which two fit on one node. */
 async function smallCluster(where: string, disks: readonly string[]) {
-  const config = { osd_pool_default_size: "1", osd_pool_default_pg_num: "4", osd_pool_default_pg_autoscale_mode: "off" };
+  const config = {
+    osd_pool_default_size: "1",
+    osd_pool_default_pg_num: "4",
+    osd_pool_default_pg_autoscale_mode: "off",
+  };
   const cluster = await cephCluster({ mons: 1, mgrs: 1, devices: { node1: disks }, config });
-  const small = { dashboard: { enabled: false }, crashCollector: { disable: true }, dataDirHostPath: `/var/lib/${where}` };
+  const small = {
+    dashboard: { enabled: false },
+    crashCollector: { disable: true },
+    dataDirHostPath: `/var/lib/${where}`,
+  };
   return { ...cluster, spec: { ...cluster.spec, ...small } };
 }
 
@@ -33,7 +41,11 @@ describe("the examples of the pages for tasks, in two CephClusters on one node",
   let reader: Reader;
 
   /** Runs the blocks of these sections, and compares what they print with the page. */
-  async function follow(page: string, sections: readonly string[], placeholders: Placeholders = {}): Promise<void> {
+  async function follow(
+    page: string,
+    sections: readonly string[],
+    placeholders: Placeholders = {},
+  ): Promise<void> {
     for (const section of sections) {
       const blocks = commandBlocks(page).filter((block) => block.section === section);
       expect(blocks).not.toEqual([]);
@@ -50,7 +62,10 @@ describe("the examples of the pages for tasks, in two CephClusters on one node",
     const { spec } = await smallCluster(second, [await testCluster.addDisk(1)]);
     await operator.deploy();
     reader = await Reader.create();
-    await reader.write("manifests/cluster.yaml", JSON.stringify(await smallCluster(namespace, disks)));
+    await reader.write(
+      "manifests/cluster.yaml",
+      JSON.stringify(await smallCluster(namespace, disks)),
+    );
     // the nodes reach no registry, and Ceph's image has curl
     await reader.edit("buckets/pod.yaml", "curlimages/curl:8.11.1", await testCluster.cephImage());
     await reader.do(`sed -i 's/size: 3/size: 1/' manifests/examples/*.yaml
@@ -77,7 +92,10 @@ describe("the examples of the pages for tasks, in two CephClusters on one node",
         if (name === undefined) throw new Error(message);
         return name;
       };
-      const old = await eventually("the disk can be swapped", wipedDisk, { seconds: 300, everyMs: 2000 });
+      const old = await eventually("the disk can be swapped", wipedDisk, {
+        seconds: 300,
+        everyMs: 2000,
+      });
       await reader.edit("cluster.yaml", `"${old}"`, `"${await testCluster.addDisk(1)}"`);
       await reader.do("kubectl apply -f manifests/cluster.yaml");
 
@@ -89,7 +107,10 @@ describe("the examples of the pages for tasks, in two CephClusters on one node",
   test(
     "the daemons and a client get new keys",
     async () => {
-      const keys = () => Promise.all(["osd.0", "client.glance"].map((user) => toolbox(["ceph", "auth", "get-key", user])));
+      const keys = () =>
+        Promise.all(
+          ["osd.0", "client.glance"].map((user) => toolbox(["ceph", "auth", "get-key", user])),
+        );
       await reader.do("kubectl apply -f manifests/examples/client.yaml");
       await whenReady(namespace, "cephclient", "glance");
       const before = await keys();
@@ -114,11 +135,27 @@ describe("the examples of the pages for tasks, in two CephClusters on one node",
       await follow(page, ["Fail over"], sites(second, namespace));
 
       // Ceph promotes an old image without an error, and only the other site tells
-      const status = ["exec", "-n", second, "deploy/rook-ceph-tools", "--", "rbd", "mirror", "image", "status", "mirrored/disk"];
-      const follows = async () => expect(await kubectl(status)).toMatch(/^ {2}state: +up\+replaying/m);
+      const status = [
+        "exec",
+        "-n",
+        second,
+        "deploy/rook-ceph-tools",
+        "--",
+        "rbd",
+        "mirror",
+        "image",
+        "status",
+        "mirrored/disk",
+      ];
+      const follows = async () =>
+        expect(await kubectl(status)).toMatch(/^ {2}state: +up\+replaying/m);
       await eventually("the second site follows again", follows, { seconds: 180, everyMs: 5000 });
 
-      await follow(page, ["Status", "Fail over from a lost cluster", "Remove it"], sites(namespace, second));
+      await follow(
+        page,
+        ["Status", "Fail over from a lost cluster", "Remove it"],
+        sites(namespace, second),
+      );
     },
     timeout,
   );
@@ -132,7 +169,9 @@ describe("the examples of the pages for tasks, in two CephClusters on one node",
 
       // the nodes' kernel has no NFS, and Ceph's image has libnfs
       const [client = ""] = commandsOf("docs/nfs.md", "Use it without a mount");
-      expect(await toolbox(["sh", "-ec", client], { seconds: 120 })).toBe("copied 16 bytes\nhello from Ceph\n");
+      expect(await toolbox(["sh", "-ec", client], { seconds: 120 })).toBe(
+        "copied 16 bytes\nhello from Ceph\n",
+      );
       await follow("docs/nfs.md", ["Remove it"]);
     },
     timeout,
@@ -142,7 +181,13 @@ describe("the examples of the pages for tasks, in two CephClusters on one node",
     "a Pod stores an object in a bucket",
     async () => {
       await follow("docs/object-storage.md", ["Create a store", "Connect an application"]);
-      await follow("docs/buckets.md", ["Claims", "Use the bucket from a Pod", "Change a claim", "Users", "Accounts"]);
+      await follow("docs/buckets.md", [
+        "Claims",
+        "Use the bucket from a Pod",
+        "Change a claim",
+        "Users",
+        "Accounts",
+      ]);
 
       const [, remove = ""] = commandsOf("docs/buckets.md", "Delete a claim");
       expect(await reader.do(remove)).toContain('"photos" deleted');
@@ -154,10 +199,16 @@ describe("the examples of the pages for tasks, in two CephClusters on one node",
   test(
     "an object arrives in the second zone",
     async () => {
-      await reader.do("kubectl -n default delete rolebinding rook-ceph-object-bucket --ignore-not-found");
+      await reader.do(
+        "kubectl -n default delete rolebinding rook-ceph-object-bucket --ignore-not-found",
+      );
 
       const setUp = ["The master zone", "The second zone"];
-      await follow("docs/multisite.md", [...setUp, "Write in one zone, and read in the other", "See how far a zone is behind"]);
+      await follow("docs/multisite.md", [
+        ...setUp,
+        "Write in one zone, and read in the other",
+        "See how far a zone is behind",
+      ]);
     },
     timeout,
   );

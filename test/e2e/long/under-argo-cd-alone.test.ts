@@ -32,7 +32,9 @@ const withArgoCd = (use: (argo: ArgoCd, bench: HelmBench) => Promise<void>) =>
 test("the documented Applications install in any order, have no differences, and lose nothing to wrong values", () =>
   withArgoCd(async (argo) => {
     await argo.apply("rook-ceph-cluster");
-    await argo.shows("rook-ceph-cluster", { operation: expect.stringMatching(/^Running: .*Retrying/) });
+    await argo.shows("rook-ceph-cluster", {
+      operation: expect.stringMatching(/^Running: .*Retrying/),
+    });
     await argo.apply("rook-ceph");
     for (const name of both) await argo.shows(name, synced, 600);
     const before = await argo.writtenBy(...both);
@@ -45,7 +47,9 @@ test("the documented Applications install in any order, have no differences, and
 
     await argo.apply("rook-ceph-cluster", { cephBlockPools: [] });
     await argo.syncAndPrune("rook-ceph-cluster");
-    await argo.shows("rook-ceph-cluster", { differences: ["CephBlockPool ceph-blockpool", "StorageClass ceph-block"] });
+    await argo.shows("rook-ceph-cluster", {
+      differences: ["CephBlockPool ceph-blockpool", "StorageClass ceph-block"],
+    });
     await argo.apply("rook-ceph", { crds: { enabled: false } });
     await argo.syncAndPrune("rook-ceph");
     for (const name of both) await argo.apply(name);
@@ -53,13 +57,21 @@ test("the documented Applications install in any order, have no differences, and
     expect(await argo.writtenBy(...both)).toEqual(before);
 
     // Kubernetes refuses to change the parameters of a class
-    const storageClass = { enabled: true, name: "ceph-block", parameters: { imageFeatures: "deep-flatten" } };
+    const storageClass = {
+      enabled: true,
+      name: "ceph-block",
+      parameters: { imageFeatures: "deep-flatten" },
+    };
     await argo.apply("rook-ceph-cluster", {
       cephBlockPools: [{ name: "ceph-blockpool", spec: { replicated: { size: 3 } }, storageClass }],
     });
-    await argo.shows("rook-ceph-cluster", { operation: expect.stringMatching(/^Running: .*parameters.*Retrying/) });
+    await argo.shows("rook-ceph-cluster", {
+      operation: expect.stringMatching(/^Running: .*parameters.*Retrying/),
+    });
     await argo.apply("rook-ceph-cluster", { toolbox: { enabled: true } });
-    await argo.shows("rook-ceph-cluster", { operation: expect.stringMatching(/^Running: .*parameters.*attempt #3/) });
+    await argo.shows("rook-ceph-cluster", {
+      operation: expect.stringMatching(/^Running: .*parameters.*attempt #3/),
+    });
     await argo.terminateSync("rook-ceph-cluster");
     await argo.shows("rook-ceph-cluster", synced);
   }));
@@ -69,7 +81,10 @@ test("one sync is enough for all other values, also for drivers whose kinds it i
     const once = { automated: { selfHeal: false } };
     await argo.apply("rook-ceph", allValuesOf("rook-ceph"), once);
     await argo.shows("rook-ceph", synced, 600);
-    expect(Object.keys(await list("drivers.csi.ceph.io"))).toEqual(["rook-ceph.cephfs.csi.ceph.com", "rook-ceph.rbd.csi.ceph.com"]);
+    expect(Object.keys(await list("drivers.csi.ceph.io"))).toEqual([
+      "rook-ceph.cephfs.csi.ceph.com",
+      "rook-ceph.rbd.csi.ceph.com",
+    ]);
 
     await argo.apply("rook-ceph-cluster", allValuesOf("rook-ceph-cluster"), once);
     await argo.shows("rook-ceph-cluster", synced);

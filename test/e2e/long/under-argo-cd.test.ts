@@ -3,7 +3,11 @@
 import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
 import { ArgoCd } from "../support/argo-cd.ts";
 import { namesOf } from "../support/chart-release.ts";
-import { smallClusterValues, upWithCsiImages, whenSmallClusterIsReady } from "../support/csi-cluster.ts";
+import {
+  smallClusterValues,
+  upWithCsiImages,
+  whenSmallClusterIsReady,
+} from "../support/csi-cluster.ts";
 import { eventually } from "../support/eventually.ts";
 import { kubectl, listObjects } from "../support/kubectl.ts";
 import { namespace } from "../support/operator.ts";
@@ -69,7 +73,8 @@ describe("the documented Applications under Argo CD", () => {
     values = { ...values, cephClusterSpec: { ...values.cephClusterSpec, cephConfig } };
     await applyBoth();
 
-    const isSet = async () => expect(await plugin.tool("ceph", "config", "get", "osd", "osd_max_scrubs")).toBe("2\n");
+    const isSet = async () =>
+      expect(await plugin.tool("ceph", "config", "get", "osd", "osd_max_scrubs")).toBe("2\n");
     await eventually("Ceph has the option", isSet, { seconds: 200, everyMs: 5000 });
     await whenAllIsWell();
     expect(await daemons()).toEqual(before);
@@ -89,12 +94,18 @@ describe("the documented Applications under Argo CD", () => {
     await argo.apply(cluster, { ...values, ...withoutPools });
     await argo.syncAndPrune(cluster);
 
-    await argo.shows(cluster, { sync: "OutOfSync", differences: expect.arrayContaining(["CephBlockPool ceph-blockpool"]) });
+    await argo.shows(cluster, {
+      sync: "OutOfSync",
+      differences: expect.arrayContaining(["CephBlockPool ceph-blockpool"]),
+    });
     expect(await argo.writtenBy(cluster)).toEqual(before);
   });
 
   test("without deletionProtection, leave the pruned pools in service until a user cancels their deletion", async () => {
-    const [others, mdss] = [await daemons("ceph_daemon_type in (mon,mgr,osd,rgw)"), await daemons("ceph_daemon_type=mds")];
+    const [others, mdss] = [
+      await daemons("ceph_daemon_type in (mon,mgr,osd,rgw)"),
+      await daemons("ceph_daemon_type=mds"),
+    ];
     const unprotected = { ...values, deletionProtection: false };
     const policy = expect.stringMatching(/^ValidatingAdmissionPolicy/);
     await argo.apply(cluster, unprotected);
@@ -103,15 +114,24 @@ describe("the documented Applications under Argo CD", () => {
     await argo.syncAndPrune(cluster);
     expect(await namesOf("storageclasses")).toEqual(["ceph-bucket"]);
     const areReplaced = async () =>
-      expect((await daemons("ceph_daemon_type=mds")).map((uid) => mdss.includes(uid))).toEqual(mdss.map(() => false));
-    await eventually("Kubernetes has deleted the MDSs, and the operator has started new ones", areReplaced, {
-      seconds: 200,
-      everyMs: 3000,
-    });
+      expect((await daemons("ceph_daemon_type=mds")).map((uid) => mdss.includes(uid))).toEqual(
+        mdss.map(() => false),
+      );
+    await eventually(
+      "Kubernetes has deleted the MDSs, and the operator has started new ones",
+      areReplaced,
+      {
+        seconds: 200,
+        everyMs: 3000,
+      },
+    );
     await volumeWriter.verify();
 
     await applyBoth();
-    await argo.shows(cluster, { sync: "Synced", problems: expect.arrayContaining(["CephBlockPool ceph-blockpool: Pending deletion"]) });
+    await argo.shows(cluster, {
+      sync: "Synced",
+      problems: expect.arrayContaining(["CephBlockPool ceph-blockpool: Pending deletion"]),
+    });
     const [suspend = "", resume = ""] = commandsOf("docs/charts.md", "Suspend Argo CD");
     await reader.do(suspend);
     for (const [kind, name] of pools) await plugin.restoreDeleted(kind, name);
@@ -134,17 +154,28 @@ describe("the documented Applications under Argo CD", () => {
   test("are removed in the documented order, after their volumes", async () => {
     await volumeWriter.stop();
     await kubectl(["delete", "persistentvolumeclaims", "--all"]);
-    await kubectl(["wait", "--for=delete", "persistentvolumes", "--all", "--timeout=200s"], { seconds: 210 });
+    await kubectl(["wait", "--for=delete", "persistentvolumes", "--all", "--timeout=200s"], {
+      seconds: 210,
+    });
 
     await argo.confirmDeletion(cluster);
-    expect(await namesOf("cephclusters,cephblockpools,cephfilesystems,cephobjectstores,storageclasses")).toEqual(["rook-ceph"]);
-    const [destroyData = "", deleteCluster = ""] = commandsOf("docs/operating.md", "Stop or remove the operator");
+    expect(
+      await namesOf("cephclusters,cephblockpools,cephfilesystems,cephobjectstores,storageclasses"),
+    ).toEqual(["rook-ceph"]);
+    const [destroyData = "", deleteCluster = ""] = commandsOf(
+      "docs/operating.md",
+      "Stop or remove the operator",
+    );
     await reader.do(`${destroyData}\n${deleteCluster}`);
     await reader.follow("docs/charts.md", "Uninstall");
     await argo.confirmDeletion("rook-ceph");
 
-    await eventually("no daemon or driver is left", async () => expect(await namesOf("deployments,daemonsets")).toEqual([]));
-    expect((await namesOf("clusterroles,clusterrolebindings")).filter((name) => name.includes("ceph"))).toEqual([]);
+    await eventually("no daemon or driver is left", async () =>
+      expect(await namesOf("deployments,daemonsets")).toEqual([]),
+    );
+    expect(
+      (await namesOf("clusterroles,clusterrolebindings")).filter((name) => name.includes("ceph")),
+    ).toEqual([]);
     expect(await namesOf("customresourcedefinitions")).toContain("cephclusters.ceph.rook.io");
   });
 });

@@ -8,12 +8,22 @@ import { testCluster } from "../support/test-cluster.ts";
 
 /** Rights that a run may make no use of, and what the operator needs them for. */
 const unused: ReadonlyMap<string, string> = new Map([
-  ["patch persistentvolumeclaims", "only to enlarge the claim of a mon; no storage class here can do that"],
+  [
+    "patch persistentvolumeclaims",
+    "only to enlarge the claim of a mon; no storage class here can do that",
+  ],
   ["create pods", "only for a dry run of an apply, which the audit log records as a patch"],
-  ["get services", "while a namespace cannot be followed, what is applied is compared with what the API server has"],
+  [
+    "get services",
+    "while a namespace cannot be followed, what is applied is compared with what the API server has",
+  ],
   ["get events", "an event that an operator before this one has written is counted on"],
   ...["create", "delete", "get", "list", "patch", "watch"].map(
-    (verb) => [`${verb} batch/cronjobs`, "only for OSDs on encrypted claims, which need the node of `make e2e-kernel`"] as const,
+    (verb) =>
+      [
+        `${verb} batch/cronjobs`,
+        "only for OSDs on encrypted claims, which need the node of `make e2e-kernel`",
+      ] as const,
   ),
   ...operatorKinds
     .filter(({ kind }) => kind.apiVersion === "ceph.rook.io/v1")
@@ -32,7 +42,10 @@ interface Role extends KubeObject {
 
 // runs last of all files, since it looks at what the operator asked for in all of them
 test("in a run of every end-to-end test, the operator makes use of each right that it has", async () => {
-  const manifest = await readFile(new URL("../../../manifests/common.yaml", import.meta.url), "utf8");
+  const manifest = await readFile(
+    new URL("../../../manifests/common.yaml", import.meta.url),
+    "utf8",
+  );
   const roles = parseAllDocuments(manifest)
     .map((document) => document.toJS() as Role)
     .filter(({ kind }) => kind === "Role" || kind === "ClusterRole");
@@ -40,10 +53,14 @@ test("in a run of every end-to-end test, the operator makes use of each right th
     .flatMap(({ rules }) => rules)
     .flatMap(({ apiGroups, resources, verbs }) =>
       apiGroups.flatMap((group) =>
-        resources.flatMap((resource) => verbs.map((verb) => `${verb} ${group === "" ? "" : `${group}/`}${resource}`)),
+        resources.flatMap((resource) =>
+          verbs.map((verb) => `${verb} ${group === "" ? "" : `${group}/`}${resource}`),
+        ),
       ),
     );
-  const used = new Set((await keptRights(testCluster.keptRequests)).map(({ verb, resource }) => `${verb} ${resource}`));
+  const used = new Set(
+    (await keptRights(testCluster.keptRequests)).map(({ verb, resource }) => `${verb} ${resource}`),
+  );
 
   // without the others there is nothing to look at: run make e2e-all
   expect(used.size).toBeGreaterThan(0);

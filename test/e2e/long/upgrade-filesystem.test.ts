@@ -14,7 +14,11 @@ const filesystem: CephFilesystem = {
   apiVersion: "ceph.rook.io/v1",
   kind: "CephFilesystem",
   metadata: { name: "myfs", namespace },
-  spec: { metadataPool: pool, dataPools: [{ name: "files", ...pool }], metadataServer: { activeCount: 2, activeStandby: true } },
+  spec: {
+    metadataPool: pool,
+    dataPools: [{ name: "files", ...pool }],
+    metadataServer: { activeCount: 2, activeStandby: true },
+  },
 };
 
 /** `ceph fs dump`, as far as it is looked at. */
@@ -25,7 +29,11 @@ interface FsDump {
 // not by `ceph fs status`: its module is not in Debian's build of 18.2
 const ranks = async () => {
   const { filesystems } = await ceph<FsDump>("fs", "dump");
-  return filesystems.flatMap(({ mdsmap }) => Object.values(mdsmap.info).map(({ rank, state }) => `${rank} ${state}`)).sort();
+  return filesystems
+    .flatMap(({ mdsmap }) =>
+      Object.values(mdsmap.info).map(({ rank, state }) => `${rank} ${state}`),
+    )
+    .sort();
 };
 const twoFollowed = ["0 up:active", "0 up:standby-replay", "1 up:active", "1 up:standby-replay"];
 
@@ -36,8 +44,13 @@ describe("an update of Ceph from 18.2 to 20.2 with a file system of two ranks", 
     to = await testCluster.cephImage("sid");
     await createOldCluster(await testCluster.cephImage("trixie"), "other");
     await applyObjects(filesystem);
-    await kubectl(["wait", "-n", namespace, "--for=condition=Ready", "--timeout=120s", "cephfilesystem/myfs"], { seconds: 130 });
-    await eventually("two ranks are served and followed", async () => expect(await ranks()).toEqual(twoFollowed));
+    await kubectl(
+      ["wait", "-n", namespace, "--for=condition=Ready", "--timeout=120s", "cephfilesystem/myfs"],
+      { seconds: 130 },
+    );
+    await eventually("two ranks are served and followed", async () =>
+      expect(await ranks()).toEqual(twoFollowed),
+    );
   });
 
   afterAll(() => testCluster.down());
@@ -62,7 +75,11 @@ describe("an update of Ceph from 18.2 to 20.2 with a file system of two ranks", 
         const { mds } = await ceph<{ mds: Record<string, number> }>("versions");
         expect(Object.entries(mds)).toEqual([[expect.stringContaining("20.2.4"), 4]]);
         expect(await ranks()).toEqual(twoFollowed);
-        const { metadata, status } = await getObject<CephFilesystem>(namespace, "cephfilesystem", "myfs");
+        const { metadata, status } = await getObject<CephFilesystem>(
+          namespace,
+          "cephfilesystem",
+          "myfs",
+        );
         const ready = status?.conditions?.find(({ type }) => type === "Ready");
         expect([ready?.status, ready?.observedGeneration]).toEqual(["True", metadata.generation]);
       },
@@ -71,7 +88,9 @@ describe("an update of Ceph from 18.2 to 20.2 with a file system of two ranks", 
     const all = (Date.now() - began) / 1000;
     await fuseClient.run("sleep 1; touch /tmp/stop; sleep 1");
     const [pause = "", count = ""] = (
-      await fuseClient.run("awk 'NR>1 && $1-last>most {most=$1-last} {last=$1} END {printf \"%.2f %d\", most, NR}' /tmp/times")
+      await fuseClient.run(
+        "awk 'NR>1 && $1-last>most {most=$1-last} {last=$1} END {printf \"%.2f %d\", most, NR}' /tmp/times",
+      )
     ).split(" ");
     console.info(
       `cluster updated after ${cluster.toFixed(1)} s, its MDSs after ${all.toFixed(1)} s; longest pause of a writer of files ${pause} s in ${count} writes`,
@@ -81,10 +100,15 @@ describe("an update of Ceph from 18.2 to 20.2 with a file system of two ranks", 
     expect(Number(pause)).toBeLessThan(30);
     await fuseClient.unmount("/mnt");
     await fuseClient.mount("myfs", "/mnt");
-    expect(await fuseClient.run("cd /mnt && sha256sum --quiet -c /tmp/sums && ls loop | wc -l")).toBe(`${count}\n`);
+    expect(
+      await fuseClient.run("cd /mnt && sha256sum --quiet -c /tmp/sums && ls loop | wc -l"),
+    ).toBe(`${count}\n`);
     await fuseClient.unmount("/mnt");
     const changed = (await apiRequests({ user: operatorUser, from: began }))
-      .filter(({ verb, resource, name }) => verb === "patch" && resource === "apps/deployments" && /-(mon|mgr|osd|mds)-/.test(name))
+      .filter(
+        ({ verb, resource, name }) =>
+          verb === "patch" && resource === "apps/deployments" && /-(mon|mgr|osd|mds)-/.test(name),
+      )
       .map(({ name }) => name.split("-")[2] ?? "");
     expect(changed.lastIndexOf("osd")).toBeLessThan(changed.indexOf("mds"));
     expect(new Set(changed)).toEqual(new Set(["mon", "mgr", "osd", "mds"]));

@@ -60,7 +60,9 @@ describe("an update of Ceph whose operator is killed again and again", () => {
     expect(load.longestWrite[0]).toBeLessThan(30);
     const { overall } = await ceph<{ overall: Record<string, number> }>("versions");
     expect(Object.keys(overall)).toEqual([expect.stringContaining("20.2.4")]);
-    expect(await ceph<{ require_osd_release: string }>("osd", "dump")).toMatchObject({ require_osd_release: "tentacle" });
+    expect(await ceph<{ require_osd_release: string }>("osd", "dump")).toMatchObject({
+      require_osd_release: "tentacle",
+    });
   }, 900_000);
 });
 
@@ -68,7 +70,8 @@ interface Lease extends KubeObject {
   readonly spec: { readonly holderIdentity?: string };
 }
 
-const leader = async () => (await getObject<Lease>(namespace, "lease", "rook-ceph-operator")).spec.holderIdentity;
+const leader = async () =>
+  (await getObject<Lease>(namespace, "lease", "rook-ceph-operator")).spec.holderIdentity;
 
 let killed: string | undefined;
 
@@ -79,10 +82,22 @@ async function kill(): Promise<void> {
   const container = status?.containerStatuses?.[0]?.containerID?.replace("containerd://", "") ?? "";
   const node = Number(spec?.nodeName?.replace("node", ""));
   await testCluster.killContainer(node, container);
-  await kubectl(["delete", "pod", "-n", namespace, metadata.name ?? "", "--grace-period=0", "--force"]);
+  await kubectl([
+    "delete",
+    "pod",
+    "-n",
+    namespace,
+    metadata.name ?? "",
+    "--grace-period=0",
+    "--force",
+  ]);
 }
 
 /** Waits until another one works: it may only when the lease of the one that was killed has run out. */
 async function takeOver(): Promise<void> {
-  await eventually("another operator leads", async () => expect([killed, undefined, ""]).not.toContain(await leader()), { everyMs: 100 });
+  await eventually(
+    "another operator leads",
+    async () => expect([killed, undefined, ""]).not.toContain(await leader()),
+    { everyMs: 100 },
+  );
 }

@@ -16,7 +16,9 @@ const store = "ceph-objectstore";
 
 /** The default store of the chart rook-ceph-cluster, with two RGWs that fit on the test's nodes. */
 async function chartsStore(): Promise<CephObjectStore["spec"]> {
-  const values = parse(await readFile(join(top, "charts/rook-ceph-cluster/values.yaml"), "utf8")) as {
+  const values = parse(
+    await readFile(join(top, "charts/rook-ceph-cluster/values.yaml"), "utf8"),
+  ) as {
     readonly cephObjectStores: readonly [CephObjectStore];
   };
   const [{ spec }] = values.cephObjectStores;
@@ -25,7 +27,10 @@ async function chartsStore(): Promise<CephObjectStore["spec"]> {
 
 describe("an update of Ceph from 18.2 to 20.2 with an object store of two RGWs", () => {
   beforeAll(async () => {
-    await createOldCluster(await testCluster.cephImage("trixie"), "other", undefined, { mons: 1, mgrs: 1 });
+    await createOldCluster(await testCluster.cephImage("trixie"), "other", undefined, {
+      mons: 1,
+      mgrs: 1,
+    });
     const began = Date.now();
     await applyCeph(namespace, "CephObjectStore", store, await chartsStore());
     await whenReady(namespace, "cephobjectstore", store);
@@ -51,15 +56,21 @@ describe("an update of Ceph from 18.2 to 20.2 with an object store of two RGWs",
 
     const answers = await stop();
     const longest = Math.max(...answers.map((line) => Number(line.split(" ")[1])));
-    console.info(`updated after ${((Date.now() - began) / 1000).toFixed(0)} s; ${answers.length} uploads, the longest took ${longest} s`);
+    console.info(
+      `updated after ${((Date.now() - began) / 1000).toFixed(0)} s; ${answers.length} uploads, the longest took ${longest} s`,
+    );
     expect(answers.filter((line) => !line.startsWith("200 "))).toEqual([]);
-    expect(await withS3(store, "s3 get s3://photos/1 - | cmp - upload; s3 ls s3://photos | wc -l")).toBe(`${answers.length}\n`);
+    expect(
+      await withS3(store, "s3 get s3://photos/1 - | cmp - upload; s3 ls s3://photos | wc -l"),
+    ).toBe(`${answers.length}\n`);
     const changed = (await apiRequests({ user: operatorUser, from: began }))
       .filter(({ verb, resource }) => verb === "patch" && resource === "apps/deployments")
       .map(({ name }) => name.split("-")[2] ?? "");
     expect(changed.lastIndexOf("osd")).toBeLessThan(changed.indexOf("rgw"));
     await eventually("the operator's user may manage accounts", async () =>
-      expect(await radosgwAdmin(store, "user info --uid=rgw-admin-ops-user | jq -c .caps")).toContain('"accounts"'),
+      expect(
+        await radosgwAdmin(store, "user info --uid=rgw-admin-ops-user | jq -c .caps"),
+      ).toContain('"accounts"'),
     );
   }, 1_200_000);
 });

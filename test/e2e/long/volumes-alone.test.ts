@@ -4,7 +4,12 @@ import { createInterface } from "node:readline";
 import { describe, expect, test } from "@jest/globals";
 import type { Ceph, CephCommand, CephCommandOptions } from "../../../src/ceph/ceph.ts";
 import { osdMetadata } from "../../../src/ceph/commands/osd.ts";
-import { decodeScriptAnswer, type ScriptAnswer, scriptProgram, scriptRequest } from "../../../src/ceph/exec/script-call.ts";
+import {
+  decodeScriptAnswer,
+  type ScriptAnswer,
+  scriptProgram,
+  scriptRequest,
+} from "../../../src/ceph/exec/script-call.ts";
 import { formatPlace, observeVolumes } from "../../../src/cli/volumes/observe.ts";
 import type { StoredReader } from "../../../src/kube/index.ts";
 import { top } from "../support/test-cluster.ts";
@@ -60,7 +65,14 @@ exec "$@"
 
 /** Sends commands to the program of an `exec` session, one after the other. */
 async function startCeph(suite: string, hasSubvolumes: boolean): Promise<Ceph> {
-  const child = spawn(join(top, "test/cluster/rgw-alone"), [suite, "bash", "-c", setUp(hasSubvolumes), "start", ...scriptProgram]);
+  const child = spawn(join(top, "test/cluster/rgw-alone"), [
+    suite,
+    "bash",
+    "-c",
+    setUp(hasSubvolumes),
+    "start",
+    ...scriptProgram,
+  ]);
   let errors = "";
   child.stderr.on("data", (text: Buffer) => (errors += String(text)));
   const lines = createInterface({ input: child.stdout })[Symbol.asyncIterator]();
@@ -69,12 +81,20 @@ async function startCeph(suite: string, hasSubvolumes: boolean): Promise<Ceph> {
     if (line.done === true) throw new Error(`Ceph has ended: ${errors.slice(-2000)}`);
     return line.value;
   };
-  const identity = { namespace: "rook-ceph", fsid: "", monHost: "v2:127.0.0.1:3300", user: "client.admin", key: await next() };
+  const identity = {
+    namespace: "rook-ceph",
+    fsid: "",
+    monHost: "v2:127.0.0.1:3300",
+    user: "client.admin",
+    key: await next(),
+  };
   let turn: Promise<unknown> = Promise.resolve();
   return {
     command: async <T>(command: CephCommand, options: CephCommandOptions = {}) => {
       const answer = turn.then(() => {
-        child.stdin.write(`${JSON.stringify({ id: 1, ...scriptRequest(identity, command, options) })}\n`);
+        child.stdin.write(
+          `${JSON.stringify({ id: 1, ...scriptRequest(identity, command, options) })}\n`,
+        );
         return next();
       });
       turn = answer;
@@ -95,7 +115,9 @@ describe.each([
     try {
       const { orphans, unread } = await observeVolumes(emptyKubernetes, ceph, "rook-ceph");
 
-      const ofDriver = (digit: number) => ({ journal: { "csi.volname": `pvc-${uuid(digit)}`, "csi.imagename": `csi-vol-${uuid(digit)}` } });
+      const ofDriver = (digit: number) => ({
+        journal: { "csi.volname": `pvc-${uuid(digit)}`, "csi.imagename": `csi-vol-${uuid(digit)}` },
+      });
       const image = (digit: number, content: string) => ({
         ...ofDriver(digit),
         content,
@@ -109,7 +131,10 @@ describe.each([
       });
       expect(unread).toEqual([]);
       expect(Object.fromEntries(found)).toEqual({
-        [`images/csi-vol-${uuid(1)}`]: { ...image(1, "ext4"), metadata: { "csi.storage.k8s.io/pvc/name": "data" } },
+        [`images/csi-vol-${uuid(1)}`]: {
+          ...image(1, "ext4"),
+          metadata: { "csi.storage.k8s.io/pvc/name": "data" },
+        },
         [`images/team/csi-vol-${uuid(2)}`]: { ...image(2, "xfs"), dataPool: "bulk" },
         [`images/csi-vol-${uuid(3)}`]: image(3, "luks"),
         [`images/csi-vol-${uuid(4)}`]: image(4, "other"),
@@ -125,9 +150,13 @@ describe.each([
           "shared/by-hand": { journal: {}, size: 0, dataPool: "data", metadata: {} },
         }),
       });
-      expect(orphans.map(({ created }) => created)).toEqual(orphans.map(() => expect.stringMatching(/^\d{4}-\d\d-\d\d \d\d:\d\d:\d\d/)));
+      expect(orphans.map(({ created }) => created)).toEqual(
+        orphans.map(() => expect.stringMatching(/^\d{4}-\d\d-\d\d \d\d:\d\d:\d\d/)),
+      );
       expect(orphans.filter(({ parentId }) => !(parentId > 0))).toEqual([]);
-      expect(await osdMetadata(ceph)).toMatchObject([{ id: 0, hostname: expect.any(String), device_ids: expect.any(String) }]);
+      expect(await osdMetadata(ceph)).toMatchObject([
+        { id: 0, hostname: expect.any(String), device_ids: expect.any(String) },
+      ]);
     } finally {
       await ceph.close();
     }

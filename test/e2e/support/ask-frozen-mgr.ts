@@ -8,8 +8,16 @@ import { createRadosConnector } from "../../../src/ceph/librados/rados-connector
 import { systemClock } from "../../../src/kube/clock.ts";
 import { silentLogger } from "../../../src/kube/logger.ts";
 
-const key = execFileSync("ceph-authtool", ["--print-key", "/etc/ceph/ceph.client.admin.keyring"]).toString().trim();
-const identity = { namespace: "alone", fsid: "", monHost: "[v2:127.0.0.1:3300]", user: "client.admin", key };
+const key = execFileSync("ceph-authtool", ["--print-key", "/etc/ceph/ceph.client.admin.keyring"])
+  .toString()
+  .trim();
+const identity = {
+  namespace: "alone",
+  fsid: "",
+  monHost: "[v2:127.0.0.1:3300]",
+  user: "client.admin",
+  key,
+};
 const ceph = createRadosConnector({ clock: systemClock, log: silentLogger }).connect(identity);
 const mgr = Number(readFileSync("/run/ceph/mgr.pid", "utf8"));
 const ask = (command: CephCommand) =>
@@ -18,7 +26,8 @@ const ask = (command: CephCommand) =>
     (error: unknown) => (isCephError(error) ? error.code : String(error)),
   );
 
-const isStopped = (thread: string) => /^State:\s+T/m.test(readFileSync(`/proc/${mgr}/task/${thread}/status`, "utf8"));
+const isStopped = (thread: string) =>
+  /^State:\s+T/m.test(readFileSync(`/proc/${mgr}/task/${thread}/status`, "utf8"));
 
 /** Whether a command that librados has given up ends as a timeout; its answer is then still to come. */
 async function askFrozen(): Promise<string> {
@@ -29,7 +38,12 @@ async function askFrozen(): Promise<string> {
 }
 
 // the mgr stays the active one, as with a module that blocks
-await ceph.command({ prefix: "config set", who: "mon", name: "mon_mgr_beacon_grace", value: "600" });
+await ceph.command({
+  prefix: "config set",
+  who: "mon",
+  name: "mon_mgr_beacon_grace",
+  value: "600",
+});
 const before = await ask({ prefix: "osd df" });
 const frozen = await askFrozen();
 const refused = ask({ prefix: "osd ok-to-stop", ids: ["odd"] });
@@ -39,5 +53,7 @@ const during = await refused;
 const frozenAgain = await askFrozen();
 process.kill(mgr, "SIGCONT");
 await rest(3000);
-process.stdout.write(JSON.stringify({ before, frozen, during, frozenAgain, after: await ask({ prefix: "osd df" }) }));
+process.stdout.write(
+  JSON.stringify({ before, frozen, during, frozenAgain, after: await ask({ prefix: "osd df" }) }),
+);
 process.exit(0);

@@ -54,8 +54,13 @@ export async function apiRequests(selection: AuditSelection = {}): Promise<ApiRe
 
 /** Whether it changes what the API server keeps. A Lease is not counted: being the leader is to go on saying so. */
 export function isWrite(request: ApiRequest): boolean {
-  if (!["create", "update", "patch", "delete", "deletecollection"].includes(request.verb)) return false;
-  return !isLease(request) && !request.resource.startsWith("authorization.k8s.io/") && !/\/(exec|portforward)$/.test(request.resource);
+  if (!["create", "update", "patch", "delete", "deletecollection"].includes(request.verb))
+    return false;
+  return (
+    !isLease(request) &&
+    !request.resource.startsWith("authorization.k8s.io/") &&
+    !/\/(exec|portforward)$/.test(request.resource)
+  );
 }
 
 /** Whether it is neither a watch nor about a Lease: what an operator at rest should not need. */
@@ -79,7 +84,9 @@ function requestOf(line: AuditLine): ApiRequest {
     uri: line.requestURI,
     user: line.user.username,
     userAgent: line.userAgent ?? "",
-    resource: [apiGroup, resource, subresource].filter((part) => part !== undefined && part !== "").join("/"),
+    resource: [apiGroup, resource, subresource]
+      .filter((part) => part !== undefined && part !== "")
+      .join("/"),
     name: name ?? "",
     time: Date.parse(line.requestReceivedTimestamp),
     code: line.responseStatus?.code ?? 0,

@@ -3,8 +3,12 @@ const { rm } = require("node:fs/promises");
 const path = require("node:path");
 
 const state = process.env.CLUSTER_STATE ?? "/var/tmp/testcluster";
-const outdated = [path.join(__dirname, "../../../build/e2e-requests.jsonl"), path.join(state, "log/three-nodes-free")];
+const outdated = [
+  path.join(__dirname, "../../../build/e2e-requests.jsonl"),
+  path.join(state, "log/three-nodes-free"),
+];
 
 module.exports = async () => {
-  if (process.env.E2E_LANE !== "alone") await Promise.all(outdated.map((file) => rm(file, { force: true })));
+  if (process.env.E2E_LANE !== "alone")
+    await Promise.all(outdated.map((file) => rm(file, { force: true })));
 };

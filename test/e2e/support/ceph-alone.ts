@@ -22,9 +22,20 @@ export interface CephAlone {
 }
 
 /** Starts the Ceph of a Debian suite with a script of `test/cluster`. `preparation` are lines for its shell. */
-export async function startCephAlone(script: "ceph-alone" | "rgw-alone", suite: string, preparation: string): Promise<CephAlone> {
+export async function startCephAlone(
+  script: "ceph-alone" | "rgw-alone",
+  suite: string,
+  preparation: string,
+): Promise<CephAlone> {
   const greet = `(set -e; ${preparation}\n) >&2 </dev/null && ceph auth get-key client.admin </dev/null && echo && exec "$@"`;
-  const child = spawn(join(top, "test/cluster", script), [suite, "bash", "-c", greet, "greet", ...commandFor(cephScript)]);
+  const child = spawn(join(top, "test/cluster", script), [
+    suite,
+    "bash",
+    "-c",
+    greet,
+    "greet",
+    ...commandFor(cephScript),
+  ]);
   let errors = "";
   child.stderr.on("data", (chunk: Buffer) => (errors = (errors + chunk.toString()).slice(-2000)));
   const exited = once(child, "close");
@@ -36,10 +47,24 @@ export async function startCephAlone(script: "ceph-alone" | "rgw-alone", suite: 
     void exited.then(() => onEnd(errors));
     return { send: (line) => child.stdin.write(`${line}\n`), close: () => child.stdin.end() };
   };
-  const kube = { list: async () => [{ metadata: { name: "alone" }, status: { phase: "Running" } }] } as unknown as KubeReader;
-  const identity = { namespace: "alone", fsid: "", monHost: "[v2:127.0.0.1:3300]", user: "client.admin", key };
+  const kube = {
+    list: async () => [{ metadata: { name: "alone" }, status: { phase: "Running" } }],
+  } as unknown as KubeReader;
+  const identity = {
+    namespace: "alone",
+    fsid: "",
+    monHost: "[v2:127.0.0.1:3300]",
+    user: "client.admin",
+    key,
+  };
   const namespaces = `/proc/${child.pid}/ns`;
-  const inside = [`--mount=${namespaces}/mnt`, `--net=${namespaces}/net`, `--pid=${namespaces}/pid_for_children`, "chroot", "/mnt/root"];
+  const inside = [
+    `--mount=${namespaces}/mnt`,
+    `--net=${namespaces}/net`,
+    `--pid=${namespaces}/pid_for_children`,
+    "chroot",
+    "/mnt/root",
+  ];
   return {
     ceph: createSessionConnector({ open, kube, clock: systemClock }).connect(identity),
     network: `${namespaces}/net`,

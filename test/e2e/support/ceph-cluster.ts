@@ -1,6 +1,13 @@
 import { readFile } from "node:fs/promises";
 import type { KubeObject } from "../../../src/kube/object.ts";
-import { applyObjects, applyText, execInPod, execInPodBytes, getObject, kubectl } from "./kubectl.ts";
+import {
+  applyObjects,
+  applyText,
+  execInPod,
+  execInPodBytes,
+  getObject,
+  kubectl,
+} from "./kubectl.ts";
 import { namespace } from "./operator.ts";
 import type { RunOptions } from "./run.ts";
 import { testCluster } from "./test-cluster.ts";
@@ -47,13 +54,18 @@ export interface CephStatus {
 }
 
 /** The CephCluster that a test creates. What `cephConfig` has of itself is about this machine: its full disk and its little memory. */
-export async function cephCluster(shape: CephClusterShape): Promise<KubeObject & { spec: Record<string, unknown> }> {
+export async function cephCluster(
+  shape: CephClusterShape,
+): Promise<KubeObject & { spec: Record<string, unknown> }> {
   return {
     apiVersion: "ceph.rook.io/v1",
     kind: "CephCluster",
     metadata: { name: clusterName, namespace },
     spec: {
-      cephVersion: { image: await testCluster.cephImage(), ...(process.env["CEPH_IMAGE"] && { allowUnsupported: true }) },
+      cephVersion: {
+        image: await testCluster.cephImage(),
+        ...(process.env["CEPH_IMAGE"] && { allowUnsupported: true }),
+      },
       dataDirHostPath: "/var/lib/rook",
       mon: { count: shape.mons, allowMultiplePerNode: false },
       mgr: { count: shape.mgrs, allowMultiplePerNode: false },
@@ -67,7 +79,10 @@ export async function cephCluster(shape: CephClusterShape): Promise<KubeObject &
       storage: {
         useAllNodes: false,
         useAllDevices: false,
-        nodes: Object.entries(shape.devices).map(([name, devices]) => ({ name, devices: devices.map((device) => ({ name: device })) })),
+        nodes: Object.entries(shape.devices).map(([name, devices]) => ({
+          name,
+          devices: devices.map((device) => ({ name: device })),
+        })),
       },
     },
   };
@@ -92,18 +107,35 @@ export async function clusterFindings(): Promise<string> {
 /** `kubectl wait` for its Ready condition. Rejects with what its status says where it does not become Ready. */
 export async function waitForReady(seconds = 180): Promise<void> {
   try {
-    await kubectl(["wait", "-n", namespace, "--for=condition=Ready", `--timeout=${seconds}s`, `cephcluster/${clusterName}`], {
-      seconds: seconds + 10,
-    });
+    await kubectl(
+      [
+        "wait",
+        "-n",
+        namespace,
+        "--for=condition=Ready",
+        `--timeout=${seconds}s`,
+        `cephcluster/${clusterName}`,
+      ],
+      {
+        seconds: seconds + 10,
+      },
+    );
   } catch (error) {
     const { status } = await readCephCluster();
-    throw new Error(`not Ready after ${seconds} s: ${status?.message ?? "its status says nothing"}`, { cause: error });
+    throw new Error(
+      `not Ready after ${seconds} s: ${status?.message ?? "its status says nothing"}`,
+      { cause: error },
+    );
   }
 }
 
 /** Deploys the toolbox, as a user would, and waits until it is ready. */
 export async function deployToolbox(): Promise<void> {
-  await applyText(await testCluster.withCephImage(await readFile(new URL("../../../manifests/toolbox.yaml", import.meta.url), "utf8")));
+  await applyText(
+    await testCluster.withCephImage(
+      await readFile(new URL("../../../manifests/toolbox.yaml", import.meta.url), "utf8"),
+    ),
+  );
   await kubectl(["rollout", "status", "-n", namespace, "deploy/rook-ceph-tools", "--timeout=60s"]);
 }
 
@@ -113,11 +145,16 @@ export function toolbox(command: readonly string[], options: RunOptions = {}): P
 }
 
 /** As `toolbox`, with the bytes as they came. */
-export function toolboxBytes(command: readonly string[], options: RunOptions = {}): Promise<Buffer> {
+export function toolboxBytes(
+  command: readonly string[],
+  options: RunOptions = {},
+): Promise<Buffer> {
   return execInPodBytes(namespace, "deploy/rook-ceph-tools", command, options);
 }
 
 /** A `ceph` command's JSON, by way of the toolbox. */
 export async function ceph<T>(...command: string[]): Promise<T> {
-  return JSON.parse(await toolbox(["ceph", "--connect-timeout=10", ...command, "--format=json"])) as T;
+  return JSON.parse(
+    await toolbox(["ceph", "--connect-timeout=10", ...command, "--format=json"]),
+  ) as T;
 }

@@ -18,7 +18,9 @@ export async function startClientLoad(
   user?: { readonly name: string; readonly key: string },
   pauseSeconds = 0.1,
 ): Promise<void> {
-  await toolbox(["/bin/bash", "-c", `rm -rf ${folder}; mkdir ${folder}; cat >${folder}/load.py`], { input: script });
+  await toolbox(["/bin/bash", "-c", `rm -rf ${folder}; mkdir ${folder}; cat >${folder}/load.py`], {
+    input: script,
+  });
   const env = user === undefined ? [] : [`CLIENT_NAME=${user.name}`, `CEPH_ARGS=--key=${user.key}`];
   await toolbox([
     "env",

@@ -7,7 +7,9 @@ import { testCluster, top } from "./test-cluster.ts";
 /** What the operator says as it gives up, started on this machine with this kubeconfig. Rejects where it does not give up. */
 export async function complaintOf(kubeconfig: string): Promise<string> {
   const command = 'node dist/main.mjs operator --kubeconfig "$1" 2>&1 >/dev/null; test $? = 1';
-  return (await run("bash", ["-c", `cd "$2" && ${command}`, "bash", kubeconfig, top], { seconds: 30 })).trim();
+  return (
+    await run("bash", ["-c", `cd "$2" && ${command}`, "bash", kubeconfig, top], { seconds: 30 })
+  ).trim();
 }
 
 interface Kubeconfig {
@@ -16,10 +18,14 @@ interface Kubeconfig {
 }
 
 /** The test cluster's kubeconfig with another server, or another user; gives its file. */
-export async function otherKubeconfig(name: string, change: { server?: string; token?: string }): Promise<string> {
+export async function otherKubeconfig(
+  name: string,
+  change: { server?: string; token?: string },
+): Promise<string> {
   const config = parse(await readFile(testCluster.kubeconfig, "utf8")) as Kubeconfig;
   for (const { cluster } of config.clusters) cluster.server = change.server ?? cluster.server;
-  for (const entry of config.users) entry.user = change.token === undefined ? entry.user : { token: change.token };
+  for (const entry of config.users)
+    entry.user = change.token === undefined ? entry.user : { token: change.token };
   const file = join(testCluster.state, `${name}.kubeconfig`);
   await writeFile(file, stringify(config), { mode: 0o600 });
   return file;

@@ -19,7 +19,10 @@ as() {
 /** A Pod on a node that has only what a CSI driver has: the Secrets, and the addresses in the CephConnection. */
 export function csiClientOn(node: string, monitors: readonly string[], namespace = usualNamespace) {
   const name = `csi-client-${node}`;
-  const secretOf = (user: CsiUserName) => ({ name: user, secret: { secretName: `rook-csi-${user}` } });
+  const secretOf = (user: CsiUserName) => ({
+    name: user,
+    secret: { secretName: `rook-csi-${user}` },
+  });
   const client = {
     /** Makes the Pod, and waits until it runs. */
     async start(): Promise<void> {
@@ -31,19 +34,39 @@ export function csiClientOn(node: string, monitors: readonly string[], namespace
         env: [{ name: "MONITORS", value: monitors.join(",") }],
         // for /dev/fuse, and to mount
         securityContext: { privileged: true },
-        volumeMounts: users.map((user) => ({ name: user, mountPath: `/csi/${user}`, readOnly: true })),
+        volumeMounts: users.map((user) => ({
+          name: user,
+          mountPath: `/csi/${user}`,
+          readOnly: true,
+        })),
       };
-      const spec = { nodeName: node, terminationGracePeriodSeconds: 1, containers: [container], volumes: users.map(secretOf) };
-      await applyObjects({ apiVersion: "v1", kind: "Pod", metadata: { name, namespace }, spec } as Parameters<typeof applyObjects>[0]);
-      await kubectl(["wait", "-n", namespace, "--for=condition=Ready", "--timeout=60s", `pod/${name}`], { seconds: 70 });
+      const spec = {
+        nodeName: node,
+        terminationGracePeriodSeconds: 1,
+        containers: [container],
+        volumes: users.map(secretOf),
+      };
+      await applyObjects({
+        apiVersion: "v1",
+        kind: "Pod",
+        metadata: { name, namespace },
+        spec,
+      } as Parameters<typeof applyObjects>[0]);
+      await kubectl(
+        ["wait", "-n", namespace, "--for=condition=Ready", "--timeout=60s", `pod/${name}`],
+        { seconds: 70 },
+      );
     },
 
     /** Runs a script of bash in it, with the function `as`. */
-    run: (script: string): Promise<string> => execInPod(namespace, name, ["bash", "-euc", `${prelude}\n${script}`], { seconds: 120 }),
+    run: (script: string): Promise<string> =>
+      execInPod(namespace, name, ["bash", "-euc", `${prelude}\n${script}`], { seconds: 120 }),
 
     /** Runs a command as a user, and gives what Ceph says where it refuses; undefined where it does not. */
     async refusal(user: CsiUserName, command: string): Promise<string | undefined> {
-      const said = await client.run(`if said=$(as ${user} ${command} 2>&1); then echo done; else echo "refused: $said"; fi`);
+      const said = await client.run(
+        `if said=$(as ${user} ${command} 2>&1); then echo done; else echo "refused: $said"; fi`,
+      );
       return said.startsWith("refused: ") ? said.trim() : undefined;
     },
   };

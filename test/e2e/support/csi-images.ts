@@ -15,12 +15,15 @@ const snapshotter = {
 
 /** Those of the drivers, without the optional csi-addons; of the snapshot controller; and of the applications. */
 const images = [
-  ...new Set(textOf("manifests/csi.yaml").match(/(quay\.io\/cephcsi|registry\.k8s\.io)\/[\w/-]+:[\w.]+/g)),
+  ...new Set(
+    textOf("manifests/csi.yaml").match(/(quay\.io\/cephcsi|registry\.k8s\.io)\/[\w/-]+:[\w.]+/g),
+  ),
   snapshotter.image,
   `docker.io/library/${/busybox:[\w.]+/.exec(textOf("manifests/quick-start/writer.yaml"))?.[0]}`,
 ];
 
-const archiveOf = (image: string) => join(folder, `${image.slice(image.lastIndexOf("/") + 1).replace(":", "-")}.tar`);
+const archiveOf = (image: string) =>
+  join(folder, `${image.slice(image.lastIndexOf("/") + 1).replace(":", "-")}.tar`);
 
 /** What the tests with the real drivers take from the folder `CSI_IMAGES`, because the test cluster reaches no registry. */
 export const csiImages = {
@@ -30,15 +33,23 @@ export const csiImages = {
   missing: (): string[] => [
     ...images
       .filter((image) => !existsSync(archiveOf(image)))
-      .map((image) => `skopeo copy docker://${image} 'docker-archive:${archiveOf(image)}:${image}'`),
-    ...(existsSync(snapshotter.clone) ? [] : [`git clone --depth 1 --branch ${snapshotter.tag} ${snapshotter.url} '${snapshotter.clone}'`]),
+      .map(
+        (image) => `skopeo copy docker://${image} 'docker-archive:${archiveOf(image)}:${image}'`,
+      ),
+    ...(existsSync(snapshotter.clone)
+      ? []
+      : [
+          `git clone --depth 1 --branch ${snapshotter.tag} ${snapshotter.url} '${snapshotter.clone}'`,
+        ]),
   ],
 
   /** The files of all images. */
   archives: images.map(archiveOf),
 
   /** Those that a node needs to mount volumes. */
-  archivesOfNode: images.filter((image) => /\/(cephcsi|csi-node-driver-registrar|busybox):/.test(image)).map(archiveOf),
+  archivesOfNode: images
+    .filter((image) => /\/(cephcsi|csi-node-driver-registrar|busybox):/.test(image))
+    .map(archiveOf),
 
   /** Variables with which git, and so `kubectl apply -k`, reads external-snapshotter from the folder. */
   gitVariables: {

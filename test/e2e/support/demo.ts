@@ -27,7 +27,9 @@ export class Demo {
   /** The demo that another command starts. */
   static by(command: string, args: readonly string[]): Demo {
     // a process group of its own, so that all of it can be ended
-    return new Demo(spawn(command, args, { cwd: top, detached: true, stdio: ["ignore", "pipe", "pipe"] }));
+    return new Demo(
+      spawn(command, args, { cwd: top, detached: true, stdio: ["ignore", "pipe", "pipe"] }),
+    );
   }
 
   get printed(): string {
@@ -36,7 +38,10 @@ export class Demo {
 
   /** Resolves when it has printed this. */
   async until(text: string): Promise<void> {
-    const hasSaid = () => (this.output.includes(text) ? Promise.resolve() : Promise.reject(new Error(this.output.slice(-2000))));
+    const hasSaid = () =>
+      this.output.includes(text)
+        ? Promise.resolve()
+        : Promise.reject(new Error(this.output.slice(-2000)));
     // the demo's upgrade alone takes most of a minute
     await eventually(`the demo says "${text}"`, hasSaid, { seconds: 180 });
   }
@@ -47,7 +52,10 @@ export class Demo {
 
   /** `kubectl` against its cluster; gives what it printed. */
   kubectl(args: readonly string[], options: RunOptions = {}): Promise<string> {
-    return run(testCluster.hyperkube, ["kubectl", ...args], { ...options, env: { KUBECONFIG: this.kubeconfig } });
+    return run(testCluster.hyperkube, ["kubectl", ...args], {
+      ...options,
+      env: { KUBECONFIG: this.kubeconfig },
+    });
   }
 
   /** Waits for its end; its exit status. */
@@ -58,7 +66,11 @@ export class Demo {
 
   /** Ctrl-C, and waits until all of it has ended. Does nothing where it has. */
   async interrupt(): Promise<void> {
-    if (this.child.exitCode === null && this.child.signalCode === null && this.child.pid !== undefined)
+    if (
+      this.child.exitCode === null &&
+      this.child.signalCode === null &&
+      this.child.pid !== undefined
+    )
       process.kill(-this.child.pid, "SIGINT");
     await this.ended;
   }

@@ -15,7 +15,10 @@ const identity = "rook-ceph-mon";
 /** What the operator made for the CephCluster and can make again: all that it owns of these five kinds. */
 export async function derivedObjects(): Promise<DerivedObject[]> {
   const owner = (await readCephCluster()).metadata.uid;
-  const objects = await listObjects<DerivedObject>(namespace, "configmaps,secrets,services,poddisruptionbudgets,deployments");
+  const objects = await listObjects<DerivedObject>(
+    namespace,
+    "configmaps,secrets,services,poddisruptionbudgets,deployments",
+  );
   return objects.filter(
     (object) =>
       object.metadata.ownerReferences?.some((reference) => reference.uid === owner) === true &&

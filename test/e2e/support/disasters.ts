@@ -38,7 +38,11 @@ export async function applyStorage(): Promise<void> {
 
 /** Applies all objects, as GitOps would: a cluster of three mons with one disk on each node, and its storage. */
 export async function applyAll(disks: readonly string[]): Promise<void> {
-  await createCephCluster({ mons: 3, mgrs: 1, devices: Object.fromEntries(disks.map((disk, index) => [`node${index + 1}`, [disk]])) });
+  await createCephCluster({
+    mons: 3,
+    mgrs: 1,
+    devices: Object.fromEntries(disks.map((disk, index) => [`node${index + 1}`, [disk]])),
+  });
   await applyStorage();
 }
 
@@ -46,7 +50,9 @@ export async function applyAll(disks: readonly string[]): Promise<void> {
 export async function waitForStorage(): Promise<void> {
   await waitForReady(400);
   const objects = Object.keys(specs).map((kind) => `${kind}/${nameOf(kind)}`);
-  await kubectl(["wait", "-n", namespace, "--for=condition=Ready", "--timeout=300s", ...objects], { seconds: 310 });
+  await kubectl(["wait", "-n", namespace, "--for=condition=Ready", "--timeout=300s", ...objects], {
+    seconds: 310,
+  });
 }
 
 /** Waits until all objects are Ready, and starts new Pods for Ceph's tools: old ones have the former keys. */
@@ -59,7 +65,15 @@ export async function whenAllIsReady(): Promise<void> {
 /** Removes the Pods with Ceph's tools, and starts a new toolbox. */
 export async function renewToolbox(): Promise<void> {
   const tools = "app in (rook-ceph-tools,rook-direct-mount)";
-  await kubectl(["delete", "-n", namespace, "deployment", "--ignore-not-found", "rook-ceph-tools", "rook-direct-mount"]);
+  await kubectl([
+    "delete",
+    "-n",
+    namespace,
+    "deployment",
+    "--ignore-not-found",
+    "rook-ceph-tools",
+    "rook-direct-mount",
+  ]);
   await kubectl(["delete", "-n", namespace, "pod", "-l", tools, "--grace-period=1"]);
   await deployToolbox();
 }
@@ -70,9 +84,14 @@ const random = "head -c 3000000 /dev/urandom";
 export async function writeData(): Promise<void> {
   await toolbox(["bash", "-euc", `${random} | rbd import - blockpool/image`]);
   const setLayout = `python3 -c 'import os; os.setxattr("/mnt/coded", "ceph.file.layout.pool", b"filesystem-more")'`;
-  await withFilesystem(`touch /mnt/coded; ${setLayout}; for file in /mnt/{file,coded}; do ${random} >$file; sync $file; done`);
+  await withFilesystem(
+    `touch /mnt/coded; ${setLayout}; for file in /mnt/{file,coded}; do ${random} >$file; sync $file; done`,
+  );
   await createS3User("objectstore");
-  await withS3("objectstore", `${random} >object; s3 mb s3://bucket; s3 put object s3://bucket/object`);
+  await withS3(
+    "objectstore",
+    `${random} >object; s3 mb s3://bucket; s3 put object s3://bucket/object`,
+  );
 }
 
 /** The checksums of the image, the files and the object. */
@@ -97,7 +116,9 @@ async function withFilesystem(script: string): Promise<string> {
  */
 export async function loseEtcd(numbers: readonly number[] = nodes): Promise<string[]> {
   const script = join(top, "test/cluster/cluster");
-  const putBack = await Promise.all(numbers.map((node, at) => keepDisk(`node${node}`, at - numbers.indexOf(node))));
+  const putBack = await Promise.all(
+    numbers.map((node, at) => keepDisk(`node${node}`, at - numbers.indexOf(node))),
+  );
   await run(script, ["down"]);
   await run(script, ["up", String(new Set(numbers).size)], { seconds: 300 });
   const disks: string[] = [];
@@ -112,7 +133,9 @@ export async function keepDisk(node: string, index = 0): Promise<() => Promise<v
   const kept = join(testCluster.state, `node-kept-${node}-${index}.img`);
   await run("ln", ["--force", disk, kept]);
   return async () => {
-    await run("dd", [`if=${kept}`, `of=${disk}`, "bs=1M", "conv=sparse,notrunc", "status=none"], { seconds: 300 });
+    await run("dd", [`if=${kept}`, `of=${disk}`, "bs=1M", "conv=sparse,notrunc", "status=none"], {
+      seconds: 300,
+    });
     await run("rm", [kept]);
   };
 }
@@ -127,38 +150,64 @@ export async function breakMons(lost: readonly number[], script: string): Promis
 
 /** Restarts the mons with these labels. */
 export async function restartMons(selector: string): Promise<void> {
-  await kubectl(["delete", "-n", namespace, "pod", "-l", `app=rook-ceph-mon,${selector}`, "--grace-period=1"]);
+  await kubectl([
+    "delete",
+    "-n",
+    namespace,
+    "pod",
+    "-l",
+    `app=rook-ceph-mon,${selector}`,
+    "--grace-period=1",
+  ]);
 }
 
 /** Stops or starts these mons, and waits until their Pods are gone or ready. */
 export async function scaleMons(ids: readonly string[], replicas: 0 | 1): Promise<void> {
   const selection = ["-n", namespace, "-l", `app=rook-ceph-mon,mon in (${ids.join(",")})`];
   await kubectl(["scale", "deployment", ...selection, `--replicas=${replicas}`]);
-  if (replicas === 0) await kubectl(["wait", "pod", ...selection, "--for=delete", "--timeout=100s"]);
+  if (replicas === 0)
+    await kubectl(["wait", "pod", ...selection, "--for=delete", "--timeout=100s"]);
   else await kubectl(["rollout", "status", "deployment", ...selection, "--timeout=100s"]);
 }
 
 /** Expects that `jackdaw recover` recovers this cluster. Gives what it printed. */
-export async function recoverToTheEnd(fsid: string, flags: readonly string[] = []): Promise<string> {
+export async function recoverToTheEnd(
+  fsid: string,
+  flags: readonly string[] = [],
+): Promise<string> {
   const { code, output } = await recover(["--yes", ...flags]);
-  expect({ code, output }).toEqual({ code: 0, output: expect.stringContaining(`Cluster ${fsid} is recovered`) });
+  expect({ code, output }).toEqual({
+    code: 0,
+    output: expect.stringContaining(`Cluster ${fsid} is recovered`),
+  });
   return output;
 }
 
 /** Runs `jackdaw recover`, and gives its exit code with all that it printed. It is killed as soon as it prints `killAt`. */
-export function recover(flags: readonly string[], killAt?: string): Promise<{ code: number | null; output: string }> {
+export function recover(
+  flags: readonly string[],
+  killAt?: string,
+): Promise<{ code: number | null; output: string }> {
   return jackdaw(["recover", ...flags], killAt);
 }
 
 /** The same for any command. It reaches the test cluster directly, unless `words` has a `--kubeconfig`. */
-export function jackdaw(words: readonly string[], killAt?: string): Promise<{ code: number | null; output: string }> {
+export function jackdaw(
+  words: readonly string[],
+  killAt?: string,
+): Promise<{ code: number | null; output: string }> {
   const env = { ...process.env, KUBECONFIG: testCluster.kubeconfig };
-  const child = spawn(process.execPath, [join(top, "dist/main.mjs"), ...words], { env, stdio: ["ignore", "pipe", "pipe"] });
+  const child = spawn(process.execPath, [join(top, "dist/main.mjs"), ...words], {
+    env,
+    stdio: ["ignore", "pipe", "pipe"],
+  });
   let output = "";
   for (const stream of [child.stdout, child.stderr])
     stream.on("data", (chunk: Buffer) => {
       output += chunk.toString();
       if (killAt !== undefined && output.includes(killAt)) child.kill("SIGKILL");
     });
-  return new Promise((resolve, reject) => child.on("error", reject).on("close", (code) => resolve({ code, output })));
+  return new Promise((resolve, reject) =>
+    child.on("error", reject).on("close", (code) => resolve({ code, output })),
+  );
 }

@@ -11,14 +11,21 @@ export interface OsdDump {
 
 /** Drains a node as a user does, or only its Pods with these labels. Rejects if Pods are left after these seconds. */
 export async function drain(node: string, seconds: number, selector = ""): Promise<void> {
-  const options = ["--ignore-daemonsets", "--delete-emptydir-data", `--pod-selector=${selector}`, `--timeout=${seconds}s`];
+  const options = [
+    "--ignore-daemonsets",
+    "--delete-emptydir-data",
+    `--pod-selector=${selector}`,
+    `--timeout=${seconds}s`,
+  ];
   await kubectl(["drain", node, ...options], { seconds: seconds + 15 });
 }
 
 /** Every budget of the cluster, with how many Pods it lets be away. */
 export async function budgets(): Promise<string[]> {
   const found = await listObjects<PodDisruptionBudget>(namespace, "pdb");
-  return found.map(({ metadata, spec }) => `${metadata.name ?? ""} ${spec?.maxUnavailable ?? "?"}`).sort();
+  return found
+    .map(({ metadata, spec }) => `${metadata.name ?? ""} ${spec?.maxUnavailable ?? "?"}`)
+    .sort();
 }
 
 /** The flags of CRUSH buckets, such as `noout` of a host. */

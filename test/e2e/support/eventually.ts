@@ -9,7 +9,11 @@ export interface EventuallyOptions {
  * Tries until an attempt does not throw, and gives its result. Rejects after the time limit, with what was awaited and the last
  * attempt's reason: so an attempt is a row of expectations about the world as it should become.
  */
-export async function eventually<T>(what: string, attempt: () => Promise<T>, options: EventuallyOptions = {}): Promise<T> {
+export async function eventually<T>(
+  what: string,
+  attempt: () => Promise<T>,
+  options: EventuallyOptions = {},
+): Promise<T> {
   const seconds = options.seconds ?? 60;
   const deadline = Date.now() + seconds * 1000;
   for (;;) {
@@ -18,7 +22,9 @@ export async function eventually<T>(what: string, attempt: () => Promise<T>, opt
     } catch (error) {
       if (Date.now() >= deadline) {
         const reason = error instanceof Error ? error.message : String(error);
-        throw new Error(`not so after ${seconds} s: ${what}. Last seen: ${reason}`, { cause: error });
+        throw new Error(`not so after ${seconds} s: ${what}. Last seen: ${reason}`, {
+          cause: error,
+        });
       }
     }
     await rest(options.everyMs ?? 500);

@@ -4,13 +4,19 @@ import { type CephStatus, ceph, toolbox, toolboxBytes } from "./ceph-cluster.ts"
 import { eventually } from "./eventually.ts";
 
 /** Expects `ceph status` to become: HEALTH_OK, every mon in quorum, an active mgr, every OSD up and in, every placement group clean. */
-export async function expectHealthyCeph(daemons: { mons: number; mgrs: number; osds: number }): Promise<void> {
+export async function expectHealthyCeph(daemons: {
+  mons: number;
+  mgrs: number;
+  osds: number;
+}): Promise<void> {
   await eventually("Ceph is healthy", async () => {
     const status = await ceph<CephStatus>("status");
     const clean = status.pgmap.pgs_by_state.filter((state) => state.state_name === "active+clean");
     expect({
       health: status.health.status,
-      checks: Object.entries(status.health.checks).map(([code, check]) => `${code}: ${check.summary.message}`),
+      checks: Object.entries(status.health.checks).map(
+        ([code, check]) => `${code}: ${check.summary.message}`,
+      ),
       mons: status.monmap.num_mons,
       quorum: status.quorum_names.length,
       mgr: status.mgrmap.available,

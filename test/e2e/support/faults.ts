@@ -33,7 +33,11 @@ const faults: readonly Fault[] = [
   { name: "operator killed", seconds: [0, 0], begin: killOperator },
   { name: "node cut off", seconds: [20, 90], begin: cutOffNode },
   { name: "API server frozen", seconds: [5, 35], begin: freezeApiServer },
-  { name: "mgr frozen", seconds: [10, 45], begin: (pick) => freeze("app=rook-ceph-mgr,mgr_role!=standby", pick) },
+  {
+    name: "mgr frozen",
+    seconds: [10, 45],
+    begin: (pick) => freeze("app=rook-ceph-mgr,mgr_role!=standby", pick),
+  },
   { name: "mon frozen", seconds: [10, 45], begin: (pick) => freeze("app=rook-ceph-mon", pick) },
   { name: "MDSs away", seconds: [40, 100], begin: stopMdss },
   { name: "all Pods deleted", seconds: [0, 0], begin: deletePods },
@@ -43,14 +47,22 @@ const faults: readonly Fault[] = [
 /** Faults for at least these minutes, in rounds that have each kind once. The same seed gives the same sequence. */
 export function planFaults(seed: string, minutes: number): PlannedFault[] {
   let drawn = 0;
-  const draw = () => createHash("sha256").update(`${seed} ${drawn++}`).digest().readUInt32BE() / 2 ** 32;
+  const draw = () =>
+    createHash("sha256").update(`${seed} ${drawn++}`).digest().readUInt32BE() / 2 ** 32;
   const between = (least: number, most: number) => Math.round(least + draw() * (most - least));
   const plan: PlannedFault[] = [];
   for (let left = minutes * 60; left > 0; ) {
     const isFirstRound = plan.length === 0;
-    for (const { fault } of faults.map((each) => ({ fault: each, place: draw() })).sort((a, b) => a.place - b.place)) {
+    for (const { fault } of faults
+      .map((each) => ({ fault: each, place: draw() }))
+      .sort((a, b) => a.place - b.place)) {
       if (left <= 0 && !isFirstRound) break;
-      const planned = { fault, pick: draw(), seconds: between(...fault.seconds), calmSeconds: between(3, 30) };
+      const planned = {
+        fault,
+        pick: draw(),
+        seconds: between(...fault.seconds),
+        calmSeconds: between(3, 30),
+      };
       plan.push(planned);
       left -= planned.seconds + planned.calmSeconds;
     }
@@ -61,12 +73,17 @@ export function planFaults(seed: string, minutes: number): PlannedFault[] {
 /** One of the containers that run; waits for one, because the last fault may have left none. */
 function runningContainer(selector: string, pick: number) {
   const attempt = async () => {
-    const running = (await listObjects<Pod>(namespace, "pods", selector)).flatMap(({ metadata, spec, status }) => {
-      const [container] = status?.containerStatuses ?? [];
-      if (metadata.deletionTimestamp !== undefined || container?.state?.running === undefined) return [];
-      const id = container.containerID?.replace("containerd://", "") ?? "";
-      return [{ pod: metadata.name ?? "", node: Number(spec?.nodeName?.replace("node", "")), id }];
-    });
+    const running = (await listObjects<Pod>(namespace, "pods", selector)).flatMap(
+      ({ metadata, spec, status }) => {
+        const [container] = status?.containerStatuses ?? [];
+        if (metadata.deletionTimestamp !== undefined || container?.state?.running === undefined)
+          return [];
+        const id = container.containerID?.replace("containerd://", "") ?? "";
+        return [
+          { pod: metadata.name ?? "", node: Number(spec?.nodeName?.replace("node", "")), id },
+        ];
+      },
+    );
     const chosen = running[Math.floor(pick * running.length)];
     if (chosen === undefined) throw new Error("none runs");
     return chosen;
@@ -98,7 +115,10 @@ function freeze(selector: string, pick: number): Promise<Injected> {
     const { pod, node, id } = await runningContainer(selector, pick);
     await testCluster.signalContainer(node, id, "SIGSTOP");
     // the kubelet may have killed it meanwhile
-    return { victim: pod, end: () => testCluster.signalContainer(node, id, "SIGCONT").catch(() => {}) };
+    return {
+      victim: pod,
+      end: () => testCluster.signalContainer(node, id, "SIGCONT").catch(() => {}),
+    };
   });
 }
 
@@ -107,7 +127,16 @@ async function stopMdss(): Promise<Injected> {
   const scale = (replicas: number) =>
     eventually(
       `the MDSs are scaled to ${replicas}`,
-      () => kubectl(["scale", "-n", namespace, "deployment", "-l", "app=rook-ceph-mds", `--replicas=${replicas}`]),
+      () =>
+        kubectl([
+          "scale",
+          "-n",
+          namespace,
+          "deployment",
+          "-l",
+          "app=rook-ceph-mds",
+          `--replicas=${replicas}`,
+        ]),
       { seconds: 360 },
     );
   await scale(0);
@@ -116,14 +145,33 @@ async function stopMdss(): Promise<Injected> {
 
 async function deletePods(pick: number): Promise<Injected> {
   const withOperator = pick < 0.5;
-  await kubectl(["delete", "pods", "-n", namespace, "--wait=false", ...(withOperator ? ["--all"] : ["-l", daemons])]);
+  await kubectl([
+    "delete",
+    "pods",
+    "-n",
+    namespace,
+    "--wait=false",
+    ...(withOperator ? ["--all"] : ["-l", daemons]),
+  ]);
   return { victim: withOperator ? "the whole namespace" : "all daemons" };
 }
 
 async function deleteDeployments(pick: number): Promise<Injected> {
-  const all = (await listObjects<Deployment>(namespace, "deployments", daemons)).map(({ metadata }) => metadata.name ?? "");
+  const all = (await listObjects<Deployment>(namespace, "deployments", daemons)).map(
+    ({ metadata }) => metadata.name ?? "",
+  );
   // all of them, or those that the bits of the pick choose
-  const names = pick < 0.3 ? all : all.filter((_name, index) => Math.floor(pick * 2 ** (index + 3)) % 2 === 1);
-  if (names.length > 0) await kubectl(["delete", "deployment", "-n", namespace, "--wait=false", "--ignore-not-found", ...names]);
+  const names =
+    pick < 0.3 ? all : all.filter((_name, index) => Math.floor(pick * 2 ** (index + 3)) % 2 === 1);
+  if (names.length > 0)
+    await kubectl([
+      "delete",
+      "deployment",
+      "-n",
+      namespace,
+      "--wait=false",
+      "--ignore-not-found",
+      ...names,
+    ]);
   return { victim: names.join(" ").replaceAll("rook-ceph-", "") };
 }

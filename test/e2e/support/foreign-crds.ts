@@ -12,7 +12,9 @@ const modules = {
 /** Downloads the CRDs of the Prometheus Operator, of volume snapshots and of the Gateway API; resolves with the paths of their files. */
 export async function foreignCrds(): Promise<string[]> {
   const folders = Object.entries(modules).map(async ([module, folder]) => {
-    const { Dir } = JSON.parse(await run("go", ["mod", "download", "-json", module], { seconds: 300 })) as { readonly Dir: string };
+    const { Dir } = JSON.parse(
+      await run("go", ["mod", "download", "-json", module], { seconds: 300 }),
+    ) as { readonly Dir: string };
     const files = await readdir(join(Dir, folder));
     return files.filter((file) => file.includes("_")).map((file) => join(Dir, folder, file));
   });

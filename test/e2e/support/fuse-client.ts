@@ -11,7 +11,9 @@ export const fuseClient = {
   /** Creates the Pod, and waits until it runs. */
   async start(): Promise<void> {
     await applyText(await readFile(join(top, "manifests/rescue/direct-mount.yaml"), "utf8"));
-    await kubectl(["rollout", "status", "-n", namespace, deployment, "--timeout=60s"], { seconds: 70 });
+    await kubectl(["rollout", "status", "-n", namespace, deployment, "--timeout=60s"], {
+      seconds: 70,
+    });
   },
 
   /** Runs a script of bash in it. */
@@ -21,7 +23,9 @@ export const fuseClient = {
 
   /** Mounts a file system at a folder, such as `/mnt`. */
   async mount(filesystem: string, folder: string): Promise<void> {
-    await fuseClient.run(`mkdir -p ${folder}; ceph-fuse --client_fs ${filesystem} --log-to-stderr=false ${folder} >/dev/null 2>&1`);
+    await fuseClient.run(
+      `mkdir -p ${folder}; ceph-fuse --client_fs ${filesystem} --log-to-stderr=false ${folder} >/dev/null 2>&1`,
+    );
   },
 
   async unmount(folder: string): Promise<void> {

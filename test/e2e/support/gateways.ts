@@ -28,10 +28,23 @@ export async function startGateways(direct = testCluster.kubeconfig): Promise<Ga
   const folder = await mkdtemp(join(tmpdir(), "jackdaw-gateways-"));
   const [kubeconfig, certificate] = [join(folder, "kubeconfig"), join(folder, "tls.crt")];
   const subject = ["-subj", "/CN=gateway", "-addext", "subjectAltName=IP:127.0.0.1"];
-  await run("openssl", ["req", "-x509", "-newkey", "rsa:2048", "-nodes", ...subject, "-keyout", `${folder}/tls.key`, "-out", certificate]);
+  await run("openssl", [
+    "req",
+    "-x509",
+    "-newkey",
+    "rsa:2048",
+    "-nodes",
+    ...subject,
+    "-keyout",
+    `${folder}/tls.key`,
+    "-out",
+    certificate,
+  ]);
   const free = await listenOnLoopback(createServer());
   await free.close();
-  const config = parse(await readFile(direct, "utf8")) as { clusters: [{ cluster: { server: string; "certificate-authority"?: string } }] };
+  const config = parse(await readFile(direct, "utf8")) as {
+    clusters: [{ cluster: { server: string; "certificate-authority"?: string } }];
+  };
   await writeFile(`${folder}/nginx.conf`, nginxConfig(folder, config.clusters[0].cluster.server));
   await writeFile(`${folder}/haproxy.cfg`, haproxyConfig(folder, free.port));
   const server = `https://127.0.0.1:${free.port}`;
@@ -39,8 +52,12 @@ export async function startGateways(direct = testCluster.kubeconfig): Promise<Ga
   await writeFile(kubeconfig, stringify(config), { mode: 0o600 });
 
   const children = [
-    spawn("nginx", ["-e", "stderr", "-c", `${folder}/nginx.conf`], { stdio: ["ignore", "ignore", "inherit"] }),
-    spawn("haproxy", ["-db", "-f", `${folder}/haproxy.cfg`], { stdio: ["ignore", "ignore", "inherit"] }),
+    spawn("nginx", ["-e", "stderr", "-c", `${folder}/nginx.conf`], {
+      stdio: ["ignore", "ignore", "inherit"],
+    }),
+    spawn("haproxy", ["-db", "-f", `${folder}/haproxy.cfg`], {
+      stdio: ["ignore", "ignore", "inherit"],
+    }),
   ];
   const ended = Promise.all(children.map((child) => once(child, "close")));
   const stop = async () => {
@@ -49,7 +66,9 @@ export async function startGateways(direct = testCluster.kubeconfig): Promise<Ga
     await rm(folder, { recursive: true });
   };
   try {
-    await eventually("the gateways answer", () => run("curl", ["--silent", "--show-error", "--cacert", certificate, `${server}/version`]));
+    await eventually("the gateways answer", () =>
+      run("curl", ["--silent", "--show-error", "--cacert", certificate, `${server}/version`]),
+    );
   } catch (error) {
     await stop();
     throw error;

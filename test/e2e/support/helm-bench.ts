@@ -23,46 +23,80 @@ export interface HelmBench {
   /** Runs commands in the repository's folder, with kubectl; the first one that fails ends them. */
   readonly shell: (commands: string) => Promise<string>;
   /** The objects of these resources, by name. */
-  readonly list: <T extends KubeObject = KubeObject>(resources: string) => Promise<Readonly<Record<string, T>>>;
+  readonly list: <T extends KubeObject = KubeObject>(
+    resources: string,
+  ) => Promise<Readonly<Record<string, T>>>;
   /** Writes a chart that contains these objects, and resolves with its folder. */
   readonly chartOf: (name: string, objects: readonly object[], values?: object) => Promise<string>;
 }
 
 /** Starts etcd and an API server on the loopback interface, calls `use`, and removes both. Any number can run at once. */
-export async function withHelmBench(version: HelmVersion, use: (bench: HelmBench) => Promise<void>): Promise<void> {
+export async function withHelmBench(
+  version: HelmVersion,
+  use: (bench: HelmBench) => Promise<void>,
+): Promise<void> {
   const folder = await mkdtemp(join(tmpdir(), "jackdaw-helm-"));
   const servers: ChildProcess[] = [];
   const env = { KUBECONFIG: join(folder, "kubeconfig"), KUBECACHEDIR: join(folder, "cache") };
   const kubectl: HelmBench["kubectl"] = (args, input = {}) =>
-    run(testCluster.hyperkube, ["kubectl", "--namespace", namespace, ...args], { env, input: JSON.stringify(input) });
+    run(testCluster.hyperkube, ["kubectl", "--namespace", namespace, ...args], {
+      env,
+      input: JSON.stringify(input),
+    });
   try {
-    for (const args of await prepareServers(folder)) servers.push(spawn(testCluster.hyperkube, args, { cwd: folder, stdio: "ignore" }));
-    await eventually("the API server is ready", () => kubectl(["get", "--raw=/readyz"]), { seconds: 120 });
+    for (const args of await prepareServers(folder))
+      servers.push(spawn(testCluster.hyperkube, args, { cwd: folder, stdio: "ignore" }));
+    await eventually("the API server is ready", () => kubectl(["get", "--raw=/readyz"]), {
+      seconds: 120,
+    });
     await use({
       kubeconfig: env.KUBECONFIG,
       helm: (args, values) =>
-        helm([...args, ...(values === undefined ? [] : ["--values", "-"])], { version, env, input: JSON.stringify(values ?? {}) }),
+        helm([...args, ...(values === undefined ? [] : ["--values", "-"])], {
+          version,
+          env,
+          input: JSON.stringify(values ?? {}),
+        }),
       kubectl,
       shell: (commands) =>
-        run("bash", ["-eo", "pipefail", "-c", `kubectl() { '${testCluster.hyperkube}' kubectl "$@"; }\ncd '${top}'\n${commands}`], {
-          env,
-          seconds: 200,
-        }),
+        run(
+          "bash",
+          [
+            "-eo",
+            "pipefail",
+            "-c",
+            `kubectl() { '${testCluster.hyperkube}' kubectl "$@"; }\ncd '${top}'\n${commands}`,
+          ],
+          {
+            env,
+            seconds: 200,
+          },
+        ),
       list: async (resources) => {
-        const { items } = JSON.parse(await kubectl(["get", resources, "--output=json"])) as { readonly items: readonly KubeObject[] };
+        const { items } = JSON.parse(await kubectl(["get", resources, "--output=json"])) as {
+          readonly items: readonly KubeObject[];
+        };
         return Object.fromEntries(items.map((object) => [object.metadata.name, object]));
       },
       chartOf: async (name, objects, values = {}) => {
         const chart = await mkdtemp(join(folder, "chart-"));
         await mkdir(join(chart, "templates"));
-        await writeFile(join(chart, "Chart.yaml"), stringify({ apiVersion: "v2", name, version: "1.0.0" }));
+        await writeFile(
+          join(chart, "Chart.yaml"),
+          stringify({ apiVersion: "v2", name, version: "1.0.0" }),
+        );
         await writeFile(join(chart, "values.yaml"), stringify(values));
-        await writeFile(join(chart, "templates/objects.yaml"), objects.map((object) => stringify(object)).join("---\n"));
+        await writeFile(
+          join(chart, "templates/objects.yaml"),
+          objects.map((object) => stringify(object)).join("---\n"),
+        );
         return chart;
       },
     });
   } finally {
-    const running = servers.filter(({ exitCode, signalCode }) => exitCode === null && signalCode === null);
+    const running = servers.filter(
+      ({ exitCode, signalCode }) => exitCode === null && signalCode === null,
+    );
     for (const server of running) server.kill("SIGKILL");
     await Promise.all(running.map((server) => once(server, "exit")));
     await rm(folder, { recursive: true });
@@ -74,7 +108,10 @@ async function prepareServers(folder: string): Promise<readonly string[][]> {
   const port = await freePort();
   const token = randomUUID();
   const { privateKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
-  const cluster = { server: `https://127.0.0.1:${port}`, "certificate-authority": join(folder, "apiserver.crt") };
+  const cluster = {
+    server: `https://127.0.0.1:${port}`,
+    "certificate-authority": join(folder, "apiserver.crt"),
+  };
   const kubeconfig = {
     clusters: [{ name: "bench", cluster }],
     users: [{ name: "bench", user: { token } }],
@@ -87,7 +124,13 @@ async function prepareServers(folder: string): Promise<readonly string[][]> {
   // sockets in the folder; etcd wants a port in their names
   const [clients, peers] = ["unix://clients:0", "unix://peers:0"];
   return [
-    ["etcd", "--unsafe-no-fsync", `--listen-client-urls=${clients}`, `--advertise-client-urls=${clients}`, `--listen-peer-urls=${peers}`],
+    [
+      "etcd",
+      "--unsafe-no-fsync",
+      `--listen-client-urls=${clients}`,
+      `--advertise-client-urls=${clients}`,
+      `--listen-peer-urls=${peers}`,
+    ],
     [
       "kube-apiserver",
       `--etcd-servers=${clients}`,

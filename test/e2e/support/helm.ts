@@ -6,7 +6,10 @@ import { type RunOptions, run } from "./run.ts";
 import { testCluster, top } from "./test-cluster.ts";
 
 /** The Helms that `make cluster` provides, by major version. */
-export const helmPrograms = { 3: join(testCluster.state, "bin/helm"), 4: join(testCluster.state, "bin/helm4") };
+export const helmPrograms = {
+  3: join(testCluster.state, "bin/helm"),
+  4: join(testCluster.state, "bin/helm4"),
+};
 
 export const helmVersions = [3, 4] as const;
 
@@ -23,12 +26,20 @@ export interface HelmOptions extends RunOptions {
 }
 
 /** Runs Helm on the test cluster, in the operator's namespace unless `args` name another one. */
-export function helm(args: readonly string[], { version = 3, ...options }: HelmOptions = {}): Promise<string> {
+export function helm(
+  args: readonly string[],
+  { version = 3, ...options }: HelmOptions = {},
+): Promise<string> {
   const env = { KUBECONFIG: testCluster.kubeconfig };
-  return run(helmPrograms[version], ["--namespace", namespace, ...args], { seconds: 200, ...options, env: { ...env, ...options.env } });
+  return run(helmPrograms[version], ["--namespace", namespace, ...args], {
+    seconds: 200,
+    ...options,
+    env: { ...env, ...options.env },
+  });
 }
 
-const objectsIn = (text: string) => parseAllDocuments(text).flatMap((document) => (document.toJS() as KubeObject | null) ?? []);
+const objectsIn = (text: string) =>
+  parseAllDocuments(text).flatMap((document) => (document.toJS() as KubeObject | null) ?? []);
 
 /** The objects of a chart, as Helm renders them without a cluster. */
 export async function renderChart(name: ChartName, ...args: string[]): Promise<KubeObject[]> {
@@ -39,10 +50,22 @@ export async function renderChart(name: ChartName, ...args: string[]): Promise<K
 export async function renderValues(
   name: ChartName,
   values: object,
-  { version = 3, args = [] }: { readonly version?: HelmVersion; readonly args?: readonly string[] } = {},
+  {
+    version = 3,
+    args = [],
+  }: { readonly version?: HelmVersion; readonly args?: readonly string[] } = {},
 ): Promise<Readonly<Record<string, KubeObject>>> {
-  const text = await helm(["template", name, chart(name), "--values", "-", ...args], { version, input: JSON.stringify(values) });
+  const text = await helm(["template", name, chart(name), "--values", "-", ...args], {
+    version,
+    input: JSON.stringify(values),
+  });
   // to parse the CRDs takes longer than to render everything
-  const documents = text.split(/^---\n/m).filter((document) => !/^kind: CustomResourceDefinition$/m.test(document));
-  return Object.fromEntries(documents.flatMap(objectsIn).map((object) => [`${object.kind} ${object.metadata.name ?? ""}`, object]));
+  const documents = text
+    .split(/^---\n/m)
+    .filter((document) => !/^kind: CustomResourceDefinition$/m.test(document));
+  return Object.fromEntries(
+    documents
+      .flatMap(objectsIn)
+      .map((object) => [`${object.kind} ${object.metadata.name ?? ""}`, object]),
+  );
 }

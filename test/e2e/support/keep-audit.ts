@@ -46,7 +46,9 @@ export async function rightsIn(auditLog: string): Promise<AskedRight[]> {
       isRefused: code === 403 && annotations?.["authorization.k8s.io/decision"] !== "allow",
     };
     // an apply that makes an object needs the right to create it, too
-    for (const each of verb === "patch" && code === 201 ? [asked, { ...asked, verb: "create" }] : [asked])
+    for (const each of verb === "patch" && code === 201
+      ? [asked, { ...asked, verb: "create" }]
+      : [asked])
       sorts.set(JSON.stringify(each), each);
   }
   return [...sorts.values()];

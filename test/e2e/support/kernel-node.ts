@@ -18,7 +18,8 @@ function guest(which: 1 | 2) {
   const name = which === 1 ? "kernel-node" : "kernel-node2";
   const number = 8 + 2 * which;
   const env = { KERNEL_NODE: String(which) };
-  const linesOf = async (args: readonly string[], seconds = 600) => (await run(script, args, { seconds, env })).split("\n").filter(Boolean);
+  const linesOf = async (args: readonly string[], seconds = 600) =>
+    (await run(script, args, { seconds, env })).split("\n").filter(Boolean);
   return {
     /** Of its Node. */
     name,
@@ -49,7 +50,10 @@ function guest(which: 1 | 2) {
     setKubelet: (verb: "stop" | "start"): Promise<unknown> => linesOf(["kubelet", verb]),
 
     /** Cuts the power, and waits until the Node is Ready again; its Pods start later. Gives the new disks. */
-    reboot: ({ shufflesDisks = false, replacesDisks = [] }: RebootOptions = {}): Promise<string[]> =>
+    reboot: ({
+      shufflesDisks = false,
+      replacesDisks = [],
+    }: RebootOptions = {}): Promise<string[]> =>
       linesOf([
         "reboot",
         ...(shufflesDisks ? ["--shuffle-disks"] : []),
@@ -60,7 +64,8 @@ function guest(which: 1 | 2) {
     addDisk: async (size = "8G"): Promise<string> => (await linesOf(["disk", size])).join(),
 
     /** Replaces a disk by an empty one while the node runs. Rejects if it is open, also for device-mapper. */
-    replaceDisk: async (bay: number): Promise<string> => (await linesOf(["replace-disk", String(bay)])).join(),
+    replaceDisk: async (bay: number): Promise<string> =>
+      (await linesOf(["replace-disk", String(bay)])).join(),
   };
 }
 
@@ -81,22 +86,43 @@ export const kernelNode = {
   placement: { osd: { tolerations: [toleration] }, prepareosd: { tolerations: [toleration] } },
 
   /** For a CephCluster's spec, to spare the node's one slow CPU: on a busy machine, a probe cannot even start there within its time. */
-  lightLoad: { crashCollector: { disable: true }, healthCheck: { livenessProbe: { osd: { disabled: true } } } },
+  lightLoad: {
+    crashCollector: { disable: true },
+    healthCheck: { livenessProbe: { osd: { disabled: true } } },
+  },
 
   /** The name that the kernel has for a disk now, such as `/dev/ubdb`. */
-  kernelNameOf: async (disk: string): Promise<string> => (await kernelNode.run(`realpath -e ${disk}`)).trim(),
+  kernelNameOf: async (disk: string): Promise<string> =>
+    (await kernelNode.run(`realpath -e ${disk}`)).trim(),
 
   /** Creates a StorageClass, and in it a local PersistentVolume of volumeMode Block for each disk, named as the disk's link. */
   async offerVolumes(storageClassName: string, disks: readonly string[]): Promise<void> {
-    const onNode = { matchExpressions: [{ key: "kubernetes.io/hostname", operator: "In", values: [kernelNode.name] }] };
+    const onNode = {
+      matchExpressions: [
+        { key: "kubernetes.io/hostname", operator: "In", values: [kernelNode.name] },
+      ],
+    };
     const storageClass = {
-      ...{ apiVersion: "storage.k8s.io/v1", kind: "StorageClass", metadata: { name: storageClassName } },
+      ...{
+        apiVersion: "storage.k8s.io/v1",
+        kind: "StorageClass",
+        metadata: { name: storageClassName },
+      },
       ...{ provisioner: "kubernetes.io/no-provisioner", volumeBindingMode: "WaitForFirstConsumer" },
     };
     const volumeOn = async (path: string) => ({
-      ...{ apiVersion: "v1", kind: "PersistentVolume", metadata: { name: path.slice(path.lastIndexOf("/") + 1) } },
+      ...{
+        apiVersion: "v1",
+        kind: "PersistentVolume",
+        metadata: { name: path.slice(path.lastIndexOf("/") + 1) },
+      },
       spec: {
-        ...{ storageClassName, volumeMode: "Block", accessModes: ["ReadWriteOnce"], persistentVolumeReclaimPolicy: "Retain" },
+        ...{
+          storageClassName,
+          volumeMode: "Block",
+          accessModes: ["ReadWriteOnce"],
+          persistentVolumeReclaimPolicy: "Retain",
+        },
         capacity: { storage: (await kernelNode.run(`blockdev --getsize64 ${path}`)).trim() },
         local: { path },
         nodeAffinity: { required: { nodeSelectorTerms: [onNode] } },
@@ -113,7 +139,15 @@ export const onEitherKernelNode = {
     nodeAffinity: {
       requiredDuringSchedulingIgnoredDuringExecution: {
         nodeSelectorTerms: [
-          { matchExpressions: [{ key: "kubernetes.io/hostname", operator: "In", values: [kernelNode.name, secondKernelNode.name] }] },
+          {
+            matchExpressions: [
+              {
+                key: "kubernetes.io/hostname",
+                operator: "In",
+                values: [kernelNode.name, secondKernelNode.name],
+              },
+            ],
+          },
         ],
       },
     },

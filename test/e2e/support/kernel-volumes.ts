@@ -9,14 +9,17 @@ import { namespace } from "./operator.ts";
 /** Runs a script with what a driver has now: `$id`, `$key` (a file) and `$mons`, and `as COMMAND...`, which passes them to a tool. */
 async function asDriver(user: CsiUserName, script: string): Promise<string> {
   const { data = {} } = await getObject<Secret>(namespace, "secret", `rook-csi-${user}`);
-  const { monitors } = (await getObject<CephConnection>(namespace, "cephconnection", namespace)).spec;
+  const { monitors } = (await getObject<CephConnection>(namespace, "cephconnection", namespace))
+    .spec;
   const entry = (name: string) => Buffer.from(data[name] ?? "", "base64").toString();
   const prelude = `
     mkdir -p /etc/ceph; echo '[global]' >/etc/ceph/ceph.conf; touch /etc/ceph/keyring
     id=${entry("userID")} mons=${monitors.join(",")} key=$(mktemp); cat >$key
     as() { "$@" --id $id -m $mons --keyfile=$key; }
     trap 'dmesg | tail -5 >&2' ERR`;
-  return (await kernelNode.run(`${prelude}\n${script}`, { input: entry("userKey"), seconds: 240 })).trim();
+  return (
+    await kernelNode.run(`${prelude}\n${script}`, { input: entry("userKey"), seconds: 240 })
+  ).trim();
 }
 
 const folders = ["/mnt/rbd", "/mnt/cephfs"];
@@ -32,8 +35,14 @@ export function kernelVolumes(pool: string, filesystem: string) {
   return {
     async create(): Promise<void> {
       await asDriver("rbd-provisioner", `as rbd create ${image} --size 256M`);
-      await asDriver("cephfs-provisioner", `as ceph fs subvolume create ${filesystem} volume --group_name csi`);
-      path = await asDriver("cephfs-node", `as ceph fs subvolume getpath ${filesystem} volume --group_name csi`);
+      await asDriver(
+        "cephfs-provisioner",
+        `as ceph fs subvolume create ${filesystem} volume --group_name csi`,
+      );
+      path = await asDriver(
+        "cephfs-node",
+        `as ceph fs subvolume getpath ${filesystem} volume --group_name csi`,
+      );
     },
 
     async mount(): Promise<void> {
@@ -43,8 +52,11 @@ export function kernelVolumes(pool: string, filesystem: string) {
          blkid -p $disk >/dev/null || mkfs.ext4 -q $disk
          mount --mkdir $disk /mnt/rbd`,
       );
-      const { cephFs } = (await getObject<ClientProfile>(namespace, "clientprofile", namespace)).spec;
-      const options = Object.entries(cephFs?.kernelMountOptions ?? {}).map(([name, value]) => `,${name}=${value}`);
+      const { cephFs } = (await getObject<ClientProfile>(namespace, "clientprofile", namespace))
+        .spec;
+      const options = Object.entries(cephFs?.kernelMountOptions ?? {}).map(
+        ([name, value]) => `,${name}=${value}`,
+      );
       await asDriver(
         "cephfs-node",
         `mount --mkdir -t ceph $mons:${path} /mnt/cephfs -o name=$id,secretfile=$key,mds_namespace=${filesystem}${options.join("")}`,
@@ -69,7 +81,10 @@ export function kernelVolumes(pool: string, filesystem: string) {
 
     /** The `ms_mode` of the image and of the subvolume, as the kernel reports them; `legacy` is the older protocol. */
     async modes(): Promise<string[]> {
-      const options = [await kernelNode.run("cat /sys/bus/rbd/devices/0/config_info"), await kernelNode.run("findmnt /mnt/cephfs")];
+      const options = [
+        await kernelNode.run("cat /sys/bus/rbd/devices/0/config_info"),
+        await kernelNode.run("findmnt /mnt/cephfs"),
+      ];
       return options.map((text) => /ms_mode=([-a-z]+)/.exec(text)?.[1] ?? "legacy");
     },
   };

@@ -36,7 +36,12 @@ export class LocalOperator {
 
   /** Asks it to end, as Ctrl-C does, and waits until it has. Does nothing where it has ended already. */
   async stop(): Promise<void> {
-    if (this.child.exitCode !== null || this.child.signalCode !== null || this.child.pid === undefined) return;
+    if (
+      this.child.exitCode !== null ||
+      this.child.signalCode !== null ||
+      this.child.pid === undefined
+    )
+      return;
     const ended = once(this.child, "close");
     process.kill(-this.child.pid, "SIGINT");
     await ended;

@@ -4,14 +4,23 @@ import { getObject } from "./kubectl.ts";
 import { namespace } from "./operator.ts";
 
 interface MonDump {
-  readonly mons: readonly { readonly name: string; readonly public_addrs: { readonly addrvec: readonly { readonly addr: string }[] } }[];
+  readonly mons: readonly {
+    readonly name: string;
+    readonly public_addrs: { readonly addrvec: readonly { readonly addr: string }[] };
+  }[];
   readonly quorum: readonly number[];
 }
 
 /** Ceph's monmap: where each mon is, by its letter, and how many are in quorum. */
-export async function monMap(): Promise<{ readonly addresses: ReadonlyMap<string, string>; readonly quorum: number }> {
+export async function monMap(): Promise<{
+  readonly addresses: ReadonlyMap<string, string>;
+  readonly quorum: number;
+}> {
   const { mons, quorum } = await ceph<MonDump>("mon", "dump");
-  const entries = mons.map(({ name, public_addrs }) => [name, public_addrs.addrvec[0]?.addr.replace(/:\d+$/, "") ?? ""] as const);
+  const entries = mons.map(
+    ({ name, public_addrs }) =>
+      [name, public_addrs.addrvec[0]?.addr.replace(/:\d+$/, "") ?? ""] as const,
+  );
   return { addresses: new Map(entries), quorum: quorum.length };
 }
 

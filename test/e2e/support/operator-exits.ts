@@ -24,7 +24,8 @@ const codesOfStop = [0, 137, 143];
 const read = (file: string) => readFile(file, "utf8").catch(() => "");
 
 /** Records that a test kills a container. `state` is the folder of the test cluster. */
-export const noteKill = (state: string, id: string): Promise<void> => appendFile(join(state, "log/killed"), `${id}\n`);
+export const noteKill = (state: string, id: string): Promise<void> =>
+  appendFile(join(state, "log/killed"), `${id}\n`);
 
 /** Keeps the operator's present logs beyond the deletion of its Pods. */
 export async function keepOperatorLogs(state: string): Promise<void> {
@@ -43,9 +44,18 @@ export async function unaskedExits(state: string): Promise<OperatorExit[]> {
   for await (const file of glob(join(state, "log/node*-events.log"))) {
     await keepOperatorLogs(state);
     const node = basename(file, "-events.log");
-    const logs = { events: await read(file), containerd: await read(join(state, `log/${node}-containerd.log`)) };
+    const logs = {
+      events: await read(file),
+      containerd: await read(join(state, `log/${node}-containerd.log`)),
+    };
     for (const { attempt, ...exit } of exitsIn(logs, killed.split("\n")))
-      found.push({ node, ...exit, lastWords: (await read(join(state, `log/operator/${exit.pod}.${attempt}.log`))).slice(-1500) });
+      found.push({
+        node,
+        ...exit,
+        lastWords: (await read(join(state, `log/operator/${exit.pod}.${attempt}.log`))).slice(
+          -1500,
+        ),
+      });
   }
   return found;
 }
@@ -53,7 +63,11 @@ export async function unaskedExits(state: string): Promise<OperatorExit[]> {
 /** The unasked exits in the logs of one node; `killed` are the containers that a test has killed. */
 function exitsIn({ containerd, events }: RuntimeLogs, killed: readonly string[]) {
   const log = containerd.replaceAll('\\"', '"');
-  const pods = new Map([...log.matchAll(/Metadata\{Name:([^,]+),Uid.* returns sandbox id "(\w+)"/g)].map(([, pod, id]) => [id, pod]));
+  const pods = new Map(
+    [...log.matchAll(/Metadata\{Name:([^,]+),Uid.* returns sandbox id "(\w+)"/g)].map(
+      ([, pod, id]) => [id, pod],
+    ),
+  );
   const creation = new RegExp(
     `sandbox "(\\w+)" for &ContainerMetadata\\{Name:${container},Attempt:(\\d+),\\} returns container id "(\\w+)"`,
     "g",
@@ -65,12 +79,19 @@ function exitsIn({ containerd, events }: RuntimeLogs, killed: readonly string[])
   }));
   return [...events.matchAll(/ \/tasks\/exit (\{.*\})/g)].flatMap(([, json = ""]) => {
     // `id` is that of the process: a command that was run in the container has another
-    const { id, exit_status: exitCode = 0, exited_at: at } = JSON.parse(json) as { id: string; exit_status?: number; exited_at: string };
+    const {
+      id,
+      exit_status: exitCode = 0,
+      exited_at: at,
+    } = JSON.parse(json) as { id: string; exit_status?: number; exited_at: string };
     const own = created.find((each) => each.id === id);
     if (own === undefined || killed.includes(id)) return [];
     // the kubelet also stops a container that fails its liveness probe, and then starts it again
-    const isRestarted = created.some(({ pod, attempt }) => pod === own.pod && attempt > own.attempt);
-    const isAsked = log.includes(`StopContainer for "${id}"`) && codesOfStop.includes(exitCode) && !isRestarted;
+    const isRestarted = created.some(
+      ({ pod, attempt }) => pod === own.pod && attempt > own.attempt,
+    );
+    const isAsked =
+      log.includes(`StopContainer for "${id}"`) && codesOfStop.includes(exitCode) && !isRestarted;
     return isAsked ? [] : [{ pod: own.pod, attempt: own.attempt, exitCode, at }];
   });
 }

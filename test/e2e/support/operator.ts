@@ -54,9 +54,12 @@ export const operator = {
 
   /** The one pod that is ready. */
   async pod(): Promise<Pod> {
-    const ready = (await pods()).filter((pod) => pod.status?.containerStatuses?.every((container) => container.ready) === true);
+    const ready = (await pods()).filter(
+      (pod) => pod.status?.containerStatuses?.every((container) => container.ready) === true,
+    );
     const [pod] = ready;
-    if (pod === undefined || ready.length > 1) throw new Error(`${ready.length} operator pods are ready`);
+    if (pod === undefined || ready.length > 1)
+      throw new Error(`${ready.length} operator pods are ready`);
     return pod;
   },
 };
@@ -66,6 +69,18 @@ function pods(): Promise<Pod[]> {
 }
 
 async function applyManifests(...names: string[]): Promise<void> {
-  for (const name of names) await kubectl(["apply", "--server-side", "--force-conflicts", "-f", join(top, "manifests", name)]);
-  await kubectl(["wait", "--for=condition=Established", "--timeout=30s", "crd/cephclusters.ceph.rook.io"]);
+  for (const name of names)
+    await kubectl([
+      "apply",
+      "--server-side",
+      "--force-conflicts",
+      "-f",
+      join(top, "manifests", name),
+    ]);
+  await kubectl([
+    "wait",
+    "--for=condition=Established",
+    "--timeout=30s",
+    "crd/cephclusters.ceph.rook.io",
+  ]);
 }

@@ -15,14 +15,18 @@ export interface OtherOperator {
 }
 
 /** What such a folder must have, for messages. */
-export const operatorFolder = "a folder with an operator's manifests (*.yaml) and the archive of its image (*.tar)";
+export const operatorFolder =
+  "a folder with an operator's manifests (*.yaml) and the archive of its image (*.tar)";
 
 /** The operator in a folder; undefined if that lacks its manifests or its image. */
 export function operatorIn(folder: string): OtherOperator | undefined {
   const files = existsSync(folder) ? readdirSync(folder).toSorted() : [];
-  const ending = (end: string) => files.filter((file) => file.endsWith(end)).map((file) => resolve(folder, file));
+  const ending = (end: string) =>
+    files.filter((file) => file.endsWith(end)).map((file) => resolve(folder, file));
   const [images, manifests] = [ending(".tar"), ending(".yaml")];
-  return images.length === 0 || manifests.length === 0 ? undefined : { name: basename(resolve(folder)), images, manifests };
+  return images.length === 0 || manifests.length === 0
+    ? undefined
+    : { name: basename(resolve(folder)), images, manifests };
 }
 
 /** The operator in the folder of `make e2e-rook ROOK=…`. Throws if there is none. */
@@ -34,10 +38,16 @@ export function givenRook(): OtherOperator {
 }
 
 /** A CephCluster that Rook can start here. */
-export async function clusterForRook(shape: Parameters<typeof cephCluster>[0]): Promise<KubeObject> {
+export async function clusterForRook(
+  shape: Parameters<typeof cephCluster>[0],
+): Promise<KubeObject> {
   const cluster = await cephCluster(shape);
   // Rook waits for the mgr's module prometheus, which Debian's Ceph cannot always load
-  const lean = { monitoring: { metricsDisabled: true }, dashboard: { enabled: false }, crashCollector: { disable: true } };
+  const lean = {
+    monitoring: { metricsDisabled: true },
+    dashboard: { enabled: false },
+    crashCollector: { disable: true },
+  };
   return { ...cluster, spec: { ...cluster.spec, ...lean } } as typeof cluster;
 }
 
@@ -46,6 +56,8 @@ export async function installOperator({ images, manifests }: OtherOperator): Pro
   for (const image of images) await testCluster.loadImage(image);
   // the API server needs a moment before it serves the kinds of an earlier file
   for (const file of manifests)
-    await eventually(`${file} is applied`, () => kubectl(["apply", "--server-side", "-f", file]), { seconds: 10 });
+    await eventually(`${file} is applied`, () => kubectl(["apply", "--server-side", "-f", file]), {
+      seconds: 10,
+    });
   await operator.available();
 }

@@ -47,12 +47,21 @@ export async function startPrometheus(rules: unknown): Promise<Prometheus> {
     scrape_configs: await Promise.all(monitors.map(jobOf)),
   };
   writeFileSync(join(folder, "prometheus.yaml"), stringify(config));
-  const flags = [`--config.file=${folder}/prometheus.yaml`, `--storage.tsdb.path=${folder}/data`, `--web.listen-address=${address}`];
+  const flags = [
+    `--config.file=${folder}/prometheus.yaml`,
+    `--storage.tsdb.path=${folder}/data`,
+    `--web.listen-address=${address}`,
+  ];
   const child = spawn("nsenter", [...inside, "prometheus", ...flags], { stdio: "ignore" });
   const ended = once(child, "close");
   return {
     ask: async <T>(path: string) => {
-      const answer = await run("nsenter", [...inside, "curl", "--silent", `http://${address}/api/v1/${path}`]);
+      const answer = await run("nsenter", [
+        ...inside,
+        "curl",
+        "--silent",
+        `http://${address}/api/v1/${path}`,
+      ]);
       return (JSON.parse(answer) as { readonly data: T }).data;
     },
     stop: async () => {
@@ -71,11 +80,17 @@ async function jobOf({ metadata, spec }: ServiceMonitor): Promise<object> {
   const selector = Object.entries(spec.selector.matchLabels).map((label) => label.join("="));
   const services = await listObjects<KubeObject>(namespace, "services", selector.join(","));
   const names = services.map(({ metadata: { name = "" } }) => name);
-  const slices = await listObjects<EndpointSlice>(namespace, "endpointslices", `kubernetes.io/service-name in (${names.join(",")})`);
+  const slices = await listObjects<EndpointSlice>(
+    namespace,
+    "endpointslices",
+    `kubernetes.io/service-name in (${names.join(",")})`,
+  );
   const targets = slices.flatMap(({ ports, endpoints }) =>
     ports
       .filter(({ name }) => name === endpoint?.port)
-      .flatMap(({ port }) => endpoints.flatMap(({ addresses }) => addresses.map((each) => `${each}:${port}`))),
+      .flatMap(({ port }) =>
+        endpoints.flatMap(({ addresses }) => addresses.map((each) => `${each}:${port}`)),
+      ),
   );
   return {
     job_name: metadata.name,
@@ -83,6 +98,9 @@ async function jobOf({ metadata, spec }: ServiceMonitor): Promise<object> {
     metrics_path: endpoint?.path,
     honor_labels: endpoint?.honorLabels,
     static_configs: [{ targets }],
-    relabel_configs: endpoint?.relabelings.map(({ targetLabel, replacement }) => ({ target_label: targetLabel, replacement })),
+    relabel_configs: endpoint?.relabelings.map(({ targetLabel, replacement }) => ({
+      target_label: targetLabel,
+      replacement,
+    })),
   };
 }

@@ -19,10 +19,19 @@ export class Reader {
   static async create(): Promise<Reader> {
     const folder = await mkdtemp(join(tmpdir(), "jackdaw-reader-"));
     await mkdir(join(folder, "bin"));
-    await writeFile(join(folder, "bin/kubectl"), `#!/bin/sh\nexec ${testCluster.hyperkube} kubectl "$@"\n`, { mode: 0o755 });
-    await writeFile(join(folder, "bin/jackdaw"), `#!/bin/sh\nexec '${process.execPath}' '${top}/dist/main.mjs' "$@"\n`, { mode: 0o755 });
+    await writeFile(
+      join(folder, "bin/kubectl"),
+      `#!/bin/sh\nexec ${testCluster.hyperkube} kubectl "$@"\n`,
+      { mode: 0o755 },
+    );
+    await writeFile(
+      join(folder, "bin/jackdaw"),
+      `#!/bin/sh\nexec '${process.execPath}' '${top}/dist/main.mjs' "$@"\n`,
+      { mode: 0o755 },
+    );
     await symlink(join(testCluster.state, "bin/helm"), join(folder, "bin/helm"));
-    for (const name of ["manifests", "charts"]) await cp(join(top, name), join(folder, name), { recursive: true });
+    for (const name of ["manifests", "charts"])
+      await cp(join(top, name), join(folder, name), { recursive: true });
     await useCephOfNodes(join(folder, "manifests"));
     return new Reader(folder);
   }
@@ -46,8 +55,14 @@ export class Reader {
 
   /** Runs commands; the first one that fails ends them. Rejects with what it wrote. Gives what all of them printed. */
   do(commands: string): Promise<string> {
-    const env = { KUBECONFIG: testCluster.kubeconfig, PATH: `${join(this.folder, "bin")}:${process.env["PATH"] ?? ""}` };
-    return run("bash", ["-eo", "pipefail", "-c", `cd '${this.folder}'\n${commands}`], { env, seconds: 660 });
+    const env = {
+      KUBECONFIG: testCluster.kubeconfig,
+      PATH: `${join(this.folder, "bin")}:${process.env["PATH"] ?? ""}`,
+    };
+    return run("bash", ["-eo", "pipefail", "-c", `cd '${this.folder}'\n${commands}`], {
+      env,
+      seconds: 660,
+    });
   }
 
   /** Runs the blocks of a section of a page, the first or all of them. */
@@ -76,5 +91,8 @@ export function commandsOf(page: string, section: string): string[] {
 
 /** Commands with what the reader puts in. */
 export function filledIn(commands: string, placeholders: Placeholders): string {
-  return Object.entries(placeholders).reduce((text, [word, value]) => text.replaceAll(word, value), commands);
+  return Object.entries(placeholders).reduce(
+    (text, [word, value]) => text.replaceAll(word, value),
+    commands,
+  );
 }

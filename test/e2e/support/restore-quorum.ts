@@ -16,7 +16,10 @@ export async function restoreQuorum(good: string, lost: readonly string[]): Prom
   await maintain(good);
   const pod = `deploy/${monOf(good)}-maintenance`;
   const { data: identity } = await getObject<Secret>(namespace, "secret", "rook-ceph-mon");
-  const endpoints = (await getObject<ConfigMap>(namespace, "configmap", "rook-ceph-mon-endpoints")).data?.["data"]?.split(",") ?? [];
+  const endpoints =
+    (await getObject<ConfigMap>(namespace, "configmap", "rook-ceph-mon-endpoints")).data?.[
+      "data"
+    ]?.split(",") ?? [];
   const kept = endpoints.find((each) => each.startsWith(`${good}=`)) ?? "";
   const mon = [
     "ceph-mon",
@@ -30,11 +33,29 @@ export async function restoreQuorum(good: string, lost: readonly string[]): Prom
   for (const id of lost) await execInPod(namespace, pod, ["monmaptool", "/tmp/monmap", "--rm", id]);
   await untilItExits(() => execInPod(namespace, pod, [...mon, "--inject-monmap=/tmp/monmap"]));
   const patch = JSON.stringify({ data: { data: kept } });
-  await kubectl(["patch", "-n", namespace, "configmap", "rook-ceph-mon-endpoints", "--type=merge", "-p", patch]);
-  await kubectl(["delete", "-n", namespace, "deployment", `${monOf(good)}-maintenance`, "--cascade=foreground", "--timeout=60s"]);
+  await kubectl([
+    "patch",
+    "-n",
+    namespace,
+    "configmap",
+    "rook-ceph-mon-endpoints",
+    "--type=merge",
+    "-p",
+    patch,
+  ]);
+  await kubectl([
+    "delete",
+    "-n",
+    namespace,
+    "deployment",
+    `${monOf(good)}-maintenance`,
+    "--cascade=foreground",
+    "--timeout=60s",
+  ]);
   await scale(monOf(good), 1);
   await eventually("one mon is a quorum", () => toolbox(["ceph", "--connect-timeout=5", "status"]));
-  for (const id of lost) await kubectl(["delete", "-n", namespace, `deployment/${monOf(id)}`, `service/${monOf(id)}`]);
+  for (const id of lost)
+    await kubectl(["delete", "-n", namespace, `deployment/${monOf(id)}`, `service/${monOf(id)}`]);
   await operator.scale(1);
 }
 
@@ -57,8 +78,11 @@ async function untilItExits(command: () => Promise<string>): Promise<void> {
 async function maintain(id: string): Promise<void> {
   const { metadata, spec } = await getObject<Deployment>(namespace, "deployment", monOf(id));
   await scale(monOf(id), 0);
-  const [{ livenessProbe: _liveness, startupProbe: _startup, args: _args, ...container } = { name: "mon" }] =
-    spec?.template.spec?.containers ?? [];
+  const [
+    { livenessProbe: _liveness, startupProbe: _startup, args: _args, ...container } = {
+      name: "mon",
+    },
+  ] = spec?.template.spec?.containers ?? [];
   const copy: Deployment = {
     apiVersion: "apps/v1",
     kind: "Deployment",
@@ -73,12 +97,22 @@ async function maintain(id: string): Promise<void> {
       selector: spec?.selector ?? {},
       template: {
         ...spec?.template,
-        spec: { ...spec?.template.spec, containers: [{ ...container, command: ["sleep", "infinity"] }] },
+        spec: {
+          ...spec?.template.spec,
+          containers: [{ ...container, command: ["sleep", "infinity"] }],
+        },
       },
     },
   };
   await applyObjects(copy);
-  await kubectl(["rollout", "status", "-n", namespace, `deployment/${monOf(id)}-maintenance`, "--timeout=60s"]);
+  await kubectl([
+    "rollout",
+    "status",
+    "-n",
+    namespace,
+    `deployment/${monOf(id)}-maintenance`,
+    "--timeout=60s",
+  ]);
 }
 
 /** Waits until the Deployment's Pods are as many. */

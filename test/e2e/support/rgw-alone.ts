@@ -9,6 +9,10 @@ export interface RgwAlone extends CephAlone {
 
 /** Starts the Ceph of a Debian suite, and waits until its gateway answers. `preparation` are lines for its shell. */
 export async function startRgwAlone(suite: string, preparation = ":"): Promise<RgwAlone> {
-  const gateway = { store: "alone", url: "http://127.0.0.1:8080", keys: { accessKey: "admin", secretKey: "admin-secret" } };
+  const gateway = {
+    store: "alone",
+    url: "http://127.0.0.1:8080",
+    keys: { accessKey: "admin", secretKey: "admin-secret" },
+  };
   return { ...(await startCephAlone("rgw-alone", suite, preparation)), gateway };
 }

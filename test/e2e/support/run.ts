@@ -10,14 +10,25 @@ export interface RunOptions {
 }
 
 /** Runs a command to its end and gives what it wrote to standard output. Rejects with the command and its standard error where it fails. */
-export async function run(command: string, args: readonly string[], options: RunOptions = {}): Promise<string> {
+export async function run(
+  command: string,
+  args: readonly string[],
+  options: RunOptions = {},
+): Promise<string> {
   return (await runBytes(command, args, options)).toString();
 }
 
 /** As `run`, with the bytes as they came. */
-export function runBytes(command: string, args: readonly string[], options: RunOptions = {}): Promise<Buffer> {
+export function runBytes(
+  command: string,
+  args: readonly string[],
+  options: RunOptions = {},
+): Promise<Buffer> {
   return new Promise((resolve, reject) => {
-    const child = spawn(command, args, { env: { ...process.env, ...options.env }, stdio: ["pipe", "pipe", "pipe"] });
+    const child = spawn(command, args, {
+      env: { ...process.env, ...options.env },
+      stdio: ["pipe", "pipe", "pipe"],
+    });
     const out: Buffer[] = [];
     const err: Buffer[] = [];
     let late = false;

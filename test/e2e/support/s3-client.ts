@@ -6,19 +6,28 @@ export const hostOf = (store: string) => `rook-ceph-rgw-${store}.${namespace}.sv
 
 /** Runs radosgw-admin for a store in the toolbox; `words` is a line of the shell. */
 export function radosgwAdmin(store: string, words: string): Promise<string> {
-  return toolbox(["bash", "-ec", `radosgw-admin --rgw-realm=${store} --rgw-zonegroup=${store} --rgw-zone=${store} ${words}`]);
+  return toolbox([
+    "bash",
+    "-ec",
+    `radosgw-admin --rgw-realm=${store} --rgw-zonegroup=${store} --rgw-zone=${store} ${words}`,
+  ]);
 }
 
 /** Gives a store the user whose keys `withS3` uses. */
 export async function createS3User(store: string): Promise<void> {
-  await radosgwAdmin(store, "user create --uid=tester --display-name=tester --access-key=tester --secret-key=tester-secret");
+  await radosgwAdmin(
+    store,
+    "user create --uid=tester --display-name=tester --access-key=tester --secret-key=tester-secret",
+  );
 }
 
 /** Runs a script in the toolbox, in which the command `s3` is s3cmd for the store's Service. */
 export function withS3(store: string, script: string, port = 80): Promise<string> {
   const host = `${hostOf(store)}:${port}`;
   const options = `--config=/dev/null --no-ssl --host=${host} --host-bucket=${host} --region=${store} --access_key=tester --secret_key=tester-secret`;
-  return toolbox(["bash", "-ec", `cd /tmp; s3() { s3cmd ${options} "$@"; }\n${script}`], { seconds: 90 });
+  return toolbox(["bash", "-ec", `cd /tmp; s3() { s3cmd ${options} "$@"; }\n${script}`], {
+    seconds: 90,
+  });
 }
 
 /**
@@ -34,7 +43,12 @@ for ((n = 1; ; n++)); do
     --aws-sigv4 aws:amz:${store}:s3 --user tester:tester-secret --header x-amz-content-sha256:UNSIGNED-PAYLOAD http://${hostOf(store)}/photos/$n
 done >answers 2>errors
 touch stopped`;
-  await toolbox(["bash", "-c", 'rm -f /tmp/stop /tmp/stopped; bash -c "$0" >/dev/null 2>&1 </dev/null &', uploads]);
+  await toolbox([
+    "bash",
+    "-c",
+    'rm -f /tmp/stop /tmp/stopped; bash -c "$0" >/dev/null 2>&1 </dev/null &',
+    uploads,
+  ]);
   const stop = "cd /tmp; touch stop; until [ -e stopped ]; do sleep 1; done; cat answers errors";
   return async () => (await toolbox(["bash", "-c", stop])).trim().split("\n");
 }

@@ -9,7 +9,17 @@ const inARow = ["three-nodes", "drain", "filesystem"];
 /** They look at what all others did. */
 const last = ["rights", "unused-rights"];
 const alone = [
-  ...["chart-forms", "chart-objects", "chart-releases", "chart-values", "embedded", "package", "partitions", "release", "two-step-rule"],
+  ...[
+    "chart-forms",
+    "chart-objects",
+    "chart-releases",
+    "chart-values",
+    "embedded",
+    "package",
+    "partitions",
+    "release",
+    "two-step-rule",
+  ],
   ...[
     "broker-alone",
     "ceph-alone",
@@ -38,12 +48,15 @@ const alone = [
 ];
 
 const nameOf = (test) => path.basename(test.path, ".test.ts");
-const placeOf = (test) => (first.includes(nameOf(test)) ? -2 : [...inARow, ...last].indexOf(nameOf(test)));
+const placeOf = (test) =>
+  first.includes(nameOf(test)) ? -2 : [...inARow, ...last].indexOf(nameOf(test));
 const laneOf = (test) => (alone.includes(nameOf(test)) ? "alone" : "cluster");
 
 module.exports = class extends Sequencer {
   sort(tests) {
     const { E2E_LANE: lane } = process.env;
-    return tests.filter((test) => !lane || laneOf(test) === lane).sort((a, b) => placeOf(a) - placeOf(b) || a.path.localeCompare(b.path));
+    return tests
+      .filter((test) => !lane || laneOf(test) === lane)
+      .sort((a, b) => placeOf(a) - placeOf(b) || a.path.localeCompare(b.path));
   }
 };

@@ -4,7 +4,9 @@ export function stableStatus(status: unknown): unknown {
   if (typeof status !== "object" || status === null) return status;
   return Object.fromEntries(
     Object.entries(status)
-      .filter(([name]) => !/^last[A-Z]/.test(name) && name !== "capacity" && name !== "previousHealth")
+      .filter(
+        ([name]) => !/^last[A-Z]/.test(name) && name !== "capacity" && name !== "previousHealth",
+      )
       .map(([name, value]) => [name, stableStatus(value)]),
   );
 }

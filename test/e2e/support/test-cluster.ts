@@ -34,10 +34,18 @@ export const testCluster = {
    * Starts it with this many nodes, `node1` and so on, all Ready and without a disk; one that is up already is ended first. `isDualStack`: there are
    * addresses of IPv6 too, behind those of IPv4. `isNodev`: the containers' root file systems allow no devices. `syncFrequency` is that of the kubelets.
    */
-  async up(nodes: number, { isDualStack = false, isNodev = false, syncFrequency = "" } = {}): Promise<void> {
-    if (process.env["E2E_LANE"] === "alone") throw new Error("this file needs the test cluster: take it out of `alone` in sequencer.cjs");
+  async up(
+    nodes: number,
+    { isDualStack = false, isNodev = false, syncFrequency = "" } = {},
+  ): Promise<void> {
+    if (process.env["E2E_LANE"] === "alone")
+      throw new Error("this file needs the test cluster: take it out of `alone` in sequencer.cjs");
     await purge();
-    const env = { CLUSTER_DUAL_STACK: isDualStack ? "1" : "", CLUSTER_NODEV: isNodev ? "1" : "", CLUSTER_SYNC_FREQUENCY: syncFrequency };
+    const env = {
+      CLUSTER_DUAL_STACK: isDualStack ? "1" : "",
+      CLUSTER_NODEV: isNodev ? "1" : "",
+      CLUSTER_SYNC_FREQUENCY: syncFrequency,
+    };
     await run(script, ["up", String(nodes)], { seconds: 300, env });
     if (givenImage) await testCluster.loadImage(givenImage);
   },
@@ -89,14 +97,34 @@ export const testCluster = {
   },
 
   /** Sends a signal to all processes of a container of a node. */
-  async signalContainer(node: number, id: string, signal: "SIGKILL" | "SIGSTOP" | "SIGCONT"): Promise<void> {
+  async signalContainer(
+    node: number,
+    id: string,
+    signal: "SIGKILL" | "SIGSTOP" | "SIGCONT",
+  ): Promise<void> {
     const socket = join(state, `node${node}/containerd.sock`);
-    await testCluster.exec(node, "ctr", "--address", socket, "--namespace", "k8s.io", "task", "kill", "--all", "--signal", signal, id);
+    await testCluster.exec(
+      node,
+      "ctr",
+      "--address",
+      socket,
+      "--namespace",
+      "k8s.io",
+      "task",
+      "kill",
+      "--all",
+      "--signal",
+      signal,
+      id,
+    );
   },
 
   /** Freezes the API server, or lets it go on. */
   async signalApiServer(signal: "SIGSTOP" | "SIGCONT"): Promise<void> {
-    process.kill(Number.parseInt(await readFile(join(state, "run/apiserver.pid"), "utf8"), 10), signal);
+    process.kill(
+      Number.parseInt(await readFile(join(state, "run/apiserver.pid"), "utf8"), 10),
+      signal,
+    );
   },
 
   /** Pulls a node's network cable, or puts it back. */
@@ -116,8 +144,11 @@ export const testCluster = {
 
   /** A Ceph image that the nodes have: that of one of Debian's suites; by default the one in `CEPH_IMAGE`, or else the newest. */
   async cephImage(suite?: "sid" | "trixie"): Promise<string> {
-    if (suite !== undefined || !givenImage) return (await readFile(join(state, `images/ceph-${suite ?? "sid"}.name`), "utf8")).trim();
-    const [{ RepoTags }] = JSON.parse(await run("tar", ["-xOf", givenImage, "manifest.json"])) as [{ RepoTags: [string] }];
+    if (suite !== undefined || !givenImage)
+      return (await readFile(join(state, `images/ceph-${suite ?? "sid"}.name`), "utf8")).trim();
+    const [{ RepoTags }] = JSON.parse(await run("tar", ["-xOf", givenImage, "manifest.json"])) as [
+      { RepoTags: [string] },
+    ];
     return RepoTags[0];
   },
 

@@ -18,7 +18,11 @@ export function shareThreeNodes(): void {
   beforeAll(async () => {
     if (existsSync(free)) return rm(free);
     await testCluster.up(3);
-    const devices = { node1: [await testCluster.addDisk(1)], node2: [await testCluster.addDisk(2)], node3: [await testCluster.addDisk(3)] };
+    const devices = {
+      node1: [await testCluster.addDisk(1)],
+      node2: [await testCluster.addDisk(2)],
+      node3: [await testCluster.addDisk(3)],
+    };
     await operator.deploy();
     await createCephCluster({ mons: 3, mgrs: 2, devices, config: promptScrubs });
     await waitForReady();
@@ -31,6 +35,8 @@ export function shareThreeNodes(): void {
       () => false,
     );
     // `down` reports the exits
-    await (isReady && (await unaskedExits(testCluster.state)).length === 0 ? writeFile(free, "") : testCluster.down());
+    await (isReady && (await unaskedExits(testCluster.state)).length === 0
+      ? writeFile(free, "")
+      : testCluster.down());
   });
 }

@@ -11,7 +11,8 @@ module.exports = class TimesReporter {
       .flatMap(({ testFilePath, testResults: cases, perfStats }) => [
         `${seconds(perfStats.end - perfStats.start)}  ${path.relative(process.cwd(), testFilePath)}`,
         ...cases.map(
-          ({ duration, fullName, status }) => `${seconds(duration)}      ${status === "passed" ? "" : `${status}: `}${fullName}`,
+          ({ duration, fullName, status }) =>
+            `${seconds(duration)}      ${status === "passed" ? "" : `${status}: `}${fullName}`,
         ),
       ]);
     process.once("exit", () => process.stdout.write(`\n${lines.join("\n")}\n`));

@@ -19,11 +19,22 @@ export class UserFolder {
 
   /** The arguments of `env` that run shell commands here, with the tests' Node but without the repository's programs and npm's settings. */
   argsOf(commands: string): string[] {
-    const ofNpm = Object.keys(process.env).filter((name) => name.startsWith("npm_") && !/registry|proxy|cache$/.test(name));
-    const others = (process.env["PATH"] ?? "").split(delimiter).filter((folder) => !folder.startsWith(top));
-    const path = [join(this.path, "node_modules/.bin"), dirname(process.execPath), ...others].join(delimiter);
+    const ofNpm = Object.keys(process.env).filter(
+      (name) => name.startsWith("npm_") && !/registry|proxy|cache$/.test(name),
+    );
+    const others = (process.env["PATH"] ?? "")
+      .split(delimiter)
+      .filter((folder) => !folder.startsWith(top));
+    const path = [join(this.path, "node_modules/.bin"), dirname(process.execPath), ...others].join(
+      delimiter,
+    );
     // without npm_config_yes, npx would fetch a command that is not installed
-    const settings = ["npm_config_yes=false", "npm_config_prefer_offline=true", "npm_config_audit=false", "npm_config_fund=false"];
+    const settings = [
+      "npm_config_yes=false",
+      "npm_config_prefer_offline=true",
+      "npm_config_audit=false",
+      "npm_config_fund=false",
+    ];
     const variables = [...ofNpm.flatMap((name) => ["--unset", name]), `PATH=${path}`, ...settings];
     return ["--chdir", this.path, ...variables, "bash", "-eo", "pipefail", "-c", commands];
   }

@@ -24,9 +24,23 @@ export interface Vault {
 /** Installs Vault from conda-forge the first time, which needs micromamba. Service accounts of the test cluster can log in at `kubernetes`. */
 export async function startVault(): Promise<Vault> {
   if (!existsSync(join(folder, "bin/vault")))
-    await run("micromamba", ["create", "-y", "-q", "-p", folder, "--override-channels", "-c", "conda-forge", "vault=1.21"], {
-      seconds: 600,
-    });
+    await run(
+      "micromamba",
+      [
+        "create",
+        "-y",
+        "-q",
+        "-p",
+        folder,
+        "--override-channels",
+        "-c",
+        "conda-forge",
+        "vault=1.21",
+      ],
+      {
+        seconds: 600,
+      },
+    );
   const home = await mkdtemp(join(tmpdir(), "vault-"));
   const flags = [
     "-dev-tls",
@@ -35,11 +49,21 @@ export async function startVault(): Promise<Vault> {
     `-dev-listen-address=${host}:8200`,
     "-dev-root-token-id=root",
   ];
-  const server = spawn("nsenter", [...inControlPlane, "server", "-dev-no-store-token", ...flags], { stdio: "ignore" });
-  const env = { VAULT_ADDR: `https://${host}:8200`, VAULT_CACERT: join(home, "vault-ca.pem"), VAULT_TOKEN: "root", HOME: home };
-  const client = (args: readonly string[], input = "") => run("nsenter", [...inControlPlane, ...args], { env, input });
+  const server = spawn("nsenter", [...inControlPlane, "server", "-dev-no-store-token", ...flags], {
+    stdio: "ignore",
+  });
+  const env = {
+    VAULT_ADDR: `https://${host}:8200`,
+    VAULT_CACERT: join(home, "vault-ca.pem"),
+    VAULT_TOKEN: "root",
+    HOME: home,
+  };
+  const client = (args: readonly string[], input = "") =>
+    run("nsenter", [...inControlPlane, ...args], { env, input });
   await eventually("Vault answers", () => client(["auth", "list"]), { seconds: 120 });
-  const [token = ""] = (await readFile(join(testCluster.state, "pki/tokens.csv"), "utf8")).split(",");
+  const [token = ""] = (await readFile(join(testCluster.state, "pki/tokens.csv"), "utf8")).split(
+    ",",
+  );
   await client(["auth", "enable", "kubernetes"]);
   const reviewer = [
     `kubernetes_host=https://${host}:6443`,

@@ -6,7 +6,10 @@ import { applyObjects, execInPod, getObject, kubectl, listObjects } from "./kube
 
 const name = "writer";
 /** Each claim is a volume of the Pod. */
-const claimed = async () => (await listObjects("default", "persistentvolumeclaims")).map(({ metadata }) => metadata.name ?? "");
+const claimed = async () =>
+  (await listObjects("default", "persistentvolumeclaims")).map(
+    ({ metadata }) => metadata.name ?? "",
+  );
 
 /**
  * Block N of the file `log` in each volume contains N. The Pod prints a number once all volumes have it and no later Pod will write it again.
@@ -38,7 +41,11 @@ async function verify(pod: string, earlier?: number): Promise<void> {
     expect(last).not.toBeNaN();
     return last;
   });
-  await eventually("it goes on", async () => expect(await acknowledged(pod)).toBeGreaterThan(before + 1), { seconds: 120, everyMs: 2000 });
+  await eventually(
+    "it goes on",
+    async () => expect(await acknowledged(pod)).toBeGreaterThan(before + 1),
+    { seconds: 120, everyMs: 2000 },
+  );
   const written = Array.from({ length: before + 1 }, (_, n) => `${n}\n`).join("");
   for (const volume of await claimed()) {
     const read = `dd if=/${volume}/log bs=4096 count=${before + 1} iflag=direct status=none | tr -d '\\0'`;
@@ -51,8 +58,18 @@ async function podSpec(): Promise<object> {
   const volumeMounts = volumes.map((volume) => ({ name: volume, mountPath: `/${volume}` }));
   return {
     terminationGracePeriodSeconds: 1,
-    containers: [{ name, image: "busybox:1.37", command: ["sh", "-ec", script, name, ...volumes], volumeMounts }],
-    volumes: volumes.map((volume) => ({ name: volume, persistentVolumeClaim: { claimName: volume } })),
+    containers: [
+      {
+        name,
+        image: "busybox:1.37",
+        command: ["sh", "-ec", script, name, ...volumes],
+        volumeMounts,
+      },
+    ],
+    volumes: volumes.map((volume) => ({
+      name: volume,
+      persistentVolumeClaim: { claimName: volume },
+    })),
   };
 }
 
@@ -64,8 +81,16 @@ export const volumeWriter = {
   /** Claims volumes of these StorageClasses, `block` first. */
   async claim(classes: { readonly block?: string; readonly shared?: string }): Promise<void> {
     const claims = Object.entries(classes).map(([volume, storageClassName]) => ({
-      ...{ apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: { name: volume, namespace: "default" } },
-      spec: { storageClassName, accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } },
+      ...{
+        apiVersion: "v1",
+        kind: "PersistentVolumeClaim",
+        metadata: { name: volume, namespace: "default" },
+      },
+      spec: {
+        storageClassName,
+        accessModes: ["ReadWriteOnce"],
+        resources: { requests: { storage: "1Gi" } },
+      },
     }));
     await applyObjects(...claims);
   },
@@ -75,13 +100,16 @@ export const volumeWriter = {
     const spec = { ...kernelNode.scheduling, restartPolicy: "Never", ...(await podSpec()) };
     const pod = { apiVersion: "v1", kind: "Pod", metadata: { name, namespace: "default" }, spec };
     await applyObjects(pod);
-    await kubectl(["wait", "--for=condition=Ready", `pod/${name}`, "--timeout=500s"], { seconds: 510 });
+    await kubectl(["wait", "--for=condition=Ready", `pod/${name}`, "--timeout=500s"], {
+      seconds: 510,
+    });
   },
 
   /** Ends the Pod, and waits until its node has unmounted both volumes. */
   async stop(): Promise<void> {
     await kubectl(["delete", "pod", name], { seconds: 200 });
-    const isUnmounted = async () => expect(await kubectl(["get", "volumeattachments", "-o", "name"])).toBe("");
+    const isUnmounted = async () =>
+      expect(await kubectl(["get", "volumeattachments", "-o", "name"])).toBe("");
     await eventually("both volumes are detached", isUnmounted, { seconds: 200, everyMs: 2000 });
   },
 
@@ -94,7 +122,10 @@ const replica = `${name}-0`;
 export const movingWriter = {
   async start(): Promise<void> {
     const labels = { app: name };
-    const template = { metadata: { labels }, spec: { ...onEitherKernelNode, ...(await podSpec()) } };
+    const template = {
+      metadata: { labels },
+      spec: { ...onEitherKernelNode, ...(await podSpec()) },
+    };
     const set = {
       apiVersion: "apps/v1",
       kind: "StatefulSet",
@@ -110,12 +141,15 @@ export const movingWriter = {
   /** The last number that it has printed on a node. That needs neither the node's network nor its kubelet. */
   lastWriteOn: async (node: Guest): Promise<number> =>
     Number(
-      await node.run(`cat /var/log/pods/default_${replica}_*/${name}/*.log | awk '$2 == "stdout" { last = $4 } END { print last + 0 }'`),
+      await node.run(
+        `cat /var/log/pods/default_${replica}_*/${name}/*.log | awk '$2 == "stdout" { last = $4 } END { print last + 0 }'`,
+      ),
     ),
 
   /** When its present Pod has acknowledged its first write. Rejects if there is none yet. */
   async firstWrite(): Promise<number> {
-    const [, time = ""] = /^(\S+) \d+$/m.exec(await kubectl(["logs", replica, "--timestamps"], { seconds: 20 })) ?? [];
+    const [, time = ""] =
+      /^(\S+) \d+$/m.exec(await kubectl(["logs", replica, "--timestamps"], { seconds: 20 })) ?? [];
     expect(time).not.toBe("");
     return Date.parse(time);
   },

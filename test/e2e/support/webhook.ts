@@ -12,7 +12,10 @@ import { testCluster } from "./test-cluster.ts";
 
 /** What the API server asks a webhook, as far as it is looked at. */
 interface AdmissionReview {
-  readonly request: { readonly uid: string; readonly object: { readonly spec: { readonly template: PodTemplateSpec } } };
+  readonly request: {
+    readonly uid: string;
+    readonly object: { readonly spec: { readonly template: PodTemplateSpec } };
+  };
 }
 
 const name = "templates.example.com";
@@ -22,21 +25,31 @@ const port = 19_443;
  * Registers a mutating webhook: this process changes the Pod template of each Deployment in the operator's namespace that is created or
  * changed. If the API server cannot reach it, Deployments stay as they are. Returns the function that ends it.
  */
-export async function startWebhook(change: (template: PodTemplateSpec) => PodTemplateSpec): Promise<() => Promise<void>> {
+export async function startWebhook(
+  change: (template: PodTemplateSpec) => PodTemplateSpec,
+): Promise<() => Promise<void>> {
   // the API server's own certificate: it is also valid for 127.0.0.1
   const [cert = "", key = ""] = await Promise.all(
-    ["apiserver.crt", "apiserver.key"].map((file) => readFile(join(testCluster.state, "pki", file), "utf8")),
+    ["apiserver.crt", "apiserver.key"].map((file) =>
+      readFile(join(testCluster.state, "pki", file), "utf8"),
+    ),
   );
   const server = createServer({ cert, key }, (request, response) => {
     void json(request).then((review) =>
-      response.setHeader("Content-Type", "application/json").end(JSON.stringify(answerTo(review as AdmissionReview, change))),
+      response
+        .setHeader("Content-Type", "application/json")
+        .end(JSON.stringify(answerTo(review as AdmissionReview, change))),
     );
   });
   const socket = join(testCluster.state, "run/webhook.sock");
   server.listen(socket);
   await once(server, "listening");
   // the API server has a network namespace of its own
-  const gate = ["socat", `TCP-LISTEN:${port},bind=127.0.0.1,fork,reuseaddr`, `UNIX-CONNECT:${socket}`];
+  const gate = [
+    "socat",
+    `TCP-LISTEN:${port},bind=127.0.0.1,fork,reuseaddr`,
+    `UNIX-CONNECT:${socket}`,
+  ];
   const way = spawn("nsenter", ["--net=/run/netns/tc-control", ...gate], { stdio: "ignore" });
   const ended = once(way, "close");
   await applyObjects(configuration(cert));
@@ -48,13 +61,23 @@ export async function startWebhook(change: (template: PodTemplateSpec) => PodTem
   };
 }
 
-function answerTo({ request }: AdmissionReview, change: (template: PodTemplateSpec) => PodTemplateSpec): object {
+function answerTo(
+  { request }: AdmissionReview,
+  change: (template: PodTemplateSpec) => PodTemplateSpec,
+): object {
   const { uid, object } = request;
-  const patch = JSON.stringify([{ op: "replace", path: "/spec/template", value: change(object.spec.template) }]);
+  const patch = JSON.stringify([
+    { op: "replace", path: "/spec/template", value: change(object.spec.template) },
+  ]);
   return {
     apiVersion: "admission.k8s.io/v1",
     kind: "AdmissionReview",
-    response: { uid, allowed: true, patchType: "JSONPatch", patch: Buffer.from(patch).toString("base64") },
+    response: {
+      uid,
+      allowed: true,
+      patchType: "JSONPatch",
+      patch: Buffer.from(patch).toString("base64"),
+    },
   };
 }
 
@@ -66,8 +89,18 @@ function configuration(certificate: string): KubeObject {
     webhooks: [
       {
         name,
-        clientConfig: { url: `https://127.0.0.1:${port}/`, caBundle: Buffer.from(certificate).toString("base64") },
-        rules: [{ apiGroups: ["apps"], apiVersions: ["v1"], operations: ["CREATE", "UPDATE"], resources: ["deployments"] }],
+        clientConfig: {
+          url: `https://127.0.0.1:${port}/`,
+          caBundle: Buffer.from(certificate).toString("base64"),
+        },
+        rules: [
+          {
+            apiGroups: ["apps"],
+            apiVersions: ["v1"],
+            operations: ["CREATE", "UPDATE"],
+            resources: ["deployments"],
+          },
+        ],
         namespaceSelector: { matchLabels: { "kubernetes.io/metadata.name": namespace } },
         admissionReviewVersions: ["v1"],
         sideEffects: "None",

@@ -23,18 +23,24 @@ const found = (world: CrashWorld, name = "images"): CephBlockPool => {
 };
 const change = (world: CrashWorld, spec: Spec, name = "images"): void =>
   void world.user.change(CephBlockPool, found(world, name), (pool) => ({ ...pool, spec }));
-const remove = (world: CrashWorld, name = "images"): void => world.user.remove(CephBlockPool, found(world, name));
+const remove = (world: CrashWorld, name = "images"): void =>
+  world.user.remove(CephBlockPool, found(world, name));
 const inCeph = (world: CrashWorld, name = "images"): SimPool | undefined =>
   world.sim.ceph.state()?.pools.find(({ pool_name }) => pool_name === name);
-const rulesOf = (world: CrashWorld): string => (world.sim.ceph.state()?.crushRules ?? []).map(({ rule_name }) => rule_name).join();
+const rulesOf = (world: CrashWorld): string =>
+  (world.sim.ceph.state()?.crushRules ?? []).map(({ rule_name }) => rule_name).join();
 
 /** A sentence where object or pool, or what the pool was built of, is left. */
 const isGone = (world: CrashWorld): string | undefined => {
   const state = world.sim.ceph.state();
   const left = [
-    ...(world.user.get(CephBlockPool, { namespace, name: "images" }) === undefined ? [] : ["the CephBlockPool"]),
+    ...(world.user.get(CephBlockPool, { namespace, name: "images" }) === undefined
+      ? []
+      : ["the CephBlockPool"]),
     ...(inCeph(world) === undefined ? [] : ["the pool"]),
-    ...(state?.crushRules.some(({ rule_name }) => rule_name.startsWith("images")) === true ? ["its rule"] : []),
+    ...(state?.crushRules.some(({ rule_name }) => rule_name.startsWith("images")) === true
+      ? ["its rule"]
+      : []),
     ...(state?.erasureCodeProfiles.has("images_ecprofile") === true ? ["its profile"] : []),
   ];
   return left.length === 0 ? undefined : `${left.join(" and ")} is still there`;
@@ -62,7 +68,9 @@ const rich: Spec = {
 };
 const coded: Spec = { erasureCoded: { dataChunks: 2, codingChunks: 1 } };
 const plain: Spec = { replicated: { size: 3 } };
-const pairs: Spec = { replicated: { size: 4, replicasPerFailureDomain: 2, subFailureDomain: "osd" } };
+const pairs: Spec = {
+  replicated: { size: 4, replicasPerFailureDomain: 2, subFailureDomain: "osd" },
+};
 
 /** Pools come, change, move and go. */
 export const workloads: readonly Workload[] = [
@@ -73,7 +81,8 @@ export const workloads: readonly Workload[] = [
     wants: (world) =>
       isSo(
         world,
-        inCeph(world)?.min_size === 1 && inCeph(world)?.options["compression_mode"] === "aggressive",
+        inCeph(world)?.min_size === 1 &&
+          inCeph(world)?.options["compression_mode"] === "aggressive",
         "the pool lacks its settings",
       ),
   },
@@ -81,7 +90,12 @@ export const workloads: readonly Workload[] = [
     name: "create-coded-pool",
     from: clusterOf(),
     act: create(coded),
-    wants: (world) => isSo(world, inCeph(world)?.flags_names === "hashpspool,ec_overwrites", "the pool cannot be overwritten"),
+    wants: (world) =>
+      isSo(
+        world,
+        inCeph(world)?.flags_names === "hashpspool,ec_overwrites",
+        "the pool cannot be overwritten",
+      ),
   },
   {
     name: "change-pool",
@@ -95,21 +109,32 @@ export const workloads: readonly Workload[] = [
         quotas: { maxSize: "0", maxObjects: 5 },
         enableRBDStats: false,
       }),
-    wants: (world) => isSo(world, inCeph(world)?.size === 2 && inCeph(world)?.min_size === 2, "the pool has its old size"),
+    wants: (world) =>
+      isSo(
+        world,
+        inCeph(world)?.size === 2 && inCeph(world)?.min_size === 2,
+        "the pool has its old size",
+      ),
   },
   {
     name: "move-pool",
     from: clusterOf(),
     before: create(plain),
     act: (world) => change(world, { ...plain, failureDomain: "osd", enableCrushUpdates: true }),
-    wants: (world) => isSo(world, rulesOf(world) === "replicated_rule,images_osd", `the rules are ${rulesOf(world)}`),
+    wants: (world) =>
+      isSo(
+        world,
+        rulesOf(world) === "replicated_rule,images_osd",
+        `the rules are ${rulesOf(world)}`,
+      ),
   },
   {
     name: "create-pool-with-two-copies-on-each-host",
     from: clusterOf(),
     disks: () => "sdb sdc",
     act: create(pairs),
-    wants: (world) => isSo(world, rulesOf(world) === "replicated_rule,images", `the rules are ${rulesOf(world)}`),
+    wants: (world) =>
+      isSo(world, rulesOf(world) === "replicated_rule,images", `the rules are ${rulesOf(world)}`),
   },
   {
     name: "move-pool-to-two-copies-on-each-host",
@@ -117,15 +142,29 @@ export const workloads: readonly Workload[] = [
     disks: () => "sdb sdc",
     before: create(plain),
     act: (world) => change(world, { ...pairs, enableCrushUpdates: true }),
-    wants: (world) => isSo(world, rulesOf(world) === "replicated_rule,images_host_2_osd", `the rules are ${rulesOf(world)}`),
+    wants: (world) =>
+      isSo(
+        world,
+        rulesOf(world) === "replicated_rule,images_host_2_osd",
+        `the rules are ${rulesOf(world)}`,
+      ),
   },
   {
     name: "shrink-pool-from-two-copies-on-each-host",
     from: clusterOf(),
     disks: () => "sdb sdc",
     before: create(pairs),
-    act: (world) => change(world, { replicated: { size: 2, replicasPerFailureDomain: 1 }, enableCrushUpdates: true }),
-    wants: (world) => isSo(world, rulesOf(world) === "replicated_rule,images_host", `the rules are ${rulesOf(world)}`),
+    act: (world) =>
+      change(world, {
+        replicated: { size: 2, replicasPerFailureDomain: 1 },
+        enableCrushUpdates: true,
+      }),
+    wants: (world) =>
+      isSo(
+        world,
+        rulesOf(world) === "replicated_rule,images_host",
+        `the rules are ${rulesOf(world)}`,
+      ),
   },
   {
     name: "move-pool-to-hybrid-storage",
@@ -141,13 +180,27 @@ export const workloads: readonly Workload[] = [
     before: create(plain),
     act: (world) =>
       change(world, {
-        replicated: { size: 3, hybridStorage: { primaryDeviceClass: "ssd", secondaryDeviceClass: "hdd" } },
+        replicated: {
+          size: 3,
+          hybridStorage: { primaryDeviceClass: "ssd", secondaryDeviceClass: "hdd" },
+        },
         enableCrushUpdates: true,
       }),
-    wants: (world) => isSo(world, rulesOf(world) === "replicated_rule,images_host_ssd_hdd", `the rules are ${rulesOf(world)}`),
+    wants: (world) =>
+      isSo(
+        world,
+        rulesOf(world) === "replicated_rule,images_host_ssd_hdd",
+        `the rules are ${rulesOf(world)}`,
+      ),
   },
   { name: "delete-pool", from: clusterOf(), before: create(rich), act: remove, wants: isGone },
-  { name: "delete-coded-pool", from: clusterOf(), before: create(coded), act: remove, wants: isGone },
+  {
+    name: "delete-coded-pool",
+    from: clusterOf(),
+    before: create(coded),
+    act: remove,
+    wants: isGone,
+  },
   {
     name: "delete-pool-with-images",
     from: clusterOf(),
@@ -183,14 +236,17 @@ export const workloads: readonly Workload[] = [
     name: "take-over-the-mgr-pool",
     from: clusterOf(),
     act: create({ name: ".mgr", replicated: { size: 2 } }),
-    wants: (world) => isSo(world, inCeph(world, ".mgr")?.size === 2, "the pool .mgr has its old size"),
+    wants: (world) =>
+      isSo(world, inCeph(world, ".mgr")?.size === 2, "the pool .mgr has its old size"),
   },
   {
     name: "leave-the-mgr-pool",
     from: clusterOf(),
     before: create({ name: ".mgr", replicated: { size: 2 } }),
     act: remove,
-    wants: (world) => isGone(world) ?? (inCeph(world, ".mgr")?.size === 2 ? undefined : "the pool .mgr is not as it was left"),
+    wants: (world) =>
+      isGone(world) ??
+      (inCeph(world, ".mgr")?.size === 2 ? undefined : "the pool .mgr is not as it was left"),
   },
   {
     name: "delete-the-older-of-two-for-a-pool",

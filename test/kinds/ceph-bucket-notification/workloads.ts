@@ -6,7 +6,15 @@ import { StorageClass } from "../../../src/api/object-bucket-claim/storage-class
 import type { CrashWorld } from "../../crash/crash-world.ts";
 import { editObject, removeObject, withMetadata } from "../../crash/user-acts.ts";
 import { notReady, type Workload } from "../../crash/workload.ts";
-import { bucketClass, claimOf, notificationOf, notificationsIn, store, topicOf, topicsIn } from "../../support/notification-objects.ts";
+import {
+  bucketClass,
+  claimOf,
+  notificationOf,
+  notificationsIn,
+  store,
+  topicOf,
+  topicsIn,
+} from "../../support/notification-objects.ts";
 import { alone, differs } from "../ceph-object-zone/acts.ts";
 
 const namespace = "rook-ceph";
@@ -18,7 +26,8 @@ function prepare({ user }: CrashWorld): void {
   for (const name of ["first", "second"]) user.create(CephBucketTopic, topicOf(namespace, name));
 }
 
-const create = ({ user }: CrashWorld): void => void user.create(CephBucketNotification, notificationOf(namespace, { topic: "first" }));
+const create = ({ user }: CrashWorld): void =>
+  void user.create(CephBucketNotification, notificationOf(namespace, { topic: "first" }));
 
 function createAll(world: CrashWorld): void {
   prepare(world);
@@ -28,7 +37,8 @@ function createAll(world: CrashWorld): void {
 const isOn =
   (...entries: string[]) =>
   (world: CrashWorld) =>
-    notReady(world, CephBucketNotification, "uploads") ?? differs("notifications", notificationsIn(world.sim.ceph.state()), entries);
+    notReady(world, CephBucketNotification, "uploads") ??
+    differs("notifications", notificationsIn(world.sim.ceph.state()), entries);
 
 /** A notification comes, moves to another topic, loses a claim, and goes with its topic. */
 export const workloads: readonly Workload[] = [
@@ -43,7 +53,11 @@ export const workloads: readonly Workload[] = [
     name: "move-bucket-notification",
     ...alone,
     before: createAll,
-    act: (world) => editObject(world, CephBucketNotification, "uploads", (object) => ({ ...object, spec: { topic: "second" } })),
+    act: (world) =>
+      editObject(world, CephBucketNotification, "uploads", (object) => ({
+        ...object,
+        spec: { topic: "second" },
+      })),
     wants: isOn("photos uploads second", "videos uploads second"),
   },
   {
@@ -66,8 +80,14 @@ export const workloads: readonly Workload[] = [
       removeObject(world, CephBucketNotification, "uploads");
     },
     wants: ({ user, sim: { ceph } }) => {
-      const objects = [...user.list(CephBucketTopic), ...user.list(CephBucketNotification)].map(({ kind }) => kind);
-      return differs("left", [...objects, ...topicsIn(ceph.state()), ...notificationsIn(ceph.state())], []);
+      const objects = [...user.list(CephBucketTopic), ...user.list(CephBucketNotification)].map(
+        ({ kind }) => kind,
+      );
+      return differs(
+        "left",
+        [...objects, ...topicsIn(ceph.state()), ...notificationsIn(ceph.state())],
+        [],
+      );
     },
   },
 ];

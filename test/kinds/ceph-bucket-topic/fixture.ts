@@ -2,7 +2,11 @@ import { CephBucketTopic } from "../../../src/api/ceph-bucket-topic/ceph-bucket-
 import { CephObjectStore } from "../../../src/api/ceph-object-store/ceph-object-store.ts";
 import { it, type KindFixture, namespace } from "../fixture.ts";
 
-const spec = { objectStoreName: "it", objectStoreNamespace: namespace, endpoint: { http: { uri: "http://events:8080" } } };
+const spec = {
+  objectStoreName: "it",
+  objectStoreNamespace: namespace,
+  endpoint: { http: { uri: "http://events:8080" } },
+};
 
 /** For the tests that every kind must pass. */
 export const fixture: KindFixture = {
@@ -11,6 +15,8 @@ export const fixture: KindFixture = {
   change: { persistent: true },
   bad: { spec: { endpoint: { http: { uri: "events:8080" } } }, field: "endpoint.http.uri" },
   withoutEffect: { spec: {}, fields: undefined },
-  oddNames: { "spec.objectStoreName": (objectStoreName) => ({ spec: { ...spec, objectStoreName } }) },
+  oddNames: {
+    "spec.objectStoreName": (objectStoreName) => ({ spec: { ...spec, objectStoreName } }),
+  },
   oddNameReasons: ["StoreMissing"],
 };

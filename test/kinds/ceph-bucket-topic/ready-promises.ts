@@ -8,5 +8,7 @@ function brokenBy({ metadata: { name }, spec }: CephBucketTopic, { sim }: Look):
   const realms = [...(sim.ceph.state(spec.objectStoreNamespace)?.realmData?.values() ?? [])];
   const uris = realms.flatMap(({ topics }) => topics.get(name)?.attributes["push-endpoint"] ?? []);
   const wanted = spec.endpoint.http?.uri;
-  return uris.some((uri) => wanted === undefined || uri === wanted) ? [] : [["its store has no such topic with its URI", "ceph"]];
+  return uris.some((uri) => wanted === undefined || uri === wanted)
+    ? []
+    : [["its store has no such topic with its URI", "ceph"]];
 }

@@ -7,7 +7,8 @@ import { store, topicOf, topicsIn } from "../../support/notification-objects.ts"
 import { alone, differs } from "../ceph-object-zone/acts.ts";
 
 const createStore = ({ user }: CrashWorld): void => void user.create(CephObjectStore, store);
-const createTopic = ({ user }: CrashWorld): void => void user.create(CephBucketTopic, topicOf("rook-ceph", "events"));
+const createTopic = ({ user }: CrashWorld): void =>
+  void user.create(CephBucketTopic, topicOf("rook-ceph", "events"));
 
 function createBoth(world: CrashWorld): void {
   createStore(world);
@@ -15,11 +16,18 @@ function createBoth(world: CrashWorld): void {
 }
 
 const sendsTo = (uri: string) => (world: CrashWorld) =>
-  notReady(world, CephBucketTopic, "events") ?? differs("topics", topicsIn(world.sim.ceph.state()), [`events ${uri}`]);
+  notReady(world, CephBucketTopic, "events") ??
+  differs("topics", topicsIn(world.sim.ceph.state()), [`events ${uri}`]);
 
 /** A topic comes, changes, and goes. */
 export const workloads: readonly Workload[] = [
-  { name: "create-bucket-topic", ...alone, before: createStore, act: createTopic, wants: sendsTo("http://events.rook-ceph.svc:8080") },
+  {
+    name: "create-bucket-topic",
+    ...alone,
+    before: createStore,
+    act: createTopic,
+    wants: sendsTo("http://events.rook-ceph.svc:8080"),
+  },
   {
     name: "change-bucket-topic",
     ...alone,
@@ -27,7 +35,11 @@ export const workloads: readonly Workload[] = [
     act: (world) =>
       editObject(world, CephBucketTopic, "events", (topic) => ({
         ...topic,
-        spec: { ...topic.spec, persistent: true, endpoint: { kafka: { uri: "kafka://kafka:9092" } } },
+        spec: {
+          ...topic.spec,
+          persistent: true,
+          endpoint: { kafka: { uri: "kafka://kafka:9092" } },
+        },
       })),
     wants: sendsTo("kafka://kafka:9092"),
   },
@@ -37,6 +49,8 @@ export const workloads: readonly Workload[] = [
     before: createBoth,
     act: (world) => removeObject(world, CephBucketTopic, "events"),
     wants: (world) =>
-      world.user.list(CephBucketTopic).length > 0 ? "the object is still there" : differs("topics", topicsIn(world.sim.ceph.state()), []),
+      world.user.list(CephBucketTopic).length > 0
+        ? "the object is still there"
+        : differs("topics", topicsIn(world.sim.ceph.state()), []),
   },
 ];

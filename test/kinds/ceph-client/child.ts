@@ -7,7 +7,8 @@ import { type CrashWorld } from "../../crash/crash-world.ts";
 const sayClient = (world: CrashWorld): string | undefined => {
   const entity = world.sim.ceph.state()?.entities.get("client.images");
   if (entity === undefined) return undefined;
-  const ofItsKey = entity.key === keyInSecret(world, "images") ? "" : ", with another key in its Secret";
+  const ofItsKey =
+    entity.key === keyInSecret(world, "images") ? "" : ", with another key in its Secret";
   return `mon: ${entity.caps["mon"] ?? ""}, osd: ${entity.caps["osd"] ?? ""}${ofItsKey}`;
 };
 

@@ -12,7 +12,9 @@ function ofClient(client: CephClient, look: Look): Broken {
   const entity = state.entities.get(`client.${userOf(client)}`);
   if (entity === undefined) return [["there is no such user", "ceph"]];
   const wanted = Object.entries(client.spec.caps);
-  const isAsAsked = wanted.length === Object.keys(entity.caps).length && wanted.every(([name, cap]) => entity.caps[name] === cap);
+  const isAsAsked =
+    wanted.length === Object.keys(entity.caps).length &&
+    wanted.every(([name, cap]) => entity.caps[name] === cap);
   const secret = typedStore(sim.store).get(Secret, { namespace, name: secretNameOf(client) });
   const key = Buffer.from(secret?.data?.["userKey"] ?? "", "base64").toString();
   return [

@@ -19,12 +19,17 @@ const found = (world: CrashWorld): CephClient => {
 };
 const keyIn = (world: CrashWorld) => world.sim.ceph.state()?.entities.get("client.images");
 const keyInSecret = (world: CrashWorld) =>
-  Buffer.from(world.user.get(Secret, { namespace, name: "rook-ceph-client-images" })?.data?.["userKey"] ?? "", "base64").toString();
+  Buffer.from(
+    world.user.get(Secret, { namespace, name: "rook-ceph-client-images" })?.data?.["userKey"] ?? "",
+    "base64",
+  ).toString();
 
 /** Its key is in Ceph, and the Secret has the same. */
 const isServed = (world: CrashWorld): string | undefined =>
   notReady(world, CephClient, key.name) ??
-  (keyIn(world) === undefined || keyIn(world)?.key !== keyInSecret(world) ? "the Secret has not Ceph's key" : undefined);
+  (keyIn(world) === undefined || keyIn(world)?.key !== keyInSecret(world)
+    ? "the Secret has not Ceph's key"
+    : undefined);
 
 /** A user of Ceph comes, changes, and goes. */
 export const workloads: readonly Workload[] = [
@@ -33,8 +38,14 @@ export const workloads: readonly Workload[] = [
     name: "change-client-caps",
     from: clusterOf(),
     before: create,
-    act: (world) => void world.user.change(CephClient, found(world), (c) => ({ ...c, spec: { ...c.spec, caps: { mon: "allow r" } } })),
-    wants: (world) => isServed(world) ?? (keyIn(world)?.caps["osd"] === undefined ? undefined : "it may still use OSDs"),
+    act: (world) =>
+      void world.user.change(CephClient, found(world), (c) => ({
+        ...c,
+        spec: { ...c.spec, caps: { mon: "allow r" } },
+      })),
+    wants: (world) =>
+      isServed(world) ??
+      (keyIn(world)?.caps["osd"] === undefined ? undefined : "it may still use OSDs"),
   },
   {
     name: "delete-secret-of-client",
@@ -52,7 +63,9 @@ export const workloads: readonly Workload[] = [
     before: create,
     act: (world) => world.user.remove(CephClient, found(world)),
     wants: (world) =>
-      world.user.get(CephClient, key) === undefined && keyIn(world) === undefined ? undefined : "the CephClient or its user is still there",
+      world.user.get(CephClient, key) === undefined && keyIn(world) === undefined
+        ? undefined
+        : "the CephClient or its user is still there",
   },
   {
     // a view of the old one must not take the new one's user

@@ -8,7 +8,10 @@ export const fixture: KindFixture = {
   needs: [],
   change: { resources: { mgr: { requests: { memory: "1Gi" } } } },
   bad: { spec: { storage: { deviceFilter: "sd[" } }, field: "storage.deviceFilter" },
-  withoutEffect: { spec: { network: { multiClusterService: { enabled: true } } }, fields: "network.multiClusterService" },
+  withoutEffect: {
+    spec: { network: { multiClusterService: { enabled: true } } },
+    fields: "network.multiClusterService",
+  },
   // its names need a new cluster each: see odd-names.test.ts
   oddNames: {},
 };

@@ -2,14 +2,22 @@ import { CephCluster, isExternal } from "../../../src/api/ceph-cluster/ceph-clus
 import { doNotReconcileLabel } from "../../../src/daemons/labels.ts";
 import { Deployment } from "../../../src/kube/kinds.ts";
 import { typedStore } from "../../../src/simkube/controllers/sim-kinds.ts";
-import { type Broken, deploymentsOf, isSpareOsd, type Look, promisesOf } from "../../crash/kind-promises.ts";
+import {
+  type Broken,
+  deploymentsOf,
+  isSpareOsd,
+  type Look,
+  promisesOf,
+} from "../../crash/kind-promises.ts";
 
 /** What Ready of a CephCluster guarantees. */
 export const promises = promisesOf(CephCluster, ofCluster);
 
 function ofCluster(cluster: CephCluster, look: Look): Broken {
   if (isExternal(cluster))
-    return look.sim.ceph.states().some(({ fsid }) => fsid === cluster.status?.ceph?.fsid) ? [] : [["no Ceph has its fsid", "ceph"]];
+    return look.sim.ceph.states().some(({ fsid }) => fsid === cluster.status?.ceph?.fsid)
+      ? []
+      : [["no Ceph has its fsid", "ceph"]];
   const { state, live } = look;
   if (state === undefined) return [["there is no Ceph", "kubernetes"]];
   const mons = live.of("mon");
@@ -20,8 +28,12 @@ function ofCluster(cluster: CephCluster, look: Look): Broken {
   return [
     ...(state.mons.length === wantedMons
       ? []
-      : ([[`${state.mons.length} mons are in the monmap, not ${wantedMons}`, "kubernetes"]] as const)),
-    ...state.mons.flatMap(({ name }): Broken => (mons.has(name) ? [] : [[`mon ${name} does not run`, live.toldBy]])),
+      : ([
+          [`${state.mons.length} mons are in the monmap, not ${wantedMons}`, "kubernetes"],
+        ] as const)),
+    ...state.mons.flatMap(
+      ({ name }): Broken => (mons.has(name) ? [] : [[`mon ${name} does not run`, live.toldBy]]),
+    ),
     ...(live.of("mgr").size === 0 ? ([[`0 of ${mgrs} mgrs run`, live.toldBy]] as const) : []),
     ...[...state.osds.values()].flatMap((osd): Broken => {
       // comes of a later look at devices
@@ -43,7 +55,10 @@ function otherVersions({ spec }: CephCluster, { sim, namespace, live }: Look): B
     [...live.of(type)].flatMap(([id, pod]): Broken => {
       const version = versionOf(pod.spec?.containers[0]?.image);
       if (version === wanted) return [];
-      const deployment = typedStore(sim.store).get(Deployment, { namespace, name: `rook-ceph-${type}-${id}` });
+      const deployment = typedStore(sim.store).get(Deployment, {
+        namespace,
+        name: `rook-ceph-${type}-${id}`,
+      });
       if (deployment?.metadata.labels?.[doNotReconcileLabel] !== undefined) return [];
       return [[`${type}.${id} runs ${version}, not ${wanted}`, live.toldBy]];
     }),

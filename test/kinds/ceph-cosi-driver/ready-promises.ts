@@ -7,6 +7,9 @@ import { type Broken, type Look, promisesOf } from "../../crash/kind-promises.ts
 export const promises = promisesOf(CephCOSIDriver, brokenBy);
 
 function brokenBy({ metadata: { name }, spec }: CephCOSIDriver, { sim, namespace }: Look): Broken {
-  const runs = typedStore(sim.store).get(Deployment, { namespace, name })?.status?.availableReplicas === 1;
-  return runs || spec.deploymentStrategy !== "Always" ? [] : [["its Deployment has no Pod that runs", "kubernetes"]];
+  const runs =
+    typedStore(sim.store).get(Deployment, { namespace, name })?.status?.availableReplicas === 1;
+  return runs || spec.deploymentStrategy !== "Always"
+    ? []
+    : [["its Deployment has no Pod that runs", "kubernetes"]];
 }

@@ -21,8 +21,10 @@ function create({ user }: CrashWorld): void {
 }
 
 const runs = (world: CrashWorld) =>
-  notReady(world, CephCOSIDriver, name) ?? (world.user.get(Deployment, key) ? undefined : "it has no Deployment");
-const isStopped = (world: CrashWorld) => (world.user.get(Deployment, key) ? "its Deployment is still there" : undefined);
+  notReady(world, CephCOSIDriver, name) ??
+  (world.user.get(Deployment, key) ? undefined : "it has no Deployment");
+const isStopped = (world: CrashWorld) =>
+  world.user.get(Deployment, key) ? "its Deployment is still there" : undefined;
 
 /** The driver comes, loses its Deployment, is turned off, and goes. */
 export const workloads: readonly Workload[] = [
@@ -38,7 +40,11 @@ export const workloads: readonly Workload[] = [
     name: "turn-cosi-driver-off",
     ...alone,
     before: create,
-    act: (world) => editObject(world, CephCOSIDriver, name, (driver) => ({ ...driver, spec: { deploymentStrategy: "Never" as const } })),
+    act: (world) =>
+      editObject(world, CephCOSIDriver, name, (driver) => ({
+        ...driver,
+        spec: { deploymentStrategy: "Never" as const },
+      })),
     wants: (world) => notReady(world, CephCOSIDriver, name) ?? isStopped(world),
   },
   {
@@ -46,6 +52,7 @@ export const workloads: readonly Workload[] = [
     ...alone,
     before: create,
     act: (world) => removeObject(world, CephCOSIDriver, name),
-    wants: (world) => (world.user.get(CephCOSIDriver, key) ? "the CephCOSIDriver is still there" : isStopped(world)),
+    wants: (world) =>
+      world.user.get(CephCOSIDriver, key) ? "the CephCOSIDriver is still there" : isStopped(world),
   },
 ];

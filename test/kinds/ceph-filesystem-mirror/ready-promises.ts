@@ -2,4 +2,6 @@ import { CephFilesystemMirror } from "../../../src/api/ceph-filesystem-mirror/ce
 import { deploymentsOf, promisesOf } from "../../crash/kind-promises.ts";
 
 /** What Ready of a CephFilesystemMirror guarantees. */
-export const promises = promisesOf(CephFilesystemMirror, (object, look) => deploymentsOf(look, object));
+export const promises = promisesOf(CephFilesystemMirror, (object, look) =>
+  deploymentsOf(look, object),
+);

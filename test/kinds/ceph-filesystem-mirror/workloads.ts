@@ -10,9 +10,15 @@ import { peerSecret } from "../ceph-rbd-mirror/peers.ts";
 const metadata = { namespace: clusterKey.namespace, name: "mirror" };
 
 const createDaemon = (world: CrashWorld) =>
-  void world.user.create(CephFilesystemMirror, { apiVersion: "ceph.rook.io/v1", kind: "CephFilesystemMirror", metadata, spec: {} });
+  void world.user.create(CephFilesystemMirror, {
+    apiVersion: "ceph.rook.io/v1",
+    kind: "CephFilesystemMirror",
+    metadata,
+    spec: {},
+  });
 
-const hasKey = (world: CrashWorld) => world.sim.ceph.state()?.entities.has("client.fs-mirror") === true;
+const hasKey = (world: CrashWorld) =>
+  world.sim.ceph.state()?.entities.has("client.fs-mirror") === true;
 
 const mirroringOf = (interval: string, duration: string) => ({
   enabled: true,
@@ -23,7 +29,10 @@ const mirroringOf = (interval: string, duration: string) => ({
 
 type Mirroring = NonNullable<CephFilesystem["spec"]["mirroring"]>;
 
-const withMirroring = (object: CephFilesystem, mirroring: Mirroring) => ({ ...object, spec: { ...object.spec, mirroring } });
+const withMirroring = (object: CephFilesystem, mirroring: Mirroring) => ({
+  ...object,
+  spec: { ...object.spec, mirroring },
+});
 
 const createFilesystem = (mirroring: Mirroring) => (world: CrashWorld) => {
   world.user.create(Secret, peerSecret());
@@ -43,7 +52,9 @@ const has = (wanted: string) => (world: CrashWorld) => {
     ...schedules.map(({ schedule }) => schedule),
     ...Object.entries(retention).flat(),
   ].join(" ");
-  return notReady(world, CephFilesystem, "myfs") ?? (found === wanted ? undefined : `Ceph has ${found}`);
+  return (
+    notReady(world, CephFilesystem, "myfs") ?? (found === wanted ? undefined : `Ceph has ${found}`)
+  );
 };
 
 /** The daemon comes and goes, and so does the mirroring of a file system. */
@@ -52,7 +63,9 @@ export const workloads: readonly Workload[] = [
     name: "create-filesystem-mirror",
     from: clusterOf(),
     act: createDaemon,
-    wants: (world) => notReady(world, CephFilesystemMirror, "mirror") ?? (hasKey(world) ? undefined : "it has no key"),
+    wants: (world) =>
+      notReady(world, CephFilesystemMirror, "mirror") ??
+      (hasKey(world) ? undefined : "it has no key"),
   },
   {
     name: "delete-filesystem-mirror",

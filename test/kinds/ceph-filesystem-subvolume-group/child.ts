@@ -1,12 +1,17 @@
 import { CephFilesystem } from "../../../src/api/ceph-filesystem/ceph-filesystem.ts";
-import { CephFilesystemSubVolumeGroup, sayPins } from "../../../src/api/ceph-filesystem-subvolume-group/subvolume-group.ts";
+import {
+  CephFilesystemSubVolumeGroup,
+  sayPins,
+} from "../../../src/api/ceph-filesystem-subvolume-group/subvolume-group.ts";
 import { childOf } from "../../crash/child.ts";
 import { filesystemOf, groupOf } from "../../crash/children.ts";
 import { type CrashWorld } from "../../crash/crash-world.ts";
 
 const sayGroup = (world: CrashWorld): string | undefined => {
   const group = world.sim.ceph.state()?.fsMap.filesystems.get("myfs")?.groups.get("team");
-  return group === undefined ? undefined : `${(group.quota ?? 0) / 1024 ** 3} GiB ${sayPins(group.pins)}`;
+  return group === undefined
+    ? undefined
+    : `${(group.quota ?? 0) / 1024 ** 3} GiB ${sayPins(group.pins)}`;
 };
 
 /** For the workloads that are the same for every kind. */
@@ -15,7 +20,10 @@ export const child = childOf({
   kind: CephFilesystemSubVolumeGroup,
   object: groupOf("team"),
   before: (world) => void world.user.create(CephFilesystem, filesystemOf("myfs")),
-  changed: (group) => ({ ...group, spec: { ...group.spec, quota: "20Gi", pinning: { export: 0 } } }),
+  changed: (group) => ({
+    ...group,
+    spec: { ...group.spec, quota: "20Gi", pinning: { export: 0 } },
+  }),
   made: /^ceph fs subvolumegroup (create|pin|resize|rm) .*\bgroup_name=team /,
   madeChanged: {
     "ceph fs subvolumegroup create group_name=team size=21474836480 vol_name=myfs": 1,

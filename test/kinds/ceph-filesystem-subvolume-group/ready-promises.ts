@@ -19,9 +19,14 @@ function ofGroup(group: CephFilesystemSubVolumeGroup, look: Look): Broken {
   const pins = pinsOf(group);
   return [
     // a quota is not set below what the group holds, and here it holds nothing
-    ...((found.quota ?? "infinite") === wanted ? [] : ([[`its quota is ${found.quota ?? "infinite"}`, "ceph"]] as const)),
+    ...((found.quota ?? "infinite") === wanted
+      ? []
+      : ([[`its quota is ${found.quota ?? "infinite"}`, "ceph"]] as const)),
     ...(["export", "distributed", "random"] as const).flatMap(
-      (type): Broken => (found.pins[type] === pins[type] ? [] : [[`its pin ${type} is ${found.pins[type]}, not ${pins[type]}`, "ceph"]]),
+      (type): Broken =>
+        found.pins[type] === pins[type]
+          ? []
+          : [[`its pin ${type} is ${found.pins[type]}, not ${pins[type]}`, "ceph"]],
     ),
   ];
 }

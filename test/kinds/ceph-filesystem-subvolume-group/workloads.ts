@@ -1,5 +1,8 @@
 import { CephFilesystem } from "../../../src/api/ceph-filesystem/ceph-filesystem.ts";
-import { CephFilesystemSubVolumeGroup, sayPins } from "../../../src/api/ceph-filesystem-subvolume-group/subvolume-group.ts";
+import {
+  CephFilesystemSubVolumeGroup,
+  sayPins,
+} from "../../../src/api/ceph-filesystem-subvolume-group/subvolume-group.ts";
 import { forceDeletion } from "../../../src/reconcile/deletion/is-forced.ts";
 import { type CrashWorld, clusterKey, clusterOf } from "../../crash/crash-world.ts";
 import { notReady, type Workload } from "../../crash/workload.ts";
@@ -10,7 +13,8 @@ const key = { namespace, name: "team" };
 
 type Spec = CephFilesystemSubVolumeGroup["spec"];
 
-const createFilesystem = (world: CrashWorld): void => void world.user.create(CephFilesystem, exampleFilesystem);
+const createFilesystem = (world: CrashWorld): void =>
+  void world.user.create(CephFilesystem, exampleFilesystem);
 const create =
   (spec: Partial<Spec> = {}) =>
   (world: CrashWorld): void =>
@@ -31,7 +35,8 @@ const found = (world: CrashWorld): CephFilesystemSubVolumeGroup => {
   if (object === undefined) throw new Error("there is no CephFilesystemSubVolumeGroup");
   return object;
 };
-const remove = (world: CrashWorld): void => world.user.remove(CephFilesystemSubVolumeGroup, found(world));
+const remove = (world: CrashWorld): void =>
+  world.user.remove(CephFilesystemSubVolumeGroup, found(world));
 const groups = (world: CrashWorld) => world.sim.ceph.state()?.fsMap.filesystems.get("myfs")?.groups;
 
 /** The group has its quota, in GiB, and is spread as asked. */
@@ -41,18 +46,34 @@ const isServed =
     const group = groups(world)?.get(name);
     const wanted = `${quota * 1024 ** 3} ${pin}`;
     const is = `${String(group?.quota)} ${group === undefined ? "" : sayPins(group.pins)}`;
-    return notReady(world, CephFilesystemSubVolumeGroup, key.name) ?? (is === wanted ? undefined : `the group is ${is}, not ${wanted}`);
+    return (
+      notReady(world, CephFilesystemSubVolumeGroup, key.name) ??
+      (is === wanted ? undefined : `the group is ${is}, not ${wanted}`)
+    );
   };
 
 const isGone = (world: CrashWorld): string | undefined =>
-  world.user.get(CephFilesystemSubVolumeGroup, key) === undefined && groups(world)?.has("team") !== true
+  world.user.get(CephFilesystemSubVolumeGroup, key) === undefined &&
+  groups(world)?.has("team") !== true
     ? undefined
     : "the CephFilesystemSubVolumeGroup or its group is still there";
 
 /** A group of subvolumes comes, changes, is lost, and goes. */
 export const workloads: readonly Workload[] = [
-  { name: "create-subvolumegroup", from: clusterOf(), before: createFilesystem, act: create(), wants: isServed() },
-  { name: "adopt-subvolumegroup-csi", from: clusterOf(), before: createFilesystem, act: create({ name: "csi" }), wants: isServed("csi") },
+  {
+    name: "create-subvolumegroup",
+    from: clusterOf(),
+    before: createFilesystem,
+    act: create(),
+    wants: isServed(),
+  },
+  {
+    name: "adopt-subvolumegroup-csi",
+    from: clusterOf(),
+    before: createFilesystem,
+    act: create({ name: "csi" }),
+    wants: isServed("csi"),
+  },
   {
     name: "change-subvolumegroup",
     from: clusterOf(),
@@ -115,7 +136,8 @@ export const workloads: readonly Workload[] = [
       if (object !== undefined) world.user.remove(CephFilesystem, object);
       remove(world);
     },
-    wants: (world) => isGone(world) ?? (groups(world) === undefined ? undefined : "the file system is still there"),
+    wants: (world) =>
+      isGone(world) ?? (groups(world) === undefined ? undefined : "the file system is still there"),
   },
   {
     name: "delete-subvolumegroup-and-create-it-again",

@@ -5,7 +5,12 @@ import { type BuiltObjects, built, image } from "../../builders/built.ts";
 
 const { plain, hostNetwork, rich } = buildContexts;
 
-const owner = { apiVersion: "ceph.rook.io/v1", kind: "CephFilesystem", name: "myfs", uid: "filesystem-uid" };
+const owner = {
+  apiVersion: "ceph.rook.io/v1",
+  kind: "CephFilesystem",
+  name: "myfs",
+  uid: "filesystem-uid",
+};
 const ofFilesystem = <C extends object>(context: C) => ({ ...context, owner });
 const filesystem: CephFilesystem = {
   apiVersion: owner.apiVersion,
@@ -36,7 +41,13 @@ const richFilesystem: CephFilesystem = {
 
 export const objects: BuiltObjects = {
   "mds-deployment": built(mdsDeployment, ofFilesystem(plain), filesystem, "myfs-a", image),
-  "mds-deployment-on-host-network": built(mdsDeployment, ofFilesystem(hostNetwork), filesystem, "myfs-a", image),
+  "mds-deployment-on-host-network": built(
+    mdsDeployment,
+    ofFilesystem(hostNetwork),
+    filesystem,
+    "myfs-a",
+    image,
+  ),
   "mds-deployment-rich": built(mdsDeployment, ofFilesystem(rich), richFilesystem, "myfs-a", image),
   "mds-budget": built(mdsBudget, ofFilesystem(plain), filesystem),
   "mds-budget-without-standbys": built(mdsBudget, ofFilesystem(plain), richFilesystem),

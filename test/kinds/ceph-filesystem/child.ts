@@ -7,11 +7,15 @@ const sayFilesystem = (world: CrashWorld): string | undefined => {
   const state = world.sim.ceph.state();
   const found = state?.fsMap.filesystems.get("myfs");
   const left = [
-    ...(state?.pools ?? []).flatMap(({ pool_name }) => (pool_name.startsWith("myfs-") ? [`pool ${pool_name}`] : [])),
+    ...(state?.pools ?? []).flatMap(({ pool_name }) =>
+      pool_name.startsWith("myfs-") ? [`pool ${pool_name}`] : [],
+    ),
     ...[...(state?.entities.keys() ?? [])].filter((entity) => entity.startsWith("mds.myfs-")),
   ];
   if (found === undefined) return left.length === 0 ? undefined : left.join(", ");
-  const mdss = (state?.fsMap.mdss ?? []).filter((mds) => mds.filesystem === "myfs").map(({ rank, state: its }) => `${rank} ${its}`);
+  const mdss = (state?.fsMap.mdss ?? [])
+    .filter((mds) => mds.filesystem === "myfs")
+    .map(({ rank, state: its }) => `${rank} ${its}`);
   return mdss.sort().join(", ");
 };
 
@@ -20,7 +24,10 @@ export const child = childOf({
   what: "filesystem",
   kind: CephFilesystem,
   object: filesystemOf("myfs"),
-  changed: (object) => ({ ...object, spec: { ...object.spec, metadataServer: { activeCount: 1, activeStandby: true } } }),
+  changed: (object) => ({
+    ...object,
+    spec: { ...object.spec, metadataServer: { activeCount: 1, activeStandby: true } },
+  }),
   made: new RegExp(
     [
       /^(added|deleted) (Secret|Deployment|Pod) rook-ceph\/rook-ceph-mds-myfs-/,

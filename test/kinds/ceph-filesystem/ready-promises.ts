@@ -8,7 +8,14 @@ import {
   ranksOf,
   standbysOf,
 } from "../../../src/api/ceph-filesystem/ceph-filesystem.ts";
-import { type Broken, deploymentsOf, isSilent, type Look, promisesOf, readyOf } from "../../crash/kind-promises.ts";
+import {
+  type Broken,
+  deploymentsOf,
+  isSilent,
+  type Look,
+  promisesOf,
+  readyOf,
+} from "../../crash/kind-promises.ts";
 import { brokenOfPool } from "../../crash/pool-promises.ts";
 
 /** What Ready of a CephFilesystem guarantees. */
@@ -20,8 +27,12 @@ function ofFilesystem(filesystem: CephFilesystem, look: Look): Broken {
   const found = state.fsMap.filesystems.get(nameOf(filesystem));
   if (found === undefined) return [["there is no such file system", "ceph"]];
   const running = live.of("mds");
-  const mdss = state.fsMap.mdss.filter(({ name }) => isMdsOf(filesystem, name) && running.has(name));
-  const active = mdss.filter((mds) => mds.state === "active" && mds.filesystem === found.name).length;
+  const mdss = state.fsMap.mdss.filter(
+    ({ name }) => isMdsOf(filesystem, name) && running.has(name),
+  );
+  const active = mdss.filter(
+    (mds) => mds.state === "active" && mds.filesystem === found.name,
+  ).length;
   const standbys = mdss.filter((mds) => mds.state.startsWith("standby")).length;
   // Ready promises no standby whose Pod does not run, as long as other MDSs serve all ranks
   const away = mdsNamesOf(filesystem).filter((name) => !running.has(name));
@@ -29,14 +40,19 @@ function ofFilesystem(filesystem: CephFilesystem, look: Look): Broken {
   const names = dataPoolsOf(filesystem);
   const { metadataPool, dataPools } = filesystem.spec;
   // without data pools, the spec adopts a file system with the pools that it has
-  const pools = names.length === 0 ? [] : [{ name: metadataPoolOf(filesystem), spec: metadataPool ?? {} }];
+  const pools =
+    names.length === 0 ? [] : [{ name: metadataPoolOf(filesystem), spec: metadataPool ?? {} }];
   pools.push(...(dataPools ?? []).map((spec, index) => ({ name: names[index] ?? "", spec })));
   const { message: said } = readyOf(filesystem);
   return [
     ...pools.flatMap((pool) =>
-      brokenOfPool(state, { ...pool, application: "cephfs", said }).map((what) => [`${what} (${pool.name})`, "ceph"] as const),
+      brokenOfPool(state, { ...pool, application: "cephfs", said }).map(
+        (what) => [`${what} (${pool.name})`, "ceph"] as const,
+      ),
     ),
-    ...(active === ranksOf(filesystem) ? [] : ([[`${active} of ${ranksOf(filesystem)} ranks are served`, "ceph"]] as const)),
+    ...(active === ranksOf(filesystem)
+      ? []
+      : ([[`${active} of ${ranksOf(filesystem)} ranks are served`, "ceph"]] as const)),
     ...(standbys + away.length >= standbysOf(filesystem)
       ? []
       : ([[`${standbys} of ${standbysOf(filesystem)} MDSs stand by`, "ceph"]] as const)),

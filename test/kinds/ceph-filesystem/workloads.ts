@@ -46,11 +46,17 @@ const mdss = (world: CrashWorld): string =>
 const isServed =
   (ranks: number) =>
   (world: CrashWorld): string | undefined => {
-    const wanted = Array.from({ length: ranks }, (_, rank) => [`${rank} active`, `${rank} standby-replay`])
+    const wanted = Array.from({ length: ranks }, (_, rank) => [
+      `${rank} active`,
+      `${rank} standby-replay`,
+    ])
       .flat()
       .join(", ");
     const missing = inCeph(world)?.groups.has("csi") === true ? undefined : "there is no group csi";
-    return notReady(world, CephFilesystem, key.name) ?? (mdss(world) === wanted ? missing : `the MDSs are ${mdss(world)}`);
+    return (
+      notReady(world, CephFilesystem, key.name) ??
+      (mdss(world) === wanted ? missing : `the MDSs are ${mdss(world)}`)
+    );
   };
 
 /** A sentence where something of it is left. */
@@ -59,19 +65,37 @@ const isGone = (world: CrashWorld): string | undefined => {
   const left = [
     ...(world.user.get(CephFilesystem, key) === undefined ? [] : ["the CephFilesystem"]),
     ...(inCeph(world) === undefined ? [] : ["the file system"]),
-    ...(state?.pools.some(({ pool_name }) => pool_name.startsWith("myfs")) === true ? ["a pool"] : []),
-    ...([...(state?.entities.keys() ?? [])].some((entity) => entity.startsWith("mds.")) ? ["a key"] : []),
-    ...([...(state?.config.values() ?? [])].some(({ section }) => section.startsWith("mds.")) ? ["a setting"] : []),
-    ...(world.user.list(Deployment, namespace).some(({ metadata }) => metadata.labels?.["app"] === "rook-ceph-mds") ? ["an MDS"] : []),
-    ...(world.user.list(Secret, namespace).some(({ metadata }) => metadata.name?.startsWith("rook-ceph-mds") === true) ? ["a Secret"] : []),
+    ...(state?.pools.some(({ pool_name }) => pool_name.startsWith("myfs")) === true
+      ? ["a pool"]
+      : []),
+    ...([...(state?.entities.keys() ?? [])].some((entity) => entity.startsWith("mds."))
+      ? ["a key"]
+      : []),
+    ...([...(state?.config.values() ?? [])].some(({ section }) => section.startsWith("mds."))
+      ? ["a setting"]
+      : []),
+    ...(world.user
+      .list(Deployment, namespace)
+      .some(({ metadata }) => metadata.labels?.["app"] === "rook-ceph-mds")
+      ? ["an MDS"]
+      : []),
+    ...(world.user
+      .list(Secret, namespace)
+      .some(({ metadata }) => metadata.name?.startsWith("rook-ceph-mds") === true)
+      ? ["a Secret"]
+      : []),
   ];
   return left.length === 0 ? undefined : `${left.join(" and ")} is still there`;
 };
 
 /** The Pod of the MDS that serves rank 0. */
 const activePod = (world: CrashWorld): Pod => {
-  const active = world.sim.ceph.state()?.fsMap.mdss.find(({ rank, state }) => rank === 0 && state === "active");
-  const pod = world.user.list(Pod, namespace).find(({ metadata }) => metadata.labels?.["mds"] === active?.name);
+  const active = world.sim.ceph
+    .state()
+    ?.fsMap.mdss.find(({ rank, state }) => rank === 0 && state === "active");
+  const pod = world.user
+    .list(Pod, namespace)
+    .find(({ metadata }) => metadata.labels?.["mds"] === active?.name);
   if (pod === undefined) throw new Error("no MDS is active");
   return pod;
 };
@@ -106,7 +130,9 @@ export const workloads: readonly Workload[] = [
     name: "create-filesystem-without-standbys",
     from: clusterOf(),
     act: create({ activeStandby: false }),
-    wants: (world) => notReady(world, CephFilesystem, key.name) ?? (mdss(world) === "0 active" ? undefined : `the MDSs are ${mdss(world)}`),
+    wants: (world) =>
+      notReady(world, CephFilesystem, key.name) ??
+      (mdss(world) === "0 active" ? undefined : `the MDSs are ${mdss(world)}`),
   },
   {
     name: "lose-the-active-mds",
@@ -135,7 +161,13 @@ export const workloads: readonly Workload[] = [
     },
     wants: isServed(1),
   },
-  { name: "one-rank-more", from: clusterOf(), before: create(), act: (world) => change(world, { activeCount: 2 }), wants: isServed(2) },
+  {
+    name: "one-rank-more",
+    from: clusterOf(),
+    before: create(),
+    act: (world) => change(world, { activeCount: 2 }),
+    wants: isServed(2),
+  },
   {
     name: "one-rank-less",
     from: clusterOf(),
@@ -156,7 +188,8 @@ export const workloads: readonly Workload[] = [
     act: (world) => change(world, withTemplate),
     wants: (world) =>
       isServed(1)(world) ??
-      (world.sim.ceph.state()?.config.get("mds.myfs-a//mds_cache_memory_limit")?.value === "1717986918"
+      (world.sim.ceph.state()?.config.get("mds.myfs-a//mds_cache_memory_limit")?.value ===
+      "1717986918"
         ? undefined
         : "the MDS may keep something else in memory"),
   },
@@ -174,7 +207,9 @@ export const workloads: readonly Workload[] = [
     },
     wants: (world) =>
       isServed(2)(world) ??
-      (world.sim.ceph.state()?.fsMap.mdss.every(({ version }) => version === "20.2.5") === true ? undefined : "an MDS is older"),
+      (world.sim.ceph.state()?.fsMap.mdss.every(({ version }) => version === "20.2.5") === true
+        ? undefined
+        : "an MDS is older"),
   },
   { name: "delete-filesystem", from: clusterOf(), before: create(), act: remove, wants: isGone },
   {
@@ -198,12 +233,17 @@ export const workloads: readonly Workload[] = [
       create()(world);
       fill(world);
     },
-    act: ({ sim: { store } }) => void store.delete(store.resource(CephFilesystem), key, { propagationPolicy: "Foreground" }),
+    act: ({ sim: { store } }) =>
+      void store.delete(store.resource(CephFilesystem), key, { propagationPolicy: "Foreground" }),
     onlyCephTells: "that the file system is available again",
     wants: (world) => {
-      const blocked = found(world).status?.conditions?.find(({ type }) => type === "DeletionIsBlocked");
+      const blocked = found(world).status?.conditions?.find(
+        ({ type }) => type === "DeletionIsBlocked",
+      );
       if (blocked?.status !== "True") return "its deletion is not blocked";
-      return mdss(world) === "0 active, 0 standby-replay" ? undefined : `the MDSs are ${mdss(world)}`;
+      return mdss(world) === "0 active, 0 standby-replay"
+        ? undefined
+        : `the MDSs are ${mdss(world)}`;
     },
   },
   {
@@ -233,7 +273,8 @@ export const workloads: readonly Workload[] = [
     before: create(),
     act: (world) => {
       for (const deployment of world.user.list(Deployment, namespace))
-        if (deployment.metadata.labels?.["app"] === "rook-ceph-mds") world.user.remove(Deployment, deployment);
+        if (deployment.metadata.labels?.["app"] === "rook-ceph-mds")
+          world.user.remove(Deployment, deployment);
       remove(world);
     },
     wants: isGone,

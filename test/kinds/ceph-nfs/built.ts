@@ -30,7 +30,9 @@ const richNfs = objectOf<CephNFS["spec"]>("CephNFS", "my-nfs", {
         image: "example.com/sssd:2",
         debugLevel: 6,
         sssdConfigFile: { volumeSource: { configMap: { name: "sssd", defaultMode: 0o600 } } },
-        additionalFiles: [{ subPath: "ca-certs", volumeSource: { secret: { secretName: "ldap-ca" } } }],
+        additionalFiles: [
+          { subPath: "ca-certs", volumeSource: { secret: { secretName: "ldap-ca" } } },
+        ],
       },
     },
   },

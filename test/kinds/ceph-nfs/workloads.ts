@@ -16,15 +16,22 @@ const create = (active: number) => (world: CrashWorld) =>
   });
 
 /** The servers add themselves when they start. */
-const joinGrace = (world: CrashWorld) => world.sim.ceph.setObject(".nfs", `${name}/grace`, ["share.a", "share.b"]);
+const joinGrace = (world: CrashWorld) =>
+  world.sim.ceph.setObject(".nfs", `${name}/grace`, ["share.a", "share.b"]);
 
 const change = (world: CrashWorld, server: Partial<CephNFS["spec"]["server"]>) =>
-  editObject(world, CephNFS, name, (nfs) => ({ ...nfs, spec: { server: { ...nfs.spec.server, ...server } } }));
+  editObject(world, CephNFS, name, (nfs) => ({
+    ...nfs,
+    spec: { server: { ...nfs.spec.server, ...server } },
+  }));
 
 /** A sentence unless exactly these servers have their objects and keys, and no other is in the grace database. */
 function hasOnly(world: CrashWorld, wanted: readonly string[]): string | undefined {
   const state = world.sim.ceph.state();
-  const grace = state?.objects.get(state.pools.find(({ pool_name }) => pool_name === ".nfs")?.pool ?? 0)?.get(`${name}/grace`) ?? [];
+  const grace =
+    state?.objects
+      .get(state.pools.find(({ pool_name }) => pool_name === ".nfs")?.pool ?? 0)
+      ?.get(`${name}/grace`) ?? [];
   const wrong = ["a", "b"].filter((letter) => {
     const key = { namespace, name: `rook-ceph-nfs-${name}-${letter}` };
     const parts = [
@@ -38,7 +45,8 @@ function hasOnly(world: CrashWorld, wanted: readonly string[]): string | undefin
   return wrong.length === 0 ? undefined : `server ${wrong.join(", ")} is not as wanted`;
 }
 
-const serves = (wanted: readonly string[]) => (world: CrashWorld) => notReady(world, CephNFS, name) ?? hasOnly(world, wanted);
+const serves = (wanted: readonly string[]) => (world: CrashWorld) =>
+  notReady(world, CephNFS, name) ?? hasOnly(world, wanted);
 
 /** NFS servers come, change, and go. */
 export const workloads: readonly Workload[] = [
@@ -50,7 +58,8 @@ export const workloads: readonly Workload[] = [
     act: (world) => change(world, { hostNetwork: true }),
     wants: (world) =>
       serves(["a", "b"])(world) ??
-      (world.user.get(Service, { namespace, name: "rook-ceph-nfs-share-b" })?.spec?.clusterIP === "None"
+      (world.user.get(Service, { namespace, name: "rook-ceph-nfs-share-b" })?.spec?.clusterIP ===
+      "None"
         ? undefined
         : "its Service has an address"),
   },
@@ -79,6 +88,9 @@ export const workloads: readonly Workload[] = [
       joinGrace(world);
       removeObject(world, CephNFS, name);
     },
-    wants: (world) => (world.user.get(CephNFS, { namespace, name }) === undefined ? hasOnly(world, []) : "the CephNFS is still there"),
+    wants: (world) =>
+      world.user.get(CephNFS, { namespace, name }) === undefined
+        ? hasOnly(world, [])
+        : "the CephNFS is still there",
   },
 ];

@@ -12,6 +12,9 @@ const gateways = objectOf("CephNVMeOFGateway", "nvme", {
 });
 
 export const objects: BuiltObjects = {
-  "nvmeof-deployment": built(gatewayDeployment, contextOf(plain, gateways), gateways, "nvme-a", { image, base: undefined }),
+  "nvmeof-deployment": built(gatewayDeployment, contextOf(plain, gateways), gateways, "nvme-a", {
+    image,
+    base: undefined,
+  }),
   "nvmeof-service": built(gatewayService, contextOf(plain, gateways), gateways, "nvme-a"),
 };

@@ -2,4 +2,6 @@ import { CephNVMeOFGateway } from "../../../src/api/ceph-nvmeof-gateway/ceph-nvm
 import { deploymentsOf, promisesOf } from "../../crash/kind-promises.ts";
 
 /** What Ready of a CephNVMeOFGateway guarantees. */
-export const promises = promisesOf(CephNVMeOFGateway, (object, look) => deploymentsOf(look, object));
+export const promises = promisesOf(CephNVMeOFGateway, (object, look) =>
+  deploymentsOf(look, object),
+);

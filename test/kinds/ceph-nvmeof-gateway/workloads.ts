@@ -8,7 +8,10 @@ import { gatewayPool, gatewaySpec } from "./fixture.ts";
 const metadata = { namespace: clusterKey.namespace, name: "nvme" };
 
 const createPool = (world: CrashWorld) =>
-  void world.user.create(CephBlockPool, { ...gatewayPool, spec: { name: ".nvmeof", replicated: { size: 3 } } });
+  void world.user.create(CephBlockPool, {
+    ...gatewayPool,
+    spec: { name: ".nvmeof", replicated: { size: 3 } },
+  });
 
 const create = (world: CrashWorld) =>
   void world.user.create(CephNVMeOFGateway, {
@@ -27,19 +30,29 @@ const createBoth = (world: CrashWorld) => {
 function hasGateways(world: CrashWorld, count: number): string | undefined {
   const { nvmeGateways = [], entities = new Map<string, unknown>() } = world.sim.ceph.state() ?? {};
   const users = [...entities.keys()].filter((user) => user.startsWith("client.nvmeof."));
-  return nvmeGateways.length === count && users.length === count ? undefined : `Ceph has ${[...nvmeGateways, ...users].join(", ")}`;
+  return nvmeGateways.length === count && users.length === count
+    ? undefined
+    : `Ceph has ${[...nvmeGateways, ...users].join(", ")}`;
 }
 
-const serves = (count: number) => (world: CrashWorld) => notReady(world, CephNVMeOFGateway, "nvme") ?? hasGateways(world, count);
+const serves = (count: number) => (world: CrashWorld) =>
+  notReady(world, CephNVMeOFGateway, "nvme") ?? hasGateways(world, count);
 
 /** Gateways come, and go. */
 export const workloads: readonly Workload[] = [
-  { name: "create-nvmeof-gateways", from: clusterOf(), before: createPool, act: create, wants: serves(2) },
+  {
+    name: "create-nvmeof-gateways",
+    from: clusterOf(),
+    before: createPool,
+    act: create,
+    wants: serves(2),
+  },
   {
     name: "scale-nvmeof-gateways-down",
     from: clusterOf(),
     before: createBoth,
-    act: (world) => editObject(world, CephNVMeOFGateway, "nvme", (object) => ({ ...object, spec: gatewaySpec })),
+    act: (world) =>
+      editObject(world, CephNVMeOFGateway, "nvme", (object) => ({ ...object, spec: gatewaySpec })),
     wants: serves(1),
   },
   {

@@ -11,7 +11,9 @@ const rgwOf = (world: CrashWorld) => world.sim.ceph.state()?.rgw;
 
 function hasZonesKeys(world: CrashWorld): string | undefined {
   const inSecret = atob(mustGet(world, Secret, "company-keys").data?.["secret-key"] ?? "");
-  return inSecret === rgwOf(world)?.zones.get("west")?.system_key.secret_key ? undefined : "the Secret has not the keys of the zone";
+  return inSecret === rgwOf(world)?.zones.get("west")?.system_key.secret_key
+    ? undefined
+    : "the Secret has not the keys of the zone";
 }
 
 /** A realm becomes the default, loses its Secret, and goes. The workloads of zones create and pull realms. */
@@ -20,8 +22,14 @@ export const workloads: readonly Workload[] = [
     name: "make-multisite-realm-the-default",
     ...alone,
     before: (world) => createSite(world, { realm }),
-    act: (world) => editObject(world, CephObjectRealm, "company", (object) => ({ ...object, spec: { defaultRealm: true } })),
-    wants: (world) => notAllReady(world, 1) ?? (rgwOf(world)?.defaultRealm ? undefined : "there is no default realm"),
+    act: (world) =>
+      editObject(world, CephObjectRealm, "company", (object) => ({
+        ...object,
+        spec: { defaultRealm: true },
+      })),
+    wants: (world) =>
+      notAllReady(world, 1) ??
+      (rgwOf(world)?.defaultRealm ? undefined : "there is no default realm"),
   },
   {
     name: "delete-keys-of-multisite-realm",
@@ -35,6 +43,7 @@ export const workloads: readonly Workload[] = [
     ...alone,
     before: (world) => createSite(world, { realm }),
     act: (world) => removeSite(world, "rook-ceph"),
-    wants: (world) => notAllReady(world, 0) ?? differs("pools", rgwPools(world.sim.ceph.state()), []),
+    wants: (world) =>
+      notAllReady(world, 0) ?? differs("pools", rgwPools(world.sim.ceph.state()), []),
   },
 ];

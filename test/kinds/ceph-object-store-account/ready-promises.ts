@@ -1,4 +1,8 @@
-import { accountIdOf, CephObjectStoreAccount, rootSecretOf } from "../../../src/api/ceph-object-store-account/ceph-object-store-account.ts";
+import {
+  accountIdOf,
+  CephObjectStoreAccount,
+  rootSecretOf,
+} from "../../../src/api/ceph-object-store-account/ceph-object-store-account.ts";
 import { promisesOf } from "../../crash/kind-promises.ts";
 import { dataOf, holderOf } from "../../support/store-objects.ts";
 import { stored } from "../../support/stored.ts";
@@ -7,6 +11,9 @@ import { stored } from "../../support/stored.ts";
 export const promises = promisesOf(CephObjectStoreAccount, (account, { sim, namespace }) => {
   const [store, id] = [{ namespace, name: account.spec.store }, accountIdOf(stored(account))];
   if (!dataOf(sim, store).accounts.has(id)) return [["there is no such account", "ceph"]];
-  const hasRoot = holderOf(sim, { namespace, name: rootSecretOf(account) }, store)?.account_id === id;
-  return hasRoot || account.spec.rootUser?.skipCreate === true ? [] : [["its Secret has no valid keys of the account", "ceph"]];
+  const hasRoot =
+    holderOf(sim, { namespace, name: rootSecretOf(account) }, store)?.account_id === id;
+  return hasRoot || account.spec.rootUser?.skipCreate === true
+    ? []
+    : [["its Secret has no valid keys of the account", "ceph"]];
 });

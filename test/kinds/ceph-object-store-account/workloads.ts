@@ -8,8 +8,17 @@ import { dataOf, objectOf } from "../../support/store-objects.ts";
 const from = clusterOf();
 
 function create({ user }: CrashWorld): void {
-  user.create(CephObjectStoreAccount, objectOf(CephObjectStoreAccount, "team", { store: "my-store", accountID: "RGW00000000000000001" }));
-  user.create(CephObjectStoreUser, objectOf(CephObjectStoreUser, "member", { store: "my-store", accountRef: { name: "team" } }));
+  user.create(
+    CephObjectStoreAccount,
+    objectOf(CephObjectStoreAccount, "team", {
+      store: "my-store",
+      accountID: "RGW00000000000000001",
+    }),
+  );
+  user.create(
+    CephObjectStoreUser,
+    objectOf(CephObjectStoreUser, "member", { store: "my-store", accountRef: { name: "team" } }),
+  );
 }
 
 function before(world: CrashWorld): void {
@@ -30,7 +39,11 @@ export const workloads: readonly Workload[] = [
     name: "change-store-account",
     from,
     before,
-    act: (world) => changeSpec(world, CephObjectStoreAccount, "team", { name: "renamed", rootUser: { skipCreate: true } }),
+    act: (world) =>
+      changeSpec(world, CephObjectStoreAccount, "team", {
+        name: "renamed",
+        rootUser: { skipCreate: true },
+      }),
     wants: hasReady(CephObjectStoreAccount, { objects: 1, users: 1 }),
   },
   {
@@ -42,6 +55,8 @@ export const workloads: readonly Workload[] = [
       removeAt(world, CephObjectStoreUser, "member");
     },
     wants: (world) =>
-      dataOf(world.sim).accounts.size > 0 ? "the account stays" : hasReady(CephObjectStoreAccount, { objects: 0, users: 0 })(world),
+      dataOf(world.sim).accounts.size > 0
+        ? "the account stays"
+        : hasReady(CephObjectStoreAccount, { objects: 0, users: 0 })(world),
   },
 ];

@@ -6,7 +6,12 @@ import { it, type KindFixture } from "../fixture.ts";
 export const fixture: KindFixture = {
   ...it(CephObjectStoreUser, { store: "it" }),
   needs: [CephObjectStore],
-  change: { displayName: "A + 100%", quotas: { maxSize: "1.1Gi" }, capabilities: { user: "read", users: "write" }, opMask: [] },
+  change: {
+    displayName: "A + 100%",
+    quotas: { maxSize: "1.1Gi" },
+    capabilities: { user: "read", users: "write" },
+    opMask: [],
+  },
   bad: { spec: { quotas: { maxSize: "500m" } }, field: "quotas.maxSize" },
   withoutEffect: { spec: { displayName: "it" }, fields: undefined },
   oddNames: { "spec.store": (store) => ({ spec: { store } }) },

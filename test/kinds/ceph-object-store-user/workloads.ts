@@ -6,7 +6,12 @@ import { changeSpec, createStore, hasReady, removeAt } from "../../crash/in-stor
 import type { Workload } from "../../crash/workload.ts";
 import { dataOf, keyOf, objectOf } from "../../support/store-objects.ts";
 
-const spec = { store: "my-store", clusterNamespace: "rook-ceph", quotas: { maxSize: "1Gi" }, capabilities: { usage: "*" } } as const;
+const spec = {
+  store: "my-store",
+  clusterNamespace: "rook-ceph",
+  quotas: { maxSize: "1Gi" },
+  capabilities: { usage: "*" },
+} as const;
 const create = (path: string) => (world: CrashWorld) =>
   void world.user.create(CephObjectStoreUser, objectOf(CephObjectStoreUser, path, spec));
 const from = clusterOf();
@@ -19,15 +24,32 @@ function before(world: CrashWorld): void {
 
 /** A user of an object store comes, changes, and goes. */
 export const workloads: readonly Workload[] = [
-  { name: "create-store-user", from, before: createStore, act: create("apps/alice"), wants: isServed },
+  {
+    name: "create-store-user",
+    from,
+    before: createStore,
+    act: create("apps/alice"),
+    wants: isServed,
+  },
   {
     name: "change-store-user",
     from,
     before,
     act: (world) => {
-      world.user.create(Secret, { apiVersion: "v1", kind: "Secret", metadata: keyOf("keys"), stringData: { id: "OWN", key: "a+b" } });
-      const keys = [{ accessKeyRef: { name: "keys", key: "id" }, secretKeyRef: { name: "keys", key: "key" } }];
-      const more = { defaultPlacement: "default-placement", defaultStorageClass: "STANDARD", secretTemplate: { labels: { team: "a" } } };
+      world.user.create(Secret, {
+        apiVersion: "v1",
+        kind: "Secret",
+        metadata: keyOf("keys"),
+        stringData: { id: "OWN", key: "a+b" },
+      });
+      const keys = [
+        { accessKeyRef: { name: "keys", key: "id" }, secretKeyRef: { name: "keys", key: "key" } },
+      ];
+      const more = {
+        defaultPlacement: "default-placement",
+        defaultStorageClass: "STANDARD",
+        secretTemplate: { labels: { team: "a" } },
+      };
       changeSpec(world, CephObjectStoreUser, "alice", {
         ...more,
         keys,
@@ -37,7 +59,12 @@ export const workloads: readonly Workload[] = [
     },
     wants: (world) => {
       const keys = dataOf(world.sim).users.get("alice")?.keys ?? [];
-      return isServed(world) ?? (keys.map(({ secret_key }) => secret_key).join() === "a+b" ? undefined : "the user has other keys");
+      return (
+        isServed(world) ??
+        (keys.map(({ secret_key }) => secret_key).join() === "a+b"
+          ? undefined
+          : "the user has other keys")
+      );
     },
   },
   {
@@ -55,7 +82,10 @@ export const workloads: readonly Workload[] = [
       removeAt(world, CephObjectStore, "my-store");
       removeAt(world, CephObjectStoreUser, "alice");
     },
-    wants: (world) => (world.user.list(CephObjectStore).length + world.user.list(CephObjectStoreUser).length > 0 ? "one stays" : undefined),
+    wants: (world) =>
+      world.user.list(CephObjectStore).length + world.user.list(CephObjectStoreUser).length > 0
+        ? "one stays"
+        : undefined,
   },
   {
     name: "delete-store-user",

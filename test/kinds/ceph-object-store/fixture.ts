@@ -9,6 +9,9 @@ export const fixture: KindFixture = {
   needs: [],
   change: { gateway: { instances: 2, rgwConfig: { rgw_max_chunk_size: "8M" } } },
   bad: { spec: { gateway: { port: 0 } }, field: "gateway.port" },
-  withoutEffect: { spec: { dataPool: { enableRBDStats: true } }, fields: "dataPool.enableRBDStats" },
+  withoutEffect: {
+    spec: { dataPool: { enableRBDStats: true } },
+    fields: "dataPool.enableRBDStats",
+  },
   oddNames: { "metadata.name": (name) => ({ name, spec }) },
 };

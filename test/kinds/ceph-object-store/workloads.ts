@@ -39,7 +39,10 @@ const createSharedPool = (world: CrashWorld): void =>
   });
 
 const change = (world: CrashWorld, spec: Spec) =>
-  editObject(world, CephObjectStore, name, (store) => ({ ...store, spec: { ...store.spec, ...spec } }));
+  editObject(world, CephObjectStore, name, (store) => ({
+    ...store,
+    spec: { ...store.spec, ...spec },
+  }));
 
 const remove = (world: CrashWorld) => removeObject(world, CephObjectStore, name);
 
@@ -53,11 +56,14 @@ function addBucket(world: CrashWorld): void {
 }
 
 const poolsOf = (world: CrashWorld) =>
-  (world.sim.ceph.state()?.pools ?? []).map(({ pool_name }) => pool_name).filter((each) => each.includes("rgw"));
+  (world.sim.ceph.state()?.pools ?? [])
+    .map(({ pool_name }) => pool_name)
+    .filter((each) => each.includes("rgw"));
 
 /** It is Ready with this many pools of RGW, so radosgw-admin has created none. */
 const serves = (pools: number) => (world: CrashWorld) =>
-  notReady(world, CephObjectStore, name) ?? (poolsOf(world).length === pools ? undefined : `the pools are ${poolsOf(world).join(", ")}`);
+  notReady(world, CephObjectStore, name) ??
+  (poolsOf(world).length === pools ? undefined : `the pools are ${poolsOf(world).join(", ")}`);
 
 /** A sentence unless it is gone, with all of it in Ceph but this many pools and its realm with them. */
 const isGone = (pools: number) => (world: CrashWorld) => {
@@ -67,7 +73,9 @@ const isGone = (pools: number) => (world: CrashWorld) => {
     ...(poolsOf(world).length === pools && (state?.rgw?.realms.size ?? 0) === Math.sign(pools)
       ? []
       : [`pools [${poolsOf(world).join(" ")}]`]),
-    ...[...(state?.entities.keys() ?? []), ...(state?.config.keys() ?? [])].filter((each) => /rgw/i.test(each)),
+    ...[...(state?.entities.keys() ?? []), ...(state?.config.keys() ?? [])].filter((each) =>
+      /rgw/i.test(each),
+    ),
   ];
   return left.length === 0 ? undefined : `${left.join(", ")} still there`;
 };
@@ -79,15 +87,35 @@ const asRookLeftIt = new WeakMap<CrashWorld, string>();
 /** Object stores come, change, and go. */
 export const workloads: readonly Workload[] = [
   { name: "create-object-store", from, act: create(), wants: serves(8) },
-  { name: "create-object-store-in-shared-pools", from, before: createSharedPool, act: create(sharedPools), wants: serves(1) },
+  {
+    name: "create-object-store-in-shared-pools",
+    from,
+    before: createSharedPool,
+    act: create(sharedPools),
+    wants: serves(1),
+  },
   {
     name: "change-object-store",
     from,
     before: create(),
-    act: (world) => change(world, { gateway: { port: 8000, instances: 3, rgwConfig: { rgw_max_chunk_size: "8M" }, opsLogSidecar: {} } }),
+    act: (world) =>
+      change(world, {
+        gateway: {
+          port: 8000,
+          instances: 3,
+          rgwConfig: { rgw_max_chunk_size: "8M" },
+          opsLogSidecar: {},
+        },
+      }),
     wants: (world) => {
-      const [endpoint] = world.sim.ceph.state()?.rgw?.periods.get(name)?.period_map.zonegroups[0]?.endpoints ?? [];
-      return serves(8)(world) ?? (endpoint?.endsWith(":8000") === true ? undefined : `the period has the endpoint ${endpoint}`);
+      const [endpoint] =
+        world.sim.ceph.state()?.rgw?.periods.get(name)?.period_map.zonegroups[0]?.endpoints ?? [];
+      return (
+        serves(8)(world) ??
+        (endpoint?.endsWith(":8000") === true
+          ? undefined
+          : `the period has the endpoint ${endpoint}`)
+      );
     },
   },
   {
@@ -124,7 +152,9 @@ export const workloads: readonly Workload[] = [
     wants: (world) =>
       serves(8)(world) ??
       hasNothingOfRook(world) ??
-      (identityOf(world) === asRookLeftIt.get(world) ? undefined : `the store has become ${identityOf(world)}`),
+      (identityOf(world) === asRookLeftIt.get(world)
+        ? undefined
+        : `the store has become ${identityOf(world)}`),
   },
   { name: "delete-object-store", from, before: create(), act: remove, wants: isGone(0) },
   {
@@ -159,7 +189,9 @@ export const workloads: readonly Workload[] = [
       remove(world);
     },
     wants: (world) => {
-      const blocked = world.user.get(CephObjectStore, key)?.status?.conditions?.find(({ type }) => type === "DeletionIsBlocked");
+      const blocked = world.user
+        .get(CephObjectStore, key)
+        ?.status?.conditions?.find(({ type }) => type === "DeletionIsBlocked");
       return blocked?.message?.includes("buckets: [photos]") === true && poolsOf(world).length === 8
         ? undefined
         : "the bucket does not block it";

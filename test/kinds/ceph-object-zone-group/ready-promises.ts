@@ -8,5 +8,7 @@ function brokenBy({ metadata: { name }, spec }: CephObjectZoneGroup, look: Look)
   const rgw = look.state?.rgw;
   if (isSilent(look)) return [["its Ceph does not answer", "ceph"]];
   const group = rgw?.zonegroups.get(name);
-  return group !== undefined && group.realm_id === rgw?.realms.get(spec.realm)?.id ? [] : [["its realm has no such zonegroup", "ceph"]];
+  return group !== undefined && group.realm_id === rgw?.realms.get(spec.realm)?.id
+    ? []
+    : [["its realm has no such zonegroup", "ceph"]];
 }

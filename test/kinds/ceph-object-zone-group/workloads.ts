@@ -8,7 +8,9 @@ const { realm, group } = siteObjects("rook-ceph", "west");
 const asia = { ...group, metadata: { ...group.metadata, name: "asia" } };
 
 const roles = (world: CrashWorld) =>
-  [...(world.sim.ceph.state()?.rgw?.zonegroups.values() ?? [])].map(({ is_master }) => (is_master ? "master" : "other")).sort();
+  [...(world.sim.ceph.state()?.rgw?.zonegroups.values() ?? [])]
+    .map(({ is_master }) => (is_master ? "master" : "other"))
+    .sort();
 
 /** Zonegroups come and go. */
 export const workloads: readonly Workload[] = [
@@ -19,7 +21,8 @@ export const workloads: readonly Workload[] = [
     act: (world) => {
       for (const each of [group, asia]) createSite(world, { group: each });
     },
-    wants: (world) => notAllReady(world, 3) ?? differs("zonegroups", roles(world), ["master", "other"]),
+    wants: (world) =>
+      notAllReady(world, 3) ?? differs("zonegroups", roles(world), ["master", "other"]),
   },
   {
     name: "delete-multisite-zonegroup",

@@ -4,11 +4,18 @@ import { it, type KindFixture, replicated } from "../fixture.ts";
 
 /** For the tests that every kind must pass. */
 export const fixture: KindFixture = {
-  ...it(CephObjectZone, { zoneGroup: "it", metadataPool: { replicated }, dataPool: { replicated } }),
+  ...it(CephObjectZone, {
+    zoneGroup: "it",
+    metadataPool: { replicated },
+    dataPool: { replicated },
+  }),
   needs: [CephObjectZoneGroup],
   change: { customEndpoints: ["https://s3.example.com"] },
   bad: { spec: { customEndpoints: ["s3.example.com"] }, field: "customEndpoints[0]" },
-  withoutEffect: { spec: { dataPool: { enableRBDStats: true } }, fields: "dataPool.enableRBDStats" },
+  withoutEffect: {
+    spec: { dataPool: { enableRBDStats: true } },
+    fields: "dataPool.enableRBDStats",
+  },
   oddNames: { "spec.zoneGroup": (zoneGroup) => ({ spec: { zoneGroup } }) },
   oddNameReasons: ["SiteMissing"],
 };

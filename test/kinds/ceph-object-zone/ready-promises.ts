@@ -9,8 +9,14 @@ function brokenBy({ metadata: { name }, spec }: CephObjectZone, look: Look): Bro
   if (isSilent(look)) return [["its Ceph does not answer", "ceph"]];
   const zone = rgw?.zones.get(name);
   if (!zone?.system_key.access_key) return [["there is no such zone with keys", "ceph"]];
-  const groups = [...(rgw?.periods.values() ?? [])].flatMap(({ period_map }) => period_map.zonegroups);
-  const entry = groups.find((group) => group.name === spec.zoneGroup)?.zones.find(({ id }) => id === zone.id);
+  const groups = [...(rgw?.periods.values() ?? [])].flatMap(
+    ({ period_map }) => period_map.zonegroups,
+  );
+  const entry = groups
+    .find((group) => group.name === spec.zoneGroup)
+    ?.zones.find(({ id }) => id === zone.id);
   if (entry === undefined) return [["no period has it in its zonegroup", "ceph"]];
-  return (spec.customEndpoints ?? []).every((url) => entry.endpoints.includes(url)) ? [] : [["the period lacks an endpoint", "ceph"]];
+  return (spec.customEndpoints ?? []).every((url) => entry.endpoints.includes(url))
+    ? []
+    : [["the period lacks an endpoint", "ceph"]];
 }

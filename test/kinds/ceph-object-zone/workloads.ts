@@ -4,20 +4,42 @@ import { Secret } from "../../../src/kube/index.ts";
 import type { CrashWorld } from "../../crash/crash-world.ts";
 import { editObject } from "../../crash/user-acts.ts";
 import type { Workload } from "../../crash/workload.ts";
-import { committedZones, copyOfKeys, rgwPools, siteObjects, westUrl } from "../../support/multisite-objects.ts";
-import { alone, createSecondCluster, createSite, differs, notAllReady, paired, removeSite } from "./acts.ts";
+import {
+  committedZones,
+  copyOfKeys,
+  rgwPools,
+  siteObjects,
+  westUrl,
+} from "../../support/multisite-objects.ts";
+import {
+  alone,
+  createSecondCluster,
+  createSite,
+  differs,
+  notAllReady,
+  paired,
+  removeSite,
+} from "./acts.ts";
 
 const west = siteObjects("rook-ceph", "west", { preservePoolsOnDelete: false });
-const { store: _store, ...east } = siteObjects("storage", "east", { preservePoolsOnDelete: false }, westUrl);
+const { store: _store, ...east } = siteObjects(
+  "storage",
+  "east",
+  { preservePoolsOnDelete: false },
+  westUrl,
+);
 const keys = { "access-key": btoa("COMPANY"), "secret-key": btoa("a-secret-of-the-company") };
 
-const hasZones = (world: CrashWorld, ...zones: string[]) => differs("the period", committedZones(world.sim.ceph.state()), zones);
-const hasNoPools = (world: CrashWorld, namespace: string) => differs("pools", rgwPools(world.sim.ceph.state(namespace)), []);
+const hasZones = (world: CrashWorld, ...zones: string[]) =>
+  differs("the period", committedZones(world.sim.ceph.state()), zones);
+const hasNoPools = (world: CrashWorld, namespace: string) =>
+  differs("pools", rgwPools(world.sim.ceph.state(namespace)), []);
 
 /** The master zone with its store, and a second cluster that has the keys. */
 function createPair(world: CrashWorld): void {
   createSecondCluster(world);
-  for (const namespace of ["rook-ceph", "storage"]) world.user.create(Secret, copyOfKeys(namespace, { data: keys }));
+  for (const namespace of ["rook-ceph", "storage"])
+    world.user.create(Secret, copyOfKeys(namespace, { data: keys }));
   createSite(world, west);
 }
 
@@ -78,7 +100,8 @@ export const workloads: readonly Workload[] = [
       if (secret !== undefined) world.user.remove(Secret, secret);
       removeSite(world, "storage");
     },
-    wants: (world) => notAllReady(world, 4) ?? hasZones(world, `west ${westUrl}`) ?? hasNoPools(world, "storage"),
+    wants: (world) =>
+      notAllReady(world, 4) ?? hasZones(world, `west ${westUrl}`) ?? hasNoPools(world, "storage"),
     mayDiffer: {
       what: /radosgw-admin (realm pull|zonegroup (remove|set)|period update) /,
       times: 2,

@@ -8,5 +8,9 @@ const { plain } = buildContexts;
 const rbdMirror = objectOf("CephRBDMirror", "mirror", { count: 1, priorityClassName: "storage" });
 
 export const objects: BuiltObjects = {
-  "rbd-mirror-deployment": built(mirrorDeployment, rbdMirrors, contextOf(plain, rbdMirror), { object: rbdMirror, id: "a", image }),
+  "rbd-mirror-deployment": built(mirrorDeployment, rbdMirrors, contextOf(plain, rbdMirror), {
+    object: rbdMirror,
+    id: "a",
+    image,
+  }),
 };

@@ -8,13 +8,19 @@ import { notReady, type Workload } from "../../crash/workload.ts";
 import { peerSecret } from "./peers.ts";
 
 const { namespace } = clusterKey;
-const head = (kind: string, name: string) => ({ apiVersion: "ceph.rook.io/v1", kind, metadata: { namespace, name } });
+const head = (kind: string, name: string) => ({
+  apiVersion: "ceph.rook.io/v1",
+  kind,
+  metadata: { namespace, name },
+});
 
 const createDaemons = (world: CrashWorld) =>
   void world.user.create(CephRBDMirror, { ...head("CephRBDMirror", "mirror"), spec: { count: 2 } });
 
 function hasUsers(world: CrashWorld, wanted: string): string | undefined {
-  const users = [...(world.sim.ceph.state()?.entities.keys() ?? [])].filter((user) => user.startsWith("client.rbd-mirror."));
+  const users = [...(world.sim.ceph.state()?.entities.keys() ?? [])].filter((user) =>
+    user.startsWith("client.rbd-mirror."),
+  );
   const found = users
     .map((user) => user.slice(-1))
     .sort()
@@ -22,30 +28,48 @@ function hasUsers(world: CrashWorld, wanted: string): string | undefined {
   return found === wanted ? undefined : `the daemons "${found}" have keys, not "${wanted}"`;
 }
 
-const mirroring = { enabled: true, mode: "image", peers: { secretNames: ["peer"] } } satisfies CephBlockPool["spec"]["mirroring"];
-const withSchedule = (interval: string) => ({ mirroring: { ...mirroring, snapshotSchedules: [{ interval }] } });
+const mirroring = {
+  enabled: true,
+  mode: "image",
+  peers: { secretNames: ["peer"] },
+} satisfies CephBlockPool["spec"]["mirroring"];
+const withSchedule = (interval: string) => ({
+  mirroring: { ...mirroring, snapshotSchedules: [{ interval }] },
+});
 
 const createPool = (more: CephBlockPool["spec"]) => (world: CrashWorld) => {
   world.user.create(Secret, peerSecret());
-  world.user.create(CephBlockPool, { ...head("CephBlockPool", "images"), spec: { replicated: { size: 3 }, ...more } });
+  world.user.create(CephBlockPool, {
+    ...head("CephBlockPool", "images"),
+    spec: { replicated: { size: 3 }, ...more },
+  });
 };
 
 const setPool = (more: CephBlockPool["spec"]) => (world: CrashWorld) =>
-  editObject(world, CephBlockPool, "images", (pool) => ({ ...pool, spec: { replicated: { size: 3 }, ...more } }));
+  editObject(world, CephBlockPool, "images", (pool) => ({
+    ...pool,
+    spec: { replicated: { size: 3 }, ...more },
+  }));
 
 /** A sentence unless all that Ceph has of the pool's mirroring matches. */
 const poolHas = (pattern: RegExp) => (world: CrashWorld) => {
   const state = world.sim.ceph.state();
-  const objects = state?.objects.get(state.pools.find(({ pool_name }) => pool_name === "images")?.pool ?? 0) ?? [];
+  const objects =
+    state?.objects.get(state.pools.find(({ pool_name }) => pool_name === "images")?.pool ?? 0) ??
+    [];
   const keys = [...objects]
     .filter(([name]) => name.includes("mirror"))
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .flatMap(([, each]) => each);
-  const found = [...keys, ...[...(state?.configKeys.keys() ?? [])].filter((key) => key.includes("mirror"))].join(", ");
+  const found = [
+    ...keys,
+    ...[...(state?.configKeys.keys() ?? [])].filter((key) => key.includes("mirror")),
+  ].join(", ");
   return pattern.test(found) ? undefined : `Ceph has ${found}`;
 };
 
-const readyWith = (pattern: RegExp) => (world: CrashWorld) => notReady(world, CephBlockPool, "images") ?? poolHas(pattern)(world);
+const readyWith = (pattern: RegExp) => (world: CrashWorld) =>
+  notReady(world, CephBlockPool, "images") ?? poolHas(pattern)(world);
 
 /** The daemons come, change and go, and so does the mirroring of a pool and of a RADOS namespace. */
 export const workloads: readonly Workload[] = [
@@ -59,7 +83,8 @@ export const workloads: readonly Workload[] = [
     name: "scale-rbd-mirror-down",
     from: clusterOf(),
     before: createDaemons,
-    act: (world) => editObject(world, CephRBDMirror, "mirror", (mirror) => ({ ...mirror, spec: { count: 1 } })),
+    act: (world) =>
+      editObject(world, CephRBDMirror, "mirror", (mirror) => ({ ...mirror, spec: { count: 1 } })),
     wants: (world) => notReady(world, CephRBDMirror, "mirror") ?? hasUsers(world, "a"),
   },
   {
@@ -83,7 +108,13 @@ export const workloads: readonly Workload[] = [
     act: setPool(withSchedule("1h")),
     wants: readyWith(/^images\/ 1h none, mirror_mode/),
   },
-  { name: "stop-mirroring-pool", from: clusterOf(), before: createPool(withSchedule("24h")), act: setPool({}), wants: readyWith(/^$/) },
+  {
+    name: "stop-mirroring-pool",
+    from: clusterOf(),
+    before: createPool(withSchedule("24h")),
+    act: setPool({}),
+    wants: readyWith(/^$/),
+  },
   {
     name: "delete-mirrored-pool",
     from: clusterOf(),
@@ -104,9 +135,17 @@ export const workloads: readonly Workload[] = [
     act: (world) =>
       void world.user.create(CephBlockPoolRadosNamespace, {
         ...head("CephBlockPoolRadosNamespace", "team"),
-        spec: { blockPoolName: "images", mirroring: { mode: "image", remoteNamespace: "other", snapshotSchedules: [{ interval: "1h" }] } },
+        spec: {
+          blockPoolName: "images",
+          mirroring: {
+            mode: "image",
+            remoteNamespace: "other",
+            snapshotSchedules: [{ interval: "1h" }],
+          },
+        },
       }),
     wants: (world) =>
-      notReady(world, CephBlockPoolRadosNamespace, "team") ?? poolHas(/^images\/team\/ 1h .*mode image, remote_namespace other/)(world),
+      notReady(world, CephBlockPoolRadosNamespace, "team") ??
+      poolHas(/^images\/team\/ 1h .*mode image, remote_namespace other/)(world),
   },
 ];

@@ -12,6 +12,9 @@ export const fixture: KindFixture = {
   marks: { finalizer: "objectbucket.io/finalizer", phase: "Bound" },
   change: { additionalConfig: { maxSize: "2G" } },
   bad: { spec: { additionalConfig: { maxSize: "2 GB" } }, field: "additionalConfig.maxSize" },
-  withoutEffect: { spec: { additionalConfig: { maxBytes: "1G" } }, fields: "additionalConfig.maxBytes" },
+  withoutEffect: {
+    spec: { additionalConfig: { maxBytes: "1G" } },
+    fields: "additionalConfig.maxBytes",
+  },
   oddNames: {},
 };

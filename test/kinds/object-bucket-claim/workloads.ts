@@ -1,4 +1,7 @@
-import { ObjectBucket, ObjectBucketClaim } from "../../../src/api/object-bucket-claim/object-bucket-claim.ts";
+import {
+  ObjectBucket,
+  ObjectBucketClaim,
+} from "../../../src/api/object-bucket-claim/object-bucket-claim.ts";
 import { StorageClass } from "../../../src/api/object-bucket-claim/storage-class.ts";
 import { type CrashWorld, clusterOf } from "../../crash/crash-world.ts";
 import { changeSpec, createStore, hasReady, removeAt } from "../../crash/in-store.ts";
@@ -21,11 +24,16 @@ const create = (world: CrashWorld, name: string, spec: ObjectBucketClaim["spec"]
   void world.user.create(ObjectBucketClaim, objectOf(ObjectBucketClaim, `apps/${name}`, spec));
 
 const share = (world: CrashWorld) => create(world, "guest", { storageClassName: "shared" });
-const remove = (name: string) => (world: CrashWorld) => removeAt(world, ObjectBucketClaim, `apps/${name}`);
+const remove = (name: string) => (world: CrashWorld) =>
+  removeAt(world, ObjectBucketClaim, `apps/${name}`);
 
 const withClaim = (storageClassName: string) => (world: CrashWorld) => {
   createClasses(world);
-  create(world, "own", { storageClassName, bucketName: "photos", additionalConfig: { maxSize: "1Gi" } });
+  create(world, "own", {
+    storageClassName,
+    bucketName: "photos",
+    additionalConfig: { maxSize: "1Gi" },
+  });
 };
 
 /** Each claim has one ObjectBucket, and nothing else has. */
@@ -40,14 +48,19 @@ export const workloads: readonly Workload[] = [
     from,
     before: createClasses,
     act: (world) =>
-      create(world, "own", { storageClassName: "deleted", generateBucketName: "photos", additionalConfig: { maxSize: "1Gi" } }),
+      create(world, "own", {
+        storageClassName: "deleted",
+        generateBucketName: "photos",
+        additionalConfig: { maxSize: "1Gi" },
+      }),
     wants: has(1, 1, 1),
   },
   {
     name: "change-bucket-claim",
     from,
     before: withClaim("deleted"),
-    act: (world) => changeSpec(world, ObjectBucketClaim, "apps/own", { additionalConfig: { maxObjects: "10" } }),
+    act: (world) =>
+      changeSpec(world, ObjectBucketClaim, "apps/own", { additionalConfig: { maxObjects: "10" } }),
     wants: has(1, 1, 1),
   },
   {
@@ -55,15 +68,28 @@ export const workloads: readonly Workload[] = [
     from,
     before: withClaim("deleted"),
     act: (world) => {
-      const bucketLifecycle = JSON.stringify({ Rules: [{ Status: "Enabled", prefix: "tmp/", Expiration: { Days: 1 } }] });
-      changeSpec(world, ObjectBucketClaim, "apps/own", { additionalConfig: { maxSize: "1Gi", bucketLifecycle } });
+      const bucketLifecycle = JSON.stringify({
+        Rules: [{ Status: "Enabled", prefix: "tmp/", Expiration: { Days: 1 } }],
+      });
+      changeSpec(world, ObjectBucketClaim, "apps/own", {
+        additionalConfig: { maxSize: "1Gi", bucketLifecycle },
+      });
     },
     wants: (world) => {
       const rules = dataOf(world.sim).buckets.get("photos")?.lifecycle ?? "no rules";
-      return has(1, 1, 1)(world) ?? (rules.includes("<Prefix>tmp/</Prefix></Filter><Status>Enabled") ? undefined : rules);
+      return (
+        has(1, 1, 1)(world) ??
+        (rules.includes("<Prefix>tmp/</Prefix></Filter><Status>Enabled") ? undefined : rules)
+      );
     },
   },
-  { name: "create-bucket-claim-of-shared-bucket", from, before: withClaim("deleted"), act: share, wants: has(2, 2, 1) },
+  {
+    name: "create-bucket-claim-of-shared-bucket",
+    from,
+    before: withClaim("deleted"),
+    act: share,
+    wants: has(2, 2, 1),
+  },
   {
     name: "delete-bucket-claim-of-shared-bucket",
     from,
@@ -78,7 +104,13 @@ export const workloads: readonly Workload[] = [
         .buckets.get("photos")
         ?.policy?.match(/"Sid":"(?!obc-bucket-owner")[^"]*/)?.[0],
   },
-  { name: "delete-bucket-claim", from, before: withClaim("deleted"), act: remove("own"), wants: has(0, 0, 0) },
+  {
+    name: "delete-bucket-claim",
+    from,
+    before: withClaim("deleted"),
+    act: remove("own"),
+    wants: has(0, 0, 0),
+  },
   {
     name: "delete-bucket-claim-and-claim-its-retained-bucket",
     from,

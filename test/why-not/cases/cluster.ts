@@ -10,16 +10,26 @@ import { changeObject, changeSpec, failAs, namespace, removeObject } from "./pla
 
 const reef = "quay.io/ceph/ceph:v18.2.7";
 const tentacle = "quay.io/ceph/ceph:v20.2.4";
-const want = (world: CrashWorld, image: string): void => changeSpec(world, { cephVersion: { image } });
+const want = (world: CrashWorld, image: string): void =>
+  changeSpec(world, { cephVersion: { image } });
 const end = { type: "crash", exitCode: 1, message: "" } as const;
 
 /** Lets this version of Rook write every Deployment. */
-function asRook(world: CrashWorld, version: string, edit: (deployment: Deployment) => void = () => {}): void {
+function asRook(
+  world: CrashWorld,
+  version: string,
+  edit: (deployment: Deployment) => void = () => {},
+): void {
   const { store } = world.sim;
   for (const found of structuredClone(world.user.list(Deployment, namespace))) {
     edit(found);
-    const metadata = { ...found.metadata, labels: { ...found.metadata.labels, "rook-version": version } };
-    world.byUser(() => store.update(store.resource(Deployment), { ...found, metadata }, { fieldManager: "rook" }));
+    const metadata = {
+      ...found.metadata,
+      labels: { ...found.metadata.labels, "rook-version": version },
+    };
+    world.byUser(() =>
+      store.update(store.resource(Deployment), { ...found, metadata }, { fieldManager: "rook" }),
+    );
   }
 }
 
@@ -63,7 +73,8 @@ export const clusterCases: readonly WhyNotCase[] = [
     {
       cause: "a Ceph that is too old",
       reason: "UnsupportedVersion",
-      message: "cephVersion.image <image> contains Ceph <version>; the oldest supported version is 18.2",
+      message:
+        "cephVersion.image <image> contains Ceph <version>; the oldest supported version is 18.2",
     },
     tentacle,
     "quay.io/ceph/ceph:v17.2.7",
@@ -211,7 +222,11 @@ export const clusterCases: readonly WhyNotCase[] = [
     message:
       "Namespace <namespace> already contains CephCluster <name>; only one CephCluster per namespace is supported: create this one in another namespace",
     told: (world) => world.user.get(CephCluster, { namespace, name: "another" }),
-    plant: (world) => void world.user.create(CephCluster, { ...clusterOf(), metadata: { namespace, name: "another" } }),
+    plant: (world) =>
+      void world.user.create(CephCluster, {
+        ...clusterOf(),
+        metadata: { namespace, name: "another" },
+      }),
     incurable: "a namespace has room for one",
     values: { namespace, name: clusterKey.name },
   },
@@ -222,9 +237,16 @@ export const clusterCases: readonly WhyNotCase[] = [
       "spec.dataDirHostPath is <path>, which CephCluster <name> already uses: on a shared node, their mons would use the same folders; choose another folder, such as <path>-<namespace>",
     told: (world) => world.user.get(CephCluster, { namespace: "elsewhere", name: "another" }),
     plant: (world) => {
-      world.user.create(Namespace, { apiVersion: "v1", kind: "Namespace", metadata: { name: "elsewhere" } });
+      world.user.create(Namespace, {
+        apiVersion: "v1",
+        kind: "Namespace",
+        metadata: { name: "elsewhere" },
+      });
       giveHomeRights(world.user, "elsewhere");
-      world.user.create(CephCluster, { ...clusterOf(), metadata: { namespace: "elsewhere", name: "another" } });
+      world.user.create(CephCluster, {
+        ...clusterOf(),
+        metadata: { namespace: "elsewhere", name: "another" },
+      });
     },
     incurable: "a cluster that is made takes no other folder",
     values: { path: "/var/lib/rook", name: "rook-ceph/rook-ceph", namespace: "elsewhere" },
@@ -241,8 +263,15 @@ export const clusterCases: readonly WhyNotCase[] = [
         if (found === undefined) throw new Error("osd.0 has no Deployment");
         const changed = structuredClone(found);
         for (const container of changed.spec?.template.spec?.containers ?? [])
-          container.env = [...(container.env ?? []).filter(({ name }) => name !== "ROOK_WAL_DEVICE"), { name: "ROOK_WAL_DEVICE", value }];
-        store.update(store.resource(Deployment), { ...changed, metadata: { ...changed.metadata } }, { fieldManager: "rook" });
+          container.env = [
+            ...(container.env ?? []).filter(({ name }) => name !== "ROOK_WAL_DEVICE"),
+            { name: "ROOK_WAL_DEVICE", value },
+          ];
+        store.update(
+          store.resource(Deployment),
+          { ...changed, metadata: { ...changed.metadata } },
+          { fieldManager: "rook" },
+        );
       };
       setMetadata("/dev/sdc");
       return () => setMetadata("");
@@ -257,7 +286,8 @@ export const clusterCases: readonly WhyNotCase[] = [
     spec: { mon: { count: 1 } },
     plant: (world) =>
       asRook(world, "v1.20.6", ({ metadata, spec }) => {
-        if (spec?.template.spec !== undefined && metadata.labels?.["app"] !== "rook-ceph-mon") spec.template.spec.hostNetwork = true;
+        if (spec?.template.spec !== undefined && metadata.labels?.["app"] !== "rook-ceph-mon")
+          spec.template.spec.hostNetwork = true;
       }),
     incurable: "with the remedy, the operator replaces the mon",
     values: {},
@@ -280,7 +310,11 @@ export const clusterCases: readonly WhyNotCase[] = [
     plant: (world) => {
       asRook(world, "v1.17.9");
       const metadata = { namespace, name: "rook-ceph-csi-config" };
-      const data = { "csi-cluster-config-json": JSON.stringify([{ clusterID: namespace, monitors: ["192.0.2.1:6789"] }]) };
+      const data = {
+        "csi-cluster-config-json": JSON.stringify([
+          { clusterID: namespace, monitors: ["192.0.2.1:6789"] },
+        ]),
+      };
       world.user.create(ConfigMap, { apiVersion: "v1", kind: "ConfigMap", metadata, data });
       return () => asRook(world, "v1.20.6");
     },
@@ -289,11 +323,15 @@ export const clusterCases: readonly WhyNotCase[] = [
   {
     cause: "a CephCluster with the label do-not-reconcile",
     reason: "NotReconciled",
-    message: "The label ceph.rook.io/do-not-reconcile is set: the operator does not reconcile this object until the label is removed",
+    message:
+      "The label ceph.rook.io/do-not-reconcile is set: the operator does not reconcile this object until the label is removed",
     status: "Unknown",
     plant: (world) => {
       const set = (labels: Record<string, string>) => () =>
-        changeObject(world, CephCluster, clusterKey.name, (c) => ({ ...c, metadata: { ...c.metadata, labels } }));
+        changeObject(world, CephCluster, clusterKey.name, (c) => ({
+          ...c,
+          metadata: { ...c.metadata, labels },
+        }));
       set({ "ceph.rook.io/do-not-reconcile": "true" })();
       return set({});
     },

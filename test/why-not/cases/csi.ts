@@ -23,10 +23,18 @@ export const csiCases: readonly WhyNotCase[] = [
       installCsiOperator(world);
       world.user.create(CephFilesystem, {
         ...{ apiVersion, kind: "CephFilesystem", metadata: { namespace, name: "myfs" } },
-        spec: { metadataPool: copies, dataPools: [{ name: "replicated", ...copies }], metadataServer: { activeCount: 1 } },
+        spec: {
+          metadataPool: copies,
+          dataPools: [{ name: "replicated", ...copies }],
+          metadataServer: { activeCount: 1 },
+        },
       });
       world.user.create(CephFilesystemSubVolumeGroup, {
-        ...{ apiVersion, kind: "CephFilesystemSubVolumeGroup", metadata: { namespace, name: "team" } },
+        ...{
+          apiVersion,
+          kind: "CephFilesystemSubVolumeGroup",
+          metadata: { namespace, name: "team" },
+        },
         spec: { filesystemName: "myfs", clusterID: namespace },
       });
     },

@@ -1,6 +1,18 @@
 import { ConfigMap } from "../../../src/kube/kinds.ts";
 import type { WhyNotCase } from "../why-not-case.ts";
-import { changeObject, changeSpec, cordon, failAs, namespace, Pod, podsOf, powerOff, refusePods, setDisks, startAs } from "./plant.ts";
+import {
+  changeObject,
+  changeSpec,
+  cordon,
+  failAs,
+  namespace,
+  Pod,
+  podsOf,
+  powerOff,
+  refusePods,
+  setDisks,
+  startAs,
+} from "./plant.ts";
 
 const osdOf = { app: "osd", id: "1" };
 const monB = { app: "mon", id: "b" };
@@ -61,7 +73,11 @@ export const daemonCases: readonly WhyNotCase[] = [
     message:
       "Starting mons: 2 of 3 in quorum; mon <mon> on node2 is crash-looping (since <time>): exit code 1: global_init: error reading config file. parse error: expected '\"]\"' in line <line> at position <position>; correct ConfigMap rook-config-override; it will be replaced at <time> unless it comes back",
     plant: (world) => {
-      const write = (config: string) => changeObject(world, ConfigMap, "rook-config-override", (map) => ({ ...map, data: { config } }));
+      const write = (config: string) =>
+        changeObject(world, ConfigMap, "rook-config-override", (map) => ({
+          ...map,
+          data: { config },
+        }));
       write("[global\nmon_lease = 10");
       for (const pod of podsOf(world, monB)) world.user.remove(Pod, pod);
       return () => write("[global]\nmon_lease = 10");
@@ -74,7 +90,11 @@ export const daemonCases: readonly WhyNotCase[] = [
     message:
       "Starting mons: 2 of 3 in quorum; mon <mon> on node2 is crash-looping (since <time>): exit code 1: install: cannot create directory '<folder>': Permission denied; its node denies access to that directory, probably because of SELinux: set ROOK_HOSTPATH_REQUIRES_PRIVILEGED to true in the operator's Deployment; it will be replaced at <time> unless it comes back",
     plant: (world) =>
-      failAs(world, monB, { type: "crash", exitCode: 1, message: `install: cannot create directory '${denied}': Permission denied` }),
+      failAs(world, monB, {
+        type: "crash",
+        exitCode: 1,
+        message: `install: cannot create directory '${denied}': Permission denied`,
+      }),
     values: { mon: "b", folder: denied },
   },
   {
@@ -83,7 +103,8 @@ export const daemonCases: readonly WhyNotCase[] = [
     message:
       "Starting mons: 2 of 3 in quorum; mon <mon> on node2 was OOMKilled (since <time>): its limit is <limit>; raise resources.mon.limits.memory; it will be replaced at <time> unless it comes back",
     spec: { resources: { mon: { limits: { memory: "512Mi" } } } },
-    plant: (world) => failAs(world, monB, { type: "crash", exitCode: 137, message: "", reason: "OOMKilled" }),
+    plant: (world) =>
+      failAs(world, monB, { type: "crash", exitCode: 137, message: "", reason: "OOMKilled" }),
     values: { mon: "b", limit: "512Mi" },
   },
   {
@@ -96,7 +117,8 @@ export const daemonCases: readonly WhyNotCase[] = [
         type: "stuck",
         warning: {
           reason: "FailedMount",
-          message: 'MountVolume.SetUp failed for volume "ceph-daemon-data" : mkdir /var/lib/rook/mon-b: read-only file system',
+          message:
+            'MountVolume.SetUp failed for volume "ceph-daemon-data" : mkdir /var/lib/rook/mon-b: read-only file system',
         },
       }),
     values: { mon: "b", path: "/var/lib/rook/mon-b" },
@@ -109,7 +131,10 @@ export const daemonCases: readonly WhyNotCase[] = [
     plant: (world) =>
       failAs(world, monB, {
         type: "unready",
-        warning: { reason: "Unhealthy", message: "Startup probe failed: no answer from the admin socket" },
+        warning: {
+          reason: "Unhealthy",
+          message: "Startup probe failed: no answer from the admin socket",
+        },
       }),
     values: { mon: "b", words: "Startup probe failed: no answer from the admin socket" },
   },
@@ -156,7 +181,11 @@ export const daemonCases: readonly WhyNotCase[] = [
     message:
       "Starting OSDs: 2 of 3 up; <osd> on <node> is crash-looping (since <time>): exit code 1: <device> on node <node> may contain OSD <id>, but its label could not be read: <error>; keep the disk as it is; check the node's kernel log",
     plant: (world) =>
-      failAs(world, osdOf, { type: "crash", exitCode: 1, message: "labelUnreadable node=node2 osd=1 device=/dev/sdb words=bad crc" }),
+      failAs(world, osdOf, {
+        type: "crash",
+        exitCode: 1,
+        message: "labelUnreadable node=node2 osd=1 device=/dev/sdb words=bad crc",
+      }),
     values: { osd: "osd.1", node: "node2", device: "/dev/sdb", id: "1", error: "bad crc" },
   },
   {
@@ -178,7 +207,8 @@ export const daemonCases: readonly WhyNotCase[] = [
     reason: "StartingOSDs",
     message:
       "Starting OSDs: 2 of 3 up; <osd> on node2 was OOMKilled (since <time>): its node has no memory left; make room on the node, or set resources.osd.limits.memory or lower osd_memory_target, so that it caches less",
-    plant: (world) => failAs(world, osdOf, { type: "crash", exitCode: 137, message: "", reason: "OOMKilled" }),
+    plant: (world) =>
+      failAs(world, osdOf, { type: "crash", exitCode: 137, message: "", reason: "OOMKilled" }),
     values: { osd: "osd.1" },
   },
   {
@@ -198,9 +228,15 @@ export const daemonCases: readonly WhyNotCase[] = [
     message:
       "mon <mon> on node1 keeps running there, although its node does not match placement.mon.nodeAffinity; no node can take a new mon: <others>; change placement.mon.nodeAffinity, or provide a node that it allows",
     plant: (world) => {
-      const nodeSelectorTerms = [{ matchExpressions: [{ key: "example.com/fast", operator: "Exists" }] }];
+      const nodeSelectorTerms = [
+        { matchExpressions: [{ key: "example.com/fast", operator: "Exists" }] },
+      ];
       changeSpec(world, {
-        placement: { mon: { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms } } } },
+        placement: {
+          mon: {
+            nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms } },
+          },
+        },
       });
       return () => changeSpec(world, { placement: {} });
     },
@@ -212,7 +248,9 @@ export const daemonCases: readonly WhyNotCase[] = [
     message:
       "Updating OSDs: 0 of 3; Deployment rook-ceph-osd-0 (also <others>) is refused by the API server: <words>; correct resources.osd",
     plant: (world) => {
-      changeSpec(world, { resources: { osd: { requests: { memory: "2Gi" }, limits: { memory: "1Gi" } } } });
+      changeSpec(world, {
+        resources: { osd: { requests: { memory: "2Gi" }, limits: { memory: "1Gi" } } },
+      });
       return () => changeSpec(world, { resources: {} });
     },
   },
@@ -232,7 +270,8 @@ export const daemonCases: readonly WhyNotCase[] = [
   {
     cause: "an OSD that is out",
     reason: "StartingOSDs",
-    message: "Starting OSDs: 2 of 3 up; <osd> on node2 is up but out; to use it, run ceph osd in <id>",
+    message:
+      "Starting OSDs: 2 of 3 up; <osd> on node2 is up but out; to use it, run ceph osd in <id>",
     plant: (world) => {
       void world.sim.ceph.admin().command({ prefix: "osd out", ids: ["1"] });
       return () => void world.sim.ceph.admin().command({ prefix: "osd in", ids: ["1"] });
@@ -261,7 +300,8 @@ export const daemonCases: readonly WhyNotCase[] = [
         type: "stuck",
         warning: {
           reason: "FailedCreatePodSandBox",
-          message: "Failed to create pod sandbox: rpc error: code = Unknown desc = no space left on device",
+          message:
+            "Failed to create pod sandbox: rpc error: code = Unknown desc = no space left on device",
         },
       });
       for (const pod of podsOf(world, osdOf)) world.user.remove(Pod, pod);

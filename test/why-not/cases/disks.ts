@@ -3,7 +3,12 @@ import { fewDaemons, lookAgain, setDisks } from "./plant.ts";
 
 const sdcToo = {
   ...fewDaemons,
-  storage: { nodes: [1, 2, 3].map((n) => ({ name: `node${n}`, devices: [{ name: "sdb" }, ...(n === 3 ? [{ name: "sdc" }] : [])] })) },
+  storage: {
+    nodes: [1, 2, 3].map((n) => ({
+      name: `node${n}`,
+      devices: [{ name: "sdb" }, ...(n === 3 ? [{ name: "sdc" }] : [])],
+    })),
+  },
 };
 
 /** A disk that is named in the spec and cannot be used. */
@@ -21,11 +26,22 @@ const disk = (row: Row, content: string, values: Record<string, string> = {}): W
 });
 
 /** The same for a device that should have two OSDs. */
-const diskForTwo = (row: Row, content: string, values: Record<string, string> = {}): WhyNotCase => ({
+const diskForTwo = (
+  row: Row,
+  content: string,
+  values: Record<string, string> = {},
+): WhyNotCase => ({
   ...disk(row, content, { count: "2", ...values }),
   spec: {
     ...fewDaemons,
-    storage: { nodes: [{ name: "node3", devices: [{ name: "sdb" }, { name: "sdc", config: { osdsPerDevice: "2" } }] }] },
+    storage: {
+      nodes: [
+        {
+          name: "node3",
+          devices: [{ name: "sdb" }, { name: "sdc", config: { osdsPerDevice: "2" } }],
+        },
+      ],
+    },
   },
   cure: (world) => {
     setDisks(world, "node3", "sdb sdc:20");
@@ -39,7 +55,8 @@ export const diskCases: readonly WhyNotCase[] = [
     {
       cause: "a file system on the disk",
       reason: "DevicesRefused",
-      message: "<node> <device> has <file system>; wipe it (wipefs --all) if nothing on it is needed",
+      message:
+        "<node> <device> has <file system>; wipe it (wipefs --all) if nothing on it is needed",
     },
     "sdc=ext4",
     { "file system": "an ext4 file system" },
@@ -48,7 +65,8 @@ export const diskCases: readonly WhyNotCase[] = [
     {
       cause: "a partition table",
       reason: "DevicesRefused",
-      message: "<node> <device> has a partition table (<table>); wipe it (wipefs --all) if nothing on it is needed",
+      message:
+        "<node> <device> has a partition table (<table>); wipe it (wipefs --all) if nothing on it is needed",
     },
     "sdc=!table",
     { table: "gpt" },
@@ -57,7 +75,8 @@ export const diskCases: readonly WhyNotCase[] = [
     {
       cause: "partitions",
       reason: "DevicesRefused",
-      message: "<node> <device> has partitions (<partitions>); wipe it (wipefs --all) if nothing on it is needed",
+      message:
+        "<node> <device> has partitions (<partitions>); wipe it (wipefs --all) if nothing on it is needed",
     },
     "sdc sdc1 sdc2",
     { partitions: "sdc1, sdc2" },
@@ -66,7 +85,8 @@ export const diskCases: readonly WhyNotCase[] = [
     {
       cause: "an LVM physical volume",
       reason: "DevicesRefused",
-      message: "<node> <device> has a signature of <type>; wipe it (wipefs --all) if nothing on it is needed",
+      message:
+        "<node> <device> has a signature of <type>; wipe it (wipefs --all) if nothing on it is needed",
     },
     "sdc=!pv",
     { type: "LVM2_member" },
@@ -85,7 +105,8 @@ export const diskCases: readonly WhyNotCase[] = [
     {
       cause: "a device of an unsupported type",
       reason: "DevicesRefused",
-      message: "<node> <device> is a device of type <type>; use a whole disk or a partition instead",
+      message:
+        "<node> <device> is a device of type <type>; use a whole disk or a partition instead",
     },
     "sdc=!crypt",
     { type: "crypt" },
@@ -94,7 +115,8 @@ export const diskCases: readonly WhyNotCase[] = [
     {
       cause: "a device that a storage service backs, such as a mapped RBD image",
       reason: "DevicesRefused",
-      message: "<node> <device> is a device of type <type>; use a whole disk or a partition instead",
+      message:
+        "<node> <device> is a device of type <type>; use a whole disk or a partition instead",
     },
     "sdc=!rbd",
     { type: "rbd" },
@@ -113,7 +135,8 @@ export const diskCases: readonly WhyNotCase[] = [
     {
       cause: "a path of a multipath device",
       reason: "DevicesRefused",
-      message: "<node> <device> is a path of the multipath device <multipath device>; use that device instead",
+      message:
+        "<node> <device> is a path of the multipath device <multipath device>; use that device instead",
     },
     "sdc=!path",
     { "multipath device": "/dev/mapper/mpathb" },
@@ -135,7 +158,8 @@ export const diskCases: readonly WhyNotCase[] = [
     {
       cause: "a mounted device",
       reason: "DevicesRefused",
-      message: "<node> <device> is mounted at <path>; unmount it permanently, and wipe it if nothing on it is needed",
+      message:
+        "<node> <device> is mounted at <path>; unmount it permanently, and wipe it if nothing on it is needed",
     },
     "sdc=!mounted",
     { path: "/data" },
@@ -169,7 +193,8 @@ export const diskCases: readonly WhyNotCase[] = [
     {
       cause: "a disk that is too small for `osdsPerDevice`",
       reason: "DevicesRefused",
-      message: "<node> <device> is too small for <count> OSDs: <size> GiB, each needs more than 5 GiB; reduce osdsPerDevice",
+      message:
+        "<node> <device> is too small for <count> OSDs: <size> GiB, each needs more than 5 GiB; reduce osdsPerDevice",
     },
     "sdc:8",
     { size: "8.0" },
@@ -178,7 +203,8 @@ export const diskCases: readonly WhyNotCase[] = [
     {
       cause: "`osdsPerDevice` for a partition or a volume",
       reason: "DevicesRefused",
-      message: '<node> <device> is not a whole disk, so it cannot have <count> OSDs; set osdsPerDevice: "1" for this device',
+      message:
+        '<node> <device> is not a whole disk, so it cannot have <count> OSDs; set osdsPerDevice: "1" for this device',
     },
     "sdc=!lvm",
   ),
@@ -249,14 +275,16 @@ export const diskCases: readonly WhyNotCase[] = [
     },
     "sdc=!no-label",
     {
-      error: "bdev(/dev/sdc) _aio_start io_setup(2) failed with EAGAIN; try increasing /proc/sys/fs/aio-max-nr",
+      error:
+        "bdev(/dev/sdc) _aio_start io_setup(2) failed with EAGAIN; try increasing /proc/sys/fs/aio-max-nr",
     },
   ),
   disk(
     {
       cause: "a failing disk",
       reason: "DevicesRefused",
-      message: "<node> <device> could not be inspected: <error>; check the node's kernel log: the disk may be failing",
+      message:
+        "<node> <device> could not be inspected: <error>; check the node's kernel log: the disk may be failing",
     },
     "sdc=!broken",
     { error: "Input/output error" },
@@ -265,7 +293,8 @@ export const diskCases: readonly WhyNotCase[] = [
     {
       cause: "a hanging disk",
       reason: "DevicesRefused",
-      message: "<node> <device> did not answer within <seconds> s; check the node's kernel log: the disk may be failing",
+      message:
+        "<node> <device> did not answer within <seconds> s; check the node's kernel log: the disk may be failing",
     },
     "sdc=!silent",
     { seconds: "30" },
@@ -302,7 +331,8 @@ export const diskCases: readonly WhyNotCase[] = [
     {
       cause: "Ceph refuses a new OSD",
       reason: "DevicesRefused",
-      message: "<node> <device> could not be set up as an OSD: Ceph refuses osd new: <words> (<code>); fix what Ceph reports",
+      message:
+        "<node> <device> could not be set up as an OSD: Ceph refuses osd new: <words> (<code>); fix what Ceph reports",
     },
     "sdc=!refused",
     { words: "osds may not be made now", code: "EPERM" },
@@ -311,7 +341,8 @@ export const diskCases: readonly WhyNotCase[] = [
     {
       cause: "another error during the creation of an OSD",
       reason: "DevicesRefused",
-      message: "<node> <device> could not be set up as an OSD: <error>; free up disk space on the node",
+      message:
+        "<node> <device> could not be set up as an OSD: <error>; free up disk space on the node",
     },
     "sdc=!full",
     {

@@ -1,12 +1,23 @@
 import { forbiddenAs } from "../../../src/simkube/api/refused.ts";
 import type { Row, WhyNotCase } from "../why-not-case.ts";
-import { changeSpec, cordon, fewDaemons, namespace, powerOff, refusePods, startAs, taint } from "./plant.ts";
+import {
+  changeSpec,
+  cordon,
+  fewDaemons,
+  namespace,
+  powerOff,
+  refusePods,
+  startAs,
+  taint,
+} from "./plant.ts";
 
 const job = "rook-ceph-detect-version";
 const image = "quay.io/ceph/ceph:v20.2.4";
 const tooMuch = { requests: { memory: "64Gi" } };
 /** node3 is asked for, and has no OSD yet. */
-const onNode3 = { storage: { nodes: [1, 2, 3].map((n) => ({ name: `node${n}`, devices: [{ name: "sdb" }] })) } };
+const onNode3 = {
+  storage: { nodes: [1, 2, 3].map((n) => ({ name: `node${n}`, devices: [{ name: "sdb" }] })) },
+};
 const denied = 'admission webhook "policy.example.com" denied the request';
 const prepare = { app: "osd-prepare", node: "node3" };
 
@@ -62,7 +73,10 @@ export const jobCases: readonly WhyNotCase[] = [
       spec: { cephVersion: { image: "quay.io/ceph/ceph:nosuch" } },
       plant: () => {},
       cure: (world) => changeSpec(world, { cephVersion: { image } }),
-      values: { image: "quay.io/ceph/ceph:nosuch", words: "the simulated registry has only Ceph images with a version for a tag" },
+      values: {
+        image: "quay.io/ceph/ceph:nosuch",
+        words: "the simulated registry has only Ceph images with a version for a tag",
+      },
     },
   ),
   first(
@@ -106,7 +120,11 @@ export const jobCases: readonly WhyNotCase[] = [
         "Detecting Ceph version of <image>: Job <job> has no Pod (since <time>): <quota>; raise the namespace's ResourceQuota, or set resources in the spec that fit within it",
     },
     {
-      plant: (world) => refusePods(world, "exceeded quota: small, requested: pods=1, used: pods=2, limited: pods=2"),
+      plant: (world) =>
+        refusePods(
+          world,
+          "exceeded quota: small, requested: pods=1, used: pods=2, limited: pods=2",
+        ),
       values: { quota: "exceeded quota: small, requested: pods=1, used: pods=2, limited: pods=2" },
     },
   ),
@@ -135,7 +153,10 @@ export const jobCases: readonly WhyNotCase[] = [
           world,
           'violates PodSecurity "restricted:latest": privileged (container "osd" must not set securityContext.privileged=true)',
         ),
-      values: { level: "restricted:latest", words: 'privileged (container "osd" must not set securityContext.privileged=true)' },
+      values: {
+        level: "restricted:latest",
+        words: 'privileged (container "osd" must not set securityContext.privileged=true)',
+      },
     },
   ),
   early(
@@ -146,7 +167,8 @@ export const jobCases: readonly WhyNotCase[] = [
         "Preparing OSDs: Job rook-ceph-osd-prepare-<node> was OOMKilled (since <time>): its node has no memory left; make room on the node, or reserve memory with resources.prepareosd.requests.memory; the operator retries every 30 s",
     },
     {
-      plant: (world) => startAs(world, prepare, { type: "crash", exitCode: 137, message: "", reason: "OOMKilled" }),
+      plant: (world) =>
+        startAs(world, prepare, { type: "crash", exitCode: 137, message: "", reason: "OOMKilled" }),
       values: { node: "node3" },
     },
   ),
@@ -162,9 +184,14 @@ export const jobCases: readonly WhyNotCase[] = [
         startAs(world, prepare, {
           type: "crash",
           exitCode: 1,
-          message: "Traceback (most recent call last):\nrados.TimedOut: [errno 110] error connecting to the cluster",
+          message:
+            "Traceback (most recent call last):\nrados.TimedOut: [errno 110] error connecting to the cluster",
         }),
-      values: { node: "node3", code: "1", words: "rados.TimedOut: [errno 110] error connecting to the cluster" },
+      values: {
+        node: "node3",
+        code: "1",
+        words: "rados.TimedOut: [errno 110] error connecting to the cluster",
+      },
     },
   ),
   early(
@@ -208,7 +235,9 @@ export const jobCases: readonly WhyNotCase[] = [
         "Preparing OSDs: Job rook-ceph-osd-prepare-<node> (also <others>) is refused by the API server: <words>; correct resources.prepareosd; the operator retries every 30 s",
     },
     {
-      spec: { resources: { prepareosd: { requests: { memory: "2Gi" }, limits: { memory: "1Gi" } } } },
+      spec: {
+        resources: { prepareosd: { requests: { memory: "2Gi" }, limits: { memory: "1Gi" } } },
+      },
       plant: () => {},
       cure: (world) => changeSpec(world, { resources: {} }),
       values: { node: "node1" },
@@ -232,7 +261,8 @@ export const jobCases: readonly WhyNotCase[] = [
     {
       cause: "a cordoned node in storage.nodes",
       reason: "DevicesRefused",
-      message: "Starting OSDs: 2 of at least 3 up; <node> is cordoned (since <time>); kubectl uncordon <node>",
+      message:
+        "Starting OSDs: 2 of at least 3 up; <node> is cordoned (since <time>); kubectl uncordon <node>",
     },
     {
       nodes: 4,

@@ -8,11 +8,18 @@ import { fewDaemons, lookAgain, namespace, podsOf, setDisks } from "./plant.ts";
 
 const config = { metadataDevice: "nvme0n1", databaseSizeMB: "2048" };
 
-const metadataDevice = (row: Row, disks: string, values: Record<string, string> = {}): WhyNotCase => ({
+const metadataDevice = (
+  row: Row,
+  disks: string,
+  values: Record<string, string> = {},
+): WhyNotCase => ({
   ...row,
   isThereBefore: true,
   nodes: 1,
-  spec: { ...fewDaemons, storage: { nodes: [{ name: "node1", config, devices: [{ name: "sdb" }] }] } },
+  spec: {
+    ...fewDaemons,
+    storage: { nodes: [{ name: "node1", config, devices: [{ name: "sdb" }] }] },
+  },
   disks: () => `sdb ${disks}`,
   plant: () => {},
   cure: (world) => {
@@ -22,10 +29,18 @@ const metadataDevice = (row: Row, disks: string, values: Record<string, string> 
   values: { node: "node1", device: "/dev/sdb", name: "nvme0n1", ...values },
 });
 
-const onClaims: CephClusterSpec = { ...fewDaemons, storage: withSet({ count: 1, encrypted: true }) };
+const onClaims: CephClusterSpec = {
+  ...fewDaemons,
+  storage: withSet({ count: 1, encrypted: true }),
+};
 
-function setPassphrase(world: CrashWorld, data: Record<string, string> | undefined): Record<string, string> | undefined {
-  const secret = world.user.list(Secret, namespace).find(({ metadata }) => metadata.name?.includes("encryption-key"));
+function setPassphrase(
+  world: CrashWorld,
+  data: Record<string, string> | undefined,
+): Record<string, string> | undefined {
+  const secret = world.user
+    .list(Secret, namespace)
+    .find(({ metadata }) => metadata.name?.includes("encryption-key"));
   editObject(world, Secret, secret?.metadata.name ?? "", (each) => ({ ...each, data: data ?? {} }));
   for (const pod of podsOf(world, { app: "osd" })) world.user.remove(Pod, pod);
   return secret?.data;
@@ -40,7 +55,8 @@ export const osdFormCases: readonly WhyNotCase[] = [
     {
       cause: "a metadata device that does not exist",
       reason: "DevicesRefused",
-      message: "<node> <device> has the metadataDevice <name>, which does not exist on this node; attach that, or correct its name",
+      message:
+        "<node> <device> has the metadataDevice <name>, which does not exist on this node; attach that, or correct its name",
     },
     "",
   ),
@@ -48,7 +64,8 @@ export const osdFormCases: readonly WhyNotCase[] = [
     {
       cause: "a metadata device without room",
       reason: "DevicesRefused",
-      message: "<node> <device> has the metadataDevice <name>, which has only <size> MiB left; reduce databaseSizeMB to that",
+      message:
+        "<node> <device> has the metadataDevice <name>, which has only <size> MiB left; reduce databaseSizeMB to that",
     },
     "nvme0n1:1.5",
     { size: "1536" },
@@ -56,7 +73,8 @@ export const osdFormCases: readonly WhyNotCase[] = [
   {
     cause: "a wrong passphrase of an OSD",
     reason: "StartingOSDs",
-    message: "exit code 1: the passphrase in Secret <name> does not open OSD <id>; restore the right one",
+    message:
+      "exit code 1: the passphrase in Secret <name> does not open OSD <id>; restore the right one",
     spec: onClaims,
     plant: (world) => {
       const right = setPassphrase(world, { "dmcrypt-key": btoa("another") });

@@ -2,7 +2,9 @@ import type { WhyNotCase } from "../why-not-case.ts";
 import { changeSpec, fewDaemons, taint } from "./plant.ts";
 
 const mayGoAnywhere = [{ operator: "Exists" as const }];
-const longNames = Array.from({ length: 600 }, (_, index) => ({ fullpath: `/dev/disk/by-id/${"x".repeat(200)}${index}` }));
+const longNames = Array.from({ length: 600 }, (_, index) => ({
+  fullpath: `/dev/disk/by-id/${"x".repeat(200)}${index}`,
+}));
 const usual = { storage: { useAllNodes: true, useAllDevices: true } };
 
 /** Causes that lie in what the spec selects. */
@@ -29,7 +31,10 @@ export const selectionCases: readonly WhyNotCase[] = [
     plant: () => {},
     cure: (world) =>
       changeSpec(world, {
-        storage: { useAllNodes: false, nodes: [1, 2, 3].map((n) => ({ name: `node${n}`, devices: [{ name: "loop0" }] })) },
+        storage: {
+          useAllNodes: false,
+          nodes: [1, 2, 3].map((n) => ({ name: `node${n}`, devices: [{ name: "loop0" }] })),
+        },
       }),
     values: { node: "node1", device: "/dev/loop0" },
   },
@@ -39,7 +44,11 @@ export const selectionCases: readonly WhyNotCase[] = [
     message:
       "Starting OSDs: no device can be used; storage.useAllNodes is true, but none of <count> nodes takes OSDs; <node> (also <others>) has an untolerated taint: <taint>; tolerate it in placement.osd.tolerations, or remove it",
     isThereBefore: true,
-    spec: { ...fewDaemons, ...usual, placement: { mon: { tolerations: mayGoAnywhere }, mgr: { tolerations: mayGoAnywhere } } },
+    spec: {
+      ...fewDaemons,
+      ...usual,
+      placement: { mon: { tolerations: mayGoAnywhere }, mgr: { tolerations: mayGoAnywhere } },
+    },
     plant: (world) => {
       const ends = ["node1", "node2", "node3"].map((node) => taint(world, node, "dedicated"));
       return () => ends.forEach((end) => end());
@@ -65,7 +74,12 @@ export const selectionCases: readonly WhyNotCase[] = [
     isThereBefore: true,
     spec: { ...fewDaemons, storage: { nodes: [{ name: "node1", devices: longNames }] } },
     plant: () => {},
-    cure: (world) => changeSpec(world, { storage: { nodes: [1, 2, 3].map((n) => ({ name: `node${n}`, devices: [{ name: "sdb" }] })) } }),
+    cure: (world) =>
+      changeSpec(world, {
+        storage: {
+          nodes: [1, 2, 3].map((n) => ({ name: `node${n}`, devices: [{ name: "sdb" }] })),
+        },
+      }),
     values: { node: "node1" },
   },
   {
@@ -74,10 +88,19 @@ export const selectionCases: readonly WhyNotCase[] = [
     message:
       "Starting OSDs: 2 of at least 3 up; storage.nodes names <name>, but no node has this name, or this value in its label kubernetes.io/hostname; correct the name, or add the node",
     isThereBefore: true,
-    spec: { ...fewDaemons, storage: { nodes: ["node1", "node2", "nodeX"].map((name) => ({ name, devices: [{ name: "sdb" }] })) } },
+    spec: {
+      ...fewDaemons,
+      storage: {
+        nodes: ["node1", "node2", "nodeX"].map((name) => ({ name, devices: [{ name: "sdb" }] })),
+      },
+    },
     plant: () => {},
     cure: (world) =>
-      changeSpec(world, { storage: { nodes: ["node1", "node2", "node3"].map((name) => ({ name, devices: [{ name: "sdb" }] })) } }),
+      changeSpec(world, {
+        storage: {
+          nodes: ["node1", "node2", "node3"].map((name) => ({ name, devices: [{ name: "sdb" }] })),
+        },
+      }),
     values: { name: "nodeX" },
   },
 ];

@@ -20,8 +20,14 @@ const tell =
   (world: CrashWorld): KubeObject | undefined =>
     world.user.get(kind, { namespace, name: of });
 const createPool = (world: CrashWorld, spec: PoolSpec, as = name): void =>
-  void world.user.create(CephBlockPool, { apiVersion: "ceph.rook.io/v1", kind: "CephBlockPool", metadata: { namespace, name: as }, spec });
-const changePool = (world: CrashWorld, spec: PoolSpec): void => changeObject(world, CephBlockPool, name, (pool) => ({ ...pool, spec }));
+  void world.user.create(CephBlockPool, {
+    apiVersion: "ceph.rook.io/v1",
+    kind: "CephBlockPool",
+    metadata: { namespace, name: as },
+    spec,
+  });
+const changePool = (world: CrashWorld, spec: PoolSpec): void =>
+  changeObject(world, CephBlockPool, name, (pool) => ({ ...pool, spec }));
 const createClient = (world: CrashWorld, spec: Partial<CephClient["spec"]>, as = name): void =>
   void world.user.create(CephClient, {
     apiVersion: "ceph.rook.io/v1",
@@ -29,7 +35,8 @@ const createClient = (world: CrashWorld, spec: Partial<CephClient["spec"]>, as =
     metadata: { namespace, name: as },
     spec: { caps: { mon: "profile rbd" }, ...spec },
   });
-const createFilesystem = (world: CrashWorld): void => void world.user.create(CephFilesystem, exampleFilesystem);
+const createFilesystem = (world: CrashWorld): void =>
+  void world.user.create(CephFilesystem, exampleFilesystem);
 
 /** Two copies anywhere, and the third on an SSD, which no node has. */
 function addRuleWithTwoRoots(world: CrashWorld): void {
@@ -57,7 +64,8 @@ export const storageCases: readonly WhyNotCase[] = [
     {
       cause: "a pool with a device class that no OSD has",
       reason: "DeviceClassMissing",
-      message: "Pool <pool>: no OSD under root default has device class <class> (available: hdd); correct deviceClass, or add such devices",
+      message:
+        "Pool <pool>: no OSD under root default has device class <class> (available: hdd); correct deviceClass, or add such devices",
     },
     { replicated: { size: 3 }, deviceClass: "nvme" },
     { class: "nvme" },
@@ -73,13 +81,15 @@ export const storageCases: readonly WhyNotCase[] = [
       { replicated: { size: 3 }, failureDomain: "rack" },
       { domain: "rack" },
     ),
-    cure: (world) => changePool(world, { ...three, failureDomain: "host", enableCrushUpdates: true }),
+    cure: (world) =>
+      changePool(world, { ...three, failureDomain: "host", enableCrushUpdates: true }),
   },
   pool(
     {
       cause: "a pool under a CRUSH root that does not exist",
       reason: "CrushRootMissing",
-      message: "Pool <pool>: CRUSH has no root <root>; correct crushRoot, or add OSDs with that root",
+      message:
+        "Pool <pool>: CRUSH has no root <root>; correct crushRoot, or add OSDs with that root",
     },
     { replicated: { size: 3 }, crushRoot: "elsewhere" },
     { root: "elsewhere" },
@@ -122,14 +132,16 @@ export const storageCases: readonly WhyNotCase[] = [
       { erasureCoded: { dataChunks: 4, codingChunks: 2 } },
       { chunks: "6", domains: "3" },
     ),
-    incurable: "a pool cannot change its chunks, and adding enough hosts takes longer than a minute",
+    incurable:
+      "a pool cannot change its chunks, and adding enough hosts takes longer than a minute",
   },
   {
     ...pool(
       {
         cause: "a pool without a type",
         reason: "InvalidSpec",
-        message: "spec.replicated.size is not set: replicated.size or erasureCoded.dataChunks and codingChunks must be set",
+        message:
+          "spec.replicated.size is not set: replicated.size or erasureCoded.dataChunks and codingChunks must be set",
       },
       {},
     ),
@@ -167,13 +179,17 @@ export const storageCases: readonly WhyNotCase[] = [
     spec: { ...oneMon, cephVersion: { image: "quay.io/ceph/ceph:nosuch" } },
     plant: (world) => createPool(world, three),
     cure: (world) =>
-      changeObject(world, CephCluster, clusterKey.name, (c) => ({ ...c, spec: { ...c.spec, cephVersion: { image: tentacle } } })),
+      changeObject(world, CephCluster, clusterKey.name, (c) => ({
+        ...c,
+        spec: { ...c.spec, cephVersion: { image: tentacle } },
+      })),
     values: { namespace },
   },
   {
     cause: "a deleted pool that is not empty",
     reason: "ObjectHasDependents",
-    message: 'CephBlockPool "rook-ceph/<pool>" will not be deleted until all dependents are removed: <pool>: [<images>] (<count>)',
+    message:
+      'CephBlockPool "rook-ceph/<pool>" will not be deleted until all dependents are removed: <pool>: [<images>] (<count>)',
     told: tell(CephBlockPool),
     status: "True",
     condition: "DeletionIsBlocked",
@@ -203,17 +219,22 @@ export const storageCases: readonly WhyNotCase[] = [
   {
     cause: "a client's Secret that belongs to another object",
     reason: "SecretTaken",
-    message: "Secret <secret> exists and does not belong to this CephClient; set spec.secretName to another name",
+    message:
+      "Secret <secret> exists and does not belong to this CephClient; set spec.secretName to another name",
     told: tell(CephClient),
     plant: (world) => createClient(world, { secretName: "rook-ceph-mon" }),
     cure: (world) =>
-      changeObject(world, CephClient, name, (client) => ({ ...client, spec: { ...client.spec, secretName: "rook-ceph-client-images" } })),
+      changeObject(world, CephClient, name, (client) => ({
+        ...client,
+        spec: { ...client.spec, secretName: "rook-ceph-client-images" },
+      })),
     values: { secret: "rook-ceph-mon" },
   },
   {
     cause: "two CephClients with the same user",
     reason: "UserTaken",
-    message: "CephClient <client> (created <time>) already manages user client.<user>; delete one of the two",
+    message:
+      "CephClient <client> (created <time>) already manages user client.<user>; delete one of the two",
     told: tell(CephClient, "copy"),
     plant: (world) => {
       createClient(world, {});
@@ -229,7 +250,11 @@ export const storageCases: readonly WhyNotCase[] = [
       "spec.security.cephx.keyType is <type>: Ceph accepts only keys of type <accepted>; set another type, or set the CephCluster's security.cephx.allowedCiphers to [aes, aes256k]",
     told: tell(CephClient),
     plant: (world) => createClient(world, { security: { cephx: { keyType: "aes" } } }),
-    cure: (world) => changeObject(world, CephClient, name, (client) => ({ ...client, spec: { caps: { mon: "profile rbd" } } })),
+    cure: (world) =>
+      changeObject(world, CephClient, name, (client) => ({
+        ...client,
+        spec: { caps: { mon: "profile rbd" } },
+      })),
     values: { type: "aes", accepted: "aes256k" },
   },
 ];

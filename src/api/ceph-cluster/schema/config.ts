@@ -1,14 +1,29 @@
 import { z } from "zod";
 import { secretKey } from "../../shared/common.ts";
-import { acts, flag, keepsUnknown, obsolete, oneOf, rules, text, texts, whole } from "../../shared/fields.ts";
+import {
+  acts,
+  flag,
+  keepsUnknown,
+  obsolete,
+  oneOf,
+  rules,
+  text,
+  texts,
+  whole,
+} from "../../shared/fields.ts";
 
-const unchanging = rules({ rule: "self == oldSelf", message: "dataDirHostPath cannot be changed: it contains the mons' data" });
+const unchanging = rules({
+  rule: "self == oldSelf",
+  message: "dataDirHostPath cannot be changed: it contains the mons' data",
+});
 
 /** Cluster-wide configuration. */
 export const configFields = {
   cephConfig: z
     .record(z.string(), z.record(z.string(), z.string()))
-    .describe("Ceph configuration options by section (global, mon, osd.3 …) and name. An option removed here stays set in Ceph.")
+    .describe(
+      "Ceph configuration options by section (global, mon, osd.3 …) and name. An option removed here stays set in Ceph.",
+    )
     .nullable()
     .optional()
     .meta(acts("kept")),
@@ -22,7 +37,9 @@ export const configFields = {
     .string()
     .regex(/^\/(\S+)/)
     .meta(unchanging)
-    .describe("Host directory for mon data, logs and crash reports. It must not contain the data of another cluster.")
+    .describe(
+      "Host directory for mon data, logs and crash reports. It must not contain the data of another cluster.",
+    )
     .optional()
     .meta(acts("fixed")),
   csi: z
@@ -38,7 +55,9 @@ export const configFields = {
         .optional(),
       readAffinity: z
         .object({
-          crushLocationLabels: texts("Node labels that give a client's location in the CRUSH map.").meta(acts("reset")),
+          crushLocationLabels: texts(
+            "Node labels that give a client's location in the CRUSH map.",
+          ).meta(acts("reset")),
           enabled: flag("Let clients read from the nearest OSD.").meta(acts("reset")),
         })
         .describe("Which OSDs clients read from.")
@@ -48,25 +67,38 @@ export const configFields = {
     .describe("Settings for the CSI drivers of this cluster.")
     .optional(),
   external: z
-    .object({ enable: flag("Connect to a Ceph cluster that is managed elsewhere, and create no daemons.").meta(acts("fixed")) })
+    .object({
+      enable: flag(
+        "Connect to a Ceph cluster that is managed elsewhere, and create no daemons.",
+      ).meta(acts("fixed")),
+    })
     .meta(keepsUnknown)
     .describe("A Ceph cluster outside this Kubernetes cluster.")
     .nullable()
     .optional(),
   cleanupPolicy: z
     .object({
-      allowUninstallWithVolumes: flag("Delete the CephCluster even while PersistentVolumes still use it.").meta(acts("reset")),
+      allowUninstallWithVolumes: flag(
+        "Delete the CephCluster even while PersistentVolumes still use it.",
+      ).meta(acts("reset")),
       confirmation: z
         .string()
         .regex(/^$|^yes-really-destroy-data$/)
-        .describe("Set to yes-really-destroy-data to destroy the cluster's data on all nodes and disks when this CephCluster is deleted.")
+        .describe(
+          "Set to yes-really-destroy-data to destroy the cluster's data on all nodes and disks when this CephCluster is deleted.",
+        )
         .nullable()
         .optional()
         .meta(acts("reset")),
       sanitizeDisks: z
         .object({
-          dataSource: oneOf(["zero", "random"], "Data that method complete writes to the disks.").meta(acts("reset")),
-          iteration: whole("Number of times the disks are overwritten. Defaults to 1.", { format: "int32" }).meta(acts("reset")),
+          dataSource: oneOf(
+            ["zero", "random"],
+            "Data that method complete writes to the disks.",
+          ).meta(acts("reset")),
+          iteration: whole("Number of times the disks are overwritten. Defaults to 1.", {
+            format: "int32",
+          }).meta(acts("reset")),
           method: oneOf(
             ["complete", "quick"],
             "quick removes Ceph's metadata from the disk; complete overwrites the whole disk. Defaults to quick.",
@@ -75,24 +107,41 @@ export const configFields = {
         .describe("How disks are wiped.")
         .nullable()
         .optional(),
-      wipeDevicesFromOtherClusters: flag("Wipe and use selected devices that contain OSDs of another cluster.").meta(acts("reset")),
+      wipeDevicesFromOtherClusters: flag(
+        "Wipe and use selected devices that contain OSDs of another cluster.",
+      ).meta(acts("reset")),
     })
     .describe("What to do with the data when this CephCluster is deleted.")
     .nullable()
     .optional(),
   disruptionManagement: z
     .object({
-      machineDisruptionBudgetNamespace: text("No effect; accepted for compatibility with Rook.").meta(obsolete),
-      manageMachineDisruptionBudgets: flag("No effect; accepted for compatibility with Rook.").meta(obsolete),
-      managePodBudgets: flag("Create PodDisruptionBudgets that limit how many daemons a node drain evicts at once.").meta(acts("reset")),
-      osdMaintenanceTimeout: whole("Minutes before Ceph may mark the OSDs of a drained node out. Defaults to 30.", {
+      machineDisruptionBudgetNamespace: text(
+        "No effect; accepted for compatibility with Rook.",
+      ).meta(obsolete),
+      manageMachineDisruptionBudgets: flag("No effect; accepted for compatibility with Rook.").meta(
+        obsolete,
+      ),
+      managePodBudgets: flag(
+        "Create PodDisruptionBudgets that limit how many daemons a node drain evicts at once.",
+      ).meta(acts("reset")),
+      osdMaintenanceTimeout: whole(
+        "Minutes before Ceph may mark the OSDs of a drained node out. Defaults to 30.",
+        {
+          format: "int64",
+        },
+      ).meta(acts("reset")),
+      pgHealthCheckTimeout: whole("No effect; accepted for compatibility with Rook.", {
         format: "int64",
-      }).meta(acts("reset")),
-      pgHealthCheckTimeout: whole("No effect; accepted for compatibility with Rook.", { format: "int64" }).meta(obsolete),
-      pgHealthyRegex: text("Regular expression for the states in which a placement group (PG) is healthy.").meta(acts("reset")),
+      }).meta(obsolete),
+      pgHealthyRegex: text(
+        "Regular expression for the states in which a placement group (PG) is healthy.",
+      ).meta(acts("reset")),
     })
     .describe("Protection of the daemons during node drains.")
     .nullable()
     .optional(),
-  removeOSDsIfOutAndSafeToRemove: flag("Remove OSDs that are down and out once Ceph no longer needs their data.").meta(acts("reset")),
+  removeOSDsIfOutAndSafeToRemove: flag(
+    "Remove OSDs that are down and out once Ceph no longer needs their data.",
+  ).meta(acts("reset")),
 } as const;

@@ -2,9 +2,14 @@ import { z } from "zod";
 import { probeSettings } from "../../shared/common.ts";
 import { acts, actsFor, obsolete, rules, text } from "../../shared/fields.ts";
 
-const check = <T extends z.ZodRawShape>(what: string, fields: T) => z.object(fields).describe(what).nullable().optional();
+const check = <T extends z.ZodRawShape>(what: string, fields: T) =>
+  z.object(fields).describe(what).nullable().optional();
 const disabled = z.boolean().describe("Disable this check.").optional();
-const timeout = z.string().describe("No effect; accepted for compatibility with Rook.").optional().meta(obsolete);
+const timeout = z
+  .string()
+  .describe("No effect; accepted for compatibility with Rook.")
+  .optional()
+  .meta(obsolete);
 
 const probes = (description: string) =>
   z
@@ -21,21 +26,27 @@ export const healthCheckFields = {
         .object({
           mon: check("Check of the mons.", {
             disabled: disabled.meta(acts("reset")),
-            interval: text("Time that a mon on a cordoned node gets beyond twice the timeout. Defaults to 45s.").meta(acts("reset")),
+            interval: text(
+              "Time that a mon on a cordoned node gets beyond twice the timeout. Defaults to 45s.",
+            ).meta(acts("reset")),
             timeout: text(
               "Time that a mon may be out of quorum before the operator replaces it. Defaults to 10m; 0 disables replacement.",
             ).meta(acts("reset")),
           }),
           osd: check("Check for dead OSDs, with removeOSDsIfOutAndSafeToRemove.", {
             disabled: disabled.meta(acts("reset")),
-            interval: text("Longest interval between checks for dead OSDs. Defaults to 60s.").meta(acts("reset")),
+            interval: text("Longest interval between checks for dead OSDs. Defaults to 60s.").meta(
+              acts("reset"),
+            ),
             timeout,
           }),
           status: check("Check of Ceph's status.", {
-            disabled: disabled.describe("No effect: Ready depends on this check. Increase interval instead."),
-            interval: text("Interval between checks of Ceph's status. Defaults to 60s; at most 10 s until the cluster is Ready.").meta(
-              acts("reset"),
+            disabled: disabled.describe(
+              "No effect: Ready depends on this check. Increase interval instead.",
             ),
+            interval: text(
+              "Interval between checks of Ceph's status. Defaults to 60s; at most 10 s until the cluster is Ready.",
+            ).meta(acts("reset")),
             timeout,
           }),
         })
@@ -47,7 +58,9 @@ export const healthCheckFields = {
         .record(
           z.string(),
           z.object({
-            policy: z.enum(["mute", "unmute"]).describe("mute silences the warning; unmute restores it."),
+            policy: z
+              .enum(["mute", "unmute"])
+              .describe("mute silences the warning; unmute restores it."),
           }),
         )
         .meta({

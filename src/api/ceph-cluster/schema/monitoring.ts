@@ -9,7 +9,12 @@ export const monitoringFields = {
       enabled: flag("Create ServiceMonitors for the Prometheus Operator.").meta(acts("reset")),
       exporter: z
         .object({
-          hostNetwork: z.boolean().describe("Run the exporters on the host network.").nullable().optional().meta(acts("reset")),
+          hostNetwork: z
+            .boolean()
+            .describe("Run the exporters on the host network.")
+            .nullable()
+            .optional()
+            .meta(acts("reset")),
           perfCountersPrioLimit: z
             .int()
             .meta({ format: "int64" })
@@ -41,13 +46,18 @@ export const monitoringFields = {
             hostname: text("Host name of the mgr.").meta(obsolete),
             ip: z.string().describe("IP address of the mgr.").meta(acts("reset")),
             nodeName: text("Node of the mgr.").meta(obsolete),
-            targetRef: objectReference.describe("Object that the address belongs to.").optional().meta(obsolete),
+            targetRef: objectReference
+              .describe("Object that the address belongs to.")
+              .optional()
+              .meta(obsolete),
           }),
         )
         .describe("Addresses of mgrs outside this Kubernetes cluster.")
         .nullable()
         .optional(),
-      externalMgrPrometheusPort: port("Metrics port of those mgrs. Defaults to 9283.").meta(acts("reset")),
+      externalMgrPrometheusPort: port("Metrics port of those mgrs. Defaults to 9283.").meta(
+        acts("reset"),
+      ),
       interval: text("Interval between metric collections, such as 10s.").meta(acts("reported")),
       metricsDisabled: flag("Disable the metrics of mgrs and exporters.").meta(acts("reset")),
       port: port("Metrics port of the mgrs. Defaults to 9283.").meta(acts("reset")),

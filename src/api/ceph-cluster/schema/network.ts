@@ -24,16 +24,16 @@ export const networkFields = {
         .object({
           compression: enabled("compression of Ceph's network traffic"),
           encryption: enabled("encryption of Ceph's network traffic"),
-          requireMsgr2: flag("Require the msgr2 protocol: mons listen only on port 3300, not on port 6789 of the older protocol.").meta(
-            acts("reset"),
-          ),
+          requireMsgr2: flag(
+            "Require the msgr2 protocol: mons listen only on port 3300, not on port 6789 of the older protocol.",
+          ).meta(acts("reset")),
         })
         .describe("Settings of connections between daemons and clients.")
         .nullable()
         .optional(),
-      dualStack: flag("The Kubernetes cluster uses IPv4 and IPv6. Daemons still listen only on the addresses of ipFamily.").meta(
-        acts("reset"),
-      ),
+      dualStack: flag(
+        "The Kubernetes cluster uses IPv4 and IPv6. Daemons still listen only on the addresses of ipFamily.",
+      ).meta(acts("reset")),
       hostNetwork: flag("Deprecated; use provider: host instead.").meta(acts("reset")),
       ipFamily: z
         .enum(["IPv4", "IPv6"])
@@ -59,13 +59,17 @@ export const networkFields = {
             message: "set network.provider to the empty string first, and then to the new provider",
           }),
         )
-        .describe("Network of the daemons: empty for the Pod network, host for the host network, multus for those in selectors.")
+        .describe(
+          "Network of the daemons: empty for the Pod network, host for the host network, multus for those in selectors.",
+        )
         .nullable()
         .optional()
         .meta(acts("reset")),
       selectors: z
         .record(z.string(), z.string())
-        .describe("For multus: the NetworkAttachmentDefinitions for the networks public and cluster, each as `namespace/name`.")
+        .describe(
+          "For multus: the NetworkAttachmentDefinitions for the networks public and cluster, each as `namespace/name`.",
+        )
         .nullable()
         .optional()
         .meta(acts("reset")),

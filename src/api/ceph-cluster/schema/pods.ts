@@ -28,7 +28,10 @@ const containers: readonly string[] = [
 ];
 
 /** The operator labels the active mgr itself, without a sidecar. Rook's charts always set it. */
-const mgrSidecar = { ...obsolete, usual: { limits: { memory: "100Mi" }, requests: { cpu: "100m", memory: "40Mi" } } } as const;
+const mgrSidecar = {
+  ...obsolete,
+  usual: { limits: { memory: "100Mi" }, requests: { cpu: "100m", memory: "40Mi" } },
+} as const;
 
 const byComponent = (what: string) =>
   z
@@ -39,7 +42,9 @@ const byComponent = (what: string) =>
 
 /** Settings of Pods, by component: `all`, `mon`, `mgr`, `osd`, `prepareosd` and so on. */
 export const podsFields = {
-  annotations: byComponent("Annotations").meta(actsFor([...components, "dashboard", "monitoring", "clusterMetadata"])),
+  annotations: byComponent("Annotations").meta(
+    actsFor([...components, "dashboard", "monitoring", "clusterMetadata"]),
+  ),
   labels: byComponent("Labels").meta(actsFor([...components, "dashboard", "monitoring"])),
   placement: z
     .record(z.string(), placement)
@@ -50,10 +55,14 @@ export const podsFields = {
     .optional()
     // a clean-up Job always runs on its own node and tolerates every taint; Rook reads only the tolerations
     .meta(actsFor(["all", "mon", "arbiter", "mgr", "osd", "prepareosd"], { cleanup: obsolete })),
-  priorityClassNames: textMap("Priority classes of Pods by component: all, mon, mgr, osd, crashcollector …").meta(actsFor(components)),
+  priorityClassNames: textMap(
+    "Priority classes of Pods by component: all, mon, mgr, osd, crashcollector …",
+  ).meta(actsFor(components)),
   resources: z
     .record(z.string(), resources)
-    .describe("Requests and limits by component: mon, mgr, osd, prepareosd, crashcollector, cmd-reporter … Not set by default.")
+    .describe(
+      "Requests and limits by component: mon, mgr, osd, prepareosd, crashcollector, cmd-reporter … Not set by default.",
+    )
     .nullable()
     .optional()
     .meta(actsFor(containers, { "mgr-sidecar": mgrSidecar })),

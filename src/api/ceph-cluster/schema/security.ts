@@ -8,14 +8,21 @@ const keyFields = {
     .int()
     .min(0)
     .max(4_294_967_295)
-    .meta({ ...rules({ rule: "self >= oldSelf", message: "keyGeneration can only increase" }), format: "int64" })
+    .meta({
+      ...rules({ rule: "self >= oldSelf", message: "keyGeneration can only increase" }),
+      format: "int64",
+    })
     .describe("With keyRotationPolicy KeyGeneration: increase this number to rotate the keys.")
     .optional()
     .meta(acts("fixed")),
-  keyRotationPolicy: oneOf(["", "Disabled", "KeyGeneration"], "When keys are rotated. By default they are never rotated.").meta(
-    acts("reset"),
-  ),
-  keyType: oneOf(keyTypes, "Type of new keys. aes256k requires Ceph 19.2.6 or 20.2.4, and clients that support it.").meta(acts("reset")),
+  keyRotationPolicy: oneOf(
+    ["", "Disabled", "KeyGeneration"],
+    "When keys are rotated. By default they are never rotated.",
+  ).meta(acts("reset")),
+  keyType: oneOf(
+    keyTypes,
+    "Type of new keys. aes256k requires Ceph 19.2.6 or 20.2.4, and clients that support it.",
+  ).meta(acts("reset")),
 } as const;
 
 const stays = rules({
@@ -50,14 +57,25 @@ export const securityFields = {
             .meta(stays)
             .describe("Keys of the CSI drivers.")
             .optional(),
-          daemon: z.object(keyFields).meta(stays).describe("Keys of the Ceph daemons and of client.admin.").optional(),
-          rbdMirrorPeer: z.object(keyFields).meta(stays).describe("Key for RBD mirroring.").optional(),
+          daemon: z
+            .object(keyFields)
+            .meta(stays)
+            .describe("Keys of the Ceph daemons and of client.admin.")
+            .optional(),
+          rbdMirrorPeer: z
+            .object(keyFields)
+            .meta(stays)
+            .describe("Key for RBD mirroring.")
+            .optional(),
         })
         .describe("cephx keys, with which daemons and clients authenticate.")
         .optional(),
       keyRotation: z
         .object({
-          enabled: z.boolean().describe("Rotate the keys of encrypted OSDs on a schedule.").default(false),
+          enabled: z
+            .boolean()
+            .describe("Rotate the keys of encrypted OSDs on a schedule.")
+            .default(false),
           schedule: text("Cron schedule of the rotation. Defaults to @weekly."),
         })
         .describe("Rotation of the keys of encrypted OSDs on volume claims.")
@@ -66,10 +84,16 @@ export const securityFields = {
         .meta(acts("reset")),
       kms: z
         .object({
-          connectionDetails: textMap("Connection settings of the key management service: KMS_PROVIDER, VAULT_ADDR …"),
-          tokenSecretName: text("Secret that contains the credentials for the key management service."),
+          connectionDetails: textMap(
+            "Connection settings of the key management service: KMS_PROVIDER, VAULT_ADDR …",
+          ),
+          tokenSecretName: text(
+            "Secret that contains the credentials for the key management service.",
+          ),
         })
-        .describe("The key management service (KMS) that stores the keys of encrypted OSDs on volume claims.")
+        .describe(
+          "The key management service (KMS) that stores the keys of encrypted OSDs on volume claims.",
+        )
         .nullable()
         .optional()
         .meta(acts("reset")),

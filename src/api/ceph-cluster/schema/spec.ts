@@ -24,4 +24,6 @@ export const clusterSpec = z
     ...podsFields,
   })
   .meta(neverRemoved("dataDirHostPath"))
-  .describe("Desired state of the cluster. The status lists fields that this operator does not support yet.");
+  .describe(
+    "Desired state of the cluster. The status lists fields that this operator does not support yet.",
+  );

@@ -7,17 +7,25 @@ const healthMessage = z.object({
   message: z.string().describe("Ceph's summary of the warning."),
 });
 
-const bytes = (description: string) => z.int().meta({ format: "int64" }).describe(description).optional();
+const bytes = (description: string) =>
+  z.int().meta({ format: "int64" }).describe(description).optional();
 
 const counts = z.record(z.string(), z.int());
 
 const keys = (description: string) =>
   z
     .object({
-      keyGeneration: z.int().meta({ format: "int64" }).describe("Generation of the keys in use.").optional(),
+      keyGeneration: z
+        .int()
+        .meta({ format: "int64" })
+        .describe("Generation of the keys in use.")
+        .optional(),
       keyCephVersion: text("Ceph version that created the keys."),
       keyType: text("Type of the keys."),
-      priorKeyCount: z.int().describe("Number of older generations that are still valid.").optional(),
+      priorKeyCount: z
+        .int()
+        .describe("Number of older generations that are still valid.")
+        .optional(),
     })
     .describe(description)
     .optional();
@@ -25,15 +33,26 @@ const keys = (description: string) =>
 /** The status of a CephCluster; only the operator writes it. */
 export const clusterStatus = z
   .object({
-    phase: text("Summary of the conditions: Progressing, Ready or Deleting; Connecting or Connected for an external cluster."),
-    state: text("Creating, Created, Connecting, Connected, Error or Deleting. Older than the conditions; kept for existing clients."),
+    phase: text(
+      "Summary of the conditions: Progressing, Ready or Deleting; Connecting or Connected for an external cluster.",
+    ),
+    state: text(
+      "Creating, Created, Connecting, Connected, Error or Deleting. Older than the conditions; kept for existing clients.",
+    ),
     message: text("What the operator is waiting for, or that the cluster matches the spec."),
-    observedGeneration: z.int().meta({ format: "int64" }).describe("Generation of the spec that this status describes.").optional(),
+    observedGeneration: z
+      .int()
+      .meta({ format: "int64" })
+      .describe("Generation of the spec that this status describes.")
+      .optional(),
     conditions,
     ceph: z
       .object({
         health: text("HEALTH_OK, HEALTH_WARN or HEALTH_ERR."),
-        details: z.record(z.string(), healthMessage).describe("Active health checks, by code.").optional(),
+        details: z
+          .record(z.string(), healthMessage)
+          .describe("Active health checks, by code.")
+          .optional(),
         fsid: text("Ceph's unique ID of the cluster."),
         lastChecked: text("Time of the last health check."),
         lastChanged: text("Time when the health last changed."),
@@ -47,7 +66,10 @@ export const clusterStatus = z
           })
           .describe("Storage capacity.")
           .optional(),
-        versions: z.record(z.string(), counts).describe("Number of running daemons by type and Ceph version.").optional(),
+        versions: z
+          .record(z.string(), counts)
+          .describe("Number of running daemons by type and Ceph version.")
+          .optional(),
       })
       .describe("Status that Ceph reports.")
       .optional(),
@@ -70,12 +92,17 @@ export const clusterStatus = z
           .array(z.object({ name: z.string().describe("Name of the class, such as ssd.") }))
           .describe("Device classes of the OSDs.")
           .optional(),
-        deprecatedOSDs: z.record(z.string(), z.array(z.int())).describe("OSDs that should be re-created, by reason.").optional(),
+        deprecatedOSDs: z
+          .record(z.string(), z.array(z.int()))
+          .describe("OSDs that should be re-created, by reason.")
+          .optional(),
         osd: z
           .object({
             storeType: counts.describe("Number of OSDs by store type.").optional(),
             migrationStatus: z
-              .object({ pending: z.int().describe("Number of OSDs still to be re-created.").optional() })
+              .object({
+                pending: z.int().describe("Number of OSDs still to be re-created.").optional(),
+              })
               .describe("Progress of re-creating OSDs.")
               .optional(),
           })
@@ -85,7 +112,10 @@ export const clusterStatus = z
       .describe("State of the OSDs and their devices.")
       .optional(),
     version: z
-      .object({ image: text("Ceph image."), version: text("Ceph version in that image, such as 20.2.4-0.") })
+      .object({
+        image: text("Ceph image."),
+        version: text("Ceph version in that image, such as 20.2.4-0."),
+      })
       .describe("The Ceph version that runs.")
       .optional(),
   })

@@ -27,50 +27,83 @@ const config = z
 
 const selection = {
   config,
-  deviceFilter: text("Use empty devices whose kernel name (sdb) matches this regular expression.").meta(acts("reset")),
-  devicePathFilter: text("Use empty devices with a path (/dev/disk/by-id/…) that matches this regular expression.").meta(acts("reset")),
+  deviceFilter: text(
+    "Use empty devices whose kernel name (sdb) matches this regular expression.",
+  ).meta(acts("reset")),
+  devicePathFilter: text(
+    "Use empty devices with a path (/dev/disk/by-id/…) that matches this regular expression.",
+  ).meta(acts("reset")),
   devices: z
     .array(
       z.object({
         config,
         fullpath: text("Path of the device, such as /dev/disk/by-id/…").meta(acts("reset")),
-        name: text("Name of the device, such as sdb or /dev/sdb. The operator uses a loop device only if it is named here.").meta(
-          acts("reset"),
-        ),
+        name: text(
+          "Name of the device, such as sdb or /dev/sdb. The operator uses a loop device only if it is named here.",
+        ).meta(acts("reset")),
       }),
     )
     .describe("Use only these devices, if they are empty.")
     .nullable()
     .optional(),
-  useAllDevices: flag("Use every empty device. The operator never touches devices that contain data.").meta(acts("reset")),
-  volumeClaimTemplates: z.array(claimTemplate).describe("No effect; accepted for compatibility with Rook.").optional().meta(obsolete),
+  useAllDevices: flag(
+    "Use every empty device. The operator never touches devices that contain data.",
+  ).meta(acts("reset")),
+  volumeClaimTemplates: z
+    .array(claimTemplate)
+    .describe("No effect; accepted for compatibility with Rook.")
+    .optional()
+    .meta(obsolete),
 } as const;
 
 const node = z.object({
   ...selection,
-  name: text("Name of the node, or the value of its label kubernetes.io/hostname.").meta(acts("reset")),
-  resources: resources.describe("Requests and limits of this node's OSDs.").nullable().optional().meta(acts("reset")),
+  name: text("Name of the node, or the value of its label kubernetes.io/hostname.").meta(
+    acts("reset"),
+  ),
+  resources: resources
+    .describe("Requests and limits of this node's OSDs.")
+    .nullable()
+    .optional()
+    .meta(acts("reset")),
 });
 
 const deviceSet = z.object({
   config: config.meta({ knownKeys: weighting }),
-  count: z.int().min(1).describe("Number of OSDs. Decreasing it removes no OSDs.").meta(acts("reset")),
+  count: z
+    .int()
+    .min(1)
+    .describe("Number of OSDs. Decreasing it removes no OSDs.")
+    .meta(acts("reset")),
   encrypted: flag("Encrypt the volumes of new OSDs.").meta(acts("fixed")),
-  name: z.string().describe("Name of the set, and prefix of its volume claims' names.").meta(acts("reset")),
-  placement: placement.describe("Scheduling constraints of the OSDs.").nullable().optional().meta(acts("reset")),
+  name: z
+    .string()
+    .describe("Name of the set, and prefix of its volume claims' names.")
+    .meta(acts("reset")),
+  placement: placement
+    .describe("Scheduling constraints of the OSDs.")
+    .nullable()
+    .optional()
+    .meta(acts("reset")),
   portable: flag("Whether new OSDs may move between nodes with their volumes.").meta(acts("fixed")),
   preparePlacement: placement
     .describe("Scheduling constraints of the Jobs that prepare the OSDs. Defaults to placement.")
     .nullable()
     .optional()
     .meta(acts("reset")),
-  resources: resources.describe("Requests and limits of the OSDs.").nullable().optional().meta(acts("reset")),
+  resources: resources
+    .describe("Requests and limits of the OSDs.")
+    .nullable()
+    .optional()
+    .meta(acts("reset")),
   schedulerName: text("Scheduler of the OSD Pods.").meta(acts("reset")),
   tuneDeviceClass: flag("Tune the OSDs for slow volumes.").meta(acts("reset")),
   tuneFastDeviceClass: flag("Tune the OSDs for fast volumes.").meta(acts("reset")),
   volumeClaimTemplates: z
     .array(claimTemplate)
-    .describe("Volume claim templates for each OSD: data, and optionally metadata and wal. A larger size also applies to existing claims.")
+    .describe(
+      "Volume claim templates for each OSD: data, and optionally metadata and wal. A larger size also applies to existing claims.",
+    )
     .meta(acts("fixed")),
 });
 
@@ -79,14 +112,24 @@ export const storageFields = {
   storage: z
     .object({
       ...selection,
-      config: config.meta({ knownKeys: { ...osdSettings, crushRoot: acts("reset"), storeType: obsolete } }),
-      allowDeviceClassUpdate: flag("Also apply a changed device class to existing OSDs.").meta(acts("reset")),
-      allowOsdCrushWeightUpdate: flag("Increase the CRUSH weight of an OSD when its device grows.").meta(acts("reset")),
-      backfillFullRatio: ratio("Usage ratio above which an OSD accepts no backfill.").meta(acts("reported")),
+      config: config.meta({
+        knownKeys: { ...osdSettings, crushRoot: acts("reset"), storeType: obsolete },
+      }),
+      allowDeviceClassUpdate: flag("Also apply a changed device class to existing OSDs.").meta(
+        acts("reset"),
+      ),
+      allowOsdCrushWeightUpdate: flag(
+        "Increase the CRUSH weight of an OSD when its device grows.",
+      ).meta(acts("reset")),
+      backfillFullRatio: ratio("Usage ratio above which an OSD accepts no backfill.").meta(
+        acts("reported"),
+      ),
       flappingRestartIntervalHours: whole(
         "Hours until an OSD restarts that ended itself because other OSDs often reported it as down. Defaults to 0.",
       ).meta(acts("reset")),
-      fullRatio: ratio("Usage ratio of an OSD above which clients can no longer write.").meta(acts("reported")),
+      fullRatio: ratio("Usage ratio of an OSD above which clients can no longer write.").meta(
+        acts("reported"),
+      ),
       migration: z
         .object({
           confirmation: textLike(
@@ -104,10 +147,21 @@ export const storageFields = {
         )
         .nullable()
         .optional(),
-      onlyApplyOSDPlacement: flag("Apply only placement.osd to OSDs, not placement.all.").meta(acts("reset")),
-      osdMaxUpdatesInParallel: whole("Maximum number of OSDs to update at once.", { minimum: 1, format: "int32" }).meta(acts("reset")),
-      scheduleAlways: flag("Use the listed nodes even if they are unschedulable.").meta(acts("reset")),
-      storageClassDeviceSets: z.array(deviceSet).describe("OSDs on volume claims.").nullable().optional(),
+      onlyApplyOSDPlacement: flag("Apply only placement.osd to OSDs, not placement.all.").meta(
+        acts("reset"),
+      ),
+      osdMaxUpdatesInParallel: whole("Maximum number of OSDs to update at once.", {
+        minimum: 1,
+        format: "int32",
+      }).meta(acts("reset")),
+      scheduleAlways: flag("Use the listed nodes even if they are unschedulable.").meta(
+        acts("reset"),
+      ),
+      storageClassDeviceSets: z
+        .array(deviceSet)
+        .describe("OSDs on volume claims.")
+        .nullable()
+        .optional(),
       store: z
         .object({
           type: oneOf(
@@ -123,7 +177,9 @@ export const storageFields = {
         })
         .describe("Store of the OSDs.")
         .optional(),
-      useAllNodes: flag("Use every node that can run OSD Pods, and ignore storage.nodes.").meta(acts("reset")),
+      useAllNodes: flag("Use every node that can run OSD Pods, and ignore storage.nodes.").meta(
+        acts("reset"),
+      ),
     })
     .describe("Nodes and devices to use for OSDs.")
     .nullable()

@@ -10,10 +10,21 @@ import { secretFor } from "./logins.ts";
 import type { Wait } from "./waits.ts";
 
 /** The links on the way from a claim to Ceph, in their order. */
-export type LinkName = "Claim" | "Class" | "Pool" | "Driver" | "Volume" | "Pod" | "Attach" | "Plugin" | "Mount" | "Client";
+export type LinkName =
+  | "Claim"
+  | "Class"
+  | "Pool"
+  | "Driver"
+  | "Volume"
+  | "Pod"
+  | "Attach"
+  | "Plugin"
+  | "Mount"
+  | "Client";
 
 /** Why a claim, a Pod or a volume waits. */
-export interface Cause extends Pick<Problem, "code" | "help" | "follows" | "lastResort" | "detail"> {
+export interface Cause
+  extends Pick<Problem, "code" | "help" | "follows" | "lastResort" | "detail"> {
   /** The clause after "because"; undefined if only the error is known. */
   readonly because: string | undefined;
   /** The link that is broken; by default the one at which the wait is. */
@@ -28,21 +39,32 @@ export interface Cause extends Pick<Problem, "code" | "help" | "follows" | "last
 export const nodeNameOf = ({ pod }: Wait): string | undefined => pod?.spec?.nodeName;
 
 /** The parameters of a wait's volume, or else those of its StorageClass. */
-export const parametersOf = ({ volume, storageClass }: Pick<Wait, "volume" | "storageClass">): Readonly<Record<string, string>> =>
+export const parametersOf = ({
+  volume,
+  storageClass,
+}: Pick<Wait, "volume" | "storageClass">): Readonly<Record<string, string>> =>
   volume?.spec?.csi?.volumeAttributes ?? storageClass?.parameters ?? {};
 
 /** The Pod of a driver's plugin on a node. */
-export function pluginOn({ csi }: Observed, driver: string, node: string | undefined): Stored<Pod> | undefined {
+export function pluginOn(
+  { csi }: Observed,
+  driver: string,
+  node: string | undefined,
+): Stored<Pod> | undefined {
   // a Pod of a DaemonSet that has no node yet names it in its affinity
   const nodeOf = ({ spec }: Pod) =>
     spec?.nodeName ??
-    spec?.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms[0]?.matchFields?.[0]?.values?.[0];
-  const pods = podsOf(csi, driver, "plugin").filter((pod) => node !== undefined && nodeOf(pod) === node);
+    spec?.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution
+      ?.nodeSelectorTerms[0]?.matchFields?.[0]?.values?.[0];
+  const pods = podsOf(csi, driver, "plugin").filter(
+    (pod) => node !== undefined && nodeOf(pod) === node,
+  );
   return pods.find(isReady) ?? pods[0];
 }
 
 /** The topic that the troubles of a driver's Pods explain. */
-export const topicOf = (driver: string, role: Role, node = ""): string => `${role} ${driver} ${role === "plugin" ? node : ""}`;
+export const topicOf = (driver: string, role: Role, node = ""): string =>
+  `${role} ${driver} ${role === "plugin" ? node : ""}`;
 
 /** The step that shows the log of a driver: on a node, or else in its provisioners. It has no command if there is no such Pod. */
 export function readLog(seen: Observed, driver: string, node: string | undefined): Advice {
@@ -50,10 +72,19 @@ export function readLog(seen: Observed, driver: string, node: string | undefined
   const container = `csi-${typeOf(driver)}plugin`;
   if (node !== undefined) {
     const pod = pluginOn(seen, driver, node)?.metadata.name;
-    return advise(`read the log of the driver on node ${node}`, command`kubectl -n ${namespace} logs ${pod} -c ${container} --tail=50`);
+    return advise(
+      `read the log of the driver on node ${node}`,
+      command`kubectl -n ${namespace} logs ${pod} -c ${container} --tail=50`,
+    );
   }
-  const app = podsOf(csi, driver, "provisioner").length === 0 ? undefined : workloadOf(csi, driver, "provisioner");
-  return advise("read the log of the driver's provisioner", command`kubectl -n ${namespace} logs -l app=${app} -c ${container} --tail=50`);
+  const app =
+    podsOf(csi, driver, "provisioner").length === 0
+      ? undefined
+      : workloadOf(csi, driver, "provisioner");
+  return advise(
+    "read the log of the driver's provisioner",
+    command`kubectl -n ${namespace} logs -l app=${app} -c ${container} --tail=50`,
+  );
 }
 
 /** The step that restarts the Pods in whose log `readLog` looks. `when` begins its words. */
@@ -65,7 +96,10 @@ export function restartDriver(seen: Observed, wait: Wait, when: string): Advice 
       `${when}, restart the driver on node ${node}. Mounts of the kernel go on, but those of ceph-fuse and rbd-nbd break`,
       command`kubectl -n ${namespace} delete pod ${pluginOn(seen, wait.driver, node)?.metadata.name}`,
     );
-  const app = podsOf(csi, wait.driver, "provisioner").length === 0 ? undefined : workloadOf(csi, wait.driver, "provisioner");
+  const app =
+    podsOf(csi, wait.driver, "provisioner").length === 0
+      ? undefined
+      : workloadOf(csi, wait.driver, "provisioner");
   return advise(
     `${when}, restart the driver's provisioner, which disturbs no mount`,
     command`kubectl -n ${namespace} delete pod -l app=${app}`,
@@ -75,7 +109,10 @@ export function restartDriver(seen: Observed, wait: Wait, when: string): Advice 
 /** The step that shows the events of the object that waits. */
 export function describe({ pod, claim, object: { metadata } }: Wait): Advice {
   const shown = command`kubectl -n ${metadata.namespace} describe ${pod ? "pod" : "pvc"} ${metadata.name}`;
-  return advise("see its events", (pod ?? claim) ? shown : command`kubectl describe pv ${metadata.name}`);
+  return advise(
+    "see its events",
+    (pod ?? claim) ? shown : command`kubectl describe pv ${metadata.name}`,
+  );
 }
 
 /** Words that follow the change of an object, and lead to a command that changes it in the cluster. */

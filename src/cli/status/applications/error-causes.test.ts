@@ -12,8 +12,16 @@ const ofMap = (output: string) =>
 
 const withWords: readonly Sample[] = [
   ["create", "clone from snapshot is pending", "VolumeCloning"],
-  ["create", "error getting handle for DataSource Type VolumeSnapshot by Name daily", "SourceUnusable"],
-  ["create", "multi node access modes are only supported on rbd `block` type volumes", "AccessModeUnsupported"],
+  [
+    "create",
+    "error getting handle for DataSource Type VolumeSnapshot by Name daily",
+    "SourceUnusable",
+  ],
+  [
+    "create",
+    "multi node access modes are only supported on rbd `block` type volumes",
+    "AccessModeUnsupported",
+  ],
   ["create", "subvolume group 'csi' does not exist", "SubvolumeGroupMissing"],
   ["create", "pool not found: pool (replicapool) not found in Ceph cluster", "PoolMissing"],
   ["create", "feature fast-diff requires object-map to be set", "FeaturesRefused"],
@@ -30,7 +38,11 @@ const withWords: readonly Sample[] = [
   ["mount", "adding ceph secret key to kernel failed: Invalid argument", "KernelRefusesOptions"],
   ["mount", "wrong fs type, bad option, bad superblock on /dev/rbd0", "FilesystemCorrupt"],
   ["mount", "staging path /var/lib/k0s/globalmount does not exist on node", "KubeletFolderDiffers"],
-  ["mount", ofMap("rbd: mapping succeeded but /dev/rbd0 is not accessible, is host /dev mounted?"), "NodeLacksDevices"],
+  [
+    "mount",
+    ofMap("rbd: mapping succeeded but /dev/rbd0 is not accessible, is host /dev mounted?"),
+    "NodeLacksDevices",
+  ],
   ["mount", "/dev/rbd0 already mounted or mount point busy", "DeviceBusy"],
   ["mount", "Setting volume ownership for /var/lib/kubelet/1", "ChangingOwnership"],
   ["mount", "relabel failed /var/lib/kubelet/pods/1: operation not supported", "RelabelingFails"],
@@ -56,19 +68,31 @@ let seen: Observed;
 beforeAll(async () => {
   const { world, kube, addPod, tell } = await applicationScene();
   await tell(await addPod("app-0", "db"), "FailedMount", "rpc error: any");
-  seen = await observe({ kube, connector: world.ceph, clock: { now: () => world.clock.now() + 600_000 }, namespace });
+  seen = await observe({
+    kube,
+    connector: world.ceph,
+    clock: { now: () => world.clock.now() + 600_000 },
+    namespace,
+  });
 });
 
 const codesOf = (stage: Stage, message: string) =>
-  seen.applications.waits.map((wait) => errorCause(seen, { ...wait, stage, failures: [{ message, at: 0 }] })?.code);
+  seen.applications.waits.map(
+    (wait) => errorCause(seen, { ...wait, stage, failures: [{ message, at: 0 }] })?.code,
+  );
 
 test.each([...withWords, ...vague])("at the stage %s, the error %s is %s", (stage, error, code) => {
   expect(codesOf(stage, error)).toEqual([code]);
 });
 
-test.each(withWords)("at the stage %s, no error number hides the words %s", (stage, error, code) => {
-  expect(vague.flatMap(([, ending]) => codesOf(stage, `${error}\n${ending}\n`))).toEqual(vague.map(() => code));
-});
+test.each(withWords)(
+  "at the stage %s, no error number hides the words %s",
+  (stage, error, code) => {
+    expect(vague.flatMap(([, ending]) => codesOf(stage, `${error}\n${ending}\n`))).toEqual(
+      vague.map(() => code),
+    );
+  },
+);
 
 test("no row is hidden by another one", () => {
   const chosen = [...withWords, ...vague].map(([stage, error]) => rowFor(stage, error));
@@ -78,7 +102,11 @@ test("no row is hidden by another one", () => {
 
 test("a mapping that is denied leads to the image's lock", async () => {
   const { addPod, tell, look } = await applicationScene();
-  await tell(await addPod("app-0", "db"), "FailedMount", `rpc error: ${ofMap("rbd: map failed: (13) Permission denied")}`);
+  await tell(
+    await addPod("app-0", "db"),
+    "FailedMount",
+    `rpc error: ${ofMap("rbd: map failed: (13) Permission denied")}`,
+  );
   const status = await look();
 
   expect([problemsOf(status)[0]?.summary, commandsOf(status)[0]]).toEqual([

@@ -4,7 +4,15 @@ import { csiGroup } from "../../../ceph/commands/subvolume-groups.ts";
 import { type Advice, advise, command } from "../../../daemons/diagnosis/advice.ts";
 import { named } from "../../../daemons/lookups.ts";
 import type { Observed } from "../observe.ts";
-import { type Cause, describe, nodeNameOf, parametersOf, readLog, restartDriver, showSource } from "./cause.ts";
+import {
+  type Cause,
+  describe,
+  nodeNameOf,
+  parametersOf,
+  readLog,
+  restartDriver,
+  showSource,
+} from "./cause.ts";
 import { hangs, helpWithSidecar } from "./driver-logs.ts";
 import { obstacleOf } from "./hang-causes.ts";
 import { oldKernelCause, refusalCause } from "./kernel-causes.ts";
@@ -31,8 +39,14 @@ function mayRestart(seen: Observed, wait: Wait, when: string): Advice {
 
 const ofClaims: readonly Row[] = [
   {
-    pattern: /clone from snapshot is (already in progress|pending)|flatten in progress|desc = (pending|in progress)$/,
-    cause: () => ({ code: "VolumeCloning", because: "Ceph is still copying its source", help: [], isPassing: true }),
+    pattern:
+      /clone from snapshot is (already in progress|pending)|flatten in progress|desc = (pending|in progress)$/,
+    cause: () => ({
+      code: "VolumeCloning",
+      because: "Ceph is still copying its source",
+      help: [],
+      isPassing: true,
+    }),
   },
   {
     pattern: /error getting handle for DataSource|snapshot \S+ is not (Ready|bound)/,
@@ -41,15 +55,28 @@ const ofClaims: readonly Row[] = [
       const kind = claim?.spec?.dataSource?.kind === "VolumeSnapshot" ? "volumesnapshot" : "pvc";
       const show = command`kubectl -n ${metadata.namespace} describe ${kind} ${claim?.spec?.dataSource?.name}`;
       const help = [
-        advise("the source must exist, be ready, and be no larger than the claim; snapshots need the snapshot controller", show),
+        advise(
+          "the source must exist, be ready, and be no larger than the claim; snapshots need the snapshot controller",
+          show,
+        ),
       ];
-      return { code: "SourceUnusable", link: "Claim", because: "the driver cannot use its dataSource", help };
+      return {
+        code: "SourceUnusable",
+        link: "Claim",
+        because: "the driver cannot use its dataSource",
+        help,
+      };
     },
   },
   {
-    pattern: /readOnly accessMode is supported only with content source|multi node access modes are only supported/,
+    pattern:
+      /readOnly accessMode is supported only with content source|multi node access modes are only supported/,
     cause: () => ({
-      ...{ code: "AccessModeUnsupported", link: "Claim", because: "the driver refuses its access modes" },
+      ...{
+        code: "AccessModeUnsupported",
+        link: "Claim",
+        because: "the driver refuses its access modes",
+      },
       help: [
         advise(
           "create the claim again with ReadWriteOnce; ReadOnlyMany needs a dataSource, and ReadWriteMany needs CephFS or volumeMode Block",
@@ -69,19 +96,32 @@ const ofClaims: readonly Row[] = [
           command`ceph fs subvolumegroup create ${fsName} ${group}`,
         ),
       ];
-      return { code: "SubvolumeGroupMissing", link: "Pool", because: `file system ${fsName} has no subvolume group ${group}`, help };
+      return {
+        code: "SubvolumeGroupMissing",
+        link: "Pool",
+        because: `file system ${fsName} has no subvolume group ${group}`,
+        help,
+      };
     },
   },
   {
-    pattern: /pool not found|invalid pool layout|volume not found|missing required field fsName|missing or empty pool name/,
+    pattern:
+      /pool not found|invalid pool layout|volume not found|missing required field fsName|missing or empty pool name/,
     stage: "create",
     cause: (_seen, wait) => ({
-      ...{ code: "PoolMissing", link: "Pool", because: "the driver does not find the pool or file system of its StorageClass" },
-      help: [advise("compare the class with the names in Ceph, and create it again", showSource(wait))],
+      ...{
+        code: "PoolMissing",
+        link: "Pool",
+        because: "the driver does not find the pool or file system of its StorageClass",
+      },
+      help: [
+        advise("compare the class with the names in Ceph, and create it again", showSource(wait)),
+      ],
     }),
   },
   {
-    pattern: /invalid feature \S|feature \S+ requires \S+ (to be set|for mounter)|empty imageFeatures parameter/,
+    pattern:
+      /invalid feature \S|feature \S+ requires \S+ (to be set|for mounter)|empty imageFeatures parameter/,
     cause: (_seen, wait) => ({
       ...{
         code: "FeaturesRefused",
@@ -97,26 +137,52 @@ const ofClaims: readonly Row[] = [
     }),
   },
   {
-    pattern: /no available topology found|error generating accessibility requirements|none of the topology constrained pools/,
+    pattern:
+      /no available topology found|error generating accessibility requirements|none of the topology constrained pools/,
     stage: "create",
     cause: (_seen, wait) => ({
-      ...{ code: "TopologyUnmatched", link: "Class", because: "the topology of its StorageClass fits no node of the driver" },
-      help: [advise("the nodes need the labels that the class names, and the driver needs them in its domainLabels", showSource(wait))],
+      ...{
+        code: "TopologyUnmatched",
+        link: "Class",
+        because: "the topology of its StorageClass fits no node of the driver",
+      },
+      help: [
+        advise(
+          "the nodes need the labels that the class names, and the driver needs them in its domainLabels",
+          showSource(wait),
+        ),
+      ],
     }),
   },
   {
-    pattern: /invalid VolumeID|string underflow|missing required field (rootPath|imageFeatures|clusterID)/,
+    pattern:
+      /invalid VolumeID|string underflow|missing required field (rootPath|imageFeatures|clusterID)/,
     stage: "mount",
     cause: (_seen, wait) => ({
-      ...{ code: "VolumeIncomplete", link: "Volume", because: "its PersistentVolume does not say all that the driver needs" },
-      help: [advise('one that a user has written needs staticVolume "true", clusterID, and rootPath or imageFeatures', showSource(wait))],
+      ...{
+        code: "VolumeIncomplete",
+        link: "Volume",
+        because: "its PersistentVolume does not say all that the driver needs",
+      },
+      help: [
+        advise(
+          'one that a user has written needs staticVolume "true", clusterID, and rootPath or imageFeatures',
+          showSource(wait),
+        ),
+      ],
     }),
   },
   {
     pattern: /block volume not supported/,
     cause: () => ({
-      ...{ code: "AccessModeUnsupported", link: "Claim", because: "CephFS has no volumes of the volumeMode Block" },
-      help: [advise("create the claim again with a class for RBD, or with the volumeMode Filesystem")],
+      ...{
+        code: "AccessModeUnsupported",
+        link: "Claim",
+        because: "CephFS has no volumes of the volumeMode Block",
+      },
+      help: [
+        advise("create the claim again with a class for RBD, or with the volumeMode Filesystem"),
+      ],
     }),
   },
   {
@@ -124,7 +190,12 @@ const ofClaims: readonly Row[] = [
     stage: "delete",
     cause: () => ({
       ...{ code: "VolumeHasSnapshots", because: "it still has snapshots" },
-      help: [advise("it goes with the last of them; delete those that nobody needs", command`kubectl get volumesnapshots -A`)],
+      help: [
+        advise(
+          "it goes with the last of them; delete those that nobody needs",
+          command`kubectl get volumesnapshots -A`,
+        ),
+      ],
     }),
   },
   {
@@ -132,7 +203,12 @@ const ofClaims: readonly Row[] = [
     stage: "delete",
     cause: () => ({
       ...{ code: "VolumeNotDetached", link: "Attach", because: "it is still attached to a node" },
-      help: [advise("find the node, and bring it back or let it unmount the volume", command`kubectl get volumeattachments`)],
+      help: [
+        advise(
+          "find the node, and bring it back or let it unmount the volume",
+          command`kubectl get volumeattachments`,
+        ),
+      ],
     }),
   },
 ];
@@ -146,7 +222,8 @@ const ofNodes: readonly Row[] = [
     cause: brokenMountCause,
   },
   {
-    pattern: /not found in the list of registered CSI drivers|does not contain driver|csi\.sock: connect: /,
+    pattern:
+      /not found in the list of registered CSI drivers|does not contain driver|csi\.sock: connect: /,
     stage: "mount",
     cause: (seen, wait) => ({
       ...{
@@ -154,7 +231,10 @@ const ofNodes: readonly Row[] = [
         link: "Plugin",
         because: `the kubelet of node ${nodeNameOf(wait)} does not reach the CSI driver ${wait.driver}`,
       },
-      help: [readLog(seen, wait.driver, nodeNameOf(wait)), mayRestart(seen, wait, "if it shows no error")],
+      help: [
+        readLog(seen, wait.driver, nodeNameOf(wait)),
+        mayRestart(seen, wait, "if it shows no error"),
+      ],
     }),
   },
   {
@@ -162,9 +242,14 @@ const ofNodes: readonly Row[] = [
       /failed to load rbd kernel module|modprobe of kernel module|running modprobe args|ceph filesystem not supported by the system|unknown filesystem type 'ceph'/,
     stage: "mount",
     cause: (_seen, wait) => ({
-      ...{ code: "KernelModuleMissing", because: `the kernel of node ${nodeNameOf(wait)} cannot load Ceph's module` },
+      ...{
+        code: "KernelModuleMissing",
+        because: `the kernel of node ${nodeNameOf(wait)} cannot load Ceph's module`,
+      },
       help: [
-        advise("load the modules rbd and ceph on the node itself, also at each boot; some distributions have them in an extra package"),
+        advise(
+          "load the modules rbd and ceph on the node itself, also at each boot; some distributions have them in an extra package",
+        ),
       ],
     }),
   },
@@ -174,8 +259,15 @@ const ofNodes: readonly Row[] = [
     stage: "mount",
     cause: (seen, wait) =>
       oldKernelCause(seen, wait) ?? {
-        ...{ code: "KernelTooOld", because: `the kernel of node ${nodeNameOf(wait)} lacks a feature of the image` },
-        help: [advise("update the kernel to 5.4 or later, or use a class whose imageFeatures is only layering")],
+        ...{
+          code: "KernelTooOld",
+          because: `the kernel of node ${nodeNameOf(wait)} lacks a feature of the image`,
+        },
+        help: [
+          advise(
+            "update the kernel to 5.4 or later, or use a class whose imageFeatures is only layering",
+          ),
+        ],
       },
   },
   {
@@ -185,10 +277,14 @@ const ofNodes: readonly Row[] = [
     cause: refusalCause,
   },
   {
-    pattern: /'fsck' found errors|wrong fs type, bad option, bad superblock|Structure needs cleaning/,
+    pattern:
+      /'fsck' found errors|wrong fs type, bad option, bad superblock|Structure needs cleaning/,
     stage: "mount",
     cause: (_seen, wait) => ({
-      ...{ code: "FilesystemCorrupt", because: "the file system in the image is damaged, or a mount option is wrong" },
+      ...{
+        code: "FilesystemCorrupt",
+        because: "the file system in the image is damaged, or a mount option is wrong",
+      },
       help: [
         advise(
           "check mountOptions. Before any repair with fsck or xfs_repair, which can lose files, stop the Pod and take a snapshot",
@@ -218,37 +314,70 @@ const ofNodes: readonly Row[] = [
     vague: /map failed: \(30\)/,
     stage: "mount",
     cause: (_seen, wait) => ({
-      ...{ code: "NodeLacksDevices", because: `the driver on node ${nodeNameOf(wait)} cannot use the kernel's /dev or /sys` },
-      help: [advise("a node that is a container, as with kind, k3d or LXC, needs the host's /dev, and a writable /sys")],
+      ...{
+        code: "NodeLacksDevices",
+        because: `the driver on node ${nodeNameOf(wait)} cannot use the kernel's /dev or /sys`,
+      },
+      help: [
+        advise(
+          "a node that is a container, as with kind, k3d or LXC, needs the host's /dev, and a writable /sys",
+        ),
+      ],
     }),
   },
   {
     pattern: /already mounted or mount point busy|apparently in use by the system/,
     stage: "mount",
     cause: (_seen, wait) => ({
-      ...{ code: "DeviceBusy", because: `something on node ${nodeNameOf(wait)} holds the device of its image` },
-      help: [advise("look there with lsblk for an old mount, and keep multipath and LVM away from /dev/rbd*")],
+      ...{
+        code: "DeviceBusy",
+        because: `something on node ${nodeNameOf(wait)} holds the device of its image`,
+      },
+      help: [
+        advise(
+          "look there with lsblk for an old mount, and keep multipath and LVM away from /dev/rbd*",
+        ),
+      ],
     }),
   },
   {
     pattern: /^Setting volume ownership/,
     cause: () => ({
-      ...{ code: "ChangingOwnership", because: "the kubelet gives each of its files to the Pod's fsGroup", isPassing: true },
-      help: [advise("to spare later starts this, set the Pod's securityContext.fsGroupChangePolicy to OnRootMismatch")],
+      ...{
+        code: "ChangingOwnership",
+        because: "the kubelet gives each of its files to the Pod's fsGroup",
+        isPassing: true,
+      },
+      help: [
+        advise(
+          "to spare later starts this, set the Pod's securityContext.fsGroupChangePolicy to OnRootMismatch",
+        ),
+      ],
     }),
   },
   {
     pattern: /container volume configuration|relabel failed|lsetxattr/,
     stage: "mount",
     cause: () => ({
-      ...{ code: "RelabelingFails", because: "the container runtime does not finish giving each of its files an SELinux label" },
-      help: [advise("with many files it runs out of time: mount with the option context=, or give the Pod seLinuxOptions.type spc_t")],
+      ...{
+        code: "RelabelingFails",
+        because: "the container runtime does not finish giving each of its files an SELinux label",
+      },
+      help: [
+        advise(
+          "with many files it runs out of time: mount with the option context=, or give the Pod seLinuxOptions.type spc_t",
+        ),
+      ],
     }),
   },
   {
     pattern: /it is not primary/,
     cause: () => ({
-      ...{ code: "ImageNotPrimary", link: "Volume", because: "its image is the mirror of one in another cluster" },
+      ...{
+        code: "ImageNotPrimary",
+        link: "Volume",
+        because: "its image is the mirror of one in another cluster",
+      },
       help: [advise("use it in the other cluster, or fail over as docs/mirroring.md describes")],
     }),
   },
@@ -257,7 +386,11 @@ const ofNodes: readonly Row[] = [
     vague: /mount error 2 =/,
     stage: "mount",
     cause: () => ({
-      ...{ code: "VolumeGone", link: "Volume", because: "Ceph does not have its image or subvolume, or the driver's record of it" },
+      ...{
+        code: "VolumeGone",
+        link: "Volume",
+        because: "Ceph does not have its image or subvolume, or the driver's record of it",
+      },
       help: [advise("compare the volumes with what Ceph has", command`jackdaw volumes -o wide`)],
     }),
   },
@@ -267,7 +400,11 @@ const ofAccess: readonly Row[] = [
   {
     pattern: /configuration for cluster ID|failed to fetch monitor list/,
     cause: ({ operatorNamespace }) => ({
-      ...{ code: "ClusterIDUnknown", link: "Driver", because: "the driver had no addresses of mons for its clusterID" },
+      ...{
+        code: "ClusterIDUnknown",
+        link: "Driver",
+        because: "the driver had no addresses of mons for its clusterID",
+      },
       help: [
         advise(
           "ceph-csi-operator must run, and have a ClientProfile of that name; the driver tries again only every 5 minutes",
@@ -281,22 +418,38 @@ const ofAccess: readonly Row[] = [
       /error getting secret|failed to find the secret|provided secret is empty|secrets cannot be nil or empty|missing (ID|key) field/,
     cause: (seen, wait) => loginCause(seen, wait) ?? unnamedCause(seen, wait),
   },
-  { vague: /map failed: \(13\)/, stage: "mount", cause: (seen, wait) => loginCause(seen, wait) ?? oldLockCause(seen, wait) },
   {
-    vague: /ret=-(1|13),|RADOS permission|map failed: \(1\)|mount error (1|13) =|ceph mount failed with \((1|13)\)/,
+    vague: /map failed: \(13\)/,
+    stage: "mount",
+    cause: (seen, wait) => loginCause(seen, wait) ?? oldLockCause(seen, wait),
+  },
+  {
+    vague:
+      /ret=-(1|13),|RADOS permission|map failed: \(1\)|mount error (1|13) =|ceph mount failed with \((1|13)\)/,
     cause: (seen, wait) => loginCause(seen, wait) ?? refusedCause(seen, wait),
   },
   {
     vague: /ret=-108,|\(108\) Cannot send/,
     cause: (seen, wait) => ({
-      ...{ code: "DriverBlocklisted", link: "Client", because: "Ceph has blocklisted the client that the driver uses" },
-      help: [mayRestart(seen, wait, "to get a new client"), advise("if the kernel's client is blocklisted, drain and reboot the node")],
+      ...{
+        code: "DriverBlocklisted",
+        link: "Client",
+        because: "Ceph has blocklisted the client that the driver uses",
+      },
+      help: [
+        mayRestart(seen, wait, "to get a new client"),
+        advise("if the kernel's client is blocklisted, drain and reboot the node"),
+      ],
     }),
   },
   {
     vague: /ret=-(28|122),|Disk quota exceeded/,
     cause: () => ({
-      ...{ code: "QuotaReached", link: "Pool", because: "its pool or subvolume group is full, or has reached its quota" },
+      ...{
+        code: "QuotaReached",
+        link: "Pool",
+        because: "its pool or subvolume group is full, or has reached its quota",
+      },
       help: [advise("raise the quota, or delete data", command`ceph df detail`)],
       follows: ["osdsFull", "quotaReached"],
     }),
@@ -305,8 +458,14 @@ const ofAccess: readonly Row[] = [
     // the driver has these words in every error of an encrypted volume, also in those of Ceph
     vague: /encryption kms|passphrase|cryptsetup/i,
     cause: (seen, wait) => ({
-      ...{ code: "EncryptionFailed", because: "the driver cannot get or use the volume's passphrase" },
-      help: [advise("check encryptionKMSID of the class, and the key service that it names"), readLog(seen, wait.driver, nodeNameOf(wait))],
+      ...{
+        code: "EncryptionFailed",
+        because: "the driver cannot get or use the volume's passphrase",
+      },
+      help: [
+        advise("check encryptionKMSID of the class, and the key service that it names"),
+        readLog(seen, wait.driver, nodeNameOf(wait)),
+      ],
     }),
   },
 ];
@@ -318,8 +477,12 @@ export const errorRows: readonly Row[] = [...ofClaims, ...ofNodes, ...ofAccess];
 export function rowFor(at: Stage, message: string): Row | undefined {
   const rows = errorRows.filter(({ stage = at }) => stage === at);
   // the words around the driver's error have the names that users gave to their volumes and classes
-  const error = message.slice(Math.max(0, message.indexOf("rpc error"))).replaceAll(/volumes=\[[^\]]*\]|StorageClass "[^"]*"/g, "");
-  return rows.find(({ pattern }) => pattern?.test(error)) ?? rows.find(({ vague }) => vague?.test(error));
+  const error = message
+    .slice(Math.max(0, message.indexOf("rpc error")))
+    .replaceAll(/volumes=\[[^\]]*\]|StorageClass "[^"]*"/g, "");
+  return (
+    rows.find(({ pattern }) => pattern?.test(error)) ?? rows.find(({ vague }) => vague?.test(error))
+  );
 }
 
 /** The cause that the newest error with a row names, with that error. */
@@ -335,30 +498,61 @@ export function errorCause(seen: Observed, wait: Wait): Cause | undefined {
 export function lastCause(seen: Observed, wait: Wait): Cause {
   const node = nodeNameOf(wait);
   const unknown = wait.failures.find(({ message }) => !hangs.test(message));
-  if (wait.stage === "resize" && wait.failures.every(({ message }) => /external controller/.test(message))) {
-    const help = [advise("the driver's provisioner needs a container csi-resizer that runs, and has its rights"), describe(wait)];
+  if (
+    wait.stage === "resize" &&
+    wait.failures.every(({ message }) => /external controller/.test(message))
+  ) {
+    const help = [
+      advise(
+        "the driver's provisioner needs a container csi-resizer that runs, and has its rights",
+      ),
+      describe(wait),
+    ];
     return { code: "VolumeWaiting", because: "no resizer has answered", help };
   }
   const log = readLog(seen, wait.driver, node);
   const ofKernel = wait.failures.find(({ message }) => /map failed|mount error/.test(message));
   // the kernel reports a refused key as a missing MDS
-  const login = wait.failures.some(({ message }) => message.includes("rpc error")) ? loginCause(seen, wait) : undefined;
+  const login = wait.failures.some(({ message }) => message.includes("rpc error"))
+    ? loginCause(seen, wait)
+    : undefined;
   if (login !== undefined) return { ...login, detail: wait.failures[0]?.message };
   const old = oldKernelCause(seen, wait);
   if (old && ofKernel) return { ...old, detail: ofKernel.message, help: [...old.help, log] };
   if (unknown !== undefined)
-    return { code: "VolumeError", because: undefined, detail: unknown.message, help: [...helpWithSidecar(unknown), describe(wait), log] };
+    return {
+      code: "VolumeError",
+      because: undefined,
+      detail: unknown.message,
+      help: [...helpWithSidecar(unknown), describe(wait), log],
+    };
   const [newest] = wait.failures;
   const isInCeph = wait.failures.some(({ message }) => !/timed out waiting for/.test(message));
   if (!isInCeph) {
     const isAttaching = newest?.message.includes("external-attacher") === true;
-    const ofFiles = wait.pod?.spec?.securityContext?.fsGroup === undefined || isAttaching ? [] : [manyFiles];
-    const help = [...ofFiles, describe(wait), isAttaching ? readLog(seen, wait.driver, undefined) : log];
-    return { code: "VolumeWaiting", because: undefined, detail: newest?.message ?? "no event says why", help };
+    const ofFiles =
+      wait.pod?.spec?.securityContext?.fsGroup === undefined || isAttaching ? [] : [manyFiles];
+    const help = [
+      ...ofFiles,
+      describe(wait),
+      isAttaching ? readLog(seen, wait.driver, undefined) : log,
+    ];
+    return {
+      code: "VolumeWaiting",
+      because: undefined,
+      detail: newest?.message ?? "no event says why",
+      help,
+    };
   }
   const { because, help } = obstacleOf(seen, wait);
   const again = mayRestart(seen, wait, "if a call still hangs after the repair");
-  return { code: "DriverHangs", link: "Client", because, detail: newest?.message, help: [...help, log, again] };
+  return {
+    code: "DriverHangs",
+    link: "Client",
+    because,
+    detail: newest?.message,
+    help: [...help, log, again],
+  };
 }
 
 const manyFiles = Object.freeze(

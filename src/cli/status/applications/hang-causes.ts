@@ -22,8 +22,16 @@ export function obstacleOf(seen: Observed, wait: Wait): Obstacle {
   const check = [...firstImageHelp(seen, wait), advise(ports, command`ceph mon dump`)];
   const certain = modeObstacle(seen, wait);
   // not every CNI plugin enforces a NetworkPolicy
-  const likely = node === undefined ? (policyObstacle(seen, wait) ?? provisionerObstacle(seen, wait)) : nodeObstacle(seen, wait);
-  return certain ?? { because: likely?.because ?? `${who} probably gets no answer from Ceph`, help: [...(likely?.help ?? []), ...check] };
+  const likely =
+    node === undefined
+      ? (policyObstacle(seen, wait) ?? provisionerObstacle(seen, wait))
+      : nodeObstacle(seen, wait);
+  return (
+    certain ?? {
+      because: likely?.because ?? `${who} probably gets no answer from Ceph`,
+      help: [...(likely?.help ?? []), ...check],
+    }
+  );
 }
 
 /** Without `ms_mode`, the kernel speaks only the older protocol, and with it only the newer one. */
@@ -34,31 +42,52 @@ function modeObstacle({ cluster }: Observed, wait: Wait): Obstacle | undefined {
   if (args?.includes(":6789:/") && /ms_mode=(?!legacy)/.test(args)) {
     const words =
       "remove ms_mode from the kernel mount options of CephFS, or give the driver port 3300 with network.connections.requireMsgr2";
-    return { because: `${mounts} with an ms_mode for msgr2, but at the mons' port 6789, which is for msgr1`, help: [advise(words)] };
+    return {
+      because: `${mounts} with an ms_mode for msgr2, but at the mons' port 6789, which is for msgr1`,
+      help: [advise(words)],
+    };
   }
-  if (args === undefined || args.includes("ms_mode") || !(encryption?.enabled || requireMsgr2)) return undefined;
-  const [field, mode] = encryption?.enabled ? ["encryption", "secure"] : ["requireMsgr2", "prefer-crc"];
+  if (args === undefined || args.includes("ms_mode") || !(encryption?.enabled || requireMsgr2))
+    return undefined;
+  const [field, mode] = encryption?.enabled
+    ? ["encryption", "secure"]
+    : ["requireMsgr2", "prefer-crc"];
   const words = `network.connections.${field} of the CephCluster needs Linux 5.11, and ms_mode=${mode} in csi.cephfs.kernelMountOptions`;
-  return { because: `the cluster requires msgr2, and ${mounts} without ms_mode`, help: [advise(words)] };
+  return {
+    because: `the cluster requires msgr2, and ${mounts} without ms_mode`,
+    help: [advise(words)],
+  };
 }
 
 /** Only its addresses show for certain that a Pod is not in the network of its node. */
-const hasOwnAddress = ({ status }: Pod) => status?.podIP !== undefined && status.podIP !== status.hostIP;
+const hasOwnAddress = ({ status }: Pod) =>
+  status?.podIP !== undefined && status.podIP !== status.hostIP;
 
 /** The policies that isolate the provisioner, if none of their rules has a port of Ceph. Whom a rule allows is not compared. */
 function policyObstacle({ applications, csi }: Observed, { driver }: Wait): Obstacle | undefined {
   const pod = podsOf(csi, driver, "provisioner").find(({ spec }) => !spec?.hostNetwork)?.metadata;
   const own = applications.policies.filter(
-    ({ spec }) => spec?.policyTypes?.includes("Egress") && selects(spec.podSelector ?? {}, pod?.labels),
+    ({ spec }) =>
+      spec?.policyTypes?.includes("Egress") && selects(spec.podSelector ?? {}, pod?.labels),
   );
-  const ranges = own.flatMap(({ spec }) => spec?.egress ?? []).flatMap(({ ports }) => (ports?.length ? ports : [{}]));
+  const ranges = own
+    .flatMap(({ spec }) => spec?.egress ?? [])
+    .flatMap(({ ports }) => (ports?.length ? ports : [{}]));
   const isOpen = (wanted: number) =>
-    ranges.some(({ port, endPort }) => typeof port !== "number" || (port <= wanted && wanted <= (endPort ?? port)));
+    ranges.some(
+      ({ port, endPort }) =>
+        typeof port !== "number" || (port <= wanted && wanted <= (endPort ?? port)),
+    );
   const closed = [3300, 6800].find((port) => !isOpen(port));
   if (pod === undefined || own.length === 0 || closed === undefined) return undefined;
   return {
     because: `NetworkPolicy ${sayObjects(own.map(({ metadata }) => metadata.name))} does not let the driver's provisioner reach Ceph's port ${closed}`,
-    help: [advise("allow it, unless a policy of the CNI plugin does", command`kubectl -n ${pod.namespace} describe networkpolicies`)],
+    help: [
+      advise(
+        "allow it, unless a policy of the CNI plugin does",
+        command`kubectl -n ${pod.namespace} describe networkpolicies`,
+      ),
+    ],
   };
 }
 
@@ -67,10 +96,14 @@ function provisionerObstacle({ cluster, csi }: Observed, { driver }: Wait): Obst
   if (cluster === undefined || pod === undefined) return undefined;
   const { provider, addressRanges, selectors } = cluster.spec.network ?? {};
   const isAttached = pod.metadata.annotations?.["k8s.v1.cni.cncf.io/networks"] !== undefined;
-  const isApart = provider === "multus" ? Boolean(selectors?.["public"]) : Boolean(addressRanges?.public?.length);
+  const isApart =
+    provider === "multus" ? Boolean(selectors?.["public"]) : Boolean(addressRanges?.public?.length);
   if (isAttached || !(isApart || isExternal(cluster))) return undefined;
-  const network = isApart ? `Ceph's public network${provider === "multus" ? " of Multus" : ""}` : "the external cluster";
-  const multus = provider === "multus" ? ", or attach that network with controllerPlugin.annotations" : "";
+  const network = isApart
+    ? `Ceph's public network${provider === "multus" ? " of Multus" : ""}`
+    : "the external cluster";
+  const multus =
+    provider === "multus" ? ", or attach that network with controllerPlugin.annotations" : "";
   return {
     because: `the driver's provisioner is only in the Pod network, which probably does not reach ${network}`,
     help: [advise(`set spec.controllerPlugin.hostNetwork of the Driver to true${multus}`)],
@@ -105,6 +138,12 @@ function nodeObstacle(seen: Observed, wait: Wait): Obstacle | undefined {
 function firstImageHelp({ csi }: Observed, wait: Wait): Advice[] {
   const { pool } = parametersOf(wait);
   const isUsed = csi.volumes.some((volume) => parametersOf({ volume })["pool"] === pool);
-  if (wait.stage !== "create" || typeOf(wait.driver) !== "rbd" || pool === undefined || isUsed) return [];
-  return [advise(`pool ${pool} has no volume yet, and may not be initialized; this does no harm if it is`, command`rbd pool init ${pool}`)];
+  if (wait.stage !== "create" || typeOf(wait.driver) !== "rbd" || pool === undefined || isUsed)
+    return [];
+  return [
+    advise(
+      `pool ${pool} has no volume yet, and may not be initialized; this does no harm if it is`,
+      command`rbd pool init ${pool}`,
+    ),
+  ];
 }

@@ -22,22 +22,43 @@ const ofFeatures: Readonly<Record<string, Need["from"]>> = {
   ...{ "object-map": [5, 3], "fast-diff": [5, 3] },
 };
 
-const kernelOf = ({ nodes }: Observed, wait: Wait) => named(nodes, nodeNameOf(wait))[0]?.status?.nodeInfo?.kernelVersion;
+const kernelOf = ({ nodes }: Observed, wait: Wait) =>
+  named(nodes, nodeNameOf(wait))[0]?.status?.nodeInfo?.kernelVersion;
 
 function needsOf({ cluster }: Observed, wait: Wait): Need[] {
   const { encryption, requireMsgr2 } = cluster?.spec.network?.connections ?? {};
-  const keyType = cluster?.status?.cephx?.csi?.keyType || cluster?.spec.security?.cephx?.csi?.keyType;
+  const keyType =
+    cluster?.status?.cephx?.csi?.keyType || cluster?.spec.security?.cephx?.csi?.keyType;
   const { imageFeatures = "", dataPool } = parametersOf(wait);
-  const when = (applies: boolean | undefined, what: string, from: Need["from"], otherwise: string) =>
-    applies ? [{ what, from, otherwise }] : [];
+  const when = (
+    applies: boolean | undefined,
+    what: string,
+    from: Need["from"],
+    otherwise: string,
+  ) => (applies ? [{ what, from, otherwise }] : []);
   const field = `network.connections.${encryption?.enabled ? "encryption" : "requireMsgr2"}`;
   return [
-    ...when(typeOf(wait.driver) === "cephfs", "CephFS", [4, 17], "use a class with the mounter fuse"),
+    ...when(
+      typeOf(wait.driver) === "cephfs",
+      "CephFS",
+      [4, 17],
+      "use a class with the mounter fuse",
+    ),
     ...Object.entries(ofFeatures).flatMap(([name, from]) =>
-      when(imageFeatures.includes(name), `the image feature ${name}`, from, "use a class whose imageFeatures is only layering"),
+      when(
+        imageFeatures.includes(name),
+        `the image feature ${name}`,
+        from,
+        "use a class whose imageFeatures is only layering",
+      ),
     ),
     ...when(dataPool !== undefined, "an image with a dataPool", [4, 11], "use a class without one"),
-    ...when(encryption?.enabled || requireMsgr2, field, [5, 11], "switch that off in the CephCluster"),
+    ...when(
+      encryption?.enabled || requireMsgr2,
+      field,
+      [5, 11],
+      "switch that off in the CephCluster",
+    ),
     ...when(
       keyType === "aes256k",
       "a key of the type aes256k",
@@ -51,7 +72,8 @@ function needsOf({ cluster }: Observed, wait: Wait): Need[] {
 /** The first need for which the kernel of the Pod's node is too old. */
 export function oldKernelCause(seen: Observed, wait: Wait): Cause | undefined {
   const kernel = kernelOf(seen, wait);
-  if (wait.stage !== "mount" || /fuse|nbd/.test(parametersOf(wait)["mounter"] ?? "")) return undefined;
+  if (wait.stage !== "mount" || /fuse|nbd/.test(parametersOf(wait)["mounter"] ?? ""))
+    return undefined;
   const need = needsOf(seen, wait).find(({ from }) => isBefore(kernel, ...from));
   return (
     need && {
@@ -70,14 +92,29 @@ export function refusalCause(seen: Observed, wait: Wait): Cause {
   const { mapOptions, kernelMountOptions } = parametersOf(wait);
   const isImage = typeOf(wait.driver) === "rbd";
   // the mountOptions of an image are for its file system, which comes after the mapping
-  const options = (isImage ? [mapOptions ?? []] : [wait.volume?.spec?.mountOptions ?? [], kernelMountOptions ?? []]).flat();
+  const options = (
+    isImage ? [mapOptions ?? []] : [wait.volume?.spec?.mountOptions ?? [], kernelMountOptions ?? []]
+  ).flat();
   const [code, kernel] = ["KernelRefusesOptions", `the kernel of node ${nodeNameOf(wait)}`];
   const edit = command`kubectl edit pv ${wait.volume?.metadata.name}`;
   if (!isImage && wait.volume?.spec?.mountOptions?.includes("discard")) {
-    const help = [advise("remove it from mountOptions of the StorageClass, and of the volume", edit)];
-    return { code, because: "the volume has the mount option discard, which CephFS does not know", help };
+    const help = [
+      advise("remove it from mountOptions of the StorageClass, and of the volume", edit),
+    ];
+    return {
+      code,
+      because: "the volume has the mount option discard, which CephFS does not know",
+      help,
+    };
   }
-  const has = options.length === 0 ? "the volume has no options of its own" : `the volume has the options ${options.join(",")}`;
-  const help = [advise(`dmesg on the node names it. The node runs Linux ${kernelOf(seen, wait)}, and ${has}`)];
-  return oldKernelCause(seen, wait) ?? { code, because: `${kernel} refuses an option or the key`, help };
+  const has =
+    options.length === 0
+      ? "the volume has no options of its own"
+      : `the volume has the options ${options.join(",")}`;
+  const help = [
+    advise(`dmesg on the node names it. The node runs Linux ${kernelOf(seen, wait)}, and ${has}`),
+  ];
+  return (
+    oldKernelCause(seen, wait) ?? { code, because: `${kernel} refuses an option or the key`, help }
+  );
 }

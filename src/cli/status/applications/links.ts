@@ -40,7 +40,11 @@ export function concernsSubject(
   { applications: { subject } }: Observed,
   { code, claims }: { code: string; claims: readonly string[] },
 ): boolean {
-  return subject === undefined || code === "Incomplete" || claims.some((claim) => subject.claims.includes(claim));
+  return (
+    subject === undefined ||
+    code === "Incomplete" ||
+    claims.some((claim) => subject.claims.includes(claim))
+  );
 }
 
 /** Undefined without a subject. */
@@ -48,10 +52,16 @@ export function subjectStatus(seen: Observed): SubjectStatus | undefined {
   const { subject, waits } = seen.applications;
   if (subject === undefined) return undefined;
   const claims = subject.claims.map((claim) => {
-    const causes = waits.filter(({ claimPath }) => claimPath === claim).map((wait) => ({ wait, cause: causeOf(seen, wait) }));
+    const causes = waits
+      .filter(({ claimPath }) => claimPath === claim)
+      .map((wait) => ({ wait, cause: causeOf(seen, wait) }));
     const links = linksOf(seen, claim, subject.pods).map((link): Link => {
-      const { cause } = causes.find((each) => (each.cause.link ?? linkOfStage[each.wait.stage]) === link.name) ?? {};
-      return cause === undefined ? link : { ...link, state: cause.isPassing ? "open" : "broken", text: cause.because ?? link.text };
+      const { cause } =
+        causes.find((each) => (each.cause.link ?? linkOfStage[each.wait.stage]) === link.name) ??
+        {};
+      return cause === undefined
+        ? link
+        : { ...link, state: cause.isPassing ? "open" : "broken", text: cause.because ?? link.text };
     });
     return { claim, links };
   });
@@ -66,18 +76,32 @@ function linksOf(seen: Observed, path: string, pods: readonly Stored<Pod>[]): Li
   const [storageClass] = named(csi.ownClasses, className);
   const volume = volumeOf(csi, path);
   const phase = claim.status?.phase ?? "Pending";
-  const first = (phase === "Bound" ? ok : open)("Claim", `${path} is ${phase}, ${claim.spec?.accessModes?.join(", ")}`);
+  const first = (phase === "Bound" ? ok : open)(
+    "Claim",
+    `${path} is ${phase}, ${claim.spec?.accessModes?.join(", ")}`,
+  );
   const driver = volume?.spec?.csi?.driver ?? storageClass?.provisioner;
-  if (driver === undefined) return [first, open("Class", `${className || "none"}; nothing shows that it is this cluster's`)];
+  if (driver === undefined)
+    return [
+      first,
+      open("Class", `${className || "none"}; nothing shows that it is this cluster's`),
+    ];
   const { pool, fsName } = parametersOf({ volume, storageClass });
-  const isCompared = volume === undefined && (typeOf(driver) === "rbd" ? applications.osdMap : applications.fsMap) !== undefined;
+  const isCompared =
+    volume === undefined &&
+    (typeOf(driver) === "rbd" ? applications.osdMap : applications.fsMap) !== undefined;
   const provisioners = podsOf(csi, driver, "provisioner");
   const ready = provisioners.filter(isReady).length;
-  const awaited = isDue(claim, storageClass) ? "none yet" : "none until a Pod has a node, or until another controller has filled it";
+  const awaited = isDue(claim, storageClass)
+    ? "none yet"
+    : "none until a Pod has a node, or until another controller has filled it";
   return [
     first,
     ok("Class", className || "none"),
-    (isCompared || volume ? ok : open)("Pool", fsName === undefined ? `${pool}` : `file system ${fsName}`),
+    (isCompared || volume ? ok : open)(
+      "Pool",
+      fsName === undefined ? `${pool}` : `file system ${fsName}`,
+    ),
     (ready > 0 ? ok : open)(
       "Driver",
       provisioners.length === 0
@@ -100,26 +124,47 @@ function podLinks(
 ): Link[] {
   const names = [...new Set(pods.flatMap(({ spec }) => spec?.nodeName ?? []))].sort();
   const who = sayObjects(pods.map(({ metadata }) => metadata.name));
-  if (names.length === 0) return [open("Pod", pods.length === 0 ? "none uses the claim" : `${who}, without a node`)];
+  if (names.length === 0)
+    return [open("Pod", pods.length === 0 ? "none uses the claim" : `${who}, without a node`)];
   const onPod = ok("Pod", `${who} on ${sayObjects(names)}`);
   if (volume === undefined) return [onPod];
   const attached = attachedTo(seen.nodes, volume).map(({ metadata }) => metadata.name);
-  const registered = names.filter((name) => named(seen.nodes, name).some((node) => hasRegistered(node, driver)));
+  const registered = names.filter((name) =>
+    named(seen.nodes, name).some((node) => hasRegistered(node, driver)),
+  );
   const waiting = pods.filter(isMounting).map(({ metadata }) => metadata.name);
   return [
     onPod,
-    (names.every((name) => attached.includes(name)) ? ok : open)("Attach", `to ${sayObjects(attached) || "no node"}`),
-    (registered.length === names.length ? ok : open)("Plugin", `registered on ${sayObjects(registered) || "none of these nodes"}`),
-    waiting.length === 0 ? ok("Mount", "done") : open("Mount", `not done for ${sayObjects(waiting)}`),
+    (names.every((name) => attached.includes(name)) ? ok : open)(
+      "Attach",
+      `to ${sayObjects(attached) || "no node"}`,
+    ),
+    (registered.length === names.length ? ok : open)(
+      "Plugin",
+      `registered on ${sayObjects(registered) || "none of these nodes"}`,
+    ),
+    waiting.length === 0
+      ? ok("Mount", "done")
+      : open("Mount", `not done for ${sayObjects(waiting)}`),
     clientLink(seen, volume),
   ];
 }
 
-function clientLink({ applications: { watchers, mounts }, nodes }: Observed, volume: Stored<PersistentVolume>): Link {
+function clientLink(
+  { applications: { watchers, mounts }, nodes }: Observed,
+  volume: Stored<PersistentVolume>,
+): Link {
   const root = rootOf(volume);
-  const sessions = root === undefined ? undefined : mounts.get(parametersOf({ volume })["fsName"] ?? "");
-  const clients = watchers.get(volume.metadata.name) ?? sessions?.flatMap((mount) => (mount.root === root ? mount.address : []));
+  const sessions =
+    root === undefined ? undefined : mounts.get(parametersOf({ volume })["fsName"] ?? "");
+  const clients =
+    watchers.get(volume.metadata.name) ??
+    sessions?.flatMap((mount) => (mount.root === root ? mount.address : []));
   if (clients === undefined) return open("Client", "not checked");
-  const places = clients.map((client) => nodes.find((node) => isOn(node, client))?.metadata.name ?? client);
-  return places.length === 0 ? open("Client", "Ceph has none") : ok("Client", `Ceph serves ${sayObjects([...new Set(places)])}`);
+  const places = clients.map(
+    (client) => nodes.find((node) => isOn(node, client))?.metadata.name ?? client,
+  );
+  return places.length === 0
+    ? open("Client", "Ceph has none")
+    : ok("Client", `Ceph serves ${sayObjects([...new Set(places)])}`);
 }

@@ -1,5 +1,9 @@
 import { expect, test } from "@jest/globals";
-import { applicationScene, problemsOf, summariesOf } from "../../../../test/support/application-scene.ts";
+import {
+  applicationScene,
+  problemsOf,
+  summariesOf,
+} from "../../../../test/support/application-scene.ts";
 import { commandsOf, namespace } from "../../../../test/support/status-scene.ts";
 import { keyOf } from "../../../../test/support/store-objects.ts";
 import { authGetOrCreate } from "../../../ceph/commands/auth.ts";
@@ -19,9 +23,14 @@ test.each<readonly [string, (key: string) => Record<string, string>]>([
 ])("a driver that Ceph refuses is told: %s", async (words, fieldsOf) => {
   const { kube, world, addClass, addClaim, tell, look } = await applicationScene();
   const { key } = await authGetOrCreate(world.ceph.admin(), "client.app", caps);
-  const data = Object.fromEntries(Object.entries(fieldsOf(key)).map(([name, text]) => [name, base64(text)]));
+  const data = Object.fromEntries(
+    Object.entries(fieldsOf(key)).map(([name, text]) => [name, base64(text)]),
+  );
   await kube.create(Secret, { apiVersion: "v1", kind: "Secret", metadata: keyOf("own"), data });
-  const secret = { "csi.storage.k8s.io/provisioner-secret-name": "own", "csi.storage.k8s.io/provisioner-secret-namespace": namespace };
+  const secret = {
+    "csi.storage.k8s.io/provisioner-secret-name": "own",
+    "csi.storage.k8s.io/provisioner-secret-namespace": namespace,
+  };
   await addClass("own", { pool: "images", ...secret });
   expect(summariesOf(await look())).toEqual([]);
   await tell(await addClaim("own"), "ProvisioningFailed", denied);
@@ -36,12 +45,21 @@ test.each<readonly [string, (key: string) => Record<string, string>]>([
 test("a volume that names no Secret for its growth gets a command that adds one", async () => {
   const { kube, setStatus, timeAt, look } = await applicationScene();
   const conditions = [
-    { type: "ControllerResizeError", status: "True", lastTransitionTime: timeAt(0), message: "provided secret is empty" },
+    {
+      type: "ControllerResizeError",
+      status: "True",
+      lastTransitionTime: timeAt(0),
+      message: "provided secret is empty",
+    },
   ];
   for (const claim of await kube.list(PersistentVolumeClaim, { fields: { "metadata.name": "db" } }))
     await setStatus(PersistentVolumeClaim, claim, { conditions });
   const status = await look();
 
-  expect(problemsOf(status)[0]?.summary).toContain("its PersistentVolume names no Secret for controller-expand");
-  expect(commandsOf(status)).toEqual([expect.stringMatching(/^kubectl patch pv pvc-block .*"name":"rook-csi-rbd-provisioner"/)]);
+  expect(problemsOf(status)[0]?.summary).toContain(
+    "its PersistentVolume names no Secret for controller-expand",
+  );
+  expect(commandsOf(status)).toEqual([
+    expect.stringMatching(/^kubectl patch pv pvc-block .*"name":"rook-csi-rbd-provisioner"/),
+  ]);
 });

@@ -23,8 +23,13 @@ export type Login =
     };
 
 /** The Secret that a class names for one use, as `namespace/name`; undefined if it has none, or another one for each claim. */
-export function secretOf({ parameters = {} }: StorageClass, use: "provisioner" | "node-stage"): string | undefined {
-  const path = ["namespace", "name"].map((part) => parameters[`csi.storage.k8s.io/${use}-secret-${part}`] ?? "").join("/");
+export function secretOf(
+  { parameters = {} }: StorageClass,
+  use: "provisioner" | "node-stage",
+): string | undefined {
+  const path = ["namespace", "name"]
+    .map((part) => parameters[`csi.storage.k8s.io/${use}-secret-${part}`] ?? "")
+    .join("/");
   return /^[a-z\d-]+\/[a-z\d][a-z\d.-]*$/.test(path) ? path : undefined;
 }
 
@@ -32,27 +37,46 @@ export function secretOf({ parameters = {} }: StorageClass, use: "provisioner" |
 export function secretFor({ stage, volume, storageClass }: Wait): string | undefined {
   if (stage === "create") return storageClass && secretOf(storageClass, "provisioner");
   const { nodeStageSecretRef, controllerExpandSecretRef } = volume?.spec?.csi ?? {};
-  const noted = (part: string) => volume?.metadata.annotations?.[`volume.kubernetes.io/provisioner-deletion-secret-${part}`];
-  const ofDeletion = stage === "delete" ? { namespace: noted("namespace"), name: noted("name") } : undefined;
-  const { namespace, name } = (stage === "mount" ? nodeStageSecretRef : stage === "resize" ? controllerExpandSecretRef : ofDeletion) ?? {};
+  const noted = (part: string) =>
+    volume?.metadata.annotations?.[`volume.kubernetes.io/provisioner-deletion-secret-${part}`];
+  const ofDeletion =
+    stage === "delete" ? { namespace: noted("namespace"), name: noted("name") } : undefined;
+  const { namespace, name } =
+    (stage === "mount"
+      ? nodeStageSecretRef
+      : stage === "resize"
+        ? controllerExpandSecretRef
+        : ofDeletion) ?? {};
   return namespace && name ? `${namespace}/${name}` : undefined;
 }
 
 /** Undefined if the Secret cannot be read, or has the fields of Kubernetes' former driver, which Ceph-CSI translates. */
-export async function loginIn(look: Look, path: string, ceph: Ceph | undefined): Promise<Login | undefined> {
+export async function loginIn(
+  look: Look,
+  path: string,
+  ceph: Ceph | undefined,
+): Promise<Login | undefined> {
   const [namespace = "", name = ""] = path.split("/");
   const asking = look.kube.get(Secret, { namespace, name }).then((secret) => ({ secret }));
   const answer = await read(look, asking, "whether the Secrets of StorageClasses exist");
   if (answer === undefined || secretText(answer.secret, "key") !== undefined) return undefined;
   const { secret } = answer;
-  const role = ["user", "admin"].find((each) => secretText(secret, `${each}ID`) && secretText(secret, `${each}Key`));
+  const role = ["user", "admin"].find(
+    (each) => secretText(secret, `${each}ID`) && secretText(secret, `${each}Key`),
+  );
   if (role === undefined) return { state: secret === undefined ? "missing" : "incomplete" };
   const [id = "", key = ""] = [secretText(secret, `${role}ID`), secretText(secret, `${role}Key`)];
   // Ceph is not asked about a key, which would go into its audit log
   if (withoutSecrets(id) !== id) return { state: "swapped" };
   const known = { id: id.slice(0, 100), hasAdminFields: role === "admin" };
-  const inCeph = ceph && (await orUndefined(authGet(ceph, `client.${id}`).then((user) => ({ user }))));
-  if (inCeph?.user === undefined) return { ...known, state: inCeph === undefined ? "unchecked" : "unknownUser" };
+  const inCeph =
+    ceph && (await orUndefined(authGet(ceph, `client.${id}`).then((user) => ({ user }))));
+  if (inCeph?.user === undefined)
+    return { ...known, state: inCeph === undefined ? "unchecked" : "unknownUser" };
   const { user } = inCeph;
-  return { ...known, caps: user.caps, state: [user.key, user.pending_key].includes(key.trim()) ? "valid" : "wrongKey" };
+  return {
+    ...known,
+    caps: user.caps,
+    state: [user.key, user.pending_key].includes(key.trim()) ? "valid" : "wrongKey",
+  };
 }

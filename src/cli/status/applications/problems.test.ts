@@ -8,12 +8,25 @@ import {
   summariesOf,
   templateOf,
 } from "../../../../test/support/application-scene.ts";
-import { cephfs, commandsOf, namespace, rbd, screen } from "../../../../test/support/status-scene.ts";
+import {
+  cephfs,
+  commandsOf,
+  namespace,
+  rbd,
+  screen,
+} from "../../../../test/support/status-scene.ts";
 import { keyOf } from "../../../../test/support/store-objects.ts";
-import { ConfigMap, Deployment, KubeError, PersistentVolumeClaim, type StoredReader } from "../../../kube/index.ts";
+import {
+  ConfigMap,
+  Deployment,
+  KubeError,
+  PersistentVolumeClaim,
+  type StoredReader,
+} from "../../../kube/index.ts";
 import { awaitedIn, exitCodeOf } from "../decide.ts";
 
-const failed = (error: string) => `failed to provision volume with StorageClass "block": rpc error: code = Internal desc = ${error}`;
+const failed = (error: string) =>
+  `failed to provision volume with StorageClass "block": rpc error: code = Internal desc = ${error}`;
 const replaceWith = (patch: string) =>
   `kubectl patch storageclass typo --type=merge -p '{"parameters":{${patch}}}' --dry-run=client -o yaml | kubectl -n rook-ceph replace --force -f -`;
 
@@ -24,16 +37,31 @@ describe("a claim that stays Pending", () => {
   };
 
   test.each([
-    [{ pool: "replicapool" }, rbd, 'has the pool "replicapool", which Ceph does not have', replaceWith('"pool":"images"')],
+    [
+      { pool: "replicapool" },
+      rbd,
+      'has the pool "replicapool", which Ceph does not have',
+      replaceWith('"pool":"images"'),
+    ],
     [{}, rbd, "has no pool", replaceWith('"pool":"images"')],
-    [{ pool: "images", dataPool: "ec" }, rbd, 'has the dataPool "ec", which Ceph does not have', undefined],
+    [
+      { pool: "images", dataPool: "ec" },
+      rbd,
+      'has the dataPool "ec", which Ceph does not have',
+      undefined,
+    ],
     [
       { pool: "images", clusterID: "storage" },
       rbd,
       'has the clusterID "storage", which the driver does not know',
       replaceWith('"clusterID":"rook-ceph"'),
     ],
-    [{ fsName: "cephfs" }, cephfs, 'has the fsName "cephfs", which Ceph does not have', replaceWith('"fsName":"myfs"')],
+    [
+      { fsName: "cephfs" },
+      cephfs,
+      'has the fsName "cephfs", which Ceph does not have',
+      replaceWith('"fsName":"myfs"'),
+    ],
     [
       { fsName: "myfs", pool: "replicated" },
       cephfs,
@@ -46,18 +74,26 @@ describe("a claim that stays Pending", () => {
       "names the Secret storage/rook-csi-rbd-provisioner, which does not exist",
       "kubectl get storageclass typo -o yaml",
     ],
-  ])("has its cause in a class with %j, which is a warning before", async (parameters, provisioner, mistake, remedy) => {
-    const { addClass, addClaim, look } = await applicationScene();
-    await addClass("typo", parameters, { provisioner });
-    expect(summariesOf(await look(30))).toEqual([]);
-    expect(await look()).toMatchObject({ state: "warning", problems: { 0: { summary: expect.stringContaining(mistake) } } });
-    await addClaim("typo");
-    const status = await look();
+  ])(
+    "has its cause in a class with %j, which is a warning before",
+    async (parameters, provisioner, mistake, remedy) => {
+      const { addClass, addClaim, look } = await applicationScene();
+      await addClass("typo", parameters, { provisioner });
+      expect(summariesOf(await look(30))).toEqual([]);
+      expect(await look()).toMatchObject({
+        state: "warning",
+        problems: { 0: { summary: expect.stringContaining(mistake) } },
+      });
+      await addClaim("typo");
+      const status = await look();
 
-    expect(summariesOf(status)).toEqual([`Claim shop/new gets no volume, because StorageClass typo ${mistake}`]);
-    expect([commandsOf(status)[0], status.problems[0]?.claims]).toEqual([remedy, ["shop/new"]]);
-    expect([exitCodeOf(status), awaitedIn(status)]).toEqual([2, undefined]);
-  });
+      expect(summariesOf(status)).toEqual([
+        `Claim shop/new gets no volume, because StorageClass typo ${mistake}`,
+      ]);
+      expect([commandsOf(status)[0], status.problems[0]?.claims]).toEqual([remedy, ["shop/new"]]);
+      expect([exitCodeOf(status), awaitedIn(status)]).toEqual([2, undefined]);
+    },
+  );
 
   test.each([
     ["rook-ceph-block", {}, "ClassMissing"],
@@ -68,7 +104,9 @@ describe("a claim that stays Pending", () => {
     const { addClaim, look } = await applicationScene();
     await addClaim(className, spec);
 
-    expect(problemsOf(await look())).toMatchObject([{ severity: "fault", code, claims: ["shop/new"] }]);
+    expect(problemsOf(await look())).toMatchObject([
+      { severity: "fault", code, claims: ["shop/new"] },
+    ]);
   });
 
   test.each([
@@ -79,13 +117,22 @@ describe("a claim that stays Pending", () => {
       "ClusterIDUnknown",
     ],
     ["provided secret is empty", "SecretMissing"],
-    ["failed to get connection: connecting failed: rados: ret=-13, Permission denied", "KeyRefused"],
+    [
+      "failed to get connection: connecting failed: rados: ret=-13, Permission denied",
+      "KeyRefused",
+    ],
     ["rados: ret=-108, Cannot send after transport endpoint shutdown", "DriverBlocklisted"],
-    [`rados: ret=-2, No such file or directory: "subvolume group 'csi' does not exist"`, "SubvolumeGroupMissing"],
+    [
+      `rados: ret=-2, No such file or directory: "subvolume group 'csi' does not exist"`,
+      "SubvolumeGroupMissing",
+    ],
     ["pool not found: pool (images) not found in Ceph cluster", "PoolMissing"],
     ["rbd: ret=-122, Disk quota exceeded", "QuotaReached"],
     ["readOnly accessMode is supported only with content source", "AccessModeUnsupported"],
-    ["error getting handle for DataSource Type VolumeSnapshot by Name daily: snapshot daily is not Ready", "SourceUnusable"],
+    [
+      "error getting handle for DataSource Type VolumeSnapshot by Name daily: snapshot daily is not Ready",
+      "SourceUnusable",
+    ],
     ["clone from snapshot is already in progress", "VolumeCloning"],
     ["pending", "VolumeCloning"],
     ["no available topology found", "TopologyUnmatched"],
@@ -98,7 +145,9 @@ describe("a claim that stays Pending", () => {
     if (code !== "DriverHangs") await tell(claim, "ProvisioningFailed", failed(hanging));
 
     const severity = code === "VolumeCloning" ? "progress" : "fault";
-    expect(problemsOf(await look())).toMatchObject([{ severity, code, detail: expect.stringContaining(error) }]);
+    expect(problemsOf(await look())).toMatchObject([
+      { severity, code, detail: expect.stringContaining(error) },
+    ]);
   });
 
   test("is an effect if Ceph does not serve its pool", async () => {
@@ -108,7 +157,9 @@ describe("a claim that stays Pending", () => {
     const [problem, ...others] = problemsOf(await look());
 
     expect([problem?.code, others]).toEqual(["ClientsPaused", []]);
-    expect(problem?.effects).toContain("Claim shop/new gets no volume, because Ceph does not serve pool images");
+    expect(problem?.effects).toContain(
+      "Claim shop/new gets no volume, because Ceph does not serve pool images",
+    );
   });
 
   test("is an effect if Kubernetes refuses the Pods of the provisioner, also that of a Rook without Drivers", async () => {
@@ -121,12 +172,19 @@ describe("a claim that stays Pending", () => {
       spec: templateOf(name),
     });
     await setStatus(Deployment, deployment, {
-      conditions: [{ type: "ReplicaFailure", status: "True", message: 'serviceaccount "rbd" not found' }],
+      conditions: [
+        { type: "ReplicaFailure", status: "True", message: 'serviceaccount "rbd" not found' },
+      ],
     });
     await addClaim("block");
 
     expect(problemsOf(await look())).toMatchObject([
-      { summary: `Deployment ${name} has no Pod`, detail: 'serviceaccount "rbd" not found', claims: ["shop/new"], isOfTenant: false },
+      {
+        summary: `Deployment ${name} has no Pod`,
+        detail: 'serviceaccount "rbd" not found',
+        claims: ["shop/new"],
+        isOfTenant: false,
+      },
     ]);
   });
 
@@ -159,13 +217,24 @@ describe("a claim that stays Pending", () => {
 
   test.each<readonly [string, (scene: ApplicationScene) => Promise<unknown>]>([
     ["another driver", ({ addClass }) => addClass("other", {}, { provisioner: "ebs.csi.aws.com" })],
-    ["a driver for another Ceph", ({ addClass }) => addClass("other", { clusterID: "0603ffb5" }, { provisioner: "rbd.csi.ceph.com" })],
+    [
+      "a driver for another Ceph",
+      ({ addClass }) =>
+        addClass("other", { clusterID: "0603ffb5" }, { provisioner: "rbd.csi.ceph.com" }),
+    ],
     ["a class that does not exist", async () => {}],
     [
       "another cluster in the ConfigMap of an earlier Rook",
       async ({ kube, addClass }) => {
-        const data = { "csi-cluster-config-json": '[{"clusterID":"80fc4f4b","namespace":"second"}]' };
-        await kube.create(ConfigMap, { apiVersion: "v1", kind: "ConfigMap", metadata: keyOf("rook-ceph-csi-config"), data });
+        const data = {
+          "csi-cluster-config-json": '[{"clusterID":"80fc4f4b","namespace":"second"}]',
+        };
+        await kube.create(ConfigMap, {
+          apiVersion: "v1",
+          kind: "ConfigMap",
+          metadata: keyOf("rook-ceph-csi-config"),
+          data,
+        });
         await addClass("other", { clusterID: "80fc4f4b" });
       },
     ],
@@ -179,7 +248,9 @@ describe("a claim that stays Pending", () => {
 
   test("is no problem while another controller fills it", async () => {
     const { addClaim, look } = await applicationScene();
-    await addClaim("block", { dataSourceRef: { apiGroup: "volsync.backube", kind: "ReplicationDestination", name: "db" } });
+    await addClaim("block", {
+      dataSourceRef: { apiGroup: "volsync.backube", kind: "ReplicationDestination", name: "db" },
+    });
 
     expect(summariesOf(await look())).toEqual([]);
   });
@@ -196,7 +267,10 @@ describe("a volume", () => {
     await retained.addReleased("Retain");
 
     expect(problemsOf(await deleted.look())).toMatchObject([
-      { severity: "warning", summary: "Volume pvc-old is not deleted, because it still has snapshots" },
+      {
+        severity: "warning",
+        summary: "Volume pvc-old is not deleted, because it still has snapshots",
+      },
     ]);
     expect(summariesOf(await retained.look())).toEqual([]);
   });
@@ -206,19 +280,32 @@ describe("a volume", () => {
     await addPod("app-0", "db", { phase: "Running" });
     await kube.delete(PersistentVolumeClaim, keyOf("shop/db"));
 
-    expect(summariesOf(await look())).toEqual(["Claim shop/db is not deleted, because it is still in use by Pod shop/app-0"]);
+    expect(summariesOf(await look())).toEqual([
+      "Claim shop/db is not deleted, because it is still in use by Pod shop/app-0",
+    ]);
   });
 
   test("that does not grow has the cause in its condition, and one that waits for its next Pod is no problem", async () => {
     const { kube, setStatus, timeAt, look } = await applicationScene();
     const resize = async (type: string) => {
-      const conditions = [{ type, status: "True", lastTransitionTime: timeAt(0), message: "provided secret is empty" }];
-      for (const claim of await kube.list(PersistentVolumeClaim, { fields: { "metadata.name": "db" } }))
+      const conditions = [
+        {
+          type,
+          status: "True",
+          lastTransitionTime: timeAt(0),
+          message: "provided secret is empty",
+        },
+      ];
+      for (const claim of await kube.list(PersistentVolumeClaim, {
+        fields: { "metadata.name": "db" },
+      }))
         await setStatus(PersistentVolumeClaim, claim, { conditions });
       return problemsOf(await look());
     };
 
-    expect(await resize("ControllerResizeError")).toMatchObject([{ severity: "warning", code: "SecretMissing", claims: ["shop/db"] }]);
+    expect(await resize("ControllerResizeError")).toMatchObject([
+      { severity: "warning", code: "SecretMissing", claims: ["shop/db"] },
+    ]);
     expect(await resize("FileSystemResizePending")).toEqual([]);
   });
 });
@@ -237,13 +324,24 @@ test("a standby provisioner without a node is only a note", async () => {
 test("a user who may not read applications is told what was not checked", async () => {
   const { kube, look } = await applicationScene();
   const list: StoredReader["list"] = async (kind, selection) => {
-    if (selection?.namespace === namespace || !["pods", "persistentvolumeclaims"].includes(kind.plural)) return kube.list(kind, selection);
-    throw new KubeError("forbidden", `User "u" cannot list resource "${kind.plural}" in API group ""`);
+    if (
+      selection?.namespace === namespace ||
+      !["pods", "persistentvolumeclaims"].includes(kind.plural)
+    )
+      return kube.list(kind, selection);
+    throw new KubeError(
+      "forbidden",
+      `User "u" cannot list resource "${kind.plural}" in API group ""`,
+    );
   };
-  const printed = screen(await look(600, { kube: { get: (kind, key) => kube.get(kind, key), list } }));
+  const printed = screen(
+    await look(600, { kube: { get: (kind, key) => kube.get(kind, key), list } }),
+  );
 
   expect(printed).toContain("works, with warnings");
-  expect(printed).toMatch(/Not checked: whether Pods can mount their volumes\s+- Not checked: whether claims get their volumes/);
+  expect(printed).toMatch(
+    /Not checked: whether Pods can mount their volumes\s+- Not checked: whether claims get their volumes/,
+  );
 });
 
 test("running Pods are not read, and more Pods that wait cost no more requests", async () => {
@@ -264,11 +362,16 @@ test("running Pods are not read, and more Pods that wait cost no more requests",
   };
   const quiet = await costs();
   for (let index = 0; index < 200; index++)
-    await tell(await addPod(`running-${index}`, "db", { phase: "Running" }), "Unhealthy", "probe failed");
+    await tell(
+      await addPod(`running-${index}`, "db", { phase: "Running" }),
+      "Unhealthy",
+      "probe failed",
+    );
   expect(await costs()).toEqual(quiet);
 
   await addPod("first", "files", { nodeName: "node1" });
   const one = await costs();
-  for (let index = 0; index < 50; index++) await addPod(`waiting-${index}`, "files", { nodeName: "node1" });
+  for (let index = 0; index < 50; index++)
+    await addPod(`waiting-${index}`, "files", { nodeName: "node1" });
   expect((await costs()).requests).toBe(one.requests);
 });

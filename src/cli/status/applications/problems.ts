@@ -32,14 +32,24 @@ import { attachedTo, isOverdue, pathOf, patience, type Stage, type Wait } from "
 /** Milliseconds after a repair within which Kubernetes has tried again, and has told of it. */
 const retryMs = 360_000;
 
-const justBegun: Readonly<Cause> = { code: "VolumeWaiting", because: "it has only just begun to wait", help: [], isPassing: true };
+const justBegun: Readonly<Cause> = {
+  code: "VolumeWaiting",
+  because: "it has only just begun to wait",
+  help: [],
+  isPassing: true,
+};
 
 /** Why a claim, a Pod or a volume waits. */
 export function causeOf(seen: Observed, wait: Wait): Cause {
   if (wait.stage === "release") return releaseCause(seen, wait);
-  if (wait.stage === "unmount") return nodeCause(seen, wait) ?? (isOverdue(wait, seen.now) ? unmountCause(seen, wait) : justBegun);
+  if (wait.stage === "unmount")
+    return (
+      nodeCause(seen, wait) ?? (isOverdue(wait, seen.now) ? unmountCause(seen, wait) : justBegun)
+    );
   const ofClaim =
-    wait.stage === "create" ? (claimCause(seen, wait) ?? (wait.storageClass && classCause(seen, wait.storageClass))) : undefined;
+    wait.stage === "create"
+      ? (claimCause(seen, wait) ?? (wait.storageClass && classCause(seen, wait.storageClass)))
+      : undefined;
   const isNew = !isOverdue(wait, seen.now) && wait.failures.length === 0;
   return (
     ownClassCause(seen, wait) ??
@@ -59,13 +69,20 @@ export function causeOf(seen: Observed, wait: Wait): Cause {
 function provisionerCause(seen: Observed, wait: Wait): Cause | undefined {
   const { csi, operatorNamespace: namespace } = seen;
   const { driver, volume } = wait;
-  const common = { code: "DriverDown", link: "Driver", follows: [topicOf(driver, "provisioner"), "driverMissing"] } as const;
-  if (csi.lack?.provisioners.includes(driver)) return { ...common, because: `Kubernetes has no CSI driver ${driver}`, help: [] };
+  const common = {
+    code: "DriverDown",
+    link: "Driver",
+    follows: [topicOf(driver, "provisioner"), "driverMissing"],
+  } as const;
+  if (csi.lack?.provisioners.includes(driver))
+    return { ...common, because: `Kubernetes has no CSI driver ${driver}`, help: [] };
   const pods = podsOf(csi, driver, "provisioner");
   const name = workloadOf(csi, driver, "provisioner");
   // a driver that somebody else has installed may run anywhere
-  const isExpected = pods.length + named(csi.drivers, driver).length + named(csi.deployments, name).length > 0;
-  const isAttached = volume !== undefined && named(attachedTo(seen.nodes, volume), nodeNameOf(wait)).length > 0;
+  const isExpected =
+    pods.length + named(csi.drivers, driver).length + named(csi.deployments, name).length > 0;
+  const isAttached =
+    volume !== undefined && named(attachedTo(seen.nodes, volume), nodeNameOf(wait)).length > 0;
   if (csi.pods === undefined || !isExpected || pods.some(isReady) || isAttached) return undefined;
   const help = [advise("see why", command`kubectl -n ${namespace} describe deployment ${name}`)];
   return { ...common, because: `no provisioner of CSI driver ${driver} is ready`, help };
@@ -74,17 +91,28 @@ function provisionerCause(seen: Observed, wait: Wait): Cause | undefined {
 /** The errors are older than the class, or than the plugin on the node. */
 function retryCause(seen: Observed, wait: Wait): Cause | undefined {
   const plugin = pluginOn(seen, wait.driver, nodeNameOf(wait));
-  const created = wait.stage === "create" ? wait.storageClass?.metadata.creationTimestamp : undefined;
-  const changed = created === undefined ? plugin && isReady(plugin) && readySince(plugin) : Date.parse(created);
+  const created =
+    wait.stage === "create" ? wait.storageClass?.metadata.creationTimestamp : undefined;
+  const changed =
+    created === undefined ? plugin && isReady(plugin) && readySince(plugin) : Date.parse(created);
   const [newest] = wait.failures;
   // the kubelet finds a new plugin some seconds after its start
-  if (!changed || newest === undefined || newest.at > changed + (plugin ? 10_000 : 0) || seen.now - changed > retryMs) return undefined;
+  if (
+    !changed ||
+    newest === undefined ||
+    newest.at > changed + (plugin ? 10_000 : 0) ||
+    seen.now - changed > retryMs
+  )
+    return undefined;
   const because = `Kubernetes has not tried again since ${plugin ? "the driver has started on its node" : "its StorageClass was created"}`;
   return { code: "VolumeWaiting", because, help: [], isPassing: true };
 }
 
 /** What keeps Ceph from serving the volume. Each of these is a problem of its own, with the remedy. */
-function cephCause({ ceph, applications: { osdMap, fsMap } }: Observed, wait: Wait): Cause | undefined {
+function cephCause(
+  { ceph, applications: { osdMap, fsMap } }: Observed,
+  wait: Wait,
+): Cause | undefined {
   const cause = (because: string, ...follows: string[]): Cause => {
     return {
       code: "CephBlocked",
@@ -95,23 +123,42 @@ function cephCause({ ceph, applications: { osdMap, fsMap } }: Observed, wait: Wa
       help: [advise("repair Ceph first", command`ceph health detail`)],
     };
   };
-  if (ceph.type !== "answered") return ceph.type === "silent" ? cause("Ceph does not answer", "mon") : undefined;
+  if (ceph.type !== "answered")
+    return ceph.type === "silent" ? cause("Ceph does not answer", "mon") : undefined;
   const { pool, dataPool, fsName = "" } = parametersOf(wait);
-  const filesystem = typeOf(wait.driver) === "rbd" ? undefined : fsMap && filesystemIn(fsMap, fsName)?.mdsmap;
-  const ofFiles = osdMap?.pools.filter((each) => filesystem && hasId(each, [filesystem.metadata_pool, ...filesystem.data_pools])) ?? [];
+  const filesystem =
+    typeOf(wait.driver) === "rbd" ? undefined : fsMap && filesystemIn(fsMap, fsName)?.mdsmap;
+  const ofFiles =
+    osdMap?.pools.filter(
+      (each) => filesystem && hasId(each, [filesystem.metadata_pool, ...filesystem.data_pools]),
+    ) ?? [];
   const pools = [pool ?? [], dataPool ?? [], ofFiles.map(({ pool_name }) => pool_name)].flat();
   const fault = healthFaults(ceph.health, pools).find(({ stopsClients }) => stopsClients);
   const { osdmap, mgrmap, health } = ceph.health.status;
-  if (fault !== undefined) return cause(`Ceph does not serve pool ${sayObjects(fault.pools)}`, fault.code);
+  if (fault !== undefined)
+    return cause(`Ceph does not serve pool ${sayObjects(fault.pools)}`, fault.code);
   if (osdmap.num_up_osds === 0) return cause("Ceph has no OSD that is up", "osd");
-  const creating = osdMap?.pools.find((each) => pools.includes(each.pool_name) && hasFlag(each, "creating"));
+  const creating = osdMap?.pools.find(
+    (each) => pools.includes(each.pool_name) && hasFlag(each, "creating"),
+  );
   if (creating !== undefined)
-    return cause(`Ceph has not created the placement groups of pool ${creating.pool_name}`, "placement", "inactive");
-  if (filesystem !== undefined && !isServed(filesystem)) return cause(`no MDS serves file system ${fsName}`, "mds");
-  if (filesystem !== undefined && !mgrmap.available) return cause("the driver needs a mgr, and none is active", "mgr");
-  const blocking = ["SLOW_OPS", ...(filesystem ? ["MDS_SLOW_METADATA_IO", "MDS_SLOW_REQUEST", "MDS_READ_ONLY"] : [])];
+    return cause(
+      `Ceph has not created the placement groups of pool ${creating.pool_name}`,
+      "placement",
+      "inactive",
+    );
+  if (filesystem !== undefined && !isServed(filesystem))
+    return cause(`no MDS serves file system ${fsName}`, "mds");
+  if (filesystem !== undefined && !mgrmap.available)
+    return cause("the driver needs a mgr, and none is active", "mgr");
+  const blocking = [
+    "SLOW_OPS",
+    ...(filesystem ? ["MDS_SLOW_METADATA_IO", "MDS_SLOW_REQUEST", "MDS_READ_ONLY"] : []),
+  ];
   const check = blocking.find((code) => code in health.checks);
-  return check === undefined ? undefined : cause(`requests hang in Ceph (${check})`, "slow", "slowMds");
+  return check === undefined
+    ? undefined
+    : cause(`requests hang in Ceph (${check})`, "slow", "slowMds");
 }
 
 /** For each stage: who waits, and the predicate for one and for several. */
@@ -127,16 +174,24 @@ const symptoms: Readonly<Record<Stage, readonly [noun: string, one: string, seve
 
 /** Waits share a problem if their causes differ only in the node, and in the names and numbers of an error. */
 function keyOf(wait: Wait, { because, detail, follows }: Cause): string {
-  const isOnlyEvidence = because !== undefined && wait.failures.some(({ message }) => message === detail);
-  const words = [because?.replace(`node ${nodeNameOf(wait)}`, "node"), isOnlyEvidence ? undefined : detail?.replaceAll(/\S*[\d/]\S*/g, "")];
+  const isOnlyEvidence =
+    because !== undefined && wait.failures.some(({ message }) => message === detail);
+  const words = [
+    because?.replace(`node ${nodeNameOf(wait)}`, "node"),
+    isOnlyEvidence ? undefined : detail?.replaceAll(/\S*[\d/]\S*/g, ""),
+  ];
   return JSON.stringify([wait.stage === "use" ? "mount" : wait.stage, wait.driver, follows, words]);
 }
 
-function problemsOfWaits(all: readonly { readonly wait: Wait; readonly cause: Cause }[]): Problem[] {
-  return [...Map.groupBy(all, ({ wait, cause }) => keyOf(wait, cause)).values()].flatMap((group) => {
-    const waits = group.map(({ wait }) => wait);
-    return group.slice(0, 1).map(({ wait, cause }) => problemOf(wait.stage, waits, cause));
-  });
+function problemsOfWaits(
+  all: readonly { readonly wait: Wait; readonly cause: Cause }[],
+): Problem[] {
+  return [...Map.groupBy(all, ({ wait, cause }) => keyOf(wait, cause)).values()].flatMap(
+    (group) => {
+      const waits = group.map(({ wait }) => wait);
+      return group.slice(0, 1).map(({ wait, cause }) => problemOf(wait.stage, waits, cause));
+    },
+  );
 }
 
 /** The claims of mons and OSDs that have a class of their own cluster. They are no application's, and explain why those daemons wait. */
@@ -167,8 +222,18 @@ export function applicationProblems(seen: Observed): Problem[] {
 
 /** A claim that does not exist belongs to no cluster, so only a user who asks about its Pod hears of it. */
 function missingClaims({ applications: { subject }, csi, gaps }: Observed): Problem[] {
-  const claims = gaps.length > 0 ? [] : (subject?.claims ?? []).filter((path) => !csi.claims.some((claim) => pathOf(claim) === path));
-  const help = [advise("create it, or correct its name in the Pod", command`kubectl -n ${subject?.namespace} get pvc`)];
+  const claims =
+    gaps.length > 0
+      ? []
+      : (subject?.claims ?? []).filter(
+          (path) => !csi.claims.some((claim) => pathOf(claim) === path),
+        );
+  const help = [
+    advise(
+      "create it, or correct its name in the Pod",
+      command`kubectl -n ${subject?.namespace} get pvc`,
+    ),
+  ];
   return claims.map((claim) => ({
     severity: "fault",
     code: "ClaimMissing",
@@ -184,8 +249,15 @@ function problemOf(
   { because, isPassing, isDoubtful, link: _link, detail, help, ...rest }: Cause,
 ): Problem {
   const [noun, one, several] = symptoms[stage];
-  const names = [...new Set(waits.map(({ object }) => (object.metadata.namespace ? pathOf(object) : object.metadata.name)))].sort();
-  const symptom = names.length === 1 ? `${noun} ${names[0]} ${one}` : `${noun}s ${sayObjects(names)} ${several}`;
+  const names = [
+    ...new Set(
+      waits.map(({ object }) =>
+        object.metadata.namespace ? pathOf(object) : object.metadata.name,
+      ),
+    ),
+  ].sort();
+  const symptom =
+    names.length === 1 ? `${noun} ${names[0]} ${one}` : `${noun}s ${sayObjects(names)} ${several}`;
   const [node, ...others] = new Set(waits.flatMap((wait) => nodeNameOf(wait) ?? []));
   const nodes = others.length === 0 ? `node ${node}` : `node ${node} (also ${sayObjects(others)})`;
   const stopsApplication = ["create", "mount", "use"].includes(stage) && !isDoubtful;
@@ -193,7 +265,10 @@ function problemOf(
   return {
     ...rest,
     severity: stopsApplication ? (isPassing ? "progress" : "fault") : "warning",
-    summary: because === undefined ? symptom : `${symptom}, because ${because.replace(`node ${node}`, nodes)}`,
+    summary:
+      because === undefined
+        ? symptom
+        : `${symptom}, because ${because.replace(`node ${node}`, nodes)}`,
     detail: detail && formatError(detail),
     since: times[0],
     help: isPassing ? [...help, helpToWait] : help,
@@ -216,14 +291,24 @@ export function formatError(error: string): string {
 
 /** A class is often applied together with its pool, and a cluster has no Secrets before its mons. */
 function dangers(seen: Observed): Cause[] {
-  const isReadyCluster = seen.cluster?.status?.phase === "Ready" || seen.cluster?.status?.phase === "Connected";
-  const classes = seen.csi.ownClasses.filter(({ metadata }) => seen.now - Date.parse(metadata.creationTimestamp) >= patience.silentMs);
+  const isReadyCluster =
+    seen.cluster?.status?.phase === "Ready" || seen.cluster?.status?.phase === "Connected";
+  const classes = seen.csi.ownClasses.filter(
+    ({ metadata }) => seen.now - Date.parse(metadata.creationTimestamp) >= patience.silentMs,
+  );
   return [
-    ...(isReadyCluster ? classes : []).flatMap((each) => classCause(seen, each) ?? secretCause(seen, each, "node-stage") ?? []),
+    ...(isReadyCluster ? classes : []).flatMap(
+      (each) => classCause(seen, each) ?? secretCause(seen, each, "node-stage") ?? [],
+    ),
     ...seen.nodes.flatMap((node) => fenceCause(seen, node) ?? []),
   ];
 }
 
 function warningOf({ code, because, help }: Cause): Problem {
-  return { severity: "warning", code, summary: `New applications will get no volumes, because ${because}`, help };
+  return {
+    severity: "warning",
+    code,
+    summary: `New applications will get no volumes, because ${because}`,
+    help,
+  };
 }

@@ -6,10 +6,19 @@ import { awaitedIn, exitCodeOf } from "../decide.ts";
 import { findSubject, readSubject } from "./subject.ts";
 
 const pod = { subject: { kind: "Pod", namespace: "shop", name: "app-0" } } as const;
-const claim = { subject: { kind: "PersistentVolumeClaim", namespace: "shop", name: "new" } } as const;
+const claim = {
+  subject: { kind: "PersistentVolumeClaim", namespace: "shop", name: "new" },
+} as const;
 
 describe("the argument of status", () => {
-  test.each([[["db"]], [["svc/db"]], [["pod/"]], [["pod/DB"]], [["pod/a/b/c"]], [["pod/a", "pod/b"]]])("%j is refused", (operands) => {
+  test.each([
+    [["db"]],
+    [["svc/db"]],
+    [["pod/"]],
+    [["pod/DB"]],
+    [["pod/a/b/c"]],
+    [["pod/a", "pod/b"]],
+  ])("%j is refused", (operands) => {
     expect(() => readSubject(operands)).toThrow("name one claim or Pod, as pvc/NAME or pod/NAME");
   });
 
@@ -17,16 +26,22 @@ describe("the argument of status", () => {
     const { kube } = await applicationScene();
     const find = async (operand: string, given?: string, own?: string) => {
       const wanted = readSubject([operand]);
-      const found = wanted && (await findSubject({ kube, credentials: { namespace: own } }, wanted, given));
+      const found =
+        wanted && (await findSubject({ kube, credentials: { namespace: own } }, wanted, given));
       return `${found?.subject.namespace} in ${found?.namespace}`;
     };
-    for (const given of [undefined, "shop", "rook-ceph"]) expect(await find("pvc/db", given)).toBe("shop in rook-ceph");
-    await expect(find("pvc/db", "default")).rejects.toThrow("there is no PersistentVolumeClaim db in namespace default");
+    for (const given of [undefined, "shop", "rook-ceph"])
+      expect(await find("pvc/db", given)).toBe("shop in rook-ceph");
+    await expect(find("pvc/db", "default")).rejects.toThrow(
+      "there is no PersistentVolumeClaim db in namespace default",
+    );
 
     await kube.create(PersistentVolumeClaim, claimOf("default/db", "block"));
-    expect([await find("pvc/db"), await find("pvc/db", undefined, "shop"), await find("pvc/shop/db")]).toEqual(
-      ["default", "shop", "shop"].map((namespace) => `${namespace} in rook-ceph`),
-    );
+    expect([
+      await find("pvc/db"),
+      await find("pvc/db", undefined, "shop"),
+      await find("pvc/shop/db"),
+    ]).toEqual(["default", "shop", "shop"].map((namespace) => `${namespace} in rook-ceph`));
     await expect(find("pvc/db", undefined, "rook-ceph")).rejects.toThrow(
       "the namespaces default, shop each have a PersistentVolumeClaim db",
     );
@@ -39,7 +54,11 @@ describe("the status of one application", () => {
     await addClaim("rook-ceph-typo");
     await addDriverPod("csi-rbdplugin-provisioner", "node1");
     await attach("node2", "db");
-    await tell(await addPod("app-0", "db"), "FailedMount", "rbd image images/csi-vol-1 is still being used");
+    await tell(
+      await addPod("app-0", "db"),
+      "FailedMount",
+      "rbd image images/csi-vol-1 is still being used",
+    );
     answer("csi watcher ls", [`${network}3:0/1234`]);
     const status = await look(600, pod);
 
@@ -80,7 +99,9 @@ Remedy    end that client: unmount and unmap the image there, or reboot that
     await attach("node2", "db");
     answer("csi watcher ls", [`${network}2:0/1234`]);
 
-    expect(screen(await look(600, pod))).toMatch(/^Pod shop\/app-0 has no problem.*Mount +ok +done\nClient +ok +Ceph serves node2\n$/s);
+    expect(screen(await look(600, pod))).toMatch(
+      /^Pod shop\/app-0 has no problem.*Mount +ok +done\nClient +ok +Ceph serves node2\n$/s,
+    );
   });
 
   test("shows a new claim as on its way, and the mistake of its class at once", async () => {
@@ -90,13 +111,17 @@ Remedy    end that client: unmount and unmap the image there, or reboot that
     await wrong.addClaim("typo");
 
     expect((await right.look(5, claim)).state).toBe("progress");
-    expect(screen(await wrong.look(5, claim))).toMatch(/Class +ok +typo\nPool +broken +StorageClass typo has the pool "replicapool"/);
+    expect(screen(await wrong.look(5, claim))).toMatch(
+      /Class +ok +typo\nPool +broken +StorageClass typo has the pool "replicapool"/,
+    );
   });
 
   test("names a claim that a Pod lacks", async () => {
     const { addPod, look } = await applicationScene();
     await addPod("app-0", "typo");
 
-    expect((await look(5, pod)).problems).toMatchObject([{ severity: "fault", summary: "Claim shop/typo does not exist" }]);
+    expect((await look(5, pod)).problems).toMatchObject([
+      { severity: "fault", summary: "Claim shop/typo does not exist" },
+    ]);
   });
 });

@@ -8,8 +8,13 @@ const ofOsds: readonly string[] = ["inactive", "osdsFull", "quotaReached", "paus
 
 /** An eviction loses the client's unwritten data, and breaks all mounts of its node, so it is never offered. */
 const remount = ({ clientNode }: Named) => [
-  advise("restart the Pods that use the file system on the client's node; if they do not end, drain and reboot it"),
-  offer("list that node's Pods", command`kubectl get pods -A --field-selector spec.nodeName=${clientNode}`),
+  advise(
+    "restart the Pods that use the file system on the client's node; if they do not end, drain and reboot it",
+  ),
+  offer(
+    "list that node's Pods",
+    command`kubectl get pods -A --field-selector spec.nodeName=${clientNode}`,
+  ),
 ];
 
 /** The remedy for a rank whose MDS runs, but does not become active. */
@@ -19,15 +24,23 @@ export const helpRank = ({ daemon, pod }: Named) => [
     command`ceph tell ${daemon} status`,
   ),
   offer("read its log", command`kubectl logs ${pod} -c mds`),
-  advise(`if Kubernetes restarts it meanwhile, ${raiseMemory}, or disable its \`livenessProbe\` there`),
+  advise(
+    `if Kubernetes restarts it meanwhile, ${raiseMemory}, or disable its \`livenessProbe\` there`,
+  ),
 ];
 
 /** Why no MDS has a rank. */
 function explainVacancy(named: Named): Advice {
   const { filesystem, isFilesystemStopped, standbys = 0 } = named;
   if (isFilesystemStopped) {
-    const start = [command`ceph fs set ${filesystem} down false`, command`ceph fs set ${filesystem} joinable true`];
-    return advise("a user or an update has stopped the file system; unless a repair or that update is still under way, start it", ...start);
+    const start = [
+      command`ceph fs set ${filesystem} down false`,
+      command`ceph fs set ${filesystem} joinable true`,
+    ];
+    return advise(
+      "a user or an update has stopped the file system; unless a repair or that update is still under way, start it",
+      ...start,
+    );
   }
   if (standbys === 0) return seeWhyDown(named, "CephFilesystem");
   return advise(
@@ -40,11 +53,14 @@ export const cephfsRows: readonly Row[] = [
   {
     codes: ["MDS_DAMAGE"],
     severity: "fault",
-    meaning: "metadata is damaged, so some files cannot be used; a damaged rank does not start at all",
+    meaning:
+      "metadata is damaged, so some files cannot be used; a damaged rank does not start at all",
     remedy: ({ filesystem }) => [
       offer("if the rank runs, list the damage", command`ceph tell mds.${filesystem}:0 damage ls`),
       advise("check that all PGs are active and consistent, and back up what you can read"),
-      advise("then follow Ceph's page on disaster recovery of CephFS; its tools that reset the journal or tables lose data"),
+      advise(
+        "then follow Ceph's page on disaster recovery of CephFS; its tools that reset the journal or tables lose data",
+      ),
     ],
     explains: ["mds"],
   },
@@ -52,7 +68,10 @@ export const cephfsRows: readonly Row[] = [
     codes: ["MDS_ALL_DOWN"],
     severity: "outage",
     meaning: "no MDS serves a file system, so all its mounts hang",
-    remedy: (named) => [explainVacancy(named), advise("if they run, check that no user has failed it", command`ceph fs dump`)],
+    remedy: (named) => [
+      explainVacancy(named),
+      advise("if they run, check that no user has failed it", command`ceph fs dump`),
+    ],
     follows: ["mds"],
     explains: ["mds"],
   },
@@ -76,7 +95,9 @@ export const cephfsRows: readonly Row[] = [
     severity: "warning",
     meaning: "a file system has fewer active MDSs than requested, and is slower",
     remedy: () => [
-      advise("if all its Pods run, compare `metadataServer.activeCount` of the CephFilesystem with Ceph's `max_mds`"),
+      advise(
+        "if all its Pods run, compare `metadataServer.activeCount` of the CephFilesystem with Ceph's `max_mds`",
+      ),
       seeRanks,
     ],
     follows: ["mds"],
@@ -96,9 +117,13 @@ export const cephfsRows: readonly Row[] = [
   {
     codes: ["MDS_READ_ONLY"],
     severity: "outage",
-    meaning: "an MDS could not write to its metadata pool, and refuses all changes until it restarts",
+    meaning:
+      "an MDS could not write to its metadata pool, and refuses all changes until it restarts",
     remedy: ({ pod }) => [
-      advise("check that this pool is not full, and that its PGs are active and consistent", command`ceph status`),
+      advise(
+        "check that this pool is not full, and that its PGs are active and consistent",
+        command`ceph status`,
+      ),
       offer("then restart the MDS", command`kubectl delete pod ${pod}`),
     ],
   },
@@ -116,7 +141,8 @@ export const cephfsRows: readonly Row[] = [
   {
     codes: ["MDS_CLIENT_LATE_RELEASE", "MDS_CLIENT_LATE_RELEASE_MANY"],
     severity: "fault",
-    meaning: "a client does not give up its hold on files, so other clients hang when they use them",
+    meaning:
+      "a client does not give up its hold on files, so other clients hang when they use them",
     remedy: remount,
     follows: [...ofOsds, "slowMds"],
     explains: ["slowMds"],
@@ -124,7 +150,8 @@ export const cephfsRows: readonly Row[] = [
   {
     codes: ["MDS_SLOW_REQUEST"],
     severity: "fault",
-    meaning: "requests to an MDS have waited for more than 30 s, and the applications that sent them hang",
+    meaning:
+      "requests to an MDS have waited for more than 30 s, and the applications that sent them hang",
     remedy: ({ daemon, pod }) => [
       offer("see what they wait for", command`ceph tell ${daemon} ops`),
       offer(
@@ -148,33 +175,49 @@ export const cephfsRows: readonly Row[] = [
     meaning: "the journal of an MDS grows, so its next start takes longer, and needs more memory",
     remedy: ({ daemon }) => [
       offer("look for a request that holds it up", command`ceph tell ${daemon} ops`),
-      advise(`if there is none, put the metadata pool on faster disks; before you restart the MDS, ${raiseMemory}`),
+      advise(
+        `if there is none, put the metadata pool on faster disks; before you restart the MDS, ${raiseMemory}`,
+      ),
     ],
     follows: [...ofOsds, "slowMds", "journal"],
   },
   {
     codes: ["MDS_CACHE_OVERSIZED", "MDS_CLIENT_RECALL", "MDS_CLIENT_RECALL_MANY"],
     severity: "warning",
-    meaning: "clients keep more files in use than the cache of the MDS should hold, so it may run out of memory",
-    remedy: () => [advise(`${raiseMemory}, which also sets the size of the cache; or restart the Pods that keep many files open`)],
+    meaning:
+      "clients keep more files in use than the cache of the MDS should hold, so it may run out of memory",
+    remedy: () => [
+      advise(
+        `${raiseMemory}, which also sets the size of the cache; or restart the Pods that keep many files open`,
+      ),
+    ],
   },
   {
     codes: ["MDS_CLIENTS_LAGGY", "MDS_CLIENTS_LAGGY_MANY"],
     severity: "warning",
     meaning: "clients do not answer, and the MDS keeps their sessions because OSDs are slow",
-    remedy: () => [advise("check the network and the load of the OSDs' nodes, and whether these clients still run")],
+    remedy: () => [
+      advise(
+        "check the network and the load of the OSDs' nodes, and whether these clients still run",
+      ),
+    ],
     follows: [...ofOsds, "osd", "network"],
   },
   {
     codes: ["MDS_CLIENTS_BROKEN_ROOTSQUASH"],
     severity: "fault",
     meaning: "old clients with `root_squash` in their capabilities can lose changes",
-    remedy: () => [advise("update these clients, or remove `root_squash` from `caps` of their CephClient, and mount again")],
+    remedy: () => [
+      advise(
+        "update these clients, or remove `root_squash` from `caps` of their CephClient, and mount again",
+      ),
+    ],
   },
   {
     codes: ["FS_INLINE_DATA_DEPRECATED", "MULTIMDS_WITH_OLDSNAPS"],
     severity: "warning",
-    meaning: "a file system uses an old feature that Ceph no longer supports: inline data, or snapshots of Ceph 12 with several MDSs",
+    meaning:
+      "a file system uses an old feature that Ceph no longer supports: inline data, or snapshots of Ceph 12 with several MDSs",
     remedy: () => [advise("copy its data to a new CephFilesystem")],
   },
 ];

@@ -13,7 +13,11 @@ export const nameOf = ({ type, id }: Mentioned): string => `${type}.${id}`;
 export function daemonsIn(lines: readonly string[]): Mentioned[] {
   const found = lines
     .map((line) => line.replace(/\(mds\.-?\d+\):.*/s, ""))
-    .flatMap((line) => [...line.matchAll(/(?<![\w.'-])(osd(?=\.\d+\b)|mon|mgr|mds)\.([a-z\d](?:[a-z\d.-]*[a-z\d])?)/g)])
+    .flatMap((line) => [
+      ...line.matchAll(
+        /(?<![\w.'-])(osd(?=\.\d+\b)|mon|mgr|mds)\.([a-z\d](?:[a-z\d.-]*[a-z\d])?)/g,
+      ),
+    ])
     .map(([, type = "", id = ""]) => ({ type, id }));
   return [...new Map(found.map((daemon) => [nameOf(daemon), daemon])).values()];
 }
@@ -22,14 +26,19 @@ export function daemonsIn(lines: readonly string[]): Mentioned[] {
 export const pgIn = (line: string): string | undefined => /^pg (\d+\.[\da-f]+) /.exec(line)?.[1];
 
 /** The states in a line about a PG. */
-export const statesIn = (line: string): string[] => /(?: is|current state) ([a-z_+]+), /.exec(line)?.[1]?.split("+") ?? [];
+export const statesIn = (line: string): string[] =>
+  /(?: is|current state) ([a-z_+]+), /.exec(line)?.[1]?.split("+") ?? [];
 
 /** The host of the client in a line of an MDS. Clients name themselves `host` or `host:user`. */
-export const clientHostIn = (line: string): string | undefined => /^mds\.\S+\): Client ([^\s:]+)/.exec(line)?.[1];
+export const clientHostIn = (line: string): string | undefined =>
+  /^mds\.\S+\): Client ([^\s:]+)/.exec(line)?.[1];
 
 /** For how many seconds the oldest request has waited; 0 if the lines do not say it. */
 export function blockedSecondsIn(lines: readonly string[]): number {
-  return Math.max(0, ...lines.map((line) => Number(/oldest (?:one )?blocked for (\d+) sec/.exec(line)?.[1] ?? 0)));
+  return Math.max(
+    0,
+    ...lines.map((line) => Number(/oldest (?:one )?blocked for (\d+) sec/.exec(line)?.[1] ?? 0)),
+  );
 }
 
 /** The share of its disk that a mon has left, in percent. */

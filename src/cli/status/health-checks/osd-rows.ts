@@ -1,8 +1,30 @@
 import { type Advice, advise, command } from "../../../daemons/diagnosis/advice.ts";
-import { addSpace, checkDisk, offer, type Row, replaceOsd, seeWhyDown, setOption, toMute, unsetFlags } from "./row.ts";
+import {
+  addSpace,
+  checkDisk,
+  offer,
+  type Row,
+  replaceOsd,
+  seeWhyDown,
+  setOption,
+  toMute,
+  unsetFlags,
+} from "./row.ts";
 
 /** The types of buckets in Ceph's default CRUSH map. Each has a check for a bucket whose OSDs are all down. */
-const bucketTypes: readonly string[] = ["HOST", "CHASSIS", "RACK", "ROW", "PDU", "POD", "ROOM", "DATACENTER", "ZONE", "REGION", "ROOT"];
+const bucketTypes: readonly string[] = [
+  "HOST",
+  "CHASSIS",
+  "RACK",
+  "ROW",
+  "PDU",
+  "POD",
+  "ROOM",
+  "DATACENTER",
+  "ZONE",
+  "REGION",
+  "ROOT",
+];
 const raiseQuota: Readonly<Advice> = advise(
   "raise `quotas` in the pool's spec, add disks, or delete data; see the usage",
   command`ceph df detail`,
@@ -13,7 +35,8 @@ export const osdRows: readonly Row[] = [
   {
     codes: ["OSD_DOWN", ...bucketTypes.map((type) => `OSD_${type}_DOWN`)],
     severity: "fault",
-    meaning: "the data of these OSDs lacks a copy, until they return or Ceph has copied it elsewhere",
+    meaning:
+      "the data of these OSDs lacks a copy, until they return or Ceph has copied it elsewhere",
     remedy: (named) => [
       advise("bring back their nodes and disks", command`ceph osd tree down`),
       seeWhyDown(named, "CephCluster"),
@@ -32,9 +55,13 @@ export const osdRows: readonly Row[] = [
   {
     codes: ["OSD_FLAGS"],
     severity: "warning",
-    meaning: "flags keep Ceph from reacting when these OSDs stop or start; the operator sets `noout` while a node is drained",
+    meaning:
+      "flags keep Ceph from reacting when these OSDs stop or start; the operator sets `noout` while a node is drained",
     remedy: ({ flagged }) => [
-      offer("when the maintenance is over, remove them", ...flagged.map(({ who, flags }) => command`ceph osd unset-group ${flags} ${who}`)),
+      offer(
+        "when the maintenance is over, remove them",
+        ...flagged.map(({ who, flags }) => command`ceph osd unset-group ${flags} ${who}`),
+      ),
     ],
     follows: ["osd"],
   },
@@ -42,17 +69,29 @@ export const osdRows: readonly Row[] = [
     codes: ["OSD_NO_DOWN_OUT_INTERVAL"],
     severity: "warning",
     meaning: "Ceph never restores the copies of an OSD that stays down",
-    remedy: (named) => [setOption(named, "unless you want that", ["mon", "mon_osd_down_out_interval", "600"])],
+    remedy: (named) => [
+      setOption(named, "unless you want that", ["mon", "mon_osd_down_out_interval", "600"]),
+    ],
   },
   {
     codes: ["TOO_FEW_OSDS"],
     severity: "warning",
-    meaning: "there are fewer OSDs than a pool has copies by default, so pools may lack copies, or not work at all",
+    meaning:
+      "there are fewer OSDs than a pool has copies by default, so pools may lack copies, or not work at all",
     remedy: (named) => [
       named.isRook
-        ? advise("add empty disks; see why a disk was skipped", command`kubectl logs -l app=rook-ceph-osd-prepare --tail=50`)
+        ? advise(
+            "add empty disks; see why a disk was skipped",
+            command`kubectl logs -l app=rook-ceph-osd-prepare --tail=50`,
+          )
         : advise("add empty disks; see why a disk was skipped", command`jackdaw disks`),
-      named.osdCount === 1 ? setOption(named, "in a test cluster with one disk", ["global", "osd_pool_default_size", "1"]) : undefined,
+      named.osdCount === 1
+        ? setOption(named, "in a test cluster with one disk", [
+            "global",
+            "osd_pool_default_size",
+            "1",
+          ])
+        : undefined,
     ],
     follows: ["osd", "placement"],
   },
@@ -62,7 +101,9 @@ export const osdRows: readonly Row[] = [
     meaning: "Ceph holds all writes to the pools that use a full OSD",
     remedy: () => [
       addSpace,
-      advise("to be able to delete data, raise `storage.fullRatio` of the CephCluster slightly, and lower it afterwards"),
+      advise(
+        "to be able to delete data, raise `storage.fullRatio` of the CephCluster slightly, and lower it afterwards",
+      ),
     ],
     follows: ["osdsFull"],
     explains: ["osdsFull"],
@@ -77,7 +118,8 @@ export const osdRows: readonly Row[] = [
   {
     codes: ["OSD_BACKFILLFULL", "POOL_BACKFILLFULL"],
     severity: "warning",
-    meaning: "Ceph moves no data to these OSDs, so it may be unable to restore the copies of a lost disk",
+    meaning:
+      "Ceph moves no data to these OSDs, so it may be unable to restore the copies of a lost disk",
     remedy: () => [addSpace],
     follows: ["osdsFull", "nearlyFull"],
     explains: ["nearlyFull"],
@@ -86,7 +128,13 @@ export const osdRows: readonly Row[] = [
     codes: ["OSD_NEARFULL", "POOL_NEARFULL"],
     severity: "warning",
     meaning: "one full OSD will stop all writes to its pools",
-    remedy: () => [addSpace, advise("if only a few are full, check that the balancer is on", command`ceph balancer status`)],
+    remedy: () => [
+      addSpace,
+      advise(
+        "if only a few are full, check that the balancer is on",
+        command`ceph balancer status`,
+      ),
+    ],
     follows: ["osdsFull", "nearlyFull"],
   },
   {
@@ -111,16 +159,24 @@ export const osdRows: readonly Row[] = [
   {
     codes: ["OSD_UNREACHABLE"],
     severity: "fault",
-    meaning: "the addresses of these OSDs are outside `public_network`, so clients may not reach them",
-    remedy: () => [advise("let `network.addressRanges.public` of the CephCluster cover all nodes, then restart these OSDs one at a time")],
+    meaning:
+      "the addresses of these OSDs are outside `public_network`, so clients may not reach them",
+    remedy: () => [
+      advise(
+        "let `network.addressRanges.public` of the CephCluster cover all nodes, then restart these OSDs one at a time",
+      ),
+    ],
     explains: ["network"],
   },
   {
     codes: ["OSD_SLOW_PING_TIME_FRONT", "OSD_SLOW_PING_TIME_BACK"],
     severity: "warning",
-    meaning: "OSDs answer each other slowly, so clients are slow too; it can stay for 15 minutes after a restart",
+    meaning:
+      "OSDs answer each other slowly, so clients are slow too; it can stay for 15 minutes after a restart",
     remedy: () => [
-      advise("check the network between these nodes for lost packets, overload and different MTUs, and the nodes for a lack of CPU"),
+      advise(
+        "check the network between these nodes for lost packets, overload and different MTUs, and the nodes for a lack of CPU",
+      ),
     ],
     follows: ["osd"],
     explains: ["network"],
@@ -135,13 +191,19 @@ export const osdRows: readonly Row[] = [
         "a mon can keep a request whose client is gone; if only a mon is named, restart it",
         command`kubectl delete pod ${spareMonPod}`,
       ),
-      advise("if the daemons share a node, check its disks, load and clock; otherwise the network between the nodes, and its MTU"),
+      advise(
+        "if the daemons share a node, check its disks, load and clock; otherwise the network between the nodes, and its MTU",
+      ),
     ],
     follows: ["inactive", "osdsFull", "paused", "network", "clock", "osd", "mon"],
     explains: ["slow"],
   },
   {
-    codes: ["BLOCK_DEVICE_STALLED_READ_ALERT", "DB_DEVICE_STALLED_READ_ALERT", "WAL_DEVICE_STALLED_READ_ALERT"],
+    codes: [
+      "BLOCK_DEVICE_STALLED_READ_ALERT",
+      "DB_DEVICE_STALLED_READ_ALERT",
+      "WAL_DEVICE_STALLED_READ_ALERT",
+    ],
     severity: "warning",
     meaning: "a disk has needed seconds for a read within the last day, as failing disks do",
     remedy: (named) => [checkDisk, replaceOsd(named, "if it happens again")],
@@ -150,34 +212,50 @@ export const osdRows: readonly Row[] = [
   {
     codes: ["BLUESTORE_SLOW_OP_ALERT"],
     severity: "warning",
-    meaning: "a disk was slow within the last day; one slow operation is enough, and consumer SSDs often have one",
-    remedy: (named) => [checkDisk, setOption(named, "if the disks are sound", ["osd", "bluestore_slow_ops_warn_threshold", "10"])],
+    meaning:
+      "a disk was slow within the last day; one slow operation is enough, and consumer SSDs often have one",
+    remedy: (named) => [
+      checkDisk,
+      setOption(named, "if the disks are sound", [
+        "osd",
+        "bluestore_slow_ops_warn_threshold",
+        "10",
+      ]),
+    ],
     follows: ["slowDisk"],
   },
   {
     codes: ["OSD_TOO_MANY_REPAIRS"],
     severity: "warning",
-    meaning: "Ceph has repaired many unreadable objects from other copies, so the disk is probably failing",
+    meaning:
+      "Ceph has repaired many unreadable objects from other copies, so the disk is probably failing",
     remedy: (named) => [checkDisk, replaceOsd(named, "if it has errors")],
   },
   {
     codes: ["BLUESTORE_SPURIOUS_READ_ERRORS"],
     severity: "warning",
-    meaning: "a read was wrong, and right at the second attempt; no data is lost, but the disk, its controller or the memory may be faulty",
+    meaning:
+      "a read was wrong, and right at the second attempt; no data is lost, but the disk, its controller or the memory may be faulty",
     remedy: () => [checkDisk],
   },
   {
     codes: ["DEVICE_HEALTH_TOOMANY"],
     severity: "fault",
     meaning: "Ceph expects so many disks to fail that it cannot empty all of them",
-    remedy: (named) => [advise("add disks first; see which ones fail", command`ceph device ls`), replaceOsd(named, "then")],
+    remedy: (named) => [
+      advise("add disks first; see which ones fail", command`ceph device ls`),
+      replaceOsd(named, "then"),
+    ],
     explains: ["failingDisks"],
   },
   {
     codes: ["DEVICE_HEALTH_IN_USE"],
     severity: "warning",
     meaning: "Ceph has marked the OSD of a failing disk out, but the OSD still has data",
-    remedy: () => [addSpace, advise("keep the disk until `ceph osd safe-to-destroy` allows its removal")],
+    remedy: () => [
+      addSpace,
+      advise("keep the disk until `ceph osd safe-to-destroy` allows its removal"),
+    ],
     follows: ["failingDisks"],
   },
   {
@@ -194,7 +272,12 @@ export const osdRows: readonly Row[] = [
     codes: ["DEVICE_FAULT_ON", "DEVICE_IDENT_ON"],
     severity: "warning",
     meaning: "a user has switched on the light of a disk",
-    remedy: () => [advise("switch it off when you have found the disk; see which", command`ceph device ls-lights`)],
+    remedy: () => [
+      advise(
+        "switch it off when you have found the disk; see which",
+        command`ceph device ls-lights`,
+      ),
+    ],
   },
   {
     codes: ["BLUESTORE_DISK_SIZE_MISMATCH"],
@@ -205,16 +288,26 @@ export const osdRows: readonly Row[] = [
   {
     codes: ["BLUEFS_SPILLOVER", "BLUESTORE_BLUEFS_OVERSIZED"],
     severity: "warning",
-    meaning: "an OSD has more metadata than planned; what does not fit on its fast device makes it slower, but is safe",
+    meaning:
+      "an OSD has more metadata than planned; what does not fit on its fast device makes it slower, but is safe",
     remedy: (named) => [
-      offer("compact it, which slows the OSD down for minutes", command`ceph tell ${named.daemon} compact`),
+      offer(
+        "compact it, which slows the OSD down for minutes",
+        command`ceph tell ${named.daemon} compact`,
+      ),
       replaceOsd(named, "to give it a larger metadata device"),
     ],
   },
   {
-    codes: ["BLUESTORE_FREE_FRAGMENTATION", "BLUESTORE_FRAGMENTATION", "BLUEFS_LOW_SPACE", "BLUEFS_AVAILABLE_SPACE"],
+    codes: [
+      "BLUESTORE_FREE_FRAGMENTATION",
+      "BLUESTORE_FRAGMENTATION",
+      "BLUEFS_LOW_SPACE",
+      "BLUEFS_AVAILABLE_SPACE",
+    ],
     severity: "warning",
-    meaning: "the free space of an OSD is in small pieces, which slows it down, and can stop it before it is full",
+    meaning:
+      "the free space of an OSD is in small pieces, which slows it down, and can stop it before it is full",
     remedy: (named) => [addSpace, replaceOsd(named, "if it gets worse")],
   },
   {
@@ -222,11 +315,18 @@ export const osdRows: readonly Row[] = [
     severity: "warning",
     meaning: "an OSD cannot load the algorithm for compression that a pool asks for",
     remedy: () => [
-      advise("use an image that has it in `cephVersion.image`, or another `compression_algorithm` in the pool's `parameters`"),
+      advise(
+        "use an image that has it in `cephVersion.image`, or another `compression_algorithm` in the pool's `parameters`",
+      ),
     ],
   },
   {
-    codes: ["OSD_FILESTORE", "BLUESTORE_LEGACY_STATFS", "BLUESTORE_NO_PER_POOL_OMAP", "BLUESTORE_NO_PER_PG_OMAP"],
+    codes: [
+      "OSD_FILESTORE",
+      "BLUESTORE_LEGACY_STATFS",
+      "BLUESTORE_NO_PER_POOL_OMAP",
+      "BLUESTORE_NO_PER_PG_OMAP",
+    ],
     severity: "warning",
     meaning:
       "an OSD has the format of an old release; new ones cannot start with FileStore, and otherwise only the figures of usage suffer",
@@ -236,12 +336,22 @@ export const osdRows: readonly Row[] = [
     codes: ["OSD_ORPHAN"],
     severity: "warning",
     meaning: "the CRUSH map names an OSD that no longer exists",
-    remedy: () => [advise("remove its entry with `ceph osd crush rm`, which moves some data; it is marked DNE", command`ceph osd tree`)],
+    remedy: () => [
+      advise(
+        "remove its entry with `ceph osd crush rm`, which moves some data; it is marked DNE",
+        command`ceph osd tree`,
+      ),
+    ],
   },
   {
     codes: ["OLD_CRUSH_TUNABLES", "OLD_CRUSH_STRAW_CALC_VERSION", "OSD_NO_SORTBITWISE"],
     severity: "warning",
     meaning: "the cluster has kept a setting of a very old release",
-    remedy: () => [advise("change it as Ceph's page of health checks describes, at a quiet time: much data may move"), toMute],
+    remedy: () => [
+      advise(
+        "change it as Ceph's page of health checks describes, at a quiet time: much data may move",
+      ),
+      toMute,
+    ],
   },
 ];

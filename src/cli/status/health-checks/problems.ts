@@ -10,9 +10,25 @@ import { isUnready, type Observed } from "../observe.ts";
 import { isRook } from "../operator.ts";
 import { helpToWait, type Problem, type Severity } from "../problems.ts";
 import { sourceOf } from "../source.ts";
-import { blockedSecondsIn, clientHostIn, freePercentIn, type Mentioned, nameOf, pgIn, statesIn } from "./mentions.ts";
+import {
+  blockedSecondsIn,
+  clientHostIn,
+  freePercentIn,
+  type Mentioned,
+  nameOf,
+  pgIn,
+  statesIn,
+} from "./mentions.ts";
 import { type Check, daemonsOf, mostShown, unrepairedIn } from "./observe.ts";
-import { commonNodeOf, deploymentOf, formatLines, formatPlaces, podOf, poolOf, type Surroundings } from "./places.ts";
+import {
+  commonNodeOf,
+  deploymentOf,
+  formatLines,
+  formatPlaces,
+  podOf,
+  poolOf,
+  type Surroundings,
+} from "./places.ts";
 import { isRepairSafe } from "./repair.ts";
 import { type Named, type Row } from "./row.ts";
 import { rankOfCheck, rowOf } from "./table.ts";
@@ -21,24 +37,42 @@ import { rankOfCheck, rowOf } from "./table.ts";
 const outageSeconds = 300;
 
 /** The remedies of the table change a spec or a Pod, and neither has any effect there. */
-const helpIfExternal: Readonly<Advice> = advise("tell the administrator of the external Ceph cluster");
+const helpIfExternal: Readonly<Advice> = advise(
+  "tell the administrator of the external Ceph cluster",
+);
 
 /** The flags that OSDs and buckets can have, and those that only the cluster can. `pause` is a fault of its own. */
 const ownFlags: readonly string[] = ["noup", "nodown", "noin", "noout"];
 const clusterFlags: readonly string[] = [
   ...ownFlags,
-  ...["nobackfill", "norebalance", "norecover", "noscrub", "nodeep-scrub", "nosnaptrim", "notieragent", "noautoscale"],
+  ...[
+    "nobackfill",
+    "norebalance",
+    "norecover",
+    "noscrub",
+    "nodeep-scrub",
+    "nosnaptrim",
+    "notieragent",
+    "noautoscale",
+  ],
 ];
 
-const alwaysOn = /^Module '(balancer|crash|devicehealth|orchestrator|pg_autoscaler|progress|rbd_support|status|telemetry|volumes)'/;
+const alwaysOn =
+  /^Module '(balancer|crash|devicehealth|orchestrator|pg_autoscaler|progress|rbd_support|status|telemetry|volumes)'/;
 
 /** The checks in the order of the table. `stopped` are the topics of the faults that stop clients. */
-export function checkProblems(seen: Observed, around: Surroundings, stopped: readonly string[]): Problem[] {
+export function checkProblems(
+  seen: Observed,
+  around: Surroundings,
+  stopped: readonly string[],
+): Problem[] {
   const checks = around.raised.toSorted((a, b) => rankOfCheck(a.code) - rankOfCheck(b.code));
   return checks.map((check) => {
     const problem = checkProblem(seen, around, check);
     // its cause says already what clients cannot do
-    const isTold = problem.severity === "outage" && problem.follows?.some((topic) => stopped.includes(topic)) === true;
+    const isTold =
+      problem.severity === "outage" &&
+      problem.follows?.some((topic) => stopped.includes(topic)) === true;
     return isTold ? { ...problem, severity: "fault" } : problem;
   });
 }
@@ -54,7 +88,8 @@ function checkProblem(seen: Observed, around: Surroundings, check: Check): Probl
     isCheck: true,
     fallback: advise("for details", command`ceph health detail`),
   };
-  if (row === undefined) return { ...common, severity: check.severity === "HEALTH_ERR" ? "fault" : "warning", help: [] };
+  if (row === undefined)
+    return { ...common, severity: check.severity === "HEALTH_ERR" ? "fault" : "warning", help: [] };
   const named = namedBy(seen, around, check);
   const isRepairing = row.codes.includes("PG_DAMAGED") && repairsAll(around);
   const severity = isRepairing ? "progress" : severityOf(row, check, daemons);
@@ -65,11 +100,16 @@ function checkProblem(seen: Observed, around: Surroundings, check: Check): Probl
   return {
     ...common,
     severity,
-    detail: isRepairing ? "Ceph repairs it, which takes as long as a deep scrub: up to hours" : withoutTicks(row.meaning),
+    detail: isRepairing
+      ? "Ceph repairs it, which takes as long as a deep scrub: up to hours"
+      : withoutTicks(row.meaning),
     help: isRepairing ? [helpToWait] : helpOf(isOwn ? row.remedy(named) : [helpIfExternal]),
     claims: severity === "outage" ? claimsOf(seen, around, check) : [],
     explains: [kin, ...(row.explains ?? []), ...(code === "OSDMAP_FLAGS" ? named.flags() : [])],
-    follows: [kin, ...(row.follows ?? []).filter((topic) => !isWorse || !["osd", "mon"].includes(topic))],
+    follows: [
+      kin,
+      ...(row.follows ?? []).filter((topic) => !isWorse || !["osd", "mon"].includes(topic)),
+    ],
   };
 }
 
@@ -77,14 +117,24 @@ const withoutTicks = (text: string) => text.replaceAll("`", "");
 
 /** The steps of a row that apply, for a terminal. */
 export function helpOf(steps: readonly (Advice | undefined)[]): Advice[] {
-  return steps.flatMap((step) => (step === undefined ? [] : { ...step, text: withoutTicks(step.text) }));
+  return steps.flatMap((step) =>
+    step === undefined ? [] : { ...step, text: withoutTicks(step.text) },
+  );
 }
 
-function severityOf(row: Row, { severity, message, lines }: Check, daemons: readonly Mentioned[]): Severity {
+function severityOf(
+  row: Row,
+  { severity, message, lines }: Check,
+  daemons: readonly Mentioned[],
+): Severity {
   // a mon can keep a request for days whose client is long gone
   const holdsClients = daemons.length === 0 || daemons.some(({ type }) => type !== "mon");
-  const countsSeconds = row.codes.includes("SLOW_OPS") || row.codes.includes("MDS_SLOW_METADATA_IO");
-  if (row.severity === "outage" || (countsSeconds && holdsClients && blockedSecondsIn([message, ...lines]) >= outageSeconds))
+  const countsSeconds =
+    row.codes.includes("SLOW_OPS") || row.codes.includes("MDS_SLOW_METADATA_IO");
+  if (
+    row.severity === "outage" ||
+    (countsSeconds && holdsClients && blockedSecondsIn([message, ...lines]) >= outageSeconds)
+  )
     return "outage";
   return severity === "HEALTH_ERR" ? "fault" : row.severity;
 }
@@ -97,7 +147,9 @@ function repairsAll({ raised }: Surroundings): boolean {
 function claimsOf(seen: Observed, around: Surroundings, check: Check): string[] {
   if (/^(MDS|FS)_/.test(check.code)) return claimsOfFilesystems(seen, filesystemsOf(around, check));
   const pools = around.osdMap?.pools.map(({ pool_name }) => pool_name) ?? [];
-  const full = pools.filter((name) => check.lines.some((line) => line.startsWith(`pool '${name}' `)));
+  const full = pools.filter((name) =>
+    check.lines.some((line) => line.startsWith(`pool '${name}' `)),
+  );
   return check.code === "POOL_FULL" ? claimsInPools(seen, full) : allClaims(seen);
 }
 
@@ -116,13 +168,23 @@ export function namedBy(
   check: Check = { code: "", severity: undefined, message: "", lines: [] },
 ): Named {
   const { lines } = check;
-  const daemons = daemonsOf(check, around).filter((daemon) => deploymentOf(around, daemon) !== undefined);
+  const daemons = daemonsOf(check, around).filter(
+    (daemon) => deploymentOf(around, daemon) !== undefined,
+  );
   const [first] = daemons;
   const pod = first && podOf(around, first)?.metadata.name;
   const status = seen.ceph.type === "answered" ? seen.ceph.health.status : undefined;
-  const canSpareMon = status !== undefined && status.quorum.length === status.monmap.num_mons && status.quorum.length >= 3;
-  const flags = around.osdMap?.flags_set ?? around.raised.find(({ code }) => code === "OSDMAP_FLAGS")?.message.split(/[, ]/) ?? [];
-  const type = daemonTypes.find((each) => check.code.replace(/^FS_/, "MDS_").startsWith(`${each.type.toUpperCase()}_`));
+  const canSpareMon =
+    status !== undefined &&
+    status.quorum.length === status.monmap.num_mons &&
+    status.quorum.length >= 3;
+  const flags =
+    around.osdMap?.flags_set ??
+    around.raised.find(({ code }) => code === "OSDMAP_FLAGS")?.message.split(/[, ]/) ??
+    [];
+  const type = daemonTypes.find((each) =>
+    check.code.replace(/^FS_/, "MDS_").startsWith(`${each.type.toUpperCase()}_`),
+  );
   const ofType = type === undefined ? [] : labelled(around.deployments, "app", type.app);
   const [filesystem] = filesystemsOf(around, check);
   const map = around.fsMap && filesystemIn(around.fsMap, filesystem ?? "")?.mdsmap;
@@ -141,8 +203,10 @@ export function namedBy(
     osdCount: status?.osdmap.num_osds,
     pg: lines.flatMap((line) => pgIn(line) ?? [])[0],
     filesystem,
-    clientNode: lines.flatMap((line) => withName(seen.nodes, clientHostIn(line) ?? ""))[0]?.metadata.name,
-    monFreePercent: lines.length === 0 ? 0 : Math.min(...lines.map((line) => freePercentIn(line) ?? 0)),
+    clientNode: lines.flatMap((line) => withName(seen.nodes, clientHostIn(line) ?? ""))[0]?.metadata
+      .name,
+    monFreePercent:
+      lines.length === 0 ? 0 : Math.min(...lines.map((line) => freePercentIn(line) ?? 0)),
     flags: (among = clusterFlags) => among.filter((flag) => flags.includes(flag)),
     flagged: flaggedIn(around),
     damaged: damagedIn(around, check),
@@ -162,10 +226,16 @@ function flaggedIn({ osdMap }: Surroundings): Named["flagged"] {
 function damagedIn(around: Surroundings, check: Check): Named["damaged"] {
   const verdictOf = (pg: string) => {
     const [objects = [], pool] = [around.scrubs?.get(pg), poolOf(around, pg)];
-    const hasFailed = check.lines.some((line) => pgIn(line) === pg && statesIn(line).includes("failed_repair"));
+    const hasFailed = check.lines.some(
+      (line) => pgIn(line) === pg && statesIn(line).includes("failed_repair"),
+    );
     if (objects.length === 0) return "unlisted";
     return pool !== undefined && !hasFailed && isRepairSafe(objects, pool) ? "safe" : "doubtful";
   };
-  const { safe = [], doubtful = [], unlisted = [] } = Object.groupBy(unrepairedIn(check).slice(0, mostShown), verdictOf);
+  const {
+    safe = [],
+    doubtful = [],
+    unlisted = [],
+  } = Object.groupBy(unrepairedIn(check).slice(0, mostShown), verdictOf);
   return { safe, doubtful, unlisted };
 }

@@ -64,30 +64,55 @@ export function offer(text: string, ...commands: readonly Command[]): Advice | u
 }
 
 /** Sets an option of Ceph in the spec, because both operators undo a `ceph config set` that contradicts it. */
-export function setOption({ cluster, source }: Named, when: string, [section, name, value]: readonly [string, string, string]): Advice {
+export function setOption(
+  { cluster, source }: Named,
+  when: string,
+  [section, name, value]: readonly [string, string, string],
+): Advice {
   const text = `${when}, set \`cephConfig.${section}.${name}\` of the CephCluster to "${value}"`;
   if (source !== undefined) return advise(`${text}, in ${source}`);
   const patch = JSON.stringify({ spec: { cephConfig: { [section]: { [name]: value } } } });
-  return offer(text, command`kubectl patch cephcluster ${cluster} --type merge -p ${patch}`) ?? advise(text);
+  return (
+    offer(text, command`kubectl patch cephcluster ${cluster} --type merge -p ${patch}`) ??
+    advise(text)
+  );
 }
 
 /** Only words: a replacement erases the disk, so its command is not for copying from a list of suspects. */
 export function replaceOsd({ isRook }: Named, when: string): Advice {
-  const how = isRook ? "as Rook's page on OSD management describes" : "with the annotation `osd.rook.io/replace` (docs/disks.md)";
+  const how = isRook
+    ? "as Rook's page on OSD management describes"
+    : "with the annotation `osd.rook.io/replace` (docs/disks.md)";
   return advise(`${when}, replace one OSD at a time, ${how}`);
 }
 
 /** For daemons that do not run. Rook's objects do not say why. */
 export function seeWhyDown({ isRook, arePodsReady }: Named, kind: string): Advice {
-  if (arePodsReady) return advise("their Pods are ready, so read their logs, and check that they reach the mons");
-  return advise(isRook ? "the events and logs of the Pods say why they do not run" : `the message of the ${kind} says why`);
+  if (arePodsReady)
+    return advise("their Pods are ready, so read their logs, and check that they reach the mons");
+  return advise(
+    isRook
+      ? "the events and logs of the Pods say why they do not run"
+      : `the message of the ${kind} says why`,
+  );
 }
 
 /** Removes those of these flags that are set. */
-export function unsetFlags({ flags }: Named, text: string, among?: readonly string[]): Advice | undefined {
+export function unsetFlags(
+  { flags }: Named,
+  text: string,
+  among?: readonly string[],
+): Advice | undefined {
   return offer(text, ...flags(among).map((flag) => command`ceph osd unset ${flag}`));
 }
 
-export const checkDisk: Readonly<Advice> = advise("check the disk's SMART data, and the kernel log of its node");
-export const addSpace: Readonly<Advice> = advise("add disks or delete data; see the use of each OSD", command`ceph osd df`);
-export const toMute: Readonly<Advice> = advise("to accept it, add its code to `healthCheck.muteHealthWarning` of the CephCluster");
+export const checkDisk: Readonly<Advice> = advise(
+  "check the disk's SMART data, and the kernel log of its node",
+);
+export const addSpace: Readonly<Advice> = advise(
+  "add disks or delete data; see the use of each OSD",
+  command`ceph osd df`,
+);
+export const toMute: Readonly<Advice> = advise(
+  "to accept it, add its code to `healthCheck.muteHealthWarning` of the CephCluster",
+);

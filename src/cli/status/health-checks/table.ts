@@ -18,7 +18,9 @@ const rows: readonly Row[] = Object.values(healthChecks).flat();
 const codes: readonly string[] = rows.flatMap((row) => row.codes);
 
 /** Undefined for a check of a later release, or of a module that is not Ceph's own. */
-export const rowOf = (code: string): Row | undefined => rows.find((row) => row.codes.includes(code));
+export const rowOf = (code: string): Row | undefined =>
+  rows.find((row) => row.codes.includes(code));
 
 /** Sorts causes before their effects, and unknown checks last. */
-export const rankOfCheck = (code: string): number => (codes.includes(code) ? codes.indexOf(code) : codes.length);
+export const rankOfCheck = (code: string): number =>
+  codes.includes(code) ? codes.indexOf(code) : codes.length;

@@ -19,7 +19,10 @@ export interface AgentParts {
   readonly component: Component;
   readonly annotations?: Record<string, string>;
   readonly hostNetwork?: boolean;
-  readonly container: Pick<Container, "name" | "command" | "args" | "env" | "ports" | "volumeMounts">;
+  readonly container: Pick<
+    Container,
+    "name" | "command" | "args" | "env" | "ports" | "volumeMounts"
+  >;
   readonly volumes: readonly Volume[];
 }
 
@@ -34,7 +37,11 @@ export interface AgentPlace {
 }
 
 /** The Deployment of an agent: a helper that runs once on each node with daemons. */
-export function agentDeployment(context: DaemonContext, place: AgentPlace, parts: AgentParts): Named<Deployment> {
+export function agentDeployment(
+  context: DaemonContext,
+  place: AgentPlace,
+  parts: AgentParts,
+): Named<Deployment> {
   const { hostname, nodeName, image, tolerations } = place;
   const { app, component, annotations, hostNetwork = false, container, volumes } = parts;
   const ofNode = { node_name: nodeName, "kubernetes.io/hostname": hostname };
@@ -44,7 +51,10 @@ export function agentDeployment(context: DaemonContext, place: AgentPlace, parts
   return {
     apiVersion: "apps/v1",
     kind: "Deployment",
-    metadata: ownedBy(context, nodeObjectName(app, hostname), { ...labels, [cephVersionLabel]: image.label }),
+    metadata: ownedBy(context, nodeObjectName(app, hostname), {
+      ...labels,
+      [cephVersionLabel]: image.label,
+    }),
     spec: {
       strategy: { type: "Recreate" },
       revisionHistoryLimit: 3,
@@ -83,7 +93,9 @@ export function agentDeployment(context: DaemonContext, place: AgentPlace, parts
 }
 
 function tolerationsOfSpec(context: DaemonContext): Toleration[] {
-  return (["mon", "mgr", "osd"] as const).flatMap((key) => placementOf(context, key).tolerations ?? []);
+  return (["mon", "mgr", "osd"] as const).flatMap(
+    (key) => placementOf(context, key).tolerations ?? [],
+  );
 }
 
 /** Removes duplicate tolerations by Kubernetes' rules: field order and default values do not matter. */

@@ -5,11 +5,20 @@ import { Pod } from "../../../kube/kinds.ts";
 const key = { namespace: "rook-ceph", name: "rook-ceph" };
 
 test("a crash collector without access to its folder (SELinux) is reported with the remedy", async () => {
-  const world = await createSettledWorld({ devices: { node1: ["sdb"] }, nodes: 1, spec: { mon: { count: 1 }, mgr: { count: 1 } } });
-  const isCollector = ({ metadata }: Pod) => metadata.labels?.["app"] === "rook-ceph-crashcollector";
+  const world = await createSettledWorld({
+    devices: { node1: ["sdb"] },
+    nodes: 1,
+    spec: { mon: { count: 1 }, mgr: { count: 1 } },
+  });
+  const isCollector = ({ metadata }: Pod) =>
+    metadata.labels?.["app"] === "rook-ceph-crashcollector";
   const log = "install: cannot create directory '/var/lib/ceph/crash/posted': Permission denied\n";
-  world.sim.faults.onStart((pod) => (isCollector(pod) ? { type: "crash", exitCode: 1, log } : undefined));
-  for (const { metadata } of (await world.kube.list(Pod, { namespace: key.namespace })).filter(isCollector))
+  world.sim.faults.onStart((pod) =>
+    isCollector(pod) ? { type: "crash", exitCode: 1, log } : undefined,
+  );
+  for (const { metadata } of (await world.kube.list(Pod, { namespace: key.namespace })).filter(
+    isCollector,
+  ))
     await world.kube.delete(Pod, { ...key, name: metadata.name ?? "" });
   await world.clock.advance(60_000);
   await world.reconcile(key);

@@ -10,10 +10,15 @@ import { type AgentPlace, agentDeployment } from "./agent-deployment.ts";
 import { type AgentInputs, ensureAgents } from "./ensure-agents.ts";
 
 /** Ensures a crash collector on every node that runs a daemon, if the image contains one. */
-export function ensureCrashCollectors(world: World, act: Act, inputs: AgentInputs): Promise<StepResult<never>> {
+export function ensureCrashCollectors(
+  world: World,
+  act: Act,
+  inputs: AgentInputs,
+): Promise<StepResult<never>> {
   return ensureAgents(world, act, {
     ...inputs,
-    isWanted: !world.context.spec.crashCollector.disable && inputs.daemons?.image.hasCrash !== false,
+    isWanted:
+      !world.context.spec.crashCollector.disable && inputs.daemons?.image.hasCrash !== false,
     agent: {
       app: apps.crashCollector,
       what: "crash collector",
@@ -34,14 +39,28 @@ export function crashCollector(context: DaemonContext, place: AgentPlace): Named
     container: {
       name: "ceph-crash",
       // without a name, it first tries a user that does not exist
-      command: ["/bin/bash", "-c", "install -d -o ceph -g ceph /var/lib/ceph/crash/posted && exec ceph-crash --name client.crash"],
-      env: [...monEnv, { name: "CEPH_ARGS", value: "-m $(ROOK_CEPH_MON_HOST) -k /etc/ceph/crash-collector-keyring-store/keyring" }],
+      command: [
+        "/bin/bash",
+        "-c",
+        "install -d -o ceph -g ceph /var/lib/ceph/crash/posted && exec ceph-crash --name client.crash",
+      ],
+      env: [
+        ...monEnv,
+        {
+          name: "CEPH_ARGS",
+          value: "-m $(ROOK_CEPH_MON_HOST) -k /etc/ceph/crash-collector-keyring-store/keyring",
+        },
+      ],
       volumeMounts: [
         { name: "rook-config-override", mountPath: "/etc/ceph", readOnly: true },
         keyring.mount,
         { name: "rook-ceph-crash", mountPath: "/var/lib/ceph/crash" },
       ],
     },
-    volumes: [configVolume, keyring.volume, hostFolder("rook-ceph-crash", `${context.spec.dataDirHostPath}/${context.namespace}/crash`)],
+    volumes: [
+      configVolume,
+      keyring.volume,
+      hostFolder("rook-ceph-crash", `${context.spec.dataDirHostPath}/${context.namespace}/crash`),
+    ],
   });
 }

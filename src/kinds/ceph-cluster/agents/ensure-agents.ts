@@ -72,7 +72,9 @@ export async function ensureAgents(
   const wanted = input.isWanted ? hostsWithDaemons(world) : [];
   const current = world.deployments.filter((d) => appOf(d) === agent.app);
   // during an update, they would get the former image and restart again
-  const isDue = input.osdsAreDone || (!isUpdate(daemons.plan) && world.deployments.some((d) => appOf(d) === apps.osd));
+  const isDue =
+    input.osdsAreDone ||
+    (!isUpdate(daemons.plan) && world.deployments.some((d) => appOf(d) === apps.osd));
   if (current.length === 0 && wanted.length > 0 && !isDue) return { outcome: notYet };
   const nameOn = (hostname: string) => nodeObjectName(agent.app, hostname);
   const tolerations = tolerationsOfDaemons(world);
@@ -80,7 +82,12 @@ export async function ensureAgents(
   const imageToRun = imagesToRun(world, daemons);
   const places = wanted.map((hostname): Place => {
     const [found] = named(current, nameOn(hostname));
-    const place = { hostname, nodeName: nodeNames.get(hostname) ?? hostname, image: imageToRun(found), tolerations };
+    const place = {
+      hostname,
+      nodeName: nodeNames.get(hostname) ?? hostname,
+      image: imageToRun(found),
+      tolerations,
+    };
     return { hostname, found, deployment: agent.build(context, place) };
   });
   const keep = new Set(wanted.map(nameOn));
@@ -91,17 +98,33 @@ export async function ensureAgents(
       .map((surplus) => deleteStored(act.kube, Deployment, surplus)),
   ]);
   const late = places.filter(({ hostname, found }) => restarted.has(hostname) || !isUp(found));
-  const troubles = new Map(late.map(({ hostname }) => [hostname, daemonTrouble(world, nameOn(hostname), agent.fields)]));
-  for (const [hostname, detail] of refusals) troubles.set(hostname, refusedBecause(detail, agent.disabledBy));
+  const troubles = new Map(
+    late.map(({ hostname }) => [hostname, daemonTrouble(world, nameOn(hostname), agent.fields)]),
+  );
+  for (const [hostname, detail] of refusals)
+    troubles.set(hostname, refusedBecause(detail, agent.disabledBy));
   for (const [hostname, trouble] of kept) troubles.set(hostname, trouble);
   const troubled = [...troubles].flatMap(([hostname, trouble]) =>
     trouble === undefined ? [] : [{ object: `the ${agent.what} on ${hostname}`, trouble }],
   );
   const remarks = sayTroubles(troubled, world.now);
-  const isExpected = ({ hostname, found }: Place) => (restarted.has(hostname) ? isSettling(world) : isAwaited(world, found));
-  const awaited = late.filter((place) => troubles.get(place.hostname) === undefined && isExpected(place));
-  if (awaited.length === 0) return { outcome: done, remarks, ...(first === undefined ? {} : waitFor(world, agent, first, remarks)) };
-  return { outcome: waiting(agent.reason, sayStarting(agent.what, wanted.length - late.length, wanted.length, remarks)) };
+  const isExpected = ({ hostname, found }: Place) =>
+    restarted.has(hostname) ? isSettling(world) : isAwaited(world, found);
+  const awaited = late.filter(
+    (place) => troubles.get(place.hostname) === undefined && isExpected(place),
+  );
+  if (awaited.length === 0)
+    return {
+      outcome: done,
+      remarks,
+      ...(first === undefined ? {} : waitFor(world, agent, first, remarks)),
+    };
+  return {
+    outcome: waiting(
+      agent.reason,
+      sayStarting(agent.what, wanted.length - late.length, wanted.length, remarks),
+    ),
+  };
 }
 
 /** A node that gets an agent, with the agent's current and wanted Deployment. */
@@ -123,21 +146,31 @@ interface Applied {
   readonly restarted: ReadonlySet<string>;
 }
 
-async function applyAgents(world: World, act: Act, places: readonly Place[], { fields }: Agent): Promise<Applied> {
-  const running = places.filter((place) => isRestart(place) && !world.unmanaged.has(place.deployment.metadata.name));
+async function applyAgents(
+  world: World,
+  act: Act,
+  places: readonly Place[],
+  { fields }: Agent,
+): Promise<Applied> {
+  const running = places.filter(
+    (place) => isRestart(place) && !world.unmanaged.has(place.deployment.metadata.name),
+  );
   const first = running.length === 0 ? undefined : await act.restarts();
   const due = first === undefined ? running : [];
   const kept = await blockedRestarts(
     world,
     act,
-    new Map(due.map(({ hostname, deployment, found }) => [hostname, { wanted: deployment, found }])),
+    new Map(
+      due.map(({ hostname, deployment, found }) => [hostname, { wanted: deployment, found }]),
+    ),
     fields,
   );
   const refusals = new Map<string, string>();
   const restarted = new Set<string>();
   const apply = async (place: Place): Promise<void> => {
     const { hostname, found, deployment } = place;
-    if (kept.has(hostname) || (found !== undefined && isApplied(deployment, found, applier))) return;
+    if (kept.has(hostname) || (found !== undefined && isApplied(deployment, found, applier)))
+      return;
     let version: string | undefined;
     const why = await rejectionOf(async () => {
       // a Deployment's selector is immutable, and that of Rook differs if the user chose another node label for hostnames
@@ -146,7 +179,8 @@ async function applyAgents(world: World, act: Act, places: readonly Place[], { f
       else version = (await act.apply(Deployment, deployment)).metadata.resourceVersion;
     });
     if (why !== undefined) refusals.set(hostname, why);
-    else if (running.includes(place) && version !== found?.metadata.resourceVersion) restarted.add(hostname);
+    else if (running.includes(place) && version !== found?.metadata.resourceVersion)
+      restarted.add(hostname);
   };
   await mapSomeAtOnce(
     places.filter((place) => first === undefined || !running.includes(place)),
@@ -156,10 +190,16 @@ async function applyAgents(world: World, act: Act, places: readonly Place[], { f
 }
 
 /** The result while agents wait for the restart of daemons of another type. Like the restart of the agents, it is a part of an update. */
-function waitFor(world: World, { what, reason }: Agent, first: string, remarks: readonly string[]): StepResult<never> {
+function waitFor(
+  world: World,
+  { what, reason }: Agent,
+  first: string,
+  remarks: readonly string[],
+): StepResult<never> {
   const later = sayLater(what, first);
   // the steps before report their own daemons, unless the last one came back during this pass
-  if (updatedTypes.some(({ type }) => type === first)) return { outcome: { ...notYet, otherwise: { reason, message: later } } };
+  if (updatedTypes.some(({ type }) => type === first))
+    return { outcome: { ...notYet, otherwise: { reason, message: later } } };
   // not every end of an earlier restart triggers a pass
   return isSettling(world)
     ? { outcome: waiting(reason, later, recheck.slowWork) }
@@ -168,29 +208,42 @@ function waitFor(world: World, { what, reason }: Agent, first: string, remarks: 
 
 /** Whether the agent runs with its Deployment's newest template: its old Pod is available until Kubernetes reacts to a change. */
 function isUp(found: Deployment | undefined): boolean {
-  return found !== undefined && isSettled(found, false) && (found.status?.availableReplicas ?? 0) > 0;
+  return (
+    found !== undefined && isSettled(found, false) && (found.status?.availableReplicas ?? 0) > 0
+  );
 }
 
 /** Whether applying the Deployment would replace the Pod of an agent that runs. */
 function isRestart({ found, deployment }: Place): boolean {
   if (found === undefined || !isSettled(found, false)) return false;
-  return !["template", "selector"].every((part) => isPartApplied(deployment, found, ["spec", part], applier));
+  return !["template", "selector"].every((part) =>
+    isPartApplied(deployment, found, ["spec", part], applier),
+  );
 }
 
 /** The image for the agent: it updates last, after all mons, mgrs and OSDs. */
-function imagesToRun({ ceph, unmanaged }: World, { plan, image }: DaemonInputs): (found: Deployment | undefined) => CephImage {
+function imagesToRun(
+  { ceph, unmanaged }: World,
+  { plan, image }: DaemonInputs,
+): (found: Deployment | undefined) => CephImage {
   const imageOf = imagesFor(plan, "rest", isDone(plan, ceph?.versions, unmanaged));
   return (found) => imageOf(found && imageOfDeployment(found)) ?? image;
 }
 
 /** The names of nodes for a label, by hostname. A name that is too long is left out. */
 function nodeNamesIn({ nodes }: World): ReadonlyMap<string, string> {
-  return new Map(nodes.map((node) => [hostnameOf(node), node.metadata.name] as const).filter(([, name]) => isLabelValue(name)));
+  return new Map(
+    nodes
+      .map((node) => [hostnameOf(node), node.metadata.name] as const)
+      .filter(([, name]) => isLabelValue(name)),
+  );
 }
 
 function hostsWithDaemons(world: World): string[] {
   const nodeNames = new Set(
-    world.pods.filter((pod) => pod.metadata.labels?.["ceph_daemon_type"] !== undefined).flatMap((pod) => pod.spec?.nodeName ?? []),
+    world.pods
+      .filter((pod) => pod.metadata.labels?.["ceph_daemon_type"] !== undefined)
+      .flatMap((pod) => pod.spec?.nodeName ?? []),
   );
   return world.nodes
     .filter((node) => nodeNames.has(node.metadata.name))
@@ -218,8 +271,14 @@ const reportedWithinMs = 5000;
  * Whether the cluster waits for an agent that does not run: only while it comes up for the first time, or while it is being updated, which the
  * agents end. An agent that restarts for any other reason does not change Ready. `found` is the agent's Deployment.
  */
-export function isAwaited({ pods, now }: Pick<World, "pods" | "now">, found: Stored<Deployment> | undefined): boolean {
-  return isSettling({ pods, now }) && (found === undefined || !hasRun(found) || (found.metadata.generation ?? 1) > 1);
+export function isAwaited(
+  { pods, now }: Pick<World, "pods" | "now">,
+  found: Stored<Deployment> | undefined,
+): boolean {
+  return (
+    isSettling({ pods, now }) &&
+    (found === undefined || !hasRun(found) || (found.metadata.generation ?? 1) > 1)
+  );
 }
 
 /** Whether a mon, mgr or OSD has just started. */
@@ -231,7 +290,10 @@ const lastStartIn = onceFor((pods: World["pods"]) =>
   updatedTypes
     .flatMap(({ app }) => labelled(pods, "app", app))
     .filter(isReady)
-    .reduce((last, pod) => (readySince(pod) > last ? readySince(pod) : last), Number.NEGATIVE_INFINITY),
+    .reduce(
+      (last, pod) => (readySince(pod) > last ? readySince(pod) : last),
+      Number.NEGATIVE_INFINITY,
+    ),
 );
 
 /** Whether a Deployment has been available: then its condition has changed since its creation. */

@@ -1,7 +1,12 @@
 import type { Trouble } from "../../../daemons/diagnosis/trouble.ts";
 
 /** How many agents of a kind are running, and what prevents the others from starting. */
-export function sayStarting(what: string, running: number, wanted: number, troubles: readonly string[]): string {
+export function sayStarting(
+  what: string,
+  running: number,
+  wanted: number,
+  troubles: readonly string[],
+): string {
   return [`Starting ${what}s: ${running} of ${wanted} running`, ...troubles].join("; ");
 }
 
@@ -12,5 +17,10 @@ export function sayLater(what: string, first: string): string {
 
 /** The trouble of a Deployment that the API server rejects, for example because of a policy or a quota. */
 export function refusedBecause(detail: string, disabledBy: string): Trouble {
-  return { what: "is refused by the API server", since: undefined, detail, help: `allow it, or set ${disabledBy}` };
+  return {
+    what: "is refused by the API server",
+    since: undefined,
+    detail,
+    help: `allow it, or set ${disabledBy}`,
+  };
 }

@@ -1,5 +1,11 @@
 import type { BuildContext, DaemonContext } from "../../../daemons/pod/context.ts";
-import { daemonMounts, daemonVolumes, keyringVolume, loggingFlags, monEnv } from "../../../daemons/pod/pod-parts.ts";
+import {
+  daemonMounts,
+  daemonVolumes,
+  keyringVolume,
+  loggingFlags,
+  monEnv,
+} from "../../../daemons/pod/pod-parts.ts";
 import type { Deployment, Named } from "../../../kube/index.ts";
 import type { MetricsSource } from "../metrics/metrics-service.ts";
 import { scrapeAnnotations } from "../metrics/metrics-service.ts";
@@ -30,7 +36,8 @@ export function exporter(context: DaemonContext, place: AgentPlace): Named<Deplo
         ...monEnv,
         {
           name: "CEPH_ARGS",
-          value: "-m $(ROOK_CEPH_MON_HOST) -n client.ceph-exporter -k /etc/ceph/exporter-keyring-store/keyring",
+          value:
+            "-m $(ROOK_CEPH_MON_HOST) -n client.ceph-exporter -k /etc/ceph/exporter-keyring-store/keyring",
         },
       ],
       ports: [{ name: "http-metrics", containerPort: port, protocol: "TCP" }],

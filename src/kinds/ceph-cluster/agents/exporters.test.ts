@@ -1,9 +1,20 @@
 import { beforeAll, describe, expect, test } from "@jest/globals";
 import { serviceMonitorDefinition } from "../../../../test/support/service-monitor-definition.ts";
-import { createTestWorld, type TestWorld, type TestWorldState } from "../../../../test/support/test-world.ts";
+import {
+  createTestWorld,
+  type TestWorld,
+  type TestWorldState,
+} from "../../../../test/support/test-world.ts";
 import { CephCluster, type CephClusterSpec } from "../../../api/ceph-cluster/ceph-cluster.ts";
 import { configDump } from "../../../ceph/commands/config.ts";
-import { CustomResourceDefinition, Deployment, Job, Node, Secret, Service } from "../../../kube/kinds.ts";
+import {
+  CustomResourceDefinition,
+  Deployment,
+  Job,
+  Node,
+  Secret,
+  Service,
+} from "../../../kube/kinds.ts";
 import { KubeError } from "../../../kube/kube-error.ts";
 import type { Kind } from "../../../kube/object.ts";
 import { ServiceMonitor } from "../metrics/service-monitor.ts";
@@ -15,11 +26,23 @@ const job = { namespace: "rook-ceph", name: "rook-ceph-detect-version" };
 const reef = "quay.io/ceph/ceph:v18.2.7";
 const tentacle = "quay.io/ceph/ceph:v20.2.4";
 const devices = { node1: ["sdb"] };
-const small: CephClusterSpec = { mon: { count: 1 }, mgr: { count: 1 }, monitoring: { enabled: true } };
+const small: CephClusterSpec = {
+  mon: { count: 1 },
+  mgr: { count: 1 },
+  monitoring: { enabled: true },
+};
 
-async function clusterOf(options: { readonly exportersSince?: number; readonly image?: string }): Promise<TestWorldState> {
+async function clusterOf(options: {
+  readonly exportersSince?: number;
+  readonly image?: string;
+}): Promise<TestWorldState> {
   const { image = tentacle, ...others } = options;
-  const world = await createTestWorld({ devices, nodes: 1, ...others, spec: { ...small, cephVersion: { image } } });
+  const world = await createTestWorld({
+    devices,
+    nodes: 1,
+    ...others,
+    spec: { ...small, cephVersion: { image } },
+  });
   await world.kube.create(CustomResourceDefinition, serviceMonitorDefinition);
   await world.settle();
   return world.save();
@@ -33,8 +56,10 @@ beforeAll(async () => {
   without = await clusterOf({ image: reef });
 });
 
-const continued = (from: TestWorldState, exportersSince = 18) => createTestWorld({ devices, nodes: 1, exportersSince, from });
-const edit = (world: TestWorld, spec: CephClusterSpec) => world.kube.mergePatch(CephCluster, key, { spec });
+const continued = (from: TestWorldState, exportersSince = 18) =>
+  createTestWorld({ devices, nodes: 1, exportersSince, from });
+const edit = (world: TestWorld, spec: CephClusterSpec) =>
+  world.kube.mergePatch(CephCluster, key, { spec });
 const kinds: readonly Kind[] = [Deployment, Service, ServiceMonitor, Secret];
 
 /** The objects of exporters. */
@@ -53,7 +78,12 @@ describe("exporters", () => {
   test("run with their own key, and Prometheus finds them", async () => {
     const world = await continued(withExporters);
 
-    expect(await objects(world)).toEqual([ofNode.name, exporters.name, exporters.name, "rook-ceph-exporter-keyring"]);
+    expect(await objects(world)).toEqual([
+      ofNode.name,
+      exporters.name,
+      exporters.name,
+      "rook-ceph-exporter-keyring",
+    ]);
     expect(world.ceph.state()?.entities.get("client.ceph-exporter")?.caps).toEqual({
       mds: "allow r",
       mgr: "allow r",
@@ -78,7 +108,9 @@ describe("exporters", () => {
 
   test("go also if the Prometheus Operator is not installed", async () => {
     const world = await continued(withExporters);
-    await world.kube.delete(CustomResourceDefinition, { name: serviceMonitorDefinition.metadata.name ?? "" });
+    await world.kube.delete(CustomResourceDefinition, {
+      name: serviceMonitorDefinition.metadata.name ?? "",
+    });
     await edit(world, { monitoring: { enabled: true, metricsDisabled: true } });
     await world.settle();
 
@@ -89,7 +121,16 @@ describe("exporters", () => {
 
   test("use the port in the spec, as their Service does", async () => {
     const world = await continued(withExporters);
-    await edit(world, { monitoring: { exporter: { port: 9999, perfCountersPrioLimit: 0, statsPeriodSeconds: 0, hostNetwork: true } } });
+    await edit(world, {
+      monitoring: {
+        exporter: {
+          port: 9999,
+          perfCountersPrioLimit: 0,
+          statsPeriodSeconds: 0,
+          hostNetwork: true,
+        },
+      },
+    });
     await world.settle();
 
     const pod = (await world.kube.get(Deployment, ofNode))?.spec?.template.spec;
@@ -115,7 +156,9 @@ describe("exporters", () => {
 
     expect(await world.condition("Ready")).toMatchObject({
       status: "True",
-      message: expect.stringContaining(`the ${what} is refused by the API server: a policy denies it`),
+      message: expect.stringContaining(
+        `the ${what} is refused by the API server: a policy denies it`,
+      ),
     });
   });
 
@@ -139,7 +182,9 @@ describe("the performance counters of an image without exporters", () => {
     await world.kube.delete(Job, job);
     world.kube.clearWrites();
     await world.settle();
-    expect(world.kube.writes().filter(({ kind }) => kind !== "CephCluster")).toEqual([expect.objectContaining({ kind: "Job" })]);
+    expect(world.kube.writes().filter(({ kind }) => kind !== "CephCluster")).toEqual([
+      expect.objectContaining({ kind: "Job" }),
+    ]);
     expect(await excludesCounters(world)).toBe("false");
   });
 
@@ -167,7 +212,12 @@ describe("an exporter of Rook", () => {
   async function rewrite(world: TestWorld, hostnameLabel: string): Promise<string | undefined> {
     const found = await world.kube.get(Deployment, ofNode);
     if (found?.spec === undefined) throw new Error("there is no exporter");
-    const { uid: _uid, resourceVersion: _version, managedFields: _fields, ...metadata } = found.metadata;
+    const {
+      uid: _uid,
+      resourceVersion: _version,
+      managedFields: _fields,
+      ...metadata
+    } = found.metadata;
     const labels = { app: exporters.name, [hostnameLabel]: "node1", node_name: "node1" };
     const { template } = found.spec;
     const rooks: Deployment = {
@@ -176,11 +226,16 @@ describe("an exporter of Rook", () => {
       spec: {
         ...found.spec,
         selector: { matchLabels: labels },
-        template: { ...template, metadata: { labels: { ...template.metadata?.labels, ...labels } } },
+        template: {
+          ...template,
+          metadata: { labels: { ...template.metadata?.labels, ...labels } },
+        },
       },
     };
     await world.kube.delete(Deployment, ofNode);
-    const { uid } = await world.kube.create(Deployment, rooks).then(({ metadata: created }) => created);
+    const { uid } = await world.kube
+      .create(Deployment, rooks)
+      .then(({ metadata: created }) => created);
     return uid;
   }
 
@@ -206,10 +261,19 @@ describe("an exporter of Rook", () => {
       exportersSince: 18,
       spec: small,
     });
-    await world.kube.mergePatch(Node, { name: "node1" }, { metadata: { labels: { "kubernetes.io/hostname": "host1" } } });
+    await world.kube.mergePatch(
+      Node,
+      { name: "node1" },
+      { metadata: { labels: { "kubernetes.io/hostname": "host1" } } },
+    );
     await world.settle();
 
-    const { spec } = (await world.kube.get(Deployment, { ...ofNode, name: "rook-ceph-exporter-host1" })) ?? {};
-    expect(spec?.selector?.matchLabels).toEqual({ app: exporters.name, node_name: "node1", "kubernetes.io/hostname": "host1" });
+    const { spec } =
+      (await world.kube.get(Deployment, { ...ofNode, name: "rook-ceph-exporter-host1" })) ?? {};
+    expect(spec?.selector?.matchLabels).toEqual({
+      app: exporters.name,
+      node_name: "node1",
+      "kubernetes.io/hostname": "host1",
+    });
   });
 });

@@ -14,7 +14,11 @@ import { exporter, exporterMetrics } from "./exporter.ts";
  * Ensures an exporter on every node that runs a daemon, if the image contains one and metrics are enabled, and the objects with which
  * Prometheus finds them.
  */
-export async function ensureExporters(world: World, act: Act, inputs: AgentInputs): Promise<StepResult<never>> {
+export async function ensureExporters(
+  world: World,
+  act: Act,
+  inputs: AgentInputs,
+): Promise<StepResult<never>> {
   const isWanted = wantsExporters(world, inputs.daemons?.image);
   const disabledBy = "monitoring.metricsDisabled";
   const exporters = await ensureAgents(world, act, {
@@ -31,8 +35,13 @@ export async function ensureExporters(world: World, act: Act, inputs: AgentInput
   });
   if (exporters.outcome.state === "notYet") return exporters;
   // the mgrs' step reports it if Kubernetes has no ServiceMonitors
-  const why = await rejectionOf(() => ensureMetricsService(world, act, exporterMetrics(world.context), isWanted));
+  const why = await rejectionOf(() =>
+    ensureMetricsService(world, act, exporterMetrics(world.context), isWanted),
+  );
   if (why === undefined) return exporters;
-  const refusal = sayTroubles([{ object: "the Service of the exporters", trouble: refusedBecause(why, disabledBy) }], world.now);
+  const refusal = sayTroubles(
+    [{ object: "the Service of the exporters", trouble: refusedBecause(why, disabledBy) }],
+    world.now,
+  );
   return { ...exporters, remarks: [...(exporters.remarks ?? []), ...refusal] };
 }

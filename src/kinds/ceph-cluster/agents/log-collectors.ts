@@ -16,10 +16,19 @@ import rotateScript from "./rotate-logs.sh";
  * Ensures a log collector on every node that runs a daemon, if `logCollector.enabled` is set. The daemons then also write log files, by
  * `log_to_file` in Ceph's configuration. After the setting is gone, they stop before the log collectors, or the files would fill the disk.
  */
-export async function ensureLogCollectors(world: World, act: Act, inputs: AgentInputs): Promise<StepResult<never>> {
+export async function ensureLogCollectors(
+  world: World,
+  act: Act,
+  inputs: AgentInputs,
+): Promise<StepResult<never>> {
   const { logCollector: settings, cephConfig } = world.context.spec;
   const exists = world.deployments.some((deployment) => appOf(deployment) === apps.logCollector);
-  if (!settings.enabled && exists && world.ceph !== undefined && cephConfig["global"]?.["log_to_file"] === undefined)
+  if (
+    !settings.enabled &&
+    exists &&
+    world.ceph !== undefined &&
+    cephConfig["global"]?.["log_to_file"] === undefined
+  )
     await configRemove(act.ceph, "global", "log_to_file");
   return ensureAgents(world, act, {
     ...inputs,

@@ -4,7 +4,8 @@ import type { ConfigSetting } from "../../../ceph/commands/config.ts";
 import { defaultOptions } from "./default-options.ts";
 
 const name = "paxos_propose_interval";
-const option = (value: string, section = "mon") => ({ section, mask: "", name, value }) as ConfigSetting;
+const option = (value: string, section = "mon") =>
+  ({ section, mask: "", name, value }) as ConfigSetting;
 
 test.each([
   ["sets it in a cluster of up to 100 OSDs", 100, [], [], ["0.125"], []],
@@ -23,24 +24,71 @@ test.each([
   expect(outgrown.map(({ value }) => value)).toEqual(removed);
 });
 
-const [interval, timeout, grace] = ["mon_client_ping_interval", "mon_client_ping_timeout", "mds_beacon_mon_down_grace"];
-const setting = (section: string, name: string, value: string) => ({ ...option(value, section), name });
-const [ownInterval, ownTimeout] = [setting("mds", interval, "3.000000"), setting("mds", timeout, "12.000000")];
+const [interval, timeout, grace] = [
+  "mon_client_ping_interval",
+  "mon_client_ping_timeout",
+  "mds_beacon_mon_down_grace",
+];
+const setting = (section: string, name: string, value: string) => ({
+  ...option(value, section),
+  name,
+});
+const [ownInterval, ownTimeout] = [
+  setting("mds", interval, "3.000000"),
+  setting("mds", timeout, "12.000000"),
+];
 const own = [ownInterval, ownTimeout, setting("mon", grace, "15")];
 
 test.each([
-  ["sets its options, and none for clients", [], [], [`mds ${interval}`, `mds ${timeout}`, `mon ${grace}`], []],
+  [
+    "sets its options, and none for clients",
+    [],
+    [],
+    [`mds ${interval}`, `mds ${timeout}`, `mon ${grace}`],
+    [],
+  ],
   ["keeps them", own, [], [], []],
-  ["sets the rest after an interruption", [ownTimeout], [], [`mds ${interval}`, `mon ${grace}`], []],
-  ["keeps a user's grace", [setting("global", grace, "60")], [], [`mds ${interval}`, `mds ${timeout}`], []],
+  [
+    "sets the rest after an interruption",
+    [ownTimeout],
+    [],
+    [`mds ${interval}`, `mon ${grace}`],
+    [],
+  ],
+  [
+    "keeps a user's grace",
+    [setting("global", grace, "60")],
+    [],
+    [`mds ${interval}`, `mds ${timeout}`],
+    [],
+  ],
   ["sets none beside a user's pings", [setting("global", timeout, "60.000000")], [], [], []],
-  ["removes its own beside a user's pings", [...own, setting("mds.myfs-a", interval, "20.000000")], [], [], [interval, timeout, grace]],
-  ["removes none that the spec replaces", own, [setting("mds", timeout, "60")], [], [interval, grace]],
+  [
+    "removes its own beside a user's pings",
+    [...own, setting("mds.myfs-a", interval, "20.000000")],
+    [],
+    [],
+    [interval, timeout, grace],
+  ],
+  [
+    "removes none that the spec replaces",
+    own,
+    [setting("mds", timeout, "60")],
+    [],
+    [interval, grace],
+  ],
   ["does not mind the pings of clients", own, [setting("client", timeout, "60")], [], []],
-])("the failover of an MDS while a mon is down: the operator %s", (_, current, named, set, removed) => {
-  const { options, outgrown } = defaultOptions({ health: { checks: {} }, osdmap: { num_osds: 3 } } as CephStatus, current, named);
+])(
+  "the failover of an MDS while a mon is down: the operator %s",
+  (_, current, named, set, removed) => {
+    const { options, outgrown } = defaultOptions(
+      { health: { checks: {} }, osdmap: { num_osds: 3 } } as CephStatus,
+      current,
+      named,
+    );
 
-  const ofFailover = options.filter((each) => [interval, timeout, grace].includes(each.name));
-  expect(ofFailover.map((each) => `${each.section} ${each.name}`)).toEqual(set);
-  expect(outgrown.map((each) => each.name)).toEqual(removed);
-});
+    const ofFailover = options.filter((each) => [interval, timeout, grace].includes(each.name));
+    expect(ofFailover.map((each) => `${each.section} ${each.name}`)).toEqual(set);
+    expect(outgrown.map((each) => each.name)).toEqual(removed);
+  },
+);

@@ -46,18 +46,27 @@ export function defaultOptions(
   named: readonly WantedOption[],
 ): DefaultOptions {
   const all = [...current, ...named];
-  const givenTo = (daemons: string) => all.filter(({ section }) => new RegExp(`^(global|${daemons})\\b`).test(section));
+  const givenTo = (daemons: string) =>
+    all.filter(({ section }) => new RegExp(`^(global|${daemons})\\b`).test(section));
   const given = givenTo("mon");
-  const isOpen = (name: string, daemons = "mon") => !givenTo(daemons).some((option) => option.name === name);
+  const isOpen = (name: string, daemons = "mon") =>
+    !givenTo(daemons).some((option) => option.name === name);
   const hasOldClients = health.checks[oldClientsCheck] !== undefined;
   // a user who has such clients may have switched off or muted the checks
   const isWarned = health.checks[`${oldClientsCheck}_ALLOWED`]?.muted === false;
-  const isWatched = !given.some(({ name, value }) => name === "mon_warn_on_insecure_global_id_reclaim" && !isTrue(value));
+  const isWatched = !given.some(
+    ({ name, value }) => name === "mon_warn_on_insecure_global_id_reclaim" && !isTrue(value),
+  );
   const mayForbid = !hasOldClients && (osdmap.num_osds === 0 || (isWarned && isWatched));
   const isLarge = osdmap.num_osds > mostOsdsForPromptMaps;
   // with a user's pings, our timeout may be shorter than the interval, and our grace too short for an MDS that has lost its mon
-  const hasOtherPings = givenTo("mds").some((each) => each.name.startsWith("mon_client_ping_") && !isAmong(promptMdsFailover, each));
-  const unsuitable = [...(isLarge ? [promptMaps] : []), ...(hasOtherPings ? promptMdsFailover : [])];
+  const hasOtherPings = givenTo("mds").some(
+    (each) => each.name.startsWith("mon_client_ping_") && !isAmong(promptMdsFailover, each),
+  );
+  const unsuitable = [
+    ...(isLarge ? [promptMaps] : []),
+    ...(hasOtherPings ? promptMdsFailover : []),
+  ];
   const options = [
     { section: "global", name: "mon_allow_pool_delete", value: "true" },
     { section: "global", name: "mon_allow_pool_size_one", value: "true" },
@@ -65,13 +74,21 @@ export function defaultOptions(
     ...promptMdsFailover,
     ...(mayForbid ? [{ section: "mon", name: insecureReclaim, value: "false" }] : []),
   ];
-  const isNamed = (option: ConfigSetting) => named.some(({ section, name }) => section === option.section && name === option.name);
+  const isNamed = (option: ConfigSetting) =>
+    named.some(({ section, name }) => section === option.section && name === option.name);
   return {
-    options: options.filter((each) => !unsuitable.includes(each) && isOpen(each.name, each.section === "mds" ? "mds" : "mon")),
-    outgrown: current.filter((each) => each.mask === "" && isAmong(unsuitable, each) && !isNamed(each)),
+    options: options.filter(
+      (each) =>
+        !unsuitable.includes(each) && isOpen(each.name, each.section === "mds" ? "mds" : "mon"),
+    ),
+    outgrown: current.filter(
+      (each) => each.mask === "" && isAmong(unsuitable, each) && !isNamed(each),
+    ),
     awaitsOldClients: hasOldClients && isOpen(insecureReclaim),
   };
 }
 
 const isAmong = (defaults: readonly WantedOption[], { section, name, value }: WantedOption) =>
-  defaults.some((each) => each.section === section && each.name === name && sameValue(each.value, value));
+  defaults.some(
+    (each) => each.section === section && each.name === name && sameValue(each.value, value),
+  );

@@ -8,13 +8,25 @@ export type ConfigProblem =
   /** Ceph refuses the value, for a reason in its own words. */
   | { readonly type: "refused"; readonly option: WantedOption; readonly words: string }
   /** The Secret with the value does not exist, or lacks the key. */
-  | { readonly type: "noSecret" | "noKey"; readonly field: string; readonly secret: string; readonly key: string };
+  | {
+      readonly type: "noSecret" | "noKey";
+      readonly field: string;
+      readonly secret: string;
+      readonly key: string;
+    };
 
 /** All problems as one message. Values from Secrets do not appear in it, and neither do Ceph's words about them. */
 export function explainConfig(problems: readonly ConfigProblem[]): string {
-  const refused = problems.flatMap((problem) => (problem.type === "refused" ? [sayRefused(problem)] : []));
-  const missing = problems.flatMap((problem) => (problem.type === "refused" ? [] : [sayMissing(problem)]));
-  return [...missing, ...(refused.length === 0 ? [] : [`Ceph refuses values of cephConfig: ${refused.join("; ")}`])].join("; ");
+  const refused = problems.flatMap((problem) =>
+    problem.type === "refused" ? [sayRefused(problem)] : [],
+  );
+  const missing = problems.flatMap((problem) =>
+    problem.type === "refused" ? [] : [sayMissing(problem)],
+  );
+  return [
+    ...missing,
+    ...(refused.length === 0 ? [] : [`Ceph refuses values of cephConfig: ${refused.join("; ")}`]),
+  ].join("; ");
 }
 
 /** The remark about options that the OSDs' scheduler overrides; empty without such options. */
@@ -37,7 +49,12 @@ function sayRefused({ option, words }: Extract<ConfigProblem, { type: "refused" 
   return `${section} ${name}${isQuotable(name, value) ? ` = "${value}"` : ""}: ${withoutValue(words, option)}`;
 }
 
-function sayMissing({ type, field, secret, key }: Exclude<ConfigProblem, { type: "refused" }>): string {
+function sayMissing({
+  type,
+  field,
+  secret,
+  key,
+}: Exclude<ConfigProblem, { type: "refused" }>): string {
   return type === "noSecret"
     ? `Secret ${secret} for spec.${field} does not exist`
     : `Secret ${secret} has no key "${key}", which spec.${field} names`;

@@ -28,20 +28,43 @@ export function leftOver(
     if (owner === "global" && isOfConnections(option)) return true;
     if (owner !== "mgr") return fieldOfOption(name) !== undefined;
     const usual = resetTo.get(name);
-    return (usual !== undefined && !sameValue(value, usual)) || (hasExporters && isSame(option, countersOfMgrs));
+    return (
+      (usual !== undefined && !sameValue(value, usual)) ||
+      (hasExporters && isSame(option, countersOfMgrs))
+    );
   };
   return notIn(wanted, current).filter(isNeedless);
 }
 
 /** Options that the operator sets only for a field, and that users also set by hand. It reports them, because the next value is a choice. */
-const reported: Readonly<Record<string, { readonly field: string; readonly usual: string; readonly say: (value: string) => string }>> = {
-  "mgr/balancer/mode": { field: "mgr.modules[balancer].settings.balancerMode", usual: "upmap", say: (mode) => mode },
-  "mgr/crash/retain_interval": { field: "crashCollector.daysToRetain", usual: "31536000", say: (time) => String(Number(time) / 86_400) },
-  "mgr/prometheus/scrape_interval": { field: "monitoring.interval", usual: "15", say: (time) => `${Number(time)}s` },
+const reported: Readonly<
+  Record<
+    string,
+    { readonly field: string; readonly usual: string; readonly say: (value: string) => string }
+  >
+> = {
+  "mgr/balancer/mode": {
+    field: "mgr.modules[balancer].settings.balancerMode",
+    usual: "upmap",
+    say: (mode) => mode,
+  },
+  "mgr/crash/retain_interval": {
+    field: "crashCollector.daysToRetain",
+    usual: "31536000",
+    say: (time) => String(Number(time) / 86_400),
+  },
+  "mgr/prometheus/scrape_interval": {
+    field: "monitoring.interval",
+    usual: "15",
+    say: (time) => `${Number(time)}s`,
+  },
 };
 
 /** Options of fields that are not in the spec, and that differ from Ceph's defaults. */
-export function keptOptions(wanted: readonly WantedOption[], current: readonly ConfigSetting[]): SpecLeftover[] {
+export function keptOptions(
+  wanted: readonly WantedOption[],
+  current: readonly ConfigSetting[],
+): SpecLeftover[] {
   return notIn(wanted, current).flatMap((option) => {
     const known = settingOwner(option) === "mgr" ? reported[option.name] : undefined;
     if (known === undefined || sameValue(option.value, known.usual)) return [];
@@ -49,10 +72,18 @@ export function keptOptions(wanted: readonly WantedOption[], current: readonly C
   });
 }
 
-const isSame = (one: Pick<WantedOption, "name" | "value">, other: Pick<WantedOption, "name" | "value">) =>
-  one.name === other.name && one.value === other.value;
+const isSame = (
+  one: Pick<WantedOption, "name" | "value">,
+  other: Pick<WantedOption, "name" | "value">,
+) => one.name === other.name && one.value === other.value;
 
 /** The options that nothing requests. */
-function notIn(wanted: readonly WantedOption[], current: readonly ConfigSetting[]): ConfigSetting[] {
-  return current.filter((option) => !wanted.some(({ section, name }) => section === settingOwner(option) && name === option.name));
+function notIn(
+  wanted: readonly WantedOption[],
+  current: readonly ConfigSetting[],
+): ConfigSetting[] {
+  return current.filter(
+    (option) =>
+      !wanted.some(({ section, name }) => section === settingOwner(option) && name === option.name),
+  );
 }

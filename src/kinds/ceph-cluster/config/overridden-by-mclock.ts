@@ -16,7 +16,11 @@ export const mclockSwitch = "osd_mclock_override_recovery_settings";
  * unless the spec sets `mclockSwitch` or another scheduler. Seen with Ceph 20.2.4: only the sections `osd` and `osd.N` are concerned.
  */
 export function overriddenByMclock(wanted: readonly WantedOption[]): WantedOption[] {
-  const has = (name: string, isIt: (value: string) => boolean) => wanted.some((option) => option.name === name && isIt(option.value));
-  if (has(mclockSwitch, isTrue) || has("osd_op_queue", (value) => !value.startsWith("mclock"))) return [];
-  return wanted.filter(({ section, name }) => overridden.has(name) && /^osd(\.\d+)?$/.test(section));
+  const has = (name: string, isIt: (value: string) => boolean) =>
+    wanted.some((option) => option.name === name && isIt(option.value));
+  if (has(mclockSwitch, isTrue) || has("osd_op_queue", (value) => !value.startsWith("mclock")))
+    return [];
+  return wanted.filter(
+    ({ section, name }) => overridden.has(name) && /^osd(\.\d+)?$/.test(section),
+  );
 }

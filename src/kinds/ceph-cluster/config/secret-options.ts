@@ -15,9 +15,20 @@ export function secretOptions(
       const found = secrets.find(({ metadata }) => metadata.name === secret);
       const value = found?.data?.[key];
       const name = withUnderscores(option);
-      if (value !== undefined) options.push({ section, name, value: Buffer.from(value, "base64").toString().trimEnd(), secret });
+      if (value !== undefined)
+        options.push({
+          section,
+          name,
+          value: Buffer.from(value, "base64").toString().trimEnd(),
+          secret,
+        });
       else if (optional !== true)
-        missing.push({ type: found === undefined ? "noSecret" : "noKey", field: `cephConfigFromSecret.${section}.${option}`, secret, key });
+        missing.push({
+          type: found === undefined ? "noSecret" : "noKey",
+          field: `cephConfigFromSecret.${section}.${option}`,
+          secret,
+          key,
+        });
     }
   return { options, missing };
 }

@@ -1,6 +1,10 @@
 import { describe, expect, test } from "@jest/globals";
 import { storedValues } from "../../../../test/contract/stored-values.ts";
-import { createSettledWorld, createTestWorld, type TestWorld } from "../../../../test/support/test-world.ts";
+import {
+  createSettledWorld,
+  createTestWorld,
+  type TestWorld,
+} from "../../../../test/support/test-world.ts";
 import { CephCluster, type CephClusterSpec } from "../../../api/ceph-cluster/ceph-cluster.ts";
 import type { Ceph } from "../../../ceph/ceph.ts";
 import { clusterStatus } from "../../../ceph/commands/cluster.ts";
@@ -18,7 +22,9 @@ function clusterWith(spec: CephClusterSpec): Promise<TestWorld> {
 /** The options in Ceph whose names match, as `section name=value`. */
 async function options(world: TestWorld, name: RegExp): Promise<string[]> {
   const found = await configDump(world.ceph.admin());
-  return found.filter((option) => name.test(option.name)).map((option) => `${option.section} ${option.name}=${option.value}`);
+  return found
+    .filter((option) => name.test(option.name))
+    .map((option) => `${option.section} ${option.name}=${option.value}`);
 }
 
 const secretOf = (value: string): Secret => ({
@@ -28,12 +34,17 @@ const secretOf = (value: string): Secret => ({
   data: { password: Buffer.from(value).toString("base64") },
 });
 
-const setsOf = (world: TestWorld) => world.ceph.mutations().filter(({ prefix }) => prefix === "config set");
+const setsOf = (world: TestWorld) =>
+  world.ceph.mutations().filter(({ prefix }) => prefix === "config set");
 
 describe("values that Ceph shows in another form", () => {
   test("are set once, for every type of option and every way to write its name and section", async () => {
-    const sections = Object.fromEntries(storedValues.map(([name, value], index) => [`client.c${index}`, { [name]: value }]));
-    const world = await clusterWith({ cephConfig: { ...sections, "class:ssd/osd/host:node1": { " debug  rbd ": "1" } } });
+    const sections = Object.fromEntries(
+      storedValues.map(([name, value], index) => [`client.c${index}`, { [name]: value }]),
+    );
+    const world = await clusterWith({
+      cephConfig: { ...sections, "class:ssd/osd/host:node1": { " debug  rbd ": "1" } },
+    });
     await world.reconcile(key);
 
     expect(await world.condition("Ready")).toMatchObject({ status: "True" });
@@ -45,14 +56,19 @@ describe("values that Ceph shows in another form", () => {
     ["rgw_dns_name", "true", "1", "1"],
     ["osd_pool_default_pg_num", "1024", "1K", "1000"],
     ["osd_max_write_size", "1000", "1K", "1024"],
-  ])("%s changes from %s to %s, although that is the same for another type", async (name, before, value, stored) => {
-    const world = await clusterWith({});
-    await configSet(world.ceph.admin(), "global", name, before);
-    await world.kube.mergePatch(CephCluster, key, { spec: { cephConfig: { global: { [name]: value } } } });
-    await world.reconcile(key);
+  ])(
+    "%s changes from %s to %s, although that is the same for another type",
+    async (name, before, value, stored) => {
+      const world = await clusterWith({});
+      await configSet(world.ceph.admin(), "global", name, before);
+      await world.kube.mergePatch(CephCluster, key, {
+        spec: { cephConfig: { global: { [name]: value } } },
+      });
+      await world.reconcile(key);
 
-    expect(await options(world, new RegExp(name))).toEqual([`global ${name}=${stored}`]);
-  });
+      expect(await options(world, new RegExp(name))).toEqual([`global ${name}=${stored}`]);
+    },
+  );
 });
 
 describe("the operator's defaults", () => {
@@ -67,12 +83,17 @@ describe("the operator's defaults", () => {
 
   test("leave the insecure reclaim allowed until the last old client is gone", async () => {
     const world = await withReclaim();
-    world.ceph.setHealth("AUTH_INSECURE_GLOBAL_ID_RECLAIM", { severity: "HEALTH_WARN", message: "2 clients are using insecure reclaim" });
+    world.ceph.setHealth("AUTH_INSECURE_GLOBAL_ID_RECLAIM", {
+      severity: "HEALTH_WARN",
+      message: "2 clients are using insecure reclaim",
+    });
     await world.settle();
     expect(await options(world, /^auth_allow/)).toEqual([]);
     expect(await world.condition("Ready")).toMatchObject({
       status: "True",
-      message: expect.stringContaining(`${reclaim} stays true while Ceph reports AUTH_INSECURE_GLOBAL_ID_RECLAIM`),
+      message: expect.stringContaining(
+        `${reclaim} stays true while Ceph reports AUTH_INSECURE_GLOBAL_ID_RECLAIM`,
+      ),
     });
 
     world.ceph.setHealth("AUTH_INSECURE_GLOBAL_ID_RECLAIM", undefined);
@@ -81,8 +102,14 @@ describe("the operator's defaults", () => {
   });
 
   test.each<[string, (ceph: Ceph) => Promise<void>]>([
-    ["switched off", (ceph) => configSet(ceph, "mon", "mon_warn_on_insecure_global_id_reclaim", "false")],
-    ["muted", (ceph) => muteHealth(ceph, "AUTH_INSECURE_GLOBAL_ID_RECLAIM_ALLOWED", { sticky: true })],
+    [
+      "switched off",
+      (ceph) => configSet(ceph, "mon", "mon_warn_on_insecure_global_id_reclaim", "false"),
+    ],
+    [
+      "muted",
+      (ceph) => muteHealth(ceph, "AUTH_INSECURE_GLOBAL_ID_RECLAIM_ALLOWED", { sticky: true }),
+    ],
   ])("leave it allowed if a user has %s a check about it", async (_how, silence) => {
     const world = await withReclaim();
     await silence(world.ceph.admin());
@@ -112,7 +139,9 @@ describe("the operator's defaults", () => {
 
 describe("options that fields of the spec request", () => {
   test("the dashboard reads its graphs from the Prometheus in the spec", async () => {
-    const world = await clusterWith({ dashboard: { enabled: true, prometheusEndpoint: "https://prometheus.example:9090" } });
+    const world = await clusterWith({
+      dashboard: { enabled: true, prometheusEndpoint: "https://prometheus.example:9090" },
+    });
 
     expect(await options(world, /PROMETHEUS/)).toEqual([
       "mgr mgr/dashboard/PROMETHEUS_API_HOST=https://prometheus.example:9090",
@@ -121,10 +150,16 @@ describe("options that fields of the spec request", () => {
   });
 
   test("the dashboard verifies the certificate of Prometheus if the spec asks for it", async () => {
-    const dashboard = { enabled: true, prometheusEndpoint: "https://prometheus.example", prometheusEndpointSSLVerify: true };
+    const dashboard = {
+      enabled: true,
+      prometheusEndpoint: "https://prometheus.example",
+      prometheusEndpointSSLVerify: true,
+    };
     const world = await clusterWith({ dashboard });
 
-    expect(await options(world, /SSL_VERIFY/)).toEqual(["mgr mgr/dashboard/PROMETHEUS_API_SSL_VERIFY=true"]);
+    expect(await options(world, /SSL_VERIFY/)).toEqual([
+      "mgr mgr/dashboard/PROMETHEUS_API_SSL_VERIFY=true",
+    ]);
   });
 
   test("the mgrs serve metrics at the port of their Service, whatever the spec or a user sets", async () => {
@@ -142,14 +177,18 @@ describe("options that fields of the spec request", () => {
 
     await configSet(world.ceph.admin(), "mgr", "mgr/prometheus/server_port", "9999");
     await configSet(world.ceph.admin(), "mgr.a", "mgr/prometheus/server_port", "9999");
-    await world.kube.mergePatch(CephCluster, key, { spec: { cephConfig: { mgr: { "mgr/prometheus/server_port": "9998" } } } });
+    await world.kube.mergePatch(CephCluster, key, {
+      spec: { cephConfig: { mgr: { "mgr/prometheus/server_port": "9998" } } },
+    });
     await world.settle();
     expect(await ports()).toEqual([9283, 9283]);
     expect(await options(world, /server_port/)).toEqual([]);
   });
 
   test("the balancer has the mode in the settings of its module", async () => {
-    const modules = [{ name: "balancer", enabled: true, settings: { balancerMode: "upmap" as const } }];
+    const modules = [
+      { name: "balancer", enabled: true, settings: { balancerMode: "upmap" as const } },
+    ];
     const world = await clusterWith({ mgr: { count: 1, modules } });
 
     expect(await options(world, /balancer/)).toEqual(["mgr mgr/balancer/mode=upmap"]);
@@ -164,7 +203,15 @@ describe("options that fields of the spec request", () => {
 
 describe("options whose values are in Secrets", () => {
   const from = (secretKey: string, optional?: boolean): CephClusterSpec => ({
-    cephConfigFromSecret: { mgr: { "mgr/telemetry/contact": { name: "options", key: secretKey, ...(optional ? { optional } : {}) } } },
+    cephConfigFromSecret: {
+      mgr: {
+        "mgr/telemetry/contact": {
+          name: "options",
+          key: secretKey,
+          ...(optional ? { optional } : {}),
+        },
+      },
+    },
   });
 
   test("reach Ceph once the Secret exists, and follow it", async () => {
@@ -172,7 +219,9 @@ describe("options whose values are in Secrets", () => {
     expect(await world.condition("Ready")).toMatchObject({
       status: "False",
       reason: "ConfiguringCeph",
-      message: expect.stringContaining("Secret options for spec.cephConfigFromSecret.mgr.mgr/telemetry/contact does not exist"),
+      message: expect.stringContaining(
+        "Secret options for spec.cephConfigFromSecret.mgr.mgr/telemetry/contact does not exist",
+      ),
     });
 
     await world.kube.create(Secret, secretOf("first"));
@@ -180,7 +229,11 @@ describe("options whose values are in Secrets", () => {
     expect(await options(world, /contact/)).toEqual(["mgr mgr/telemetry/contact=first"]);
     expect(await world.condition("Ready")).toMatchObject({ status: "True" });
 
-    await world.kube.mergePatch(Secret, { ...key, name: "options" }, { data: secretOf("second").data ?? {} });
+    await world.kube.mergePatch(
+      Secret,
+      { ...key, name: "options" },
+      { data: secretOf("second").data ?? {} },
+    );
     await world.settle();
     expect(await options(world, /contact/)).toEqual(["mgr mgr/telemetry/contact=second"]);
   });
@@ -189,7 +242,9 @@ describe("options whose values are in Secrets", () => {
     const world = await clusterWith(from("other"));
     await world.kube.create(Secret, secretOf("first"));
     await world.settle();
-    expect(await world.condition("Ready")).toMatchObject({ message: expect.stringContaining('Secret options has no key "other"') });
+    expect(await world.condition("Ready")).toMatchObject({
+      message: expect.stringContaining('Secret options has no key "other"'),
+    });
 
     await world.kube.mergePatch(CephCluster, key, { spec: from("other", true) });
     await world.settle();
@@ -198,7 +253,9 @@ describe("options whose values are in Secrets", () => {
 
   test("cephConfig has priority, and a refused value does not appear in the message", async () => {
     const named = { name: "options", key: "password" };
-    const spec = { cephConfigFromSecret: { osd: { osd_heartbeat_grace: named, osd_max_scrubs: named } } };
+    const spec = {
+      cephConfigFromSecret: { osd: { osd_heartbeat_grace: named, osd_max_scrubs: named } },
+    };
     const world = await createTestWorld({
       devices: { node1: ["sdb"] },
       nodes: 1,
@@ -209,7 +266,9 @@ describe("options whose values are in Secrets", () => {
 
     expect(await options(world, /osd_heartbeat/)).toEqual(["osd osd_heartbeat_grace=30"]);
     const { message } = (await world.condition("Ready")) as { message: string };
-    expect(message).toContain("Ceph refuses values of cephConfig: osd osd_max_scrubs, from Secret options");
+    expect(message).toContain(
+      "Ceph refuses values of cephConfig: osd osd_max_scrubs, from Secret options",
+    );
     expect(message).not.toContain("hidden");
   });
 });
@@ -221,7 +280,9 @@ describe("options that the OSDs' scheduler overrides", () => {
     const world = await clusterWith({ cephConfig: { osd } });
     expect(await world.condition("Ready")).toMatchObject({
       status: "True",
-      message: expect.stringContaining("osd_max_backfills, osd_recovery_max_active have no effect, because Ceph's scheduler mClock"),
+      message: expect.stringContaining(
+        "osd_max_backfills, osd_recovery_max_active have no effect, because Ceph's scheduler mClock",
+      ),
     });
     world.ceph.clearCommands();
 
@@ -230,9 +291,16 @@ describe("options that the OSDs' scheduler overrides", () => {
   });
 
   test("are set if the spec allows overriding it", async () => {
-    const world = await clusterWith({ cephConfig: { osd: { ...osd, osd_mclock_override_recovery_settings: "true" } } });
+    const world = await clusterWith({
+      cephConfig: { osd: { ...osd, osd_mclock_override_recovery_settings: "true" } },
+    });
 
-    expect(await options(world, /backfills|max_active/)).toEqual(["osd osd_max_backfills=3", "osd osd_recovery_max_active=5"]);
-    expect(await world.condition("Ready")).toMatchObject({ message: expect.not.stringContaining("mClock") });
+    expect(await options(world, /backfills|max_active/)).toEqual([
+      "osd osd_max_backfills=3",
+      "osd osd_recovery_max_active=5",
+    ]);
+    expect(await world.condition("Ready")).toMatchObject({
+      message: expect.not.stringContaining("mClock"),
+    });
   });
 });

@@ -1,7 +1,13 @@
 import type { Ceph } from "../../../ceph/ceph.ts";
 import { isCephError } from "../../../ceph/ceph-error.ts";
 import type { CephStatus } from "../../../ceph/commands/cluster.ts";
-import { type ConfigSetting, configDump, configRemove, configSet, settingOwner } from "../../../ceph/commands/config.ts";
+import {
+  type ConfigSetting,
+  configDump,
+  configRemove,
+  configSet,
+  settingOwner,
+} from "../../../ceph/commands/config.ts";
 import { optionType } from "../../../ceph/commands/config-help.ts";
 import { muteHealth, unmuteHealth } from "../../../ceph/commands/health.ts";
 import { isStoredAs } from "../../../ceph/stored-value.ts";
@@ -37,9 +43,15 @@ export async function ensureConfig(
   // the option only stays longer: an old view of the Deployments must not bring it back
   const hasMode = current.some(({ name }) => name === "rbd_default_map_options");
   const spec = hasMode ? specForClients(world.context.spec, world.deployments) : world.context.spec;
-  const secrets = Object.keys(spec.cephConfigFromSecret).length === 0 ? [] : await act.kube.list(Secret, { namespace });
+  const secrets =
+    Object.keys(spec.cephConfigFromSecret).length === 0
+      ? []
+      : await act.kube.list(Secret, { namespace });
   const fromSecrets = secretOptions(spec, secrets);
-  const requested = wantedOptions(spec, { fromSecrets: fromSecrets.options, hasExporter: versions?.image?.hasExporter });
+  const requested = wantedOptions(spec, {
+    fromSecrets: fromSecrets.options,
+    hasExporter: versions?.image?.hasExporter,
+  });
   const overridden = overriddenByMclock(requested);
   const wanted = requested.filter((option) => !overridden.includes(option));
   const defaults = defaultOptions(status, current, requested);
@@ -49,12 +61,18 @@ export async function ensureConfig(
   // in parallel, because all of them wait for the same Paxos round of the mons
   const answers = await Promise.all(now.map((option) => refusal(act.ceph, option)));
   const refused = answers.filter((answer) => answer !== undefined);
-  const needless = [...defaults.outgrown, ...leftOver(wanted, current, { hasExporters: hasExporters(world) })];
-  await Promise.all(needless.map((option) => configRemove(act.ceph, settingOwner(option), option.name)));
+  const needless = [
+    ...defaults.outgrown,
+    ...leftOver(wanted, current, { hasExporters: hasExporters(world) }),
+  ];
+  await Promise.all(
+    needless.map((option) => configRemove(act.ceph, settingOwner(option), option.name)),
+  );
   await mute(status, world.context, act.ceph);
   const problems = [...fromSecrets.missing, ...refused];
   const found = { isSetForOsds: !problems.some(concernsOsds) };
-  if (problems.length > 0) return { outcome: blocked("ConfiguringCeph", explainConfig(problems)), found };
+  if (problems.length > 0)
+    return { outcome: blocked("ConfiguringCeph", explainConfig(problems)), found };
   return {
     found,
     outcome: now.length < missing.length ? notYet : done,
@@ -68,14 +86,19 @@ export async function ensureConfig(
 
 /** Whether OSDs would read the option that could not be set. */
 function concernsOsds(problem: ConfigProblem): boolean {
-  return /^(?:cephConfigFromSecret\.)?(?:global|osd)\b/.test(problem.type === "refused" ? problem.option.section : problem.field);
+  return /^(?:cephConfigFromSecret\.)?(?:global|osd)\b/.test(
+    problem.type === "refused" ? problem.option.section : problem.field,
+  );
 }
 
 /** Sets an option; returns Ceph's error if Ceph refuses it. */
 async function refusal(connection: Ceph, option: WantedOption): Promise<ConfigProblem | undefined> {
   const { section, name, value, secret } = option;
   const set = (force: boolean) =>
-    configSet(connection, section, name, value, { isSecret: secret !== undefined, ...(force ? { force } : {}) });
+    configSet(connection, section, name, value, {
+      isSecret: secret !== undefined,
+      ...(force ? { force } : {}),
+    });
   try {
     await set(option.isForced === true);
     return undefined;
@@ -90,12 +113,21 @@ async function refusal(connection: Ceph, option: WantedOption): Promise<ConfigPr
 }
 
 /** The wanted options that are missing or have another value. An option with a mask (host, device class) is a different option. */
-async function missingOptions(ceph: Ceph, wanted: readonly WantedOption[], current: readonly ConfigSetting[]): Promise<WantedOption[]> {
-  const stored = new Map(current.map((option) => [`${settingOwner(option)} ${option.name}`, option.value]));
+async function missingOptions(
+  ceph: Ceph,
+  wanted: readonly WantedOption[],
+  current: readonly ConfigSetting[],
+): Promise<WantedOption[]> {
+  const stored = new Map(
+    current.map((option) => [`${settingOwner(option)} ${option.name}`, option.value]),
+  );
   const areThere = await Promise.all(
     wanted.map(async (option) => {
       const value = stored.get(`${option.section} ${option.name}`);
-      return value !== undefined && (await isStoredAs(option, value, () => optionType(ceph, option.name)));
+      return (
+        value !== undefined &&
+        (await isStoredAs(option, value, () => optionType(ceph, option.name)))
+      );
     }),
   );
   return wanted.filter((_option, index) => areThere[index] !== true);

@@ -1,4 +1,7 @@
-import type { NormalizedClusterSpec, NormalizedNetwork } from "../../../api/ceph-cluster/defaults.ts";
+import type {
+  NormalizedClusterSpec,
+  NormalizedNetwork,
+} from "../../../api/ceph-cluster/defaults.ts";
 import { fieldOfOption } from "../../../api/ceph-cluster/option-fields.ts";
 
 /** An option with its wanted value in the mons' configuration. */
@@ -47,21 +50,30 @@ const secondsInDay = 86_400;
  * The options that the spec requests; at most one entry for each name and section. Values of
  * `cephConfig` override `fromSecrets`, and both override the others, except for options that have their own field.
  */
-export function wantedOptions(spec: NormalizedClusterSpec, { fromSecrets, hasExporter }: OptionFacts): WantedOption[] {
+export function wantedOptions(
+  spec: NormalizedClusterSpec,
+  { fromSecrets, hasExporter }: OptionFacts,
+): WantedOption[] {
   const options = new Map<string, WantedOption>();
   const add = (option: WantedOption) => options.set(`${option.section}/${option.name}`, option);
   const want = (section: string, name: string, value: string) => add({ section, name, value });
-  const wantOfModule = (name: string, value: string) => add({ section: "mgr", name: `mgr/${name}`, value, mayLackModule: true });
+  const wantOfModule = (name: string, value: string) =>
+    add({ section: "mgr", name: `mgr/${name}`, value, mayLackModule: true });
   for (const [name, value] of connectionOptions(spec.network)) want("global", name, value);
   if (!spec.monitoring.metricsDisabled && spec.monitoring.port !== 9283)
     wantOfModule("prometheus/server_port", String(spec.monitoring.port));
   if (!spec.monitoring.metricsDisabled && hasExporter === false) add(countersOfMgrs);
-  if (spec.monitoring.interval !== undefined) wantOfModule("prometheus/scrape_interval", spec.monitoring.interval);
+  if (spec.monitoring.interval !== undefined)
+    wantOfModule("prometheus/scrape_interval", spec.monitoring.interval);
   if (spec.mgr.balancerMode !== "") want("mgr", "mgr/balancer/mode", spec.mgr.balancerMode);
   if (spec.dashboard.enabled) {
     wantOfModule("dashboard/ssl", String(spec.dashboard.ssl));
-    wantOfModule(spec.dashboard.ssl ? "dashboard/ssl_server_port" : "dashboard/server_port", String(spec.dashboard.port));
-    if (spec.dashboard.urlPrefix !== "") wantOfModule("dashboard/url_prefix", spec.dashboard.urlPrefix);
+    wantOfModule(
+      spec.dashboard.ssl ? "dashboard/ssl_server_port" : "dashboard/server_port",
+      String(spec.dashboard.port),
+    );
+    if (spec.dashboard.urlPrefix !== "")
+      wantOfModule("dashboard/url_prefix", spec.dashboard.urlPrefix);
     const { prometheus } = spec.dashboard;
     if (prometheus.url !== "") {
       wantOfModule("dashboard/PROMETHEUS_API_HOST", prometheus.url);
@@ -69,13 +81,19 @@ export function wantedOptions(spec: NormalizedClusterSpec, { fromSecrets, hasExp
     }
   }
   // Ceph's module crash deletes old reports by itself
-  if (spec.crashCollector.daysToRetain > 0) wantOfModule("crash/retain_interval", String(spec.crashCollector.daysToRetain * secondsInDay));
+  if (spec.crashCollector.daysToRetain > 0)
+    wantOfModule("crash/retain_interval", String(spec.crashCollector.daysToRetain * secondsInDay));
   if (spec.logCollector.enabled) want("global", "log_to_file", "true");
   const named = Object.entries(spec.cephConfig).flatMap(([section, values]) =>
-    Object.entries(values).map(([name, value]) => ({ section, name: withUnderscores(name), value })),
+    Object.entries(values).map(([name, value]) => ({
+      section,
+      name: withUnderscores(name),
+      value,
+    })),
   );
   for (const option of [...fromSecrets, ...named])
-    if (fieldOfOption(option.name) === undefined) add({ ...option, section: withMasksInOrder(option.section) });
+    if (fieldOfOption(option.name) === undefined)
+      add({ ...option, section: withMasksInOrder(option.section) });
   return [...options.values()];
 }
 
@@ -83,11 +101,22 @@ export function wantedOptions(spec: NormalizedClusterSpec, { fromSecrets, hasExp
  * The options with which clients connect as `network.connections` requests, with Rook's values. Daemons get theirs as flags; see
  * `connectionFlags`. The last one is for volumes that the kernel maps.
  */
-function connectionOptions({ requiresMsgr2, isEncrypted, isCompressed }: NormalizedNetwork): (readonly [name: string, value: string])[] {
+function connectionOptions({
+  requiresMsgr2,
+  isEncrypted,
+  isCompressed,
+}: NormalizedNetwork): (readonly [name: string, value: string])[] {
   return [
     ...(isEncrypted ? modes.map((name) => [name, "secure"] as const) : []),
     ...(isCompressed ? [["ms_osd_compress_mode", "force"] as const] : []),
-    ...(requiresMsgr2 ? [["rbd_default_map_options", isEncrypted ? "ms_mode=secure" : "ms_mode=prefer-crc"] as const] : []),
+    ...(requiresMsgr2
+      ? [
+          [
+            "rbd_default_map_options",
+            isEncrypted ? "ms_mode=secure" : "ms_mode=prefer-crc",
+          ] as const,
+        ]
+      : []),
   ];
 }
 

@@ -12,7 +12,10 @@ import { base64 } from "../../../text.ts";
 import { topologyTypes } from "../storage/topology.ts";
 
 /** Node labels by which volumes find the nearest OSD, unless the spec names others. */
-const locationLabels: readonly string[] = ["kubernetes.io/hostname", ...topologyTypes.map(([, label]) => label)];
+const locationLabels: readonly string[] = [
+  "kubernetes.io/hostname",
+  ...topologyTypes.map(([, label]) => label),
+];
 
 /** Where clients find a mon. */
 export interface ListedMon {
@@ -32,13 +35,25 @@ export interface ConnectionFacts {
 }
 
 /** The spec of the cluster's CephConnection. Without mirror daemons it keeps their last number, which then has no effect. */
-export function connectionSpec({ spec }: BuildContext, { mons, versions, found, mirrors }: ConnectionFacts): CephConnection["spec"] {
+export function connectionSpec(
+  { spec }: BuildContext,
+  { mons, versions, found, mirrors }: ConnectionFacts,
+): CephConnection["spec"] {
   // while old clients remain, mons also listen on the older port, but new volumes are mounted with msgr2
-  const monitors = mons.map(({ address, port }) => hostPort(address, spec.network.requiresMsgr2 && port === msgr1Port ? msgr2Port : port));
+  const monitors = mons.map(({ address, port }) =>
+    hostPort(address, spec.network.requiresMsgr2 && port === msgr1Port ? msgr2Port : port),
+  );
   const known = found?.spec;
   const { enabled, labels } = spec.csi.readAffinity;
-  const wanted = enabled ? { crushLocationLabels: labels.length === 0 ? locationLabels : labels } : undefined;
-  const readAffinity = versions === undefined ? known?.readAffinity : versions.some(readsWrongData) ? undefined : wanted;
+  const wanted = enabled
+    ? { crushLocationLabels: labels.length === 0 ? locationLabels : labels }
+    : undefined;
+  const readAffinity =
+    versions === undefined
+      ? known?.readAffinity
+      : versions.some(readsWrongData)
+        ? undefined
+        : wanted;
   const rbdMirrorDaemonCount = mirrors || known?.rbdMirrorDaemonCount;
   return {
     monitors: known !== undefined && hasSame(known.monitors, monitors) ? known.monitors : monitors,
@@ -47,7 +62,8 @@ export function connectionSpec({ spec }: BuildContext, { mons, versions, found, 
   };
 }
 
-const readsWrongData = (version: CephVersion) => faultsOf(version).some(({ type }) => type === "readAffinity");
+const readsWrongData = (version: CephVersion) =>
+  faultsOf(version).some(({ type }) => type === "readAffinity");
 
 /** Whether two lists have the same addresses; their order does not matter. */
 export function hasSame(one: readonly string[], other: readonly string[]): boolean {
@@ -59,9 +75,14 @@ export function defaultProfile(
   { namespace, spec }: BuildContext,
   ofDriver?: MountOptions,
 ): Omit<ClientProfile["spec"], "cephConnectionRef"> {
-  const secret = ({ name }: { readonly name: string }) => ({ controllerPublishSecret: { name, namespace } });
+  const secret = ({ name }: { readonly name: string }) => ({
+    controllerPublishSecret: { name, namespace },
+  });
   return {
-    cephFs: { ...mountOptionsOf(spec, ofDriver), cephCsiSecrets: secret(csiSecrets.cephfsProvisioner) },
+    cephFs: {
+      ...mountOptionsOf(spec, ofDriver),
+      cephCsiSecrets: secret(csiSecrets.cephfsProvisioner),
+    },
     rbd: { cephCsiSecrets: secret(csiSecrets.rbdProvisioner) },
   };
 }
@@ -72,7 +93,11 @@ export const secretType = "kubernetes.io/rook";
 /** The Secret with a CSI user's key. `kept` are the entries of the existing one: older releases of Rook and of the drivers use more. */
 export function csiSecret(
   context: BuildContext,
-  { name, userID, userKey }: { readonly name: string; readonly userID: string; readonly userKey: string },
+  {
+    name,
+    userID,
+    userKey,
+  }: { readonly name: string; readonly userID: string; readonly userKey: string },
   kept: Secret["data"] = {},
 ): Secret {
   return {

@@ -15,7 +15,11 @@ export const csiUsers: readonly CsiUser[] = [
     name: "csi-rbd-provisioner",
     secret: "rook-csi-rbd-provisioner",
     mounts: false,
-    caps: { mon: "profile rbd, allow command 'osd blocklist'", mgr: "allow rw", osd: "profile rbd" },
+    caps: {
+      mon: "profile rbd, allow command 'osd blocklist'",
+      mgr: "allow rw",
+      osd: "profile rbd",
+    },
   },
   {
     name: "csi-rbd-node",

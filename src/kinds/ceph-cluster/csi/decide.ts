@@ -56,17 +56,31 @@ export function decideUser(user: CsiUser, facts: UserFacts): UserPlan {
   const [newest] = existing;
   // a user that was lost comes back from the Secret
   const isLost = named !== undefined && (suffixOf(user, named) ?? 0) > (newest?.suffix ?? -1);
-  const first = settings.isRotated && settings.generation > 1 ? `${user.name}.${settings.generation}` : user.name;
-  const present = (settings.isRotated && !isLost ? newest?.name : undefined) ?? named ?? newest?.name ?? first;
+  const first =
+    settings.isRotated && settings.generation > 1
+      ? `${user.name}.${settings.generation}`
+      : user.name;
+  const present =
+    (settings.isRotated && !isLost ? newest?.name : undefined) ?? named ?? newest?.name ?? first;
   // only Rook's status tells the keys that are older than its generations from the first generation
-  const generation = suffixOf(user, present) || Math.min(1, keyRecordOf(facts.inStatus)?.keyGeneration ?? 1);
+  const generation =
+    suffixOf(user, present) || Math.min(1, keyRecordOf(facts.inStatus)?.keyGeneration ?? 1);
   // Linux before 7.0 and Ceph-CSI before 3.17.1 know only aes
-  const usual = facts.allowedCiphers?.includes("aes") === false ? "aes256k" : (cephxKeyType(newest?.key ?? "") ?? "aes");
+  const usual =
+    facts.allowedCiphers?.includes("aes") === false
+      ? "aes256k"
+      : (cephxKeyType(newest?.key ?? "") ?? "aes");
   const type = hasTypes ? (settings.type ?? usual) : "aes";
-  const next = newest === undefined || isLost ? undefined : nextGeneration(settings, generation, newest.key);
-  const obstacle = next === undefined ? undefined : (general ?? (settings.type === "aes256k" && !hasTypes ? "tooOld" : undefined));
+  const next =
+    newest === undefined || isLost ? undefined : nextGeneration(settings, generation, newest.key);
+  const obstacle =
+    next === undefined
+      ? undefined
+      : (general ?? (settings.type === "aes256k" && !hasTypes ? "tooOld" : undefined));
   const wanted =
-    next === undefined || obstacle !== undefined ? { name: present, generation } : { name: `${user.name}.${next}`, generation: next };
+    next === undefined || obstacle !== undefined
+      ? { name: present, generation }
+      : { name: `${user.name}.${next}`, generation: next };
   const prior = existing.map(({ name }) => name).filter((name) => name !== wanted.name);
   const surplus = settings.isRotated ? prior.slice(settings.keptGenerations) : [];
   return { ...wanted, type, surplus, kept: prior.length - surplus.length, obstacle };

@@ -27,11 +27,20 @@ export async function driverRemarks(
   if (drivers.length > 0) return { remarks: ofClasses, warnings: [] };
   const present = mons.map(({ address, port }) => hostPort(address, port));
   // a mon with the older port listens on both
-  const known = [...present, ...mons.flatMap(({ address, port }) => (port === msgr1Port ? [hostPort(address, msgr2Port)] : []))];
+  const known = [
+    ...present,
+    ...mons.flatMap(({ address, port }) =>
+      port === msgr1Port ? [hostPort(address, msgr2Port)] : [],
+    ),
+  ];
   const gone = (await listedByRook(world, act)).filter((address) => !known.includes(address));
   return {
-    remarks: hasKinds && ofClasses.length === 0 ? [explainCsi({ type: "noDriver", namespace })] : ofClasses,
-    warnings: gone.length > 0 ? [explainCsi({ type: "staleConfig", namespace, gone, present })] : [],
+    remarks:
+      hasKinds && ofClasses.length === 0
+        ? [explainCsi({ type: "noDriver", namespace })]
+        : ofClasses,
+    warnings:
+      gone.length > 0 ? [explainCsi({ type: "staleConfig", namespace, gone, present })] : [],
   };
 }
 
@@ -47,13 +56,16 @@ export async function classRemarks(
   // the ClusterRole of an earlier release lacks this kind
   const all = (await unlessKubeError(kube.list(StorageClass), "forbidden")) ?? [];
   const lack = lackOfDrivers(classesOf(all, context.namespace), drivers, nodes);
-  return lack === undefined ? [] : [explainCsi({ type: "classWithoutDriver", ...lack, namespace: context.operatorNamespace })];
+  return lack === undefined
+    ? []
+    : [explainCsi({ type: "classWithoutDriver", ...lack, namespace: context.operatorNamespace })];
 }
 
 /** Only the cluster's own namespace is cached. Another one costs a request, which a cluster without CSI users does not need. */
 async function listedByRook({ context }: World, { kube, live }: Act): Promise<readonly string[]> {
   const { namespace, operatorNamespace } = context;
   if (namespace === operatorNamespace) return (await monsInCsiConfig(kube, context)) ?? [];
-  if ((await kube.get(Secret, { namespace, name: csiSecrets.rbdProvisioner.name })) === undefined) return [];
+  if ((await kube.get(Secret, { namespace, name: csiSecrets.rbdProvisioner.name })) === undefined)
+    return [];
   return (await monsInCsiConfig(live, context)) ?? [];
 }

@@ -19,13 +19,16 @@ const encrypted = { network: { connections: { encryption: { enabled: true } } } 
 
 async function withKinds(): Promise<TestWorld> {
   const world = await createSettledWorld({ devices });
-  for (const definition of [...csiDefinitions, ...driverDefinitions]) await world.kube.create(CustomResourceDefinition, definition);
+  for (const definition of [...csiDefinitions, ...driverDefinitions])
+    await world.kube.create(CustomResourceDefinition, definition);
   return world;
 }
 
 async function messageOf(world: TestWorld): Promise<string | undefined> {
   await world.settle();
-  return (await world.kube.get(CephCluster, key))?.status?.conditions?.find(({ type }) => type === "Ready")?.message;
+  return (await world.kube.get(CephCluster, key))?.status?.conditions?.find(
+    ({ type }) => type === "Ready",
+  )?.message;
 }
 
 test("a cluster remarks that ceph-csi-operator has no Driver, until there is one", async () => {
@@ -39,7 +42,12 @@ test("a cluster remarks that ceph-csi-operator has no Driver, until there is one
 
 describe("a StorageClass without a driver", () => {
   const [rbd, cephfs] = ["rook-ceph.rbd.csi.ceph.com", "rook-ceph.cephfs.csi.ceph.com"];
-  const createClass = ({ kube }: TestWorld, name: string, provisioner: string, clusterID = namespace) =>
+  const createClass = (
+    { kube }: TestWorld,
+    name: string,
+    provisioner: string,
+    clusterID = namespace,
+  ) =>
     kube.create(StorageClass, {
       ...{ apiVersion: StorageClass.apiVersion, kind: StorageClass.kind, metadata: { name } },
       ...{ provisioner, parameters: { clusterID } },
@@ -48,7 +56,11 @@ describe("a StorageClass without a driver", () => {
   test("is a remark of its cluster, which stays Ready, until a node has that driver", async () => {
     const world = await createSettledWorld({ devices });
     const register = (text: string) =>
-      world.kube.mergePatch(Node, { name: "node2" }, { metadata: { annotations: { "csi.volume.kubernetes.io/nodeid": text } } });
+      world.kube.mergePatch(
+        Node,
+        { name: "node2" },
+        { metadata: { annotations: { "csi.volume.kubernetes.io/nodeid": text } } },
+      );
     await createClass(world, "elsewhere", cephfs, "other");
     await createClass(world, "not-ceph", "disk.csi.example.com");
     expect(await messageOf(world)).toBe("Cluster created successfully");
@@ -74,38 +86,60 @@ describe("a StorageClass without a driver", () => {
       `claims of StorageClass block get no volumes, because Kubernetes has no CSI driver ${rbd}; create a Driver (drivers.csi.ceph.io) of that name in namespace rook-ceph, or create the class again with another provisioner: there is ${cephfs}`,
     );
 
-    await world.kube.create(Driver, { ...cephfsDriver(namespace), metadata: { namespace, name: rbd } });
+    await world.kube.create(Driver, {
+      ...cephfsDriver(namespace),
+      metadata: { namespace, name: rbd },
+    });
 
     expect(await messageOf(world)).toBe("Cluster created successfully");
   });
 
-  test.each(["StorageClass", "Driver"])("is no remark if the rights of an earlier release hide the kind %s", async (hidden) => {
-    const world = await withKinds();
-    await createClass(world, "block", rbd);
-    await world.kube.create(Driver, cephfsDriver(namespace));
-    const list = world.kube.list.bind(world.kube);
-    jest
-      .spyOn(world.dependencies.kube, "list")
-      .mockImplementation((kind, selection) =>
-        kind.kind === hidden ? Promise.reject(new KubeError("forbidden", `cannot list ${kind.plural}`)) : list(kind, selection),
-      );
+  test.each(["StorageClass", "Driver"])(
+    "is no remark if the rights of an earlier release hide the kind %s",
+    async (hidden) => {
+      const world = await withKinds();
+      await createClass(world, "block", rbd);
+      await world.kube.create(Driver, cephfsDriver(namespace));
+      const list = world.kube.list.bind(world.kube);
+      jest
+        .spyOn(world.dependencies.kube, "list")
+        .mockImplementation((kind, selection) =>
+          kind.kind === hidden
+            ? Promise.reject(new KubeError("forbidden", `cannot list ${kind.plural}`))
+            : list(kind, selection),
+        );
 
-    expect(await messageOf(world)).toBe("Cluster created successfully");
-  });
+      expect(await messageOf(world)).toBe("Cluster created successfully");
+    },
+  );
 });
 
 test("a cluster remarks that the ConfigMap of Rook's earlier drivers lists a mon that no longer exists", async () => {
   const world = await createSettledWorld({ devices });
   const entry = "csi-cluster-config-json";
-  const listed = (await world.kube.get(ConfigMap, { namespace, name: "rook-ceph-mon-endpoints" }))?.data?.[entry] ?? "";
+  const listed =
+    (await world.kube.get(ConfigMap, { namespace, name: "rook-ceph-mon-endpoints" }))?.data?.[
+      entry
+    ] ?? "";
   const metadata = { namespace, name: "rook-ceph-csi-config" };
-  await world.kube.create(ConfigMap, { apiVersion: "v1", kind: "ConfigMap", metadata, data: { [entry]: listed } });
+  await world.kube.create(ConfigMap, {
+    apiVersion: "v1",
+    kind: "ConfigMap",
+    metadata,
+    data: { [entry]: listed },
+  });
   const messageWith = async (text: string) => {
     await world.kube.mergePatch(ConfigMap, metadata, { data: { [entry]: text } });
     return messageOf(world);
   };
 
-  for (const text of [listed, listed.replaceAll(":6789", ":3300"), "[null]", "{", '[{"clusterID":"other","monitors":["192.0.2.1:6789"]}]'])
+  for (const text of [
+    listed,
+    listed.replaceAll(":6789", ":3300"),
+    "[null]",
+    "{",
+    '[{"clusterID":"other","monitors":["192.0.2.1:6789"]}]',
+  ])
     expect(await messageWith(text)).toBe("Cluster created successfully");
   expect(await messageWith(listed.replace(/[\d.]+:6789/, "192.0.2.1:6789"))).toContain(
     "ConfigMap rook-ceph/rook-ceph-csi-config lists mons that no longer exist (192.0.2.1:6789)",
@@ -114,15 +148,31 @@ test("a cluster remarks that the ConfigMap of Rook's earlier drivers lists a mon
 
 test("a cluster that is not Ready warns of that ConfigMap, in its status and with an event", async () => {
   const world = await createSettledWorld({ devices });
-  const data = { "csi-cluster-config-json": JSON.stringify([{ clusterID: namespace, monitors: ["192.0.2.1:6789"] }]) };
-  await world.kube.create(ConfigMap, { apiVersion: "v1", kind: "ConfigMap", metadata: { namespace, name: "rook-ceph-csi-config" }, data });
+  const data = {
+    "csi-cluster-config-json": JSON.stringify([
+      { clusterID: namespace, monitors: ["192.0.2.1:6789"] },
+    ]),
+  };
+  await world.kube.create(ConfigMap, {
+    apiVersion: "v1",
+    kind: "ConfigMap",
+    metadata: { namespace, name: "rook-ceph-csi-config" },
+    data,
+  });
   await world.kube.mergePatch(CephCluster, key, { spec: { mon: { count: 5 } } });
 
   await world.reconcile(key);
 
   const danger = "ConfigMap rook-ceph/rook-ceph-csi-config lists mons that no longer exist";
-  expect(await world.condition("Ready")).toMatchObject({ status: "False", message: expect.stringContaining(`; warning: ${danger}`) });
-  expect(world.events()).toContainEqual({ type: "Warning", reason: "AtRisk", message: expect.stringContaining(danger) });
+  expect(await world.condition("Ready")).toMatchObject({
+    status: "False",
+    message: expect.stringContaining(`; warning: ${danger}`),
+  });
+  expect(world.events()).toContainEqual({
+    type: "Warning",
+    reason: "AtRisk",
+    message: expect.stringContaining(danger),
+  });
 });
 
 describe("the kernel mount options of a ClientProfile, which replace those of the Driver", () => {
@@ -137,7 +187,11 @@ describe("the kernel mount options of a ClientProfile, which replace those of th
     [msgr2, { ms_mode: "legacy" }, { ms_mode: "prefer-crc" }],
     [encrypted, { ms_mode: "secure" }, undefined],
     [encrypted, { ...clean, ms_mode: "prefer-crc" }, { ...clean, ms_mode: "secure" }],
-    [{ ...msgr2, csi: { cephfs: { kernelMountOptions: "a=b" } } }, clean, { a: "b", ms_mode: "prefer-crc" }],
+    [
+      { ...msgr2, csi: { cephfs: { kernelMountOptions: "a=b" } } },
+      clean,
+      { a: "b", ms_mode: "prefer-crc" },
+    ],
   ])("for %j and a Driver with %j are %j", (spec, ofDriver, expected) => {
     expect(mountOptionsOf(withDefaults(spec), ofDriver).kernelMountOptions).toEqual(expected);
   });
@@ -150,13 +204,20 @@ describe("the kernel mount options of a ClientProfile, which replace those of th
     };
     const driver = await world.kube.create(Driver, cephfsDriver(namespace));
     await world.kube.create(OperatorConfig, {
-      ...{ apiVersion: OperatorConfig.apiVersion, kind: OperatorConfig.kind, metadata: { namespace, name: "ceph-csi-operator-config" } },
+      ...{
+        apiVersion: OperatorConfig.apiVersion,
+        kind: OperatorConfig.kind,
+        metadata: { namespace, name: "ceph-csi-operator-config" },
+      },
       spec: { driverSpecDefaults: { kernelMountOptions: clean } },
     });
     await world.kube.mergePatch(CephCluster, key, { spec: msgr2 });
     expect(await options()).toEqual({ ...clean, ms_mode: "prefer-crc" });
 
-    await world.kube.update(Driver, { ...driver, spec: { kernelMountOptions: { ms_mode: "secure" } } });
+    await world.kube.update(Driver, {
+      ...driver,
+      spec: { kernelMountOptions: { ms_mode: "secure" } },
+    });
 
     expect(await options()).toBeUndefined();
   });

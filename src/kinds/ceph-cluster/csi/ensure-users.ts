@@ -1,7 +1,14 @@
 import { isDeepStrictEqual } from "node:util";
 import type { Ceph } from "../../../ceph/ceph.ts";
 import { type CephxKeyType, cephxKeyType } from "../../../ceph/cephx-key.ts";
-import { authCaps, authGet, authGetOrCreate, authImport, authList, authRemove } from "../../../ceph/commands/auth.ts";
+import {
+  authCaps,
+  authGet,
+  authGetOrCreate,
+  authImport,
+  authList,
+  authRemove,
+} from "../../../ceph/commands/auth.ts";
 import { allowKeyType } from "../../../ceph/commands/ciphers.ts";
 import type { KeyringEntry } from "../../../ceph/keyring.ts";
 import { explainObstacle } from "../../../daemons/explain-rotation.ts";
@@ -33,10 +40,16 @@ interface Ensured {
  * Ensures the Ceph users of the CSI drivers and their Secrets. Deletes the Secrets if the user provides them. A user never changes its key,
  * because mounted volumes depend on it: a rotation creates the user of the next generation, and the earlier one stays while it is in use.
  */
-export async function ensureCsiUsers(world: World, act: Act, versions: Versions | undefined): Promise<Ensured> {
+export async function ensureCsiUsers(
+  world: World,
+  act: Act,
+  versions: Versions | undefined,
+): Promise<Ensured> {
   const { namespace, spec } = world.context;
   if (spec.csi.skipsUsers) {
-    await Promise.all(csiUsers.map(({ secret }) => removeOwn(world, act, Secret, { namespace, name: secret })));
+    await Promise.all(
+      csiUsers.map(({ secret }) => removeOwn(world, act, Secret, { namespace, name: secret })),
+    );
     return { remarks: [] };
   }
   if (world.ceph === undefined) return { remarks: [] };
@@ -45,26 +58,41 @@ export async function ensureCsiUsers(world: World, act: Act, versions: Versions 
   const support = keySupport(versions?.plan, world.ceph.versions);
   const results: Ensured[] = [];
   // one after another: the first may have to allow the key type
-  for (const user of csiUsers) results.push(await ensureUser(world, act, user, { entries, support }));
+  for (const user of csiUsers)
+    results.push(await ensureUser(world, act, user, { entries, support }));
   const old = type === "aes256k" ? nodesWithOldKernels(world.nodes) : [];
   return {
     remarks: [
       ...new Set(results.flatMap(({ remarks }) => remarks)),
       ...(old.length > 0 ? [explainCsi({ type: "oldKernels", nodes: old })] : []),
     ],
-    recheckAfterMs: results.flatMap(({ recheckAfterMs }) => recheckAfterMs ?? []).sort((a, b) => a - b)[0],
+    recheckAfterMs: results
+      .flatMap(({ recheckAfterMs }) => recheckAfterMs ?? [])
+      .sort((a, b) => a - b)[0],
     // that of the user whose rotation is furthest behind
     status: results
       .flatMap(({ status }) => status ?? [])
-      .sort((a, b) => (a.keyGeneration ?? 0) - (b.keyGeneration ?? 0) || (b.priorKeyCount ?? 0) - (a.priorKeyCount ?? 0))[0],
+      .sort(
+        (a, b) =>
+          (a.keyGeneration ?? 0) - (b.keyGeneration ?? 0) ||
+          (b.priorKeyCount ?? 0) - (a.priorKeyCount ?? 0),
+      )[0],
   };
 }
 
-async function ensureUser({ context, cluster, nodes }: World, act: Act, user: CsiUser, inCeph: UsersInCeph): Promise<Ensured> {
+async function ensureUser(
+  { context, cluster, nodes }: World,
+  act: Act,
+  user: CsiUser,
+  inCeph: UsersInCeph,
+): Promise<Ensured> {
   const key = { namespace: context.namespace, name: user.secret };
   const found = await act.kube.get(Secret, key);
   const named = secretText(found, "userID") ?? secretText(found, "adminID");
-  if (found !== undefined && (found.type !== secretType || (named !== undefined && suffixOf(user, named) === undefined)))
+  if (
+    found !== undefined &&
+    (found.type !== secretType || (named !== undefined && suffixOf(user, named) === undefined))
+  )
     return { remarks: [explainCsi({ type: "foreignSecret", key })] };
   const { cephx } = context.spec.security;
   const plan = decideUser(user, {
@@ -74,16 +102,40 @@ async function ensureUser({ context, cluster, nodes }: World, act: Act, user: Cs
     allowedCiphers: cephx.allowedCiphers,
     inStatus: cluster.status?.cephx?.csi,
   });
-  const known = plan.name === named ? (secretText(found, "userKey") ?? secretText(found, "adminKey")) : undefined;
-  const userKey = await ensureKey(act.ceph, { entity: `client.${plan.name}`, caps: user.caps }, known, plan.type);
-  await act.apply(Secret, csiSecret(context, { name: user.secret, userID: plan.name, userKey }, found?.data));
-  const mounts = user.mounts && plan.surplus.length > 0 ? await observeMounts(act.ceph, nodes) : undefined;
-  const { held, recheckAfterMs } = await removeUnused(act, plan.surplus, { secret: user.secret, mounts });
+  const known =
+    plan.name === named
+      ? (secretText(found, "userKey") ?? secretText(found, "adminKey"))
+      : undefined;
+  const userKey = await ensureKey(
+    act.ceph,
+    { entity: `client.${plan.name}`, caps: user.caps },
+    known,
+    plan.type,
+  );
+  await act.apply(
+    Secret,
+    csiSecret(context, { name: user.secret, userID: plan.name, userKey }, found?.data),
+  );
+  const mounts =
+    user.mounts && plan.surplus.length > 0 ? await observeMounts(act.ceph, nodes) : undefined;
+  const { held, recheckAfterMs } = await removeUnused(act, plan.surplus, {
+    secret: user.secret,
+    mounts,
+  });
   return {
     recheckAfterMs,
-    remarks: [...(plan.obstacle === undefined ? [] : [explainObstacle("security.cephx.csi", plan.obstacle)]), ...held.map(explainCsi)],
+    remarks: [
+      ...(plan.obstacle === undefined
+        ? []
+        : [explainObstacle("security.cephx.csi", plan.obstacle)]),
+      ...held.map(explainCsi),
+    ],
     status: cephx.csi.isRotated
-      ? { keyGeneration: plan.generation, keyType: cephxKeyType(userKey) ?? "", priorKeyCount: plan.kept + held.length }
+      ? {
+          keyGeneration: plan.generation,
+          keyType: cephxKeyType(userKey) ?? "",
+          priorKeyCount: plan.kept + held.length,
+        }
       : undefined,
   };
 }
@@ -101,8 +153,11 @@ async function removeUnused(
     const permit = await gate(act, {
       what: `remove the Ceph user ${user}`,
       request: { yes: "security.cephx.csi.keepPriorKeyCountMax does not keep it" },
-      ownership: { yes: `it is an earlier generation of the user in the operator's Secret ${secret}` },
-      dependents: () => Promise.resolve(hold === undefined ? [] : [{ what: "mounts", count: 1, names: [] }]),
+      ownership: {
+        yes: `it is an earlier generation of the user in the operator's Secret ${secret}`,
+      },
+      dependents: () =>
+        Promise.resolve(hold === undefined ? [] : [{ what: "mounts", count: 1, names: [] }]),
       contents: nothing,
     });
     if (permit.state === "permitted") {

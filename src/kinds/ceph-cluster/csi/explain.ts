@@ -21,14 +21,23 @@ export type CsiFact =
       readonly drivers: readonly string[] | undefined;
     }
   /** The drivers of an earlier Rook know the addresses `gone`; the mons have those in `present`. */
-  | { readonly type: "staleConfig"; readonly namespace: string; readonly gone: readonly string[]; readonly present: readonly string[] }
+  | {
+      readonly type: "staleConfig";
+      readonly namespace: string;
+      readonly gone: readonly string[];
+      readonly present: readonly string[];
+    }
   | { readonly type: "keyTypeRefused"; readonly words: string }
   /** The spec requests keys that these nodes cannot use. */
   | { readonly type: "oldKernels"; readonly nodes: readonly NodeKernel[] }
   /** The spec no longer keeps this user of an earlier generation, but a mount may need it. */
   | { readonly type: "userHeld"; readonly user: string; readonly hold: MountHold }
   /** These ClientProfiles are being deleted. */
-  | { readonly type: "profilesLeft"; readonly namespace: string; readonly names: readonly string[] };
+  | {
+      readonly type: "profilesLeft";
+      readonly namespace: string;
+      readonly names: readonly string[];
+    };
 
 /** The sentence for a fact. */
 export function explainCsi(fact: CsiFact): string {
@@ -55,7 +64,10 @@ export function explainCsi(fact: CsiFact): string {
 }
 
 /** The remedy for a StorageClass without a driver. `drivers` are those in the namespace; undefined without that kind. */
-export function explainHowToGetDriver(namespace: string, drivers: readonly string[] | undefined): string {
+export function explainHowToGetDriver(
+  namespace: string,
+  drivers: readonly string[] | undefined,
+): string {
   if (drivers === undefined)
     return 'install the drivers with "jackdaw manifests" or the charts, as docs/install.md#volumes-in-pods describes';
   const create = `create a Driver (drivers.csi.ceph.io) of that name in namespace ${namespace}`;
@@ -64,7 +76,8 @@ export function explainHowToGetDriver(namespace: string, drivers: readonly strin
 }
 
 function explainHold(hold: MountHold, user: string): string {
-  if (hold.type === "youngQuorum") return "mounts may not have reconnected since the last election of the mons";
+  if (hold.type === "youngQuorum")
+    return "mounts may not have reconnected since the last election of the mons";
   const places = sayObjects(hold.places);
   const byForce = `if the key has leaked, run "ceph auth rm ${user}", after which mounts with it hang`;
   return hold.type === "connected"

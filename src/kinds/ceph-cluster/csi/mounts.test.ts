@@ -8,19 +8,30 @@ import { mountHold } from "./mounts.ts";
 
 const user = "client.csi-rbd-node";
 const usersIn = (world: TestWorld) =>
-  [...(world.ceph.state()?.entities.keys() ?? [])].filter((name) => name.startsWith("client.csi-rbd")).sort();
+  [...(world.ceph.state()?.entities.keys() ?? [])]
+    .filter((name) => name.startsWith("client.csi-rbd"))
+    .sort();
 const message = async (world: TestWorld) => (await world.cluster()).status?.message;
 
 /** Rotates the keys, without keeping a generation, while these users are connected from node1. */
 async function rotateWith(connected: readonly string[]): Promise<TestWorld> {
-  const world = await createSettledWorld({ nodes: 1, devices: { node1: ["sdb"] }, spec: oneNodeSpec });
-  for (const definition of csiDefinitions) await world.kube.create(CustomResourceDefinition, definition);
+  const world = await createSettledWorld({
+    nodes: 1,
+    devices: { node1: ["sdb"] },
+    spec: oneNodeSpec,
+  });
+  for (const definition of csiDefinitions)
+    await world.kube.create(CustomResourceDefinition, definition);
   await world.settle();
   const address = (await world.kube.get(Node, { name: "node1" }))?.status?.addresses?.[0]?.address;
   world.ceph.setOldClients(...connected.map((name) => `${name} at ${address}`));
   await world.clock.advance(60_000);
   const csi = { keyRotationPolicy: "KeyGeneration", keyGeneration: 2 } as const;
-  await world.kube.mergePatch(CephCluster, { namespace: "rook-ceph", name: "rook-ceph" }, { spec: { security: { cephx: { csi } } } });
+  await world.kube.mergePatch(
+    CephCluster,
+    { namespace: "rook-ceph", name: "rook-ceph" },
+    { spec: { security: { cephx: { csi } } } },
+  );
   await world.settle();
   return world;
 }
@@ -29,8 +40,13 @@ test("a rotation keeps the user of a mounted volume, names its node, and removes
   const world = await rotateWith([user, "client.csi-rbd-provisioner"]);
 
   expect(usersIn(world)).toEqual([user, `${user}.2`, "client.csi-rbd-provisioner.2"]);
-  expect(await message(world)).toContain(`keeps the earlier CSI user ${user}, because it is in use on node1`);
-  expect((await world.cluster()).status?.cephx?.csi).toMatchObject({ keyGeneration: 2, priorKeyCount: 1 });
+  expect(await message(world)).toContain(
+    `keeps the earlier CSI user ${user}, because it is in use on node1`,
+  );
+  expect((await world.cluster()).status?.cephx?.csi).toMatchObject({
+    keyGeneration: 2,
+    priorKeyCount: 1,
+  });
 
   world.ceph.setOldClients();
   await world.settle();
@@ -49,27 +65,51 @@ test("the command of the message removes a leaked key for good", async () => {
   expect(await message(world)).toBe("Cluster created successfully");
 });
 
-const node = (name: string, ready: string, volumesInUse: string[], podCIDRs: string[] = []): Node => ({
+const node = (
+  name: string,
+  ready: string,
+  volumesInUse: string[],
+  podCIDRs: string[] = [],
+): Node => ({
   ...{ apiVersion: "v1", kind: "Node", metadata: { name }, spec: { podCIDRs } },
   status: { conditions: [{ type: "Ready", status: ready }], volumesInUse },
 });
 const ofCeph = ["kubernetes.io/csi/rook-ceph.rbd.csi.ceph.com^0001"];
 
 test("a node that is not Ready keeps the user only if it has volumes of Ceph", () => {
-  const nodes = [node("serves", "True", ofCeph), node("other", "Unknown", ["kubernetes.io/csi/disk.example.com^1"])];
-  const holdWith = (...more: Node[]) => mountHold(user, { sessions: [], quorumAgeMs: 60_000, nodes: [...nodes, ...more] });
+  const nodes = [
+    node("serves", "True", ofCeph),
+    node("other", "Unknown", ["kubernetes.io/csi/disk.example.com^1"]),
+  ];
+  const holdWith = (...more: Node[]) =>
+    mountHold(user, { sessions: [], quorumAgeMs: 60_000, nodes: [...nodes, ...more] });
 
   expect(holdWith()).toBeUndefined();
-  expect(holdWith(node("cut-off", "Unknown", ofCeph))).toEqual({ type: "silentNodes", places: ["cut-off"] });
+  expect(holdWith(node("cut-off", "Unknown", ofCeph))).toEqual({
+    type: "silentNodes",
+    places: ["cut-off"],
+  });
 });
 
 test("just after an election, the user stays although no mount has reconnected yet", () => {
-  expect(mountHold(user, { sessions: [], quorumAgeMs: 0, nodes: [] })).toMatchObject({ type: "youngQuorum" });
+  expect(mountHold(user, { sessions: [], quorumAgeMs: 0, nodes: [] })).toMatchObject({
+    type: "youngQuorum",
+  });
 });
 
 test("a client is named by the node whose range of Pods has its address, or else by the address", () => {
-  const nodes = [node("a", "True", [], ["192.0.2.0/25"]), node("b", "True", [], ["192.0.2.128/25", "2001:db8::/64"])];
-  const sessions = ["192.0.2.1", "192.0.2.2", "[2001:db8::1]", "198.51.100.7"].map((address) => ({ user, address, usesMsgr1: false }));
+  const nodes = [
+    node("a", "True", [], ["192.0.2.0/25"]),
+    node("b", "True", [], ["192.0.2.128/25", "2001:db8::/64"]),
+  ];
+  const sessions = ["192.0.2.1", "192.0.2.2", "[2001:db8::1]", "198.51.100.7"].map((address) => ({
+    user,
+    address,
+    usesMsgr1: false,
+  }));
 
-  expect(mountHold(user, { sessions, quorumAgeMs: 60_000, nodes })).toEqual({ type: "connected", places: ["198.51.100.7", "a", "b"] });
+  expect(mountHold(user, { sessions, quorumAgeMs: 60_000, nodes })).toEqual({
+    type: "connected",
+    places: ["198.51.100.7", "a", "b"],
+  });
 });

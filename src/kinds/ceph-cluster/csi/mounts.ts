@@ -1,5 +1,10 @@
 import type { Ceph } from "../../../ceph/ceph.ts";
-import { type ClientSession, clientSessions, quorumStatus, reconnectMs } from "../../../ceph/commands/mon.ts";
+import {
+  type ClientSession,
+  clientSessions,
+  quorumStatus,
+  reconnectMs,
+} from "../../../ceph/commands/mon.ts";
 import { hasAddress } from "../../../csi/observe/client-addresses.ts";
 import { driverSuffix } from "../../../csi/observe/volumes.ts";
 import { isNodeReady } from "../../../daemons/pod/schedulable-nodes.ts";
@@ -31,14 +36,28 @@ export async function observeMounts(ceph: Ceph, nodes: readonly Node[]): Promise
 }
 
 /** Why a mount may still use the key of a user, such as `client.csi-rbd-node`; undefined if none can. */
-export function mountHold(user: string, { sessions, quorumAgeMs, nodes }: Mounts): MountHold | undefined {
-  const addresses = new Set(sessions.filter((session) => session.user === user).map(({ address }) => address.replace(/^\[|\]$/g, "")));
-  const places = [...addresses].map((address) => nodes.find((node) => hasAddress(node, address))?.metadata.name ?? address);
+export function mountHold(
+  user: string,
+  { sessions, quorumAgeMs, nodes }: Mounts,
+): MountHold | undefined {
+  const addresses = new Set(
+    sessions
+      .filter((session) => session.user === user)
+      .map(({ address }) => address.replace(/^\[|\]$/g, "")),
+  );
+  const places = [...addresses].map(
+    (address) => nodes.find((node) => hasAddress(node, address))?.metadata.name ?? address,
+  );
   if (places.length > 0) return { type: "connected", places: [...new Set(places)].sort() };
-  const silent = nodes.filter((node) => !isNodeReady(node) && hasCephVolumes(node)).flatMap(({ metadata }) => metadata.name ?? []);
+  const silent = nodes
+    .filter((node) => !isNodeReady(node) && hasCephVolumes(node))
+    .flatMap(({ metadata }) => metadata.name ?? []);
   if (silent.length > 0) return { type: "silentNodes", places: silent.sort() };
-  return quorumAgeMs < reconnectMs ? { type: "youngQuorum", leftMs: reconnectMs - quorumAgeMs } : undefined;
+  return quorumAgeMs < reconnectMs
+    ? { type: "youngQuorum", leftMs: reconnectMs - quorumAgeMs }
+    : undefined;
 }
 
 /** The kubelet names a volume `kubernetes.io/csi/DRIVER^HANDLE`. */
-const hasCephVolumes = ({ status }: Node) => status?.volumesInUse?.some((name) => name.includes(`${driverSuffix}^`)) === true;
+const hasCephVolumes = ({ status }: Node) =>
+  status?.volumesInUse?.some((name) => name.includes(`${driverSuffix}^`)) === true;

@@ -1,7 +1,15 @@
 import { ClientProfile } from "../../../api/shared/client-profile.ts";
 import { CephConnection } from "../../../csi/configure/ceph-connection.ts";
 import { isOfCluster } from "../../../csi/configure/profile-owner.ts";
-import { deleteStored, isKubeError, type Kind, type KubeObject, keyOf, missingRight, type Stored } from "../../../kube/index.ts";
+import {
+  deleteStored,
+  isKubeError,
+  type Kind,
+  type KubeObject,
+  keyOf,
+  missingRight,
+  type Stored,
+} from "../../../kube/index.ts";
 import { recheck } from "../../../reconcile/pass/outcome.ts";
 import type { Act } from "../pass/act.ts";
 import { done, type Outcome, waiting } from "../pass/outcome.ts";
@@ -18,14 +26,24 @@ export async function removeCsi(world: World, act: Act): Promise<Outcome> {
   } catch (error) {
     // without these kinds or permissions, the operator has created nothing
     if (!isKubeError(error, "notFound") && missingRight(error) === undefined) throw error;
-    act.log.debug("cannot read the objects for the CSI drivers", { namespace: world.context.namespace, error });
+    act.log.debug("cannot read the objects for the CSI drivers", {
+      namespace: world.context.namespace,
+      error,
+    });
     return done;
   }
 }
 
-async function remove({ context: { namespace, operatorNamespace } }: World, act: Act): Promise<Outcome> {
-  const list = async () => (await act.live.list(ClientProfile, { namespace: operatorNamespace })).filter(refersTo(namespace));
-  const isOwn = (profile: ClientProfile) => isOfCluster(profile, namespace, profile.spec.cephConnectionRef.name);
+async function remove(
+  { context: { namespace, operatorNamespace } }: World,
+  act: Act,
+): Promise<Outcome> {
+  const list = async () =>
+    (await act.live.list(ClientProfile, { namespace: operatorNamespace })).filter(
+      refersTo(namespace),
+    );
+  const isOwn = (profile: ClientProfile) =>
+    isOfCluster(profile, namespace, profile.spec.cephConnectionRef.name);
   const found = await list();
   const own = found.filter(isOwn);
   for (const profile of own) await deleteOnce(act, ClientProfile, profile);
@@ -33,10 +51,21 @@ async function remove({ context: { namespace, operatorNamespace } }: World, act:
   const waitsFor = left.filter(isOwn);
   if (waitsFor.length > 0) {
     const names = waitsFor.map(({ metadata }) => metadata.name).sort();
-    return waiting("Deleting", explainCsi({ type: "profilesLeft", namespace: operatorNamespace, names }), recheck.change);
+    return waiting(
+      "Deleting",
+      explainCsi({ type: "profilesLeft", namespace: operatorNamespace, names }),
+      recheck.change,
+    );
   }
-  const connection = await act.live.get(CephConnection, { namespace: operatorNamespace, name: namespace });
-  if (connection !== undefined && left.length === 0 && isOfCluster(connection, namespace, namespace))
+  const connection = await act.live.get(CephConnection, {
+    namespace: operatorNamespace,
+    name: namespace,
+  });
+  if (
+    connection !== undefined &&
+    left.length === 0 &&
+    isOfCluster(connection, namespace, namespace)
+  )
     await deleteOnce(act, CephConnection, connection);
   return done;
 }

@@ -1,6 +1,10 @@
 import { beforeEach, describe, expect, test } from "@jest/globals";
 import { csiDefinitions } from "../../../../test/support/csi-definitions.ts";
-import { createTestWorld, type TestWorld, type TestWorldState } from "../../../../test/support/test-world.ts";
+import {
+  createTestWorld,
+  type TestWorld,
+  type TestWorldState,
+} from "../../../../test/support/test-world.ts";
 import { CephCluster, type CephClusterSpec } from "../../../api/ceph-cluster/ceph-cluster.ts";
 import { CephRBDMirror } from "../../../api/ceph-rbd-mirror/ceph-rbd-mirror.ts";
 import { ClientProfile } from "../../../api/shared/client-profile.ts";
@@ -10,7 +14,12 @@ import { ConfigMap, CustomResourceDefinition, Secret, Service } from "../../../k
 const namespace = "rook-ceph";
 const key = { namespace, name: "rook-ceph" };
 const devices = { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] };
-const users = ["csi-cephfs-node", "csi-cephfs-provisioner", "csi-rbd-node", "csi-rbd-provisioner"] as const;
+const users = [
+  "csi-cephfs-node",
+  "csi-cephfs-provisioner",
+  "csi-rbd-node",
+  "csi-rbd-provisioner",
+] as const;
 const text = (value: string | undefined) => Buffer.from(value ?? "", "base64").toString();
 
 describe("what a cluster has for CSI drivers", () => {
@@ -21,7 +30,8 @@ describe("what a cluster has for CSI drivers", () => {
   const secret = (user: string) => world.kube.get(Secret, { namespace, name: `rook-${user}` });
   const inCeph = (entity: string) => world.ceph.state()?.entities.get(entity);
   const install = async () => {
-    for (const definition of csiDefinitions) await world.kube.create(CustomResourceDefinition, definition);
+    for (const definition of csiDefinitions)
+      await world.kube.create(CustomResourceDefinition, definition);
   };
   const change = async (spec: CephClusterSpec) => {
     await world.kube.mergePatch(CephCluster, key, { spec });
@@ -49,45 +59,70 @@ describe("what a cluster has for CSI drivers", () => {
   test("is nothing without ceph-csi-operator's kinds, and everything as soon as they exist", async () => {
     expect(await secret("csi-rbd-node")).toBeUndefined();
     expect(inCeph("client.csi-rbd-node")).toBeUndefined();
-    expect(await world.condition("Ready")).toMatchObject({ status: "True", message: "Cluster created successfully" });
+    expect(await world.condition("Ready")).toMatchObject({
+      status: "True",
+      message: "Cluster created successfully",
+    });
 
     await install();
     await world.settle();
     expect(await connection()).toEqual({ monitors: await addresses() });
     expect(await profile()).toEqual({
       cephConnectionRef: { name: namespace },
-      cephFs: { cephCsiSecrets: { controllerPublishSecret: { name: "rook-csi-cephfs-provisioner", namespace } } },
-      rbd: { cephCsiSecrets: { controllerPublishSecret: { name: "rook-csi-rbd-provisioner", namespace } } },
+      cephFs: {
+        cephCsiSecrets: {
+          controllerPublishSecret: { name: "rook-csi-cephfs-provisioner", namespace },
+        },
+      },
+      rbd: {
+        cephCsiSecrets: {
+          controllerPublishSecret: { name: "rook-csi-rbd-provisioner", namespace },
+        },
+      },
     });
     for (const user of users) {
       const found = await secret(user);
-      expect(found).toMatchObject({ type: "kubernetes.io/rook", metadata: { ownerReferences: [{ kind: "CephCluster" }] } });
+      expect(found).toMatchObject({
+        type: "kubernetes.io/rook",
+        metadata: { ownerReferences: [{ kind: "CephCluster" }] },
+      });
       expect(text(found?.data?.["userID"])).toBe(user);
       expect(text(found?.data?.["userKey"])).toBe(inCeph(`client.${user}`)?.key);
     }
-    expect(await world.condition("Ready")).toMatchObject({ status: "True", message: "Cluster created successfully" });
+    expect(await world.condition("Ready")).toMatchObject({
+      status: "True",
+      message: "Cluster created successfully",
+    });
   });
 
   test("has the users with exactly the capabilities that the drivers need", async () => {
     await install();
     await world.settle();
-    expect(Object.fromEntries(users.map((user) => [user, inCeph(`client.${user}`)?.caps]))).toEqual({
-      "csi-cephfs-node": {
-        mon: "allow r",
-        mgr: "allow rw",
-        osd: "allow rwx tag cephfs metadata=*, allow rw tag cephfs data=*",
-        mds: "allow rw",
+    expect(Object.fromEntries(users.map((user) => [user, inCeph(`client.${user}`)?.caps]))).toEqual(
+      {
+        "csi-cephfs-node": {
+          mon: "allow r",
+          mgr: "allow rw",
+          osd: "allow rwx tag cephfs metadata=*, allow rw tag cephfs data=*",
+          mds: "allow rw",
+        },
+        "csi-cephfs-provisioner": {
+          mon: "allow r, allow command 'osd blocklist'",
+          mgr: "allow rw",
+          osd: "allow rw tag cephfs metadata=*",
+          mds: "allow *",
+        },
+        "csi-rbd-node": { mon: "profile rbd", mgr: "allow rw", osd: "profile rbd" },
+        "csi-rbd-provisioner": {
+          mon: "profile rbd, allow command 'osd blocklist'",
+          mgr: "allow rw",
+          osd: "profile rbd",
+        },
       },
-      "csi-cephfs-provisioner": {
-        mon: "allow r, allow command 'osd blocklist'",
-        mgr: "allow rw",
-        osd: "allow rw tag cephfs metadata=*",
-        mds: "allow *",
-      },
-      "csi-rbd-node": { mon: "profile rbd", mgr: "allow rw", osd: "profile rbd" },
-      "csi-rbd-provisioner": { mon: "profile rbd, allow command 'osd blocklist'", mgr: "allow rw", osd: "profile rbd" },
-    });
-    await world.ceph.admin().command({ prefix: "auth caps", entity: "client.csi-rbd-node", caps: ["mon", "allow *"] });
+    );
+    await world.ceph
+      .admin()
+      .command({ prefix: "auth caps", entity: "client.csi-rbd-node", caps: ["mon", "allow *"] });
     await world.settle();
     expect(inCeph("client.csi-rbd-node")?.caps["mon"]).toBe("profile rbd");
   });
@@ -105,35 +140,63 @@ describe("what a cluster has for CSI drivers", () => {
   test("follows the spec", async () => {
     await install();
     await change({
-      csi: { cephfs: { kernelMountOptions: "ms_mode=secure, recover_session=clean,noatime" }, readAffinity: { enabled: true } },
+      csi: {
+        cephfs: { kernelMountOptions: "ms_mode=secure, recover_session=clean,noatime" },
+        readAffinity: { enabled: true },
+      },
     });
-    expect((await profile())?.cephFs?.kernelMountOptions).toEqual({ ms_mode: "secure", recover_session: "clean" });
+    expect((await profile())?.cephFs?.kernelMountOptions).toEqual({
+      ms_mode: "secure",
+      recover_session: "clean",
+    });
     expect((await connection())?.readAffinity?.crushLocationLabels).toEqual([
       ...["kubernetes.io/hostname", "topology.kubernetes.io/region", "topology.kubernetes.io/zone"],
-      ...["datacenter", "room", "pod", "pdu", "row", "rack", "chassis"].map((type) => `topology.rook.io/${type}`),
+      ...["datacenter", "room", "pod", "pdu", "row", "rack", "chassis"].map(
+        (type) => `topology.rook.io/${type}`,
+      ),
     ]);
     await change({
-      csi: { cephfs: { kernelMountOptions: "", fuseMountOptions: "debug=1" }, readAffinity: { crushLocationLabels: ["example.org/row"] } },
+      csi: {
+        cephfs: { kernelMountOptions: "", fuseMountOptions: "debug=1" },
+        readAffinity: { crushLocationLabels: ["example.org/row"] },
+      },
     });
     expect((await profile())?.cephFs).toMatchObject({ fuseMountOptions: { debug: "1" } });
     expect((await profile())?.cephFs?.kernelMountOptions).toBeUndefined();
-    expect((await connection())?.readAffinity).toEqual({ crushLocationLabels: ["example.org/row"] });
+    expect((await connection())?.readAffinity).toEqual({
+      crushLocationLabels: ["example.org/row"],
+    });
     await change({ csi: { readAffinity: { enabled: false } } });
     expect((await connection())?.readAffinity).toBeUndefined();
   });
 
   test.each([
     ["requireMsgr2", { requireMsgr2: true }, "", { ms_mode: "prefer-crc" }],
-    ["encryption", { encryption: { enabled: true } }, "recover_session=clean", { ms_mode: "secure", recover_session: "clean" }],
-    ["a mode of the user", { encryption: { enabled: true } }, "ms_mode=prefer-secure", { ms_mode: "prefer-secure" }],
-  ])("new CephFS mounts use msgr2 at once with %s", async (_what, connections, kernelMountOptions, expected) => {
-    await install();
-    await world.settle();
-    world.ceph.setOldClients("client.csi-cephfs-node at 192.0.2.7");
-    await change({ network: { connections }, csi: { cephfs: { kernelMountOptions } } });
-    expect((await profile())?.cephFs?.kernelMountOptions).toEqual(expected);
-    expect((await connection())?.monitors).toEqual((await addresses()).map((address) => address.replace(":6789", ":3300")));
-  });
+    [
+      "encryption",
+      { encryption: { enabled: true } },
+      "recover_session=clean",
+      { ms_mode: "secure", recover_session: "clean" },
+    ],
+    [
+      "a mode of the user",
+      { encryption: { enabled: true } },
+      "ms_mode=prefer-secure",
+      { ms_mode: "prefer-secure" },
+    ],
+  ])(
+    "new CephFS mounts use msgr2 at once with %s",
+    async (_what, connections, kernelMountOptions, expected) => {
+      await install();
+      await world.settle();
+      world.ceph.setOldClients("client.csi-cephfs-node at 192.0.2.7");
+      await change({ network: { connections }, csi: { cephfs: { kernelMountOptions } } });
+      expect((await profile())?.cephFs?.kernelMountOptions).toEqual(expected);
+      expect((await connection())?.monitors).toEqual(
+        (await addresses()).map((address) => address.replace(":6789", ":3300")),
+      );
+    },
+  );
 
   test("has no Secrets if the user provides them", async () => {
     await install();
@@ -164,7 +227,13 @@ describe("what a cluster has for CSI drivers", () => {
     });
     const data = { userID: btoa("csi-rbd-node.2"), userKey: btoa(made[0].key) };
     const metadata = { namespace, name: "rook-csi-rbd-node" };
-    await rook.create(Secret, { apiVersion: "v1", kind: "Secret", type: "kubernetes.io/rook", metadata, data });
+    await rook.create(Secret, {
+      apiVersion: "v1",
+      kind: "Secret",
+      type: "kubernetes.io/rook",
+      metadata,
+      data,
+    });
     await install();
     await rook.create(CephConnection, {
       ...{ apiVersion: "csi.ceph.io/v1", kind: "CephConnection", metadata: key },
@@ -176,7 +245,12 @@ describe("what a cluster has for CSI drivers", () => {
     expect(inCeph("client.csi-rbd-node")).toBeUndefined();
     expect(await connection()).toEqual({ monitors: await addresses(), rbdMirrorDaemonCount: 2 });
 
-    const mirror = { apiVersion: "ceph.rook.io/v1", kind: "CephRBDMirror", metadata: { namespace, name: "mirror" }, spec: { count: 3 } };
+    const mirror = {
+      apiVersion: "ceph.rook.io/v1",
+      kind: "CephRBDMirror",
+      metadata: { namespace, name: "mirror" },
+      spec: { count: 3 },
+    };
     await world.kube.create(CephRBDMirror, mirror);
     await world.settle();
     expect(await connection()).toMatchObject({ rbdMirrorDaemonCount: 3 });
@@ -184,7 +258,12 @@ describe("what a cluster has for CSI drivers", () => {
 
   test("does not change a Secret of a user, and reports that", async () => {
     const metadata = { namespace, name: "rook-csi-rbd-node" };
-    await world.kube.create(Secret, { apiVersion: "v1", kind: "Secret", metadata, data: { userID: btoa("mine") } });
+    await world.kube.create(Secret, {
+      apiVersion: "v1",
+      kind: "Secret",
+      metadata,
+      data: { userID: btoa("mine") },
+    });
     await install();
     await world.settle();
     expect((await secret("csi-rbd-node"))?.data).toEqual({ userID: btoa("mine") });
@@ -203,7 +282,10 @@ describe("what a cluster has for CSI drivers", () => {
       });
     await create(["192.0.2.99:6789"]);
     await world.settle();
-    expect(await connection()).toEqual({ monitors: await addresses(), readAffinity: { crushLocationLabels: ["mine"] } });
+    expect(await connection()).toEqual({
+      monitors: await addresses(),
+      readAffinity: { crushLocationLabels: ["mine"] },
+    });
 
     await world.kube.delete(CephConnection, key);
     const turned = [...(await addresses())].reverse();
@@ -222,7 +304,8 @@ describe("what a cluster has for CSI drivers", () => {
       if (!seen.has(mons)) seen.set(mons, world.clock.now());
     };
     const stop = world.sim.store.subscribe(({ kind }, { object }) => {
-      if (kind === CephConnection.kind) note(drivers, (object as unknown as CephConnection).spec.monitors);
+      if (kind === CephConnection.kind)
+        note(drivers, (object as unknown as CephConnection).spec.monitors);
       if (kind === ConfigMap.kind && object.metadata.name === "rook-ceph-mon-endpoints")
         note(own, ((object as ConfigMap).data?.["data"] ?? "").replaceAll(/\w+=/g, "").split(","));
     });
@@ -231,7 +314,8 @@ describe("what a cluster has for CSI drivers", () => {
     stop();
 
     expect([...own.keys()].map((mons) => mons.split(",").length)).toEqual([4, 5, 3]);
-    for (const [mons, at] of own) expect((drivers.get(mons) ?? Number.POSITIVE_INFINITY) - at).toBeLessThan(1000);
+    for (const [mons, at] of own)
+      expect((drivers.get(mons) ?? Number.POSITIVE_INFINITY) - at).toBeLessThan(1000);
   });
 
   test("goes with the cluster, except for what a user created", async () => {
@@ -242,11 +326,15 @@ describe("what a cluster has for CSI drivers", () => {
       ...{ apiVersion: "csi.ceph.io/v1", kind: "ClientProfile", metadata: own },
       spec: { cephConnectionRef: { name: "another" } },
     });
-    await world.kube.mergePatch(ClientProfile, key, { metadata: { finalizers: ["csi.ceph.com/cleanup"] } });
+    await world.kube.mergePatch(ClientProfile, key, {
+      metadata: { finalizers: ["csi.ceph.com/cleanup"] },
+    });
     await world.kube.delete(CephCluster, key);
     await world.settle();
     expect(await world.condition("Ready")).toMatchObject({
-      message: expect.stringContaining("Waiting for ceph-csi-operator to release ClientProfile rook-ceph"),
+      message: expect.stringContaining(
+        "Waiting for ceph-csi-operator to release ClientProfile rook-ceph",
+      ),
     });
     expect(await connection()).toEqual({ monitors: await addresses() });
 

@@ -37,29 +37,53 @@ interface CsiInputs {
  * default ClientProfile. Does nothing if that operator's kinds are not installed; the next pass after their installation creates everything.
  * The addresses of the mons come first and do not need Ceph: Pods with volumes lose their storage if all addresses are out of date.
  */
-export async function ensureCsi(world: World, act: Act, { mons, versions }: CsiInputs): Promise<StepResult<KeyStatus>> {
+export async function ensureCsi(
+  world: World,
+  act: Act,
+  { mons, versions }: CsiInputs,
+): Promise<StepResult<KeyStatus>> {
   if (mons === undefined || mons.length === 0) return { outcome: notYet };
   const has = (app: string) => world.deployments.some((deployment) => appOf(deployment) === app);
   // the first mons do not wait for these requests
   if (!has(apps.mgr) && !has(apps.osd)) return { outcome: done };
   const { namespace, clusterName: name, operatorNamespace } = world.context;
   const owner = { kind: CephCluster, namespace, name };
-  const known = versions && [versions.plan.target, ...versions.plan.daemons].flatMap((image) => image?.version ?? []);
+  const known =
+    versions &&
+    [versions.plan.target, ...versions.plan.daemons].flatMap((image) => image?.version ?? []);
   const context = { ...world.context, spec: specForClients(world.context.spec, world.deployments) };
   const hasKinds = await ensureConnection({ ...world, context }, act, { mons, versions: known });
-  if (!hasKinds) return has(apps.osd) ? { outcome: done, ...(await driverRemarks(world, act, { mons, hasKinds })) } : { outcome: done };
-  const spec = defaultProfile(context, await driverMountOptions(act, context.spec, operatorNamespace));
-  const { outcome, remarks } = await ensureClientProfile(act, { owner, operatorNamespace, clusterId: namespace, spec });
+  if (!hasKinds)
+    return has(apps.osd)
+      ? { outcome: done, ...(await driverRemarks(world, act, { mons, hasKinds })) }
+      : { outcome: done };
+  const spec = defaultProfile(
+    context,
+    await driverMountOptions(act, context.spec, operatorNamespace),
+  );
+  const { outcome, remarks } = await ensureClientProfile(act, {
+    owner,
+    operatorNamespace,
+    clusterId: namespace,
+    spec,
+  });
   // A claim without its Secret is tried again in seconds, but one whose clusterID or file system the driver does not know only after five
   // minutes. So the Secrets come last: with the OSDs, without which there are no volumes.
   if (!has(apps.osd)) return { outcome };
   const users = await ensureCsiUsers(world, act, versions).catch(keyTypeRefusal);
   if (typeof users === "string")
-    return { outcome: waiting("ConfiguringCeph", explainCsi({ type: "keyTypeRefused", words: users }), recheck.change) };
+    return {
+      outcome: waiting(
+        "ConfiguringCeph",
+        explainCsi({ type: "keyTypeRefused", words: users }),
+        recheck.change,
+      ),
+    };
   const { remarks: notes, status: csi, recheckAfterMs } = users;
   const drivers = await driverRemarks(world, act, { mons, hasKinds });
   return {
-    outcome: recheckAfterMs !== undefined && outcome.state === "done" ? doneFor(recheckAfterMs) : outcome,
+    outcome:
+      recheckAfterMs !== undefined && outcome.state === "done" ? doneFor(recheckAfterMs) : outcome,
     found: csi && { csi },
     remarks: [...notes, ...remarks, ...drivers.remarks],
     warnings: drivers.warnings,
@@ -76,11 +100,16 @@ function keyTypeRefusal(error: unknown): string {
  * The same for an external cluster, whose CSI users come with the import, under any name. The operator touches none, even with the
  * admin's key: the provider's own volumes, or those of another consumer, may depend on a user of the same name.
  */
-export async function ensureExternalCsi(world: World, act: Act, mons: readonly ListedMon[] | undefined): Promise<StepResult<never>> {
+export async function ensureExternalCsi(
+  world: World,
+  act: Act,
+  mons: readonly ListedMon[] | undefined,
+): Promise<StepResult<never>> {
   if (mons === undefined || mons.length === 0) return { outcome: notYet };
   const { context, ceph } = world;
   const { namespace, clusterName: name, operatorNamespace } = context;
-  const versions = ceph?.versions && versionsOf(ceph.versions, "overall").map(({ version }) => version);
+  const versions =
+    ceph?.versions && versionsOf(ceph.versions, "overall").map(({ version }) => version);
   if (!(await ensureConnection(world, act, { mons, versions })))
     return { outcome: done, remarks: await classRemarks(world, act, undefined) };
   const [rbd, cephFs] = [
@@ -91,25 +120,53 @@ export async function ensureExternalCsi(world: World, act: Act, mons: readonly L
   const hasImported = secrets.some((each) => each.metadata.name?.startsWith("rook-csi-"));
   const notes = hasImported ? [] : [explainCsi({ type: "notImported", namespace })];
   const forMounts = withProtocolOf(mons, context.spec);
-  const usual = defaultProfile({ ...context, spec: forMounts }, await driverMountOptions(act, forMounts, operatorNamespace));
-  const spec = { cephFs: { ...usual.cephFs, cephCsiSecrets: cephFs }, rbd: { cephCsiSecrets: rbd } };
+  const usual = defaultProfile(
+    { ...context, spec: forMounts },
+    await driverMountOptions(act, forMounts, operatorNamespace),
+  );
+  const spec = {
+    cephFs: { ...usual.cephFs, cephCsiSecrets: cephFs },
+    rbd: { cephCsiSecrets: rbd },
+  };
   const owner = { kind: CephCluster, namespace, name };
-  const { outcome, remarks } = await ensureClientProfile(act, { owner, operatorNamespace, clusterId: namespace, spec });
+  const { outcome, remarks } = await ensureClientProfile(act, {
+    owner,
+    operatorNamespace,
+    clusterId: namespace,
+    spec,
+  });
   const drivers = await driverRemarks(world, act, { mons, hasKinds: true });
-  return { outcome, remarks: [...notes, ...remarks, ...drivers.remarks], warnings: drivers.warnings };
+  return {
+    outcome,
+    remarks: [...notes, ...remarks, ...drivers.remarks],
+    warnings: drivers.warnings,
+  };
 }
 
 /** Ensures the CephConnection. Of one that a user created it updates only the addresses. False if Kubernetes does not have that kind. */
 async function ensureConnection(
   { context, deployments }: World,
   act: Act,
-  { mons, versions }: { readonly mons: readonly ListedMon[]; readonly versions: readonly CephVersion[] | undefined },
+  {
+    mons,
+    versions,
+  }: { readonly mons: readonly ListedMon[]; readonly versions: readonly CephVersion[] | undefined },
 ): Promise<boolean> {
   const { namespace, clusterName, operatorNamespace } = context;
-  const place = { owner: { kind: CephCluster, namespace, name: clusterName }, namespace: operatorNamespace, name: namespace };
-  const mirrors = deployments.reduce((sum, each) => sum + (appOf(each) === rbdMirrorApp ? (each.spec?.replicas ?? 1) : 0), 0);
-  const specOf = (found: CephConnection | undefined) => connectionSpec(context, { mons, versions, found, mirrors });
-  const applied = await applyOwn(act, CephConnection, place, (found) => cephConnection(place, specOf(found)));
+  const place = {
+    owner: { kind: CephCluster, namespace, name: clusterName },
+    namespace: operatorNamespace,
+    name: namespace,
+  };
+  const mirrors = deployments.reduce(
+    (sum, each) => sum + (appOf(each) === rbdMirrorApp ? (each.spec?.replicas ?? 1) : 0),
+    0,
+  );
+  const specOf = (found: CephConnection | undefined) =>
+    connectionSpec(context, { mons, versions, found, mirrors });
+  const applied = await applyOwn(act, CephConnection, place, (found) =>
+    cephConnection(place, specOf(found)),
+  );
   if ("found" in applied) {
     const { uid, resourceVersion } = applied.found.metadata;
     const { monitors } = specOf(applied.found);

@@ -33,13 +33,19 @@ export function addressesIn({ nodes, pods }: Network): NodeAddresses {
   const usesPodRanges = followsPodRanges({ nodes, pods });
   // nodes behind one router have the same public address
   const publicUsers = Map.groupBy(nodes.flatMap(publicAddresses), (address) => address);
-  const isShared = (node: Node, address: string) => (publicUsers.get(address)?.length ?? 0) > 1 && publicAddresses(node).includes(address);
-  const of = (node: Node) => addressesOf(node, usesPodRanges).filter((address) => !isShared(node, address));
+  const isShared = (node: Node, address: string) =>
+    (publicUsers.get(address)?.length ?? 0) > 1 && publicAddresses(node).includes(address);
+  const of = (node: Node) =>
+    addressesOf(node, usesPodRanges).filter((address) => !isShared(node, address));
   const mons = pods.filter((pod) => appOf(pod) === apps.mon);
   const areMonsOnHosts = mons.length > 0 && mons.every(({ spec }) => spec?.hostNetwork === true);
-  const hasSecondNetwork = nodes.some((node) => monAddressOf(node).some((address) => !reported(node, "InternalIP").includes(address)));
+  const hasSecondNetwork = nodes.some((node) =>
+    monAddressOf(node).some((address) => !reported(node, "InternalIP").includes(address)),
+  );
   const isPlain = (node: Node) =>
-    areMonsOnHosts ? !hasSecondNetwork || monAddressOf(node).length > 0 : usesPodRanges || hasCniAnnotation(node);
+    areMonsOnHosts
+      ? !hasSecondNetwork || monAddressOf(node).length > 0
+      : usesPodRanges || hasCniAnnotation(node);
   const inPods = Map.groupBy(
     pods.filter((pod) => !hasEnded(pod)),
     ({ spec }) => spec?.nodeName,
@@ -51,14 +57,19 @@ export function addressesIn({ nodes, pods }: Network): NodeAddresses {
   return {
     of,
     areComplete: (node) => isDeclared(node) || isPlain(node),
-    otherUser: (name, addresses) => nodes.find((node) => node.metadata.name !== name && overlap(addresses, usedBy(node)))?.metadata.name,
+    otherUser: (name, addresses) =>
+      nodes.find((node) => node.metadata.name !== name && overlap(addresses, usedBy(node)))
+        ?.metadata.name,
   };
 }
 
 /** Whether a user has listed the node's further addresses, without a mistake. The empty list says that it has none. */
 export function isDeclared({ metadata }: Node): boolean {
   const text = metadata.annotations?.[addressesAnnotation];
-  return text !== undefined && (text.match(/[^\s,]+/g) ?? []).every((each) => parseAddress(each) !== undefined);
+  return (
+    text !== undefined &&
+    (text.match(/[^\s,]+/g) ?? []).every((each) => parseAddress(each) !== undefined)
+  );
 }
 
 const reported = ({ status }: Node, wanted: string) =>
@@ -66,7 +77,8 @@ const reported = ({ status }: Node, wanted: string) =>
 
 const monAddressOf = ({ metadata }: Node) => [metadata.annotations?.[monIpAnnotation] ?? []].flat();
 
-const hasCniAnnotation = ({ metadata }: Node) => Object.keys(metadata.annotations ?? {}).some((key) => interfaceAnnotations.test(key));
+const hasCniAnnotation = ({ metadata }: Node) =>
+  Object.keys(metadata.annotations ?? {}).some((key) => interfaceAnnotations.test(key));
 
 /** Some CNIs ignore `podCIDRs`, and give those addresses to the Pods of other nodes. */
 function followsPodRanges({ nodes, pods }: Network): boolean {

@@ -2,7 +2,13 @@
 
 import type { OsdMap } from "../../../ceph/commands/osd.ts";
 import { type Blocked, blockedIn, inNetworks } from "../../../csi/observe/client-addresses.ts";
-import { hasOwnTaint, isOwnTaint, silentSince, type Taint, taintFor } from "../../../csi/observe/out-of-service.ts";
+import {
+  hasOwnTaint,
+  isOwnTaint,
+  silentSince,
+  type Taint,
+  taintFor,
+} from "../../../csi/observe/out-of-service.ts";
 import { timeOf } from "../../../daemons/pod/pods.ts";
 import type { Node, Stored } from "../../../kube/index.ts";
 import type { Fence } from "./record.ts";
@@ -39,20 +45,30 @@ export function planFence(fence: Fence, { isOn, node, osdMap, now }: Standing): 
   const machine = machineOf(fence, node);
   const why = isOn ? (machine === "gone" ? machine : undefined) : "off";
   if (osdMap === undefined)
-    return why === undefined ? { type: "wait", hasBooted: machine === "booted" } : { type: "report", why, addresses: fence.addresses };
+    return why === undefined
+      ? { type: "wait", hasBooted: machine === "booted" }
+      : { type: "report", why, addresses: fence.addresses };
   const entries = entriesOf(fence, osdMap, now);
   const isLeft = entries.length > 0 || hasOwnTaint(node);
-  if (why !== undefined && isLeft) return { type: "report", why, addresses: entries.map(({ address }) => address) };
-  const hasBegun = isLeft || fence.isInForce === true || unblocked(fence, osdMap).length < fence.addresses.length;
+  if (why !== undefined && isLeft)
+    return { type: "report", why, addresses: entries.map(({ address }) => address) };
+  const hasBegun =
+    isLeft || fence.isInForce === true || unblocked(fence, osdMap).length < fence.addresses.length;
   if (isOn && machine === "same" && hasBegun) return { type: "enforce" };
   if (entries.length > 0) return { type: "lift", entries };
   const ready = node?.status?.conditions?.find(({ type }) => type === "Ready");
-  const returned = node !== undefined && silentSince(node) === undefined ? timeOf(ready?.lastTransitionTime) : undefined;
+  const returned =
+    node !== undefined && silentSince(node) === undefined
+      ? timeOf(ready?.lastTransitionTime)
+      : undefined;
   return { type: "forget", at: Math.max(Date.parse(fence.since), returned ?? 0) + quietMs };
 }
 
 /** A new boot id proves that the old mounts are gone only if it is that of the same machine. */
-export function machineOf({ bootID, systemUUID = "" }: Fence, node: Node | undefined): "same" | "booted" | "gone" {
+export function machineOf(
+  { bootID, systemUUID = "" }: Fence,
+  node: Node | undefined,
+): "same" | "booted" | "gone" {
   const info = node?.status?.nodeInfo;
   if (!info?.bootID) return "gone";
   if (info.bootID === bootID) return "same";
@@ -62,16 +78,25 @@ export function machineOf({ bootID, systemUUID = "" }: Fence, node: Node | undef
 /** The entries that end with a fence: the operator's, and those that a driver has added for one of its addresses since. */
 function entriesOf({ addresses, since }: Fence, osdMap: OsdMap, now: number): Blocked[] {
   const isFenced = inNetworks(addresses);
-  const isOwn = ({ address, until }: Blocked) => addresses.includes(address) && Math.abs(until - fenceEnd) < dayMs;
+  const isOwn = ({ address, until }: Blocked) =>
+    addresses.includes(address) && Math.abs(until - fenceEnd) < dayMs;
   const isOfDriver = ({ address, ip, until }: Blocked) => {
     const added = until - ofDriversMs;
     const isForOneHost = address === `${ip}/${ip.includes(":") ? 128 : 32}`;
-    return isForOneHost && isFenced(ip) && added > Date.parse(since) - 5 * quietMs && added < now + 5 * quietMs;
+    return (
+      isForOneHost &&
+      isFenced(ip) &&
+      added > Date.parse(since) - 5 * quietMs &&
+      added < now + 5 * quietMs
+    );
   };
-  return blockedIn(osdMap).filter((each) => each.scope !== "client" && (isOwn(each) || isOfDriver(each)));
+  return blockedIn(osdMap).filter(
+    (each) => each.scope !== "client" && (isOwn(each) || isOfDriver(each)),
+  );
 }
 
-const entryFor = (address: string, osdMap: OsdMap) => blockedIn(osdMap).find((each) => each.scope !== "client" && each.address === address);
+const entryFor = (address: string, osdMap: OsdMap) =>
+  blockedIn(osdMap).find((each) => each.scope !== "client" && each.address === address);
 
 /** The addresses of a fence that Ceph does not refuse for good. */
 export function unblocked({ addresses }: Pick<Fence, "addresses">, osdMap: OsdMap): string[] {
@@ -80,20 +105,35 @@ export function unblocked({ addresses }: Pick<Fence, "addresses">, osdMap: OsdMa
 
 /** Whether an `older` map had the very entries that the `present` one has for a fence. Their ends tell them from those of an earlier fence. */
 export function hadFence({ addresses }: Fence, older: OsdMap, present: OsdMap): boolean {
-  return addresses.every((address) => entryFor(address, older)?.until === entryFor(address, present)?.until);
+  return addresses.every(
+    (address) => entryFor(address, older)?.until === entryFor(address, present)?.until,
+  );
 }
 
 /** The record for a node that is about to be fenced. */
-export function newFence(node: Stored<Node>, addresses: readonly string[], osdMap: OsdMap, now: number): Fence {
+export function newFence(
+  node: Stored<Node>,
+  addresses: readonly string[],
+  osdMap: OsdMap,
+  now: number,
+): Fence {
   const { bootID = "", systemUUID } = node.status?.nodeInfo ?? {};
-  const fence = { node: node.metadata.name, bootID, ...(systemUUID ? { systemUUID } : {}), addresses, since: new Date(now).toISOString() };
+  const fence = {
+    node: node.metadata.name,
+    bootID,
+    ...(systemUUID ? { systemUUID } : {}),
+    addresses,
+    since: new Date(now).toISOString(),
+  };
   return withReplaced(fence, osdMap) ?? fence;
 }
 
 /** The fence with the entries of others that blocking its addresses would replace; undefined if it has them all. */
 export function withReplaced(fence: Fence, osdMap: OsdMap): Fence | undefined {
   const entries = unblocked(fence, osdMap).flatMap((address) => entryFor(address, osdMap) ?? []);
-  const ends = entries.map(({ address, until }) => [address, new Date(until).toISOString()] as const);
+  const ends = entries.map(
+    ({ address, until }) => [address, new Date(until).toISOString()] as const,
+  );
   if (ends.every(([address, end]) => fence.replaces?.[address] === end)) return undefined;
   return { ...fence, replaces: { ...fence.replaces, ...Object.fromEntries(ends) } };
 }
@@ -101,6 +141,7 @@ export function withReplaced(fence: Fence, osdMap: OsdMap): Fence | undefined {
 /** The taints of a node without the operator's for an earlier boot; undefined if it has no such taint. */
 export function withoutOldTaint({ spec, status }: Node): Taint[] | undefined {
   const bootID = status?.nodeInfo?.bootID;
-  const isOld = (taint: Taint) => Boolean(bootID) && isOwnTaint(taint) && taint.value !== taintFor(bootID ?? "").value;
+  const isOld = (taint: Taint) =>
+    Boolean(bootID) && isOwnTaint(taint) && taint.value !== taintFor(bootID ?? "").value;
   return spec?.taints?.some(isOld) ? spec.taints.filter((taint) => !isOld(taint)) : undefined;
 }

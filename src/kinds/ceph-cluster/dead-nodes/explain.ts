@@ -71,7 +71,8 @@ export function explainWait({ node }: Fence, wait: TaintWait): string {
   return `node ${node} is being fenced, and its Pods stay ${until}`;
 }
 
-const sayTaken = (otherUser: string | undefined) => (otherUser === undefined ? "" : `, which also shuts out node ${otherUser}`);
+const sayTaken = (otherUser: string | undefined) =>
+  otherUser === undefined ? "" : `, which also shuts out node ${otherUser}`;
 
 /** A fence that ends with the next boot. `otherUser` is a node that has got one of its addresses since. */
 export function explainFenced(
@@ -84,12 +85,14 @@ export function explainFenced(
     : `node ${node} is fenced until it has booted anew: ${refuses}`;
 }
 
-export const explainLiftWaits = ({ node }: Fence): string => `node ${node} has booted anew, and stays fenced until Ceph answers`;
+export const explainLiftWaits = ({ node }: Fence): string =>
+  `node ${node} has booted anew, and stays fenced until Ceph answers`;
 
 export const explainTainted = ({ node, addresses }: Fence): string =>
   `Ceph refuses ${sayObjects(addresses)}, and node ${node} is out of service, so that its Pods start elsewhere`;
 
-export const explainLifted = ({ node }: Fence): string => `node ${node} has booted anew, and Ceph accepts its clients again`;
+export const explainLifted = ({ node }: Fence): string =>
+  `node ${node} has booted anew, and Ceph accepts its clients again`;
 
 /** What is left of a fence that the operator does not lift. */
 export interface Leftover {
@@ -100,12 +103,15 @@ export interface Leftover {
   readonly otherUser?: string | undefined;
 }
 
-const removeTaint = (node: string): Command => command`kubectl taint node ${node} ${outOfService}:NoExecute-`;
+const removeTaint = (node: string): Command =>
+  command`kubectl taint node ${node} ${outOfService}:NoExecute-`;
 
 /** The commands that lift a fence by hand. */
 function liftCommands({ node, addresses, isTainted }: Omit<Leftover, "why">): Command[] {
   const unblocks = addresses.map((each) =>
-    each.includes("/") ? command`ceph osd blocklist range rm ${each}` : command`ceph osd blocklist rm ${each}`,
+    each.includes("/")
+      ? command`ceph osd blocklist range rm ${each}`
+      : command`ceph osd blocklist rm ${each}`,
   );
   return [...(isTainted ? [removeTaint(node)] : []), ...unblocks];
 }
@@ -116,7 +122,10 @@ export function explainLeftover(left: Leftover): string {
     why === "off"
       ? "only this operator lifts that, and only with JACKDAW_FENCE_DEAD_NODES"
       : "no Node shows whether that machine has booted anew";
-  const help = advise("to lift it yourself, make certain that the machine is off or has booted anew, and run", ...liftCommands(left));
+  const help = advise(
+    "to lift it yourself, make certain that the machine is off or has booted anew, and run",
+    ...liftCommands(left),
+  );
   return `node ${node} is still fenced${sayTaken(otherUser)}, and ${stays}; ${sayHelp([help])}`;
 }
 
@@ -124,7 +133,10 @@ export function explainLeftover(left: Leftover): string {
 export function explainStrayTaint(node: string): string {
   const help = [
     advise("once it has booted anew, remove the taint", removeTaint(node)),
-    advise("then remove its addresses, whose entries end in 2100, from the list of", command`ceph osd blocklist ls`),
+    advise(
+      "then remove its addresses, whose entries end in 2100, from the list of",
+      command`ceph osd blocklist ls`,
+    ),
   ];
   return `node ${node} has the operator's taint, but ConfigMap ${names.fences} has no fence for it; ${sayHelp(help)}`;
 }

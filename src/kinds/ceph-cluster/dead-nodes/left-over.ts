@@ -11,13 +11,21 @@ export async function leftOverFences(
   nodes: readonly Stored<Node>[],
 ): Promise<string[]> {
   const records = await Promise.all(namespaces.map((namespace) => readRecord(kube, namespace)));
-  const [fences, unreadable] = [records.flatMap((each) => each.fences), records.flatMap((each) => each.unreadable)];
+  const [fences, unreadable] = [
+    records.flatMap((each) => each.fences),
+    records.flatMap((each) => each.unreadable),
+  ];
   const recorded = [...fences.map(({ node }) => node), ...unreadable];
   const stray = nodes.filter((node) => hasOwnTaint(node) && !recorded.includes(node.metadata.name));
   return [
     ...fences.map(({ node: name, addresses }) => {
       const [node] = named(nodes, name);
-      return explainLeftover({ node: name, addresses, why: node === undefined ? "gone" : "off", isTainted: hasOwnTaint(node) });
+      return explainLeftover({
+        node: name,
+        addresses,
+        why: node === undefined ? "gone" : "off",
+        isTainted: hasOwnTaint(node),
+      });
     }),
     ...(unreadable.length === 0 ? [] : [explainUnreadable(unreadable)]),
     ...stray.map(({ metadata }) => explainStrayTaint(metadata.name)),

@@ -9,7 +9,13 @@ import { clientSessions, quorumStatus } from "../../../ceph/commands/mon.ts";
 import { type OsdMap, osdDump, osdMapAt } from "../../../ceph/commands/osd.ts";
 import { orUndefined } from "../../../ceph/or-undefined.ts";
 import { claimsOf, imageOf } from "../../../csi/observe/volumes.ts";
-import { Node, PersistentVolume, Pod, type Stored, type StoredReader } from "../../../kube/index.ts";
+import {
+  Node,
+  PersistentVolume,
+  Pod,
+  type Stored,
+  type StoredReader,
+} from "../../../kube/index.ts";
 import type { Act } from "../pass/act.ts";
 import type { World } from "../pass/world.ts";
 import { type Heard, hasMappedImage, isImage, type Lost } from "./decide.ts";
@@ -29,8 +35,13 @@ async function fencingClusters({ kube }: Act): Promise<string[]> {
 }
 
 /** The fences of the clusters in these namespaces. */
-export async function fencesIn(reader: StoredReader, namespaces: readonly string[]): Promise<Fence[]> {
-  const records = await Promise.all(namespaces.map((namespace) => unlessKubeError(readRecord(reader, namespace), "forbidden")));
+export async function fencesIn(
+  reader: StoredReader,
+  namespaces: readonly string[],
+): Promise<Fence[]> {
+  const records = await Promise.all(
+    namespaces.map((namespace) => unlessKubeError(readRecord(reader, namespace), "forbidden")),
+  );
   return records.flatMap((record) => record?.fences ?? []);
 }
 
@@ -39,13 +50,20 @@ export const knownFences = async (act: Act, reader: StoredReader = act.kube): Pr
   fencesIn(reader, await fencingClusters(act));
 
 /** Asks the API server. For a node without any volume, it lists only its Pods. */
-export async function observeStorage({ operatorNamespace }: World, act: Act, node: Stored<Node>): Promise<Storage> {
+export async function observeStorage(
+  { operatorNamespace }: World,
+  act: Act,
+  node: Stored<Node>,
+): Promise<Storage> {
   const pods = await act.live.list(Pod, { fields: { "spec.nodeName": node.metadata.name } });
   const hasVolumes = attachedOf(node).length + pods.flatMap(claimsOf).length > 0;
   return {
     pods,
     volumes: hasVolumes ? await act.live.list(PersistentVolume) : [],
-    profiles: hasVolumes && (await act.hasCsi()) ? await listIfInstalled(act.live, ClientProfile, operatorNamespace) : [],
+    profiles:
+      hasVolumes && (await act.hasCsi())
+        ? await listIfInstalled(act.live, ClientProfile, operatorNamespace)
+        : [],
     clusters: await fencingClusters(act),
   };
 }
@@ -62,25 +80,43 @@ async function askCeph(ceph: Ceph, lost: Lost): Promise<Heard> {
     return image === undefined ? [] : { volume: volume.metadata.name, image };
   });
   const wanted = places.map(({ image }) => image);
-  const clients = wanted.length === 0 ? [] : await imageClients(ceph, wanted, lost.node.metadata.name);
-  const ofMdss = hasMappedImage(lost) ? { mounts: undefined, isFailingOver: false } : await askMdss(ceph, lost);
+  const clients =
+    wanted.length === 0 ? [] : await imageClients(ceph, wanted, lost.node.metadata.name);
+  const ofMdss = hasMappedImage(lost)
+    ? { mounts: undefined, isFailingOver: false }
+    : await askMdss(ceph, lost);
   const { quorum_names: quorum, monmap } = await quorumStatus(ceph);
   return {
     quorum,
     hasAllMons: quorum.length === monmap.mons.length,
     sessions: await clientSessions(ceph, quorum),
     osdMap: await osdDump(ceph),
-    images: new Map(places.flatMap(({ volume }, index) => (clients[index] === undefined ? [] : [[volume, clients[index]] as const]))),
+    images: new Map(
+      places.flatMap(({ volume }, index) =>
+        clients[index] === undefined ? [] : [[volume, clients[index]] as const],
+      ),
+    ),
     ...ofMdss,
   };
 }
 
-async function askMdss(ceph: Ceph, { uses }: Lost): Promise<Pick<Heard, "mounts" | "isFailingOver">> {
-  const names = new Set(uses.own.flatMap((volume) => (isImage(volume) ? [] : (volume.spec?.csi?.volumeAttributes?.["fsName"] ?? ""))));
+async function askMdss(
+  ceph: Ceph,
+  { uses }: Lost,
+): Promise<Pick<Heard, "mounts" | "isFailingOver">> {
+  const names = new Set(
+    uses.own.flatMap((volume) =>
+      isImage(volume) ? [] : (volume.spec?.csi?.volumeAttributes?.["fsName"] ?? ""),
+    ),
+  );
   const filesystems = names.size === 0 ? [] : (await fsDump(ceph)).filesystems;
   // an MDS that takes over may be waiting for this very node
-  const busy = filesystems.flatMap(({ mdsmap }) => (names.has(mdsmap.fs_name) && takingOver(mdsmap).length > 0 ? mdsmap.fs_name : []));
-  const mounts = await Promise.all([...names].filter((name) => !busy.includes(name)).map((name) => filesystemMounts(ceph, name)));
+  const busy = filesystems.flatMap(({ mdsmap }) =>
+    names.has(mdsmap.fs_name) && takingOver(mdsmap).length > 0 ? mdsmap.fs_name : [],
+  );
+  const mounts = await Promise.all(
+    [...names].filter((name) => !busy.includes(name)).map((name) => filesystemMounts(ceph, name)),
+  );
   return { mounts: mounts.flat(), isFailingOver: busy.length > 0 };
 }
 

@@ -31,9 +31,15 @@ export interface FenceRecord {
 }
 
 /** The record of the cluster in a namespace. */
-export async function readRecord(kube: Pick<KubeReader, "get">, namespace: string): Promise<FenceRecord> {
+export async function readRecord(
+  kube: Pick<KubeReader, "get">,
+  namespace: string,
+): Promise<FenceRecord> {
   const found = await kube.get(ConfigMap, { namespace, name: names.fences });
-  const parsed = Object.entries(found?.data ?? {}).map(([node, text]) => ({ node, fence: parseFence(node, text) }));
+  const parsed = Object.entries(found?.data ?? {}).map(([node, text]) => ({
+    node,
+    fence: parseFence(node, text),
+  }));
   return {
     version: found?.metadata.resourceVersion,
     fences: parsed.flatMap(({ fence }) => fence ?? []),
@@ -44,27 +50,60 @@ export async function readRecord(kube: Pick<KubeReader, "get">, namespace: strin
 function parseFence(node: string, text: string): Fence | undefined {
   const value: Partial<Record<keyof Fence, unknown>> = Object(parseJson(text));
   const { bootID, addresses, since } = value;
-  const hasAddresses = Array.isArray(addresses) && addresses.length > 0 && addresses.every((each) => parseAddress(String(each)) === each);
-  const isWhole = hasAddresses && typeof bootID === "string" && bootID !== "" && !Number.isNaN(Date.parse(String(since)));
+  const hasAddresses =
+    Array.isArray(addresses) &&
+    addresses.length > 0 &&
+    addresses.every((each) => parseAddress(String(each)) === each);
+  const isWhole =
+    hasAddresses &&
+    typeof bootID === "string" &&
+    bootID !== "" &&
+    !Number.isNaN(Date.parse(String(since)));
   return isWhole ? ({ ...value, node } as Fence) : undefined;
 }
 
 /** A record with only this fence. Without an owner, it outlives a CephCluster that is deleted and created again, as Ceph's blocklist does. */
 export function fenceRecord(namespace: string, { node, ...fence }: Fence): ConfigMap {
-  return { apiVersion: "v1", kind: "ConfigMap", metadata: { namespace, name: names.fences }, data: { [node]: JSON.stringify(fence) } };
+  return {
+    apiVersion: "v1",
+    kind: "ConfigMap",
+    metadata: { namespace, name: names.fences },
+    data: { [node]: JSON.stringify(fence) },
+  };
 }
 
 /** Adds or replaces a fence. It fails with `conflict` or `alreadyExists` if the record is no longer the one that was `read`. */
-export async function writeFence({ context }: World, { kube }: Act, read: FenceRecord, fence: Fence): Promise<void> {
+export async function writeFence(
+  { context }: World,
+  { kube }: Act,
+  read: FenceRecord,
+  fence: Fence,
+): Promise<void> {
   const key = { namespace: context.namespace, name: names.fences };
   const record = fenceRecord(context.namespace, fence);
   if (read.version === undefined) await kube.create(ConfigMap, record);
-  else await kube.mergePatch(ConfigMap, key, { metadata: { resourceVersion: read.version, ownerReferences: null }, data: record.data });
+  else
+    await kube.mergePatch(ConfigMap, key, {
+      metadata: { resourceVersion: read.version, ownerReferences: null },
+      data: record.data,
+    });
 }
 
 /** Removes a fence, under the same condition. The operator may not delete ConfigMaps, so an empty record goes with its CephCluster. */
-export async function forgetFence({ context }: World, { kube }: Act, read: FenceRecord, { node }: Fence): Promise<void> {
+export async function forgetFence(
+  { context }: World,
+  { kube }: Act,
+  read: FenceRecord,
+  { node }: Fence,
+): Promise<void> {
   const isLast = read.fences.length + read.unreadable.length === 1;
-  const metadata = { resourceVersion: read.version, ...(isLast && { ownerReferences: [context.owner] }) };
-  await kube.mergePatch(ConfigMap, { namespace: context.namespace, name: names.fences }, { metadata, data: { [node]: null } });
+  const metadata = {
+    resourceVersion: read.version,
+    ...(isLast && { ownerReferences: [context.owner] }),
+  };
+  await kube.mergePatch(
+    ConfigMap,
+    { namespace: context.namespace, name: names.fences },
+    { metadata, data: { [node]: null } },
+  );
 }

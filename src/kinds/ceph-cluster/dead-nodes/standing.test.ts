@@ -1,6 +1,14 @@
 import { describe, expect, test } from "@jest/globals";
 import { annotateNode, runApplication } from "../../../../test/support/applications.ts";
-import { deadNodeScene, fenced, fencedScene, free, hour, minute, recordKey } from "../../../../test/support/dead-node-scene.ts";
+import {
+  deadNodeScene,
+  fenced,
+  fencedScene,
+  free,
+  hour,
+  minute,
+  recordKey,
+} from "../../../../test/support/dead-node-scene.ts";
 import { block, unblock } from "../../../ceph/commands/blocklist.ts";
 import { addressesAnnotation } from "../../../csi/observe/client-addresses.ts";
 import { outOfService } from "../../../csi/observe/out-of-service.ts";
@@ -14,7 +22,9 @@ describe("a fence", () => {
     await power("on");
     await world.clock.advance(hour);
 
-    expect(await pass()).toMatch(/node node4 is back without a reboot, and stays fenced.*; reboot it/);
+    expect(await pass()).toMatch(
+      /node node4 is back without a reboot, and stays fenced.*; reboot it/,
+    );
     expect(state()).toEqual(fenced);
   });
 
@@ -69,12 +79,18 @@ describe("a fence", () => {
     const { world, store, passWith, power, frozenCache } = await fencedScene();
     await power("on");
     const kube = await frozenCache();
-    const taints = [...(store.get(Node, { name: "node4" })?.spec?.taints ?? []), { key: "repair", effect: "NoSchedule" }];
+    const taints = [
+      ...(store.get(Node, { name: "node4" })?.spec?.taints ?? []),
+      { key: "repair", effect: "NoSchedule" },
+    ];
     await world.kube.mergePatch(Node, { name: "node4" }, { spec: { taints } });
 
     await passWith({ kube });
 
-    expect(store.get(Node, { name: "node4" })?.spec?.taints).toContainEqual({ key: "repair", effect: "NoSchedule" });
+    expect(store.get(Node, { name: "node4" })?.spec?.taints).toContainEqual({
+      key: "repair",
+      effect: "NoSchedule",
+    });
   });
 
   test("is not lifted because the cache shows the boot before", async () => {
@@ -85,7 +101,8 @@ describe("a fence", () => {
     await power("cut-off");
     await pass();
     const { kube } = world.dependencies;
-    const list: StoredKube["list"] = async (kind, selection) => (kind.kind === Node.kind ? (nodes as never) : kube.list(kind, selection));
+    const list: StoredKube["list"] = async (kind, selection) =>
+      kind.kind === Node.kind ? (nodes as never) : kube.list(kind, selection);
 
     await passWith({ kube: { ...kube, list } });
 
@@ -125,9 +142,16 @@ describe("a fence", () => {
     await block(admin, "198.51.100.3/32", ofDriverMs);
     await pass();
 
-    const kept = ["192.0.2.4:0/0", "cidr:198.51.100.1:0/32", "cidr:198.51.100.2:0/32", "cidr:203.0.113.1:0/32"];
+    const kept = [
+      "192.0.2.4:0/0",
+      "cidr:198.51.100.1:0/32",
+      "cidr:198.51.100.2:0/32",
+      "cidr:203.0.113.1:0/32",
+    ];
     expect(state().blocked.sort()).toEqual(kept);
-    expect(world.ceph.state()?.blocklist?.get("192.0.2.4:0/0")?.until).toBeLessThan(world.clock.now() + 4 * hour);
+    expect(world.ceph.state()?.blocklist?.get("192.0.2.4:0/0")?.until).toBeLessThan(
+      world.clock.now() + 4 * hour,
+    );
   });
 
   test("outlives its Node, and is reported until a person has lifted it", async () => {
@@ -135,7 +159,9 @@ describe("a fence", () => {
     await world.kube.delete(Node, { name: "node4" });
     await world.clock.advance(hour);
 
-    expect(await pass()).toMatch(/node node4 is still fenced, and no Node shows .*: ceph osd blocklist rm 192\.0\.2\.4$/);
+    expect(await pass()).toMatch(
+      /node node4 is still fenced, and no Node shows .*: ceph osd blocklist rm 192\.0\.2\.4$/,
+    );
     expect(state()).toEqual({ ...fenced, taints: [] });
 
     await unblock(admin, "192.0.2.4");
@@ -146,7 +172,12 @@ describe("a fence", () => {
   test("stays if another machine takes the node's name", async () => {
     const { world, pass, power, state } = await fencedScene();
     await power("on");
-    await world.kube.mergePatch(Node, { name: "node4" }, { status: { nodeInfo: { systemUUID: "another" } } }, { subresource: "status" });
+    await world.kube.mergePatch(
+      Node,
+      { name: "node4" },
+      { status: { nodeInfo: { systemUUID: "another" } } },
+      { subresource: "status" },
+    );
 
     expect(await pass()).toContain("no Node shows whether that machine has booted anew");
     expect(state()).toEqual(fenced);
@@ -158,13 +189,23 @@ describe("a fence", () => {
     const commands = `kubectl taint node node4 ${outOfService}:NoExecute-, ceph osd blocklist rm 192.0.2.4`;
 
     expect(await passWith({ fencesDeadNodes: false })).toContain(commands);
-    expect(await leftOverFences(world.kube, ["rook-ceph"], await world.kube.list(Node))).toEqual([expect.stringContaining(commands)]);
+    expect(await leftOverFences(world.kube, ["rook-ceph"], await world.kube.list(Node))).toEqual([
+      expect.stringContaining(commands),
+    ]);
     expect(state()).toEqual(fenced);
   });
 
   test.each([
-    ["deleted", null, "node node4 has the operator's taint, but ConfigMap jackdaw-fences has no fence for it"],
-    ["spoiled", '{"bootID":"b","since":"2026-01-01","addresses":["0.0.0.0/0"]}', "ConfigMap jackdaw-fences has no valid fence in node4"],
+    [
+      "deleted",
+      null,
+      "node node4 has the operator's taint, but ConfigMap jackdaw-fences has no fence for it",
+    ],
+    [
+      "spoiled",
+      '{"bootID":"b","since":"2026-01-01","addresses":["0.0.0.0/0"]}',
+      "ConfigMap jackdaw-fences has no valid fence in node4",
+    ],
   ])("whose record is %s is reported", async (_how, value, message) => {
     const { world, pass, state } = await fencedScene();
     await world.kube.mergePatch(ConfigMap, recordKey, { data: { node4: value } });

@@ -3,7 +3,13 @@
 import { block, unblock } from "../../../ceph/commands/blocklist.ts";
 import { type OsdMap, osdDump } from "../../../ceph/commands/osd.ts";
 import type { Blocked } from "../../../csi/observe/client-addresses.ts";
-import { hasOwnTaint, isOutOfService, silentSince, type Taint, taintFor } from "../../../csi/observe/out-of-service.ts";
+import {
+  hasOwnTaint,
+  isOutOfService,
+  silentSince,
+  type Taint,
+  taintFor,
+} from "../../../csi/observe/out-of-service.ts";
 import { named } from "../../../daemons/lookups.ts";
 import { Node, type Stored } from "../../../kube/index.ts";
 import { recheck } from "../../../reconcile/pass/outcome.ts";
@@ -12,7 +18,15 @@ import { done, doneFor, type StepResult } from "../pass/outcome.ts";
 import type { World } from "../pass/world.ts";
 import { addressesIn } from "./addresses.ts";
 import { fenceEnd, planFence, unblocked, withReplaced } from "./decide-standing.ts";
-import { explainFenced, explainLeftover, explainLifted, explainLiftWaits, explainTainted, explainWait, type TaintWait } from "./explain.ts";
+import {
+  explainFenced,
+  explainLeftover,
+  explainLifted,
+  explainLiftWaits,
+  explainTainted,
+  explainWait,
+  type TaintWait,
+} from "./explain.ts";
 import { fencesIn, liveNode, observeStorage, osdsWithout } from "./observe.ts";
 import { type Fence, forgetFence, readRecord, writeFence } from "./record.ts";
 import { usesOf } from "./volumes.ts";
@@ -21,8 +35,16 @@ import { usesOf } from "./volumes.ts";
 export type Tended = StepResult<true>;
 
 /** Replaces the taints of a node. It fails with `conflict` if the node has changed since it was read, as it does when it boots. */
-export async function setTaints({ kube }: Act, { metadata }: Stored<Node>, taints: readonly Taint[], options?: { dryRun: true }) {
-  const patch = { metadata: { resourceVersion: metadata.resourceVersion }, spec: { taints: taints.length === 0 ? null : taints } };
+export async function setTaints(
+  { kube }: Act,
+  { metadata }: Stored<Node>,
+  taints: readonly Taint[],
+  options?: { dryRun: true },
+) {
+  const patch = {
+    metadata: { resourceVersion: metadata.resourceVersion },
+    spec: { taints: taints.length === 0 ? null : taints },
+  };
   await kube.mergePatch(Node, { name: metadata.name }, patch, options);
 }
 
@@ -38,7 +60,9 @@ export async function tendFence(world: World, act: Act, name: string): Promise<T
   const otherUser = addressesIn(world).otherUser(name, fence.addresses);
   switch (plan.type) {
     case "enforce":
-      return node === undefined || osdMap === undefined ? { outcome: done } : enforce(world, act, { fence, node, osdMap });
+      return node === undefined || osdMap === undefined
+        ? { outcome: done }
+        : enforce(world, act, { fence, node, osdMap });
     case "lift":
       return lift(world, act, fence, plan.entries);
     case "report": {
@@ -47,7 +71,9 @@ export async function tendFence(world: World, act: Act, name: string): Promise<T
     }
     case "wait": {
       const isBack = node !== undefined && silentSince(node) === undefined;
-      const warning = plan.hasBooted ? explainLiftWaits(fence) : explainFenced(fence, { isBack, otherUser });
+      const warning = plan.hasBooted
+        ? explainLiftWaits(fence)
+        : explainFenced(fence, { isBack, otherUser });
       return { outcome: doneFor(recheck.slowWork), found: true, warnings: [warning] };
     }
     case "forget":
@@ -65,8 +91,13 @@ interface Fencing {
 }
 
 /** Blocks the addresses of a recorded fence, and takes the node out of service once nothing on it can write any more. */
-export async function enforce(world: World, act: Act, { fence: recorded, node, osdMap }: Fencing): Promise<Tended> {
-  const rewrite = async (fence: Fence) => writeFence(world, act, await readRecord(act.live, world.context.namespace), fence);
+export async function enforce(
+  world: World,
+  act: Act,
+  { fence: recorded, node, osdMap }: Fencing,
+): Promise<Tended> {
+  const rewrite = async (fence: Fence) =>
+    writeFence(world, act, await readRecord(act.live, world.context.namespace), fence);
   const fence = withReplaced(recorded, osdMap) ?? recorded;
   if (fence !== recorded) await rewrite(fence);
   const open = unblocked(fence, osdMap);
@@ -78,30 +109,67 @@ export async function enforce(world: World, act: Act, { fence: recorded, node, o
   // what the taint waits for may never come, and then only a reboot ends the fence
   const ifBack = isBack ? warnings : [];
   if (isOutOfService(node) && fence.isInForce === true) return standing;
-  const ids = await osdsWithout(act.ceph, fence, open.length === 0 ? osdMap : await osdDump(act.ceph));
+  const ids = await osdsWithout(
+    act.ceph,
+    fence,
+    open.length === 0 ? osdMap : await osdDump(act.ceph),
+  );
   if (ids.length > 0)
-    return { outcome: doneFor(recheck.change), found: true, warnings: ifBack, additions: [explainWait(fence, { type: "osds", ids })] };
+    return {
+      outcome: doneFor(recheck.change),
+      found: true,
+      warnings: ifBack,
+      additions: [explainWait(fence, { type: "osds", ids })],
+    };
   if (fence.isInForce !== true) await rewrite({ ...fence, isInForce: true });
   if (isOutOfService(node)) return standing;
   const wait = await otherVolumesWait(world, act, fence, node);
-  if (wait !== undefined) return { outcome: doneFor(recheck.repair), found: true, warnings: [...ifBack, explainWait(fence, wait)] };
+  if (wait !== undefined)
+    return {
+      outcome: doneFor(recheck.repair),
+      found: true,
+      warnings: [...ifBack, explainWait(fence, wait)],
+    };
   await setTaints(act, node, [...(node.spec?.taints ?? []), taintFor(fence.bootID)]);
-  return { ...standing, notes: [{ type: "Warning", reason: "NodeFenced", message: explainTainted(fence) }] };
+  return {
+    ...standing,
+    notes: [{ type: "Warning", reason: "NodeFenced", message: explainTainted(fence) }],
+  };
 }
 
-async function otherVolumesWait(world: World, act: Act, fence: Fence, node: Stored<Node>): Promise<TaintWait | undefined> {
-  const { unfenced, otherClusters } = usesOf(node, world.nodes, await observeStorage(world, act, node), world.context.namespace);
+async function otherVolumesWait(
+  world: World,
+  act: Act,
+  fence: Fence,
+  node: Stored<Node>,
+): Promise<TaintWait | undefined> {
+  const { unfenced, otherClusters } = usesOf(
+    node,
+    world.nodes,
+    await observeStorage(world, act, node),
+    world.context.namespace,
+  );
   if (unfenced.length > 0) return { type: "unfenced", volumes: unfenced };
-  const isInForce = (other: Fence) => other.node === fence.node && other.bootID === fence.bootID && other.isInForce === true;
+  const isInForce = (other: Fence) =>
+    other.node === fence.node && other.bootID === fence.bootID && other.isInForce === true;
   const namespaces: string[] = [];
-  for (const other of otherClusters) if (!(await fencesIn(act.live, [other])).some(isInForce)) namespaces.push(other);
+  for (const other of otherClusters)
+    if (!(await fencesIn(act.live, [other])).some(isInForce)) namespaces.push(other);
   return namespaces.length === 0 ? undefined : { type: "clusters", namespaces };
 }
 
-async function lift({ now }: World, act: Act, fence: Fence, entries: readonly Blocked[]): Promise<Tended> {
+async function lift(
+  { now }: World,
+  act: Act,
+  fence: Fence,
+  entries: readonly Blocked[],
+): Promise<Tended> {
   for (const { address } of entries) {
     const leftMs = Date.parse(fence.replaces?.[address] ?? "") - now;
     await (leftMs > 0 ? block(act.ceph, address, leftMs) : unblock(act.ceph, address));
   }
-  return { outcome: doneFor(recheck.change), notes: [{ type: "Normal", reason: "NodeUnfenced", message: explainLifted(fence) }] };
+  return {
+    outcome: doneFor(recheck.change),
+    notes: [{ type: "Normal", reason: "NodeUnfenced", message: explainLifted(fence) }],
+  };
 }

@@ -1,6 +1,14 @@
 import { describe, expect, test } from "@jest/globals";
 import { annotateNode, runApplication, setPower } from "../../../../test/support/applications.ts";
-import { deadNodeScene, fenced, fencedScene, free, hour, minute, recordKey } from "../../../../test/support/dead-node-scene.ts";
+import {
+  deadNodeScene,
+  fenced,
+  fencedScene,
+  free,
+  hour,
+  minute,
+  recordKey,
+} from "../../../../test/support/dead-node-scene.ts";
 import { exampleFilesystem } from "../../../../test/support/example-filesystem.ts";
 import { CephCluster } from "../../../api/ceph-cluster/ceph-cluster.ts";
 import { CephFilesystem } from "../../../api/ceph-filesystem/ceph-filesystem.ts";
@@ -16,7 +24,9 @@ describe("a node without power", () => {
     const { world, store, pass, power, state } = await deadNodeScene();
     await power("off");
 
-    expect(await pass()).toContain("warning: node node4 is fenced until it has booted anew: Ceph refuses 192.0.2.4");
+    expect(await pass()).toContain(
+      "warning: node node4 is fenced until it has booted anew: Ceph refuses 192.0.2.4",
+    );
     expect(state()).toEqual(fenced);
     await world.clock.advance(24 * hour);
     await pass();
@@ -29,14 +39,23 @@ describe("a node without power", () => {
     await world.clock.advance(minute);
     await pass();
     expect(state()).toEqual(free);
-    expect(store.get(ConfigMap, recordKey)?.metadata.ownerReferences).toMatchObject([{ kind: "CephCluster" }]);
-    expect(world.events().flatMap(({ reason }) => (reason.startsWith("Node") ? reason : []))).toEqual(["NodeFenced", "NodeUnfenced"]);
+    expect(store.get(ConfigMap, recordKey)?.metadata.ownerReferences).toMatchObject([
+      { kind: "CephCluster" },
+    ]);
+    expect(
+      world.events().flatMap(({ reason }) => (reason.startsWith("Node") ? reason : [])),
+    ).toEqual(["NodeFenced", "NodeUnfenced"]);
   });
 
   test("is fenced only after its watch has ended, if its image has a second client", async () => {
     const { world, store, pass, power, state } = await deadNodeScene();
     const { volumesAttached } = store.get(Node, { name: "node4" })?.status ?? {};
-    await world.kube.mergePatch(Node, { name: "node1" }, { status: { volumesAttached } }, { subresource: "status" });
+    await world.kube.mergePatch(
+      Node,
+      { name: "node1" },
+      { status: { volumesAttached } },
+      { subresource: "status" },
+    );
     world.ceph.mount({ node: "node1", ip: "192.0.2.1", image: ".mgr//db", mon: "b" });
     await power("off");
     await pass();
@@ -67,7 +86,9 @@ describe("a node without power", () => {
     await world.clock.advance(minute);
     await power("on");
 
-    expect(await pass()).toContain("node node3 has booted anew, and stays fenced until Ceph answers");
+    expect(await pass()).toContain(
+      "node node3 has booted anew, and stays fenced until Ceph answers",
+    );
     expect(state()).toEqual({ blocked: ["192.0.2.3:0/0"], taints: [], recorded: ["node3"] });
   });
 
@@ -115,16 +136,19 @@ describe("a node is left alone", () => {
     expect(state()).toEqual(free);
   });
 
-  test.each(["csi client ls", "sessions", "quorum_status"])("if Ceph does not answer %s", async (prefix) => {
-    const { world, pass, power, state } = await deadNodeScene();
-    await power("off");
-    world.ceph.intercept((command) => {
-      if (command.prefix === prefix) throw new CephError("timedOut", prefix, "no answer");
-    });
+  test.each(["csi client ls", "sessions", "quorum_status"])(
+    "if Ceph does not answer %s",
+    async (prefix) => {
+      const { world, pass, power, state } = await deadNodeScene();
+      await power("off");
+      world.ceph.intercept((command) => {
+        if (command.prefix === prefix) throw new CephError("timedOut", prefix, "no answer");
+      });
 
-    expect(await pass()).toContain("because Ceph does not say whether the node is alive");
-    expect(state()).toEqual(free);
-  });
+      expect(await pass()).toContain("because Ceph does not say whether the node is alive");
+      expect(state()).toEqual(free);
+    },
+  );
 
   test("if only the cache still shows it as lost", async () => {
     const { passWith, power, state, frozenCache } = await deadNodeScene();
@@ -153,7 +177,8 @@ describe("a node is left alone", () => {
     await power("off");
     const metadata = { namespace: "rook-ceph", name: "jackdaw-recovery" };
     world.ceph.intercept(({ prefix }, when) => {
-      if (prefix === "csi client ls" && when === "after") store.create(ConfigMap, { apiVersion: "v1", kind: "ConfigMap", metadata });
+      if (prefix === "csi client ls" && when === "after")
+        store.create(ConfigMap, { apiVersion: "v1", kind: "ConfigMap", metadata });
     });
 
     await pass();
@@ -172,7 +197,9 @@ describe("a node is left alone", () => {
     const mergePatch: StoredKube["mergePatch"] = (kind, ...rest) =>
       kind.kind === Node.kind ? Promise.reject(refusal) : kube.mergePatch(kind, ...rest);
 
-    expect(await passWith({ kube: { ...kube, mergePatch } })).toContain("kubectl apply -f manifests/fencing.yaml");
+    expect(await passWith({ kube: { ...kube, mergePatch } })).toContain(
+      "kubectl apply -f manifests/fencing.yaml",
+    );
     expect(state()).toEqual(free);
   });
 
@@ -201,7 +228,9 @@ describe("the taint waits", () => {
     world.ceph.setPace({ mapMs: 3000 });
     await power("off");
 
-    expect(await pass()).toContain("its Pods stay until the fence has reached osd.0, osd.1 and osd.2");
+    expect(await pass()).toContain(
+      "its Pods stay until the fence has reached osd.0, osd.1 and osd.2",
+    );
     expect(state()).toEqual({ ...fenced, taints: [] });
 
     await world.clock.advance(3000);
@@ -227,7 +256,13 @@ describe("the taint waits", () => {
     makeCephNamespace(store, second.namespace);
     annotateNode(store, "node1", "sim.jackdaw.dev/disks", "sdb sdc");
     const storage = { nodes: [{ name: "node1", devices: [{ name: "sdc" }] }] };
-    const spec = { ...(await world.cluster()).spec, dataDirHostPath: "/var/lib/second", mon: { count: 1 }, mgr: { count: 1 }, storage };
+    const spec = {
+      ...(await world.cluster()).spec,
+      dataDirHostPath: "/var/lib/second",
+      mon: { count: 1 },
+      mgr: { count: 1 },
+      storage,
+    };
     const cephConfig = { global: { osd_pool_default_size: "1" } };
     await world.kube.create(CephCluster, {
       apiVersion: "ceph.rook.io/v1",
@@ -235,12 +270,18 @@ describe("the taint waits", () => {
       metadata: second,
       spec: { ...spec, cephConfig },
     });
-    for (let round = 0; round < 10; round += 1) await passWith({}, second).then(() => world.clock.advance(minute));
+    for (let round = 0; round < 10; round += 1)
+      await passWith({}, second).then(() => world.clock.advance(minute));
     runApplication(world.sim, store, { name: "other", node: "node4", cluster: "second" });
     await power("off");
 
-    expect(await pass()).toContain("its Pods stay until the CephCluster in namespace second has fenced it, too");
-    world.ceph.replace({ ...(world.ceph.state("second") as never as object), pace: { mapMs: 3000 } } as never);
+    expect(await pass()).toContain(
+      "its Pods stay until the CephCluster in namespace second has fenced it, too",
+    );
+    world.ceph.replace({
+      ...(world.ceph.state("second") as never as object),
+      pace: { mapMs: 3000 },
+    } as never);
     await passWith({}, second);
     await pass();
     expect(state().taints).toEqual([]);
@@ -259,7 +300,9 @@ describe("the taint waits", () => {
     runApplication(world.sim, store, { name: "late", node: "node4", cluster: "elsewhere" });
     await world.clock.advance(3000);
 
-    expect(await pass()).toContain("its Pods stay because the operator cannot shut it out of default/late");
+    expect(await pass()).toContain(
+      "its Pods stay because the operator cannot shut it out of default/late",
+    );
     expect(state().taints).toEqual([]);
   });
 
@@ -284,7 +327,11 @@ describe("a node with an OSD and only CephFS", () => {
     const made = await deadNodeScene("node4");
     await made.world.kube.create(CephFilesystem, exampleFilesystem);
     await made.world.settle();
-    runApplication(made.world.sim, made.store, { name: "files", node: "node3", filesystem: "myfs" });
+    runApplication(made.world.sim, made.store, {
+      name: "files",
+      node: "node3",
+      filesystem: "myfs",
+    });
     await made.world.clock.advance(minute);
     const blocked = () => made.state().blocked;
     return { ...made, blocked };
@@ -308,7 +355,9 @@ describe("a node with an OSD and only CephFS", () => {
     setPower(store, "node3", "off");
     await world.clock.advance(minute);
     world.ceph.surround(({ prefix }, run) =>
-      prefix === "fs dump" ? JSON.parse(JSON.stringify(run()).replace("up:active", "up:reconnect")) : run(),
+      prefix === "fs dump"
+        ? JSON.parse(JSON.stringify(run()).replace("up:active", "up:reconnect"))
+        : run(),
     );
 
     expect(await pass()).toContain("node node3 is fenced");
@@ -322,5 +371,7 @@ test("the status says in advance for which nodes the addresses are unknown", asy
 
   annotateNode(store, "node4", addressesAnnotation, "198.51.100.300");
 
-  expect(await pass()).toContain("if node4 should die, the operator may not know which addresses to fence");
+  expect(await pass()).toContain(
+    "if node4 should die, the operator may not know which addresses to fence",
+  );
 });

@@ -1,5 +1,10 @@
 import { unlessKubeError } from "../../../api/if-installed.ts";
-import { hasOwnTaint, isOutOfService, silentSince, taintFor } from "../../../csi/observe/out-of-service.ts";
+import {
+  hasOwnTaint,
+  isOutOfService,
+  silentSince,
+  taintFor,
+} from "../../../csi/observe/out-of-service.ts";
 import { driverSuffix } from "../../../csi/observe/volumes.ts";
 import { named } from "../../../daemons/lookups.ts";
 import { Node, type Stored } from "../../../kube/index.ts";
@@ -11,7 +16,12 @@ import type { World } from "../pass/world.ts";
 import { addressesIn } from "./addresses.ts";
 import { decideFence, type Hold, holdInKubernetes, type Lost } from "./decide.ts";
 import { machineOf, newFence, withoutOldTaint } from "./decide-standing.ts";
-import { explainStrayTaint, explainStuck, explainUnknownAddresses, explainUnreadable } from "./explain.ts";
+import {
+  explainStrayTaint,
+  explainStuck,
+  explainUnknownAddresses,
+  explainUnreadable,
+} from "./explain.ts";
 import { hear, knownFences, observeStorage } from "./observe.ts";
 import { type Fence, readRecord, writeFence } from "./record.ts";
 import { enforce, setTaints, type Tended, tendFence } from "./standing.ts";
@@ -19,13 +29,19 @@ import { stuckVolumes } from "./stuck-volumes.ts";
 import { attachedOf, type Storage, sayVolume, usesOf } from "./volumes.ts";
 
 /** Puts the nodes that have booted anew back into service. It does not need Ceph, whose quorum may depend on their mons. */
-export async function removeOldTaints({ nodes, fencesDeadNodes }: World, act: Act): Promise<StepResult<never>> {
+export async function removeOldTaints(
+  { nodes, fencesDeadNodes }: World,
+  act: Act,
+): Promise<StepResult<never>> {
   const remove = async (node: Stored<Node>): Promise<Tended> => {
     const taints = withoutOldTaint(node);
     if (taints === undefined) return { outcome: done };
     // another machine with that name would get Pods while its addresses are blocked
-    const fences = (await knownFences(act, act.live)).filter((fence) => fence.node === node.metadata.name);
-    if (!fences.some((fence) => machineOf(fence, node) === "gone")) await setTaints(act, node, taints);
+    const fences = (await knownFences(act, act.live)).filter(
+      (fence) => fence.node === node.metadata.name,
+    );
+    if (!fences.some((fence) => machineOf(fence, node) === "gone"))
+      await setTaints(act, node, taints);
     return { outcome: done };
   };
   return together(await forEach(fencesDeadNodes === true ? nodes.filter(hasOwnTaint) : [], remove));
@@ -35,31 +51,65 @@ export async function removeOldTaints({ nodes, fencesDeadNodes }: World, act: Ac
 export async function keepFences(world: World, act: Act): Promise<StepResult<readonly string[]>> {
   const { fences, unreadable } = await readRecord(act.kube, world.context.namespace);
   const results = await forEach(fences, ({ node }) => tendFence(world, act, node));
-  const tainted = world.nodes.filter((node) => hasOwnTaint(node) && !(world.fencesDeadNodes === true && withoutOldTaint(node)));
-  const recorded = tainted.length === 0 ? [] : [...(await knownFences(act)).map(({ node }) => node), ...unreadable];
-  const stray = tainted.map(({ metadata }) => metadata.name).filter((name) => !recorded.includes(name));
-  const warnings = [...(unreadable.length === 0 ? [] : [explainUnreadable(unreadable)]), ...stray.map(explainStrayTaint)];
-  const standing = fences.flatMap(({ node }, index) => (results[index]?.found === true ? node : []));
-  return { ...together([...results, { outcome: done, warnings }]), found: [...standing, ...unreadable] };
+  const tainted = world.nodes.filter(
+    (node) => hasOwnTaint(node) && !(world.fencesDeadNodes === true && withoutOldTaint(node)),
+  );
+  const recorded =
+    tainted.length === 0
+      ? []
+      : [...(await knownFences(act)).map(({ node }) => node), ...unreadable];
+  const stray = tainted
+    .map(({ metadata }) => metadata.name)
+    .filter((name) => !recorded.includes(name));
+  const warnings = [
+    ...(unreadable.length === 0 ? [] : [explainUnreadable(unreadable)]),
+    ...stray.map(explainStrayTaint),
+  ];
+  const standing = fences.flatMap(({ node }, index) =>
+    results[index]?.found === true ? node : [],
+  );
+  return {
+    ...together([...results, { outcome: done, warnings }]),
+    found: [...standing, ...unreadable],
+  };
 }
 
 /**
  * Fences a node that Kubernetes and Ceph both miss, or says why not; with the setting off, it only warns of the volumes that such a node
  * holds. `fenced` is what `keepFences` has found.
  */
-export async function fenceDeadNodes(world: World, act: Act, fenced: readonly string[] | undefined): Promise<StepResult<never>> {
+export async function fenceDeadNodes(
+  world: World,
+  act: Act,
+  fenced: readonly string[] | undefined,
+): Promise<StepResult<never>> {
   if (fenced === undefined) return { outcome: done };
   const lost = world.nodes
-    .filter((node) => silentSince(node) !== undefined && !isOutOfService(node) && !fenced.includes(node.metadata.name))
+    .filter(
+      (node) =>
+        silentSince(node) !== undefined &&
+        !isOutOfService(node) &&
+        !fenced.includes(node.metadata.name),
+    )
     .sort((a, b) => (a.metadata.name < b.metadata.name ? -1 : 1));
-  if (world.fencesDeadNodes !== true) return { outcome: done, warnings: await stuckVolumes(world, act, lost) };
+  if (world.fencesDeadNodes !== true)
+    return { outcome: done, warnings: await stuckVolumes(world, act, lost) };
   const addresses = addressesIn(world);
-  const hasVolumes = (node: Node) => attachedOf(node).some((name) => name.includes(`${driverSuffix}^`));
-  const unknown = world.nodes.filter((node) => hasVolumes(node) && !addresses.areComplete(node)).map(({ metadata }) => metadata.name);
+  const hasVolumes = (node: Node) =>
+    attachedOf(node).some((name) => name.includes(`${driverSuffix}^`));
+  const unknown = world.nodes
+    .filter((node) => hasVolumes(node) && !addresses.areComplete(node))
+    .map(({ metadata }) => metadata.name);
   // each node costs requests, and most of a zone may be lost
-  const first = [...lost.filter(hasVolumes), ...lost.filter((node) => !hasVolumes(node))].slice(0, 3);
+  const first = [...lost.filter(hasVolumes), ...lost.filter((node) => !hasVolumes(node))].slice(
+    0,
+    3,
+  );
   const results = await forEach(first, (node) => fenceIfDead(world, act, node));
-  return { ...together(results), remarks: unknown.length === 0 ? [] : [explainUnknownAddresses(unknown.sort())] };
+  return {
+    ...together(results),
+    remarks: unknown.length === 0 ? [] : [explainUnknownAddresses(unknown.sort())],
+  };
 }
 
 async function fenceIfDead(world: World, act: Act, cached: Stored<Node>): Promise<Tended> {
@@ -69,7 +119,11 @@ async function fenceIfDead(world: World, act: Act, cached: Stored<Node>): Promis
   const suspect = lostAmong(world, name, storage, others);
   if (suspect === undefined) return { outcome: done };
   const hold = (why: Hold): Tended => {
-    const stuck = { node: name, since: suspect.since, volumes: suspect.uses.own.map(sayVolume).sort() };
+    const stuck = {
+      node: name,
+      since: suspect.since,
+      volumes: suspect.uses.own.map(sayVolume).sort(),
+    };
     const againMs = Math.max(recheck.settling, recheckDelay(suspect.since, world.now));
     return { outcome: doneFor(againMs), warnings: [explainStuck(stuck, why)] };
   };
@@ -84,17 +138,23 @@ async function fenceIfDead(world: World, act: Act, cached: Stored<Node>): Promis
   const { namespace } = world.context;
   if ((await whyLeftAlone(act.live, namespace)) !== undefined) return { outcome: done };
   const record = await readRecord(act.live, namespace);
-  const lost = lostAmong({ ...world, nodes: await act.live.list(Node) }, name, storage, [...others, ...record.fences]);
+  const lost = lostAmong({ ...world, nodes: await act.live.list(Node) }, name, storage, [
+    ...others,
+    ...record.fences,
+  ]);
   if (lost === undefined) return { outcome: done };
   const verdict = holdInKubernetes(lost) ?? decideFence(lost, heard);
   if (verdict.type !== "fence") return hold(verdict);
   const { node } = lost;
   const former = record.fences.find((each) => each.node === name);
   // its entries may still be in the blocklist, and only the record names them
-  if (former !== undefined && !isSameFence(former, node, verdict.addresses)) return { outcome: doneFor(recheck.settling) };
+  if (former !== undefined && !isSameFence(former, node, verdict.addresses))
+    return { outcome: doneFor(recheck.settling) };
   const fence = former ?? newFence(node, verdict.addresses, heard.osdMap, world.now);
   // without the right to the taint, a fence would only do harm
-  await setTaints(act, node, [...(node.spec?.taints ?? []), taintFor(fence.bootID)], { dryRun: true });
+  await setTaints(act, node, [...(node.spec?.taints ?? []), taintFor(fence.bootID)], {
+    dryRun: true,
+  });
   if (former === undefined) await writeFence(world, act, record, fence);
   return enforce(world, act, { fence, node, osdMap: heard.osdMap });
 }
@@ -103,26 +163,45 @@ const isSameFence = (fence: Fence, node: Node, addresses: readonly string[]) =>
   machineOf(fence, node) === "same" && fence.addresses.join() === addresses.join();
 
 /** Undefined unless the node is silent, in service, and has a volume of this cluster. */
-function lostAmong({ nodes, pods, now, context }: World, name: string, storage: Storage, fences: readonly Fence[]): Lost | undefined {
+function lostAmong(
+  { nodes, pods, now, context }: World,
+  name: string,
+  storage: Storage,
+  fences: readonly Fence[],
+): Lost | undefined {
   const [node] = named(nodes, name);
   const since = node && silentSince(node);
   if (node === undefined || since === undefined || isOutOfService(node)) return undefined;
   const uses = usesOf(node, nodes, storage, context.namespace);
-  const fenced = fences.flatMap((fence) => (machineOf(fence, named(nodes, fence.node)[0]) === "same" ? fence.node : []));
-  return uses.own.length === 0 ? undefined : { node, since, nodes, pods, now, storage, uses, fenced };
+  const fenced = fences.flatMap((fence) =>
+    machineOf(fence, named(nodes, fence.node)[0]) === "same" ? fence.node : [],
+  );
+  return uses.own.length === 0
+    ? undefined
+    : { node, since, nodes, pods, now, storage, uses, fenced };
 }
 
 /** One after another. A Node or record that has changed meanwhile is no failure: the next pass decides anew. */
-async function forEach<T>(items: readonly T[], work: (item: T) => Promise<Tended>): Promise<Tended[]> {
+async function forEach<T>(
+  items: readonly T[],
+  work: (item: T) => Promise<Tended>,
+): Promise<Tended[]> {
   const results: Tended[] = [];
   for (const item of items)
-    results.push((await unlessKubeError(work(item), "conflict", "alreadyExists")) ?? { outcome: doneFor(recheck.conflict), found: true });
+    results.push(
+      (await unlessKubeError(work(item), "conflict", "alreadyExists")) ?? {
+        outcome: doneFor(recheck.conflict),
+        found: true,
+      },
+    );
   return results;
 }
 
 /** No fence changes whether the cluster is Ready: its spec is fulfilled, and a warning says the rest. */
 function together(results: readonly Tended[]): StepResult<never> {
-  const delays = results.flatMap(({ outcome }) => (outcome.state === "done" ? (outcome.recheckAfterMs ?? []) : []));
+  const delays = results.flatMap(({ outcome }) =>
+    outcome.state === "done" ? (outcome.recheckAfterMs ?? []) : [],
+  );
   return {
     outcome: delays.length === 0 ? done : doneFor(Math.min(...delays)),
     notes: results.flatMap(({ notes = [] }) => notes),

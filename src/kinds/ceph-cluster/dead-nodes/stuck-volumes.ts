@@ -14,10 +14,16 @@ const evictedAfterMs = 300_000;
  * Warnings about the cluster's RBD volumes that are attached to `lost` nodes, so that their Pods cannot start elsewhere. Asks the API server
  * only while such a node has volumes.
  */
-export async function stuckVolumes({ context, now }: World, { live }: Act, lost: readonly Stored<Node>[]): Promise<string[]> {
+export async function stuckVolumes(
+  { context, now }: World,
+  { live }: Act,
+  lost: readonly Stored<Node>[],
+): Promise<string[]> {
   const dead = lost.flatMap((node) => {
     const since = silentSince(node);
-    const attached = (node.status?.volumesAttached ?? []).map(({ name }) => name).filter((name) => name.includes(`rbd${driverSuffix}^`));
+    const attached = (node.status?.volumesAttached ?? [])
+      .map(({ name }) => name)
+      .filter((name) => name.includes(`rbd${driverSuffix}^`));
     const isStuck = since !== undefined && now - since >= evictedAfterMs && attached.length > 0;
     return isStuck ? [{ node: node.metadata.name, since, attached }] : [];
   });

@@ -1,7 +1,14 @@
 // What the Pods of a node can write to. The taint starts them elsewhere, although a node that is only cut off still runs them.
 
 import type { ClientProfile } from "../../../api/shared/client-profile.ts";
-import { claimPathOf, claimsOf, hasClusterId, idsOf, nameOnNodes, typeOf } from "../../../csi/observe/volumes.ts";
+import {
+  claimPathOf,
+  claimsOf,
+  hasClusterId,
+  idsOf,
+  nameOnNodes,
+  typeOf,
+} from "../../../csi/observe/volumes.ts";
 import { lookupBy } from "../../../daemons/lookups.ts";
 import { hasEnded } from "../../../daemons/pod/pods.ts";
 import { hostnameOf, matchesAffinity } from "../../../daemons/pod/schedulable-nodes.ts";
@@ -29,7 +36,16 @@ export interface Uses {
 }
 
 /** These types of volumes never leave their node, or cannot be written to. */
-const harmless = ["configMap", "downwardAPI", "emptyDir", "gitRepo", "hostPath", "image", "projected", "secret"] as const;
+const harmless = [
+  "configMap",
+  "downwardAPI",
+  "emptyDir",
+  "gitRepo",
+  "hostPath",
+  "image",
+  "projected",
+  "secret",
+] as const;
 
 const withClaim = lookupBy(claimPathOf);
 const withNameOnNodes = lookupBy(nameOnNodes);
@@ -41,14 +57,22 @@ export const attachedOf = ({ status }: Node): string[] => [
 ];
 
 /** The claim of a volume as `namespace/name`; its own name if it has none. */
-export const sayVolume = (volume: Stored<PersistentVolume>): string => (volume.spec?.claimRef ? claimPathOf(volume) : volume.metadata.name);
+export const sayVolume = (volume: Stored<PersistentVolume>): string =>
+  volume.spec?.claimRef ? claimPathOf(volume) : volume.metadata.name;
 
 /** Sorts the volumes of the node's Pods, and those that are attached to it, as the cluster in `namespace` sees them. */
-export function usesOf(node: Stored<Node>, nodes: readonly Stored<Node>[], storage: Storage, namespace: string): Uses {
+export function usesOf(
+  node: Stored<Node>,
+  nodes: readonly Stored<Node>[],
+  storage: Storage,
+  namespace: string,
+): Uses {
   const { volumes, profiles, clusters } = storage;
   const pods = storage.pods.filter((pod) => !hasEnded(pod));
   const found = [
-    ...pods.flatMap(claimsOf).map(({ path }) => ({ name: path, volumes: withClaim(volumes, path).filter(isCurrent) })),
+    ...pods
+      .flatMap(claimsOf)
+      .map(({ path }) => ({ name: path, volumes: withClaim(volumes, path).filter(isCurrent) })),
     ...attachedOf(node).map((name) => ({ name, volumes: withNameOnNodes(volumes, name) })),
   ];
   const used = [...new Set(found.flatMap((each) => each.volumes))];
@@ -60,36 +84,49 @@ export function usesOf(node: Stored<Node>, nodes: readonly Stored<Node>[], stora
   const others = nodes.filter(({ metadata }) => metadata.name !== node.metadata.name);
   const unfenced = [
     ...found.flatMap((each) => (each.volumes.length === 0 ? each.name : [])),
-    ...used.filter((volume) => clusterOf(volume) === undefined && !staysOn(node, volume, others)).map(sayVolume),
+    ...used
+      .filter((volume) => clusterOf(volume) === undefined && !staysOn(node, volume, others))
+      .map(sayVolume),
     ...pods.flatMap(networkVolumesOf),
   ];
   return {
     own: used.filter((volume) => clusterOf(volume) === namespace),
-    otherClusters: [...new Set(used.flatMap((volume) => clusterOf(volume) ?? []))].filter((each) => each !== namespace).sort(),
+    otherClusters: [...new Set(used.flatMap((volume) => clusterOf(volume) ?? []))]
+      .filter((each) => each !== namespace)
+      .sort(),
     unfenced: [...new Set(unfenced)].sort(),
   };
 }
 
 /** One that was released has belonged to an earlier claim of that name. */
-const isCurrent = ({ status }: PersistentVolume) => status?.phase !== "Released" && status?.phase !== "Failed";
+const isCurrent = ({ status }: PersistentVolume) =>
+  status?.phase !== "Released" && status?.phase !== "Failed";
 
 /** A local volume that no other node can mount gets no second writer. One of a CSI driver must name the node: a zone may get another. */
 function staysOn(node: Stored<Node>, { spec }: PersistentVolume, others: readonly Node[]): boolean {
   const required = spec?.nodeAffinity?.required;
   if (required === undefined) return false;
   const isName = (value: string) => value === node.metadata.name || value === hostnameOf(node);
-  const namesNode = required.nodeSelectorTerms.every(({ matchExpressions = [], matchFields = [] }) =>
-    [...matchExpressions, ...matchFields].some(({ operator, values = [] }) => operator === "In" && values.every(isName)),
+  const namesNode = required.nodeSelectorTerms.every(
+    ({ matchExpressions = [], matchFields = [] }) =>
+      [...matchExpressions, ...matchFields].some(
+        ({ operator, values = [] }) => operator === "In" && values.every(isName),
+      ),
   );
   if ((spec?.local ?? spec?.hostPath) === undefined && !namesNode) return false;
-  return !others.some((other) => matchesAffinity(other, { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: required } }));
+  return !others.some((other) =>
+    matchesAffinity(other, {
+      nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: required },
+    }),
+  );
 }
 
 /** Those that a Pod has without a claim. A type that Kubernetes adds later counts, too. */
 function networkVolumesOf({ metadata, spec }: Stored<Pod>): string[] {
   return (spec?.volumes ?? []).flatMap((volume) => {
     const isClaim = (volume.persistentVolumeClaim ?? volume.ephemeral) !== undefined;
-    const isHarmless = harmless.some((type) => volume[type] !== undefined) || volume.csi?.readOnly === true;
+    const isHarmless =
+      harmless.some((type) => volume[type] !== undefined) || volume.csi?.readOnly === true;
     return isClaim || isHarmless ? [] : `${metadata.namespace}/${metadata.name}/${volume.name}`;
   });
 }

@@ -14,18 +14,38 @@ const program = lazyProgram("clean_host");
  * The Job that removes a deleted cluster's data from a node. The operator creates it suspended, before it stops the first daemon. The Job
  * therefore also records which nodes have to be cleaned, and that the deletion has started.
  */
-export function cleanupJob(context: BuildContext, input: { hostname: string; fsid: string; image: string }): Job {
+export function cleanupJob(
+  context: BuildContext,
+  input: { hostname: string; fsid: string; image: string },
+): Job {
   const { spec, namespace } = context;
   const settings = settingsOf(context, "cleanup");
-  const labels = { ...appLabels(apps.cleanup, namespace), "rook-ceph-cleanup": "true", [nodeLabel]: input.hostname.slice(0, 63) };
+  const labels = {
+    ...appLabels(apps.cleanup, namespace),
+    "rook-ceph-cleanup": "true",
+    [nodeLabel]: input.hostname.slice(0, 63),
+  };
   const { method, dataSource, iteration } = spec.cleanupPolicy.sanitizeDisks;
-  const wanted = { fsid: input.fsid, node: input.hostname, namespace, dataDir: spec.dataDirHostPath, method, dataSource, iteration };
+  const wanted = {
+    fsid: input.fsid,
+    node: input.hostname,
+    namespace,
+    dataDir: spec.dataDirHostPath,
+    method,
+    dataSource,
+    iteration,
+  };
   const { ownerReferences, ...metadata } = ownedBy(context, cleanupJobName(input.hostname), labels);
   return {
     apiVersion: "batch/v1",
     kind: "Job",
     // without blockOwnerDeletion: otherwise foreground deletion would delete the Job before it has run
-    metadata: { ...metadata, ownerReferences: (ownerReferences ?? []).map(({ blockOwnerDeletion: _block, ...owner }) => owner) },
+    metadata: {
+      ...metadata,
+      ownerReferences: (ownerReferences ?? []).map(
+        ({ blockOwnerDeletion: _block, ...owner }) => owner,
+      ),
+    },
     spec: {
       suspend: true,
       // the node's kubelet retries it without limit: there is no gap in which no record of it exists
@@ -49,7 +69,10 @@ export function cleanupJob(context: BuildContext, input: { hostname: string; fsi
               name: "host-cleanup",
               ...imageOf(context, input.image),
               command: ["python3", "-c", program()],
-              env: [imageEnv(input.image), { name: "WANTED", value: escapeReferences(JSON.stringify(wanted)) }],
+              env: [
+                imageEnv(input.image),
+                { name: "WANTED", value: escapeReferences(JSON.stringify(wanted)) },
+              ],
               ...lastMessage,
               securityContext: { privileged: true, runAsUser: 0, readOnlyRootFilesystem: false },
               volumeMounts: [
@@ -62,7 +85,13 @@ export function cleanupJob(context: BuildContext, input: { hostname: string; fsi
             },
           ],
           volumes: [
-            { name: "identity", secret: { secretName: names.identity, items: [{ key: "mon-secret", path: "mon-secret" }] } },
+            {
+              name: "identity",
+              secret: {
+                secretName: names.identity,
+                items: [{ key: "mon-secret", path: "mon-secret" }],
+              },
+            },
             hostFolder("data-dir", spec.dataDirHostPath),
             hostFolder("devices", "/dev"),
             hostFolder("udev", "/run/udev"),

@@ -11,7 +11,10 @@ const onClaims = { count: 3, volumeClaimTemplate: { spec } };
 
 /** A new cluster in a namespace in which this claim has been for an hour. */
 async function clusterBeside(name: string, cluster: Partial<CephClusterSpec>) {
-  const world = await createTestWorld({ devices: { node1: ["sdb"] }, spec: { cleanupPolicy, ...cluster } });
+  const world = await createTestWorld({
+    devices: { node1: ["sdb"] },
+    spec: { cleanupPolicy, ...cluster },
+  });
   await world.kube.create(PersistentVolumeClaim, {
     apiVersion: "v1",
     kind: "PersistentVolumeClaim",
@@ -42,10 +45,19 @@ test("a clean-up keeps a user's claim, however new it is", async () => {
 
 describe("a claim that is older than the cluster", () => {
   test("outlives a clean-up if no OSD is on it", async () => {
-    const labels = { "ceph.rook.io/DeviceSet": "set1", "ceph.rook.io/DeviceSetPVCId": "set1-data-7" };
-    const { world, claimsAfter } = await clusterBeside("earlier", { storage: withSet({ count: 1 }) });
+    const labels = {
+      "ceph.rook.io/DeviceSet": "set1",
+      "ceph.rook.io/DeviceSetPVCId": "set1-data-7",
+    };
+    const { world, claimsAfter } = await clusterBeside("earlier", {
+      storage: withSet({ count: 1 }),
+    });
     // with its labels from the start, the empty claim would get an OSD
-    await world.kube.mergePatch(PersistentVolumeClaim, { namespace, name: "earlier" }, { metadata: { labels } });
+    await world.kube.mergePatch(
+      PersistentVolumeClaim,
+      { namespace, name: "earlier" },
+      { metadata: { labels } },
+    );
 
     expect(await claimsAfter(world.kube.delete(CephCluster, key))).toEqual(["earlier"]);
     expect(world.events()).toContainEqual(expect.objectContaining({ reason: "Preserved" }));
@@ -54,11 +66,13 @@ describe("a claim that is older than the cluster", () => {
   test("outlives a mon that leaves", async () => {
     const { world, claimsAfter } = await clusterBeside("rook-ceph-mon-c", { mon: onClaims });
 
-    const left = await claimsAfter(world.kube.mergePatch(CephCluster, key, { spec: { mon: { count: 1 } } }));
-    expect([left, (await world.kube.list(Pod, { labels: { app: "rook-ceph-mon" } })).length]).toEqual([
-      ["rook-ceph-mon-a", "rook-ceph-mon-c"],
-      1,
-    ]);
+    const left = await claimsAfter(
+      world.kube.mergePatch(CephCluster, key, { spec: { mon: { count: 1 } } }),
+    );
+    expect([
+      left,
+      (await world.kube.list(Pod, { labels: { app: "rook-ceph-mon" } })).length,
+    ]).toEqual([["rook-ceph-mon-a", "rook-ceph-mon-c"], 1]);
   });
 
   test("goes with a clean-up if a mon of the cluster runs on it", async () => {

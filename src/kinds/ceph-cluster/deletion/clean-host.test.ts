@@ -2,7 +2,11 @@ import { spawnSync } from "node:child_process";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "@jest/globals";
-import { type DeviceTree, deviceTree, type RecordedDevice } from "../../../../test/support/device-tree.ts";
+import {
+  type DeviceTree,
+  deviceTree,
+  type RecordedDevice,
+} from "../../../../test/support/device-tree.ts";
 import { hasPython } from "../../../../test/support/has-python.ts";
 import { pythonScene } from "../../../../test/support/python-scene.ts";
 import { readAnswerLine } from "../../../daemons/diagnosis/script-answer.ts";
@@ -70,18 +74,42 @@ interface Scene {
 }
 
 /** Cleans a node; returns the answer, and the names of the devices that were opened and wiped. */
-function clean({ devices = [], fails = {}, key = "its-key" }: Scene, fill: (tree: DeviceTree) => void = () => {}) {
+function clean(
+  { devices = [], fails = {}, key = "its-key" }: Scene,
+  fill: (tree: DeviceTree) => void = () => {},
+) {
   const tree = deviceTree(devices);
   try {
     mkdirSync(join(tree.root, "data-dir"), { recursive: true });
     fill(tree);
-    const wanted = { fsid, node: "node1", namespace: "rook-ceph", dataDir, method: "quick", dataSource: "zero", iteration: 1 };
-    const env = { ...process.env, ROOT: tree.root, WANTED: JSON.stringify(wanted), FAILS: JSON.stringify(fails), KEY: key };
+    const wanted = {
+      fsid,
+      node: "node1",
+      namespace: "rook-ceph",
+      dataDir,
+      method: "quick",
+      dataSource: "zero",
+      iteration: 1,
+    };
+    const env = {
+      ...process.env,
+      ROOT: tree.root,
+      WANTED: JSON.stringify(wanted),
+      FAILS: JSON.stringify(fails),
+      KEY: key,
+    };
     const program = pythonScene("clean_host", { standIns: onTree, run });
-    const { stdout, stderr } = spawnSync("python3", ["-S", "-c", program], { env, encoding: "utf8" });
+    const { stdout, stderr } = spawnSync("python3", ["-S", "-c", program], {
+      env,
+      encoding: "utf8",
+    });
     expect(stderr).toBe("");
     const [opened, wiped] = JSON.parse(/DID (.*)/.exec(stdout)?.[1] ?? "") as [string[], string[]];
-    return { answer: readFileSync(join(tree.root, "answer"), "utf8").replaceAll(tree.root, ""), opened, wiped };
+    return {
+      answer: readFileSync(join(tree.root, "answer"), "utf8").replaceAll(tree.root, ""),
+      opened,
+      wiped,
+    };
   } finally {
     tree.remove();
   }
@@ -91,9 +119,16 @@ const withPython = hasPython ? describe : describe.skip; // without python3 the 
 
 withPython("the script that cleans a node", () => {
   test("wipes a multipath device once, and never opens its paths", () => {
-    const devices = [{ name: "sdb" }, { name: "sdc" }, { name: "dm-0", over: ["sdb", "sdc"], dm: { name: "mpatha", uuid: "mpath-3600" } }];
+    const devices = [
+      { name: "sdb" },
+      { name: "sdc" },
+      { name: "dm-0", over: ["sdb", "sdc"], dm: { name: "mpatha", uuid: "mpath-3600" } },
+    ];
 
-    expect(clean({ devices, fails: { sdb: "inUse", sdc: "inUse" } })).toMatchObject({ opened: ["dm-0"], wiped: ["dm-0"] });
+    expect(clean({ devices, fails: { sdb: "inUse", sdc: "inUse" } })).toMatchObject({
+      opened: ["dm-0"],
+      wiped: ["dm-0"],
+    });
   });
 
   test("wipes its OSDs, including partitions, and never opens a mapped RBD image or a volume on top of one", () => {
@@ -113,13 +148,19 @@ withPython("the script that cleans a node", () => {
   });
 
   test("leaves the OSD of another cluster", () => {
-    expect(clean({ devices: [{ name: "sdb" }, { name: "sdc" }], fails: { sdb: "foreign" } }).wiped).toEqual(["sdc"]);
+    expect(
+      clean({ devices: [{ name: "sdb" }, { name: "sdc" }], fails: { sdb: "foreign" } }).wiped,
+    ).toEqual(["sdc"]);
   });
 
   test("reports each disk whose label cannot be read, and leaves it as it is", () => {
     const devices = ["sdb", "sdc", "sdd", "sde"].map((name) => ({ name }));
-    const { answer, wiped } = clean({ devices, fails: { sdb: "noLabel", sdc: "ioError", sdd: "noLabelLater" } });
-    const kept = (name: string) => `kept /dev/${name}, which could not be read, so it may still contain an OSD of this cluster`;
+    const { answer, wiped } = clean({
+      devices,
+      fails: { sdb: "noLabel", sdc: "ioError", sdd: "noLabelLater" },
+    });
+    const kept = (name: string) =>
+      `kept /dev/${name}, which could not be read, so it may still contain an OSD of this cluster`;
 
     expect(wiped).toEqual(["sde"]);
     expect(sayCleaned("node1", JSON.parse(answer) as CleanupFindings)).toBe(
@@ -143,7 +184,11 @@ withPython("the answer of the script that cleans a node", () => {
       write("rook-ceph/log/ceph.log");
       write("rook-ceph/notes.txt");
     });
-    const findings = JSON.parse(answer) as { wiped: string[]; removed: string[]; kept: [string, string][] };
+    const findings = JSON.parse(answer) as {
+      wiped: string[];
+      removed: string[];
+      kept: [string, string][];
+    };
 
     expect(findings.kept.map(([, code]) => keptWords.has(code))).toEqual([true, true, true]);
     expect(sayCleaned("node1", findings)).toBe(
@@ -153,7 +198,14 @@ withPython("the answer of the script that cleans a node", () => {
 
   test("has each failure as a code with its facts", () => {
     const lvm = { name: "ceph--1-osd--block--2", uuid: "LVM-1" };
-    const devices = [{ name: "sdb" }, { name: "sdc" }, { name: "sdd" }, { name: "sde" }, { name: "sdf" }, { name: "dm-0", dm: lvm }];
+    const devices = [
+      { name: "sdb" },
+      { name: "sdc" },
+      { name: "sdd" },
+      { name: "sde" },
+      { name: "sdf" },
+      { name: "dm-0", dm: lvm },
+    ];
     const fails = { sdb: "inUse", sdc: "unopenable", sdd: "unwritable", sdf: "hangs" };
 
     const { answer, wiped } = clean({ devices, fails });

@@ -2,8 +2,22 @@ import { CephCluster } from "../../../api/ceph-cluster/ceph-cluster.ts";
 import { knownMons } from "../../../daemons/known-mons.ts";
 import { appOf } from "../../../daemons/labels.ts";
 import { boundTo, hasEnded } from "../../../daemons/pod/pods.ts";
-import { hostnameOf, isNodeReady, matchesAffinity, untoleratedTaint } from "../../../daemons/pod/schedulable-nodes.ts";
-import { ConfigMap, Deployment, hasJobEnded, Job, type KubeObject, Node, Pod, type Stored } from "../../../kube/index.ts";
+import {
+  hostnameOf,
+  isNodeReady,
+  matchesAffinity,
+  untoleratedTaint,
+} from "../../../daemons/pod/schedulable-nodes.ts";
+import {
+  ConfigMap,
+  Deployment,
+  hasJobEnded,
+  Job,
+  type KubeObject,
+  Node,
+  Pod,
+  type Stored,
+} from "../../../kube/index.ts";
 import type { Act } from "../pass/act.ts";
 import { apps, names } from "../pass/names.ts";
 import type { World } from "../pass/world.ts";
@@ -47,16 +61,27 @@ export async function cleanupWorld({ now, context }: World, { live }: Act): Prom
   const isOurs = ({ metadata: { ownerReferences = [] } }: KubeObject) =>
     ownerReferences.every(({ kind, uid }) => kind !== CephCluster.kind || uid === owner.uid);
   const own = deployments.filter(isOurs);
-  const [cleanups, others] = [jobs.filter(isCleanup), jobs.filter((job) => opensDisks(job) && isOurs(job))];
+  const [cleanups, others] = [
+    jobs.filter(isCleanup),
+    jobs.filter((job) => opensDisks(job) && isOurs(job)),
+  ];
   // a Pod that detected an image's version, or searched for mon stores, left no data
-  const pods = allPods.filter((pod) => appOf(pod) !== apps.version && appOf(pod) !== apps.storeSearch);
+  const pods = allPods.filter(
+    (pod) => appOf(pod) !== apps.version && appOf(pod) !== apps.storeSearch,
+  );
   const storage = storageNodes(spec.storage, nodes, placementOf(context, "osd")).nodes;
-  const bound = [...own, ...others, ...cleanups.filter(isOurs)].flatMap((object) => boundTo(object) ?? []);
+  const bound = [...own, ...others, ...cleanups.filter(isOurs)].flatMap(
+    (object) => boundTo(object) ?? [],
+  );
   const running = pods.flatMap((pod) => hostOf(pod, nodes) ?? []);
   const mons = knownMons(endpoints, own, []);
   // if more letters were assigned than mons exist, some mons have left: their folders may be on any node where they could have run
-  const haveLeft = endpoints !== undefined && !(Number(endpoints.data?.["maxMonId"] ?? Number.NaN) + 1 <= mons.length);
-  const oldMons = haveLeft ? nodes.filter((node) => mayHaveHadMon(node, placementOf(context, "mon"))) : [];
+  const haveLeft =
+    endpoints !== undefined &&
+    !(Number(endpoints.data?.["maxMonId"] ?? Number.NaN) + 1 <= mons.length);
+  const oldMons = haveLeft
+    ? nodes.filter((node) => mayHaveHadMon(node, placementOf(context, "mon")))
+    : [];
   return {
     now,
     wasMade: own.length + others.length > 0 || endpoints !== undefined,
@@ -83,9 +108,16 @@ export async function cleanupWorld({ now, context }: World, { live }: Act): Prom
  * Whether a mon could have run on the node. The operator does not wait for a node that is not Ready: most likely it has no data of the
  * cluster.
  */
-function mayHaveHadMon(node: Node, { affinity, tolerations = [] }: ReturnType<typeof placementOf>): boolean {
+function mayHaveHadMon(
+  node: Node,
+  { affinity, tolerations = [] }: ReturnType<typeof placementOf>,
+): boolean {
   const cordon = { key: "node.kubernetes.io/unschedulable", operator: "Exists" };
-  return isNodeReady(node) && matchesAffinity(node, affinity) && untoleratedTaint(node, [...tolerations, cordon]) === undefined;
+  return (
+    isNodeReady(node) &&
+    matchesAffinity(node, affinity) &&
+    untoleratedTaint(node, [...tolerations, cordon]) === undefined
+  );
 }
 
 const isCleanup = (job: Job) => appOf(job) === apps.cleanup;

@@ -16,7 +16,9 @@ function readyWorld(spec: CephClusterSpec = confirmed): Promise<TestWorld> {
 
 /** The content of the disks, and the folders on all nodes. */
 async function leftOn(world: TestWorld): Promise<unknown> {
-  const nodes = (await world.kube.list(Node)).sort((a, b) => ((a.metadata.name ?? "") < (b.metadata.name ?? "") ? -1 : 1));
+  const nodes = (await world.kube.list(Node)).sort((a, b) =>
+    (a.metadata.name ?? "") < (b.metadata.name ?? "") ? -1 : 1,
+  );
   return nodes.map((node) => ({
     disks: world.disks.on(node).map(({ content }) => content.type),
     folders: [...world.folders.on(node.metadata.name ?? "").keys()],
@@ -35,7 +37,9 @@ describe("a CephCluster with confirmed clean-up", () => {
     expect(await world.names(Deployment)).toContain("rook-ceph-mgr-a");
     expect(await world.condition("Ready")).toMatchObject({
       status: "True",
-      message: expect.stringContaining("cleanupPolicy.confirmation is set: deleting this CephCluster destroys all its data"),
+      message: expect.stringContaining(
+        "cleanupPolicy.confirmation is set: deleting this CephCluster destroys all its data",
+      ),
     });
   });
 
@@ -47,7 +51,8 @@ describe("a CephCluster with confirmed clean-up", () => {
 
     expect(await world.kube.get(CephCluster, request)).toBeUndefined();
     expect(await leftOn(world)).toEqual(nothing);
-    for (const kind of [Deployment, Job, Pod, Secret, ConfigMap]) expect(await world.names(kind)).toEqual([]);
+    for (const kind of [Deployment, Job, Pod, Secret, ConfigMap])
+      expect(await world.names(kind)).toEqual([]);
     expect(world.events()).toContainEqual({
       type: "Normal",
       reason: "CleanedUp",
@@ -61,8 +66,11 @@ describe("a CephCluster with confirmed clean-up", () => {
     await world.settle();
     await world.kube.mergePatch(CephCluster, request, { spec: { mon: { count: 3 } } });
     await world.settle();
-    const folders = () => ["node4", "node5", "node6", "node7"].flatMap((node) => [...world.folders.on(node).keys()]);
-    expect(folders()).toEqual(expect.arrayContaining(["d", "e", "f", "g"].map((id) => `/var/lib/rook/mon-${id}`)));
+    const folders = () =>
+      ["node4", "node5", "node6", "node7"].flatMap((node) => [...world.folders.on(node).keys()]);
+    expect(folders()).toEqual(
+      expect.arrayContaining(["d", "e", "f", "g"].map((id) => `/var/lib/rook/mon-${id}`)),
+    );
 
     await world.kube.delete(CephCluster, request);
     await world.settle();
@@ -83,17 +91,26 @@ describe("a CephCluster with confirmed clean-up", () => {
 
     const verbs = world.kube.writes().map(({ verb, kind }) => `${verb} ${kind}`);
     expect(verbs.lastIndexOf("create Job")).toBeLessThan(verbs.indexOf("delete Deployment"));
-    const jobs = (await world.kube.list(Job)).filter(({ metadata }) => metadata.labels?.["app"] === "rook-ceph-cleanup");
-    expect(jobs.map(({ metadata, spec }) => `${metadata.name ?? ""} ${String(spec?.suspend)}`).sort()).toEqual([
+    const jobs = (await world.kube.list(Job)).filter(
+      ({ metadata }) => metadata.labels?.["app"] === "rook-ceph-cleanup",
+    );
+    expect(
+      jobs.map(({ metadata, spec }) => `${metadata.name ?? ""} ${String(spec?.suspend)}`).sort(),
+    ).toEqual([
       "cluster-cleanup-job-node1 true",
       "cluster-cleanup-job-node2 true",
       "cluster-cleanup-job-node3 true",
     ]);
     expect((await world.cluster()).status).toMatchObject({
       phase: "Deleting",
-      message: expect.stringMatching(/^Deleting: 0 of 3 nodes cleaned; node1 waits for rook-ceph-.* to stop/),
+      message: expect.stringMatching(
+        /^Deleting: 0 of 3 nodes cleaned; node1 waits for rook-ceph-.* to stop/,
+      ),
     });
-    expect(await world.condition("DeletionIsBlocked")).toMatchObject({ status: "False", reason: "ObjectHasNoDependents" });
+    expect(await world.condition("DeletionIsBlocked")).toMatchObject({
+      status: "False",
+      reason: "ObjectHasNoDependents",
+    });
     expect(await world.condition("Ready")).toMatchObject({ status: "False", reason: "Deleting" });
   });
 
@@ -112,12 +129,18 @@ describe("a CephCluster with confirmed clean-up", () => {
 
     expect(await world.condition("Ready")).toMatchObject({ status: "True" });
     expect(await leftOn(world)).toEqual(before);
-    expect((await world.names(Job)).filter((name) => name.startsWith("cluster-cleanup"))).toEqual([]);
+    expect((await world.names(Job)).filter((name) => name.startsWith("cluster-cleanup"))).toEqual(
+      [],
+    );
   });
 
   test("reports and waits for a node that is down, and continues once its Node is deleted", async () => {
     const world = await readyWorld();
-    await world.kube.mergePatch(Node, { name: "node3" }, { metadata: { annotations: { [powerAnnotation]: "off" } } });
+    await world.kube.mergePatch(
+      Node,
+      { name: "node3" },
+      { metadata: { annotations: { [powerAnnotation]: "off" } } },
+    );
     await world.clock.advance(60_000);
 
     await world.kube.delete(CephCluster, request);
@@ -139,7 +162,11 @@ describe("a CephCluster with confirmed clean-up", () => {
   test("cleans a node that comes back", async () => {
     const world = await readyWorld();
     const power = (state: string | null) =>
-      world.kube.mergePatch(Node, { name: "node3" }, { metadata: { annotations: { [powerAnnotation]: state } } });
+      world.kube.mergePatch(
+        Node,
+        { name: "node3" },
+        { metadata: { annotations: { [powerAnnotation]: state } } },
+      );
     await power("off");
     await world.clock.advance(60_000);
     await world.kube.delete(CephCluster, request);
@@ -180,20 +207,31 @@ describe("a CephCluster with confirmed clean-up", () => {
     await world.kube.delete(CephCluster, request);
     await world.settle();
 
-    expect((await world.cluster()).status?.message).toContain("the operator may not stop osd.1 because of the label");
+    expect((await world.cluster()).status?.message).toContain(
+      "the operator may not stop osd.1 because of the label",
+    );
     expect(await world.names(Deployment)).toContain("rook-ceph-mon-a");
   });
 
   test("does not guess the owner of data if its identity is lost", async () => {
     const world = await readyWorld();
-    await world.kube.mergePatch(Secret, { namespace, name: "rook-ceph-mon" }, { metadata: { finalizers: null } });
+    await world.kube.mergePatch(
+      Secret,
+      { namespace, name: "rook-ceph-mon" },
+      { metadata: { finalizers: null } },
+    );
     await world.kube.delete(Secret, { namespace, name: "rook-ceph-mon" });
 
     await world.kube.delete(CephCluster, request);
     await world.settle();
 
-    expect(await world.condition("Ready")).toMatchObject({ status: "False", reason: "IdentityMissing" });
-    await world.kube.mergePatch(CephCluster, request, { spec: { cleanupPolicy: { confirmation: "" } } });
+    expect(await world.condition("Ready")).toMatchObject({
+      status: "False",
+      reason: "IdentityMissing",
+    });
+    await world.kube.mergePatch(CephCluster, request, {
+      spec: { cleanupPolicy: { confirmation: "" } },
+    });
     await world.settle();
     expect(await world.kube.get(CephCluster, request)).toBeUndefined();
   });
@@ -207,7 +245,9 @@ describe("a CephCluster with confirmed clean-up", () => {
     expect((await world.cluster()).status?.message).toContain(
       "namespace rook-ceph is being deleted, so the operator cannot create Jobs there",
     );
-    await world.kube.mergePatch(CephCluster, request, { spec: { cleanupPolicy: { confirmation: "" } } });
+    await world.kube.mergePatch(CephCluster, request, {
+      spec: { cleanupPolicy: { confirmation: "" } },
+    });
     await world.settle();
     expect(await world.names(CephCluster)).toEqual([]);
     expect(await world.kube.get(Namespace, { name: namespace })).toBeUndefined();
@@ -215,12 +255,16 @@ describe("a CephCluster with confirmed clean-up", () => {
 
   test("is cleaned with the image that its daemons run, whatever image is wanted now", async () => {
     const world = await readyWorld();
-    await world.kube.mergePatch(CephCluster, request, { spec: { cephVersion: { image: "quay.io/ceph/ceph:nowhere" } } });
+    await world.kube.mergePatch(CephCluster, request, {
+      spec: { cephVersion: { image: "quay.io/ceph/ceph:nowhere" } },
+    });
     await world.kube.delete(CephCluster, request);
     await world.reconcile(request);
 
     const jobs = await world.kube.list(Job, { labels: { app: "rook-ceph-cleanup" } });
-    expect(jobs.map((job) => job.spec?.template.spec?.containers[0]?.image)).toEqual(Array(3).fill("quay.io/ceph/ceph:v20.2.4"));
+    expect(jobs.map((job) => job.spec?.template.spec?.containers[0]?.image)).toEqual(
+      Array(3).fill("quay.io/ceph/ceph:v20.2.4"),
+    );
   });
 });
 

@@ -14,7 +14,13 @@ import {
   Secret,
   type Stored,
 } from "../../../kube/index.ts";
-import { deletionOf, gate, leaveOrWait, nothing, type Permission } from "../../../reconcile/deletion/gate.ts";
+import {
+  deletionOf,
+  gate,
+  leaveOrWait,
+  nothing,
+  type Permission,
+} from "../../../reconcile/deletion/gate.ts";
 import { recheck } from "../../../reconcile/pass/outcome.ts";
 import type { Act } from "../pass/act.ts";
 import { apps, names } from "../pass/names.ts";
@@ -36,7 +42,11 @@ import { type CleanupPlan, planCleanup } from "./plan-cleanup.ts";
  *
  * After the first Job there is no way back: daemons may be gone, so the operator does not start them again, whatever depends on them.
  */
-export async function cleanup(world: World, act: Act, permit: Permission): Promise<StepResult<never>> {
+export async function cleanup(
+  world: World,
+  act: Act,
+  permit: Permission,
+): Promise<StepResult<never>> {
   const { live } = act;
   const { namespace } = world.context;
   const seen = await cleanupWorld(world, act);
@@ -50,26 +60,43 @@ export async function cleanup(world: World, act: Act, permit: Permission): Promi
   }
   if (world.unmanaged.size > 0)
     return {
-      outcome: blocked("Deleting", explainObstacle({ type: "unmanaged", daemons: [...world.unmanaged].sort() }), recheck.repair),
+      outcome: blocked(
+        "Deleting",
+        explainObstacle({ type: "unmanaged", daemons: [...world.unmanaged].sort() }),
+        recheck.repair,
+      ),
     };
   const [oldJob] = seen.oldJobs;
   if (oldJob !== undefined) {
     await removeOld(act, seen.oldJobs);
-    return { outcome: waiting("Deleting", explainObstacle({ type: "oldJob", job: oldJob.metadata.name }), recheck.change) };
+    return {
+      outcome: waiting(
+        "Deleting",
+        explainObstacle({ type: "oldJob", job: oldJob.metadata.name }),
+        recheck.change,
+      ),
+    };
   }
   try {
-    for (const job of plan.replace) await deleteStored(act.kube, Job, job, { propagationPolicy: "Background" });
+    for (const job of plan.replace)
+      await deleteStored(act.kube, Job, job, { propagationPolicy: "Background" });
     if (identity !== undefined)
       for (const hostname of [...plan.create, ...plan.replace.flatMap((job) => boundTo(job) ?? [])])
         await permit.run(() => create(world, act, hostname, identity.fsid, seen));
   } catch (error) {
-    if (!isKubeError(error, "forbidden") || !error.message.includes("being terminated")) throw error;
+    if (!isKubeError(error, "forbidden") || !error.message.includes("being terminated"))
+      throw error;
     return {
-      outcome: blocked("Deleting", explainObstacle({ type: "namespaceGoing", namespace }), recheck.repair),
+      outcome: blocked(
+        "Deleting",
+        explainObstacle({ type: "namespaceGoing", namespace }),
+        recheck.repair,
+      ),
     };
   }
   // Kubernetes keeps a claim until its Pod is gone; later nothing would show that there was one
-  if (plan.stop.deployments.length > 0) await removeAllClaims(world, act, permit, plan.stop.deployments);
+  if (plan.stop.deployments.length > 0)
+    await removeAllClaims(world, act, permit, plan.stop.deployments);
   await Promise.all(plan.stop.deployments.map((deployment) => stop(act, Deployment, deployment)));
   await Promise.all(plan.stop.jobs.map((job) => stop(act, Job, job)));
   // the others start after the last Pod of the cluster has left their node, which triggers a pass
@@ -78,16 +105,25 @@ export async function cleanup(world: World, act: Act, permit: Permission): Promi
 }
 
 /** Deletes the claims of mons, and those of OSDs with their passphrases, also those that have no OSD yet. */
-async function removeAllClaims(world: World, act: Act, permit: Permission, deployments: readonly Deployment[]): Promise<void> {
+async function removeAllClaims(
+  world: World,
+  act: Act,
+  permit: Permission,
+  deployments: readonly Deployment[],
+): Promise<void> {
   const { namespace, spec } = world.context;
   const ofOsds = deployments.flatMap((each) => claimNamesOf(each) ?? []);
   for (const claims of ofOsds) await removeClaims(act, permit, namespace, claims);
   // a mon's claim has the name of its Deployment; any other claim there is a user's
   const mons = deployments.filter(({ metadata, spec }) =>
-    spec?.template.spec?.volumes?.some(({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName === metadata.name),
+    spec?.template.spec?.volumes?.some(
+      ({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName === metadata.name,
+    ),
   );
   const sets = new Set(spec.storage.deviceSets.map(({ name }) => name));
-  for (const claim of sets.size + mons.length === 0 ? [] : await act.live.list(PersistentVolumeClaim, { namespace })) {
+  for (const claim of sets.size + mons.length === 0
+    ? []
+    : await act.live.list(PersistentVolumeClaim, { namespace })) {
     const { name, labels = {} } = claim.metadata;
     const mon = mons.find(({ metadata }) => metadata.name === name);
     const isOfSet = sets.has(labels[claimLabels.set] ?? "") && labels[claimLabels.id] !== undefined;
@@ -96,11 +132,17 @@ async function removeAllClaims(world: World, act: Act, permit: Permission, deplo
     const own = await gate(act, {
       what: `delete PersistentVolumeClaim ${name}`,
       request: deletionOf(world.cluster),
-      ownership: (mon?.status?.readyReplicas ?? 0) > 0 ? { yes: "a mon of the cluster runs on it" } : await ownsClaim(act, claim),
+      ownership:
+        (mon?.status?.readyReplicas ?? 0) > 0
+          ? { yes: "a mon of the cluster runs on it" }
+          : await ownsClaim(act, claim),
       contents: nothing,
     });
     if (own.state !== "permitted") leaveOrWait(act, own);
-    else await (mon === undefined ? removeClaims(act, own, namespace, { data: name }) : removeClaim(act, own, { namespace, name }));
+    else
+      await (mon === undefined
+        ? removeClaims(act, own, namespace, { data: name })
+        : removeClaim(act, own, { namespace, name }));
   }
 }
 
@@ -117,20 +159,40 @@ function tellEnd({ context, now }: World, act: Act, plan: CleanupPlan): StepResu
     }),
   );
   if (plan.waiting.length > 0)
-    return { outcome: waiting("Deleting", sayProgress(plan.cleaned.length, plan.waiting, now), recheck.repair), notes: skipped };
+    return {
+      outcome: waiting(
+        "Deleting",
+        sayProgress(plan.cleaned.length, plan.waiting, now),
+        recheck.repair,
+      ),
+      notes: skipped,
+    };
   const cleaned = plan.cleaned.map(
-    ({ hostname, found }): ClusterEvent => ({ type: "Normal", reason: "CleanedUp", message: sayCleaned(hostname, found) }),
+    ({ hostname, found }): ClusterEvent => ({
+      type: "Normal",
+      reason: "CleanedUp",
+      message: sayCleaned(hostname, found),
+    }),
   );
   for (const note of [...skipped, ...cleaned]) act.tell(note);
   return { outcome: done };
 }
 
-async function create(world: World, act: Act, hostname: string, fsid: string, { deployments }: CleanupWorld): Promise<void> {
+async function create(
+  world: World,
+  act: Act,
+  hostname: string,
+  fsid: string,
+  { deployments }: CleanupWorld,
+): Promise<void> {
   // a running image is known to exist; the wanted image may be the problem
-  const running = deployments.find(({ metadata }) => [apps.mon, apps.osd].some((app) => metadata.labels?.["app"] === app));
+  const running = deployments.find(({ metadata }) =>
+    [apps.mon, apps.osd].some((app) => metadata.labels?.["app"] === app),
+  );
   const image = (running && requestedImageOf(running)) ?? world.context.spec.image;
   const job = cleanupJob(world.context, { hostname, fsid, image });
-  if (await createOnce(() => act.kube.create(Job, job))) act.log.info("created", { kind: "Job", name: job.metadata.name });
+  if (await createOnce(() => act.kube.create(Job, job)))
+    act.log.info("created", { kind: "Job", name: job.metadata.name });
 }
 
 /** Deletes a daemon's Deployment or a Job. The object stays until its last Pod is gone, so that nothing re-creates it before. */
@@ -142,11 +204,17 @@ async function stop(act: Act, kind: Kind, object: Stored<KubeObject>): Promise<v
 async function start(world: World, act: Act, job: Named<Job>): Promise<void> {
   const { context } = world;
   const { name, uid } = job.metadata;
-  await act.kube.mergePatch(Job, { namespace: context.namespace, name }, { metadata: { uid }, spec: { suspend: false } });
+  await act.kube.mergePatch(
+    Job,
+    { namespace: context.namespace, name },
+    { metadata: { uid }, spec: { suspend: false } },
+  );
   act.log.info("started", { kind: "Job", name });
 }
 
 async function removeOld(act: Act, jobs: readonly Stored<Job>[]): Promise<void> {
   // an active Job is still wiping the data of the earlier CephCluster
-  for (const job of jobs) if ((job.status?.active ?? 0) === 0) await deleteStored(act.kube, Job, job, { propagationPolicy: "Background" });
+  for (const job of jobs)
+    if ((job.status?.active ?? 0) === 0)
+      await deleteStored(act.kube, Job, job, { propagationPolicy: "Background" });
 }

@@ -1,12 +1,24 @@
 import { describe, expect, test } from "@jest/globals";
 import { csiDefinitions } from "../../../../test/support/csi-definitions.ts";
-import { createSettledWorld, createTestWorld, type TestWorld } from "../../../../test/support/test-world.ts";
+import {
+  createSettledWorld,
+  createTestWorld,
+  type TestWorld,
+} from "../../../../test/support/test-world.ts";
 import { CephClient } from "../../../api/ceph-client/ceph-client.ts";
 import { CephCluster } from "../../../api/ceph-cluster/ceph-cluster.ts";
 import { CephFilesystem } from "../../../api/ceph-filesystem/ceph-filesystem.ts";
 import { ClientProfile } from "../../../api/shared/client-profile.ts";
 import type { StoredKube } from "../../../kube/index.ts";
-import { ConfigMap, CustomResourceDefinition, Deployment, PersistentVolume, Pod, Secret, Service } from "../../../kube/kinds.ts";
+import {
+  ConfigMap,
+  CustomResourceDefinition,
+  Deployment,
+  PersistentVolume,
+  Pod,
+  Secret,
+  Service,
+} from "../../../kube/kinds.ts";
 import { KubeError } from "../../../kube/kube-error.ts";
 import { type KubeObject } from "../../../kube/object.ts";
 import { createReconciler } from "../../../reconcile/create-reconciler.ts";
@@ -52,18 +64,25 @@ describe("a CephCluster", () => {
 
   test("keeps the finalizers of other clients", async () => {
     const world = await createTestWorld({ devices });
-    await world.kube.mergePatch(CephCluster, request, { metadata: { finalizers: ["example.com/mine"] } });
+    await world.kube.mergePatch(CephCluster, request, {
+      metadata: { finalizers: ["example.com/mine"] },
+    });
 
     await world.reconcile(request);
 
-    expect((await world.cluster()).metadata.finalizers).toEqual(["example.com/mine", "cephcluster.ceph.rook.io"]);
+    expect((await world.cluster()).metadata.finalizers).toEqual([
+      "example.com/mine",
+      "cephcluster.ceph.rook.io",
+    ]);
   });
 
   test("gets a finalizer on its identity and its list of mons", async () => {
     const world = await readyWorld();
 
     for (const [kind, key] of [[Secret, identity] as const, [ConfigMap, endpoints] as const])
-      expect((await world.kube.get(kind as typeof Secret, key))?.metadata.finalizers).toEqual(["ceph.rook.io/disaster-protection"]);
+      expect((await world.kube.get(kind as typeof Secret, key))?.metadata.finalizers).toEqual([
+        "ceph.rook.io/disaster-protection",
+      ]);
   });
 
   test("reports a status for the API server's spec if the cache learns of the deletion during the pass", async () => {
@@ -71,7 +90,9 @@ describe("a CephCluster", () => {
     await world.kube.create(CephClient, client("glance"));
     await world.kube.delete(CephCluster, request);
     const old = await world.cluster();
-    await world.kube.mergePatch(CephCluster, request, { spec: { crashCollector: { disable: true } } });
+    await world.kube.mergePatch(CephCluster, request, {
+      spec: { crashCollector: { disable: true } },
+    });
     const now = await world.cluster();
     let isLate = true;
     const get: StoredKube["get"] = async (kind, key) => {
@@ -80,7 +101,10 @@ describe("a CephCluster", () => {
       return old as KubeObject as never;
     };
 
-    const reconciler = createReconciler(clusterKind, { ...world.dependencies, kube: { ...world.kube, get } });
+    const reconciler = createReconciler(clusterKind, {
+      ...world.dependencies,
+      kube: { ...world.kube, get },
+    });
     await reconciler.reconcile(request, new AbortController().signal);
 
     expect(now.metadata.generation).toBe((old.metadata.generation ?? 0) + 1);
@@ -93,7 +117,9 @@ describe("a CephCluster", () => {
 
     await world.settle();
 
-    expect((await world.kube.get(Secret, identity))?.metadata.finalizers).toEqual(["ceph.rook.io/disaster-protection"]);
+    expect((await world.kube.get(Secret, identity))?.metadata.finalizers).toEqual([
+      "ceph.rook.io/disaster-protection",
+    ]);
   });
 
   test("loses nothing if its identity is deleted by accident, and reports it", async () => {
@@ -106,14 +132,19 @@ describe("a CephCluster", () => {
     expect((await world.kube.get(Secret, identity))?.data).toEqual(before);
     expect(await world.condition("Ready")).toMatchObject({
       status: "True",
-      message: expect.stringContaining("Secret rook-ceph-mon, the cluster's identity, is being deleted and only finalizer"),
+      message: expect.stringContaining(
+        "Secret rook-ceph-mon, the cluster's identity, is being deleted and only finalizer",
+      ),
     });
   });
 
   test("gets a deleted list of mons back unchanged", async () => {
     const world = await readyWorld();
     const before = await world.kube.get(ConfigMap, endpoints);
-    const told = (object: ConfigMap | undefined) => ({ data: object?.data, finalizers: object?.metadata.finalizers });
+    const told = (object: ConfigMap | undefined) => ({
+      data: object?.data,
+      finalizers: object?.metadata.finalizers,
+    });
 
     await world.kube.delete(ConfigMap, endpoints);
     await world.settle();
@@ -133,7 +164,8 @@ describe("a deleted CephCluster", () => {
     await world.settle();
 
     expect(await world.kube.get(CephCluster, request)).toBeUndefined();
-    for (const kind of [Deployment, Service, Secret, ConfigMap, Pod]) expect(await world.names(kind)).toEqual([]);
+    for (const kind of [Deployment, Service, Secret, ConfigMap, Pod])
+      expect(await world.names(kind)).toEqual([]);
   });
 
   test("closes the connection to its Ceph", async () => {
@@ -165,12 +197,30 @@ describe("a deleted CephCluster", () => {
 
     const message = `CephCluster "rook-ceph/rook-ceph" will not be deleted until all dependents are removed: CephClient: [cinder glance] (2); ${wayBack}; delete them only if nobody needs their data`;
     expect(result.requeueAfterMs).toBeLessThanOrEqual(10_000);
-    expect(await world.condition("DeletionIsBlocked")).toMatchObject({ status: "True", reason: "ObjectHasDependents", message });
-    expect(await world.condition("Deleting")).toMatchObject({ status: "True", reason: "ClusterDeleting" });
-    expect((await world.cluster()).status).toMatchObject({ phase: "Deleting", state: "Deleting", message });
-    expect(world.events()).toContainEqual({ type: "Warning", reason: "ObjectHasDependents", message });
+    expect(await world.condition("DeletionIsBlocked")).toMatchObject({
+      status: "True",
+      reason: "ObjectHasDependents",
+      message,
+    });
+    expect(await world.condition("Deleting")).toMatchObject({
+      status: "True",
+      reason: "ClusterDeleting",
+    });
+    expect((await world.cluster()).status).toMatchObject({
+      phase: "Deleting",
+      state: "Deleting",
+      message,
+    });
+    expect(world.events()).toContainEqual({
+      type: "Warning",
+      reason: "ObjectHasDependents",
+      message,
+    });
     // it keeps running and reports its state
-    expect(await world.condition("Ready")).toMatchObject({ status: "True", reason: "ClusterCreated" });
+    expect(await world.condition("Ready")).toMatchObject({
+      status: "True",
+      reason: "ClusterCreated",
+    });
     expect(await world.condition("Progressing")).toMatchObject({ status: "False" });
   });
 
@@ -178,7 +228,9 @@ describe("a deleted CephCluster", () => {
     const world = await readyWorld();
     const list = world.kube.list.bind(world.kube);
     world.kube.list = (kind, selection) =>
-      kind.kind === "CephNFS" ? Promise.reject(new KubeError("forbidden", "may not list cephnfses")) : list(kind, selection);
+      kind.kind === "CephNFS"
+        ? Promise.reject(new KubeError("forbidden", "may not list cephnfses"))
+        : list(kind, selection);
     await world.kube.delete(CephCluster, request);
     await world.kube.delete(Deployment, { namespace, name: "rook-ceph-mon-b" });
     await world.settle();
@@ -201,11 +253,16 @@ describe("a deleted CephCluster", () => {
     const world = await readyWorld();
     const list = world.kube.list.bind(world.kube);
     world.kube.list = (kind, selection) =>
-      selection?.labels?.["app"] === "rook-ceph-cleanup" ? Promise.reject(new KubeError("forbidden", "no")) : list(kind, selection);
+      selection?.labels?.["app"] === "rook-ceph-cleanup"
+        ? Promise.reject(new KubeError("forbidden", "no"))
+        : list(kind, selection);
     await world.kube.delete(CephCluster, request);
     await world.reconcile(request);
 
-    expect(await world.condition("DeletionIsBlocked")).toMatchObject({ status: "Unknown", reason: "DependentsUnknown" });
+    expect(await world.condition("DeletionIsBlocked")).toMatchObject({
+      status: "Unknown",
+      reason: "DependentsUnknown",
+    });
     expect(await world.condition("Ready")).toMatchObject({ status: "False", reason: "StepFailed" });
   });
 
@@ -250,19 +307,39 @@ describe("a deleted CephCluster", () => {
 
   test("waits for volumes that store data in it", async () => {
     const world = await readyWorld();
-    await world.kube.create(PersistentVolume, volume("pvc-1", "rook-ceph.rbd.csi.ceph.com", "rook-ceph"));
-    await world.kube.create(PersistentVolume, volume("pvc-2", "rook-ceph.cephfs.csi.ceph.com", "rook-ceph"));
+    await world.kube.create(
+      PersistentVolume,
+      volume("pvc-1", "rook-ceph.rbd.csi.ceph.com", "rook-ceph"),
+    );
+    await world.kube.create(
+      PersistentVolume,
+      volume("pvc-2", "rook-ceph.cephfs.csi.ceph.com", "rook-ceph"),
+    );
     // the prefix is the user's choice: csiDriverNamePrefix of the chart
-    await world.kube.create(PersistentVolume, volume("pvc-3", "storage-drivers.rbd.csi.ceph.com", "rook-ceph"));
+    await world.kube.create(
+      PersistentVolume,
+      volume("pvc-3", "storage-drivers.rbd.csi.ceph.com", "rook-ceph"),
+    );
     await world.kube.create(PersistentVolume, volume("pvc-4", "nfs.csi.ceph.com", "rook-ceph"));
     // the ClientProfile of a subvolume group
-    for (const definition of csiDefinitions) await world.kube.create(CustomResourceDefinition, definition);
+    for (const definition of csiDefinitions)
+      await world.kube.create(CustomResourceDefinition, definition);
     await world.kube.create(ClientProfile, {
-      ...{ apiVersion: "csi.ceph.io/v1", kind: "ClientProfile", metadata: { namespace, name: "team-id" } },
+      ...{
+        apiVersion: "csi.ceph.io/v1",
+        kind: "ClientProfile",
+        metadata: { namespace, name: "team-id" },
+      },
       spec: { cephConnectionRef: { name: namespace } },
     });
-    await world.kube.create(PersistentVolume, volume("pvc-5", "rook-ceph.cephfs.csi.ceph.com", "team-id"));
-    await world.kube.create(PersistentVolume, volume("elsewhere", "rook-ceph.rbd.csi.ceph.com", "another"));
+    await world.kube.create(
+      PersistentVolume,
+      volume("pvc-5", "rook-ceph.cephfs.csi.ceph.com", "team-id"),
+    );
+    await world.kube.create(
+      PersistentVolume,
+      volume("elsewhere", "rook-ceph.rbd.csi.ceph.com", "another"),
+    );
     await world.kube.create(PersistentVolume, volume("not-rooks", "ebs.csi.aws.com", "rook-ceph"));
 
     await world.kube.delete(CephCluster, request);
@@ -275,24 +352,31 @@ describe("a deleted CephCluster", () => {
         `PersistentVolume: [pvc-1 pvc-2 pvc-3 pvc-4 pvc-5] (5); ${wayBack}; only if nobody needs their data, delete their Pods, their PersistentVolumeClaims and the Released volumes, or set cleanupPolicy.allowUninstallWithVolumes`,
       ),
     });
-    await world.kube.mergePatch(CephCluster, request, { spec: { cleanupPolicy: { allowUninstallWithVolumes: true } } });
+    await world.kube.mergePatch(CephCluster, request, {
+      spec: { cleanupPolicy: { allowUninstallWithVolumes: true } },
+    });
     await world.settle();
     expect(await world.kube.get(CephCluster, request)).toBeUndefined();
   });
 
   test("stays with its remaining finalizers if a user removed the operator's, and reports it", async () => {
     const world = await readyWorld();
-    await world.kube.mergePatch(CephCluster, request, { metadata: { finalizers: ["example.com/mine"] } });
+    await world.kube.mergePatch(CephCluster, request, {
+      metadata: { finalizers: ["example.com/mine"] },
+    });
     await world.kube.delete(CephCluster, request);
     world.kube.clearWrites();
 
     expect(await world.reconcile(request)).toEqual({});
 
-    expect(world.kube.writes().map(({ kind, subresource }) => [kind, subresource])).toEqual([["CephCluster", "status"]]);
+    expect(world.kube.writes().map(({ kind, subresource }) => [kind, subresource])).toEqual([
+      ["CephCluster", "status"],
+    ]);
     expect(await world.condition("Ready")).toMatchObject({
       status: "False",
       reason: "Deleting",
-      message: "The operator has finished; Kubernetes deletes the object once these finalizers are removed: example.com/mine",
+      message:
+        "The operator has finished; Kubernetes deletes the object once these finalizers are removed: example.com/mine",
     });
     world.kube.clearWrites();
     await world.reconcile(request);
@@ -307,7 +391,10 @@ describe("a deleted CephCluster", () => {
     await world.settle();
 
     expect(await world.names(Deployment)).toEqual([]);
-    expect(await world.condition("DeletionIsBlocked")).toMatchObject({ status: "True", reason: "ObjectHasDependents" });
+    expect(await world.condition("DeletionIsBlocked")).toMatchObject({
+      status: "True",
+      reason: "ObjectHasDependents",
+    });
     expect(await world.condition("Ready")).toMatchObject({ status: "False", reason: "Deleting" });
   });
 });
@@ -315,21 +402,43 @@ describe("a deleted CephCluster", () => {
 test.each([
   ["keeps its MDSs while it has a volume", { fsName: "myfs" }, true],
   ["does not wait for a volume of another one", { fsName: "other" }, false],
-  ["does not wait if its deletion is forced", { fsName: "myfs", annotations: { "rook.io/force-deletion": "true" } }, false],
-  ["does not wait with allowUninstallWithVolumes", { fsName: "myfs", allowUninstallWithVolumes: true }, false],
+  [
+    "does not wait if its deletion is forced",
+    { fsName: "myfs", annotations: { "rook.io/force-deletion": "true" } },
+    false,
+  ],
+  [
+    "does not wait with allowUninstallWithVolumes",
+    { fsName: "myfs", allowUninstallWithVolumes: true },
+    false,
+  ],
 ])("a deleted file system that is preserved %s", async (_, given, isServed) => {
-  const { fsName, annotations, allowUninstallWithVolumes } = { annotations: {}, allowUninstallWithVolumes: false, ...given };
+  const { fsName, annotations, allowUninstallWithVolumes } = {
+    annotations: {},
+    allowUninstallWithVolumes: false,
+    ...given,
+  };
   const world = await readyWorld();
   const [key, pool] = [{ namespace, name: "myfs" }, { replicated: { size: 3 } }];
-  const spec = { metadataPool: pool, dataPools: [pool], metadataServer: { activeCount: 1 }, preserveFilesystemOnDelete: true };
+  const spec = {
+    metadataPool: pool,
+    dataPools: [pool],
+    metadataServer: { activeCount: 1 },
+    preserveFilesystemOnDelete: true,
+  };
   await world.kube.create(CephFilesystem, {
     apiVersion: "ceph.rook.io/v1",
     kind: "CephFilesystem",
     metadata: { ...key, annotations },
     spec,
   });
-  await world.kube.create(PersistentVolume, volume("pvc-1", "rook-ceph.cephfs.csi.ceph.com", namespace, { fsName }));
-  await world.kube.mergePatch(CephCluster, request, { spec: { cleanupPolicy: { allowUninstallWithVolumes } } });
+  await world.kube.create(
+    PersistentVolume,
+    volume("pvc-1", "rook-ceph.cephfs.csi.ceph.com", namespace, { fsName }),
+  );
+  await world.kube.mergePatch(CephCluster, request, {
+    spec: { cleanupPolicy: { allowUninstallWithVolumes } },
+  });
   await world.settle();
 
   await world.kube.delete(CephFilesystem, key);
@@ -346,10 +455,20 @@ describe("a volume that holds up a deletion with all data", () => {
   async function deleteCluster(): Promise<TestWorld> {
     const world = await readyWorld();
     const spec = { metadataPool: pool, dataPools: [pool], metadataServer: { activeCount: 1 } };
-    await world.kube.create(CephFilesystem, { apiVersion: "ceph.rook.io/v1", kind: "CephFilesystem", metadata: myfs, spec });
-    await world.kube.create(PersistentVolume, volume("pvc-1", "rook-ceph.cephfs.csi.ceph.com", namespace));
+    await world.kube.create(CephFilesystem, {
+      apiVersion: "ceph.rook.io/v1",
+      kind: "CephFilesystem",
+      metadata: myfs,
+      spec,
+    });
+    await world.kube.create(
+      PersistentVolume,
+      volume("pvc-1", "rook-ceph.cephfs.csi.ceph.com", namespace),
+    );
     await world.settle();
-    await world.kube.mergePatch(CephCluster, request, { spec: { cleanupPolicy: { confirmation: "yes-really-destroy-data" } } });
+    await world.kube.mergePatch(CephCluster, request, {
+      spec: { cleanupPolicy: { confirmation: "yes-really-destroy-data" } },
+    });
     await world.kube.delete(CephCluster, request);
     return world;
   }
@@ -361,7 +480,10 @@ describe("a volume that holds up a deletion with all data", () => {
 
     expect(await world.condition("DeletionIsBlocked")).toMatchObject({ reason: "VolumesExist" });
     expect((await world.kube.get(CephFilesystem, myfs))?.status?.conditions).toContainEqual(
-      expect.objectContaining({ type: "DeletionIsBlocked", message: expect.stringContaining("PersistentVolume: [pvc-1]") }),
+      expect.objectContaining({
+        type: "DeletionIsBlocked",
+        message: expect.stringContaining("PersistentVolume: [pvc-1]"),
+      }),
     );
     expect(await world.names(Deployment)).toContain(mds.name);
 
@@ -380,7 +502,9 @@ describe("a volume that holds up a deletion with all data", () => {
 
   test("holds up nothing with allowUninstallWithVolumes", async () => {
     const world = await deleteCluster();
-    await world.kube.mergePatch(CephCluster, request, { spec: { cleanupPolicy: { allowUninstallWithVolumes: true } } });
+    await world.kube.mergePatch(CephCluster, request, {
+      spec: { cleanupPolicy: { allowUninstallWithVolumes: true } },
+    });
     await world.kube.delete(CephFilesystem, myfs);
     await world.settle();
 

@@ -19,7 +19,10 @@ export type Need =
 const longestList = 400;
 
 /** Renders what depends on the cluster, and both ways on. A deletion that is held up is often a mistake, so the way back comes first. */
-export function explainNeed({ namespace, name }: { readonly namespace: string; readonly name: string }, need: Need): string {
+export function explainNeed(
+  { namespace, name }: { readonly namespace: string; readonly name: string },
+  need: Need,
+): string {
   const who = `CephCluster "${namespace}/${name}"`;
   const wayBack = `if the deletion is a mistake, delete nothing else, suspend GitOps, and run kubectl rook-ceph -n ${namespace} restore-deleted cephclusters ${name}`;
   switch (need.type) {
@@ -33,8 +36,11 @@ export function explainNeed({ namespace, name }: { readonly namespace: string; r
 }
 
 function sayList(found: readonly Dependents[]): string {
-  const withNames = (most: number) => found.map((each) => sayDependents({ ...each, names: each.names.slice(0, most) })).join(", ");
-  return [Infinity, 3, 1].map(withNames).find(({ length }) => length <= longestList) ?? withNames(0);
+  const withNames = (most: number) =>
+    found.map((each) => sayDependents({ ...each, names: each.names.slice(0, most) })).join(", ");
+  return (
+    [Infinity, 3, 1].map(withNames).find(({ length }) => length <= longestList) ?? withNames(0)
+  );
 }
 
 /** What blocks the clean-up of nodes. */
@@ -108,7 +114,9 @@ export const failureCodes = {
 
 type Failure = ScriptAnswer<typeof failureCodes>;
 
-const sayFailures = (...failures: readonly Failure[]) => ({ what: `could not clean: ${failures.map(sayFailure).join("; ")}` });
+const sayFailures = (...failures: readonly Failure[]) => ({
+  what: `could not clean: ${failures.map(sayFailure).join("; ")}`,
+});
 
 function sayFailure(failure: Failure): string {
   switch (failure.code) {
@@ -131,7 +139,11 @@ function sayFailure(failure: Failure): string {
 export function sayProgress(cleaned: number, waits: readonly NodeWait[], now: number): string {
   const more = waits.length > 5 ? [`and ${waits.length - 5} more nodes`] : [];
   const first = waits.slice(0, 5).map((wait) => sayWait(wait, now));
-  return [`Deleting: ${cleaned} of ${cleaned + waits.length} nodes cleaned`, ...first, ...more].join("; ");
+  return [
+    `Deleting: ${cleaned} of ${cleaned + waits.length} nodes cleaned`,
+    ...first,
+    ...more,
+  ].join("; ");
 }
 
 /** The result of cleaning a node. */

@@ -7,14 +7,17 @@ import { planCleanup } from "./plan-cleanup.ts";
 
 const image = "quay.io/ceph/ceph:v20.2.4";
 const time = "2026-11-23T12:04:31Z";
-const toNode = (host: string | undefined) => (host === undefined ? {} : { nodeSelector: { "kubernetes.io/hostname": host } });
+const toNode = (host: string | undefined) =>
+  host === undefined ? {} : { nodeSelector: { "kubernetes.io/hostname": host } };
 
 const node = (name: string, ready = true) =>
   stored<Node>({
     apiVersion: "v1",
     kind: "Node",
     metadata: { name: `${name}.example`, labels: { "kubernetes.io/hostname": name } },
-    status: { conditions: [{ type: "Ready", status: ready ? "True" : "Unknown", lastTransitionTime: time }] },
+    status: {
+      conditions: [{ type: "Ready", status: ready ? "True" : "Unknown", lastTransitionTime: time }],
+    },
   });
 const pod = (name: string, host: string) =>
   stored<Pod>({
@@ -42,7 +45,9 @@ const job = (host: string, state: JobState, runs = image) =>
     },
     status: {
       ...(state === "suspended" ? {} : { startTime: time }),
-      ...(state === "Complete" || state === "Failed" ? { conditions: [{ type: state, status: "True" }] } : {}),
+      ...(state === "Complete" || state === "Failed"
+        ? { conditions: [{ type: state, status: "True" }] }
+        : {}),
     },
   });
 const podOfJob = (host: string, containerState: object) =>
@@ -55,7 +60,18 @@ const podOfJob = (host: string, containerState: object) =>
       creationTimestamp: time,
       ownerReferences: [{ apiVersion: "batch/v1", kind: "Job", name: "", uid: `uid of ${host}` }],
     },
-    status: { containerStatuses: [{ name: "host-cleanup", image, imageID: "", ready: false, restartCount: 3, ...containerState }] },
+    status: {
+      containerStatuses: [
+        {
+          name: "host-cleanup",
+          image,
+          imageID: "",
+          ready: false,
+          restartCount: 3,
+          ...containerState,
+        },
+      ],
+    },
   });
 
 const world = (given: Partial<CleanupWorld>): CleanupWorld => ({
@@ -76,7 +92,8 @@ const world = (given: Partial<CleanupWorld>): CleanupWorld => ({
 function planOf(given: Partial<CleanupWorld>) {
   const seen = world(given);
   const plan = planCleanup(seen, image);
-  const names = (objects: readonly (Deployment | Job)[]) => objects.map(({ metadata }) => metadata.name);
+  const names = (objects: readonly (Deployment | Job)[]) =>
+    objects.map(({ metadata }) => metadata.name);
   return {
     create: plan.create,
     replace: names(plan.replace),
@@ -114,7 +131,10 @@ describe("the plan to delete a cluster", () => {
         deployments: [deployment("osd-1", "b", true)],
         pods: [pod("osd-1-1", "b")],
       },
-      { start: ["cluster-cleanup-job-a"], waiting: ["a has not been cleaned yet", "b waits for osd-1, Pod osd-1-1 to stop"] },
+      {
+        start: ["cluster-cleanup-job-a"],
+        waiting: ["a has not been cleaned yet", "b waits for osd-1, Pod osd-1-1 to stop"],
+      },
     ],
     [
       "starts no Job while a daemon that may run anywhere is not being deleted",
@@ -123,10 +143,18 @@ describe("the plan to delete a cluster", () => {
     ],
     [
       "no longer waits for such a daemon once it is terminating on another node",
-      { jobs: [job("a", "suspended")], deployments: [deployment("mgr-a", undefined, true)], pods: [pod("mgr-a-1", "b")] },
+      {
+        jobs: [job("a", "suspended")],
+        deployments: [deployment("mgr-a", undefined, true)],
+        pods: [pod("mgr-a-1", "b")],
+      },
       { start: ["cluster-cleanup-job-a"], waiting: ["a has not been cleaned yet"] },
     ],
-    ["reports when the clean-up of a node started", { jobs: [job("a", "running")] }, { waiting: ["clean-up of a started at 12:04:31Z"] }],
+    [
+      "reports when the clean-up of a node started",
+      { jobs: [job("a", "running")] },
+      { waiting: ["clean-up of a started at 12:04:31Z"] },
+    ],
     [
       "reports why it retries a node",
       {
@@ -134,7 +162,12 @@ describe("the plan to delete a cluster", () => {
         jobPods: [
           podOfJob("a", {
             state: { waiting: { reason: "CrashLoopBackOff" } },
-            lastState: { terminated: { exitCode: 1, message: "inUse device=/dev/sdb\nunopenable device=/dev/sdc words=No such device" } },
+            lastState: {
+              terminated: {
+                exitCode: 1,
+                message: "inUse device=/dev/sdb\nunopenable device=/dev/sdc words=No such device",
+              },
+            },
           }),
         ],
       },
@@ -148,7 +181,11 @@ describe("the plan to delete a cluster", () => {
       "replaces a Job that waits for an image that is no longer wanted",
       {
         jobs: [job("a", "running", "quay.io/ceph/ceph:nowhere")],
-        jobPods: [podOfJob("a", { state: { waiting: { reason: "ImagePullBackOff", message: "not found" } } })],
+        jobPods: [
+          podOfJob("a", {
+            state: { waiting: { reason: "ImagePullBackOff", message: "not found" } },
+          }),
+        ],
       },
       {
         replace: ["cluster-cleanup-job-a"],
@@ -159,7 +196,10 @@ describe("the plan to delete a cluster", () => {
     ],
     [
       "keeps an active Job with an older image",
-      { jobs: [job("a", "running", "quay.io/ceph/ceph:v18.2.7")], jobPods: [podOfJob("a", { state: { running: { startedAt: time } } })] },
+      {
+        jobs: [job("a", "running", "quay.io/ceph/ceph:v18.2.7")],
+        jobPods: [podOfJob("a", { state: { running: { startedAt: time } } })],
+      },
       { waiting: ["clean-up of a started at 12:04:31Z"] },
     ],
     [
@@ -172,10 +212,16 @@ describe("the plan to delete a cluster", () => {
       "waits for a node that is down",
       { nodes: [node("a", false)], jobs: [job("a", "suspended")], pods: [pod("mon-a-1", "a")] },
       {
-        waiting: ["a is not Ready (since 12:04:31Z): the operator cleans it when it is back; delete Node a.example to keep the data on it"],
+        waiting: [
+          "a is not Ready (since 12:04:31Z): the operator cleans it when it is back; delete Node a.example to keep the data on it",
+        ],
       },
     ],
-    ["skips a node that no longer exists", { hosts: ["gone"], jobs: [job("gone", "running")] }, { skipped: ["gone"] }],
+    [
+      "skips a node that no longer exists",
+      { hosts: ["gone"], jobs: [job("gone", "running")] },
+      { skipped: ["gone"] },
+    ],
   ])("%s", (_name, given, wanted) => {
     expect(planOf(given)).toEqual({ ...nothing, ...wanted });
   });
@@ -183,7 +229,10 @@ describe("the plan to delete a cluster", () => {
   test("reports the result for each node", () => {
     const said = (message: string) =>
       planCleanup(
-        world({ jobs: [job("a", "Complete")], jobPods: [podOfJob("a", { state: { terminated: { exitCode: 0, message } } })] }),
+        world({
+          jobs: [job("a", "Complete")],
+          jobPods: [podOfJob("a", { state: { terminated: { exitCode: 0, message } } })],
+        }),
         image,
       ).cleaned.map(({ hostname, found }) => sayCleaned(hostname, found));
 

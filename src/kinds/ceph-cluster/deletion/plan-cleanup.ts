@@ -2,7 +2,16 @@ import { podTroubleOf } from "../../../daemons/diagnosis/pod-trouble.ts";
 import { requestedImageOf } from "../../../daemons/image/requested-image.ts";
 import { boundTo } from "../../../daemons/pod/pods.ts";
 import { hostnameOf, isNodeReady } from "../../../daemons/pod/schedulable-nodes.ts";
-import { type Deployment, isOwnedBy, type Job, jobEnd, type KubeObject, type Named, type Pod, type Stored } from "../../../kube/index.ts";
+import {
+  type Deployment,
+  isOwnedBy,
+  type Job,
+  jobEnd,
+  type KubeObject,
+  type Named,
+  type Pod,
+  type Stored,
+} from "../../../kube/index.ts";
 import { parseJson } from "../../../text.ts";
 import { cleanupFields } from "../pods/daemon-types.ts";
 import { type CleanupWorld, hostOf } from "./cleanup-world.ts";
@@ -15,13 +24,19 @@ export interface CleanupPlan {
   /** Clean-up Jobs that cannot succeed: the operator deletes them, and their nodes get new ones. */
   readonly replace: readonly Stored<Job>[];
   /** To delete once every node has its Job. */
-  readonly stop: { readonly deployments: readonly Stored<Deployment>[]; readonly jobs: readonly Stored<Job>[] };
+  readonly stop: {
+    readonly deployments: readonly Stored<Deployment>[];
+    readonly jobs: readonly Stored<Job>[];
+  };
   /** Suspended Jobs whose nodes no longer run Pods of the cluster. */
   readonly start: readonly Named<Job>[];
   /** Nodes that no longer exist in Kubernetes, so they cannot be cleaned. */
   readonly skipped: readonly string[];
   /** Clean nodes, with the results. */
-  readonly cleaned: readonly { readonly hostname: string; readonly found: CleanupFindings | undefined }[];
+  readonly cleaned: readonly {
+    readonly hostname: string;
+    readonly found: CleanupFindings | undefined;
+  }[];
   /** What each remaining node waits for; empty if all are clean. */
   readonly waiting: readonly NodeWait[];
 }
@@ -39,7 +54,15 @@ export function planCleanup(world: CleanupWorld, image: string): CleanupPlan {
     const [job, node] = [jobs.get(host), nodes.get(host)];
     if (job !== undefined && jobEnd(job, "Complete") !== undefined) return [];
     const notReadySince = node && !isNodeReady(node) ? readyChangedAt(node) : undefined;
-    if (notReadySince !== undefined) return [{ hostname: host, type: "notReady", since: notReadySince, node: node?.metadata.name ?? host }];
+    if (notReadySince !== undefined)
+      return [
+        {
+          hostname: host,
+          type: "notReady",
+          since: notReadySince,
+          node: node?.metadata.name ?? host,
+        },
+      ];
     const busy = occupants(world, host);
     if (busy.length > 0) return [{ hostname: host, type: "busy", with: busy }];
     return [progress(host, job, world)];
@@ -47,7 +70,10 @@ export function planCleanup(world: CleanupWorld, image: string): CleanupPlan {
   return {
     create: present.filter((host) => !jobs.has(host)),
     replace: world.jobs.filter((job) => isInVain(job, world.jobPods, image)),
-    stop: { deployments: world.deployments.filter(isStaying), jobs: world.busyJobs.filter(isStaying) },
+    stop: {
+      deployments: world.deployments.filter(isStaying),
+      jobs: world.busyJobs.filter(isStaying),
+    },
     start: present.flatMap((host) => {
       const job = jobs.get(host);
       return job?.spec?.suspend === true && isQuiet(host) ? [job] : [];
@@ -55,7 +81,9 @@ export function planCleanup(world: CleanupWorld, image: string): CleanupPlan {
     skipped: world.hosts.filter((host) => !nodes.has(host)),
     cleaned: present.flatMap((hostname) => {
       const job = jobs.get(hostname);
-      return job !== undefined && jobEnd(job, "Complete") !== undefined ? [{ hostname, found: answerOf(job, world.jobPods) }] : [];
+      return job !== undefined && jobEnd(job, "Complete") !== undefined
+        ? [{ hostname, found: answerOf(job, world.jobPods) }]
+        : [];
     }),
     waiting,
   };
@@ -71,7 +99,9 @@ function occupants({ deployments, busyJobs, pods, nodes }: CleanupWorld, host: s
   return [
     ...deployments.filter(mayCome).map(({ metadata }) => metadata.name),
     ...busyJobs.filter(mayCome).map(({ metadata }) => metadata.name),
-    ...pods.filter((pod) => hostOf(pod, nodes) === host).map(({ metadata }) => `Pod ${metadata.name}`),
+    ...pods
+      .filter((pod) => hostOf(pod, nodes) === host)
+      .map(({ metadata }) => `Pod ${metadata.name}`),
   ];
 }
 
@@ -80,21 +110,34 @@ const isStaying = ({ metadata }: KubeObject) => metadata.deletionTimestamp === u
 /** Whether the Job failed permanently, or waits for an image that is no longer wanted. */
 function isInVain(job: Job, pods: readonly Stored<Pod>[], image: string): boolean {
   if (jobEnd(job, "Failed") !== undefined) return true;
-  const states = podsOf(job, pods).flatMap(({ status }) => status?.containerStatuses?.[0]?.state?.waiting?.reason ?? []);
+  const states = podsOf(job, pods).flatMap(
+    ({ status }) => status?.containerStatuses?.[0]?.state?.waiting?.reason ?? [],
+  );
   return (
     requestedImageOf(job) !== image &&
-    states.some((reason) => reason === "ImagePullBackOff" || reason === "ErrImagePull" || reason === "InvalidImageName")
+    states.some(
+      (reason) =>
+        reason === "ImagePullBackOff" || reason === "ErrImagePull" || reason === "InvalidImageName",
+    )
   );
 }
 
-const podsOf = (job: Job | undefined, pods: readonly Stored<Pod>[]) => pods.filter((pod) => isOwnedBy(pod, job?.metadata.uid));
+const podsOf = (job: Job | undefined, pods: readonly Stored<Pod>[]) =>
+  pods.filter((pod) => isOwnedBy(pod, job?.metadata.uid));
 
-function progress(hostname: string, job: Job | undefined, { now, nodes, jobPods }: CleanupWorld): NodeWait {
+function progress(
+  hostname: string,
+  job: Job | undefined,
+  { now, nodes, jobPods }: CleanupWorld,
+): NodeWait {
   const [pod] = podsOf(job, jobPods);
-  const trouble = pod && isStaying(pod) ? podTroubleOf(pod, { now, nodes, fields: cleanupFields }) : undefined;
+  const trouble =
+    pod && isStaying(pod) ? podTroubleOf(pod, { now, nodes, fields: cleanupFields }) : undefined;
   if (trouble !== undefined) return { hostname, type: "trouble", trouble };
   const startedAt = job?.status?.startTime;
-  return startedAt === undefined ? { hostname, type: "due" } : { hostname, type: "underWay", since: Date.parse(startedAt) };
+  return startedAt === undefined
+    ? { hostname, type: "due" }
+    : { hostname, type: "underWay", since: Date.parse(startedAt) };
 }
 
 function readyChangedAt({ status }: CleanupWorld["nodes"][number]): number {

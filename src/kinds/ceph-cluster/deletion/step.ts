@@ -1,7 +1,16 @@
 import { CephCluster, isExternal } from "../../../api/ceph-cluster/ceph-cluster.ts";
 import { unlessKubeError } from "../../../api/if-installed.ts";
 import { volumesOf } from "../../../csi/observe/volumes.ts";
-import { ConfigMap, Job, type Kind, type KubeObject, missingRight, type ObjectKey, PersistentVolume, Secret } from "../../../kube/index.ts";
+import {
+  ConfigMap,
+  Job,
+  type Kind,
+  type KubeObject,
+  missingRight,
+  type ObjectKey,
+  PersistentVolume,
+  Secret,
+} from "../../../kube/index.ts";
 import { tenantOf } from "../../../reconcile/cluster/tenant.ts";
 import { type Dependents, dependentObjects } from "../../../reconcile/deletion/dependents.ts";
 import { finalizerOf } from "../../../reconcile/deletion/finalizer.ts";
@@ -18,23 +27,34 @@ import { explainNeed } from "./explain.ts";
  * Asks the gate whether a deleted CephCluster may lose its daemons, its identity and, after a confirmation, its data. Otherwise it keeps
  * running, or is released at once if the namespace is another cluster's. All facts come from the API server.
  */
-export async function askToDelete(world: World, act: Act, dependentKinds: readonly Kind[]): Promise<Deletion | Permission> {
+export async function askToDelete(
+  world: World,
+  act: Act,
+  dependentKinds: readonly Kind[],
+): Promise<Deletion | Permission> {
   const { live, log } = act;
   const { namespace, owner, spec } = world.context;
   const isTenant = (await tenantOf(live, namespace))?.metadata.uid === owner.uid;
   // an operator that may not read Jobs cannot create any
-  const jobs = await live.list(Job, { namespace, labels: { app: apps.cleanup }, ownerUid: owner.uid }).catch((error: unknown) => {
-    if (missingRight(error) === undefined) throw error;
-    return [];
-  });
+  const jobs = await live
+    .list(Job, { namespace, labels: { app: apps.cleanup }, ownerUid: owner.uid })
+    .catch((error: unknown) => {
+      if (missingRight(error) === undefined) throw error;
+      return [];
+    });
   // once the clean-up has started, there is no way back
   const hasBegun = jobs.length > 0;
-  const objects = async () => (await Promise.all(dependentKinds.map((kind) => dependentObjects(live, kind, namespace)))).flat();
+  const objects = async () =>
+    (
+      await Promise.all(dependentKinds.map((kind) => dependentObjects(live, kind, namespace)))
+    ).flat();
   try {
     const answer = await gate(act, {
       what: `delete the cluster's identity${destroysData(world) ? " and all its data" : ""}`,
       request: deletionOf(world.cluster),
-      ownership: isTenant ? { yes: "it is the cluster of its namespace" } : { no: "an older one has the namespace", wayOut: "that stays" },
+      ownership: isTenant
+        ? { yes: "it is the cluster of its namespace" }
+        : { no: "an older one has the namespace", wayOut: "that stays" },
       dependents: hasBegun ? nothing : objects,
       contents: hasBegun ? nothing : () => volumesIn(world, act),
       isForced: spec.cleanupPolicy.allowUninstallWithVolumes,
@@ -68,34 +88,58 @@ export async function deletion(world: World, act: Act, permit: Permission): Prom
 const whoIs = ({ context }: World) => ({ namespace: context.namespace, name: context.clusterName });
 
 /** The nodes have no data of an external cluster, and its folder may be that of another. */
-const destroysData = ({ context, cluster }: World) => context.spec.cleanupPolicy.confirmed && !isExternal(cluster);
+const destroysData = ({ context, cluster }: World) =>
+  context.spec.cleanupPolicy.confirmed && !isExternal(cluster);
 
 async function volumesIn({ context }: World, { live }: Act): Promise<Dependents[]> {
   const found = await volumesOf(live, context);
-  return found.length === 0 ? [] : [{ what: PersistentVolume.kind, count: found.length, names: found }];
+  return found.length === 0
+    ? []
+    : [{ what: PersistentVolume.kind, count: found.length, names: found }];
 }
 
 function heldUp(world: World, dependents: readonly Dependents[]): Deletion {
   const volumes = dependents.find(({ what }) => what === PersistentVolume.kind);
   const objects = dependents.filter((each) => each !== volumes);
   // after a confirmation, the objects in the cluster themselves wait for the volumes, so those are the cause
-  return volumes !== undefined && (world.context.spec.cleanupPolicy.confirmed || objects.length === 0)
-    ? { state: "blocked", reason: "VolumesExist", message: explainNeed(whoIs(world), { type: "volumes", found: volumes.names }) }
-    : { state: "blocked", reason: "ObjectHasDependents", message: explainNeed(whoIs(world), { type: "dependents", found: objects }) };
+  return volumes !== undefined &&
+    (world.context.spec.cleanupPolicy.confirmed || objects.length === 0)
+    ? {
+        state: "blocked",
+        reason: "VolumesExist",
+        message: explainNeed(whoIs(world), { type: "volumes", found: volumes.names }),
+      }
+    : {
+        state: "blocked",
+        reason: "ObjectHasDependents",
+        message: explainNeed(whoIs(world), { type: "dependents", found: objects }),
+      };
 }
 
 /** Removes the CephCluster's finalizer, as the last step: until then, the operator retries all earlier ones. */
-async function letGo({ context: { namespace, clusterName, owner } }: World, act: Act): Promise<Deletion> {
+async function letGo(
+  { context: { namespace, clusterName, owner } }: World,
+  act: Act,
+): Promise<Deletion> {
   const cluster = await act.live.get(CephCluster, { namespace, name: clusterName });
-  if (cluster?.metadata.uid === owner.uid && hasFinalizer(cluster, finalizerOf(CephCluster))) await act.release(cluster);
+  if (cluster?.metadata.uid === owner.uid && hasFinalizer(cluster, finalizerOf(CephCluster)))
+    await act.release(cluster);
   return { state: "released" };
 }
 
 /** Removes the finalizer from a protected object, so that Kubernetes deletes it with the CephCluster. */
-async function unprotect<T extends KubeObject>(world: World, act: Act, permit: Permission, kind: Kind<T>, name: string): Promise<void> {
+async function unprotect<T extends KubeObject>(
+  world: World,
+  act: Act,
+  permit: Permission,
+  kind: Kind<T>,
+  name: string,
+): Promise<void> {
   const key: ObjectKey = { namespace: world.context.namespace, name };
   const found = await act.live.get(kind, key);
   if (found === undefined || !hasFinalizer(found, disasterProtection)) return;
-  const releasing = permit.run(() => act.kube.mergePatch(kind, key, withoutFinalizer(found, disasterProtection)));
+  const releasing = permit.run(() =>
+    act.kube.mergePatch(kind, key, withoutFinalizer(found, disasterProtection)),
+  );
   await unlessKubeError(releasing, "notFound");
 }

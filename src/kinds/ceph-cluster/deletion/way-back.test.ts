@@ -3,7 +3,15 @@ import { createSettledWorld, type TestWorld } from "../../../../test/support/tes
 import { CephBlockPool } from "../../../api/ceph-block-pool/ceph-block-pool.ts";
 import { CephCluster } from "../../../api/ceph-cluster/ceph-cluster.ts";
 import { CephFilesystem } from "../../../api/ceph-filesystem/ceph-filesystem.ts";
-import { ConfigMap, Deployment, type Kind, keyOf, PersistentVolumeClaim, Secret, Service } from "../../../kube/index.ts";
+import {
+  ConfigMap,
+  Deployment,
+  type Kind,
+  keyOf,
+  PersistentVolumeClaim,
+  Secret,
+  Service,
+} from "../../../kube/index.ts";
 import { explainNeed } from "./explain.ts";
 
 const namespace = "rook-ceph";
@@ -17,9 +25,15 @@ const objects: readonly [Kind, string][] = [
 /** The writes of `kubectl rook-ceph restore-deleted`, during which the operator is stopped. */
 async function restoreDeleted({ kube }: TestWorld, kind: Kind, name: string): Promise<void> {
   const deleted = await kube.get(kind, { namespace, name });
-  if (deleted?.metadata.deletionTimestamp === undefined) throw new Error(`${name} is not being deleted`);
+  if (deleted?.metadata.deletionTimestamp === undefined)
+    throw new Error(`${name} is not being deleted`);
   // the API server drops the time of the deletion from a new object
-  const { uid, resourceVersion: _version, deletionTimestamp: _time, ...metadata } = deleted.metadata;
+  const {
+    uid,
+    resourceVersion: _version,
+    deletionTimestamp: _time,
+    ...metadata
+  } = deleted.metadata;
   for (const owned of [Secret, ConfigMap, Service, Deployment, PersistentVolumeClaim] as Kind[])
     for (const object of await kube.list(owned, { namespace, ownerUid: uid }))
       await kube.mergePatch(owned, keyOf(object), { metadata: { ownerReferences: null } });
@@ -30,26 +44,45 @@ async function restoreDeleted({ kube }: TestWorld, kind: Kind, name: string): Pr
 test.each(["Background", "Foreground"] as const)(
   "a cluster whose objects were all deleted by mistake (%s) gets them back with their data, by the command that its status names",
   async (propagationPolicy) => {
-    const world = await createSettledWorld({ devices: { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] } });
+    const world = await createSettledWorld({
+      devices: { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] },
+    });
     const { apiVersion } = CephCluster;
     const spec = { metadataPool: pool, dataPools: [pool], metadataServer: { activeCount: 1 } };
-    await world.kube.create(CephBlockPool, { apiVersion, kind: "CephBlockPool", metadata: { namespace, name: "images" }, spec: pool });
-    await world.kube.create(CephFilesystem, { apiVersion, kind: "CephFilesystem", metadata: { namespace, name: "files" }, spec });
+    await world.kube.create(CephBlockPool, {
+      apiVersion,
+      kind: "CephBlockPool",
+      metadata: { namespace, name: "images" },
+      spec: pool,
+    });
+    await world.kube.create(CephFilesystem, {
+      apiVersion,
+      kind: "CephFilesystem",
+      metadata: { namespace, name: "files" },
+      spec,
+    });
     await world.settle();
     world.ceph.setObject("images", "rbd_directory", ["id_1", "name_a"]);
     const inFiles = { vol_name: "files", group_name: "csi" };
-    await world.ceph.admin().command({ prefix: "fs subvolume create", ...inFiles, sub_name: "pvc-1" });
+    await world.ceph
+      .admin()
+      .command({ prefix: "fs subvolume create", ...inFiles, sub_name: "pvc-1" });
     const contents = async () => ({
       fsid: world.ceph.state()?.fsid,
       pools: world.ceph.state()?.pools.map((each) => `${each.pool} ${each.pool_name}`),
-      subvolumes: await world.ceph.admin().command({ prefix: "fs subvolume ls", ...inFiles }, { target: "mgr" }),
+      subvolumes: await world.ceph
+        .admin()
+        .command({ prefix: "fs subvolume ls", ...inFiles }, { target: "mgr" }),
       daemons: await world.names(Deployment),
     });
     const before = await contents();
 
-    for (const [kind, name] of objects) await world.kube.delete(kind, { namespace, name }, { propagationPolicy });
+    for (const [kind, name] of objects)
+      await world.kube.delete(kind, { namespace, name }, { propagationPolicy });
     await world.settle();
-    expect((await world.cluster()).status?.message).toContain("restore-deleted cephclusters rook-ceph;");
+    expect((await world.cluster()).status?.message).toContain(
+      "restore-deleted cephclusters rook-ceph;",
+    );
     for (const [kind, name] of objects) {
       await restoreDeleted(world, kind, name);
       await world.settle();
@@ -65,7 +98,11 @@ test.each(["Background", "Foreground"] as const)(
 
 test("many dependents leave room in a status for both remedies", () => {
   const names = Array.from({ length: 50 }, (_, index) => `${"long-".repeat(12)}${index}`);
-  const kinds = ["CephBlockPool", "CephFilesystem", "CephObjectStoreUser"].map((what) => ({ what, count: names.length, names }));
+  const kinds = ["CephBlockPool", "CephFilesystem", "CephObjectStoreUser"].map((what) => ({
+    what,
+    count: names.length,
+    names,
+  }));
 
   for (const need of [
     { type: "dependents", found: kinds },

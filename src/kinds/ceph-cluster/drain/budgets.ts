@@ -3,7 +3,15 @@ import type { Troubled } from "../../../daemons/diagnosis/trouble.ts";
 import { appOf } from "../../../daemons/labels.ts";
 import { hasBudgets } from "../../../daemons/pod/has-budgets.ts";
 import { isReady } from "../../../daemons/pod/pods.ts";
-import { type Deployment, deleteStored, isOwnedBy, type Named, type Pod, PodDisruptionBudget, rejectionOf } from "../../../kube/index.ts";
+import {
+  type Deployment,
+  deleteStored,
+  isOwnedBy,
+  type Named,
+  type Pod,
+  PodDisruptionBudget,
+  rejectionOf,
+} from "../../../kube/index.ts";
 import { withRejections } from "../../../reconcile/pass/with-rejections.ts";
 import type { Act } from "../pass/act.ts";
 import { apps, names } from "../pass/names.ts";
@@ -13,15 +21,26 @@ import type { World } from "../pass/world.ts";
 import { mgrBudget, monBudget } from "./build.ts";
 
 /** Ensures the budgets that keep a drain from stopping too many mons or mgrs; OSD budgets have their own step. */
-export async function ensureBudgets(world: World, act: Act, { mons }: { mons: readonly PlacedMon[] | undefined }): Promise<Outcome> {
+export async function ensureBudgets(
+  world: World,
+  act: Act,
+  { mons }: { mons: readonly PlacedMon[] | undefined },
+): Promise<Outcome> {
   const { context } = world;
   if (mons === undefined) return notYet;
-  const managePodBudgets = hasBudgets(context.spec.disruptionManagement.managePodBudgets, world.nodes);
+  const managePodBudgets = hasBudgets(
+    context.spec.disruptionManagement.managePodBudgets,
+    world.nodes,
+  );
   const ofApp = (app: string) => world.deployments.filter((d) => appOf(d) === app);
   const rejected: Troubled[] = [];
   const apply = async (budget: Named<PodDisruptionBudget>) => {
     const why = await rejectionOf(() => act.apply(PodDisruptionBudget, budget));
-    if (why !== undefined) rejected.push({ object: `PodDisruptionBudget ${budget.metadata.name}`, trouble: rejectionTrouble(why) });
+    if (why !== undefined)
+      rejected.push({
+        object: `PodDisruptionBudget ${budget.metadata.name}`,
+        trouble: rejectionTrouble(why),
+      });
   };
   if (managePodBudgets && Math.max(mons.length, context.spec.mon.count) > 2)
     await apply(
@@ -29,7 +48,9 @@ export async function ensureBudgets(world: World, act: Act, { mons }: { mons: re
         context,
         monAllowance({
           ids: mons.map((mon) => mon.id),
-          externalIds: context.spec.mon.externalIds.filter((id) => !mons.some((mon) => mon.id === id)),
+          externalIds: context.spec.mon.externalIds.filter(
+            (id) => !mons.some((mon) => mon.id === id),
+          ),
           quorum: world.ceph?.status.quorum_names,
           deployments: ofApp(apps.mon),
           pods: world.pods.filter((pod) => appOf(pod) === apps.mon),
@@ -48,7 +69,10 @@ export async function ensureBudgets(world: World, act: Act, { mons }: { mons: re
 /** How many mons the existing budget allows to be down; undefined if it contains no number. */
 async function allowedMons(world: World, act: Act): Promise<number | undefined> {
   const { context } = world;
-  const budget = await act.kube.get(PodDisruptionBudget, { namespace: context.namespace, name: names.monBudget });
+  const budget = await act.kube.get(PodDisruptionBudget, {
+    namespace: context.namespace,
+    name: names.monBudget,
+  });
   const allowed = budget?.spec?.maxUnavailable;
   return typeof allowed === "number" ? allowed : undefined;
 }

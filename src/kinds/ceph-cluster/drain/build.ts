@@ -7,7 +7,10 @@ import { apps, names } from "../pass/names.ts";
 import { topologyLabel } from "../storage/topology.ts";
 
 /** Allows this many mons to be down. */
-export function monBudget(context: BuildContext, maxUnavailable: number): Named<PodDisruptionBudget> {
+export function monBudget(
+  context: BuildContext,
+  maxUnavailable: number,
+): Named<PodDisruptionBudget> {
   return budget(context, names.monBudget, appLabels(apps.mon, context.namespace), maxUnavailable);
 }
 
@@ -22,11 +25,25 @@ export function osdBudget(context: BuildContext, maxUnavailable: number): PodDis
 }
 
 /** Allows no eviction of OSDs in a failure domain. */
-export function blockingOsdBudget(context: BuildContext, domainType: string, domain: string): PodDisruptionBudget {
+export function blockingOsdBudget(
+  context: BuildContext,
+  domainType: string,
+  domain: string,
+): PodDisruptionBudget {
   const name = nodeObjectName(`${names.osdBudget}-${domainType}`, domain);
-  return budget(context, name, { ...appLabels(apps.osd, context.namespace), [topologyLabel(domainType)]: domain }, 0);
+  return budget(
+    context,
+    name,
+    { ...appLabels(apps.osd, context.namespace), [topologyLabel(domainType)]: domain },
+    0,
+  );
 }
 
-function budget(context: BuildContext, name: string, selected: Record<string, string>, maxUnavailable: number): Named<PodDisruptionBudget> {
+function budget(
+  context: BuildContext,
+  name: string,
+  selected: Record<string, string>,
+  maxUnavailable: number,
+): Named<PodDisruptionBudget> {
   return budgetOf(context, { name, selected, allowed: { maxUnavailable } });
 }

@@ -57,8 +57,17 @@ describe("which OSDs a drain may evict", () => {
       [{ node: 1 }, { node: 2, ...away(60), data: "elsewhere" }, { node: 3, lacksPod: true }],
       { pgs: "clean" },
     ],
-    ["a cordon alone changes nothing", any(1), [{ node: 1 }, { node: 2, ...cordoned(1) }, { node: 3 }], { pgs: "clean" }],
-    ["the OSDs of the drained node", only(2, 1), [{ node: 1 }, { node: 2, ...cordoned(2), ...away(1) }, { node: 3 }]],
+    [
+      "a cordon alone changes nothing",
+      any(1),
+      [{ node: 1 }, { node: 2, ...cordoned(1) }, { node: 3 }],
+      { pgs: "clean" },
+    ],
+    [
+      "the OSDs of the drained node",
+      only(2, 1),
+      [{ node: 1 }, { node: 2, ...cordoned(2), ...away(1) }, { node: 3 }],
+    ],
     [
       "the OSDs of the drained node before Ceph notices, from now on",
       only(2, 0),
@@ -77,30 +86,55 @@ describe("which OSDs a drain may evict", () => {
       [{ node: 1 }, { node: 2, ...cordoned(50), ...away(50) }, { node: 3 }, { node: 4 }],
       { pgs: "clean" },
     ],
-    ["noout ends after its time, the rest stays", only(2, 31), [{ node: 1 }, { node: 2, ...cordoned(40), ...away(31) }, { node: 3 }]],
+    [
+      "noout ends after its time, the rest stays",
+      only(2, 31),
+      [{ node: 1 }, { node: 2, ...cordoned(40), ...away(31) }, { node: 3 }],
+    ],
     [
       "no new noout for OSDs that Ceph reports up while Kubernetes still waits for their probes",
       only(2, 30, { until: now }),
       [{ node: 1 }, { node: 2, isAway: true }, { node: 3 }],
       { open: "node2" },
     ],
-    ["a failed node without a cordon is not a drain", any(0), [{ node: 1 }, { node: 2, ...away(1) }, { node: 3 }]],
-    ["nor is one that has just failed", any(0), [{ node: 1 }, { node: 2, ...away(0.1) }, { node: 3 }], { pgs: "clean" }],
+    [
+      "a failed node without a cordon is not a drain",
+      any(0),
+      [{ node: 1 }, { node: 2, ...away(1) }, { node: 3 }],
+    ],
+    [
+      "nor is one that has just failed",
+      any(0),
+      [{ node: 1 }, { node: 2, ...away(0.1) }, { node: 3 }],
+      { pgs: "clean" },
+    ],
     [
       "the first of two drained nodes",
       only(3, 5, { waiting: ["node2"] }),
-      [{ node: 1 }, { node: 2, ...cordoned(9), ...away(1) }, { node: 3, ...cordoned(9), ...away(5) }],
+      [
+        { node: 1 },
+        { node: 2, ...cordoned(9), ...away(1) },
+        { node: 3, ...cordoned(9), ...away(5) },
+      ],
     ],
     [
       "the domain that is already open, whichever was first",
       only(2, 1, { waiting: ["node3"] }),
-      [{ node: 1 }, { node: 2, ...cordoned(9), ...away(1) }, { node: 3, ...cordoned(9), ...away(5) }],
+      [
+        { node: 1 },
+        { node: 2, ...cordoned(9), ...away(1) },
+        { node: 3, ...cordoned(9), ...away(5) },
+      ],
       { open: "node2" },
     ],
     [
       "the first by name if both went down at the same time",
       only(2, 1, { waiting: ["node3"] }),
-      [{ node: 3, ...cordoned(9), ...away(1) }, { node: 2, ...cordoned(9), ...away(1) }, { node: 1 }],
+      [
+        { node: 3, ...cordoned(9), ...away(1) },
+        { node: 2, ...cordoned(9), ...away(1) },
+        { node: 1 },
+      ],
     ],
     [
       "not a node that went down days ago and whose data is elsewhere",
@@ -128,12 +162,22 @@ describe("which OSDs a drain may evict", () => {
     [
       "unless it is the only one",
       only(1, 8000, { noout: false }),
-      [{ node: 1, ...cordoned(9000), ...away(8000), data: "elsewhere" }, { node: 2 }, { node: 3 }, { node: 4 }],
+      [
+        { node: 1, ...cordoned(9000), ...away(8000), data: "elsewhere" },
+        { node: 2 },
+        { node: 3 },
+        { node: 4 },
+      ],
     ],
     [
       "an OSD that failed long before does not shorten the drain",
       only(2, 1),
-      [{ node: 1 }, { node: 2, id: 7, ...cordoned(2), ...away(9000) }, { node: 2, ...cordoned(2), ...away(1) }, { node: 3 }],
+      [
+        { node: 1 },
+        { node: 2, id: 7, ...cordoned(2), ...away(9000) },
+        { node: 2, ...cordoned(2), ...away(1) },
+        { node: 3 },
+      ],
     ],
     [
       "a node that is coming back is still the drained one",
@@ -145,7 +189,12 @@ describe("which OSDs a drain may evict", () => {
     [
       "no OSD if Ceph does not allow the remaining ones to stop",
       any(0),
-      [{ node: 1, ...away(1) }, { node: 2, id: 7 }, { node: 2, ...cordoned(2), ...away(1) }, { node: 3 }],
+      [
+        { node: 1, ...away(1) },
+        { node: 2, id: 7 },
+        { node: 2, ...cordoned(2), ...away(1) },
+        { node: 3 },
+      ],
       { restMayStop: false },
     ],
     [
@@ -170,11 +219,25 @@ describe("which OSDs a drain may evict", () => {
 });
 
 describe("what the operator asks Ceph before the remaining OSDs of a domain may stop", () => {
-  const two = [osd({ node: 1 }), osd({ node: 2, ...cordoned(1), ...away(1) }), osd({ node: 2, id: 7, ...cordoned(1) }), osd({ node: 3 })];
+  const two = [
+    osd({ node: 1 }),
+    osd({ node: 2, ...cordoned(1), ...away(1) }),
+    osd({ node: 2, id: 7, ...cordoned(1) }),
+    osd({ node: 3 }),
+  ];
 
   type Asked = Partial<Parameters<typeof questionableRest>[0]>;
-  const ask = (osds: readonly OsdOutage[], facts: Asked = {}, poolsOverOsds: readonly string[] = [], domain = "node2") =>
-    questionableRest({ osds, open: undefined, wereClean: true, isMoving: false, ...facts }, domain, poolsOverOsds);
+  const ask = (
+    osds: readonly OsdOutage[],
+    facts: Asked = {},
+    poolsOverOsds: readonly string[] = [],
+    domain = "node2",
+  ) =>
+    questionableRest(
+      { osds, open: undefined, wereClean: true, isMoving: false, ...facts },
+      domain,
+      poolsOverOsds,
+    );
 
   test("nothing if no copy was missing before: its own OSDs caused all that are missing now", () => {
     expect(ask(two)).toEqual([]);
@@ -201,6 +264,13 @@ describe("what the operator asks Ceph before the remaining OSDs of a domain may 
     expect(ask([osd({ node: 1, upAt: 30 }), own, rest], { open: "node2" })).toEqual([2, 7]);
   });
   test("nothing without another domain", () => {
-    expect(ask([osd({ node: 1 }), osd({ node: 1, id: 2, ...away(1) })], { wereClean: false }, ["scratch"], "node1")).toEqual([]);
+    expect(
+      ask(
+        [osd({ node: 1 }), osd({ node: 1, id: 2, ...away(1) })],
+        { wereClean: false },
+        ["scratch"],
+        "node1",
+      ),
+    ).toEqual([]);
   });
 });

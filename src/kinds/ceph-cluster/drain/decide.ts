@@ -52,14 +52,18 @@ export function decideDrain(facts: DrainFacts): DrainRegime {
       case "unclean":
         return { type: "any", maxUnavailable: 0 };
     }
-  const isLong = away.every(({ downSince }) => downSince !== undefined && facts.now - downSince >= believedAfterMs);
+  const isLong = away.every(
+    ({ downSince }) => downSince !== undefined && facts.now - downSince >= believedAfterMs,
+  );
   // only these: an OSD that is restarting now may be back before the budget is
-  if (facts.pgs === "clean" && isLong) return { type: "any", maxUnavailable: 1 + away.filter(({ lacksPod }) => lacksPod).length };
+  if (facts.pgs === "clean" && isLong)
+    return { type: "any", maxUnavailable: 1 + away.filter(({ lacksPod }) => lacksPod).length };
 
   const domain = drainedDomain(facts);
   // the PGs show only seconds later that an OSD with data is away, and its next Pod is ready before it is up
   const lacksCopies = facts.pgs === "unclean" || away.some(({ data }) => data === "here");
-  if (domain === undefined) return lacksCopies ? { type: "any", maxUnavailable: 0 } : { type: "asItIs" };
+  if (domain === undefined)
+    return lacksCopies ? { type: "any", maxUnavailable: 0 } : { type: "asItIs" };
   if (facts.restMayStop === false) return { type: "any", maxUnavailable: 0 };
   const since = drainedSince(facts, domain);
   const until = since === undefined ? facts.now : since + facts.maintenanceMs;
@@ -70,23 +74,38 @@ export function decideDrain(facts: DrainFacts): DrainRegime {
     // without another domain, no OSD could take the data
     noout: facts.now < until && domains.size > 1,
     until,
-    waiting: [...new Set(facts.osds.flatMap((osd) => (isCordoned(osd) && !isGone(osd) && osd.domain !== undefined ? [osd.domain] : [])))]
+    waiting: [
+      ...new Set(
+        facts.osds.flatMap((osd) =>
+          isCordoned(osd) && !isGone(osd) && osd.domain !== undefined ? [osd.domain] : [],
+        ),
+      ),
+    ]
       .filter((name) => name !== domain)
       .sort(),
   };
 }
 
 /** The domain that is being drained, or the first of several; undefined without a drain. */
-export function drainedDomain({ osds, open, now }: Pick<DrainFacts, "osds" | "open" | "now">): string | undefined {
+export function drainedDomain({
+  osds,
+  open,
+  now,
+}: Pick<DrainFacts, "osds" | "open" | "now">): string | undefined {
   // if labels do not show the domain of every OSD, budgets cannot allow just one domain
   if (osds.some((osd) => osd.domain === undefined)) return undefined;
   if (open !== undefined && osds.some((osd) => osd.domain === open && isMissed(osd))) return open;
   const [first] = osds
     .flatMap(({ domain, ...osd }) =>
-      isMissed(osd) && isCordoned(osd) && domain !== undefined ? [{ domain, isHere: osd.data === "here", at: goneSince(osd) ?? now }] : [],
+      isMissed(osd) && isCordoned(osd) && domain !== undefined
+        ? [{ domain, isHere: osd.data === "here", at: goneSince(osd) ?? now }]
+        : [],
     )
     // a node that has been down for days, with its data elsewhere, is not being drained
-    .sort((a, b) => Number(b.isHere) - Number(a.isHere) || a.at - b.at || (a.domain < b.domain ? -1 : 1));
+    .sort(
+      (a, b) =>
+        Number(b.isHere) - Number(a.isHere) || a.at - b.at || (a.domain < b.domain ? -1 : 1),
+    );
   return first?.domain;
 }
 
@@ -99,7 +118,12 @@ export function drainedDomain({ osds, open, now }: Pick<DrainFacts, "osds" | "op
  * that are missing now. `isMoving`: some copies are not yet where CRUSH wants them, so the domain may have two of a PG.
  */
 export function questionableRest(
-  { osds, open, wereClean, isMoving }: Pick<DrainFacts, "osds" | "open"> & Readonly<Record<"wereClean" | "isMoving", boolean>>,
+  {
+    osds,
+    open,
+    wereClean,
+    isMoving,
+  }: Pick<DrainFacts, "osds" | "open"> & Readonly<Record<"wereClean" | "isMoving", boolean>>,
   domain: string,
   poolsOverOsds: readonly string[],
 ): number[] {
@@ -107,8 +131,11 @@ export function questionableRest(
   const own = osds.filter((osd) => osd.domain === domain && !(osd.isAway && osd.data === "none"));
   const begunAt = Math.min(...own.flatMap(({ downAt }) => downAt ?? []));
   const mayOthersLack = others.some(({ isAway, upAt = 0 }) => isAway || upAt > begunAt);
-  const isSure = poolsOverOsds.length === 0 && !mayOthersLack && (open === domain || (wereClean && !isMoving));
-  return others.length === 0 || isSure || own.every(({ isAway }) => isAway) ? [] : own.map(({ id }) => id);
+  const isSure =
+    poolsOverOsds.length === 0 && !mayOthersLack && (open === domain || (wereClean && !isMoving));
+  return others.length === 0 || isSure || own.every(({ isAway }) => isAway)
+    ? []
+    : own.map(({ id }) => id);
 }
 
 /**
@@ -126,7 +153,8 @@ function drainedSince({ osds, now }: DrainFacts, domain: string): number | undef
 const isGone = (osd: OsdOutage) => osd.isAway && osd.data !== "here";
 
 /** It is down and holds data: an OSD that never held any does not belong to a drain. */
-const isMissed = ({ isAway, data }: Pick<OsdOutage, "isAway" | "data">) => isAway && data !== "none";
+const isMissed = ({ isAway, data }: Pick<OsdOutage, "isAway" | "data">) =>
+  isAway && data !== "none";
 
 const isCordoned = (osd: Pick<OsdOutage, "cordonedSince">) => osd.cordonedSince !== undefined;
 

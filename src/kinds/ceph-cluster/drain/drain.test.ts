@@ -27,7 +27,12 @@ describe("what PGs allow", () => {
     ["unclean", ["active+clean", "active+undersized+degraded"]],
     [
       "clean",
-      ["active+remapped+backfill_wait", "active+remapped+backfilling", "active+clean+remapped", "active+remapped+backfill_toofull"],
+      [
+        "active+remapped+backfill_wait",
+        "active+remapped+backfilling",
+        "active+clean+remapped",
+        "active+remapped+backfill_toofull",
+      ],
     ],
     ["settling", ["remapped+peering", "active+remapped", "active+remapped+backfilling"]],
     ["unclean", ["peering", "active+undersized+remapped+backfilling"]],
@@ -43,7 +48,9 @@ describe("what PGs allow", () => {
     expect(pgHealthOf(states, "^active\\+(clean|remapped)")).toBe("clean");
     expect(pgHealthOf(states, "^active\\+clean$")).toBe("unclean");
     expect(pgHealthOf(undefined, ".*")).toBe("unclean");
-    expect(pgHealthOf([{ state_name: "active+clean", count: 1 }], "(?i)^ACTIVE.CLEAN$")).toBe("clean");
+    expect(pgHealthOf([{ state_name: "active+clean", count: 1 }], "(?i)^ACTIVE.CLEAN$")).toBe(
+      "clean",
+    );
   });
 });
 
@@ -52,14 +59,27 @@ describe("the failure domain", () => {
     rule_id,
     rule_name: `rule${rule_id}`,
     type: 1,
-    steps: [{ op: "take" }, ...types.map((type) => ({ op: "chooseleaf_firstn", type })), { op: "emit" }],
+    steps: [
+      { op: "take" },
+      ...types.map((type) => ({ op: "chooseleaf_firstn", type })),
+      { op: "emit" },
+    ],
   });
-  const pool = (crush_rule: number) => ({ pool_name: `pool${crush_rule}`, crush_rule }) as PoolDetail;
+  const pool = (crush_rule: number) =>
+    ({ pool_name: `pool${crush_rule}`, crush_rule }) as PoolDetail;
   const labelled = (...types: string[]) =>
     ({
-      metadata: { labels: Object.fromEntries(types.map((type) => [`topology-location-${type}`, "x"])) },
+      metadata: {
+        labels: Object.fromEntries(types.map((type) => [`topology-location-${type}`, "x"])),
+      },
     }) as unknown as Stored<Deployment>;
-  const rules = [rule(0, "host"), rule(1, "zone"), rule(2, "osd"), rule(3, "zone", "host"), rule(4, "rack", "osd")];
+  const rules = [
+    rule(0, "host"),
+    rule(1, "zone"),
+    rule(2, "osd"),
+    rule(3, "zone", "host"),
+    rule(4, "rack", "osd"),
+  ];
   const everywhere = [labelled("host", "zone", "rack")];
 
   test.each([
@@ -79,18 +99,31 @@ describe("the failure domain", () => {
   });
 
   test("names pools that spread over OSDs", () => {
-    expect(failureDomainsOf([pool(0), pool(2)], rules, everywhere).poolsOverOsds).toEqual(["pool2"]);
+    expect(failureDomainsOf([pool(0), pool(2)], rules, everywhere).poolsOverOsds).toEqual([
+      "pool2",
+    ]);
   });
 });
 
 describe("how many mons may be unavailable", () => {
-  const mon = (id: string, replicas = 1) => ({ metadata: { labels: { mon: id } }, spec: { replicas } }) as unknown as Stored<Deployment>;
+  const mon = (id: string, replicas = 1) =>
+    ({ metadata: { labels: { mon: id } }, spec: { replicas } }) as unknown as Stored<Deployment>;
   const pod = (id: string, status = "True") =>
-    ({ metadata: { labels: { mon: id } }, status: { conditions: [{ type: "Ready", status }] } }) as unknown as Stored<Pod>;
+    ({
+      metadata: { labels: { mon: id } },
+      status: { conditions: [{ type: "Ready", status }] },
+    }) as unknown as Stored<Pod>;
   const five = ["a", "b", "c", "d", "e"];
 
   test.each<[string, number, string, string, Stored<Deployment>[], Stored<Pod>[]]>([
-    ["one of three", 1, "abc", "abc", [mon("a"), mon("b"), mon("c")], [pod("a"), pod("b"), pod("c")]],
+    [
+      "one of three",
+      1,
+      "abc",
+      "abc",
+      [mon("a"), mon("b"), mon("c")],
+      [pod("a"), pod("b"), pod("c")],
+    ],
     [
       "one while a Pod is missing: Kubernetes subtracts it",
       1,
@@ -99,13 +132,43 @@ describe("how many mons may be unavailable", () => {
       [mon("a"), mon("b"), mon("c")],
       [pod("a"), pod("b", "False"), pod("c")],
     ],
-    ["none while a running mon is out of quorum", 0, "abc", "ac", [mon("a"), mon("b"), mon("c")], [pod("a"), pod("b"), pod("c")]],
-    ["none while a mon is scaled to 0", 0, "abc", "ac", [mon("a"), mon("b", 0), mon("c")], [pod("a"), pod("c")]],
-    ["none while a mon has no Deployment", 0, "abc", "ac", [mon("a"), mon("c")], [pod("a"), pod("c")]],
-    ["one of five while one is out of quorum", 1, "abcde", "acde", five.map((id) => mon(id)), five.map((id) => pod(id))],
+    [
+      "none while a running mon is out of quorum",
+      0,
+      "abc",
+      "ac",
+      [mon("a"), mon("b"), mon("c")],
+      [pod("a"), pod("b"), pod("c")],
+    ],
+    [
+      "none while a mon is scaled to 0",
+      0,
+      "abc",
+      "ac",
+      [mon("a"), mon("b", 0), mon("c")],
+      [pod("a"), pod("c")],
+    ],
+    [
+      "none while a mon has no Deployment",
+      0,
+      "abc",
+      "ac",
+      [mon("a"), mon("c")],
+      [pod("a"), pod("c")],
+    ],
+    [
+      "one of five while one is out of quorum",
+      1,
+      "abcde",
+      "acde",
+      five.map((id) => mon(id)),
+      five.map((id) => pod(id)),
+    ],
     ["never less than 0", 0, "abc", "", [], []],
   ])("%s", (_what, expected, ids, quorum, deployments, pods) => {
-    expect(monAllowance({ ids: ids.split(""), quorum: quorum.split(""), deployments, pods, allowed: 0 })).toBe(expected);
+    expect(
+      monAllowance({ ids: ids.split(""), quorum: quorum.split(""), deployments, pods, allowed: 0 }),
+    ).toBe(expected);
   });
 
   test.each([
@@ -113,19 +176,28 @@ describe("how many mons may be unavailable", () => {
     ["no more than before", 0, 0],
     ["never more than the number of mons allows", 2, 7],
   ])("while Ceph does not answer: %s", (_what, expected, allowed) => {
-    expect(monAllowance({ ids: five, quorum: undefined, deployments: [], pods: [], allowed })).toBe(expected);
+    expect(monAllowance({ ids: five, quorum: undefined, deployments: [], pods: [], allowed })).toBe(
+      expected,
+    );
   });
 });
 
 describe("a cordon", () => {
   const node = (spec: Node["spec"]) =>
-    stored<Node>({ apiVersion: "v1", kind: "Node", metadata: { name: "node1" }, ...(spec ? { spec } : {}) });
+    stored<Node>({
+      apiVersion: "v1",
+      kind: "Node",
+      metadata: { name: "node1" },
+      ...(spec ? { spec } : {}),
+    });
 
   test("has the time of its taint, if recorded", () => {
     const taint = { key: "node.kubernetes.io/unschedulable", effect: "NoSchedule" };
-    expect(closureOf(node({ unschedulable: true, taints: [{ ...taint, timeAdded: "2026-01-01T12:00:00Z" }] }))?.since).toBe(
-      Date.UTC(2026, 0, 1, 12),
-    );
+    expect(
+      closureOf(
+        node({ unschedulable: true, taints: [{ ...taint, timeAdded: "2026-01-01T12:00:00Z" }] }),
+      )?.since,
+    ).toBe(Date.UTC(2026, 0, 1, 12));
     expect(closureOf(node({ unschedulable: true, taints: [taint] }))?.since).toBe(0);
     expect(closureOf(node({ unschedulable: true }))?.since).toBe(0);
     expect(closureOf(node({}))?.since).toBeUndefined();
@@ -133,7 +205,10 @@ describe("a cordon", () => {
 
   test("may be a tool's taint, unless Pods tolerate it or it reports a condition of the node", () => {
     const tainted = (key: string) => node({ taints: [{ key, effect: "NoSchedule" }] });
-    expect(closureOf(tainted("example.com/leaving"))).toEqual({ taint: "example.com/leaving", since: 0 });
+    expect(closureOf(tainted("example.com/leaving"))).toEqual({
+      taint: "example.com/leaving",
+      since: 0,
+    });
     expect(closureOf(tainted("example.com/leaving"), [{ operator: "Exists" }])).toBeUndefined();
     expect(closureOf(tainted("node.kubernetes.io/unreachable"))).toBeUndefined();
   });
@@ -159,7 +234,12 @@ describe("the time since when OSDs are down", () => {
       [42, 4200],
       [7, 700],
     ]);
-    expect(withDownTimes(osds, times).map(({ downSince }) => downSince)).toEqual([undefined, 4200, 4200, 700]);
+    expect(withDownTimes(osds, times).map(({ downSince }) => downSince)).toEqual([
+      undefined,
+      4200,
+      4200,
+      700,
+    ]);
   });
 
   test("is requested for a few nodes, drained nodes first; the others use the latest of all", () => {
@@ -182,7 +262,10 @@ describe("the time since when OSDs are down", () => {
       stored<Deployment>({
         apiVersion: "apps/v1",
         kind: "Deployment",
-        metadata: { labels: { "ceph-osd-id": String(id), "topology-location-host": "node1" }, creationTimestamp: "2026-01-01T12:00:00Z" },
+        metadata: {
+          labels: { "ceph-osd-id": String(id), "topology-location-host": "node1" },
+          creationTimestamp: "2026-01-01T12:00:00Z",
+        },
         spec: {
           selector: {},
           template: {
@@ -201,11 +284,26 @@ describe("the time since when OSDs are down", () => {
           },
         },
       });
-    const known = (osd: number, more: object) => ({ osd, up: 0, in: 0, up_from: 0, down_at: 0, ...more }) as OsdMapEntry;
-    const osds = [known(0, {}), known(1, { in: 1, up_from: 5, down_at: 9 }), known(2, { up_from: 5, down_at: 9 })];
-    const seen = osdOutages({ deployments: [0, 1, 2, 3].map(deployment), pods: [], nodes: [] }, { osds }, "host");
+    const known = (osd: number, more: object) =>
+      ({ osd, up: 0, in: 0, up_from: 0, down_at: 0, ...more }) as OsdMapEntry;
+    const osds = [
+      known(0, {}),
+      known(1, { in: 1, up_from: 5, down_at: 9 }),
+      known(2, { up_from: 5, down_at: 9 }),
+    ];
+    const seen = osdOutages(
+      { deployments: [0, 1, 2, 3].map(deployment), pods: [], nodes: [] },
+      { osds },
+      "host",
+    );
     const at = Date.UTC(2026, 0, 1, 12);
-    expect(withDownTimes(seen, new Map([[9, 900]])).map(({ id, data, downSince }) => [id, data, downSince])).toEqual([
+    expect(
+      withDownTimes(seen, new Map([[9, 900]])).map(({ id, data, downSince }) => [
+        id,
+        data,
+        downSince,
+      ]),
+    ).toEqual([
       [0, "none", at],
       [1, "here", 900],
       [2, "elsewhere", 900],
@@ -250,7 +348,9 @@ describe("the report about a drain", () => {
     [
       "names the OSD, since when it is down, and until when its data stays",
       { osds: [osd(1, 2, at)], regime },
-      ["node2 is cordoned: osd.1 is down (since 12:04:31Z); its data stays where it is (noout) until 12:34:31Z"],
+      [
+        "node2 is cordoned: osd.1 is down (since 12:04:31Z); its data stays where it is (noout) until 12:34:31Z",
+      ],
     ],
     [
       "says what happens after that time",
@@ -261,7 +361,10 @@ describe("the report about a drain", () => {
     ],
     [
       "summarizes many OSDs, those that are stopping, and mons",
-      { osds: [1, 2, 3, 4, 5, 6].map((id) => osd(id, 2, at)).concat(osd(7, 2)), monsOut: new Map([["node2", ["b"]]]) },
+      {
+        osds: [1, 2, 3, 4, 5, 6].map((id) => osd(id, 2, at)).concat(osd(7, 2)),
+        monsOut: new Map([["node2", ["b"]]]),
+      },
       [
         "node2 is cordoned: osd.1, osd.2, osd.3, osd.4 and 2 more are down (since 12:04:31Z), osd.7 is down or about to be, mon.b is out of quorum",
       ],
@@ -281,7 +384,10 @@ describe("the report about a drain", () => {
         regime: { type: "any", maxUnavailable: 0 },
         restStaysFor: { refusal: { type: "refused", words: "no", report: {} }, pools: [] },
       },
-      ["node2 is cordoned: osd.1 is down (since 12:04:31Z)", "no more OSDs may be evicted: Ceph says it is not ok to stop: no"],
+      [
+        "node2 is cordoned: osd.1 is down (since 12:04:31Z)",
+        "no more OSDs may be evicted: Ceph says it is not ok to stop: no",
+      ],
     ],
   ])("%s", (_what, given, expected) => {
     expect(story(given)).toEqual(expected);

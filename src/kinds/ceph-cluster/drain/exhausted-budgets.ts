@@ -24,25 +24,60 @@ export const lastingMs = 300_000;
 /** The budgets that keep ready Pods of the cluster on a node that is being drained, or that have allowed no eviction for long. */
 export function exhaustedBudgets(
   budgets: readonly Stored<PodDisruptionBudget>[],
-  { pods, nodes, now }: { readonly pods: readonly Pod[]; readonly nodes: readonly Stored<Node>[]; readonly now: number },
+  {
+    pods,
+    nodes,
+    now,
+  }: {
+    readonly pods: readonly Pod[];
+    readonly nodes: readonly Stored<Node>[];
+    readonly now: number;
+  },
 ): ExhaustedBudget[] {
-  const byName = new Map<string | undefined, Stored<Node>>(nodes.map((node) => [node.metadata.name, node]));
+  const byName = new Map<string | undefined, Stored<Node>>(
+    nodes.map((node) => [node.metadata.name, node]),
+  );
   const closedHost = ({ spec }: Pod): string | readonly [] => {
     const node = byName.get(spec?.nodeName);
-    return node !== undefined && closureOf(node, spec?.tolerations) !== undefined ? hostnameOf(node) : [];
+    return node !== undefined && closureOf(node, spec?.tolerations) !== undefined
+      ? hostnameOf(node)
+      : [];
   };
   const sorted = budgets.toSorted((a, b) => a.metadata.name.localeCompare(b.metadata.name));
   return sorted.flatMap(({ metadata, spec, status }): ExhaustedBudget[] => {
-    if (status?.disruptionsAllowed !== 0 || (status.observedGeneration ?? 0) < (metadata.generation ?? 0)) return [];
-    const selected = pods.filter((pod) => selects(spec?.selector, pod.metadata.labels) && !hasEnded(pod));
+    if (
+      status?.disruptionsAllowed !== 0 ||
+      (status.observedGeneration ?? 0) < (metadata.generation ?? 0)
+    )
+      return [];
+    const selected = pods.filter(
+      (pod) => selects(spec?.selector, pod.metadata.labels) && !hasEnded(pod),
+    );
     const [first, ...others] = selected.filter(isReady);
     if (first === undefined) return [];
     const hostnames = [...new Set([first, ...others].flatMap(closedHost))].sort();
     const isLasting = selected.some((pod) => !isReady(pod) && now - readySince(pod) >= lastingMs);
     if (hostnames.length === 0 && !isLasting) return [];
-    const isOurs = metadata.ownerReferences?.some(({ apiVersion }) => apiVersion.startsWith("ceph.rook.io/")) === true;
-    const of = !isOurs ? "foreign" : appOf(first) === apps.osd ? "osd" : appOf(first) === apps.mon ? "mon" : "movable";
-    const isOfDomain = Object.keys(spec?.selector?.matchLabels ?? {}).some((label) => label.startsWith(topologyLabelPrefix));
-    return [{ name: metadata.name, of, hostnames, awaitsPods: isOfDomain || (status.currentHealthy ?? 0) < (status.expectedPods ?? 0) }];
+    const isOurs =
+      metadata.ownerReferences?.some(({ apiVersion }) => apiVersion.startsWith("ceph.rook.io/")) ===
+      true;
+    const of = !isOurs
+      ? "foreign"
+      : appOf(first) === apps.osd
+        ? "osd"
+        : appOf(first) === apps.mon
+          ? "mon"
+          : "movable";
+    const isOfDomain = Object.keys(spec?.selector?.matchLabels ?? {}).some((label) =>
+      label.startsWith(topologyLabelPrefix),
+    );
+    return [
+      {
+        name: metadata.name,
+        of,
+        hostnames,
+        awaitsPods: isOfDomain || (status.currentHealthy ?? 0) < (status.expectedPods ?? 0),
+      },
+    ];
   });
 }

@@ -9,7 +9,10 @@ test.each([
   [["active+recovering+degraded"], false],
   [["active+clean+inconsistent"], false],
 ])("for PGs that are %j, it is %s that nodes may be missing", (states, isAdvised) => {
-  const counts: CephStatus["pgmap"]["pgs_by_state"] = states.map((state_name) => ({ state_name, count: 1 }));
+  const counts: CephStatus["pgmap"]["pgs_by_state"] = states.map((state_name) => ({
+    state_name,
+    count: 1,
+  }));
   const pgmap = { pgs_by_state: counts } as CephStatus["pgmap"];
 
   expect(sayUnclean({ pgmap }).includes("add nodes or lower its size")).toBe(isAdvised);

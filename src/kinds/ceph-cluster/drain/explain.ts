@@ -20,7 +20,9 @@ export interface DrainStory {
   /** Undefined if the operator does not manage budgets. */
   readonly regime: DrainRegime | undefined;
   /** Why the remaining OSDs of the domain must not stop, with all pools, which the explanation names. */
-  readonly restStaysFor: { readonly refusal: OsdStopRefusal; readonly pools: readonly PoolDetail[] } | undefined;
+  readonly restStaysFor:
+    | { readonly refusal: OsdStopRefusal; readonly pools: readonly PoolDetail[] }
+    | undefined;
   /** Milliseconds since 1970. */
   readonly now: number;
 }
@@ -30,14 +32,24 @@ export function explainDrain(story: DrainStory): string[] {
   const { closed, osds, monsOut, regime, restStaysFor } = story;
   const sentences = [...closed.keys()].sort().flatMap((hostname) => {
     // an OSD that never held data does not belong to the drain: the OSD step reports it
-    const away = osds.filter((osd) => osd.hostname === hostname && osd.isAway && osd.data !== "none");
-    const gone = [...sayOsds(away), ...(monsOut.get(hostname) ?? []).map((id) => `mon.${id} is out of quorum`)];
+    const away = osds.filter(
+      (osd) => osd.hostname === hostname && osd.isAway && osd.data !== "none",
+    );
+    const gone = [
+      ...sayOsds(away),
+      ...(monsOut.get(hostname) ?? []).map((id) => `mon.${id} is out of quorum`),
+    ];
     const { taint } = closed.get(hostname) ?? {};
     const how = taint === undefined ? "is cordoned" : `has the taint ${taint}`;
-    return gone.length === 0 ? [] : [`${hostname} ${how}: ${gone.join(", ")}${sayData(story, away)}`];
+    return gone.length === 0
+      ? []
+      : [`${hostname} ${how}: ${gone.join(", ")}${sayData(story, away)}`];
   });
   if (sentences.length === 0) return [];
-  if (restStaysFor !== undefined) sentences.push(`no more OSDs may be evicted: ${whyNotStop(restStaysFor.refusal, restStaysFor.pools)}`);
+  if (restStaysFor !== undefined)
+    sentences.push(
+      `no more OSDs may be evicted: ${whyNotStop(restStaysFor.refusal, restStaysFor.pools)}`,
+    );
   if (regime?.type === "domain" && regime.waiting.length > 0)
     sentences.push(
       `the OSDs of ${regime.waiting.join(", ")} may be evicted once those of ${regime.domain} are back and every PG has all its copies`,
@@ -47,36 +59,56 @@ export function explainDrain(story: DrainStory): string[] {
 
 /** The remark about PGs that are not clean although no OSD is down. It has a remedy only if Ceph cannot mend them by itself. */
 export function sayUnclean({ pgmap }: Pick<CephStatus, "pgmap">): string {
-  const has = (words: RegExp) => pgmap.pgs_by_state.some(({ state_name }) => words.test(state_name));
-  const lacksPlaces = has(/undersized/) && !has(/recover|backfill|creating|peering|activating|unknown/);
+  const has = (words: RegExp) =>
+    pgmap.pgs_by_state.some(({ state_name }) => words.test(state_name));
+  const lacksPlaces =
+    has(/undersized/) && !has(/recover|backfill|creating|peering|activating|unknown/);
   return `PodDisruptionBudget ${names.osdBudget} allows no eviction until every PG has all its copies${lacksPlaces ? `; ${ifNeverClean}` : ""}`;
 }
 
-const ifNeverClean = "if a pool has more copies than there are nodes for them, add nodes or lower its size";
+const ifNeverClean =
+  "if a pool has more copies than there are nodes for them, add nodes or lower its size";
 
 /** The budgets that drains wait for, each with its remedy. `status` is undefined while Ceph does not answer. */
-export function sayExhausted(budgets: readonly ExhaustedBudget[], status: Pick<CephStatus, "mgrmap"> | undefined): string[] {
+export function sayExhausted(
+  budgets: readonly ExhaustedBudget[],
+  status: Pick<CephStatus, "mgrmap"> | undefined,
+): string[] {
   const awaited = budgets.filter(({ hostnames }) => hostnames.length > 0);
-  const sentences = [...Map.groupBy(awaited, (budget) => remedyForBudget(budget, status))].map(([remedy, alike]) => {
-    const hostnames = sayObjects([...new Set(alike.flatMap((budget) => budget.hostnames))]);
-    return `PodDisruptionBudget ${namesOf(alike)} ${alike.length === 1 ? "allows" : "allow"} no eviction from ${hostnames}: ${remedy}`;
-  });
+  const sentences = [...Map.groupBy(awaited, (budget) => remedyForBudget(budget, status))].map(
+    ([remedy, alike]) => {
+      const hostnames = sayObjects([...new Set(alike.flatMap((budget) => budget.hostnames))]);
+      return `PodDisruptionBudget ${namesOf(alike)} ${alike.length === 1 ? "allows" : "allow"} no eviction from ${hostnames}: ${remedy}`;
+    },
+  );
   if (awaited.some(({ of }) => of !== "foreign"))
-    return [...sentences, "to evict anyway, which may interrupt Ceph, set disruptionManagement.managePodBudgets to false"];
+    return [
+      ...sentences,
+      "to evict anyway, which may interrupt Ceph, set disruptionManagement.managePodBudgets to false",
+    ];
   if (awaited.length > 0 || budgets.length === 0) return sentences;
-  return [`no drain can evict the Pods of PodDisruptionBudget ${namesOf(budgets)} until the missing ones are back`];
+  return [
+    `no drain can evict the Pods of PodDisruptionBudget ${namesOf(budgets)} until the missing ones are back`,
+  ];
 }
 
-const namesOf = (budgets: readonly ExhaustedBudget[]): string => sayObjects(budgets.map(({ name }) => name));
+const namesOf = (budgets: readonly ExhaustedBudget[]): string =>
+  sayObjects(budgets.map(({ name }) => name));
 
 /** What lets a budget allow an eviction again. */
-export function remedyForBudget({ of, awaitsPods }: ExhaustedBudget, status: Pick<CephStatus, "mgrmap"> | undefined): string {
+export function remedyForBudget(
+  { of, awaitsPods }: ExhaustedBudget,
+  status: Pick<CephStatus, "mgrmap"> | undefined,
+): string {
   if (status === undefined && of !== "foreign")
     return "that cannot change without a quorum of mons; bring the mons back, and run three on different nodes";
   switch (of) {
     case "osd":
-      if (status?.mgrmap.available === false) return "it waits until a mgr reports the PGs; bring a mgr back";
-      return awaitsPods ? "bring the other OSDs back first" : `it waits until every PG has all its copies; ${ifNeverClean}`;
+      if (status?.mgrmap.available === false)
+        return "it waits until a mgr reports the PGs; bring a mgr back";
+      return awaitsPods
+        ? "bring the other OSDs back first"
+        : `it waits until every PG has all its copies; ${ifNeverClean}`;
     case "mon":
       return "a majority of the mons has to keep running; run three or more in quorum, on different nodes";
     case "movable":
@@ -90,7 +122,9 @@ function sayOsds(away: readonly OsdOutage[]): string[] {
   const down = away.filter((osd) => osd.downSince !== undefined);
   const stopping = away.filter((osd) => osd.downSince === undefined);
   return [
-    ...(down.length === 0 ? [] : [`${list(down)} (since ${timeOfDay(Math.min(...down.map((osd) => osd.downSince ?? 0)))})`]),
+    ...(down.length === 0
+      ? []
+      : [`${list(down)} (since ${timeOfDay(Math.min(...down.map((osd) => osd.downSince ?? 0)))})`]),
     ...(stopping.length === 0 ? [] : [`${list(stopping)} or about to be`]),
   ];
 }

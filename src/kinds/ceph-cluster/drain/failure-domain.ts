@@ -21,9 +21,14 @@ export function failureDomainsOf(
   rules: readonly CrushRule[],
   labelled: readonly (Deployment | Pod)[],
 ): FailureDomains {
-  const used = pools.map((pool) => ({ pool, type: domainOf(rules.find(({ rule_id }) => rule_id === pool.crush_rule)) }));
+  const used = pools.map((pool) => ({
+    pool,
+    type: domainOf(rules.find(({ rule_id }) => rule_id === pool.crush_rule)),
+  }));
   const type = bucketTypes.find((level) => used.some((each) => each.type === level)) ?? "host";
-  const isKnown = labelled.every(({ metadata }) => metadata.labels?.[topologyLabel(type)] !== undefined);
+  const isKnown = labelled.every(
+    ({ metadata }) => metadata.labels?.[topologyLabel(type)] !== undefined,
+  );
   return {
     type: isKnown ? type : "host",
     poolsOverOsds: used.flatMap((each) => (each.type === "osd" ? [each.pool.pool_name] : [])),
@@ -32,6 +37,11 @@ export function failureDomainsOf(
 
 /** The bucket type over which a rule spreads copies: the smallest one that it chooses; `osd` only if it chooses nothing else. */
 function domainOf(rule: CrushRule | undefined): string | undefined {
-  const chosen = (rule?.steps ?? []).flatMap(({ op, type }) => (op.startsWith("choose") && type !== undefined ? [type] : []));
-  return bucketTypes.find((level) => chosen.includes(level)) ?? (chosen.includes("osd") ? "osd" : undefined);
+  const chosen = (rule?.steps ?? []).flatMap(({ op, type }) =>
+    op.startsWith("choose") && type !== undefined ? [type] : [],
+  );
+  return (
+    bucketTypes.find((level) => chosen.includes(level)) ??
+    (chosen.includes("osd") ? "osd" : undefined)
+  );
 }

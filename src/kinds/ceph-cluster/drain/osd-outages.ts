@@ -35,11 +35,17 @@ export interface OsdOutage {
 
 /** Lists every OSD with a Deployment, up or down. `withDownTimes` adds when each went down. */
 export function osdOutages(
-  world: { readonly deployments: readonly Stored<Deployment>[]; readonly pods: readonly Pod[]; readonly nodes: readonly Stored<Node>[] },
+  world: {
+    readonly deployments: readonly Stored<Deployment>[];
+    readonly pods: readonly Pod[];
+    readonly nodes: readonly Stored<Node>[];
+  },
   map: Pick<OsdMap, "osds">,
   domainType: string,
 ): OsdOutage[] {
-  const serving = new Set(world.pods.filter(isReady).map((pod) => pod.metadata.labels?.["ceph-osd-id"]));
+  const serving = new Set(
+    world.pods.filter(isReady).map((pod) => pod.metadata.labels?.["ceph-osd-id"]),
+  );
   const cordons = closedNodes(world.nodes, world.deployments, world.pods);
   const drainedHosts = hostsOfPortable(world, cordons);
   return world.deployments.flatMap((deployment) => {
@@ -49,7 +55,8 @@ export function osdOutages(
     const { id } = osd;
     const hostname = drainedHosts.get(String(id)) ?? osd.hostname;
     const [known] = withOsdId(map.osds, id);
-    const data = known === undefined || known.up_from === 0 ? "none" : known.in === 1 ? "here" : "elsewhere";
+    const data =
+      known === undefined || known.up_from === 0 ? "none" : known.in === 1 ? "here" : "elsewhere";
     return [
       {
         id,
@@ -59,8 +66,10 @@ export function osdOutages(
         lacksPod: deployment.spec?.replicas !== 0 && !serving.has(String(id)),
         data,
         upAt: known?.up_from,
-        downAt: known === undefined || known.up === 1 || known.down_at === 0 ? undefined : known.down_at,
-        downSince: data === "none" ? Date.parse(deployment.metadata.creationTimestamp) || 0 : undefined,
+        downAt:
+          known === undefined || known.up === 1 || known.down_at === 0 ? undefined : known.down_at,
+        downSince:
+          data === "none" ? Date.parse(deployment.metadata.creationTimestamp) || 0 : undefined,
         cordonedSince: cordons.get(hostname)?.since,
       },
     ];
@@ -76,12 +85,21 @@ function hostsOfPortable(
   cordons: ReadonlyMap<string, Closure>,
 ): ReadonlyMap<string | undefined, string> {
   const since = (node: Stored<Node>) => cordons.get(hostnameOf(node))?.since ?? 0;
-  const closed = nodes.filter((node) => cordons.has(hostnameOf(node))).sort((a, b) => since(b) - since(a));
+  const closed = nodes
+    .filter((node) => cordons.has(hostnameOf(node)))
+    .sort((a, b) => since(b) - since(a));
   return new Map(
     pods.filter(isPortable).flatMap(({ metadata, spec, status }) => {
-      const findsNoNode = status?.conditions?.some(({ type, status }) => type === "PodScheduled" && status === "False") === true;
-      const node = closed.find((each) => (findsNoNode ? matchesAffinity(each, spec?.affinity) : each.metadata.name === spec?.nodeName));
-      return node === undefined ? [] : [[metadata.labels?.["ceph-osd-id"], hostnameOf(node)] as const];
+      const findsNoNode =
+        status?.conditions?.some(
+          ({ type, status }) => type === "PodScheduled" && status === "False",
+        ) === true;
+      const node = closed.find((each) =>
+        findsNoNode ? matchesAffinity(each, spec?.affinity) : each.metadata.name === spec?.nodeName,
+      );
+      return node === undefined
+        ? []
+        : [[metadata.labels?.["ceph-osd-id"], hostnameOf(node)] as const];
     }),
   );
 }
@@ -94,16 +112,32 @@ export function decisiveEpochs(osds: readonly OsdOutage[]): number[] {
   const last = new Map<string, { readonly isCordoned: boolean; readonly epoch: number }>();
   for (const { hostname, downAt, cordonedSince } of osds)
     if (downAt !== undefined)
-      last.set(hostname, { isCordoned: cordonedSince !== undefined, epoch: Math.max(downAt, last.get(hostname)?.epoch ?? 0) });
-  const nodes = [...last.values()].sort((a, b) => Number(b.isCordoned) - Number(a.isCordoned) || b.epoch - a.epoch);
-  return [...new Set([Math.max(0, ...nodes.map(({ epoch }) => epoch)), ...nodes.slice(0, nodesAskedFor).map(({ epoch }) => epoch)])].filter(
-    Boolean,
+      last.set(hostname, {
+        isCordoned: cordonedSince !== undefined,
+        epoch: Math.max(downAt, last.get(hostname)?.epoch ?? 0),
+      });
+  const nodes = [...last.values()].sort(
+    (a, b) => Number(b.isCordoned) - Number(a.isCordoned) || b.epoch - a.epoch,
   );
+  return [
+    ...new Set([
+      Math.max(0, ...nodes.map(({ epoch }) => epoch)),
+      ...nodes.slice(0, nodesAskedFor).map(({ epoch }) => epoch),
+    ]),
+  ].filter(Boolean);
 }
 
 /** Adds when the last OSD of each one's node went down; `times` are those of `decisiveEpochs`. */
-export function withDownTimes(osds: readonly OsdOutage[], times: ReadonlyMap<number, number>): OsdOutage[] {
-  const lastOf = (hostname: string) => Math.max(...osdsOn(osds, hostname).map(({ downAt }) => downAt ?? 0));
+export function withDownTimes(
+  osds: readonly OsdOutage[],
+  times: ReadonlyMap<number, number>,
+): OsdOutage[] {
+  const lastOf = (hostname: string) =>
+    Math.max(...osdsOn(osds, hostname).map(({ downAt }) => downAt ?? 0));
   const latest = times.get(Math.max(0, ...times.keys()));
-  return osds.map((osd) => (osd.downAt === undefined ? osd : { ...osd, downSince: times.get(lastOf(osd.hostname)) ?? latest }));
+  return osds.map((osd) =>
+    osd.downAt === undefined
+      ? osd
+      : { ...osd, downSince: times.get(lastOf(osd.hostname)) ?? latest },
+  );
 }

@@ -11,8 +11,11 @@ export type PgHealth = "clean" | "settling" | "unclean";
 /** Evaluates the PG states of an active mgr; they are undefined without one. If `healthyRegex` is empty, the operator's default applies. */
 export function pgHealthOf(states: readonly PgCount[] | undefined, healthyRegex: string): PgHealth {
   if (states === undefined) return "unclean";
-  const isHealthy = healthyRegex === "" ? (state: string) => copiesIn(state) === "complete" : goRegex(healthyRegex);
+  const isHealthy =
+    healthyRegex === "" ? (state: string) => copiesIn(state) === "complete" : goRegex(healthyRegex);
   const others = states.filter(({ state_name }) => !isHealthy(state_name));
   if (others.length === 0) return "clean";
-  return others.every(({ state_name }) => copiesIn(state_name) === "unknown") ? "settling" : "unclean";
+  return others.every(({ state_name }) => copiesIn(state_name) === "unknown")
+    ? "settling"
+    : "unclean";
 }

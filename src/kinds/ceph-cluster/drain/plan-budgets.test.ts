@@ -4,10 +4,22 @@ import type { OsdTree } from "../../../ceph/commands/osd.ts";
 import type { Deployment } from "../../../kube/kinds.ts";
 import type { DrainRegime } from "./decide.ts";
 import { type LeftOpenFacts, leftOpen } from "./left-open.ts";
-import { type BudgetAction, type BudgetWorld, type OsdBudget, openDomain, planBudgets, planNoBudgets } from "./plan-budgets.ts";
+import {
+  type BudgetAction,
+  type BudgetWorld,
+  type OsdBudget,
+  openDomain,
+  planBudgets,
+  planNoBudgets,
+} from "./plan-budgets.ts";
 
 const domains = ["node1", "node2", "node3"];
-const all = (maxUnavailable = 1): OsdBudget => ({ type: "any", name: "rook-ceph-osd", uid: "any", maxUnavailable });
+const all = (maxUnavailable = 1): OsdBudget => ({
+  type: "any",
+  name: "rook-ceph-osd",
+  uid: "any",
+  maxUnavailable,
+});
 const blocked = (domain: string, domainType = "host"): OsdBudget => ({
   type: "domain",
   name: `rook-ceph-osd-${domainType}-${domain}`,
@@ -22,12 +34,22 @@ const world = (budgets: readonly OsdBudget[], ...noout: string[]): BudgetWorld =
   noout: new Set(noout),
   leftOpen: [],
 });
-const drain = (domain: string, noout = true): DrainRegime => ({ type: "domain", domain, noout, until: 0, waiting: [] });
+const drain = (domain: string, noout = true): DrainRegime => ({
+  type: "domain",
+  domain,
+  noout,
+  until: 0,
+  waiting: [],
+});
 const any = (maxUnavailable: number): DrainRegime => ({ type: "any", maxUnavailable });
 
 const allow = (maxUnavailable: number): BudgetAction => ({ type: "allowAny", maxUnavailable });
 const block = (domain: string): BudgetAction => ({ type: "block", domain });
-const removed = (budget: OsdBudget): BudgetAction => ({ type: "remove", name: budget.name, uid: budget.uid });
+const removed = (budget: OsdBudget): BudgetAction => ({
+  type: "remove",
+  name: budget.name,
+  uid: budget.uid,
+});
 const set = (domain: string): BudgetAction => ({ type: "setNoout", domain });
 const unset = (domain: string): BudgetAction => ({ type: "unsetNoout", domain });
 
@@ -35,7 +57,12 @@ describe("the order in which budgets change", () => {
   test.each<[string, DrainRegime, BudgetWorld, BudgetAction[]]>([
     ["a new cluster", any(1), world([]), [allow(1)]],
     ["no change", any(1), world([all()]), [allow(1)]],
-    ["a drain starts", drain("node2"), world([all()]), [block("node1"), block("node3"), removed(all())]],
+    [
+      "a drain starts",
+      drain("node2"),
+      world([all()]),
+      [block("node1"), block("node3"), removed(all())],
+    ],
     [
       "then Ceph leaves its data in place",
       drain("node2"),
@@ -48,7 +75,12 @@ describe("the order in which budgets change", () => {
       world([all(), blocked("node1")]),
       [block("node1"), block("node3"), removed(all())],
     ],
-    ["the drain continues", drain("node2"), world([blocked("node1"), blocked("node3")], "node2"), [block("node1"), block("node3")]],
+    [
+      "the drain continues",
+      drain("node2"),
+      world([blocked("node1"), blocked("node3")], "node2"),
+      [block("node1"), block("node3")],
+    ],
     [
       "noout has reached its time limit",
       drain("node2", false),
@@ -83,17 +115,32 @@ describe("the order in which budgets change", () => {
     [
       "new pools rely on zones",
       drain("a"),
-      { budgets: [blocked("node1"), blocked("node3")], domains: ["a", "b"], domainType: "zone", noout: new Set(), leftOpen: ["node2"] },
+      {
+        budgets: [blocked("node1"), blocked("node3")],
+        domains: ["a", "b"],
+        domainType: "zone",
+        noout: new Set(),
+        leftOpen: ["node2"],
+      },
       [unset("node2"), block("b"), removed(blocked("node1")), removed(blocked("node3"))],
     ],
     [
       "the drained domain no longer exists",
       any(1),
-      { ...world([blocked("node1"), blocked("node3")]), domains: ["node1", "node3"], leftOpen: ["node2"] },
+      {
+        ...world([blocked("node1"), blocked("node3")]),
+        domains: ["node1", "node3"],
+        leftOpen: ["node2"],
+      },
       [unset("node2"), allow(1), removed(blocked("node1")), removed(blocked("node3"))],
     ],
     ["the existing budgets stay", { type: "asItIs" }, world([all(0)]), [allow(0)]],
-    ["the existing budgets stay during a drain too", { type: "asItIs" }, world([blocked("node1"), blocked("node3")]), []],
+    [
+      "the existing budgets stay during a drain too",
+      { type: "asItIs" },
+      world([blocked("node1"), blocked("node3")]),
+      [],
+    ],
     ["no budget exists that could stay", { type: "asItIs" }, world([]), [allow(1)]],
   ])("%s", (_what, regime, now, actions) => {
     expect(planBudgets(regime, now)).toEqual(actions);
@@ -115,8 +162,14 @@ describe("flags that an earlier drain left behind", () => {
     kind: "Deployment",
     metadata: { labels: { "topology-location-host": host, "topology-location-zone": zone } },
   });
-  const deployments = [deployment("node1", "a"), deployment("node2", "b"), deployment("node3", "b")];
-  const without2 = deployments.filter(({ metadata }) => metadata.labels?.["topology-location-host"] !== "node2");
+  const deployments = [
+    deployment("node1", "a"),
+    deployment("node2", "b"),
+    deployment("node3", "b"),
+  ];
+  const without2 = deployments.filter(
+    ({ metadata }) => metadata.labels?.["topology-location-host"] !== "node2",
+  );
   const tree = (status: "up" | "down"): OsdTree => ({
     nodes: [
       { id: -1, name: "default", type: "root", type_id: 11, children: [-2, -3] },
@@ -131,10 +184,27 @@ describe("flags that an earlier drain left behind", () => {
   test.each<[string, string[], Partial<LeftOpenFacts>, ("up" | "down")?]>([
     ["none in an ordinary drain", [], { flags: noout("node2") }],
     ["none without a drain", [], { budgets: [all()], domainType: "zone", flags: noout("node2") }],
-    ["the domain that was drained before pools relied on zones", ["node2"], { domainType: "zone", flags: noout("node2") }],
-    ["not a flag that a user set on a blocked domain", ["node2"], { domainType: "zone", flags: noout("node1", "node2") }],
-    ["a drained domain whose OSDs were removed", ["node2"], { deployments: without2, flags: noout("node2") }],
-    ["not a domain with an OSD that is up: another client set its flag", [], { deployments: without2, flags: noout("node2") }, "up"],
+    [
+      "the domain that was drained before pools relied on zones",
+      ["node2"],
+      { domainType: "zone", flags: noout("node2") },
+    ],
+    [
+      "not a flag that a user set on a blocked domain",
+      ["node2"],
+      { domainType: "zone", flags: noout("node1", "node2") },
+    ],
+    [
+      "a drained domain whose OSDs were removed",
+      ["node2"],
+      { deployments: without2, flags: noout("node2") },
+    ],
+    [
+      "not a domain with an OSD that is up: another client set its flag",
+      [],
+      { deployments: without2, flags: noout("node2") },
+      "up",
+    ],
     ["not a bucket of a type without budgets", [], { flags: noout("rack9", "default") }],
     ["not another flag", [], { deployments: without2, flags: { node2: ["noin"] } }],
   ])("%s", async (_what, expected, facts, status = "down") => {
@@ -150,13 +220,19 @@ function after(before: BudgetWorld, action: BudgetAction): BudgetWorld {
     case "allowAny":
       return { ...before, budgets: [...without("rook-ceph-osd"), all(action.maxUnavailable)] };
     case "block":
-      return { ...before, budgets: [...without(`rook-ceph-osd-host-${action.domain}`), blocked(action.domain)] };
+      return {
+        ...before,
+        budgets: [...without(`rook-ceph-osd-host-${action.domain}`), blocked(action.domain)],
+      };
     case "remove":
       return { ...before, budgets: without(action.name) };
     case "setNoout":
       return { ...before, noout: new Set([...before.noout, action.domain]) };
     case "unsetNoout":
-      return { ...before, noout: new Set([...before.noout].filter((domain) => domain !== action.domain)) };
+      return {
+        ...before,
+        noout: new Set([...before.noout].filter((domain) => domain !== action.domain)),
+      };
   }
 }
 
@@ -164,7 +240,9 @@ describe("interrupted after any action, in any sequence of regimes", () => {
   const regime = fc.oneof(
     fc.integer({ min: 0, max: 2 }).map(any),
     fc.constant<DrainRegime>({ type: "asItIs" }),
-    fc.record({ domain: fc.constantFrom(...domains), noout: fc.boolean() }).map(({ domain, noout }) => drain(domain, noout)),
+    fc
+      .record({ domain: fc.constantFrom(...domains), noout: fc.boolean() })
+      .map(({ domain, noout }) => drain(domain, noout)),
   );
   const rows = fc.array(fc.record({ regime, cutAfter: fc.nat(8) }), { maxLength: 12 });
 
@@ -180,7 +258,12 @@ describe("interrupted after any action, in any sequence of regimes", () => {
             if (action.type === "unsetNoout") own.delete(action.domain);
             const open = now.budgets.some((budget) => budget.type === "any")
               ? []
-              : domains.filter((domain) => !now.budgets.some((budget) => budget.type === "domain" && budget.domain === domain));
+              : domains.filter(
+                  (domain) =>
+                    !now.budgets.some(
+                      (budget) => budget.type === "domain" && budget.domain === domain,
+                    ),
+                );
             expect(open.length).toBeLessThanOrEqual(1);
             for (const domain of own) expect(openDomain(now)).toBe(domain);
           }

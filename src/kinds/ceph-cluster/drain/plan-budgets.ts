@@ -4,8 +4,19 @@ import type { DrainRegime } from "./decide.ts";
 
 /** An existing budget for OSDs. */
 export type OsdBudget =
-  | { readonly type: "any"; readonly name: string; readonly uid: string; readonly maxUnavailable: number }
-  | { readonly type: "domain"; readonly name: string; readonly uid: string; readonly domainType: string; readonly domain: string };
+  | {
+      readonly type: "any";
+      readonly name: string;
+      readonly uid: string;
+      readonly maxUnavailable: number;
+    }
+  | {
+      readonly type: "domain";
+      readonly name: string;
+      readonly uid: string;
+      readonly domainType: string;
+      readonly domain: string;
+    };
 
 /** One action. Actions run in order, and the operator may stop after any of them. */
 export type BudgetAction =
@@ -28,18 +39,33 @@ export interface BudgetWorld {
 }
 
 /** Reads an OSD budget from a PodDisruptionBudget of this cluster; undefined if it concerns other daemons. */
-export function readOsdBudget(budget: Stored<PodDisruptionBudget>, app: string): OsdBudget | undefined {
+export function readOsdBudget(
+  budget: Stored<PodDisruptionBudget>,
+  app: string,
+): OsdBudget | undefined {
   const { name, uid } = budget.metadata;
   const labels = budget.spec?.selector?.matchLabels ?? {};
   const topology = Object.entries(labels).find(([key]) => key.startsWith(topologyLabelPrefix));
   const { maxUnavailable } = budget.spec ?? {};
   if (topology !== undefined)
-    return { type: "domain", name, uid, domainType: topology[0].slice(topologyLabelPrefix.length), domain: topology[1] };
-  return labels["app"] === app ? { type: "any", name, uid, maxUnavailable: Number(maxUnavailable ?? 0) } : undefined;
+    return {
+      type: "domain",
+      name,
+      uid,
+      domainType: topology[0].slice(topologyLabelPrefix.length),
+      domain: topology[1],
+    };
+  return labels["app"] === app
+    ? { type: "any", name, uid, maxUnavailable: Number(maxUnavailable ?? 0) }
+    : undefined;
 }
 
 /** The only domain that the existing budgets leave open; undefined unless there is exactly one. */
-export function openDomain({ budgets, domains, domainType }: Pick<BudgetWorld, "budgets" | "domains" | "domainType">): string | undefined {
+export function openDomain({
+  budgets,
+  domains,
+  domainType,
+}: Pick<BudgetWorld, "budgets" | "domains" | "domainType">): string | undefined {
   const left = unblocked({ budgets, domains, domainType });
   return left.length === 1 ? left[0] : undefined;
 }
@@ -57,7 +83,9 @@ export function planBudgets(regime: DrainRegime, world: BudgetWorld): BudgetActi
   const remove = ({ name, uid }: OsdBudget): BudgetAction => ({ type: "remove", name, uid });
   switch (regime.type) {
     case "asItIs":
-      return any !== undefined || blocking.length === 0 ? [{ type: "allowAny", maxUnavailable: any?.maxUnavailable ?? 1 }] : [];
+      return any !== undefined || blocking.length === 0
+        ? [{ type: "allowAny", maxUnavailable: any?.maxUnavailable ?? 1 }]
+        : [];
     case "any":
       return [
         ...own.map((domain): BudgetAction => ({ type: "unsetNoout", domain })),
@@ -66,14 +94,21 @@ export function planBudgets(regime: DrainRegime, world: BudgetWorld): BudgetActi
       ];
     case "domain": {
       const { domain } = regime;
-      const isKept = (budget: OsdBudget) => budget.type === "domain" && budget.domainType === domainType && budget.domain !== domain;
+      const isKept = (budget: OsdBudget) =>
+        budget.type === "domain" && budget.domainType === domainType && budget.domain !== domain;
       const others = domains.filter((name) => name !== domain);
-      const isInPlace = budgets.every(isKept) && others.every((name) => budgets.some((b) => b.type === "domain" && b.domain === name));
+      const isInPlace =
+        budgets.every(isKept) &&
+        others.every((name) => budgets.some((b) => b.type === "domain" && b.domain === name));
       return [
-        ...own.filter((name) => name !== domain || !regime.noout).map((name): BudgetAction => ({ type: "unsetNoout", domain: name })),
+        ...own
+          .filter((name) => name !== domain || !regime.noout)
+          .map((name): BudgetAction => ({ type: "unsetNoout", domain: name })),
         ...others.map((name): BudgetAction => ({ type: "block", domain: name })),
         ...budgets.filter((budget) => !isKept(budget)).map(remove),
-        ...(regime.noout && isInPlace && !noout.has(domain) ? [{ type: "setNoout", domain } as const] : []),
+        ...(regime.noout && isInPlace && !noout.has(domain)
+          ? [{ type: "setNoout", domain } as const]
+          : []),
       ];
     }
   }
@@ -90,9 +125,15 @@ export function planNoBudgets(world: BudgetWorld): BudgetAction[] {
 }
 
 /** Domains without a budget while other domains have one and no budget applies to all: these are being drained. */
-function unblocked({ budgets, domains, domainType }: Pick<BudgetWorld, "budgets" | "domains" | "domainType">): string[] {
+function unblocked({
+  budgets,
+  domains,
+  domainType,
+}: Pick<BudgetWorld, "budgets" | "domains" | "domainType">): string[] {
   const blocked = new Set(
-    budgets.flatMap((budget) => (budget.type === "domain" && budget.domainType === domainType ? [budget.domain] : [])),
+    budgets.flatMap((budget) =>
+      budget.type === "domain" && budget.domainType === domainType ? [budget.domain] : [],
+    ),
   );
   if (blocked.size === 0 || budgets.some((budget) => budget.type === "any")) return [];
   return domains.filter((domain) => !blocked.has(domain));

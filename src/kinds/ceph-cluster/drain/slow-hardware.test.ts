@@ -1,17 +1,30 @@
 import { describe, expect, test } from "@jest/globals";
 import { readySite } from "../../../../test/crash/properties/months-site.ts";
 import { cordon, drainNode } from "../../../../test/support/drain-node.ts";
-import { cutPower, keyOf, live, request, restorePower, sayOf } from "../../../../test/support/mon-world.ts";
-import { createSettledWorld, createTestWorld, type TestWorld } from "../../../../test/support/test-world.ts";
+import {
+  cutPower,
+  keyOf,
+  live,
+  request,
+  restorePower,
+  sayOf,
+} from "../../../../test/support/mon-world.ts";
+import {
+  createSettledWorld,
+  createTestWorld,
+  type TestWorld,
+} from "../../../../test/support/test-world.ts";
 import { markOsdsOut } from "../../../ceph/commands/osd.ts";
 import { Deployment, Pod, PodDisruptionBudget } from "../../../kube/kinds.ts";
 import { typedStore } from "../../../simkube/controllers/sim-kinds.ts";
 
 const devices = { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] };
 const osdsOf = (world: TestWorld) => [...(world.ceph.state()?.osds.values() ?? [])];
-const hostsDown = (world: TestWorld) => osdsOf(world).flatMap(({ up, hostname }) => (up ? [] : hostname));
+const hostsDown = (world: TestWorld) =>
+  osdsOf(world).flatMap(({ up, hostname }) => (up ? [] : hostname));
 const withNoout = (world: TestWorld) => [...(world.ceph.state()?.crushNodeFlags.keys() ?? [])];
-const allowed = async (world: TestWorld) => (await world.kube.get(PodDisruptionBudget, keyOf("rook-ceph-osd")))?.spec?.maxUnavailable;
+const allowed = async (world: TestWorld) =>
+  (await world.kube.get(PodDisruptionBudget, keyOf("rook-ceph-osd")))?.spec?.maxUnavailable;
 
 describe("a drain that evicts the only mgr, whose next Pod needs five minutes", () => {
   async function drained() {
@@ -20,7 +33,9 @@ describe("a drain that evicts the only mgr, whose next Pod needs five minutes", 
     const [mgr] = await world.kube.list(Pod, { labels: { app: "rook-ceph-mgr" } });
     const first = mgr?.spec?.nodeName ?? "";
     world.sim.faults.onStart(({ metadata }) =>
-      metadata.labels?.["app"] === "rook-ceph-mgr" ? { type: "serve", readyAfterMs: 300_000 } : undefined,
+      metadata.labels?.["app"] === "rook-ceph-mgr"
+        ? { type: "serve", readyAfterMs: 300_000 }
+        : undefined,
     );
     drainNode(world.sim.store, world.clock, first);
     await world.clock.advance(1000);
@@ -34,8 +49,13 @@ describe("a drain that evicts the only mgr, whose next Pod needs five minutes", 
     drainNode(world.sim.store, world.clock, second);
     await live(world, 20);
 
-    expect({ down: hostsDown(world), noout: withNoout(world) }).toEqual({ down: [first], noout: [first] });
-    expect((await sayOf(world)).message).toContain(`no eviction from ${second}: it waits until a mgr reports the PGs`);
+    expect({ down: hostsDown(world), noout: withNoout(world) }).toEqual({
+      down: [first],
+      noout: [first],
+    });
+    expect((await sayOf(world)).message).toContain(
+      `no eviction from ${second}: it waits until a mgr reports the PGs`,
+    );
   });
 
   test("allows no eviction after the node's return, also while the mons still have the former mgr's report", async () => {
@@ -103,7 +123,10 @@ test("a node can be drained while data moves and no copy is missing", async () =
 });
 
 test("a node with two portable OSDs, the only one of its zone, can be drained, and its data stays in place", async () => {
-  const world = await createTestWorld({ devices: {}, from: await readySite({ nodes: 3, osdsEach: 2, on: "claims", mgrs: 2 }) });
+  const world = await createTestWorld({
+    devices: {},
+    from: await readySite({ nodes: 3, osdsEach: 2, on: "claims", mgrs: 2 }),
+  });
   await world.clock.advance(100);
 
   const drain = drainNode(world.sim.store, world.clock, "node2");
@@ -112,5 +135,7 @@ test("a node with two portable OSDs, the only one of its zone, can be drained, a
 
   expect(drain.isDone()).toBe(true);
   expect(osdsOf(world).filter((osd) => !osd.in)).toEqual([]);
-  expect((await sayOf(world)).message).toMatch(/^node2 is cordoned: osd\.\d and osd\.\d are down .* stays where it is \(noout\)/);
+  expect((await sayOf(world)).message).toMatch(
+    /^node2 is cordoned: osd\.\d and osd\.\d are down .* stays where it is \(noout\)/,
+  );
 }, 60_000);

@@ -1,6 +1,13 @@
 import { describe, expect, test } from "@jest/globals";
 import { drainNode } from "../../../../test/support/drain-node.ts";
-import { change, cutPower, keyOf, live, request, sayOf } from "../../../../test/support/mon-world.ts";
+import {
+  change,
+  cutPower,
+  keyOf,
+  live,
+  request,
+  sayOf,
+} from "../../../../test/support/mon-world.ts";
 import { createSettledWorld, type TestWorld } from "../../../../test/support/test-world.ts";
 import { CephCluster } from "../../../api/ceph-cluster/ceph-cluster.ts";
 import { Node, Pod, PodDisruptionBudget } from "../../../kube/kinds.ts";
@@ -12,7 +19,9 @@ const threeNodes = { devices: { node1: two, node2: two, node3: two } };
 const drain = (world: TestWorld, name: string, by?: "taint" | "evictionsAlone") =>
   drainNode(world.sim.store, world.clock, name, typedStore(world.sim.store), by);
 const stopManaging = (world: TestWorld) =>
-  world.kube.mergePatch(CephCluster, request, { spec: { disruptionManagement: { managePodBudgets: false } } });
+  world.kube.mergePatch(CephCluster, request, {
+    spec: { disruptionManagement: { managePodBudgets: false } },
+  });
 
 describe("a drain ends", () => {
   test("if the tool only taints the node, with the same protection as for a cordon", async () => {
@@ -24,7 +33,9 @@ describe("a drain ends", () => {
     expect([...(world.ceph.state()?.crushNodeFlags.keys() ?? [])]).toEqual(["node2"]);
     expect(await sayOf(world)).toMatchObject({
       reason: "NodeDrained",
-      message: expect.stringMatching(/^node2 has the taint example.com\/disrupted: osd.\d and osd.\d are down/),
+      message: expect.stringMatching(
+        /^node2 has the taint example.com\/disrupted: osd.\d and osd.\d are down/,
+      ),
     });
 
     await change(world, Node, "node2", { spec: { taints: null } });
@@ -51,7 +62,11 @@ describe("a drain ends", () => {
   });
 
   test("with one mon and one OSD", async () => {
-    const world = await createSettledWorld({ nodes: 2, devices: { node1: ["sdb"] }, spec: { mon: { count: 1 }, cephConfig: oneCopy } });
+    const world = await createSettledWorld({
+      nodes: 2,
+      devices: { node1: ["sdb"] },
+      spec: { mon: { count: 1 }, cephConfig: oneCopy },
+    });
     const work = drain(world, "node1");
     await live(world, 60);
 
@@ -68,7 +83,11 @@ describe("the status names the budget that a drain waits for, and a remedy that 
     ],
     [
       "two of three mons are on the node",
-      { nodes: 2, devices: { node2: ["sdb"] }, spec: { mon: { count: 3, allowMultiplePerNode: true } } },
+      {
+        nodes: 2,
+        devices: { node2: ["sdb"] },
+        spec: { mon: { count: 3, allowMultiplePerNode: true } },
+      },
       "PodDisruptionBudget rook-ceph-mon-pdb allows no eviction from node1: a majority of the mons has to keep running",
     ],
     [
@@ -83,7 +102,9 @@ describe("the status names the budget that a drain waits for, and a remedy that 
 
     expect(work.isDone()).toBe(false);
     expect((await sayOf(world)).message).toContain(sentence);
-    expect((await sayOf(world)).message).toContain("set disruptionManagement.managePodBudgets to false");
+    expect((await sayOf(world)).message).toContain(
+      "set disruptionManagement.managePodBudgets to false",
+    );
 
     await stopManaging(world);
     await live(world, 60);
@@ -109,14 +130,24 @@ describe("the status names the budget that a drain waits for, and a remedy that 
   });
 
   test("the budget is a user's", async () => {
-    const world = await createSettledWorld({ devices: { node1: ["sdb"] }, spec: { mgr: { count: 1 } } });
+    const world = await createSettledWorld({
+      devices: { node1: ["sdb"] },
+      spec: { mgr: { count: 1 } },
+    });
     const matchLabels = { app: "rook-ceph-mgr" };
     const spec = { minAvailable: 1, selector: { matchLabels } };
-    await world.kube.create(PodDisruptionBudget, { apiVersion: "policy/v1", kind: "PodDisruptionBudget", metadata: keyOf("mine"), spec });
+    await world.kube.create(PodDisruptionBudget, {
+      apiVersion: "policy/v1",
+      kind: "PodDisruptionBudget",
+      metadata: keyOf("mine"),
+      spec,
+    });
     const [mgr] = await world.kube.list(Pod, { labels: matchLabels });
     await change(world, Node, mgr?.spec?.nodeName ?? "", { spec: { unschedulable: true } });
     await live(world, 20);
 
-    expect((await sayOf(world)).message).toMatch(/PodDisruptionBudget mine allows no eviction from node\d: .*change or delete it/);
+    expect((await sayOf(world)).message).toMatch(
+      /PodDisruptionBudget mine allows no eviction from node\d: .*change or delete it/,
+    );
   });
 });

@@ -1,6 +1,11 @@
 import { describe, expect, test } from "@jest/globals";
 import { cordon, drainNode } from "../../../../test/support/drain-node.ts";
-import { createSettledWorld, createTestWorld, type TestWorld, type TestWorldOptions } from "../../../../test/support/test-world.ts";
+import {
+  createSettledWorld,
+  createTestWorld,
+  type TestWorld,
+  type TestWorldOptions,
+} from "../../../../test/support/test-world.ts";
 import { CephCluster } from "../../../api/ceph-cluster/ceph-cluster.ts";
 import { CephError } from "../../../ceph/ceph-error.ts";
 import { purgeOsd } from "../../../ceph/commands/osd.ts";
@@ -29,12 +34,16 @@ async function live(world: TestWorld, seconds: number): Promise<void> {
 }
 
 const drain = (world: TestWorld, name: string) => drainNode(world.sim.store, world.clock, name);
-const uncordon = (world: TestWorld, name: string) => cordon(typedStore(world.sim.store), name, false);
+const uncordon = (world: TestWorld, name: string) =>
+  cordon(typedStore(world.sim.store), name, false);
 const flags = (world: TestWorld) =>
-  Object.fromEntries([...(world.ceph.state()?.crushNodeFlags ?? [])].map(([name, set]) => [name, [...set]]));
+  Object.fromEntries(
+    [...(world.ceph.state()?.crushNodeFlags ?? [])].map(([name, set]) => [name, [...set]]),
+  );
 const budgets = (world: TestWorld) => world.names(PodDisruptionBudget);
 const allowed = async (world: TestWorld, name: string) =>
-  (await world.kube.get(PodDisruptionBudget, { namespace: "rook-ceph", name }))?.spec?.maxUnavailable;
+  (await world.kube.get(PodDisruptionBudget, { namespace: "rook-ceph", name }))?.spec
+    ?.maxUnavailable;
 const refuseToUnset = (world: TestWorld) =>
   world.ceph.intercept(({ prefix }) => {
     if (prefix === "osd unset-group") throw new CephError("EACCES", prefix, "access denied");
@@ -49,7 +58,11 @@ describe("draining nodes", () => {
     await live(world, 30);
 
     expect(one.isDone()).toBe(true);
-    expect(await budgets(world)).toEqual([...always, "rook-ceph-osd-host-node1", "rook-ceph-osd-host-node3"]);
+    expect(await budgets(world)).toEqual([
+      ...always,
+      "rook-ceph-osd-host-node1",
+      "rook-ceph-osd-host-node3",
+    ]);
     expect(await allowed(world, "rook-ceph-osd-host-node1")).toBe(0);
     expect(flags(world)).toEqual({ node2: ["noout"] });
     expect(await world.condition("Ready")).toMatchObject({
@@ -72,7 +85,9 @@ describe("draining nodes", () => {
   test("pgHealthyRegex decides when the other nodes may be drained again", async () => {
     const world = await ready();
     const setRegex = (pgHealthyRegex: string | null) =>
-      world.kube.mergePatch(CephCluster, request, { spec: { disruptionManagement: { pgHealthyRegex } } });
+      world.kube.mergePatch(CephCluster, request, {
+        spec: { disruptionManagement: { pgHealthyRegex } },
+      });
     drain(world, "node2");
     await live(world, 30);
 
@@ -106,24 +121,46 @@ describe("draining nodes", () => {
     await live(world, 60);
     expect(second.isDone()).toBe(true);
     expect(flags(world)).toEqual({ node3: ["noout"] });
-    expect(await budgets(world)).toEqual([...always, "rook-ceph-osd-host-node1", "rook-ceph-osd-host-node2"]);
+    expect(await budgets(world)).toEqual([
+      ...always,
+      "rook-ceph-osd-host-node1",
+      "rook-ceph-osd-host-node2",
+    ]);
   });
 
   test.each([
     ["two nodes of one zone are drained together", undefined, ["node1", "node2"]],
     ["a node whose zone changed only in Kubernetes is drained alone", "a", ["node1"]],
   ])("%s", async (_what, newZone, drained) => {
-    const world = await createTestWorld({ devices: { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"], node4: ["sdb"] }, nodes: 4 });
+    const world = await createTestWorld({
+      devices: { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"], node4: ["sdb"] },
+      nodes: 4,
+    });
     const setZone = (name: string, zone: string) =>
-      world.kube.mergePatch(Node, { name }, { metadata: { labels: { "topology.kubernetes.io/zone": zone } } });
+      world.kube.mergePatch(
+        Node,
+        { name },
+        { metadata: { labels: { "topology.kubernetes.io/zone": zone } } },
+      );
     await setZone("node1", "a");
     await setZone("node2", newZone === undefined ? "a" : "b");
     await setZone("node3", "c");
     await setZone("node4", "b");
     await world.settle();
     const ceph = world.ceph.admin();
-    await ceph.command({ prefix: "osd crush rule create-replicated", name: "zones", root: "default", type: "zone" });
-    await ceph.command({ prefix: "osd pool create", pool: "data", pool_type: "replicated", rule: "zones", size: 3 });
+    await ceph.command({
+      prefix: "osd crush rule create-replicated",
+      name: "zones",
+      root: "default",
+      type: "zone",
+    });
+    await ceph.command({
+      prefix: "osd pool create",
+      pool: "data",
+      pool_type: "replicated",
+      rule: "zones",
+      size: 3,
+    });
     await ceph.command({ prefix: "osd pool set", pool: ".mgr", var: "crush_rule", val: "zones" });
     if (newZone !== undefined) await setZone("node2", newZone);
     await world.settle();
@@ -132,12 +169,16 @@ describe("draining nodes", () => {
     await live(world, 60);
 
     const osds = await world.kube.list(Pod, { labels: { app: "rook-ceph-osd" } });
-    const without = drains.filter(({ name }) => !osds.some(({ spec }) => spec?.nodeName === name)).map(({ name }) => name);
+    const without = drains
+      .filter(({ name }) => !osds.some(({ spec }) => spec?.nodeName === name))
+      .map(({ name }) => name);
     expect(without).toEqual(drained);
   });
 
   test("evicts all OSDs of a node, although normally only one at a time may go", async () => {
-    const world = await ready({ devices: { node1: ["sdb", "sdc"], node2: ["sdb", "sdc"], node3: ["sdb", "sdc"] } });
+    const world = await ready({
+      devices: { node1: ["sdb", "sdc"], node2: ["sdb", "sdc"], node3: ["sdb", "sdc"] },
+    });
 
     const one = drain(world, "node1");
     expect(one.refused().length).toBe(1);
@@ -153,14 +194,24 @@ describe("draining nodes", () => {
     drain(world, "node2");
     await live(world, 11 * 60);
     expect(flags(world)).toEqual({ node2: ["noout"] });
-    expect([...(world.ceph.state()?.osds.values() ?? [])].map((osd) => osd.in)).toEqual([true, true, true]);
+    expect([...(world.ceph.state()?.osds.values() ?? [])].map((osd) => osd.in)).toEqual([
+      true,
+      true,
+      true,
+    ]);
 
     await live(world, 2 * 60);
 
     expect(flags(world)).toEqual({});
     expect([...(world.ceph.state()?.osds.values() ?? [])].filter((osd) => !osd.in).length).toBe(1);
-    expect((await world.cluster()).status?.message).toContain("Ceph has been free to copy its data elsewhere since");
-    expect(await budgets(world)).toEqual([...always, "rook-ceph-osd-host-node1", "rook-ceph-osd-host-node3"]);
+    expect((await world.cluster()).status?.message).toContain(
+      "Ceph has been free to copy its data elsewhere since",
+    );
+    expect(await budgets(world)).toEqual([
+      ...always,
+      "rook-ceph-osd-host-node1",
+      "rook-ceph-osd-host-node3",
+    ]);
   });
 
   test("allows the next drain once the data is elsewhere", async () => {
@@ -191,15 +242,26 @@ describe("draining nodes", () => {
     await live(world, 30);
 
     expect(second.refused().filter((why) => why.includes("rook-ceph-osd"))).toEqual([]);
-    expect(await budgets(world)).toEqual([...always, "rook-ceph-osd-host-node1", "rook-ceph-osd-host-node2", "rook-ceph-osd-host-node3"]);
+    expect(await budgets(world)).toEqual([
+      ...always,
+      "rook-ceph-osd-host-node1",
+      "rook-ceph-osd-host-node2",
+      "rook-ceph-osd-host-node3",
+    ]);
     expect(flags(world)).toEqual({ node4: ["noout"] });
   });
 
   test("allows a drain although a purged OSD still has a Deployment", async () => {
     const world = await ready({ devices: { ...devices, node4: ["sdb"] }, nodes: 4 });
-    await world.kube.mergePatch(Node, { name: "node4" }, { metadata: { annotations: { [powerAnnotation]: "off" } } });
+    await world.kube.mergePatch(
+      Node,
+      { name: "node4" },
+      { metadata: { annotations: { [powerAnnotation]: "off" } } },
+    );
     await live(world, 60);
-    const [lost] = await world.kube.list(Deployment, { labels: { app: "rook-ceph-osd", "topology-location-host": "node4" } });
+    const [lost] = await world.kube.list(Deployment, {
+      labels: { app: "rook-ceph-osd", "topology-location-host": "node4" },
+    });
     const id = lost?.metadata.labels?.["ceph-osd-id"] ?? "";
     await purgeOsd(permitted(world.ceph.admin()), Number(id));
     await live(world, 90);
@@ -218,8 +280,13 @@ describe("draining nodes", () => {
     await live(world, 30);
     expect(flags(world)).toEqual({ node4: ["noout"] });
 
-    const [gone] = await world.kube.list(Deployment, { labels: { app: "rook-ceph-osd", "topology-location-host": "node4" } });
-    await world.kube.delete(Deployment, { namespace: "rook-ceph", name: gone?.metadata.name ?? "" });
+    const [gone] = await world.kube.list(Deployment, {
+      labels: { app: "rook-ceph-osd", "topology-location-host": "node4" },
+    });
+    await world.kube.delete(Deployment, {
+      namespace: "rook-ceph",
+      name: gone?.metadata.name ?? "",
+    });
     await live(world, 30);
 
     expect(flags(world)).toEqual({});
@@ -233,7 +300,9 @@ describe("draining nodes", () => {
       await live(world, 30);
       const relent = refuseToUnset(world);
 
-      await world.kube.mergePatch(CephCluster, request, { spec: { disruptionManagement: { managePodBudgets } } });
+      await world.kube.mergePatch(CephCluster, request, {
+        spec: { disruptionManagement: { managePodBudgets } },
+      });
       uncordon(world, "node2");
       await live(world, 60);
       expect((await world.cluster()).status?.message).toContain("access denied");
@@ -252,7 +321,11 @@ describe("draining nodes", () => {
     uncordon(world, "node2");
     await live(world, 60);
 
-    await world.kube.mergePatch(Node, { name: "node3" }, { metadata: { annotations: { [powerAnnotation]: "off" } } });
+    await world.kube.mergePatch(
+      Node,
+      { name: "node3" },
+      { metadata: { annotations: { [powerAnnotation]: "off" } } },
+    );
     await live(world, 60);
 
     expect(await allowed(world, "rook-ceph-osd")).toBe(0);
@@ -276,12 +349,16 @@ describe("draining nodes", () => {
     drain(world, "node2");
     await live(world, 30);
 
-    await world.kube.mergePatch(CephCluster, request, { spec: { disruptionManagement: { managePodBudgets: false } } });
+    await world.kube.mergePatch(CephCluster, request, {
+      spec: { disruptionManagement: { managePodBudgets: false } },
+    });
     await live(world, 10);
 
     expect(await budgets(world)).toEqual([]);
     expect(flags(world)).toEqual({});
-    expect((await world.cluster()).status?.message).toMatch(/^node2 is cordoned: osd\.\d is down \(since/);
+    expect((await world.cluster()).status?.message).toMatch(
+      /^node2 is cordoned: osd\.\d is down \(since/,
+    );
   });
 
   test("evicts no OSD while copies are missing; the cluster stays Ready and reports it", async () => {
@@ -295,17 +372,24 @@ describe("draining nodes", () => {
     expect(await allowed(world, "rook-ceph-osd")).toBe(0);
     expect(await world.condition("Ready")).toMatchObject({
       status: "True",
-      message: expect.stringContaining("; PodDisruptionBudget rook-ceph-osd allows no eviction until every PG has all its copies;"),
+      message: expect.stringContaining(
+        "; PodDisruptionBudget rook-ceph-osd allows no eviction until every PG has all its copies;",
+      ),
     });
   });
 
   test("evicts the remaining OSDs of a node with a failed OSD only if Ceph agrees while copies are missing", async () => {
-    const world = await ready({ devices: { node1: ["sdb", "sdc"], node2: ["sdb", "sdc"], node3: ["sdb", "sdc"] } });
+    const world = await ready({
+      devices: { node1: ["sdb", "sdc"], node2: ["sdb", "sdc"], node3: ["sdb", "sdc"] },
+    });
     const pools = world.ceph.state()?.pools ?? [];
     // as during recovery after another node's drain: no node has a copy to spare
     pools.splice(0, pools.length, ...pools.map((pool) => ({ ...pool, size: 4, min_size: 3 })));
     await live(world, 10);
-    const [own] = (await world.kube.list(Pod, { labels: { app: "rook-ceph-osd", "topology-location-host": "node2" } })) ?? [];
+    const [own] =
+      (await world.kube.list(Pod, {
+        labels: { app: "rook-ceph-osd", "topology-location-host": "node2" },
+      })) ?? [];
     cordon(typedStore(world.sim.store), "node2", true);
     await world.kube.delete(Pod, { namespace: "rook-ceph", name: own?.metadata.name ?? "" });
     await live(world, 30);

@@ -26,7 +26,13 @@ import { done, doneFor, type Outcome, waiting } from "../pass/outcome.ts";
 import type { World } from "../pass/world.ts";
 import { askToStopOsds } from "../storage/ask-to-stop-osds.ts";
 import { blockingOsdBudget, osdBudget } from "./build.ts";
-import { type DrainFacts, type DrainRegime, decideDrain, drainedDomain, questionableRest } from "./decide.ts";
+import {
+  type DrainFacts,
+  type DrainRegime,
+  decideDrain,
+  drainedDomain,
+  questionableRest,
+} from "./decide.ts";
 import { exhaustedBudgets } from "./exhausted-budgets.ts";
 import { type DrainStory, explainDrain, sayExhausted, sayUnclean } from "./explain.ts";
 import { type FailureDomains, failureDomainsOf } from "./failure-domain.ts";
@@ -51,10 +57,19 @@ import {
  */
 export async function ensureOsdBudgets(world: World, act: Act): Promise<StepResult<never>> {
   const { outcome, remarks = [] } = await followDrains(world, act);
-  const exhausted = exhaustedBudgets(await act.kube.list(PodDisruptionBudget, { namespace: world.context.namespace }), world);
+  const exhausted = exhaustedBudgets(
+    await act.kube.list(PodDisruptionBudget, { namespace: world.context.namespace }),
+    world,
+  );
   if (outcome.state !== "waiting") {
-    const isUncleanSaid = exhausted.some(({ of, hostnames }) => of === "osd" && hostnames.length > 0);
-    return { outcome, remarks: isUncleanSaid ? [] : remarks, additions: sayExhausted(exhausted, world.ceph?.status) };
+    const isUncleanSaid = exhausted.some(
+      ({ of, hostnames }) => of === "osd" && hostnames.length > 0,
+    );
+    return {
+      outcome,
+      remarks: isUncleanSaid ? [] : remarks,
+      additions: sayExhausted(exhausted, world.ceph?.status),
+    };
   }
   // the message about a drain already says which Pods are missing
   const said = sayExhausted(
@@ -67,28 +82,52 @@ export async function ensureOsdBudgets(world: World, act: Act): Promise<StepResu
 async function followDrains(world: World, act: Act): Promise<StepResult<never>> {
   const { ceph, context } = world;
   const deployments = world.deployments.filter((d) => appOf(d) === apps.osd);
-  const managePodBudgets = hasBudgets(context.spec.disruptionManagement.managePodBudgets, world.nodes);
-  if (ceph === undefined) return { outcome: await (managePodBudgets ? closeUnasked(world, act, deployments) : leaveUnasked(world, act)) };
+  const managePodBudgets = hasBudgets(
+    context.spec.disruptionManagement.managePodBudgets,
+    world.nodes,
+  );
+  if (ceph === undefined)
+    return {
+      outcome: await (managePodBudgets
+        ? closeUnasked(world, act, deployments)
+        : leaveUnasked(world, act)),
+    };
   if (deployments.length === 0) return { outcome: done };
   // without a mgr, the mons repeat its last report for ever
   const states = ceph.status.mgrmap.available ? ceph.status.pgmap.pgs_by_state : undefined;
   const reported = pgHealthOf(states, context.spec.disruptionManagement.pgHealthyRegex);
   const cached = await budgetsOf(world, act.kube);
-  const isQuiet = allServe(world, deployments) && !cached.some((budget) => budget.type === "domain");
+  const isQuiet =
+    allServe(world, deployments) && !cached.some((budget) => budget.type === "domain");
   if (isQuiet && managePodBudgets) {
-    const facts = { osds: [], pgs: reported, open: undefined, restMayStop: undefined, maintenanceMs: 0, now: world.now };
+    const facts = {
+      osds: [],
+      pgs: reported,
+      open: undefined,
+      restMayStop: undefined,
+      maintenanceMs: 0,
+      now: world.now,
+    };
     const { regime, pgs } = await decideOnCurrentPgs(world, act, facts, cached);
     await carryOut(
       world,
       // with clean PGs the budget can only be relaxed, and that may wait until the cache is current
       pgs === "clean" ? { ...act, live: act.kube } : act,
-      planBudgets(regime, { budgets: cached, domains: [], domainType: "host", noout: new Set(), leftOpen: [] }),
+      planBudgets(regime, {
+        budgets: cached,
+        domains: [],
+        domainType: "host",
+        noout: new Set(),
+        leftOpen: [],
+      }),
       "host",
     );
     return settled(world, pgs);
   }
   if (isQuiet && cached.length === 0) return { outcome: done };
-  return managePodBudgets ? await manage(world, act, deployments, reported) : { outcome: await leave(world, act, deployments) };
+  return managePodBudgets
+    ? await manage(world, act, deployments, reported)
+    : { outcome: await leave(world, act, deployments) };
 }
 
 /**
@@ -103,24 +142,44 @@ async function decideOnCurrentPgs(
 ): Promise<{ readonly regime: DrainRegime; readonly pgs: PgHealth }> {
   const regime = decideDrain(facts);
   const allowsMore =
-    regime.type === "any" && budgets.some((each) => regime.maxUnavailable > (each.type === "any" ? each.maxUnavailable : 0));
+    regime.type === "any" &&
+    budgets.some((each) => regime.maxUnavailable > (each.type === "any" ? each.maxUnavailable : 0));
   if (!allowsMore) return { regime, pgs: facts.pgs };
   const states = await orUndefined(currentPgs(ceph, { signal, timeoutMs: unansweredAgainMs }));
-  const pgs = states === undefined ? "settling" : pgHealthOf(states, context.spec.disruptionManagement.pgHealthyRegex);
+  const pgs =
+    states === undefined
+      ? "settling"
+      : pgHealthOf(states, context.spec.disruptionManagement.pgHealthyRegex);
   return { regime: decideDrain({ ...facts, pgs }), pgs };
 }
 
 /** Manages the budgets while OSDs are or were down. It reads them from the API server, because it may delete some. */
-async function manage(world: World, act: Act, deployments: readonly Stored<Deployment>[], reported: PgHealth): Promise<StepResult<never>> {
+async function manage(
+  world: World,
+  act: Act,
+  deployments: readonly Stored<Deployment>[],
+  reported: PgHealth,
+): Promise<StepResult<never>> {
   const { ceph, now } = world;
   if (ceph === undefined) return { outcome: done };
   const map = await osdDump(act.ceph, { signal: act.signal });
-  const { seen, osds, poolsOverOsds } = await look(world, act, deployments, map, await budgetsOf(world, act.live));
+  const { seen, osds, poolsOverOsds } = await look(
+    world,
+    act,
+    deployments,
+    map,
+    await budgetsOf(world, act.live),
+  );
   const open = openDomain(seen);
   const drained = drainedDomain({ osds, open, now });
-  const wereClean = seen.budgets.some((budget) => budget.type === "any" && budget.maxUnavailable > 0);
+  const wereClean = seen.budgets.some(
+    (budget) => budget.type === "any" && budget.maxUnavailable > 0,
+  );
   const isMoving = ceph.status.osdmap.num_remapped_pgs > 0;
-  const rest = drained === undefined ? [] : questionableRest({ osds, open, wereClean, isMoving }, drained, poolsOverOsds);
+  const rest =
+    drained === undefined
+      ? []
+      : questionableRest({ osds, open, wereClean, isMoving }, drained, poolsOverOsds);
   const verdict = rest.length === 0 ? undefined : await askToStopOsds(ceph, act, rest, map.pools);
   const maintenanceMs = world.context.spec.disruptionManagement.osdMaintenanceTimeoutMs;
   const facts = { osds, pgs: reported, open, restMayStop: verdict?.ok, maintenanceMs, now };
@@ -129,8 +188,14 @@ async function manage(world: World, act: Act, deployments: readonly Stored<Deplo
   const failed = await carryOut(world, act, actions, seen.domainType);
   const isAnyAway = osds.some((osd) => osd.isAway);
   // while OSDs are down, a wrong eviction does more harm than a flag that stays
-  if (failed.length > 0 && isAnyAway) await carryOut(world, act, actions.filter(changesBudget), seen.domainType);
-  const story = tell(world, osds, regime, verdict?.ok === false ? { refusal: verdict.refusal, pools: map.pools } : undefined);
+  if (failed.length > 0 && isAnyAway)
+    await carryOut(world, act, actions.filter(changesBudget), seen.domainType);
+  const story = tell(
+    world,
+    osds,
+    regime,
+    verdict?.ok === false ? { refusal: verdict.refusal, pools: map.pools } : undefined,
+  );
   if (story.length + failed.length > 0)
     return {
       outcome: waiting(
@@ -145,10 +210,15 @@ async function manage(world: World, act: Act, deployments: readonly Stored<Deplo
 const changesBudget = ({ type }: BudgetAction) => type !== "setNoout" && type !== "unsetNoout";
 
 /** Omits the flag if the cordoned nodes have changed since the cache was read: a finished drain does not need it. */
-async function asCordoned(world: World, act: Act, actions: readonly BudgetAction[]): Promise<readonly BudgetAction[]> {
+async function asCordoned(
+  world: World,
+  act: Act,
+  actions: readonly BudgetAction[],
+): Promise<readonly BudgetAction[]> {
   const { nodes } = world;
   if (!actions.some(({ type }) => type === "setNoout")) return actions;
-  const cordons = (those: readonly Stored<Node>[]) => [...closedNodes(those, world.deployments, world.pods).keys()].sort();
+  const cordons = (those: readonly Stored<Node>[]) =>
+    [...closedNodes(those, world.deployments, world.pods).keys()].sort();
   const isSo = isDeepStrictEqual(cordons(await act.live.list(Node)), cordons(nodes));
   return isSo ? actions : actions.filter(({ type }) => type !== "setNoout");
 }
@@ -157,18 +227,29 @@ async function asCordoned(world: World, act: Act, actions: readonly BudgetAction
  * Allows no eviction after OSDs have failed while Ceph does not answer, as in a power cut. Their Pods will be ready before the PGs show what
  * they have missed. A drain keeps its budgets: it silences Ceph for a moment when it evicts the leading mon.
  */
-async function closeUnasked(world: World, act: Act, deployments: readonly Stored<Deployment>[]): Promise<Outcome> {
+async function closeUnasked(
+  world: World,
+  act: Act,
+  deployments: readonly Stored<Deployment>[],
+): Promise<Outcome> {
   const closed = closedNodes(world.nodes, world.deployments);
   if (deployments.every((each) => hasItsPod(each) || closed.has(boundTo(each) ?? ""))) return done;
-  const isOpen = (await budgetsOf(world, act.kube)).some((budget) => budget.type === "any" && budget.maxUnavailable > 0);
+  const isOpen = (await budgetsOf(world, act.kube)).some(
+    (budget) => budget.type === "any" && budget.maxUnavailable > 0,
+  );
   if (isOpen) await carryOut(world, act, [{ type: "allowAny", maxUnavailable: 0 }], "host");
   return done;
 }
 
-const hasItsPod = ({ spec, status }: Deployment) => (status?.readyReplicas ?? 0) >= (spec?.replicas ?? 1);
+const hasItsPod = ({ spec, status }: Deployment) =>
+  (status?.readyReplicas ?? 0) >= (spec?.replicas ?? 1);
 
 /** Removes the operator's budgets and its flag if budgets are not managed. */
-async function leave(world: World, act: Act, deployments: readonly Stored<Deployment>[]): Promise<Outcome> {
+async function leave(
+  world: World,
+  act: Act,
+  deployments: readonly Stored<Deployment>[],
+): Promise<Outcome> {
   const { ceph } = world;
   if (ceph === undefined) return done;
   const map = await osdDump(act.ceph, { signal: act.signal });
@@ -183,7 +264,12 @@ async function leaveUnasked(world: World, act: Act): Promise<Outcome> {
   if ((await budgetsOf(world, act.kube)).length === 0) return done;
   const budgets = await budgetsOf(world, act.live);
   if (budgets.some(({ type }) => type === "domain")) return done;
-  await carryOut(world, act, planNoBudgets({ budgets, domains: [], domainType: "host", noout: new Set(), leftOpen: [] }), "host");
+  await carryOut(
+    world,
+    act,
+    planNoBudgets({ budgets, domains: [], domainType: "host", noout: new Set(), leftOpen: [] }),
+    "host",
+  );
   return done;
 }
 
@@ -196,18 +282,38 @@ async function look(
   budgets: readonly OsdBudget[],
 ): Promise<{ seen: BudgetWorld; osds: OsdOutage[]; poolsOverOsds: readonly string[] }> {
   const pods = world.pods.filter((pod) => appOf(pod) === apps.osd);
-  const isDraining = budgets.some((budget) => budget.type === "domain") || closedNodes(world.nodes, deployments, pods).size > 0;
-  const { type, poolsOverOsds } = await failureDomains(act, map, [...deployments, ...pods], isDraining && world.ceph !== undefined);
-  const osds = await timed(world, act, osdOutages({ deployments, pods, nodes: world.nodes }, map, type));
+  const isDraining =
+    budgets.some((budget) => budget.type === "domain") ||
+    closedNodes(world.nodes, deployments, pods).size > 0;
+  const { type, poolsOverOsds } = await failureDomains(
+    act,
+    map,
+    [...deployments, ...pods],
+    isDraining && world.ceph !== undefined,
+  );
+  const osds = await timed(
+    world,
+    act,
+    osdOutages({ deployments, pods, nodes: world.nodes }, map, type),
+  );
   const domains = [...new Set(osds.flatMap((osd) => osd.domain ?? []))].sort();
-  const noout = new Set(domains.filter((domain) => map.crush_node_flags[domain]?.includes("noout")));
+  const noout = new Set(
+    domains.filter((domain) => map.crush_node_flags[domain]?.includes("noout")),
+  );
   const { ceph } = world;
   const { signal } = act;
   const left =
     ceph === undefined
       ? []
-      : await leftOpen({ budgets, domainType: type, deployments, flags: map.crush_node_flags }, () => osdTree(act.ceph, { signal }));
-  return { seen: { budgets, domains, domainType: type, noout, leftOpen: left }, osds, poolsOverOsds };
+      : await leftOpen(
+          { budgets, domainType: type, deployments, flags: map.crush_node_flags },
+          () => osdTree(act.ceph, { signal }),
+        );
+  return {
+    seen: { budgets, domains, domainType: type, noout, leftOpen: left },
+    osds,
+    poolsOverOsds,
+  };
 }
 
 /** The failure domain for drains. `host` is safe where the labels name other domains than Ceph has. */
@@ -217,8 +323,16 @@ async function failureDomains(
   labelled: readonly (Deployment | Pod)[],
   isDraining: boolean,
 ): Promise<FailureDomains> {
-  const domains = failureDomainsOf(map.pools, isDraining ? await crushRules(ceph, { signal }) : [], labelled);
-  if (domains.type === "host" || isPlacedAsLabelled(domains.type, labelled, await osdTree(ceph, { signal }))) return domains;
+  const domains = failureDomainsOf(
+    map.pools,
+    isDraining ? await crushRules(ceph, { signal }) : [],
+    labelled,
+  );
+  if (
+    domains.type === "host" ||
+    isPlacedAsLabelled(domains.type, labelled, await osdTree(ceph, { signal }))
+  )
+    return domains;
   return { ...domains, type: "host" };
 }
 
@@ -227,7 +341,9 @@ async function timed(world: World, act: Act, osds: readonly OsdOutage[]): Promis
   const { ceph } = world;
   const { signal } = act;
   if (ceph === undefined) return [...osds];
-  const times = decisiveEpochs(osds).map(async (epoch) => [epoch, (await osdMapTime(act.ceph, epoch, { signal })) ?? 0] as const);
+  const times = decisiveEpochs(osds).map(
+    async (epoch) => [epoch, (await osdMapTime(act.ceph, epoch, { signal })) ?? 0] as const,
+  );
   return withDownTimes(osds, new Map(await Promise.all(times)));
 }
 
@@ -235,7 +351,12 @@ async function timed(world: World, act: Act, osds: readonly OsdOutage[]): Promis
  * Carries out the actions in order, and reports one that Ceph refuses. It stops there, because the budgets of a drain are the only sign that
  * the operator has set `noout`: they must stay until the flag is gone.
  */
-async function carryOut(world: World, act: Act, actions: readonly BudgetAction[], domainType: string): Promise<string[]> {
+async function carryOut(
+  world: World,
+  act: Act,
+  actions: readonly BudgetAction[],
+  domainType: string,
+): Promise<string[]> {
   for (const action of actions) {
     // a process that was suspended may no longer be the leader
     act.signal.throwIfAborted();
@@ -249,12 +370,22 @@ async function carryOut(world: World, act: Act, actions: readonly BudgetAction[]
   return [];
 }
 
-async function carryOutOne(world: World, act: Act, action: BudgetAction, domainType: string): Promise<void> {
+async function carryOutOne(
+  world: World,
+  act: Act,
+  action: BudgetAction,
+  domainType: string,
+): Promise<void> {
   const { context, ceph } = world;
   const { signal } = act;
   // a decision based on the API server must not be skipped because of a stale cache
   const apply = (budget: PodDisruptionBudget) =>
-    applyWhenDifferent({ ...act.kube, get: (kind, key) => act.live.get(kind, key) }, PodDisruptionBudget, budget, applier);
+    applyWhenDifferent(
+      { ...act.kube, get: (kind, key) => act.live.get(kind, key) },
+      PodDisruptionBudget,
+      budget,
+      applier,
+    );
   switch (action.type) {
     case "allowAny":
       await apply(osdBudget(context, action.maxUnavailable));
@@ -263,7 +394,11 @@ async function carryOutOne(world: World, act: Act, action: BudgetAction, domainT
       await apply(blockingOsdBudget(context, domainType, action.domain));
       return;
     case "remove":
-      await act.kube.delete(PodDisruptionBudget, { namespace: context.namespace, name: action.name }, { uid: action.uid });
+      await act.kube.delete(
+        PodDisruptionBudget,
+        { namespace: context.namespace, name: action.name },
+        { uid: action.uid },
+      );
       act.log.info("removed", { kind: "PodDisruptionBudget", name: action.name });
       return;
     case "setNoout":
@@ -288,7 +423,11 @@ async function budgetsOf(world: World, reader: StoredReader): Promise<OsdBudget[
 function allServe({ ceph, nodes, deployments }: World, ofOsds: readonly Deployment[]): boolean {
   const { num_osds, num_up_osds } = ceph?.status.osdmap ?? { num_osds: 0, num_up_osds: -1 };
   const cordoned = closedNodes(nodes, deployments);
-  return num_up_osds === num_osds && ofOsds.every(hasItsPod) && !deployments.some((d) => cordoned.has(boundTo(d) ?? ""));
+  return (
+    num_up_osds === num_osds &&
+    ofOsds.every(hasItsPod) &&
+    !deployments.some((d) => cordoned.has(boundTo(d) ?? ""))
+  );
 }
 
 function tell(
@@ -303,7 +442,8 @@ function tell(
     const { labels } = deployment.metadata;
     const id = labels?.["app"] === apps.mon ? labels["mon"] : undefined;
     const hostname = boundTo(deployment);
-    if (id !== undefined && hostname !== undefined && !inQuorum.has(id)) monsOut.set(hostname, [...(monsOut.get(hostname) ?? []), id]);
+    if (id !== undefined && hostname !== undefined && !inQuorum.has(id))
+      monsOut.set(hostname, [...(monsOut.get(hostname) ?? []), id]);
   }
   const closed = closedNodes(world.nodes, world.deployments, world.pods);
   return explainDrain({ closed, osds, monsOut, regime, restStaysFor, now: world.now });
@@ -314,7 +454,9 @@ function settled({ ceph }: World, pgs: PgHealth): StepResult<never> {
   if (pgs === "clean") return { outcome: done };
   const outcome: Outcome = doneFor(pgs === "settling" ? recheck.settling : recheck.repair);
   // the mgrs' step reports a missing mgr
-  return pgs === "unclean" && ceph?.status.mgrmap.available === true ? { outcome, remarks: [sayUnclean(ceph.status)] } : { outcome };
+  return pgs === "unclean" && ceph?.status.mgrmap.available === true
+    ? { outcome, remarks: [sayUnclean(ceph.status)] }
+    : { outcome };
 }
 
 /** Milliseconds until the next action: setting the flag after the budgets, or removing it. */

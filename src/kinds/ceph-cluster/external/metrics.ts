@@ -15,15 +15,26 @@ const name = "rook-ceph-mgr-external";
 const portName = "http-external-metrics";
 
 /** Lets Prometheus scrape the mgrs of an external cluster, if `monitoring.enabled` is set: a Service, its addresses, and a ServiceMonitor. */
-export async function ensureExternalMetrics(world: World, act: Act, status: CephStatus): Promise<StepResult<never>> {
+export async function ensureExternalMetrics(
+  world: World,
+  act: Act,
+  status: CephStatus,
+): Promise<StepResult<never>> {
   const { context, cluster } = world;
   const { externalMgrEndpoints, externalMgrPrometheusPort } = cluster.spec.monitoring ?? {};
   const port = externalMgrPrometheusPort || 9283;
-  const source: MetricsSource = { app: name, isExternal: true, portName, port, monitorLabels: userMetadata(context, "monitoring").labels };
+  const source: MetricsSource = {
+    app: name,
+    isExternal: true,
+    portName,
+    port,
+    monitorLabels: userMetadata(context, "monitoring").labels,
+  };
   const key = { namespace: context.namespace, name };
   if (!context.spec.monitoring.enabled || context.spec.monitoring.metricsDisabled) {
     // the Service goes last, because only it is cached
-    if ((await act.kube.get(Service, key)) !== undefined) await removeOwn(world, act, EndpointSlice, key);
+    if ((await act.kube.get(Service, key)) !== undefined)
+      await removeOwn(world, act, EndpointSlice, key);
     await ensureMetricsService(world, act, source, false);
     return { outcome: done };
   }
@@ -32,20 +43,29 @@ export async function ensureExternalMetrics(world: World, act: Act, status: Ceph
     status,
     (externalMgrEndpoints ?? []).map(({ ip }) => ip),
   );
-  if (addresses.length > 0) await act.apply(EndpointSlice, endpointSlice(ownedBy(context, name), addresses, [{ name: portName, port }]));
+  if (addresses.length > 0)
+    await act.apply(
+      EndpointSlice,
+      endpointSlice(ownedBy(context, name), addresses, [{ name: portName, port }]),
+    );
   return {
     outcome: done,
     remarks: [
-      ...(served === "noServiceMonitors" ? ["monitoring.enabled is true, but the kind ServiceMonitor is not installed"] : []),
+      ...(served === "noServiceMonitors"
+        ? ["monitoring.enabled is true, but the kind ServiceMonitor is not installed"]
+        : []),
       ...(addresses.length > 0
         ? []
-        : ["no mgr has metrics: run ceph mgr module enable prometheus, or set monitoring.externalMgrEndpoints"]),
+        : [
+            "no mgr has metrics: run ceph mgr module enable prometheus, or set monitoring.externalMgrEndpoints",
+          ]),
     ],
   };
 }
 
 /** The active mgr, which alone has metrics, and those of the spec. */
 function mgrAddresses({ mgrmap }: CephStatus, listed: readonly string[]): string[] {
-  const active = URL.parse(mgrmap.services["prometheus"] ?? "")?.hostname.replace(/^\[|\]$/g, "") ?? "";
+  const active =
+    URL.parse(mgrmap.services["prometheus"] ?? "")?.hostname.replace(/^\[|\]$/g, "") ?? "";
   return [active, ...listed].filter((address) => isIP(address) !== 0);
 }

@@ -16,16 +16,27 @@ export function identitySecret(context: BuildContext, identity: ClusterIdentity)
     ...(identity.monRecord && { [recordEntries.mon]: JSON.stringify(identity.monRecord) }),
     ...(identity.adminRecord && { [recordEntries.admin]: JSON.stringify(identity.adminRecord) }),
   });
-  return { ...made, metadata: withClusterMetadata(context, { ...made.metadata, finalizers: [disasterProtection] }) };
+  return {
+    ...made,
+    metadata: withClusterMetadata(context, { ...made.metadata, finalizers: [disasterProtection] }),
+  };
 }
 
 /** The daemons' ceph.conf; empty until the user adds settings. */
 export function overrideConfigMap(context: BuildContext): ConfigMap {
-  return { apiVersion: "v1", kind: "ConfigMap", metadata: ownedBy(context, names.override), data: { config: "" } };
+  return {
+    apiVersion: "v1",
+    kind: "ConfigMap",
+    metadata: ownedBy(context, names.override),
+    data: { config: "" },
+  };
 }
 
 /** The list of mons as a new object, with the content of the deleted one. */
-export function renewedEndpoints(context: BuildContext, { metadata: { labels, annotations }, data }: ConfigMap): ConfigMap {
+export function renewedEndpoints(
+  context: BuildContext,
+  { metadata: { labels, annotations }, data }: ConfigMap,
+): ConfigMap {
   return {
     apiVersion: "v1",
     kind: "ConfigMap",

@@ -9,7 +9,11 @@ test("annotations.clusterMetadata marks the objects to back up, and follows the 
   const world = await createTestWorld({
     devices: { node1: ["sdb"] },
     nodes: 1,
-    spec: { mon: { count: 1 }, mgr: { count: 1 }, annotations: { all: { team: "storage" }, clusterMetadata: { backup: "daily" } } },
+    spec: {
+      mon: { count: 1 },
+      mgr: { count: 1 },
+      annotations: { all: { team: "storage" }, clusterMetadata: { backup: "daily" } },
+    },
   });
   await world.settle();
   const identity = { ...key, name: "rook-ceph-mon" };
@@ -21,13 +25,23 @@ test("annotations.clusterMetadata marks the objects to back up, and follows the 
     ];
     return objects.map((object) => object?.metadata.annotations ?? {});
   };
-  expect(await annotations()).toEqual([{ backup: "daily" }, { backup: "daily" }, { backup: "daily" }]);
+  expect(await annotations()).toEqual([
+    { backup: "daily" },
+    { backup: "daily" },
+    { backup: "daily" },
+  ]);
   const { data } = (await world.kube.get(Secret, identity)) ?? {};
 
   await world.kube.mergePatch(Secret, identity, { metadata: { annotations: { theirs: "kept" } } });
-  await world.kube.mergePatch(CephCluster, key, { spec: { annotations: { clusterMetadata: { backup: null, archive: "yes" } } } });
+  await world.kube.mergePatch(CephCluster, key, {
+    spec: { annotations: { clusterMetadata: { backup: null, archive: "yes" } } },
+  });
   await world.settle();
-  expect(await annotations()).toEqual([{ theirs: "kept", archive: "yes" }, { archive: "yes" }, { archive: "yes" }]);
+  expect(await annotations()).toEqual([
+    { theirs: "kept", archive: "yes" },
+    { archive: "yes" },
+    { archive: "yes" },
+  ]);
 
   await world.kube.mergePatch(CephCluster, key, { spec: { annotations: null } });
   await world.settle();

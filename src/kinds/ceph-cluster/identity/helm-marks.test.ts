@@ -14,11 +14,23 @@ const ofRelease = (name: string, namespace = "rook-ceph") => ({
 const byHelm = { "app.kubernetes.io/managed-by": "Helm" };
 
 /** The ConfigMap after a pass, for a CephCluster of the release `home`; `before` is the metadata of a ConfigMap that exists already. */
-async function afterPass({ before, annotations = ofRelease("home") }: { before?: ObjectMeta; annotations?: Record<string, string> }) {
+async function afterPass({
+  before,
+  annotations = ofRelease("home"),
+}: {
+  before?: ObjectMeta;
+  annotations?: Record<string, string>;
+}) {
   const world = await createTestWorld({ devices: {}, nodes: 1 });
   await world.kube.mergePatch(CephCluster, key, { metadata: { annotations } });
   const data = { config: "[global]\nosd_pool_default_size = 2\n" };
-  if (before) await world.kube.create(ConfigMap, { apiVersion: "v1", kind: "ConfigMap", metadata: { ...override, ...before }, data });
+  if (before)
+    await world.kube.create(ConfigMap, {
+      apiVersion: "v1",
+      kind: "ConfigMap",
+      metadata: { ...override, ...before },
+      data,
+    });
   await world.reconcile(key);
   const found = await world.kube.get(ConfigMap, override);
   expect(found?.data).toEqual(before ? data : { config: "" });
@@ -31,7 +43,11 @@ test("the ConfigMap rook-config-override belongs to the CephCluster's Helm relea
 });
 
 test("one without marks gets them, and keeps its data and its other metadata", async () => {
-  expect(await afterPass({ before: { labels: { team: "storage" }, annotations: { contact: "storage" } } })).toEqual({
+  expect(
+    await afterPass({
+      before: { labels: { team: "storage" }, annotations: { contact: "storage" } },
+    }),
+  ).toEqual({
     labels: { team: "storage", ...byHelm },
     annotations: { contact: "storage", ...ofRelease("home") },
   });
@@ -56,15 +72,23 @@ test.each([
   ["the operator", undefined, undefined],
   ["Rook", "rook", undefined],
   ["a user", "kubectl", "kubectl"],
-])("if %s created the empty key, no operator owns it, so that Helm 4 can apply a value", async (_who, creator, owner) => {
-  const world = await createTestWorld({ devices: {}, nodes: 1 });
-  const made: ConfigMap = { apiVersion: "v1", kind: "ConfigMap", metadata: { ...override, labels: byHelm }, data: { config: "" } };
-  if (creator !== undefined) await world.kube.writesAs(creator).create(ConfigMap, made);
+])(
+  "if %s created the empty key, no operator owns it, so that Helm 4 can apply a value",
+  async (_who, creator, owner) => {
+    const world = await createTestWorld({ devices: {}, nodes: 1 });
+    const made: ConfigMap = {
+      apiVersion: "v1",
+      kind: "ConfigMap",
+      metadata: { ...override, labels: byHelm },
+      data: { config: "" },
+    };
+    if (creator !== undefined) await world.kube.writesAs(creator).create(ConfigMap, made);
 
-  await world.reconcile(key);
+    await world.reconcile(key);
 
-  const found = await world.kube.get(ConfigMap, override);
-  expect(found?.data).toEqual({ config: "" });
-  expect(found?.metadata.managedFields).not.toEqual([]);
-  expect(found && ownerOfField(found, ["f:data", "f:config"])?.manager).toBe(owner);
-});
+    const found = await world.kube.get(ConfigMap, override);
+    expect(found?.data).toEqual({ config: "" });
+    expect(found?.metadata.managedFields).not.toEqual([]);
+    expect(found && ownerOfField(found, ["f:data", "f:config"])?.manager).toBe(owner);
+  },
+);

@@ -1,5 +1,10 @@
 import { applier } from "../../../daemons/names.ts";
-import { type ConfigMap, type ManagedFields, type ObjectMeta, withoutFields } from "../../../kube/index.ts";
+import {
+  type ConfigMap,
+  type ManagedFields,
+  type ObjectMeta,
+  withoutFields,
+} from "../../../kube/index.ts";
 
 const release = "meta.helm.sh/release-name";
 const releaseNamespace = "meta.helm.sh/release-namespace";
@@ -14,7 +19,12 @@ const manager = "app.kubernetes.io/managed-by";
 export function withHelmMarks(cluster: ObjectMeta, metadata: ObjectMeta): ObjectMeta {
   const { labels = {}, annotations = {} } = metadata;
   const name = cluster.annotations?.[release];
-  if (name === undefined || (annotations[release] ?? name) !== name || (labels[manager] ?? "Helm") !== "Helm") return metadata;
+  if (
+    name === undefined ||
+    (annotations[release] ?? name) !== name ||
+    (labels[manager] ?? "Helm") !== "Helm"
+  )
+    return metadata;
   const namespace = cluster.annotations?.[releaseNamespace] ?? cluster.namespace ?? "";
   return {
     ...metadata,
@@ -27,13 +37,18 @@ export function withHelmMarks(cluster: ObjectMeta, metadata: ObjectMeta): Object
  * The field managers of `rook-config-override` in which neither this operator nor Rook owns the empty key `config`; undefined if they do not
  * own it. Pods need the key, but Helm 4 applies on the server side, and refuses to change a field of another manager.
  */
-export function withoutEmptyConfig({ metadata: { managedFields = [] }, data }: ConfigMap): ManagedFields[] | undefined {
+export function withoutEmptyConfig({
+  metadata: { managedFields = [] },
+  data,
+}: ConfigMap): ManagedFields[] | undefined {
   const operators = [applier.fieldManager, ...(applier.predecessors ?? [])];
   const owns = ({ manager = "", fieldsV1 }: ManagedFields) =>
     operators.includes(manager) && fieldsV1?.["f:data"]?.["f:config"] !== undefined;
   if (data?.["config"] !== "" || !managedFields.some(owns)) return undefined;
   const left = managedFields.flatMap((entry) => {
-    const fieldsV1 = owns(entry) ? withoutFields(entry.fieldsV1 ?? {}, { "f:data": { ".": {}, "f:config": {} } }) : entry.fieldsV1;
+    const fieldsV1 = owns(entry)
+      ? withoutFields(entry.fieldsV1 ?? {}, { "f:data": { ".": {}, "f:config": {} } })
+      : entry.fieldsV1;
     return fieldsV1 === undefined ? [] : [{ ...entry, fieldsV1 }];
   });
   // the API server ignores an empty list

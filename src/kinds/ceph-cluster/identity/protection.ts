@@ -2,7 +2,15 @@ import { rejectionTrouble } from "../../../daemons/diagnosis/rejection-trouble.t
 import type { Troubled } from "../../../daemons/diagnosis/trouble.ts";
 import { applier } from "../../../daemons/names.ts";
 import type { BuildContext } from "../../../daemons/pod/context.ts";
-import { ConfigMap, createOnce, type MergePatch, mergePatchTo, ownerOfField, rejectionOf, Secret } from "../../../kube/index.ts";
+import {
+  ConfigMap,
+  createOnce,
+  type MergePatch,
+  mergePatchTo,
+  ownerOfField,
+  rejectionOf,
+  Secret,
+} from "../../../kube/index.ts";
 import { withRejections } from "../../../reconcile/pass/with-rejections.ts";
 import { hasFinalizer, withFinalizer, withoutFinalizer } from "../../../runtime/index.ts";
 import type { Act } from "../pass/act.ts";
@@ -17,7 +25,11 @@ import { explainIdentity } from "./explain.ts";
  * Protects objects that cannot be re-created from accidental deletion with a finalizer, and gives them the annotations for backup tools. The list of mons can be re-created: once a user has
  * deleted it, the operator replaces it, because a deletion cannot be undone.
  */
-export async function protectIdentity(world: World, act: Act, { isDeleting }: { isDeleting: boolean }): Promise<StepResult<never>> {
+export async function protectIdentity(
+  world: World,
+  act: Act,
+  { isDeleting }: { isDeleting: boolean },
+): Promise<StepResult<never>> {
   const remarks: string[] = [];
   const { kube } = act;
   const { namespace, spec } = world.context;
@@ -26,10 +38,17 @@ export async function protectIdentity(world: World, act: Act, { isDeleting }: { 
   const rejected: Troubled[] = [];
   if (identity?.metadata.deletionTimestamp !== undefined) remarks.push(explainIdentity("onlyHeld"));
   else if (identity !== undefined) {
-    const held = hasFinalizer(identity, disasterProtection) ? undefined : withFinalizer(identity, disasterProtection);
+    const held = hasFinalizer(identity, disasterProtection)
+      ? undefined
+      : withFinalizer(identity, disasterProtection);
     for (const patch of [held, annotationsPatch(world.context, identity)]) {
-      const why = patch && (await rejectionOf(() => kube.mergePatch(Secret, { namespace, name: names.identity }, patch)));
-      if (why !== undefined) rejected.push({ object: `Secret ${names.identity}`, trouble: rejectionTrouble(why) });
+      const why =
+        patch &&
+        (await rejectionOf(() =>
+          kube.mergePatch(Secret, { namespace, name: names.identity }, patch),
+        ));
+      if (why !== undefined)
+        rejected.push({ object: `Secret ${names.identity}`, trouble: rejectionTrouble(why) });
     }
   }
   const endpoints = await kube.get(ConfigMap, { namespace, name: names.endpoints });
@@ -42,7 +61,11 @@ async function renew(world: World, act: Act, endpoints: ConfigMap): Promise<void
   const { kube } = act;
   const { namespace } = world.context;
   if (hasFinalizer(endpoints, disasterProtection))
-    await kube.mergePatch(ConfigMap, { namespace, name: names.endpoints }, withoutFinalizer(endpoints, disasterProtection));
+    await kube.mergePatch(
+      ConfigMap,
+      { namespace, name: names.endpoints },
+      withoutFinalizer(endpoints, disasterProtection),
+    );
   await createOnce(() => kube.create(ConfigMap, renewedEndpoints(world.context, endpoints)));
 }
 
@@ -53,7 +76,10 @@ async function renew(world: World, act: Act, endpoints: ConfigMap): Promise<void
 export function annotationsPatch(context: BuildContext, secret: Secret): MergePatch | undefined {
   const wanted = context.spec.annotations["clusterMetadata"] ?? {};
   const managers = [applier.fieldManager, ...(applier.predecessors ?? [])];
-  const isOwn = (name: string) => managers.includes(ownerOfField(secret, ["f:metadata", "f:annotations", `f:${name}`])?.manager ?? "");
+  const isOwn = (name: string) =>
+    managers.includes(
+      ownerOfField(secret, ["f:metadata", "f:annotations", `f:${name}`])?.manager ?? "",
+    );
   const { annotations = {}, uid } = secret.metadata;
   const others = Object.fromEntries(Object.entries(annotations).filter(([name]) => !isOwn(name)));
   const patch = mergePatchTo(annotations, { ...others, ...wanted });

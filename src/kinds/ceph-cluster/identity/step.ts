@@ -29,12 +29,16 @@ export async function ensureIdentity(
   const { kube } = act;
   const { namespace } = world.context;
   const why = await rejectionOf(() => ensureOverride(world, kube));
-  const rejected = why === undefined ? [] : [{ object: `ConfigMap ${names.override}`, trouble: rejectionTrouble(why) }];
+  const rejected =
+    why === undefined
+      ? []
+      : [{ object: `ConfigMap ${names.override}`, trouble: rejectionTrouble(why) }];
 
   const secret = await kube.get(Secret, { namespace, name: names.identity });
   if (secret !== undefined) {
     const found = identityOf(secret);
-    if (found === undefined) return { outcome: blocked("IdentityMissing", explainIdentity("incomplete")) };
+    if (found === undefined)
+      return { outcome: blocked("IdentityMissing", explainIdentity("incomplete")) };
     // daemons that run do not need the ConfigMap
     return { outcome: withRejections(done, "StepFailed", rejected), found };
   }
@@ -45,8 +49,13 @@ export async function ensureIdentity(
     return { outcome: blocked("IdentityMissing", explainIdentity("lost")) };
   if (versions?.image === undefined) return { outcome: notYet };
 
-  const type = keyTypeOf({ context: world.context, version: versions.image, versions: versions.plan });
-  const key = () => makeCephxKey({ type, random: act.random, nowSeconds: Math.floor(world.now / 1000) });
+  const type = keyTypeOf({
+    context: world.context,
+    version: versions.image,
+    versions: versions.plan,
+  });
+  const key = () =>
+    makeCephxKey({ type, random: act.random, nowSeconds: Math.floor(world.now / 1000) });
   const record = firstRecord(versions.rotation);
   const made: ClusterIdentity = {
     fsid: randomUuid(act.random),
@@ -58,7 +67,8 @@ export async function ensureIdentity(
   };
   const created = await createOnce(() => kube.create(Secret, identitySecret(world.context, made)));
   // another client was faster: its identity counts, and the next pass reads it
-  if (!created) return { outcome: waiting("StartingMons", explainIdentity("madeByOthers"), recheck.conflict) };
+  if (!created)
+    return { outcome: waiting("StartingMons", explainIdentity("madeByOthers"), recheck.conflict) };
   return { outcome: withRejections(done, "StepFailed", rejected), found: made };
 }
 
@@ -69,7 +79,10 @@ async function ensureOverride({ cluster, context }: World, kube: Act["kube"]): P
   if (found === undefined) {
     const { metadata, ...rest } = overrideConfigMap(context);
     await createOnce(async () => {
-      found = await kube.create(ConfigMap, { ...rest, metadata: withHelmMarks(cluster.metadata, metadata) });
+      found = await kube.create(ConfigMap, {
+        ...rest,
+        metadata: withHelmMarks(cluster.metadata, metadata),
+      });
     });
   }
   if (found === undefined) return;
@@ -87,5 +100,11 @@ export function randomUuid(random: (bytes: number) => Uint8Array): string {
   bytes.writeUInt8((bytes.readUInt8(6) & 0x0f) | 0x40, 6);
   bytes.writeUInt8((bytes.readUInt8(8) & 0x3f) | 0x80, 8);
   const hex = bytes.toString("hex");
-  return [hex.slice(0, 8), hex.slice(8, 12), hex.slice(12, 16), hex.slice(16, 20), hex.slice(20)].join("-");
+  return [
+    hex.slice(0, 8),
+    hex.slice(8, 12),
+    hex.slice(12, 16),
+    hex.slice(16, 20),
+    hex.slice(20),
+  ].join("-");
 }

@@ -7,7 +7,12 @@ import { names } from "../pass/names.ts";
 import { withClusterMetadata } from "../pods/cluster-metadata.ts";
 
 /** A keyring in Ceph's file format, for daemons to mount. */
-export function keyringSecret(context: BuildContext, name: string, entries: readonly KeyringEntry[], record?: KeyRecord): Secret {
+export function keyringSecret(
+  context: BuildContext,
+  name: string,
+  entries: readonly KeyringEntry[],
+  record?: KeyRecord,
+): Secret {
   const secret = clusterSecret(context, name, { keyring: renderKeyring(entries) });
   // users back it up together with the cluster's identity
   return name === names.adminKeyring

@@ -52,19 +52,31 @@ export async function ensureCiphers(
   const type = isRotated ? rotation?.type : undefined;
   const isReported =
     daemon.type !== "aes" &&
-    (isRaised(checks.daemonKeys) || isRaised(checks.tickets) || (type !== undefined && isRaised(checks.clientKeys)));
-  const ciphers = type !== undefined || allowedCiphers !== undefined || isReported ? await readCiphers(act.ceph) : undefined;
+    (isRaised(checks.daemonKeys) ||
+      isRaised(checks.tickets) ||
+      (type !== undefined && isRaised(checks.clientKeys)));
+  const ciphers =
+    type !== undefined || allowedCiphers !== undefined || isReported
+      ? await readCiphers(act.ceph)
+      : undefined;
   if (ciphers === undefined) return { outcome: done };
   if (await changeTypes(world, act, ciphers, type)) return { outcome: doneFor(recheck.change) };
 
   const wanted = allowedCiphers ?? (type === "aes256k" ? [type] : ciphers.allowed);
-  const surplus = (["aes", "aes256k"] as const).find((each) => ciphers.allowed.includes(each) && !wanted.includes(each));
+  const surplus = (["aes", "aes256k"] as const).find(
+    (each) => ciphers.allowed.includes(each) && !wanted.includes(each),
+  );
   if (surplus === undefined && !isReported) return { outcome: done };
   const entries = [{ entity: "mon.", key: identity.monKey }, ...(await authList(act.ceph))];
   const clients = new Map(
-    (await act.kube.list(CephClient, { namespace: world.context.namespace })).map((each) => [`client.${userOf(each)}`, each.metadata.name]),
+    (await act.kube.list(CephClient, { namespace: world.context.namespace })).map((each) => [
+      `client.${userOf(each)}`,
+      each.metadata.name,
+    ]),
   );
-  const old = Map.groupBy(usersWith("aes", entries), (entity) => ownerOf(entity, clients, world.daemonTypes));
+  const old = Map.groupBy(usersWith("aes", entries), (entity) =>
+    ownerOf(entity, clients, world.daemonTypes),
+  );
   // the mons created these users, and no Secret keeps their keys
   const unused = type === "aes256k" ? (old.get("bootstrap") ?? []) : [];
   for (const entity of unused) await authRotate(act.ceph, entity, type);
@@ -72,29 +84,52 @@ export async function ensureCiphers(
 
   const users = surplus === undefined ? [] : usersWith(surplus, entries);
   const hasOldTickets = surplus === "aes" && checks.ticketKeys in raised;
-  const isInUse = users.length > 0 || hasOldTickets || [ciphers.preferred, ciphers.service, rbdMirrorPeer.type].includes(surplus);
+  const isInUse =
+    users.length > 0 ||
+    hasOldTickets ||
+    [ciphers.preferred, ciphers.service, rbdMirrorPeer.type].includes(surplus);
   if (surplus !== undefined && !isInUse && hasUsers) {
     await allowCiphers(act.ceph, wanted);
     return { outcome: doneFor(tickMs) };
   }
   const oldNodes = nodesWithOldKernels(world.nodes);
-  const next = Math.max(daemon.generation, generationOf(recordOrRooks(identity.adminRecord, world.cluster.status?.cephx?.admin)) + 1);
+  const next = Math.max(
+    daemon.generation,
+    generationOf(recordOrRooks(identity.adminRecord, world.cluster.status?.cephx?.admin)) + 1,
+  );
   return {
     outcome: done,
     remarks: [
-      ...(isReported ? explainOldKeys({ old, clients, oldNodes, next, isRotated: type !== undefined }) : []),
-      ...(allowedCiphers !== undefined && surplus !== undefined ? [explainCiphers({ type: "stillAllowed", surplus, users })] : []),
-      ...(ciphers.service === "aes256k" && isRaised(checks.ticketKeys) ? [explainCiphers({ type: "oldTickets" })] : []),
+      ...(isReported
+        ? explainOldKeys({ old, clients, oldNodes, next, isRotated: type !== undefined })
+        : []),
+      ...(allowedCiphers !== undefined && surplus !== undefined
+        ? [explainCiphers({ type: "stillAllowed", surplus, users })]
+        : []),
+      ...(ciphers.service === "aes256k" && isRaised(checks.ticketKeys)
+        ? [explainCiphers({ type: "oldTickets" })]
+        : []),
     ],
   };
 }
 
 /** Makes the next change that locks no client out, and returns whether there was one. `type` is that of the daemons' keys after a rotation. */
-async function changeTypes(world: World, { ceph }: Act, ciphers: Ciphers, type: CephxKeyType | undefined): Promise<boolean> {
-  const missing = world.context.spec.security.cephx.allowedCiphers?.filter((each) => !ciphers.allowed.includes(each)) ?? [];
-  if (missing.length > 0) await allowCiphers(ceph, [...new Set([...ciphers.allowed, ...missing])].sort());
-  else if (type !== undefined && ciphers.preferred !== type) await setCipher(ceph, ciphers, "preferred", type);
-  else if (type !== undefined && ciphers.service !== type && allReadNewTickets(world)) await setCipher(ceph, ciphers, "service", type);
+async function changeTypes(
+  world: World,
+  { ceph }: Act,
+  ciphers: Ciphers,
+  type: CephxKeyType | undefined,
+): Promise<boolean> {
+  const missing =
+    world.context.spec.security.cephx.allowedCiphers?.filter(
+      (each) => !ciphers.allowed.includes(each),
+    ) ?? [];
+  if (missing.length > 0)
+    await allowCiphers(ceph, [...new Set([...ciphers.allowed, ...missing])].sort());
+  else if (type !== undefined && ciphers.preferred !== type)
+    await setCipher(ceph, ciphers, "preferred", type);
+  else if (type !== undefined && ciphers.service !== type && allReadNewTickets(world))
+    await setCipher(ceph, ciphers, "service", type);
   else return false;
   return true;
 }
@@ -104,5 +139,8 @@ function allReadNewTickets({ ceph, deployments }: World): boolean {
   const deployed = deployments
     .filter(({ metadata }) => metadata.labels?.["ceph_daemon_type"] === "mds")
     .flatMap((each) => imageOfDeployment(each) ?? []);
-  return ceph?.versions !== undefined && [...deployed, ...versionsOf(ceph.versions, "mds")].every(({ version }) => knowsAes256k(version));
+  return (
+    ceph?.versions !== undefined &&
+    [...deployed, ...versionsOf(ceph.versions, "mds")].every(({ version }) => knowsAes256k(version))
+  );
 }

@@ -31,7 +31,11 @@ export type RotationFact =
   /** `field` is below `security.cephx`. */
   | { readonly type: "held"; readonly field: string; readonly obstacle: RotationObstacle }
   /** `group` is an entry of `status.cephx`. */
-  | { readonly type: "left"; readonly generation: number; readonly left: readonly { readonly group: string; readonly keys: number }[] };
+  | {
+      readonly type: "left";
+      readonly generation: number;
+      readonly left: readonly { readonly group: string; readonly keys: number }[];
+    };
 
 /** Renders a fact as a sentence. */
 export function explainRotation(fact: RotationFact): string {
@@ -72,7 +76,9 @@ export function explainOldKeys({ old, clients, oldNodes, next, isRotated }: OldK
   const rotate = `set security.cephx.daemon to {keyRotationPolicy: KeyGeneration, keyGeneration: ${next}}`;
   if (!isRotated) {
     const daemons = remark(of("daemon", "childDaemon"), "daemons", rotate);
-    return daemons.length > 0 ? daemons : [`Ceph issues tickets of the insecure type aes: ${rotate}`];
+    return daemons.length > 0
+      ? daemons
+      : [`Ceph issues tickets of the insecure type aes: ${rotate}`];
   }
   const request = "keyRotationPolicy: KeyGeneration, keyType: aes256k";
   const csi =
@@ -81,7 +87,11 @@ export function explainOldKeys({ old, clients, oldNodes, next, isRotated }: OldK
       : `set security.cephx.csi to {${request}, keepPriorKeyCountMax: 1}, and the count to 0 once all volumes were mounted again`;
   return [
     ...remark(of("daemon"), "daemons", `if they stay, ${rotate}`),
-    ...remark(of("childDaemon"), "daemons of other resources", "these restart next; remove users without a daemon with ceph auth rm"),
+    ...remark(
+      of("childDaemon"),
+      "daemons of other resources",
+      "these restart next; remove users without a daemon with ceph auth rm",
+    ),
     ...remark(of("csi"), "the CSI drivers", csi),
     ...remark(
       of("peer"),
@@ -111,7 +121,11 @@ export function explainOldKeys({ old, clients, oldNodes, next, isRotated }: OldK
 export type CipherFact =
   | { readonly type: "oldTickets" }
   /** `users` have keys of the type that `allowedCiphers` omits. */
-  | { readonly type: "stillAllowed"; readonly surplus: CephxKeyType; readonly users: readonly string[] };
+  | {
+      readonly type: "stillAllowed";
+      readonly surplus: CephxKeyType;
+      readonly users: readonly string[];
+    };
 
 /** Renders a fact as a sentence. */
 export function explainCiphers(fact: CipherFact): string {
@@ -119,6 +133,8 @@ export function explainCiphers(fact: CipherFact): string {
     return "Ceph replaces its aes keys for tickets by itself, within 3 times auth_service_ticket_ttl (3 hours by default)";
   const { surplus, users } = fact;
   const why =
-    users.length > 0 ? `keys of this type would be locked out (${saySome(users)})` : "they still use this type for tickets or new keys";
+    users.length > 0
+      ? `keys of this type would be locked out (${saySome(users)})`
+      : "they still use this type for tickets or new keys";
   return `security.cephx.allowedCiphers omits ${surplus}, but the mons still accept it, because ${why}; see docs/keys.md`;
 }

@@ -24,36 +24,63 @@ export function checkGenerations(
     identity,
     keyrings,
     versions,
-  }: { identity: ClusterIdentity | undefined; keyrings: Keyrings | undefined; versions: Versions | undefined },
+  }: {
+    identity: ClusterIdentity | undefined;
+    keyrings: Keyrings | undefined;
+    versions: Versions | undefined;
+  },
 ): StepResult<KeyStatus> {
   const { security, mgr } = world.context.spec;
   const { isRotated, generation } = security.cephx.daemon;
   if (!isRotated) return { outcome: done };
   if (identity === undefined || keyrings === undefined) return { outcome: notYet };
-  const inSecrets = (...secrets: string[]) => secrets.filter((name) => keyrings.has(name)).map((name) => keyrings.get(name));
+  const inSecrets = (...secrets: string[]) =>
+    secrets.filter((name) => keyrings.has(name)).map((name) => keyrings.get(name));
   const groups = Object.entries({
     admin: [identity.adminRecord],
     mon: [identity.monRecord],
-    mgr: inSecrets(...Array.from({ length: mgr.count }, (_, index) => names.mgrKeyring(daemonLetters(index)))),
+    mgr: inSecrets(
+      ...Array.from({ length: mgr.count }, (_, index) => names.mgrKeyring(daemonLetters(index))),
+    ),
     osd: managedOf(world, apps.osd).map(recordOfOsd),
     crashCollector: inSecrets(names.crashKeyring),
     cephExporter: inSecrets(names.exporterKeyring),
   }).filter(([, records]) => records.length > 0);
-  const found = Object.fromEntries(groups.map(([group, records]) => [group, statusOf(oldest(records))]));
+  const found = Object.fromEntries(
+    groups.map(([group, records]) => [group, statusOf(oldest(records))]),
+  );
   const left = groups
-    .filter(([group]) => group !== "mon" || versions?.rotation === undefined || versions.rotation.type !== undefined)
-    .map(([group, records]) => ({ group, keys: records.filter((each) => generationOf(each) < generation).length }))
+    .filter(
+      ([group]) =>
+        group !== "mon" || versions?.rotation === undefined || versions.rotation.type !== undefined,
+    )
+    .map(([group, records]) => ({
+      group,
+      keys: records.filter((each) => generationOf(each) < generation).length,
+    }))
     .filter(({ keys }) => keys > 0);
   if (left.length === 0) return { outcome: done, found };
   const support = keySupport(versions?.plan, world.ceph?.versions);
-  if ("obstacle" in support) return { outcome: done, found, remarks: [explainRotation({ type: "held", field: "daemon", ...support })] };
-  return { outcome: waiting("RotatingKeys", explainRotation({ type: "left", generation, left })), found };
+  if ("obstacle" in support)
+    return {
+      outcome: done,
+      found,
+      remarks: [explainRotation({ type: "held", field: "daemon", ...support })],
+    };
+  return {
+    outcome: waiting("RotatingKeys", explainRotation({ type: "left", generation, left })),
+    found,
+  };
 }
 
-const oldest = (records: readonly (KeyRecord | undefined)[]) => records.reduce((a, b) => (generationOf(b) < generationOf(a) ? b : a));
+const oldest = (records: readonly (KeyRecord | undefined)[]) =>
+  records.reduce((a, b) => (generationOf(b) < generationOf(a) ? b : a));
 
 function statusOf(record: KeyRecord | undefined): NonNullable<KeyStatus["admin"]> {
-  return { keyGeneration: generationOf(record), ...(record?.keyCephVersion !== undefined && { keyCephVersion: record.keyCephVersion }) };
+  return {
+    keyGeneration: generationOf(record),
+    ...(record?.keyCephVersion !== undefined && { keyCephVersion: record.keyCephVersion }),
+  };
 }
 
 /** Rotates the key with which the RBD mirrors of other clusters reach this one. The pools that are mirrored write it into their tokens. */
@@ -85,6 +112,9 @@ export async function rotatePeerKey(
   return {
     outcome: done,
     found: { rbdMirrorPeer: { ...statusOf(record), keyType: cephxKeyType(key) ?? "" } },
-    remarks: obstacle === undefined ? [] : [explainRotation({ type: "held", field: "rbdMirrorPeer", obstacle })],
+    remarks:
+      obstacle === undefined
+        ? []
+        : [explainRotation({ type: "held", field: "rbdMirrorPeer", obstacle })],
   };
 }

@@ -6,7 +6,15 @@ import { type DaemonType, isUserOf } from "../../../daemons/daemon-type.ts";
  * Who replaces a key: the CephCluster (`daemon`, `csi`, `peer`), the resource of another daemon such as an MDS, a CephClient, or a user
  * (`consumer` for the keys of an external cluster's import, `other` for the rest).
  */
-export type KeyOwner = "daemon" | "childDaemon" | "bootstrap" | "csi" | "peer" | "client" | "consumer" | "other";
+export type KeyOwner =
+  | "daemon"
+  | "childDaemon"
+  | "bootstrap"
+  | "csi"
+  | "peer"
+  | "client"
+  | "consumer"
+  | "other";
 
 /** The user of the RBD mirrors of other clusters. */
 export const peerUser = "client.rbd-mirror-peer";
@@ -20,14 +28,24 @@ const owners: readonly (readonly [KeyOwner, RegExp])[] = [
 ];
 
 /** `clients` are the users of CephClients, and `types` the daemons of all kinds. */
-export function ownerOf(entity: string, clients: ReadonlyMap<string, string>, types: readonly DaemonType[]): KeyOwner {
+export function ownerOf(
+  entity: string,
+  clients: ReadonlyMap<string, string>,
+  types: readonly DaemonType[],
+): KeyOwner {
   if (clients.has(entity)) return "client";
   return (
-    owners.find(([, pattern]) => pattern.test(entity))?.[0] ?? (types.some((type) => isUserOf(type, entity)) ? "childDaemon" : "other")
+    owners.find(([, pattern]) => pattern.test(entity))?.[0] ??
+    (types.some((type) => isUserOf(type, entity)) ? "childDaemon" : "other")
   );
 }
 
 /** The users whose keys have a type, in order. */
-export function usersWith(type: CephxKeyType, entries: readonly Pick<KeyringEntry, "entity" | "key">[]): string[] {
-  return [...new Set(entries.filter(({ key }) => cephxKeyType(key) === type).map(({ entity }) => entity))].sort();
+export function usersWith(
+  type: CephxKeyType,
+  entries: readonly Pick<KeyringEntry, "entity" | "key">[],
+): string[] {
+  return [
+    ...new Set(entries.filter(({ key }) => cephxKeyType(key) === type).map(({ entity }) => entity)),
+  ].sort();
 }

@@ -21,15 +21,18 @@ export async function rotateIdentity(
   act: Act,
   { identity, rotation }: { identity: ClusterIdentity | undefined; rotation: Rotation | undefined },
 ): Promise<StepResult<ClusterIdentity>> {
-  if (identity === undefined || rotation === undefined || world.ceph === undefined) return { outcome: done, found: identity };
+  if (identity === undefined || rotation === undefined || world.ceph === undefined)
+    return { outcome: done, found: identity };
   const cached = tasksOf(world, identity, rotation);
   const isDone = !cached.isAdminDue && !cached.isMonDue && !cached.hasRooks;
-  if (isDone && (await replacedMonKey(act, identity, rotation)) === undefined) return { outcome: done, found: identity };
+  if (isDone && (await replacedMonKey(act, identity, rotation)) === undefined)
+    return { outcome: done, found: identity };
   // an outdated record would rotate a key twice
   const place = { namespace: world.context.namespace, name: names.identity };
   const secret = await act.live.get(Secret, place);
   const present = secret && identityOf(secret);
-  if (secret === undefined || present === undefined) throw new Error(explainRotation({ type: "identityGone" }));
+  if (secret === undefined || present === undefined)
+    throw new Error(explainRotation({ type: "identityGone" }));
   const { records, isAdminDue, isMonDue } = tasksOf(world, present, rotation);
   const { quorum_names: quorum, monmap } = world.ceph.status;
   // a mon that misses the change cannot join the others
@@ -38,13 +41,24 @@ export async function rotateIdentity(
     ...present,
     ...records,
     ...(isDone && { monKey: (await replacedMonKey(act, present, rotation)) ?? present.monKey }),
-    ...(isAdminDue && { adminKey: await nextAdminKey(act, present, rotation), adminRecord: rotation.record }),
-    ...(isMonDue && !isMonHeld && { monKey: await nextMonKey(act, present, rotation), monRecord: rotation.record }),
+    ...(isAdminDue && {
+      adminKey: await nextAdminKey(act, present, rotation),
+      adminRecord: rotation.record,
+    }),
+    ...(isMonDue &&
+      !isMonHeld && {
+        monKey: await nextMonKey(act, present, rotation),
+        monRecord: rotation.record,
+      }),
   };
   const data = changedEntries(secret, next);
   const { uid, resourceVersion } = secret.metadata;
-  if (Object.keys(data).length > 0) await act.kube.mergePatch(Secret, place, { metadata: { uid, resourceVersion }, data });
-  return { outcome: isMonHeld ? waiting("RotatingKeys", explainRotation({ type: "monsMissing" })) : done, found: next };
+  if (Object.keys(data).length > 0)
+    await act.kube.mergePatch(Secret, place, { metadata: { uid, resourceVersion }, data });
+  return {
+    outcome: isMonHeld ? waiting("RotatingKeys", explainRotation({ type: "monsMissing" })) : done,
+    found: next,
+  };
 }
 
 function tasksOf({ cluster }: World, identity: ClusterIdentity, rotation: Rotation) {
@@ -59,30 +73,52 @@ function tasksOf({ cluster }: World, identity: ClusterIdentity, rotation: Rotati
 }
 
 /** Mons of versions without key types read their key only from their own files, and cannot rotate it. */
-export function isMonKeyDue(rotation: Rotation | undefined, record: KeyRecord | undefined): boolean {
+export function isMonKeyDue(
+  rotation: Rotation | undefined,
+  record: KeyRecord | undefined,
+): boolean {
   return rotation?.type !== undefined && isDue(rotation, record);
 }
 
-async function nextAdminKey({ ceph }: Act, { adminUser, adminKey }: ClusterIdentity, rotation: Rotation): Promise<string> {
+async function nextAdminKey(
+  { ceph }: Act,
+  { adminUser, adminKey }: ClusterIdentity,
+  rotation: Rotation,
+): Promise<string> {
   // the mons take some seconds to notice that the key of the last rotation is in use
-  if ((await authGet(ceph, adminUser))?.pending_key === adminKey) await authCommitPending(ceph, adminUser);
+  if ((await authGet(ceph, adminUser))?.pending_key === adminKey)
+    await authCommitPending(ceph, adminUser);
   return nextKey(ceph, adminUser, rotation);
 }
 
-async function nextMonKey(act: Act, identity: ClusterIdentity, rotation: Rotation): Promise<string> {
+async function nextMonKey(
+  act: Act,
+  identity: ClusterIdentity,
+  rotation: Rotation,
+): Promise<string> {
   const { type = "aes" } = rotation;
-  return (await replacedMonKey(act, identity, rotation)) ?? authRotate(act.ceph, "mon.", await allowKeyType(act.ceph, type));
+  return (
+    (await replacedMonKey(act, identity, rotation)) ??
+    authRotate(act.ceph, "mon.", await allowKeyType(act.ceph, type))
+  );
 }
 
 /** The key of `mon.` in Ceph if the Secret lacks it: a rotation was interrupted, or two operators have both rotated it. */
-async function replacedMonKey({ ceph }: Act, { monKey }: ClusterIdentity, { type }: Rotation): Promise<string | undefined> {
+async function replacedMonKey(
+  { ceph }: Act,
+  { monKey }: ClusterIdentity,
+  { type }: Rotation,
+): Promise<string | undefined> {
   if (type === undefined) return undefined;
   const key = (await authGet(ceph, "mon."))?.key;
   return key !== undefined && key !== monKey && cephxKeyType(key) === type ? key : undefined;
 }
 
 /** The entries in which the Secret differs from the identity, in base64. */
-function changedEntries({ data = {} }: Secret, { monKey, adminKey, monRecord, adminRecord }: ClusterIdentity): Record<string, string> {
+function changedEntries(
+  { data = {} }: Secret,
+  { monKey, adminKey, monRecord, adminRecord }: ClusterIdentity,
+): Record<string, string> {
   const wanted = {
     "mon-secret": monKey,
     "ceph-secret": adminKey,

@@ -14,12 +14,20 @@ import { cephxKeyType } from "../../../ceph/cephx-key.ts";
 import { authGetOrCreate, authPendingKey, authRotate } from "../../../ceph/commands/auth.ts";
 import { keyIdAnnotation } from "../../../daemons/key-record.ts";
 import { commitBeforeStart } from "../../../daemons/key-rotation.ts";
-import { CustomResourceDefinition, Deployment, type Kind, Node, Pod, Secret } from "../../../kube/index.ts";
+import {
+  CustomResourceDefinition,
+  Deployment,
+  type Kind,
+  Node,
+  Pod,
+  Secret,
+} from "../../../kube/index.ts";
 import { typedStore } from "../../../simkube/controllers/sim-kinds.ts";
 
 const namespace = "rook-ceph";
 const cluster = { namespace, name: "rook-ceph" };
-const generation = (keyGeneration: number) => ({ keyRotationPolicy: "KeyGeneration", keyGeneration }) as const;
+const generation = (keyGeneration: number) =>
+  ({ keyRotationPolicy: "KeyGeneration", keyGeneration }) as const;
 const image = (version: string) => ({ cephVersion: { image: `quay.io/ceph/ceph:v${version}` } });
 const rotation = { security: { cephx: { daemon: generation(2) } } };
 
@@ -27,7 +35,13 @@ const start = (version: string) =>
   createSettledWorld({
     nodes: 1,
     devices: { node1: ["sdb"] },
-    spec: { ...image(version), mon: { count: 1 }, mgr: { count: 1 }, dashboard: { enabled: false }, crashCollector: { disable: true } },
+    spec: {
+      ...image(version),
+      mon: { count: 1 },
+      mgr: { count: 1 },
+      dashboard: { enabled: false },
+      crashCollector: { disable: true },
+    },
   });
 
 async function change(world: TestWorld, spec: CephClusterSpec): Promise<void> {
@@ -35,19 +49,27 @@ async function change(world: TestWorld, spec: CephClusterSpec): Promise<void> {
   await world.settle();
 }
 
-const keys = (world: TestWorld) => new Map([...(world.ceph.state()?.entities ?? [])].map(([entity, { key }]) => [entity, key]));
+const keys = (world: TestWorld) =>
+  new Map([...(world.ceph.state()?.entities ?? [])].map(([entity, { key }]) => [entity, key]));
 const typeOf = (world: TestWorld, entity: string) => cephxKeyType(keys(world).get(entity) ?? "");
 const allowed = (world: TestWorld) => world.ceph.state()?.monCiphers.get("auth_allowed_ciphers");
-const message = async (world: TestWorld) => (await world.conditionOf(CephCluster, cluster.name, "Ready"))?.message;
-const templates = async (world: TestWorld) => (await world.kube.list(Deployment, { namespace })).map(({ spec }) => spec?.template);
-const csiUsers = (world: TestWorld) => [...keys(world).keys()].filter((entity) => entity.startsWith("client.csi-rbd-node"));
+const message = async (world: TestWorld) =>
+  (await world.conditionOf(CephCluster, cluster.name, "Ready"))?.message;
+const templates = async (world: TestWorld) =>
+  (await world.kube.list(Deployment, { namespace })).map(({ spec }) => spec?.template);
+const csiUsers = (world: TestWorld) =>
+  [...keys(world).keys()].filter((entity) => entity.startsWith("client.csi-rbd-node"));
 
 async function installCsi(world: TestWorld): Promise<void> {
-  for (const definition of csiDefinitions) await world.kube.create(CustomResourceDefinition, definition);
+  for (const definition of csiDefinitions)
+    await world.kube.create(CustomResourceDefinition, definition);
   await world.settle();
 }
 
-async function createClient(world: TestWorld, spec: Partial<CephClient["spec"]> = {}): Promise<void> {
+async function createClient(
+  world: TestWorld,
+  spec: Partial<CephClient["spec"]> = {},
+): Promise<void> {
   const metadata = { namespace, name: "app" };
   await world.kube.create(CephClient, {
     apiVersion: "ceph.rook.io/v1",
@@ -80,36 +102,62 @@ describe("keys of daemons", () => {
       { subresource: "status" },
     );
     await change(world, rotation);
-    await world.kube.mergePatch(CephCluster, cluster, { status: { cephx: null } }, { subresource: "status" });
+    await world.kube.mergePatch(
+      CephCluster,
+      cluster,
+      { status: { cephx: null } },
+      { subresource: "status" },
+    );
     await world.settle();
 
-    expect([...keys(world)].filter(([entity, key]) => before.get(entity) !== key).map(([entity]) => entity)).toEqual(["osd.0"]);
-    expect((await world.cluster()).status?.cephx).toEqual({ admin: rooks, mon: rooks, mgr: rooks, osd: rooks });
+    expect(
+      [...keys(world)]
+        .filter(([entity, key]) => before.get(entity) !== key)
+        .map(([entity]) => entity),
+    ).toEqual(["osd.0"]);
+    expect((await world.cluster()).status?.cephx).toEqual({
+      admin: rooks,
+      mon: rooks,
+      mgr: rooks,
+      osd: rooks,
+    });
   });
 
   test.each([
     ["mgr.a", "rook-ceph-mgr-a"],
     ["mds.myfs-a", "rook-ceph-mds-myfs-a"],
-  ])("are committed as soon as the Deployment of %s changes: with a pending key it may abort", async (user, name) => {
-    const world = await start("20.2.4");
-    const pool = { replicated: { size: 1, requireSafeReplicaSize: false } };
-    const spec = { metadataPool: pool, dataPools: [pool], metadataServer: { activeCount: 1 } };
-    const metadata = { namespace, name: "myfs" };
-    await world.kube.create(CephFilesystem, { apiVersion: "ceph.rook.io/v1", kind: "CephFilesystem", metadata, spec });
-    await world.settle();
-    const seen: object[] = [];
-    world.ceph.intercept(({ prefix, entity }, when) => {
-      if (prefix !== "auth commit-pending" || entity !== user || when !== "before") return;
-      const store = typedStore(world.sim.store);
-      const deployment = store.list(Deployment, namespace).find((each) => each.metadata.name === name);
-      const key = deployment?.spec?.template.metadata?.annotations?.[keyIdAnnotation];
-      const newPods = store.list(Pod, namespace).filter((each) => each.metadata.annotations?.[keyIdAnnotation] === key);
-      seen.push({ key, newPods: newPods.length });
-    });
-    await change(world, rotation);
+  ])(
+    "are committed as soon as the Deployment of %s changes: with a pending key it may abort",
+    async (user, name) => {
+      const world = await start("20.2.4");
+      const pool = { replicated: { size: 1, requireSafeReplicaSize: false } };
+      const spec = { metadataPool: pool, dataPools: [pool], metadataServer: { activeCount: 1 } };
+      const metadata = { namespace, name: "myfs" };
+      await world.kube.create(CephFilesystem, {
+        apiVersion: "ceph.rook.io/v1",
+        kind: "CephFilesystem",
+        metadata,
+        spec,
+      });
+      await world.settle();
+      const seen: object[] = [];
+      world.ceph.intercept(({ prefix, entity }, when) => {
+        if (prefix !== "auth commit-pending" || entity !== user || when !== "before") return;
+        const store = typedStore(world.sim.store);
+        const deployment = store
+          .list(Deployment, namespace)
+          .find((each) => each.metadata.name === name);
+        const key = deployment?.spec?.template.metadata?.annotations?.[keyIdAnnotation];
+        const newPods = store
+          .list(Pod, namespace)
+          .filter((each) => each.metadata.annotations?.[keyIdAnnotation] === key);
+        seen.push({ key, newPods: newPods.length });
+      });
+      await change(world, rotation);
 
-    expect(seen).toEqual([{ key: `${name}-keyring/2`, newPods: 0 }]);
-  });
+      expect(seen).toEqual([{ key: `${name}-keyring/2`, newPods: 0 }]);
+    },
+  );
 
   test("of a mgr stay valid while its Secret lacks the next one, or its Deployment is paused", async () => {
     const world = await start("20.2.4");
@@ -117,9 +165,16 @@ describe("keys of daemons", () => {
     const ceph = world.ceph.admin();
     const key = await authPendingKey(ceph, "mgr.a");
     const found = await world.kube.get(Deployment, { namespace, name: "rook-ceph-mgr-a" });
-    const template = { metadata: { annotations: { [keyIdAnnotation]: "rook-ceph-mgr-a-keyring/2" } } };
+    const template = {
+      metadata: { annotations: { [keyIdAnnotation]: "rook-ceph-mgr-a-keyring/2" } },
+    };
     const commit = (paused: boolean) => {
-      const applied = { apiVersion: "apps/v1", kind: "Deployment", metadata: { namespace }, spec: { selector: {}, template, paused } };
+      const applied = {
+        apiVersion: "apps/v1",
+        kind: "Deployment",
+        metadata: { namespace },
+        spec: { selector: {}, template, paused },
+      };
       return commitBeforeStart({ live: world.kube, ceph }, "mgr.a", { found, applied });
     };
 
@@ -145,22 +200,41 @@ describe("keys of daemons", () => {
     const world = await start("20.2.4");
     const pool = { replicated: { size: 1, requireSafeReplicaSize: false } };
     const create = (kind: Kind, spec: object) => {
-      const object = { apiVersion: kind.apiVersion, kind: kind.kind, metadata: { namespace, name: "one" }, spec };
+      const object = {
+        apiVersion: kind.apiVersion,
+        kind: kind.kind,
+        metadata: { namespace, name: "one" },
+        spec,
+      };
       return world.kube.create(kind, object);
     };
-    await create(CephObjectStore, { metadataPool: pool, dataPool: pool, gateway: { port: 80, instances: 2 } });
+    await create(CephObjectStore, {
+      metadataPool: pool,
+      dataPool: pool,
+      gateway: { port: 80, instances: 2 },
+    });
     await create(CephBlockPool, { name: ".nfs", ...pool });
     await create(CephNFS, { server: { active: 1 } });
     await create(CephRBDMirror, { count: 1 });
     await create(CephFilesystemMirror, {});
     await world.settle();
-    const generations = async () => (await world.kube.list(Deployment, { namespace })).map(({ metadata }) => metadata.generation ?? 0);
+    const generations = async () =>
+      (await world.kube.list(Deployment, { namespace })).map(
+        ({ metadata }) => metadata.generation ?? 0,
+      );
     const [old, before] = [keys(world), await generations()];
     await change(world, rotation);
 
     expect(await generations()).toEqual(before.map((each) => each + 1));
-    expect([...old].filter(([entity, key]) => keys(world).get(entity) !== key).map(([entity]) => entity)).toEqual(
-      expect.arrayContaining(["client.rgw.one.a", "client.nfs-ganesha.one.a", "client.rbd-mirror.a", "client.fs-mirror"]),
+    expect(
+      [...old].filter(([entity, key]) => keys(world).get(entity) !== key).map(([entity]) => entity),
+    ).toEqual(
+      expect.arrayContaining([
+        "client.rgw.one.a",
+        "client.nfs-ganesha.one.a",
+        "client.rbd-mirror.a",
+        "client.fs-mirror",
+      ]),
     );
   });
 
@@ -169,14 +243,20 @@ describe("keys of daemons", () => {
     const before = keys(world);
     await change(world, rotation);
     expect(keys(world)).toEqual(before);
-    expect(await message(world)).toContain("security.cephx.daemon requests new keys, which requires Ceph 19.2.3");
+    expect(await message(world)).toContain(
+      "security.cephx.daemon requests new keys, which requires Ceph 19.2.3",
+    );
   });
 
   test("are aes keys again before Ceph has types, and that of the mons stays", async () => {
     const world = await start("19.2.3");
     const before = keys(world);
     await change(world, rotation);
-    expect([...keys(world)].filter(([entity, key]) => before.get(entity) === key).map(([entity]) => entity)).toEqual(["mon."]);
+    expect(
+      [...keys(world)]
+        .filter(([entity, key]) => before.get(entity) === key)
+        .map(([entity]) => entity),
+    ).toEqual(["mon."]);
     expect(typeOf(world, "osd.0")).toBe("aes");
     expect(await world.condition("Ready")).toMatchObject({ status: "True" });
   });
@@ -187,7 +267,8 @@ test("after an update, the status names each owner of old keys until none is lef
   await installCsi(world);
   await createClient(world);
   const foreign = ["client.backup", "client.csi-rbd-node-east", "client.healthchecker-east"];
-  for (const user of ["client.bootstrap-osd", ...foreign]) await authGetOrCreate(world.ceph.admin(), user, { mon: "allow r" });
+  for (const user of ["client.bootstrap-osd", ...foreign])
+    await authGetOrCreate(world.ceph.admin(), user, { mon: "allow r" });
   await change(world, image("20.2.4"));
   expect(await message(world)).toContain(
     "4 keys of daemons (client.admin, mgr.a, mon. and 1 more) have the insecure type aes: set security.cephx.daemon to {keyRotationPolicy: KeyGeneration, keyGeneration: 2}",
@@ -199,20 +280,33 @@ test("after an update, the status names each owner of old keys until none is lef
     { status: { nodeInfo: { kernelVersion: "6.1.0-18-amd64" } } },
     { subresource: "status" },
   );
-  await change(world, { security: { cephx: { daemon: generation(2), allowedCiphers: ["aes256k"] } } });
+  await change(world, {
+    security: { cephx: { daemon: generation(2), allowedCiphers: ["aes256k"] } },
+  });
   await world.settle();
   const said = (await world.conditionOf(CephCluster, cluster.name, "Progressing"))?.message;
   expect(said).toMatch(
     /4 keys of the CSI drivers \(.*\) have the insecure type aes: aes256k requires Linux 7.0, but node1 runs 6.1.0-18-amd64/,
   );
   expect(said).toContain("1 key of CephClients (app) has the insecure type aes");
-  expect(said).toMatch(/1 key of other users \(client.backup\) [^;]* locks out every client that has the old one/);
-  expect(said).toMatch(/2 keys of external consumers \(client.csi-rbd-node-east, client.healthchecker-east\) [^;]* do not rotate them/);
+  expect(said).toMatch(
+    /1 key of other users \(client.backup\) [^;]* locks out every client that has the old one/,
+  );
+  expect(said).toMatch(
+    /2 keys of external consumers \(client.csi-rbd-node-east, client.healthchecker-east\) [^;]* do not rotate them/,
+  );
   expect(said).toContain("allowedCiphers omits aes, but the mons still accept it");
-  expect([typeOf(world, "client.bootstrap-osd"), allowed(world)]).toEqual(["aes256k", "aes,aes256k"]);
+  expect([typeOf(world, "client.bootstrap-osd"), allowed(world)]).toEqual([
+    "aes256k",
+    "aes,aes256k",
+  ]);
 
   for (const entity of foreign) await world.ceph.admin().command({ prefix: "auth rm", entity });
-  await world.kube.mergePatch(CephClient, { namespace, name: "app" }, { spec: { security: { cephx: generation(2) } } });
+  await world.kube.mergePatch(
+    CephClient,
+    { namespace, name: "app" },
+    { spec: { security: { cephx: generation(2) } } },
+  );
   await change(world, { security: { cephx: { csi: { ...generation(1), keyType: "aes256k" } } } });
   expect(allowed(world)).toBe("aes,aes256k");
   await world.clock.advance(3 * 3_600_000);
@@ -225,22 +319,32 @@ test("CSI users get a new generation for a number or a type, and keep as many ea
   await installCsi(world);
   await change(world, { security: { cephx: { csi: { ...generation(1), keyType: "aes" } } } });
   expect(csiUsers(world)).toEqual(["client.csi-rbd-node"]);
-  await change(world, { security: { cephx: { csi: { ...generation(5), keepPriorKeyCountMax: 1 } } } });
+  await change(world, {
+    security: { cephx: { csi: { ...generation(5), keepPriorKeyCountMax: 1 } } },
+  });
   expect(csiUsers(world)).toEqual(["client.csi-rbd-node", "client.csi-rbd-node.5"]);
   await change(world, { security: { cephx: { csi: { keyType: "aes256k" } } } });
 
   expect(csiUsers(world)).toEqual(["client.csi-rbd-node.5", "client.csi-rbd-node.6"]);
-  expect((await world.kube.get(Secret, { namespace, name: "rook-csi-rbd-node" }))?.data?.["userID"]).toBe(btoa("csi-rbd-node.6"));
-  expect((await world.cluster()).status?.cephx?.csi).toEqual({ keyGeneration: 6, keyType: "aes256k", priorKeyCount: 1 });
+  expect(
+    (await world.kube.get(Secret, { namespace, name: "rook-csi-rbd-node" }))?.data?.["userID"],
+  ).toBe(btoa("csi-rbd-node.6"));
+  expect((await world.cluster()).status?.cephx?.csi).toEqual({
+    keyGeneration: 6,
+    keyType: "aes256k",
+    priorKeyCount: 1,
+  });
 });
 
 test("aes stays allowed for the first CSI users, although Ceph refuses to create them for some seconds", async () => {
   const world = await start("20.2.4");
   await change(world, rotation);
   const end = world.ceph.intercept(({ prefix }, when) => {
-    if (prefix === "auth get-or-create" && when === "before") throw new CephError("EINVAL", prefix, "insecure key type not allowed");
+    if (prefix === "auth get-or-create" && when === "before")
+      throw new CephError("EINVAL", prefix, "insecure key type not allowed");
   });
-  for (const definition of csiDefinitions) await world.kube.create(CustomResourceDefinition, definition);
+  for (const definition of csiDefinitions)
+    await world.kube.create(CustomResourceDefinition, definition);
   await world.reconcile(cluster);
   expect(await message(world)).toContain("insecure key type not allowed");
   expect(await world.condition("Progressing")).toMatchObject({ reason: "ConfiguringCeph" });
@@ -253,7 +357,12 @@ test("aes stays allowed for the first CSI users, although Ceph refuses to create
 test("a status that is ahead of an interrupted rotation does not pass for Rook's", async () => {
   const world = await start("20.2.4");
   const pending = await authPendingKey(world.ceph.admin(), "mgr.a");
-  await world.kube.mergePatch(CephCluster, cluster, { status: { cephx: { mgr: { keyGeneration: 2 } } } }, { subresource: "status" });
+  await world.kube.mergePatch(
+    CephCluster,
+    cluster,
+    { status: { cephx: { mgr: { keyGeneration: 2 } } } },
+    { subresource: "status" },
+  );
   await change(world, rotation);
   expect(keys(world).get("mgr.a")).toBe(pending);
 });
@@ -272,10 +381,18 @@ test("a CephClient that is created with a generation keeps its first key, also w
   await createClient(world, { security: { cephx: generation(3) } });
   const first = keys(world).get("client.app");
   await world.kube.delete(Secret, { namespace, name: "rook-ceph-client-app" });
-  await world.kube.mergePatch(CephClient, { namespace, name: "app" }, { status: { cephx: null } }, { subresource: "status" });
+  await world.kube.mergePatch(
+    CephClient,
+    { namespace, name: "app" },
+    { status: { cephx: null } },
+    { subresource: "status" },
+  );
   await world.settle();
 
   expect(keys(world).get("client.app")).toBe(first);
-  expect((await world.kube.get(CephClient, { namespace, name: "app" }))?.status?.cephx).toEqual({ keyGeneration: 3, keyType: "aes256k" });
+  expect((await world.kube.get(CephClient, { namespace, name: "app" }))?.status?.cephx).toEqual({
+    keyGeneration: 3,
+    keyType: "aes256k",
+  });
   expect(world.ceph.commands().filter(({ prefix }) => prefix === "auth rotate")).toEqual([]);
 });

@@ -6,7 +6,14 @@ import { rejectionTrouble } from "../../../daemons/diagnosis/rejection-trouble.t
 import type { Troubled } from "../../../daemons/diagnosis/trouble.ts";
 import type { ClusterIdentity } from "../../../daemons/identity.ts";
 import type { KeyRecord } from "../../../daemons/key-record.ts";
-import { type CurrentKey, currentKey, firstRecord, keyIn, type RotationFacts, recordFor } from "../../../daemons/key-rotation.ts";
+import {
+  type CurrentKey,
+  currentKey,
+  firstRecord,
+  keyIn,
+  type RotationFacts,
+  recordFor,
+} from "../../../daemons/key-rotation.ts";
 import { keyTypeOf } from "../../../daemons/key-type.ts";
 import { appOf } from "../../../daemons/labels.ts";
 import { createOnce, rejectionOf, Secret } from "../../../kube/index.ts";
@@ -26,7 +33,12 @@ import { turnsOf } from "./turns.ts";
 
 const adminCaps = { mds: "allow *", mgr: "allow *", mon: "allow *", osd: "allow *" } as const;
 const crashCaps = { mgr: "allow rw", mon: "allow profile crash" } as const;
-const exporterCaps = { mds: "allow r", mgr: "allow r", mon: "allow profile ceph-exporter", osd: "allow r" } as const;
+const exporterCaps = {
+  mds: "allow r",
+  mgr: "allow r",
+  mon: "allow profile ceph-exporter",
+  osd: "allow r",
+} as const;
 
 /** The records of the keys in the Secrets, by their names. */
 export type Keyrings = ReadonlyMap<string, KeyRecord | undefined>;
@@ -44,45 +56,75 @@ export async function ensureKeyrings(
   const { context } = world;
   if (identity === undefined || versions?.image === undefined) return { outcome: notYet };
   const type = keyTypeOf({ context, version: versions.image, versions: versions.plan });
-  const admin: KeyringEntry = { entity: identity.adminUser, key: identity.adminKey, caps: adminCaps };
+  const admin: KeyringEntry = {
+    entity: identity.adminUser,
+    key: identity.adminKey,
+    caps: adminCaps,
+  };
   const wanted = wantedKeyrings(world, identity, { ...versions, image: versions.image });
   const keys = await Promise.all(wanted.map((each) => keyOf(world, act, { type, ...each })));
   const known = wanted.flatMap(({ secret, entity, caps }, index) => {
     const found = keys[index];
-    return found === undefined ? [] : [{ ...found, secret, entry: { entity, key: found.key, caps } }];
+    return found === undefined
+      ? []
+      : [{ ...found, secret, entry: { entity, key: found.key, caps } }];
   });
-  const unknown = wanted.filter((_, index) => keys[index] === undefined).map(({ secret }) => secret);
+  const unknown = wanted
+    .filter((_, index) => keys[index] === undefined)
+    .map(({ secret }) => secret);
   const rejected: Troubled[] = [];
   const attempt = async (secret: string, write: () => Promise<unknown>) => {
     const why = await rejectionOf(write);
-    if (why !== undefined) rejected.push({ object: `Secret ${secret}`, trouble: rejectionTrouble(why) });
+    if (why !== undefined)
+      rejected.push({ object: `Secret ${secret}`, trouble: rejectionTrouble(why) });
   };
   const written = new Map<string, boolean>();
-  await Promise.all(known.map((each) => attempt(each.secret, async () => written.set(each.secret, await writeSecret(world, act, each)))));
-  const madeByOthers = known.filter(({ secret }) => written.get(secret) === false).map(({ secret }) => secret);
-  const records = new Map(known.filter(({ secret }) => written.get(secret)).map(({ secret, record }) => [secret, record]));
+  await Promise.all(
+    known.map((each) =>
+      attempt(each.secret, async () =>
+        written.set(each.secret, await writeSecret(world, act, each)),
+      ),
+    ),
+  );
+  const madeByOthers = known
+    .filter(({ secret }) => written.get(secret) === false)
+    .map(({ secret }) => secret);
+  const records = new Map(
+    known.filter(({ secret }) => written.get(secret)).map(({ secret, record }) => [secret, record]),
+  );
   const ofMons = [
     { entity: "mon.", key: identity.monKey, caps: monType.caps },
     admin,
     // without its Secret, a new key differs in the next pass
-    ...known.filter(({ secret, isMissing }) => !isMissing || written.has(secret)).map(({ entry }) => entry),
+    ...known
+      .filter(({ secret, isMissing }) => !isMissing || written.has(secret))
+      .map(({ entry }) => entry),
   ];
   const writeMons = async () => {
     await act.apply(Secret, keyringSecret(context, names.monsKeyring, ofMons, identity.monRecord));
     records.set(names.monsKeyring, identity.monRecord);
   };
   await Promise.all([
-    attempt(names.adminKeyring, () => act.apply(Secret, keyringSecret(context, names.adminKeyring, [admin]))),
+    attempt(names.adminKeyring, () =>
+      act.apply(Secret, keyringSecret(context, names.adminKeyring, [admin])),
+    ),
     // while a key is unknown, the mons' keyring stays unchanged: mons read it only when they create a store
-    ...(unknown.length > 0 || madeByOthers.length > 0 ? [] : [attempt(names.monsKeyring, writeMons)]),
+    ...(unknown.length > 0 || madeByOthers.length > 0
+      ? []
+      : [attempt(names.monsKeyring, writeMons)]),
   ]);
   const { ceph } = world;
   // after the Secrets: they let the operator find a surplus mgr, however much of it exists
   if (ceph !== undefined)
     await Promise.all(
-      known.flatMap(({ secret, isMissing, entry }) => (isMissing && written.get(secret) === true ? [authImport(act.ceph, [entry])] : [])),
+      known.flatMap(({ secret, isMissing, entry }) =>
+        isMissing && written.get(secret) === true ? [authImport(act.ceph, [entry])] : [],
+      ),
     );
-  return { outcome: withRejections(outcomeOf(madeByOthers, unknown), "StepFailed", rejected), found: records };
+  return {
+    outcome: withRejections(outcomeOf(madeByOthers, unknown), "StepFailed", rejected),
+    found: records,
+  };
 }
 
 /** The Secret of one user's key. */
@@ -94,7 +136,11 @@ interface WantedKeyring {
 }
 
 /** The keyrings of mgrs and agents. */
-function wantedKeyrings(world: World, identity: ClusterIdentity, versions: Versions & { readonly image: FoundVersion }): WantedKeyring[] {
+function wantedKeyrings(
+  world: World,
+  identity: ClusterIdentity,
+  versions: Versions & { readonly image: FoundVersion },
+): WantedKeyring[] {
   const { spec } = world.context;
   const turns = turnsOf(world, identity, versions);
   const rotationOf = (group: keyof KeyStatus, isTurn: boolean): RotationFacts => ({
@@ -106,7 +152,11 @@ function wantedKeyrings(world: World, identity: ClusterIdentity, versions: Versi
   });
   const mgrs = Array.from({ length: spec.mgr.count }, (_, index) => daemonLetters(index));
   const crash = { secret: names.crashKeyring, entity: "client.crash", caps: crashCaps };
-  const exporter = { secret: names.exporterKeyring, entity: "client.ceph-exporter", caps: exporterCaps };
+  const exporter = {
+    secret: names.exporterKeyring,
+    entity: "client.ceph-exporter",
+    caps: exporterCaps,
+  };
   return [
     ...mgrs.map((id) => ({
       secret: names.mgrKeyring(id),
@@ -114,15 +164,26 @@ function wantedKeyrings(world: World, identity: ClusterIdentity, versions: Versi
       caps: mgrType.caps,
       rotation: rotationOf("mgr", turns.mgrs),
     })),
-    ...(spec.crashCollector.disable ? [] : [{ ...crash, rotation: rotationOf("crashCollector", turns.agents) }]),
-    ...(wantsExporters(world, versions.image) ? [{ ...exporter, rotation: rotationOf("cephExporter", turns.agents) }] : []),
+    ...(spec.crashCollector.disable
+      ? []
+      : [{ ...crash, rotation: rotationOf("crashCollector", turns.agents) }]),
+    ...(wantsExporters(world, versions.image)
+      ? [{ ...exporter, rotation: rotationOf("cephExporter", turns.agents) }]
+      : []),
   ];
 }
 
 /** `unknown`: Secrets that lack their key while Ceph does not answer. */
 function outcomeOf(madeByOthers: readonly string[], unknown: readonly string[]): Outcome {
-  if (madeByOthers.length > 0) return waiting("StartingMgrs", explainKeys({ type: "madeByOthers", secrets: madeByOthers }), recheck.change);
-  return unknown.length === 0 ? done : waiting("CephUnreachable", explainKeys({ type: "lost", secrets: unknown }), recheck.settling);
+  if (madeByOthers.length > 0)
+    return waiting(
+      "StartingMgrs",
+      explainKeys({ type: "madeByOthers", secrets: madeByOthers }),
+      recheck.change,
+    );
+  return unknown.length === 0
+    ? done
+    : waiting("CephUnreachable", explainKeys({ type: "lost", secrets: unknown }), recheck.settling);
 }
 
 interface WantedKey extends CurrentKey {
@@ -139,7 +200,13 @@ interface WantedKey extends CurrentKey {
 async function writeSecret(
   world: World,
   act: Act,
-  { secret, entry, record, isMissing, isNew = false }: WantedKey & { readonly secret: string; readonly entry: KeyringEntry },
+  {
+    secret,
+    entry,
+    record,
+    isMissing,
+    isNew = false,
+  }: WantedKey & { readonly secret: string; readonly entry: KeyringEntry },
 ): Promise<boolean> {
   const { context } = world;
   const { apply } = act;
@@ -153,7 +220,13 @@ async function writeSecret(
 async function keyOf(
   world: World,
   act: Act,
-  { type, secret: secretName, entity, caps, rotation }: WantedKeyring & { readonly type: CephxKeyType },
+  {
+    type,
+    secret: secretName,
+    entity,
+    caps,
+    rotation,
+  }: WantedKeyring & { readonly type: CephxKeyType },
 ): Promise<WantedKey | undefined> {
   const place = { namespace: world.context.namespace, name: secretName };
   const secret = await act.kube.get(Secret, place);
@@ -169,21 +242,32 @@ async function keyOf(
     const made = await monsKey(world, act, entity);
     if (made !== undefined) return { key: made, record, isMissing: false };
     // before the first mon, no Ceph exists that could have a different key
-    return world.deployments.some((d) => appOf(d) === apps.mon) ? undefined : { ...fresh(), isMissing: false };
+    return world.deployments.some((d) => appOf(d) === apps.mon)
+      ? undefined
+      : { ...fresh(), isMissing: false };
   }
   const known = await authGet(act.ceph, entity);
   if (known === undefined)
-    return kept === undefined ? { ...fresh(), isMissing: true, isNew: secret === undefined } : { key: kept, record, isMissing: true };
+    return kept === undefined
+      ? { ...fresh(), isMissing: true, isNew: secret === undefined }
+      : { key: kept, record, isMissing: true };
   if (!sameCaps(known.caps, caps)) await authCaps(act.ceph, entity, caps);
   return { ...(await currentKey(act, known, place, rotation)), isMissing: false };
 }
 
 /** A daemon's key in the keyring from which mons create their stores. */
-async function monsKey({ context: { namespace } }: World, { kube }: Act, entity: string): Promise<string | undefined> {
+async function monsKey(
+  { context: { namespace } }: World,
+  { kube }: Act,
+  entity: string,
+): Promise<string | undefined> {
   return keyIn(await kube.get(Secret, { namespace, name: names.monsKeyring }), entity);
 }
 
-function sameCaps(left: Readonly<Record<string, string>>, right: Readonly<Record<string, string>>): boolean {
+function sameCaps(
+  left: Readonly<Record<string, string>>,
+  right: Readonly<Record<string, string>>,
+): boolean {
   const keys = new Set([...Object.keys(left), ...Object.keys(right)]);
   return [...keys].every((key) => left[key] === right[key]);
 }

@@ -1,6 +1,11 @@
 import type { ClusterIdentity } from "../../../daemons/identity.ts";
 import { imageOfDeployment, isMaintenanceTwin } from "../../../daemons/image/daemon-images.ts";
-import { type KeyRecord, keyIdOf, keyRecordAnnotation, keyRecordOf } from "../../../daemons/key-record.ts";
+import {
+  type KeyRecord,
+  keyIdOf,
+  keyRecordAnnotation,
+  keyRecordOf,
+} from "../../../daemons/key-record.ts";
 import { isDue } from "../../../daemons/key-rotation.ts";
 import { appOf, doNotReconcileLabel } from "../../../daemons/labels.ts";
 import type { Deployment } from "../../../kube/index.ts";
@@ -12,7 +17,10 @@ import { isMonKeyDue } from "./rotate-identity.ts";
 /** The Deployments of an app that the operator changes. */
 export function managedOf({ deployments }: Pick<World, "deployments">, app: string): Deployment[] {
   return deployments.filter(
-    (each) => appOf(each) === app && each.metadata.labels?.[doNotReconcileLabel] === undefined && !isMaintenanceTwin(each.metadata.name),
+    (each) =>
+      appOf(each) === app &&
+      each.metadata.labels?.[doNotReconcileLabel] === undefined &&
+      !isMaintenanceTwin(each.metadata.name),
   );
 }
 
@@ -25,11 +33,18 @@ export function recordOfOsd({ spec }: Deployment): KeyRecord | undefined {
  * Whether mgrs and agents may get their next keys: the daemons before them have their last change. This holds a moment before their own turn
  * in an update, so that one restart brings both the key and the image.
  */
-export function turnsOf(world: World, { monRecord }: ClusterIdentity, { rotation, image }: Versions): { mgrs: boolean; agents: boolean } {
+export function turnsOf(
+  world: World,
+  { monRecord }: ClusterIdentity,
+  { rotation, image }: Versions,
+): { mgrs: boolean; agents: boolean } {
   const have = (app: string, hasKey: (each: Deployment) => boolean) =>
-    managedOf(world, app).every((each) => imageOfDeployment(each)?.image === image?.image && hasKey(each));
+    managedOf(world, app).every(
+      (each) => imageOfDeployment(each)?.image === image?.image && hasKey(each),
+    );
   const isMonKeyNew = monRecord !== undefined && monRecord.isInherited !== true;
   const mgrs =
-    !isMonKeyDue(rotation, monRecord) && have(apps.mon, (each) => !isMonKeyNew || keyIdOf(each)?.generation === monRecord.keyGeneration);
+    !isMonKeyDue(rotation, monRecord) &&
+    have(apps.mon, (each) => !isMonKeyNew || keyIdOf(each)?.generation === monRecord.keyGeneration);
   return { mgrs, agents: mgrs && have(apps.osd, (each) => !isDue(rotation, recordOfOsd(each))) };
 }

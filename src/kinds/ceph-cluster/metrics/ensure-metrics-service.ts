@@ -20,7 +20,10 @@ export async function ensureMetricsService(
   const key = { namespace: context.namespace, name: source.app };
   const found = await act.kube.get(Service, key);
   const wanted = isWanted ? metricsService(context, source) : undefined;
-  const losesMonitor = wanted === undefined ? isOwnedBy(found, context.owner.uid) : isMonitored(found) && !isMonitored(wanted);
+  const losesMonitor =
+    wanted === undefined
+      ? isOwnedBy(found, context.owner.uid)
+      : isMonitored(found) && !isMonitored(wanted);
   // the Service and its label go last: without them, the operator does not look for a ServiceMonitor
   if (losesMonitor) await isServed(removeOwn(world, act, ServiceMonitor, key, act.live));
   if (wanted === undefined) {
@@ -29,5 +32,7 @@ export async function ensureMetricsService(
   }
   await act.apply(Service, wanted);
   if (!isMonitored(wanted)) return "done";
-  return (await isServed(act.apply(ServiceMonitor, serviceMonitor(context, source)))) ? "done" : "noServiceMonitors";
+  return (await isServed(act.apply(ServiceMonitor, serviceMonitor(context, source))))
+    ? "done"
+    : "noServiceMonitors";
 }

@@ -27,13 +27,19 @@ export function isMonitored(service: Service | undefined): boolean {
 }
 
 /** The Service through which Prometheus scrapes the source. */
-export function metricsService(context: BuildContext, { app, podLabels, isExternal, portName, port }: MetricsSource): Service {
+export function metricsService(
+  context: BuildContext,
+  { app, podLabels, isExternal, portName, port }: MetricsSource,
+): Service {
   const { enabled, metricsDisabled } = context.spec.monitoring;
   const labels = appLabels(app, context.namespace);
   return {
     apiVersion: "v1",
     kind: "Service",
-    metadata: ownedBy(context, app, { ...labels, ...(enabled && !metricsDisabled ? { [monitoredLabel]: "true" } : {}) }),
+    metadata: ownedBy(context, app, {
+      ...labels,
+      ...(enabled && !metricsDisabled ? { [monitoredLabel]: "true" } : {}),
+    }),
     spec: {
       ...anyFamily,
       ...(isExternal ? {} : { selector: { ...labels, ...podLabels } }),
@@ -49,6 +55,11 @@ export function metricsService(context: BuildContext, { app, podLabels, isExtern
 export const anyFamily = { ipFamilyPolicy: "PreferDualStack" } as const;
 
 /** Annotations by which Prometheus finds a Pod without a ServiceMonitor; as in Rook, none if the spec has annotations for it. */
-export function scrapeAnnotations({ annotations }: ComponentSettings, port: number): Record<string, string> {
-  return Object.keys(annotations).length > 0 ? {} : { "prometheus.io/scrape": "true", "prometheus.io/port": String(port) };
+export function scrapeAnnotations(
+  { annotations }: ComponentSettings,
+  port: number,
+): Record<string, string> {
+  return Object.keys(annotations).length > 0
+    ? {}
+    : { "prometheus.io/scrape": "true", "prometheus.io/port": String(port) };
 }

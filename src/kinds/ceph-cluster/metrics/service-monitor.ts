@@ -14,7 +14,10 @@ export interface ServiceMonitor extends KubeObject {
       readonly path: string;
       readonly interval: string;
       readonly honorLabels: boolean;
-      readonly relabelings: readonly { readonly targetLabel: string; readonly replacement: string }[];
+      readonly relabelings: readonly {
+        readonly targetLabel: string;
+        readonly replacement: string;
+      }[];
     }[];
   };
 }
@@ -34,7 +37,10 @@ const managedBy = "rook.io/managedBy";
  * Lets Prometheus scrape the Service of a source. Names and labels are Rook's: dashboards and alert rules group by the label `cluster`, and
  * users select ServiceMonitors by `team: rook` or by the labels in the spec.
  */
-export function serviceMonitor(context: BuildContext, { app, portName, monitorLabels }: MetricsSource): ServiceMonitor {
+export function serviceMonitor(
+  context: BuildContext,
+  { app, portName, monitorLabels }: MetricsSource,
+): ServiceMonitor {
   const { namespace, spec } = context;
   const manager = monitorLabels[managedBy];
   const { annotations } = userMetadata(context, "monitoring");
@@ -52,7 +58,10 @@ export function serviceMonitor(context: BuildContext, { app, portName, monitorLa
         {
           port: portName,
           path: "/metrics",
-          interval: spec.monitoring.interval === undefined ? "10s" : `${Math.round(Number(spec.monitoring.interval) * 1000)}ms`,
+          interval:
+            spec.monitoring.interval === undefined
+              ? "10s"
+              : `${Math.round(Number(spec.monitoring.interval) * 1000)}ms`,
           honorLabels: true,
           relabelings: [
             { targetLabel: "cluster", replacement: namespace },

@@ -7,8 +7,13 @@ import type { World } from "../pass/world.ts";
  * Whether the nodes need exporters. They do if metrics are enabled and the image contains `ceph-exporter`. While the operator does not know
  * whether it does, existing exporters stay, and it creates no first one.
  */
-export function wantsExporters(world: Pick<World, "context" | "deployments">, image: FoundVersion | undefined): boolean {
-  return !world.context.spec.monitoring.metricsDisabled && (image?.hasExporter ?? hasExporters(world));
+export function wantsExporters(
+  world: Pick<World, "context" | "deployments">,
+  image: FoundVersion | undefined,
+): boolean {
+  return (
+    !world.context.spec.monitoring.metricsDisabled && (image?.hasExporter ?? hasExporters(world))
+  );
 }
 
 /** Whether the cluster has exporters. */

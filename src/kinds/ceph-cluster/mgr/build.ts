@@ -22,18 +22,27 @@ import mgrScript from "./mgr.sh";
 /** The label by which the mgr Services select the active mgr. */
 export const mgrRoleLabel = "mgr_role";
 
-const activeMgr = (context: BuildContext) => ({ ...appLabels(apps.mgr, context.namespace), [mgrRoleLabel]: "active" });
+const activeMgr = (context: BuildContext) => ({
+  ...appLabels(apps.mgr, context.namespace),
+  [mgrRoleLabel]: "active",
+});
 
 /** The mgrs that the spec requests, with their Deployments. */
 export function wantedMgrs(context: DaemonContext): WantedDaemon[] {
-  return Array.from({ length: context.spec.mgr.count }, (_, index) => daemonLetters(index)).map((id) => ({
-    daemon: `mgr.${id}`,
-    build: (image) => mgrDeployment(context, id, image),
-  }));
+  return Array.from({ length: context.spec.mgr.count }, (_, index) => daemonLetters(index)).map(
+    (id) => ({
+      daemon: `mgr.${id}`,
+      build: (image) => mgrDeployment(context, id, image),
+    }),
+  );
 }
 
 /** The Deployment of an mgr. If there is only one, it is always active, so its Pods have the label from the start. */
-export function mgrDeployment(given: DaemonContext, id: string, image: BuiltImage): Named<Deployment> {
+export function mgrDeployment(
+  given: DaemonContext,
+  id: string,
+  image: BuiltImage,
+): Named<Deployment> {
   const context = withHostNetwork(given, given.spec.mgr.hostNetwork);
   const { spec, namespace } = context;
   const keyring = keyringVolume(names.mgrKeyring(id));
@@ -46,14 +55,25 @@ export function mgrDeployment(given: DaemonContext, id: string, image: BuiltImag
     image,
     labels: daemonLabels({ ...context, type: mgrType, id }),
     podLabels: spec.mgr.count === 1 ? { [mgrRoleLabel]: "active" } : {},
-    annotations: spec.monitoring.metricsDisabled ? {} : scrapeAnnotations(settings, spec.monitoring.port),
+    annotations: spec.monitoring.metricsDisabled
+      ? {}
+      : scrapeAnnotations(settings, spec.monitoring.port),
     settings,
-    probes: { livenessProbe: spec.healthCheck.livenessProbe.mgr, startupProbe: spec.healthCheck.startupProbe.mgr },
+    probes: {
+      livenessProbe: spec.healthCheck.livenessProbe.mgr,
+      startupProbe: spec.healthCheck.startupProbe.mgr,
+    },
     pod: {
       ...placement,
       tolerations: leaveLostNode(placement.tolerations),
       ...(spec.mgr.count > 1
-        ? { affinity: spreadOverNodes(placement.affinity, appLabels(apps.mgr, namespace), !spec.mgr.allowMultiplePerNode) }
+        ? {
+            affinity: spreadOverNodes(
+              placement.affinity,
+              appLabels(apps.mgr, namespace),
+              !spec.mgr.allowMultiplePerNode,
+            ),
+          }
         : {}),
       // only a preference: placement.mgr may allow one zone, and the mgr of a lost zone needs another
       ...(spec.mgr.count > 1 && spec.mon.zones !== undefined
@@ -80,14 +100,20 @@ export function mgrDeployment(given: DaemonContext, id: string, image: BuiltImag
       ],
       env: [
         { name: "MGR_ID", value: id },
-        { name: "CEPH_ARGS", value: "--mon-host $(ROOK_CEPH_MON_HOST) --keyring /etc/ceph/keyring-store/keyring" },
+        {
+          name: "CEPH_ARGS",
+          value: "--mon-host $(ROOK_CEPH_MON_HOST) --keyring /etc/ceph/keyring-store/keyring",
+        },
       ],
       ports: [
         { name: "mgr", containerPort: 6800, protocol: "TCP" },
         { name: "http-metrics", containerPort: spec.monitoring.port, protocol: "TCP" },
         { name: "dashboard", containerPort: spec.dashboard.port, protocol: "TCP" },
       ],
-      volumeMounts: [keyring.mount, { name: "ceph-daemon-data", mountPath: `/var/lib/ceph/mgr/ceph-${id}` }],
+      volumeMounts: [
+        keyring.mount,
+        { name: "ceph-daemon-data", mountPath: `/var/lib/ceph/mgr/ceph-${id}` },
+      ],
     },
     volumes: [keyring.volume, { name: "ceph-daemon-data", emptyDir: {} }],
   });
@@ -112,13 +138,23 @@ export function dashboardService(context: BuildContext): Service {
     apiVersion: "v1",
     kind: "Service",
     metadata: {
-      ...ownedBy(context, names.dashboardService, { ...labels, ...appLabels(apps.mgr, context.namespace) }),
+      ...ownedBy(context, names.dashboardService, {
+        ...labels,
+        ...appLabels(apps.mgr, context.namespace),
+      }),
       ...(Object.keys(annotations).length > 0 ? { annotations } : {}),
     },
     spec: {
       ...anyFamily,
       selector: activeMgr(context),
-      ports: [{ name: ssl ? "https-dashboard" : "http-dashboard", port, protocol: "TCP", targetPort: port }],
+      ports: [
+        {
+          name: ssl ? "https-dashboard" : "http-dashboard",
+          port,
+          protocol: "TCP",
+          targetPort: port,
+        },
+      ],
     },
   };
 }

@@ -22,7 +22,10 @@ export interface WantedCertificate {
 }
 
 /** Reads the Secret in `dashboard.sslCertificateRef`. */
-export async function wantedCertificate({ context: { namespace, spec } }: World, { kube }: Act): Promise<WantedCertificate> {
+export async function wantedCertificate(
+  { context: { namespace, spec } }: World,
+  { kube }: Act,
+): Promise<WantedCertificate> {
   const { enabled, ssl, sslCertificateRef: name } = spec.dashboard;
   if (!enabled || name === "") return { remarks: [] };
   const unusable = (flaw: CertificateFlaw) => ({ remarks: [sayCertificateFlaw(name, flaw)] });
@@ -40,7 +43,11 @@ export async function wantedCertificate({ context: { namespace, spec } }: World,
  * Gives the dashboard the wanted certificate, or a self-signed one if it has none or that of a former Secret. Returns false if it has
  * disabled the module, which the next pass enables. That comes before the change, so no interruption leaves the module with the old one.
  */
-export async function ensureCertificate({ context }: World, { ceph, signal }: Act, { pair }: WantedCertificate): Promise<boolean> {
+export async function ensureCertificate(
+  { context }: World,
+  { ceph, signal }: Act,
+  { pair }: WantedCertificate,
+): Promise<boolean> {
   const name = context.spec.dashboard.sslCertificateRef;
   const [found, source] = [await getDashboardPem(ceph, "crt"), await getDashboardSecretName(ceph)];
   if (name === "" && source !== "") {
@@ -55,7 +62,8 @@ export async function ensureCertificate({ context }: World, { ceph, signal }: Ac
   }
   // the name comes first, so that a later pass replaces a pair that is incomplete
   if (source !== name) await setDashboardSecretName(ceph, name);
-  if (found === pair.crt.trim() && (await getDashboardPem(ceph, "key")) === pair.key.trim()) return true;
+  if (found === pair.crt.trim() && (await getDashboardPem(ceph, "key")) === pair.key.trim())
+    return true;
   await disableMgrModule(ceph, "dashboard");
   await setDashboardPem(ceph, "crt", pair.crt);
   await setDashboardPem(ceph, "key", pair.key);

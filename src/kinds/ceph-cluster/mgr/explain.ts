@@ -18,9 +18,15 @@ export interface MgrsSeen {
 }
 
 /** The progress of the mgrs, and the trouble of each. */
-export function sayMgrs(world: World, { ids, running, hasActive, rollout, troubles }: MgrsSeen): string {
+export function sayMgrs(
+  world: World,
+  { ids, running, hasActive, rollout, troubles }: MgrsSeen,
+): string {
   const state = `${Math.min(running, ids.length)} of ${ids.length} ${hasActive ? "running" : "running, none active"}`;
-  const head = rollout.progress === undefined ? `Starting mgrs: ${state}` : `Updating mgrs: ${sayProgress(rollout.progress)}, ${state}`;
+  const head =
+    rollout.progress === undefined
+      ? `Starting mgrs: ${state}`
+      : `Updating mgrs: ${sayProgress(rollout.progress)}, ${state}`;
   const moving = rollout.progress !== undefined && troubles.size === 0 ? sayMoving(rollout) : "";
   return [head, ...(moving === "" ? [] : [moving]), ...sayMgrTroubles(world, troubles)].join("; ");
 }
@@ -53,7 +59,10 @@ export interface RefusedModule {
 
 /** Why a module is not available. */
 export function sayRefusedModule({ name, why }: RefusedModule): string {
-  const what = why === undefined ? `the mgr image has no module ${visible(name)}` : `the mgr module ${name} cannot run: ${why}`;
+  const what =
+    why === undefined
+      ? `the mgr image has no module ${visible(name)}`
+      : `the mgr module ${name} cannot run: ${why}`;
   return `${what}; use an image that provides what it needs, or disable the module in the spec`;
 }
 
@@ -86,8 +95,10 @@ export function explainDashboard(fact: DashboardFact): string {
 const certificateFlaws = {
   noSsl: "has no effect, because dashboard.ssl is false",
   missing: "does not exist, so the dashboard keeps its certificate; create the Secret",
-  noPair: "needs a certificate in tls.crt and its private key in tls.key; the dashboard keeps its certificate",
-  notRsa: "needs a key of type RSA, because Ceph's dashboard accepts no other; the dashboard keeps its certificate",
+  noPair:
+    "needs a certificate in tls.crt and its private key in tls.key; the dashboard keeps its certificate",
+  notRsa:
+    "needs a key of type RSA, because Ceph's dashboard accepts no other; the dashboard keeps its certificate",
 } as const;
 
 /** Why the dashboard does not get the certificate of a Secret. */

@@ -1,6 +1,10 @@
 import { describe, expect, test } from "@jest/globals";
 import { generate } from "selfsigned";
-import { createSettledWorld, createTestWorld, type TestWorld } from "../../../../test/support/test-world.ts";
+import {
+  createSettledWorld,
+  createTestWorld,
+  type TestWorld,
+} from "../../../../test/support/test-world.ts";
 import { CephCluster, type CephClusterSpec } from "../../../api/ceph-cluster/ceph-cluster.ts";
 import { clusterStatus } from "../../../ceph/commands/cluster.ts";
 import { Secret } from "../../../kube/index.ts";
@@ -14,16 +18,25 @@ test("modules are enabled by their full names, except for one that cannot work h
     { name: "test_orchestrator", enabled: true },
     { name: "rook", enabled: true },
   ];
-  const world = await createTestWorld({ devices: { node1: ["sdb"] }, nodes: 1, spec: { mon: { count: 1 }, mgr: { count: 1, modules } } });
+  const world = await createTestWorld({
+    devices: { node1: ["sdb"] },
+    nodes: 1,
+    spec: { mon: { count: 1 }, mgr: { count: 1, modules } },
+  });
 
   await world.settle();
 
   const enabled = [...(world.ceph.state()?.mgrModules ?? [])];
   expect(enabled).toEqual(expect.arrayContaining(["telegraf", "test_orchestrator"]));
-  expect(enabled.filter((name) => ["pg", "autoscaler", "test", "orchestrator"].includes(name))).toEqual([]);
+  expect(
+    enabled.filter((name) => ["pg", "autoscaler", "test", "orchestrator"].includes(name)),
+  ).toEqual([]);
   // it cannot work in these Pods
   expect(enabled).not.toContain("rook");
-  expect(await world.condition("Ready")).toMatchObject({ status: "True", message: expect.stringContaining("mgr.modules[rook]") });
+  expect(await world.condition("Ready")).toMatchObject({
+    status: "True",
+    message: expect.stringContaining("mgr.modules[rook]"),
+  });
 
   // as Rook leaves it
   await world.ceph.admin().command({ prefix: "mgr module enable", module: "rook" });
@@ -34,7 +47,11 @@ test("modules are enabled by their full names, except for one that cannot work h
 
 test("reports a module that Ceph keeps enabled although the spec disables it", async () => {
   const modules = [{ name: "balancer", enabled: false }];
-  const world = await createTestWorld({ devices: { node1: ["sdb"] }, nodes: 1, spec: { mon: { count: 1 }, mgr: { count: 1, modules } } });
+  const world = await createTestWorld({
+    devices: { node1: ["sdb"] },
+    nodes: 1,
+    spec: { mon: { count: 1 }, mgr: { count: 1, modules } },
+  });
   await world.settle();
 
   expect(await world.condition("Ready")).toMatchObject({
@@ -60,7 +77,8 @@ describe("the dashboard reads its options only when it starts, so the operator r
       spec: { mon: { count: 1 }, mgr: { count: 1 }, dashboard: start },
     });
     const served = async () => {
-      const url = async () => (await clusterStatus(world.ceph.admin())).mgrmap.services["dashboard"];
+      const url = async () =>
+        (await clusterStatus(world.ceph.admin())).mgrmap.services["dashboard"];
       await url();
       // the module takes a while to start
       await world.clock.advance(5000);
@@ -82,31 +100,50 @@ describe("a module that the mgr cannot run", () => {
   const spec = { mon: { count: 1 }, mgr: { count: 1 } };
   const readyWorld = (more: CephClusterSpec = {}): Promise<TestWorld> =>
     createSettledWorld({ devices: { node1: ["sdb"] }, nodes: 1, spec: { ...spec, ...more } });
-  const change = (world: TestWorld, more: CephClusterSpec) => world.kube.mergePatch(CephCluster, request, { spec: more });
+  const change = (world: TestWorld, more: CephClusterSpec) =>
+    world.kube.mergePatch(CephCluster, request, { spec: more });
   const ready = (world: TestWorld) => world.condition("Ready");
-  const list = (...names: string[]) => ({ mgr: { modules: names.map((name) => ({ name, enabled: true })) } });
+  const list = (...names: string[]) => ({
+    mgr: { modules: names.map((name) => ({ name, enabled: true })) },
+  });
 
   test.each([
     ["is not in the image", "", /; the mgr image has no module telegraf; use an image/],
-    ["lacks a package", "no module named x", /; the mgr module telegraf cannot run: no module named x; use an image/],
-  ])("because it %s, is a remark on a Ready cluster, and delays no other module", async (_name, why, message) => {
-    const world = await readyWorld();
-    world.ceph.breakModule("telegraf", why);
-    await change(world, list("telegraf", "zabbix"));
-    await world.settle();
+    [
+      "lacks a package",
+      "no module named x",
+      /; the mgr module telegraf cannot run: no module named x; use an image/,
+    ],
+  ])(
+    "because it %s, is a remark on a Ready cluster, and delays no other module",
+    async (_name, why, message) => {
+      const world = await readyWorld();
+      world.ceph.breakModule("telegraf", why);
+      await change(world, list("telegraf", "zabbix"));
+      await world.settle();
 
-    expect(await ready(world)).toMatchObject({ status: "True", message: expect.stringMatching(message) });
-    expect(world.ceph.state()?.mgrModules.has("zabbix")).toBe(true);
-  });
+      expect(await ready(world)).toMatchObject({
+        status: "True",
+        message: expect.stringMatching(message),
+      });
+      expect(world.ceph.state()?.mgrModules.has("zabbix")).toBe(true);
+    },
+  );
 
-  test.each(["telegraf", "prometheus"])("counts as missing although Ceph lists it as enabled: %s", async (module) => {
-    const world = await readyWorld(list("telegraf"));
-    expect(await ready(world)).toMatchObject({ status: "True" });
+  test.each(["telegraf", "prometheus"])(
+    "counts as missing although Ceph lists it as enabled: %s",
+    async (module) => {
+      const world = await readyWorld(list("telegraf"));
+      expect(await ready(world)).toMatchObject({ status: "True" });
 
-    world.ceph.breakModule(module, "");
-    await world.settle();
-    expect(await ready(world)).toMatchObject({ status: "True", message: expect.stringContaining(`has no module ${module}`) });
-  });
+      world.ceph.breakModule(module, "");
+      await world.settle();
+      expect(await ready(world)).toMatchObject({
+        status: "True",
+        message: expect.stringContaining(`has no module ${module}`),
+      });
+    },
+  );
 
   test("is a remark on a Ready cluster if it is Prometheus, which is on by default", async () => {
     const world = await createTestWorld({ devices: { node1: ["sdb"] }, nodes: 1, spec });
@@ -116,7 +153,10 @@ describe("a module that the mgr cannot run", () => {
     }
     world.ceph.breakModule("prometheus", "PyO3 modules do not yet support subinterpreters");
     await world.settle();
-    expect(await ready(world)).toMatchObject({ status: "True", message: expect.stringContaining("PyO3 modules") });
+    expect(await ready(world)).toMatchObject({
+      status: "True",
+      message: expect.stringContaining("PyO3 modules"),
+    });
   });
 
   test.each([
@@ -128,12 +168,16 @@ describe("a module that the mgr cannot run", () => {
     await change(world, { dashboard: { enabled: true } });
     await world.settle();
 
-    expect(await ready(world)).toMatchObject({ status: "True", message: expect.stringContaining("has no module dashboard") });
+    expect(await ready(world)).toMatchObject({
+      status: "True",
+      message: expect.stringContaining("has no module dashboard"),
+    });
   });
 });
 
 describe("the certificate of the dashboard", () => {
-  const pairOf = (keyType: "rsa" | "ec") => generate([{ name: "commonName", value: "ceph" }], { keyType, algorithm: "sha256" });
+  const pairOf = (keyType: "rsa" | "ec") =>
+    generate([{ name: "commonName", value: "ceph" }], { keyType, algorithm: "sha256" });
   const key = { ...request, name: "tls" };
 
   async function createScene() {
@@ -150,10 +194,17 @@ describe("the certificate of the dashboard", () => {
     };
     return {
       world,
-      stored: () => ["crt", "key"].map((part) => world.ceph.state()?.configKeys.get(`mgr/dashboard/${part}`)),
-      setSpec: (dashboard: object) => after(world.kube.mergePatch(CephCluster, request, { spec: { dashboard } })),
+      stored: () =>
+        ["crt", "key"].map((part) => world.ceph.state()?.configKeys.get(`mgr/dashboard/${part}`)),
+      setSpec: (dashboard: object) =>
+        after(world.kube.mergePatch(CephCluster, request, { spec: { dashboard } })),
       setSecret: (crt: string, privateKey: string) => {
-        const secret = { apiVersion: "v1", kind: "Secret", metadata: key, data: { "tls.crt": btoa(crt), "tls.key": btoa(privateKey) } };
+        const secret = {
+          apiVersion: "v1",
+          kind: "Secret",
+          metadata: key,
+          data: { "tls.crt": btoa(crt), "tls.key": btoa(privateKey) },
+        };
         return after(world.kube.apply(Secret, secret, { fieldManager: "user" }));
       },
     };
@@ -162,7 +213,12 @@ describe("the certificate of the dashboard", () => {
   test("follows its Secret, changes only while the module is off, and is self-signed again without the field", async () => {
     const { world, stored, setSpec, setSecret } = await createScene();
     const [first, second] = await Promise.all([pairOf("rsa"), pairOf("rsa")]);
-    const replacing = ["mgr module disable", "config-key set", "config-key set", "mgr module enable"];
+    const replacing = [
+      "mgr module disable",
+      "config-key set",
+      "config-key set",
+      "mgr module enable",
+    ];
 
     await setSecret(first.cert, first.private);
     expect(await setSpec({ sslCertificateRef: "tls" })).toEqual(["config-key set", ...replacing]);
@@ -180,12 +236,20 @@ describe("the certificate of the dashboard", () => {
     const { world, stored, setSpec, setSecret } = await createScene();
     const pair = await pairOf("rsa");
     await setSecret(pair.cert, pair.private);
-    const rooks = { "mgr/dashboard/crt": pair.cert, "mgr/dashboard/key": pair.private, "rook/dashboard/sslCertificateRef": "tls" };
-    for (const [name, value] of Object.entries(rooks)) world.ceph.state()?.configKeys.set(name, value);
+    const rooks = {
+      "mgr/dashboard/crt": pair.cert,
+      "mgr/dashboard/key": pair.private,
+      "rook/dashboard/sslCertificateRef": "tls",
+    };
+    for (const [name, value] of Object.entries(rooks))
+      world.ceph.state()?.configKeys.set(name, value);
 
     expect(await setSpec({ sslCertificateRef: "tls" })).toEqual([]);
     await setSpec({ sslCertificateRef: null });
-    expect([stored(), world.ceph.state()?.configKeys.get("rook/dashboard/sslCertificateRef")]).toEqual([["simulated", "simulated"], ""]);
+    expect([
+      stored(),
+      world.ceph.state()?.configKeys.get("rook/dashboard/sslCertificateRef"),
+    ]).toEqual([["simulated", "simulated"], ""]);
   });
 
   test("stays while the Secret cannot be used, and the Ready cluster says why", async () => {
@@ -194,11 +258,17 @@ describe("the certificate of the dashboard", () => {
     const expectRemark = async (commands: readonly string[], remark: string) =>
       expect([commands, await world.condition("Ready")]).toMatchObject([
         [],
-        { status: "True", message: expect.stringContaining(`Secret tls of dashboard.sslCertificateRef ${remark}`) },
+        {
+          status: "True",
+          message: expect.stringContaining(`Secret tls of dashboard.sslCertificateRef ${remark}`),
+        },
       ]);
 
     await expectRemark(await setSpec({ sslCertificateRef: "tls" }), "does not exist");
-    await expectRemark(await setSecret(first.cert, second.private), "needs a certificate in tls.crt and its private key");
+    await expectRemark(
+      await setSecret(first.cert, second.private),
+      "needs a certificate in tls.crt and its private key",
+    );
     await expectRemark(await setSecret(first.cert, first.private), "needs a key of type RSA");
     await setSpec({ ssl: false });
     await expectRemark([], "has no effect, because dashboard.ssl is false");

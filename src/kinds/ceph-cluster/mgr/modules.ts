@@ -2,8 +2,18 @@ import type { NormalizedClusterSpec } from "../../../api/ceph-cluster/defaults.t
 import { isUnusableModule } from "../../../api/ceph-cluster/is-unusable-module.ts";
 import type { Ceph } from "../../../ceph/ceph.ts";
 import { isCephError } from "../../../ceph/ceph-error.ts";
-import { createDashboardAdmin, hasDashboardUser, setDashboardPassword } from "../../../ceph/commands/dashboard.ts";
-import { disableMgrModule, enableMgrModule, mgrModules as listMgrModules, type MgrModule, mgrDump } from "../../../ceph/commands/mgr.ts";
+import {
+  createDashboardAdmin,
+  hasDashboardUser,
+  setDashboardPassword,
+} from "../../../ceph/commands/dashboard.ts";
+import {
+  disableMgrModule,
+  enableMgrModule,
+  mgrModules as listMgrModules,
+  type MgrModule,
+  mgrDump,
+} from "../../../ceph/commands/mgr.ts";
 import { failureOf } from "../../../ceph/or-undefined.ts";
 import { createOnce, Secret, secretText } from "../../../kube/index.ts";
 import { recheck } from "../../../reconcile/pass/outcome.ts";
@@ -37,36 +47,58 @@ export async function ensureModules(
   const { spec } = world.context;
   const modules = await listMgrModules(connection);
   const enabled = new Set([...modules.enabled_modules, ...modules.always_on_modules]);
-  const wanted = new Map<string, boolean>(spec.mgr.modules.map(({ name, enabled }) => [name, enabled]));
+  const wanted = new Map<string, boolean>(
+    spec.mgr.modules.map(({ name, enabled }) => [name, enabled]),
+  );
   wanted.set("prometheus", !spec.monitoring.metricsDisabled);
   wanted.set("dashboard", spec.dashboard.enabled);
   // in a cluster that Rook created: the module fails here, and Ceph's health becomes HEALTH_ERR
   for (const name of modules.enabled_modules.filter(isUnusableModule)) wanted.set(name, false);
 
-  const lasting = [...wanted].flatMap(([name, on]) => (!on && modules.always_on_modules.includes(name) ? [sayAlwaysOn(name)] : []));
+  const lasting = [...wanted].flatMap(([name, on]) =>
+    !on && modules.always_on_modules.includes(name) ? [sayAlwaysOn(name)] : [],
+  );
   const refused: RefusedModule[] = [];
   for (const [name, on] of wanted) {
-    if (on && !enabled.has(name)) refused.push(...(await enable(connection, modules.disabled_modules, name)));
-    else if (!on && modules.enabled_modules.includes(name)) await disableMgrModule(connection, name);
+    if (on && !enabled.has(name))
+      refused.push(...(await enable(connection, modules.disabled_modules, name)));
+    else if (!on && modules.enabled_modules.includes(name))
+      await disableMgrModule(connection, name);
   }
   // a module with a service URL exists; the dashboard has its own check
   const doubtful = [...wanted].flatMap(([name, on]) =>
-    on && name !== "dashboard" && modules.enabled_modules.includes(name) && services[name] === undefined ? [name] : [],
+    on &&
+    name !== "dashboard" &&
+    modules.enabled_modules.includes(name) &&
+    services[name] === undefined
+      ? [name]
+      : [],
   );
   if (doubtful.length > 0) refused.push(...(await lackingAmong(connection, doubtful)));
 
   let outcome: Outcome = done;
   const certificate = await wantedCertificate(world, act);
   if (spec.dashboard.enabled && !refused.some(({ name }) => name === "dashboard")) {
-    const found = await dashboard(world, act, connection, { isEnabled: enabled.has("dashboard"), mgrsAreDone, certificate });
+    const found = await dashboard(world, act, connection, {
+      isEnabled: enabled.has("dashboard"),
+      mgrsAreDone,
+      certificate,
+    });
     if ("name" in found) refused.push(found);
     else outcome = found;
   }
-  return { outcome, remarks: [...refused.map(sayRefusedModule), ...lasting, ...certificate.remarks] };
+  return {
+    outcome,
+    remarks: [...refused.map(sayRefusedModule), ...lasting, ...certificate.remarks],
+  };
 }
 
 /** Enables a module; returns it if it is not available. */
-async function enable(connection: Ceph, available: readonly MgrModule[], name: string): Promise<RefusedModule[]> {
+async function enable(
+  connection: Ceph,
+  available: readonly MgrModule[],
+  name: string,
+): Promise<RefusedModule[]> {
   const lacking = whyLacking(available, name);
   if (lacking !== undefined) return [lacking];
   // a standby lacks a module that the active mgr has, for example during an update
@@ -98,7 +130,11 @@ async function dashboard(
     isEnabled,
     mgrsAreDone,
     certificate,
-  }: { readonly isEnabled: boolean; readonly mgrsAreDone: boolean; readonly certificate: WantedCertificate },
+  }: {
+    readonly isEnabled: boolean;
+    readonly mgrsAreDone: boolean;
+    readonly certificate: WantedCertificate;
+  },
 ): Promise<Outcome | RefusedModule> {
   const { dashboard: wanted } = world.context.spec;
   const loading = waiting("StartingMgrs", explainDashboard({ type: "loading" }), recheck.change);
@@ -106,7 +142,11 @@ async function dashboard(
   try {
     if (wanted.ssl && !(await ensureCertificate(world, act, certificate))) return loading;
     if (!(await admin(world, act, connection)))
-      return waiting("StartingMgrs", explainDashboard({ type: "passwordMadeByOthers" }), recheck.conflict);
+      return waiting(
+        "StartingMgrs",
+        explainDashboard({ type: "passwordMadeByOthers" }),
+        recheck.conflict,
+      );
     const url = world.ceph?.status.mgrmap.services["dashboard"];
     if (mgrsAreDone && url !== undefined && !servesAt(url, wanted)) {
       // the module reads these settings only when it starts, which it does with every mgr that the operator still has to restart
@@ -117,19 +157,42 @@ async function dashboard(
     return done;
   } catch (error) {
     // the mgr accepts a module's commands only after it has loaded the module
-    if (isCephError(error, "EINVAL", "ENOTSUP", "EOPNOTSUPP", "EAGAIN", "EACCES", "EIO", "EEXIST", "ENOENT", "timedOut"))
+    if (
+      isCephError(
+        error,
+        "EINVAL",
+        "ENOTSUP",
+        "EOPNOTSUPP",
+        "EAGAIN",
+        "EACCES",
+        "EIO",
+        "EEXIST",
+        "ENOENT",
+        "timedOut",
+      )
+    )
       return (
         (await lackingAmong(connection, ["dashboard"]))[0] ??
-        unsure(waiting("StartingMgrs", explainDashboard({ type: "silent", words: error.message }), recheck.change))
+        unsure(
+          waiting(
+            "StartingMgrs",
+            explainDashboard({ type: "silent", words: error.message }),
+            recheck.change,
+          ),
+        )
       );
     throw error;
   }
 }
 
 /** Whether a dashboard with this URL has started with the wanted port, TLS setting and prefix. */
-function servesAt(url: string, { ssl, port, urlPrefix }: NormalizedClusterSpec["dashboard"]): boolean {
+function servesAt(
+  url: string,
+  { ssl, port, urlPrefix }: NormalizedClusterSpec["dashboard"],
+): boolean {
   const [, origin = "", path = ""] = /^(\w+:\/\/[^/]*)(.*)$/.exec(url) ?? [];
-  if (!origin.startsWith(ssl ? "https://" : "http://") || !origin.endsWith(`:${port}`)) return false;
+  if (!origin.startsWith(ssl ? "https://" : "http://") || !origin.endsWith(`:${port}`))
+    return false;
   const prefix = urlPrefix.replace(/^\/|\/$/g, "");
   if (prefix === "") return path === "/";
   // Ceph rewrites prefixes with dots or special characters: these wait for the next start, or the module would never stop restarting
@@ -150,13 +213,17 @@ async function admin(world: World, act: Act, connection: Ceph): Promise<boolean>
   const { signal } = act;
   const wanted = passwordSecret(world.context, password);
   const save = async () =>
-    secret === undefined ? createOnce(() => act.kube.create(Secret, wanted)) : (await act.apply(Secret, wanted)) !== undefined;
+    secret === undefined
+      ? createOnce(() => act.kube.create(Secret, wanted))
+      : (await act.apply(Secret, wanted)) !== undefined;
   if (exists) {
     // the old password stays valid until the new one is saved: the Secret always contains the current password
     await setDashboardPassword(connection, adminName, password, { signal });
     if (await save()) return true;
     const theirs = await act.live.get(Secret, key);
-    await setDashboardPassword(connection, adminName, secretText(theirs, "password") ?? "", { signal });
+    await setDashboardPassword(connection, adminName, secretText(theirs, "password") ?? "", {
+      signal,
+    });
     return true;
   }
   // save the password before creating the user, so that an interrupted operator continues with the same one

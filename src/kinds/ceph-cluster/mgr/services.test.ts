@@ -8,8 +8,16 @@ import { ServiceMonitor } from "../metrics/service-monitor.ts";
 const key = { namespace: "rook-ceph", name: "rook-ceph" };
 const mgr = { namespace: "rook-ceph", name: "rook-ceph-mgr" };
 
-async function clusterWith(monitoring: NonNullable<CephClusterSpec["monitoring"]>, isInstalled = true): Promise<TestWorld> {
-  const spec: CephClusterSpec = { mon: { count: 1 }, mgr: { count: 1 }, monitoring, labels: { monitoring: { release: "prometheus" } } };
+async function clusterWith(
+  monitoring: NonNullable<CephClusterSpec["monitoring"]>,
+  isInstalled = true,
+): Promise<TestWorld> {
+  const spec: CephClusterSpec = {
+    mon: { count: 1 },
+    mgr: { count: 1 },
+    monitoring,
+    labels: { monitoring: { release: "prometheus" } },
+  };
   const world = await createTestWorld({ devices: { node1: ["sdb"] }, nodes: 1, spec });
   if (isInstalled) await world.kube.create(CustomResourceDefinition, serviceMonitorDefinition);
   await world.settle();
@@ -22,7 +30,13 @@ describe("the ServiceMonitor of the mgrs", () => {
     expect(await world.kube.get(ServiceMonitor, mgr)).toMatchObject({
       metadata: { labels: { team: "rook", release: "prometheus" } },
       spec: {
-        endpoints: [{ port: "http-metrics", interval: "30000ms", relabelings: [{ targetLabel: "cluster", replacement: "rook-ceph" }] }],
+        endpoints: [
+          {
+            port: "http-metrics",
+            interval: "30000ms",
+            relabelings: [{ targetLabel: "cluster", replacement: "rook-ceph" }],
+          },
+        ],
       },
     });
 
@@ -42,25 +56,41 @@ describe("the ServiceMonitor of the mgrs", () => {
     await world.clock.advance(60_000);
     await world.reconcile(key);
     expect(await world.kube.get(ServiceMonitor, mgr)).toBeDefined();
-    expect(await world.condition("Ready")).toMatchObject({ message: expect.not.stringContaining("Prometheus") });
+    expect(await world.condition("Ready")).toMatchObject({
+      message: expect.not.stringContaining("Prometheus"),
+    });
   });
 
   test("may be disabled without the Prometheus Operator", async () => {
     const world = await clusterWith({ enabled: true }, false);
 
-    await world.kube.mergePatch(CephCluster, key, { spec: { monitoring: { metricsDisabled: true } } });
+    await world.kube.mergePatch(CephCluster, key, {
+      spec: { monitoring: { metricsDisabled: true } },
+    });
     await world.settle();
-    expect(await world.condition("Ready")).toMatchObject({ status: "True", message: expect.not.stringContaining("Prometheus") });
+    expect(await world.condition("Ready")).toMatchObject({
+      status: "True",
+      message: expect.not.stringContaining("Prometheus"),
+    });
   });
 });
 
 test("the Service of the dashboard and the ServiceMonitor have the annotations and labels for them and for all", async () => {
-  const of = (name: string) => ({ all: { team: "storage" }, dashboard: { [name]: "dashboard" }, monitoring: { [name]: "monitor" } });
+  const of = (name: string) => ({
+    all: { team: "storage" },
+    dashboard: { [name]: "dashboard" },
+    monitoring: { [name]: "monitor" },
+  });
   const world = await createTestWorld({
     devices: { node1: ["sdb"] },
     nodes: 1,
     spec: {
-      ...{ mon: { count: 1 }, mgr: { count: 1 }, dashboard: { enabled: true }, monitoring: { enabled: true } },
+      ...{
+        mon: { count: 1 },
+        mgr: { count: 1 },
+        dashboard: { enabled: true },
+        monitoring: { enabled: true },
+      },
       ...{ annotations: of("note"), labels: of("part") },
     },
   });
@@ -68,10 +98,16 @@ test("the Service of the dashboard and the ServiceMonitor have the annotations a
   await world.settle();
 
   expect(await world.kube.get(Service, { ...mgr, name: "rook-ceph-mgr-dashboard" })).toMatchObject({
-    metadata: { annotations: { team: "storage", note: "dashboard" }, labels: { app: "rook-ceph-mgr", team: "storage", part: "dashboard" } },
+    metadata: {
+      annotations: { team: "storage", note: "dashboard" },
+      labels: { app: "rook-ceph-mgr", team: "storage", part: "dashboard" },
+    },
   });
   expect(await world.kube.get(ServiceMonitor, mgr)).toMatchObject({
-    metadata: { annotations: { team: "storage", note: "monitor" }, labels: { team: "storage", part: "monitor" } },
+    metadata: {
+      annotations: { team: "storage", note: "monitor" },
+      labels: { team: "storage", part: "monitor" },
+    },
   });
 
   await world.kube.mergePatch(CephCluster, key, { spec: { annotations: null, labels: null } });

@@ -16,7 +16,13 @@ export async function ensureMonitoring(world: World, act: Act): Promise<StepResu
     ensureMetricsService(world, act, mgrMetrics(context)),
     context.spec.dashboard.enabled
       ? act.apply(Service, dashboardService(context))
-      : removeOwn(world, act, Service, { namespace: context.namespace, name: names.dashboardService }),
+      : removeOwn(world, act, Service, {
+          namespace: context.namespace,
+          name: names.dashboardService,
+        }),
   ]);
-  return { outcome: done, remarks: metrics === "noServiceMonitors" ? [sayNoServiceMonitors()] : [] };
+  return {
+    outcome: done,
+    remarks: metrics === "noServiceMonitors" ? [sayNoServiceMonitors()] : [],
+  };
 }

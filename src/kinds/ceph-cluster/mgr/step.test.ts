@@ -9,18 +9,26 @@ const namespace = "rook-ceph";
 
 /** A Ready cluster with the mgrs a and b, whose nodes are cordoned for a drain. */
 async function ready(isDrain = true): Promise<TestWorld> {
-  const world = await createSettledWorld({ devices: { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] } });
-  for (const node of ["node1", "node2", "node3"]) cordon(typedStore(world.sim.store), node, isDrain);
+  const world = await createSettledWorld({
+    devices: { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] },
+  });
+  for (const node of ["node1", "node2", "node3"])
+    cordon(typedStore(world.sim.store), node, isDrain);
   return world;
 }
 
 /** The mgrs that one pass fails after the Pods of `stopped` were deleted, which the mons have not noticed. */
-async function failedAfter(world: TestWorld, stopped: readonly string[], { active = "a", standbys = 1 } = {}): Promise<unknown[]> {
+async function failedAfter(
+  world: TestWorld,
+  stopped: readonly string[],
+  { active = "a", standbys = 1 } = {},
+): Promise<unknown[]> {
   const failed: unknown[] = [];
   world.ceph.surround(async (command, run) => {
     const answer = (await run()) as { mgrmap?: object };
     if (command.prefix === "mgr fail") failed.push(command["who"]);
-    if (command.prefix === "status") return { ...answer, mgrmap: { ...answer.mgrmap, available: true, num_standbys: standbys } };
+    if (command.prefix === "status")
+      return { ...answer, mgrmap: { ...answer.mgrmap, available: true, num_standbys: standbys } };
     return command.prefix === "mgr stat" ? { ...answer, active_name: active } : answer;
   });
   for (const mgr of stopped)
@@ -40,7 +48,11 @@ describe("the active mgr", () => {
     const [evicted] = await world.kube.list(Pod, { labels: { mgr: "a" } });
     cordon(typedStore(world.sim.store), evicted?.spec?.nodeName ?? "", true);
     const key = { namespace, name: "rook-ceph-mgr-b" };
-    await world.kube.mergePatch(CephCluster, { namespace, name: "rook-ceph" }, { spec: { resources: { mgr: { limits: { cpu: "2" } } } } });
+    await world.kube.mergePatch(
+      CephCluster,
+      { namespace, name: "rook-ceph" },
+      { spec: { resources: { mgr: { limits: { cpu: "2" } } } } },
+    );
     const before = await world.kube.get(Deployment, key);
 
     expect(await failedAfter(world, ["a"])).toEqual(["a"]);
@@ -60,7 +72,11 @@ describe("the active mgr", () => {
   test("stays if its Deployment has the label do-not-reconcile", async () => {
     const world = await ready();
     const labels = { "ceph.rook.io/do-not-reconcile": "true" };
-    await world.kube.mergePatch(Deployment, { namespace, name: "rook-ceph-mgr-a" }, { metadata: { labels } });
+    await world.kube.mergePatch(
+      Deployment,
+      { namespace, name: "rook-ceph-mgr-a" },
+      { metadata: { labels } },
+    );
 
     expect(await failedAfter(world, ["a"])).toEqual([]);
   });

@@ -17,7 +17,15 @@ import type { Act } from "../pass/act.ts";
 import { closedNodes } from "../pass/closure.ts";
 import { heldOutcome } from "../pass/held-outcome.ts";
 import { apps, names } from "../pass/names.ts";
-import { done, notYet, type Outcome, recheckDelay, type StepResult, unsure, waiting } from "../pass/outcome.ts";
+import {
+  done,
+  notYet,
+  type Outcome,
+  recheckDelay,
+  type StepResult,
+  unsure,
+  waiting,
+} from "../pass/outcome.ts";
 import type { PlacedMon } from "../pass/placed-mon.ts";
 import type { DaemonInputs } from "../pass/versions.ts";
 import type { World } from "../pass/world.ts";
@@ -36,36 +44,66 @@ const failoverMs = 120_000;
 export async function ensureMgrs(
   world: World,
   act: Act,
-  input: { daemons: DaemonInputs | undefined; mons: readonly PlacedMon[] | undefined; monsAreDone: boolean },
+  input: {
+    daemons: DaemonInputs | undefined;
+    mons: readonly PlacedMon[] | undefined;
+    monsAreDone: boolean;
+  },
 ): Promise<Outcome | StepResult<never>> {
   if (input.daemons === undefined || input.mons === undefined) return notYet;
   const { context, image, plan } = input.daemons;
   const { count } = context.spec.mgr;
   const ids = Array.from({ length: count }, (_, index) => daemonLetters(index));
-  const { available, standbys, active } = await replaceEvicted(world, act, await rolesOf(world, act, count));
+  const { available, standbys, active } = await replaceEvicted(
+    world,
+    act,
+    await rolesOf(world, act, count),
+  );
   const running = (available ? 1 : 0) + standbys;
   const rollout = await rollOut<"noStandby">(
     world,
     act,
     // the active mgr updates last: every standby updated before it can take over
-    wantedMgrs(context).toSorted((a, b) => Number(a.daemon === `mgr.${active}`) - Number(b.daemon === `mgr.${active}`)),
+    wantedMgrs(context).toSorted(
+      (a, b) => Number(a.daemon === `mgr.${active}`) - Number(b.daemon === `mgr.${active}`),
+    ),
     {
       type: mgrType,
       ruleField: ruleFieldOf(context, "mgr"),
-      ...followPlan(plan, mgrType.type, { ...world, image, mayChange: input.monsAreDone, versions: world.ceph?.versions }),
-      serves: (daemon) => available && (running >= count || daemon === `mgr.${active}` || isMissedOther(world, daemon)),
-      afterChange: (daemon, change) => (world.ceph === undefined ? Promise.resolve() : commitBeforeStart(act, daemon, change)),
-      mayStop: () => Promise.resolve(count === 1 || standbys > 0 || context.spec.upgrade.skipChecks ? undefined : "noStandby"),
+      ...followPlan(plan, mgrType.type, {
+        ...world,
+        image,
+        mayChange: input.monsAreDone,
+        versions: world.ceph?.versions,
+      }),
+      serves: (daemon) =>
+        available &&
+        (running >= count || daemon === `mgr.${active}` || isMissedOther(world, daemon)),
+      afterChange: (daemon, change) =>
+        world.ceph === undefined ? Promise.resolve() : commitBeforeStart(act, daemon, change),
+      mayStop: () =>
+        Promise.resolve(
+          count === 1 || standbys > 0 || context.spec.upgrade.skipChecks ? undefined : "noStandby",
+        ),
     },
   );
   if (world.ceph === undefined) return notYet;
   if (active !== undefined) await markActive(world, act, active);
   // wait until all wanted mgrs run: a surplus mgr may be the only running one
-  const allRun = ids.every((id) => podsOf(world).some((pod) => pod.metadata.labels?.["mgr"] === id && isReady(pod)));
+  const allRun = ids.every((id) =>
+    podsOf(world).some((pod) => pod.metadata.labels?.["mgr"] === id && isReady(pod)),
+  );
   if (allRun && running >= count) await removeSurplus(world, act, act.ceph, ids);
   const seen = { ids, running, hasActive: available, rollout, troubles: troublesOf(world, ids) };
-  const outcome = withRejections(outcomeOf(world, seen, input.monsAreDone), "UpdatingMgrs", rollout.rejected);
-  const isOnlyAway = outcome.state === "waiting" && outcome.reason === "StartingMgrs" && rollout.rejected === undefined;
+  const outcome = withRejections(
+    outcomeOf(world, seen, input.monsAreDone),
+    "UpdatingMgrs",
+    rollout.rejected,
+  );
+  const isOnlyAway =
+    outcome.state === "waiting" &&
+    outcome.reason === "StartingMgrs" &&
+    rollout.rejected === undefined;
   return isOnlyAway ? judgeAway(world, act, seen, outcome) : outcome;
 }
 
@@ -79,12 +117,23 @@ function troublesOf(world: World, ids: readonly string[]): MgrsSeen["troubles"] 
 }
 
 /** If all mgrs have served and one runs, a standby that cannot run is a warning, and a restart or a failover leaves Ready as it is. */
-async function judgeAway(world: World, act: Act, seen: MgrsSeen, wait: Outcome): Promise<Outcome | StepResult<never>> {
+async function judgeAway(
+  world: World,
+  act: Act,
+  seen: MgrsSeen,
+  wait: Outcome,
+): Promise<Outcome | StepResult<never>> {
   const { ids, running, hasActive, troubles } = seen;
-  const deployments = ids.flatMap((id) => named(world.deployments, names.mgr(id))).filter(hasServed);
+  const deployments = ids
+    .flatMap((id) => named(world.deployments, names.mgr(id)))
+    .filter(hasServed);
   if (deployments.length < ids.length || !podsOf(world).some(isReady)) return wait;
-  if (!hasActive) return (await sinceMgrChange(act.ceph, world.now)) < failoverMs ? unsure(wait) : wait;
-  const areLost = troubles.size > 0 && running + troubles.size >= ids.length && deployments.every((each) => isSettled(each, true));
+  if (!hasActive)
+    return (await sinceMgrChange(act.ceph, world.now)) < failoverMs ? unsure(wait) : wait;
+  const areLost =
+    troubles.size > 0 &&
+    running + troubles.size >= ids.length &&
+    deployments.every((each) => isSettled(each, true));
   return areLost ? { outcome: done, warnings: explainLostStandbys(world, seen) } : unsure(wait);
 }
 
@@ -109,10 +158,20 @@ async function rolesOf(world: World, act: Act, count: number): Promise<Roles> {
 async function replaceEvicted(world: World, act: Act, roles: Roles): Promise<Roles> {
   const { active, standbys } = roles;
   if (active === undefined || standbys === 0) return roles;
-  const isOurs = world.deployments.some(({ metadata }) => metadata.name === names.mgr(active)) && !world.unmanaged.has(`mgr.${active}`);
-  if (!isOurs || !hasOnlyStandbys(podsOf(world), active) || closedNodes(world.nodes, world.deployments).size === 0) return roles;
+  const isOurs =
+    world.deployments.some(({ metadata }) => metadata.name === names.mgr(active)) &&
+    !world.unmanaged.has(`mgr.${active}`);
+  if (
+    !isOurs ||
+    !hasOnlyStandbys(podsOf(world), active) ||
+    closedNodes(world.nodes, world.deployments).size === 0
+  )
+    return roles;
   // its next Pod may already be the active mgr
-  const pods = await act.live.list(Pod, { namespace: world.context.namespace, labels: { app: apps.mgr } });
+  const pods = await act.live.list(Pod, {
+    namespace: world.context.namespace,
+    labels: { app: apps.mgr },
+  });
   if (!hasOnlyStandbys(pods, active)) return roles;
   await failMgr(act.ceph, active);
   act.log.info("mgr failed over", { daemon: `mgr.${active}` });
@@ -122,7 +181,9 @@ async function replaceEvicted(world: World, act: Act, roles: Roles): Promise<Rol
 
 /** Whether no Pod of the active mgr runs, while that of another one is ready. */
 function hasOnlyStandbys(pods: readonly Pod[], active: string): boolean {
-  const { own = [], other = [] } = Object.groupBy(pods, ({ metadata }) => (metadata.labels?.["mgr"] === active ? "own" : "other"));
+  const { own = [], other = [] } = Object.groupBy(pods, ({ metadata }) =>
+    metadata.labels?.["mgr"] === active ? "own" : "other",
+  );
   return own.every((pod) => runningSince(pod) === undefined) && other.some(isReady);
 }
 
@@ -133,7 +194,11 @@ function outcomeOf(world: World, seen: MgrsSeen, monsAreDone: boolean): Outcome 
   // the step before reports daemons that wait for their turn
   if (rollout.held !== undefined && allServe && !monsAreDone) return notYet;
   if (rollout.held !== undefined && allServe)
-    return heldOutcome({ reason: "UpdatingMgrs", kind: "mgrs", sayOwn: sayMgrHold }, rollout, rollout.held);
+    return heldOutcome(
+      { reason: "UpdatingMgrs", kind: "mgrs", sayOwn: sayMgrHold },
+      rollout,
+      rollout.held,
+    );
   return waiting(
     rollout.progress === undefined ? "StartingMgrs" : "UpdatingMgrs",
     sayMgrs(world, seen),
@@ -149,16 +214,27 @@ function isMissedOther(world: World, daemon: string): boolean {
 }
 
 /** Removes mgrs that the spec no longer requests: first the daemon and then, once its Pod is gone, its key. */
-async function removeSurplus(world: World, act: Act, connection: Ceph, ids: readonly string[]): Promise<void> {
+async function removeSurplus(
+  world: World,
+  act: Act,
+  connection: Ceph,
+  ids: readonly string[],
+): Promise<void> {
   const { namespace, owner } = world.context;
   const isSurplus = (id: string) => !ids.includes(id) && !world.unmanaged.has(`mgr.${id}`);
   for (const deployment of world.deployments) {
     const { labels } = deployment.metadata;
-    if (labels?.["app"] === apps.mgr && isSurplus(labels["mgr"] ?? ids[0] ?? "")) await deleteStored(act.kube, Deployment, deployment);
+    if (labels?.["app"] === apps.mgr && isSurplus(labels["mgr"] ?? ids[0] ?? ""))
+      await deleteStored(act.kube, Deployment, deployment);
   }
   for (const secret of await act.kube.list(Secret, { namespace, ownerUid: owner.uid })) {
     const id = mgrOfKeyring(secret.metadata.name);
-    if (id === undefined || !isSurplus(id) || podsOf(world).some((pod) => pod.metadata.labels?.["mgr"] === id)) continue;
+    if (
+      id === undefined ||
+      !isSurplus(id) ||
+      podsOf(world).some((pod) => pod.metadata.labels?.["mgr"] === id)
+    )
+      continue;
     await removeDaemonUser(connection, `mgr.${id}`);
     await deleteStored(act.kube, Secret, secret);
   }
@@ -177,7 +253,9 @@ async function markActive(world: World, act: Act, active: string): Promise<void>
   for (const pod of podsOf(world).filter(isReady)) {
     const role = pod.metadata.labels?.["mgr"] === active ? "active" : "standby";
     if (pod.metadata.labels?.[mgrRoleLabel] !== role)
-      await act.kube.mergePatch(Pod, keyOf(pod), { metadata: { uid: pod.metadata.uid, labels: { [mgrRoleLabel]: role } } });
+      await act.kube.mergePatch(Pod, keyOf(pod), {
+        metadata: { uid: pod.metadata.uid, labels: { [mgrRoleLabel]: role } },
+      });
   }
 }
 
@@ -186,6 +264,11 @@ async function markActive(world: World, act: Act, active: string): Promise<void>
  * scaled it to 0. 0 if there was no such change.
  */
 function lastNews(world: World): number {
-  const scaled = world.deployments.filter((deployment) => appOf(deployment) === apps.mgr).map(scaledDown);
-  return Math.max(newestRunning(podsOf(world)), ...scaled.map((how) => (how?.by === "another" ? (how.since ?? 0) : 0)));
+  const scaled = world.deployments
+    .filter((deployment) => appOf(deployment) === apps.mgr)
+    .map(scaledDown);
+  return Math.max(
+    newestRunning(podsOf(world)),
+    ...scaled.map((how) => (how?.by === "another" ? (how.since ?? 0) : 0)),
+  );
 }

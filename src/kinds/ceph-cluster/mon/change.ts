@@ -1,7 +1,12 @@
 import { isCephError } from "../../../ceph/ceph-error.ts";
 import { removeMon } from "../../../ceph/commands/mon.ts";
 import { isMonDeployment } from "../../../daemons/known-mons.ts";
-import { Deployment, type KubeObject, PersistentVolumeClaim, Service } from "../../../kube/index.ts";
+import {
+  Deployment,
+  type KubeObject,
+  PersistentVolumeClaim,
+  Service,
+} from "../../../kube/index.ts";
 import { gate, leaveOrWait, nothing } from "../../../reconcile/deletion/gate.ts";
 import type { Act } from "../pass/act.ts";
 import { names } from "../pass/names.ts";
@@ -18,7 +23,13 @@ import { isOnClaim } from "./pod/claim.ts";
  * Carries out the part of the decision that goes beyond the endpoints: removes a mon from the monmap, or deletes its remaining objects.
  * Records each change at once, because no later pass knows of it.
  */
-export async function changeMons(world: World, act: Act, plan: MonPlan, placed: readonly PlacedMon[], fields: MonFields): Promise<void> {
+export async function changeMons(
+  world: World,
+  act: Act,
+  plan: MonPlan,
+  placed: readonly PlacedMon[],
+  fields: MonFields,
+): Promise<void> {
   const { decision, views } = plan;
   const tell = (change: MonChange) => act.tell(sayMonChange(change, fields));
   switch (decision?.type) {
@@ -62,7 +73,11 @@ async function clearAway(world: World, act: Act, { objects }: MonPlan, id: strin
   const isOf = ({ metadata }: KubeObject) => metadata.name === names.mon(id);
   for (const deployment of objects.deployments.filter((d) => isMonDeployment(d) && isOf(d))) {
     if (isOnClaim(deployment)) await removeClaimOf(act, namespace, id);
-    await act.kube.delete(Deployment, { namespace, name: names.mon(id) }, { uid: deployment.metadata.uid });
+    await act.kube.delete(
+      Deployment,
+      { namespace, name: names.mon(id) },
+      { uid: deployment.metadata.uid },
+    );
   }
   for (const { metadata } of objects.services.filter(isOf))
     await act.kube.delete(Service, { namespace, name: names.mon(id) }, { uid: metadata.uid });

@@ -36,7 +36,8 @@ function model(start: { members: number; nodes: number }) {
     stopped: false,
     onHost: false,
   } as const;
-  for (let n = 0; n < start.members; n += 1) mons.set(daemonLetters(n), { ...made, host: `node${n}` });
+  for (let n = 0; n < start.members; n += 1)
+    mons.set(daemonLetters(n), { ...made, host: `node${n}` });
   let last = start.members - 1;
   let asksForHost = false;
   const isOutdated = (mon: ModelMon) => mon.onHost !== asksForHost;
@@ -45,7 +46,10 @@ function model(start: { members: number; nodes: number }) {
     mon.health === "up" &&
     !mon.stopped &&
     // a node can run one Pod of each network, healthy or not
-    [...mons.values()].find((other) => other.host === mon.host && other.onHost === mon.onHost && other.deployed && !other.stopped) === mon;
+    [...mons.values()].find(
+      (other) =>
+        other.host === mon.host && other.onHost === mon.onHost && other.deployed && !other.stopped,
+    ) === mon;
   const serves = (mon: ModelMon) => mon.map && runs(mon);
   const map = () => [...mons.values()].filter((mon) => mon.map);
   const hasQuorum = () => map().filter(serves).length > map().length / 2;
@@ -66,9 +70,18 @@ function model(start: { members: number; nodes: number }) {
       const on = (host: string) => present.filter((mon) => mon.host === host);
       const hosts = Array.from({ length: start.nodes }, (_, n) => `node${n}`);
       const free = hosts.find((host) => on(host).length === 0);
-      const ifRoomIsMade = hosts.filter((host) => on(host).length === 1 && on(host).some((mon) => !serves(mon)));
-      const onSameNode = hosts.find((host) => on(host).length > 0 && on(host).every((mon) => isOutdated(mon) && serves(mon)));
-      const nowhere = { nowhere: [], ifRoomIsMade, clashing: [], ...(onSameNode === undefined ? {} : { onSameNode }) };
+      const ifRoomIsMade = hosts.filter(
+        (host) => on(host).length === 1 && on(host).some((mon) => !serves(mon)),
+      );
+      const onSameNode = hosts.find(
+        (host) => on(host).length > 0 && on(host).every((mon) => isOutdated(mon) && serves(mon)),
+      );
+      const nowhere = {
+        nowhere: [],
+        ifRoomIsMade,
+        clashing: [],
+        ...(onSameNode === undefined ? {} : { onSameNode }),
+      };
       return {
         mons: [...mons].map(([id, mon]): MonView => {
           const isInQuorum = serves(mon);
@@ -94,18 +107,29 @@ function model(start: { members: number; nodes: number }) {
         now: at,
         quorumAgeMs: minute,
         failover: { timeoutMs: 10 * minute, drainDelayMs: 0 },
-        next: { id: daemonLetters(last + 1), ...(free === undefined ? nowhere : { hostname: free }) },
+        next: {
+          id: daemonLetters(last + 1),
+          ...(free === undefined ? nowhere : { hostname: free }),
+        },
       };
     },
     act(decision: MonDecision, at: number, health: ModelMon["health"]) {
       if (decision.type === "adopt")
-        for (const id of decision.ids) Object.assign(mons.get(id) ?? {}, { member: true, deployed: true, service: true });
+        for (const id of decision.ids)
+          Object.assign(mons.get(id) ?? {}, { member: true, deployed: true, service: true });
       if (!("id" in decision)) return;
       const mon = mons.get(decision.id);
       switch (decision.type) {
         case "add":
           last += 1;
-          mons.set(decision.id, { ...made, map: false, health, downSince: at, host: decision.hostname, onHost: asksForHost });
+          mons.set(decision.id, {
+            ...made,
+            map: false,
+            health,
+            downSince: at,
+            host: decision.hostname,
+            onHost: asksForHost,
+          });
           return;
         case "dismiss":
           Object.assign(mon ?? {}, { member: false });
@@ -131,7 +155,12 @@ const happening = fc.oneof(
   fc.record({ type: fc.constant("up" as const), which: fc.nat(20) }),
   fc.record({ type: fc.constant("forget" as const), which: fc.nat(20) }),
   fc.record({ type: fc.constant("network" as const) }),
-  fc.record({ type: fc.constant("pass" as const), minutes: fc.integer({ min: 0, max: 15 }), joins: fc.boolean(), comesUp: fc.boolean() }),
+  fc.record({
+    type: fc.constant("pass" as const),
+    minutes: fc.integer({ min: 0, max: 15 }),
+    joins: fc.boolean(),
+    comesUp: fc.boolean(),
+  }),
 );
 
 describe("for any sequence of events in a model", () => {
@@ -139,75 +168,89 @@ describe("for any sequence of events in a model", () => {
   test("no change costs the quorum, and without failures the number of mons reaches the wanted one", () => {
     fc.assert(
       // oxlint-disable-next-line jackdaw/long-functions -- the same story
-      fc.property(fc.integer({ min: 1, max: 5 }), fc.nat(9), fc.array(happening, { maxLength: 60 }), (members, more, story) => {
-        const nodes = members + more;
-        const world = model({ members, nodes });
-        let at = now;
-        let wanted = members;
-        const pass = (comesUp: boolean): MonDecision | undefined => {
-          if (!world.hasQuorum()) return undefined;
-          const decision = decideMons(world.see(at, wanted));
-          world.act(decision, at, comesUp ? "up" : "never");
-          const placed = [...world.mons].flatMap(([id, mon]) => (mon.member ? [{ id, hostname: mon.host }] : []));
-          const stopped = makingRoom(world.see(at, wanted).mons, placed);
-          for (const [id, mon] of world.mons) if (mon.member) mon.stopped = stopped.includes(id);
-          // an only mon has a majority only for itself
-          if (!world.hasQuorum()) throw new Error(`${JSON.stringify(decision)} costs the quorum`);
-          const { mons } = world;
-          const [inMap, there] = [
-            [...mons.values()].filter((mon) => mon.map).length,
-            [...mons.values()].filter((mon) => mon.member).length,
-          ];
-          if (decision.type === "add" && there > Math.max(wanted, inMap) + 1) throw new Error("more than one mon beyond what is wanted");
-          return decision;
-        };
-        for (const event of story) {
-          const list = [...world.mons.values()];
-          switch (event.type) {
-            case "count":
-              wanted = event.count;
-              break;
-            case "down": {
-              const mon = list[event.which % list.length];
-              if (mon?.health === "up") Object.assign(mon, { health: "down", downSince: at });
-              break;
+      fc.property(
+        fc.integer({ min: 1, max: 5 }),
+        fc.nat(9),
+        fc.array(happening, { maxLength: 60 }),
+        (members, more, story) => {
+          const nodes = members + more;
+          const world = model({ members, nodes });
+          let at = now;
+          let wanted = members;
+          const pass = (comesUp: boolean): MonDecision | undefined => {
+            if (!world.hasQuorum()) return undefined;
+            const decision = decideMons(world.see(at, wanted));
+            world.act(decision, at, comesUp ? "up" : "never");
+            const placed = [...world.mons].flatMap(([id, mon]) =>
+              mon.member ? [{ id, hostname: mon.host }] : [],
+            );
+            const stopped = makingRoom(world.see(at, wanted).mons, placed);
+            for (const [id, mon] of world.mons) if (mon.member) mon.stopped = stopped.includes(id);
+            // an only mon has a majority only for itself
+            if (!world.hasQuorum()) throw new Error(`${JSON.stringify(decision)} costs the quorum`);
+            const { mons } = world;
+            const [inMap, there] = [
+              [...mons.values()].filter((mon) => mon.map).length,
+              [...mons.values()].filter((mon) => mon.member).length,
+            ];
+            if (decision.type === "add" && there > Math.max(wanted, inMap) + 1)
+              throw new Error("more than one mon beyond what is wanted");
+            return decision;
+          };
+          for (const event of story) {
+            const list = [...world.mons.values()];
+            switch (event.type) {
+              case "count":
+                wanted = event.count;
+                break;
+              case "down": {
+                const mon = list[event.which % list.length];
+                if (mon?.health === "up") Object.assign(mon, { health: "down", downSince: at });
+                break;
+              }
+              case "up": {
+                const mon = list[event.which % list.length];
+                if (mon?.health === "down") mon.health = "up";
+                break;
+              }
+              case "forget": {
+                const mon = list[event.which % list.length];
+                // by a user, while the operator is down
+                if (mon !== undefined && list.filter((each) => each.member).length > 1)
+                  mon.member = false;
+                break;
+              }
+              case "network":
+                world.changeNetwork();
+                break;
+              case "pass":
+                at += event.minutes * minute;
+                if (event.joins) world.join();
+                pass(event.comesUp);
             }
-            case "up": {
-              const mon = list[event.which % list.length];
-              if (mon?.health === "down") mon.health = "up";
-              break;
-            }
-            case "forget": {
-              const mon = list[event.which % list.length];
-              // by a user, while the operator is down
-              if (mon !== undefined && list.filter((each) => each.member).length > 1) mon.member = false;
-              break;
-            }
-            case "network":
-              world.changeNetwork();
-              break;
-            case "pass":
-              at += event.minutes * minute;
-              if (event.joins) world.join();
-              pass(event.comesUp);
           }
-        }
-        for (const mon of world.mons.values()) if (mon.health === "down") mon.health = "up";
-        if (!world.hasQuorum()) return;
-        let rest = 0;
-        for (let n = 0; n < 400 && rest < 3; n += 1) {
-          // a new mon that cannot start is given up, unless no other node can take it: then a user has to repair it
-          const isFull = new Set([...world.mons.values()].map((mon) => mon.host)).size >= nodes;
-          for (const mon of world.mons.values()) if (isFull) mon.health = "up";
-          world.join();
-          at += minute;
-          const done = pass(true);
-          const isAtRest = done?.type === "noPlace" || (done?.type === "settled" && done.lostAt === undefined);
-          rest = isAtRest ? rest + 1 : 0;
-        }
-        expect([...world.mons.values()]).toHaveLength(Math.min(wanted, nodes));
-        expect([...world.mons.values()].every((mon) => mon.member && mon.map && !world.isOutdated(mon))).toBe(true);
-      }),
+          for (const mon of world.mons.values()) if (mon.health === "down") mon.health = "up";
+          if (!world.hasQuorum()) return;
+          let rest = 0;
+          for (let n = 0; n < 400 && rest < 3; n += 1) {
+            // a new mon that cannot start is given up, unless no other node can take it: then a user has to repair it
+            const isFull = new Set([...world.mons.values()].map((mon) => mon.host)).size >= nodes;
+            for (const mon of world.mons.values()) if (isFull) mon.health = "up";
+            world.join();
+            at += minute;
+            const done = pass(true);
+            const isAtRest =
+              done?.type === "noPlace" || (done?.type === "settled" && done.lostAt === undefined);
+            rest = isAtRest ? rest + 1 : 0;
+          }
+          expect([...world.mons.values()]).toHaveLength(Math.min(wanted, nodes));
+          expect(
+            [...world.mons.values()].every(
+              (mon) => mon.member && mon.map && !world.isOutdated(mon),
+            ),
+          ).toBe(true);
+        },
+      ),
       { numRuns: 2000, seed: 5 },
     );
   });

@@ -5,7 +5,14 @@ import { recheck } from "../../../reconcile/pass/outcome.ts";
 import { withRejections } from "../../../reconcile/pass/with-rejections.ts";
 import { heldOutcome } from "../pass/held-outcome.ts";
 import { apps } from "../pass/names.ts";
-import { blocked, done, type Outcome, recheckDelay, type StepResult, waiting } from "../pass/outcome.ts";
+import {
+  blocked,
+  done,
+  type Outcome,
+  recheckDelay,
+  type StepResult,
+  waiting,
+} from "../pass/outcome.ts";
 import type { World } from "../pass/world.ts";
 import {
   type MonFindings,
@@ -32,9 +39,13 @@ import type { RefusingNode } from "./placement/place.ts";
 export function resultOfMons(findings: MonFindings): StepResult<never> {
   const { world, plan, rollout } = findings;
   const stranded = sayStranded(world, plan);
-  const isMoving = stranded !== undefined || (plan.decision !== undefined && "id" in plan.decision && plan.decision.type !== "awaitReturn");
+  const isMoving =
+    stranded !== undefined ||
+    (plan.decision !== undefined && "id" in plan.decision && plan.decision.type !== "awaitReturn");
   // the message about a mon that moves also explains why it is not updated
-  const rejected = rollout.rejected?.filter((each) => !isMoving || rollout.unfit?.includes(each) !== true);
+  const rejected = rollout.rejected?.filter(
+    (each) => !isMoving || rollout.unfit?.includes(each) !== true,
+  );
   const own =
     stranded === undefined
       ? outcomeOfDecision(findings)
@@ -56,7 +67,8 @@ function outcomeOfDecision(findings: MonFindings): Outcome {
   const { world, plan } = findings;
   const { decision } = plan;
   if (decision === undefined) return outcomeWithoutQuorum(findings);
-  const view = (id: string | undefined): MonView | undefined => plan.views.find((mon) => mon.id === id);
+  const view = (id: string | undefined): MonView | undefined =>
+    plan.views.find((mon) => mon.id === id);
   switch (decision.type) {
     case "settled":
     case "awaitReturn":
@@ -65,7 +77,11 @@ function outcomeOfDecision(findings: MonFindings): Outcome {
     case "awaitJoin": {
       const lost = view(decision.instead);
       const after = decision.type === "add" ? recheck.moreWork : soon(world, decision.lostAt);
-      return waiting(lost === undefined ? "StartingMons" : "ReplacingMon", sayJoining(findings, decision.id, lost), after);
+      return waiting(
+        lost === undefined ? "StartingMons" : "ReplacingMon",
+        sayJoining(findings, decision.id, lost),
+        after,
+      );
     }
     case "noPlace":
       return outcomeWithoutPlace(findings, view(decision.instead), decision.nodes);
@@ -73,7 +89,8 @@ function outcomeOfDecision(findings: MonFindings): Outcome {
       return waiting("StartingMons", sayAdopted(decision.ids), recheck.moreWork);
     case "dismiss":
     case "leaveMap":
-      if (decision.makesWay) return waiting("ReplacingMon", sayMakesWay(view(decision.id)), recheck.moreWork);
+      if (decision.makesWay)
+        return waiting("ReplacingMon", sayMakesWay(view(decision.id)), recheck.moreWork);
       return waiting("RemovingMon", sayRemoving(findings, decision), recheck.moreWork);
     case "clearAway":
       return waiting("RemovingMon", sayRemoving(findings, decision), recheck.moreWork);
@@ -83,15 +100,22 @@ function outcomeOfDecision(findings: MonFindings): Outcome {
 }
 
 /** For a new mon that no node can take: the successor of `lost`, or an additional one. */
-function outcomeWithoutPlace(findings: MonFindings, lost: MonView | undefined, nodes: readonly RefusingNode[]): Outcome {
+function outcomeWithoutPlace(
+  findings: MonFindings,
+  lost: MonView | undefined,
+  nodes: readonly RefusingNode[],
+): Outcome {
   const { world, plan } = findings;
   if (lost === undefined) return blocked("NotEnoughNodes", sayNoPlace(world, lost, nodes));
   // the operator records that a mon is out of quorum only after the quorum of the others has been stable for a while
-  if (!isOnlyOutdated(lost)) return blocked("MonFailoverBlocked", sayNoPlace(world, lost, nodes), settledQuorumMs);
+  if (!isOnlyOutdated(lost))
+    return blocked("MonFailoverBlocked", sayNoPlace(world, lost, nodes), settledQuorumMs);
   if (!plan.mayShare) return blocked("NetworkChangeBlocked", sayNoPlace(world, lost, nodes));
   // the successor starts on the same node as soon as the mon's Pod allows others there
   const standing = outcomeOfStanding(findings);
-  return standing.state === "done" ? waiting("ReplacingMon", sayReplacing(world, lost), recheck.moreWork) : standing;
+  return standing.state === "done"
+    ? waiting("ReplacingMon", sayReplacing(world, lost), recheck.moreWork)
+    : standing;
 }
 
 /** For an unchanged set of mons: pending updates and mons that are out of quorum. */
@@ -99,12 +123,21 @@ function outcomeOfStanding(findings: MonFindings, lostAt?: number): Outcome {
   const { world, plan, rollout } = findings;
   const isAnyAway = plan.views.some((mon) => mon.isMember && mon.out !== undefined);
   if (rollout.held !== undefined && !isAnyAway)
-    return heldOutcome({ reason: "UpdatingMons", kind: "mons", sayOwn: sayMonHold }, rollout, rollout.held);
+    return heldOutcome(
+      { reason: "UpdatingMons", kind: "mons", sayOwn: sayMonHold },
+      rollout,
+      rollout.held,
+    );
   // Ceph takes seconds to notice that a mon stopped, and no watch event reports when it has
   const ended = plan.views.filter((mon) => mon.isInQuorum && !mon.runs && !mon.isUnmanaged);
-  if (!isAnyAway && ended.length > 0) return waiting("StartingMons", sayEnded(world, ended), recheck.settling);
+  if (!isAnyAway && ended.length > 0)
+    return waiting("StartingMons", sayEnded(world, ended), recheck.settling);
   if (!isAnyAway && rollout.pending.length === 0) return done;
-  return waiting(rollout.progress === undefined ? "StartingMons" : "UpdatingMons", sayMons(findings), soon(world, lostAt));
+  return waiting(
+    rollout.progress === undefined ? "StartingMons" : "UpdatingMons",
+    sayMons(findings),
+    soon(world, lostAt),
+  );
 }
 
 /** Without a quorum the operator can change nothing. If a majority has been away for long, the user has to help. */
@@ -113,10 +146,18 @@ function outcomeWithoutQuorum(findings: MonFindings): Outcome {
   if (world.ceph !== undefined) return waiting("StartingMons", quorumIsChanging, recheck.conflict);
   const limit = world.context.spec.healthCheck.monFailover?.timeoutMs ?? Number.POSITIVE_INFINITY;
   const gone = plan.views.filter(
-    (mon) => mon.isMember && mon.hasDeployment && mon.out !== undefined && (mon.movedTo !== undefined || world.now - mon.out.since > limit),
+    (mon) =>
+      mon.isMember &&
+      mon.hasDeployment &&
+      mon.out !== undefined &&
+      (mon.movedTo !== undefined || world.now - mon.out.since > limit),
   );
   if (placed.length === 0 || gone.length * 2 < placed.length)
-    return waiting("StartingMons", sayUnanswered(findings), Math.min(delayByPods(world), unansweredAgainMs));
+    return waiting(
+      "StartingMons",
+      sayUnanswered(findings),
+      Math.min(delayByPods(world), unansweredAgainMs),
+    );
   return blocked("MonFailoverBlocked", sayMajorityLost(findings, gone), recheck.repair);
 }
 
@@ -127,4 +168,5 @@ function soon(world: World, at: number | undefined): number {
   return at === undefined ? delay : Math.max(recheck.moreWork, Math.min(delay, at - world.now));
 }
 
-const delayByPods = ({ pods, now }: World): number => recheckDelay(newestRunning(pods.filter((pod) => appOf(pod) === apps.mon)), now);
+const delayByPods = ({ pods, now }: World): number =>
+  recheckDelay(newestRunning(pods.filter((pod) => appOf(pod) === apps.mon)), now);

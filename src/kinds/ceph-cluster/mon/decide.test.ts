@@ -23,7 +23,12 @@ function parse(text: string): MonView[] {
     const since = now - (has("!!") ? 60 : 2) * minute;
     return {
       id,
-      hostname: host === undefined ? `node-${id}` : host.split("/")[0] === "gone" ? `node-${id}` : (host.split("/")[0] ?? ""),
+      hostname:
+        host === undefined
+          ? `node-${id}`
+          : host.split("/")[0] === "gone"
+            ? `node-${id}`
+            : (host.split("/")[0] ?? ""),
       ...(host?.includes("/") ? { zone: host.split("/")[1] ?? "" } : {}),
       isMember: exists && !has("+"),
       isInMap,
@@ -49,11 +54,21 @@ const nowhere: readonly RefusingNode[] = [{ hostname: "n1", refusal: { type: "co
 function see(
   text: string,
   wanted: number,
-  more: Partial<ObservedMons> & { begun?: string; full?: boolean; ifRoomIsMade?: string[]; clashing?: string[]; onSameNode?: string } = {},
+  more: Partial<ObservedMons> & {
+    begun?: string;
+    full?: boolean;
+    ifRoomIsMade?: string[];
+    clashing?: string[];
+    onSameNode?: string;
+  } = {},
 ): ObservedMons {
   const mons = parse(text);
   const { full = false, begun, ifRoomIsMade = [], clashing = [], onSameNode, ...rest } = more;
-  const last = Math.max(...mons.filter((mon) => mon.isMember || mon.isInMap || mon.hasDeployment).map((mon) => daemonIndex(mon.id)));
+  const last = Math.max(
+    ...mons
+      .filter((mon) => mon.isMember || mon.isInMap || mon.hasDeployment)
+      .map((mon) => daemonIndex(mon.id)),
+  );
   const id = begun ?? daemonLetters(last + 1);
   return {
     mons,
@@ -87,7 +102,11 @@ describe("the next change to the mons", () => {
     ["three wanted, one exists: one more", see("a", 3), add("b")],
     ["the next letter was never used before", see("a b g", 5), add("h")],
     ["only one new mon at a time", see("a b-", 3), { type: "awaitJoin", id: "b" }],
-    ["the next one only after the previous mon is back", see("a b!", 3), { type: "awaitReturn", id: "b" }],
+    [
+      "the next one only after the previous mon is back",
+      see("a b!", 3),
+      { type: "awaitReturn", id: "b" },
+    ],
     ["a mon that is not reconciled delays nothing", see("a b c~!", 5), add("d")],
     ["a new mon that never joins does not delay the other wanted mons", see("a b-!!", 3), add("c")],
     ["no node for one more", see("a b c", 5, { full: true }), { type: "noPlace", nodes: nowhere }],
@@ -107,16 +126,52 @@ describe("the next change to the mons", () => {
       see("a b c!!?", 3, { full: true, ifRoomIsMade: ["node-c"] }),
       { type: "noPlace", instead: "c" },
     ],
-    ["nor if both would have the same address", see("a b c!!?", 3, { full: true, ...clash }), { type: "noPlace", instead: "c" }],
-    ["the operator waits for its successor", see("a b c!@n3 d-@n3", 5, { full: true }), { type: "awaitJoin", id: "d", instead: "c" }],
-    ["then the lost mon leaves", see("a b c!@n3 d@n3", 5, { full: true }), { type: "dismiss", id: "c" }],
-    ["and also leaves the monmap", see("a b c+!@n3 d@n3", 5, { full: true }), { type: "leaveMap", id: "c" }],
-    ["it stays if it comes back in time, and the new mon leaves", see("a b c@n3 d-@n3", 5, { full: true }), { type: "dismiss", id: "d" }],
-    ["a lost mon that cannot be replaced is named", see("a b c d!!@gone", 5, { full: true }), { type: "noPlace", instead: "d" }],
+    [
+      "nor if both would have the same address",
+      see("a b c!!?", 3, { full: true, ...clash }),
+      { type: "noPlace", instead: "c" },
+    ],
+    [
+      "the operator waits for its successor",
+      see("a b c!@n3 d-@n3", 5, { full: true }),
+      { type: "awaitJoin", id: "d", instead: "c" },
+    ],
+    [
+      "then the lost mon leaves",
+      see("a b c!@n3 d@n3", 5, { full: true }),
+      { type: "dismiss", id: "c" },
+    ],
+    [
+      "and also leaves the monmap",
+      see("a b c+!@n3 d@n3", 5, { full: true }),
+      { type: "leaveMap", id: "c" },
+    ],
+    [
+      "it stays if it comes back in time, and the new mon leaves",
+      see("a b c@n3 d-@n3", 5, { full: true }),
+      { type: "dismiss", id: "d" },
+    ],
+    [
+      "a lost mon that cannot be replaced is named",
+      see("a b c d!!@gone", 5, { full: true }),
+      { type: "noPlace", instead: "d" },
+    ],
     ["if there is a node, the missing mon comes first", see("a b c!!", 5), add("d")],
-    ["and then the lost mon is replaced", see("a b c!! d", 5, { full: true }), { type: "noPlace", instead: "c" }],
-    ["mons that have shared nodes since that was allowed stay", see("a@n1 b@n2 c@n3 d@n1 e@n2", 5, { full: true }), { type: "settled" }],
-    ["mons that only the monmap lists keep their place", see("a b+ c+", 5, { full: true }), { type: "adopt", ids: ["b", "c"] }],
+    [
+      "and then the lost mon is replaced",
+      see("a b c!! d", 5, { full: true }),
+      { type: "noPlace", instead: "c" },
+    ],
+    [
+      "mons that have shared nodes since that was allowed stay",
+      see("a@n1 b@n2 c@n3 d@n1 e@n2", 5, { full: true }),
+      { type: "settled" },
+    ],
+    [
+      "mons that only the monmap lists keep their place",
+      see("a b+ c+", 5, { full: true }),
+      { type: "adopt", ids: ["b", "c"] },
+    ],
 
     ["the last surplus mon leaves", see("a b c d e", 3), { type: "dismiss", id: "e" }],
     ["but first one that is out of quorum", see("a b! c d e", 3), { type: "dismiss", id: "b" }],
@@ -126,15 +181,35 @@ describe("the next change to the mons", () => {
     ["not one in quorum while another is out", see("a b c~! d", 3), { type: "hold", id: "d" }],
     ["after its dismissal it leaves the monmap", see("a b c d+", 3), { type: "leaveMap", id: "d" }],
     ["but not while a member is out of quorum", see("a b c! d e+", 3), { type: "hold", id: "e" }],
-    ["if that member is lost, the dismissed mon is needed again", see("a b c!! d+", 3), { type: "adopt", ids: ["d"] }],
-    ["a mon that is out of quorum may leave at any time", see("a b c d! e+!", 3), { type: "leaveMap", id: "e" }],
-    ["after the monmap, its remaining objects are deleted", see("a b c d.", 3), { type: "clearAway", id: "d" }],
+    [
+      "if that member is lost, the dismissed mon is needed again",
+      see("a b c!! d+", 3),
+      { type: "adopt", ids: ["d"] },
+    ],
+    [
+      "a mon that is out of quorum may leave at any time",
+      see("a b c d! e+!", 3),
+      { type: "leaveMap", id: "e" },
+    ],
+    [
+      "after the monmap, its remaining objects are deleted",
+      see("a b c d.", 3),
+      { type: "clearAway", id: "d" },
+    ],
     ["and its address", see("a b d c,", 3), { type: "clearAway", id: "c" }],
     ["from two to one with both in quorum", see("a b", 1), { type: "dismiss", id: "b" }],
     ["and out of the monmap", see("a b+", 1), { type: "leaveMap", id: "b" }],
 
-    ["the operator waits for a mon that is out of quorum", see("a b c!", 3), { type: "settled", lostAt: now + 8 * minute }],
-    ["longer if its node is cordoned", see("a b c!@cordoned", 3), { type: "settled", lostAt: now + 18 * minute + 45_000 }],
+    [
+      "the operator waits for a mon that is out of quorum",
+      see("a b c!", 3),
+      { type: "settled", lostAt: now + 8 * minute },
+    ],
+    [
+      "longer if its node is cordoned",
+      see("a b c!@cordoned", 3),
+      { type: "settled", lostAt: now + 18 * minute + 45_000 },
+    ],
     ["and replaces it after the timeout", see("a b c!!", 3), add("d", "c")],
     ["immediately if its node is gone", see("a b c!@gone", 3), add("d", "c")],
     [
@@ -142,17 +217,41 @@ describe("the next change to the mons", () => {
       see("a b c!!", 3, { quorumAgeMs: 3000 }),
       { type: "settled", lostAt: now + 7000 },
     ],
-    ["never if failover is disabled", see("a b c!!@gone", 3, { failover: undefined }), { type: "settled" }],
+    [
+      "never if failover is disabled",
+      see("a b c!!@gone", 3, { failover: undefined }),
+      { type: "settled" },
+    ],
     ["never one that is not reconciled", see("a b c~!!", 3), { type: "settled" }],
-    ["the operator waits for the new mon", see("a b c!! d-", 3), { type: "awaitJoin", id: "d", instead: "c" }],
+    [
+      "the operator waits for the new mon",
+      see("a b c!! d-", 3),
+      { type: "awaitJoin", id: "d", instead: "c" },
+    ],
     ["then the lost mon leaves", see("a b c!! d", 3), { type: "dismiss", id: "c" }],
     ["and also leaves the monmap", see("a b c+!! d", 3), { type: "leaveMap", id: "c" }],
     ["and its remaining objects are deleted", see("a b c.!! d", 3), { type: "clearAway", id: "c" }],
-    ["a mon that comes back in time stays, and the new one leaves", see("a b c d-", 3), { type: "dismiss", id: "d" }],
+    [
+      "a mon that comes back in time stays, and the new one leaves",
+      see("a b c d-", 3),
+      { type: "dismiss", id: "d" },
+    ],
     ["even if the new one has just joined", see("a b c d!", 3), { type: "dismiss", id: "d" }],
-    ["a new mon that fails leaves if there is a node for another attempt", see("a b c!! d-!!", 3), { type: "dismiss", id: "d" }],
-    ["and stays without such a node", see("a b c!! d-!!", 3, { full: true }), { type: "awaitReturn", id: "c" }],
-    ["no node for a new mon", see("a b c!!", 3, { full: true }), { type: "noPlace", instead: "c", nodes: nowhere }],
+    [
+      "a new mon that fails leaves if there is a node for another attempt",
+      see("a b c!! d-!!", 3),
+      { type: "dismiss", id: "d" },
+    ],
+    [
+      "and stays without such a node",
+      see("a b c!! d-!!", 3, { full: true }),
+      { type: "awaitReturn", id: "c" },
+    ],
+    [
+      "no node for a new mon",
+      see("a b c!!", 3, { full: true }),
+      { type: "noPlace", instead: "c", nodes: nowhere },
+    ],
     [
       "except the lost mon's own node, which is healthy",
       see("a b c!!", 3, { full: true, ifRoomIsMade: ["node-c"] }),
@@ -163,18 +262,50 @@ describe("the next change to the mons", () => {
       see("a b c!!", 3, { full: true, ...clash }),
       { type: "dismiss", id: "c", makesWay: true },
     ],
-    ["and also leaves the monmap", see("a b c+!!", 3, { full: true, ...clash }), { type: "leaveMap", id: "c", makesWay: true }],
+    [
+      "and also leaves the monmap",
+      see("a b c+!!", 3, { full: true, ...clash }),
+      { type: "leaveMap", id: "c", makesWay: true },
+    ],
     ["then its remaining objects are deleted", see("a b c.!!", 3), { type: "clearAway", id: "c" }],
     ["and the new mon starts", see("a b", 3, { begun: "d" }), add("d")],
-    ["it stays if it is in quorum again", see("a b c+", 3, { full: true, ...clash }), { type: "adopt", ids: ["c"] }],
-    ["and if it may still come back", see("a b c+!", 3, { full: true, ...clash }), { type: "adopt", ids: ["c"] }],
-    ["not if the others have no majority without it", see("a b! c!!", 3, { full: true, ...clash }), { type: "noPlace", instead: "c" }],
+    [
+      "it stays if it is in quorum again",
+      see("a b c+", 3, { full: true, ...clash }),
+      { type: "adopt", ids: ["c"] },
+    ],
+    [
+      "and if it may still come back",
+      see("a b c+!", 3, { full: true, ...clash }),
+      { type: "adopt", ids: ["c"] },
+    ],
+    [
+      "not if the others have no majority without it",
+      see("a b! c!!", 3, { full: true, ...clash }),
+      { type: "noPlace", instead: "c" },
+    ],
     ["not if another node can take the new mon", see("a b c!!", 3, clash), add("d", "c")],
-    ["not one that is not reconciled", see("a b c~+!!", 3, { full: true, ...clash }), { type: "noPlace" }],
-    ["not if its node is cordoned", see("a b c!!@cordoned", 3, { full: true, ifRoomIsMade: ["cordoned"] }), { type: "noPlace" }],
-    ["the operator waits for the new mon there", see("a b c! d-", 3, { full: true }), { type: "awaitJoin", id: "d", instead: "c" }],
+    [
+      "not one that is not reconciled",
+      see("a b c~+!!", 3, { full: true, ...clash }),
+      { type: "noPlace" },
+    ],
+    [
+      "not if its node is cordoned",
+      see("a b c!!@cordoned", 3, { full: true, ifRoomIsMade: ["cordoned"] }),
+      { type: "noPlace" },
+    ],
+    [
+      "the operator waits for the new mon there",
+      see("a b c! d-", 3, { full: true }),
+      { type: "awaitJoin", id: "d", instead: "c" },
+    ],
     ["two lost mons of five are replaced one at a time", see("a b c d!! e!!", 5), add("f", "d")],
-    ["the second one after the first is finished", see("a b c d!! e!! f", 5), { type: "dismiss", id: "d" }],
+    [
+      "the second one after the first is finished",
+      see("a b c d!! e!! f", 5),
+      { type: "dismiss", id: "d" },
+    ],
     ["scaling down removes lost mons first", see("a!! b c d e", 3), { type: "dismiss", id: "a" }],
 
     ["a mon in an outdated network is replaced", see("a* b* c*", 3), add("d", "a")],
@@ -183,36 +314,84 @@ describe("the next change to the mons", () => {
       see("a* b* c*", 3, { full: true, onSameNode: "node-b" }),
       { type: "add", id: "d", hostname: "node-b", instead: "b" },
     ],
-    ["not if no node can take the new mon", see("a* b* c*", 3, { full: true }), { type: "noPlace", instead: "a" }],
+    [
+      "not if no node can take the new mon",
+      see("a* b* c*", 3, { full: true }),
+      { type: "noPlace", instead: "a" },
+    ],
     ["nor while another one is out of quorum", see("a* b! c", 3), { type: "settled" }],
     ["nor one that is not reconciled", see("a*~ b c", 3), { type: "settled" }],
-    ["it stays in quorum until the new mon joins", see("a* b* c* d-@node-b", 3), { type: "awaitJoin", id: "d", instead: "b" }],
+    [
+      "it stays in quorum until the new mon joins",
+      see("a* b* c* d-@node-b", 3),
+      { type: "awaitJoin", id: "d", instead: "b" },
+    ],
     ["and then leaves", see("a* b* c* d@node-b", 3), { type: "dismiss", id: "b" }],
-    ["but not while the new mon is out again", see("a* b* c* d!", 3), { type: "hold", id: "c", why: { type: "missing", ids: ["d"] } }],
+    [
+      "but not while the new mon is out again",
+      see("a* b* c* d!", 3),
+      { type: "hold", id: "c", why: { type: "missing", ids: ["d"] } },
+    ],
     ["a new mon that fails leaves", see("a* b* c* d-!!", 3), { type: "dismiss", id: "d" }],
-    ["so does one that is no longer needed after the setting was reverted", see("a b c d-*", 3), { type: "dismiss", id: "d" }],
+    [
+      "so does one that is no longer needed after the setting was reverted",
+      see("a b c d-*", 3),
+      { type: "dismiss", id: "d" },
+    ],
     ["the same for a single mon, whose successor joins first", see("a*", 1), add("b", "a")],
     ["after which it leaves", see("a* b", 1), { type: "dismiss", id: "a" }],
     ["a lost mon is replaced before them", see("a* b* c!!", 3), add("d", "c")],
     ["and leaves before them", see("a* b* c!! d", 3), { type: "dismiss", id: "c" }],
     ["missing mons come first", see("a* b*", 3), add("c")],
-    ["surplus mons in an outdated network leave first", see("a b* c d", 3), { type: "dismiss", id: "b" }],
-    ["an unused address in an outdated network is deleted", see("a b c d,*", 3, { begun: "d" }), { type: "clearAway", id: "d" }],
+    [
+      "surplus mons in an outdated network leave first",
+      see("a b* c d", 3),
+      { type: "dismiss", id: "b" },
+    ],
+    [
+      "an unused address in an outdated network is deleted",
+      see("a b c d,*", 3, { begun: "d" }),
+      { type: "clearAway", id: "d" },
+    ],
 
-    ["endpoints with one of three mons in quorum: the others become members", see("a b+ c+", 3), { type: "adopt", ids: ["b", "c"] }],
-    ["a single restored mon gets new ones, with new letters", see("a", 3, { begun: "d" }), add("d")],
-    ["Deployments of mons that are not in the monmap are deleted first", see("a b.!! c.!!", 3), { type: "clearAway", id: "b" }],
-    ["an unknown mon in the monmap leaves if there are enough without it", see("a b c x+", 3), { type: "leaveMap", id: "x" }],
+    [
+      "endpoints with one of three mons in quorum: the others become members",
+      see("a b+ c+", 3),
+      { type: "adopt", ids: ["b", "c"] },
+    ],
+    [
+      "a single restored mon gets new ones, with new letters",
+      see("a", 3, { begun: "d" }),
+      add("d"),
+    ],
+    [
+      "Deployments of mons that are not in the monmap are deleted first",
+      see("a b.!! c.!!", 3),
+      { type: "clearAway", id: "b" },
+    ],
+    [
+      "an unknown mon in the monmap leaves if there are enough without it",
+      see("a b c x+", 3),
+      { type: "leaveMap", id: "x" },
+    ],
     ["an unknown mon that is not reconciled stays", see("a b c x+~", 3), { type: "settled" }],
 
     ["an address created for a new mon is used", see("a b d,", 3, { begun: "d" }), add("d")],
-    ["or deleted if no mon is needed any more", see("a b c d,", 3, { begun: "d" }), { type: "clearAway", id: "d" }],
+    [
+      "or deleted if no mon is needed any more",
+      see("a b c d,", 3, { begun: "d" }),
+      { type: "clearAway", id: "d" },
+    ],
     [
       "a running new mon does not stop while it may be joining, if the others would then be too few",
       see("a b.", 1),
       { type: "hold", id: "b" },
     ],
-    ["it stops after it has failed to join for a long time", see("a b.!!", 1), { type: "clearAway", id: "b" }],
+    [
+      "it stops after it has failed to join for a long time",
+      see("a b.!!", 1),
+      { type: "clearAway", id: "b" },
+    ],
   ])("%s", (_what, seen, wanted) => {
     expect(decideMons(seen)).toMatchObject(wanted);
   });

@@ -36,9 +36,19 @@ export type MonDecision =
   /** A member is out of quorum. The number of mons changes only after it is back or counts as lost. */
   | { readonly type: "awaitReturn"; readonly id: string; readonly lostAt?: number }
   /** A new mon is joining the monmap, possibly to replace another one. */
-  | { readonly type: "awaitJoin"; readonly id: string; readonly instead?: string; readonly lostAt?: number }
+  | {
+      readonly type: "awaitJoin";
+      readonly id: string;
+      readonly instead?: string;
+      readonly lostAt?: number;
+    }
   /** The operator creates a new mon. */
-  | { readonly type: "add"; readonly id: string; readonly hostname: string; readonly instead?: string }
+  | {
+      readonly type: "add";
+      readonly id: string;
+      readonly hostname: string;
+      readonly instead?: string;
+    }
   /** A new mon is needed, but no node can take it. */
   | { readonly type: "noPlace"; readonly nodes: readonly RefusingNode[]; readonly instead?: string }
   /** Mons in the monmap that are needed become members. */
@@ -59,7 +69,12 @@ export type HoldReason =
   /** It is running and may be joining: if it joined and then stopped, the others might have no majority. */
   | { readonly type: "mayJoin" }
   /** The same for a mon whose Pod should have stopped. From `endsAt` on, in milliseconds since 1970, it counts as stopped. */
-  | { readonly type: "overdue"; readonly pod: string; readonly hostname: string | undefined; readonly endsAt: number };
+  | {
+      readonly type: "overdue";
+      readonly pod: string;
+      readonly hostname: string | undefined;
+      readonly endsAt: number;
+    };
 
 /** A younger quorum may be about to take back a mon that it lost. */
 const settledQuorumMs = 10_000;
@@ -77,7 +92,9 @@ export function decideMons(seen: ObservedMons): MonDecision {
   if (room >= seen.wanted) return decide(seen);
   const decision = decide({ ...seen, wanted: room });
   const isAway = seen.mons.some((mon) => mon.isMember && mon.out !== undefined && !mon.isUnmanaged);
-  return decision.type === "settled" && !isAway && "nowhere" in seen.next ? { type: "noPlace", nodes: seen.next.nowhere } : decision;
+  return decision.type === "settled" && !isAway && "nowhere" in seen.next
+    ? { type: "noPlace", nodes: seen.next.nowhere }
+    : decision;
 }
 
 function decide(seen: ObservedMons): MonDecision {
@@ -92,28 +109,46 @@ function decide(seen: ObservedMons): MonDecision {
 
   const [joiner] = joining.filter((mon) => !lost.includes(mon));
   // a healthy mon that has to be replaced keeps running until its successor is in quorum
-  const replaced = members.length === wanted + 1 && !(joiner && hasToGo(joiner)) ? outdatedMon(members, joiner?.hostname) : undefined;
+  const replaced =
+    members.length === wanted + 1 && !(joiner && hasToGo(joiner))
+      ? outdatedMon(members, joiner?.hostname)
+      : undefined;
   if (members.length > wanted && (joiner === undefined || replaced === undefined)) {
-    const surplus = serving.length >= wanted ? leastNeeded(seen, members) : lostSurplus(seen, joining, lost);
+    const surplus =
+      serving.length >= wanted ? leastNeeded(seen, members) : lostSurplus(seen, joining, lost);
     if (surplus !== undefined) return dismiss(seen, surplus);
   }
   // one at a time
   if (joiner !== undefined) {
     const instead =
-      members.length > wanted ? (lost[0] ?? replaced ?? members.find((mon) => mon.isInMap && mon.out !== undefined)) : undefined;
-    return { type: "awaitJoin", id: joiner.id, ...(instead ? { instead: instead.id } : {}), ...lostAtOf(seen, joiner) };
+      members.length > wanted
+        ? (lost[0] ?? replaced ?? members.find((mon) => mon.isInMap && mon.out !== undefined))
+        : undefined;
+    return {
+      type: "awaitJoin",
+      id: joiner.id,
+      ...(instead ? { instead: instead.id } : {}),
+      ...lostAtOf(seen, joiner),
+    };
   }
   if (members.length <= wanted) {
-    const away = members.find((mon) => mon.out !== undefined && !lost.includes(mon) && !isHeldDown(mon));
-    if (members.length < wanted && away !== undefined) return { type: "awaitReturn", id: away.id, ...lostAtOf(seen, away) };
+    const away = members.find(
+      (mon) => mon.out !== undefined && !lost.includes(mon) && !isHeldDown(mon),
+    );
+    if (members.length < wanted && away !== undefined)
+      return { type: "awaitReturn", id: away.id, ...lostAtOf(seen, away) };
     const [instead] = lost;
-    if (members.length < wanted || instead !== undefined) return add(seen, members.length < wanted ? undefined : instead);
+    if (members.length < wanted || instead !== undefined)
+      return add(seen, members.length < wanted ? undefined : instead);
   } else {
     const away = members.find((mon) => mon.out !== undefined);
     // surplus mons stay until all wanted ones are in quorum
     if (away !== undefined) return { type: "awaitReturn", id: away.id, ...lostAtOf(seen, away) };
   }
-  if (members.length === wanted && members.every((mon) => mon.out === undefined || mon.isUnmanaged)) {
+  if (
+    members.length === wanted &&
+    members.every((mon) => mon.out === undefined || mon.isUnmanaged)
+  ) {
     const next = replaceOutdated(seen, members);
     if (next !== undefined) return next;
   }
@@ -125,17 +160,24 @@ function decide(seen: ObservedMons): MonDecision {
 }
 
 /** Whether the spec requests another network, another place for its data, or another node. */
-const hasToGo = ({ outdated, misplaced }: MonView): boolean => outdated !== undefined || misplaced !== undefined;
+const hasToGo = ({ outdated, misplaced }: MonView): boolean =>
+  outdated !== undefined || misplaced !== undefined;
 
 /** A mon that has to be replaced although it is healthy; preferably the one on this node. Misplaced mons come last. */
-function outdatedMon(members: readonly MonView[], hostname: string | undefined): MonView | undefined {
+function outdatedMon(
+  members: readonly MonView[],
+  hostname: string | undefined,
+): MonView | undefined {
   const going = members.filter((mon) => hasToGo(mon) && mon.isInMap && !mon.isUnmanaged);
   const outdated = going.filter((mon) => mon.outdated !== undefined);
   return outdated.find((mon) => mon.hostname === hostname) ?? outdated[0] ?? going[0];
 }
 
 /** Replaces a mon that does not match the spec, because neither its address nor its data can move. The new mon joins the quorum first. */
-function replaceOutdated({ next }: ObservedMons, members: readonly MonView[]): MonDecision | undefined {
+function replaceOutdated(
+  { next }: ObservedMons,
+  members: readonly MonView[],
+): MonDecision | undefined {
   const hostname = "hostname" in next ? next.hostname : next.onSameNode;
   const instead = outdatedMon(members, hostname)?.id;
   if (instead === undefined) return undefined;
@@ -147,12 +189,25 @@ function replaceOutdated({ next }: ObservedMons, members: readonly MonView[]): M
  * The mons that are stopped so that a newer mon can start on their node. They are out of quorum, and no other node could take the new mon.
  * A mon that is in quorum again keeps running.
  */
-export function makingRoom(mons: readonly MonView[], placed: readonly Pick<PlacedMon, "id" | "hostname">[]): string[] {
+export function makingRoom(
+  mons: readonly MonView[],
+  placed: readonly Pick<PlacedMon, "id" | "hostname">[],
+): string[] {
   return mons
-    .filter((mon) => mon.isMember && mon.isInMap && mon.out !== undefined && !mon.isUnmanaged && mon.outdated !== "sameNode")
+    .filter(
+      (mon) =>
+        mon.isMember &&
+        mon.isInMap &&
+        mon.out !== undefined &&
+        !mon.isUnmanaged &&
+        mon.outdated !== "sameNode",
+    )
     .filter((mon) =>
       placed.some(
-        (newer) => newer.hostname !== undefined && newer.hostname === mon.hostname && daemonIndex(newer.id) > daemonIndex(mon.id),
+        (newer) =>
+          newer.hostname !== undefined &&
+          newer.hostname === mon.hostname &&
+          daemonIndex(newer.id) > daemonIndex(mon.id),
       ),
     )
     .map((mon) => mon.id);
@@ -173,7 +228,8 @@ export function lostAt(seen: ObservedMons, mon: MonView): number | undefined {
   if (isHeldDown(mon) || mon.lacksImage === true) return undefined;
   const { timeoutMs, drainDelayMs } = failover;
   // a mon that comes back from maintenance gets as long to join as any other
-  const mayStartSince = mon.node === "takesPods" || mon.isMovable === true ? (mon.mayStartSince ?? 0) : 0;
+  const mayStartSince =
+    mon.node === "takesPods" || mon.isMovable === true ? (mon.mayStartSince ?? 0) : 0;
   const since = Math.max(mon.out.since, mayStartSince, majorityRunsSince(seen));
   // after an uncordon, the scheduler needs a moment
   const isInMaintenance = mon.node === "cordoned" || mon.waitsForNode === true;
@@ -182,7 +238,9 @@ export function lostAt(seen: ObservedMons, mon: MonView): number | undefined {
 
 /** Since when enough mons have run for a quorum. Before that no mon could join one, as after a power cut. */
 function majorityRunsSince({ mons, wanted }: ObservedMons): number {
-  const starts = mons.flatMap((mon) => (mon.isInQuorum ? (mon.runsSince ?? 0) : [])).sort((a, b) => a - b);
+  const starts = mons
+    .flatMap((mon) => (mon.isInQuorum ? (mon.runsSince ?? 0) : []))
+    .sort((a, b) => a - b);
   return starts[majority(Math.min(wanted, mons.filter((mon) => mon.isInMap).length)) - 1] ?? 0;
 }
 
@@ -208,14 +266,15 @@ function roomFor(seen: ObservedMons): number {
     isLost(seen, mon) ||
     (mon.outdated !== undefined && here.some((other) => other.outdated === undefined)) ||
     (mon.out !== undefined && here.some((other) => daemonIndex(other.id) > daemonIndex(mon.id)));
-  const taken = [...Map.groupBy(present, (mon) => mon.hostname ?? `mon ${mon.id}`).values()].map((here) =>
-    Math.max(1, here.filter((mon) => !yields(mon, here)).length),
+  const taken = [...Map.groupBy(present, (mon) => mon.hostname ?? `mon ${mon.id}`).values()].map(
+    (here) => Math.max(1, here.filter((mon) => !yields(mon, here)).length),
   );
   return taken.reduce((sum, count) => sum + count, 0) + ("hostname" in next ? 1 : 0);
 }
 
 /** The mons that `mon.count` is about. */
-const ownOf = (mons: readonly MonView[]): MonView[] => mons.filter((mon) => mon.isExternal !== true);
+const ownOf = (mons: readonly MonView[]): MonView[] =>
+  mons.filter((mon) => mon.isExternal !== true);
 
 /** How many of `count` mons form a quorum. */
 function majority(count: number): number {
@@ -254,11 +313,16 @@ function finishLeaving(seen: ObservedMons): MonDecision | undefined {
     if (missing.some((mon) => isLost(seen, mon))) return { type: "adopt", ids: [leaving.id] };
     return { type: "hold", id: leaving.id, why: { type: "missing", ids: idsOf(missing) } };
   }
-  const left = mons.find((mon) => !mon.isMember && !mon.isInMap && !mon.isUnmanaged && mon.hasDeployment);
+  const left = mons.find(
+    (mon) => !mon.isMember && !mon.isInMap && !mon.isUnmanaged && mon.hasDeployment,
+  );
   if (left !== undefined) return clearAway(seen, left);
   const address = mons.find(
     (mon) =>
-      !mon.isMember && !mon.isInMap && !mon.isUnmanaged && (daemonIndex(mon.id) < daemonIndex(seen.next.id) || mon.outdated !== undefined),
+      !mon.isMember &&
+      !mon.isInMap &&
+      !mon.isUnmanaged &&
+      (daemonIndex(mon.id) < daemonIndex(seen.next.id) || mon.outdated !== undefined),
   );
   return address === undefined ? undefined : { type: "clearAway", id: address.id };
 }
@@ -267,7 +331,9 @@ function finishLeaving(seen: ObservedMons): MonDecision | undefined {
 function takeIn({ mons, wanted }: ObservedMons): MonDecision | undefined {
   const map = mons.filter((mon) => mon.isInMap);
   const nonMembers = map.filter((mon) => !mon.isMember && !mon.isUnmanaged);
-  return nonMembers.length === 0 || ownOf(map).length - 1 >= wanted ? undefined : { type: "adopt", ids: nonMembers.map(({ id }) => id) };
+  return nonMembers.length === 0 || ownOf(map).length - 1 >= wanted
+    ? undefined
+    : { type: "adopt", ids: nonMembers.map(({ id }) => id) };
 }
 
 /**
@@ -277,7 +343,14 @@ function takeIn({ mons, wanted }: ObservedMons): MonDecision | undefined {
 function leastNeeded(seen: ObservedMons, members: readonly MonView[]): MonView | undefined {
   const isReplacing = members.some(hasToGo);
   const replaced = outdatedMon(members, undefined);
-  const rank = (mon: MonView) => (!isReplacing || isLost(seen, mon) ? 0 : mon.outdated !== undefined ? 1 : mon === replaced ? 2 : 3);
+  const rank = (mon: MonView) =>
+    !isReplacing || isLost(seen, mon)
+      ? 0
+      : mon.outdated !== undefined
+        ? 1
+        : mon === replaced
+          ? 2
+          : 3;
   const sharing = (mon: MonView, field: "hostname" | "zone") =>
     mon[field] === undefined ? 0 : members.filter((other) => other[field] === mon[field]).length;
   return [...members]
@@ -297,7 +370,11 @@ function leastNeeded(seen: ObservedMons, members: readonly MonView[]): MonView |
  * The member to remove while too few are in quorum: a new mon that failed to join, if another node can take the next attempt; or a lost mon
  * next to one that may come back.
  */
-function lostSurplus(seen: ObservedMons, joining: readonly MonView[], lost: readonly MonView[]): MonView | undefined {
+function lostSurplus(
+  seen: ObservedMons,
+  joining: readonly MonView[],
+  lost: readonly MonView[],
+): MonView | undefined {
   if (joining.some((mon) => !lost.includes(mon))) return undefined;
   const failed = joining.at(-1);
   if (failed !== undefined) return "hostname" in seen.next ? failed : undefined;
@@ -306,10 +383,13 @@ function lostSurplus(seen: ObservedMons, joining: readonly MonView[], lost: read
 
 function dismiss(seen: ObservedMons, mon: MonView): MonDecision {
   const map = seen.mons.filter((other) => other.isInMap);
-  if (!mon.isInMap) return mayEndJoining(seen, mon) ? { type: "dismiss", id: mon.id } : waitForJoin(seen, mon);
+  if (!mon.isInMap)
+    return mayEndJoining(seen, mon) ? { type: "dismiss", id: mon.id } : waitForJoin(seen, mon);
   const missing = map.filter((other) => other !== mon && !other.isInQuorum);
-  if (ownOf(map).length - 1 < seen.wanted) return { type: "hold", id: mon.id, why: { type: "noneToSpare" } };
-  if (mon.isInQuorum && missing.length > 0) return { type: "hold", id: mon.id, why: { type: "missing", ids: idsOf(missing) } };
+  if (ownOf(map).length - 1 < seen.wanted)
+    return { type: "hold", id: mon.id, why: { type: "noneToSpare" } };
+  if (mon.isInQuorum && missing.length > 0)
+    return { type: "hold", id: mon.id, why: { type: "missing", ids: idsOf(missing) } };
   return { type: "dismiss", id: mon.id };
 }
 
@@ -317,9 +397,17 @@ function clearAway(seen: ObservedMons, mon: MonView): MonDecision {
   return mayEndJoining(seen, mon) ? { type: "clearAway", id: mon.id } : waitForJoin(seen, mon);
 }
 
-function waitForJoin(seen: ObservedMons, { id, runs, overduePod: pod, hostname, out }: MonView): MonDecision {
-  if (runs || pod === undefined || out === undefined) return { type: "hold", id, why: { type: "mayJoin" } };
-  return { type: "hold", id, why: { type: "overdue", pod, hostname, endsAt: out.since + patienceOf(seen) } };
+function waitForJoin(
+  seen: ObservedMons,
+  { id, runs, overduePod: pod, hostname, out }: MonView,
+): MonDecision {
+  if (runs || pod === undefined || out === undefined)
+    return { type: "hold", id, why: { type: "mayJoin" } };
+  return {
+    type: "hold",
+    id,
+    why: { type: "overdue", pod, hostname, endsAt: out.since + patienceOf(seen) },
+  };
 }
 
 /** How long a mon whose Pod should have stopped still counts as running. */
@@ -330,7 +418,8 @@ const patienceOf = ({ failover }: ObservedMons): number => failover?.timeoutMs ?
  * it joins and then disappears.
  */
 function mayEndJoining(seen: ObservedMons, mon: MonView): boolean {
-  if (!mon.mayRun || (mon.out !== undefined && mon.out.since + patienceOf(seen) <= seen.now)) return true;
+  if (!mon.mayRun || (mon.out !== undefined && mon.out.since + patienceOf(seen) <= seen.now))
+    return true;
   const map = seen.mons.filter((other) => other.isInMap);
   return map.filter((other) => other.isInQuorum).length >= majority(map.length + 1);
 }
@@ -340,7 +429,8 @@ function add(seen: ObservedMons, instead: MonView | undefined): MonDecision {
   const place = instead === undefined ? {} : { instead: instead.id };
   if ("hostname" in next) return { type: "add", id: next.id, hostname: next.hostname, ...place };
   // its own problem, such as broken data, keeps it out: its node is healthy and the only one that can take the new mon
-  if (instead !== undefined && makesWay(seen, instead)) return { type: "dismiss", id: instead.id, makesWay: true };
+  if (instead !== undefined && makesWay(seen, instead))
+    return { type: "dismiss", id: instead.id, makesWay: true };
   const { hostname } = instead ?? {};
   if (
     hostname !== undefined &&

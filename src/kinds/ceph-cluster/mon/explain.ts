@@ -1,6 +1,11 @@
 import { daemonTrouble } from "../../../daemons/diagnosis/daemon-trouble.ts";
 import { rejectionTrouble } from "../../../daemons/diagnosis/rejection-trouble.ts";
-import { sayTrouble, sayTroubles, type Trouble, type Troubled } from "../../../daemons/diagnosis/trouble.ts";
+import {
+  sayTrouble,
+  sayTroubles,
+  type Trouble,
+  type Troubled,
+} from "../../../daemons/diagnosis/trouble.ts";
 import { appOf, doNotReconcileLabel } from "../../../daemons/labels.ts";
 import { monIpAnnotation } from "../../../daemons/names.ts";
 import { isReady, timeOfDay, youngest } from "../../../daemons/pod/pods.ts";
@@ -45,9 +50,18 @@ export type MonsFact =
   /** Another client has just changed Deployments of mons, and the operator has to stop some of these mons. */
   | { readonly type: "deploymentsChanged" }
   /** The spec or the nodes would give two mons one address. */
-  | { readonly type: "sharedAddress"; readonly mons: readonly [PlacedMon, PlacedMon]; readonly address: string }
+  | {
+      readonly type: "sharedAddress";
+      readonly mons: readonly [PlacedMon, PlacedMon];
+      readonly address: string;
+    }
   /** On the host network: the node has no address of the family. */
-  | { readonly type: "nodeWithoutAddress"; readonly id: string; readonly hostname: string; readonly family: IpFamily }
+  | {
+      readonly type: "nodeWithoutAddress";
+      readonly id: string;
+      readonly hostname: string;
+      readonly family: IpFamily;
+    }
   /** On the Pod network: the mon's Service has no cluster IP. */
   | { readonly type: "serviceWithoutAddress"; readonly id: string }
   /** The API server has not let the operator read or change the EndpointSlices of this Service. */
@@ -60,7 +74,10 @@ export function explainMons(fact: MonsFact): string {
       if (fact.zones.length > 0 && fact.fit >= fact.count)
         return `mon.zones requires the next mon in zone ${fact.zones.join(" or ")}, but no node there can take one; add nodes there, or change mon.zones`;
       const named = fact.withoutAddress.slice(0, mostNodesNamed).join(", ");
-      const address = named === "" ? "" : `give ${named} an ${fact.family} address (or name one in annotation ${monIpAnnotation}), `;
+      const address =
+        named === ""
+          ? ""
+          : `give ${named} an ${fact.family} address (or name one in annotation ${monIpAnnotation}), `;
       return `mon.count is ${fact.count}, but only ${fact.fit} of ${fact.nodes} nodes can take a mon; ${address}add nodes, lower mon.count, or set mon.allowMultiplePerNode (not for production)`;
     }
     case "endpointsChanged":
@@ -82,7 +99,8 @@ export function explainMons(fact: MonsFact): string {
 export function explainRejectedService(id: string, family: IpFamily, message: string): Troubled {
   const object = `Service ${names.mon(id)}`;
   if (message.includes("failed to allocate IP")) {
-    const help = "a mon cannot change its address, so delete the Service that has taken it, or add it to Kubernetes' range for Services";
+    const help =
+      "a mon cannot change its address, so delete the Service that has taken it, or add it to Kubernetes' range for Services";
     return { object, trouble: { ...rejectionTrouble(message), help } };
   }
   if (!message.includes("ipFamilies")) return { object, trouble: rejectionTrouble(message) };
@@ -116,18 +134,26 @@ export interface MonFindings {
 /** For a healthy mon that has to move while no node can take its successor; undefined without such a mon. */
 export function sayStranded({ context }: World, { decision, views }: MonPlan): string | undefined {
   if (decision?.type !== "noPlace") return undefined;
-  const mon = views.find(({ id, out, outdated }) => id === decision.instead && (out ?? outdated) === undefined);
+  const mon = views.find(
+    ({ id, out, outdated }) => id === decision.instead && (out ?? outdated) === undefined,
+  );
   if (mon?.misplaced === undefined) return undefined;
   const fields = monFields(context);
   const stays = `${nameMon(mon)} keeps running there, although its node ${sayMisplaced(mon.misplaced, fields)}`;
   const field = fieldOfMisplaced(mon.misplaced, fields);
   const remedy =
-    field === "mon.allowMultiplePerNode" ? "set it, add a node, or lower mon.count" : `change ${field}, or provide a node that it allows`;
+    field === "mon.allowMultiplePerNode"
+      ? "set it, add a node, or lower mon.count"
+      : `change ${field}, or provide a node that it allows`;
   return `${stays}; no node can take a new mon: ${sayNodes(decision.nodes, fields)}; ${remedy}`;
 }
 
 /** For a mon that joins, instead of `lost` or in addition to the others. */
-export function sayJoining({ world, plan, placed }: MonFindings, id: string, lost: MonView | undefined): string {
+export function sayJoining(
+  { world, plan, placed }: MonFindings,
+  id: string,
+  lost: MonView | undefined,
+): string {
   const joins = `${nameMon(placed.find((mon) => mon.id === id) ?? { id })} ${troubleOf(world, plan, id) ?? "is joining"}`;
   if (lost !== undefined) return `${sayReplacing(world, lost)}; ${joins}`;
   return `Adding a mon: ${countOf(plan, placed)} in quorum, ${world.context.spec.mon.count} wanted; ${joins}`;
@@ -139,7 +165,11 @@ export function sayReplacing(world: World, mon: MonView): string {
 }
 
 /** For a new mon that no node can take: the successor of `lost`, or an additional one. */
-export function sayNoPlace(world: World, lost: MonView | undefined, nodes: readonly RefusingNode[]): string {
+export function sayNoPlace(
+  world: World,
+  lost: MonView | undefined,
+  nodes: readonly RefusingNode[],
+): string {
   const { spec } = world.context;
   const refusals = sayNodes(nodes, monFields(world.context));
   if (lost === undefined)
@@ -154,7 +184,10 @@ export function sayAdopted(ids: readonly string[]): string {
   return `mon ${ids.join(", ")} is in the monmap and needed; the operator adds it to ConfigMap ${names.endpoints}`;
 }
 
-type Removal = Extract<NonNullable<MonPlan["decision"]>, { type: "dismiss" | "leaveMap" | "clearAway" | "hold" }>;
+type Removal = Extract<
+  NonNullable<MonPlan["decision"]>,
+  { type: "dismiss" | "leaveMap" | "clearAway" | "hold" }
+>;
 
 /** How far the removal of a mon is. */
 export function sayRemoving({ world, plan }: MonFindings, removal: Removal): string {
@@ -182,8 +215,12 @@ export function sayEven(count: number): string {
 }
 
 /** `mon b on node2` */
-export function nameMon(mon: { readonly id: string; readonly hostname?: string | undefined } | undefined): string {
-  return mon === undefined ? "a mon" : `mon ${mon.id}${mon.hostname === undefined ? "" : ` on ${mon.hostname}`}`;
+export function nameMon(
+  mon: { readonly id: string; readonly hostname?: string | undefined } | undefined,
+): string {
+  return mon === undefined
+    ? "a mon"
+    : `mon ${mon.id}${mon.hostname === undefined ? "" : ` on ${mon.hostname}`}`;
 }
 
 /** For a lost mon that the operator removes before its successor starts. */
@@ -242,7 +279,8 @@ export function sayMonHold(hold: MonHold): string {
 function whyGoes(world: World, { views }: MonPlan, id: string): string {
   const mon = views.find((each) => each.id === id);
   const { out } = mon ?? {};
-  if (mon !== undefined && out === undefined && (mon.outdated ?? mon.misplaced) !== undefined) return whyReplaced(world, mon);
+  if (mon !== undefined && out === undefined && (mon.outdated ?? mon.misplaced) !== undefined)
+    return whyReplaced(world, mon);
   const serving = views.filter((mon) => mon.isMember && mon.isInQuorum).length;
   return `${out === undefined ? "" : `${sayOut(out)}, and ${serving} others are in quorum; `}mon.count is ${world.context.spec.mon.count}`;
 }
@@ -268,9 +306,15 @@ function whyReplaced({ context }: World, mon: MonView): string {
 
 function whyLost(mon: MonView): string {
   const node =
-    mon.node === "gone" ? `node ${mon.hostname ?? ""} is gone` : mon.node === "notReady" ? `node ${mon.hostname ?? ""} is not ready` : "";
+    mon.node === "gone"
+      ? `node ${mon.hostname ?? ""} is gone`
+      : mon.node === "notReady"
+        ? `node ${mon.hostname ?? ""} is not ready`
+        : "";
   const moved = mon.movedTo === undefined ? "" : sayMoved(mon);
-  return [mon.out === undefined ? "out of quorum" : sayOut(mon.out), node, moved].filter((each) => each !== "").join(", ");
+  return [mon.out === undefined ? "out of quorum" : sayOut(mon.out), node, moved]
+    .filter((each) => each !== "")
+    .join(", ");
 }
 
 function countOf({ views }: MonPlan, placed: readonly PlacedMon[]): string {
@@ -282,7 +326,9 @@ export function sayMons({ world, plan, placed, rollout }: MonFindings): string {
   const troubles = sayAway(world, plan, placed);
   const inQuorum = `${countOf(plan, placed)} in quorum`;
   const head =
-    rollout.progress === undefined ? `Starting mons: ${inQuorum}` : `Updating mons: ${sayProgress(rollout.progress)}, ${inQuorum}`;
+    rollout.progress === undefined
+      ? `Starting mons: ${inQuorum}`
+      : `Updating mons: ${sayProgress(rollout.progress)}, ${inQuorum}`;
   const moving = rollout.progress !== undefined && troubles.length === 0 ? sayMoving(rollout) : "";
   return [head, ...troubles, ...(moving === "" ? [] : [moving])].join("; ");
 }
@@ -293,7 +339,10 @@ function sayAway(world: World, plan: MonPlan, placed: readonly PlacedMon[]): str
   const single: string[] = [];
   for (const mon of placed.flatMap(({ id }) => plan.views.find((each) => each.id === id) ?? [])) {
     const at = plan.seen === undefined ? undefined : lostAt(plan.seen, mon);
-    const next = at === undefined || at <= world.now ? "" : `; it will be replaced at ${timeOfDay(at)} unless it comes back`;
+    const next =
+      at === undefined || at <= world.now
+        ? ""
+        : `; it will be replaced at ${timeOfDay(at)} unless it comes back`;
     const [trouble, words] = [troubleOfPod(world, mon.id, placed), troubleOf(world, plan, mon.id)];
     const hasOwnStory = next !== "" || mon.isUnmanaged || mon.movedTo !== undefined;
     if (trouble !== undefined && !hasOwnStory) shared.push({ object: nameMon(mon), trouble });
@@ -303,7 +352,11 @@ function sayAway(world: World, plan: MonPlan, placed: readonly PlacedMon[]): str
 }
 
 /** The remedy for a mon's store also covers those of the mons in `among`. */
-function troubleOfPod(world: World, id: string, among: readonly { readonly id: string }[] = [{ id }]): Trouble | undefined {
+function troubleOfPod(
+  world: World,
+  id: string,
+  among: readonly { readonly id: string }[] = [{ id }],
+): Trouble | undefined {
   const of = (mon: string) => daemonTrouble(world, names.mon(mon), monType.fields);
   const [trouble, all] = [of(id), among.flatMap((mon) => of(mon.id) ?? [])];
   return trouble && explainMonExit(trouble, all);
@@ -314,12 +367,22 @@ function troubleOf(world: World, { views, quorum }: MonPlan, id: string): string
   const mon = views.find((each) => each.id === id);
   const pod = podOfMon(world.pods, id);
   const trouble = troubleOfPod(world, id);
-  const left = mon?.isUnmanaged === true && mon.out !== undefined ? `is not reconciled (label ${doNotReconcileLabel})` : undefined;
+  const left =
+    mon?.isUnmanaged === true && mon.out !== undefined
+      ? `is not reconciled (label ${doNotReconcileLabel})`
+      : undefined;
   const node = mon === undefined ? "" : whereOf(mon);
   if (left !== undefined) return left;
   if (mon?.movedTo !== undefined && mon.out !== undefined) return `cannot serve: ${sayMoved(mon)}`;
   if (trouble !== undefined) return sayTrouble(trouble, world.now);
-  if (quorum === undefined || quorum.inQuorum.size === 0 || mon === undefined || mon.out === undefined || !mon.isInMap) return undefined;
+  if (
+    quorum === undefined ||
+    quorum.inQuorum.size === 0 ||
+    mon === undefined ||
+    mon.out === undefined ||
+    !mon.isInMap
+  )
+    return undefined;
   return pod === undefined ? `has no Pod${node}` : `is ${sayOut(mon.out)}${node}`;
 }
 
@@ -328,7 +391,9 @@ const serves = (pod: Pod | undefined): boolean => pod !== undefined && isReady(p
 /** If the Pods of all mons have been running for a while, nothing else explains why Ceph does not answer. */
 function saySilent(world: World, plan: MonPlan, placed: readonly PlacedMon[]): string {
   const since = youngest(world.pods.filter((pod) => appOf(pod) === apps.mon));
-  const isExplained = placed.some(({ id }) => troubleOf(world, plan, id) !== undefined || !serves(podOfMon(world.pods, id)));
+  const isExplained = placed.some(
+    ({ id }) => troubleOf(world, plan, id) !== undefined || !serves(podOfMon(world.pods, id)),
+  );
   if (isExplained || since === undefined || world.now - since < patienceMs) return "";
   return `; their Pods have been running since ${timeOfDay(since)}, but Ceph does not answer; check that mons and operator can reach the mons on ports 3300 and 6789: kubectl logs -n ${world.context.namespace} -l app=${apps.mon}`;
 }
@@ -341,10 +406,18 @@ export function sayUnanswered(findings: MonFindings): string {
 /** For mons that have been away for long, and without which there is no majority. */
 export function sayMajorityLost(findings: MonFindings, gone: readonly MonView[]): string {
   // the progress already has the remedy for a store, and describes a mon whose node has a new address
-  const others = gone.filter(({ id }) => storeAnswerOf(troubleOfPod(findings.world, id)) === undefined);
+  const others = gone.filter(
+    ({ id }) => storeAnswerOf(troubleOfPod(findings.world, id)) === undefined,
+  );
   if (others.length === 0) return sayUnanswered(findings);
-  const whom = others.flatMap((mon) => (mon.movedTo === undefined ? [`${nameMon(mon)} is ${whyLost(mon)}`] : []));
-  return [sayUnanswered(findings), ...whom, `no mon can be replaced without a majority: ${sayRescue(gone)}`].join("; ");
+  const whom = others.flatMap((mon) =>
+    mon.movedTo === undefined ? [`${nameMon(mon)} is ${whyLost(mon)}`] : [],
+  );
+  return [
+    sayUnanswered(findings),
+    ...whom,
+    `no mon can be replaced without a majority: ${sayRescue(gone)}`,
+  ].join("; ");
 }
 
 /** For a pass during which the quorum answered only once. */
@@ -352,7 +425,9 @@ export const quorumIsChanging = "Starting mons: the quorum is changing";
 
 /** How the user can restore a majority. */
 function sayRescue(gone: readonly MonView[]): string {
-  const moved = gone.flatMap(({ movedTo, hostname, address }) => (movedTo === undefined ? [] : [`${address ?? ""} on ${hostname ?? ""}`]));
+  const moved = gone.flatMap(({ movedTo, hostname, address }) =>
+    movedTo === undefined ? [] : [`${address ?? ""} on ${hostname ?? ""}`],
+  );
   if (moved.length === 0)
     return "bring them back, or restore the quorum from a remaining mon (jackdaw recover, or kubectl rook-ceph mons restore-quorum)";
   return `add the former addresses next to the new ones (ip address add: ${moved.join(", ")}) and restart Ceph's Pods; once Ready is True, remove the former address and restart the mon, one node at a time: the operator then replaces it`;

@@ -28,7 +28,11 @@ describe("a mon that is lost", () => {
         /^Starting mons: 2 of 3 in quorum; mon b on node2 waits for node2, which is not ready \(since \d\d:\d\d:\d\dZ\): .*; it will be replaced at \d\d:\d\d:\d\dZ unless it comes back/,
       ),
     });
-    expect(await monsOf(world)).toMatchObject({ ...allAre("abc", "2"), outOfQuorum: "b", quorum: "ac" });
+    expect(await monsOf(world)).toMatchObject({
+      ...allAre("abc", "2"),
+      outOfQuorum: "b",
+      quorum: "ac",
+    });
 
     const seen: string[] = [];
     for (let n = 0; n < 40; n += 1) {
@@ -44,7 +48,9 @@ describe("a mon that is lost", () => {
       expect.objectContaining({
         type: "Warning",
         reason: "MonFailover",
-        message: expect.stringMatching(/^mon b on node2 is not ready \(since .*\); mon d on node4 replaces it$/),
+        message: expect.stringMatching(
+          /^mon b on node2 is not ready \(since .*\); mon d on node4 replaces it$/,
+        ),
       }),
     );
   });
@@ -66,7 +72,9 @@ describe("a mon that is lost", () => {
   });
 
   test("is replaced after the timeout in the spec", async () => {
-    const world = await startWith(4, { healthCheck: { daemonHealth: { mon: { timeout: "60s" } } } });
+    const world = await startWith(4, {
+      healthCheck: { daemonHealth: { mon: { timeout: "60s" } } },
+    });
     await cutPower(world, "node2");
     await live(world, 90);
     expect((await monsOf(world)).monmap).toBe("abc");
@@ -125,7 +133,9 @@ describe("a mon that is lost", () => {
   });
 
   test("makes room for its successor on its own node if that is healthy and the only one", async () => {
-    const world = await startWith(3, { healthCheck: { daemonHealth: { mon: { timeout: "60s" } } } });
+    const world = await startWith(3, {
+      healthCheck: { daemonHealth: { mon: { timeout: "60s" } } },
+    });
     const [pod] = await world.kube.list(Pod, { labels: { app: "rook-ceph-mon", mon: "b" } });
     await breakMons(world, "node2", "b");
     await world.kube.delete(Pod, keyOf(pod?.metadata.name ?? ""));
@@ -138,7 +148,9 @@ describe("a mon that is lost", () => {
   });
 
   test("makes room although mon.count exceeds the number of nodes", async () => {
-    const world = await startWith(3, { healthCheck: { daemonHealth: { mon: { timeout: "60s" } } } });
+    const world = await startWith(3, {
+      healthCheck: { daemonHealth: { mon: { timeout: "60s" } } },
+    });
     await setCount(world, 5);
     await world.settle();
     const [pod] = await world.kube.list(Pod, { labels: { app: "rook-ceph-mon", mon: "c" } });
@@ -160,12 +172,16 @@ describe("a mon that is lost", () => {
 
     expect(await sayOf(world)).toMatchObject({
       reason: "MonFailoverBlocked",
-      message: expect.stringMatching(/^Replacing mon d on node4: .*node node4 is gone; no node can take a new mon: node1 has mon a, /),
+      message: expect.stringMatching(
+        /^Replacing mon d on node4: .*node node4 is gone; no node can take a new mon: node1 has mon a, /,
+      ),
     });
   });
 
   test("is replaced on another node if the first attempts fail", async () => {
-    const world = await startWith(5, { healthCheck: { daemonHealth: { mon: { timeout: "60s" } } } });
+    const world = await startWith(5, {
+      healthCheck: { daemonHealth: { mon: { timeout: "60s" } } },
+    });
     await cutPower(world, "node3");
     await breakMons(world, "node4", "d e f g h i");
     await breakMons(world, "node5", "d");
@@ -176,7 +192,9 @@ describe("a mon that is lost", () => {
   });
 
   test("continues if its successor on the same node fails", async () => {
-    const world = await startWith(3, { healthCheck: { daemonHealth: { mon: { timeout: "60s" } } } });
+    const world = await startWith(3, {
+      healthCheck: { daemonHealth: { mon: { timeout: "60s" } } },
+    });
     const [pod] = await world.kube.list(Pod, { labels: { app: "rook-ceph-mon", mon: "b" } });
     await breakMons(world, "node2", "b d");
     await world.kube.delete(Pod, keyOf(pod?.metadata.name ?? ""));
@@ -196,7 +214,10 @@ describe("a mon that is lost", () => {
     await cutPower(world, "node3");
     await live(world, 900);
 
-    expect(await sayOf(world)).toMatchObject({ reason: "MonFailoverBlocked", message: expect.stringContaining("restore-quorum") });
+    expect(await sayOf(world)).toMatchObject({
+      reason: "MonFailoverBlocked",
+      message: expect.stringContaining("restore-quorum"),
+    });
     expect(await monsOf(world)).toMatchObject({ deployments: "abc", monmap: "abc" });
   });
 
@@ -227,32 +248,44 @@ describe("a mon that is lost", () => {
     const world = await startWith(3);
     for (const node of ["node2", "node3"]) await cutPower(world, node);
     await world.clock.advance(60_000);
-    await world.kube.mergePatch(PodDisruptionBudget, keyOf("rook-ceph-mon-pdb"), { spec: { maxUnavailable: 0 } });
+    await world.kube.mergePatch(PodDisruptionBudget, keyOf("rook-ceph-mon-pdb"), {
+      spec: { maxUnavailable: 0 },
+    });
     await world.reconcile(request);
 
-    expect((await world.kube.get(PodDisruptionBudget, keyOf("rook-ceph-mon-pdb")))?.spec?.maxUnavailable).toBe(0);
+    expect(
+      (await world.kube.get(PodDisruptionBudget, keyOf("rook-ceph-mon-pdb")))?.spec?.maxUnavailable,
+    ).toBe(0);
   });
 
   test.each([
     ["45 s", {}, 1230],
     ["healthCheck.daemonHealth.mon.interval", { interval: "5m" }, 1470],
-  ])("gets twice the time while its node is cordoned, as in a drain, and %s", async (_time, mon, stays) => {
-    const world = await startWith(4, { healthCheck: { daemonHealth: { mon } } });
-    await change(world, Node, "node2", { spec: { unschedulable: true } });
-    for (const pod of await world.kube.list(Pod, { labels: { app: "rook-ceph-mon", mon: "b" } }))
-      await world.kube.delete(Pod, keyOf(pod.metadata.name ?? ""));
-    await live(world, stays);
-    expect((await monsOf(world)).monmap).toBe("abc");
+  ])(
+    "gets twice the time while its node is cordoned, as in a drain, and %s",
+    async (_time, mon, stays) => {
+      const world = await startWith(4, { healthCheck: { daemonHealth: { mon } } });
+      await change(world, Node, "node2", { spec: { unschedulable: true } });
+      for (const pod of await world.kube.list(Pod, { labels: { app: "rook-ceph-mon", mon: "b" } }))
+        await world.kube.delete(Pod, keyOf(pod.metadata.name ?? ""));
+      await live(world, stays);
+      expect((await monsOf(world)).monmap).toBe("abc");
 
-    await live(world, 60);
-    expect((await monsOf(world)).monmap).toBe("acd");
-  });
+      await live(world, 60);
+      expect((await monsOf(world)).monmap).toBe("acd");
+    },
+  );
 
   test("is not replaced while a user works on it; the others are", async () => {
     const world = await startWith(5);
-    await change(world, Deployment, "rook-ceph-mon-b", { metadata: { labels: { [doNotReconcileLabel]: "true" } }, spec: { replicas: 0 } });
+    await change(world, Deployment, "rook-ceph-mon-b", {
+      metadata: { labels: { [doNotReconcileLabel]: "true" } },
+      spec: { replicas: 0 },
+    });
     await live(world, 1200);
-    expect(await sayOf(world)).toMatchObject({ message: expect.stringContaining("mon b on node2 is not reconciled") });
+    expect(await sayOf(world)).toMatchObject({
+      message: expect.stringContaining("mon b on node2 is not reconciled"),
+    });
     expect(await monsOf(world)).toMatchObject({ monmap: "abc", deployments: "abc", quorum: "ac" });
 
     await setCount(world, 5);
@@ -282,6 +315,9 @@ test("after a reinstallation, the mons' old stores are one problem, whose first 
     await live(world, seconds);
 
     const told = await world.conditionOf(CephCluster, request.name, "Progressing");
-    expect([told?.reason, told?.message?.replace(/ \(since \S+\)/, "").split("; ")]).toEqual([reason, clauses]);
+    expect([told?.reason, told?.message?.replace(/ \(since \S+\)/, "").split("; ")]).toEqual([
+      reason,
+      clauses,
+    ]);
   }
 });

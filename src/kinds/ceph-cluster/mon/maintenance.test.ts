@@ -1,6 +1,15 @@
 import { describe, expect, test } from "@jest/globals";
 import { cordon, drainNode } from "../../../../test/support/drain-node.ts";
-import { allAre, cutPower, live, monsOf, request, restorePower, sayOf, startWith } from "../../../../test/support/mon-world.ts";
+import {
+  allAre,
+  cutPower,
+  live,
+  monsOf,
+  request,
+  restorePower,
+  sayOf,
+  startWith,
+} from "../../../../test/support/mon-world.ts";
 import type { TestWorld } from "../../../../test/support/test-world.ts";
 import { CephCluster } from "../../../api/ceph-cluster/ceph-cluster.ts";
 import { Pod } from "../../../kube/kinds.ts";
@@ -28,16 +37,19 @@ describe("a mon whose node is maintained", () => {
   test.each([
     ["its node", {}],
     ["a claim", { volumeClaimTemplate: { spec: { storageClassName: "fast" } } }],
-  ])("stays if its node was drained for 25 minutes and no other node could take it, with its data on %s", async (_, data) => {
-    const world = await startWith(3, { mon: { count: 3, ...data } });
-    const drain = drainNode(world.sim.store, world.clock, "node2");
-    await live(world, 1500);
-    drain.stop();
-    cordon(typedStore(world.sim.store), "node2", false);
-    await liveClosely(world);
+  ])(
+    "stays if its node was drained for 25 minutes and no other node could take it, with its data on %s",
+    async (_, data) => {
+      const world = await startWith(3, { mon: { count: 3, ...data } });
+      const drain = drainNode(world.sim.store, world.clock, "node2");
+      await live(world, 1500);
+      drain.stop();
+      cordon(typedStore(world.sim.store), "node2", false);
+      await liveClosely(world);
 
-    expect(await monsOf(world)).toEqual(allAre("abc", "2"));
-  });
+      expect(await monsOf(world)).toEqual(allAre("abc", "2"));
+    },
+  );
 
   test("stays if its node was drained and then off for 15 minutes, although another node is free", async () => {
     const world = await startWith(4);
@@ -100,7 +112,13 @@ describe("a mon whose node is maintained", () => {
     store.setStatus(Pod, pod, {
       phase: "Failed",
       reason: "Evicted",
-      conditions: [{ type: "Ready", status: "False", lastTransitionTime: new Date(world.clock.now()).toISOString() }],
+      conditions: [
+        {
+          type: "Ready",
+          status: "False",
+          lastTransitionTime: new Date(world.clock.now()).toISOString(),
+        },
+      ],
     });
     await world.settle();
     await live(world, 1200);

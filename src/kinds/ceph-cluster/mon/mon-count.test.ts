@@ -1,5 +1,14 @@
 import { describe, expect, test } from "@jest/globals";
-import { allAre, change, live, monsOf, request, sayOf, setCount, startWith } from "../../../../test/support/mon-world.ts";
+import {
+  allAre,
+  change,
+  live,
+  monsOf,
+  request,
+  sayOf,
+  setCount,
+  startWith,
+} from "../../../../test/support/mon-world.ts";
 import { CephCluster } from "../../../api/ceph-cluster/ceph-cluster.ts";
 import { CephError } from "../../../ceph/ceph-error.ts";
 import { Node } from "../../../kube/kinds.ts";
@@ -26,7 +35,9 @@ describe("the number of mons", () => {
     const setMon = (mon: object) => world.kube.mergePatch(CephCluster, request, { spec: { mon } });
     await setMon({ count: 5, allowMultiplePerNode: true });
     await world.reconcile(request);
-    expect((await sayOf(world)).message).toContain("node1 has mon a, whose Pod still keeps other mons off");
+    expect((await sayOf(world)).message).toContain(
+      "node1 has mon a, whose Pod still keeps other mons off",
+    );
     await world.settle();
     expect(await monsOf(world)).toEqual(allAre("abcde", "4"));
     expect(await sayOf(world)).toMatchObject({ status: "True" });
@@ -47,16 +58,16 @@ describe("the number of mons", () => {
   test("falls with an event for each removed mon, also if Ceph's answer is lost", async () => {
     const world = await startWith(3);
     world.ceph.intercept(({ prefix }, when) => {
-      if (prefix === "mon rm" && when === "after") throw new CephError("timedOut", prefix, "no answer");
+      if (prefix === "mon rm" && when === "after")
+        throw new CephError("timedOut", prefix, "no answer");
     });
     await setCount(world, 1);
     await world.settle();
 
     expect(await monsOf(world)).toEqual(allAre("a", "2"));
-    expect(world.events().flatMap(({ reason, message }) => (reason === "MonRemoved" ? [message] : []))).toEqual([
-      "mon c is removed from the monmap",
-      "mon b is removed from the monmap",
-    ]);
+    expect(
+      world.events().flatMap(({ reason, message }) => (reason === "MonRemoved" ? [message] : [])),
+    ).toEqual(["mon c is removed from the monmap", "mon b is removed from the monmap"]);
   });
 
   test("may be even, with a remark", async () => {
@@ -66,7 +77,8 @@ describe("the number of mons", () => {
 
     expect(await sayOf(world)).toMatchObject({
       status: "True",
-      message: "Cluster created successfully; mon.count is 4: 4 mons tolerate no more failures than 3; use an odd number",
+      message:
+        "Cluster created successfully; mon.count is 4: 4 mons tolerate no more failures than 3; use an odd number",
     });
     expect(world.events()).toContainEqual(expect.objectContaining({ reason: "EvenMonCount" }));
     expect(world.events().filter(({ reason }) => reason === "MonAdded")).toEqual([
@@ -99,16 +111,33 @@ describe("the number of mons", () => {
       reason: "StartingMons",
       message: "Adding a mon: 3 of 4 in quorum, 4 wanted; mon d on node4 is joining",
     });
-    expect(await monsOf(world)).toMatchObject({ endpoints: "abcd", members: "abcd", joining: "d", monmap: "abc" });
+    expect(await monsOf(world)).toMatchObject({
+      endpoints: "abcd",
+      members: "abcd",
+      joining: "d",
+      monmap: "abc",
+    });
     const order = world.kube.writes().map(({ kind, name }) => `${kind} ${name}`);
-    expect(order.indexOf("Service rook-ceph-mon-d")).toBeLessThan(order.indexOf("ConfigMap rook-ceph-mon-endpoints"));
-    expect(order.indexOf("ConfigMap rook-ceph-mon-endpoints")).toBeLessThan(order.indexOf("Deployment rook-ceph-mon-d"));
+    expect(order.indexOf("Service rook-ceph-mon-d")).toBeLessThan(
+      order.indexOf("ConfigMap rook-ceph-mon-endpoints"),
+    );
+    expect(order.indexOf("ConfigMap rook-ceph-mon-endpoints")).toBeLessThan(
+      order.indexOf("Deployment rook-ceph-mon-d"),
+    );
     await world.settle();
 
     await setCount(world, 3);
     await world.reconcile(request);
-    expect(await sayOf(world)).toMatchObject({ reason: "RemovingMon", message: "Removing mon d on node4: mon.count is 3" });
-    expect(await monsOf(world)).toMatchObject({ endpoints: "abc", members: "abc", monmap: "abcd", deployments: "abcd" });
+    expect(await sayOf(world)).toMatchObject({
+      reason: "RemovingMon",
+      message: "Removing mon d on node4: mon.count is 3",
+    });
+    expect(await monsOf(world)).toMatchObject({
+      endpoints: "abc",
+      members: "abc",
+      monmap: "abcd",
+      deployments: "abcd",
+    });
     await world.reconcile(request);
     expect(await monsOf(world)).toMatchObject({ monmap: "abc", deployments: "abcd" });
     await world.reconcile(request);

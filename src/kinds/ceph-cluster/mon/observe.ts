@@ -1,7 +1,14 @@
 import { daemonIndex } from "../../../ceph/daemon-letters.ts";
 import type { MonPort } from "../../../ceph/mon-host.ts";
 import { lacksImage } from "../../../daemons/diagnosis/pod-trouble.ts";
-import { addressArgument, byIndex, clusterIpOf, isMonDeployment, type KnownMon, knownMons } from "../../../daemons/known-mons.ts";
+import {
+  addressArgument,
+  byIndex,
+  clusterIpOf,
+  isMonDeployment,
+  type KnownMon,
+  knownMons,
+} from "../../../daemons/known-mons.ts";
 import { appOf } from "../../../daemons/labels.ts";
 import { mayStartSince } from "../../../daemons/pod/may-start-since.ts";
 import { boundTo, hasEnded, isReady, readySince, runningSince } from "../../../daemons/pod/pods.ts";
@@ -9,7 +16,13 @@ import { scaledDown } from "../../../daemons/pod/scale.ts";
 import { hostnameOf } from "../../../daemons/pod/schedulable-nodes.ts";
 import type { ConfigMap, Deployment, Node, Pod, Service, Stored } from "../../../kube/index.ts";
 import { apps } from "../pass/names.ts";
-import { type MonNetwork, networkOfMon, type Outdated, outdatedBy, outdatedByData } from "./network/network.ts";
+import {
+  type MonNetwork,
+  networkOfMon,
+  type Outdated,
+  outdatedBy,
+  outdatedByData,
+} from "./network/network.ts";
 import { nodeAddress, nodeAddresses } from "./network/node-address.ts";
 import { locationOf, type MonLocation } from "./placement/location.ts";
 import type { Misplaced } from "./placement/misplaced.ts";
@@ -27,7 +40,10 @@ export interface MonObjects {
 /** The mons as Ceph reports them, in one answer. */
 export interface MonQuorum {
   /** The monmap: every mon's name, with its address and port if known. */
-  readonly map: ReadonlyMap<string, { readonly address: string | undefined; readonly port: MonPort } | undefined>;
+  readonly map: ReadonlyMap<
+    string,
+    { readonly address: string | undefined; readonly port: MonPort } | undefined
+  >;
   readonly inQuorum: ReadonlySet<string>;
   /** How long the quorum has consisted of exactly these mons. */
   readonly ageMs: number;
@@ -38,7 +54,10 @@ export interface MonView extends MonLocation {
   readonly id: string;
   readonly address?: string;
   /** A member's Service, if it has another address. `disprovedBy` shows that the Service is wrong; without it, `address` may be. */
-  readonly otherService?: { readonly address: string; readonly disprovedBy: "monmap" | "Deployment" | undefined };
+  readonly otherService?: {
+    readonly address: string;
+    readonly disprovedBy: "monmap" | "Deployment" | undefined;
+  };
   /** The port in the monmap, or as recorded while Ceph has not been asked; undefined for a new mon. */
   readonly port?: MonPort;
   /** On the host network: the new address of its node. Clients cannot reach the mon at its old address. */
@@ -118,29 +137,62 @@ export function monViews(input: {
   readonly claimsIn: (zone: string | undefined) => boolean;
 }): MonView[] {
   const { objects, quorum, unmanaged, now, asked } = input;
-  const known = new Map(knownMons(objects.endpoints, objects.deployments, objects.services).map((mon) => [mon.id, mon]));
+  const known = new Map(
+    knownMons(objects.endpoints, objects.deployments, objects.services).map((mon) => [mon.id, mon]),
+  );
   // only the operator could have lost a mon's Deployment; Ceph is authoritative for which mons exist
   const isLost = quorum !== undefined && (objects.endpoints?.data?.["data"] ?? "").trim() === "";
-  const deployments = new Map(objects.deployments.filter(isMonDeployment).map((d) => [monOf(d), d]));
-  const services = new Map(objects.services.filter((s) => appOf(s) === apps.mon).map((s) => [monOf(s), s]));
-  const ids = new Set([...known.keys(), ...(quorum?.map.keys() ?? []), ...deployments.keys(), ...services.keys()]);
-  const isExternal = (id: string) => input.externalIds?.includes(id) === true && !deployments.has(id);
+  const deployments = new Map(
+    objects.deployments.filter(isMonDeployment).map((d) => [monOf(d), d]),
+  );
+  const services = new Map(
+    objects.services.filter((s) => appOf(s) === apps.mon).map((s) => [monOf(s), s]),
+  );
+  const ids = new Set([
+    ...known.keys(),
+    ...(quorum?.map.keys() ?? []),
+    ...deployments.keys(),
+    ...services.keys(),
+  ]);
+  const isExternal = (id: string) =>
+    input.externalIds?.includes(id) === true && !deployments.has(id);
   return [...ids]
     .filter((id) => (isExternal(id) ? quorum?.map.has(id) : daemonIndex(id) >= 0))
     .sort(byIndex)
     .map((id): MonView => {
-      if (isExternal(id)) return { ...externalMon, id, isInQuorum: quorum?.inQuorum.has(id) === true };
+      if (isExternal(id))
+        return { ...externalMon, id, isInQuorum: quorum?.inQuorum.has(id) === true };
       const deployment = deployments.get(id);
       // Kubernetes keeps an evicted Pod for weeks
       const pods = objects.pods.filter((pod) => isPodOf(pod, id) && !hasEnded(pod));
       const recorded = known.get(id)?.hostname ?? boundTo(deployment);
-      const location = locationOf({ deployment, recorded, pods, nodes: objects.nodes, zoneLabel: input.zoneLabel });
-      const addresses = addressesOf(known.get(id), quorum?.map.get(id)?.address, clusterIpOf(objects.services, id), deployment);
+      const location = locationOf({
+        deployment,
+        recorded,
+        pods,
+        nodes: objects.nodes,
+        zoneLabel: input.zoneLabel,
+      });
+      const addresses = addressesOf(
+        known.get(id),
+        quorum?.map.get(id)?.address,
+        clusterIpOf(objects.services, id),
+        deployment,
+      );
       const port = quorum?.map.get(id)?.port ?? known.get(id)?.port;
-      const node = location.hostname === undefined ? undefined : objects.nodes.find((n) => hostnameOf(n) === location.hostname);
-      const network = networkOfMon({ address: addresses.address, hasService: services.has(id), deployment, node });
+      const node =
+        location.hostname === undefined
+          ? undefined
+          : objects.nodes.find((n) => hostnameOf(n) === location.hostname);
+      const network = networkOfMon({
+        address: addresses.address,
+        hasService: services.has(id),
+        deployment,
+        node,
+      });
       const otherNetwork = outdatedBy(asked, network);
-      const outdated = otherNetwork ?? outdatedByData(asked, location, input.claimsIn(location.zone));
+      const outdated =
+        otherNetwork ?? outdatedByData(asked, location, input.claimsIn(location.zone));
       const isInQuorum = quorum?.inQuorum.has(id) === true;
       const overdue = pods.find((pod) => overdueSince(pod, now) !== undefined)?.metadata.name;
       return {
@@ -150,20 +202,32 @@ export function monViews(input: {
         ...location,
         ...movedTo(addresses.address, network, node),
         ...(network === undefined ? {} : { network }),
-        ...(outdated === undefined ? {} : { outdated, ...(otherNetwork === undefined ? { hasOtherData: true } : {}) }),
+        ...(outdated === undefined
+          ? {}
+          : { outdated, ...(otherNetwork === undefined ? { hasOtherData: true } : {}) }),
         isMember: isLost ? quorum.map.has(id) : known.has(id),
         isInMap: quorum?.map.has(id) === true,
         isInQuorum,
         hasDeployment: deployment !== undefined,
         hasService: services.has(id),
         isUnmanaged: unmanaged.has(`mon.${id}`),
-        ...(deployment !== undefined && scaledDown(deployment)?.by === "another" ? { isScaledDown: true } : {}),
-        mayRun: pods.some((pod) => runningSince(pod) !== undefined || pod.metadata.deletionTimestamp !== undefined),
+        ...(deployment !== undefined && scaledDown(deployment)?.by === "another"
+          ? { isScaledDown: true }
+          : {}),
+        mayRun: pods.some(
+          (pod) => runningSince(pod) !== undefined || pod.metadata.deletionTimestamp !== undefined,
+        ),
         runs: pods.some((pod) => runningSince(pod) !== undefined),
         ...(overdue === undefined ? {} : { overduePod: overdue }),
-        keepsOthersOff: [...pods.map((pod) => pod.spec), deployment?.spec?.template.spec].some(keepsMonsOff),
-        ...(isInQuorum ? {} : { out: outOf(pods, deployment, quorum === undefined ? now : now - quorum.ageMs, now) }),
-        ...(isInQuorum ? { runsSince: pods.map(runningSince).find(Boolean) } : obstaclesOf(pods, node, location, objects.pods)),
+        keepsOthersOff: [...pods.map((pod) => pod.spec), deployment?.spec?.template.spec].some(
+          keepsMonsOff,
+        ),
+        ...(isInQuorum
+          ? {}
+          : { out: outOf(pods, deployment, quorum === undefined ? now : now - quorum.ageMs, now) }),
+        ...(isInQuorum
+          ? { runsSince: pods.map(runningSince).find(Boolean) }
+          : obstaclesOf(pods, node, location, objects.pods)),
       };
     });
 }
@@ -178,7 +242,11 @@ export function lastMonIndex(objects: MonObjects, views: readonly MonView[]): nu
   return Math.max(
     Number.isInteger(written) ? written : -1,
     ...views
-      .filter((mon) => mon.isExternal !== true && (mon.isMember || mon.isInMap || mon.hasDeployment || isForgotten))
+      .filter(
+        (mon) =>
+          mon.isExternal !== true &&
+          (mon.isMember || mon.isInMap || mon.hasDeployment || isForgotten),
+      )
       .map((mon) => daemonIndex(mon.id)),
   );
 }
@@ -186,8 +254,14 @@ export function lastMonIndex(objects: MonObjects, views: readonly MonView[]): nu
 /** The mon's newest Pod that is neither terminating nor evicted. */
 export function podOfMon(pods: readonly Pod[], id: string): Pod | undefined {
   return pods
-    .filter((pod) => isPodOf(pod, id) && pod.metadata.deletionTimestamp === undefined && !hasEnded(pod))
-    .sort((a, b) => Date.parse(String(b.metadata.creationTimestamp)) - Date.parse(String(a.metadata.creationTimestamp)))[0];
+    .filter(
+      (pod) => isPodOf(pod, id) && pod.metadata.deletionTimestamp === undefined && !hasEnded(pod),
+    )
+    .sort(
+      (a, b) =>
+        Date.parse(String(b.metadata.creationTimestamp)) -
+        Date.parse(String(a.metadata.creationTimestamp)),
+    )[0];
 }
 
 /** What keeps a mon from starting without a fault of its own. */
@@ -202,17 +276,25 @@ function obstaclesOf(
   return {
     mayStartSince: mayStartSince(pods, node),
     waitsForNode: hasNoNode && (location.node === "takesPods" || location.isMovable === true),
-    lacksImage: pods.some((pod) => lacksImage(pod) && !allPods.some((other) => imageOf(other) === imageOf(pod) && isReady(other))),
+    lacksImage: pods.some(
+      (pod) =>
+        lacksImage(pod) &&
+        !allPods.some((other) => imageOf(other) === imageOf(pod) && isReady(other)),
+    ),
   };
 }
 
 const monOf = (object: Deployment | Service): string => object.metadata.labels?.["mon"] ?? "";
 
-const isPodOf = (pod: Pod, id: string): boolean => pod.metadata.labels?.["app"] === apps.mon && pod.metadata.labels["mon"] === id;
+const isPodOf = (pod: Pod, id: string): boolean =>
+  pod.metadata.labels?.["app"] === apps.mon && pod.metadata.labels["mon"] === id;
 
 function keepsMonsOff(spec: Pod["spec"]): boolean {
-  return (spec?.affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? []).some(
-    ({ topologyKey, labelSelector }) => topologyKey === "kubernetes.io/hostname" && labelSelector?.matchLabels?.["app"] === apps.mon,
+  return (
+    spec?.affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? []
+  ).some(
+    ({ topologyKey, labelSelector }) =>
+      topologyKey === "kubernetes.io/hostname" && labelSelector?.matchLabels?.["app"] === apps.mon,
   );
 }
 
@@ -226,7 +308,12 @@ function addressesOf(
   const address = served === undefined ? (known?.address ?? inMap) : (inMap ?? known?.address);
   if (address === undefined) return {};
   if (known === undefined || served === undefined || served === address) return { address };
-  const disprovedBy = address === inMap ? "monmap" : address === addressArgument(deployment) ? "Deployment" : undefined;
+  const disprovedBy =
+    address === inMap
+      ? "monmap"
+      : address === addressArgument(deployment)
+        ? "Deployment"
+        : undefined;
   return { address, otherService: { address: served, disprovedBy } };
 }
 
@@ -234,10 +321,17 @@ function addressesOf(
 export const hasAddressInDoubt = ({ otherService }: Pick<MonView, "otherService">): boolean =>
   otherService !== undefined && otherService.disprovedBy === undefined;
 
-function movedTo(address: string | undefined, network: MonNetwork | undefined, node: Node | undefined): Pick<MonView, "movedTo"> {
+function movedTo(
+  address: string | undefined,
+  network: MonNetwork | undefined,
+  node: Node | undefined,
+): Pick<MonView, "movedTo"> {
   const addresses = nodeAddresses(node);
-  const now = network?.onHost === true ? (nodeAddress(node, network.family) ?? addresses[0]) : undefined;
-  return address === undefined || now === undefined || addresses.includes(address) ? {} : { movedTo: now };
+  const now =
+    network?.onHost === true ? (nodeAddress(node, network.family) ?? addresses[0]) : undefined;
+  return address === undefined || now === undefined || addresses.includes(address)
+    ? {}
+    : { movedTo: now };
 }
 
 /** Since when a Pod that still exists should have stopped; undefined for any other Pod. */
@@ -251,7 +345,12 @@ function overdueSince({ metadata: { deletionTimestamp } }: Pod, now: number): nu
  * counts, which covers all Pods. A Pod that is stuck terminating shows when it should have stopped. For a running mon, only the age of the
  * quorum without it counts.
  */
-function outOf(pods: readonly Pod[], deployment: Deployment | undefined, quorumSince: number, now: number): MonOut {
+function outOf(
+  pods: readonly Pod[],
+  deployment: Deployment | undefined,
+  quorumSince: number,
+  now: number,
+): MonOut {
   const staying = pods.filter((pod) => pod.metadata.deletionTimestamp === undefined);
   const ready = staying.find(isReady);
   if (ready !== undefined) return { since: Math.max(readySince(ready), quorumSince), pod: "ready" };
@@ -259,10 +358,15 @@ function outOf(pods: readonly Pod[], deployment: Deployment | undefined, quorumS
   const times = [
     ...staying.map(readySince),
     ...(staying.length > 0 ? [] : pods.flatMap((pod) => overdueSince(pod, now) ?? [])),
-    ...(available?.status === "False" && available.lastTransitionTime ? [Date.parse(available.lastTransitionTime)] : []),
+    ...(available?.status === "False" && available.lastTransitionTime
+      ? [Date.parse(available.lastTransitionTime)]
+      : []),
   ];
-  return times.length === 0 ? { since: now, pod: "none" } : { since: Math.min(...times), pod: "notReady" };
+  return times.length === 0
+    ? { since: now, pod: "none" }
+    : { since: Math.min(...times), pod: "notReady" };
 }
 
 /** Whether a mon serves, and has to be replaced only because of its network. */
-export const isOnlyOutdated = (mon: MonView): boolean => mon.outdated !== undefined && mon.out === undefined;
+export const isOnlyOutdated = (mon: MonView): boolean =>
+  mon.outdated !== undefined && mon.out === undefined;

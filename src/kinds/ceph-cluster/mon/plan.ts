@@ -1,14 +1,27 @@
 import { daemonLetters } from "../../../ceph/daemon-letters.ts";
 import { parseMonEndpoints } from "../../../ceph/mon-host.ts";
 import { requestedMonPort } from "../../../daemons/msgr2-only.ts";
-import { ConfigMap, Deployment, Node, Pod, Service, type StoredReader } from "../../../kube/index.ts";
+import {
+  ConfigMap,
+  Deployment,
+  Node,
+  Pod,
+  Service,
+  type StoredReader,
+} from "../../../kube/index.ts";
 import type { Act } from "../pass/act.ts";
 import { apps, names } from "../pass/names.ts";
 import type { World } from "../pass/world.ts";
 import { placementOf } from "../pods/placement.ts";
 import { decideMons, type MonDecision, type ObservedMons } from "./decide.ts";
 import { askedNetwork } from "./network/network.ts";
-import { lastMonIndex, type MonObjects, type MonQuorum, type MonView, monViews } from "./observe.ts";
+import {
+  lastMonIndex,
+  type MonObjects,
+  type MonQuorum,
+  type MonView,
+  monViews,
+} from "./observe.ts";
 import { newMonIds } from "./placement/known.ts";
 import { placeForMon } from "./placement/place.ts";
 import { judgePlaces } from "./placement/placement-rules.ts";
@@ -39,24 +52,41 @@ export interface MonPlan {
  * objects and a new answer from Ceph. Objects that seem to be missing are re-created only from the current endpoints. `mayChange`: the
  * facts needed to create mons are known.
  */
-export async function planMons(world: World, act: Act, { mayChange }: { mayChange: boolean }): Promise<MonPlan> {
+export async function planMons(
+  world: World,
+  act: Act,
+  { mayChange }: { mayChange: boolean },
+): Promise<MonPlan> {
   const { kube, live } = act;
   const objects = await objectsIn(world, act, kube);
-  const seen = { objects, quorum: await monQuorum(world, act, { fresh: hasOtherPorts(world, objects) }) };
+  const seen = {
+    objects,
+    quorum: await monQuorum(world, act, { fresh: hasOtherPorts(world, objects) }),
+  };
   const plan = { isLive: false, ...decideFrom(world, seen, mayChange) };
-  const isOld = !changes(plan.decision) && lacksObjects(plan) && !(await hasTheseEndpoints(world, act, plan));
+  const isOld =
+    !changes(plan.decision) && lacksObjects(plan) && !(await hasTheseEndpoints(world, act, plan));
   const hasWrongService = plan.views.some((mon) => mon.otherService !== undefined);
   if (!changes(plan.decision) && !isOld && !hasWrongService) return plan;
-  const now = { objects: await objectsIn(world, act, live), quorum: await monQuorum(world, act, { fresh: true }) };
+  const now = {
+    objects: await objectsIn(world, act, live),
+    quorum: await monQuorum(world, act, { fresh: true }),
+  };
   return { isLive: true, ...decideFrom(world, now, mayChange) };
 }
 
 /** Whether mons are recorded with another port than the spec requests: then only the monmap shows what they use now. */
 function hasOtherPorts({ context }: World, { endpoints }: MonObjects): boolean {
-  return parseMonEndpoints(endpoints?.data?.["data"] ?? "").some(({ port }) => port !== requestedMonPort(context.spec));
+  return parseMonEndpoints(endpoints?.data?.["data"] ?? "").some(
+    ({ port }) => port !== requestedMonPort(context.spec),
+  );
 }
 
-function decideFrom(world: World, { objects, quorum }: Pick<MonPlan, "objects" | "quorum">, mayChange: boolean): Omit<MonPlan, "isLive"> {
+function decideFrom(
+  world: World,
+  { objects, quorum }: Pick<MonPlan, "objects" | "quorum">,
+  mayChange: boolean,
+): Omit<MonPlan, "isLive"> {
   const { spec } = world.context;
   const asked = askedNetwork(spec);
   const observed = monViews({
@@ -79,7 +109,10 @@ function decideFrom(world: World, { objects, quorum }: Pick<MonPlan, "objects" |
     wanted: spec.mon.count,
     refuses,
   });
-  const mayShare = spec.mon.allowMultiplePerNode || ("nowhere" in place && place.wouldBeOnSameNode === true) || shareForNow(views);
+  const mayShare =
+    spec.mon.allowMultiplePerNode ||
+    ("nowhere" in place && place.wouldBeOnSameNode === true) ||
+    shareForNow(views);
   const known = { objects, quorum, views, lastIndex, mayShare };
   if (quorum === undefined || !mayChange) return { ...known, decision: undefined, seen: undefined };
   const { monFailover } = spec.healthCheck;
@@ -89,7 +122,10 @@ function decideFrom(world: World, { objects, quorum }: Pick<MonPlan, "objects" |
     mayShareNodes: spec.mon.allowMultiplePerNode,
     now: world.now,
     quorumAgeMs: quorum.ageMs,
-    failover: monFailover && { timeoutMs: monFailover.timeoutMs, drainDelayMs: monFailover.intervalMs },
+    failover: monFailover && {
+      timeoutMs: monFailover.timeoutMs,
+      drainDelayMs: monFailover.intervalMs,
+    },
     next: { id, ...place },
   };
   return { ...known, decision: decideMons(seen), seen };
@@ -141,10 +177,16 @@ function changes(decision: MonDecision | undefined): boolean {
 /** Whether a mon's Service or Deployment seems to be missing. */
 function lacksObjects({ views }: MonPlan): boolean {
   const members = views.filter((mon) => mon.isMember);
-  return members.length === 0 || members.some((mon) => !mon.hasDeployment || !(mon.hasService || mon.network?.onHost === true));
+  return (
+    members.length === 0 ||
+    members.some((mon) => !mon.hasDeployment || !(mon.hasService || mon.network?.onHost === true))
+  );
 }
 
 async function hasTheseEndpoints(world: World, act: Act, { objects }: MonPlan): Promise<boolean> {
-  const now = await act.live.get(ConfigMap, { namespace: world.context.namespace, name: names.endpoints });
+  const now = await act.live.get(ConfigMap, {
+    namespace: world.context.namespace,
+    name: names.endpoints,
+  });
   return now?.data?.["data"] === objects.endpoints?.data?.["data"];
 }

@@ -9,13 +9,21 @@ import type { MonQuorum } from "./observe.ts";
  * The monmap and the quorum from one answer; undefined while Ceph does not answer. If every mon is in quorum, the pass's own `ceph status`
  * is sufficient unless `fresh` is set.
  */
-export async function monQuorum(world: World, act: Act, { fresh }: { fresh: boolean }): Promise<MonQuorum | undefined> {
+export async function monQuorum(
+  world: World,
+  act: Act,
+  { fresh }: { fresh: boolean },
+): Promise<MonQuorum | undefined> {
   const { ceph } = world;
   const { signal } = act;
   if (ceph === undefined) return undefined;
   const { quorum_names: names, quorum_age: age, monmap } = ceph.status;
   if (!fresh && names.length === monmap.num_mons)
-    return { map: new Map(names.map((name) => [name, undefined])), inQuorum: new Set(names), ageMs: age * 1000 };
+    return {
+      map: new Map(names.map((name) => [name, undefined])),
+      inQuorum: new Set(names),
+      ageMs: age * 1000,
+    };
   try {
     const answer = await quorumStatus(act.ceph, { signal, timeoutMs: 5000 });
     return {
@@ -30,7 +38,13 @@ export async function monQuorum(world: World, act: Act, { fresh }: { fresh: bool
   }
 }
 
-function placeOf({ public_addrs: { addrvec }, addr }: MonMapEntry): { readonly address: string | undefined; readonly port: MonPort } {
+function placeOf({ public_addrs: { addrvec }, addr }: MonMapEntry): {
+  readonly address: string | undefined;
+  readonly port: MonPort;
+} {
   const [host] = parseMonHost((addrvec[0]?.addr ?? addr).replace(/\/\d+$/, ""));
-  return { address: host?.host, port: addrvec.some(({ type }) => type === "v1") ? msgr1Port : msgr2Port };
+  return {
+    address: host?.host,
+    port: addrvec.some(({ type }) => type === "v1") ? msgr1Port : msgr2Port,
+  };
 }

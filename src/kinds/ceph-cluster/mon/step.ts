@@ -11,7 +11,14 @@ import { scaledDown } from "../../../daemons/pod/scale.ts";
 import { hostnameOf } from "../../../daemons/pod/schedulable-nodes.ts";
 import { followPlan } from "../../../daemons/rollout/follow-plan.ts";
 import { rollOut } from "../../../daemons/rollout/roll-out.ts";
-import { Deployment, isKubeError, rejectionOf, Secret, Service, specVersionOf } from "../../../kube/index.ts";
+import {
+  Deployment,
+  isKubeError,
+  rejectionOf,
+  Secret,
+  Service,
+  specVersionOf,
+} from "../../../kube/index.ts";
 import { recheck } from "../../../reconcile/pass/outcome.ts";
 import { withRejections } from "../../../reconcile/pass/with-rejections.ts";
 import type { Act } from "../pass/act.ts";
@@ -53,14 +60,20 @@ export interface PlannedMons {
 }
 
 /** Determines the wanted mons with node and address. `mayStart`: the facts needed to create mons are known. */
-export async function placeMons(world: World, act: Act, { mayStart }: { mayStart: boolean }): Promise<StepResult<PlannedMons>> {
+export async function placeMons(
+  world: World,
+  act: Act,
+  { mayStart }: { mayStart: boolean },
+): Promise<StepResult<PlannedMons>> {
   const plan = await planMons(world, act, { mayChange: mayStart });
   await removeWrongServices(act, plan);
   const { spec } = world.context;
   const members = membersOf(world, plan);
   const asked = askedNetwork(spec);
   const placement = findPlaces({
-    ids: members.filter((mon) => mon.hostname === undefined && mon.isMovable !== true).map((mon) => mon.id),
+    ids: members
+      .filter((mon) => mon.hostname === undefined && mon.isMovable !== true)
+      .map((mon) => mon.id),
     taken: members.flatMap((mon) => mon.hostname ?? []),
     nodes: plan.objects.nodes,
     candidates: plan.objects.nodes.filter((node) => !lacksAddress(node, asked)),
@@ -70,7 +83,8 @@ export async function placeMons(world: World, act: Act, { mayStart }: { mayStart
     usedZones: members.flatMap((mon) => mon.zone ?? []),
   });
   // an existing mon that can run on any node may share one until the mon leaves that it replaces
-  const needsNode = spec.mon.claim === undefined || asked.onHost || !plan.views.some((mon) => mon.isMember);
+  const needsNode =
+    spec.mon.claim === undefined || asked.onHost || !plan.views.some((mon) => mon.isMember);
   if (placement.state === "tooFewNodes" && needsNode)
     return {
       outcome: blocked(
@@ -81,7 +95,9 @@ export async function placeMons(world: World, act: Act, { mayStart }: { mayStart
           fit: placement.nodes,
           zones: placement.zones,
           nodes: world.nodes.length,
-          withoutAddress: plan.objects.nodes.filter((node) => lacksAddress(node, asked)).map(hostnameOf),
+          withoutAddress: plan.objects.nodes
+            .filter((node) => lacksAddress(node, asked))
+            .map(hostnameOf),
           family: asked.family,
         }),
       ),
@@ -90,9 +106,19 @@ export async function placeMons(world: World, act: Act, { mayStart }: { mayStart
   const located = await Promise.all(
     members.map(async (member) => {
       const { id, port = requestedMonPort(spec) } = member;
-      const hostname = member.hostname ?? (placement.state === "placed" ? placement.hostnames.get(id) : undefined) ?? "";
+      const hostname =
+        member.hostname ??
+        (placement.state === "placed" ? placement.hostnames.get(id) : undefined) ??
+        "";
       const { address, rejected } = await locate(world, act, { ...member, port }, hostname);
-      return { id, rejected, placed: address === undefined ? undefined : { id, port, address, ...locateMon(world, member, hostname) } };
+      return {
+        id,
+        rejected,
+        placed:
+          address === undefined
+            ? undefined
+            : { id, port, address, ...locateMon(world, member, hostname) },
+      };
     }),
   );
   const placed = located.flatMap(({ placed: mon }) => mon ?? []);
@@ -102,9 +128,14 @@ export async function placeMons(world: World, act: Act, { mayStart }: { mayStart
   const lacking = located.filter((mon) => mon.placed === undefined);
   if (lacking.length === 0) return { outcome: done, found: { plan, placed, rejected } };
   // the mons of a new cluster start together; in an existing one, the others go on without the new mon
-  const isOnlyNew = views.some((mon) => mon.isMember) && lacking.every(({ id }) => decision?.type === "add" && decision.id === id);
+  const isOnlyNew =
+    views.some((mon) => mon.isMember) &&
+    lacking.every(({ id }) => decision?.type === "add" && decision.id === id);
   if (!isOnlyNew) return { outcome: withRejections(done, "StartingMons", rejected) };
-  return { outcome: done, found: { plan: { ...plan, decision: { type: "settled" } }, placed, rejected } };
+  return {
+    outcome: done,
+    found: { plan: { ...plan, decision: { type: "settled" } }, placed, rejected },
+  };
 }
 
 /**
@@ -115,7 +146,10 @@ export async function placeMons(world: World, act: Act, { mayStart }: { mayStart
 function refuseSharedAddress(placed: readonly PlacedMon[]): void {
   for (const [index, mon] of placed.entries()) {
     const other = placed.slice(0, index).find(({ address }) => address === mon.address);
-    if (other !== undefined) throw new Error(explainMons({ type: "sharedAddress", mons: [other, mon], address: mon.address }));
+    if (other !== undefined)
+      throw new Error(
+        explainMons({ type: "sharedAddress", mons: [other, mon], address: mon.address }),
+      );
   }
 }
 
@@ -126,7 +160,11 @@ function refuseSharedAddress(placed: readonly PlacedMon[]): void {
 export async function ensureMons(
   world: World,
   act: Act,
-  { mons, daemons, mayChange }: { mons: PlannedMons | undefined; daemons: DaemonInputs | undefined; mayChange: boolean },
+  {
+    mons,
+    daemons,
+    mayChange,
+  }: { mons: PlannedMons | undefined; daemons: DaemonInputs | undefined; mayChange: boolean },
 ): Promise<StepResult<never>> {
   if (mons === undefined || daemons === undefined) return { outcome: notYet };
   await removeCanaries(world, act);
@@ -135,7 +173,9 @@ export async function ensureMons(
   } catch (error) {
     if (!isKubeError(error, "conflict")) throw error;
     // the decision was based on a ConfigMap that has changed meanwhile
-    return { outcome: waiting("StartingMons", explainMons({ type: "endpointsChanged" }), recheck.conflict) };
+    return {
+      outcome: waiting("StartingMons", explainMons({ type: "endpointsChanged" }), recheck.conflict),
+    };
   }
 }
 
@@ -147,7 +187,8 @@ async function bringAbout(
 ): Promise<StepResult<never>> {
   const { context, image, mayChange } = daemons;
   const { namespace } = context;
-  if ((await act.kube.get(Secret, { namespace, name: names.monsKeyring })) === undefined) return { outcome: notYet };
+  if ((await act.kube.get(Secret, { namespace, name: names.monsKeyring })) === undefined)
+    return { outcome: notYet };
 
   // before a mon starts or leaves, so that all clients can find the remaining ones
   await writeEndpoints(world, act, plan, placed);
@@ -156,19 +197,32 @@ async function bringAbout(
     return {
       outcome: waiting("UpdatingMons", explainMons({ type: "deploymentsChanged" }), recheck.change),
     };
-  const contextOf = ({ id }: PlacedMon) => contextOfMon(context, networkOf(world, plan, id), plan.mayShare);
+  const contextOf = ({ id }: PlacedMon) =>
+    contextOfMon(context, networkOf(world, plan, id), plan.mayShare);
   const kept: Troubled[] = [];
   // a Deployment that the operator builds from the endpoints alone would confirm them in the next pass
-  const certain = placed.filter(({ id }) => !plan.views.some((mon) => mon.id === id && hasAddressInDoubt(mon)));
+  const certain = placed.filter(
+    ({ id }) => !plan.views.some((mon) => mon.id === id && hasAddressInDoubt(mon)),
+  );
   for (const mon of certain) {
     const isStopped = stopped.includes(mon.id);
     const found = world.deployments.find((d) => d.metadata.name === names.mon(mon.id));
     // starting a stopped mon interrupts no client, so it needs no roll-out
-    if (found !== undefined && !world.unmanaged.has(`mon.${mon.id}`) && (isStopped || scaledDown(found)?.by === "operator")) {
+    if (
+      found !== undefined &&
+      !world.unmanaged.has(`mon.${mon.id}`) &&
+      (isStopped || scaledDown(found)?.by === "operator")
+    ) {
       // the roll-out decides when the mon gets a new image
-      const wanted = monDeployment(contextOf(mon), mon, imageOfDeployment(found) ?? image, { isStopped });
+      const wanted = monDeployment(contextOf(mon), mon, imageOfDeployment(found) ?? image, {
+        isStopped,
+      });
       const why = await rejectionOf(() => act.apply(Deployment, wanted));
-      if (why !== undefined) kept.push({ object: `Deployment ${names.mon(mon.id)}`, trouble: rejectionTrouble(why, monType.fields) });
+      if (why !== undefined)
+        kept.push({
+          object: `Deployment ${names.mon(mon.id)}`,
+          trouble: rejectionTrouble(why, monType.fields),
+        });
     }
   }
   kept.push(...(await ensureClaims(context, act, placed)));
@@ -178,14 +232,24 @@ async function bringAbout(
     act,
     certain
       .filter(({ id }) => !stopped.includes(id))
-      .map((mon) => ({ daemon: `mon.${mon.id}`, build: (image) => monDeployment(contextOf(mon), mon, image) })),
+      .map((mon) => ({
+        daemon: `mon.${mon.id}`,
+        build: (image) => monDeployment(contextOf(mon), mon, image),
+      })),
     {
       type: monType,
       ruleField: monFields(context).ruleField,
-      ...followPlan(daemons.plan, monType.type, { ...world, image, mayChange, versions: world.ceph?.versions }),
+      ...followPlan(daemons.plan, monType.type, {
+        ...world,
+        image,
+        mayChange,
+        versions: world.ceph?.versions,
+      }),
       serves: (daemon) => inQuorum.has(daemon.slice("mon.".length)),
       isStuck: (daemon) => hasOtherPorts(world, placed, daemon.slice("mon.".length)),
-      mayStop: async (daemon) => holdOf(plan, daemon.slice("mon.".length)) ?? (await askToStopMon(world, act, daemon, placed.length)),
+      mayStop: async (daemon) =>
+        holdOf(plan, daemon.slice("mon.".length)) ??
+        (await askToStopMon(world, act, daemon, placed.length)),
     },
   );
   await changeMons(world, act, plan, placed, monFields(context));
@@ -224,9 +288,15 @@ async function stoppedFor(
   const { namespace } = context;
   if (context.spec.mon.allowMultiplePerNode) return [];
   const stopped = makingRoom(views, placed);
-  const runs = (id: string) => deployments.some(({ metadata, spec }) => metadata.name === names.mon(id) && spec?.replicas !== 0);
+  const runs = (id: string) =>
+    deployments.some(
+      ({ metadata, spec }) => metadata.name === names.mon(id) && spec?.replicas !== 0,
+    );
   if (!stopped.some(runs)) return stopped;
-  const live = await act.live.list(Deployment, { namespace, labels: { app: apps.mon, rook_cluster: namespace } });
+  const live = await act.live.list(Deployment, {
+    namespace,
+    labels: { app: apps.mon, rook_cluster: namespace },
+  });
   const versionsOf = (all: readonly Deployment[]) => all.map(specVersionOf).sort();
   const seen = deployments.filter((each) => appOf(each) === apps.mon);
   return isDeepStrictEqual(versionsOf(live), versionsOf(seen)) ? stopped : undefined;
@@ -248,12 +318,19 @@ function networkOf({ context }: World, { views }: MonPlan, id: string): MonNetwo
 function membersOf(world: World, { views, decision, lastIndex }: MonPlan): Member[] {
   const members: Member[] = withoutTwins(views.filter((mon) => isMemberAfter(mon, decision)));
   if (decision?.type === "add")
-    members.push({ id: decision.id, hostname: decision.hostname, isNew: true, ...addressMade(views, decision.id) });
+    members.push({
+      id: decision.id,
+      hostname: decision.hostname,
+      isNew: true,
+      ...addressMade(views, decision.id),
+    });
   if (members.length > 0) return members.sort((a, b) => daemonIndex(a.id) - daemonIndex(b.id));
-  return newMonIds(world.context.spec.mon.count, world.context.spec.mon.externalIds, lastIndex).map((id) => ({
-    id,
-    ...addressMade(views, id),
-  }));
+  return newMonIds(world.context.spec.mon.count, world.context.spec.mon.externalIds, lastIndex).map(
+    (id) => ({
+      id,
+      ...addressMade(views, id),
+    }),
+  );
 }
 
 /**
@@ -263,10 +340,16 @@ function membersOf(world: World, { views, decision, lastIndex }: MonPlan): Membe
 function withoutTwins(mons: readonly MonView[]): MonView[] {
   const rank = ({ isInMap, hasDeployment }: MonView) => (isInMap ? 2 : hasDeployment ? 1 : 0);
   const byRank = mons.toSorted((a, b) => rank(b) - rank(a));
-  return mons.filter(({ id, address }) => address === undefined || byRank.find((mon) => mon.address === address)?.id === id);
+  return mons.filter(
+    ({ id, address }) =>
+      address === undefined || byRank.find((mon) => mon.address === address)?.id === id,
+  );
 }
 
-function isMemberAfter(mon: { readonly id: string; readonly isMember: boolean }, decision: MonDecision | undefined): boolean {
+function isMemberAfter(
+  mon: { readonly id: string; readonly isMember: boolean },
+  decision: MonDecision | undefined,
+): boolean {
   if (decision?.type === "adopt" && decision.ids.includes(mon.id)) return true;
   return mon.isMember && !(decision?.type === "dismiss" && decision.id === mon.id);
 }
@@ -287,22 +370,31 @@ async function locate(
   mon: Member & Pick<PlacedMon, "port">,
   hostname: string,
 ): Promise<{ readonly address: string | undefined; readonly rejected?: Troubled }> {
-  if (hasAddressInDoubt(mon)) return { address: mon.address, rejected: explainAddressInDoubt(mon.id) };
+  if (hasAddressInDoubt(mon))
+    return { address: mon.address, rejected: explainAddressInDoubt(mon.id) };
   const network = mon.network ?? askedNetwork(world.context.spec);
   if (network.onHost) {
     if (mon.address !== undefined) return { address: mon.address };
     const node = world.nodes.find((n) => hostnameOf(n) === hostname);
     const address = nodeAddress(node, network.family);
-    if (address === undefined) throw new Error(explainMons({ type: "nodeWithoutAddress", id: mon.id, hostname, family: network.family }));
+    if (address === undefined)
+      throw new Error(
+        explainMons({ type: "nodeWithoutAddress", id: mon.id, hostname, family: network.family }),
+      );
     return { address };
   }
   let address: string | undefined;
   const why = await rejectionOf(async () => {
-    const service = await act.apply(Service, monService(contextOfMon(world.context, network, false), mon, mon.address));
+    const service = await act.apply(
+      Service,
+      monService(contextOfMon(world.context, network, false), mon, mon.address),
+    );
     address = service.spec?.clusterIP;
   });
-  if (why !== undefined) return { address: mon.address, rejected: explainRejectedService(mon.id, network.family, why) };
-  if (address === undefined || address === "") throw new Error(explainMons({ type: "serviceWithoutAddress", id: mon.id }));
+  if (why !== undefined)
+    return { address: mon.address, rejected: explainRejectedService(mon.id, network.family, why) };
+  if (address === undefined || address === "")
+    throw new Error(explainMons({ type: "serviceWithoutAddress", id: mon.id }));
   return { address };
 }
 
@@ -310,7 +402,8 @@ async function locate(
 function holdOf({ views, decision }: MonPlan, id: string): MonHold | undefined {
   const map = views.filter((mon) => mon.isInMap);
   if (decision?.type === "adopt") return { type: "endpointsLack" };
-  if (decision !== undefined && "id" in decision && decision.type !== "awaitReturn") return { type: "monChanges", id: decision.id };
+  if (decision !== undefined && "id" in decision && decision.type !== "awaitReturn")
+    return { type: "monChanges", id: decision.id };
   const [only] = views.filter((mon) => mon.isMember);
   if (map.length <= 1 && only?.id === id) return undefined;
   const missing = map.filter((mon) => mon.id !== id && !mon.isInQuorum);

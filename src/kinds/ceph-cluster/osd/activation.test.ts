@@ -31,7 +31,14 @@ interface Scene {
 }
 
 function activate(scene: Scene): { readonly status: number | null; readonly stdout: string } {
-  const wanted = { osd: 3, uuid: "uuid", device: "claim", claims: { data: "claim" }, isEncrypted: true, passphraseIn: "Secret" };
+  const wanted = {
+    osd: 3,
+    uuid: "uuid",
+    device: "claim",
+    claims: { data: "claim" },
+    isEncrypted: true,
+    passphraseIn: "Secret",
+  };
   const env = { ...process.env, SCENE: JSON.stringify(scene), WANTED: JSON.stringify(wanted) };
   const withoutRados = 'import sys; sys.modules["rados"] = sys\n';
   const program = withoutRados + pythonScene("activate_osd", { standIns, run: "answering(main)" });
@@ -43,8 +50,14 @@ const withPython = hasPython ? describe : describe.skip; // without python3 the 
 
 withPython("the activation of an OSD on Rook's claims", () => {
   test("notes in its label that it is on a claim, once", () => {
-    expect(activate({})).toEqual({ status: 0, stdout: "set-label-key --dev /mnt/data -k osdspec_affinity -v volume-claim\n" });
-    expect(activate({ label: { osdspec_affinity: "volume-claim" } })).toEqual({ status: 0, stdout: "" });
+    expect(activate({})).toEqual({
+      status: 0,
+      stdout: "set-label-key --dev /mnt/data -k osdspec_affinity -v volume-claim\n",
+    });
+    expect(activate({ label: { osdspec_affinity: "volume-claim" } })).toEqual({
+      status: 0,
+      stdout: "",
+    });
   });
 
   test("tells a label that can be repaired from a missing disk", () => {
@@ -61,6 +74,9 @@ withPython("the activation of an OSD on Rook's claims", () => {
     [3, "ran out of memory"],
     [-9, "ran out of memory"],
   ])("says why cryptsetup has ended with %i: %s", (cryptsetup, why) => {
-    expect(activate({ exits: { cryptsetup } })).toEqual({ status: 1, stdout: expect.stringContaining(why) });
+    expect(activate({ exits: { cryptsetup } })).toEqual({
+      status: 1,
+      stdout: expect.stringContaining(why),
+    });
   });
 });

@@ -1,5 +1,10 @@
 import type { DaemonContext } from "../../../daemons/pod/context.ts";
-import type { Container, PodTemplateSpec, ResourceRequirements, Volume } from "../../../kube/index.ts";
+import type {
+  Container,
+  PodTemplateSpec,
+  ResourceRequirements,
+  Volume,
+} from "../../../kube/index.ts";
 import { lazyProgram } from "../../../scripts/python-program.ts";
 import { isKeyRotated, type PlacedOsd } from "../storage/placed-osd.ts";
 import { claimAccess } from "./claims/build.ts";
@@ -19,23 +24,40 @@ export interface Activation {
 }
 
 /** Whether activate_osd.py places the OSD's devices in its folder; otherwise the OSD's own script finds its device. */
-export const isActivated = ({ volume, claims }: PlacedOsd): boolean => volume !== undefined || claims !== undefined;
+export const isActivated = ({ volume, claims }: PlacedOsd): boolean =>
+  volume !== undefined || claims !== undefined;
 
 /**
  * The container that needs the admin's key, if the OSD needs one. It has the OSD's resources, because Kubernetes reserves the larger ones for
  * as long as the Pod exists.
  */
-export function activationOf(context: DaemonContext, osd: PlacedOsd, image: string, resources: ResourceRequirements = {}): Activation {
-  const isRotated = osd.takesPendingKey === true || isKeyRotated(osd, context.spec.security.cephx.daemon.generation);
-  const { spec } = (isActivated(osd) ? opening(context, osd, image) : isRotated ? keyComparison(context, osd, image) : undefined) ?? {};
+export function activationOf(
+  context: DaemonContext,
+  osd: PlacedOsd,
+  image: string,
+  resources: ResourceRequirements = {},
+): Activation {
+  const isRotated =
+    osd.takesPendingKey === true ||
+    isKeyRotated(osd, context.spec.security.cephx.daemon.generation);
+  const { spec } =
+    (isActivated(osd)
+      ? opening(context, osd, image)
+      : isRotated
+        ? keyComparison(context, osd, image)
+        : undefined) ?? {};
   if (spec === undefined) return { volumes: [] };
   return {
-    initContainers: [...(spec.initContainers ?? []), ...spec.containers].map(({ resources: _ofTheJob, ...container }) => ({
-      ...container,
-      ...(Object.keys(resources).length > 0 ? { resources } : {}),
-    })),
+    initContainers: [...(spec.initContainers ?? []), ...spec.containers].map(
+      ({ resources: _ofTheJob, ...container }) => ({
+        ...container,
+        ...(Object.keys(resources).length > 0 ? { resources } : {}),
+      }),
+    ),
     // the OSD has these
-    volumes: (spec.volumes ?? []).filter(({ name }) => name !== "rook-config-override" && name !== "devices"),
+    volumes: (spec.volumes ?? []).filter(
+      ({ name }) => name !== "rook-config-override" && name !== "devices",
+    ),
   };
 }
 
@@ -50,17 +72,32 @@ function opening(context: DaemonContext, osd: PlacedOsd, image: string): PodTemp
       };
   return devicePodTemplate(context, {
     ...{ image, labels: {}, containerName: "activate", program: program(), spec: {}, ...parts },
-    wanted: { fsid: context.fsid, osd: id, uuid, device: claims?.names.data ?? osd.device, takesPendingKey, ...wanted },
+    wanted: {
+      fsid: context.fsid,
+      osd: id,
+      uuid,
+      device: claims?.names.data ?? osd.device,
+      takesPendingKey,
+      ...wanted,
+    },
     volumeMounts: [...(parts.volumeMounts ?? []), osdFolder],
-    env: [{ name: "NODE_NAME", valueFrom: { fieldRef: { apiVersion: "v1", fieldPath: "spec.nodeName" } } }],
+    env: [
+      {
+        name: "NODE_NAME",
+        valueFrom: { fieldRef: { apiVersion: "v1", fieldPath: "spec.nodeName" } },
+      },
+    ],
   });
 }
 
 /** The Job that compares keys. It ends before the OSD needs its disk, and an OSD whose comparison fails starts with the key on its disk. */
 function keyComparison(context: DaemonContext, osd: PlacedOsd, image: string): PodTemplateSpec {
-  const { containers = [], volumes = [] } = keyJob(context, osd, image, osd.device).spec?.template.spec ?? {};
+  const { containers = [], volumes = [] } =
+    keyJob(context, osd, image, osd.device).spec?.template.spec ?? {};
   // the old process has ended, so this is the first moment at which no one needs the old key
-  const commit = osd.takesPendingKey ? `ceph --keyring=/etc/ceph/admin-keyring-store/keyring auth commit-pending osd.${osd.id}; ` : "";
+  const commit = osd.takesPendingKey
+    ? `ceph --keyring=/etc/ceph/admin-keyring-store/keyring auth commit-pending osd.${osd.id}; `
+    : "";
   const tolerant = ({ command = [], ...container }: Container) => ({
     ...container,
     command: ["/bin/bash", "-c", `${commit}"$@" || true`, "compare", ...command],

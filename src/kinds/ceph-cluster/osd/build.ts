@@ -4,15 +4,33 @@ import { appLabels, daemonLabels } from "../../../daemons/labels.ts";
 import type { DaemonContext } from "../../../daemons/pod/context.ts";
 import { daemonDeployment } from "../../../daemons/pod/daemon-deployment.ts";
 import { ownedBy } from "../../../daemons/pod/metadata.ts";
-import { bindFlags, connectionFlags, daemonSecurity, hostFolder, loggingFlags, rangeFlags } from "../../../daemons/pod/pod-parts.ts";
-import { type ConfigMap, type Deployment, type EnvVar, escapeReferences, type Named } from "../../../kube/index.ts";
+import {
+  bindFlags,
+  connectionFlags,
+  daemonSecurity,
+  hostFolder,
+  loggingFlags,
+  rangeFlags,
+} from "../../../daemons/pod/pod-parts.ts";
+import {
+  type ConfigMap,
+  type Deployment,
+  type EnvVar,
+  escapeReferences,
+  type Named,
+} from "../../../kube/index.ts";
 import { apps, names, serviceAccounts } from "../pass/names.ts";
 import { settingsOf } from "../pods/component-settings.ts";
 import { osdType } from "../pods/daemon-types.ts";
 import { placementOf } from "../pods/placement.ts";
 import { crushName } from "../storage/crush-name.ts";
 import { claimLabels } from "../storage/osd-claims.ts";
-import { deviceVariable, initialWeightFlag, type PlacedOsd, pendingKeyId } from "../storage/placed-osd.ts";
+import {
+  deviceVariable,
+  initialWeightFlag,
+  type PlacedOsd,
+  pendingKeyId,
+} from "../storage/placed-osd.ts";
 import { topologyLabel } from "../storage/topology.ts";
 import { activationOf, isActivated, osdFolder } from "./activation.ts";
 import { claimPlacement, setOf, tuningFlags } from "./claims/build.ts";
@@ -24,11 +42,18 @@ import restScript from "./rest-after-flapping.sh";
  * An OSD's Deployment. It is also the record of the OSD: both Rook and this operator read id, uuid, device and CRUSH location back from
  * these labels, variables and arguments.
  */
-export function osdDeployment(context: DaemonContext, osd: PlacedOsd, image: BuiltImage): Named<Deployment> {
+export function osdDeployment(
+  context: DaemonContext,
+  osd: PlacedOsd,
+  image: BuiltImage,
+): Named<Deployment> {
   const { spec } = context;
   const id = String(osd.id);
   const restHours = spec.storage.restHoursAfterFlapping;
-  const settings = { ...settingsOf(context, "osd"), ...(osd.own ? { resources: osd.own.resources } : {}) };
+  const settings = {
+    ...settingsOf(context, "osd"),
+    ...(osd.own ? { resources: osd.own.resources } : {}),
+  };
   const { initContainers, volumes } = activationOf(context, osd, image.image, settings.resources);
   const { claims, hostname } = osd;
   return daemonDeployment(context, {
@@ -52,7 +77,10 @@ export function osdDeployment(context: DaemonContext, osd: PlacedOsd, image: Bui
     },
     settings,
     aimsAtItsLimit: true,
-    probes: { livenessProbe: spec.healthCheck.livenessProbe.osd, startupProbe: spec.healthCheck.startupProbe.osd },
+    probes: {
+      livenessProbe: spec.healthCheck.livenessProbe.osd,
+      startupProbe: spec.healthCheck.startupProbe.osd,
+    },
     pod: {
       ...(claims
         ? (osd.kept?.scheduling ?? claimPlacement(context, claims, hostname))
@@ -67,10 +95,17 @@ export function osdDeployment(context: DaemonContext, osd: PlacedOsd, image: Bui
     ...(restHours > 0 ? { restFile: "/tmp/osd-rests" } : {}),
     container: {
       args: osdArguments(context, osd),
-      env: [...osdVariables(osd), ...(restHours > 0 ? [{ name: "ROOK_OSD_RESTART_INTERVAL", value: String(restHours) }] : [])],
+      env: [
+        ...osdVariables(osd),
+        ...(restHours > 0 ? [{ name: "ROOK_OSD_RESTART_INTERVAL", value: String(restHours) }] : []),
+      ],
       // the device belongs to the node
       securityContext: { ...daemonSecurity, privileged: true, runAsUser: 0 },
-      volumeMounts: [osdFolder, { name: "devices", mountPath: "/dev" }, { name: "run-udev", mountPath: "/run/udev" }],
+      volumeMounts: [
+        osdFolder,
+        { name: "devices", mountPath: "/dev" },
+        { name: "run-udev", mountPath: "/run/udev" },
+      ],
     },
     volumes: [
       // the kubelet's folder may be on a file system that allows no devices
@@ -82,7 +117,10 @@ export function osdDeployment(context: DaemonContext, osd: PlacedOsd, image: Bui
   });
 }
 
-function osdArguments(context: DaemonContext, { id, crushLocation, initialWeight, claims, kept }: PlacedOsd): string[] {
+function osdArguments(
+  context: DaemonContext,
+  { id, crushLocation, initialWeight, claims, kept }: PlacedOsd,
+): string[] {
   return [
     "--foreground",
     `--id=${id}`,
@@ -103,8 +141,13 @@ function osdArguments(context: DaemonContext, { id, crushLocation, initialWeight
 }
 
 /** The number of OSDs on each node, by hostname. OSDs without a memory limit share their node's memory. A change restarts none of them. */
-export function osdsPerNode(context: DaemonContext, osds: readonly Pick<PlacedOsd, "hostname">[]): ConfigMap {
-  const ofNodes = [...Map.groupBy(osds, ({ hostname }) => hostname)].sort(([a], [b]) => (a < b ? -1 : 1));
+export function osdsPerNode(
+  context: DaemonContext,
+  osds: readonly Pick<PlacedOsd, "hostname">[],
+): ConfigMap {
+  const ofNodes = [...Map.groupBy(osds, ({ hostname }) => hostname)].sort(([a], [b]) =>
+    a < b ? -1 : 1,
+  );
   return {
     apiVersion: "v1",
     kind: "ConfigMap",
@@ -114,8 +157,20 @@ export function osdsPerNode(context: DaemonContext, osds: readonly Pick<PlacedOs
 }
 
 /** Rook's names, from which this operator and Rook read an OSD. */
-function osdVariables({ id, uuid, hostname, device, deviceClass, volume, claims, isEncrypted, store }: PlacedOsd): EnvVar[] {
-  const ofClaim = claims && (isEncrypted ? `/dev/mapper/${claims.names.data}-block-dmcrypt` : `/mnt/${claims.names.data}`);
+function osdVariables({
+  id,
+  uuid,
+  hostname,
+  device,
+  deviceClass,
+  volume,
+  claims,
+  isEncrypted,
+  store,
+}: PlacedOsd): EnvVar[] {
+  const ofClaim =
+    claims &&
+    (isEncrypted ? `/dev/mapper/${claims.names.data}-block-dmcrypt` : `/mnt/${claims.names.data}`);
   return [
     { name: "ROOK_NODE_NAME", value: hostname },
     { name: "ROOK_OSD_ID", value: String(id) },
@@ -128,7 +183,10 @@ function osdVariables({ id, uuid, hostname, device, deviceClass, volume, claims,
     ...(claims ? [{ name: "ROOK_OSD_PVC_SIZE", value: claims.size }] : []),
     ...(claims?.isPortable ? [{ name: "ROOK_TOPOLOGY_AFFINITY", value: claims.topology }] : []),
     { name: "ROOK_OSD_DEVICE_CLASS", value: deviceClass },
-    { name: "OSDS_ON_NODE", valueFrom: { configMapKeyRef: { name: names.osdsPerNode, key: hostname, optional: true } } },
+    {
+      name: "OSDS_ON_NODE",
+      valueFrom: { configMapKeyRef: { name: names.osdsPerNode, key: hostname, optional: true } },
+    },
   ];
 }
 

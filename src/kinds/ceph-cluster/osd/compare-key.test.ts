@@ -68,7 +68,10 @@ function compare(scene: Scene): { readonly answer: string; readonly printed: str
     };
     const program = pythonScene("devices", { standIns: surroundings, main: "compare_key" });
     // without site packages (-S), which the script does not use, Python starts in half the time
-    const { stdout, stderr } = spawnSync("python3", ["-S", "-c", program], { env, encoding: "utf8" });
+    const { stdout, stderr } = spawnSync("python3", ["-S", "-c", program], {
+      env,
+      encoding: "utf8",
+    });
     expect(stderr).toBe("");
     const answer = readFileSync(join(tree.root, "answer"), "utf8").replaceAll(tree.root, "");
     const lines = stdout.replaceAll(tree.root, "").split("\n");
@@ -81,33 +84,90 @@ function compare(scene: Scene): { readonly answer: string; readonly printed: str
 const withPython = hasPython ? describe : describe.skip; // without python3 the script cannot run
 const own = { ceph_fsid: fsid, osd_uuid: uuid, whoami: "3", osd_key: "disk-key" };
 const { osd_key: _, ...withoutKey } = own;
-const imports = 'auth import [osd.3] key = disk-key caps mgr = "allow profile osd" caps mon = "allow profile osd" caps osd = "allow *"';
+const imports =
+  'auth import [osd.3] key = disk-key caps mgr = "allow profile osd" caps mon = "allow profile osd" caps osd = "allow *"';
 const writes = (key: string) => `ran set-label-key --dev /dev/sdb -k osd_key -v ${key}`;
 
 withPython("the script that compares an OSD's key", () => {
   test.each<[what: string, scene: Scene, answer: string, done: string[]]>([
     ["the same key", { labels: { sdb: own }, key: "disk-key" }, "same", []],
-    ["no user in Ceph: it gets the key of the disk", { labels: { sdb: own } }, "missing", [imports]],
-    ["another key in Ceph: the disk gets it", { labels: { sdb: own }, key: "ceph-key" }, "other", [writes("ceph-key")]],
-    ["a disk without a key, and one in Ceph", { labels: { sdb: withoutKey }, key: "ceph-key" }, "other", [writes("ceph-key")]],
-    ["no key at all: both get a new one", { labels: { sdb: withoutKey } }, "other", ["auth get-or-create", writes("new-key")]],
-    ["an id that Ceph has given to another disk", { labels: { sdb: own }, osds: [{ osd: 3, uuid: "another" }] }, "purged", []],
+    [
+      "no user in Ceph: it gets the key of the disk",
+      { labels: { sdb: own } },
+      "missing",
+      [imports],
+    ],
+    [
+      "another key in Ceph: the disk gets it",
+      { labels: { sdb: own }, key: "ceph-key" },
+      "other",
+      [writes("ceph-key")],
+    ],
+    [
+      "a disk without a key, and one in Ceph",
+      { labels: { sdb: withoutKey }, key: "ceph-key" },
+      "other",
+      [writes("ceph-key")],
+    ],
+    [
+      "no key at all: both get a new one",
+      { labels: { sdb: withoutKey } },
+      "other",
+      ["auth get-or-create", writes("new-key")],
+    ],
+    [
+      "an id that Ceph has given to another disk",
+      { labels: { sdb: own }, osds: [{ osd: 3, uuid: "another" }] },
+      "purged",
+      [],
+    ],
     ["an id that Ceph does not know", { labels: { sdb: own }, osds: [] }, "purged", []],
-    ["a disk that is gone", { labels: { sdb: { ...own, osd_uuid: "another" }, sdc: { ...own, ceph_fsid: "another" } } }, "absent", []],
-    ["the disk of a removed OSD that had its uuid", { labels: { sda: { ...own, whoami: "1" }, sdb: own }, key: "disk-key" }, "same", []],
+    [
+      "a disk that is gone",
+      { labels: { sdb: { ...own, osd_uuid: "another" }, sdc: { ...own, ceph_fsid: "another" } } },
+      "absent",
+      [],
+    ],
+    [
+      "the disk of a removed OSD that had its uuid",
+      { labels: { sda: { ...own, whoami: "1" }, sdb: own }, key: "disk-key" },
+      "same",
+      [],
+    ],
     ["a disk with two names", { labels: { sda: own, sdb: own }, key: "disk-key" }, "same", []],
     [
       "other disks that fail or hang",
       { labels: { sda: "fails", sdaa: "hangs", sdb: own }, key: "disk-key" },
       "same",
-      ["/dev/sda could not be read: Input/output error", "/dev/sdaa could not be read: ('silent', '30')"],
+      [
+        "/dev/sda could not be read: Input/output error",
+        "/dev/sdaa could not be read: ('silent', '30')",
+      ],
     ],
-    ["another disk that hangs, which is not read", { device: "/dev/sdb", labels: { sda: "hangs", sdb: own }, key: "disk-key" }, "same", []],
-    ["a disk that has another name now", { device: "/dev/sda", labels: { sda: {}, sdb: own }, key: "disk-key" }, "same", []],
-    ["a disk whose name is gone", { device: "/dev/sdc", labels: { sdb: own }, key: "disk-key" }, "same", []],
+    [
+      "another disk that hangs, which is not read",
+      { device: "/dev/sdb", labels: { sda: "hangs", sdb: own }, key: "disk-key" },
+      "same",
+      [],
+    ],
+    [
+      "a disk that has another name now",
+      { device: "/dev/sda", labels: { sda: {}, sdb: own }, key: "disk-key" },
+      "same",
+      [],
+    ],
+    [
+      "a disk whose name is gone",
+      { device: "/dev/sdc", labels: { sdb: own }, key: "disk-key" },
+      "same",
+      [],
+    ],
     [
       "a disk below another device, and one that Ceph serves",
-      { devices: [{ name: "sdb" }, { name: "rbd0" }, { name: "dm-0", over: ["sdb"] }], labels: { sdb: own, rbd0: own } },
+      {
+        devices: [{ name: "sdb" }, { name: "rbd0" }, { name: "dm-0", over: ["sdb"] }],
+        labels: { sdb: own, rbd0: own },
+      },
       "absent",
       [],
     ],

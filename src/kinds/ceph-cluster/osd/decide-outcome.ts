@@ -6,7 +6,15 @@ import { recheck } from "../../../reconcile/pass/outcome.ts";
 import { withRejections } from "../../../reconcile/pass/with-rejections.ts";
 import { heldOutcome } from "../pass/held-outcome.ts";
 import { apps } from "../pass/names.ts";
-import { blocked, done, notYet, type Outcome, recheckDelay, unsure, waiting } from "../pass/outcome.ts";
+import {
+  blocked,
+  done,
+  notYet,
+  type Outcome,
+  recheckDelay,
+  unsure,
+  waiting,
+} from "../pass/outcome.ts";
 import { selectionOf, selectsAnything } from "../storage/storage-nodes.ts";
 import {
   sayDevicesRefused,
@@ -23,7 +31,11 @@ import { sayRemovals } from "./removal/explain.ts";
 
 /** Chooses the state, the reason and the time of the next check from what the step found. */
 export function outcomeOfOsds(findings: OsdFindings): Outcome {
-  const outcome = withRejections(outcomeOfProgress(findings), "UpdatingOSDs", findings.rollout.rejected);
+  const outcome = withRejections(
+    outcomeOfProgress(findings),
+    "UpdatingOSDs",
+    findings.rollout.rejected,
+  );
   return withRemovals(withRejections(outcome, "PreparingOSDs", findings.rejected), findings);
 }
 
@@ -33,9 +45,15 @@ function withRemovals(outcome: Outcome, { world, removals }: OsdFindings): Outco
   if (underWay.length === 0 && (queued.length === 0 || outcome.state !== "done")) return outcome;
   const rest = "message" in outcome ? `; ${outcome.message}` : "";
   const isSlow = underWay.every(
-    ({ stage }) => ["draining", "refused"].includes(stage.type) || ("trouble" in stage && stage.trouble !== undefined),
+    ({ stage }) =>
+      ["draining", "refused"].includes(stage.type) ||
+      ("trouble" in stage && stage.trouble !== undefined),
   );
-  return waiting("RemovingOSDs", `${sayRemovals(world, removals)}${rest}`, isSlow ? recheck.repair : recheck.change);
+  return waiting(
+    "RemovingOSDs",
+    `${sayRemovals(world, removals)}${rest}`,
+    isSlow ? recheck.repair : recheck.change,
+  );
 }
 
 function outcomeOfProgress(findings: OsdFindings): Outcome {
@@ -46,19 +64,27 @@ function outcomeOfProgress(findings: OsdFindings): Outcome {
   if (running.length === wanted.length || copies === "complete") return rest;
   const since = newestRunning(world.pods.filter((pod) => appOf(pod) === apps.osd));
   const again = Math.min(recheckDelay(since, world.now), ...retriesOf(findings));
-  const starting = waiting(rollout.progress === undefined ? "StartingOSDs" : "UpdatingOSDs", sayStarting(findings), again);
+  const starting = waiting(
+    rollout.progress === undefined ? "StartingOSDs" : "UpdatingOSDs",
+    sayStarting(findings),
+    again,
+  );
   return copies === "unknown" && rest.state === "done" ? unsure(starting) : starting;
 }
 
 /** The OSDs that are down and that the operator does not run, while PGs lack copies. Users' scripts must not go on to the next node. */
 function missedOsds({ world, wanted, removals, dump }: OsdFindings): number[] {
   if (world.ceph === undefined || judgeCopies(world.ceph.status) !== "missing") return [];
-  const known = new Set([...wanted, ...removals.underWay.map(({ osd }) => osd)].map(({ id }) => id));
-  const isMissed = ({ osd, up, up_from, state }: OsdMapEntry) => up === 0 && up_from > 0 && !state.includes("destroyed") && !known.has(osd);
+  const known = new Set(
+    [...wanted, ...removals.underWay.map(({ osd }) => osd)].map(({ id }) => id),
+  );
+  const isMissed = ({ osd, up, up_from, state }: OsdMapEntry) =>
+    up === 0 && up_from > 0 && !state.includes("destroyed") && !known.has(osd);
   return dump.osds.filter(isMissed).map(({ osd }) => osd);
 }
 
-const preparationsOf = ({ looks, claims }: OsdFindings) => [...looks, ...claims].map(({ preparation }) => preparation);
+const preparationsOf = ({ looks, claims }: OsdFindings) =>
+  [...looks, ...claims].map(({ preparation }) => preparation);
 const retriesOf = (findings: OsdFindings) =>
   preparationsOf(findings).flatMap((each) => (each.state === "failed" ? each.recheckAfterMs : []));
 
@@ -70,15 +96,21 @@ function outcomeOfRest(findings: OsdFindings): Outcome {
   const pending = rollout.pending.filter((daemon) => !spare.has(daemon));
   const preparations = preparationsOf(findings);
   const retries = retriesOf(findings);
-  if (held !== undefined && isDue) return heldOutcome({ reason: "UpdatingOSDs", kind: "OSDs", sayOwn: sayOsdHold }, rollout, held);
-  if (pending.length > 0 && isDue) return waiting("UpdatingOSDs", sayPending(rollout), recheck.slowWork);
-  if (retries.length > 0) return blocked("PreparingOSDs", sayPreparationFailed(findings), Math.min(...retries));
-  if (preparations.some((each) => each.state === "preparing" && each.hasStarted)) return waiting("PreparingOSDs", sayPreparing(findings));
-  if (namesUnusable(findings)) return blocked("DevicesRefused", sayDevicesRefused(findings), recheck.refusal);
+  if (held !== undefined && isDue)
+    return heldOutcome({ reason: "UpdatingOSDs", kind: "OSDs", sayOwn: sayOsdHold }, rollout, held);
+  if (pending.length > 0 && isDue)
+    return waiting("UpdatingOSDs", sayPending(rollout), recheck.slowWork);
+  if (retries.length > 0)
+    return blocked("PreparingOSDs", sayPreparationFailed(findings), Math.min(...retries));
+  if (preparations.some((each) => each.state === "preparing" && each.hasStarted))
+    return waiting("PreparingOSDs", sayPreparing(findings));
+  if (namesUnusable(findings))
+    return blocked("DevicesRefused", sayDevicesRefused(findings), recheck.refusal);
   if (wanted.length === 0) {
     // an earlier step reports why no Job has started
     if (preparations.some(({ state }) => state === "preparing")) return notYet;
-    if (requestsOsds(findings)) return blocked("NoUsableDevices", sayNoDevices(findings), recheck.refusal);
+    if (requestsOsds(findings))
+      return blocked("NoUsableDevices", sayNoDevices(findings), recheck.refusal);
   }
   // the step before reports daemons that wait for their turn
   return held !== undefined || pending.length > 0 ? notYet : done;
@@ -87,11 +119,16 @@ function outcomeOfRest(findings: OsdFindings): Outcome {
 /** Whether the spec names a device or a node that the operator cannot use. */
 function namesUnusable({ refused, unknown, unusable, looks }: OsdFindings): boolean {
   const isTooLarge = looks.some(({ preparation }) => preparation.state === "tooLarge");
-  return refused.some(({ named }) => named) || unknown.length > 0 || unusable.length > 0 || isTooLarge;
+  return (
+    refused.some(({ named }) => named) || unknown.length > 0 || unusable.length > 0 || isTooLarge
+  );
 }
 
 /** Whether the spec selects devices. */
 function requestsOsds({ world, looks, refused, removals }: OsdFindings): boolean {
-  const selections = looks.length === 0 ? [selectionOf(world.context.spec.storage)] : looks.map(({ node }) => node.selection);
+  const selections =
+    looks.length === 0
+      ? [selectionOf(world.context.spec.storage)]
+      : looks.map(({ node }) => node.selection);
   return removals.underWay.length === 0 && (refused.length > 0 || selections.some(selectsAnything));
 }

@@ -1,6 +1,19 @@
 import type { BuildContext, DaemonContext } from "../../../daemons/pod/context.ts";
-import { configVolume, hostFolder, imageEnv, imageOf, keyringVolume, lastMessage, monEnv } from "../../../daemons/pod/pod-parts.ts";
-import { type Container, escapeReferences, type PodSpec, type PodTemplateSpec } from "../../../kube/index.ts";
+import {
+  configVolume,
+  hostFolder,
+  imageEnv,
+  imageOf,
+  keyringVolume,
+  lastMessage,
+  monEnv,
+} from "../../../daemons/pod/pod-parts.ts";
+import {
+  type Container,
+  escapeReferences,
+  type PodSpec,
+  type PodTemplateSpec,
+} from "../../../kube/index.ts";
 import { names, serviceAccounts } from "../pass/names.ts";
 import { podTemplate, settingsOf } from "../pods/component-settings.ts";
 
@@ -17,7 +30,8 @@ export const lvmLocks = {
 } as const;
 
 /** What a program has in addition to the usual. */
-export type DevicePodParts = Pick<Container, "env" | "volumeMounts" | "volumeDevices"> & Pick<PodSpec, "volumes">;
+export type DevicePodParts = Pick<Container, "env" | "volumeMounts" | "volumeDevices"> &
+  Pick<PodSpec, "volumes">;
 
 interface DevicePod extends DevicePodParts {
   /** If absent, `spec` places the Pod. */
@@ -41,11 +55,21 @@ export const claimNodes = { name: "claim-nodes", emptyDir: { medium: "Memory" } 
 export const asRoot = { privileged: true, runAsUser: 0, readOnlyRootFilesystem: false } as const;
 
 /** The runtime creates no device of a claim in a container that mounts the node's /dev, so an earlier container copies them to a folder. */
-export function claimMapper(context: BuildContext, image: string, volumeDevices: NonNullable<Container["volumeDevices"]>): Container {
+export function claimMapper(
+  context: BuildContext,
+  image: string,
+  volumeDevices: NonNullable<Container["volumeDevices"]>,
+): Container {
   return {
     name: "map-claims",
     ...imageOf(context, image),
-    command: ["cp", "--archive", "--remove-destination", ...volumeDevices.map(({ devicePath }) => devicePath), "/claims"],
+    command: [
+      "cp",
+      "--archive",
+      "--remove-destination",
+      ...volumeDevices.map(({ devicePath }) => devicePath),
+      "/claims",
+    ],
     ...lastMessage,
     securityContext: asRoot,
     volumeMounts: [{ name: claimNodes.name, mountPath: "/claims" }],
@@ -55,13 +79,18 @@ export function claimMapper(context: BuildContext, image: string, volumeDevices:
 
 /** The Pod of a Job that runs a program once, with a node's devices and as Ceph's admin. It has the spec's settings for `prepareosd`. */
 export function devicePodTemplate(context: DaemonContext, pod: DevicePod): PodTemplateSpec {
-  const keyrings = pod.isKeyless === true ? [] : [keyringVolume(names.adminKeyring, "/etc/ceph/admin-keyring-store/")];
+  const keyrings =
+    pod.isKeyless === true
+      ? []
+      : [keyringVolume(names.adminKeyring, "/etc/ceph/admin-keyring-store/")];
   const { resources } = settingsOf(context, "prepareosd");
   return podTemplate(context, "prepareosd", {
     labels: pod.labels,
     spec: {
       ...pod.spec,
-      ...(pod.hostname !== undefined && { nodeSelector: { "kubernetes.io/hostname": pod.hostname } }),
+      ...(pod.hostname !== undefined && {
+        nodeSelector: { "kubernetes.io/hostname": pod.hostname },
+      }),
       serviceAccountName: serviceAccounts.osd,
       automountServiceAccountToken: pod.spec.automountServiceAccountToken ?? false,
       enableServiceLinks: false,
@@ -69,7 +98,12 @@ export function devicePodTemplate(context: DaemonContext, pod: DevicePod): PodTe
       // the program needs the node's processes to see which devices are mounted there, and must end although a disk hangs
       hostPID: true,
       ...(pod.volumeDevices && {
-        initContainers: [{ ...claimMapper(context, pod.image, pod.volumeDevices), ...(resources && { resources }) }],
+        initContainers: [
+          {
+            ...claimMapper(context, pod.image, pod.volumeDevices),
+            ...(resources && { resources }),
+          },
+        ],
       }),
       containers: [
         {

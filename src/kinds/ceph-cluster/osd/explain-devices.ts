@@ -1,6 +1,11 @@
 import { visible } from "../../../ceph/quote.ts";
 import { nodeRefusal } from "../../../daemons/diagnosis/node-refusal.ts";
-import { sayObjects, sayTime, sayTroubles, type Troubled } from "../../../daemons/diagnosis/trouble.ts";
+import {
+  sayObjects,
+  sayTime,
+  sayTroubles,
+  type Troubled,
+} from "../../../daemons/diagnosis/trouble.ts";
 import { hostnameOf } from "../../../daemons/pod/schedulable-nodes.ts";
 import { names } from "../pass/names.ts";
 import type { ClusterEvent } from "../pass/reasons.ts";
@@ -19,17 +24,29 @@ import type { OsdFindings, RefusedDevice } from "./osd-findings.ts";
 export function sayUnfulfilled(findings: OsdFindings): string[] {
   const named = findings.refused.filter((device) => device.named);
   const ofNodes = [...sayUnusable(findings), ...sayTooLarge(findings)];
-  return [...sayRefused(named), ...sayLooks(findings, named), ...ofNodes, ...sayNotWiped(findings, named)];
+  return [
+    ...sayRefused(named),
+    ...sayLooks(findings, named),
+    ...ofNodes,
+    ...sayNotWiped(findings, named),
+  ];
 }
 
 /** The nodes whose selection no Job can get; empty without such nodes. */
 export function sayTooLarge({ looks }: OsdFindings): string[] {
-  const large = looks.flatMap(({ node, preparation }) => (preparation.state === "tooLarge" ? [{ ...node, ...preparation }] : []));
+  const large = looks.flatMap(({ node, preparation }) =>
+    preparation.state === "tooLarge" ? [{ ...node, ...preparation }] : [],
+  );
   const [first] = large;
   if (first === undefined) return [];
   const [field] = decisiveField(first.selection);
-  const help = field === "devices" ? "list fewer devices, or use devicePathFilter" : "use a simpler regular expression";
-  const [bytes, most] = [first.bytes, mostRequestBytes].map((count) => count.toLocaleString("en-US"));
+  const help =
+    field === "devices"
+      ? "list fewer devices, or use devicePathFilter"
+      : "use a simpler regular expression";
+  const [bytes, most] = [first.bytes, mostRequestBytes].map((count) =>
+    count.toLocaleString("en-US"),
+  );
   return [
     `the operator cannot inspect ${sayObjects(large.map(({ hostname }) => hostname))}: ${field} needs ${bytes} bytes in a variable of the Job, and Linux allows ${most}; ${help}`,
   ];
@@ -37,7 +54,10 @@ export function sayTooLarge({ looks }: OsdFindings): string[] {
 
 /** The number of devices in these refusals. */
 export function countDevices(refused: readonly RefusedDevice[]): number {
-  return refused.reduce((count, { refusal }) => count + (refusal.code === "untold" ? Number(refusal.count) : 1), 0);
+  return refused.reduce(
+    (count, { refusal }) => count + (refusal.code === "untold" ? Number(refusal.count) : 1),
+    0,
+  );
 }
 
 /** The event about a device that is not used. */
@@ -46,7 +66,8 @@ export function tellRefused(device: RefusedDevice): ClusterEvent {
   return { type: "Warning", reason: "DeviceRefused", message: `${sayDevice(device)}; ${unused}` };
 }
 
-const explainDevice = ({ refusal, isClaim }: RefusedDevice) => (isClaim ? explainRefusalOfClaim(refusal) : explainRefusal(refusal));
+const explainDevice = ({ refusal, isClaim }: RefusedDevice) =>
+  isClaim ? explainRefusalOfClaim(refusal) : explainRefusal(refusal);
 
 function sayDevice(refused: RefusedDevice): string {
   const { what, help, isOwn } = explainDevice(refused);
@@ -63,14 +84,22 @@ function nameOf({ hostname, device, refusal }: RefusedDevice): string {
 export function sayNotUsed(refused: readonly RefusedDevice[]): string[] {
   if (refused.length === 0) return [];
   const some = refused.slice(0, 3).map(sayDevice).join(", ");
-  return [`not used: ${some}${refused.length > 3 ? ` and ${refused.length - 3} more, see the events` : ""}`];
+  return [
+    `not used: ${some}${refused.length > 3 ? ` and ${refused.length - 3} more, see the events` : ""}`,
+  ];
 }
 
 /** The remark about fields that select no devices because of others; empty without such fields. */
 export function sayOverridden(overridden: readonly OverriddenField[]): string[] {
   const groups = [...Map.groupBy(overridden, ({ by }) => by)];
-  const said = groups.slice(0, 3).map(([by, group]) => `${by} overrides ${sayObjects(group.map(({ field }) => field))}`);
-  return said.length === 0 ? [] : [`selection of devices: ${said.join(", ")}${groups.length > 3 ? `, and ${groups.length - 3} more` : ""}`];
+  const said = groups
+    .slice(0, 3)
+    .map(([by, group]) => `${by} overrides ${sayObjects(group.map(({ field }) => field))}`);
+  return said.length === 0
+    ? []
+    : [
+        `selection of devices: ${said.join(", ")}${groups.length > 3 ? `, and ${groups.length - 3} more` : ""}`,
+      ];
 }
 
 /** The same as an event. */
@@ -97,8 +126,13 @@ function sayNotWiped({ kept }: OsdFindings, missed: readonly RefusedDevice[]): s
 }
 
 /** The warning that the OSDs of an earlier cluster stay although the spec allows to wipe them, with both ways to go on. */
-export function explainSpared({ cluster: { metadata }, context }: World, { fsid, current, unsearched }: StoreSearch): string {
-  const stores = current.map(({ hostname, folder }) => `${hostname} ${context.spec.dataDirHostPath}/${visible(folder)}`);
+export function explainSpared(
+  { cluster: { metadata }, context }: World,
+  { fsid, current, unsearched }: StoreSearch,
+): string {
+  const stores = current.map(
+    ({ hostname, folder }) => `${hostname} ${context.spec.dataDirHostPath}/${visible(folder)}`,
+  );
   const jobs = unsearched.map((hostname) => storeSearchName(fsid, hostname));
   const why =
     stores.length > 0
@@ -137,7 +171,9 @@ function jobOf({ jobs }: World, hostname: string): string {
 /** When these devices were inspected, and when they will be again. */
 function sayLooks({ world, looks }: OsdFindings, refused: readonly RefusedDevice[]): string[] {
   const asked = looks.flatMap(({ node: { hostname }, preparation }) =>
-    preparation.state === "prepared" && preparation.findings && refused.some((device) => device.hostname === hostname)
+    preparation.state === "prepared" &&
+    preparation.findings &&
+    refused.some((device) => device.hostname === hostname)
       ? [{ hostname, at: preparation.findings.at }]
       : [],
   );
@@ -150,7 +186,9 @@ function sayLooks({ world, looks }: OsdFindings, refused: readonly RefusedDevice
 }
 
 function sayUnusable({ world, unknown, unusable }: OsdFindings): string[] {
-  const twice = unknown.filter((name) => world.nodes.some(({ metadata }) => metadata.name === name));
+  const twice = unknown.filter((name) =>
+    world.nodes.some(({ metadata }) => metadata.name === name),
+  );
   const missing = unknown.filter((name) => !twice.includes(name));
   const said = [
     missing.length === 0
@@ -167,7 +205,12 @@ function sayUnusable({ world, unknown, unusable }: OsdFindings): string[] {
 export function sayNone(findings: OsdFindings): string[] {
   const { world, looks, refused } = findings;
   if (looks.length === 0) return sayNoNodes(world);
-  if (refused.length > 0) return [...sayRefused(refused), ...sayLooks(findings, refused), ...sayNotWiped(findings, refused)];
+  if (refused.length > 0)
+    return [
+      ...sayRefused(refused),
+      ...sayLooks(findings, refused),
+      ...sayNotWiped(findings, refused),
+    ];
   return looks
     .filter(({ node: { selection } }) => selectsAnything(selection))
     .slice(0, 3)
@@ -187,14 +230,26 @@ function sayNoNodes(world: World): string[] {
       ...sayTroubles(refusals(world, world.nodes.map(hostnameOf)), world.now),
     ];
   const [field, value] = decisiveField(selection);
-  return [`storage.${field} is ${value}, but storage selects no nodes; set storage.useAllNodes to true, or name nodes in storage.nodes`];
+  return [
+    `storage.${field} is ${value}, but storage selects no nodes; set storage.useAllNodes to true, or name nodes in storage.nodes`,
+  ];
 }
 
 /** The field of a selection that the operator uses, and its value. */
-function decisiveField({ devices, deviceFilter, devicePathFilter }: DeviceSelection): readonly [field: string, value: string] {
-  if (devices.length > 0) return ["devices", sayObjects(devices.map(({ name, fullpath }) => visible(fullpath ?? name ?? "")))];
+function decisiveField({
+  devices,
+  deviceFilter,
+  devicePathFilter,
+}: DeviceSelection): readonly [field: string, value: string] {
+  if (devices.length > 0)
+    return [
+      "devices",
+      sayObjects(devices.map(({ name, fullpath }) => visible(fullpath ?? name ?? ""))),
+    ];
   if (deviceFilter !== "") return ["deviceFilter", visible(deviceFilter)];
-  return devicePathFilter === "" ? ["useAllDevices", "true"] : ["devicePathFilter", visible(devicePathFilter)];
+  return devicePathFilter === ""
+    ? ["useAllDevices", "true"]
+    : ["devicePathFilter", visible(devicePathFilter)];
 }
 
 function refusals(world: World, hostnames: readonly string[]): Troubled[] {
@@ -215,5 +270,7 @@ export function sayLooksRejected(jobs: readonly Troubled[]): string[] {
 export function explainLostStore(refused: readonly RefusedDevice[]): string[] {
   const lost = refused.filter(({ refusal }) => refusal.code === "neverKnown");
   const what = `Ceph's maps lack the OSDs of this cluster on ${sayObjects(lost.map(nameOf))}`;
-  return lost.length === 0 ? [] : [`${what}: the mons have lost their store; do not wipe these devices`];
+  return lost.length === 0
+    ? []
+    : [`${what}: the mons have lost their store; do not wipe these devices`];
 }

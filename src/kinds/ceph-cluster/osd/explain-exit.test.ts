@@ -8,14 +8,22 @@ test.each([
     "no device on node node1 contains OSD 3 (uuid u-3); it was /dev/sdb",
     expect.stringMatching(/^reattach the disk/),
   ],
-  ["diskMissing node=node1 osd=3 uuid=u-3 device=", "no device on node node1 contains OSD 3 (uuid u-3)", expect.anything()],
+  [
+    "diskMissing node=node1 osd=3 uuid=u-3 device=",
+    "no device on node node1 contains OSD 3 (uuid u-3)",
+    expect.anything(),
+  ],
   [
     "labelUnreadable node=node1 osd=3 device=/dev/sdb words=try increasing aio-max-nr",
     "/dev/sdb on node node1 may contain OSD 3, but its label could not be read: try increasing aio-max-nr",
     "keep the disk as it is; raise fs.aio-max-nr on the node, for example: sysctl -w fs.aio-max-nr=1048576",
   ],
   ["cephSilent command=osd dump", "Ceph does not answer osd dump", "see its log"],
-  ["cephRefused command=auth import errno=EINVAL words=bad key", "Ceph refuses auth import: bad key (EINVAL)", "see its log"],
+  [
+    "cephRefused command=auth import errno=EINVAL words=bad key",
+    "Ceph refuses auth import: bad key (EINVAL)",
+    "see its log",
+  ],
   [
     "diskAmbiguous osd=3 uuid=aaaa devices=/dev/sdb, /dev/sdc",
     "several disks contain an OSD 3 with uuid aaaa: /dev/sdb, /dev/sdc",
@@ -23,7 +31,12 @@ test.each([
   ],
   ["labelNotWritten status=1", "ceph-bluestore-tool set-label-key exited with 1", "see its log"],
 ])("the status explains %s", (message, what, help) => {
-  const trouble = { what: "terminated", since: undefined, help: "see its log", exit: { how: "exit code 1", message } };
+  const trouble = {
+    what: "terminated",
+    since: undefined,
+    help: "see its log",
+    exit: { how: "exit code 1", message },
+  };
 
   const explained = explainOsdExit(trouble);
 

@@ -1,7 +1,11 @@
 import { visible } from "../../../ceph/quote.ts";
 import { advise, type Command, command } from "../../../daemons/diagnosis/advice.ts";
 import { type ExitWords, explainExit } from "../../../daemons/diagnosis/explain-exit.ts";
-import { type AnswerCodes, readAnswerLine, type ScriptAnswer } from "../../../daemons/diagnosis/script-answer.ts";
+import {
+  type AnswerCodes,
+  readAnswerLine,
+  type ScriptAnswer,
+} from "../../../daemons/diagnosis/script-answer.ts";
 import type { Trouble } from "../../../daemons/diagnosis/trouble.ts";
 import { helpWithLabel, helpWithLostStore } from "./devices/device-refusal.ts";
 
@@ -29,7 +33,8 @@ export const osdCodes = {
 } as const satisfies AnswerCodes;
 
 /** The trouble of an OSD, or of a Job for OSDs, with words for the answer of its script. */
-export const explainOsdExit = (trouble: Trouble): Trouble => explainExit(trouble, osdCodes, sayAnswer);
+export const explainOsdExit = (trouble: Trouble): Trouble =>
+  explainExit(trouble, osdCodes, sayAnswer);
 
 /** Whether an OSD gave up because it could not read a label: its disk may be intact. */
 export function isLabelUnreadable(trouble: Trouble | undefined): boolean {
@@ -40,14 +45,24 @@ export function isLabelUnreadable(trouble: Trouble | undefined): boolean {
 export const requestCommand = (goal: "replace" | "remove", osd: number | string): Command =>
   command`kubectl annotate deployment rook-ceph-osd-${osd} osd.rook.io/${goal}=yes-really-${goal}-osd-${osd}`;
 
-const replaceIt = (first: string, osd: string) => [advise(`${first}; if it is lost, replace the OSD`, requestCommand("replace", osd))];
+const replaceIt = (first: string, osd: string) => [
+  advise(`${first}; if it is lost, replace the OSD`, requestCommand("replace", osd)),
+];
 
 type Answer = ScriptAnswer<typeof osdCodes>;
 
 /** Those of the programs that open, wipe and lock devices. */
 type OfVolumes = Exclude<
   Answer,
-  { code: "diskMissing" | "labelUnreadable" | "cephSilent" | "cephRefused" | "labelNotWritten" | "diskAmbiguous" }
+  {
+    code:
+      | "diskMissing"
+      | "labelUnreadable"
+      | "cephSilent"
+      | "cephRefused"
+      | "labelNotWritten"
+      | "diskAmbiguous";
+  }
 >;
 
 function sayOfVolumes(answer: OfVolumes): ExitWords {
@@ -58,7 +73,10 @@ function sayOfVolumes(answer: OfVolumes): ExitWords {
         help: replaceIt("reattach its disk", answer.osd),
       };
     case "passphraseLost":
-      return { what: `the passphrase of OSD ${answer.osd} is missing in ${answer.place}`, help: replaceIt("restore it", answer.osd) };
+      return {
+        what: `the passphrase of OSD ${answer.osd} is missing in ${answer.place}`,
+        help: replaceIt("restore it", answer.osd),
+      };
     case "passphraseWrong":
       return {
         what: `the passphrase in ${answer.place} does not open OSD ${answer.osd}`,
@@ -70,16 +88,25 @@ function sayOfVolumes(answer: OfVolumes): ExitWords {
         help: "check security.kms, that Vault is unsealed, and that its policy allows this path",
       };
     case "secretRefused":
-      return { what: `the API server refuses Secret ${answer.secret}: ${answer.words}`, help: "apply the operator's current Roles" };
+      return {
+        what: `the API server refuses Secret ${answer.secret}: ${answer.words}`,
+        help: "apply the operator's current Roles",
+      };
     case "notOpened":
-      return { what: `the volumes of OSD ${answer.osd} are not open on this node`, help: "wait until the OSD runs" };
+      return {
+        what: `the volumes of OSD ${answer.osd} are not open on this node`,
+        help: "wait until the OSD runs",
+      };
     case "notDestroyed":
       return {
         what: `Ceph still has OSD ${answer.osd}, so nothing was wiped`,
         help: "delete the Job; the operator starts it at the right time",
       };
     case "neverKnown":
-      return { what: `Ceph's maps have never had OSD ${answer.osd}, so nothing was wiped`, help: helpWithLostStore };
+      return {
+        what: `Ceph's maps have never had OSD ${answer.osd}, so nothing was wiped`,
+        help: helpWithLostStore,
+      };
     case "labelLost":
       return {
         what: `${visible(answer.device)} contains OSD ${answer.osd}, but has lost the label in its first block`,
@@ -91,7 +118,10 @@ function sayOfVolumes(answer: OfVolumes): ExitWords {
         ],
       };
     case "stillInUse":
-      return { what: `${visible(answer.device)} is in use by another process of the node`, help: "stop what uses it" };
+      return {
+        what: `${visible(answer.device)} is in use by another process of the node`,
+        help: "stop what uses it",
+      };
   }
 }
 
@@ -101,7 +131,12 @@ function sayAnswer(answer: Answer): ExitWords {
       const was = answer.device === "" ? "" : `; it was ${visible(answer.device)}`;
       return {
         what: `no device on node ${answer.node} contains OSD ${answer.osd} (uuid ${answer.uuid})${was}`,
-        help: [advise("reattach the disk; if it is lost, remove the OSD", requestCommand("remove", answer.osd))],
+        help: [
+          advise(
+            "reattach the disk; if it is lost, remove the OSD",
+            requestCommand("remove", answer.osd),
+          ),
+        ],
       };
     }
     case "labelUnreadable":

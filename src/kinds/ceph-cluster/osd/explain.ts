@@ -1,7 +1,12 @@
 import { layoutOf } from "../../../api/ceph-cluster/osd-settings.ts";
 import type { SpecProblem } from "../../../api/shared/spec-problem.ts";
 import { sayCommand } from "../../../daemons/diagnosis/advice.ts";
-import { sayObjects, sayShortly, sayTrouble, sayTroubles } from "../../../daemons/diagnosis/trouble.ts";
+import {
+  sayObjects,
+  sayShortly,
+  sayTrouble,
+  sayTroubles,
+} from "../../../daemons/diagnosis/trouble.ts";
 import { timeOfDay } from "../../../daemons/pod/pods.ts";
 import { hostnameOf } from "../../../daemons/pod/schedulable-nodes.ts";
 import { sayHold, sayMoving, sayProgress } from "../../../daemons/rollout/explain.ts";
@@ -31,10 +36,14 @@ export function sayStarting(findings: OsdFindings): string {
   const up = `${running.length} of ${wanted.length} up`;
   const moving = rollout.moving.filter((daemon) => !told.has(daemon));
   return [
-    progress === undefined ? `Starting OSDs: ${up}` : `Updating OSDs: ${sayProgress(progress)}, ${up}`,
+    progress === undefined
+      ? `Starting OSDs: ${up}`
+      : `Updating OSDs: ${sayProgress(progress)}, ${up}`,
     ...(progress === undefined || moving.length === 0 ? [] : [sayMoving({ moving })]),
     ...sentences,
-    ...(progress === undefined || held === undefined || !isDue || moving.length > 0 ? [] : [sayHold(held, sayOsdHold)]),
+    ...(progress === undefined || held === undefined || !isDue || moving.length > 0
+      ? []
+      : [sayHold(held, sayOsdHold)]),
     ...sayJobTroubles(findings),
     ...sayUnfulfilled(findings),
   ].join("; ");
@@ -48,18 +57,24 @@ export function explainOut(findings: OsdFindings): string[] {
 
 /** For Jobs that failed to inspect or prepare devices. */
 export function sayPreparationFailed(findings: OsdFindings): string {
-  return [`Preparing OSDs: ${sayJobTroubles(findings).join("; ")}; the operator retries every 30 s`, ...sayUnfulfilled(findings)].join(
-    "; ",
-  );
+  return [
+    `Preparing OSDs: ${sayJobTroubles(findings).join("; ")}; the operator retries every 30 s`,
+    ...sayUnfulfilled(findings),
+  ].join("; ");
 }
 
 /** For Jobs that are running. */
 export function sayPreparing(findings: OsdFindings): string {
-  const isSmooth = (each: Preparation) => each.state === "preparing" && each.hasStarted && each.troubled === undefined;
+  const isSmooth = (each: Preparation) =>
+    each.state === "preparing" && each.hasStarted && each.troubled === undefined;
   const smooth = findings.looks.filter(({ preparation }) => isSmooth(preparation));
-  const claims = findings.claims.filter(({ preparation }) => isSmooth(preparation)).map(({ name }) => name);
+  const claims = findings.claims
+    .filter(({ preparation }) => isSmooth(preparation))
+    .map(({ name }) => name);
   const said = [
-    ...(smooth.length === 0 ? [] : [`inspecting the devices of ${sayObjects(smooth.map(({ node }) => node.hostname))}`]),
+    ...(smooth.length === 0
+      ? []
+      : [`inspecting the devices of ${sayObjects(smooth.map(({ node }) => node.hostname))}`]),
     ...(claims.length === 0 ? [] : [`preparing PersistentVolumeClaim ${sayObjects(claims)}`]),
   ];
   return `Preparing OSDs: ${[...said, ...sayJobTroubles(findings), ...sayUnfulfilled(findings)].join("; ")}`;
@@ -69,10 +84,12 @@ export function sayPreparing(findings: OsdFindings): string {
 export function sayDevicesRefused(findings: OsdFindings): string {
   // a missing node would have at least one
   const lacking = findings.unknown.length + findings.unusable.length + sayTooLarge(findings).length;
-  const all = findings.wanted.length + countDevices(findings.refused.filter(({ named }) => named)) + lacking;
-  return [`Starting OSDs: ${findings.running.length} of ${lacking === 0 ? "" : "at least "}${all} up`, ...sayUnfulfilled(findings)].join(
-    "; ",
-  );
+  const all =
+    findings.wanted.length + countDevices(findings.refused.filter(({ named }) => named)) + lacking;
+  return [
+    `Starting OSDs: ${findings.running.length} of ${lacking === 0 ? "" : "at least "}${all} up`,
+    ...sayUnfulfilled(findings),
+  ].join("; ");
 }
 
 /** For a spec that requests OSDs and gets none. */
@@ -81,15 +98,21 @@ export function sayNoDevices(findings: OsdFindings): string {
 }
 
 function sayJobTroubles({ looks, claims, world }: OsdFindings): string[] {
-  const troubled = [...looks, ...claims].flatMap(({ preparation }) => ("troubled" in preparation ? (preparation.troubled ?? []) : []));
+  const troubled = [...looks, ...claims].flatMap(({ preparation }) =>
+    "troubled" in preparation ? (preparation.troubled ?? []) : [],
+  );
   return sayTroubles(troubled, world.now);
 }
 
 /** For OSDs that are changing, or that the API server keeps from changing. */
 export function sayPending(rollout: Rollout<OsdHold>): string {
   const { pending, progress, rejected } = rollout;
-  const some = sayMoving(rollout) || (progress === undefined || rejected === undefined ? sayObjects(pending) : "");
-  const said = [progress === undefined ? "" : sayProgress(progress), some].filter((each) => each !== "");
+  const some =
+    sayMoving(rollout) ||
+    (progress === undefined || rejected === undefined ? sayObjects(pending) : "");
+  const said = [progress === undefined ? "" : sayProgress(progress), some].filter(
+    (each) => each !== "",
+  );
   return `Updating OSDs: ${said.join("; ")}`;
 }
 
@@ -110,7 +133,9 @@ export function sayOsdHold(hold: OsdHold): string {
       return "PG states are still settling after the last restart";
     case "unclean": {
       const count = hold.states.reduce((sum, state) => sum + state.count, 0);
-      const which = hold.states.slice(0, 3).map(({ state_name, count: some }) => `${some} ${state_name}`);
+      const which = hold.states
+        .slice(0, 3)
+        .map(({ state_name, count: some }) => `${some} ${state_name}`);
       return `${count} PGs are not clean (${which.join(", ")}), and upgradeOSDRequiresHealthyPGs is set`;
     }
     case "notOk":
@@ -126,18 +151,28 @@ export function sayRemoved(id: number, hostname: string): string {
 }
 
 /** Why OSDs are down, and which OSDs the sentences cover. The drain step reports drained nodes. */
-function sayDown({ world, wanted, running, dump, keys }: OsdFindings): { told: ReadonlySet<string>; sentences: string[] } {
+function sayDown({ world, wanted, running, dump, keys }: OsdFindings): {
+  told: ReadonlySet<string>;
+  sentences: string[];
+} {
   const down = wanted
     .filter((osd) => !running.includes(osd))
     .map((osd) => ({ osd, node: world.nodes.find((node) => hostnameOf(node) === osd.hostname) }));
   const lost = down.flatMap(({ osd }) => (isNodeGone(world, osd) ? [osd] : []));
   const troubled = down.flatMap(({ osd, node }) => {
-    const trouble = isNodeGone(world, osd) || node?.spec?.unschedulable === true ? undefined : osdTrouble(world, osd, dump);
+    const trouble =
+      isNodeGone(world, osd) || node?.spec?.unschedulable === true
+        ? undefined
+        : osdTrouble(world, osd, dump);
     const key = keys.get(osd.id);
     const told = trouble && key ? sayKey(trouble, key, osd.id) : trouble;
-    return told === undefined ? [] : [{ id: osd.id, object: `osd.${osd.id} on ${osd.hostname}`, trouble: told }];
+    return told === undefined
+      ? []
+      : [{ id: osd.id, object: `osd.${osd.id} on ${osd.hostname}`, trouble: told }];
   });
-  const sentences = [...Map.groupBy(lost, ({ claims }) => claims === undefined).values()].flatMap(explainLostNodes);
+  const sentences = [...Map.groupBy(lost, ({ claims }) => claims === undefined).values()].flatMap(
+    explainLostNodes,
+  );
   const told = new Set([...lost, ...troubled].map(({ id }) => `osd.${id}`));
   return { told, sentences: [...sentences, ...sayTroubles(troubled, world.now)] };
 }
@@ -149,8 +184,12 @@ function explainLostNodes([first, ...others]: readonly PlacedOsd[]): string[] {
   const help = claims
     ? `if another node can attach the volumes of its claims, delete Deployment ${names.osd(id)}, and the OSD starts there; if they are lost, replace the OSD: ${sayCommand(requestCommand("replace", id))}`
     : `bring it back with its disks, or move them to another storage node; if the disks are lost, remove the OSD: ${sayCommand(requestCommand("remove", id))}`;
-  const also = others.map((osd) => `osd.${osd.id}${osd.hostname === hostname ? "" : ` on ${osd.hostname}`}`);
-  return [`osd.${id}'s node ${hostname} is gone${also.length === 0 ? "" : ` (also for ${sayObjects(also)})`}: ${help}`];
+  const also = others.map(
+    (osd) => `osd.${osd.id}${osd.hostname === hostname ? "" : ` on ${osd.hostname}`}`,
+  );
+  return [
+    `osd.${id}'s node ${hostname} is gone${also.length === 0 ? "" : ` (also for ${sayObjects(also)})`}: ${help}`,
+  ];
 }
 
 /** Reports that Ceph refuses to require this release from its OSDs; `words` is Ceph's error message. */
@@ -167,7 +206,8 @@ export function sayKeyStore(problems: readonly SpecProblem[]): string {
 export function explainRisks(risks: readonly PassphraseRisk[], now: number): string[] {
   const missing = risks.filter((risk) => risk.type === "missing");
   const failed = risks.filter((risk) => risk.type === "rotationFailed");
-  const daemonsOf = (some: readonly PassphraseRisk[]) => sayObjects(some.map(({ id }) => `osd.${id}`));
+  const daemonsOf = (some: readonly PassphraseRisk[]) =>
+    sayObjects(some.map(({ id }) => `osd.${id}`));
   const places = [...new Set(missing.map(({ place }) => place))];
   const lost = missing.slice(0, 1).map(({ id }) => {
     const others = places.length > 1 ? ` (also ${places.length - 1} more)` : "";
@@ -182,8 +222,12 @@ export function explainRisks(risks: readonly PassphraseRisk[], now: number): str
 }
 
 /** The warnings about OSDs that CRUSH gives the wrong data. */
-export function explainPlaces(misplaced: readonly MisplacedHost[], overweight: readonly OverweightOsd[]): string[] {
-  const others = ({ length }: readonly unknown[]) => (length > 1 ? ` (also ${length - 1} more OSDs)` : "");
+export function explainPlaces(
+  misplaced: readonly MisplacedHost[],
+  overweight: readonly OverweightOsd[],
+): string[] {
+  const others = ({ length }: readonly unknown[]) =>
+    length > 1 ? ` (also ${length - 1} more OSDs)` : "";
   return [
     ...misplaced.slice(0, 1).map(({ id, host, bucket, location }) => {
       const help = `run ceph osd crush move ${host} ${location.join(" ")}`;
@@ -199,12 +243,18 @@ export function explainPlaces(misplaced: readonly MisplacedHost[], overweight: r
 /** The remarks about settings that do not reach the OSDs of device sets. */
 export function explainSets({ context: { spec } }: World, osds: readonly PlacedOsd[]): string[] {
   const { deviceSets, config } = spec.storage;
-  const plain = layoutOf([config])?.isEncrypted ? deviceSets.filter(({ isEncrypted }) => !isEncrypted).map(({ name }) => name) : [];
+  const plain = layoutOf([config])?.isEncrypted
+    ? deviceSets.filter(({ isEncrypted }) => !isEncrypted).map(({ name }) => name)
+    : [];
   const pinned = osds.filter(
-    ({ claims }) => claims?.isPortable === false && deviceSets.some(({ name, isPortable }) => isPortable && name === claims.set),
+    ({ claims }) =>
+      claims?.isPortable === false &&
+      deviceSets.some(({ name, isPortable }) => isPortable && name === claims.set),
   );
   return [
-    plain.length === 0 ? [] : `storage.config.encryptedDevice does not encrypt device set ${sayObjects(plain)}: set encrypted in the set`,
+    plain.length === 0
+      ? []
+      : `storage.config.encryptedDevice does not encrypt device set ${sayObjects(plain)}: set encrypted in the set`,
     pinned.length === 0
       ? []
       : `portable applies only to new OSDs: to make ${sayObjects(pinned.map(({ id }) => `osd.${id}`))} portable, delete one Deployment at a time, and wait while Ceph moves data`,

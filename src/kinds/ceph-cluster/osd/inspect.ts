@@ -10,7 +10,12 @@ import { type ClaimFindings, type ClaimLook, ensureClaims } from "./claims/step.
 import { classOf, isDevice } from "./crush/requested-class.ts";
 import type { Findings } from "./devices/findings.ts";
 import { type OthersKept, othersKept } from "./devices/others-kept.ts";
-import { lookAgain, type Preparation, type PrepareSettings, prepareNode } from "./devices/prepare.ts";
+import {
+  lookAgain,
+  type Preparation,
+  type PrepareSettings,
+  prepareNode,
+} from "./devices/prepare.ts";
 import { hopelessClusters, type StoreSearch, searchStores } from "./devices/store-search.ts";
 import type { RefusedDevice } from "./osd-findings.ts";
 import { freeIds, nodesBeingWiped } from "./reuse.ts";
@@ -50,8 +55,19 @@ export async function inspectStorage(
   const free = before && (await freeIds(world, act, { dump: before, deployed, storage }));
   const wiped = before && (await nodesBeingWiped(world, act, { dump: before, deployed }));
   const looks = await mapSomeAtOnce(nodes, async (node) => {
-    const own = wiped?.has(node.hostname) ? { isConfigured: false, reuse: undefined } : { reuse: free?.onNode(node.hostname) };
-    return { node, preparation: await prepareNode(world, act, { ...settings, kept, hopeless, ...own }, node, deployed) };
+    const own = wiped?.has(node.hostname)
+      ? { isConfigured: false, reuse: undefined }
+      : { reuse: free?.onNode(node.hostname) };
+    return {
+      node,
+      preparation: await prepareNode(
+        world,
+        act,
+        { ...settings, kept, hopeless, ...own },
+        node,
+        deployed,
+      ),
+    };
   });
   const claims = await ensureClaims(world, act, { ...settings, reuse: free?.onClaim }, deployed);
   const notRepeated = settings.isConfigured
@@ -63,13 +79,34 @@ export async function inspectStorage(
     : [];
   if (before === undefined) return undefined;
   const preparations = [...looks, ...claims.looks].map(({ preparation }) => preparation);
-  const { searches, rejected: notSearched } = await searchStores(world, act, { ...settings, kept }, preparations);
+  const { searches, rejected: notSearched } = await searchStores(
+    world,
+    act,
+    { ...settings, kept },
+    preparations,
+  );
   const rejected = [...notRepeated, ...notSearched];
   // an answer that came from the API server may be newer than the map
-  const isNewer = preparations.some((each) => each.state === "prepared" && each.findings?.osds.some((osd) => !uuidOf(before, osd)));
-  const waiting = nodes.flatMap(({ hostname }) => (free?.onNode(hostname) ?? []).map((id) => ({ id, hostname })));
-  const isWhole = claims.isWhole && waiting.length === 0 && looks.every(({ preparation }) => preparation.state === "prepared");
-  return { looks, claims, kept, searches, rejected, isWhole, waiting, dump: isNewer ? await osdDump(act.ceph) : before };
+  const isNewer = preparations.some(
+    (each) => each.state === "prepared" && each.findings?.osds.some((osd) => !uuidOf(before, osd)),
+  );
+  const waiting = nodes.flatMap(({ hostname }) =>
+    (free?.onNode(hostname) ?? []).map((id) => ({ id, hostname })),
+  );
+  const isWhole =
+    claims.isWhole &&
+    waiting.length === 0 &&
+    looks.every(({ preparation }) => preparation.state === "prepared");
+  return {
+    looks,
+    claims,
+    kept,
+    searches,
+    rejected,
+    isWhole,
+    waiting,
+    dump: isNewer ? await osdDump(act.ceph) : before,
+  };
 }
 
 /** What the inspection of devices gave. */
@@ -86,14 +123,20 @@ interface Known {
 }
 
 /** The OSDs and the refused devices of all nodes and claims. */
-export async function foundOsds(act: Act, { looks, claims }: Inspection, { dump, existing, isStaying }: Known): Promise<Inspected> {
+export async function foundOsds(
+  act: Act,
+  { looks, claims }: Inspection,
+  { dump, existing, isStaying }: Known,
+): Promise<Inspected> {
   const found = looks.flatMap(({ node, preparation: each }) =>
     each.state === "prepared" && each.findings
       ? [{ node, findings: { ...each.findings, osds: each.findings.osds.filter(isStaying) } }]
       : [],
   );
   const isNew = (id: number) => !existing.some((osd) => osd.id === id);
-  const isUntold = found.some(({ findings }) => findings.osds.some(({ id, device }) => device === undefined && isNew(id)));
+  const isUntold = found.some(({ findings }) =>
+    findings.osds.some(({ id, device }) => device === undefined && isNew(id)),
+  );
   const classes = isUntold ? await osdClasses(act) : new Map<number, string>();
   const all = [
     ...found.map(({ node, findings }) => placed(node, findings, { dump, classes })),
@@ -109,24 +152,50 @@ export async function foundOsds(act: Act, { looks, claims }: Inspection, { dump,
 }
 
 /** If the maps have never had one of the OSDs that they lack, they may have lost all of them: new OSDs take the lowest ids. */
-export function withLostOsds<T extends Pick<RefusedDevice, "refusal">>(refused: readonly T[], dump: OsdMap): readonly T[] {
-  if (refused.every(({ refusal }) => refusal.code !== "removed" || hasHadOsd(dump, Number(refusal.id)))) return refused;
-  return refused.map((each) => (each.refusal.code === "removed" ? { ...each, refusal: { ...each.refusal, code: "neverKnown" } } : each));
+export function withLostOsds<T extends Pick<RefusedDevice, "refusal">>(
+  refused: readonly T[],
+  dump: OsdMap,
+): readonly T[] {
+  if (
+    refused.every(
+      ({ refusal }) => refusal.code !== "removed" || hasHadOsd(dump, Number(refusal.id)),
+    )
+  )
+    return refused;
+  return refused.map((each) =>
+    each.refusal.code === "removed"
+      ? { ...each, refusal: { ...each.refusal, code: "neverKnown" } }
+      : each,
+  );
 }
 
 /** The whole uuid of an OSD in a Job's answer; undefined if Ceph does not have that OSD. */
-function uuidOf({ osds }: OsdMap, { id, uuid }: { readonly id: number; readonly uuid: string }): string | undefined {
-  return withOsdId(osds, id).find((each) => each.uuid.startsWith(uuid) && !each.state.includes("destroyed"))?.uuid;
+function uuidOf(
+  { osds }: OsdMap,
+  { id, uuid }: { readonly id: number; readonly uuid: string },
+): string | undefined {
+  return withOsdId(osds, id).find(
+    (each) => each.uuid.startsWith(uuid) && !each.state.includes("destroyed"),
+  )?.uuid;
 }
 
 function onClaim({ name, preparation, osd }: ClaimLook, dump: OsdMap): Inspected {
   const findings = preparation.state === "prepared" ? preparation.findings : undefined;
   const uuid = osd && uuidOf(dump, osd);
   if (osd && uuid) return { found: [{ ...osd, uuid }], refused: [] };
-  const refusals = osd ? [{ device: "data", refusal: { code: "removed", id: String(osd.id) } } as const] : (findings?.refused ?? []);
+  const refusals = osd
+    ? [{ device: "data", refusal: { code: "removed", id: String(osd.id) } } as const]
+    : (findings?.refused ?? []);
   const refused = refusals.map(({ device, refusal }): RefusedDevice => {
     const claim = device === "data" ? name : `for the ${device} of ${name}`;
-    return { hostname: "PersistentVolumeClaim", device: claim, refusal, isClaim: true, named: true, foundAt: findings?.at ?? 0 };
+    return {
+      hostname: "PersistentVolumeClaim",
+      device: claim,
+      refusal,
+      isClaim: true,
+      named: true,
+      foundAt: findings?.at ?? 0,
+    };
   });
   return { found: [], refused };
 }
@@ -141,12 +210,19 @@ async function osdClasses({ ceph }: Act): Promise<ReadonlyMap<number, string>> {
 }
 
 /** The unused devices in a Job's answer: those that it has refused, and, if there is a map, those with an OSD that Ceph does not know. */
-export function refusedIn({ refused, more, osds }: Findings, dump: OsdMap | undefined): Findings["refused"] {
+export function refusedIn(
+  { refused, more, osds }: Findings,
+  dump: OsdMap | undefined,
+): Findings["refused"] {
   const unknown = osds.filter((osd) => dump !== undefined && uuidOf(dump, osd) === undefined);
   return [
     ...refused,
-    ...(more > 0 ? [{ device: "", refusal: { code: "untold", count: String(more) } } as const] : []),
-    ...unknown.map(({ id, device = "" }) => ({ device, refusal: { code: "removed", id: String(id) } }) as const),
+    ...(more > 0
+      ? [{ device: "", refusal: { code: "untold", count: String(more) } } as const]
+      : []),
+    ...unknown.map(
+      ({ id, device = "" }) => ({ device, refusal: { code: "removed", id: String(id) } }) as const,
+    ),
   ];
 }
 
@@ -159,16 +235,37 @@ function placed(
   const named = node.selection.devices.length > 0;
   const { hostname } = node;
   const refused = refusedIn(findings, dump).map(({ device, refusal }): RefusedDevice => {
-    return { hostname, device, refusal, named: refusal.code === "removed" ? isNamed(node, device) : named, foundAt: findings.at };
+    return {
+      hostname,
+      device,
+      refusal,
+      named: refusal.code === "removed" ? isNamed(node, device) : named,
+      foundAt: findings.at,
+    };
   });
-  const found = findings.osds.flatMap(({ id, uuid: beginning, device = "", deviceClass: told, lvm }): PlacedOsd[] => {
-    const uuid = uuidOf(dump, { id, uuid: beginning });
-    if (uuid === undefined) return [];
-    // a device's label has no class: the class comes from the spec, as when the OSD was created
-    const deviceClass = told || (device === "" ? (classes.get(id) ?? "") : classOf(node, device));
-    const volume = lvm && { volume: `/dev/${lvm.group ?? `ceph-${uuid}`}/${lvm.volume ?? `osd-block-${uuid}`}` };
-    return [{ id, uuid, hostname, device, deviceClass, crushLocation: "", ...volume, ...(lvm?.isEncrypted && { isEncrypted: true }) }];
-  });
+  const found = findings.osds.flatMap(
+    ({ id, uuid: beginning, device = "", deviceClass: told, lvm }): PlacedOsd[] => {
+      const uuid = uuidOf(dump, { id, uuid: beginning });
+      if (uuid === undefined) return [];
+      // a device's label has no class: the class comes from the spec, as when the OSD was created
+      const deviceClass = told || (device === "" ? (classes.get(id) ?? "") : classOf(node, device));
+      const volume = lvm && {
+        volume: `/dev/${lvm.group ?? `ceph-${uuid}`}/${lvm.volume ?? `osd-block-${uuid}`}`,
+      };
+      return [
+        {
+          id,
+          uuid,
+          hostname,
+          device,
+          deviceClass,
+          crushLocation: "",
+          ...volume,
+          ...(lvm?.isEncrypted && { isEncrypted: true }),
+        },
+      ];
+    },
+  );
   return { found, refused };
 }
 

@@ -5,7 +5,12 @@ import type { PlacedOsd } from "../storage/placed-osd.ts";
 import type { StorageNode } from "../storage/storage-nodes.ts";
 import { setOf } from "./claims/build.ts";
 import { classOf } from "./crush/requested-class.ts";
-import { ensureCrushWeights, ensureDeviceClasses, ensurePrimaryAffinities, ensureRatios } from "./settings.ts";
+import {
+  ensureCrushWeights,
+  ensureDeviceClasses,
+  ensurePrimaryAffinities,
+  ensureRatios,
+} from "./settings.ts";
 
 /**
  * Applies what the spec requests for existing OSDs: usage ratios, changed device classes, affinities and CRUSH weights. Returns the
@@ -14,7 +19,15 @@ import { ensureCrushWeights, ensureDeviceClasses, ensurePrimaryAffinities, ensur
 export async function maintainOsds(
   world: World,
   act: Act,
-  { deployed, nodes, dump }: { readonly deployed: readonly PlacedOsd[]; readonly nodes: readonly StorageNode[]; readonly dump: OsdMap },
+  {
+    deployed,
+    nodes,
+    dump,
+  }: {
+    readonly deployed: readonly PlacedOsd[];
+    readonly nodes: readonly StorageNode[];
+    readonly dump: OsdMap;
+  },
 ): Promise<readonly PlacedOsd[]> {
   await ensureRatios(world, act, dump);
   const changed = world.context.spec.storage.allowsDeviceClassUpdate
@@ -28,8 +41,14 @@ export async function maintainOsds(
 }
 
 /** The OSD with the class that the spec requests for its device; nothing if the spec requests none. */
-function withRequestedClass({ context }: World, nodes: readonly StorageNode[], osd: PlacedOsd): PlacedOsd[] {
+function withRequestedClass(
+  { context }: World,
+  nodes: readonly StorageNode[],
+  osd: PlacedOsd,
+): PlacedOsd[] {
   const node = nodes.find(({ hostname }) => hostname === osd.hostname);
-  const deviceClass = (osd.claims ? setOf(context, osd.claims)?.deviceClass : node && classOf(node, osd.device)) ?? "";
+  const deviceClass =
+    (osd.claims ? setOf(context, osd.claims)?.deviceClass : node && classOf(node, osd.device)) ??
+    "";
   return deviceClass === "" ? [] : [{ ...osd, deviceClass }];
 }

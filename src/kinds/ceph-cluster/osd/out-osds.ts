@@ -12,9 +12,15 @@ import type { DeviceRefusal } from "./devices/device-refusal.ts";
 import type { RefusedDevice } from "./osd-findings.ts";
 
 /** Those of the OSDs that have served and are out now, and whose Deployments have their Pods. Ceph calls an OSD `new` until it is in. */
-export function outOsds({ deployments }: World, osds: readonly PlacedOsd[], dump: OsdMap): PlacedOsd[] {
+export function outOsds(
+  { deployments }: World,
+  osds: readonly PlacedOsd[],
+  dump: OsdMap,
+): PlacedOsd[] {
   const isOut = ({ id }: PlacedOsd) =>
-    withOsdId(dump.osds, id).some((each) => each.in === 0 && each.up_from > 0 && !each.state.includes("new"));
+    withOsdId(dump.osds, id).some(
+      (each) => each.in === 0 && each.up_from > 0 && !each.state.includes("new"),
+    );
   return osds.filter((osd) => isOut(osd) && hasWantedPod(named(deployments, names.osd(osd.id))[0]));
 }
 
@@ -25,29 +31,53 @@ const reportedAfterMs = 60_000;
  * Whether every PG has its copies although these OSDs are out. One that is out keeps its copies until Ceph has moved them, so they count as
  * missing if it has just gone down. Only the mgr itself can say that all exist: the status may have the report of the one before it.
  */
-export async function copiesWithout({ ceph, now }: World, act: Act, out: readonly PlacedOsd[], dump: OsdMap): Promise<Copies> {
+export async function copiesWithout(
+  { ceph, now }: World,
+  act: Act,
+  out: readonly PlacedOsd[],
+  dump: OsdMap,
+): Promise<Copies> {
   const { signal } = act;
   const reported = ceph === undefined ? "unknown" : judgeCopies(ceph.status);
   if (ceph === undefined || reported === "missing") return reported;
-  const downAt = out.flatMap(({ id }) => withOsdId(dump.osds, id)).map(({ up, down_at }) => (up === 1 ? 0 : down_at));
+  const downAt = out
+    .flatMap(({ id }) => withOsdId(dump.osds, id))
+    .map(({ up, down_at }) => (up === 1 ? 0 : down_at));
   const last = Math.max(0, ...downAt);
   const at = last === 0 ? undefined : await osdMapTime(act.ceph, last, { signal });
   if (at !== undefined && now - at < reportedAfterMs) return "missing";
-  const current = reported === "complete" ? await orUndefined(currentPgs(act.ceph, { signal, timeoutMs: unansweredAgainMs })) : undefined;
-  return current === undefined ? "unknown" : judgeCopies({ ...ceph.status, pgmap: { ...ceph.status.pgmap, pgs_by_state: current } });
+  const current =
+    reported === "complete"
+      ? await orUndefined(currentPgs(act.ceph, { signal, timeoutMs: unansweredAgainMs }))
+      : undefined;
+  return current === undefined
+    ? "unknown"
+    : judgeCopies({ ...ceph.status, pgmap: { ...ceph.status.pgmap, pgs_by_state: current } });
 }
 
 /** What an inspection says of a disk that has died. */
-const ofDeadDisk: readonly DeviceRefusal["code"][] = ["absent", "silent", "unopenable", "unreadable", "labelUnreadable"];
+const ofDeadDisk: readonly DeviceRefusal["code"][] = [
+  "absent",
+  "silent",
+  "unopenable",
+  "unreadable",
+  "labelUnreadable",
+];
 
 /**
  * The refused devices without the dead disks of `lost`, the OSDs that are out and that no inspection has found. Names of devices change, so
  * only their number counts: if a node has more dead devices than lost OSDs, all of them stay.
  */
-export function withoutDeadDisks(refused: readonly RefusedDevice[], lost: readonly PlacedOsd[]): readonly RefusedDevice[] {
-  const dead = refused.filter(({ named: isNamed, refusal }) => isNamed && ofDeadDisk.includes(refusal.code));
-  const explained = [...Map.groupBy(dead, ({ hostname }) => hostname)].flatMap(([hostname, devices]) =>
-    devices.length <= lost.filter((osd) => osd.hostname === hostname).length ? devices : [],
+export function withoutDeadDisks(
+  refused: readonly RefusedDevice[],
+  lost: readonly PlacedOsd[],
+): readonly RefusedDevice[] {
+  const dead = refused.filter(
+    ({ named: isNamed, refusal }) => isNamed && ofDeadDisk.includes(refusal.code),
+  );
+  const explained = [...Map.groupBy(dead, ({ hostname }) => hostname)].flatMap(
+    ([hostname, devices]) =>
+      devices.length <= lost.filter((osd) => osd.hostname === hostname).length ? devices : [],
   );
   return refused.filter((device) => !explained.includes(device));
 }

@@ -1,5 +1,13 @@
 import { describe, expect, test } from "@jest/globals";
-import { isReady, namespace, osdWorld, patchSpec, placedOsds, readiness, withSet } from "../../../../test/support/osd-world.ts";
+import {
+  isReady,
+  namespace,
+  osdWorld,
+  patchSpec,
+  placedOsds,
+  readiness,
+  withSet,
+} from "../../../../test/support/osd-world.ts";
 import type { TestWorld } from "../../../../test/support/test-world.ts";
 import { CronJob, Job, Pod, Secret } from "../../../kube/kinds.ts";
 import { passphraseName } from "../storage/osd-claims.ts";
@@ -13,7 +21,10 @@ async function rest(world: TestWorld): Promise<void> {
 
 /** Changes the Pods of all OSDs, without Ceph's checks. */
 const update = (world: TestWorld) => () =>
-  patchSpec(world, { skipUpgradeChecks: true, resources: { osd: { requests: { memory: "3Gi" } } } });
+  patchSpec(world, {
+    skipUpgradeChecks: true,
+    resources: { osd: { requests: { memory: "3Gi" } } },
+  });
 
 /** The ids of the OSDs that have another Pod after the change. */
 async function restartedBy(world: TestWorld, change: () => Promise<unknown>): Promise<number[]> {
@@ -22,22 +33,42 @@ async function restartedBy(world: TestWorld, change: () => Promise<unknown>): Pr
   await change();
   await rest(world);
   const others = (await pods()).filter(({ metadata }) => !before.has(metadata.uid));
-  return others.map(({ metadata }) => Number(metadata.labels?.["ceph-osd-id"])).sort((a, b) => a - b);
+  return others
+    .map(({ metadata }) => Number(metadata.labels?.["ceph-osd-id"]))
+    .sort((a, b) => a - b);
 }
 
-const onClaims = () => osdWorld(["", "", ""], withSet({ encrypted: true }), { security: { keyRotation: { enabled: true } } });
+const onClaims = () =>
+  osdWorld(["", "", ""], withSet({ encrypted: true }), {
+    security: { keyRotation: { enabled: true } },
+  });
 
 /** The Secret of osd.0, and a function that sets its passphrase. */
 async function firstSecret(world: TestWorld) {
-  const key = { namespace, name: passphraseName((await placedOsds(world))[0]?.claims?.names.data ?? "") };
+  const key = {
+    namespace,
+    name: passphraseName((await placedOsds(world))[0]?.claims?.names.data ?? ""),
+  };
   const data = (await world.kube.get(Secret, key))?.data ?? {};
-  return { key, data, write: (passphrase: string | null) => world.kube.mergePatch(Secret, key, { data: { "dmcrypt-key": passphrase } }) };
+  return {
+    key,
+    data,
+    write: (passphrase: string | null) =>
+      world.kube.mergePatch(Secret, key, { data: { "dmcrypt-key": passphrase } }),
+  };
 }
 
 /** Starts the rotation of osd.0, as its schedule would. */
 async function rotate(world: TestWorld, name: string): Promise<void> {
-  const { spec } = (await world.kube.get(CronJob, { namespace, name: "rook-ceph-osd-key-rotation-0" }))?.spec?.jobTemplate ?? {};
-  await world.kube.create(Job, { apiVersion: "batch/v1", kind: "Job", metadata: { namespace, name }, ...(spec && { spec }) });
+  const { spec } =
+    (await world.kube.get(CronJob, { namespace, name: "rook-ceph-osd-key-rotation-0" }))?.spec
+      ?.jobTemplate ?? {};
+  await world.kube.create(Job, {
+    apiVersion: "batch/v1",
+    kind: "Job",
+    metadata: { namespace, name },
+    ...(spec && { spec }),
+  });
   await rest(world);
 }
 
@@ -47,12 +78,15 @@ describe("an encrypted OSD", () => {
     const { key, data } = await firstSecret(world);
     await world.kube.delete(Secret, key);
     await rest(world);
-    expect(await readiness(world)).toMatch(new RegExp(`^ClusterCreated: .*osd.0 cannot be decrypted after a restart: .*${key.name}`));
+    expect(await readiness(world)).toMatch(
+      new RegExp(`^ClusterCreated: .*osd.0 cannot be decrypted after a restart: .*${key.name}`),
+    );
 
     expect(await restartedBy(world, update(world))).toEqual([1, 2]);
     expect(await readiness(world)).toMatch(/^UpdatingOSDs: .*osd.0.*may not get its passphrase/);
 
-    const restore = () => world.kube.create(Secret, { apiVersion: "v1", kind: "Secret", metadata: key, data });
+    const restore = () =>
+      world.kube.create(Secret, { apiVersion: "v1", kind: "Secret", metadata: key, data });
     expect(await restartedBy(world, restore)).toEqual([0]);
     expect(await readiness(world)).not.toContain("warning");
   });
@@ -60,15 +94,19 @@ describe("an encrypted OSD", () => {
   test("whose Secret is lost keeps its Pod, which has the decrypted device, also while it is down", async () => {
     const world = await onClaims();
     const crash = { type: "crash", exitCode: 137, reason: "OOMKilled" } as const;
-    world.sim.faults.onStart(({ metadata }) => (metadata.name?.startsWith("rook-ceph-osd-0") ? crash : undefined));
-    for (const name of await world.names(Pod)) if (name.startsWith("rook-ceph-osd-0")) await world.kube.delete(Pod, { namespace, name });
+    world.sim.faults.onStart(({ metadata }) =>
+      metadata.name?.startsWith("rook-ceph-osd-0") ? crash : undefined,
+    );
+    for (const name of await world.names(Pod))
+      if (name.startsWith("rook-ceph-osd-0")) await world.kube.delete(Pod, { namespace, name });
     await rest(world);
     const { key, data } = await firstSecret(world);
     await world.kube.delete(Secret, key);
 
     expect(await restartedBy(world, update(world))).toEqual([1, 2]);
 
-    const restore = () => world.kube.create(Secret, { apiVersion: "v1", kind: "Secret", metadata: key, data });
+    const restore = () =>
+      world.kube.create(Secret, { apiVersion: "v1", kind: "Secret", metadata: key, data });
     expect(await restartedBy(world, restore)).toEqual([0]);
   });
 
@@ -77,7 +115,9 @@ describe("an encrypted OSD", () => {
     await (await firstSecret(world)).write(null);
     await rest(world);
 
-    expect(await readiness(world)).toContain("osd.0 cannot be decrypted after a restart: key dmcrypt-key of Secret");
+    expect(await readiness(world)).toContain(
+      "osd.0 cannot be decrypted after a restart: key dmcrypt-key of Secret",
+    );
   });
 
   test("whose rotation has failed is reported, and is updated only after one that succeeds", async () => {
@@ -101,7 +141,8 @@ describe("an encrypted OSD", () => {
     await write(btoa("from an old backup"));
     await rotate(world, "first");
     await write(data["dmcrypt-key"] ?? "");
-    for (const name of await world.names(Pod)) if (name.startsWith("rook-ceph-osd-0")) await world.kube.delete(Pod, { namespace, name });
+    for (const name of await world.names(Pod))
+      if (name.startsWith("rook-ceph-osd-0")) await world.kube.delete(Pod, { namespace, name });
     await rest(world);
 
     expect(await restartedBy(world, update(world))).toEqual([0, 1, 2]);
@@ -111,8 +152,16 @@ describe("an encrypted OSD", () => {
   test("in Vault needs no Secret of its own, but that with the token", async () => {
     const world = await osdWorld(["", "", ""], {});
     const token = { namespace, name: "vault-token" };
-    await world.kube.create(Secret, { apiVersion: "v1", kind: "Secret", metadata: token, data: { token: btoa("t") } });
-    const kms = { connectionDetails: { KMS_PROVIDER: "vault", VAULT_ADDR: "https://vault.example:8200" }, tokenSecretName: token.name };
+    await world.kube.create(Secret, {
+      apiVersion: "v1",
+      kind: "Secret",
+      metadata: token,
+      data: { token: btoa("t") },
+    });
+    const kms = {
+      connectionDetails: { KMS_PROVIDER: "vault", VAULT_ADDR: "https://vault.example:8200" },
+      tokenSecretName: token.name,
+    };
     await patchSpec(world, { security: { kms }, storage: withSet({ encrypted: true }) });
     expect(await readiness(world)).toMatch(isReady);
     expect(await readiness(world)).not.toContain("warning");
@@ -125,11 +174,17 @@ describe("an encrypted OSD", () => {
   });
 
   test("on a disk, whose passphrase the mons have lost, is reported and not updated", async () => {
-    const world = await osdWorld(["sdb", "sdb", "sdb"], { useAllNodes: true, useAllDevices: true, config: { encryptedDevice: "true" } });
+    const world = await osdWorld(["sdb", "sdb", "sdb"], {
+      useAllNodes: true,
+      useAllDevices: true,
+      config: { encryptedDevice: "true" },
+    });
     const key = `dm-crypt/osd/${(await placedOsds(world))[1]?.uuid}/luks`;
     await world.ceph.admin().command({ prefix: "config-key rm", key });
 
     expect(await restartedBy(world, update(world))).toEqual([0, 2]);
-    expect(await readiness(world)).toContain(`osd.1 cannot be decrypted after a restart: Ceph's config-key ${key} is missing`);
+    expect(await readiness(world)).toContain(
+      `osd.1 cannot be decrypted after a restart: Ceph's config-key ${key} is missing`,
+    );
   });
 });

@@ -4,7 +4,14 @@ import type { Trouble } from "../../../daemons/diagnosis/trouble.ts";
 import { appOf } from "../../../daemons/labels.ts";
 import { labelled } from "../../../daemons/lookups.ts";
 import { isReady } from "../../../daemons/pod/pods.ts";
-import { hasJobEnded, type Job, jobEnd, type KubeObject, Secret, type Stored } from "../../../kube/index.ts";
+import {
+  hasJobEnded,
+  type Job,
+  jobEnd,
+  type KubeObject,
+  Secret,
+  type Stored,
+} from "../../../kube/index.ts";
 import type { Act } from "../pass/act.ts";
 import { apps } from "../pass/names.ts";
 import type { World } from "../pass/world.ts";
@@ -18,7 +25,12 @@ import { begunRemovals } from "./removal/wipe-job.ts";
 export type PassphraseRisk = { readonly id: number } & (
   | { readonly type: "missing"; readonly place: string }
   /** `hasStartedSince`: its present Pod has opened it after the failure. */
-  | { readonly type: "rotationFailed"; readonly job: string; readonly trouble: Trouble; readonly hasStartedSince: boolean }
+  | {
+      readonly type: "rotationFailed";
+      readonly job: string;
+      readonly trouble: Trouble;
+      readonly hasStartedSince: boolean;
+    }
   /** Ceph has the passphrase, and does not answer. */
   | { readonly type: "unknown" }
 );
@@ -29,7 +41,9 @@ export type PassphraseRisk = { readonly id: number } & (
  */
 export async function passphraseRisks(world: World, act: Act): Promise<PassphraseRisk[]> {
   const leaving = new Set(begunRemovals(world.jobs).map(({ uuid }) => uuid));
-  const deployed = world.deployments.filter((each) => appOf(each) === apps.osd).flatMap((each) => osdOfDeployment(each) ?? []);
+  const deployed = world.deployments
+    .filter((each) => appOf(each) === apps.osd)
+    .flatMap((each) => osdOfDeployment(each) ?? []);
   const encrypted = deployed.filter((osd) => osd.isEncrypted === true && !leaving.has(osd.uuid));
   const onVolumes = encrypted.filter(({ claims }) => claims === undefined);
   const rotations = lastRotations(world.jobs);
@@ -45,27 +59,37 @@ export async function passphraseRisks(world: World, act: Act): Promise<Passphras
 }
 
 /** Whether a restart could lock the OSD out. */
-const forbidsRestart = (risk: PassphraseRisk): boolean => risk.type !== "rotationFailed" || !risk.hasStartedSince;
+const forbidsRestart = (risk: PassphraseRisk): boolean =>
+  risk.type !== "rotationFailed" || !risk.hasStartedSince;
 
 /** The OSDs that a roll-out must not restart, as `osd.1`: all encrypted ones if the risks are unknown. */
 export function passphraseLocks(
   risks: readonly PassphraseRisk[] | undefined,
   osds: readonly PlacedOsd[],
 ): Readonly<Record<"lockedOut" | "withoutPassphrase", ReadonlySet<string>>> {
-  const daemonsOf = (some: readonly { readonly id: number }[]) => new Set(some.map(({ id }) => `osd.${id}`));
+  const daemonsOf = (some: readonly { readonly id: number }[]) =>
+    new Set(some.map(({ id }) => `osd.${id}`));
   return {
-    lockedOut: daemonsOf(risks?.filter(forbidsRestart) ?? osds.filter(({ isEncrypted }) => isEncrypted)),
+    lockedOut: daemonsOf(
+      risks?.filter(forbidsRestart) ?? osds.filter(({ isEncrypted }) => isEncrypted),
+    ),
     withoutPassphrase: daemonsOf(risks?.filter(({ type }) => type === "missing") ?? []),
   };
 }
 
-async function missingInCeph(world: World, { ceph }: Act, osds: readonly PlacedOsd[]): Promise<PassphraseRisk[]> {
+async function missingInCeph(
+  world: World,
+  { ceph }: Act,
+  osds: readonly PlacedOsd[],
+): Promise<PassphraseRisk[]> {
   if (osds.length === 0) return [];
   const names = world.ceph && (await configKeyNames(ceph));
   if (names === undefined) return osds.map(({ id }) => ({ id, type: "unknown" }));
   const stored = new Set(names);
   return osds.flatMap(({ id, uuid }) =>
-    stored.has(configKeyOf(uuid)) ? [] : [{ id, type: "missing", place: `Ceph's config-key ${configKeyOf(uuid)}` }],
+    stored.has(configKeyOf(uuid))
+      ? []
+      : [{ id, type: "missing", place: `Ceph's config-key ${configKeyOf(uuid)}` }],
   );
 }
 
@@ -73,9 +97,14 @@ async function missingInCeph(world: World, { ceph }: Act, osds: readonly PlacedO
 const configKeyOf = (uuid: string): string => `dm-crypt/osd/${uuid}/luks`;
 
 /** The first key of a Secret without which no new Pod of the OSD on this claim starts. */
-async function missingSecret({ context }: World, { kube, live }: Act, dataClaim: string): Promise<string | undefined> {
+async function missingSecret(
+  { context }: World,
+  { kube, live }: Act,
+  dataClaim: string,
+): Promise<string | undefined> {
   for (const { name, key } of neededSecrets(context, dataClaim)) {
-    const has = async (reader: Act["live"]) => Boolean((await reader.get(Secret, { namespace: context.namespace, name }))?.data?.[key]);
+    const has = async (reader: Act["live"]) =>
+      Boolean((await reader.get(Secret, { namespace: context.namespace, name }))?.data?.[key]);
     if (!(await has(kube)) && !(await has(live))) return `key ${key} of Secret ${name}`;
   }
   return undefined;
@@ -87,7 +116,9 @@ const createdAt = ({ metadata }: Stored<KubeObject>) => Date.parse(metadata.crea
 function lastRotations(jobs: readonly Stored<Job>[]): ReadonlyMap<string | undefined, Stored<Job>> {
   const ended = jobs.filter((job) => appOf(job) === apps.osdKeyRotation && hasJobEnded(job));
   const claimOf = (job: Job) => /"data":"([^"]+)"/.exec(askedOf(job) ?? "")?.[1];
-  return new Map(ended.sort((a, b) => createdAt(a) - createdAt(b)).map((job) => [claimOf(job), job]));
+  return new Map(
+    ended.sort((a, b) => createdAt(a) - createdAt(b)).map((job) => [claimOf(job), job]),
+  );
 }
 
 function failureOf(world: World, id: number, job: Stored<Job>): PassphraseRisk[] {
@@ -95,7 +126,9 @@ function failureOf(world: World, id: number, job: Stored<Job>): PassphraseRisk[]
   const trouble = failure && jobTrouble(world, job, prepareFields);
   if (trouble === undefined) return [];
   const failedAt = Date.parse(failure?.lastTransitionTime ?? "");
-  const pods = labelled(world.pods, "ceph-osd-id", String(id)).filter((pod) => appOf(pod) === apps.osd);
+  const pods = labelled(world.pods, "ceph-osd-id", String(id)).filter(
+    (pod) => appOf(pod) === apps.osd,
+  );
   const hasStartedSince = pods.some((pod) => isReady(pod) && createdAt(pod) > failedAt);
   return [{ id, type: "rotationFailed", job: job.metadata.name, trouble, hasStartedSince }];
 }

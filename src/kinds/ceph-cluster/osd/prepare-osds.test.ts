@@ -23,7 +23,10 @@ const everything = {
 };
 
 const programOnTree = (changes: string) =>
-  pythonScene("prepare_osds", { standIns: onTree + changes, run: 'main()\nprint("OPENED " + json.dumps(sorted(set(opened))))' });
+  pythonScene("prepare_osds", {
+    standIns: onTree + changes,
+    run: 'main()\nprint("OPENED " + json.dumps(sorted(set(opened))))',
+  });
 
 type On = Readonly<Record<string, unknown>>;
 
@@ -31,11 +34,22 @@ type On = Readonly<Record<string, unknown>>;
 function look(devices: readonly RecordedDevice[], asked: On, on: On = {}, changes = "") {
   const tree = deviceTree(devices);
   const { deviceFilter } = asked;
-  const wanted = typeof deviceFilter === "string" ? { ...asked, automaton: regexAutomaton(deviceFilter) } : asked;
+  const wanted =
+    typeof deviceFilter === "string"
+      ? { ...asked, automaton: regexAutomaton(deviceFilter) }
+      : asked;
   try {
-    const env = { ...process.env, ROOT: tree.root, ON: JSON.stringify(on), WANTED: JSON.stringify({ ...everything, ...wanted }) };
+    const env = {
+      ...process.env,
+      ROOT: tree.root,
+      ON: JSON.stringify(on),
+      WANTED: JSON.stringify({ ...everything, ...wanted }),
+    };
     // without site packages (-S), which the script does not use, Python starts in half the time
-    const { stdout, stderr } = spawnSync("python3", ["-S", "-c", programOnTree(changes)], { env, encoding: "utf8" });
+    const { stdout, stderr } = spawnSync("python3", ["-S", "-c", programOnTree(changes)], {
+      env,
+      encoding: "utf8",
+    });
     expect(stderr).toBe("");
     const answer = readFileSync(join(tree.root, "answer"), "utf8");
     return {
@@ -49,7 +63,9 @@ function look(devices: readonly RecordedDevice[], asked: On, on: On = {}, change
 }
 
 const withPython = hasPython ? test : test.skip; // without python3 the script cannot run
-const ours = (id: number) => ({ label: { ceph_fsid: fsid, whoami: String(id), osd_uuid: `aaaaaa${id}-0000` } });
+const ours = (id: number) => ({
+  label: { ceph_fsid: fsid, whoami: String(id), osd_uuid: `aaaaaa${id}-0000` },
+});
 const table = { signature: ["partitionTable", "gpt"] };
 const paths: readonly RecordedDevice[] = [
   { name: "sdb" },
@@ -65,61 +81,92 @@ describe("the script that prepares OSDs, on recorded devices", () => {
       { name: "rbd1p1", partOf: "rbd1" },
       { name: "nbd3" },
       { name: "dm-5", over: ["rbd1"], dm: { name: "luks-pvc", uuid: "CRYPT-LUKS2-1" } },
-      { name: "loop7", backingFile: "/var/lib/kubelet/plugins/kubernetes.io/csi/volumeDevices/publish/pvc-1/2" },
+      {
+        name: "loop7",
+        backingFile: "/var/lib/kubelet/plugins/kubernetes.io/csi/volumeDevices/publish/pvc-1/2",
+      },
       { name: "loop8", backingFile: "/dev/rbd0" },
     ];
     // LUNs that the kernel presents as disks are disks
     const disks = ["nvme0n1", "sda", "vda"];
-    const { findings, opened } = look([...disks.map((name) => ({ name })), ...served], { deviceFilter: "." });
+    const { findings, opened } = look([...disks.map((name) => ({ name })), ...served], {
+      deviceFilter: ".",
+    });
     expect(opened).toEqual(disks);
     expect(findings?.osds.map(({ device }) => device)).toEqual(disks.map((name) => `/dev/${name}`));
-    expect(look([{ name: "sda" }, ...served], { devices: [{ name: "sda" }] }).opened).toEqual(["sda"]);
+    expect(look([{ name: "sda" }, ...served], { devices: [{ name: "sda" }] }).opened).toEqual([
+      "sda",
+    ]);
     expect(findings?.refused.map(({ refusal }) => refusal)).toEqual(
       ["crypt", "loop", "loop", "nbd", "rbd", "rbd", "rbd"].map((kind) => ({ code: "type", kind })),
     );
     // without a filter that matches them, they are not worth reporting: they are volumes of Pods
-    expect(look([{ name: "sda" }, ...served], { useAllDevices: true }).findings?.refused).toEqual([]);
+    expect(look([{ name: "sda" }, ...served], { useAllDevices: true }).findings?.refused).toEqual(
+      [],
+    );
   });
 
   withPython("uses a device that the spec names by its path", () => {
-    const { findings } = look([{ name: "sdb" }, { name: "sdc" }], { devices: [{ fullpath: "/dev/sdc" }] });
+    const { findings } = look([{ name: "sdb" }, { name: "sdc" }], {
+      devices: [{ fullpath: "/dev/sdc" }],
+    });
     expect(findings?.osds.map(({ device }) => device)).toEqual(["/dev/sdc"]);
   });
 
   withPython("uses partitions of a loop device only if the spec names them", () => {
     const loops = [{ name: "loop3" }, { name: "loop3p1", partOf: "loop3" }];
     const on = { loop3: table };
-    expect(look(loops, { useAllDevices: true }, on).findings).toMatchObject({ osds: [], refused: [] });
-    expect(look(loops, { deviceFilter: "loop3p" }, on).findings).toMatchObject({ osds: [], refused: [{ refusal: { code: "loop" } }] });
-    expect(look(loops, { devices: [{ name: "loop3p1" }] }, on).findings).toMatchObject({ osds: [{ device: "/dev/loop3p1" }] });
+    expect(look(loops, { useAllDevices: true }, on).findings).toMatchObject({
+      osds: [],
+      refused: [],
+    });
+    expect(look(loops, { deviceFilter: "loop3p" }, on).findings).toMatchObject({
+      osds: [],
+      refused: [{ refusal: { code: "loop" } }],
+    });
+    expect(look(loops, { devices: [{ name: "loop3p1" }] }, on).findings).toMatchObject({
+      osds: [{ device: "/dev/loop3p1" }],
+    });
   });
 
   withPython("creates an OSD on a multipath device, keeps its name, and ignores its paths", () => {
     const byName = look(paths, { devices: [{ name: "/dev/mapper/mpathb" }] });
-    expect(byName.findings).toMatchObject({ osds: [{ id: 0, device: "/dev/mapper/mpathb" }], refused: [] });
+    expect(byName.findings).toMatchObject({
+      osds: [{ id: 0, device: "/dev/mapper/mpathb" }],
+      refused: [],
+    });
     expect(byName.opened).toEqual(["dm-0"]);
 
     const byFilter = look(paths, { useAllDevices: true });
-    expect(byFilter.findings).toMatchObject({ osds: [{ id: 0, device: "/dev/mapper/mpathb" }], refused: [] });
-  });
-
-  withPython("ignores a path of a multipath device, and does not count its label as another OSD", () => {
-    const path = { code: "path", device: "/dev/mapper/mpathb" };
-    expect(look(paths, { devices: [{ name: "sdb" }] }).findings).toMatchObject({
-      osds: [],
-      refused: [{ device: "/dev/sdb", refusal: path }],
-    });
-
-    const on = { sdb: ours(4), sdc: ours(4), "dm-0": ours(4) };
-    expect(look(paths, { devices: [{ name: "sdb" }] }, on).findings).toMatchObject({
-      osds: [{ id: 4, device: "/dev/mapper/mpathb" }],
+    expect(byFilter.findings).toMatchObject({
+      osds: [{ id: 0, device: "/dev/mapper/mpathb" }],
       refused: [],
     });
   });
 
+  withPython(
+    "ignores a path of a multipath device, and does not count its label as another OSD",
+    () => {
+      const path = { code: "path", device: "/dev/mapper/mpathb" };
+      expect(look(paths, { devices: [{ name: "sdb" }] }).findings).toMatchObject({
+        osds: [],
+        refused: [{ device: "/dev/sdb", refusal: path }],
+      });
+
+      const on = { sdb: ours(4), sdc: ours(4), "dm-0": ours(4) };
+      expect(look(paths, { devices: [{ name: "sdb" }] }, on).findings).toMatchObject({
+        osds: [{ id: 4, device: "/dev/mapper/mpathb" }],
+        refused: [],
+      });
+    },
+  );
+
   withPython("creates an OSD on an md array, and none on its members", () => {
     const array = [{ name: "sdb" }, { name: "sdc" }, { name: "md127", over: ["sdb", "sdc"] }];
-    expect(look(array, { deviceFilter: "." }).findings).toMatchObject({ osds: [{ id: 0, device: "/dev/md127" }], refused: [] });
+    expect(look(array, { deviceFilter: "." }).findings).toMatchObject({
+      osds: [{ id: 0, device: "/dev/md127" }],
+      refused: [],
+    });
     expect(look(array, { devices: [{ name: "sdb" }] }).findings).toMatchObject({
       osds: [],
       refused: [{ device: "/dev/sdb", refusal: { code: "held", holders: "md127" } }],
@@ -137,62 +184,109 @@ def make(*arguments):
     return osd
 `;
     const tree = deviceTree([{ name: "sdb" }, { name: "sdc" }]);
-    const env = { ...process.env, ROOT: tree.root, ON: "{}", WANTED: JSON.stringify({ ...everything, useAllDevices: true }) };
+    const env = {
+      ...process.env,
+      ROOT: tree.root,
+      ON: "{}",
+      WANTED: JSON.stringify({ ...everything, useAllDevices: true }),
+    };
     spawnSync("python3", ["-S", "-c", programOnTree(same)], { env });
-    expect(parseFindings(readFileSync(join(tree.root, "answer"), "utf8"))).toMatchObject({ osds: [{ id: 0 }], refused: [] });
+    expect(parseFindings(readFileSync(join(tree.root, "answer"), "utf8"))).toMatchObject({
+      osds: [{ id: 0 }],
+      refused: [],
+    });
     tree.remove();
   });
 
-  withPython("makes OSDs on empty partitions, but not where their disk has no partition table", () => {
-    const parts = [{ name: "sdb" }, { name: "sdb1", partOf: "sdb" }, { name: "sdb2", partOf: "sdb" }];
-    expect(look(parts, { deviceFilter: "^sdb[12]$" }, { sdb: table, sdb2: { signature: ["fileSystem", "ext4"] } }).findings).toMatchObject({
-      osds: [{ device: "/dev/sdb1" }],
-      refused: [{ device: "/dev/sdb2", refusal: { code: "fileSystem" } }],
-    });
-    expect(look(parts, { devices: [{ name: "sdb1" }] }, { sdb: { signature: ["signature", "ceph_bluestore"] } }).findings).toMatchObject({
-      osds: [],
-      refused: [{ device: "/dev/sdb1", refusal: { code: "stray", disk: "sdb", found: "ceph_bluestore" } }],
-    });
-  });
+  withPython(
+    "makes OSDs on empty partitions, but not where their disk has no partition table",
+    () => {
+      const parts = [
+        { name: "sdb" },
+        { name: "sdb1", partOf: "sdb" },
+        { name: "sdb2", partOf: "sdb" },
+      ];
+      expect(
+        look(
+          parts,
+          { deviceFilter: "^sdb[12]$" },
+          { sdb: table, sdb2: { signature: ["fileSystem", "ext4"] } },
+        ).findings,
+      ).toMatchObject({
+        osds: [{ device: "/dev/sdb1" }],
+        refused: [{ device: "/dev/sdb2", refusal: { code: "fileSystem" } }],
+      });
+      expect(
+        look(
+          parts,
+          { devices: [{ name: "sdb1" }] },
+          { sdb: { signature: ["signature", "ceph_bluestore"] } },
+        ).findings,
+      ).toMatchObject({
+        osds: [],
+        refused: [
+          { device: "/dev/sdb1", refusal: { code: "stray", disk: "sdb", found: "ceph_bluestore" } },
+        ],
+      });
+    },
+  );
 
   withPython("creates an OSD on an LVM logical volume only if the spec names it", () => {
-    const volumes: readonly RecordedDevice[] = [{ name: "sda" }, { name: "dm-0", over: ["sda"], dm: { name: "vg-data", uuid: "LVM-1" } }];
+    const volumes: readonly RecordedDevice[] = [
+      { name: "sda" },
+      { name: "dm-0", over: ["sda"], dm: { name: "vg-data", uuid: "LVM-1" } },
+    ];
     const on = { sda: { signature: ["signature", "LVM2_member"] } };
-    expect(look(volumes, { devices: [{ name: "/dev/mapper/vg-data" }] }, on).findings).toMatchObject({
+    expect(
+      look(volumes, { devices: [{ name: "/dev/mapper/vg-data" }] }, on).findings,
+    ).toMatchObject({
       osds: [{ device: "/dev/mapper/vg-data" }],
       refused: [],
     });
-    expect(look(volumes, { deviceFilter: "^dm" }, on).findings).toMatchObject({ osds: [], refused: [{ refusal: { code: "lvm" } }] });
-    expect(look(volumes, { useAllDevices: true }, on).findings).toMatchObject({ osds: [], refused: [{ refusal: { code: "held" } }] });
+    expect(look(volumes, { deviceFilter: "^dm" }, on).findings).toMatchObject({
+      osds: [],
+      refused: [{ refusal: { code: "lvm" } }],
+    });
+    expect(look(volumes, { useAllDevices: true }, on).findings).toMatchObject({
+      osds: [],
+      refused: [{ refusal: { code: "held" } }],
+    });
   });
 
   withPython("keeps the DB device of an OSD, whose label has no cluster fsid", () => {
     const label = { osd_uuid: "0d9c", description: "bluefs db" };
-    expect(look([{ name: "sdb" }], { useAllDevices: true }, { sdb: { label } }).findings).toMatchObject({
+    expect(
+      look([{ name: "sdb" }], { useAllDevices: true }, { sdb: { label } }).findings,
+    ).toMatchObject({
       osds: [],
       refused: [{ device: "/dev/sdb", refusal: { code: "companion", part: "DB", uuid: "0d9c" } }],
     });
   });
 
-  withPython("never suggests to wipe a disk with a partition or a volume whose label cannot be read", () => {
-    const volume = { name: "dm-0", over: ["sdc"], dm: { name: "vg-data", uuid: "LVM-1" } };
-    const disks = [{ name: "sdb" }, { name: "sdb1", partOf: "sdb" }, { name: "sdc" }, volume];
-    const changes = `
+  withPython(
+    "never suggests to wipe a disk with a partition or a volume whose label cannot be read",
+    () => {
+      const volume = { name: "dm-0", over: ["sdc"], dm: { name: "vg-data", uuid: "LVM-1" } };
+      const disks = [{ name: "sdb" }, { name: "sdb1", partOf: "sdb" }, { name: "sdc" }, volume];
+      const changes = `
 def label(path):
     if os.path.basename(path) in ("sdb1", "dm-0"):
         raise Unreadable("bad crc")
 `;
-    const unreadable = (device: string, words: string) => ({ device, refusal: { code: "labelUnreadable", words } });
+      const unreadable = (device: string, words: string) => ({
+        device,
+        refusal: { code: "labelUnreadable", words },
+      });
 
-    expect(look(disks, { devices: [{ name: "sdb" }, { name: "sdc" }] }, {}, changes).findings?.refused).toEqual([
-      unreadable("/dev/sdb", "sdb1: bad crc"),
-      unreadable("/dev/sdc", "dm-0: bad crc"),
-    ]);
-    expect(look(disks, { deviceFilter: "^sdb" }, {}, changes).findings?.refused).toEqual([
-      unreadable("/dev/sdb", "sdb1: bad crc"),
-      unreadable("/dev/sdb1", "bad crc"),
-    ]);
-  });
+      expect(
+        look(disks, { devices: [{ name: "sdb" }, { name: "sdc" }] }, {}, changes).findings?.refused,
+      ).toEqual([unreadable("/dev/sdb", "sdb1: bad crc"), unreadable("/dev/sdc", "dm-0: bad crc")]);
+      expect(look(disks, { deviceFilter: "^sdb" }, {}, changes).findings?.refused).toEqual([
+        unreadable("/dev/sdb", "sdb1: bad crc"),
+        unreadable("/dev/sdb1", "bad crc"),
+      ]);
+    },
+  );
 
   withPython("what fails for one device is its answer, and the others become OSDs", () => {
     const disks = ["sdb", "sdc", "sdd", "sde"].map((name) => ({ name }));
@@ -210,32 +304,44 @@ def label(path):
     });
   });
 
-  withPython("OSDs whose creation hangs do not take the findings along, and come last in the next Job", () => {
-    const disks = ["sdb", "sdc", "sdd", "sde", "sdf"].map((name) => ({ name }));
-    const hangs = { fails: "hangs" };
-    const on = { sdb: hangs, sdc: hangs, sdd: hangs };
-    const silent = (device: string, seconds: string) => ({ device, refusal: { code: "silent", seconds } });
-    const unreached = (device: string) => ({ device, refusal: { code: "unreached" } });
+  withPython(
+    "OSDs whose creation hangs do not take the findings along, and come last in the next Job",
+    () => {
+      const disks = ["sdb", "sdc", "sdd", "sde", "sdf"].map((name) => ({ name }));
+      const hangs = { fails: "hangs" };
+      const on = { sdb: hangs, sdc: hangs, sdd: hangs };
+      const silent = (device: string, seconds: string) => ({
+        device,
+        refusal: { code: "silent", seconds },
+      });
+      const unreached = (device: string) => ({ device, refusal: { code: "unreached" } });
 
-    expect(look(disks, { useAllDevices: true }, on).findings).toMatchObject({
-      osds: [],
-      refused: [
-        silent("/dev/sdb", "600"),
-        silent("/dev/sdc", "600"),
-        silent("/dev/sdd", "300"),
-        unreached("/dev/sde"),
-        unreached("/dev/sdf"),
-      ],
-    });
-    expect(look(disks, { useAllDevices: true }, { ...on, begun: Object.keys(on) }).findings).toMatchObject({
-      osds: [{ device: "/dev/sde" }, { device: "/dev/sdf" }],
-      refused: [silent("/dev/sdb", "600"), silent("/dev/sdc", "600"), silent("/dev/sdd", "300")],
-    });
-  });
+      expect(look(disks, { useAllDevices: true }, on).findings).toMatchObject({
+        osds: [],
+        refused: [
+          silent("/dev/sdb", "600"),
+          silent("/dev/sdc", "600"),
+          silent("/dev/sdd", "300"),
+          unreached("/dev/sde"),
+          unreached("/dev/sdf"),
+        ],
+      });
+      expect(
+        look(disks, { useAllDevices: true }, { ...on, begun: Object.keys(on) }).findings,
+      ).toMatchObject({
+        osds: [{ device: "/dev/sde" }, { device: "/dev/sdf" }],
+        refused: [silent("/dev/sdb", "600"), silent("/dev/sdc", "600"), silent("/dev/sdd", "300")],
+      });
+    },
+  );
 
   withPython("a disk whose writes hang while it is wiped does not take the findings along", () => {
     const foreign = { ceph_fsid: "another", whoami: "0", osd_uuid: "bbbbbb" };
-    const on = { sdb: { copies: ["aaaaaaa1-0000"], writes: "hang" }, sdc: { label: foreign, writes: "hang" }, sde: { label: foreign } };
+    const on = {
+      sdb: { copies: ["aaaaaaa1-0000"], writes: "hang" },
+      sdc: { label: foreign, writes: "hang" },
+      sde: { label: foreign },
+    };
     const disks = ["sdb", "sdc", "sdd", "sde"].map((name) => ({ name }));
     const silent = { code: "silent", seconds: "30" };
     expect(look(disks, { useAllDevices: true, wipeOthersBut: [] }, on).findings).toMatchObject({
@@ -249,10 +355,15 @@ def label(path):
 
   withPython("wipes only the clusters that cannot come back, and names the others", () => {
     const [hopeless, other] = ["e", "f"].map((digit) => fsid.replace("1", digit));
-    const osdOf = (owner: unknown) => ({ label: { ceph_fsid: owner, whoami: "0", osd_uuid: "bbbbbb" } });
+    const osdOf = (owner: unknown) => ({
+      label: { ceph_fsid: owner, whoami: "0", osd_uuid: "bbbbbb" },
+    });
     const asked = { useAllDevices: true, wipeOthersBut: [], wipeOnly: [hopeless] };
 
-    expect(look([{ name: "sdb" }, { name: "sdc" }], asked, { sdb: osdOf(hopeless), sdc: osdOf(other) }).findings).toMatchObject({
+    expect(
+      look([{ name: "sdb" }, { name: "sdc" }], asked, { sdb: osdOf(hopeless), sdc: osdOf(other) })
+        .findings,
+    ).toMatchObject({
       osds: [{ device: "/dev/sdb" }],
       refused: [{ device: "/dev/sdc", refusal: { code: "foreign", fsid: other } }],
       spared: [other],
@@ -260,24 +371,36 @@ def label(path):
   });
 
   withPython("an id whose user Ceph still has is passed over", () => {
-    const { findings } = look([{ name: "sdb" }, { name: "sdc" }], { useAllDevices: true }, { osds: [0], users: [1, 2] });
+    const { findings } = look(
+      [{ name: "sdb" }, { name: "sdc" }],
+      { useAllDevices: true },
+      { osds: [0], users: [1, 2] },
+    );
     expect(findings).toMatchObject({ osds: [{ id: 3 }, { id: 4 }], refused: [] });
   });
 
   withPython("gives a disk another uuid than the one that had its name before", () => {
-    const on = (wwid: string) => look([{ name: "sdb", wwid }], { useAllDevices: true }).findings?.osds[0]?.uuid;
+    const on = (wwid: string) =>
+      look([{ name: "sdb", wwid }], { useAllDevices: true }).findings?.osds[0]?.uuid;
     expect(on("naa.1")).toBe(on("naa.1"));
     expect(on("naa.1")).not.toBe(on("naa.2"));
   });
 
-  withPython("completes an OSD that an earlier release began, which made the uuid from the name only", () => {
-    // the version 5 UUID of node1/sdb/0 in the namespace fsid
-    const uuid = "85813593-2bb0-58b4-86d0-cbe8b0c91bbc";
-    const on = { sdb: { label: { osd_uuid: uuid } }, known: [{ osd: 0, uuid, up_from: 0 }], osds: [0] };
-    const { findings } = look([{ name: "sdb", wwid: "naa.1" }], { useAllDevices: true }, on);
-    expect(findings).toMatchObject({ osds: [{ id: 0, device: "/dev/sdb" }], refused: [] });
-    expect(uuid).not.toContain(findings?.osds[0]?.uuid);
-  });
+  withPython(
+    "completes an OSD that an earlier release began, which made the uuid from the name only",
+    () => {
+      // the version 5 UUID of node1/sdb/0 in the namespace fsid
+      const uuid = "85813593-2bb0-58b4-86d0-cbe8b0c91bbc";
+      const on = {
+        sdb: { label: { osd_uuid: uuid } },
+        known: [{ osd: 0, uuid, up_from: 0 }],
+        osds: [0],
+      };
+      const { findings } = look([{ name: "sdb", wwid: "naa.1" }], { useAllDevices: true }, on);
+      expect(findings).toMatchObject({ osds: [{ id: 0, device: "/dev/sdb" }], refused: [] });
+      expect(uuid).not.toContain(findings?.osds[0]?.uuid);
+    },
+  );
 
   withPython("wipes what wipefs leaves of an OSD, unless Ceph still knows the OSD", () => {
     const [purged, kept, neverUp] = ["aaaaaaa1-0000", "aaaaaaa2-0000", "aaaaaaa3-0000"];
@@ -298,74 +421,109 @@ def label(path):
     });
   });
 
-  withPython("wipes the remains of an OSD that runs on another disk, and never suggests to purge that OSD", () => {
-    const uuid = ours(1).label.osd_uuid;
-    const at = (up: number, [sdb, sdc]: readonly [string, string], on: On = { sdb: ours(1) }) =>
-      look(
-        [
-          { name: "sdb", wwid: sdb },
-          { name: "sdc", wwid: sdc },
-        ],
-        { devices: [{ name: "sdc" }] },
-        { ...on, sdc: { copies: [uuid] }, known: [{ osd: 1, uuid, up, up_from: 9 }], osds: [1] },
-      ).findings;
-    const refused = [{ device: "/dev/sdc", refusal: { code: "otherDisk", id: "1" } }];
+  withPython(
+    "wipes the remains of an OSD that runs on another disk, and never suggests to purge that OSD",
+    () => {
+      const uuid = ours(1).label.osd_uuid;
+      const at = (up: number, [sdb, sdc]: readonly [string, string], on: On = { sdb: ours(1) }) =>
+        look(
+          [
+            { name: "sdb", wwid: sdb },
+            { name: "sdc", wwid: sdc },
+          ],
+          { devices: [{ name: "sdc" }] },
+          { ...on, sdc: { copies: [uuid] }, known: [{ osd: 1, uuid, up, up_from: 9 }], osds: [1] },
+        ).findings;
+      const refused = [{ device: "/dev/sdc", refusal: { code: "otherDisk", id: "1" } }];
 
-    expect(at(1, ["naa.1", "naa.2"])).toMatchObject({ osds: [{ id: 1 }, { id: 0, device: "/dev/sdc" }], refused: [] });
-    // while the OSD is down, it may turn out that this disk has its data
-    expect(at(0, ["naa.1", "naa.2"])).toMatchObject({ osds: [{ id: 1 }], refused });
-    // two names of one disk
-    expect(at(1, ["naa.1", "naa.1"])).toMatchObject({ osds: [{ id: 1 }], refused });
-    // the OSD runs on another node, which may reach the same disk
-    expect(at(1, ["naa.1", "naa.2"], {})).toMatchObject({ osds: [], refused });
-  });
+      expect(at(1, ["naa.1", "naa.2"])).toMatchObject({
+        osds: [{ id: 1 }, { id: 0, device: "/dev/sdc" }],
+        refused: [],
+      });
+      // while the OSD is down, it may turn out that this disk has its data
+      expect(at(0, ["naa.1", "naa.2"])).toMatchObject({ osds: [{ id: 1 }], refused });
+      // two names of one disk
+      expect(at(1, ["naa.1", "naa.1"])).toMatchObject({ osds: [{ id: 1 }], refused });
+      // the OSD runs on another node, which may reach the same disk
+      expect(at(1, ["naa.1", "naa.2"], {})).toMatchObject({ osds: [], refused });
+    },
+  );
 
-  withPython("never suggests to erase the disk of an OSD that runs, although the start of the disk was overwritten", () => {
-    const uuid = ours(1).label.osd_uuid;
-    const on = { sdb: { copies: [uuid] }, inUse: ["sdb"], known: [{ osd: 1, uuid, up: 1, up_from: 9 }], osds: [1] };
-    expect(look([{ name: "sdb", wwid: "naa.1" }], { useAllDevices: true }, on).findings).toMatchObject({
-      osds: [],
-      refused: [{ device: "/dev/sdb", refusal: { code: "halfWiped", id: "1" } }],
-    });
-  });
+  withPython(
+    "never suggests to erase the disk of an OSD that runs, although the start of the disk was overwritten",
+    () => {
+      const uuid = ours(1).label.osd_uuid;
+      const on = {
+        sdb: { copies: [uuid] },
+        inUse: ["sdb"],
+        known: [{ osd: 1, uuid, up: 1, up_from: 9 }],
+        osds: [1],
+      };
+      expect(
+        look([{ name: "sdb", wwid: "naa.1" }], { useAllDevices: true }, on).findings,
+      ).toMatchObject({
+        osds: [],
+        refused: [{ device: "/dev/sdb", refusal: { code: "halfWiped", id: "1" } }],
+      });
+    },
+  );
 
   withPython("a node with 220 OSDs gets no more, and the answer has room to say so", () => {
     const disks = Array.from({ length: 221 }, (_, index) => ({ name: `sd${index}` }));
-    const on = Object.fromEntries(disks.slice(1).map(({ name }, index) => [name, ours(index + 10_000)]));
+    const on = Object.fromEntries(
+      disks.slice(1).map(({ name }, index) => [name, ours(index + 10_000)]),
+    );
 
     const { answer, findings } = look(disks, { useAllDevices: true }, on);
     expect([answer.length < 4096, findings?.osds.length]).toEqual([true, 220]);
-    expect(findings?.refused).toEqual([{ device: "/dev/sd0", refusal: { code: "nodeFull", count: "221", most: "220" } }]);
+    expect(findings?.refused).toEqual([
+      { device: "/dev/sd0", refusal: { code: "nodeFull", count: "221", most: "220" } },
+    ]);
   });
 
-  withPython("the answer of 200 devices, half of them refused at length, has every OSD and fits", () => {
-    const disks = Array.from({ length: 200 }, (_, index) => ({ name: `sd${index}` }));
-    const fails = "a long reason ".repeat(30);
-    const on = Object.fromEntries(disks.map(({ name }, index) => [name, index % 2 === 0 ? ours(index + 100) : { fails }]));
-    const devices = disks.map(({ name }) => ({ name: `/dev/disk/by-path/pci-0000:3b:00.0-sas-phy-${name}` }));
+  withPython(
+    "the answer of 200 devices, half of them refused at length, has every OSD and fits",
+    () => {
+      const disks = Array.from({ length: 200 }, (_, index) => ({ name: `sd${index}` }));
+      const fails = "a long reason ".repeat(30);
+      const on = Object.fromEntries(
+        disks.map(({ name }, index) => [name, index % 2 === 0 ? ours(index + 100) : { fails }]),
+      );
+      const devices = disks.map(({ name }) => ({
+        name: `/dev/disk/by-path/pci-0000:3b:00.0-sas-phy-${name}`,
+      }));
 
-    const { answer, findings } = look(disks, { useAllDevices: true }, on);
-    expect(answer.length).toBeLessThan(4096);
-    expect(findings?.osds.map(({ id }) => id)).toEqual(expect.arrayContaining(Array.from({ length: 100 }, (_, index) => 100 + 2 * index)));
-    expect((findings?.refused.length ?? 0) + (findings?.more ?? 0)).toBe(100);
-    expect(findings?.refused.length).toBeGreaterThanOrEqual(5);
-    expect(look(disks, { devices }, on).findings?.osds).toHaveLength(100);
-  });
+      const { answer, findings } = look(disks, { useAllDevices: true }, on);
+      expect(answer.length).toBeLessThan(4096);
+      expect(findings?.osds.map(({ id }) => id)).toEqual(
+        expect.arrayContaining(Array.from({ length: 100 }, (_, index) => 100 + 2 * index)),
+      );
+      expect((findings?.refused.length ?? 0) + (findings?.more ?? 0)).toBe(100);
+      expect(findings?.refused.length).toBeGreaterThanOrEqual(5);
+      expect(look(disks, { devices }, on).findings?.osds).toHaveLength(100);
+    },
+  );
 });
 
 const isRoot =
-  process.getuid?.() === 0 && ["losetup", "sfdisk", "partx"].every((tool) => spawnSync(tool, ["--version"]).error === undefined);
+  process.getuid?.() === 0 &&
+  ["losetup", "sfdisk", "partx"].every(
+    (tool) => spawnSync(tool, ["--version"]).error === undefined,
+  );
 const withLoops = hasPython && isRoot && existsSync("/dev/loop-control") ? describe : describe.skip; // real devices require root on Linux, and util-linux
 
 withLoops("the script that prepares OSDs, on a real loop device with partitions", () => {
   const image = join(tmpdir(), `partitions-${process.pid}.img`);
   let disk = "";
-  const run = (command: string, ...words: string[]) => spawnSync(command, words, { encoding: "utf8" }).stdout.trim();
+  const run = (command: string, ...words: string[]) =>
+    spawnSync(command, words, { encoding: "utf8" }).stdout.trim();
 
   beforeAll(() => {
     writeFileSync(image, "");
     truncateSync(image, 20 * 1024 ** 3);
-    spawnSync("sfdisk", ["--quiet", image], { input: "label: gpt\nsize=6G, name=osd-a\nsize=6G\nsize=1G\n" });
+    spawnSync("sfdisk", ["--quiet", image], {
+      input: "label: gpt\nsize=6G, name=osd-a\nsize=6G\nsize=1G\n",
+    });
     disk = run("losetup", "--find", "--show", "--partscan", image);
     // kernels without support for partition tables still know partitions once they are registered
     run("partx", "--update", disk);
@@ -399,11 +557,18 @@ def make(device, entry, cluster, taken):
     label_uuids(device)
     return [0, own_uuids(device)[0], device.shown, ""]
 `;
-    const env = { ...process.env, WANTED: JSON.stringify({ ...everything, devices: [...parts, { name: disk }] }) };
-    const { stdout, stderr } = spawnSync("python3", ["-S", "-c", pythonScene("prepare_osds", { standIns: changed })], {
-      env,
-      encoding: "utf8",
-    });
+    const env = {
+      ...process.env,
+      WANTED: JSON.stringify({ ...everything, devices: [...parts, { name: disk }] }),
+    };
+    const { stdout, stderr } = spawnSync(
+      "python3",
+      ["-S", "-c", pythonScene("prepare_osds", { standIns: changed })],
+      {
+        env,
+        encoding: "utf8",
+      },
+    );
     expect(stderr).toBe("");
     expect(stdout.match(/^COPIES.*$/gm)).toEqual([`COPIES ${uuid}`, "COPIES"]);
     const findings = parseFindings(readFileSync(answer, "utf8"));
@@ -419,8 +584,10 @@ def make(device, entry, cluster, taken):
   });
 });
 
-withPython("the answer tells a logical volume from a plain device whose OSD has the same id", () => {
-  const run = `
+withPython(
+  "the answer tells a logical volume from a plain device whose OSD has the same id",
+  () => {
+    const run = `
 class Old:
     id, uuid, device_class, told = 0, "aaaaaa-old", "", lambda _: [1]
 class Disk:
@@ -429,11 +596,16 @@ findings = Findings()
 findings.add_on_volume(Disk(), Old())
 findings.add(Disk(), [0, "bbbbbb-new", "/dev/sdc", ""])
 print(findings.told())`;
-  const env = { ...process.env, WANTED: JSON.stringify(everything) };
-  const { stdout } = spawnSync("python3", ["-S", "-c", pythonScene("prepare_osds", { standIns: "", run })], { env, encoding: "utf8" });
+    const env = { ...process.env, WANTED: JSON.stringify(everything) };
+    const { stdout } = spawnSync(
+      "python3",
+      ["-S", "-c", pythonScene("prepare_osds", { standIns: "", run })],
+      { env, encoding: "utf8" },
+    );
 
-  expect(parseFindings(stdout)?.osds.map(({ uuid, lvm }) => [uuid, lvm?.isEncrypted])).toEqual([
-    ["aaaaaa", true],
-    ["bbbbbb", undefined],
-  ]);
-});
+    expect(parseFindings(stdout)?.osds.map(({ uuid, lvm }) => [uuid, lvm?.isEncrypted])).toEqual([
+      ["aaaaaa", true],
+      ["bbbbbb", undefined],
+    ]);
+  },
+);

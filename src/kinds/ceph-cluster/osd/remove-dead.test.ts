@@ -1,7 +1,12 @@
 import { beforeEach, describe, expect, test } from "@jest/globals";
 import { cutPower } from "../../../../test/support/mon-world.ts";
 import { osdWorld, withSet } from "../../../../test/support/osd-world.ts";
-import { createSettledWorld, createTestWorld, type TestWorld, type TestWorldState } from "../../../../test/support/test-world.ts";
+import {
+  createSettledWorld,
+  createTestWorld,
+  type TestWorld,
+  type TestWorldState,
+} from "../../../../test/support/test-world.ts";
 import { CephCluster } from "../../../api/ceph-cluster/ceph-cluster.ts";
 import { markOsdsOut, osdDump, purgeOsd } from "../../../ceph/commands/osd.ts";
 import { permitted } from "../../../ceph/permit.ts";
@@ -50,14 +55,20 @@ describe("an OSD that is down and out", () => {
 
     expect(await pass(hour / 2)).toEqual({ osds: [0, 2, 3], hasDeployment: false });
     expect(world.events()).toContainEqual(
-      expect.objectContaining({ reason: "OSDRemoved", message: expect.stringContaining("osd.1 of node") }),
+      expect.objectContaining({
+        reason: "OSDRemoved",
+        message: expect.stringContaining("osd.1 of node"),
+      }),
     );
     await world.settle();
     expect(await pass(hour)).toEqual({ osds: [0, 2, 3], hasDeployment: false });
   });
 
   test("stays while its node is cordoned", async () => {
-    const node = (await world.kube.get(Deployment, { ...key, name }))?.spec?.template.spec?.nodeSelector?.["kubernetes.io/hostname"] ?? "";
+    const node =
+      (await world.kube.get(Deployment, { ...key, name }))?.spec?.template.spec?.nodeSelector?.[
+        "kubernetes.io/hostname"
+      ] ?? "";
     await world.kube.mergePatch(Node, { name: node }, { spec: { unschedulable: true } });
     await stop();
     expect(await pass(2 * hour)).toEqual(stays);
@@ -69,7 +80,9 @@ describe("an OSD that is down and out", () => {
   const hostOf = () => world.ceph.state()?.osds.get(1)?.hostname ?? "";
   /** Its next Pods do this. */
   const restartAs = async (plan: PodPlan) => {
-    const undo = world.sim.faults.onStart(({ metadata }) => (metadata.labels?.["ceph-osd-id"] === "1" ? plan : undefined));
+    const undo = world.sim.faults.onStart(({ metadata }) =>
+      metadata.labels?.["ceph-osd-id"] === "1" ? plan : undefined,
+    );
     const [pod] = await world.kube.list(Pod, { labels: { "ceph-osd-id": "1" } });
     await world.kube.delete(Pod, { ...key, name: pod?.metadata.name ?? "" });
     await world.clock.advance(30_000);
@@ -102,7 +115,11 @@ describe("an OSD that is down and out", () => {
 
   test("stays while its node is not Ready", async () => {
     await restartAs(crashes);
-    await world.kube.mergePatch(Node, { name: hostOf() }, { metadata: { annotations: { [powerAnnotation]: "off" } } });
+    await world.kube.mergePatch(
+      Node,
+      { name: hostOf() },
+      { metadata: { annotations: { [powerAnnotation]: "off" } } },
+    );
     // before Kubernetes evicts its Pod
     await pass(120_000);
     world.sim.stop();
@@ -111,13 +128,19 @@ describe("an OSD that is down and out", () => {
 
   test("gets a new hour when its node comes back, also if it crashes at first", async () => {
     const setPower = (to: string) =>
-      world.kube.mergePatch(Node, { name: hostOf() }, { metadata: { annotations: { [powerAnnotation]: to } } });
+      world.kube.mergePatch(
+        Node,
+        { name: hostOf() },
+        { metadata: { annotations: { [powerAnnotation]: to } } },
+      );
     await setPower("off");
     await pass(60_000);
     await pass(hour);
     expect(await pass(hour)).toEqual(stays);
 
-    const undo = world.sim.faults.onStart(({ metadata }) => (metadata.labels?.["ceph-osd-id"] === "1" ? crashes : undefined));
+    const undo = world.sim.faults.onStart(({ metadata }) =>
+      metadata.labels?.["ceph-osd-id"] === "1" ? crashes : undefined,
+    );
     await setPower("on");
     for (const ms of [100, 1000, 60_000]) expect(await pass(ms)).toEqual(stays);
     undo();
@@ -128,11 +151,16 @@ describe("an OSD that is down and out", () => {
 
   test("is removed an hour after its node was lost if the Node is deleted, but not if only the cache lacks it", async () => {
     const host = hostOf();
-    await world.kube.mergePatch(Node, { name: host }, { metadata: { annotations: { [powerAnnotation]: "off" } } });
+    await world.kube.mergePatch(
+      Node,
+      { name: host },
+      { metadata: { annotations: { [powerAnnotation]: "off" } } },
+    );
     await pass(60_000);
     await pass(2 * hour);
     const { kube } = world.dependencies;
-    const list = async (...asked: Parameters<typeof kube.list>) => (await kube.list(...asked)).filter((it) => it.metadata.name !== host);
+    const list = async (...asked: Parameters<typeof kube.list>) =>
+      (await kube.list(...asked)).filter((it) => it.metadata.name !== host);
     const dependencies = { ...world.dependencies, kube: { ...kube, list } as typeof kube };
     await createReconciler(clusterKind, dependencies).reconcile(key, new AbortController().signal);
     expect(world.ceph.state()?.osds.has(1)).toBe(true);
@@ -142,7 +170,9 @@ describe("an OSD that is down and out", () => {
   });
 
   test("stays while the check of the OSDs is disabled", async () => {
-    await world.kube.mergePatch(CephCluster, key, { spec: { healthCheck: { daemonHealth: { osd: { disabled: true } } } } });
+    await world.kube.mergePatch(CephCluster, key, {
+      spec: { healthCheck: { daemonHealth: { osd: { disabled: true } } } },
+    });
     await stop();
     expect(await pass(2 * hour)).toEqual(stays);
 
@@ -151,13 +181,17 @@ describe("an OSD that is down and out", () => {
   });
 
   test("stays while Ceph has not copied its data", async () => {
-    await world.ceph.admin().command({ prefix: "osd pool create", pool: "data", pg_num: 8, size: 4 });
+    await world.ceph
+      .admin()
+      .command({ prefix: "osd pool create", pool: "data", pg_num: 8, size: 4 });
     await stop();
     expect(await pass(2 * hour)).toEqual(stays);
   });
 
   test("stays without the setting", async () => {
-    await world.kube.mergePatch(CephCluster, key, { spec: { removeOSDsIfOutAndSafeToRemove: false } });
+    await world.kube.mergePatch(CephCluster, key, {
+      spec: { removeOSDsIfOutAndSafeToRemove: false },
+    });
     await stop();
     expect(await pass(2 * hour)).toEqual(stays);
   });
@@ -177,14 +211,23 @@ describe("an OSD that is down and out", () => {
 });
 
 test("a portable OSD that does not get its volume stays while a lost node has it, and is removed otherwise", async () => {
-  const world = await osdWorld(["", "", "", "", ""], withSet({ count: 5, portable: true }), { removeOSDsIfOutAndSafeToRemove: true });
+  const world = await osdWorld(["", "", "", "", ""], withSet({ count: 5, portable: true }), {
+    removeOSDsIfOutAndSafeToRemove: true,
+  });
   const pods = await world.kube.list(Pod, { labels: { app: "rook-ceph-osd" } });
-  const others = (await world.kube.list(Pod)).filter(({ metadata }) => /-(mon|mgr)$/.test(metadata.labels?.["app"] ?? ""));
-  const isAlone = (pod: Pod) => [...pods, ...others].every((each) => each === pod || each.spec?.nodeName !== pod.spec?.nodeName);
+  const others = (await world.kube.list(Pod)).filter(({ metadata }) =>
+    /-(mon|mgr)$/.test(metadata.labels?.["app"] ?? ""),
+  );
+  const isAlone = (pod: Pod) =>
+    [...pods, ...others].every(
+      (each) => each === pod || each.spec?.nodeName !== pod.spec?.nodeName,
+    );
   const [lost] = pods.filter(isAlone);
   const dead = pods.find((pod) => pod !== lost);
   world.sim.faults.onStart(({ metadata }) =>
-    metadata.labels?.["app"] === "rook-ceph-osd" ? { type: "stuck", warning: { reason: "FailedAttachVolume", message: "no" } } : undefined,
+    metadata.labels?.["app"] === "rook-ceph-osd"
+      ? { type: "stuck", warning: { reason: "FailedAttachVolume", message: "no" } }
+      : undefined,
   );
 
   await cutPower(world, lost?.spec?.nodeName ?? "");
@@ -195,37 +238,56 @@ test("a portable OSD that does not get its volume stays while a lost node has it
     await world.reconcile(key);
   }
 
-  const isKept = (pod?: Pod) => world.ceph.state()?.osds.has(Number(pod?.metadata.labels?.["ceph-osd-id"]));
+  const isKept = (pod?: Pod) =>
+    world.ceph.state()?.osds.has(Number(pod?.metadata.labels?.["ceph-osd-id"]));
   expect([isKept(lost), isKept(dead)]).toEqual([true, false]);
 });
 
 test("OSDs that crash because of an update stay, also in the moment of its rollback", async () => {
   const two = ["sdb", "sdc"];
   const devices = { node1: two, node2: two, node3: two, node4: two };
-  const world = await createSettledWorld({ devices, nodes: 4, spec: { removeOSDsIfOutAndSafeToRemove: true } });
+  const world = await createSettledWorld({
+    devices,
+    nodes: 4,
+    spec: { removeOSDsIfOutAndSafeToRemove: true },
+  });
   const pass = async (...times: number[]) => {
     for (const ms of times) {
       await world.clock.advance(ms);
       await world.reconcile(key);
     }
-    return [...(world.ceph.state()?.osds.values() ?? [])].map((osd) => (osd.in ? "in" : "out")).join(" ");
+    return [...(world.ceph.state()?.osds.values() ?? [])]
+      .map((osd) => (osd.in ? "in" : "out"))
+      .join(" ");
   };
-  world.sim.faults.onStart(({ metadata }) => (metadata.annotations?.["example.com/bad"] ? { type: "crash", exitCode: 1 } : undefined));
+  world.sim.faults.onStart(({ metadata }) =>
+    metadata.annotations?.["example.com/bad"] ? { type: "crash", exitCode: 1 } : undefined,
+  );
 
-  await world.kube.mergePatch(CephCluster, key, { spec: { annotations: { osd: { "example.com/bad": "true" } } } });
-  expect(await pass(60_000, 60_000, hour / 4, 60_000, hour / 4, hour, 1000)).toBe("out out in in in in in in");
+  await world.kube.mergePatch(CephCluster, key, {
+    spec: { annotations: { osd: { "example.com/bad": "true" } } },
+  });
+  expect(await pass(60_000, 60_000, hour / 4, 60_000, hour / 4, hour, 1000)).toBe(
+    "out out in in in in in in",
+  );
 
   await world.kube.mergePatch(CephCluster, key, { spec: { annotations: null } });
   expect(await pass(0, 0, 100, 60_000)).toBe("in in in in in in in in");
 });
 
 test("an encrypted OSD stays while it cannot start, because it may lack only its passphrase", async () => {
-  const world = await osdWorld(["", "", ""], withSet({ count: 4, portable: true, encrypted: true }), {
-    removeOSDsIfOutAndSafeToRemove: true,
-  });
+  const world = await osdWorld(
+    ["", "", ""],
+    withSet({ count: 4, portable: true, encrypted: true }),
+    {
+      removeOSDsIfOutAndSafeToRemove: true,
+    },
+  );
   const [pod] = await world.kube.list(Pod, { labels: { "ceph-osd-id": "1" } });
   world.sim.faults.onStart(({ metadata }) =>
-    metadata.labels?.["ceph-osd-id"] === "1" ? { type: "stuck", warning: { reason: "FailedMount", message: "no" } } : undefined,
+    metadata.labels?.["ceph-osd-id"] === "1"
+      ? { type: "stuck", warning: { reason: "FailedMount", message: "no" } }
+      : undefined,
   );
 
   await world.kube.delete(Pod, { ...key, name: pod?.metadata.name ?? "" });

@@ -1,5 +1,11 @@
 import { removeBucket } from "../../../ceph/commands/crush.ts";
-import { hasHadOsd, type OsdMap, type OsdMapEntry, osdTree, purgeOsd } from "../../../ceph/commands/osd.ts";
+import {
+  hasHadOsd,
+  type OsdMap,
+  type OsdMapEntry,
+  osdTree,
+  purgeOsd,
+} from "../../../ceph/commands/osd.ts";
 import { lacksImage } from "../../../daemons/diagnosis/pod-trouble.ts";
 import { appOf } from "../../../daemons/labels.ts";
 import { labelled, named, withHostname, withOsdId } from "../../../daemons/lookups.ts";
@@ -29,20 +35,36 @@ const deadAfterMs = 3_600_000;
 export async function removeDeadOsds(
   world: World,
   act: Act,
-  { existing, dump, isUpdated }: { readonly existing: readonly PlacedOsd[]; readonly dump: OsdMap; readonly isUpdated: boolean },
+  {
+    existing,
+    dump,
+    isUpdated,
+  }: {
+    readonly existing: readonly PlacedOsd[];
+    readonly dump: OsdMap;
+    readonly isUpdated: boolean;
+  },
 ): Promise<void> {
   const { storage, healthCheck } = world.context.spec;
   if (!storage.removesDeadOsds || healthCheck.osdIntervalMs === undefined) return;
   const managed = existing.filter(({ id }) => !world.unmanaged.has(`osd.${id}`));
   const epochs = isUpdated ? managed.flatMap((osd) => lostAt(world, osd, dump) ?? []) : [];
   const newest = await newestEpochBefore(act, epochs, world.now - deadAfterMs);
-  for (const osd of managed) if (await isGone(world, act, osd, { dump, newest })) await removeRest(world, act, osd);
+  for (const osd of managed)
+    if (await isGone(world, act, osd, { dump, newest })) await removeRest(world, act, osd);
 }
 
 /** The epoch in which an OSD went down that is out and may not come back; undefined for any other. */
 function lostAt(world: World, osd: PlacedOsd, dump: OsdMap): number | undefined {
   const found = withOsdId(dump.osds, osd.id).find((each) => each.uuid === osd.uuid);
-  if (found === undefined || found.up === 1 || found.in === 1 || found.down_at === 0 || mayComeBack(world, osd, found)) return undefined;
+  if (
+    found === undefined ||
+    found.up === 1 ||
+    found.in === 1 ||
+    found.down_at === 0 ||
+    mayComeBack(world, osd, found)
+  )
+    return undefined;
   return found.down_at;
 }
 
@@ -58,9 +80,16 @@ async function isGone(
   const epoch = lostAt(world, osd, dump);
   if (epoch === undefined || epoch > newest) return false;
   // the cache may lack a node that has just registered again
-  if (isNodeGone(world, osd) && !isNodeGone({ nodes: await act.live.list(Node) }, osd)) return false;
+  if (isNodeGone(world, osd) && !isNodeGone({ nodes: await act.live.list(Node) }, osd))
+    return false;
   const request = { yes: "removeOSDsIfOutAndSafeToRemove is set" };
-  const permit = await gateOsd(act, { what: `purge osd.${osd.id}`, request, osd, dump, target: "id" });
+  const permit = await gateOsd(act, {
+    what: `purge osd.${osd.id}`,
+    request,
+    osd,
+    dump,
+    target: "id",
+  });
   if (permit.state !== "permitted") return false;
   await purgeOsd(permit, osd.id);
   act.tell({ type: "Warning", reason: "OSDRemoved", message: sayRemoved(osd.id, osd.hostname) });
@@ -70,12 +99,23 @@ async function isGone(
 /** Whether nothing shows yet that the OSD itself has failed. A Node is Ready long before its OSDs are up. */
 function mayComeBack(world: World, osd: PlacedOsd, { state }: OsdMapEntry): boolean {
   if (isNodeGone(world, osd)) return false;
-  const pods = labelled(world.pods, "ceph-osd-id", String(osd.id)).filter((pod) => appOf(pod) === apps.osd && !hasEnded(pod));
+  const pods = labelled(world.pods, "ceph-osd-id", String(osd.id)).filter(
+    (pod) => appOf(pod) === apps.osd && !hasEnded(pod),
+  );
   // the Pod that a portable OSD has left on a lost node keeps the volume from its successor
-  const nodes = [...withHostname(world.nodes, osd.hostname), ...pods.flatMap(({ spec }) => named(world.nodes, spec?.nodeName ?? ""))];
+  const nodes = [
+    ...withHostname(world.nodes, osd.hostname),
+    ...pods.flatMap(({ spec }) => named(world.nodes, spec?.nodeName ?? "")),
+  ];
   const [deployment] = named(world.deployments, names.osd(osd.id));
   const { spec } = deployment ?? {};
-  if (nodes.some((node) => !isNodeReady(node) || closureOf(node, spec?.template.spec?.tolerations) !== undefined)) return true;
+  if (
+    nodes.some(
+      (node) =>
+        !isNodeReady(node) || closureOf(node, spec?.template.spec?.tolerations) !== undefined,
+    )
+  )
+    return true;
   const triesSince = Math.max(
     0,
     ...nodes.flatMap((node) => mayStartSince(pods, node) ?? []),
@@ -84,7 +124,9 @@ function mayComeBack(world: World, osd: PlacedOsd, { state }: OsdMapEntry): bool
   // users also scale an OSD down for a repair, but then they leave it to Ceph to mark it out
   const isGivenUp = spec?.replicas === 0 && !state.includes("autoout");
   // a change, such as a rollback, may mend it, and its former Pod still exists for a moment
-  const fails = world.now - (appliedAt(deployment) ?? 0) >= deadAfterMs && pods.some((pod) => failsOnItsDisk(pod, osd));
+  const fails =
+    world.now - (appliedAt(deployment) ?? 0) >= deadAfterMs &&
+    pods.some((pod) => failsOnItsDisk(pod, osd));
   return world.now - triesSince < deadAfterMs || !(isGivenUp || fails);
 }
 
@@ -97,22 +139,36 @@ function failsOnItsDisk(pod: Pod, { claims, isEncrypted }: PlacedOsd): boolean {
   const own = (pod.status?.containerStatuses ?? []).filter(({ name }) => name === "osd");
   const containers = isEncrypted ? own : [...(pod.status?.initContainerStatuses ?? []), ...own];
   const crashes = containers.some(
-    ({ state, lastState }) => state?.waiting?.reason === "CrashLoopBackOff" && lastState?.terminated?.reason !== "OOMKilled",
+    ({ state, lastState }) =>
+      state?.waiting?.reason === "CrashLoopBackOff" &&
+      lastState?.terminated?.reason !== "OOMKilled",
   );
-  const hasNotStarted = containers.length > 0 && containers.every(({ state }) => state?.waiting !== undefined) && !lacksImage(pod);
-  return crashes || (claims !== undefined && !isEncrypted && pod.status?.phase === "Pending" && hasNotStarted);
+  const hasNotStarted =
+    containers.length > 0 &&
+    containers.every(({ state }) => state?.waiting !== undefined) &&
+    !lacksImage(pod);
+  return (
+    crashes ||
+    (claims !== undefined && !isEncrypted && pod.status?.phase === "Pending" && hasNotStarted)
+  );
 }
 
 /** Removes an OSD's host from CRUSH if it has no other OSD, which Ceph does not do. */
 export async function removeEmptyHost({ ceph }: Act, osd: PlacedOsd): Promise<void> {
   const host = hostOfLocation(osd.crushLocation);
   const { nodes } = await osdTree(ceph);
-  const isEmpty = nodes.some(({ type, name, children }) => type === "host" && name === host && children?.length === 0);
+  const isEmpty = nodes.some(
+    ({ type, name, children }) => type === "host" && name === host && children?.length === 0,
+  );
   if (host !== undefined && isEmpty) await removeBucket(ceph, host);
 }
 
 /** Removes the OSD's host, and then its Deployment. */
-async function removeRest({ context: { namespace }, deployments }: World, act: Act, osd: PlacedOsd): Promise<void> {
+async function removeRest(
+  { context: { namespace }, deployments }: World,
+  act: Act,
+  osd: PlacedOsd,
+): Promise<void> {
   await removeEmptyHost(act, osd);
   const name = names.osd(osd.id);
   const uid = deployments.find(({ metadata }) => metadata.name === name)?.metadata.uid;

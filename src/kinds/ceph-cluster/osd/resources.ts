@@ -11,7 +11,11 @@ import { setOf, settingsOfSetIn } from "./claims/build.ts";
  * start if the spec names none: such an OSD restarts once, with the resources of its class. An OSD whose set has left the spec keeps
  * the resources, placement and tuning in its Deployment.
  */
-export async function withOwnResources({ context, deployments }: World, { ceph }: Act, osds: readonly PlacedOsd[]): Promise<PlacedOsd[]> {
+export async function withOwnResources(
+  { context, deployments }: World,
+  { ceph }: Act,
+  osds: readonly PlacedOsd[],
+): Promise<PlacedOsd[]> {
   const { spec } = context;
   const byClass = Object.keys(spec.resources).some((key) => key.startsWith("osd-"));
   const isClassUnknown = byClass && osds.some(({ deviceClass }) => deviceClass === "");
@@ -20,12 +24,17 @@ export async function withOwnResources({ context, deployments }: World, { ceph }
   return osds.map((osd) => {
     const [set, field] = [setOf(context, osd.claims), "storage.storageClassDeviceSets[].resources"];
     if (set?.resources) return { ...osd, own: { resources: set.resources, field } };
-    const withoutSet = osd.claims && set === undefined ? named(deployments, names.osd(osd.id))[0]?.spec?.template.spec : undefined;
+    const withoutSet =
+      osd.claims && set === undefined
+        ? named(deployments, names.osd(osd.id))[0]?.spec?.template.spec
+        : undefined;
     if (withoutSet) {
       const { resources, ...kept } = settingsOfSetIn(withoutSet);
       return { ...osd, kept, own: { resources, field } };
     }
-    const ofNode = osd.claims ? undefined : spec.storage.nodes.find(({ name }) => name === osd.hostname)?.resources;
+    const ofNode = osd.claims
+      ? undefined
+      : spec.storage.nodes.find(({ name }) => name === osd.hostname)?.resources;
     if (ofNode) return { ...osd, own: { resources: ofNode, field: "storage.nodes[].resources" } };
     const key = `osd-${osd.deviceClass || (classes.get(osd.id) ?? "")}`;
     const ofClass = spec.resources[key];

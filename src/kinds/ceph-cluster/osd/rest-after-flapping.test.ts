@@ -13,12 +13,20 @@ afterEach(() => rmSync(root, { recursive: true }));
 
 /** Runs the script with this OSD: `$0` and `$1` are its arguments, and `sleep` only prints how long it would wait. */
 function run(osd: string) {
-  const script = `sleep() { echo "rests $1 s"; }\n${restScript}\n${osd}`.replaceAll("/tmp/", `${root}/`);
+  const script = `sleep() { echo "rests $1 s"; }\n${restScript}\n${osd}`.replaceAll(
+    "/tmp/",
+    `${root}/`,
+  );
   const { status, stdout, stderr } = spawnSync("bash", ["--norc", "-c", script, "osd", "--id=3"], {
     encoding: "utf8",
     env: { PATH: process.env["PATH"], ROOK_OSD_ID: "3", ROOK_OSD_RESTART_INTERVAL: "2" },
   });
-  return { status, printed: stdout.trim().split("\n"), said: stderr, isResting: existsSync(join(root, "osd-rests")) };
+  return {
+    status,
+    printed: stdout.trim().split("\n"),
+    said: stderr,
+    isResting: existsSync(join(root, "osd-rests")),
+  };
 }
 
 test("an OSD that ended itself rests, and its probes succeed meanwhile", () => {

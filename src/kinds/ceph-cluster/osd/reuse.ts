@@ -24,7 +24,8 @@ export interface FreeIds {
 }
 
 /** An id stays free until its new OSD has a Deployment, so that the request to the Job that takes it does not change meanwhile. */
-const isFree = ({ state, up_from }: OsdMapEntry) => state.includes("destroyed") || (state.includes("new") && up_from > 0);
+const isFree = ({ state, up_from }: OsdMapEntry) =>
+  state.includes("destroyed") || (state.includes("new") && up_from > 0);
 
 /** Whether a CRUSH weight is within 10 % of the TiB that the claims of one OSD request. */
 function isWeightOf({ templates }: DeviceSet, weight: number): boolean {
@@ -36,17 +37,34 @@ function isWeightOf({ templates }: DeviceSet, weight: number): boolean {
 export async function freeIds(
   { nodes, context }: World,
   { ceph }: Act,
-  { dump, deployed, storage }: { readonly dump: OsdMap; readonly deployed: readonly PlacedOsd[]; readonly storage: readonly StorageNode[] },
+  {
+    dump,
+    deployed,
+    storage,
+  }: {
+    readonly dump: OsdMap;
+    readonly deployed: readonly PlacedOsd[];
+    readonly storage: readonly StorageNode[];
+  },
 ): Promise<FreeIds> {
-  const ids = dump.osds.filter((each) => isFree(each) && !deployed.some(({ id }) => id === each.osd)).map(({ osd }) => osd);
+  const ids = dump.osds
+    .filter((each) => isFree(each) && !deployed.some(({ id }) => id === each.osd))
+    .map(({ osd }) => osd);
   if (ids.length === 0) return { onNode: () => [], onClaim: () => [] };
   const tree = (await osdTree(ceph)).nodes;
-  const locationOf = crushLocations({ nodes, root: context.spec.storage.config["crushRoot"] ?? "default", existing: deployed });
-  const hostnames = new Map(storage.map(({ node, hostname }) => [hostOfLocation(locationOf(node)), hostname]));
+  const locationOf = crushLocations({
+    nodes,
+    root: context.spec.storage.config["crushRoot"] ?? "default",
+    existing: deployed,
+  });
+  const hostnames = new Map(
+    storage.map(({ node, hostname }) => [hostOfLocation(locationOf(node)), hostname]),
+  );
   const free = ids.map((id) => {
     const bucket = tree.find(({ children }) => children?.includes(id))?.name ?? "";
     const hostname = hostnames.get(bucket) ?? hostnames.get(nodeBucketOf(bucket));
-    const { device_class: deviceClass, crush_weight: weight = 0 } = tree.find((node) => node.id === id) ?? {};
+    const { device_class: deviceClass, crush_weight: weight = 0 } =
+      tree.find((node) => node.id === id) ?? {};
     return { id, hostname, deviceClass, weight };
   });
   return {
@@ -54,8 +72,11 @@ export async function freeIds(
     onClaim: ({ set, claims }) => {
       const fitting = free.filter((each) => [each.deviceClass, ""].includes(set.deviceClass));
       const ofNoNode = fitting.filter(({ hostname }) => hostname === undefined);
-      const mayBeOwn = ({ weight }: { weight: number }) => claims.data?.status?.phase === "Bound" || isWeightOf(set, weight);
-      return (set.isPortable || ofNoNode.length > 0 ? ofNoNode : fitting.filter(mayBeOwn)).map(({ id }) => id);
+      const mayBeOwn = ({ weight }: { weight: number }) =>
+        claims.data?.status?.phase === "Bound" || isWeightOf(set, weight);
+      return (set.isPortable || ofNoNode.length > 0 ? ofNoNode : fitting.filter(mayBeOwn)).map(
+        ({ id }) => id,
+      );
     },
   };
 }
@@ -71,9 +92,12 @@ export async function nodesBeingWiped(
 ): Promise<ReadonlySet<string>> {
   const hostnames = new Set<string>();
   for (const { id, uuid, hostname, claims } of deployed) {
-    const isDestroyed = withOsdId(dump.osds, id).some((each) => isFree(each) && (each.state.includes("destroyed") || each.uuid !== uuid));
+    const isDestroyed = withOsdId(dump.osds, id).some(
+      (each) => isFree(each) && (each.state.includes("destroyed") || each.uuid !== uuid),
+    );
     if (claims !== undefined || !isDestroyed) continue;
-    const isBegunIn = (all: readonly Stored<Job>[]) => begunRemovals(all).some((each) => each.uuid === uuid);
+    const isBegunIn = (all: readonly Stored<Job>[]) =>
+      begunRemovals(all).some((each) => each.uuid === uuid);
     // the cache may lack the Job, or still have the Deployment, which goes before the Job
     const isWiped =
       isBegunIn(jobs) ||

@@ -1,5 +1,9 @@
 import { describe, expect, test } from "@jest/globals";
-import { createSettledWorld, createTestWorld, type TestWorld } from "../../../../test/support/test-world.ts";
+import {
+  createSettledWorld,
+  createTestWorld,
+  type TestWorld,
+} from "../../../../test/support/test-world.ts";
 import { CephCluster, type CephClusterSpec } from "../../../api/ceph-cluster/ceph-cluster.ts";
 import { osdDump, osdTree } from "../../../ceph/commands/osd.ts";
 import { Deployment } from "../../../kube/kinds.ts";
@@ -36,19 +40,35 @@ describe("usage ratios", () => {
   });
 
   test.each([
-    [{ fullRatio: 0.85, nearFullRatio: 0.75 }, "spec.storage.fullRatio is 0.85, but Ceph has 0.9 for storage.backfillFullRatio"],
+    [
+      { fullRatio: 0.85, nearFullRatio: 0.75 },
+      "spec.storage.fullRatio is 0.85, but Ceph has 0.9 for storage.backfillFullRatio",
+    ],
     [{ nearFullRatio: 0.92 }, "also set storage.backfillFullRatio, to 0.92 or more"],
     [{ backfillFullRatio: 0.8 }, "also set storage.nearFullRatio, to 0.8 or less"],
     [{ fullRatio: 0.98 }, "set osd_failsafe_full_ratio in cephConfig.global to 0.98 or more"],
-    [{ fullRatio: 0.91, backfillFullRatio: 0.93 }, "spec.storage.backfillFullRatio is 0.93: it must not be more than storage.fullRatio"],
-    [{ fullRatio: 1, nearFullRatio: 0.7 }, "spec.storage.fullRatio is 1: it must be more than 0 and less than 1"],
+    [
+      { fullRatio: 0.91, backfillFullRatio: 0.93 },
+      "spec.storage.backfillFullRatio is 0.93: it must not be more than storage.fullRatio",
+    ],
+    [
+      { fullRatio: 1, nearFullRatio: 0.7 },
+      "spec.storage.fullRatio is 1: it must be more than 0 and less than 1",
+    ],
   ])("%j changes none of them, and the status says why", async (storage, words) => {
     const world = await start(storageOf("ssd"));
 
     await edit(world, storage);
 
-    expect(world.ceph.state()?.osdRatios).toEqual({ nearfull: 0.85, backfillfull: 0.9, full: 0.95 });
-    expect(await world.condition("Ready")).toMatchObject({ status: "True", message: expect.stringContaining(words) });
+    expect(world.ceph.state()?.osdRatios).toEqual({
+      nearfull: 0.85,
+      backfillfull: 0.9,
+      full: 0.95,
+    });
+    expect(await world.condition("Ready")).toMatchObject({
+      status: "True",
+      message: expect.stringContaining(words),
+    });
   });
 
   test("are in order after each command, and may rise with the failsafe ratio", async () => {
@@ -60,7 +80,9 @@ describe("usage ratios", () => {
     });
 
     await edit(world, { nearFullRatio: 0.5, backfillFullRatio: 0.6, fullRatio: 0.7 });
-    await world.kube.mergePatch(CephCluster, key, { spec: { cephConfig: { global: { "osd failsafe full ratio": "0.99" } } } });
+    await world.kube.mergePatch(CephCluster, key, {
+      spec: { cephConfig: { global: { "osd failsafe full ratio": "0.99" } } },
+    });
     await edit(world, { nearFullRatio: 0.96, backfillFullRatio: 0.97, fullRatio: 0.98 });
 
     expect(seen).toHaveLength(6);

@@ -1,5 +1,11 @@
 import { removeDeviceClass, reweightOsd, setDeviceClass } from "../../../ceph/commands/crush.ts";
-import { type OsdMap, osdTree, osdUse, setOsdRatio, setPrimaryAffinity } from "../../../ceph/commands/osd.ts";
+import {
+  type OsdMap,
+  osdTree,
+  osdUse,
+  setOsdRatio,
+  setPrimaryAffinity,
+} from "../../../ceph/commands/osd.ts";
 import type { Act } from "../pass/act.ts";
 import { type SpecLeftover, sayLeftovers } from "../pass/say-leftovers.ts";
 import type { World } from "../pass/world.ts";
@@ -18,7 +24,11 @@ const ratios = [
 
 const failsafe = "osd_failsafe_full_ratio";
 
-const ratiosOf = (dump: OsdMap) => ({ full: dump.full_ratio, backfillfull: dump.backfillfull_ratio, nearfull: dump.nearfull_ratio });
+const ratiosOf = (dump: OsdMap) => ({
+  full: dump.full_ratio,
+  backfillfull: dump.backfillfull_ratio,
+  nearfull: dump.nearfull_ratio,
+});
 
 /** OSDs refuse writes above this ratio, whatever the map says. Ceph also accepts it in percent. */
 function failsafeOf({ context: { spec } }: World): number {
@@ -62,11 +72,17 @@ function conflictsOf(wanted: readonly Ratio[], limit: number): RatioConflict[] {
   return wanted.flatMap((upper, index): RatioConflict[] => {
     if (upper.isInSpec && (upper.value <= 0 || upper.value >= 1)) return [{ type: "invalid" }];
     // a full ratio that Ceph has already may rely on a failsafe ratio from elsewhere
-    if (upper.name === "full" && isAbove(upper.value, Math.max(limit, upper.now))) return [{ type: "aboveFailsafe", set: upper, limit }];
+    if (upper.name === "full" && isAbove(upper.value, Math.max(limit, upper.now)))
+      return [{ type: "aboveFailsafe", set: upper, limit }];
     return wanted.slice(index + 1).flatMap((lower): RatioConflict[] => {
-      if (upper.isInSpec && lower.isInSpec) return lower.value > upper.value ? [{ type: "invalid" }] : [];
+      if (upper.isInSpec && lower.isInSpec)
+        return lower.value > upper.value ? [{ type: "invalid" }] : [];
       if (upper.isInSpec === lower.isInSpec || !isAbove(lower.value, upper.value)) return [];
-      return [upper.isInSpec ? { type: "outOfOrder", set: upper, missing: lower } : { type: "outOfOrder", set: lower, missing: upper }];
+      return [
+        upper.isInSpec
+          ? { type: "outOfOrder", set: upper, missing: lower }
+          : { type: "outOfOrder", set: lower, missing: upper },
+      ];
     });
   });
 }
@@ -84,7 +100,9 @@ export async function ensureRatios(world: World, { ceph }: Act, dump: OsdMap): P
 /** The remarks on usage ratios: those of the spec that the operator does not set, or else those that only Ceph has. */
 export function sayRatios(world: World, dump: OsdMap): string[] {
   const conflicts = conflictsOf(wantedRatios(world, dump), failsafeOf(world));
-  return conflicts.length === 0 ? sayLeftovers(keptRatios(world, dump)) : conflicts.flatMap(sayConflict);
+  return conflicts.length === 0
+    ? sayLeftovers(keptRatios(world, dump))
+    : conflicts.flatMap(sayConflict);
 }
 
 function sayConflict(conflict: RatioConflict): string[] {
@@ -94,9 +112,15 @@ function sayConflict(conflict: RatioConflict): string[] {
     `spec.${field} is ${value}, but Ceph has ${other}, and ratios out of order cause HEALTH_ERR: ${remedy} (until then Ceph keeps its ratios)`,
   ];
   if (conflict.type === "aboveFailsafe")
-    return say(`${failsafe} ${conflict.limit}`, `lower it, or set ${failsafe} in cephConfig.global to ${value} or more`);
+    return say(
+      `${failsafe} ${conflict.limit}`,
+      `lower it, or set ${failsafe} in cephConfig.global to ${value} or more`,
+    );
   const { field: missing, now } = conflict.missing;
-  return say(`${Number(now.toFixed(4))} for ${missing}`, `also set ${missing}, to ${value} or ${now > value ? "less" : "more"}`);
+  return say(
+    `${Number(now.toFixed(4))} for ${missing}`,
+    `also set ${missing}, to ${value} or ${now > value ? "less" : "more"}`,
+  );
 }
 
 /** Usage ratios that are not in the spec. Ceph keeps them: a lower ratio could stop clients. */
@@ -120,7 +144,8 @@ export async function ensureDeviceClasses(
   const byId = Map.groupBy([...nodes, ...stray], ({ id }) => id);
   for (const { id, deviceClass } of requested) {
     const found = byId.get(id)?.[0];
-    if (found === undefined || found.device_class === deviceClass || unmanaged.has(`osd.${id}`)) continue;
+    if (found === undefined || found.device_class === deviceClass || unmanaged.has(`osd.${id}`))
+      continue;
     // Ceph does not replace a class
     if (found.device_class) await removeDeviceClass(ceph, id);
     await setDeviceClass(ceph, id, deviceClass);
@@ -137,7 +162,12 @@ export async function ensurePrimaryAffinities(
   const current = new Map(dump.osds.map(({ uuid, primary_affinity }) => [uuid, primary_affinity]));
   for (const osd of osds) {
     const [wanted, now] = [weightingFor(context, osd).primaryAffinity, current.get(osd.uuid)];
-    if (wanted !== undefined && now !== undefined && !sameRatio(wanted, now) && !unmanaged.has(`osd.${osd.id}`))
+    if (
+      wanted !== undefined &&
+      now !== undefined &&
+      !sameRatio(wanted, now) &&
+      !unmanaged.has(`osd.${osd.id}`)
+    )
       await setPrimaryAffinity(ceph, osd.id, wanted);
   }
 }
@@ -151,6 +181,7 @@ const kibInTib = 2 ** 30;
 export async function ensureCrushWeights({ unmanaged }: World, { ceph }: Act): Promise<void> {
   for (const { id, crush_weight: weight, kb } of await osdUse(ceph)) {
     const size = kb / kibInTib;
-    if (weight > 0 && size > weight * 1.01 && !unmanaged.has(`osd.${id}`)) await reweightOsd(ceph, id, size);
+    if (weight > 0 && size > weight * 1.01 && !unmanaged.has(`osd.${id}`))
+      await reweightOsd(ceph, id, size);
   }
 }

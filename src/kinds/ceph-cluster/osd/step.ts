@@ -71,42 +71,94 @@ interface OsdInputs {
  * Ensures the OSDs: inspects every storage node's devices and every set's claims, and creates a Deployment for every OSD found. The step is done when each OSD is
  * up and in, or is out while the others have all copies.
  */
-export async function ensureOsds(world: World, act: Act, input: OsdInputs): Promise<StepResult<FoundOsds>> {
+export async function ensureOsds(
+  world: World,
+  act: Act,
+  input: OsdInputs,
+): Promise<StepResult<FoundOsds>> {
   const { daemons, isConfigured, mgrsAreDone } = input;
   if (daemons === undefined || input.mons === undefined) return { outcome: notYet };
   const { context, plan } = daemons;
   const selected = storageNodes(context.spec.storage, world.nodes, placementOf(context, "osd"));
   const { nodes } = selected;
-  const deployed = world.deployments.filter((d) => appOf(d) === apps.osd).flatMap((d) => osdOfDeployment(d) ?? []);
+  const deployed = world.deployments
+    .filter((d) => appOf(d) === apps.osd)
+    .flatMap((d) => osdOfDeployment(d) ?? []);
   // a new OSD gets the image that OSDs run now
   const image = imageFor(plan, "osd", undefined, mgrsAreDone) ?? daemons.image;
   const keyType = keyTypeOf({ context, version: daemons.image, versions: plan });
-  const inspected = await inspectStorage(world, act, { daemons, image, keyType, isConfigured, nodes, deployed });
+  const inspected = await inspectStorage(world, act, {
+    daemons,
+    image,
+    keyType,
+    isConfigured,
+    nodes,
+    deployed,
+  });
   if (inspected === undefined) return { outcome: notYet };
 
   const { looks, claims, kept, dump } = inspected;
-  const removals = await removeOsds(world, act, { ...inspected, context, image: image.image, deployed });
-  const isStaying = ({ id }: { readonly id: number }) => !removals.underWay.some(({ osd }) => osd.id === id);
-  const existing = await maintainOsds(world, act, { deployed: deployed.filter(isStaying), nodes, dump });
+  const removals = await removeOsds(world, act, {
+    ...inspected,
+    context,
+    image: image.image,
+    deployed,
+  });
+  const isStaying = ({ id }: { readonly id: number }) =>
+    !removals.underWay.some(({ osd }) => osd.id === id);
+  const existing = await maintainOsds(world, act, {
+    deployed: deployed.filter(isStaying),
+    nodes,
+    dump,
+  });
   if (areMany(existing)) await letOthersRun();
   const { found, refused: unused } = await foundOsds(act, inspected, { dump, existing, isStaying });
-  const osds = merge(world, { dump, existing, found }).map((osd) => withSizeOfClaim(osd, claims.sizes));
-  const wanted = await withOwnResources(world, act, await locateOsds(world, act, { osds, existing, dump }));
+  const osds = merge(world, { dump, existing, found }).map((osd) =>
+    withSizeOfClaim(osd, claims.sizes),
+  );
+  const wanted = await withOwnResources(
+    world,
+    act,
+    await locateOsds(world, act, { osds, existing, dump }),
+  );
   const misplaced = await placePortableHosts(act, { wanted, existing, dump });
   if (areMany(wanted)) await letOthersRun();
   const locks = passphraseLocks(input.risks, wanted);
-  const rollout = await rollOutOsds(withoutLockedOut(world, wanted), act, { daemons, wanted, dump, mayChange: mgrsAreDone, ...locks });
+  const rollout = await rollOutOsds(withoutLockedOut(world, wanted), act, {
+    daemons,
+    wanted,
+    dump,
+    mayChange: mgrsAreDone,
+    ...locks,
+  });
   if (areMany(wanted)) await letOthersRun();
-  const rejected = [...claims.rejected, ...(await ensureRotations(world, act, { context, image: image.image, osds: wanted }))];
+  const rejected = [
+    ...claims.rejected,
+    ...(await ensureRotations(world, act, { context, image: image.image, osds: wanted })),
+  ];
 
   const serving = new Set(dump.osds.filter((o) => o.up === 1 && o.in === 1).map((o) => o.osd));
   const running = wanted.filter(({ id }) => serving.has(id));
   const out = rollout.progress === undefined ? outOsds(world, wanted, dump) : [];
   const lost = out.filter(({ id }) => !found.some((osd) => osd.id === id));
   const refused = withoutDeadDisks(unused, lost);
-  const areOthersUp = out.length > 0 && running.length > 0 && running.length + out.length === wanted.length;
+  const areOthersUp =
+    out.length > 0 && running.length > 0 && running.length + out.length === wanted.length;
   const findings: OsdFindings = {
-    ...{ world, looks, claims: claims.looks, removals, refused, kept, wanted, running, out, dump, rollout, rejected },
+    ...{
+      world,
+      looks,
+      claims: claims.looks,
+      removals,
+      refused,
+      kept,
+      wanted,
+      running,
+      out,
+      dump,
+      rollout,
+      rejected,
+    },
     copies: areOthersUp ? await copiesWithout(world, act, out, dump) : undefined,
     unknown: selected.unknown,
     unusable: selected.unusable.filter((name) => !existing.some((osd) => osd.hostname === name)),
@@ -123,37 +175,61 @@ export async function ensureOsds(world: World, act: Act, input: OsdInputs): Prom
       ...(findings.copies === "complete" ? explainOut(findings) : []),
       ...explainLostStore(refused),
       ...inspected.searches.map((search) => explainSpared(world, search)),
-      ...explainWipeRisk(context.spec.cleanupPolicy.wipeDevicesFromOtherClusters, world.ceph?.status.pgmap.data_bytes ?? 0),
+      ...explainWipeRisk(
+        context.spec.cleanupPolicy.wipeDevicesFromOtherClusters,
+        world.ceph?.status.pgmap.data_bytes ?? 0,
+      ),
       ...explainPlaces(misplaced, await overweightOsds(world, act)),
     ],
     remarks: [
       ...[...sayUnconfirmed(removals.unconfirmed), ...sayEncryption(findings, existing)],
-      ...[...looks.flatMap(({ preparation }) => remarksOf(preparation)), ...sayLooksRejected(inspected.rejected)],
-      ...[...sayNotUsed(refused), ...sayKept(kept), ...explainSets(world, existing), ...sayRatios(world, dump)],
+      ...[
+        ...looks.flatMap(({ preparation }) => remarksOf(preparation)),
+        ...sayLooksRejected(inspected.rejected),
+      ],
+      ...[
+        ...sayNotUsed(refused),
+        ...sayKept(kept),
+        ...explainSets(world, existing),
+        ...sayRatios(world, dump),
+      ],
     ],
   };
 }
 
 /** Names the OSDs whose encryption differs from the spec, and that no migration will change. */
-function sayEncryption({ world, looks }: OsdFindings, existing: readonly PlacedOsd[]): readonly string[] {
+function sayEncryption(
+  { world, looks }: OsdFindings,
+  existing: readonly PlacedOsd[],
+): readonly string[] {
   return world.context.spec.storage.migrates.encryption
     ? sayPassedOver(existing.filter((osd) => isPassedOver(world, looks, osd)))
     : sayDiffering(existing.filter((osd) => differsInEncryption(world, looks, osd)));
 }
 
 function withSizeOfClaim(osd: PlacedOsd, sizes: ReadonlyMap<string, string>): PlacedOsd {
-  return osd.claims ? { ...osd, claims: { ...osd.claims, size: sizes.get(osd.claims.names.data) ?? osd.claims.size } } : osd;
+  return osd.claims
+    ? {
+        ...osd,
+        claims: { ...osd.claims, size: sizes.get(osd.claims.names.data) ?? osd.claims.size },
+      }
+    : osd;
 }
 
 /** While `security.kms` is invalid, a new Pod of an OSD on encrypted claims would not get its passphrase: these keep their Deployments. */
 function withoutLockedOut(world: World, osds: readonly PlacedOsd[]): World {
   if (world.context.spec.security.keyStore.type !== "unusable") return world;
-  const locked = osds.filter(({ claims, isEncrypted }) => claims && isEncrypted).map(({ id }) => `osd.${id}`);
+  const locked = osds
+    .filter(({ claims, isEncrypted }) => claims && isEncrypted)
+    .map(({ id }) => `osd.${id}`);
   return { ...world, unmanaged: new Set([...world.unmanaged, ...locked]) };
 }
 
 /** Warns of encrypted OSDs that may not start again, while they run and their data can still be moved. */
-export async function checkPassphrases(world: World, act: Act): Promise<StepResult<readonly PassphraseRisk[]>> {
+export async function checkPassphrases(
+  world: World,
+  act: Act,
+): Promise<StepResult<readonly PassphraseRisk[]>> {
   const risks = await passphraseRisks(world, act);
   return { outcome: done, found: risks, warnings: explainRisks(risks, world.now) };
 }
@@ -162,14 +238,26 @@ export async function checkPassphrases(world: World, act: Act): Promise<StepResu
 export function checkKeyStore({ context: { spec } }: World): StepResult<never> {
   const { keyStore } = spec.security;
   const isNeeded = spec.storage.deviceSets.some(({ isEncrypted }) => isEncrypted);
-  return { outcome: keyStore.type === "unusable" && isNeeded ? blocked("StorageNotSupported", sayKeyStore(keyStore.problems)) : done };
+  return {
+    outcome:
+      keyStore.type === "unusable" && isNeeded
+        ? blocked("StorageNotSupported", sayKeyStore(keyStore.problems))
+        : done,
+  };
 }
 
 /** Reports fields of the spec that select no devices: with an event as soon as the spec is new, which is before a Job takes a disk. */
-export function checkSelection({ cluster: { metadata, status }, context }: World): StepResult<never> {
+export function checkSelection({
+  cluster: { metadata, status },
+  context,
+}: World): StepResult<never> {
   const overridden = overriddenFields(context.spec.storage);
   const isNew = status?.observedGeneration !== metadata.generation;
-  return { outcome: done, remarks: sayOverridden(overridden), notes: isNew ? tellOverridden(overridden) : [] };
+  return {
+    outcome: done,
+    remarks: sayOverridden(overridden),
+    notes: isNew ? tellOverridden(overridden) : [],
+  };
 }
 
 /**
@@ -178,7 +266,15 @@ export function checkSelection({ cluster: { metadata, status }, context }: World
  */
 function merge(
   world: World,
-  { dump, existing, found }: { readonly dump: OsdMap; readonly existing: readonly PlacedOsd[]; readonly found: readonly PlacedOsd[] },
+  {
+    dump,
+    existing,
+    found,
+  }: {
+    readonly dump: OsdMap;
+    readonly existing: readonly PlacedOsd[];
+    readonly found: readonly PlacedOsd[];
+  },
 ): PlacedOsd[] {
   const all = new Map(found.map((osd) => [osd.id, osd]));
   for (const osd of existing) {
@@ -201,9 +297,14 @@ const toleranceMs = 15_000;
  * Whether an event should report the device: the present status is older than the inspection or than half an hour, or an OSD was removed since.
  * While Ceph recovers, the operator writes the status every few seconds, and would otherwise repeat the event each time.
  */
-export function isNews({ cluster, now }: Pick<World, "cluster" | "now">, { refusal, foundAt }: RefusedDevice, osds: number): boolean {
+export function isNews(
+  { cluster, now }: Pick<World, "cluster" | "now">,
+  { refusal, foundAt }: RefusedDevice,
+  osds: number,
+): boolean {
   const { ceph, storage } = cluster.status ?? {};
-  if (refusal.code === "removed" && osds < (storage?.osd?.storeType?.["bluestore"] ?? 0)) return true;
+  if (refusal.code === "removed" && osds < (storage?.osd?.storeType?.["bluestore"] ?? 0))
+    return true;
   const told = Date.parse(ceph?.lastChecked ?? "") || 0;
   const turn = (time: number) => Math.floor((time - foundAt) / repeatedAfterMs);
   return turn(now) > turn(told - toleranceMs);

@@ -20,7 +20,11 @@ export const fieldsOfOsd = ({ own, claims }: PlacedOsd): SettingFields => ({
 });
 
 /** Why an OSD is not up and in; undefined if nothing is wrong (yet). */
-export function osdTrouble(seen: Seen, osd: PlacedOsd, { osds, flags_set: flags }: OsdMap): Trouble | undefined {
+export function osdTrouble(
+  seen: Seen,
+  osd: PlacedOsd,
+  { osds, flags_set: flags }: OsdMap,
+): Trouble | undefined {
   const { id } = osd;
   const trouble = daemonTrouble(seen, names.osd(id), fieldsOfOsd(osd));
   if (trouble !== undefined) return explainOsdExit(trouble);
@@ -29,12 +33,16 @@ export function osdTrouble(seen: Seen, osd: PlacedOsd, { osds, flags_set: flags 
     return {
       what: "is up but out",
       since: undefined,
-      help: flags.includes("noin") ? "the flag noin keeps it out: ceph osd unset noin" : `to use it, run ceph osd in ${id}`,
+      help: flags.includes("noin")
+        ? "the flag noin keeps it out: ceph osd unset noin"
+        : `to use it, run ceph osd in ${id}`,
     };
   const pod = labelled(seen.pods, "ceph-osd-id", String(id)).find(
-    ({ metadata }) => metadata.labels?.["app"] === apps.osd && metadata.deletionTimestamp === undefined,
+    ({ metadata }) =>
+      metadata.labels?.["app"] === apps.osd && metadata.deletionTimestamp === undefined,
   );
-  if (pod === undefined || !isReady(pod) || seen.now - readySince(pod) < patienceMs) return undefined;
+  if (pod === undefined || !isReady(pod) || seen.now - readySince(pod) < patienceMs)
+    return undefined;
   return {
     what: "runs but is not up",
     since: readySince(pod),

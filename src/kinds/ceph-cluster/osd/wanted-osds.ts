@@ -12,9 +12,23 @@ import { locateOsds } from "./crush/locate-osds.ts";
 import { withOwnResources } from "./resources.ts";
 
 /** The existing OSDs with the Deployments that `ensureOsds` gives them. Changes nothing. */
-export async function wantedOsds(world: World, act: Act, context: DaemonContext, rotation: Rotation | undefined): Promise<WantedDaemon[]> {
-  const existing = world.deployments.filter((d) => appOf(d) === apps.osd).flatMap((d) => osdOfDeployment(d) ?? []);
-  const located = await locateOsds(world, act, { osds: existing, existing, dump: await osdDump(act.ceph) });
+export async function wantedOsds(
+  world: World,
+  act: Act,
+  context: DaemonContext,
+  rotation: Rotation | undefined,
+): Promise<WantedDaemon[]> {
+  const existing = world.deployments
+    .filter((d) => appOf(d) === apps.osd)
+    .flatMap((d) => osdOfDeployment(d) ?? []);
+  const located = await locateOsds(world, act, {
+    osds: existing,
+    existing,
+    dump: await osdDump(act.ceph),
+  });
   const osds = await withOwnResources(world, act, located);
-  return osds.map((osd) => ({ daemon: `osd.${osd.id}`, build: (image) => osdDeployment(context, withNextKey(osd, rotation), image) }));
+  return osds.map((osd) => ({
+    daemon: `osd.${osd.id}`,
+    build: (image) => osdDeployment(context, withNextKey(osd, rotation), image),
+  }));
 }

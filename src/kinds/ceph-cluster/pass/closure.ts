@@ -13,7 +13,8 @@ export interface Closure {
 }
 
 /** Whether this is the Pod of an OSD that may run on several nodes. */
-export const isPortable = (pod: Pod): boolean => appOf(pod) === apps.osd && pod.metadata.labels?.["portable"] === "true";
+export const isPortable = (pod: Pod): boolean =>
+  appOf(pod) === apps.osd && pod.metadata.labels?.["portable"] === "true";
 
 const unschedulable = "node.kubernetes.io/unschedulable";
 
@@ -21,12 +22,19 @@ const unschedulable = "node.kubernetes.io/unschedulable";
 const ofConditions = /^node\.(cloudprovider\.)?kubernetes\.io\/(?!unschedulable$)/;
 
 /** Undefined if the node is neither cordoned nor has a tool's taint that keeps Pods with these tolerations off it. */
-export function closureOf(node: Node, tolerations: readonly Toleration[] = []): Closure | undefined {
+export function closureOf(
+  node: Node,
+  tolerations: readonly Toleration[] = [],
+): Closure | undefined {
   const taints = (node.spec?.taints ?? []).filter(({ key }) => !ofConditions.test(key));
   const timeOf = (at: string | undefined) => (at === undefined ? 0 : Date.parse(at));
-  if (node.spec?.unschedulable === true) return { since: timeOf(taints.find(({ key }) => key === unschedulable)?.timeAdded) };
+  if (node.spec?.unschedulable === true)
+    return { since: timeOf(taints.find(({ key }) => key === unschedulable)?.timeAdded) };
   // the cordon's taint outlasts it by a moment
-  const taint = untoleratedTaint({ ...node, spec: { taints: taints.filter(({ key }) => key !== unschedulable) } }, tolerations);
+  const taint = untoleratedTaint(
+    { ...node, spec: { taints: taints.filter(({ key }) => key !== unschedulable) } },
+    tolerations,
+  );
   return taint && { taint: taint.key, since: timeOf(taint.timeAdded) };
 }
 
@@ -39,7 +47,9 @@ export function closedNodes(
   deployments: readonly Deployment[],
   pods: readonly Pod[] = [],
 ): ReadonlyMap<string, Closure> {
-  const daemons = deployments.filter((each) => appOf(each) === apps.mon || appOf(each) === apps.osd);
+  const daemons = deployments.filter(
+    (each) => appOf(each) === apps.mon || appOf(each) === apps.osd,
+  );
   const byNode = Map.groupBy(daemons, boundTo);
   const portable = Map.groupBy(pods.filter(isPortable), ({ spec }) => spec?.nodeName);
   return new Map(
@@ -49,7 +59,9 @@ export function closedNodes(
         ...(portable.get(node.metadata.name) ?? []),
       ];
       const tolerations = guests.map((each) => each?.spec?.tolerations ?? []);
-      const [closure] = [...tolerations, [{ operator: "Exists" }]].flatMap((each) => closureOf(node, each) ?? []);
+      const [closure] = [...tolerations, [{ operator: "Exists" }]].flatMap(
+        (each) => closureOf(node, each) ?? [],
+      );
       return closure === undefined ? [] : [[hostnameOf(node), closure] as const];
     }),
   );

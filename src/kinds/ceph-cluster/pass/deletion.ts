@@ -6,7 +6,10 @@ export type Deletion =
   /** Other objects depend on it, or the operator cannot determine whether any do: the cluster is kept running until they are gone. */
   | {
       readonly state: "blocked";
-      readonly reason: Extract<DeletionReason, "ObjectHasDependents" | "VolumesExist" | "DependentsUnknown">;
+      readonly reason: Extract<
+        DeletionReason,
+        "ObjectHasDependents" | "VolumesExist" | "DependentsUnknown"
+      >;
       readonly message: string;
     }
   /** The operator is deleting its daemons and, if the user has confirmed that, its data. */

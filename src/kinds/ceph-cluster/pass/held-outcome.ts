@@ -11,10 +11,23 @@ import type { ConditionReason } from "./reasons.ts";
  * the topic.
  */
 export function heldOutcome<Own>(
-  { reason, kind, sayOwn }: { readonly reason: ConditionReason; readonly kind: string; readonly sayOwn: (why: Own) => string },
+  {
+    reason,
+    kind,
+    sayOwn,
+  }: {
+    readonly reason: ConditionReason;
+    readonly kind: string;
+    readonly sayOwn: (why: Own) => string;
+  },
   { progress }: Pick<Rollout<Own>, "progress">,
   held: Held<Own>,
 ): Outcome {
-  const head = progress === undefined ? `Updating ${kind}:` : `Updating ${kind}: ${sayProgress(progress)};`;
-  return waiting(reason, `${head} ${sayHold(held, sayOwn)}`, held.recheckAfterMs ?? recheck.slowWork);
+  const head =
+    progress === undefined ? `Updating ${kind}:` : `Updating ${kind}: ${sayProgress(progress)};`;
+  return waiting(
+    reason,
+    `${head} ${sayHold(held, sayOwn)}`,
+    held.recheckAfterMs ?? recheck.slowWork,
+  );
 }

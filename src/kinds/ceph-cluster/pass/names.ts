@@ -1,4 +1,8 @@
-import { serviceAccounts as sharedAccounts, apps as sharedApps, names as sharedNames } from "../../../daemons/names.ts";
+import {
+  serviceAccounts as sharedAccounts,
+  apps as sharedApps,
+  names as sharedNames,
+} from "../../../daemons/names.ts";
 
 /** Names of objects that only a CephCluster creates, and of those that other clients use too. They are Rook's. */
 export const names = {

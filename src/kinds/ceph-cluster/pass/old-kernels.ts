@@ -9,14 +9,20 @@ export interface NodeKernel {
 /** The nodes whose kernels refuse keys of the type aes256k, as far as their versions show. */
 export function nodesWithOldKernels(nodes: readonly Stored<Node>[]): NodeKernel[] {
   return nodes
-    .map(({ metadata: { name }, status }) => ({ name, kernel: status?.nodeInfo?.kernelVersion ?? "" }))
+    .map(({ metadata: { name }, status }) => ({
+      name,
+      kernel: status?.nodeInfo?.kernelVersion ?? "",
+    }))
     .filter(({ kernel }) => Number.parseInt(kernel, 10) < 7)
     .sort((a, b) => (a.name < b.name ? -1 : 1));
 }
 
 /** `aes256k requires Linux 7.0, but node1 runs 6.1.0, and 2 more nodes are too old` */
 export function formatOldKernels([first, ...others]: readonly NodeKernel[]): string {
-  const more = others.length === 0 ? "" : `, and ${others.length} more ${others.length === 1 ? "node is" : "nodes are"} too old`;
+  const more =
+    others.length === 0
+      ? ""
+      : `, and ${others.length} more ${others.length === 1 ? "node is" : "nodes are"} too old`;
   return `aes256k requires Linux 7.0, but ${first?.name} runs ${first?.kernel}${more}`;
 }
 

@@ -2,7 +2,15 @@ import type { StepOutcome } from "../../../reconcile/pass/outcome.ts";
 import type { StepResult as CommonResult } from "../../../reconcile/pass/steps.ts";
 import type { ConditionReason, EventReason } from "./reasons.ts";
 
-export { blocked, done, doneFor, notYet, recheckDelay, unsure, waiting } from "../../../reconcile/pass/outcome.ts";
+export {
+  blocked,
+  done,
+  doneFor,
+  notYet,
+  recheckDelay,
+  unsure,
+  waiting,
+} from "../../../reconcile/pass/outcome.ts";
 
 /** The progress of a CephCluster's step. */
 export type Outcome = StepOutcome<ConditionReason>;

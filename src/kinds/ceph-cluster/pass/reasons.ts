@@ -9,21 +9,25 @@ export const clusterReasons = {
   ClusterCreated: { meaning: "the cluster matches the spec", helps: "–" },
   ClusterConnected: { meaning: "the external cluster answers", helps: "–" },
   ClusterConnecting: {
-    meaning: "the objects of an [external cluster](../external-clusters.md) are not imported yet, or its mons do not answer",
+    meaning:
+      "the objects of an [external cluster](../external-clusters.md) are not imported yet, or its mons do not answer",
     helps: "import them, or restore the network path to the mons that the message names",
   },
   ImportInvalid: {
-    meaning: "an imported object of an external cluster has an invalid entry, or the cluster refuses the key, or it has another fsid",
+    meaning:
+      "an imported object of an external cluster has an invalid entry, or the cluster refuses the key, or it has another fsid",
     helps: "correct the entry that the message names, or export and apply the objects again",
   },
   InvalidSpec: commonReasons.InvalidSpec,
   MissingRights: commonReasons.MissingRights,
   SpecNotSupported: {
-    meaning: "the spec requests a change that the operator does not support: it no longer describes a cluster that is in stretch mode",
+    meaning:
+      "the spec requests a change that the operator does not support: it no longer describes a cluster that is in stretch mode",
     helps: "restore `mon.stretchCluster`, or [leave stretch mode](../stretch-clusters.md#limits)",
   },
   EnablingStretchMode: {
-    meaning: "the operator enables stretch mode, or the zones of the OSDs or the existing pools do not allow it",
+    meaning:
+      "the operator enables stretch mode, or the zones of the OSDs or the existing pools do not allow it",
     helps: "follow the message ([stretch clusters](../stretch-clusters.md))",
   },
   IdentityMissing: {
@@ -32,7 +36,8 @@ export const clusterReasons = {
       "restore the Secret from a backup, or run [`jackdaw recover`](../disasters.md#recover-a-cluster): the operator cannot re-create fsid and keys",
   },
   DetectingVersion: {
-    meaning: "a Job detects which Ceph version the image contains; before a new release, one also runs the image on each node with daemons",
+    meaning:
+      "a Job detects which Ceph version the image contains; before a new release, one also runs the image on each node with daemons",
     helps: "if the message names a problem of the Pod (image pull, scheduling), fix it",
   },
   UnsupportedVersion: {
@@ -53,16 +58,19 @@ export const clusterReasons = {
   NotEnoughNodes: {
     meaning:
       "fewer nodes than `mon.count` can take a mon, or none can take a mon that the spec no longer allows on its node; the message names the reason for each other node",
-    helps: "add nodes, lower `mon.count`, set `mon.allowMultiplePerNode`, or change the field that the message names",
+    helps:
+      "add nodes, lower `mon.count`, set `mon.allowMultiplePerNode`, or change the field that the message names",
   },
   NodeDrained: {
-    meaning: "a node is cordoned, and daemons that cannot run elsewhere are down; or Ceph refuses to remove the flag `noout` after a drain",
+    meaning:
+      "a node is cordoned, and daemons that cannot run elsewhere are down; or Ceph refuses to remove the flag `noout` after a drain",
     helps:
       "finish the maintenance and `kubectl uncordon` the node; the message says which daemons are down, since when, and until when Ceph leaves their data in place ([troubleshooting](../troubleshooting.md#drained-nodes))",
   },
   StartingMons: {
     meaning: "not every mon is in quorum, or a new mon is joining",
-    helps: "the message names the mon, its node and its problem, and when the operator replaces it unless it comes back",
+    helps:
+      "the message names the mon, its node and its problem, and when the operator replaces it unless it comes back",
   },
   UpdatingMons: {
     meaning: "the operator updates the mons one by one, to a new image or a new Pod template",
@@ -75,7 +83,8 @@ export const clusterReasons = {
   },
   RemovingMon: {
     meaning: "there is one mon too many, and the operator removes it",
-    helps: "nothing; if the removal waits, the message names the mon that has to join the quorum first",
+    helps:
+      "nothing; if the removal waits, the message names the mon that has to join the quorum first",
   },
   MonFailoverBlocked: {
     meaning: "a mon is lost, but no node can take a new one, or the mons have no majority",
@@ -88,21 +97,27 @@ export const clusterReasons = {
     helps: "follow the message, which names the reason for each node; or revert `spec.network`",
   },
   CephUnreachable: {
-    meaning: "a Secret with a key is missing, and the operator can only restore the key from Ceph, whose mons do not answer",
+    meaning:
+      "a Secret with a key is missing, and the operator can only restore the key from Ceph, whose mons do not answer",
     helps: "bring the mons back",
   },
   ConfiguringCeph: {
     meaning:
       "Ceph refuses a value in `cephConfig`, or a Secret in `cephConfigFromSecret` is missing; if the option is in section `global` or `osd`, the operator creates no OSD meanwhile. Or the mons do not yet create keys for the CSI drivers",
-    helps: "correct the value or create the Secret that the message names; for the keys, wait some seconds",
+    helps:
+      "correct the value or create the Secret that the message names; for the keys, wait some seconds",
   },
   StartingMgrs: {
     meaning: "no mgr is active, a mgr has not run with its present Pod yet, or a module is loading",
     helps: "the message names the mgr and its problem",
   },
-  UpdatingMgrs: { meaning: "the operator updates the mgrs one by one, the active mgr last", helps: "as for UpdatingMons" },
+  UpdatingMgrs: {
+    meaning: "the operator updates the mgrs one by one, the active mgr last",
+    helps: "as for UpdatingMons",
+  },
   RotatingKeys: {
-    meaning: "the operator replaces the keys that `security.cephx` requests; daemons restart in the order of an update",
+    meaning:
+      "the operator replaces the keys that `security.cephx` requests; daemons restart in the order of an update",
     helps: "wait; the message says which keys are left",
   },
   PreparingOSDs: {
@@ -125,16 +140,19 @@ export const clusterReasons = {
     helps: "the message names the reason for each node or device, or the missing field",
   },
   RemovingOSDs: {
-    meaning: "the operator replaces, removes or migrates an OSD on request; the message says how much data is left to move",
+    meaning:
+      "the operator replaces, removes or migrates an OSD on request; the message says how much data is left to move",
     helps: "wait; to cancel, remove the annotation or the confirmation before the OSD is destroyed",
   },
   StartingOSDs: {
-    meaning: "an OSD is not up and in: it is new, Ceph has yet to mark it out, or data lacks a copy",
+    meaning:
+      "an OSD is not up and in: it is new, Ceph has yet to mark it out, or data lacks a copy",
     helps: "the message names the OSD, its node and its problem",
   },
   UpdatingOSDs: {
     meaning: "the operator updates the OSDs in batches of one failure domain",
-    helps: "the message shows the progress and names the OSD that waits, and the pool or PGs that it waits for",
+    helps:
+      "the message shows the progress and names the OSD that waits, and the pool or PGs that it waits for",
   },
   StartingCrashCollectors: {
     meaning:
@@ -151,15 +169,18 @@ export const clusterReasons = {
   },
   ...profileReasons,
   Deleting: {
-    meaning: "the operator deletes the cluster's daemons and, if `cleanupPolicy.confirmation` is set, its data",
+    meaning:
+      "the operator deletes the cluster's daemons and, if `cleanupPolicy.confirmation` is set, its data",
     helps: "the message names what it waits for",
   },
   NamespaceTaken: {
-    meaning: "the namespace already contains another CephCluster; the operator creates nothing for this one",
+    meaning:
+      "the namespace already contains another CephCluster; the operator creates nothing for this one",
     helps: "create it in another namespace",
   },
   DataDirTaken: {
-    meaning: "another CephCluster uses the same or an overlapping `dataDirHostPath`; the operator creates nothing for this one",
+    meaning:
+      "another CephCluster uses the same or an overlapping `dataDirHostPath`; the operator creates nothing for this one",
     helps: "choose another folder",
   },
   FormerClusterGoing: {
@@ -175,24 +196,28 @@ export const clusterReasons = {
 
 export type ConditionReason = keyof typeof clusterReasons;
 
-const cancelDeletion = "if the deletion is a mistake, delete nothing else, and [cancel it](../disasters.md#cancel-a-deletion)";
+const cancelDeletion =
+  "if the deletion is a mistake, delete nothing else, and [cancel it](../disasters.md#cancel-a-deletion)";
 
 /** Reasons of the conditions `Deleting` and `DeletionIsBlocked`. */
 export const deletionReasons = {
   ClusterDeleting: { meaning: "`Deleting=True`: a user has deleted the CephCluster", helps: "–" },
   // unlike PersistentVolumes, see VolumesExist
   ObjectHasDependents: {
-    meaning: "`DeletionIsBlocked=True`: other ceph.rook.io objects in its namespace depend on it; the message lists and counts them",
+    meaning:
+      "`DeletionIsBlocked=True`: other ceph.rook.io objects in its namespace depend on it; the message lists and counts them",
     helps: `${cancelDeletion}; delete them only if nobody needs their data; the cluster serves them meanwhile`,
   },
   VolumesExist: {
-    meaning: "`DeletionIsBlocked=True`: PersistentVolumes store their data in the cluster; the message lists them",
+    meaning:
+      "`DeletionIsBlocked=True`: PersistentVolumes store their data in the cluster; the message lists them",
     helps: `${cancelDeletion}; only if nobody needs their data, delete their Pods, their PersistentVolumeClaims and the Released volumes, or set \`cleanupPolicy.allowUninstallWithVolumes\``,
   },
   DependentsUnknown: {
     meaning:
       "`DeletionIsBlocked=True`: the API server does not tell whether other objects depend on the cluster. `Unknown`: it does not tell either whether the clean-up has started, and the operator does nothing until it does",
-    helps: "see the API server's error in the message: often the permissions are older than the operator (manifests/common.yaml)",
+    helps:
+      "see the API server's error in the message: often the permissions are older than the operator (manifests/common.yaml)",
   },
   ObjectHasNoDependents: commonReasons.ObjectHasNoDependents,
 } as const satisfies Meanings;
@@ -202,19 +227,34 @@ export type DeletionReason = keyof typeof deletionReasons;
 /** Reasons of events on the CephCluster. */
 export const clusterEvents = {
   ...commonEvents,
-  DeviceRefused: { type: "Warning", meaning: "the operator did not use a device; the message says which and why", helps: "–" },
+  DeviceRefused: {
+    type: "Warning",
+    meaning: "the operator did not use a device; the message says which and why",
+    helps: "–",
+  },
   SelectionOverridden: {
     type: "Warning",
-    meaning: "a field of `storage` selects no device, because another field takes precedence; the message names both",
+    meaning:
+      "a field of `storage` selects no device, because another field takes precedence; the message names both",
     helps: "remove the field that you do not mean",
   },
-  MonAdded: { type: "Normal", meaning: "the operator added a mon because `mon.count` requests more", helps: "–" },
-  MonFailover: { type: "Warning", meaning: "a mon is lost; the message says since when, and which mon replaces it", helps: "–" },
+  MonAdded: {
+    type: "Normal",
+    meaning: "the operator added a mon because `mon.count` requests more",
+    helps: "–",
+  },
+  MonFailover: {
+    type: "Warning",
+    meaning: "a mon is lost; the message says since when, and which mon replaces it",
+    helps: "–",
+  },
   MonRemoved: { type: "Normal", meaning: "the operator removes a mon from the monmap", helps: "–" },
   ActiveMonsOutdated: {
     type: "Warning",
-    meaning: "the operator cannot read or update the EndpointSlices that Rook has left for the DNS name `rook-ceph-active-mons`",
-    helps: "see the API server's error in the message: often the permissions are older than the operator (manifests/common.yaml)",
+    meaning:
+      "the operator cannot read or update the EndpointSlices that Rook has left for the DNS name `rook-ceph-active-mons`",
+    helps:
+      "see the API server's error in the message: often the permissions are older than the operator (manifests/common.yaml)",
   },
   OSDDestroyed: {
     type: "Normal",
@@ -228,23 +268,41 @@ export const clusterEvents = {
   },
   NodeFenced: {
     type: "Warning",
-    meaning: "Ceph refuses the clients of a [dead node](../dead-nodes.md), and the operator has taken it out of service",
+    meaning:
+      "Ceph refuses the clients of a [dead node](../dead-nodes.md), and the operator has taken it out of service",
     helps: "repair the node, and boot it",
   },
-  NodeUnfenced: { type: "Normal", meaning: "a fenced node has booted anew, and Ceph accepts its clients again", helps: "–" },
-  EvenMonCount: { type: "Warning", meaning: "`mon.count` is even, which tolerates no more failures than one mon less", helps: "–" },
+  NodeUnfenced: {
+    type: "Normal",
+    meaning: "a fenced node has booted anew, and Ceph accepts its clients again",
+    helps: "–",
+  },
+  EvenMonCount: {
+    type: "Warning",
+    meaning: "`mon.count` is even, which tolerates no more failures than one mon less",
+    helps: "–",
+  },
   InvalidSpec: { type: "Warning", meaning: "a field of the spec has an invalid value", helps: "–" },
   Deleting: { type: "Normal", meaning: "nothing blocks the deletion any more", helps: "–" },
-  VolumesExist: { type: "Warning", meaning: "the deletion waits for the volumes that the message names", helps: "–" },
+  VolumesExist: {
+    type: "Warning",
+    meaning: "the deletion waits for the volumes that the message names",
+    helps: "–",
+  },
   DependentsUnknown: {
     type: "Warning",
     meaning: "the deletion waits because the operator cannot determine what depends on the cluster",
     helps: "–",
   },
-  CleanupSkipped: { type: "Warning", meaning: "a node could not be cleaned because it no longer exists", helps: "–" },
+  CleanupSkipped: {
+    type: "Warning",
+    meaning: "a node could not be cleaned because it no longer exists",
+    helps: "–",
+  },
   CleanedUp: {
     type: "Normal",
-    meaning: "a node was cleaned; the message lists wiped devices and removed folders; one event for each node, once all are clean",
+    meaning:
+      "a node was cleaned; the message lists wiped devices and removed folders; one event for each node, once all are clean",
     helps: "–",
   },
 } as const satisfies EventMeanings;

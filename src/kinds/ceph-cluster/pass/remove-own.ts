@@ -1,4 +1,11 @@
-import { deleteStored, isOwnedBy, type Kind, type KubeObject, type ObjectKey, PersistentVolumeClaim } from "../../../kube/index.ts";
+import {
+  deleteStored,
+  isOwnedBy,
+  type Kind,
+  type KubeObject,
+  type ObjectKey,
+  PersistentVolumeClaim,
+} from "../../../kube/index.ts";
 import type { Permission } from "../../../reconcile/deletion/gate.ts";
 import type { Act } from "./act.ts";
 import type { World } from "./world.ts";
@@ -12,11 +19,17 @@ export async function removeOwn<T extends KubeObject>(
   reader: Act["live"] = act.kube,
 ): Promise<void> {
   const found = await reader.get(kind, key);
-  if (found !== undefined && isOwnedBy(found, context.owner.uid)) await deleteStored(act.kube, kind, found);
+  if (found !== undefined && isOwnedBy(found, context.owner.uid))
+    await deleteStored(act.kube, kind, found);
 }
 
 /** Deletes a volume claim and its data. Kubernetes keeps it until the Pod that uses it is gone. */
-export async function removeClaim({ live, kube }: Act, permit: Permission, key: ObjectKey): Promise<void> {
+export async function removeClaim(
+  { live, kube }: Act,
+  permit: Permission,
+  key: ObjectKey,
+): Promise<void> {
   const { uid, deletionTimestamp } = (await live.get(PersistentVolumeClaim, key))?.metadata ?? {};
-  if (uid !== undefined && deletionTimestamp === undefined) await permit.run(() => kube.delete(PersistentVolumeClaim, key, { uid }));
+  if (uid !== undefined && deletionTimestamp === undefined)
+    await permit.run(() => kube.delete(PersistentVolumeClaim, key, { uid }));
 }

@@ -10,6 +10,10 @@ export interface SpecLeftover {
 /** The remark about such settings; empty without any. */
 export function sayLeftovers(leftovers: readonly SpecLeftover[]): string[] {
   if (leftovers.length === 0) return [];
-  const list = leftovers.map(({ field, is, clearedBy }) => `${field} ${is} (${clearedBy} clears it)`).join(", ");
-  return [`Ceph has settings that are not in the spec: ${list}; add those that you want to keep to the spec`];
+  const list = leftovers
+    .map(({ field, is, clearedBy }) => `${field} ${is} (${clearedBy} clears it)`)
+    .join(", ");
+  return [
+    `Ceph has settings that are not in the spec: ${list}; add those that you want to keep to the spec`,
+  ];
 }

@@ -48,9 +48,17 @@ export async function readDaemonInputs(
   { identity, versions, keyrings = [] }: Found,
 ): Promise<StepResult<DaemonInputs>> {
   if (identity === undefined || versions?.image === undefined) return { outcome: done };
-  const keyGenerations = withRecords(await readKeyGenerations(kube, context, deployments), keyrings);
+  const keyGenerations = withRecords(
+    await readKeyGenerations(kube, context, deployments),
+    keyrings,
+  );
   const found = {
-    context: { ...context, fsid: identity.fsid, isMsgr2Only: isMsgr2Only(context.spec, deployments), keyGenerations },
+    context: {
+      ...context,
+      fsid: identity.fsid,
+      isMsgr2Only: isMsgr2Only(context.spec, deployments),
+      keyGenerations,
+    },
     image: versions.image,
     plan: versions.plan,
     rotation: versions.rotation,

@@ -4,7 +4,16 @@ import { type ComponentSettings, templateOf } from "../../../daemons/pod/pod-par
 import type { PodTemplateSpec } from "../../../kube/index.ts";
 
 /** Components with their own annotations, labels, resources and priority class in the spec. */
-export type Component = "mon" | "mgr" | "osd" | "prepareosd" | "crashcollector" | "exporter" | "logcollector" | "cmdreporter" | "cleanup";
+export type Component =
+  | "mon"
+  | "mgr"
+  | "osd"
+  | "prepareosd"
+  | "crashcollector"
+  | "exporter"
+  | "logcollector"
+  | "cmdreporter"
+  | "cleanup";
 
 /** Keys for objects that are not Pods: the Service of the dashboard, and ServiceMonitors. */
 type ObjectKey = "dashboard" | "monitoring";
@@ -36,6 +45,13 @@ export function settingsOf(context: BuildContext, component: Component): Compone
 const clients: readonly Component[] = ["prepareosd", "crashcollector", "exporter"];
 
 /** Adds the component's settings to a Pod template, and the public network of Multus if the component needs it. */
-export function podTemplate(context: BuildContext, component: Component, parts: TemplateParts): PodTemplateSpec {
-  return templateOf(settingsOf(context, component), attachedTo(context, clients.includes(component) ? ["public"] : [], parts));
+export function podTemplate(
+  context: BuildContext,
+  component: Component,
+  parts: TemplateParts,
+): PodTemplateSpec {
+  return templateOf(
+    settingsOf(context, component),
+    attachedTo(context, clients.includes(component) ? ["public"] : [], parts),
+  );
 }

@@ -2,7 +2,10 @@ import type { CappedDaemonType, DaemonType } from "../../../daemons/daemon-type.
 import type { SettingFields } from "../../../daemons/diagnosis/setting-fields.ts";
 import { apps } from "../pass/names.ts";
 
-const fieldsOf = (component: string): SettingFields => ({ resources: `resources.${component}`, placement: `placement.${component}` });
+const fieldsOf = (component: string): SettingFields => ({
+  resources: `resources.${component}`,
+  placement: `placement.${component}`,
+});
 
 /** Number of startup probes for a daemon that starts within a minute. */
 const usualFailures = 12;
@@ -49,7 +52,19 @@ export const updatedTypes: readonly DaemonType[] = [monType, mgrType, osdType];
 export const prepareFields: Readonly<SettingFields> = fieldsOf("prepareosd");
 /** A set's placements replace `placement.osd` and `placement.prepareosd`. */
 export const setPlacementField = "storage.storageClassDeviceSets[].placement";
-export const claimJobFields: Readonly<SettingFields> = { ...prepareFields, placement: "storage.storageClassDeviceSets[].preparePlacement" };
-export const versionFields: Readonly<SettingFields> = { resources: "resources.cmd-reporter", placement: "placement.mon" };
-export const cleanupFields: Readonly<SettingFields> = { resources: "resources.cleanup", placement: "placement.all" };
-export const collectorFields: Readonly<SettingFields> = { resources: "resources.crashcollector", placement: "placement.all" };
+export const claimJobFields: Readonly<SettingFields> = {
+  ...prepareFields,
+  placement: "storage.storageClassDeviceSets[].preparePlacement",
+};
+export const versionFields: Readonly<SettingFields> = {
+  resources: "resources.cmd-reporter",
+  placement: "placement.mon",
+};
+export const cleanupFields: Readonly<SettingFields> = {
+  resources: "resources.cleanup",
+  placement: "placement.all",
+};
+export const collectorFields: Readonly<SettingFields> = {
+  resources: "resources.crashcollector",
+  placement: "placement.all",
+};

@@ -10,12 +10,20 @@ export function placementOf(
   key: PlacementKey,
 ): Pick<PodSpec, "affinity" | "tolerations" | "topologySpreadConstraints"> {
   const all =
-    (key === "osd" || key === "prepareosd") && context.spec.storage.onlyApplyOSDPlacement ? undefined : context.spec.placement.all;
+    (key === "osd" || key === "prepareosd") && context.spec.storage.onlyApplyOSDPlacement
+      ? undefined
+      : context.spec.placement.all;
   return schedulingOf(all, context.spec.placement[key]);
 }
 
 /** Those of a mon in this zone: `placement.arbiter` replaces `placement.mon` for the tie-breaker of a stretch cluster. */
-export function monPlacementIn(context: BuildContext, zone: string | undefined): ReturnType<typeof placementOf> {
+export function monPlacementIn(
+  context: BuildContext,
+  zone: string | undefined,
+): ReturnType<typeof placementOf> {
   const { mon, placement } = context.spec;
-  return placementOf(context, zone !== undefined && zone === mon.stretch?.arbiter && placement["arbiter"] ? "arbiter" : "mon");
+  return placementOf(
+    context,
+    zone !== undefined && zone === mon.stretch?.arbiter && placement["arbiter"] ? "arbiter" : "mon",
+  );
 }

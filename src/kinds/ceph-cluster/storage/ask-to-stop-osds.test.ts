@@ -11,7 +11,9 @@ const { signal } = new AbortController();
 
 describe("whether OSDs may stop", () => {
   const connected = async () => {
-    const world = await createSettledWorld({ devices: { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] } });
+    const world = await createSettledWorld({
+      devices: { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] },
+    });
     const connection = world.ceph.admin();
     return { world, ceph: connection, status: await clusterStatus(connection) };
   };
@@ -23,14 +25,19 @@ describe("whether OSDs may stop", () => {
 
     const verdict = await askToStopOsds({ status: withoutMgr }, { ceph, signal }, [0], []);
 
-    expect(verdict.ok ? "" : whyNotStop(verdict.refusal, [])).toBe("without an active mgr, Ceph cannot say whether it is safe to stop");
+    expect(verdict.ok ? "" : whyNotStop(verdict.refusal, [])).toBe(
+      "without an active mgr, Ceph cannot say whether it is safe to stop",
+    );
     expect(world.ceph.commands().map(({ prefix }) => prefix)).not.toContain("osd ok-to-stop");
   });
 
   test("no answer from the mgr does not count as permission", async () => {
     const { status } = await connected();
     const timedOut = new CephError("timedOut", "osd ok-to-stop", "no answer within 5 s");
-    const silent: Ceph = { command: () => Promise.reject(timedOut), close: () => Promise.resolve() };
+    const silent: Ceph = {
+      command: () => Promise.reject(timedOut),
+      close: () => Promise.resolve(),
+    };
 
     const verdict = await askToStopOsds({ status }, { ceph: silent, signal }, [0], []);
 
@@ -41,18 +48,43 @@ describe("whether OSDs may stop", () => {
 
   const noOsd = 2 ** 31 - 1;
   test.each([
-    ["is recovering", false, { state: "active+recovering+degraded", acting: [0, 1, 2], avail_no_missing: ["0", "2"] }],
-    ["recovers just this OSD", true, { state: "active+recovering+degraded", acting: [0, 1, 2], avail_no_missing: ["1", "2"] }],
-    ["lacks a shard", false, { state: "active+undersized", acting: [0, noOsd, 2], avail_no_missing: [] }],
-    ["is moving", true, { state: "active+remapped+backfilling", acting: [0, 1, 2], avail_no_missing: [] }],
+    [
+      "is recovering",
+      false,
+      { state: "active+recovering+degraded", acting: [0, 1, 2], avail_no_missing: ["0", "2"] },
+    ],
+    [
+      "recovers just this OSD",
+      true,
+      { state: "active+recovering+degraded", acting: [0, 1, 2], avail_no_missing: ["1", "2"] },
+    ],
+    [
+      "lacks a shard",
+      false,
+      { state: "active+undersized", acting: [0, noOsd, 2], avail_no_missing: [] },
+    ],
+    [
+      "is moving",
+      true,
+      { state: "active+remapped+backfilling", acting: [0, 1, 2], avail_no_missing: [] },
+    ],
   ])("although Ceph says yes, it checks a PG that %s", async (_, ok, pg) => {
     const { ceph, status } = await connected();
     const command = (asked: CephCommand) =>
-      asked.prefix === "pg ls-by-osd" ? Promise.resolve({ pg_ready: true, pg_stats: [{ pgid: "1.0", ...pg }] }) : ceph.command(asked);
+      asked.prefix === "pg ls-by-osd"
+        ? Promise.resolve({ pg_ready: true, pg_stats: [{ pgid: "1.0", ...pg }] })
+        : ceph.command(asked);
     const { pools } = await osdDump(ceph);
 
-    const verdict = await askToStopOsds({ status }, { ceph: { ...ceph, command } as Ceph, signal }, [0], pools);
+    const verdict = await askToStopOsds(
+      { status },
+      { ceph: { ...ceph, command } as Ceph, signal },
+      [0],
+      pools,
+    );
 
-    expect(verdict).toMatchObject(ok ? { ok } : { ok, refusal: { report: { bad_become_inactive: ["1.0"] } } });
+    expect(verdict).toMatchObject(
+      ok ? { ok } : { ok, refusal: { report: { bad_become_inactive: ["1.0"] } } },
+    );
   });
 });

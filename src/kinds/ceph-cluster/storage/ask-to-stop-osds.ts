@@ -23,26 +23,41 @@ export async function askToStopOsds(
   try {
     const options = { timeoutMs: patienceMs, signal };
     const verdict = await osdOkToStop(ceph, ids, options);
-    if (!verdict.ok) return { ok: false, refusal: { type: "refused", words: verdict.why, report: verdict.report } };
+    if (!verdict.ok)
+      return {
+        ok: false,
+        refusal: { type: "refused", words: verdict.why, report: verdict.report },
+      };
     // Ceph 20.2.4 judges only the PGs whose last OSD is to stop. That sample can miss the few PGs that a recovery has yet to reach.
     const pgs = await Promise.all(ids.map((id) => irregularPgsOn(ceph, id, options)));
     const needing = pgsThatNeed(ids, pgs.flat(), pools);
     return needing.length === 0
       ? verdict
-      : { ok: false, refusal: { type: "refused", words: "", report: { bad_become_inactive: needing } } };
+      : {
+          ok: false,
+          refusal: { type: "refused", words: "", report: { bad_become_inactive: needing } },
+        };
   } catch (error) {
-    const cannotTell = isCephError(error) && (error.unanswered || error.code === "EAGAIN") && !signal.aborted;
+    const cannotTell =
+      isCephError(error) && (error.unanswered || error.code === "EAGAIN") && !signal.aborted;
     if (cannotTell) return { ok: false, refusal: { type: "noAnswer", words: error.words } };
     throw error;
   }
 }
 
 /** The PGs that would have fewer complete copies than their pool's `min_size` without these OSDs. */
-function pgsThatNeed(ids: readonly number[], pgs: readonly PlacedPg[], pools: readonly PoolDetail[]): string[] {
+function pgsThatNeed(
+  ids: readonly number[],
+  pgs: readonly PlacedPg[],
+  pools: readonly PoolDetail[],
+): string[] {
   const minSizes = new Map(pools.map((pool) => [pool.pool ?? pool.pool_id, pool.min_size]));
   const needing = pgs.filter(({ pgid, osds }) => {
     const left = osds.filter((id) => !ids.includes(id)).length;
-    return left < osds.length && left < (minSizes.get(Number.parseInt(pgid, 10)) ?? Number.POSITIVE_INFINITY);
+    return (
+      left < osds.length &&
+      left < (minSizes.get(Number.parseInt(pgid, 10)) ?? Number.POSITIVE_INFINITY)
+    );
   });
   return [...new Set(needing.map(({ pgid }) => pgid))];
 }
@@ -56,4 +71,6 @@ export type OsdStopRefusal =
   | { readonly type: "noAnswer"; readonly words: string };
 
 /** Whether OSDs may stop together. */
-export type OsdStopVerdict = { readonly ok: true } | { readonly ok: false; readonly refusal: OsdStopRefusal };
+export type OsdStopVerdict =
+  | { readonly ok: true }
+  | { readonly ok: false; readonly refusal: OsdStopRefusal };

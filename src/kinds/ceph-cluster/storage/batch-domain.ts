@@ -2,7 +2,19 @@ import type { CrushRule } from "../../../ceph/commands/crush.ts";
 import type { PoolDetail } from "../../../ceph/commands/pool.ts";
 
 /** Bucket types above OSDs in Ceph's CRUSH maps, lowest first. */
-export const bucketTypes = ["host", "chassis", "rack", "row", "pdu", "pod", "room", "datacenter", "zone", "region", "root"] as const;
+export const bucketTypes = [
+  "host",
+  "chassis",
+  "rack",
+  "row",
+  "pdu",
+  "pod",
+  "room",
+  "datacenter",
+  "zone",
+  "region",
+  "root",
+] as const;
 
 /**
  * The lowest bucket type above OSDs over which any pool spreads its copies: OSDs in the same bucket of that type may be down together.
@@ -10,12 +22,18 @@ export const bucketTypes = ["host", "chassis", "rack", "row", "pdu", "pod", "roo
  */
 export function batchDomain(rules: readonly CrushRule[], pools: readonly PoolDetail[]): string {
   const used = new Set(pools.map((pool) => pool.crush_rule));
-  const types = rules.filter(({ rule_id }) => used.has(rule_id)).flatMap(({ steps }) => steps.flatMap(({ type }) => type ?? []));
+  const types = rules
+    .filter(({ rule_id }) => used.has(rule_id))
+    .flatMap(({ steps }) => steps.flatMap(({ type }) => type ?? []));
   return bucketTypes.find((type) => types.includes(type)) ?? "host";
 }
 
 /** The bucket of this type in a location such as `root=default host=node1 rack=r1`; the host if it has none. */
 export function bucketOf(crushLocation: string, type: string): string {
   const places = crushLocation.split(/\s+/);
-  return places.find((place) => place.startsWith(`${type}=`)) ?? places.find((place) => place.startsWith("host=")) ?? "";
+  return (
+    places.find((place) => place.startsWith(`${type}=`)) ??
+    places.find((place) => place.startsWith("host=")) ??
+    ""
+  );
 }

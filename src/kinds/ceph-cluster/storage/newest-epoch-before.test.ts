@@ -17,8 +17,11 @@ test.each<[string, epochs: number[], time: number, newest: number, questions: nu
   // the epoch N is from second N; the first 100 are gone
   const command = ({ prefix, epoch }: CephCommand) => {
     asked.push(epoch);
-    if (Number(epoch) <= 100) return Promise.reject(new CephError("ENOENT", prefix, "there is no map for the epoch"));
-    return Promise.resolve({ modified: new Date(Number(epoch) * 1000).toISOString().replace("Z", "+0000") });
+    if (Number(epoch) <= 100)
+      return Promise.reject(new CephError("ENOENT", prefix, "there is no map for the epoch"));
+    return Promise.resolve({
+      modified: new Date(Number(epoch) * 1000).toISOString().replace("Z", "+0000"),
+    });
   };
   const ceph = { command } as unknown as Ceph;
   const signal = new AbortController().signal;

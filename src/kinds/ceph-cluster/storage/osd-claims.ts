@@ -1,5 +1,10 @@
 import { type ClaimRole, claimRoles } from "../../../api/ceph-cluster/device-sets.ts";
-import { type Deployment, PersistentVolumeClaim, Secret, type Selector } from "../../../kube/index.ts";
+import {
+  type Deployment,
+  PersistentVolumeClaim,
+  Secret,
+  type Selector,
+} from "../../../kube/index.ts";
 import type { Permission } from "../../../reconcile/deletion/gate.ts";
 import type { Act } from "../pass/act.ts";
 import { removeClaim } from "../pass/remove-own.ts";
@@ -13,7 +18,9 @@ export const claimLabels = {
 } as const;
 
 /** Selects the claims of all device sets. */
-export const ofDeviceSets: Readonly<Selector> = { expressions: [{ key: claimLabels.set, operator: "Exists" }] };
+export const ofDeviceSets: Readonly<Selector> = {
+  expressions: [{ key: claimLabels.set, operator: "Exists" }],
+};
 
 /** The names of an OSD's volume claims. */
 export type ClaimNames = { readonly data: string } & { readonly [Role in ClaimRole]?: string };
@@ -43,7 +50,9 @@ export function claimNamesOf({ metadata, spec }: Deployment): ClaimNames | undef
   const { initContainers = [], volumes = [] } = spec?.template.spec ?? {};
   const others = claimRoles.flatMap((role) => {
     // Rook has a container for each
-    const name = initContainers.find((each) => each.name === `blkdevmapper-${role}`)?.volumeDevices?.[0]?.name ?? `claim-${role}`;
+    const name =
+      initContainers.find((each) => each.name === `blkdevmapper-${role}`)?.volumeDevices?.[0]
+        ?.name ?? `claim-${role}`;
     const claim = volumes.find((volume) => volume.name === name)?.persistentVolumeClaim?.claimName;
     return claim === undefined ? [] : [[role, claim] as const];
   });
@@ -52,12 +61,19 @@ export function claimNamesOf({ metadata, spec }: Deployment): ClaimNames | undef
 
 /** The same names in a fixed order. They are text in a Pod's input, where another order would restart the OSD. */
 export function inOrderOfRoles(names: ClaimNames): ClaimNames {
-  const entries = claimRoles.flatMap((role) => (names[role] === undefined ? [] : [[role, names[role]] as const]));
+  const entries = claimRoles.flatMap((role) =>
+    names[role] === undefined ? [] : [[role, names[role]] as const],
+  );
   return { ...Object.fromEntries(entries), data: names.data };
 }
 
 /** Deletes an OSD's claims with their data, and its passphrase. */
-export async function removeClaims(act: Act, permit: Permission, namespace: string, names: ClaimNames): Promise<void> {
+export async function removeClaims(
+  act: Act,
+  permit: Permission,
+  namespace: string,
+  names: ClaimNames,
+): Promise<void> {
   for (const name of Object.values(names)) await removeClaim(act, permit, { namespace, name });
   const key = { namespace, name: passphraseName(names.data) };
   const uid = (await act.live.get(Secret, key))?.metadata.uid;
@@ -65,7 +81,13 @@ export async function removeClaims(act: Act, permit: Permission, namespace: stri
 }
 
 /** Whether one of these claims still exists: Kubernetes keeps a deleted claim until no Pod uses it. */
-export async function hasClaims({ live }: Act, namespace: string, names: ClaimNames): Promise<boolean> {
-  const found = await Promise.all(Object.values(names).map((name) => live.get(PersistentVolumeClaim, { namespace, name })));
+export async function hasClaims(
+  { live }: Act,
+  namespace: string,
+  names: ClaimNames,
+): Promise<boolean> {
+  const found = await Promise.all(
+    Object.values(names).map((name) => live.get(PersistentVolumeClaim, { namespace, name })),
+  );
   return found.some((claim) => claim !== undefined);
 }

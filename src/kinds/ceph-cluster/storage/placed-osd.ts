@@ -1,7 +1,12 @@
 import { keyIdAnnotation, keyRecordAnnotation, keyRecordOf } from "../../../daemons/key-record.ts";
 import { isDue, type Rotation } from "../../../daemons/key-rotation.ts";
 import { lookupBy, onceFor } from "../../../daemons/lookups.ts";
-import { type Deployment, expandReferences, type PodSpec, type ResourceRequirements } from "../../../kube/index.ts";
+import {
+  type Deployment,
+  expandReferences,
+  type PodSpec,
+  type ResourceRequirements,
+} from "../../../kube/index.ts";
 import { claimLabels, claimNamesOf, type OsdClaims } from "./osd-claims.ts";
 
 /** An OSD with everything that its Deployment contains. */
@@ -35,7 +40,9 @@ export interface PlacedOsd {
 
 /** The OSD with the next generation of its key, if that is due. */
 export function withNextKey(osd: PlacedOsd, rotation: Rotation | undefined): PlacedOsd {
-  return isDue(rotation, keyRecordOf(osd.keyRecord)) ? { ...osd, keyRecord: JSON.stringify(rotation.record), takesPendingKey: true } : osd;
+  return isDue(rotation, keyRecordOf(osd.keyRecord))
+    ? { ...osd, keyRecord: JSON.stringify(rotation.record), takesPendingKey: true }
+    : osd;
 }
 
 /** The value of `keyIdAnnotation` in the Pods of an OSD that `takesPendingKey`. */
@@ -59,16 +66,27 @@ export const osdsOn = lookupBy(({ hostname }: Pick<PlacedOsd, "hostname">) => ho
 
 function readOsd(deployment: Deployment): PlacedOsd | undefined {
   const container = deployment.spec?.template.spec?.containers.find((c) => c.name === "osd");
-  const env = (name: string) => expandReferences(container?.env?.find((e) => e.name === name)?.value ?? "");
+  const env = (name: string) =>
+    expandReferences(container?.env?.find((e) => e.name === name)?.value ?? "");
   const id = Number(deployment.metadata.labels?.["ceph-osd-id"] ?? Number.NaN);
   const hostname = env("ROOK_NODE_NAME");
   const uuid = env("ROOK_OSD_UUID");
-  const flag = (prefix: string) => container?.args?.find((a) => a.startsWith(prefix))?.slice(prefix.length);
+  const flag = (prefix: string) =>
+    container?.args?.find((a) => a.startsWith(prefix))?.slice(prefix.length);
   const [crushLocation, initialWeight] = [flag("--crush-location="), flag(initialWeightFlag)];
-  if (!Number.isInteger(id) || hostname === "" || uuid === "" || crushLocation === undefined) return undefined;
-  const { [keyRecordAnnotation]: keyRecord, [keyIdAnnotation]: keyId } = deployment.spec?.template.metadata?.annotations ?? {};
+  if (!Number.isInteger(id) || hostname === "" || uuid === "" || crushLocation === undefined)
+    return undefined;
+  const { [keyRecordAnnotation]: keyRecord, [keyIdAnnotation]: keyId } =
+    deployment.spec?.template.metadata?.annotations ?? {};
   return {
-    ...{ id, uuid, hostname, deviceClass: env("ROOK_OSD_DEVICE_CLASS"), crushLocation, ...storageOf(deployment, env) },
+    ...{
+      id,
+      uuid,
+      hostname,
+      deviceClass: env("ROOK_OSD_DEVICE_CLASS"),
+      crushLocation,
+      ...storageOf(deployment, env),
+    },
     ...(initialWeight !== undefined && { initialWeight }),
     ...(keyRecord === undefined ? {} : { keyRecord }),
     ...(keyId === pendingKeyId && { takesPendingKey: true }),
@@ -86,16 +104,28 @@ function storageOf(
   env: (name: string) => string,
 ): Pick<PlacedOsd, "device" | "volume" | "claims" | "isEncrypted" | "store"> {
   const { labels = {} } = deployment.metadata;
-  const [path, names, store = "bluestore"] = [env("ROOK_BLOCK_PATH"), claimNamesOf(deployment), labels["osd-store"] || undefined];
+  const [path, names, store = "bluestore"] = [
+    env("ROOK_BLOCK_PATH"),
+    claimNamesOf(deployment),
+    labels["osd-store"] || undefined,
+  ];
   // older Deployments of Rook lack the label
-  const isEncrypted = labels["encrypted"] === "true" || env("ROOK_ENCRYPTED_DEVICE") === "true" || path.includes("-dmcrypt");
+  const isEncrypted =
+    labels["encrypted"] === "true" ||
+    env("ROOK_ENCRYPTED_DEVICE") === "true" ||
+    path.includes("-dmcrypt");
   const ofStore = store === "bluestore" ? {} : { store };
   const common = { ...ofStore, ...(isEncrypted && { isEncrypted }) };
   if (names !== undefined) {
     const [set = "", isPortable] = [labels[claimLabels.set], labels["portable"] === "true"];
-    const [topology, size] = [isPortable ? env("ROOK_TOPOLOGY_AFFINITY") : "", env("ROOK_OSD_PVC_SIZE")];
+    const [topology, size] = [
+      isPortable ? env("ROOK_TOPOLOGY_AFFINITY") : "",
+      env("ROOK_OSD_PVC_SIZE"),
+    ];
     return { ...common, device: "", claims: { set, names, isPortable, topology, size } };
   }
   // Rook's label follows the spec, also for an OSD that is not encrypted. Its oldest OSDs have no mode, and are on logical volumes.
-  return env("ROOK_CV_MODE") === "raw" ? { ...ofStore, device: path } : { ...common, device: env(deviceVariable) || path, volume: path };
+  return env("ROOK_CV_MODE") === "raw"
+    ? { ...ofStore, device: path }
+    : { ...common, device: env(deviceVariable) || path, volume: path };
 }

@@ -21,10 +21,19 @@ const nodes = [node("node1"), node("cordoned", true)];
 /** What the operator does on the nodes with this storage: the devices that it selects on each, and whom it cannot use. */
 function chosen(storage: Storage) {
   const found = storageNodes(withDefaults({ storage }).storage, nodes.map(stored), {});
-  return { ...Object.fromEntries(found.nodes.map(({ hostname, selection }) => [hostname, selection])), unusable: found.unusable };
+  return {
+    ...Object.fromEntries(found.nodes.map(({ hostname, selection }) => [hostname, selection])),
+    unusable: found.unusable,
+  };
 }
 
-const nothing = { devices: [], deviceFilter: "", devicePathFilter: "", useAllDevices: false, deviceClass: "" };
+const nothing = {
+  devices: [],
+  deviceFilter: "",
+  devicePathFilter: "",
+  useAllDevices: false,
+  deviceClass: "",
+};
 const onNode1 = (own: NonNullable<Storage["nodes"]>[number], storage: Storage = {}): Storage => ({
   ...storage,
   nodes: [{ ...own, name: "node1" }],
@@ -89,9 +98,16 @@ describe("a field of storage acts, and no longer does when it is removed:", () =
 
   test("onlyApplyOSDPlacement", () => {
     const tolerating = (key: string) => ({ tolerations: [{ key, operator: "Exists" as const }] });
-    const placement = { all: tolerating("all"), osd: tolerating("osd"), prepareosd: tolerating("osd") };
+    const placement = {
+      all: tolerating("all"),
+      osd: tolerating("osd"),
+      prepareosd: tolerating("osd"),
+    };
     const tolerated = (key: "mon" | "osd" | "prepareosd", storage: Storage) => {
-      return placementOf({ ...buildContexts.plain, spec: withDefaults({ placement, storage }) }, key).tolerations?.map((each) => each.key);
+      return placementOf(
+        { ...buildContexts.plain, spec: withDefaults({ placement, storage }) },
+        key,
+      ).tolerations?.map((each) => each.key);
     };
 
     for (const key of ["osd", "prepareosd"] as const) {

@@ -1,4 +1,8 @@
-import type { Device, NormalizedClusterSpec, NormalizedNode } from "../../../api/ceph-cluster/defaults.ts";
+import type {
+  Device,
+  NormalizedClusterSpec,
+  NormalizedNode,
+} from "../../../api/ceph-cluster/defaults.ts";
 import { layoutOf, type OsdLayout } from "../../../api/ceph-cluster/osd-settings.ts";
 import { hostnameOf, isSchedulable } from "../../../daemons/pod/schedulable-nodes.ts";
 import type { Node, Stored } from "../../../kube/index.ts";
@@ -33,12 +37,20 @@ export interface StorageNode {
 type Storage = NormalizedClusterSpec["storage"];
 
 /** The fields that select devices. The first one with a value decides, as in Rook. */
-export const selectingFields = ["devices", "deviceFilter", "devicePathFilter", "useAllDevices"] as const;
+export const selectingFields = [
+  "devices",
+  "deviceFilter",
+  "devicePathFilter",
+  "useAllDevices",
+] as const;
 
 export type SelectingField = (typeof selectingFields)[number];
 
 /** Whether this field of `storage`, of a node or of a selection selects devices. */
-export function isSelecting(fields: NormalizedNode | Pick<DeviceSelection, SelectingField>, field: SelectingField): boolean {
+export function isSelecting(
+  fields: NormalizedNode | Pick<DeviceSelection, SelectingField>,
+  field: SelectingField,
+): boolean {
   const value = fields[field] ?? false;
   return typeof value === "boolean" ? value : value.length > 0;
 }
@@ -73,8 +85,12 @@ export function selectionOf(storage: Storage, node?: NormalizedNode): DeviceSele
 /** With `useAllNodes`, the settings of a listed node have no effect, but its data must not be stored in plain text for that. */
 function selectionOfAll(storage: Storage, hostname: string): DeviceSelection {
   const listed = storage.nodes.find(({ name }) => name === hostname);
-  const isEncrypted = [listed, ...(listed?.devices ?? [])].some((each) => layoutOf([each?.config])?.isEncrypted);
-  return selectionOf(isEncrypted ? { ...storage, config: { ...storage.config, encryptedDevice: "true" } } : storage);
+  const isEncrypted = [listed, ...(listed?.devices ?? [])].some(
+    (each) => layoutOf([each?.config])?.isEncrypted,
+  );
+  return selectionOf(
+    isEncrypted ? { ...storage, config: { ...storage.config, encryptedDevice: "true" } } : storage,
+  );
 }
 
 /** The nodes on which the spec selects devices, the names in the spec that match no node, and the nodes that are not schedulable. */
@@ -87,7 +103,11 @@ export function storageNodes(
     const usable = nodes.filter((node) => isSchedulable(node, placement));
     return {
       nodes: usable
-        .map((node) => ({ node, hostname: hostnameOf(node), selection: selectionOfAll(storage, hostnameOf(node)) }))
+        .map((node) => ({
+          node,
+          hostname: hostnameOf(node),
+          selection: selectionOfAll(storage, hostnameOf(node)),
+        }))
         .sort((a, b) => (a.hostname < b.hostname ? -1 : 1)),
       unknown: [],
       unusable: [],

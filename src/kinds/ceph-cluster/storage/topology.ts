@@ -10,5 +10,7 @@ export function topologyLabel(type: string): string {
 export const topologyTypes: readonly (readonly [type: string, label: string])[] = [
   ["region", "topology.kubernetes.io/region"],
   ["zone", "topology.kubernetes.io/zone"],
-  ...["datacenter", "room", "pod", "pdu", "row", "rack", "chassis"].map((type) => [type, `topology.rook.io/${type}`] as const),
+  ...["datacenter", "room", "pod", "pdu", "row", "rack", "chassis"].map(
+    (type) => [type, `topology.rook.io/${type}`] as const,
+  ),
 ];

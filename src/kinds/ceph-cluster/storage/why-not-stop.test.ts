@@ -40,18 +40,26 @@ describe("why an OSD must not stop", () => {
       { bad_become_inactive: ["1.0"] },
       "1 PG of pool .mgr (size 3, min_size 2) would become inactive, because copies are missing",
     ],
-    ["names the pool of inactive PGs", { bad_already_inactive: ["1.0"] }, "1 PG of pool .mgr (size 3, min_size 2) is already inactive"],
+    [
+      "names the pool of inactive PGs",
+      { bad_already_inactive: ["1.0"] },
+      "1 PG of pool .mgr (size 3, min_size 2) is already inactive",
+    ],
     [
       "names PGs whose state the mgr does not know yet",
       { unknown_pgs: ["1.0", "2.0"] },
       "the mgr does not know the state of 1 PG of pool .mgr (size 3, min_size 2) yet; the mgr does not know the state of 1 PG of pool rbd (size 2, min_size 2) yet",
     ],
-    ["names the PG of a deleted pool", { bad_no_pool_pgs: ["9.3"] }, "no pool is known for 1 PG (9.3)"],
+    [
+      "names the PG of a deleted pool",
+      { bad_no_pool_pgs: ["9.3"] },
+      "no pool is known for 1 PG (9.3)",
+    ],
     ["quotes Ceph's own message without a report", {}, "unsafe to stop osd(s) at this time"],
   ])("%s", (_what, report, expected) => {
-    expect(whyNotStop({ type: "refused", words: "unsafe to stop osd(s) at this time", report }, pools)).toBe(
-      `Ceph says it is not ok to stop: ${expected}`,
-    );
+    expect(
+      whyNotStop({ type: "refused", words: "unsafe to stop osd(s) at this time", report }, pools),
+    ).toBe(`Ceph says it is not ok to stop: ${expected}`);
   });
 
   test("reports an mgr that does not answer", () => {

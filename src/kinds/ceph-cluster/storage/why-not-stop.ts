@@ -19,12 +19,24 @@ export function whyNotStop(refusal: OsdStopRefusal, pools: readonly PoolDetail[]
 
 function sayReport(report: OsdStopReport, pools: readonly PoolDetail[]): string {
   const groups = (pgs: readonly string[] = []) =>
-    [...Map.groupBy(pgs, (pg) => pools.find((pool) => String(pool.pool ?? pool.pool_id) === pg.split(".")[0]))].slice(0, mostPools);
+    [
+      ...Map.groupBy(pgs, (pg) =>
+        pools.find((pool) => String(pool.pool ?? pool.pool_id) === pg.split(".")[0]),
+      ),
+    ].slice(0, mostPools);
   const reasons = [
-    ...groups(report.bad_already_inactive).map(([pool, pgs]) => `${sayPgs(pgs, pool)} ${pgs.length === 1 ? "is" : "are"} already inactive`),
-    ...groups(report.bad_become_inactive).map(([pool, pgs]) => `${sayPgs(pgs, pool)} would become inactive${sayCause(pool)}`),
-    ...groups(report.unknown_pgs).map(([pool, pgs]) => `the mgr does not know the state of ${sayPgs(pgs, pool)} yet`),
-    ...groups(report.bad_no_pool_pgs).map(([pool, pgs]) => `no pool is known for ${sayPgs(pgs, pool)}`),
+    ...groups(report.bad_already_inactive).map(
+      ([pool, pgs]) => `${sayPgs(pgs, pool)} ${pgs.length === 1 ? "is" : "are"} already inactive`,
+    ),
+    ...groups(report.bad_become_inactive).map(
+      ([pool, pgs]) => `${sayPgs(pgs, pool)} would become inactive${sayCause(pool)}`,
+    ),
+    ...groups(report.unknown_pgs).map(
+      ([pool, pgs]) => `the mgr does not know the state of ${sayPgs(pgs, pool)} yet`,
+    ),
+    ...groups(report.bad_no_pool_pgs).map(
+      ([pool, pgs]) => `no pool is known for ${sayPgs(pgs, pool)}`,
+    ),
   ];
   return reasons.join("; ");
 }

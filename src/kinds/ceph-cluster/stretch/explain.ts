@@ -9,7 +9,10 @@ export type StretchFact =
   | { readonly type: "enabled" | "noPool" };
 
 /** The sentence for a fact. */
-export function explainStretch(fact: StretchFact, { label, domain, dataZones, arbiter }: Stretch): string {
+export function explainStretch(
+  fact: StretchFact,
+  { label, domain, dataZones, arbiter }: Stretch,
+): string {
   switch (fact.type) {
     case "otherZones":
       return `Stretch mode needs OSDs in exactly the zones ${dataZones.join(" and ")}, but CRUSH has ${fact.zones.join(", ") || `no ${domain}`}; give the storage nodes the label ${label}, and keep OSDs out of ${arbiter} with placement.osd`;

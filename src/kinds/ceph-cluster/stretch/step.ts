@@ -2,7 +2,13 @@ import { type Stretch, stretchRule } from "../../../api/ceph-cluster/stretch.ts"
 import { isCephError } from "../../../ceph/ceph-error.ts";
 import { configDump, configSet } from "../../../ceph/commands/config.ts";
 import { type CrushBucket, createReplicatedRule, crushDump } from "../../../ceph/commands/crush.ts";
-import { connectivity, electByConnectivity, enableStretchMode, quorumStatus, setTiebreaker } from "../../../ceph/commands/mon.ts";
+import {
+  connectivity,
+  electByConnectivity,
+  enableStretchMode,
+  quorumStatus,
+  setTiebreaker,
+} from "../../../ceph/commands/mon.ts";
 import { poolDetails } from "../../../ceph/commands/pool.ts";
 import { isMonDeployment } from "../../../daemons/known-mons.ts";
 import { daemonContainer } from "../../../daemons/pod/daemon-container.ts";
@@ -25,13 +31,19 @@ export interface StretchState {
  * Gives the mons the election strategy of a stretch cluster, and keeps the tie-breaker in quorum. It runs before mons leave the monmap,
  * because Ceph does not remove the tie-breaker.
  */
-export async function ensureTiebreaker(world: World, act: Act, mons: readonly PlacedMon[] | undefined): Promise<StepResult<StretchState>> {
+export async function ensureTiebreaker(
+  world: World,
+  act: Act,
+  mons: readonly PlacedMon[] | undefined,
+): Promise<StepResult<StretchState>> {
   const { stretch } = world.context.spec.mon;
   if (stretch === undefined) return { outcome: done };
   if (world.ceph === undefined || mons === undefined) return { outcome: notYet };
   const { monmap, quorum_names: inQuorum } = await quorumStatus(act.ceph);
   if (monmap.election_strategy !== connectivity) await electByConnectivity(act.ceph);
-  const candidates = mons.filter(({ id, zone }) => zone === stretch.arbiter && inQuorum.includes(id)).map(({ id }) => id);
+  const candidates = mons
+    .filter(({ id, zone }) => zone === stretch.arbiter && inQuorum.includes(id))
+    .map(({ id }) => id);
   const arbiter = candidates.find((id) => id === monmap.tiebreaker_mon) ?? candidates.at(-1);
   const isEnabled = monmap.stretch_mode === true;
   if (isEnabled && arbiter !== undefined && arbiter !== monmap.tiebreaker_mon) {
@@ -45,29 +57,55 @@ export async function ensureTiebreaker(world: World, act: Act, mons: readonly Pl
 export async function ensureStretchMode(
   world: World,
   act: Act,
-  { state, osdsAreDone }: { readonly state: StretchState | undefined; readonly osdsAreDone: boolean },
+  {
+    state,
+    osdsAreDone,
+  }: { readonly state: StretchState | undefined; readonly osdsAreDone: boolean },
 ): Promise<Outcome> {
   const { mon, storage } = world.context.spec;
   if (mon.stretch === undefined || state?.isEnabled === true) return done;
   if (state?.arbiter === undefined || !osdsAreDone) return notYet;
   const { domain, subDomain } = mon.stretch;
   const { buckets, rules } = await crushDump(act.ceph);
-  const zones = buckets.flatMap(({ name, type_name }) => (type_name === domain && !name.includes("~") ? [name] : []));
+  const zones = buckets.flatMap(({ name, type_name }) =>
+    type_name === domain && !name.includes("~") ? [name] : [],
+  );
   if (!areDataZones(zones, mon.stretch))
-    return blocked("EnablingStretchMode", explainStretch({ type: "otherZones", zones }, mon.stretch), recheck.repair);
+    return blocked(
+      "EnablingStretchMode",
+      explainStretch({ type: "otherZones", zones }, mon.stretch),
+      recheck.repair,
+    );
   const root = storage.config["crushRoot"] ?? "default";
   try {
     if (!rules.some(({ rule_name }) => rule_name === stretchRule))
-      await createReplicatedRule(act.ceph, { name: stretchRule, root, failureDomain: domain, within: { copies: 2, type: subDomain } });
+      await createReplicatedRule(act.ceph, {
+        name: stretchRule,
+        root,
+        failureDomain: domain,
+        within: { copies: 2, type: subDomain },
+      });
     // in stretch mode, Ceph takes the rule of a new pool from the existing ones: without any, the mgr could not create its own
     if ((await poolDetails(act.ceph)).length === 0)
-      return waiting("EnablingStretchMode", explainStretch({ type: "noPool" }, mon.stretch), recheck.settling);
+      return waiting(
+        "EnablingStretchMode",
+        explainStretch({ type: "noPool" }, mon.stretch),
+        recheck.settling,
+      );
     await enableStretchMode(act.ceph, { tiebreaker: state.arbiter, rule: stretchRule, domain });
   } catch (error) {
     if (!isCephError(error, "EINVAL", "ENOENT")) throw error;
-    return blocked("EnablingStretchMode", explainStretch({ type: "refused", words: error.words }, mon.stretch), recheck.repair);
+    return blocked(
+      "EnablingStretchMode",
+      explainStretch({ type: "refused", words: error.words }, mon.stretch),
+      recheck.repair,
+    );
   }
-  return waiting("EnablingStretchMode", explainStretch({ type: "enabled" }, mon.stretch), recheck.change);
+  return waiting(
+    "EnablingStretchMode",
+    explainStretch({ type: "enabled" }, mon.stretch),
+    recheck.change,
+  );
 }
 
 const reporterLevel = "mon_osd_reporter_subtree_level";
@@ -76,24 +114,39 @@ const reporterLevel = "mon_osd_reporter_subtree_level";
  * Lets Ceph notice the loss of a zone if the other zone has only one host. Ceph marks an OSD down after reports from two hosts, and otherwise
  * only after 15 minutes, during which all writes wait. A user's own setting stays.
  */
-export async function ensureFailureReports(world: World, act: Act, state: StretchState | undefined): Promise<StepResult<never>> {
+export async function ensureFailureReports(
+  world: World,
+  act: Act,
+  state: StretchState | undefined,
+): Promise<StepResult<never>> {
   const { stretch } = world.context.spec.mon;
   if (stretch === undefined || state?.isEnabled !== true) return { outcome: done };
   const { buckets } = await crushDump(act.ceph);
-  const hostsIn = (zone: string) => buckets.filter(({ name }) => name === crushName(zone)).flatMap((each) => hostsBelow(each, buckets));
+  const hostsIn = (zone: string) =>
+    buckets
+      .filter(({ name }) => name === crushName(zone))
+      .flatMap((each) => hostsBelow(each, buckets));
   const zones = stretch.dataZones.filter((zone) => hostsIn(zone).length === 1);
   if (zones.length === 0) return { outcome: done };
   const isChosen = (await configDump(act.ceph)).some(
-    ({ section, name }) => /^(global|mon)\b/.test(section) && [reporterLevel, "mon_osd_min_down_reporters"].includes(name),
+    ({ section, name }) =>
+      /^(global|mon)\b/.test(section) &&
+      [reporterLevel, "mon_osd_min_down_reporters"].includes(name),
   );
   if (!isChosen) await configSet(act.ceph, "mon", reporterLevel, "osd");
-  return { outcome: done, warnings: stretch.subDomain === "osd" ? [] : [explainStretch({ type: "oneHost", zones }, stretch)] };
+  return {
+    outcome: done,
+    warnings:
+      stretch.subDomain === "osd" ? [] : [explainStretch({ type: "oneHost", zones }, stretch)],
+  };
 }
 
 /** The hosts with OSDs in a bucket. */
 function hostsBelow(bucket: CrushBucket, all: readonly CrushBucket[]): CrushBucket[] {
   if (bucket.type_name === "host") return bucket.items.length > 0 ? [bucket] : [];
-  return all.filter(({ id }) => bucket.items.some((item) => item.id === id)).flatMap((child) => hostsBelow(child, all));
+  return all
+    .filter(({ id }) => bucket.items.some((item) => item.id === id))
+    .flatMap((child) => hostsBelow(child, all));
 }
 
 function areDataZones(buckets: readonly string[], { dataZones }: Stretch): boolean {
@@ -101,8 +154,16 @@ function areDataZones(buckets: readonly string[], { dataZones }: Stretch): boole
 }
 
 /** Whether Ceph is in stretch mode, although the spec describes no stretch cluster. New mons could then not join. */
-export async function hasLostStretchSpec({ context, deployments, ceph }: World, act: Act): Promise<boolean> {
+export async function hasLostStretchSpec(
+  { context, deployments, ceph }: World,
+  act: Act,
+): Promise<boolean> {
   if (context.spec.mon.stretch !== undefined || ceph === undefined) return false;
-  const flags = deployments.filter(isMonDeployment).flatMap((each) => daemonContainer(each)?.args ?? []);
-  return flags.some((flag) => flag.startsWith("--set-crush-location")) && (await quorumStatus(act.ceph)).monmap.stretch_mode === true;
+  const flags = deployments
+    .filter(isMonDeployment)
+    .flatMap((each) => daemonContainer(each)?.args ?? []);
+  return (
+    flags.some((flag) => flag.startsWith("--set-crush-location")) &&
+    (await quorumStatus(act.ceph)).monmap.stretch_mode === true
+  );
 }

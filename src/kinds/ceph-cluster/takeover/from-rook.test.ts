@@ -1,7 +1,16 @@
 import { beforeAll, beforeEach, describe, expect, test } from "@jest/globals";
-import { type CrashWorld, type CrashWorldState, clusterKey, createCrashWorld } from "../../../../test/crash/crash-world.ts";
+import {
+  type CrashWorld,
+  type CrashWorldState,
+  clusterKey,
+  createCrashWorld,
+} from "../../../../test/crash/crash-world.ts";
 import { watchRestarts } from "../../../../test/crash/restarts.ts";
-import { hasNothingOfRook, letRookWrite, recordedKinds } from "../../../../test/crash/rook-objects.ts";
+import {
+  hasNothingOfRook,
+  letRookWrite,
+  recordedKinds,
+} from "../../../../test/crash/rook-objects.ts";
 import { smallCluster } from "../../../../test/crash/small-cluster.ts";
 import { editObject, setClusterSpec, withMetadata } from "../../../../test/crash/user-acts.ts";
 import { installDriver } from "../../../../test/support/csi-drivers.ts";
@@ -37,7 +46,9 @@ function rewrite<T extends KubeObject>(kind: Kind<T>, name: string, how: (object
   const { store } = world.sim;
   const found = world.user.get(kind, { namespace, name });
   if (found === undefined) throw new Error(`${name} does not exist`);
-  world.byUser(() => store.update(store.resource(kind), { ...how(found) } as never, { fieldManager: "rook" }));
+  world.byUser(() =>
+    store.update(store.resource(kind), { ...how(found) } as never, { fieldManager: "rook" }),
+  );
 }
 
 const withLabels = (labels: Record<string, string>) => (object: Deployment) =>
@@ -47,7 +58,10 @@ const withPod = (how: (pod: PodSpec) => PodSpec) => (object: Deployment) => {
   const { spec } = object;
   return spec?.template.spec === undefined
     ? object
-    : { ...object, spec: { ...spec, template: { ...spec.template, spec: how(spec.template.spec) } } };
+    : {
+        ...object,
+        spec: { ...spec, template: { ...spec.template, spec: how(spec.template.spec) } },
+      };
 };
 
 /** Gives the variable another value in all containers; without a value, removes it. */
@@ -56,19 +70,30 @@ const withVariable = (name: string, value?: string) =>
     const change = (containers: PodSpec["containers"] = []) =>
       containers.map(({ env = [], ...container }) => ({
         ...container,
-        env: [...env.filter((each) => each.name !== name), ...(value === undefined ? [] : [{ name, value }])],
+        env: [
+          ...env.filter((each) => each.name !== name),
+          ...(value === undefined ? [] : [{ name, value }]),
+        ],
       }));
-    return { ...pod, containers: change(pod.containers), initContainers: change(pod.initContainers) };
+    return {
+      ...pod,
+      containers: change(pod.containers),
+      initContainers: change(pod.initContainers),
+    };
   });
 
 const onClaim = withLabels({ "ceph.rook.io/pvc": "set1-data-0abcde" });
 const withoutLvm = "encrypted or with a metadata device, on a node's devices without LVM";
 
 /** What became of the field managers of all objects. */
-const losses: readonly (readonly [string, (entries: readonly ManagedFields[]) => ManagedFields[]])[] = [
+const losses: readonly (readonly [
+  string,
+  (entries: readonly ManagedFields[]) => ManagedFields[],
+])[] = [
   [
     "were restored from a backup",
-    (entries) => entries.map((entry) => (entry.manager === "rook" ? { ...entry, manager: "velero" } : entry)),
+    (entries) =>
+      entries.map((entry) => (entry.manager === "rook" ? { ...entry, manager: "velero" } : entry)),
   ],
   ["have no field managers", () => [{}]],
 ];
@@ -82,10 +107,16 @@ function lose(how: (typeof losses)[number][1]): void {
       }));
 }
 
-const ready = () => world.user.get(CephCluster, clusterKey)?.status?.conditions?.find(({ type }) => type === "Ready");
+const ready = () =>
+  world.user.get(CephCluster, clusterKey)?.status?.conditions?.find(({ type }) => type === "Ready");
 const plan = () =>
   makePlan({
-    ...{ kube: world.kube, connector: world.sim.ceph, now: world.clock.now(), random: (count) => new Uint8Array(count) },
+    ...{
+      kube: world.kube,
+      connector: world.sim.ceph,
+      now: world.clock.now(),
+      random: (count) => new Uint8Array(count),
+    },
     ...{ operatorNamespace: namespace, deviceIntervalMs: 0 },
   });
 
@@ -95,7 +126,10 @@ async function takeOver(): Promise<void> {
   world.startOperator();
   await world.settle();
   restarts.end();
-  expect([ready()?.status, hasNothingOfRook(world), ...restarts.problems()]).toEqual(["True", undefined]);
+  expect([ready()?.status, hasNothingOfRook(world), ...restarts.problems()]).toEqual([
+    "True",
+    undefined,
+  ]);
 }
 
 /** Expects that the operator changes no Deployment, and says why in the status and in a plan. */
@@ -108,7 +142,11 @@ async function expectRefusal(why: string): Promise<void> {
   await world.clock.advance(30_000);
   world.stopOperators();
 
-  expect(ready()).toMatchObject({ status: "False", reason: "DaemonsNotSupported", message: expect.stringContaining(why) });
+  expect(ready()).toMatchObject({
+    status: "False",
+    reason: "DaemonsNotSupported",
+    message: expect.stringContaining(why),
+  });
   expect(specs()).toEqual(before);
   expect(explainPlan(made)).toContain(
     `The operator would refuse to take over:\n  CephCluster rook-ceph/rook-ceph: ${ready()?.message ?? ""}`,
@@ -125,7 +163,8 @@ describe.each(losses)("objects of Rook that %s", (_, how) => {
 
   test("are taken over whole after an update of Rook", async () => {
     lose(how);
-    for (const name of [mon, mgr, osd]) rewrite(Deployment, name, withLabels({ "rook-version": "v1.20.7" }));
+    for (const name of [mon, mgr, osd])
+      rewrite(Deployment, name, withLabels({ "rook-version": "v1.20.7" }));
 
     await takeOver();
   });
@@ -150,7 +189,11 @@ describe("the operator leaves a cluster to Rook", () => {
       (one: Deployment) => withVariable("KMS_PROVIDER", "kmip")(onClaim(one)),
       "with a passphrase in a KMS other than Vault",
     ],
-    ["from before Rook labelled encryption", withVariable("ROOK_BLOCK_PATH", "/dev/mapper/a-block-dmcrypt"), withoutLvm],
+    [
+      "from before Rook labelled encryption",
+      withVariable("ROOK_BLOCK_PATH", "/dev/mapper/a-block-dmcrypt"),
+      withoutLvm,
+    ],
   ])("with an OSD %s", async (_, how, what) => {
     rewrite(Deployment, osd, how);
 
@@ -160,7 +203,9 @@ describe("the operator leaves a cluster to Rook", () => {
   test("whose daemons select their nodes by another label than the hostname", async () => {
     const node = world.user.get(Node, { name: "node1" });
     if (node === undefined) throw new Error("node1 does not exist");
-    world.user.change(Node, node, (each) => withMetadata(each, { labels: { ...each.metadata.labels, "example.com/slot": "slot1" } }));
+    world.user.change(Node, node, (each) =>
+      withMetadata(each, { labels: { ...each.metadata.labels, "example.com/slot": "slot1" } }),
+    );
     for (const name of [mon, osd])
       rewrite(
         Deployment,
@@ -168,7 +213,9 @@ describe("the operator leaves a cluster to Rook", () => {
         withPod((pod) => ({ ...pod, nodeSelector: { "example.com/slot": "slot1" } })),
       );
 
-    await expectRefusal("mon.a and osd.0 (placed by the node label example.com/slot, not by hostname)");
+    await expectRefusal(
+      "mon.a and osd.0 (placed by the node label example.com/slot, not by hostname)",
+    );
   });
 
   test("that Rook forces onto the host network", async () => {
@@ -185,11 +232,18 @@ describe("the operator leaves a cluster to Rook", () => {
 
 describe("a cluster of Rook 1.19", () => {
   const letDriversRead = () => {
-    const entry = world.user.get(ConfigMap, { namespace, name: "rook-ceph-mon-endpoints" })?.data?.["csi-cluster-config-json"] ?? "";
-    rewrite(ConfigMap, "rook-ceph-csi-config", (map) => ({ ...map, data: { "csi-cluster-config-json": entry } }));
+    const entry =
+      world.user.get(ConfigMap, { namespace, name: "rook-ceph-mon-endpoints" })?.data?.[
+        "csi-cluster-config-json"
+      ] ?? "";
+    rewrite(ConfigMap, "rook-ceph-csi-config", (map) => ({
+      ...map,
+      data: { "csi-cluster-config-json": entry },
+    }));
   };
   beforeEach(() => {
-    for (const name of [mon, mgr, osd]) rewrite(Deployment, name, withLabels({ "rook-version": "v1.19.5" }));
+    for (const name of [mon, mgr, osd])
+      rewrite(Deployment, name, withLabels({ "rook-version": "v1.19.5" }));
   });
 
   test("is refused if Rook runs the CSI drivers itself", async () => {
@@ -222,13 +276,25 @@ test("a cluster whose spec labels its OSDs as encrypted stays managed", async ()
 
 test("the plan and the status name what Rook reads besides the spec, until it is gone", async () => {
   const create = (name: string, labels: Record<string, string>) =>
-    world.user.create(ConfigMap, { apiVersion: "v1", kind: "ConfigMap", metadata: { namespace, name, labels }, data: { config: "a" } });
-  const maps = [create("rook-ceph-osd-env-override", {}), create("rook-config-override-node1", { "node.config.rook.io/osd": "" })];
+    world.user.create(ConfigMap, {
+      apiVersion: "v1",
+      kind: "ConfigMap",
+      metadata: { namespace, name, labels },
+      data: { config: "a" },
+    });
+  const maps = [
+    create("rook-ceph-osd-env-override", {}),
+    create("rook-config-override-node1", { "node.config.rook.io/osd": "" }),
+  ];
   create("rook-config-override-backup", {});
   const node = world.user.get(Node, { name: "node1" });
   if (node === undefined) throw new Error("node1 does not exist");
-  world.user.change(Node, node, (each) => withMetadata(each, { labels: { ...each.metadata.labels, "osd.rook.io/device-class": "ssd" } }));
-  setClusterSpec(world, { annotations: { osd: { TCMALLOC_MAX_TOTAL_THREAD_CACHE_BYTES: "134217728" } } });
+  world.user.change(Node, node, (each) =>
+    withMetadata(each, { labels: { ...each.metadata.labels, "osd.rook.io/device-class": "ssd" } }),
+  );
+  setClusterSpec(world, {
+    annotations: { osd: { TCMALLOC_MAX_TOTAL_THREAD_CACHE_BYTES: "134217728" } },
+  });
   const named = [
     "ConfigMap rook-ceph-osd-env-override has no effect",
     "ceph.conf for single nodes has no effect (ConfigMap rook-config-override-node1)",
@@ -239,13 +305,20 @@ test("the plan and the status name what Rook reads besides the spec, until it is
   expect((await plan()).warnings).toEqual(named.map((each) => expect.stringContaining(each)));
   await takeOver();
   // the message of Ready has only the first findings
-  const findings = () => world.user.get(CephCluster, clusterKey)?.status?.conditions?.find(({ type }) => type === "Progressing")?.message;
+  const findings = () =>
+    world.user
+      .get(CephCluster, clusterKey)
+      ?.status?.conditions?.find(({ type }) => type === "Progressing")?.message;
   for (const each of named) expect(findings()).toContain(each);
 
   for (const map of maps) world.user.remove(ConfigMap, map);
   editObject(world, CephCluster, clusterKey.name, ({ spec, ...cluster }) => ({
     ...cluster,
-    spec: { ...spec, annotations: {}, storage: { ...spec.storage, config: { deviceClass: "ssd" } } },
+    spec: {
+      ...spec,
+      annotations: {},
+      storage: { ...spec.storage, config: { deviceClass: "ssd" } },
+    },
   }));
   await world.settle();
   expect(findings()).not.toContain("has no effect");

@@ -2,7 +2,13 @@ import type { NormalizedClusterSpec } from "../../../api/ceph-cluster/defaults.t
 import { appOf } from "../../../daemons/labels.ts";
 import { names } from "../../../daemons/names.ts";
 import { hostnameOf } from "../../../daemons/pod/schedulable-nodes.ts";
-import { ConfigMap, type Deployment, Node, type Stored, type StoredReader } from "../../../kube/index.ts";
+import {
+  ConfigMap,
+  type Deployment,
+  Node,
+  type Stored,
+  type StoredReader,
+} from "../../../kube/index.ts";
 import { apps } from "../pass/names.ts";
 import { osdOfDeployment } from "../storage/placed-osd.ts";
 
@@ -30,7 +36,11 @@ export async function ignoredInputs(
 ): Promise<IgnoredInput[]> {
   const maps = await kube.list(ConfigMap, { namespace });
   const found: IgnoredInput[] = [];
-  if (maps.some(({ metadata, data = {} }) => metadata.name === variablesMap && Object.keys(data).length > 0))
+  if (
+    maps.some(
+      ({ metadata, data = {} }) => metadata.name === variablesMap && Object.keys(data).length > 0,
+    )
+  )
     found.push({ type: "osdVariables", configMap: variablesMap });
   const configMaps = maps.flatMap(({ metadata: { name, labels = {} } }) =>
     nodeConfigLabel in labels && name.startsWith(`${names.override}-`) ? [name] : [],
@@ -51,11 +61,20 @@ function labelledNodes(
 ): string[] {
   const labelled = nodes.filter(({ metadata }) => metadata.labels?.[classLabel]);
   if (labelled.length === 0 || storage.config["deviceClass"]) return [];
-  const used = new Set(deployments.filter((each) => appOf(each) === apps.osd).map((each) => osdOfDeployment(each)?.hostname));
+  const used = new Set(
+    deployments
+      .filter((each) => appOf(each) === apps.osd)
+      .map((each) => osdOfDeployment(each)?.hostname),
+  );
   return labelled
     .filter((node) => {
-      const own = storage.useAllNodes ? undefined : storage.nodes.find(({ name }) => [hostnameOf(node), node.metadata.name].includes(name));
-      return !own?.config["deviceClass"] && (storage.useAllNodes || own !== undefined || used.has(hostnameOf(node)));
+      const own = storage.useAllNodes
+        ? undefined
+        : storage.nodes.find(({ name }) => [hostnameOf(node), node.metadata.name].includes(name));
+      return (
+        !own?.config["deviceClass"] &&
+        (storage.useAllNodes || own !== undefined || used.has(hostnameOf(node)))
+      );
     })
     .map(hostnameOf)
     .sort();

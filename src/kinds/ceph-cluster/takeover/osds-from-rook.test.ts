@@ -14,7 +14,14 @@ import {
   withSet,
 } from "../../../../test/support/osd-world.ts";
 import type { TestWorld } from "../../../../test/support/test-world.ts";
-import { CronJob, Deployment, Job, Node, PersistentVolumeClaim, Secret } from "../../../kube/kinds.ts";
+import {
+  CronJob,
+  Deployment,
+  Job,
+  Node,
+  PersistentVolumeClaim,
+  Secret,
+} from "../../../kube/kinds.ts";
 import type { Kind, KubeObject } from "../../../kube/object.ts";
 import { passphraseName } from "../storage/osd-claims.ts";
 
@@ -26,9 +33,17 @@ const kinds: readonly Kind[] = [Deployment, CronJob, Job, PersistentVolumeClaim,
 /** The cluster of the record: osd.0 is encrypted on a node's disk, and osd.1 portable on encrypted claims. Both have a metadata device. */
 async function recordedCluster(): Promise<TestWorld> {
   const world = await osdWorld(["sdb sdc"], {}, { security: { keyRotation: { enabled: true } } });
-  await world.kube.mergePatch(Node, { name: "node1" }, { metadata: { labels: { [zone.key]: "zone1" } } });
-  await patchSpec(world, { storage: { nodes: [{ name: "node1", config: { encryptedDevice: "true" }, devices: [device] }] } });
-  await patchSpec(world, { storage: withSet({ count: 1, portable: true, encrypted: true, volumeClaimTemplates }) });
+  await world.kube.mergePatch(
+    Node,
+    { name: "node1" },
+    { metadata: { labels: { [zone.key]: "zone1" } } },
+  );
+  await patchSpec(world, {
+    storage: { nodes: [{ name: "node1", config: { encryptedDevice: "true" }, devices: [device] }] },
+  });
+  await patchSpec(world, {
+    storage: withSet({ count: 1, portable: true, encrypted: true, volumeClaimTemplates }),
+  });
   return world;
 }
 
@@ -50,22 +65,34 @@ async function letRookWrite(world: TestWorld): Promise<void> {
   for (const object of objects) {
     const resource = store.resource(kinds.find(({ kind }) => kind === object.kind) ?? Deployment);
     const found = store.get(resource, { namespace, name: object.metadata.name ?? "" });
-    const metadata = { ...found?.metadata, annotations: {}, managedFields: undefined, ...object.metadata };
+    const metadata = {
+      ...found?.metadata,
+      annotations: {},
+      managedFields: undefined,
+      ...object.metadata,
+    };
     if (found === undefined) store.create(resource, object, { fieldManager: "rook" });
-    else store.update(resource, { ...found, ...object, metadata } as never, { fieldManager: "rook" });
+    else
+      store.update(resource, { ...found, ...object, metadata } as never, { fieldManager: "rook" });
   }
   await world.clock.advance(60_000);
 }
 
 async function stateOf(world: TestWorld) {
   const osds = await placedOsds(world);
-  const secret = await world.kube.get(Secret, { namespace, name: passphraseName(osds[1]?.claims?.names.data ?? "") });
+  const secret = await world.kube.get(Secret, {
+    namespace,
+    name: passphraseName(osds[1]?.claims?.names.data ?? ""),
+  });
   return {
     osds,
     deployments: await osdDeployments(world),
     cronJobs: await world.kube.list(CronJob, { namespace }),
     jobs: (await world.names(Job)).filter((name) => name.includes("set1")),
-    kept: [...(await world.kube.list(PersistentVolumeClaim, { namespace })), ...(secret ? [secret] : [])],
+    kept: [
+      ...(await world.kube.list(PersistentVolumeClaim, { namespace })),
+      ...(secret ? [secret] : []),
+    ],
   };
 }
 
@@ -78,7 +105,9 @@ function partsOf({ deployments, cronJobs }: State): string[][] {
     ...cronJobs.map(({ spec }) => spec?.jobTemplate.spec?.template.spec),
   ];
   return pods.map((pod) =>
-    [...(pod?.initContainers ?? []), ...(pod?.containers ?? []), ...(pod?.volumes ?? [])].map(({ name }) => name).sort(),
+    [...(pod?.initContainers ?? []), ...(pod?.containers ?? []), ...(pod?.volumes ?? [])]
+      .map(({ name }) => name)
+      .sort(),
   );
 }
 
@@ -86,14 +115,23 @@ function partsOf({ deployments, cronJobs }: State): string[][] {
 function readByRook({ metadata, spec }: Deployment) {
   const { containers = [], nodeSelector } = spec?.template.spec ?? {};
   const { env = [], args = [] } = containers.find(({ name }) => name === "osd") ?? {};
-  const variables = /^ROOK_(NODE_NAME|OSD_UUID|BLOCK_PATH|CV_MODE|TOPOLOGY_AFFINITY|OSD_DEVICE_CLASS|METADATA_DEVICE|WAL_DEVICE)$/;
+  const variables =
+    /^ROOK_(NODE_NAME|OSD_UUID|BLOCK_PATH|CV_MODE|TOPOLOGY_AFFINITY|OSD_DEVICE_CLASS|METADATA_DEVICE|WAL_DEVICE)$/;
   const labels = /^(app|ceph-osd-id|osd-store|encrypted|portable|ceph\.rook\.io\/.+)$/;
   const read = env.filter(({ name, value }) => variables.test(name) && value);
   return {
     // the name of a decrypted view tells Rook only that the OSD is encrypted
-    ...Object.fromEntries(read.map(({ name, value }) => [name, value?.replace(/^\/dev\/mapper\/.*(-dmcrypt)$/, "$1")])),
-    ...Object.fromEntries(Object.entries(metadata.labels ?? {}).filter(([name]) => labels.test(name))),
-    ...{ nodeSelector, selector: spec?.selector, location: args.find((arg) => arg.startsWith("--crush-location=")) },
+    ...Object.fromEntries(
+      read.map(({ name, value }) => [name, value?.replace(/^\/dev\/mapper\/.*(-dmcrypt)$/, "$1")]),
+    ),
+    ...Object.fromEntries(
+      Object.entries(metadata.labels ?? {}).filter(([name]) => labels.test(name)),
+    ),
+    ...{
+      nodeSelector,
+      selector: spec?.selector,
+      location: args.find((arg) => arg.startsWith("--crush-location=")),
+    },
   };
 }
 
@@ -128,8 +166,13 @@ describe("Rook's encrypted OSDs with metadata devices, on logical volumes and on
   });
 
   test("keep their claims and their passphrase, which no longer belong to the CephCluster", () => {
-    const owners = ({ kept }: State) => kept.map(({ metadata }) => metadata.ownerReferences?.length ?? 0);
-    const content = ({ metadata: { uid, labels }, ...rest }: KubeObject) => ({ uid, labels, ...rest });
+    const owners = ({ kept }: State) =>
+      kept.map(({ metadata }) => metadata.ownerReferences?.length ?? 0);
+    const content = ({ metadata: { uid, labels }, ...rest }: KubeObject) => ({
+      uid,
+      labels,
+      ...rest,
+    });
 
     expect(taken.kept.map(content)).toEqual(rooks.kept.map(content));
     expect([owners(rooks), owners(taken)]).toEqual([
@@ -144,9 +187,9 @@ describe("Rook's encrypted OSDs with metadata devices, on logical volumes and on
 
     expect(taken.osds[1]?.crushLocation).toBe(rooks.osds[1]?.crushLocation);
     expect(taken.osds[1]?.crushLocation).toContain(`host=${own.osds[1]?.claims?.names.data}`);
-    expect(affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms).toEqual([
-      { matchExpressions: [zone] },
-    ]);
+    expect(
+      affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms,
+    ).toEqual([{ matchExpressions: [zone] }]);
     expect(nodeSelector).toBeUndefined();
   });
 

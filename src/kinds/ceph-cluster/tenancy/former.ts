@@ -34,17 +34,27 @@ const owned: readonly { readonly kind: Kind; readonly isLabelled: boolean }[] = 
  * operator's finalizer protects stays and is used; this is the case for the identity after a user removed the CephCluster's finalizer.
  * Undefined if there is nothing to wait for.
  */
-export async function formerOf(kube: StoredReader, live: KubeReader, cluster: CephCluster): Promise<Outcome | undefined> {
+export async function formerOf(
+  kube: StoredReader,
+  live: KubeReader,
+  cluster: CephCluster,
+): Promise<Outcome | undefined> {
   const { namespace, uid } = cluster.metadata;
   const isFormers = ({ metadata }: KubeObject) =>
-    metadata.ownerReferences?.some((owner) => owner.kind === CephCluster.kind && owner.uid !== uid) === true;
+    metadata.ownerReferences?.some(
+      (owner) => owner.kind === CephCluster.kind && owner.uid !== uid,
+    ) === true;
   for (const { kind, isLabelled } of owned) {
-    const objects = await kube.list(kind, { namespace, ...(isLabelled ? { labels: { rook_cluster: namespace } } : {}) });
+    const objects = await kube.list(kind, {
+      namespace,
+      ...(isLabelled ? { labels: { rook_cluster: namespace } } : {}),
+    });
     const going = objects.find((object) => isFormers(object) && !isKept(object));
     if (going !== undefined) return wait(kind, going);
   }
   const identity = await kube.get(Secret, { namespace, name: names.identity });
-  if (identity === undefined || !isFormers(identity) || (await hasMons(kube, namespace))) return undefined;
+  if (identity === undefined || !isFormers(identity) || (await hasMons(kube, namespace)))
+    return undefined;
   // the cache may be stale, and the identity must not disappear after mons were created with it
   const now = await live.get(Secret, { namespace, name: names.identity });
   return now?.metadata.uid === identity.metadata.uid ? undefined : wait(Secret, identity);
@@ -52,14 +62,23 @@ export async function formerOf(kube: StoredReader, live: KubeReader, cluster: Ce
 
 /** A user or Kubernetes has deleted it, but the operator's finalizer keeps it. */
 function isKept(object: KubeObject): boolean {
-  return object.metadata.deletionTimestamp !== undefined && hasFinalizer(object, disasterProtection);
+  return (
+    object.metadata.deletionTimestamp !== undefined && hasFinalizer(object, disasterProtection)
+  );
 }
 
 function wait({ kind }: Kind, { metadata }: Stored<KubeObject>): Outcome {
   // only events of existing CephClusters trigger a pass
-  return waiting("FormerClusterGoing", explainTenancy({ type: "former", kind, name: metadata.name }), recheck.change);
+  return waiting(
+    "FormerClusterGoing",
+    explainTenancy({ type: "former", kind, name: metadata.name }),
+    recheck.change,
+  );
 }
 
 async function hasMons(kube: KubeReader, namespace: string): Promise<boolean> {
-  return (await kube.list(Deployment, { namespace, labels: { rook_cluster: namespace, app: apps.mon } })).length > 0;
+  return (
+    (await kube.list(Deployment, { namespace, labels: { rook_cluster: namespace, app: apps.mon } }))
+      .length > 0
+  );
 }

@@ -13,11 +13,18 @@ import { explainTenancy } from "./explain.ts";
  * Why the operator must create nothing for a CephCluster because of a conflict with another one. Undefined without a conflict. A cluster
  * that already has its identity is never refused for its folder: the two may have coexisted for years on different nodes.
  */
-export async function refusalOf(kube: StoredReader, cluster: Stored<CephCluster>): Promise<Outcome | undefined> {
+export async function refusalOf(
+  kube: StoredReader,
+  cluster: Stored<CephCluster>,
+): Promise<Outcome | undefined> {
   const { namespace, uid } = cluster.metadata;
   const tenant = await tenantOf(kube, namespace);
   if (tenant !== undefined && tenant.metadata.uid !== uid)
-    return blocked("NamespaceTaken", explainTenancy({ type: "namespace", namespace, other: tenant.metadata.name }), recheck.repair);
+    return blocked(
+      "NamespaceTaken",
+      explainTenancy({ type: "namespace", namespace, other: tenant.metadata.name }),
+      recheck.repair,
+    );
   if ((await kube.get(Secret, { namespace, name: names.identity })) !== undefined) return undefined;
   const rival = await rivalFor(kube, cluster);
   if (rival === undefined) return undefined;
@@ -43,13 +50,18 @@ function folderOf({ spec }: CephCluster): string {
 
 /** Whether two folders are the same, or one contains the other. */
 function overlap(one: string, other: string): boolean {
-  const isWithin = (inner: string, outer: string) => inner === outer || inner.startsWith(outer === "/" ? outer : `${outer}/`);
+  const isWithin = (inner: string, outer: string) =>
+    inner === outer || inner.startsWith(outer === "/" ? outer : `${outer}/`);
   return one !== "" && other !== "" && (isWithin(one, other) || isWithin(other, one));
 }
 
 /** An older or already created CephCluster in another namespace whose folder on the nodes overlaps with this one's. */
-async function rivalFor(kube: StoredReader, cluster: Stored<CephCluster>): Promise<CephCluster | undefined> {
-  const ageOf = ({ metadata: { creationTimestamp, namespace, name } }: Stored<CephCluster>) => `${creationTimestamp} ${namespace}/${name}`;
+async function rivalFor(
+  kube: StoredReader,
+  cluster: Stored<CephCluster>,
+): Promise<CephCluster | undefined> {
+  const ageOf = ({ metadata: { creationTimestamp, namespace, name } }: Stored<CephCluster>) =>
+    `${creationTimestamp} ${namespace}/${name}`;
   const others = (await kube.list(CephCluster))
     .filter(({ metadata }) => metadata.namespace !== cluster.metadata.namespace)
     .filter((other) => overlap(folderOf(other), folderOf(cluster)))
@@ -68,7 +80,10 @@ async function rivalFor(kube: StoredReader, cluster: Stored<CephCluster>): Promi
  */
 async function isMade(kube: StoredReader, cluster: CephCluster): Promise<boolean> {
   try {
-    return (await kube.get(Secret, { namespace: cluster.metadata.namespace, name: names.identity })) !== undefined;
+    return (
+      (await kube.get(Secret, { namespace: cluster.metadata.namespace, name: names.identity })) !==
+      undefined
+    );
   } catch (error) {
     if (missingRight(error) === undefined) throw error;
     return hasFinalizer(CephCluster, cluster);

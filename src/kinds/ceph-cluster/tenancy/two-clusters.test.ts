@@ -16,17 +16,29 @@ const sameNamespace = { namespace: "rook-ceph", name: "second" };
 const elsewhere = { namespace: "storage", name: "second" };
 
 /** A Ready CephCluster and a second one. */
-async function worldWith(key: { namespace: string; name: string }, spec: CephClusterSpec): Promise<TestWorld> {
+async function worldWith(
+  key: { namespace: string; name: string },
+  spec: CephClusterSpec,
+): Promise<TestWorld> {
   const world = await createSettledWorld({ devices });
-  if (key.namespace !== first.namespace) makeCephNamespace(typedStore(world.sim.store), key.namespace);
-  await world.kube.create(CephCluster, { ...(await world.cluster()), metadata: key, ...withSpec(await world.cluster(), spec) });
+  if (key.namespace !== first.namespace)
+    makeCephNamespace(typedStore(world.sim.store), key.namespace);
+  await world.kube.create(CephCluster, {
+    ...(await world.cluster()),
+    metadata: key,
+    ...withSpec(await world.cluster(), spec),
+  });
   return world;
 }
 
-const withSpec = (cluster: CephCluster, spec: CephClusterSpec) => ({ spec: { ...cluster.spec, ...spec } });
+const withSpec = (cluster: CephCluster, spec: CephClusterSpec) => ({
+  spec: { ...cluster.spec, ...spec },
+});
 
 async function readyOf(world: TestWorld, key: ObjectKey) {
-  return (await world.kube.get(CephCluster, key))?.status?.conditions?.find(({ type }) => type === "Ready");
+  return (await world.kube.get(CephCluster, key))?.status?.conditions?.find(
+    ({ type }) => type === "Ready",
+  );
 }
 
 /** Runs passes over a CephCluster until it is stable. */
@@ -52,7 +64,11 @@ async function loseIdentity({ kube }: TestWorld): Promise<void> {
 const ownersOf = ({ sim }: TestWorld): string[] =>
   typedStore(sim.store)
     .list(Node)
-    .flatMap((node) => sim.disks.on(node).map(({ content }) => (content.type === "osd" ? content.fsid : content.type)));
+    .flatMap((node) =>
+      sim.disks
+        .on(node)
+        .map(({ content }) => (content.type === "osd" ? content.fsid : content.type)),
+    );
 
 describe("a second CephCluster in a namespace", () => {
   test("is refused with the reason, and the operator creates nothing for it", async () => {
@@ -64,7 +80,9 @@ describe("a second CephCluster in a namespace", () => {
     expect(await readyOf(world, sameNamespace)).toMatchObject({
       status: "False",
       reason: "NamespaceTaken",
-      message: expect.stringContaining("Namespace rook-ceph already contains CephCluster rook-ceph"),
+      message: expect.stringContaining(
+        "Namespace rook-ceph already contains CephCluster rook-ceph",
+      ),
     });
     expect((await world.kube.get(CephCluster, sameNamespace))?.metadata.finalizers).toBeUndefined();
     expect((await world.kube.get(CephCluster, sameNamespace))?.status?.ceph).toBeUndefined();
@@ -75,10 +93,14 @@ describe("a second CephCluster in a namespace", () => {
   });
 
   test("does not delete anything of the first one, whatever its clean-up policy", async () => {
-    const world = await worldWith(sameNamespace, { cleanupPolicy: { confirmation: "yes-really-destroy-data" } });
+    const world = await worldWith(sameNamespace, {
+      cleanupPolicy: { confirmation: "yes-really-destroy-data" },
+    });
     await world.reconcile(sameNamespace);
     // as another operator may have left it
-    await world.kube.mergePatch(CephCluster, sameNamespace, { metadata: { finalizers: ["cephcluster.ceph.rook.io"] } });
+    await world.kube.mergePatch(CephCluster, sameNamespace, {
+      metadata: { finalizers: ["cephcluster.ceph.rook.io"] },
+    });
 
     await world.kube.delete(CephCluster, sameNamespace);
     await world.reconcile(sameNamespace);
@@ -86,8 +108,12 @@ describe("a second CephCluster in a namespace", () => {
 
     expect(await world.kube.get(CephCluster, sameNamespace)).toBeUndefined();
     expect(await world.condition("Ready")).toMatchObject({ status: "True" });
-    expect((await world.kube.get(Secret, { namespace: "rook-ceph", name: "rook-ceph-mon" }))?.metadata.finalizers).toHaveLength(1);
-    for (const node of await world.kube.list(Node)) expect(world.disks.on(node).map(({ content }) => content.type)).toEqual(["osd"]);
+    expect(
+      (await world.kube.get(Secret, { namespace: "rook-ceph", name: "rook-ceph-mon" }))?.metadata
+        .finalizers,
+    ).toHaveLength(1);
+    for (const node of await world.kube.list(Node))
+      expect(world.disks.on(node).map(({ content }) => content.type)).toEqual(["osd"]);
   });
 
   test("is created once the first one is gone", async () => {
@@ -96,7 +122,9 @@ describe("a second CephCluster in a namespace", () => {
       storage: { useAllNodes: true, useAllDevices: true },
     });
     await world.reconcile(sameNamespace);
-    await world.kube.mergePatch(CephCluster, first, { spec: { cleanupPolicy: { confirmation: "yes-really-destroy-data" } } });
+    await world.kube.mergePatch(CephCluster, first, {
+      spec: { cleanupPolicy: { confirmation: "yes-really-destroy-data" } },
+    });
 
     await world.kube.delete(CephCluster, first);
     await world.settle();
@@ -128,7 +156,10 @@ describe("a CephCluster with the folder of another one", () => {
   test.each([
     ["/var/lib//rook/", "which CephCluster rook-ceph/rook-ceph already uses"],
     ["/var/lib/x/../rook", "which CephCluster rook-ceph/rook-ceph already uses"],
-    ["/var/lib/rook/storage", "which overlaps with /var/lib/rook of CephCluster rook-ceph/rook-ceph"],
+    [
+      "/var/lib/rook/storage",
+      "which overlaps with /var/lib/rook of CephCluster rook-ceph/rook-ceph",
+    ],
     ["/var/lib", "which overlaps with /var/lib/rook of CephCluster rook-ceph/rook-ceph"],
   ])("is refused for any spelling of the folder: %s", async (dataDirHostPath, clash) => {
     const world = await worldWith(elsewhere, { dataDirHostPath });
@@ -142,21 +173,32 @@ describe("a CephCluster with the folder of another one", () => {
     expect(await world.kube.list(Deployment, { namespace: "storage" })).toEqual([]);
   });
 
-  test.each(["/var/lib/rook-storage", "/var/lib/rooks/rook"])("is not refused for a folder next to it: %s", async (dataDirHostPath) => {
-    const world = await worldWith(elsewhere, { dataDirHostPath });
+  test.each(["/var/lib/rook-storage", "/var/lib/rooks/rook"])(
+    "is not refused for a folder next to it: %s",
+    async (dataDirHostPath) => {
+      const world = await worldWith(elsewhere, { dataDirHostPath });
 
-    await world.reconcile(elsewhere);
+      await world.reconcile(elsewhere);
 
-    expect(await readyOf(world, elsewhere)).not.toMatchObject({ reason: "DataDirTaken" });
-  });
+      expect(await readyOf(world, elsewhere)).not.toMatchObject({ reason: "DataDirTaken" });
+    },
+  );
 
   test("continues if it already exists", async () => {
-    const world = await worldWith(elsewhere, { dataDirHostPath: "/var/lib/second", storage: { useAllNodes: true, useAllDevices: false } });
+    const world = await worldWith(elsewhere, {
+      dataDirHostPath: "/var/lib/second",
+      storage: { useAllNodes: true, useAllDevices: false },
+    });
     await settle(world, elsewhere);
     // the API server would refuse this change, but a cluster created by Rook may have this state
-    const { metadata, ...cluster } = (await world.kube.get(CephCluster, elsewhere)) ?? (await world.cluster());
+    const { metadata, ...cluster } =
+      (await world.kube.get(CephCluster, elsewhere)) ?? (await world.cluster());
     expect(metadata.namespace).toBe("storage");
-    await world.kube.update(CephCluster, { ...cluster, metadata, spec: { ...cluster.spec, dataDirHostPath: "/var/lib/rook" } });
+    await world.kube.update(CephCluster, {
+      ...cluster,
+      metadata,
+      spec: { ...cluster.spec, dataDirHostPath: "/var/lib/rook" },
+    });
 
     await world.reconcile(elsewhere);
 
@@ -167,7 +209,10 @@ describe("a CephCluster with the folder of another one", () => {
 
 describe("a CephCluster in another namespace, with another folder", () => {
   test("becomes Ready on the same nodes as the first one", async () => {
-    const world = await worldWith(elsewhere, { dataDirHostPath: "/var/lib/second", storage: { useAllNodes: true, useAllDevices: true } });
+    const world = await worldWith(elsewhere, {
+      dataDirHostPath: "/var/lib/second",
+      storage: { useAllNodes: true, useAllDevices: true },
+    });
     for (const node of await world.kube.list(Node))
       await world.kube.mergePatch(
         Node,
@@ -206,7 +251,10 @@ describe("a CephCluster in another namespace, with another folder", () => {
 
   test.each<[string, (world: TestWorld) => Promise<unknown>]>([
     ["is missing", (world) => loseIdentity(world)],
-    ["has an invalid fsid", (world) => world.kube.mergePatch(Secret, identity, { data: { fsid: btoa("lost") } })],
+    [
+      "has an invalid fsid",
+      (world) => world.kube.mergePatch(Secret, identity, { data: { fsid: btoa("lost") } }),
+    ],
     ["has no fsid", (world) => world.kube.mergePatch(Secret, identity, { data: { fsid: null } })],
     ["is empty", (world) => world.kube.mergePatch(Secret, identity, { data: null })],
   ])("wipes nothing at all while the other's identity %s", async (_what, spoil) => {
@@ -243,7 +291,8 @@ describe("a CephCluster in another namespace, with another folder", () => {
         ...kube,
         list: async (kind: typeof CephCluster, options: object) =>
           (await kube.list(kind, options)).filter(
-            ({ metadata }) => kind.kind !== CephCluster.kind || metadata.namespace !== first.namespace,
+            ({ metadata }) =>
+              kind.kind !== CephCluster.kind || metadata.namespace !== first.namespace,
           ),
       },
     } as OperatorDependencies;
@@ -282,7 +331,11 @@ describe("a CephCluster after the deletion of another one", () => {
     const { metadata, spec } = await world.cluster();
     const free = { metadata: { finalizers: [] } };
     await world.kube.mergePatch(Secret, { namespace: first.namespace, name: names.identity }, free);
-    await world.kube.mergePatch(ConfigMap, { namespace: first.namespace, name: names.endpoints }, free);
+    await world.kube.mergePatch(
+      ConfigMap,
+      { namespace: first.namespace, name: names.endpoints },
+      free,
+    );
     await world.kube.mergePatch(CephCluster, first, free);
     await world.kube.delete(CephCluster, first);
     await world.kube.create(CephCluster, {

@@ -15,7 +15,10 @@ export function versionJob(context: BuildContext, hostname?: string): Named<Job>
   const labels = appLabels(apps.version, context.namespace);
   const given = settingsOf(context, "cmdreporter").resources;
   // the daemons may have left little room on their node
-  const resources = hostname === undefined ? given : given && { ...given, requests: { ...given.requests, cpu: "10m", memory: "16Mi" } };
+  const resources =
+    hostname === undefined
+      ? given
+      : given && { ...given, requests: { ...given.requests, cpu: "10m", memory: "16Mi" } };
   const { tolerations, affinity } = placementOf(context, "mon");
   const nearMons = {
     tolerations: leaveLostNode(tolerations),
@@ -23,11 +26,20 @@ export function versionJob(context: BuildContext, hostname?: string): Named<Job>
   };
   // a node with daemons may be cordoned, or have taints that only its own daemons tolerate
   const place =
-    hostname === undefined ? nearMons : { nodeSelector: { "kubernetes.io/hostname": hostname }, tolerations: [{ operator: "Exists" }] };
+    hostname === undefined
+      ? nearMons
+      : {
+          nodeSelector: { "kubernetes.io/hostname": hostname },
+          tolerations: [{ operator: "Exists" }],
+        };
   return {
     apiVersion: "batch/v1",
     kind: "Job",
-    metadata: ownedBy(context, hostname === undefined ? names.versionJob : nodeObjectName(names.versionJob, hostname), labels),
+    metadata: ownedBy(
+      context,
+      hostname === undefined ? names.versionJob : nodeObjectName(names.versionJob, hostname),
+      labels,
+    ),
     spec: {
       backoffLimit: 0,
       template: podTemplate(context, "cmdreporter", {

@@ -10,7 +10,9 @@ import { explainVersionRefusal, sayOtherVersions } from "./explain.ts";
 
 const healthOf = (status: HealthReport["status"], check = "OSD_FULL"): HealthReport => ({
   status,
-  checks: { [check]: { severity: status, summary: { message: "1 full osd(s)", count: 1 }, muted: false } },
+  checks: {
+    [check]: { severity: status, summary: { message: "1 full osd(s)", count: 1 }, muted: false },
+  },
   mutes: [],
 });
 
@@ -27,18 +29,38 @@ describe("whether the operator may update the daemons to the wanted version", ()
   }
   const all = (text: string) => [...daemonsOf("mon", text, text, text), ...daemonsOf("osd", text)];
   test.each<[string, Case, string | undefined]>([
-    ["a new cluster to any version", { wanted: "20.2.4", daemons: [], health: "HEALTH_ERR" }, undefined],
-    ["to the running version", { wanted: "20.2.4", daemons: all("20.2.4"), health: "HEALTH_ERR" }, undefined],
+    [
+      "a new cluster to any version",
+      { wanted: "20.2.4", daemons: [], health: "HEALTH_ERR" },
+      undefined,
+    ],
+    [
+      "to the running version",
+      { wanted: "20.2.4", daemons: all("20.2.4"), health: "HEALTH_ERR" },
+      undefined,
+    ],
     ["by two releases", { wanted: "20.2.4", daemons: all("18.2.7") }, undefined],
     ["not by three", { wanted: "20.2.4", daemons: all("17.2.7") }, "update to 19 first"],
-    ["not to an older release", { wanted: "18.2.7", daemons: all("20.2.4") }, "cannot downgrade to an older release"],
+    [
+      "not to an older release",
+      { wanted: "18.2.7", daemons: all("20.2.4") },
+      "cannot downgrade to an older release",
+    ],
     [
       "nor at the user's own risk",
       { wanted: "18.2.7", daemons: all("20.2.4"), allowUnsupported: true },
       "cannot downgrade to an older release",
     ],
-    ["not to an older version", { wanted: "20.2.1", daemons: all("20.2.4") }, "cephVersion.allowUnsupported"],
-    ["but at the user's own risk", { wanted: "20.2.1", daemons: all("20.2.4"), allowUnsupported: true }, undefined],
+    [
+      "not to an older version",
+      { wanted: "20.2.1", daemons: all("20.2.4") },
+      "cephVersion.allowUnsupported",
+    ],
+    [
+      "but at the user's own risk",
+      { wanted: "20.2.1", daemons: all("20.2.4"), allowUnsupported: true },
+      undefined,
+    ],
     [
       "not back once a mon runs the new version",
       { wanted: "18.2.7", daemons: daemonsOf("mon", "20.2.4", "18.2.7", "18.2.7") },
@@ -60,7 +82,12 @@ describe("whether the operator may update the daemons to the wanted version", ()
     ],
     [
       "in HEALTH_ERR because of keys of an older type",
-      { wanted: "20.2.4", daemons: all("20.2.1"), health: "HEALTH_ERR", check: "AUTH_INSECURE_SERVICE_TICKETS" },
+      {
+        wanted: "20.2.4",
+        daemons: all("20.2.1"),
+        health: "HEALTH_ERR",
+        check: "AUTH_INSECURE_SERVICE_TICKETS",
+      },
       undefined,
     ],
     [
@@ -70,10 +97,19 @@ describe("whether the operator may update the daemons to the wanted version", ()
     ],
     [
       "in HEALTH_ERR because daemons have long run an old version",
-      { wanted: "20.2.4", daemons: all("18.2.7"), health: "HEALTH_ERR", check: "DAEMON_OLD_VERSION" },
+      {
+        wanted: "20.2.4",
+        daemons: all("18.2.7"),
+        health: "HEALTH_ERR",
+        check: "DAEMON_OLD_VERSION",
+      },
       undefined,
     ],
-    ["in HEALTH_WARN", { wanted: "20.2.4", daemons: all("18.2.7"), health: "HEALTH_WARN" }, undefined],
+    [
+      "in HEALTH_WARN",
+      { wanted: "20.2.4", daemons: all("18.2.7"), health: "HEALTH_WARN" },
+      undefined,
+    ],
     [
       "in HEALTH_ERR if the user allows it",
       { wanted: "20.2.4", daemons: all("18.2.7"), health: "HEALTH_ERR", skipUpgradeChecks: true },
@@ -86,7 +122,12 @@ describe("whether the operator may update the daemons to the wanted version", ()
     ],
     [
       "not if Ceph still allows OSDs that are too old",
-      { wanted: "20.2.4", daemons: all("18.2.7"), requiredRelease: "quincy", versions: cephVersionsOf({ osd: { "18.2.7": 1 } }, "reef") },
+      {
+        wanted: "20.2.4",
+        daemons: all("18.2.7"),
+        requiredRelease: "quincy",
+        versions: cephVersionsOf({ osd: { "18.2.7": 1 } }, "reef"),
+      },
       "but require_osd_release is quincy, and Ceph starts no OSD that is more than 2 releases newer; once every OSD runs reef, run ceph osd require-osd-release reef",
     ],
     [
@@ -94,27 +135,48 @@ describe("whether the operator may update the daemons to the wanted version", ()
       { wanted: "20.2.4", daemons: daemonsOf("mon", "18.2.7"), requiredRelease: "quincy" },
       undefined,
     ],
-    ["if require_osd_release is unknown", { wanted: "20.2.4", daemons: all("20.2.1"), requiredRelease: "unheard" }, undefined],
     [
-      "in HEALTH_ERR once it has started",
-      { wanted: "20.2.4", daemons: daemonsOf("mon", "20.2.4", "18.2.7", "18.2.7"), health: "HEALTH_ERR" },
+      "if require_osd_release is unknown",
+      { wanted: "20.2.4", daemons: all("20.2.1"), requiredRelease: "unheard" },
       undefined,
     ],
-  ])("%s", (_what, { wanted, health, check, allowUnsupported = false, skipUpgradeChecks = false, ...rest }, message) => {
-    const refusal = refusalOf({
-      wanted: imageOf(wanted),
-      exists: rest.daemons.length > 0,
-      versions: undefined,
-      requiredRelease: undefined,
-      health: health && healthOf(health, check),
-      allowUnsupported,
-      skipUpgradeChecks,
-      ...rest,
-    });
+    [
+      "in HEALTH_ERR once it has started",
+      {
+        wanted: "20.2.4",
+        daemons: daemonsOf("mon", "20.2.4", "18.2.7", "18.2.7"),
+        health: "HEALTH_ERR",
+      },
+      undefined,
+    ],
+  ])(
+    "%s",
+    (_what, {
+      wanted,
+      health,
+      check,
+      allowUnsupported = false,
+      skipUpgradeChecks = false,
+      ...rest
+    }, message) => {
+      const refusal = refusalOf({
+        wanted: imageOf(wanted),
+        exists: rest.daemons.length > 0,
+        versions: undefined,
+        requiredRelease: undefined,
+        health: health && healthOf(health, check),
+        allowUnsupported,
+        skipUpgradeChecks,
+        ...rest,
+      });
 
-    if (message === undefined) expect(refusal).toBeUndefined();
-    else expect(refusal && explainVersionRefusal(refusal, imageOf(wanted)).message).toContain(message);
-  });
+      if (message === undefined) expect(refusal).toBeUndefined();
+      else
+        expect(refusal && explainVersionRefusal(refusal, imageOf(wanted)).message).toContain(
+          message,
+        );
+    },
+  );
 });
 
 describe("reports of versions other than the detected one", () => {
@@ -123,9 +185,19 @@ describe("reports of versions other than the detected one", () => {
   const mixed = cephVersionsOf({ osd: { "18.2.7": 1, "20.2.4": 1 } });
   const lasting = new Set(["osd"]);
   test.each<[string, Partial<VersionPlan>, CephVersions | undefined, string | undefined]>([
-    ["none if all daemons run that version", { lasting }, cephVersionsOf({ osd: { "20.2.4": 2 } }), undefined],
+    [
+      "none if all daemons run that version",
+      { lasting },
+      cephVersionsOf({ osd: { "20.2.4": 2 } }),
+      undefined,
+    ],
     ["none while they may still reach it", {}, mixed, undefined],
-    ["none while some daemons have a pending change", { lasting, daemons: daemonsOf("osd", "20.2.4", "18.2.7") }, mixed, undefined],
+    [
+      "none while some daemons have a pending change",
+      { lasting, daemons: daemonsOf("osd", "20.2.4", "18.2.7") },
+      mixed,
+      undefined,
+    ],
     [
       "one if nodes permanently run others",
       { lasting },
@@ -133,7 +205,10 @@ describe("reports of versions other than the detected one", () => {
       "cephVersion.image ceph:v20.2.4 contains different versions of Ceph on different nodes: the operator found 20.2.4, but Ceph reports osd 2 at 20.2.4, 1 at 20.2.5; use a tag with a full version, such as v20.2.5",
     ],
   ])("%s", (_what, plan, seen, expected) => {
-    const found = otherVersions({ target, types: updatedTypes, daemons: done, lasting: new Set(), ...plan }, seen);
+    const found = otherVersions(
+      { target, types: updatedTypes, daemons: done, lasting: new Set(), ...plan },
+      seen,
+    );
 
     expect(sayOtherVersions(target, found)).toEqual(expected === undefined ? [] : [expected]);
   });

@@ -18,7 +18,12 @@ export type VersionRefusal =
   /** It is too many releases newer than the oldest running daemon. `next` is the newest major version to which an update is possible. */
   | { readonly type: "tooNew"; readonly oldest: CephVersion; readonly next: number }
   /** It is more than `stride` releases newer than `require_osd_release`. `running` is the release of the OSDs, if Ceph reports it. */
-  | { readonly type: "requiredRelease"; readonly required: string; readonly running: string | undefined; readonly stride: number }
+  | {
+      readonly type: "requiredRelease";
+      readonly required: string;
+      readonly running: string | undefined;
+      readonly stride: number;
+    }
   /** It has a fault that damages data. */
   | { readonly type: "faultyVersion"; readonly fault: KnownFault }
   /** The update from `running` to it is known to fail. */
@@ -57,8 +62,17 @@ const stride = 2;
  * has started continues daemon by daemon, as Ceph allows.
  */
 export function refusalOf(question: VersionQuestion): VersionRefusal | undefined {
-  const { wanted, daemons, versions, health, requiredRelease, allowUnsupported, skipUpgradeChecks } = question;
-  if (!isUpdate({ target: wanted, daemons })) return question.exists ? undefined : faultRefusal(question, []);
+  const {
+    wanted,
+    daemons,
+    versions,
+    health,
+    requiredRelease,
+    allowUnsupported,
+    skipUpgradeChecks,
+  } = question;
+  if (!isUpdate({ target: wanted, daemons }))
+    return question.exists ? undefined : faultRefusal(question, []);
   const running = runningVersions(question);
   const [oldest, newest] = [running[0], running.at(-1)];
   if (oldest === undefined || newest === undefined) return undefined;
@@ -68,17 +82,26 @@ export function refusalOf(question: VersionQuestion): VersionRefusal | undefined
   }
   const faulty = faultRefusal(question, running);
   if (faulty !== undefined) return faulty;
-  if (wanted.version.major - oldest.major > stride) return { type: "tooNew", oldest, next: oldest.major + stride };
+  if (wanted.version.major - oldest.major > stride)
+    return { type: "tooNew", oldest, next: oldest.major + stride };
   const hasOsds = daemons.some(({ type }) => type === osdType.type);
   const required = requiredRelease === undefined || !hasOsds ? undefined : majorOf(requiredRelease);
-  if (requiredRelease !== undefined && required !== undefined && wanted.version.major - required > stride) {
+  if (
+    requiredRelease !== undefined &&
+    required !== undefined &&
+    wanted.version.major - required > stride
+  ) {
     const release = versionsOf(versions, osdType.type)[0]?.version.name || undefined;
     return { type: "requiredRelease", required: requiredRelease, running: release, stride };
   }
-  const hasBegun = daemons.some(({ image, type }) => type === monType.type && image === wanted.image);
+  const hasBegun = daemons.some(
+    ({ image, type }) => type === monType.type && image === wanted.image,
+  );
   const isNewer = compareCephVersions(oldest, wanted.version) < 0;
   const errors = health?.status === "HEALTH_ERR" ? errorsOf(health) : [];
-  return isNewer && !hasBegun && errors.length > 0 && !skipUpgradeChecks ? { type: "unhealthy", errors } : undefined;
+  return isNewer && !hasBegun && errors.length > 0 && !skipUpgradeChecks
+    ? { type: "unhealthy", errors }
+    : undefined;
 }
 
 /** Whether the image has a later release than every daemon. Once a mon has it, there is no way back. */
@@ -87,29 +110,40 @@ export function isNewRelease({ version }: CephImage, daemons: readonly DaemonIma
 }
 
 /** The refusal of a fault that the wanted version would bring to the cluster. A cluster that already has it everywhere loses nothing. */
-function faultRefusal({ wanted, allowUnsupported }: VersionQuestion, running: readonly CephVersion[]): VersionRefusal | undefined {
+function faultRefusal(
+  { wanted, allowUnsupported }: VersionQuestion,
+  running: readonly CephVersion[],
+): VersionRefusal | undefined {
   for (const version of running) {
     const fault = faultOfUpdate(version, wanted.version);
     if (fault?.isRefused === true) return { type: "faultyUpdate", fault, running: version };
   }
-  const isNew = (fault: KnownFault) => running.length === 0 || running.some((version) => !faultsOf(version).includes(fault));
+  const isNew = (fault: KnownFault) =>
+    running.length === 0 || running.some((version) => !faultsOf(version).includes(fault));
   const fault = faultsOf(wanted.version).find((each) => each.isRefused && isNew(each));
   return fault === undefined || allowUnsupported ? undefined : { type: "faultyVersion", fault };
 }
 
 /** The running versions, oldest first: as Ceph reports them, or from the Deployments if it does not answer. */
 function runningVersions({ versions, daemons }: VersionQuestion): CephVersion[] {
-  const told = updatedTypes.flatMap(({ type }) => versionsOf(versions, type).map(({ version }) => version));
-  return (told.length > 0 ? told : daemons.map(({ version }) => version)).toSorted(compareCephVersions);
+  const told = updatedTypes.flatMap(({ type }) =>
+    versionsOf(versions, type).map(({ version }) => version),
+  );
+  return (told.length > 0 ? told : daemons.map(({ version }) => version)).toSorted(
+    compareCephVersions,
+  );
 }
 
 /** Errors that say nothing about the safety of data. An update or a rotation is often their only cure, so they must not stop it. */
-const harmless = /^(AUTH_INSECURE_\w+|AUTH_BAD_CAPS|DAEMON_OLD_VERSION|MGR_MODULE_ERROR|OSD_OUT_OF_ORDER_FULL)$/;
+const harmless =
+  /^(AUTH_INSECURE_\w+|AUTH_BAD_CAPS|DAEMON_OLD_VERSION|MGR_MODULE_ERROR|OSD_OUT_OF_ORDER_FULL)$/;
 
 /** Errors that an update could make worse. */
 function errorsOf({ checks }: HealthReport): string[] {
   return Object.entries(checks)
-    .filter(([code, { severity, muted }]) => severity === "HEALTH_ERR" && !muted && !harmless.test(code))
+    .filter(
+      ([code, { severity, muted }]) => severity === "HEALTH_ERR" && !muted && !harmless.test(code),
+    )
     .map(([code, { summary }]) => `${code}: ${summary.message}`);
 }
 
@@ -120,7 +154,10 @@ export interface RunningType {
 }
 
 /** The types whose daemons permanently run other versions than the one that the operator found in the target image. */
-export function otherVersions({ target, types, daemons, lasting }: VersionPlan, versions: CephVersions | undefined): RunningType[] {
+export function otherVersions(
+  { target, types, daemons, lasting }: VersionPlan,
+  versions: CephVersions | undefined,
+): RunningType[] {
   if (target === undefined || isUpdate({ target, daemons })) return [];
   return types
     .filter(({ type }) => lasting.has(type) && !isAtVersion(versions, type, target.version))

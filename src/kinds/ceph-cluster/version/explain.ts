@@ -1,7 +1,16 @@
-import { type CephVersion, compareCephVersions, formatCephVersion } from "../../../ceph/ceph-version.ts";
+import {
+  type CephVersion,
+  compareCephVersions,
+  formatCephVersion,
+} from "../../../ceph/ceph-version.ts";
 import type { KnownFault } from "../../../ceph/known-faults.ts";
 import { remedyFor } from "../../../daemons/diagnosis/last-words.ts";
-import { sayObjects, sayTrouble, sayTroubles, type Troubled } from "../../../daemons/diagnosis/trouble.ts";
+import {
+  sayObjects,
+  sayTrouble,
+  sayTroubles,
+  type Troubled,
+} from "../../../daemons/diagnosis/trouble.ts";
 import { type CephImage, sayLabel } from "../../../daemons/image/daemon-images.ts";
 import { jobRetryMs } from "../../../kube/index.ts";
 import { names } from "../pass/names.ts";
@@ -9,12 +18,19 @@ import type { ConditionReason } from "../pass/reasons.ts";
 import type { RunningType, Unanswered, VersionRefusal } from "./decide.ts";
 
 /** Reports that a Job is detecting the version of an image, and what keeps it from answering. */
-export function sayDetecting(image: string, { trouble, againMs, isRejected }: Unanswered, now: number): string {
+export function sayDetecting(
+  image: string,
+  { trouble, againMs, isRejected }: Unanswered,
+  now: number,
+): string {
   const head = `Detecting Ceph version of ${image}`;
   if (trouble === undefined) return head;
   const message = `${head}: Job ${names.versionJob} ${sayTrouble(trouble, now)}`;
-  const hasFailedSomehow = againMs !== undefined && isRejected !== true && remedyFor(trouble.detail) === undefined;
-  return hasFailedSomehow ? `${message}; is it a Ceph image? The operator retries every ${jobRetryMs / 1000} s` : message;
+  const hasFailedSomehow =
+    againMs !== undefined && isRejected !== true && remedyFor(trouble.detail) === undefined;
+  return hasFailedSomehow
+    ? `${message}; is it a Ceph image? The operator retries every ${jobRetryMs / 1000} s`
+    : message;
 }
 
 /** Of the `nodes` with daemons, `left` have not run the image yet. Those in `down` are not ready. */
@@ -26,17 +42,26 @@ interface Trial {
 }
 
 /** Reports how far the image of a new release has been tried on the nodes. */
-export function sayTrial({ label }: CephImage, { nodes, left, troubled, down }: Trial, now: number): string {
+export function sayTrial(
+  { label }: CephImage,
+  { nodes, left, troubled, down }: Trial,
+  now: number,
+): string {
   const are = down.length === 1 ? "is not ready; bring it back" : "are not ready; bring them back";
   return [
     `Trying the image of Ceph ${sayLabel(label)} on each node before the update: ${nodes - left} of ${nodes} have run it`,
     ...sayTroubles(troubled, now),
-    ...(down.length === 0 ? [] : [`${sayObjects(down)} ${are}, or set continueUpgradeAfterChecksEvenIfNotHealthy`]),
+    ...(down.length === 0
+      ? []
+      : [`${sayObjects(down)} ${are}, or set continueUpgradeAfterChecksEvenIfNotHealthy`]),
   ].join("; ");
 }
 
 /** Why the operator rejects an image, whatever version is running. */
-export function sayUnsupported(support: "tooOld" | "oldPython" | "tooNew", found: CephImage): string {
+export function sayUnsupported(
+  support: "tooOld" | "oldPython" | "tooNew",
+  found: CephImage,
+): string {
   const holds = sayHolds(found);
   switch (support) {
     case "tooOld":
@@ -58,7 +83,8 @@ export function sayGoingOn(sentence: string, label: string): string {
   return `${sentence}; meanwhile the cluster stays at ${sayLabel(label)}`;
 }
 
-const sayHolds = ({ image, label }: CephImage): string => `cephVersion.image ${image} contains Ceph ${sayLabel(label)}`;
+const sayHolds = ({ image, label }: CephImage): string =>
+  `cephVersion.image ${image} contains Ceph ${sayLabel(label)}`;
 
 /** Reason and message for a refused version change. */
 export function explainVersionRefusal(
@@ -111,7 +137,8 @@ export function explainVersionRefusal(
 const faultWords: Readonly<Record<KnownFault["type"], string>> = {
   armCrash: "whose OSDs crash on arm64 when they start",
   blueStoreRegression: "whose BlueStore has a critical regression",
-  elasticSharedBlobs: "whose OSDs can crash if they were created with bluestore_elastic_shared_blobs",
+  elasticSharedBlobs:
+    "whose OSDs can crash if they were created with bluestore_elastic_shared_blobs",
   readAffinity: "which corrupts data with read affinity",
   ecOptimizations: "whose OSDs can crash if a pool has allow_ec_optimizations",
   lacksKeyType: "which lacks the cephx key type aes256k",
@@ -123,7 +150,8 @@ const precautions: Readonly<Partial<Record<KnownFault["type"], string>>> = {
 };
 
 /** What a fault does under any operator, as a clause after the version. */
-export const sayHarm = ({ type, source }: KnownFault, precaution = ""): string => `${faultWords[type]}${precaution} (${source})`;
+export const sayHarm = ({ type, source }: KnownFault, precaution = ""): string =>
+  `${faultWords[type]}${precaution} (${source})`;
 
 const sayFault = (fault: KnownFault): string => sayHarm(fault, precautions[fault.type]);
 
@@ -131,11 +159,16 @@ const sayFault = (fault: KnownFault): string => sayHarm(fault, precautions[fault
 export function sayFaults({ label }: CephImage, faults: readonly KnownFault[]): string[] {
   const [first] = faults;
   if (first === undefined) return [];
-  return [`the cluster runs Ceph ${sayLabel(label)}, ${faults.map(sayFault).join(", and ")}; update to ${first.instead} or later`];
+  return [
+    `the cluster runs Ceph ${sayLabel(label)}, ${faults.map(sayFault).join(", and ")}; update to ${first.instead} or later`,
+  ];
 }
 
 /** The versions that are running if the image contains another version on some nodes; empty if all are the same. */
-export function sayOtherVersions(target: CephImage | undefined, others: readonly RunningType[]): string[] {
+export function sayOtherVersions(
+  target: CephImage | undefined,
+  others: readonly RunningType[],
+): string[] {
   if (target === undefined || others.length === 0) return [];
   const run = others.map(({ type, running }) => {
     const each = running.map(({ version, daemons }) => `${daemons} at ${sayVersion(version)}`);

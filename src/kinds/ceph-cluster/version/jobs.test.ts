@@ -7,9 +7,18 @@ import { powerAnnotation } from "../../../simkube/index.ts";
 const key = { namespace: "rook-ceph", name: "rook-ceph" };
 const [old, next] = ["quay.io/ceph/ceph:v20.2.5", "quay.io/ceph/ceph:v21.2.0"];
 const devices = { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] };
-const nodeSelectorTerms = [{ matchExpressions: [{ key: "kubernetes.io/hostname", operator: "NotIn", values: ["node4"] }] }];
-const placement = { all: { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms } } } };
-const start = () => createSettledWorld({ nodes: 4, devices, spec: { cephVersion: { image: old, allowUnsupported: true }, placement } });
+const nodeSelectorTerms = [
+  { matchExpressions: [{ key: "kubernetes.io/hostname", operator: "NotIn", values: ["node4"] }] },
+];
+const placement = {
+  all: { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms } } },
+};
+const start = () =>
+  createSettledWorld({
+    nodes: 4,
+    devices,
+    spec: { cephVersion: { image: old, allowUnsupported: true }, placement },
+  });
 
 /** Changes the spec, and runs a pass every 15 s. */
 async function change(world: TestWorld, spec: CephClusterSpec, passes = 20): Promise<void> {
@@ -28,7 +37,11 @@ function watchTrials(world: TestWorld, failing?: string): string[] {
     const isJob = spec.restartPolicy === "Never";
     if (spec.containers[0].name === "cmd-reporter") nodes.push(name);
     const failure = { exitCode: 127, log: "Fatal glibc error: CPU does not support x86-64-v3\n" };
-    return name !== failing ? undefined : isJob ? { type: "end", afterMs: 100, ...failure } : { type: "crash", ...failure };
+    return name !== failing
+      ? undefined
+      : isJob
+        ? { type: "end", afterMs: 100, ...failure }
+        : { type: "crash", ...failure };
   });
   return nodes;
 }
@@ -39,7 +52,9 @@ async function monImages({ kube }: TestWorld): Promise<unknown[]> {
 }
 
 const trialJobs = async ({ kube }: TestWorld) =>
-  (await kube.list(Job)).map(({ metadata }) => metadata.name).filter((name) => name?.startsWith("rook-ceph-detect-version-"));
+  (await kube.list(Job))
+    .map(({ metadata }) => metadata.name)
+    .filter((name) => name?.startsWith("rook-ceph-detect-version-"));
 
 const messages = (world: TestWorld) =>
   world
@@ -66,7 +81,10 @@ describe("the image of a new release", () => {
     const world = await start();
     watchTrials(world, "node3");
 
-    await change(world, { cephVersion: { image: next }, continueUpgradeAfterChecksEvenIfNotHealthy: true });
+    await change(world, {
+      cephVersion: { image: next },
+      continueUpgradeAfterChecksEvenIfNotHealthy: true,
+    });
 
     expect(await monImages(world)).toEqual([old]);
     expect(messages(world)).toMatch(
@@ -87,7 +105,11 @@ describe("the image of a new release", () => {
       await world.reconcile(key);
       await world.clock.advance(5000);
     }
-    await world.kube.mergePatch(Node, { name: "node3" }, { metadata: { annotations: { [powerAnnotation]: "off" } } });
+    await world.kube.mergePatch(
+      Node,
+      { name: "node3" },
+      { metadata: { annotations: { [powerAnnotation]: "off" } } },
+    );
     await world.clock.advance(60_000);
 
     // the Pod that told the version was on that node too, and goes meanwhile
@@ -98,7 +120,11 @@ describe("the image of a new release", () => {
 
   test("is tried again where another image has run", async () => {
     const world = await start();
-    await world.kube.mergePatch(Node, { name: "node3" }, { metadata: { annotations: { [powerAnnotation]: "off" } } });
+    await world.kube.mergePatch(
+      Node,
+      { name: "node3" },
+      { metadata: { annotations: { [powerAnnotation]: "off" } } },
+    );
     await world.clock.advance(60_000);
     await change(world, { cephVersion: { image: "quay.io/ceph/ceph:v21.1.0" } });
     const tried = watchTrials(world);
@@ -110,7 +136,11 @@ describe("the image of a new release", () => {
 
   test("waits for a node that is down, unless the user goes on without it", async () => {
     const world = await start();
-    await world.kube.mergePatch(Node, { name: "node3" }, { metadata: { annotations: { [powerAnnotation]: "off" } } });
+    await world.kube.mergePatch(
+      Node,
+      { name: "node3" },
+      { metadata: { annotations: { [powerAnnotation]: "off" } } },
+    );
     await world.clock.advance(60_000);
 
     await change(world, { cephVersion: { image: next } });
@@ -141,5 +171,7 @@ test("a later version of the same release is not tried on the nodes", async () =
   await change(world, { cephVersion: { image: "quay.io/ceph/ceph:v20.2.6" } });
 
   expect(await monImages(world)).toEqual(["quay.io/ceph/ceph:v20.2.6"]);
-  expect(world.kube.writes().filter(({ name }) => name.startsWith("rook-ceph-detect-version-"))).toEqual([]);
+  expect(
+    world.kube.writes().filter(({ name }) => name.startsWith("rook-ceph-detect-version-")),
+  ).toEqual([]);
 });

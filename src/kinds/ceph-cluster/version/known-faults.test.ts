@@ -14,16 +14,26 @@ async function start(version: string, allowUnsupported = false): Promise<TestWor
   return world;
 }
 
-async function change(world: TestWorld, cephVersion: { readonly image?: string; readonly allowUnsupported?: boolean }): Promise<void> {
+async function change(
+  world: TestWorld,
+  cephVersion: { readonly image?: string; readonly allowUnsupported?: boolean },
+): Promise<void> {
   await world.kube.mergePatch(CephCluster, key, { spec: { cephVersion } });
   await world.settle();
 }
 
 async function images(world: TestWorld): Promise<unknown[]> {
-  return [...new Set((await world.kube.list(Deployment)).map(({ spec }) => spec?.template.spec?.containers[0]?.image))];
+  return [
+    ...new Set(
+      (await world.kube.list(Deployment)).map(
+        ({ spec }) => spec?.template.spec?.containers[0]?.image,
+      ),
+    ),
+  ];
 }
 
-const regression = "whose BlueStore has a critical regression (https://github.com/ceph/ceph/pull/61653)";
+const regression =
+  "whose BlueStore has a critical regression (https://github.com/ceph/ceph/pull/61653)";
 
 describe("an official image with Python 3.6", () => {
   const refusal = `cephVersion.image ${imageOf("18.2.2")} contains Ceph 18.2.2, whose official image has Python 3.6, and the operator's programs need 3.9; use 18.2.7 or later, or set cephVersion.allowUnsupported if this image has Python 3.9`;
@@ -31,18 +41,27 @@ describe("an official image with Python 3.6", () => {
   test("is refused for a new cluster", async () => {
     const world = await start("18.2.2");
 
-    expect(await world.condition("Ready")).toMatchObject({ reason: "UnsupportedVersion", message: refusal });
+    expect(await world.condition("Ready")).toMatchObject({
+      reason: "UnsupportedVersion",
+      message: refusal,
+    });
     expect(await images(world)).toEqual([]);
   });
 
   test("keeps the daemons that run it as they are, until an update replaces it", async () => {
     const world = await start("18.2.2", true);
-    const templates = async () => (await world.kube.list(Deployment)).map(({ spec }) => spec?.template);
+    const templates = async () =>
+      (await world.kube.list(Deployment)).map(({ spec }) => spec?.template);
     const before = await templates();
 
-    await world.kube.mergePatch(CephCluster, key, { spec: { cephVersion: { allowUnsupported: false }, labels: { all: { team: "a" } } } });
+    await world.kube.mergePatch(CephCluster, key, {
+      spec: { cephVersion: { allowUnsupported: false }, labels: { all: { team: "a" } } },
+    });
     await world.settle();
-    expect(await world.condition("Ready")).toMatchObject({ reason: "UnsupportedVersion", message: refusal });
+    expect(await world.condition("Ready")).toMatchObject({
+      reason: "UnsupportedVersion",
+      message: refusal,
+    });
     expect(await templates()).toEqual(before);
 
     await change(world, { image: imageOf("18.2.7") });
@@ -79,7 +98,8 @@ describe("a version that damages data", () => {
     };
     expect(await world.condition("Ready")).toMatchObject(warned);
 
-    for (const name of await world.names(Deployment)) await world.kube.delete(Deployment, { ...key, name });
+    for (const name of await world.names(Deployment))
+      await world.kube.delete(Deployment, { ...key, name });
     await world.settle();
     expect(await world.condition("Ready")).toMatchObject(warned);
 
@@ -87,26 +107,45 @@ describe("a version that damages data", () => {
     expect(await images(world)).toEqual(["mirror.example.com/ceph/ceph:v18.2.6"]);
 
     await change(world, { image: imageOf("18.2.7") });
-    expect(await world.condition("Ready")).toMatchObject({ status: "True", message: "Cluster created successfully" });
+    expect(await world.condition("Ready")).toMatchObject({
+      status: "True",
+      message: "Cluster created successfully",
+    });
     expect(await images(world)).toEqual([imageOf("18.2.7")]);
   });
 });
 
 test.each([
-  ["19.2.3", /runs Ceph 19\.2\.3, .*bluestore_elastic_shared_blobs.*70390\); update to 19\.2\.4 or later$/],
+  [
+    "19.2.3",
+    /runs Ceph 19\.2\.3, .*bluestore_elastic_shared_blobs.*70390\); update to 19\.2\.4 or later$/,
+  ],
   ["19.2.4", /^Cluster created successfully$/],
-  ["20.2.0", /read affinity.*16839\), and .*allow_ec_optimizations.*71642\); update to 20\.2\.5 or later$/],
+  [
+    "20.2.0",
+    /read affinity.*16839\), and .*allow_ec_optimizations.*71642\); update to 20\.2\.5 or later$/,
+  ],
 ])("a cluster with Ceph %s is Ready, and names the known faults", async (version, message) => {
-  expect(await (await start(version)).condition("Ready")).toMatchObject({ status: "True", message: expect.stringMatching(message) });
+  expect(await (await start(version)).condition("Ready")).toMatchObject({
+    status: "True",
+    message: expect.stringMatching(message),
+  });
 });
 
 test("a fault of one architecture is reported only if a node has it", async () => {
   const world = await start("18.2.4");
   expect(await world.condition("Ready")).toMatchObject({ message: "Cluster created successfully" });
 
-  await world.kube.mergePatch(Node, { name: "node1" }, { metadata: { labels: { "kubernetes.io/arch": "arm64" } } });
+  await world.kube.mergePatch(
+    Node,
+    { name: "node1" },
+    { metadata: { labels: { "kubernetes.io/arch": "arm64" } } },
+  );
   await world.settle();
-  expect(await world.condition("Ready")).toMatchObject({ status: "True", message: expect.stringContaining("crash on arm64") });
+  expect(await world.condition("Ready")).toMatchObject({
+    status: "True",
+    message: expect.stringContaining("crash on arm64"),
+  });
 });
 
 test("an update that is known to fail is refused, even with allowUnsupported", async () => {
@@ -114,7 +153,9 @@ test("an update that is known to fail is refused, even with allowUnsupported", a
   await change(world, { image: imageOf("20.2.3") });
   expect(await world.condition("Ready")).toMatchObject({
     reason: "UpgradeRefused",
-    message: expect.stringMatching(/20\.2\.3, which lacks the cephx key type aes256k .*, but daemons run 19\.2\.6; use 20\.2\.5 or later/),
+    message: expect.stringMatching(
+      /20\.2\.3, which lacks the cephx key type aes256k .*, but daemons run 19\.2\.6; use 20\.2\.5 or later/,
+    ),
   });
   expect(await images(world)).toEqual([imageOf("19.2.6")]);
 

@@ -1,5 +1,10 @@
 import { type CephError, isCephError } from "../../../ceph/ceph-error.ts";
-import { type CephVersion, cephVersionSupport, formatCephVersion, parseCephVersion } from "../../../ceph/ceph-version.ts";
+import {
+  type CephVersion,
+  cephVersionSupport,
+  formatCephVersion,
+  parseCephVersion,
+} from "../../../ceph/ceph-version.ts";
 import { fsDump, withoutMds } from "../../../ceph/commands/fs.ts";
 import { osdDump } from "../../../ceph/commands/osd.ts";
 import { faultsOf } from "../../../ceph/known-faults.ts";
@@ -23,7 +28,15 @@ import type { World } from "../pass/world.ts";
 import { updatedTypes } from "../pods/daemon-types.ts";
 import { versionJob } from "./build.ts";
 import { isNewRelease, otherVersions, refusalOf } from "./decide.ts";
-import { explainVersionRefusal, sayDetecting, sayFaults, sayGoingOn, sayOtherVersions, sayUnchecked, sayUnsupported } from "./explain.ts";
+import {
+  explainVersionRefusal,
+  sayDetecting,
+  sayFaults,
+  sayGoingOn,
+  sayOtherVersions,
+  sayUnchecked,
+  sayUnsupported,
+} from "./explain.ts";
 import { endTrial, isTrial, keepAsking, tryOnNodes } from "./jobs.ts";
 
 /**
@@ -34,24 +47,44 @@ import { endTrial, isTrial, keepAsking, tryOnNodes } from "./jobs.ts";
 export async function detectVersion(world: World, act: Act): Promise<StepResult<Versions>> {
   const { found, outcome } = await detect(world, act);
   const daemons = daemonImages(world.deployments, updatedTypes);
-  const needsTrial = found !== undefined && isNewRelease(found, daemons) && !world.context.spec.upgrade.skipChecks;
+  const needsTrial =
+    found !== undefined && isNewRelease(found, daemons) && !world.context.spec.upgrade.skipChecks;
   // the version may be unknown only for a moment, because the Pod that told it has gone with its node
   if (found !== undefined && !needsTrial) await endTrial(world, act);
-  const refusal = found && ((await refusalFor(world, act, found)) ?? (needsTrial ? await tryOnNodes(world, act, found) : undefined));
+  const refusal =
+    found &&
+    ((await refusalFor(world, act, found)) ??
+      (needsTrial ? await tryOnNodes(world, act, found) : undefined));
   const target = refusal === undefined ? found : undefined;
-  const plan: VersionPlan = { target, types: updatedTypes, daemons, lasting: lastingTypes(updatedTypes, world) };
-  const architectures = world.nodes.flatMap(({ metadata }) => metadata.labels?.["kubernetes.io/arch"] ?? []);
+  const plan: VersionPlan = {
+    target,
+    types: updatedTypes,
+    daemons,
+    lasting: lastingTypes(updatedTypes, world),
+  };
+  const architectures = world.nodes.flatMap(
+    ({ metadata }) => metadata.labels?.["kubernetes.io/arch"] ?? [],
+  );
   const remarks = [
     ...(target === undefined ? [] : sayFaults(target, faultsOf(target.version, architectures))),
     ...sayOtherVersions(target, otherVersions(plan, world.ceph?.versions)),
   ];
   const rotation = rotationOf(world.context.spec.security.cephx.daemon, plan, world.ceph?.versions);
-  if (found !== undefined && refusal === undefined) return { outcome, found: { plan, image: found, rotation }, remarks };
+  if (found !== undefined && refusal === undefined)
+    return { outcome, found: { plan, image: found, rotation }, remarks };
   const running = runningImage(plan);
   // a daemon that restarts with this operator's Pod spec would not come back
-  const lacksPython = running !== undefined && cephVersionSupport(running.version) === "oldPython" && !world.context.spec.allowUnsupported;
-  if (running === undefined || lacksPython) return { outcome: refusal ?? outcome, found: { plan }, remarks };
-  const image = { ...running, hasCrash: agents(world, apps.crashCollector).length > 0, hasExporter: hasExporters(world) || undefined };
+  const lacksPython =
+    running !== undefined &&
+    cephVersionSupport(running.version) === "oldPython" &&
+    !world.context.spec.allowUnsupported;
+  if (running === undefined || lacksPython)
+    return { outcome: refusal ?? outcome, found: { plan }, remarks };
+  const image = {
+    ...running,
+    hasCrash: agents(world, apps.crashCollector).length > 0,
+    hasExporter: hasExporters(world) || undefined,
+  };
   return { outcome: goingOn(refusal ?? outcome, running.label), found: { plan, image }, remarks };
 }
 
@@ -90,30 +123,44 @@ async function ask(world: World, act: Act, isAnswered: boolean): Promise<Outcome
 }
 
 /** Why the daemons cannot update to the detected version; undefined if they can. */
-async function refusalFor(world: World, act: Act, found: FoundVersion): Promise<Outcome | undefined> {
+async function refusalFor(
+  world: World,
+  act: Act,
+  found: FoundVersion,
+): Promise<Outcome | undefined> {
   const { spec, namespace } = world.context;
   const support = cephVersionSupport(found.version);
   if (support === "tooOld" || (support !== "ok" && !spec.allowUnsupported))
     return blocked("UnsupportedVersion", sayUnsupported(support, found));
   const daemons = daemonImages(world.deployments, updatedTypes);
-  const { release, error } = world.ceph && isUpdate({ target: found, daemons }) ? await requiredRelease(act) : {};
+  const { release, error } =
+    world.ceph && isUpdate({ target: found, daemons }) ? await requiredRelease(act) : {};
   const refusal = refusalOf({
     wanted: found,
     daemons,
     versions: world.ceph?.versions,
     health: world.ceph?.status.health,
     requiredRelease: release,
-    exists: daemons.length > 0 || (await act.kube.get(Secret, { namespace, name: names.identity })) !== undefined,
+    exists:
+      daemons.length > 0 ||
+      (await act.kube.get(Secret, { namespace, name: names.identity })) !== undefined,
     allowUnsupported: spec.allowUnsupported,
     skipUpgradeChecks: spec.upgrade.skipChecks,
   });
   if (refusal === undefined)
-    return error && !spec.upgrade.skipChecks ? blocked("UpgradeRefused", sayUnchecked(found, error.message), recheck.repair) : undefined;
+    return error && !spec.upgrade.skipChecks
+      ? blocked("UpgradeRefused", sayUnchecked(found, error.message), recheck.repair)
+      : undefined;
   const { reason, message } = explainVersionRefusal(refusal, found);
   // Ceph's error does not name the file system
-  const lacksMds = refusal.type === "unhealthy" && world.ceph?.status.health.checks["MDS_ALL_DOWN"] !== undefined;
+  const lacksMds =
+    refusal.type === "unhealthy" && world.ceph?.status.health.checks["MDS_ALL_DOWN"] !== undefined;
   const map = lacksMds ? await orUndefined(fsDump(act.ceph)) : undefined;
-  return blocked(reason, [message, ...sayWithoutMds(map ? withoutMds(map) : [])].join("; "), recheck.repair);
+  return blocked(
+    reason,
+    [message, ...sayWithoutMds(map ? withoutMds(map) : [])].join("; "),
+    recheck.repair,
+  );
 }
 
 /**
@@ -121,7 +168,9 @@ async function refusalFor(world: World, act: Act, found: FoundVersion): Promise<
  *
  * @throws CephError if Ceph does not answer, so that no later step waits for the same timeout
  */
-async function requiredRelease({ ceph }: Act): Promise<{ readonly release?: string; readonly error?: CephError }> {
+async function requiredRelease({
+  ceph,
+}: Act): Promise<{ readonly release?: string; readonly error?: CephError }> {
   try {
     return { release: (await osdDump(ceph)).require_osd_release };
   } catch (error) {
@@ -137,8 +186,13 @@ function goingOn(outcome: Outcome, label: string): Outcome {
 }
 
 /** Reads the result of a finished Job from the API server if its Pod is not in the cache yet. */
-async function lateReport(world: World, act: Act, job: Job | undefined): Promise<FoundVersion | undefined> {
-  if (!job?.status?.succeeded || requestedImageOf(job) !== world.context.spec.image) return undefined;
+async function lateReport(
+  world: World,
+  act: Act,
+  job: Job | undefined,
+): Promise<FoundVersion | undefined> {
+  if (!job?.status?.succeeded || requestedImageOf(job) !== world.context.spec.image)
+    return undefined;
   return reportOf(world, await podsOfJob(act.live, job));
 }
 
@@ -177,9 +231,14 @@ function versionOfDaemons(world: World): CephVersion | undefined {
 
 /** A node may have another version under the same tag, so the Pods of a trial do not count. */
 const podsOf = (world: World): Pod[] =>
-  world.pods.filter((pod) => appOf(pod) === apps.version && !isTrial(pod.metadata.labels?.["job-name"]));
+  world.pods.filter(
+    (pod) => appOf(pod) === apps.version && !isTrial(pod.metadata.labels?.["job-name"]),
+  );
 const agents = (world: World, app: string) => world.deployments.filter((d) => appOf(d) === app);
 
 /** Whether an agent runs with the wanted image, which therefore contains its program. */
 const isRunning = (world: World, app: string) =>
-  agents(world, app).some((d) => requestedImageOf(d) === world.context.spec.image && (d.status?.availableReplicas ?? 0) > 0);
+  agents(world, app).some(
+    (d) =>
+      requestedImageOf(d) === world.context.spec.image && (d.status?.availableReplicas ?? 0) > 0,
+  );

@@ -1,5 +1,10 @@
 import { describe, expect, test } from "@jest/globals";
-import { createSettledWorld, createTestWorld, type TestWorld, type TestWorldOptions } from "../../../../test/support/test-world.ts";
+import {
+  createSettledWorld,
+  createTestWorld,
+  type TestWorld,
+  type TestWorldOptions,
+} from "../../../../test/support/test-world.ts";
 import { CephCluster, type CephClusterSpec } from "../../../api/ceph-cluster/ceph-cluster.ts";
 import { CephError } from "../../../ceph/ceph-error.ts";
 import { Deployment, Node, Pod } from "../../../kube/kinds.ts";
@@ -11,15 +16,22 @@ const tentacle = "quay.io/ceph/ceph:v20.2.4";
 
 /** A cluster that runs reef and is Ready. */
 async function reefCluster(more: Partial<TestWorldOptions> = {}): Promise<TestWorld> {
-  const world = await createSettledWorld({ devices, ...more, spec: { cephVersion: { image: reef }, ...more.spec } });
+  const world = await createSettledWorld({
+    devices,
+    ...more,
+    spec: { cephVersion: { image: reef }, ...more.spec },
+  });
   expect(await world.condition("Ready")).toMatchObject({ status: "True" });
   return world;
 }
 
-const edit = (world: TestWorld, spec: CephClusterSpec) => world.kube.mergePatch(CephCluster, key, { spec });
+const edit = (world: TestWorld, spec: CephClusterSpec) =>
+  world.kube.mergePatch(CephCluster, key, { spec });
 const want = (world: TestWorld, image: string) => edit(world, { cephVersion: { image } });
-const daemon = (world: TestWorld, name: string) => world.kube.get(Deployment, { namespace: key.namespace, name: `rook-ceph-${name}` });
-const imageOf = (deployment: Deployment | undefined) => deployment?.spec?.template.spec?.containers[0]?.image;
+const daemon = (world: TestWorld, name: string) =>
+  world.kube.get(Deployment, { namespace: key.namespace, name: `rook-ceph-${name}` });
+const imageOf = (deployment: Deployment | undefined) =>
+  deployment?.spec?.template.spec?.containers[0]?.image;
 
 /** The image of each daemon, from the Deployments. */
 async function images(world: TestWorld, image: string): Promise<string[]> {
@@ -31,7 +43,10 @@ async function images(world: TestWorld, image: string): Promise<string[]> {
 }
 
 /** Runs passes with time in between until `ends` is true; returns all messages. */
-async function messagesUntil(world: TestWorld, ends: (message: string) => boolean): Promise<string[]> {
+async function messagesUntil(
+  world: TestWorld,
+  ends: (message: string) => boolean,
+): Promise<string[]> {
   const said: string[] = [];
   for (let round = 0; round < 200; round += 1) {
     await world.reconcile(key);
@@ -53,7 +68,8 @@ describe("an update of Ceph", () => {
     world.kube.clearWrites();
 
     const said = await messagesUntil(world, (message) => {
-      for (const { kind, name } of world.kube.writes()) if (kind === "Deployment" && !order.includes(name)) order.push(name);
+      for (const { kind, name } of world.kube.writes())
+        if (kind === "Deployment" && !order.includes(name)) order.push(name);
       return isReady(message);
     });
 
@@ -65,11 +81,17 @@ describe("an update of Ceph", () => {
       "Detecting Ceph version of quay.io/ceph/ceph:v20.2.4; meanwhile the cluster stays at 18.2.7",
       "Trying the image of Ceph 20.2.4 on each node before the update: 0 of 3 have run it; meanwhile the cluster stays at 18.2.7",
       "Updating mons: 0 of 3 at 20.2.4, 3 of 3 in quorum; mon.a is being changed",
-      expect.stringMatching(/^Updating mons: 0 of 3 at 20.2.4, 2 of 3 in quorum; mon a on node1 is not ready \(since \d/),
+      expect.stringMatching(
+        /^Updating mons: 0 of 3 at 20.2.4, 2 of 3 in quorum; mon a on node1 is not ready \(since \d/,
+      ),
       "Updating mons: 1 of 3 at 20.2.4, 3 of 3 in quorum; mon.b is being changed",
-      expect.stringMatching(/^Updating mons: 1 of 3 at 20.2.4, 2 of 3 in quorum; mon b on node2 is not ready \(since \d/),
+      expect.stringMatching(
+        /^Updating mons: 1 of 3 at 20.2.4, 2 of 3 in quorum; mon b on node2 is not ready \(since \d/,
+      ),
       "Updating mons: 2 of 3 at 20.2.4, 3 of 3 in quorum; mon.c is being changed",
-      expect.stringMatching(/^Updating mons: 2 of 3 at 20.2.4, 2 of 3 in quorum; mon c on node3 is not ready \(since \d/),
+      expect.stringMatching(
+        /^Updating mons: 2 of 3 at 20.2.4, 2 of 3 in quorum; mon c on node3 is not ready \(since \d/,
+      ),
       "Updating mgrs: 0 of 2 at 20.2.4, 2 of 2 running; mgr.b is being changed",
       "Updating mgrs: 0 of 2 at 20.2.4, 1 of 2 running; mgr.b is being changed",
       "Updating mgrs: 1 of 2 at 20.2.4, 2 of 2 running; mgr.a is being changed",
@@ -83,9 +105,14 @@ describe("an update of Ceph", () => {
       "Updating OSDs: 2 of 3 at 20.2.4; osd.2 is being changed",
       "Starting OSDs: 2 of 3 up",
       "Starting crash collectors: 0 of 3 running",
-      expect.stringMatching(/^Cluster created successfully; 8 keys of daemons .* have the insecure type aes: set security.cephx.daemon/),
+      expect.stringMatching(
+        /^Cluster created successfully; 8 keys of daemons .* have the insecure type aes: set security.cephx.daemon/,
+      ),
     ]);
-    expect((await world.cluster()).status?.version).toEqual({ image: tentacle, version: "20.2.4-0" });
+    expect((await world.cluster()).status?.version).toEqual({
+      image: tentacle,
+      version: "20.2.4-0",
+    });
     expect(world.ceph.state()?.requireOsdRelease).toBe("tentacle");
     expect(await images(world, reef)).toEqual([]);
   });
@@ -98,7 +125,10 @@ describe("an update of Ceph", () => {
     // the Deployment controller has not reacted yet: the Deployments still count their old Pods
     await world.reconcile(key);
 
-    expect(await world.condition("Ready")).toMatchObject({ status: "False", reason: "StartingCrashCollectors" });
+    expect(await world.condition("Ready")).toMatchObject({
+      status: "False",
+      reason: "StartingCrashCollectors",
+    });
   });
 
   test("does not require the new release from OSDs while the last one, which is in, is not up with it", async () => {
@@ -110,7 +140,12 @@ describe("an update of Ceph", () => {
     );
     await want(world, tentacle);
 
-    await messagesUntil(world, (message) => message.startsWith("Starting OSDs: 2 of 3 up") || message.startsWith("Updating OSDs: 3 of 3"));
+    await messagesUntil(
+      world,
+      (message) =>
+        message.startsWith("Starting OSDs: 2 of 3 up") ||
+        message.startsWith("Updating OSDs: 3 of 3"),
+    );
     await world.clock.advance(30_000);
     await world.reconcile(key);
     expect(world.ceph.state()?.requireOsdRelease).toBe("reef");
@@ -134,14 +169,21 @@ describe("an update of Ceph", () => {
   test("restores a daemon that is lost during the update before it continues", async () => {
     const world = await reefCluster();
     await want(world, tentacle);
-    await messagesUntil(world, (message) => message.startsWith("Updating OSDs: 1 of 3 at 20.2.4; osd.1 waits"));
+    await messagesUntil(world, (message) =>
+      message.startsWith("Updating OSDs: 1 of 3 at 20.2.4; osd.1 waits"),
+    );
     const [pod] = await world.kube.list(Pod, { labels: { app: "rook-ceph-mon", mon: "c" } });
 
     await world.kube.delete(Pod, { namespace: key.namespace, name: pod?.metadata.name ?? "" });
     await world.clock.advance(1200);
-    const said = await messagesUntil(world, (message) => message.startsWith("Updating OSDs: 1 of 3"));
+    const said = await messagesUntil(world, (message) =>
+      message.startsWith("Updating OSDs: 1 of 3"),
+    );
 
-    expect(said).toEqual([expect.stringContaining("mon c on node3"), expect.stringContaining("Updating OSDs: 1 of 3")]);
+    expect(said).toEqual([
+      expect.stringContaining("mon c on node3"),
+      expect.stringContaining("Updating OSDs: 1 of 3"),
+    ]);
     expect(imageOf(await daemon(world, "osd-1"))).toBe(reef);
     await messagesUntil(world, isReady);
     expect(await images(world, reef)).toEqual([]);
@@ -154,32 +196,51 @@ describe("an update of Ceph", () => {
       { taints: [{ key: "node.kubernetes.io/disk-pressure", effect: "NoSchedule" as const }] },
       "has an untolerated taint (node.kubernetes.io/disk-pressure:NoSchedule)",
     ],
-  ])("stops no mon and no OSD that could not start again: one node is %s", async (_what, spec, why) => {
-    const world = await reefCluster();
-    await world.kube.mergePatch(Node, { name: "node2" }, { spec });
-    await want(world, tentacle);
+  ])(
+    "stops no mon and no OSD that could not start again: one node is %s",
+    async (_what, spec, why) => {
+      const world = await reefCluster();
+      await world.kube.mergePatch(Node, { name: "node2" }, { spec });
+      await want(world, tentacle);
 
-    await messagesUntil(world, (message) => message.includes("mon.b waits"));
-    for (let round = 0; round < 30; round += 1) {
-      await world.reconcile(key);
-      await world.clock.advance(1000);
-    }
+      await messagesUntil(world, (message) => message.includes("mon.b waits"));
+      for (let round = 0; round < 30; round += 1) {
+        await world.reconcile(key);
+        await world.clock.advance(1000);
+      }
 
-    expect((await world.cluster()).status?.message).toContain(
-      `Updating mons: 2 of 3 at 20.2.4; mon.b waits: its node node2 ${why}, so it could not start there again`,
-    );
-    expect(world.ceph.state()?.quorum).toEqual(["a", "b", "c"]);
-    await world.kube.mergePatch(Node, { name: "node2" }, { spec: { unschedulable: null, taints: null } });
-    await messagesUntil(world, (message) => message.startsWith("Updating mgrs"));
-    await world.kube.mergePatch(Node, { name: "node2" }, { spec });
-    const osds = await messagesUntil(world, (message) => message.includes("osd.1 waits: its node"));
-    expect(osds.at(-1)).toBe(`Updating OSDs: 2 of 3 at 20.2.4; osd.1 waits: its node node2 ${why}, so it could not start there again`);
-    await world.kube.mergePatch(Node, { name: "node2" }, { spec: { unschedulable: null, taints: null } });
-    await messagesUntil(world, isReady);
-  });
+      expect((await world.cluster()).status?.message).toContain(
+        `Updating mons: 2 of 3 at 20.2.4; mon.b waits: its node node2 ${why}, so it could not start there again`,
+      );
+      expect(world.ceph.state()?.quorum).toEqual(["a", "b", "c"]);
+      await world.kube.mergePatch(
+        Node,
+        { name: "node2" },
+        { spec: { unschedulable: null, taints: null } },
+      );
+      await messagesUntil(world, (message) => message.startsWith("Updating mgrs"));
+      await world.kube.mergePatch(Node, { name: "node2" }, { spec });
+      const osds = await messagesUntil(world, (message) =>
+        message.includes("osd.1 waits: its node"),
+      );
+      expect(osds.at(-1)).toBe(
+        `Updating OSDs: 2 of 3 at 20.2.4; osd.1 waits: its node node2 ${why}, so it could not start there again`,
+      );
+      await world.kube.mergePatch(
+        Node,
+        { name: "node2" },
+        { spec: { unschedulable: null, taints: null } },
+      );
+      await messagesUntil(world, isReady);
+    },
+  );
 
   test("also updates a cluster with one mon, one mgr and fewer than three OSDs", async () => {
-    const world = await reefCluster({ nodes: 1, devices: { node1: ["sdb"] }, spec: { mon: { count: 1 }, mgr: { count: 1 } } });
+    const world = await reefCluster({
+      nodes: 1,
+      devices: { node1: ["sdb"] },
+      spec: { mon: { count: 1 }, mgr: { count: 1 } },
+    });
     await want(world, tentacle);
 
     await world.settle();
@@ -226,7 +287,10 @@ describe("an update of Ceph", () => {
       if (prefix === "osd dump") throw new CephError("EIO", prefix, "the answer is not JSON");
     });
     await want(world, tentacle);
-    await messagesUntil(world, (message) => message.includes("the answer is not JSON") && !message.includes("Detecting"));
+    await messagesUntil(
+      world,
+      (message) => message.includes("the answer is not JSON") && !message.includes("Detecting"),
+    );
     await world.kube.delete(Deployment, { namespace: key.namespace, name: "rook-ceph-mon-a" });
 
     await world.reconcile(key);
@@ -258,22 +322,25 @@ describe("an update of Ceph", () => {
 });
 
 describe("a tag that stands for different versions on different nodes", () => {
-  test.each(["20.2.5", "20.2.3"])("delays nothing, and is reported: one node has %s", async (version) => {
-    const world = await createTestWorld({ devices });
-    await world.settle();
-    const [mon] = world.ceph.state()?.mons.slice(1) ?? [];
-    if (mon === undefined) throw new Error("there is no mon");
-    mon.version = version;
-    // its Pod has been ready for long, so waiting longer does not help
-    await world.settle();
+  test.each(["20.2.5", "20.2.3"])(
+    "delays nothing, and is reported: one node has %s",
+    async (version) => {
+      const world = await createTestWorld({ devices });
+      await world.settle();
+      const [mon] = world.ceph.state()?.mons.slice(1) ?? [];
+      if (mon === undefined) throw new Error("there is no mon");
+      mon.version = version;
+      // its Pod has been ready for long, so waiting longer does not help
+      await world.settle();
 
-    expect(await world.condition("Ready")).toMatchObject({
-      status: "True",
-      message: expect.stringMatching(
-        `cephVersion.image ${tentacle} contains different versions of Ceph on different nodes: .* Ceph reports mon .*1 at ${version}`,
-      ),
-    });
-  });
+      expect(await world.condition("Ready")).toMatchObject({
+        status: "True",
+        message: expect.stringMatching(
+          `cephVersion.image ${tentacle} contains different versions of Ceph on different nodes: .* Ceph reports mon .*1 at ${version}`,
+        ),
+      });
+    },
+  );
 });
 
 describe("an image that cannot be used", () => {
@@ -296,42 +363,70 @@ describe("an image that cannot be used", () => {
       "UnsupportedVersion",
       "contains Ceph 17.2.7; the oldest supported version is 18.2",
     ],
-    ["an older release", "quay.io/ceph/ceph:v18.2.7", "DowngradeRefused", "older than the running 20.2.4; Ceph cannot downgrade"],
-    ["an older version", "quay.io/ceph/ceph:v20.2.1", "DowngradeRefused", "or set cephVersion.allowUnsupported to try it anyway"],
-  ])("%s changes nothing, is reported with the reason, and the cluster keeps running", async (_what, image, reason, message) => {
-    const world = await createSettledWorld({ devices });
-    const before = await images(world, tentacle);
-    await want(world, image);
-    for (const name of ["mon-b", "osd-1"]) await world.kube.delete(Deployment, { namespace: key.namespace, name: `rook-ceph-${name}` });
-    await edit(world, { resources: { osd: { requests: { memory: "2Gi" } } } });
+    [
+      "an older release",
+      "quay.io/ceph/ceph:v18.2.7",
+      "DowngradeRefused",
+      "older than the running 20.2.4; Ceph cannot downgrade",
+    ],
+    [
+      "an older version",
+      "quay.io/ceph/ceph:v20.2.1",
+      "DowngradeRefused",
+      "or set cephVersion.allowUnsupported to try it anyway",
+    ],
+  ])(
+    "%s changes nothing, is reported with the reason, and the cluster keeps running",
+    async (_what, image, reason, message) => {
+      const world = await createSettledWorld({ devices });
+      const before = await images(world, tentacle);
+      await want(world, image);
+      for (const name of ["mon-b", "osd-1"])
+        await world.kube.delete(Deployment, {
+          namespace: key.namespace,
+          name: `rook-ceph-${name}`,
+        });
+      await edit(world, { resources: { osd: { requests: { memory: "2Gi" } } } });
 
-    for (let round = 0; round < 40; round += 1) {
-      await world.reconcile(key);
-      await world.clock.advance(3000);
-    }
+      for (let round = 0; round < 40; round += 1) {
+        await world.reconcile(key);
+        await world.clock.advance(3000);
+      }
 
-    expect(await images(world, tentacle)).toEqual(before);
-    expect(await world.condition("Ready")).toMatchObject({ status: "False", reason, message: expect.stringContaining(message) });
-    expect(await world.condition("Ready")).toMatchObject({ message: expect.stringContaining("meanwhile the cluster stays at 20.2.4") });
-    expect((await world.cluster()).status).toMatchObject({
-      version: { image: tentacle, version: "20.2.4-0" },
-      ceph: { health: "HEALTH_OK" },
-    });
-    const osd = (await daemon(world, "osd-2"))?.spec?.template.spec?.containers[0];
-    expect(osd?.resources?.requests?.["memory"]).toBe("2Gi");
-    await want(world, tentacle);
-    await world.settle();
-    expect(await world.condition("Ready")).toMatchObject({ status: "True" });
-  });
+      expect(await images(world, tentacle)).toEqual(before);
+      expect(await world.condition("Ready")).toMatchObject({
+        status: "False",
+        reason,
+        message: expect.stringContaining(message),
+      });
+      expect(await world.condition("Ready")).toMatchObject({
+        message: expect.stringContaining("meanwhile the cluster stays at 20.2.4"),
+      });
+      expect((await world.cluster()).status).toMatchObject({
+        version: { image: tentacle, version: "20.2.4-0" },
+        ceph: { health: "HEALTH_OK" },
+      });
+      const osd = (await daemon(world, "osd-2"))?.spec?.template.spec?.containers[0];
+      expect(osd?.resources?.requests?.["memory"]).toBe("2Gi");
+      await want(world, tentacle);
+      await world.settle();
+      expect(await world.condition("Ready")).toMatchObject({ status: "True" });
+    },
+  );
 
   test("within a release the user may downgrade at their own risk", async () => {
     const world = await createSettledWorld({ devices });
 
-    await edit(world, { cephVersion: { image: "quay.io/ceph/ceph:v20.2.1", allowUnsupported: true } });
+    await edit(world, {
+      cephVersion: { image: "quay.io/ceph/ceph:v20.2.1", allowUnsupported: true },
+    });
     await world.settle();
 
     expect(await world.condition("Ready")).toMatchObject({ status: "True" });
-    expect((await world.cluster()).status?.version).toEqual({ image: "quay.io/ceph/ceph:v20.2.1", version: "20.2.1-0" });
+    expect((await world.cluster()).status?.version).toEqual({
+      image: "quay.io/ceph/ceph:v20.2.1",
+      version: "20.2.1-0",
+    });
   });
 
   test("an update that has started is not reverted, and continues when its image is set again", async () => {
@@ -340,10 +435,14 @@ describe("an image that cannot be used", () => {
     await messagesUntil(world, (message) => message.startsWith("Updating mons: 2 of 3"));
 
     await want(world, reef);
-    const said = await messagesUntil(world, (message) => message.includes("older than the running 20.2.4"));
+    const said = await messagesUntil(world, (message) =>
+      message.includes("older than the running 20.2.4"),
+    );
     await world.settle();
 
-    expect(said.at(-1)).toContain("cephVersion.image quay.io/ceph/ceph:v18.2.7 contains Ceph 18.2.7, older than the running 20.2.4");
+    expect(said.at(-1)).toContain(
+      "cephVersion.image quay.io/ceph/ceph:v18.2.7 contains Ceph 18.2.7, older than the running 20.2.4",
+    );
     expect(await images(world, tentacle)).toEqual(["mon-a", "mon-b", "mon-c"]);
     await want(world, tentacle);
     await messagesUntil(world, isReady);

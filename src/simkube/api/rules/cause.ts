@@ -4,7 +4,11 @@ import type { RefusedField } from "../refused.ts";
 export type Causes = Generator<RefusedField, void>;
 
 export function required(field: string, why = ""): RefusedField {
-  return { field, reason: "FieldValueRequired", message: `Required value${why === "" ? "" : `: ${why}`}` };
+  return {
+    field,
+    reason: "FieldValueRequired",
+    message: `Required value${why === "" ? "" : `: ${why}`}`,
+  };
 }
 
 export function invalid(field: string, value: unknown, why: string): RefusedField {
@@ -27,23 +31,37 @@ export function notFoundThere(field: string, value: unknown): RefusedField {
   return { field, reason: "FieldValueNotFound", message: `Not found: ${shown(value)}` };
 }
 
-export function notSupported(field: string, value: unknown, known: readonly string[]): RefusedField {
+export function notSupported(
+  field: string,
+  value: unknown,
+  known: readonly string[],
+): RefusedField {
   const list = known.map((word) => JSON.stringify(word)).join(", ");
-  return { field, reason: "FieldValueNotSupported", message: `Unsupported value: ${shown(value)}: supported values: ${list}` };
+  return {
+    field,
+    reason: "FieldValueNotSupported",
+    message: `Unsupported value: ${shown(value)}: supported values: ${list}`,
+  };
 }
 
 export function tooLong(field: string, bytes: number): RefusedField {
-  return { field, reason: "FieldValueTooLong", message: `Too long: may not be more than ${bytes} bytes` };
+  return {
+    field,
+    reason: "FieldValueTooLong",
+    message: `Too long: may not be more than ${bytes} bytes`,
+  };
 }
 
 /** A string that must be one of these if set. */
 export function* oneOf(field: string, value: string | undefined, known: readonly string[]): Causes {
-  if (value !== undefined && value !== "" && !known.includes(value)) yield notSupported(field, value, known);
+  if (value !== undefined && value !== "" && !known.includes(value))
+    yield notSupported(field, value, known);
 }
 
 /** A number that must be at least `least` if set. */
 export function* atLeast(field: string, value: number | undefined, least: number): Causes {
-  if (value !== undefined && value < least) yield invalid(field, value, `must be greater than or equal to ${least}`);
+  if (value !== undefined && value < least)
+    yield invalid(field, value, `must be greater than or equal to ${least}`);
 }
 
 function shown(value: unknown): string {

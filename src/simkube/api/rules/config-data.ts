@@ -21,20 +21,24 @@ export function* secretRules(secret: Secret, before: Secret | undefined): Causes
     bytes += Buffer.from(value, "base64").length;
   }
   if (bytes > mostBytes) yield tooLong("data", mostBytes);
-  for (const key of requiredKeys[secret.type ?? ""] ?? []) if (secret.data?.[key] === undefined) yield required(`data[${key}]`);
+  for (const key of requiredKeys[secret.type ?? ""] ?? [])
+    if (secret.data?.[key] === undefined) yield required(`data[${key}]`);
   if (before === undefined) return;
   const type = secret.type ?? "Opaque";
   if (type !== (before.type ?? "Opaque")) yield immutable("type", type);
   if (before.immutable !== true) return;
-  if (secret.immutable !== true) yield forbidden("immutable", "field is immutable when `immutable` is set");
-  if (!isDeepStrictEqual(before.data ?? {}, secret.data ?? {})) yield forbidden("data", "field is immutable when `immutable` is set");
+  if (secret.immutable !== true)
+    yield forbidden("immutable", "field is immutable when `immutable` is set");
+  if (!isDeepStrictEqual(before.data ?? {}, secret.data ?? {}))
+    yield forbidden("data", "field is immutable when `immutable` is set");
 }
 
 export function* configMapRules(configMap: ConfigMap, before: ConfigMap | undefined): Causes {
   let bytes = 0;
   for (const [key, value] of Object.entries(configMap.data ?? {})) {
     if (!isDataKey(key)) yield badKey(`data[${key}]`, key);
-    if (configMap.binaryData?.[key] !== undefined) yield invalid(`data[${key}]`, key, "duplicate of key present in binaryData");
+    if (configMap.binaryData?.[key] !== undefined)
+      yield invalid(`data[${key}]`, key, "duplicate of key present in binaryData");
     bytes += Buffer.byteLength(value);
   }
   for (const [key, value] of Object.entries(configMap.binaryData ?? {})) {
@@ -44,12 +48,17 @@ export function* configMapRules(configMap: ConfigMap, before: ConfigMap | undefi
   // the server's field name for the whole object
   if (bytes > mostBytes) yield tooLong("[]", mostBytes);
   if (before?.immutable !== true) return;
-  if (configMap.immutable !== true) yield forbidden("immutable", "field is immutable when `immutable` is set");
+  if (configMap.immutable !== true)
+    yield forbidden("immutable", "field is immutable when `immutable` is set");
   for (const field of ["data", "binaryData"] as const)
     if (!isDeepStrictEqual(before[field] ?? {}, configMap[field] ?? {}))
       yield forbidden(field, "field is immutable when `immutable` is set");
 }
 
 function badKey(field: string, key: string) {
-  return invalid(field, key, "a valid config key must consist of alphanumeric characters, '-', '_' or '.'");
+  return invalid(
+    field,
+    key,
+    "a valid config key must consist of alphanumeric characters, '-', '_' or '.'",
+  );
 }

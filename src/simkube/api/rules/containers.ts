@@ -1,12 +1,34 @@
 import type { Container } from "../../../kube/kinds.ts";
-import { type Causes, duplicate, forbidden, invalid, notSupported, oneOf, required } from "./cause.ts";
-import { handlerRules, mountRules, portRules, probeRules, resourceRules, sourceRules, variableRules } from "./container-parts.ts";
+import {
+  type Causes,
+  duplicate,
+  forbidden,
+  invalid,
+  notSupported,
+  oneOf,
+  required,
+} from "./cause.ts";
+import {
+  handlerRules,
+  mountRules,
+  portRules,
+  probeRules,
+  resourceRules,
+  sourceRules,
+  variableRules,
+} from "./container-parts.ts";
 import { labelNamed } from "./names.ts";
 
 /** Rules for containers or init containers. `volumes`: the names of the Pod's volumes. */
 export function* containerRules(
-  { containers = [], initContainers = [] }: { readonly containers?: readonly Container[]; readonly initContainers?: readonly Container[] },
-  { volumes, isHostNetwork }: { readonly volumes: ReadonlySet<string>; readonly isHostNetwork: boolean },
+  {
+    containers = [],
+    initContainers = [],
+  }: { readonly containers?: readonly Container[]; readonly initContainers?: readonly Container[] },
+  {
+    volumes,
+    isHostNetwork,
+  }: { readonly volumes: ReadonlySet<string>; readonly isHostNetwork: boolean },
   field: string,
 ): Causes {
   if (containers.length === 0) yield required(`${field}.containers`);
@@ -25,12 +47,16 @@ export function* containerRules(
     if (names.has(container.name)) yield duplicate(`${where}.name`, container.name);
     names.add(container.name);
     if (container.restartPolicy !== undefined) {
-      if (container.restartPolicy !== "Always") yield notSupported(`${where}.restartPolicy`, container.restartPolicy, ["Always"]);
+      if (container.restartPolicy !== "Always")
+        yield notSupported(`${where}.restartPolicy`, container.restartPolicy, ["Always"]);
       yield* lifeRules(container, where);
     } else
       for (const name of ["lifecycle", "livenessProbe", "readinessProbe", "startupProbe"] as const)
         if (container[name] !== undefined)
-          yield forbidden(`${where}.${name}`, "may not be set for init containers without restartPolicy=Always");
+          yield forbidden(
+            `${where}.${name}`,
+            "may not be set for init containers without restartPolicy=Always",
+          );
   }
   if (isHostNetwork)
     for (const [list, each] of [
@@ -50,12 +76,19 @@ export function* containerRules(
 function* oneContainer(container: Container, volumes: ReadonlySet<string>, field: string): Causes {
   yield* labelNamed(`${field}.name`, container.name);
   if (!container.image) yield required(`${field}.image`);
-  yield* oneOf(`${field}.terminationMessagePolicy`, container.terminationMessagePolicy, ["File", "FallbackToLogsOnError"]);
+  yield* oneOf(`${field}.terminationMessagePolicy`, container.terminationMessagePolicy, [
+    "File",
+    "FallbackToLogsOnError",
+  ]);
   yield* portRules(container.ports ?? [], `${field}.ports`);
   yield* variableRules(container.env ?? [], `${field}.env`);
   yield* sourceRules(container.envFrom ?? [], `${field}.envFrom`);
   yield* mountRules(container.volumeMounts ?? [], volumes, `${field}.volumeMounts`);
-  yield* oneOf(`${field}.imagePullPolicy`, container.imagePullPolicy, ["Always", "IfNotPresent", "Never"]);
+  yield* oneOf(`${field}.imagePullPolicy`, container.imagePullPolicy, [
+    "Always",
+    "IfNotPresent",
+    "Never",
+  ]);
   yield* resourceRules(container.resources ?? {}, `${field}.resources`);
   yield* securityRules(container, `${field}.securityContext`);
 }
@@ -67,10 +100,17 @@ function* securityRules({ securityContext }: Container, field: string): Causes {
     if (id !== undefined && (id < 0 || id > 2 ** 31 - 1))
       yield invalid(`${field}.${name}`, id, "must be between 0 and 2147483647, inclusive");
   if (privileged === true && allowPrivilegeEscalation === false)
-    yield invalid(field, securityContext, "cannot set `allowPrivilegeEscalation` to false and `privileged` to true");
+    yield invalid(
+      field,
+      securityContext,
+      "cannot set `allowPrivilegeEscalation` to false and `privileged` to true",
+    );
 }
 
-function* lifeRules({ lifecycle, livenessProbe, readinessProbe, startupProbe }: Container, field: string): Causes {
+function* lifeRules(
+  { lifecycle, livenessProbe, readinessProbe, startupProbe }: Container,
+  field: string,
+): Causes {
   for (const name of ["postStart", "preStop"] as const) {
     const handler = lifecycle?.[name];
     if (handler !== undefined) yield* handlerRules(handler, `${field}.lifecycle.${name}`);

@@ -36,7 +36,9 @@ export function isLabelValue(text: string): boolean {
 
 /** Keys of Secrets and ConfigMaps. */
 export function isDataKey(text: string): boolean {
-  return text.length <= 253 && /^[-._a-zA-Z0-9]+$/.test(text) && text !== "." && !text.startsWith("..");
+  return (
+    text.length <= 253 && /^[-._a-zA-Z0-9]+$/.test(text) && text !== "." && !text.startsWith("..")
+  );
 }
 
 /** Names of environment variables: any printable ASCII characters except `=`. */
@@ -46,20 +48,39 @@ export function isVariableName(text: string): boolean {
 
 /** IANA service names: names of ports. */
 export function isPortName(text: string): boolean {
-  return text.length <= 15 && portNamePattern.test(text) && /[a-z]/.test(text) && !/^-|-$|--/.test(text);
+  return (
+    text.length <= 15 && portNamePattern.test(text) && /[a-z]/.test(text) && !/^-|-$|--/.test(text)
+  );
 }
 
 /** The required name of a container, volume or Service port, which must be a label. */
 export function* labelNamed(field: string, name: string | undefined): Causes {
   if (name === undefined || name === "") yield required(field);
   else if (!isLabel(name))
-    yield invalid(field, name, "a lowercase RFC 1123 label must consist of lower case alphanumeric characters or '-'");
+    yield invalid(
+      field,
+      name,
+      "a lowercase RFC 1123 label must consist of lower case alphanumeric characters or '-'",
+    );
 }
 
 /** Rules for the keys and values of labels or of a label selector. */
-export function* labelsOf(labels: Readonly<Record<string, string>> | undefined, field: string): Causes {
+export function* labelsOf(
+  labels: Readonly<Record<string, string>> | undefined,
+  field: string,
+): Causes {
   for (const [key, value] of Object.entries(labels ?? {})) {
-    if (!isQualifiedName(key)) yield invalid(field, key, "name part must consist of alphanumeric characters, '-', '_' or '.'");
-    if (!isLabelValue(value)) yield invalid(field, value, "a valid label must be an empty string or consist of alphanumeric characters");
+    if (!isQualifiedName(key))
+      yield invalid(
+        field,
+        key,
+        "name part must consist of alphanumeric characters, '-', '_' or '.'",
+      );
+    if (!isLabelValue(value))
+      yield invalid(
+        field,
+        value,
+        "a valid label must be an empty string or consist of alphanumeric characters",
+      );
   }
 }

@@ -17,7 +17,12 @@ export function* podSpecRules(spec: PodSpec, field: string): Causes {
   yield* volumeRules(spec.volumes ?? [], `${field}.volumes`, (name) => volumes.add(name));
   yield* containerRules(spec, { volumes, isHostNetwork: spec.hostNetwork === true }, field);
   yield* oneOf(`${field}.restartPolicy`, spec.restartPolicy, ["Always", "OnFailure", "Never"]);
-  yield* oneOf(`${field}.dnsPolicy`, spec.dnsPolicy, ["ClusterFirst", "ClusterFirstWithHostNet", "Default", "None"]);
+  yield* oneOf(`${field}.dnsPolicy`, spec.dnsPolicy, [
+    "ClusterFirst",
+    "ClusterFirstWithHostNet",
+    "Default",
+    "None",
+  ]);
   yield* labelsOf(spec.nodeSelector, `${field}.nodeSelector`);
   yield* affinityRules(spec.affinity ?? {}, `${field}.affinity`);
   yield* spreadRules(spec.topologySpreadConstraints ?? [], `${field}.topologySpreadConstraints`);
@@ -34,15 +39,26 @@ export function* podSpecRules(spec: PodSpec, field: string): Causes {
   for (const name of ["hostname", "subdomain"] as const) {
     const value = spec[name] ?? "";
     if (value !== "" && !isLabel(value))
-      yield invalid(`${field}.${name}`, value, "a lowercase RFC 1123 label must consist of lower case alphanumeric characters or '-'");
+      yield invalid(
+        `${field}.${name}`,
+        value,
+        "a lowercase RFC 1123 label must consist of lower case alphanumeric characters or '-'",
+      );
   }
   const { activeDeadlineSeconds: deadline } = spec;
   if (deadline !== undefined && (deadline < 1 || deadline > 2 ** 31 - 1))
-    yield invalid(`${field}.activeDeadlineSeconds`, deadline, "must be between 1 and 2147483647, inclusive");
+    yield invalid(
+      `${field}.activeDeadlineSeconds`,
+      deadline,
+      "must be between 1 and 2147483647, inclusive",
+    );
 }
 
 /** Rules for a workload's Pod template. */
-export function* podTemplateRules({ metadata = {}, spec }: Partial<Wire<k8s.V1PodTemplateSpec>>, field: string): Causes {
+export function* podTemplateRules(
+  { metadata = {}, spec }: Partial<Wire<k8s.V1PodTemplateSpec>>,
+  field: string,
+): Causes {
   yield* labelsOf(metadata.labels, `${field}.labels`);
   yield* annotationRules(metadata.annotations, `${field}.annotations`);
   yield* podSpecRules(spec ?? {}, `${field}.spec`);
@@ -70,7 +86,14 @@ export function* podRules(pod: Pod, before: Pod | undefined): Causes {
  * update.
  */
 function fixedPart({ spec }: Pod, before: Pod): object {
-  const { activeDeadlineSeconds: _a, tolerations: _t, nodeName, containers = [], initContainers = [], ...rest } = spec ?? {};
+  const {
+    activeDeadlineSeconds: _a,
+    tolerations: _t,
+    nodeName,
+    containers = [],
+    initContainers = [],
+    ...rest
+  } = spec ?? {};
   const withoutImage = ({ image: _image, ...container }: Container) => container;
   return {
     ...rest,

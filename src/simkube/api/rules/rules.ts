@@ -7,23 +7,38 @@ import { metadataChangeRules, metadataRules } from "./metadata.ts";
 import { podRules } from "./pod.ts";
 import { bindingRules, roleRules } from "./rbac.ts";
 import { serviceRules } from "./service.ts";
-import { budgetRules, claimRules, definitionRules, eventRules, leaseRules, priorityClassRules } from "./small-kinds.ts";
+import {
+  budgetRules,
+  claimRules,
+  definitionRules,
+  eventRules,
+  leaseRules,
+  priorityClassRules,
+} from "./small-kinds.ts";
 import { deploymentRules, jobRules, replicaRules, statefulSetRules } from "./workloads.ts";
 
 /** All violations of the API server's validation rules by an object. Its shape must have been checked before. */
-export function causesOf(resource: SimResource, next: SimObject, before: SimObject | undefined): RefusedField[] {
+export function causesOf(
+  resource: SimResource,
+  next: SimObject,
+  before: SimObject | undefined,
+): RefusedField[] {
   const causes = [...metadataRules(resource, next)];
   if (before !== undefined) causes.push(...metadataChangeRules(next, before));
-  if (!resource.isCustom && resource.kind === "CustomResourceDefinition") causes.push(...definitionRules(next as never));
+  if (!resource.isCustom && resource.kind === "CustomResourceDefinition")
+    causes.push(...definitionRules(next as never));
   // unchanged parts have already been validated
-  if (!resource.isCustom && !isSameContent(next, before)) causes.push(...kindRules(next as never, before as never, resource.kind));
+  if (!resource.isCustom && !isSameContent(next, before))
+    causes.push(...kindRules(next as never, before as never, resource.kind));
   return causes;
 }
 
 function isSameContent(next: SimObject, before: SimObject | undefined): boolean {
   if (before === undefined) return false;
   const names = new Set([...Object.keys(next), ...Object.keys(before)]);
-  return [...names].every((name) => name === "metadata" || name === "status" || next[name] === before[name]);
+  return [...names].every(
+    (name) => name === "metadata" || name === "status" || next[name] === before[name],
+  );
 }
 
 function kindRules(next: never, before: never, kind: string): Causes | readonly RefusedField[] {

@@ -1,7 +1,16 @@
 import { isIP, isIPv4 } from "node:net";
 import type { Service } from "../../../kube/kinds.ts";
 import { familyOf, type IpFamily } from "../../../kube/objects/ip-family.ts";
-import { type Causes, duplicate, forbidden, immutable, invalid, notSupported, oneOf, required } from "./cause.ts";
+import {
+  type Causes,
+  duplicate,
+  forbidden,
+  immutable,
+  invalid,
+  notSupported,
+  oneOf,
+  required,
+} from "./cause.ts";
 import { isPort, portNumberOrName } from "./container-parts.ts";
 import { labelNamed, labelsOf } from "./names.ts";
 
@@ -9,7 +18,8 @@ const types: readonly string[] = ["ClusterIP", "ExternalName", "LoadBalancer", "
 
 export function* serviceRules({ spec = {} }: Service, before: Service | undefined): Causes {
   const { type = "ClusterIP", clusterIP = "", ports = [] } = spec;
-  if (ports.length === 0 && clusterIP !== "None" && type !== "ExternalName") yield required("spec.ports");
+  if (ports.length === 0 && clusterIP !== "None" && type !== "ExternalName")
+    yield required("spec.ports");
   if (type === "ExternalName" && !spec.externalName) yield required("spec.externalName");
   if (clusterIP === "None" && (type === "LoadBalancer" || type === "NodePort"))
     yield invalid("spec.clusterIPs[0]", clusterIP, `may not be set to 'None' for ${type} services`);
@@ -21,7 +31,11 @@ export function* serviceRules({ spec = {} }: Service, before: Service | undefine
   yield* oneOf("spec.internalTrafficPolicy", spec.internalTrafficPolicy, ["Cluster", "Local"]);
   if (type === "ClusterIP")
     for (const [index, { nodePort = 0 }] of ports.entries())
-      if (nodePort !== 0) yield forbidden(`spec.ports[${index}].nodePort`, "may not be used when `type` is 'ClusterIP'");
+      if (nodePort !== 0)
+        yield forbidden(
+          `spec.ports[${index}].nodePort`,
+          "may not be used when `type` is 'ClusterIP'",
+        );
   const pairs = new Set<string>();
   for (const [index, { port, protocol = "TCP" }] of ports.entries()) {
     const key = `${protocol}/${port}`;
@@ -29,7 +43,8 @@ export function* serviceRules({ spec = {} }: Service, before: Service | undefine
     pairs.add(key);
   }
   const old = before?.spec?.clusterIP ?? "";
-  if (before !== undefined && old !== "" && type !== "ExternalName" && clusterIP !== old) yield immutable("spec.clusterIPs[0]", clusterIP);
+  if (before !== undefined && old !== "" && type !== "ExternalName" && clusterIP !== old)
+    yield immutable("spec.clusterIPs[0]", clusterIP);
   const [family] = before?.spec?.ipFamilies ?? [];
   if (family !== undefined && spec.ipFamilies !== undefined && spec.ipFamilies[0] !== family)
     yield immutable("spec.ipFamilies[0]", spec.ipFamilies);
@@ -42,28 +57,49 @@ function* servicePortRules(ports: NonNullable<Service["spec"]>["ports"] & {}): C
     if (name !== "" || ports.length > 1) yield* labelNamed(`${where}.name`, name);
     if (name !== "" && names.has(name)) yield duplicate(`${where}.name`, name);
     names.add(name);
-    if (!isPort(port)) yield invalid(`${where}.port`, port, "must be between 1 and 65535, inclusive");
+    if (!isPort(port))
+      yield invalid(`${where}.port`, port, "must be between 1 and 65535, inclusive");
     yield* oneOf(`${where}.protocol`, protocol, ["SCTP", "TCP", "UDP"]);
     yield* portNumberOrName(targetPort, `${where}.targetPort`);
   }
 }
 
-function* addressRules({ clusterIP = "", clusterIPs, ipFamilies = [], ipFamilyPolicy }: NonNullable<Service["spec"]>): Causes {
+function* addressRules({
+  clusterIP = "",
+  clusterIPs,
+  ipFamilies = [],
+  ipFamilyPolicy,
+}: NonNullable<Service["spec"]>): Causes {
   const families = new Set<string>();
   for (const [index, family] of ipFamilies.entries()) {
-    if (!["IPv4", "IPv6"].includes(family)) yield notSupported(`spec.ipFamilies[${index}]`, family, ["IPv4", "IPv6"]);
+    if (!["IPv4", "IPv6"].includes(family))
+      yield notSupported(`spec.ipFamilies[${index}]`, family, ["IPv4", "IPv6"]);
     if (families.has(family)) yield duplicate(`spec.ipFamilies[${index}]`, family);
     families.add(family);
   }
-  yield* oneOf("spec.ipFamilyPolicy", ipFamilyPolicy, ["PreferDualStack", "RequireDualStack", "SingleStack"]);
+  yield* oneOf("spec.ipFamilyPolicy", ipFamilyPolicy, [
+    "PreferDualStack",
+    "RequireDualStack",
+    "SingleStack",
+  ]);
   const addresses = clusterIPs ?? (clusterIP === "" ? [] : [clusterIP]);
-  if (clusterIP !== "" && addresses[0] !== clusterIP) yield invalid("spec.clusterIPs", addresses, "first value must match `clusterIP`");
+  if (clusterIP !== "" && addresses[0] !== clusterIP)
+    yield invalid("spec.clusterIPs", addresses, "first value must match `clusterIP`");
   for (const [index, address] of addresses.entries()) {
     if (index === 0 && address === "None") continue;
     const where = `spec.clusterIPs[${index}]`;
-    if (isIP(address) === 0) yield invalid(where, address, "must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)");
+    if (isIP(address) === 0)
+      yield invalid(
+        where,
+        address,
+        "must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)",
+      );
     else if (ipFamilies[index] !== undefined && (ipFamilies[index] === "IPv4") !== isIPv4(address))
-      yield invalid(where, address, `expected an ${ipFamilies[index]} value as indicated by \`ipFamilies[${index}]\``);
+      yield invalid(
+        where,
+        address,
+        `expected an ${ipFamilies[index]} value as indicated by \`ipFamilies[${index}]\``,
+      );
   }
 }
 
@@ -74,7 +110,8 @@ function* addressRules({ clusterIP = "", clusterIPs, ipFamilies = [], ipFamilyPo
 export function* networkRules({ spec = {} }: Service, configured: readonly IpFamily[]): Causes {
   const { clusterIP = "", ipFamilies = [] } = spec;
   for (const [index, family] of ipFamilies.entries())
-    if (!configured.includes(family as IpFamily)) yield invalid(`spec.ipFamilies[${index}]`, family, "not configured on this cluster");
+    if (!configured.includes(family as IpFamily))
+      yield invalid(`spec.ipFamilies[${index}]`, family, "not configured on this cluster");
   const isNone = clusterIP === "" || clusterIP === "None";
   if (!isNone && familyOf(clusterIP) === "IPv6" && configured.includes("IPv6")) return;
   if (!isNone && !isInServiceNetwork(clusterIP))

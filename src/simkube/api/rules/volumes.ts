@@ -3,10 +3,22 @@ import { type Causes, duplicate, forbidden, invalid, oneOf, required } from "./c
 import { descendingPath } from "./container-parts.ts";
 import { isDataKey, labelNamed } from "./names.ts";
 
-const hostPathTypes: readonly string[] = ["DirectoryOrCreate", "Directory", "FileOrCreate", "File", "Socket", "CharDevice", "BlockDevice"];
+const hostPathTypes: readonly string[] = [
+  "DirectoryOrCreate",
+  "Directory",
+  "FileOrCreate",
+  "File",
+  "Socket",
+  "CharDevice",
+  "BlockDevice",
+];
 
 /** Rules for a Pod's volumes; calls `right` with the name of each valid one. */
-export function* volumeRules(volumes: readonly Volume[], field: string, right: (name: string) => void): Causes {
+export function* volumeRules(
+  volumes: readonly Volume[],
+  field: string,
+  right: (name: string) => void,
+): Causes {
   const names = new Set<string>();
   for (const [index, volume] of volumes.entries()) {
     const where = `${field}[${index}]`;
@@ -22,12 +34,14 @@ export function* volumeRules(volumes: readonly Volume[], field: string, right: (
 function* sourceRules({ name: _name, ...sources }: Volume, field: string): Causes {
   const given = Object.entries(sources).filter(([, value]) => value !== undefined);
   // a volume without a source is an emptyDir
-  for (const [name] of given.slice(1)) yield forbidden(`${field}.${name}`, "may not specify more than 1 volume type");
+  for (const [name] of given.slice(1))
+    yield forbidden(`${field}.${name}`, "may not specify more than 1 volume type");
   const { hostPath, secret, configMap, persistentVolumeClaim, projected } = sources;
   switch (given[0]?.[0]) {
     case "hostPath":
       if (!hostPath?.path) yield required(`${field}.hostPath.path`);
-      else if (hostPath.path.split("/").includes("..")) yield invalid(`${field}.hostPath.path`, hostPath.path, "must not contain '..'");
+      else if (hostPath.path.split("/").includes(".."))
+        yield invalid(`${field}.hostPath.path`, hostPath.path, "must not contain '..'");
       yield* oneOf(`${field}.hostPath.type`, hostPath?.type, hostPathTypes);
       return;
     case "secret":
@@ -41,7 +55,8 @@ function* sourceRules({ name: _name, ...sources }: Volume, field: string): Cause
       yield* itemRules(configMap?.items ?? [], `${field}.configMap.items`);
       return;
     case "persistentVolumeClaim":
-      if (!persistentVolumeClaim?.claimName) yield required(`${field}.persistentVolumeClaim.claimName`);
+      if (!persistentVolumeClaim?.claimName)
+        yield required(`${field}.persistentVolumeClaim.claimName`);
       return;
     case "projected":
       yield* projectionRules(projected ?? {}, `${field}.projected`);
@@ -52,7 +67,10 @@ function* sourceRules({ name: _name, ...sources }: Volume, field: string): Cause
   }
 }
 
-function* projectionRules({ defaultMode, sources = [] }: Partial<Volume["projected"] & {}>, field: string): Causes {
+function* projectionRules(
+  { defaultMode, sources = [] }: Partial<Volume["projected"] & {}>,
+  field: string,
+): Causes {
   yield* modeRules(defaultMode, `${field}.defaultMode`);
   const paths = new Set<string>();
   for (const [index, { secret, configMap }] of sources.entries()) {
@@ -69,12 +87,19 @@ function* projectionRules({ defaultMode, sources = [] }: Partial<Volume["project
   }
 }
 
-function* itemRules(items: readonly { readonly key: string; readonly path: string; readonly mode?: number }[], field: string): Causes {
+function* itemRules(
+  items: readonly { readonly key: string; readonly path: string; readonly mode?: number }[],
+  field: string,
+): Causes {
   for (const [index, { key, path, mode }] of items.entries()) {
     const where = `${field}[${index}]`;
     if (!key) yield required(`${where}.key`);
     else if (!isDataKey(key))
-      yield invalid(`${where}.key`, key, "a valid config key must consist of alphanumeric characters, '-', '_' or '.'");
+      yield invalid(
+        `${where}.key`,
+        key,
+        "a valid config key must consist of alphanumeric characters, '-', '_' or '.'",
+      );
     if (!path) yield required(`${where}.path`);
     yield* descendingPath(path ?? "", `${where}.path`);
     yield* modeRules(mode, `${where}.mode`);

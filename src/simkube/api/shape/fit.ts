@@ -14,7 +14,13 @@ export interface Misfits {
 }
 
 /** The shape of a built-in kind; undefined for any other kind. */
-export function shapeOfKind({ apiVersion, kind }: { readonly apiVersion: string; readonly kind: string }): Shape | undefined {
+export function shapeOfKind({
+  apiVersion,
+  kind,
+}: {
+  readonly apiVersion: string;
+  readonly kind: string;
+}): Shape | undefined {
   return shapes[kinds[`${apiVersion}/${kind}`] ?? ""];
 }
 
@@ -27,7 +33,12 @@ export function shapeNamed(name: string): Shape | undefined {
  * The value as the server reads it, without unknown fields and nulls; the same value if nothing is removed. `known` has been read before:
  * identical parts are not read again.
  */
-export function fit(shape: Shape, value: unknown, hear: Misfits, { path = "", known }: { path?: string; known?: unknown } = {}): unknown {
+export function fit(
+  shape: Shape,
+  value: unknown,
+  hear: Misfits,
+  { path = "", known }: { path?: string; known?: unknown } = {},
+): unknown {
   if (value === known && value !== undefined) return value;
   switch (shape.type) {
     case "any":
@@ -62,13 +73,21 @@ function fitFields(
   let changed: Record<string, unknown> | undefined;
   for (const [name, field] of Object.entries(value)) {
     if (field === undefined) continue;
-    const known = shape.type === "map" ? shape.values : Object.hasOwn(shape.fields, name) ? shape.fields[name] : undefined;
+    const known =
+      shape.type === "map"
+        ? shape.values
+        : Object.hasOwn(shape.fields, name)
+          ? shape.fields[name]
+          : undefined;
     const where = path === "" ? name : `${path}.${name}`;
     if (known === undefined) hear.unknown(where);
     const read =
       known === undefined || field === null
         ? undefined
-        : fit(known, field, hear, { path: where, known: (before as Record<string, unknown> | undefined)?.[name] });
+        : fit(known, field, hear, {
+            path: where,
+            known: (before as Record<string, unknown> | undefined)?.[name],
+          });
     // a null in a map is an empty value, which counts as absent
     if (read === field) continue;
     changed ??= { ...value };
@@ -78,13 +97,20 @@ function fitFields(
   return changed ?? value;
 }
 
-function fitList(shape: Shape & { type: "list" }, value: unknown, hear: Misfits, path: string): unknown {
+function fitList(
+  shape: Shape & { type: "list" },
+  value: unknown,
+  hear: Misfits,
+  path: string,
+): unknown {
   if (!Array.isArray(value)) {
     hear.wrong(path, "array", value);
     return value;
   }
   const items: readonly unknown[] = value;
-  const read = items.map((item, index) => fit(shape.items, item, hear, { path: `${path}[${index}]` }));
+  const read = items.map((item, index) =>
+    fit(shape.items, item, hear, { path: `${path}[${index}]` }),
+  );
   if (hear.twice !== undefined && items.length > 1) tellTwice(shape, items, path, hear.twice);
   return read.every((item, index) => item === items[index]) ? value : read;
 }
@@ -99,7 +125,10 @@ function tellTwice(
   const seen = new Set<string>();
   for (const item of items) {
     // the only key with a default is the protocol of a port
-    const key = keys === undefined ? JSON.stringify(item) : keys.map((k) => JSON.stringify(keyOf(item, k))).join(",");
+    const key =
+      keys === undefined
+        ? JSON.stringify(item)
+        : keys.map((k) => JSON.stringify(keyOf(item, k))).join(",");
     if (seen.has(key)) twice(path, key);
     seen.add(key);
   }
@@ -128,9 +157,15 @@ function misreading(of: ScalarType, value: unknown): string | undefined {
     case "bytes":
       return typeof value === "string" && isBase64(value) ? undefined : "base64";
     case "time":
-      return typeof value === "string" && timePattern.test(value) && !Number.isNaN(Date.parse(value)) ? undefined : "time";
+      return typeof value === "string" &&
+        timePattern.test(value) &&
+        !Number.isNaN(Date.parse(value))
+        ? undefined
+        : "time";
     case "microTime":
-      return typeof value === "string" && microTimePattern.test(value) ? undefined : "time of six decimals";
+      return typeof value === "string" && microTimePattern.test(value)
+        ? undefined
+        : "time of six decimals";
   }
 }
 

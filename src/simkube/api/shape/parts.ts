@@ -28,13 +28,20 @@ export function partsOf(given: Shape, value: unknown): Parts | undefined {
   if ((shape.type === "object" || shape.type === "map") && shape.atomic === true) return undefined;
   const elements = new Map<string, Part>();
   for (const [name, field] of Object.entries(value))
-    if (field !== undefined) elements.set(`f:${name}`, { shape: shapeOfField(shape, name), value: field });
+    if (field !== undefined)
+      elements.set(`f:${name}`, { shape: shapeOfField(shape, name), value: field });
   return { isList: false, elements };
 }
 
-function partsOfList({ keys, set, items }: Shape & { type: "list" }, value: readonly unknown[]): Parts | undefined {
+function partsOfList(
+  { keys, set, items }: Shape & { type: "list" },
+  value: readonly unknown[],
+): Parts | undefined {
   if (keys === undefined && set !== true) return undefined;
-  return { isList: true, elements: new Map(value.map((item) => [elementOf(keys, item), { shape: items, value: item }])) };
+  return {
+    isList: true,
+    elements: new Map(value.map((item) => [elementOf(keys, item), { shape: items, value: item }])),
+  };
 }
 
 /** The shape of a field of an object. */
@@ -49,6 +56,8 @@ export function elementOf(keys: readonly string[] | undefined, item: unknown): s
   if (keys === undefined) return `v:${JSON.stringify(item)}`;
   const fields = item as Readonly<Record<string, unknown>>;
   // the only key with a default is the protocol of a port
-  const said = keys.toSorted().map((key) => [key, fields[key] ?? (key === "protocol" ? "TCP" : undefined)]);
+  const said = keys
+    .toSorted()
+    .map((key) => [key, fields[key] ?? (key === "protocol" ? "TCP" : undefined)]);
   return `k:${JSON.stringify(Object.fromEntries(said))}`;
 }

@@ -1,6 +1,9 @@
 const rejected = { test: "test/contract/fake-kube.test.ts", named: "after a rejected apply" };
 const obstacles = { ...rejected, file: "src/kube/apply/obstacles.ts" };
-const hidden = { test: "src/runtime/manager/controller-manager.test.ts", named: "selector hides|cache selects" };
+const hidden = {
+  test: "src/runtime/manager/controller-manager.test.ts",
+  named: "selector hides|cache selects",
+};
 
 /** The guards of other clients' fields and objects. */
 export const mutants = [

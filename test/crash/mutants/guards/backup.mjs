@@ -1,7 +1,18 @@
-const inFile = (file, named) => ({ file: `src/cli/backup/${file}.ts`, test: "src/cli/backup/backup.test.ts", named });
-const inRecovery = (file, named) => ({ file: `src/cli/${file}.ts`, test: "src/cli/recover/from-backup.test.ts", named });
+const inFile = (file, named) => ({
+  file: `src/cli/backup/${file}.ts`,
+  test: "src/cli/backup/backup.test.ts",
+  named,
+});
+const inRecovery = (file, named) => ({
+  file: `src/cli/${file}.ts`,
+  test: "src/cli/recover/from-backup.test.ts",
+  named,
+});
 const ofObjects = inRecovery("backup/restore-objects", "the objects of a backup");
-const onNode = { file: "src/scripts/encrypted_osds.py", test: "src/scripts/encrypted-osds.test.ts" };
+const onNode = {
+  file: "src/scripts/encrypted_osds.py",
+  test: "src/scripts/encrypted-osds.test.ts",
+};
 
 /** The guards of `jackdaw backup`, and of a recovery that uses its file. */
 export const mutants = [

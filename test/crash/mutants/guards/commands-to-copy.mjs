@@ -1,4 +1,7 @@
-const advice = { file: "src/daemons/diagnosis/advice.ts", test: "src/daemons/diagnosis/advice.test.ts" };
+const advice = {
+  file: "src/daemons/diagnosis/advice.ts",
+  test: "src/daemons/diagnosis/advice.test.ts",
+};
 
 /** The guards before a name becomes a part of a command that an administrator pastes into a shell. */
 export const mutants = [

@@ -1,16 +1,32 @@
 import { join } from "node:path";
 
 const folder = "src/kinds/ceph-cluster/dead-nodes";
-const [pure, whole, standing] = ["decide", "step", "standing"].map((name) => `${folder}/${name}.test.ts`);
+const [pure, whole, standing] = ["decide", "step", "standing"].map(
+  (name) => `${folder}/${name}.test.ts`,
+);
 
 /** Each row: name, what is wrong, the text to find, its replacement, and a part of the name of the test that notices. */
 const inFile = (file, test, rows) =>
-  rows.map(([name, what, find, put, named]) => ({ name: `fence-${name}`, what, file: join(folder, file), find, put, test, named }));
+  rows.map(([name, what, find, put, named]) => ({
+    name: `fence-${name}`,
+    what,
+    file: join(folder, file),
+    find,
+    put,
+    test,
+    named,
+  }));
 
 /** The guards before a node is fenced, taken out of service, or let in again. */
 export const mutants = [
   ...inFile("../../../csi/observe/client-addresses.ts", pure, [
-    ["misses-calico-address", "the address over which Calico routes stays unblocked", "Addr|Address)", "Addr)", "Calico routes"],
+    [
+      "misses-calico-address",
+      "the address over which Calico routes stays unblocked",
+      "Addr|Address)",
+      "Addr)",
+      "Calico routes",
+    ],
     [
       "misses-flannel-address",
       "the address over which flannel routes stays unblocked",
@@ -27,7 +43,13 @@ export const mutants = [
     ],
   ]),
   ...inFile("decide.ts", pure, [
-    ["trusts-stale-mon", "the old start of a silent node's mon hides a power cut", " && isCurrent(pod)", "", "second slow node"],
+    [
+      "trusts-stale-mon",
+      "the old start of a silent node's mon hides a power cut",
+      " && isCurrent(pod)",
+      "",
+      "second slow node",
+    ],
     [
       "trusts-crashed-osd",
       "an OSD that is down proves the death of a CephFS client",
@@ -42,10 +64,34 @@ export const mutants = [
       "if (false)",
       "of another driver",
     ],
-    ["ignores-other-records", "a second node is fenced", " || fenced.includes(each.metadata.name)", "", "another has a record"],
-    ["ignores-other-taints", "a second node is fenced", "hasOwnTaint(each) || ", "", "another has the taint"],
-    ["ignores-many-lost", "a fault of the network counts as a death", "lost.length > Math.max(1, nodes.length / 5)", "false", "are silent"],
-    ["ignores-power-cut", "a node that boots slowly is fenced", "if (isAfterPowerCut)", "if (false)", "all mons have just"],
+    [
+      "ignores-other-records",
+      "a second node is fenced",
+      " || fenced.includes(each.metadata.name)",
+      "",
+      "another has a record",
+    ],
+    [
+      "ignores-other-taints",
+      "a second node is fenced",
+      "hasOwnTaint(each) || ",
+      "",
+      "another has the taint",
+    ],
+    [
+      "ignores-many-lost",
+      "a fault of the network counts as a death",
+      "lost.length > Math.max(1, nodes.length / 5)",
+      "false",
+      "are silent",
+    ],
+    [
+      "ignores-power-cut",
+      "a node that boots slowly is fenced",
+      "if (isAfterPowerCut)",
+      "if (false)",
+      "all mons have just",
+    ],
     [
       "needs-no-boot-id",
       "a fence is set that can never end",
@@ -53,7 +99,13 @@ export const mutants = [
       "node ? undefined",
       "no boot id",
     ],
-    ["asks-nobody", "a volume that Ceph was not asked about counts as unused", "isUnasked || ", "", "asked"],
+    [
+      "asks-nobody",
+      "a volume that Ceph was not asked about counts as unused",
+      "isUnasked || ",
+      "",
+      "asked",
+    ],
     [
       "misses-readers",
       "an image without a watcher proves the death of its reader",
@@ -61,8 +113,20 @@ export const mutants = [
       "",
       "only image is read-only",
     ],
-    ["trusts-readers", "a read-only image answers for the CephFS clients", " && !isReadOnly(volume)", "", "read-only image and CephFS"],
-    ["ignores-daemons", "a node with an OSD that is up is fenced", "daemons.length + volumes.length > 0", "volumes.length > 0", "is up"],
+    [
+      "trusts-readers",
+      "a read-only image answers for the CephFS clients",
+      " && !isReadOnly(volume)",
+      "",
+      "read-only image and CephFS",
+    ],
+    [
+      "ignores-daemons",
+      "a node with an OSD that is up is fenced",
+      "daemons.length + volumes.length > 0",
+      "volumes.length > 0",
+      "is up",
+    ],
     [
       "ignores-clients",
       "a node whose client answers is fenced",
@@ -70,7 +134,13 @@ export const mutants = [
       "daemons.length > 0",
       "client answers",
     ],
-    ["ignores-sessions", "a node with an open session is fenced", 'state !== "stale"', "state === undefined", "is open"],
+    [
+      "ignores-sessions",
+      "a node with an open session is fenced",
+      'state !== "stale"',
+      "state === undefined",
+      "is open",
+    ],
     [
       "trusts-old-failure",
       "an OSD that was down before proves the death",
@@ -106,7 +176,13 @@ export const mutants = [
       "false",
       "ignores podCIDRs",
     ],
-    ["trusts-some-mons", "the sessions count as complete without one mon", "heard.hasAllMons && ", "", "lost with its sessions"],
+    [
+      "trusts-some-mons",
+      "the sessions count as complete without one mon",
+      "heard.hasAllMons && ",
+      "",
+      "lost with its sessions",
+    ],
   ]),
   ...inFile("addresses.ts", pure, [
     [
@@ -116,10 +192,22 @@ export const mutants = [
       "!isShared(node, `${address}.`)",
       "one public address",
     ],
-    ["trusts-pod-ranges", "podCIDRs are blocked although the CNI ignores them", " && !answers.includes(false)", "", "ignores podCIDRs"],
+    [
+      "trusts-pod-ranges",
+      "podCIDRs are blocked although the CNI ignores them",
+      " && !answers.includes(false)",
+      "",
+      "ignores podCIDRs",
+    ],
   ]),
   ...inFile("volumes.ts", pure, [
-    ["trusts-zones", "a volume of a zone with one node counts as local", " && !namesNode", " && namesNode === undefined", "in a zone"],
+    [
+      "trusts-zones",
+      "a volume of a zone with one node counts as local",
+      " && !namesNode",
+      " && namesNode === undefined",
+      "in a zone",
+    ],
     [
       "covers-gateways",
       "a volume behind a gateway counts as fenced",
@@ -136,7 +224,13 @@ export const mutants = [
     ],
   ]),
   ...inFile("step.ts", whole, [
-    ["is-always-on", "the setting is ignored", "if (world.fencesDeadNodes !== true) return", "if (world.now < 0) return", "setting is off"],
+    [
+      "is-always-on",
+      "the setting is ignored",
+      "if (world.fencesDeadNodes !== true) return",
+      "if (world.now < 0) return",
+      "setting is off",
+    ],
     [
       "takes-any-node",
       "a node without a volume is fenced",
@@ -174,7 +268,13 @@ export const mutants = [
     ],
   ]),
   ...inFile("standing.ts", whole, [
-    ["taints-before-osds", "the taint does not wait for the OSDs", "if (ids.length > 0)", "if (false)", "OSDs have a map"],
+    [
+      "taints-before-osds",
+      "the taint does not wait for the OSDs",
+      "if (ids.length > 0)",
+      "if (false)",
+      "OSDs have a map",
+    ],
     [
       "taints-before-clusters",
       "the taint does not wait for other clusters",
@@ -242,8 +342,20 @@ export const mutants = [
       "systemUUID !== undefined",
       "another machine",
     ],
-    ["expires", "a shortened entry stays short", "?? 0) < fenceEnd - dayMs", "?? 0) === 0", "shortens"],
-    ["lifts-all-ranges", "a person's range ends with the fence", " && added > Date.parse(since) - 5 * quietMs", "", "a person has set"],
+    [
+      "expires",
+      "a shortened entry stays short",
+      "?? 0) < fenceEnd - dayMs",
+      "?? 0) === 0",
+      "shortens",
+    ],
+    [
+      "lifts-all-ranges",
+      "a person's range ends with the fence",
+      " && added > Date.parse(since) - 5 * quietMs",
+      "",
+      "a person has set",
+    ],
     [
       "forgets-early",
       "the record goes before a driver's late range comes",
@@ -283,6 +395,12 @@ export const mutants = [
       "act.kube",
       "shows the record before",
     ],
-    ["taints-unread", "taints are written without the version", "{ resourceVersion: metadata.resourceVersion }", "{}", "does not show yet"],
+    [
+      "taints-unread",
+      "taints are written without the version",
+      "{ resourceVersion: metadata.resourceVersion }",
+      "{}",
+      "does not show yet",
+    ],
   ]),
 ];

@@ -1,8 +1,17 @@
-const drain = { file: "src/kinds/ceph-cluster/drain/step.ts", test: "src/kinds/ceph-cluster/drain/step.test.ts" };
+const drain = {
+  file: "src/kinds/ceph-cluster/drain/step.ts",
+  test: "src/kinds/ceph-cluster/drain/step.test.ts",
+};
 
 const slow = { test: "src/kinds/ceph-cluster/drain/slow-hardware.test.ts" };
-const dead = { file: "src/kinds/ceph-cluster/osd/remove-dead.ts", test: "src/kinds/ceph-cluster/osd/remove-dead.test.ts" };
-const update = { file: "src/kinds/ceph-cluster/osd/rollout/roll-out.ts", test: "src/kinds/ceph-cluster/osd/rollout/roll-out.test.ts" };
+const dead = {
+  file: "src/kinds/ceph-cluster/osd/remove-dead.ts",
+  test: "src/kinds/ceph-cluster/osd/remove-dead.test.ts",
+};
+const update = {
+  file: "src/kinds/ceph-cluster/osd/rollout/roll-out.ts",
+  test: "src/kinds/ceph-cluster/osd/rollout/roll-out.test.ts",
+};
 
 /** The guards of drains, repairs and updates. */
 export const mutants = [

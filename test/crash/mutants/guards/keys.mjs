@@ -6,7 +6,12 @@ const ofPools = "src/kinds/ceph-block-pool/mirroring.test.ts";
 /** The guards before the loss of a peer, a key or a Secret. */
 export const mutants = [
   ...inFile(`${filesystem}/mirroring.ts`, `${filesystem}/mirroring.test.ts`, [
-    ["peer-lost-by-a-starting-mgr", "starts just before the removal", "errorsOfOwnMgr.includes(first.code)", "false"],
+    [
+      "peer-lost-by-a-starting-mgr",
+      "starts just before the removal",
+      "errorsOfOwnMgr.includes(first.code)",
+      "false",
+    ],
     ["peer-lost-by-a-dead-mgr", "dies just before the removal", "await osdUse(permit);", ""],
     [
       "peer-lost-by-one-error",
@@ -25,7 +30,12 @@ export const mutants = [
     ],
   ]),
   ...inFile("src/kinds/ceph-block-pool-rados-namespace/mirroring.ts", ofPools, [
-    ["peer-loses-a-shared-namespace", "another of its objects", "isShared ? done :", "false ? done :"],
+    [
+      "peer-loses-a-shared-namespace",
+      "another of its objects",
+      "isShared ? done :",
+      "false ? done :",
+    ],
     [
       "peer-loses-copies-to-a-move",
       "another remoteNamespace",
@@ -34,23 +44,46 @@ export const mutants = [
     ],
   ]),
   ...inFile("src/pools/mirroring/tokens.ts", ofPools, [
-    ["secret-of-a-peer-is-deleted", "lets no mirroring end", "isOwnedBy(secret, owner.uid) ? secret : undefined", "secret"],
+    [
+      "secret-of-a-peer-is-deleted",
+      "lets no mirroring end",
+      "isOwnedBy(secret, owner.uid) ? secret : undefined",
+      "secret",
+    ],
   ]),
   ...inFile(`${filesystem}/remove-mdss.ts`, `${filesystem}/remove.test.ts`, [
     ["secret-of-any-mds-is-deleted", "Secret of an MDS", " && isOwnedBy(secret, owner.uid)", ""],
   ]),
   ...inFile("src/kinds/ceph-client/reconcile.ts", "src/kinds/ceph-client/client.test.ts", [
-    ["secret-of-a-user-goes-with-a-clients", "own Secret that it owns", ".filter(({ type }) => type === secretType)", ""],
-  ]),
-  ...inFile("src/kinds/ceph-object-store-account/reconcile.ts", "src/kinds/ceph-object-store-user/ownership.test.ts", [
     [
-      "secret-of-a-user-goes-with-a-root-user",
-      "name of its root user",
-      "secret !== undefined && isOwnedBy(secret, owner.uid)",
-      "secret !== undefined",
+      "secret-of-a-user-goes-with-a-clients",
+      "own Secret that it owns",
+      ".filter(({ type }) => type === secretType)",
+      "",
     ],
   ]),
-  ...inFile("src/kinds/ceph-cluster/csi/decide.ts", "src/kinds/ceph-cluster/keys/rotation.test.ts", [
-    ["csi-keeps-no-earlier-user", "keep as many earlier ones", "prior.slice(settings.keptGenerations)", "prior"],
-  ]),
+  ...inFile(
+    "src/kinds/ceph-object-store-account/reconcile.ts",
+    "src/kinds/ceph-object-store-user/ownership.test.ts",
+    [
+      [
+        "secret-of-a-user-goes-with-a-root-user",
+        "name of its root user",
+        "secret !== undefined && isOwnedBy(secret, owner.uid)",
+        "secret !== undefined",
+      ],
+    ],
+  ),
+  ...inFile(
+    "src/kinds/ceph-cluster/csi/decide.ts",
+    "src/kinds/ceph-cluster/keys/rotation.test.ts",
+    [
+      [
+        "csi-keeps-no-earlier-user",
+        "keep as many earlier ones",
+        "prior.slice(settings.keptGenerations)",
+        "prior",
+      ],
+    ],
+  ),
 ];

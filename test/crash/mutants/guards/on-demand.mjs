@@ -1,4 +1,7 @@
-const claims = { file: "src/kinds/ceph-cluster/osd/claims/step.ts", test: "src/kinds/ceph-cluster/stale-cache.test.ts" };
+const claims = {
+  file: "src/kinds/ceph-cluster/osd/claims/step.ts",
+  test: "src/kinds/ceph-cluster/stale-cache.test.ts",
+};
 
 /** The guards against an old view of the kinds that are cached on demand. */
 export const mutants = [

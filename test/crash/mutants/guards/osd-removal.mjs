@@ -10,11 +10,21 @@ export const mutants = [
   ...inFile(`${removal}/decide.ts`, `${removal}/decide.test.ts`, [
     ["removal-goes-on-unasked", "the next action", "if (requested === undefined)", "if (false)"],
     ["removal-of-an-osd-that-is-in", "the next action", "if (inCeph.isIn)", "if (false)"],
-    ["removal-destroys-what-may-start", "the next action", 'if (!isScaledDown) return "stopIfSafe";', ""],
+    [
+      "removal-destroys-what-may-start",
+      "the next action",
+      'if (!isScaledDown) return "stopIfSafe";',
+      "",
+    ],
     ["removal-destroys-under-a-pod", "the next action", "inCeph.isUp || hasPod", "inCeph.isUp"],
     ["removal-wipes-what-may-start", "the next action", 'if (!isScaledDown) return "stop";', ""],
     ["removal-wipes-under-a-pod", "the next action", 'if (hasPod) return "awaitStop";', ""],
-    ["removal-ends-before-the-wipe", "the next action", 'job.state === "complete"', 'job.state !== "suspended"'],
+    [
+      "removal-ends-before-the-wipe",
+      "the next action",
+      'job.state === "complete"',
+      'job.state !== "suspended"',
+    ],
   ]),
   ...inFile(`${removal}/step.ts`, `${removal}/removal.test.ts`, [
     [
@@ -23,19 +33,39 @@ export const mutants = [
       'each.osd === osd.id && each.state.includes("destroyed")',
       "each.osd === osd.id",
     ],
-    ["removal-stops-an-osd-with-data", "nowhere else to go", "!(await mayStop(world, act, osd.id))", "false"],
+    [
+      "removal-stops-an-osd-with-data",
+      "nowhere else to go",
+      "!(await mayStop(world, act, osd.id))",
+      "false",
+    ],
     ["removal-deletes-migrating-claims", "on claims in place", ' && begun.goal !== "migrate"', ""],
     ["migration-beside-a-missing-osd", "names the id that it waits for", " && input.isWhole", ""],
   ]),
   ...inFile(`${removal}/step.ts`, `${removal}/migration.test.ts`, [
     ["migration-with-unclean-pgs", "a PG lacks a copy", " && uncleanPgs(world) === undefined", ""],
     ["migration-without-a-mgr", "no mgr reports", " && hasMgr(world) && ", " && "],
-    ["migration-beside-an-osd-that-is-out", "an OSD is out", "deployed.every(({ id }) => serving.has(id)) && ", ""],
+    [
+      "migration-beside-an-osd-that-is-out",
+      "an OSD is out",
+      "deployed.every(({ id }) => serving.has(id)) && ",
+      "",
+    ],
     ["migration-by-the-cache", "which the cache lacks", "others.length > 0 || ", ""],
-    ["removal-of-an-unmanaged-osd", "excluded from reconciliation", "world.unmanaged.has(`osd.${osd.id}`) ? undefined : ", ""],
+    [
+      "removal-of-an-unmanaged-osd",
+      "excluded from reconciliation",
+      "world.unmanaged.has(`osd.${osd.id}`) ? undefined : ",
+      "",
+    ],
   ]),
   ...inFile(`${removal}/request.ts`, `${removal}/removal.test.ts`, [
-    ["removal-by-any-annotation", "own id in the annotation", "(each) => each === value", "() => true"],
+    [
+      "removal-by-any-annotation",
+      "own id in the annotation",
+      "(each) => each === value",
+      "() => true",
+    ],
     [
       "migration-of-an-unselected-disk",
       "would get no new one",
@@ -45,14 +75,29 @@ export const mutants = [
   ]),
   ...inFile(`${removal}/request.ts`, `${removal}/request.test.ts`, [
     ["migration-of-an-invalid-set", "an OSD on claims stays", " && set.count > 0", ""],
-    ["migration-without-a-key-store", "an OSD on claims stays", 'security.keyStore.type === "unusable"', "false"],
+    [
+      "migration-without-a-key-store",
+      "an OSD on claims stays",
+      'security.keyStore.type === "unusable"',
+      "false",
+    ],
   ]),
   ...inFile(`${removal}/request.ts`, `${removal}/migration.test.ts`, [
     ["migration-unconfirmed", "without its confirmation", "storage.migrates.encryption && ", ""],
   ]),
   ...inFile("src/reconcile/deletion/gate-osd.ts", "src/reconcile/deletion/gate-osd.test.ts", [
-    ["removal-takes-a-refusal-for-yes", "if Ceph refuses", '"EAGAIN")) return false;', '"EAGAIN")) return true;'],
-    ["removal-takes-any-answer-for-yes", "needs its data", ".safe_to_destroy.includes(id)", " !== undefined"],
+    [
+      "removal-takes-a-refusal-for-yes",
+      "if Ceph refuses",
+      '"EAGAIN")) return false;',
+      '"EAGAIN")) return true;',
+    ],
+    [
+      "removal-takes-any-answer-for-yes",
+      "needs its data",
+      ".safe_to_destroy.includes(id)",
+      " !== undefined",
+    ],
   ]),
   ...inFile("src/cli/osd-removal/read-options.ts", "src/cli/osd-removal/read-options.test.ts", [
     [
@@ -63,24 +108,64 @@ export const mutants = [
     ],
   ]),
   ...inFile("src/daemons/rollout/roll-out.ts", `${cluster}/osd/claims/claims.test.ts`, [
-    ["restart-ends-a-deleted-claim", "keeps a deleted claim", "await keepDeletedClaims(act, among(managed, change), unmoved)", "false"],
+    [
+      "restart-ends-a-deleted-claim",
+      "keeps a deleted claim",
+      "await keepDeletedClaims(act, among(managed, change), unmoved)",
+      "false",
+    ],
   ]),
   ...inFile(`${cluster}/version/jobs.ts`, `${cluster}/version/jobs.test.ts`, [
-    ["release-despite-a-failed-trial", "reaches no mon while", "if (job?.status?.succeeded) continue;", "if (job) continue;"],
+    [
+      "release-despite-a-failed-trial",
+      "reaches no mon while",
+      "if (job?.status?.succeeded) continue;",
+      "if (job) continue;",
+    ],
     ["release-beside-a-failed-node", "is switched off", 'job && jobEnd(job, "Failed")', "false"],
-    ["release-tried-with-another-image", "is tried again", "requestedImageOf(each) === image.image", "true"],
-    ["release-beside-a-node-that-is-down", "waits for a node", "open.length + down.length === 0", "open.length === 0"],
+    [
+      "release-tried-with-another-image",
+      "is tried again",
+      "requestedImageOf(each) === image.image",
+      "true",
+    ],
+    [
+      "release-beside-a-node-that-is-down",
+      "waits for a node",
+      "open.length + down.length === 0",
+      "open.length === 0",
+    ],
   ]),
   ...inFile(`${cluster}/osd/rollout/require-release.ts`, `${cluster}/version/upgrade.test.ts`, [
-    ["release-required-of-an-osd-that-is-down", "does not require the new release", "osd.in === 1 && osd.up === 0", "false"],
+    [
+      "release-required-of-an-osd-that-is-down",
+      "does not require the new release",
+      "osd.in === 1 && osd.up === 0",
+      "false",
+    ],
   ]),
   ...inFile(`${deletion}/plan-cleanup.ts`, `${deletion}/plan-cleanup.test.ts`, [
     ["cleanup-beside-daemons", "when its last Pod is gone", " && isQuiet(host)", ""],
-    ["cleanup-before-a-daemon-lands", "may run anywhere", "bound === undefined ? object.metadata.deletionTimestamp === undefined :", ""],
+    [
+      "cleanup-before-a-daemon-lands",
+      "may run anywhere",
+      "bound === undefined ? object.metadata.deletionTimestamp === undefined :",
+      "",
+    ],
   ]),
   ...inFile(`${deletion}/cleanup.ts`, `${deletion}/cleanup.test.ts`, [
-    ["cleanup-of-unmanaged-daemons", "excluded from reconciliation", "world.unmanaged.size > 0", "false"],
-    ["cleanup-without-an-identity", "identity is lost", "plan.create.length > 0 && identity === undefined", "false"],
+    [
+      "cleanup-of-unmanaged-daemons",
+      "excluded from reconciliation",
+      "world.unmanaged.size > 0",
+      "false",
+    ],
+    [
+      "cleanup-without-an-identity",
+      "identity is lost",
+      "plan.create.length > 0 && identity === undefined",
+      "false",
+    ],
   ]),
   ...inFile(`${deletion}/cleanup.ts`, `${deletion}/claims.test.ts`, [
     ["cleanup-of-a-users-claim", "keeps a user's claim", " || (mon === undefined && !isOfSet)", ""],
@@ -95,15 +180,40 @@ export const mutants = [
       "dependentObjects(live, kind, namespace))",
       "dependentObjects(live, kind, namespace).catch(() => []))",
     ],
-    ["cleanup-takes-unread-jobs-for-none", "whether the clean-up has started", "if (missingRight(error) === undefined) throw error;", ""],
+    [
+      "cleanup-takes-unread-jobs-for-none",
+      "whether the clean-up has started",
+      "if (missingRight(error) === undefined) throw error;",
+      "",
+    ],
   ]),
   ...inFile("src/scripts/clean_host.py", onFiles, [
-    ["py-cleans-any-unfinished-osd", "without an fsid", 'return found.get("osd_uuid") in uuids or', "return True or"],
-    ["py-cleans-below-any-view", "no LUKS header", "lambda: header_of(lower) is not None", "lambda: True"],
+    [
+      "py-cleans-any-unfinished-osd",
+      "without an fsid",
+      'return found.get("osd_uuid") in uuids or',
+      "return True or",
+    ],
+    [
+      "py-cleans-below-any-view",
+      "no LUKS header",
+      "lambda: header_of(lower) is not None",
+      "lambda: True",
+    ],
   ]),
   ...inFile("src/scripts/clean_host.py", `${deletion}/clean-host.test.ts`, [
-    ["py-cleans-the-folder-of-a-foreign-mon", "names the cluster's folders", 'return "foreignMon"', "return None"],
-    ["py-cleans-a-store-without-an-owner", "names the cluster's folders", 'return "unknownOwner"', "return None"],
+    [
+      "py-cleans-the-folder-of-a-foreign-mon",
+      "names the cluster's folders",
+      'return "foreignMon"',
+      "return None",
+    ],
+    [
+      "py-cleans-a-store-without-an-owner",
+      "names the cluster's folders",
+      'return "unknownOwner"',
+      "return None",
+    ],
   ]),
   ...inFile("src/scripts/lvm.py", onFiles, [
     [
@@ -114,11 +224,31 @@ export const mutants = [
     ],
   ]),
   ...inFile("src/scripts/wipe_osd.py", onFiles, [
-    ["py-wipes-the-volume-of-a-living-osd", "logical volume of an OSD that", "== UUID, is_destroyed)", "== UUID, lambda: True)"],
-    ["py-deletes-the-passphrase-of-a-living-osd", "passphrase in Vault", "are_wiped, is_destroyed)", "are_wiped, lambda: True)"],
-    ["py-wipes-a-claim-with-another-osd", "claim with another OSD", "return has_label(volume)", "return True"],
+    [
+      "py-wipes-the-volume-of-a-living-osd",
+      "logical volume of an OSD that",
+      "== UUID, is_destroyed)",
+      "== UUID, lambda: True)",
+    ],
+    [
+      "py-deletes-the-passphrase-of-a-living-osd",
+      "passphrase in Vault",
+      "are_wiped, is_destroyed)",
+      "are_wiped, lambda: True)",
+    ],
+    [
+      "py-wipes-a-claim-with-another-osd",
+      "claim with another OSD",
+      "return has_label(volume)",
+      "return True",
+    ],
   ]),
   ...inFile("src/scripts/prepare_claim.py", onFiles, [
-    ["py-takes-a-claim-that-lost-its-header", "lost its LUKS header", 'if osd["uuid"] in own and has_run(cluster, osd):', "if False:"],
+    [
+      "py-takes-a-claim-that-lost-its-header",
+      "lost its LUKS header",
+      'if osd["uuid"] in own and has_run(cluster, osd):',
+      "if False:",
+    ],
   ]),
 ];

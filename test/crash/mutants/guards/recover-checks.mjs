@@ -1,10 +1,20 @@
 import { inFile } from "../in-file.mjs";
 
 const rules = { file: "src/cli/recover/decide.ts", test: "src/cli/recover/decide.test.ts" };
-const inScene = (file, named) => ({ file: `src/cli/recover/${file}.ts`, test: "src/cli/recover/recover.test.ts", named });
+const inScene = (file, named) => ({
+  file: `src/cli/recover/${file}.ts`,
+  test: "src/cli/recover/recover.test.ts",
+  named,
+});
 const comparing = { ...rules, file: "src/cli/recover/compare.ts" };
-const withStores = (file, named) => ({ ...inScene(file, named), test: "src/cli/recover/compare.test.ts" });
-const withObstacles = (file, named) => ({ ...inScene(file, named), test: "src/cli/recover/obstacles.test.ts" });
+const withStores = (file, named) => ({
+  ...inScene(file, named),
+  test: "src/cli/recover/compare.test.ts",
+});
+const withObstacles = (file, named) => ({
+  ...inScene(file, named),
+  test: "src/cli/recover/obstacles.test.ts",
+});
 const onNode = { file: "src/scripts/recover_node.py", test: "src/scripts/recover-node.test.ts" };
 
 /** What `jackdaw recover` verifies before it believes a store, and what it checks before it begins. */
@@ -263,8 +273,18 @@ export const mutants = [
     put: '/store.db") else 1',
   },
   ...inFile("src/cli/recover/deleted.ts", "src/cli/deletions.test.ts", [
-    ["recover-deletes-holder-of-claim", "just before it stops", "before(call[0]).then(() => kube.delete(...call))", "kube.delete(...call)"],
-    ["recover-scales-holder-of-claim", "just before it stops", "before(call[0]).then(() => kube.apply(...call))", "kube.apply(...call)"],
+    [
+      "recover-deletes-holder-of-claim",
+      "just before it stops",
+      "before(call[0]).then(() => kube.delete(...call))",
+      "kube.delete(...call)",
+    ],
+    [
+      "recover-scales-holder-of-claim",
+      "just before it stops",
+      "before(call[0]).then(() => kube.apply(...call))",
+      "kube.apply(...call)",
+    ],
   ]),
   ...inFile("src/cli/recover/places.ts", "src/cli/deletions.test.ts", [
     ["recover-stops-osd-of-deleted-claim", "also with Retain", "if (isDeleted)", "if (false)"],
@@ -273,13 +293,28 @@ export const mutants = [
     ["recover-removes-last-holder", "its own Pod", "endangered.includes(claim)", "false"],
   ]),
   ...inFile("src/cli/deletions.ts", "src/cli/deletions.test.ts", [
-    ["recover-trusts-policy-delete", "whatever the flags say", 'spec?.persistentVolumeReclaimPolicy === "Retain"', "true"],
+    [
+      "recover-trusts-policy-delete",
+      "whatever the flags say",
+      'spec?.persistentVolumeReclaimPolicy === "Retain"',
+      "true",
+    ],
   ]),
   ...inFile("src/cli/status/deletion-problems.ts", "src/cli/deletions.test.ts", [
-    ["status-advises-despite-deleted-claims", "nothing but Retain", "endangered.length === 0", "true"],
+    [
+      "status-advises-despite-deleted-claims",
+      "nothing but Retain",
+      "endangered.length === 0",
+      "true",
+    ],
   ]),
   ...inFile("src/cli/recover/compare.ts", "src/cli/recover/compare.test.ts", [
-    ["recover-believes-told-uuids", "never seen one up", "!older.some((osd) => osd.uuid === uuid)", "true"],
+    [
+      "recover-believes-told-uuids",
+      "never seen one up",
+      "!older.some((osd) => osd.uuid === uuid)",
+      "true",
+    ],
     ["recover-replaces-mons-for-skew", "never seen one up", " + skewMs", ""],
     ["recover-replaces-mons-that-served", "never seen one up", "wasUp !== false", "false"],
   ]),
@@ -287,13 +322,38 @@ export const mutants = [
     ["recover-replaces-hidden-quorum", "cannot hide", "2 * hidden.length <= mons.length", "true"],
   ]),
   ...inFile("src/cli/recover/recovery.ts", "src/cli/recover/recovery.test.ts", [
-    ["recover-creates-unchecked", "check ends create", "check().then(() => kube.create(...call))", "kube.create(...call)"],
-    ["recover-updates-unchecked", "check ends update", "check().then(() => kube.update(...call))", "kube.update(...call)"],
-    ["recover-applies-unchecked", "check ends apply", "check().then(() => kube.apply(...call))", "kube.apply(...call)"],
-    ["recover-patches-unchecked", "check ends mergePatch", "check().then(() => kube.mergePatch(...call))", "kube.mergePatch(...call)"],
+    [
+      "recover-creates-unchecked",
+      "check ends create",
+      "check().then(() => kube.create(...call))",
+      "kube.create(...call)",
+    ],
+    [
+      "recover-updates-unchecked",
+      "check ends update",
+      "check().then(() => kube.update(...call))",
+      "kube.update(...call)",
+    ],
+    [
+      "recover-applies-unchecked",
+      "check ends apply",
+      "check().then(() => kube.apply(...call))",
+      "kube.apply(...call)",
+    ],
+    [
+      "recover-patches-unchecked",
+      "check ends mergePatch",
+      "check().then(() => kube.mergePatch(...call))",
+      "kube.mergePatch(...call)",
+    ],
     ["recover-asks-unchecked", "check ends confirm", "confirm().then(checked)", "confirm()"],
   ]),
   ...inFile("src/cli/status/daemon-problems.ts", "src/cli/status/disasters.test.ts", [
-    ["status-starts-rook-during-recovery", "never says to start", "deployment !== undefined && isStoppedByCommand(deployment)", "false"],
+    [
+      "status-starts-rook-during-recovery",
+      "never says to start",
+      "deployment !== undefined && isStoppedByCommand(deployment)",
+      "false",
+    ],
   ]),
 ];

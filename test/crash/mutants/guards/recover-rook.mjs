@@ -1,6 +1,10 @@
 import { inFile } from "../in-file.mjs";
 
-const inScene = (file, named) => ({ file: `src/cli/recover/${file}.ts`, test: "src/cli/recover/rook.test.ts", named });
+const inScene = (file, named) => ({
+  file: `src/cli/recover/${file}.ts`,
+  test: "src/cli/recover/rook.test.ts",
+  named,
+});
 const rules = { file: "src/cli/recover/decide.ts", test: "src/cli/recover/decide.test.ts" };
 
 /** What keeps `jackdaw recover` and Rook's operator out of each other's way. */
@@ -160,8 +164,18 @@ export const mutants = [
     put: "",
   },
   ...inFile("src/cli/recover/recover.ts", "src/cli/recover/rook.test.ts", [
-    ["recover-lets-rook-delete-former-claims", "lose the label", "await hideFormerClaims(kube, site.context.namespace);", ";"],
-    ["recover-leaves-rook-without-endpoints", "Rook gets the mons", "await mendEndpoints(run, plan.store);", ";"],
+    [
+      "recover-lets-rook-delete-former-claims",
+      "lose the label",
+      "await hideFormerClaims(kube, site.context.namespace);",
+      ";",
+    ],
+    [
+      "recover-leaves-rook-without-endpoints",
+      "Rook gets the mons",
+      "await mendEndpoints(run, plan.store);",
+      ";",
+    ],
     ["recover-overlooks-rooks-endpoints", "Rook gets the mons", " && !isUnlisted", ""],
   ]),
 ];

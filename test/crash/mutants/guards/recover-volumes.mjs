@@ -35,13 +35,45 @@ export const mutants = [
       "else if (isForeign)",
       "else if (false)",
     ],
-    ["restored-volume-of-two", "two volumes are reserved for one claim", "else if (isContested)", "else if (false)"],
+    [
+      "restored-volume-of-two",
+      "two volumes are reserved for one claim",
+      "else if (isContested)",
+      "else if (false)",
+    ],
   ]),
-  ...inFile("build", "volumes", [["restored-volume-is-deleted", "a restored volume goes with its claim", '"Retain",', '"Delete",']]),
+  ...inFile("build", "volumes", [
+    [
+      "restored-volume-is-deleted",
+      "a restored volume goes with its claim",
+      '"Retain",',
+      '"Delete",',
+    ],
+  ]),
   ...inFile("buckets", "buckets", [
-    ["restored-bucket-changes-namespace", "a bucket goes to another namespace", "key === undefined || isForeign", "key === undefined"],
-    ["restored-bucket-takes-record", "a bucket goes into the ObjectBucket of another claim", "!isBoundTo(record, claim)", "false"],
-    ["restored-bucket-replaces-used", "a bucket replaces one with objects unasked", "objectsIn(replaced) > 0", "false"],
-    ["restored-bucket-is-deleted", "a restored bucket goes with its claim", 'reclaimPolicy: "Retain"', 'reclaimPolicy: "Delete"'],
+    [
+      "restored-bucket-changes-namespace",
+      "a bucket goes to another namespace",
+      "key === undefined || isForeign",
+      "key === undefined",
+    ],
+    [
+      "restored-bucket-takes-record",
+      "a bucket goes into the ObjectBucket of another claim",
+      "!isBoundTo(record, claim)",
+      "false",
+    ],
+    [
+      "restored-bucket-replaces-used",
+      "a bucket replaces one with objects unasked",
+      "objectsIn(replaced) > 0",
+      "false",
+    ],
+    [
+      "restored-bucket-is-deleted",
+      "a restored bucket goes with its claim",
+      'reclaimPolicy: "Retain"',
+      'reclaimPolicy: "Delete"',
+    ],
   ]),
 ];

@@ -1,8 +1,15 @@
 const rules = { file: "src/cli/recover/decide.ts", test: "src/cli/recover/decide.test.ts" };
-const inScene = (file, named) => ({ file: `src/cli/recover/${file}.ts`, test: "src/cli/recover/recover.test.ts", named });
+const inScene = (file, named) => ({
+  file: `src/cli/recover/${file}.ts`,
+  test: "src/cli/recover/recover.test.ts",
+  named,
+});
 const comparing = { ...rules, file: "src/cli/recover/compare.ts" };
 const onNode = { file: "src/scripts/recover_node.py", test: "src/scripts/recover-node.test.ts" };
-const onClaims = { file: "src/scripts/encrypted_osds.py", test: "src/scripts/encrypted-osds.test.ts" };
+const onClaims = {
+  file: "src/scripts/encrypted_osds.py",
+  test: "src/scripts/encrypted-osds.test.ts",
+};
 
 /** The guards of `jackdaw recover` before it stops mons or puts another store in their place. */
 export const mutants = [
@@ -100,7 +107,11 @@ export const mutants = [
   {
     name: "recover-leaves-restored-pods",
     what: "the recovery waits in vain for a restored Pod",
-    ...{ file: "src/cli/recover/write.ts", test: "src/cli/recover/left-behind.test.ts", named: "Pods without their" },
+    ...{
+      file: "src/cli/recover/write.ts",
+      test: "src/cli/recover/left-behind.test.ts",
+      named: "Pods without their",
+    },
     find: "(metadata.ownerReferences ?? []).length === 0",
     put: "false",
   },

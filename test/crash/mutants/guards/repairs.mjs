@@ -1,4 +1,8 @@
-const repair = { file: "src/cli/status/health-checks/repair.ts", test: "src/cli/status/health-checks/checks.test.ts", named: "a repair" };
+const repair = {
+  file: "src/cli/status/health-checks/repair.ts",
+  test: "src/cli/status/health-checks/checks.test.ts",
+  named: "a repair",
+};
 
 /** The guards before the status offers `ceph pg repair`, which overwrites copies. */
 export const mutants = [

@@ -15,32 +15,82 @@ export const mutants = [
       "(place) => place.startsWith(`${poolOf(place)}:${zone.name}.`)",
       '(place) => place.includes(":")',
     ],
-    ["rgw-deletes-an-earlier-data-pool", "of a missing dataPool", "givenPool(spec.dataPool) ? [", "true ? ["],
+    [
+      "rgw-deletes-an-earlier-data-pool",
+      "of a missing dataPool",
+      "givenPool(spec.dataPool) ? [",
+      "true ? [",
+    ],
     [
       "rgw-deletes-earlier-metadata-pools",
       "of a missing metadataPool",
       "const metadata = givenPool(spec.metadataPool) ?",
       "const metadata = true ?",
     ],
-    ["rgw-deletes-a-pool-of-cephfs", "CephFS uses too", ' || "cephfs" in pool.application_metadata', ""],
-    ["rgw-root-ignores-new-stores", "has no zone yet", "users.some(({ metadata }) => metadata.deletionTimestamp === undefined) || ", ""],
-    ["rgw-root-ignores-its-age", "older than the store", "!isCreatedSince(world.object, pool.create_time)", "false"],
+    [
+      "rgw-deletes-a-pool-of-cephfs",
+      "CephFS uses too",
+      ' || "cephfs" in pool.application_metadata',
+      "",
+    ],
+    [
+      "rgw-root-ignores-new-stores",
+      "has no zone yet",
+      "users.some(({ metadata }) => metadata.deletionTimestamp === undefined) || ",
+      "",
+    ],
+    [
+      "rgw-root-ignores-its-age",
+      "older than the store",
+      "!isCreatedSince(world.object, pool.create_time)",
+      "false",
+    ],
   ]),
   ...inFile("src/rgw/zone-pools.ts", ofZones, [
-    ["rgw-ignores-guests-by-spec", "waits for CephObjectStore: .guest", "[...managers, ...guests]", "managers"],
+    [
+      "rgw-ignores-guests-by-spec",
+      "waits for CephObjectStore: .guest",
+      "[...managers, ...guests]",
+      "managers",
+    ],
   ]),
   ...inFile("src/rgw/zone-pools.ts", ofBuckets, [
-    ["rgw-root-ignores-other-pools", "keeps an unreadable", ': "rgw" in pool.application_metadata,', ": false,"],
-    ["rgw-root-unread-is-empty", "keeps an unreadable", '(await isCountedEmpty(pass, root)) ? "empty"', 'true ? "empty"'],
+    [
+      "rgw-root-ignores-other-pools",
+      "keeps an unreadable",
+      ': "rgw" in pool.application_metadata,',
+      ": false,",
+    ],
+    [
+      "rgw-root-unread-is-empty",
+      "keeps an unreadable",
+      '(await isCountedEmpty(pass, root)) ? "empty"',
+      'true ? "empty"',
+    ],
   ]),
   ...inFile("src/rgw/zone-buckets.ts", ofBuckets, [
-    ["rgw-takes-unlisted-for-empty", "keep a master zone", "!(await isCountedEmpty(pass, pool))", "false"],
+    [
+      "rgw-takes-unlisted-for-empty",
+      "keep a master zone",
+      "!(await isCountedEmpty(pass, pool))",
+      "false",
+    ],
     ["rgw-overlooks-buckets-in-own-pools", "are sought", "`${name}.rgw.meta:root`, ", ""],
-    ["rgw-overlooks-buckets-in-shared-pools", "are sought", "shared && `${shared}:${name}.meta.root`, ", ""],
+    [
+      "rgw-overlooks-buckets-in-shared-pools",
+      "are sought",
+      "shared && `${shared}:${name}.meta.root`, ",
+      "",
+    ],
     ["rgw-overlooks-buckets-of-the-zone", "are sought", ", zone?.domain_root", ""],
   ]),
   ...inFile("src/kinds/ceph-object-store/remove.ts", ofStores, [
-    ["rgw-store-ignores-a-left-pod", "Pod of an RGW", " && (await live.list(Pod, { namespace, labels })).length === 0", ""],
+    [
+      "rgw-store-ignores-a-left-pod",
+      "Pod of an RGW",
+      " && (await live.list(Pod, { namespace, labels })).length === 0",
+      "",
+    ],
   ]),
   ...inFile("src/kinds/ceph-object-store/remove.ts", ofBuckets, [
     [
@@ -51,27 +101,81 @@ export const mutants = [
     ],
   ]),
   ...inFile("src/kinds/ceph-object-store/remove.ts", "src/rgw/stores-of-a-zone.test.ts", [
-    ["rgw-store-ignores-users", "not in the cache yet", "[...users, ...accounts, ...claims]", "[...accounts, ...claims]"],
-    ["rgw-store-ignores-accounts", "not in the cache yet", "[...users, ...accounts, ...claims]", "[...users, ...claims]"],
+    [
+      "rgw-store-ignores-users",
+      "not in the cache yet",
+      "[...users, ...accounts, ...claims]",
+      "[...accounts, ...claims]",
+    ],
+    [
+      "rgw-store-ignores-accounts",
+      "not in the cache yet",
+      "[...users, ...accounts, ...claims]",
+      "[...users, ...claims]",
+    ],
   ]),
   ...inFile("src/kinds/ceph-object-zone/remove.ts", ofZones, [
-    ["rgw-zone-purges-preserved-namespaces", "preserves that", "spec.sharedPools?.preserveRadosNamespaceDataOnDelete === true", "false"],
-    ["rgw-zone-leaves-as-the-master", "for a preserved zone", " && found.view.group.master_zone !== found.view.zone.id", ""],
-    ["rgw-zone-takes-unread-for-empty", "where its buckets are", "return bucketDependents(undefined);", "return [];"],
-    ["rgw-zone-deletes-pools-of-a-store", "pools of its name to a store", "await isNameOfStore(live, namespace, name)", "false"],
+    [
+      "rgw-zone-purges-preserved-namespaces",
+      "preserves that",
+      "spec.sharedPools?.preserveRadosNamespaceDataOnDelete === true",
+      "false",
+    ],
+    [
+      "rgw-zone-leaves-as-the-master",
+      "for a preserved zone",
+      " && found.view.group.master_zone !== found.view.zone.id",
+      "",
+    ],
+    [
+      "rgw-zone-takes-unread-for-empty",
+      "where its buckets are",
+      "return bucketDependents(undefined);",
+      "return [];",
+    ],
+    [
+      "rgw-zone-deletes-pools-of-a-store",
+      "pools of its name to a store",
+      "await isNameOfStore(live, namespace, name)",
+      "false",
+    ],
   ]),
   ...inFile("src/kinds/ceph-object-zone/remove.ts", ofBuckets, [
-    ["rgw-zone-takes-originals-for-copies", "keep a master zone", " && group.master_zone !== zone.id", ""],
+    [
+      "rgw-zone-takes-originals-for-copies",
+      "keep a master zone",
+      " && group.master_zone !== zone.id",
+      "",
+    ],
   ]),
   ...inFile("src/kinds/ceph-object-zone-group/remove.ts", ofZones, [
-    ["rgw-zonegroup-ignores-its-objects", "waits for its CephObjectZones", "spec.zoneGroup === name", "false"],
+    [
+      "rgw-zonegroup-ignores-its-objects",
+      "waits for its CephObjectZones",
+      "spec.zoneGroup === name",
+      "false",
+    ],
   ]),
   ...inFile("src/kinds/ceph-object-realm/remove.ts", ofZones, [
-    ["rgw-realm-ignores-its-objects", "waits for its CephObjectZones", "spec.realm === name", "false"],
+    [
+      "rgw-realm-ignores-its-objects",
+      "waits for its CephObjectZones",
+      "spec.realm === name",
+      "false",
+    ],
   ]),
-  ...inFile("src/kinds/ceph-bucket-topic/remove.ts", "src/kinds/ceph-bucket-notification/notification.test.ts", [
-    ["rgw-topic-ignores-notifications", "deletion waits for the notification", "spec.topic === name", "false"],
-  ]),
+  ...inFile(
+    "src/kinds/ceph-bucket-topic/remove.ts",
+    "src/kinds/ceph-bucket-notification/notification.test.ts",
+    [
+      [
+        "rgw-topic-ignores-notifications",
+        "deletion waits for the notification",
+        "spec.topic === name",
+        "false",
+      ],
+    ],
+  ),
   ...inFile("src/kinds/ceph-object-store-account/remove.ts", `${users}/ownership.test.ts`, [
     ["rgw-account-is-emptied-unforced", "just after the check", "if (isForced(object)) for", "for"],
   ]),
@@ -87,7 +191,17 @@ export const mutants = [
     ],
   ]),
   ...inFile(`${claims}/remove.ts`, `${claims}/claim.test.ts`, [
-    ["rgw-claim-deletes-a-retained-bucket", "sets its ObjectBucket to Retain", 'source.reclaimPolicy === "Delete"', "true"],
-    ["rgw-claim-removes-an-owner", "sets its ObjectBucket to Retain", "if (!hasBucket) return", "return"],
+    [
+      "rgw-claim-deletes-a-retained-bucket",
+      "sets its ObjectBucket to Retain",
+      'source.reclaimPolicy === "Delete"',
+      "true",
+    ],
+    [
+      "rgw-claim-removes-an-owner",
+      "sets its ObjectBucket to Retain",
+      "if (!hasBucket) return",
+      "return",
+    ],
   ]),
 ];

@@ -13,9 +13,30 @@ const mutant = (file, name, what, find, put, named) => ({
 
 /** The guards of `jackdaw shutdown` and `jackdaw start`. */
 export const mutants = [
-  mutant("shutdown", "forgets-deleted-claims", "a power-off destroys a volume", "claims.endangered.length > 0", "false", "deleted claim"),
-  mutant("shutdown", "asks-nobody", "it goes on although the user declines", "if (!(await tools.confirm()))", "if (false)", "declines"),
-  mutant("shutdown", "acts-in-a-dry-run", "a dry run changes the cluster", "if (options.isDryRun)", "if (false)", "dry run"),
+  mutant(
+    "shutdown",
+    "forgets-deleted-claims",
+    "a power-off destroys a volume",
+    "claims.endangered.length > 0",
+    "false",
+    "deleted claim",
+  ),
+  mutant(
+    "shutdown",
+    "asks-nobody",
+    "it goes on although the user declines",
+    "if (!(await tools.confirm()))",
+    "if (false)",
+    "declines",
+  ),
+  mutant(
+    "shutdown",
+    "acts-in-a-dry-run",
+    "a dry run changes the cluster",
+    "if (options.isDryRun)",
+    "if (false)",
+    "dry run",
+  ),
   mutant(
     "shutdown",
     "ignores-obstacles",
@@ -40,7 +61,14 @@ export const mutants = [
     "if (false)",
     "eviction is refused",
   ),
-  mutant("shutdown", "trusts-silence", "a silent Ceph counts as one without clients", "...silenceOf(seen)", "...[]", "mons do not answer"),
+  mutant(
+    "shutdown",
+    "trusts-silence",
+    "a silent Ceph counts as one without clients",
+    "...silenceOf(seen)",
+    "...[]",
+    "mons do not answer",
+  ),
   mutant(
     "shutdown",
     "fights-a-start",
@@ -57,7 +85,14 @@ export const mutants = [
     "[] as string[]",
     "kubelet lists",
   ),
-  mutant("decide", "evicts-ceph", "an OSD on a volume is evicted", '["rook-ceph-mon", "rook-ceph-osd"]', '[""]', "evicts no OSD"),
+  mutant(
+    "decide",
+    "evicts-ceph",
+    "an OSD on a volume is evicted",
+    '["rook-ceph-mon", "rook-ceph-osd"]',
+    '[""]',
+    "evicts no OSD",
+  ),
   mutant(
     "decide",
     "takes-a-flag",
@@ -74,7 +109,14 @@ export const mutants = [
     "recordFor(cluster, former, seen.nodes,",
     "of a person",
   ),
-  mutant("decide", "forgets-cordons", "a second run forgets the cordons of the first", "...(former?.nodes ?? []), ", "", "of a person"),
+  mutant(
+    "decide",
+    "forgets-cordons",
+    "a second run forgets the cordons of the first",
+    "...(former?.nodes ?? []), ",
+    "",
+    "of a person",
+  ),
   mutant(
     "decide",
     "excuses-what-is-off",
@@ -83,7 +125,14 @@ export const mutants = [
     "true",
     "second shutdown",
   ),
-  mutant("decide-unmounted", "ignores-ceph", "a client of a node counts as another one", "if (isMount)", "if (false)", "has a watcher"),
+  mutant(
+    "decide-unmounted",
+    "ignores-ceph",
+    "a client of a node counts as another one",
+    "if (isMount)",
+    "if (false)",
+    "has a watcher",
+  ),
   mutant(
     "decide-unmounted",
     "trusts-a-lost-node",
@@ -124,9 +173,23 @@ export const mutants = [
     "homes",
     "20 minutes late",
   ),
-  mutant("start", "fights-a-shutdown", "it undoes a later shutdown", "begun.has(namespace) && ", "false && ", "later command"),
+  mutant(
+    "start",
+    "fights-a-shutdown",
+    "it undoes a later shutdown",
+    "begun.has(namespace) && ",
+    "false && ",
+    "later command",
+  ),
   mutant("decide", "misses-nfs", "a Pod that mounts NFS itself stays", " && !mountsNfs", "", "NFS"),
-  mutant("decide", "misses-a-named-node", "a Job's Pod comes back after the end", "namesItsNode(pod) || ", "", "only later"),
+  mutant(
+    "decide",
+    "misses-a-named-node",
+    "a Job's Pod comes back after the end",
+    "namesItsNode(pod) || ",
+    "",
+    "only later",
+  ),
   {
     name: "shutdown-goes-unnoticed",
     what: "the operator replaces the mon of a node that comes late",

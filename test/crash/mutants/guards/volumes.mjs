@@ -1,4 +1,7 @@
-const mounts = { file: "src/kinds/ceph-cluster/csi/mounts.ts", test: "src/kinds/ceph-cluster/csi/mounts.test.ts" };
+const mounts = {
+  file: "src/kinds/ceph-cluster/csi/mounts.ts",
+  test: "src/kinds/ceph-cluster/csi/mounts.test.ts",
+};
 
 /** The guards that keep mounted volumes from hanging. */
 export const mutants = [

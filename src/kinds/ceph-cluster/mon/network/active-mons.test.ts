@@ -1,5 +1,12 @@
 import { expect, test } from "@jest/globals";
-import { endpointsKey, keyOf, request, sayOf, setCount, startWith } from "../../../../../test/support/mon-world.ts";
+import {
+  endpointsKey,
+  keyOf,
+  request,
+  sayOf,
+  setCount,
+  startWith,
+} from "../../../../../test/support/mon-world.ts";
 import type { TestWorld } from "../../../../../test/support/test-world.ts";
 import { ConfigMap, EndpointSlice, KubeError, Service } from "../../../../kube/index.ts";
 
@@ -10,14 +17,27 @@ const ports = [
 ];
 
 async function addressesOfMons(world: TestWorld): Promise<string[]> {
-  const services = await world.kube.list(Service, { namespace: request.namespace, labels: { app: "rook-ceph-mon" } });
+  const services = await world.kube.list(Service, {
+    namespace: request.namespace,
+    labels: { app: "rook-ceph-mon" },
+  });
   return services.map(({ spec }) => spec?.clusterIP ?? "").sort();
 }
 
 function createSlice(world: TestWorld, name: string, addresses: string[]): Promise<EndpointSlice> {
-  const metadata = { ...keyOf(name), labels: { "kubernetes.io/service-name": "rook-ceph-active-mons" } };
+  const metadata = {
+    ...keyOf(name),
+    labels: { "kubernetes.io/service-name": "rook-ceph-active-mons" },
+  };
   const { apiVersion, kind } = EndpointSlice;
-  return world.kube.create(EndpointSlice, { apiVersion, kind, metadata, addressType: "IPv4", endpoints: [{ addresses }], ports });
+  return world.kube.create(EndpointSlice, {
+    apiVersion,
+    kind,
+    metadata,
+    addressType: "IPv4",
+    endpoints: [{ addresses }],
+    ports,
+  });
 }
 
 test("Rook's EndpointSlice of the mons stays as it is until they change, and then follows them; a user's stays", async () => {
@@ -41,7 +61,9 @@ test("Rook's EndpointSlice of the mons stays as it is until they change, and the
 test("an EndpointSlice of the mons that the operator cannot change is an event, and the mons change all the same", async () => {
   const world = await startWith(5);
   await createSlice(world, rooks, ["192.0.2.1"]);
-  world.kube.intercept(({ kind }) => (kind === "EndpointSlice" ? new KubeError("forbidden", "denied by a policy") : undefined));
+  world.kube.intercept(({ kind }) =>
+    kind === "EndpointSlice" ? new KubeError("forbidden", "denied by a policy") : undefined,
+  );
   await setCount(world, 5);
   await world.settle();
 

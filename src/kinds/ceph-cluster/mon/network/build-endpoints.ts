@@ -1,4 +1,9 @@
-import { formatMonEndpoints, formatMonHost, hostPort, monAddressAt } from "../../../../ceph/mon-host.ts";
+import {
+  formatMonEndpoints,
+  formatMonHost,
+  hostPort,
+  monAddressAt,
+} from "../../../../ceph/mon-host.ts";
 import { clusterSecret } from "../../../../daemons/pod/cluster-secret.ts";
 import type { BuildContext } from "../../../../daemons/pod/context.ts";
 import { ownedBy } from "../../../../daemons/pod/metadata.ts";
@@ -60,7 +65,10 @@ export function endpointsConfigMap(
   return {
     apiVersion: "v1",
     kind: "ConfigMap",
-    metadata: withClusterMetadata(context, { ...ownedBy(context, names.endpoints), finalizers: [disasterProtection] }),
+    metadata: withClusterMetadata(context, {
+      ...ownedBy(context, names.endpoints),
+      finalizers: [disasterProtection],
+    }),
     data: {
       data: formatMonEndpoints(mons),
       externalMons: "",
@@ -68,7 +76,11 @@ export function endpointsConfigMap(
       maxMonId: String(maxMonId),
       outOfQuorum: outOfQuorum.join(","),
       "csi-cluster-config-json": JSON.stringify([
-        { clusterID: context.namespace, monitors: mons.map((mon) => hostPort(mon.address, mon.port)), namespace: "" },
+        {
+          clusterID: context.namespace,
+          monitors: mons.map((mon) => hostPort(mon.address, mon.port)),
+          namespace: "",
+        },
       ]),
     },
   };

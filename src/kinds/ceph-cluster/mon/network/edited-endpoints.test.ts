@@ -1,5 +1,15 @@
 import { describe, expect, test } from "@jest/globals";
-import { allAre, change, cutPower, endpointsKey, keyOf, live, monsOf, sayOf, startWith } from "../../../../../test/support/mon-world.ts";
+import {
+  allAre,
+  change,
+  cutPower,
+  endpointsKey,
+  keyOf,
+  live,
+  monsOf,
+  sayOf,
+  startWith,
+} from "../../../../../test/support/mon-world.ts";
 import { ConfigMap, Deployment, Service } from "../../../../kube/kinds.ts";
 
 describe("endpoints that a user edited while the operator was down", () => {
@@ -27,7 +37,8 @@ describe("endpoints that a user edited while the operator was down", () => {
     const data = (await world.kube.get(ConfigMap, endpointsKey))?.data?.["data"] ?? "";
     // `kubectl rook-ceph mons restore-quorum a`, interrupted before it deletes anything
     await world.kube.mergePatch(ConfigMap, endpointsKey, { data: { data: data.split(",")[0] } });
-    for (const id of ["b", "c"]) await change(world, Deployment, `rook-ceph-mon-${id}`, { spec: { replicas: 0 } });
+    for (const id of ["b", "c"])
+      await change(world, Deployment, `rook-ceph-mon-${id}`, { spec: { replicas: 0 } });
     const state = world.ceph.state();
     if (state !== undefined) state.mons = state.mons.filter((mon) => mon.name === "a");
     await live(world, 120);

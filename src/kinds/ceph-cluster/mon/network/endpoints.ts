@@ -28,18 +28,35 @@ function hasOsds({ deployments, context }: World): boolean {
  *
  * @throws KubeError `conflict` if the ConfigMap has changed meanwhile
  */
-export async function writeEndpoints(world: World, act: Act, plan: MonPlan, mons: readonly PlacedMon[]): Promise<void> {
+export async function writeEndpoints(
+  world: World,
+  act: Act,
+  plan: MonPlan,
+  mons: readonly PlacedMon[],
+): Promise<void> {
   const { objects, quorum, lastIndex } = plan;
   const { kube, live } = act;
   const ids = mons.map((mon) => mon.id);
-  const said = (text: string | undefined) => (text ?? "").split(",").filter((id) => ids.includes(id));
+  const said = (text: string | undefined) =>
+    (text ?? "").split(",").filter((id) => ids.includes(id));
   const outBefore = said(objects.endpoints?.data?.["outOfQuorum"]);
   // while Ceph does not answer, its last answer stays valid
-  const out = quorum === undefined ? outBefore : ids.filter((id) => quorum.map.has(id) && !quorum.inQuorum.has(id));
-  const outOfQuorum = quorum !== undefined && quorum.ageMs < settledQuorumMs ? out.filter((id) => outBefore.includes(id)) : out;
+  const out =
+    quorum === undefined
+      ? outBefore
+      : ids.filter((id) => quorum.map.has(id) && !quorum.inQuorum.has(id));
+  const outOfQuorum =
+    quorum !== undefined && quorum.ageMs < settledQuorumMs
+      ? out.filter((id) => outBefore.includes(id))
+      : out;
   const maxMonId = Math.max(lastIndex, ...ids.map(daemonIndex));
-  const endpoints = endpointsConfigMap(world.context, mons, { maxMonId, outOfQuorum, nodes: world.nodes });
-  const isRight = objects.endpoints !== undefined && isApplied(endpoints, objects.endpoints, applier);
+  const endpoints = endpointsConfigMap(world.context, mons, {
+    maxMonId,
+    outOfQuorum,
+    nodes: world.nodes,
+  });
+  const isRight =
+    objects.endpoints !== undefined && isApplied(endpoints, objects.endpoints, applier);
   if (!isRight) {
     await updateActiveMons(world, act, { mons, endpoints: objects.endpoints });
     const { resourceVersion } = objects.endpoints?.metadata ?? {};

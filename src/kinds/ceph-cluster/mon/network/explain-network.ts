@@ -4,7 +4,10 @@ import type { RefusingNode } from "../placement/place.ts";
 import type { MonNetwork } from "./network.ts";
 
 /** Why a healthy mon has to be replaced. */
-export function sayOutdated({ network, address, hasOtherData, isOnClaim }: MonView, asked: MonNetwork): string {
+export function sayOutdated(
+  { network, address, hasOtherData, isOnClaim }: MonView,
+  asked: MonNetwork,
+): string {
   if (hasOtherData === true)
     return isOnClaim === true
       ? "its data is on a volume claim, but spec.mon requests none"
@@ -17,7 +20,11 @@ export function sayOutdated({ network, address, hasOtherData, isOnClaim }: MonVi
 }
 
 /** What the user can do if no node can take the mon's replacement. */
-export function sayWayOut({ network, hasOtherData }: MonView, asked: MonNetwork, nodes: readonly RefusingNode[]): string {
+export function sayWayOut(
+  { network, hasOtherData }: MonView,
+  asked: MonNetwork,
+  nodes: readonly RefusingNode[],
+): string {
   if (hasOtherData === true) return "add a node, or revert mon.volumeClaimTemplate";
   if (nodes.every(({ refusal }) => refusal.type === "noAddress"))
     return `give the nodes ${asked.family} addresses (or name one in annotation ${monIpAnnotation}), or revert spec.network`;

@@ -39,14 +39,20 @@ describe("mons in an outdated network", () => {
     await setNetwork(world, { provider: "" });
     await world.settle();
     expect(await world.condition("Ready")).toMatchObject({ status: "True" });
-    expect(quorumOf(world).map((mon) => mon.slice(2))).toEqual(Array.from({ length: count }, () => "10.96"));
+    expect(quorumOf(world).map((mon) => mon.slice(2))).toEqual(
+      Array.from({ length: count }, () => "10.96"),
+    );
     expect(await namesOfMons(world, Service)).toEqual(await namesOfMons(world, Deployment));
   });
 
   test("stay if the setting is reverted before the new mon is in quorum", async () => {
     const world = await clusterOn(3, { mon: { count: 3 }, mgr: { count: 1 } });
     await setNetwork(world, { provider: "host" });
-    for (let pass = 0; pass < 200 && !(await world.names(Deployment)).includes("rook-ceph-mon-d"); pass += 1) {
+    for (
+      let pass = 0;
+      pass < 200 && !(await world.names(Deployment)).includes("rook-ceph-mon-d");
+      pass += 1
+    ) {
       await world.reconcile(key);
       await world.clock.advance(200);
     }
@@ -61,6 +67,10 @@ describe("mons in an outdated network", () => {
     await world.settle();
     expect(await world.condition("Ready")).toMatchObject({ status: "True" });
     expect(quorumOf(world)).toEqual(["a 10.96", "b 10.96", "c 10.96"]);
-    expect(await namesOfMons(world, Service)).toEqual(["rook-ceph-mon-a", "rook-ceph-mon-b", "rook-ceph-mon-c"]);
+    expect(await namesOfMons(world, Service)).toEqual([
+      "rook-ceph-mon-a",
+      "rook-ceph-mon-b",
+      "rook-ceph-mon-c",
+    ]);
   });
 });

@@ -36,17 +36,28 @@ export function networkOfMon(mon: {
   const family = familyOf(address);
   if (hasService) return { onHost: false, family };
   const pod = deployment?.spec?.template.spec;
-  return { onHost: pod === undefined ? nodeAddress(node, family) === address : pod.hostNetwork === true, family };
+  return {
+    onHost: pod === undefined ? nodeAddress(node, family) === address : pod.hostNetwork === true,
+    family,
+  };
 }
 
 /** Undefined if the mon uses the requested network. */
-export function outdatedBy(asked: MonNetwork, network: MonNetwork | undefined): Outdated | undefined {
-  if (network === undefined || (network.onHost === asked.onHost && network.family === asked.family)) return undefined;
+export function outdatedBy(
+  asked: MonNetwork,
+  network: MonNetwork | undefined,
+): Outdated | undefined {
+  if (network === undefined || (network.onHost === asked.onHost && network.family === asked.family))
+    return undefined;
   return network.onHost && asked.onHost ? "otherNode" : "sameNode";
 }
 
 /** The same for a mon whose data the spec requests on a volume claim, or no longer on one. A mon without a Deployment has no data yet. */
-export function outdatedByData({ onHost }: MonNetwork, { isOnClaim }: MonLocation, wantsClaim: boolean): Outdated | undefined {
+export function outdatedByData(
+  { onHost }: MonNetwork,
+  { isOnClaim }: MonLocation,
+  wantsClaim: boolean,
+): Outdated | undefined {
   if (isOnClaim === undefined || isOnClaim === wantsClaim) return undefined;
   return onHost ? "otherNode" : "sameNode";
 }

@@ -5,14 +5,22 @@ import type { CephClusterSpec } from "../../../../api/ceph-cluster/ceph-cluster.
 import { Node } from "../../../../kube/kinds.ts";
 import { typedStore } from "../../../../simkube/controllers/sim-kinds.ts";
 
-const onHost: CephClusterSpec = { network: { provider: "host" }, mon: { count: 3 }, mgr: { count: 1 } };
+const onHost: CephClusterSpec = {
+  network: { provider: "host" },
+  mon: { count: 3 },
+  mgr: { count: 1 },
+};
 
-const hosts = (world: TestWorld): string[] => (world.ceph.state()?.mons ?? []).map(({ host }) => host).sort();
+const hosts = (world: TestWorld): string[] =>
+  (world.ceph.state()?.mons ?? []).map(({ host }) => host).sort();
 
 describe("on the host network a mon listens", () => {
   test("on the ExternalIP of a node without an InternalIP", async () => {
     const world = await createTestWorld({ devices: { node1: ["sdb"] }, nodes: 3, spec: onHost });
-    setNodeAddresses(typedStore(world.sim.store), "node2", { type: "ExternalIP", address: "198.51.100.2" });
+    setNodeAddresses(typedStore(world.sim.store), "node2", {
+      type: "ExternalIP",
+      address: "198.51.100.2",
+    });
     await world.settle();
     expect(await world.condition("Ready")).toMatchObject({ status: "True" });
     expect(hosts(world)).toEqual(["192.0.2.1", "192.0.2.3", "198.51.100.2"]);
@@ -39,7 +47,8 @@ describe("on the host network a mon listens", () => {
     const world = await createTestWorld({ devices: { node1: ["sdb"] }, nodes: 3, spec: onHost });
     await world.settle();
     const move = (addressOf: (n: number) => string) => {
-      for (const n of [1, 2, 3]) setNodeAddresses(typedStore(world.sim.store), `node${n}`, addressOf(n));
+      for (const n of [1, 2, 3])
+        setNodeAddresses(typedStore(world.sim.store), `node${n}`, addressOf(n));
     };
     move((n) => `192.0.2.10${n}`);
     await world.settle();

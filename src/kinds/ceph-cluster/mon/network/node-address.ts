@@ -11,6 +11,13 @@ export function nodeAddress(node: Node | undefined, family: IpFamily): string | 
 
 /** All addresses of a node in the order in which mons choose. */
 export function nodeAddresses(node: Node | undefined): string[] {
-  const ofType = (wanted: string) => (node?.status?.addresses ?? []).flatMap(({ type, address }) => (type === wanted ? [address] : []));
-  return [node?.metadata.annotations?.[monIpAnnotation] ?? [], ofType("InternalIP"), ofType("ExternalIP")].flat();
+  const ofType = (wanted: string) =>
+    (node?.status?.addresses ?? []).flatMap(({ type, address }) =>
+      type === wanted ? [address] : [],
+    );
+  return [
+    node?.metadata.annotations?.[monIpAnnotation] ?? [],
+    ofType("InternalIP"),
+    ofType("ExternalIP"),
+  ].flat();
 }

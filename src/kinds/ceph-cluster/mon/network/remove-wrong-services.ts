@@ -15,13 +15,16 @@ export async function removeWrongServices(act: Act, { views, objects }: MonPlan)
     if (otherService?.disprovedBy === undefined || service === undefined) continue;
     const permit = await gate(act, {
       what: `replace Service ${service.metadata.name}`,
-      request: { yes: `it has the address ${otherService.address}, but the ${otherService.disprovedBy} has ${address} for mon ${id}` },
+      request: {
+        yes: `it has the address ${otherService.address}, but the ${otherService.disprovedBy} has ${address} for mon ${id}`,
+      },
       ownership: isUnmanaged
         ? { no: `mon ${id} has the label ${doNotReconcileLabel}`, wayOut: "remove that label" }
         : { yes: "it has this mon's name and labels" },
       contents: nothing,
     });
-    if (permit.state === "permitted") await permit.run(() => deleteStored(act.kube, Service, service));
+    if (permit.state === "permitted")
+      await permit.run(() => deleteStored(act.kube, Service, service));
     else leaveOrWait(act, permit);
   }
 }

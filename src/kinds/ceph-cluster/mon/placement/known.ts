@@ -7,7 +7,9 @@ type Placement = Parameters<typeof isSchedulable>[1];
 
 /** Returns names for new mons: the letters after the last one that was ever used, except the `reserved` ones. */
 export function newMonIds(count: number, reserved: readonly string[], maxMonId: number): string[] {
-  const next = Array.from({ length: count + reserved.length }, (_, index) => daemonLetters(Math.max(maxMonId, -1) + 1 + index));
+  const next = Array.from({ length: count + reserved.length }, (_, index) =>
+    daemonLetters(Math.max(maxMonId, -1) + 1 + index),
+  );
   return next.filter((id) => !reserved.includes(id)).slice(0, count);
 }
 
@@ -56,14 +58,18 @@ export function findPlaces(input: {
   for (const id of input.ids) {
     const next = nextZones(input.zones, usedZones);
     const candidates = usable.filter(
-      (node) => next.include(node) && (input.allowMultiplePerNode || (onNode.get(hostnameOf(node)) ?? 0) === 0),
+      (node) =>
+        next.include(node) &&
+        (input.allowMultiplePerNode || (onNode.get(hostnameOf(node)) ?? 0) === 0),
     );
     const compare = (a: Stored<Node>, b: Stored<Node>) =>
-      (onNode.get(hostnameOf(a)) ?? 0) - (onNode.get(hostnameOf(b)) ?? 0) || (inZone.get(zoneIn(a)) ?? 0) - (inZone.get(zoneIn(b)) ?? 0);
+      (onNode.get(hostnameOf(a)) ?? 0) - (onNode.get(hostnameOf(b)) ?? 0) ||
+      (inZone.get(zoneIn(a)) ?? 0) - (inZone.get(zoneIn(b)) ?? 0);
     const [first] = candidates.sort(compare);
     const equals = candidates.filter((node) => first !== undefined && compare(first, node) === 0);
     const best = equals[input.takeTurns === true ? daemonIndex(id) % equals.length : 0];
-    if (best === undefined) return { state: "tooFewNodes", nodes: usable.length, zones: next.names };
+    if (best === undefined)
+      return { state: "tooFewNodes", nodes: usable.length, zones: next.names };
     hostnames.set(id, hostnameOf(best));
     usedZones.push(zoneIn(best));
     take(best);

@@ -19,7 +19,8 @@ export function locateMon(
   mon: KnownLocation,
   hostname: string,
 ): Pick<PlacedMon, "hostname" | "isOnClaim" | "zone"> {
-  if (mon.isMovable === true) return { hostname: undefined, isOnClaim: true, zone: spec.mon.zones && mon.zone };
+  if (mon.isMovable === true)
+    return { hostname: undefined, isOnClaim: true, zone: spec.mon.zones && mon.zone };
   const { onHost } = mon.network ?? askedNetwork(spec);
   const node = nodes.find((each) => hostnameOf(each) === hostname);
   const zone = spec.mon.zones && zoneOf({ label: spec.mon.zoneLabel }, node);

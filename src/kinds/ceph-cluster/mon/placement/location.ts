@@ -29,18 +29,33 @@ export function locationOf(input: {
   const { deployment, recorded, pods, nodes, zoneLabel } = input;
   const spec = deployment?.spec?.template.spec;
   const data = deployment === undefined ? {} : { isOnClaim: isOnClaim(deployment) };
-  if (data.isOnClaim === true && spec?.hostNetwork !== true && spec?.nodeSelector?.["kubernetes.io/hostname"] === undefined) {
+  if (
+    data.isOnClaim === true &&
+    spec?.hostNetwork !== true &&
+    spec?.nodeSelector?.["kubernetes.io/hostname"] === undefined
+  ) {
     const names = pods.flatMap((pod) => pod.spec?.nodeName ?? []);
     const node = nodes.find(({ metadata }) => names.includes(metadata.name));
     const zone = spec?.nodeSelector?.[zoneLabel] ?? node?.metadata.labels?.[zoneLabel];
-    return { ...data, isMovable: true, ...(node === undefined ? {} : { hostname: hostnameOf(node) }), ...zoned(zone) };
+    return {
+      ...data,
+      isMovable: true,
+      ...(node === undefined ? {} : { hostname: hostnameOf(node) }),
+      ...zoned(zone),
+    };
   }
   if (recorded === undefined) return data;
   const node = nodes.find((each) => hostnameOf(each) === recorded);
-  return { ...data, hostname: recorded, node: stateOf(node), ...zoned(node?.metadata.labels?.[zoneLabel]) };
+  return {
+    ...data,
+    hostname: recorded,
+    node: stateOf(node),
+    ...zoned(node?.metadata.labels?.[zoneLabel]),
+  };
 }
 
-const zoned = (zone: string | undefined): Pick<MonLocation, "zone"> => (zone === undefined ? {} : { zone });
+const zoned = (zone: string | undefined): Pick<MonLocation, "zone"> =>
+  zone === undefined ? {} : { zone };
 
 function stateOf(node: Node | undefined): MonNode {
   if (node === undefined) return "gone";

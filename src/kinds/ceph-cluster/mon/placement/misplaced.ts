@@ -6,7 +6,17 @@ export type Misplaced =
   /** The node is in none of `mon.zones`. */
   | { readonly type: "otherZone" }
   /** These mons are all that the rule allows on nodes with this label. */
-  | { readonly type: "crowded"; readonly rule: CrowdRule; readonly label: string; readonly value: string; readonly ids: readonly string[] };
+  | {
+      readonly type: "crowded";
+      readonly rule: CrowdRule;
+      readonly label: string;
+      readonly value: string;
+      readonly ids: readonly string[];
+    };
 
 /** The rules that limit how many mons run on a node, in a zone, or in another group of nodes. */
-export type CrowdRule = "allowMultiplePerNode" | "zones" | "podAntiAffinity" | "topologySpreadConstraints";
+export type CrowdRule =
+  | "allowMultiplePerNode"
+  | "zones"
+  | "podAntiAffinity"
+  | "topologySpreadConstraints";

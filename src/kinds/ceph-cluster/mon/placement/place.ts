@@ -1,4 +1,8 @@
-import { hostnameOf, isNodeReady, type isSchedulable } from "../../../../daemons/pod/schedulable-nodes.ts";
+import {
+  hostnameOf,
+  isNodeReady,
+  type isSchedulable,
+} from "../../../../daemons/pod/schedulable-nodes.ts";
 import type { IpFamily, Node, Stored } from "../../../../kube/index.ts";
 import type { MonNetwork } from "../network/network.ts";
 import { nodeAddress } from "../network/node-address.ts";
@@ -59,7 +63,8 @@ export function placeForMon(input: PlaceInput): MonPlace {
   const shunned = new Set(hostsOf(present.filter((mon) => mon.out !== undefined)));
   const open = openNodes(input, present);
   const inTurn = zonesInTurn(input);
-  const allowed = (some: readonly Stored<Node>[]) => some.filter((node) => input.refuses(node) === undefined);
+  const allowed = (some: readonly Stored<Node>[]) =>
+    some.filter((node) => input.refuses(node) === undefined);
   const apart = open.filter((node) => !shunned.has(hostnameOf(node)));
   for (const candidates of isOnlyMoving(input) ? [allowed(open)] : [allowed(apart), apart, open]) {
     const placed = findPlaces({
@@ -87,10 +92,21 @@ export function placeForMon(input: PlaceInput): MonPlace {
   const ifRoomIsMade = [...shunned].filter(
     (hostname) =>
       taken.filter((each) => each === hostname).length === 1 &&
-      nodes.some((node) => hostnameOf(node) === hostname && takesMon(node, input) && !lacksAddress(node, asked) && inTurn.include(node)),
+      nodes.some(
+        (node) =>
+          hostnameOf(node) === hostname &&
+          takesMon(node, input) &&
+          !lacksAddress(node, asked) &&
+          inTurn.include(node),
+      ),
   );
   const clashing = present.filter((mon) => mon.out !== undefined && waits(mon)).map(({ id }) => id);
-  return { nowhere: nodes.map((node) => refusalOf(node, present, input)), ifRoomIsMade, clashing, ...placeOnSameNode(input, present) };
+  return {
+    nowhere: nodes.map((node) => refusalOf(node, present, input)),
+    ifRoomIsMade,
+    clashing,
+    ...placeOnSameNode(input, present),
+  };
 }
 
 interface PlaceInput {
@@ -125,11 +141,15 @@ const anyOf = (zones: MonZones): MonZones => ({ ...zones, names: undefined });
 const hostsOf = (mons: readonly MonView[]): string[] => mons.flatMap((mon) => mon.hostname ?? []);
 
 /** Whether a mon could not listen on the node: on the host network it needs an address of its family. */
-export const lacksAddress = (node: Node, { onHost, family }: MonNetwork): boolean => onHost && nodeAddress(node, family) === undefined;
+export const lacksAddress = (node: Node, { onHost, family }: MonNetwork): boolean =>
+  onHost && nodeAddress(node, family) === undefined;
 
 /** The zones for the next mon. Mons that are out of quorum, outdated or misplaced do not count: the next mon replaces them. */
 function zonesInTurn({ zones, mons }: PlaceInput): NextZones {
-  const staying = mons.filter((mon) => (mon.isMember || mon.isInMap) && (mon.out ?? mon.outdated ?? mon.misplaced) === undefined);
+  const staying = mons.filter(
+    (mon) =>
+      (mon.isMember || mon.isInMap) && (mon.out ?? mon.outdated ?? mon.misplaced) === undefined,
+  );
   return nextZones(
     zones,
     staying.map((mon) => mon.zone),
@@ -141,37 +161,65 @@ function openNodes(input: PlaceInput, present: readonly MonView[]): Stored<Node>
   const { nodes, asked } = input;
   const inTurn = zonesInTurn(input);
   // the operator first updates a mon that was created when mons could not share nodes
-  const kept = new Set(hostsOf(present.filter((mon) => mon.keepsOthersOff || mon.outdated === "otherNode")));
+  const kept = new Set(
+    hostsOf(present.filter((mon) => mon.keepsOthersOff || mon.outdated === "otherNode")),
+  );
   return nodes.filter(
     (node) =>
-      !kept.has(hostnameOf(node)) && !lacksAddress(node, asked) && holderOf(node, asked, present) === undefined && inTurn.include(node),
+      !kept.has(hostnameOf(node)) &&
+      !lacksAddress(node, asked) &&
+      holderOf(node, asked, present) === undefined &&
+      inTurn.include(node),
   );
 }
 
 /** The mon that has the address which a new mon on this node would get. */
-function holderOf(node: Node, { onHost, family }: MonNetwork, present: readonly MonView[]): MonView | undefined {
+function holderOf(
+  node: Node,
+  { onHost, family }: MonNetwork,
+  present: readonly MonView[],
+): MonView | undefined {
   const address = onHost ? nodeAddress(node, family) : undefined;
   return address === undefined ? undefined : present.find((mon) => mon.address === address);
 }
 
 /** Where a mon would run next to the one that it replaces: all other mons have a node of their own. */
-function placeOnSameNode(input: PlaceInput, present: readonly MonView[]): { onSameNode?: string; wouldBeOnSameNode?: true } {
+function placeOnSameNode(
+  input: PlaceInput,
+  present: readonly MonView[],
+): { onSameNode?: string; wouldBeOnSameNode?: true } {
   const { id, nodes, placement, asked, zones } = input;
   // while Ceph does not answer, no mon is known to be in the monmap, and the mons' rules for their nodes stay unchanged
-  const going = present.filter((mon) => mon.outdated === "sameNode" && (mon.out === undefined || !mon.isInMap));
+  const going = present.filter(
+    (mon) => mon.outdated === "sameNode" && (mon.out === undefined || !mon.isInMap),
+  );
   const taken = hostsOf(present.filter((mon) => !going.includes(mon)));
   const isGoing = new Set(hostsOf(going));
   const find = (candidates: readonly Stored<Node>[]) => {
     const placed = findPlaces({
-      ...{ ids: [id], taken, nodes, candidates, placement, allowMultiplePerNode: false, takeTurns: true },
+      ...{
+        ids: [id],
+        taken,
+        nodes,
+        candidates,
+        placement,
+        allowMultiplePerNode: false,
+        takeTurns: true,
+      },
       zones: anyOf(zones),
     });
     return placed.state === "placed" ? placed.hostnames.get(id) : undefined;
   };
-  const onSameNode = find(openNodes(input, present).filter((node) => isGoing.has(hostnameOf(node))));
+  const onSameNode = find(
+    openNodes(input, present).filter((node) => isGoing.has(hostnameOf(node))),
+  );
   if (onSameNode !== undefined) return { onSameNode, wouldBeOnSameNode: true };
   const { include } = zonesInTurn(input);
-  return find(nodes.filter((node) => isGoing.has(hostnameOf(node)) && !lacksAddress(node, asked) && include(node))) === undefined
+  return find(
+    nodes.filter(
+      (node) => isGoing.has(hostnameOf(node)) && !lacksAddress(node, asked) && include(node),
+    ),
+  ) === undefined
     ? {}
     : { wouldBeOnSameNode: true };
 }
@@ -183,10 +231,12 @@ function refusalOf(node: Stored<Node>, mons: readonly MonView[], input: PlaceInp
   const keeper = here.find((mon) => mon.keepsOthersOff);
   const refuse = (refusal: NodeRefusal): RefusingNode => ({ hostname, refusal });
   if (lacksAddress(node, asked)) return refuse({ type: "noAddress", family: asked.family });
-  if (keeper !== undefined && allowMultiplePerNode) return refuse({ type: "keepsOthersOff", id: keeper.id });
+  if (keeper !== undefined && allowMultiplePerNode)
+    return refuse({ type: "keepsOthersOff", id: keeper.id });
   const why = isOnlyMoving(input) ? input.refuses(node) : undefined;
   // the mon that has to move is not what keeps another one from its node
-  if (why !== undefined && (why.type !== "crowded" || why.rule !== "allowMultiplePerNode")) return refuse({ type: "rule", why });
+  if (why !== undefined && (why.type !== "crowded" || why.rule !== "allowMultiplePerNode"))
+    return refuse({ type: "rule", why });
   if (here.length > 0) return refuse({ type: "hasMons", ids: here.map((mon) => mon.id) });
   const { names, include } = zonesInTurn(input);
   if (!include(node)) return refuse({ type: "zone", next: names });

@@ -1,6 +1,13 @@
 import { appOf } from "../../../../daemons/labels.ts";
 import type { BuildContext } from "../../../../daemons/pod/context.ts";
-import { antiAffinityOf, asIfInService, concerns, type Misfit, podFit, requiredSpreadOf } from "../../../../daemons/pod/pod-fit.ts";
+import {
+  antiAffinityOf,
+  asIfInService,
+  concerns,
+  type Misfit,
+  podFit,
+  requiredSpreadOf,
+} from "../../../../daemons/pod/pod-fit.ts";
 import { hostnameOf, isSchedulable } from "../../../../daemons/pod/schedulable-nodes.ts";
 import type { Node, Pod, PodTemplateSpec, Stored, Toleration } from "../../../../kube/index.ts";
 import { apps, names } from "../../pass/names.ts";
@@ -45,15 +52,27 @@ export function judgePlaces(
   const crowded = (node: Stored<Node>, some: readonly Limit[]): Misplaced | undefined =>
     some.flatMap(({ rule, label, most, only }): Misplaced[] => {
       const value = node.metadata.labels?.[label];
-      const ids = staying.flatMap((mon) => (mon.node.metadata.labels?.[label] === value ? mon.id : []));
-      return value === undefined || value !== (only ?? value) || ids.length < most ? [] : [{ type: "crowded", rule, label, value, ids }];
+      const ids = staying.flatMap((mon) =>
+        mon.node.metadata.labels?.[label] === value ? mon.id : [],
+      );
+      return value === undefined || value !== (only ?? value) || ids.length < most
+        ? []
+        : [{ type: "crowded", rule, label, value, ids }];
     })[0];
   const excluded = (node: Stored<Node>, misfit: Misfit | undefined): Misplaced | undefined => {
     const labels = node.metadata.labels ?? {};
     if (misfit !== undefined) return { type: "misfit", misfit };
-    if (spec.mon.zones?.names.includes(labels[spec.mon.zoneLabel] ?? "") === false) return { type: "otherZone" };
-    const spread = requiredSpreadOf(placementOn(context, node)).find(({ topologyKey }) => labels[topologyKey] === undefined);
-    return spread && { type: "misfit", misfit: { type: "topologySpreadConstraints", topologyKey: spread.topologyKey } };
+    if (spec.mon.zones?.names.includes(labels[spec.mon.zoneLabel] ?? "") === false)
+      return { type: "otherZone" };
+    const spread = requiredSpreadOf(placementOn(context, node)).find(
+      ({ topologyKey }) => labels[topologyKey] === undefined,
+    );
+    return (
+      spread && {
+        type: "misfit",
+        misfit: { type: "topologySpreadConstraints", topologyKey: spread.topologyKey },
+      }
+    );
   };
   const others = pods.filter((pod) => appOf(pod) !== apps.mon);
   const fitsAlone = podFit(namespace, nodes, others);
@@ -62,24 +81,37 @@ export function judgePlaces(
     const node = nodeOf(mon);
     if (node === undefined || !(mon.isMember || mon.isInMap)) continue;
     const tolerations: readonly Toleration[] =
-      deployments.find(({ metadata }) => metadata.name === names.mon(mon.id))?.spec?.template.spec?.tolerations ?? [];
+      deployments.find(({ metadata }) => metadata.name === names.mon(mon.id))?.spec?.template.spec
+        ?.tolerations ?? [];
     // a mon that is about to be replaced must not drive out its successor
     const counts = mon.isInQuorum && mon.outdated === undefined;
     // the scheduler applies these itself when a mon without a fixed node restarts
-    const own = limits.filter(({ rule }) => mon.isMovable !== true || rule === "zones" || rule === "podAntiAffinity");
-    const misfit = fitsAlone({ template: templateOf(context, mon.id, node) }, asIfInService(node, tolerations));
-    const why = mon.isUnmanaged ? undefined : (excluded(node, misfit) ?? (counts ? crowded(node, own) : undefined));
+    const own = limits.filter(
+      ({ rule }) => mon.isMovable !== true || rule === "zones" || rule === "podAntiAffinity",
+    );
+    const misfit = fitsAlone(
+      { template: templateOf(context, mon.id, node) },
+      asIfInService(node, tolerations),
+    );
+    const why = mon.isUnmanaged
+      ? undefined
+      : (excluded(node, misfit) ?? (counts ? crowded(node, own) : undefined));
     if (why !== undefined) misplaced.set(mon.id, why);
     else if (counts) staying.push({ id: mon.id, node });
   }
-  const fits = podFit(namespace, nodes, [...others, ...objects.pods.filter((pod) => appOf(pod) === apps.mon).map(withoutOwnRule)]);
+  const fits = podFit(namespace, nodes, [
+    ...others,
+    ...objects.pods.filter((pod) => appOf(pod) === apps.mon).map(withoutOwnRule),
+  ]);
   const { resources = {} } = settingsOf(context, "mon");
   return {
     views: mons.map((mon) => {
       const why = misplaced.get(mon.id);
       return why === undefined ? mon : { ...mon, misplaced: why };
     }),
-    refuses: (node) => excluded(node, fits({ template: templateOf(context, "", node, { resources }) }, node)) ?? crowded(node, limits),
+    refuses: (node) =>
+      excluded(node, fits({ template: templateOf(context, "", node, { resources }) }, node)) ??
+      crowded(node, limits),
   };
 }
 
@@ -93,34 +125,70 @@ function withoutOwnRule(pod: Stored<Pod>): Stored<Pod> {
 const hostnameLabel = "kubernetes.io/hostname";
 
 /** The parts of a mon's Pod that rule out nodes. Its affinity to Pods is left out: these may be unknown to the operator. */
-function templateOf(context: BuildContext, id: string, node: Stored<Node>, container: object = {}): PodTemplateSpec {
-  const { affinity: { podAffinity: _unknown, ...affinity } = {}, tolerations = [] } = placementOn(context, node);
-  return { metadata: { labels: labelsOf(context, id) }, spec: { affinity, tolerations, containers: [{ name: "mon", ...container }] } };
+function templateOf(
+  context: BuildContext,
+  id: string,
+  node: Stored<Node>,
+  container: object = {},
+): PodTemplateSpec {
+  const { affinity: { podAffinity: _unknown, ...affinity } = {}, tolerations = [] } = placementOn(
+    context,
+    node,
+  );
+  return {
+    metadata: { labels: labelsOf(context, id) },
+    spec: { affinity, tolerations, containers: [{ name: "mon", ...container }] },
+  };
 }
 
 const placementOn = (context: BuildContext, node: Stored<Node>) =>
   monPlacementIn(context, node.metadata.labels?.[context.spec.mon.zoneLabel]);
 
-const labelsOf = (context: BuildContext, id: string) => ({ ...settingsOf(context, "mon").labels, ...monLabels(context, id) });
+const labelsOf = (context: BuildContext, id: string) => ({
+  ...settingsOf(context, "mon").labels,
+  ...monLabels(context, id),
+});
 
 /** The limits follow from `mon.count`, not from the present mons: they stay the same while a mon and its successor both exist. */
-function limitsOf(context: BuildContext, nodes: readonly Stored<Node>[], mons: readonly MonView[]): Limit[] {
+function limitsOf(
+  context: BuildContext,
+  nodes: readonly Stored<Node>[],
+  mons: readonly MonView[],
+): Limit[] {
   const { count, allowMultiplePerNode, zones, zoneLabel, stretch } = context.spec.mon;
   const placement = placementOf(context, "mon");
   const isAmongMons = (rule: Parameters<typeof concerns>[0]) =>
     concerns(rule, context.namespace, labelsOf(context, "a"), labelsOf(context, "b"));
-  const usable = nodes.filter((node) => isSchedulable(node, placement) || mons.some(({ hostname }) => hostname === hostnameOf(node)));
+  const usable = nodes.filter(
+    (node) =>
+      isSchedulable(node, placement) || mons.some(({ hostname }) => hostname === hostnameOf(node)),
+  );
   const spread = requiredSpreadOf(placement)
     .filter(isAmongMons)
     .map(({ topologyKey: label, maxSkew }): Limit => {
-      const domains = Math.max(1, new Set(usable.flatMap((node) => node.metadata.labels?.[label] ?? [])).size);
+      const domains = Math.max(
+        1,
+        new Set(usable.flatMap((node) => node.metadata.labels?.[label] ?? [])).size,
+      );
       // the fullest domain, if all others have `maxSkew` fewer
-      return { rule: "topologySpreadConstraints", label, most: Math.floor((count + (domains - 1) * maxSkew) / domains) };
+      return {
+        rule: "topologySpreadConstraints",
+        label,
+        most: Math.floor((count + (domains - 1) * maxSkew) / domains),
+      };
     });
   return [
-    ...(allowMultiplePerNode ? [] : [{ rule: "allowMultiplePerNode", label: hostnameLabel, most: 1 } as const]),
-    ...(zones === undefined ? [] : [{ rule: "zones", label: zoneLabel, most: Math.ceil(count / zones.names.length) } as const]),
-    ...(stretch === undefined ? [] : [{ rule: "zones", label: zoneLabel, most: 1, only: stretch.arbiter } as const]),
+    ...(allowMultiplePerNode
+      ? []
+      : [{ rule: "allowMultiplePerNode", label: hostnameLabel, most: 1 } as const]),
+    ...(zones === undefined
+      ? []
+      : [
+          { rule: "zones", label: zoneLabel, most: Math.ceil(count / zones.names.length) } as const,
+        ]),
+    ...(stretch === undefined
+      ? []
+      : [{ rule: "zones", label: zoneLabel, most: 1, only: stretch.arbiter } as const]),
     ...antiAffinityOf(placement)
       .filter(isAmongMons)
       .map(({ topologyKey: label }): Limit => ({ rule: "podAntiAffinity", label, most: 1 })),

@@ -7,7 +7,9 @@ export const mostNodesNamed = 6;
 /** The nodes that cannot take another mon; at most `mostNodesNamed` of them by name. */
 export function sayNodes(nodes: readonly RefusingNode[], fields: MonFields): string {
   if (nodes.length === 0) return "there are no nodes";
-  const named = nodes.slice(0, mostNodesNamed).map(({ hostname, refusal }) => `${hostname} ${sayNode(refusal, fields)}`);
+  const named = nodes
+    .slice(0, mostNodesNamed)
+    .map(({ hostname, refusal }) => `${hostname} ${sayNode(refusal, fields)}`);
   return `${named.join(", ")}${nodes.length > mostNodesNamed ? ` and ${nodes.length - mostNodesNamed} more` : ""}`;
 }
 

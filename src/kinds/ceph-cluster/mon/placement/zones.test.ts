@@ -8,7 +8,8 @@ const rooms = { node1: "a", node2: "a", node3: "a", node4: "b", node5: "c", node
 const zones = ["a", "b", "c"].map((name) => ({ name }));
 
 let world: TestWorld;
-const change = (name: string, metadata: object) => world.kube.mergePatch(Node, { name }, { metadata });
+const change = (name: string, metadata: object) =>
+  world.kube.mergePatch(Node, { name }, { metadata });
 const placed = async () => {
   const mons = await world.kube.list(Deployment, { labels: { app: "rook-ceph-mon" } });
   return Object.fromEntries(
@@ -55,7 +56,9 @@ test("a lost mon waits if its zone has no other node, and the status names the z
   expect(await placed()).toEqual({ a: "a", b: "b", c: "c" });
   expect(await world.condition("Ready")).toMatchObject({
     status: "False",
-    message: expect.stringContaining("node2 is not in zone b, where mon.zones requires the next mon"),
+    message: expect.stringContaining(
+      "node2 is not in zone b, where mon.zones requires the next mon",
+    ),
   });
 });
 
@@ -65,6 +68,7 @@ test("a new cluster with a zone without nodes starts no mon", async () => {
   expect(await placed()).toEqual({});
   expect(await world.condition("Ready")).toMatchObject({
     reason: "NotEnoughNodes",
-    message: "mon.zones requires the next mon in zone z, but no node there can take one; add nodes there, or change mon.zones",
+    message:
+      "mon.zones requires the next mon in zone z, but no node there can take one; add nodes there, or change mon.zones",
   });
 });

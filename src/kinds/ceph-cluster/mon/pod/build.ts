@@ -9,7 +9,15 @@ import { leaveLostNode } from "../../../../daemons/pod/leave-lost-node.ts";
 import { ownedBy } from "../../../../daemons/pod/metadata.ts";
 import { spreadOverNodes } from "../../../../daemons/pod/placement.ts";
 import { daemonFlags, hostFolder, keyringVolume } from "../../../../daemons/pod/pod-parts.ts";
-import type { Deployment, EnvVar, Named, PersistentVolumeClaim, PodSpec, Service, Volume } from "../../../../kube/index.ts";
+import type {
+  Deployment,
+  EnvVar,
+  Named,
+  PersistentVolumeClaim,
+  PodSpec,
+  Service,
+  Volume,
+} from "../../../../kube/index.ts";
 import { apps, names, serviceAccounts } from "../../pass/names.ts";
 import type { PlacedMon } from "../../pass/placed-mon.ts";
 import { settingsOf } from "../../pods/component-settings.ts";
@@ -37,7 +45,11 @@ export function monLabels(context: BuildContext, id: string): Record<string, str
 }
 
 /** The Service whose cluster IP is the mon's permanent address in the monmap. `clusterIP` restores the address of a lost Service. */
-export function monService(context: BuildContext, { id, port }: Pick<PlacedMon, "id" | "port">, clusterIP?: string): Service {
+export function monService(
+  context: BuildContext,
+  { id, port }: Pick<PlacedMon, "id" | "port">,
+  clusterIP?: string,
+): Service {
   return {
     apiVersion: "v1",
     kind: "Service",
@@ -49,7 +61,9 @@ export function monService(context: BuildContext, { id, port }: Pick<PlacedMon, 
       publishNotReadyAddresses: true,
       selector: daemonSelector(monType, context.namespace, id),
       ports: [
-        ...(port === msgr2Port ? [] : [{ name: "tcp-msgr1", port: 6789, protocol: "TCP", targetPort: 6789 }]),
+        ...(port === msgr2Port
+          ? []
+          : [{ name: "tcp-msgr1", port: 6789, protocol: "TCP", targetPort: 6789 }]),
         { name: "tcp-msgr2", port: 3300, protocol: "TCP", targetPort: 3300 },
       ],
     },
@@ -60,7 +74,11 @@ export function monService(context: BuildContext, { id, port }: Pick<PlacedMon, 
  * The claim for a mon's data. It has no owner: Kubernetes would delete it with the CephCluster, and without the mons' data all other data of
  * the cluster is lost. The operator deletes it with the mon, or when it destroys the cluster's data.
  */
-export function monClaim(context: BuildContext, id: string, { size, storageClassName }: ClaimSettings): Named<PersistentVolumeClaim> {
+export function monClaim(
+  context: BuildContext,
+  id: string,
+  { size, storageClassName }: ClaimSettings,
+): Named<PersistentVolumeClaim> {
   return {
     apiVersion: "v1",
     kind: "PersistentVolumeClaim",
@@ -95,10 +113,17 @@ export function monDeployment(
     // Rook replaces a mon on a claim that lacks this label
     ...(mon.isOnClaim === true ? { ownLabels: { pvc_name: names.mon(mon.id) } } : {}),
     settings: settingsOf(context, "mon"),
-    probes: { livenessProbe: spec.healthCheck.livenessProbe.mon, startupProbe: spec.healthCheck.startupProbe.mon },
+    probes: {
+      livenessProbe: spec.healthCheck.livenessProbe.mon,
+      startupProbe: spec.healthCheck.startupProbe.mon,
+    },
     pod: {
       ...placement,
-      affinity: spreadOverNodes(placement.affinity, appLabels(apps.mon, context.namespace), !spec.mon.allowMultiplePerNode),
+      affinity: spreadOverNodes(
+        placement.affinity,
+        appLabels(apps.mon, context.namespace),
+        !spec.mon.allowMultiplePerNode,
+      ),
       serviceAccountName: serviceAccounts.default,
       ...nodesOf(context, mon, placement.tolerations),
     },
@@ -110,12 +135,19 @@ export function monDeployment(
         "--foreground",
         `--public-addr=${mon.address}`,
         // in stretch mode, a mon cannot join without its location, and serves only OSDs whose bucket has the same name
-        ...(spec.mon.stretch && mon.zone ? [`--set-crush-location=${spec.mon.stretch.domain}=${crushName(mon.zone)}`] : []),
+        ...(spec.mon.stretch && mon.zone
+          ? [`--set-crush-location=${spec.mon.stretch.domain}=${crushName(mon.zone)}`]
+          : []),
         `--setuser-match-path=/var/lib/ceph/mon/ceph-${mon.id}/store.db`,
       ],
-      env: [...monVariables(context, mon), ...(mon.isOnClaim === true ? [{ name: "MON_CLAIM", value: names.mon(mon.id) }] : [])],
+      env: [
+        ...monVariables(context, mon),
+        ...(mon.isOnClaim === true ? [{ name: "MON_CLAIM", value: names.mon(mon.id) }] : []),
+      ],
       // where mons may share a node, the successor of a deleted Pod starts at once, and would find the store locked
-      ...(spec.mon.allowMultiplePerNode ? {} : { lifecycle: { preStop: { exec: { command: ["/bin/bash", "-c", leaveLastScript] } } } }),
+      ...(spec.mon.allowMultiplePerNode
+        ? {}
+        : { lifecycle: { preStop: { exec: { command: ["/bin/bash", "-c", leaveLastScript] } } } }),
       ports: [
         ...(isMsgr2Only ? [] : [{ name: "tcp-msgr1", containerPort: 6789, protocol: "TCP" }]),
         { name: "tcp-msgr2", containerPort: 3300, protocol: "TCP" },
@@ -123,7 +155,11 @@ export function monDeployment(
       volumeMounts: [
         keyring.mount,
         // as with Rook; the top folder of a volume may contain lost+found
-        { name: dataVolume, mountPath: `/var/lib/ceph/mon/ceph-${mon.id}`, ...(mon.isOnClaim === true ? { subPath: "data" } : {}) },
+        {
+          name: dataVolume,
+          mountPath: `/var/lib/ceph/mon/ceph-${mon.id}`,
+          ...(mon.isOnClaim === true ? { subPath: "data" } : {}),
+        },
       ],
     },
     volumes: [keyring.volume, volumeOf(context, mon)],

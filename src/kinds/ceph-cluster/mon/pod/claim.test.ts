@@ -1,22 +1,35 @@
 import { beforeEach, describe, expect, test } from "@jest/globals";
-import { createTestWorld, type TestWorld, type TestWorldState } from "../../../../../test/support/test-world.ts";
+import {
+  createTestWorld,
+  type TestWorld,
+  type TestWorldState,
+} from "../../../../../test/support/test-world.ts";
 import { CephCluster, type CephClusterSpec } from "../../../../api/ceph-cluster/ceph-cluster.ts";
 import { Deployment, Node, PersistentVolumeClaim, Pod } from "../../../../kube/kinds.ts";
 import { powerAnnotation } from "../../../../simkube/controllers/nodes.ts";
 
 const key = { namespace: "rook-ceph", name: "rook-ceph" };
-const template = { spec: { storageClassName: "fast", resources: { requests: { storage: "20Gi" } } } };
+const template = {
+  spec: { storageClassName: "fast", resources: { requests: { storage: "20Gi" } } },
+};
 const onClaims: NonNullable<CephClusterSpec["mon"]> = { count: 3, volumeClaimTemplate: template };
 
 const start = (mon: CephClusterSpec["mon"], from?: TestWorldState) =>
-  createTestWorld({ devices: { node1: ["sdb"] }, nodes: 4, spec: { mon }, ...(from ? { from } : {}) });
+  createTestWorld({
+    devices: { node1: ["sdb"] },
+    nodes: 4,
+    spec: { mon },
+    ...(from ? { from } : {}),
+  });
 
 const claims = async (world: TestWorld) =>
   Object.fromEntries(
-    (await world.kube.list(PersistentVolumeClaim, { namespace: "rook-ceph" })).map(({ metadata, spec }) => [
-      metadata.name?.replace("rook-ceph-mon-", ""),
-      `${spec?.resources?.requests?.["storage"] ?? ""} ${spec?.storageClassName ?? "default"}`,
-    ]),
+    (await world.kube.list(PersistentVolumeClaim, { namespace: "rook-ceph" })).map(
+      ({ metadata, spec }) => [
+        metadata.name?.replace("rook-ceph-mon-", ""),
+        `${spec?.resources?.requests?.["storage"] ?? ""} ${spec?.storageClassName ?? "default"}`,
+      ],
+    ),
   );
 const pods = async (world: TestWorld) =>
   Object.fromEntries(
@@ -42,12 +55,20 @@ describe("mons on volume claims", () => {
     expect(await world.condition("Ready")).toMatchObject({ status: "True" });
     expect(await claims(world)).toEqual({ a: "20Gi fast", b: "20Gi fast", c: "20Gi fast" });
     const mons = await world.kube.list(Deployment, { labels: { app: "rook-ceph-mon" } });
-    expect(mons.map(({ spec }) => spec?.template.spec?.nodeSelector)).toEqual([undefined, undefined, undefined]);
+    expect(mons.map(({ spec }) => spec?.template.spec?.nodeSelector)).toEqual([
+      undefined,
+      undefined,
+      undefined,
+    ]);
   });
 
   test("move to another node with their data when their node is lost", async () => {
     const { a: node = "" } = await pods(world);
-    await world.kube.mergePatch(Node, { name: node }, { metadata: { annotations: { [powerAnnotation]: "off" } } });
+    await world.kube.mergePatch(
+      Node,
+      { name: node },
+      { metadata: { annotations: { [powerAnnotation]: "off" } } },
+    );
     for (let n = 0; n < 40; n += 1) {
       await world.clock.advance(10_000);
       await world.reconcile(key);
@@ -81,9 +102,16 @@ describe("mons on volume claims", () => {
 
   test("also keep claims that belonged to the CephCluster, as those of Rook do", async () => {
     const { metadata } = (await world.kube.get(CephCluster, key)) ?? {};
-    const owner = { apiVersion: "ceph.rook.io/v1", kind: "CephCluster", name: "rook-ceph", uid: metadata?.uid ?? "" };
+    const owner = {
+      apiVersion: "ceph.rook.io/v1",
+      kind: "CephCluster",
+      name: "rook-ceph",
+      uid: metadata?.uid ?? "",
+    };
     const claim = { namespace: "rook-ceph", name: "rook-ceph-mon-a" };
-    await world.kube.mergePatch(PersistentVolumeClaim, claim, { metadata: { ownerReferences: [owner] } });
+    await world.kube.mergePatch(PersistentVolumeClaim, claim, {
+      metadata: { ownerReferences: [owner] },
+    });
     await world.reconcile(key);
     await world.kube.delete(CephCluster, key);
     await world.settle();
@@ -94,11 +122,23 @@ describe("mons on volume claims", () => {
   test("lose their claims when the CephCluster is deleted with all its data, but a user's claim stays", async () => {
     const metadata = { namespace: "rook-ceph", name: "theirs" };
     const spec = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
-    await world.kube.create(PersistentVolumeClaim, { apiVersion: "v1", kind: "PersistentVolumeClaim", metadata, spec });
-    const mon = structuredClone(await world.kube.get(Deployment, { namespace: "rook-ceph", name: "rook-ceph-mon-a" }));
-    mon?.spec?.template.spec?.volumes?.push({ name: "theirs", persistentVolumeClaim: { claimName: "theirs" } });
+    await world.kube.create(PersistentVolumeClaim, {
+      apiVersion: "v1",
+      kind: "PersistentVolumeClaim",
+      metadata,
+      spec,
+    });
+    const mon = structuredClone(
+      await world.kube.get(Deployment, { namespace: "rook-ceph", name: "rook-ceph-mon-a" }),
+    );
+    mon?.spec?.template.spec?.volumes?.push({
+      name: "theirs",
+      persistentVolumeClaim: { claimName: "theirs" },
+    });
     if (mon !== undefined) await world.kube.writesAs("user").update(Deployment, mon);
-    await world.kube.mergePatch(CephCluster, key, { spec: { cleanupPolicy: { confirmation: "yes-really-destroy-data" } } });
+    await world.kube.mergePatch(CephCluster, key, {
+      spec: { cleanupPolicy: { confirmation: "yes-really-destroy-data" } },
+    });
     await world.kube.delete(CephCluster, key);
     await world.settle();
 
@@ -112,7 +152,9 @@ test("mons in folders are replaced when the spec requests claims, and the status
   await world.kube.mergePatch(CephCluster, key, { spec: { mon: onClaims } });
   await world.reconcile(key);
   expect(await world.condition("Ready")).toMatchObject({
-    message: expect.stringContaining("its data is in dataDirHostPath, but spec.mon requests a volume claim; mon d is joining"),
+    message: expect.stringContaining(
+      "its data is in dataDirHostPath, but spec.mon requests a volume claim; mon d is joining",
+    ),
   });
   await world.settle();
 
@@ -121,7 +163,10 @@ test("mons in folders are replaced when the spec requests claims, and the status
 });
 
 test("a mon whose claim gets no volume keeps the cluster from Ready, and the status says so", async () => {
-  const world = await start({ count: 1, volumeClaimTemplate: { spec: { storageClassName: "missing" } } });
+  const world = await start({
+    count: 1,
+    volumeClaimTemplate: { spec: { storageClassName: "missing" } },
+  });
   await world.settle();
 
   expect(await claims(world)).toEqual({ a: "10Gi missing" });
@@ -132,14 +177,25 @@ test("a mon whose claim gets no volume keeps the cluster from Ready, and the sta
 });
 
 test("mons on claims in zones stay in their zone", async () => {
-  const zones = [{ name: "a" }, { name: "b", volumeClaimTemplate: { spec: { storageClassName: "b-only" } } }];
-  const world = await start({ count: 2, failureDomainLabel: "room", zones, volumeClaimTemplate: {} });
+  const zones = [
+    { name: "a" },
+    { name: "b", volumeClaimTemplate: { spec: { storageClassName: "b-only" } } },
+  ];
+  const world = await start({
+    count: 2,
+    failureDomainLabel: "room",
+    zones,
+    volumeClaimTemplate: {},
+  });
   for (const [node, room] of Object.entries({ node1: "a", node2: "a", node3: "b", node4: "b" }))
     await world.kube.mergePatch(Node, { name: node }, { metadata: { labels: { room } } });
   await world.settle();
 
   const mons = await world.kube.list(Deployment, { labels: { app: "rook-ceph-mon" } });
-  expect(mons.map(({ spec }) => spec?.template.spec?.nodeSelector)).toEqual([{ room: "a" }, { room: "b" }]);
+  expect(mons.map(({ spec }) => spec?.template.spec?.nodeSelector)).toEqual([
+    { room: "a" },
+    { room: "b" },
+  ]);
   expect(await claims(world)).toEqual({ a: "10Gi default", b: "10Gi b-only" });
 });
 
@@ -158,7 +214,9 @@ test("a mon on the host network has the claim of its zone", async () => {
 test("a claim grows with its template, and never shrinks", async () => {
   const world = await start({ count: 1, volumeClaimTemplate: template });
   await world.settle();
-  const withSize = (storage: string) => ({ volumeClaimTemplate: { spec: { resources: { requests: { storage } } } } });
+  const withSize = (storage: string) => ({
+    volumeClaimTemplate: { spec: { resources: { requests: { storage } } } },
+  });
 
   await change(world, withSize("30Gi"));
   expect(await claims(world)).toEqual({ a: "30Gi fast" });

@@ -3,7 +3,10 @@ import type { ClaimSettings } from "../../../../api/ceph-cluster/mon-defaults.ts
 import type { Deployment, Volume } from "../../../../kube/index.ts";
 
 /** The volume claim that the spec requests for a mon in this zone; undefined if mons store their data in folders of their nodes. */
-export function requestedClaim({ mon }: Pick<NormalizedClusterSpec, "mon">, zone: string | undefined): ClaimSettings | undefined {
+export function requestedClaim(
+  { mon }: Pick<NormalizedClusterSpec, "mon">,
+  zone: string | undefined,
+): ClaimSettings | undefined {
   return mon.zones?.claims[zone ?? ""] ?? mon.claim;
 }
 
@@ -12,6 +15,8 @@ export const dataVolume = "ceph-daemon-data";
 
 /** Whether the mon of a Deployment stores its data on a volume claim. */
 export function isOnClaim({ spec }: Deployment): boolean {
-  const volume: Volume | undefined = spec?.template.spec?.volumes?.find(({ name }) => name === dataVolume);
+  const volume: Volume | undefined = spec?.template.spec?.volumes?.find(
+    ({ name }) => name === dataVolume,
+  );
   return volume?.persistentVolumeClaim !== undefined;
 }

@@ -21,7 +21,11 @@ import { requestedClaim } from "./claim.ts";
 export const ofMons: Readonly<Selector> = { labels: { app: apps.mon } };
 
 /** Ensures the volume claims of mons, before their Pods. Returns those that the API server rejects. */
-export async function ensureClaims(context: BuildContext, act: Act, placed: readonly PlacedMon[]): Promise<Troubled[]> {
+export async function ensureClaims(
+  context: BuildContext,
+  act: Act,
+  placed: readonly PlacedMon[],
+): Promise<Troubled[]> {
   const troubled: Troubled[] = [];
   let cached: readonly PersistentVolumeClaim[] | undefined;
   for (const { id, isOnClaim, zone } of placed) {
@@ -29,17 +33,28 @@ export async function ensureClaims(context: BuildContext, act: Act, placed: read
     const settings = isOnClaim === true ? requestedClaim(context.spec, zone) : undefined;
     if (settings === undefined) continue;
     const claim = monClaim(context, id, settings);
-    cached ??= await act.kube.list(PersistentVolumeClaim, { namespace: context.namespace, ...ofMons });
+    cached ??= await act.kube.list(PersistentVolumeClaim, {
+      namespace: context.namespace,
+      ...ofMons,
+    });
     const known = cached.find(({ metadata }) => metadata.name === claim.metadata.name);
     if (known !== undefined && patchFor(context, known, claim) === undefined) continue;
     const why = await rejectionOf(() => ensure(context, act, claim));
-    if (why !== undefined) troubled.push({ object: `PersistentVolumeClaim ${names.mon(id)}`, trouble: rejectionTrouble(why) });
+    if (why !== undefined)
+      troubled.push({
+        object: `PersistentVolumeClaim ${names.mon(id)}`,
+        trouble: rejectionTrouble(why),
+      });
   }
   return troubled;
 }
 
 /** Creates or changes a claim. It asks the API server, because the cache lacks claims without the label. */
-async function ensure(context: BuildContext, { live, kube }: Act, claim: Named<PersistentVolumeClaim>): Promise<void> {
+async function ensure(
+  context: BuildContext,
+  { live, kube }: Act,
+  claim: Named<PersistentVolumeClaim>,
+): Promise<void> {
   const found = await live.get(PersistentVolumeClaim, keyOf(claim));
   if (found === undefined) {
     await createOnce(() => kube.create(PersistentVolumeClaim, claim));
@@ -53,12 +68,20 @@ async function ensure(context: BuildContext, { live, kube }: Act, claim: Named<P
  * The patch that enlarges a claim; undefined if it needs none. Kubernetes allows no other change, and fills in what a claim does not name, such
  * as the storage class. A claim of Rook's stops belonging to the CephCluster, with which it would be deleted; see `monClaim`.
  */
-function patchFor({ owner }: BuildContext, found: PersistentVolumeClaim, claim: PersistentVolumeClaim): MergePatch | undefined {
+function patchFor(
+  { owner }: BuildContext,
+  found: PersistentVolumeClaim,
+  claim: PersistentVolumeClaim,
+): MergePatch | undefined {
   const { uid, resourceVersion, ownerReferences = [] } = found.metadata;
   const others = ownerReferences.filter((each) => each.uid !== owner.uid);
   const released = others.length < ownerReferences.length ? { ownerReferences: others } : {};
-  const larger = sizeOf(claim) > sizeOf(found) ? { spec: { resources: claim.spec?.resources } } : {};
-  return Object.keys({ ...released, ...larger }).length > 0 ? { metadata: { uid, resourceVersion, ...released }, ...larger } : undefined;
+  const larger =
+    sizeOf(claim) > sizeOf(found) ? { spec: { resources: claim.spec?.resources } } : {};
+  return Object.keys({ ...released, ...larger }).length > 0
+    ? { metadata: { uid, resourceVersion, ...released }, ...larger }
+    : undefined;
 }
 
-const sizeOf = ({ spec }: PersistentVolumeClaim): number => parseQuantity(spec?.resources?.requests?.["storage"] ?? "0") ?? 0;
+const sizeOf = ({ spec }: PersistentVolumeClaim): number =>
+  parseQuantity(spec?.resources?.requests?.["storage"] ?? "0") ?? 0;

@@ -1,6 +1,10 @@
 import { advise, command } from "../../../../daemons/diagnosis/advice.ts";
 import { type ExitWords, explainExit } from "../../../../daemons/diagnosis/explain-exit.ts";
-import { type AnswerCodes, readAnswerLine, type ScriptAnswer } from "../../../../daemons/diagnosis/script-answer.ts";
+import {
+  type AnswerCodes,
+  readAnswerLine,
+  type ScriptAnswer,
+} from "../../../../daemons/diagnosis/script-answer.ts";
 import { sayObjects, type Trouble } from "../../../../daemons/diagnosis/trouble.ts";
 
 /** The answers of mon.sh. `claim` is empty for a mon whose store is in dataDirHostPath. */
@@ -25,8 +29,11 @@ export function storeAnswerOf(trouble: Trouble | undefined): StoreAnswer | undef
  */
 export function explainMonExit(trouble: Trouble, all: readonly Trouble[] = [trouble]): Trouble {
   const explained = explainExit(trouble, monCodes, (answer): ExitWords => {
-    if (answer.code === "storeNotCreated") return { what: `ceph-mon --mkfs created no store on node ${answer.node}` };
-    const alike = all.flatMap((each) => storeAnswerOf(each) ?? []).filter(({ code }) => code === answer.code);
+    if (answer.code === "storeNotCreated")
+      return { what: `ceph-mon --mkfs created no store on node ${answer.node}` };
+    const alike = all
+      .flatMap((each) => storeAnswerOf(each) ?? [])
+      .filter(({ code }) => code === answer.code);
     return sayStores(answer.code, alike);
   });
   // one mon may have been restarted already, and another one not yet
@@ -35,12 +42,19 @@ export function explainMonExit(trouble: Trouble, all: readonly Trouble[] = [trou
 
 /** The way back comes first: the OSDs of the earlier cluster have all its data, and a removed store makes it harder to get that. */
 function sayStores(code: StoreAnswer["code"], answers: readonly StoreAnswer[]): ExitWords {
-  const places = sayObjects(answers.map(({ mon, node, claim }) => (claim === "" ? `folder mon-${mon} on ${node}` : `claim ${claim}`)));
+  const places = sayObjects(
+    answers.map(({ mon, node, claim }) =>
+      claim === "" ? `folder mon-${mon} on ${node}` : `claim ${claim}`,
+    ),
+  );
   if (code === "lostStore")
     return {
       what: "it has no store, but its cluster exists and no quorum of other mons answers",
       help: [
-        advise("to restore the quorum from the stores or OSDs that are left", command`jackdaw recover`),
+        advise(
+          "to restore the quorum from the stores or OSDs that are left",
+          command`jackdaw recover`,
+        ),
         advise(`or bring back ${places}`),
       ],
     };
@@ -48,7 +62,10 @@ function sayStores(code: StoreAnswer["code"], answers: readonly StoreAnswer[]): 
   return {
     what: `its store${hasFolder ? " in dataDirHostPath" : ""} belongs to another cluster`,
     help: [
-      advise("to get that cluster back with its data, as after a reinstallation", command`jackdaw recover`),
+      advise(
+        "to get that cluster back with its data, as after a reinstallation",
+        command`jackdaw recover`,
+      ),
       ...(hasFolder ? [advise("to leave it as it is, use another dataDirHostPath")] : []),
       advise(`only if nobody needs that cluster's data, remove ${places}`),
     ],

@@ -36,7 +36,11 @@ beforeEach(() => {
 afterEach(() => rmSync(root, { recursive: true }));
 
 /** Starts mon a on node1 with a folder instead of the machine's root, and returns what it prints last. */
-function start(env: Readonly<Record<string, string>>, storeOf?: "its cluster" | "another cluster", fsid = "another-fsid"): string {
+function start(
+  env: Readonly<Record<string, string>>,
+  storeOf?: "its cluster" | "another cluster",
+  fsid = "another-fsid",
+): string {
   const write = (path: string, key: string) => {
     mkdirSync(join(root, path, ".."), { recursive: true });
     writeFileSync(join(root, path), `[mon.]\n\tkey = ${key}\n`);
@@ -44,23 +48,30 @@ function start(env: Readonly<Record<string, string>>, storeOf?: "its cluster" | 
   write("etc/ceph/keyring-store/keyring", env["KEY"] ?? "its cluster");
   if (storeOf !== undefined) {
     mkdirSync(join(root, "var/lib/ceph/mon/ceph-a/store.db"), { recursive: true });
-    writeFileSync(join(root, "var/lib/ceph/mon/ceph-a/store.db/000013.sst"), `cluster_uuid\0${fsid}\n`);
+    writeFileSync(
+      join(root, "var/lib/ceph/mon/ceph-a/store.db/000013.sst"),
+      `cluster_uuid\0${fsid}\n`,
+    );
     write("var/lib/ceph/mon/ceph-a/keyring", storeOf);
   }
   const script = monScript.replaceAll(/(?<=[\s"'=])\/(?=(?:etc|var|run|tmp)\/)/g, `${root}/`);
   mkdirSync(join(root, "tmp"));
-  const { stderr } = spawnSync("bash", ["--norc", "-c", programs + (env["PROGRAMS"] ?? "") + script, "mon", "--id=a"], {
-    encoding: "utf8",
-    env: {
-      PATH: process.env["PATH"],
-      MON_ID: "a",
-      MON_HOST: "[v2:192.0.2.1:3300]",
-      MON_MEMBERS: "a",
-      MON_JOINING: "a",
-      FSID: "its-fsid",
-      ...env,
+  const { stderr } = spawnSync(
+    "bash",
+    ["--norc", "-c", programs + (env["PROGRAMS"] ?? "") + script, "mon", "--id=a"],
+    {
+      encoding: "utf8",
+      env: {
+        PATH: process.env["PATH"],
+        MON_ID: "a",
+        MON_HOST: "[v2:192.0.2.1:3300]",
+        MON_MEMBERS: "a",
+        MON_JOINING: "a",
+        FSID: "its-fsid",
+        ...env,
+      },
     },
-  });
+  );
   return stderr.trim();
 }
 
@@ -70,21 +81,39 @@ test("a mon starts with its store, and creates it first if it is missing", () =>
   expect(start(node, "its cluster")).toBe("ceph-mon --id=a");
   rmSync(join(root, "var"), { recursive: true });
   rmSync(join(root, "tmp"), { recursive: true });
-  expect(start({ ...node, MAKES_STORE: "yes" })).toBe("ceph-mon --id=a --mgr-initial-modules=iostat");
+  expect(start({ ...node, MAKES_STORE: "yes" })).toBe(
+    "ceph-mon --id=a --mgr-initial-modules=iostat",
+  );
 });
 
 test.each([
-  ["gets the new key in its file", { MONMAP_FLAGS: "[--auth-preferred-cipher <cipher>]" }, "its cluster"],
+  [
+    "gets the new key in its file",
+    { MONMAP_FLAGS: "[--auth-preferred-cipher <cipher>]" },
+    "its cluster",
+  ],
   ["keeps its file with a Ceph release whose mons compare these files", {}, "another cluster"],
 ])("a mon whose key was rotated starts, and %s", (_name, env, key) => {
-  expect(start({ NODE_NAME: "node1", ...env }, "another cluster", "its-fsid")).toBe("ceph-mon --id=a");
-  expect(readFileSync(join(root, "var/lib/ceph/mon/ceph-a/keyring"), "utf8")).toContain(`[mon.]\n\tkey = ${key}\n`);
+  expect(start({ NODE_NAME: "node1", ...env }, "another cluster", "its-fsid")).toBe(
+    "ceph-mon --id=a",
+  );
+  expect(readFileSync(join(root, "var/lib/ceph/mon/ceph-a/keyring"), "utf8")).toContain(
+    `[mon.]\n\tkey = ${key}\n`,
+  );
 });
 
 test("a new cluster's mon leaves the interval between maps to the configuration, which flags and the admin socket would outrank", () => {
   const later = `sleep() { :; }; python3() { echo "\${@: -3}" >&2; }; exec() { wait; echo "$@" >&2; }\n`;
 
-  expect(start({ MGR_MODULES: "", MAKES_STORE: "yes", MON_JOINING: "", ADMIN_SOCKET: "", PROGRAMS: later }).split("\n")).toEqual([
+  expect(
+    start({
+      MGR_MODULES: "",
+      MAKES_STORE: "yes",
+      MON_JOINING: "",
+      ADMIN_SOCKET: "",
+      PROGRAMS: later,
+    }).split("\n"),
+  ).toEqual([
     "config set mon_election_timeout 5",
     "config set mon_probe_timeout 2",
     "config set paxos_min_wait 0.05",
@@ -102,7 +131,9 @@ test.each([
 ])("if %s, a mon delays its end by these seconds", (_, answer, seconds) => {
   const standIns = `sleep() { printf '%s ' "$1"; }; timeout() { ${answer}; }\n`;
 
-  expect(spawnSync("bash", ["--norc", "-c", standIns + leaveLastScript], { encoding: "utf8" })).toMatchObject({
+  expect(
+    spawnSync("bash", ["--norc", "-c", standIns + leaveLastScript], { encoding: "utf8" }),
+  ).toMatchObject({
     status: 0,
     stdout: seconds,
   });
@@ -111,19 +142,27 @@ test.each([
 const ciphers = "[--auth-allowed-ciphers <cipher1,cipher2,...>]";
 
 test.each([
-  ["accepts aes keys if the cluster has them", "AQBz", ciphers, " --auth-allowed-ciphers aes,aes256k"],
+  [
+    "accepts aes keys if the cluster has them",
+    "AQBz",
+    ciphers,
+    " --auth-allowed-ciphers aes,aes256k",
+  ],
   ["keeps Ceph's default with aes256k keys", "AgBz", ciphers, ""],
   ["names no key types with a Ceph release that has none", "AQBz", "", ""],
 ])("the first monmap %s", (_name, KEY, MONMAP_FLAGS, flag) => {
   start({ NODE_NAME: "node1", MGR_MODULES: "iostat", MAKES_STORE: "yes", KEY, MONMAP_FLAGS });
 
   const path = join(root, "tmp/monmap");
-  expect(readFileSync(path, "utf8")).toBe(`--create --clobber --fsid its-fsid --addv a [v2:192.0.2.1:3300]${flag} ${path}\n`);
+  expect(readFileSync(path, "utf8")).toBe(
+    `--create --clobber --fsid its-fsid --addv a [v2:192.0.2.1:3300]${flag} ${path}\n`,
+  );
 });
 
 const claim = { MON_CLAIM: "rook-ceph-mon-a" };
 const exists = { CLUSTER_EXISTS: "yes" };
-const wayBack = "to get that cluster back with its data, as after a reinstallation: jackdaw recover";
+const wayBack =
+  "to get that cluster back with its data, as after a reinstallation: jackdaw recover";
 const lost = "it has no store, but its cluster exists and no quorum of other mons answers";
 const quorum = "to restore the quorum from the stores or OSDs that are left: jackdaw recover";
 
@@ -140,18 +179,33 @@ test.each<[string, string, string, Parameters<typeof start>]>([
     `${wayBack}; only if nobody needs that cluster's data, remove claim rook-ceph-mon-a`,
     [claim, "another cluster"],
   ],
-  ["that has lost its folder, without a quorum of the others", lost, `${quorum}; or bring back folder mon-a on node1`, [exists]],
+  [
+    "that has lost its folder, without a quorum of the others",
+    lost,
+    `${quorum}; or bring back folder mon-a on node1`,
+    [exists],
+  ],
   [
     "that has lost its volume, without a quorum of the others",
     lost,
     `${quorum}; or bring back claim rook-ceph-mon-a`,
     [{ ...claim, ...exists }],
   ],
-  ["whose store Ceph does not create", "ceph-mon --mkfs created no store on node node1", "see its log", [{}]],
+  [
+    "whose store Ceph does not create",
+    "ceph-mon --mkfs created no store on node node1",
+    "see its log",
+    [{}],
+  ],
 ])("a mon %s gives up, and the status says why", (_which, what, help, [env, storeOf]) => {
   const message = start({ NODE_NAME: "node1", ...env }, storeOf);
 
-  const trouble = { what: "terminated", since: undefined, help: "see its log", exit: { how: "exit code 1", message } };
+  const trouble = {
+    what: "terminated",
+    since: undefined,
+    help: "see its log",
+    exit: { how: "exit code 1", message },
+  };
   const explained = explainMonExit(trouble);
   expect([explained.detail, sayHelp(explained.help)]).toEqual([`exit code 1: ${what}`, help]);
 });

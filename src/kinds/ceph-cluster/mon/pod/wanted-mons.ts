@@ -9,12 +9,27 @@ import { planMons } from "../plan.ts";
 import { monDeployment } from "./build.ts";
 
 /** The existing mons with the Deployments that `ensureMons` gives them. Changes nothing. */
-export async function wantedMons(world: World, act: Act, context: DaemonContext): Promise<WantedDaemon[]> {
+export async function wantedMons(
+  world: World,
+  act: Act,
+  context: DaemonContext,
+): Promise<WantedDaemon[]> {
   const { views, mayShare } = await planMons(world, act, { mayChange: false });
   return views.flatMap((mon) => {
-    const { id, address, port = requestedMonPort(context.spec), hostname = "", network = askedNetwork(context.spec) } = mon;
+    const {
+      id,
+      address,
+      port = requestedMonPort(context.spec),
+      hostname = "",
+      network = askedNetwork(context.spec),
+    } = mon;
     if (!mon.isMember || !mon.hasDeployment || address === undefined) return [];
     const placed = { id, port, address, ...locateMon(world, mon, hostname) };
-    return [{ daemon: `mon.${id}`, build: (image) => monDeployment(contextOfMon(context, network, mayShare), placed, image) }];
+    return [
+      {
+        daemon: `mon.${id}`,
+        build: (image) => monDeployment(contextOfMon(context, network, mayShare), placed, image),
+      },
+    ];
   });
 }

@@ -13,15 +13,27 @@ import {
 } from "../../../../../test/support/osd-world.ts";
 import type { TestWorld } from "../../../../../test/support/test-world.ts";
 import { CephCluster } from "../../../../api/ceph-cluster/ceph-cluster.ts";
-import { CronJob, Deployment, Job, Node, PersistentVolumeClaim, Pod, Secret } from "../../../../kube/kinds.ts";
+import {
+  CronJob,
+  Deployment,
+  Job,
+  Node,
+  PersistentVolumeClaim,
+  Pod,
+  Secret,
+} from "../../../../kube/kinds.ts";
 
 const nodes = ["", "", ""];
 const start = (set: Partial<GivenSet> = {}, more = {}) => osdWorld(nodes, withSet(set), more);
-const change = (world: TestWorld, set: Partial<GivenSet>) => patchSpec(world, { storage: withSet(set) });
+const change = (world: TestWorld, set: Partial<GivenSet>) =>
+  patchSpec(world, { storage: withSet(set) });
 const claims = (world: TestWorld) => world.kube.list(PersistentVolumeClaim, { namespace });
-const claimIds = async (world: TestWorld) => (await claims(world)).map(({ metadata }) => metadata.labels?.["ceph.rook.io/DeviceSetPVCId"]);
-const passphrases = async (world: TestWorld) => (await world.names(Secret)).filter((name) => name.includes("encryption-key"));
-const podSpecs = async (world: TestWorld) => (await osdDeployments(world)).map(({ spec }) => spec?.template.spec);
+const claimIds = async (world: TestWorld) =>
+  (await claims(world)).map(({ metadata }) => metadata.labels?.["ceph.rook.io/DeviceSetPVCId"]);
+const passphrases = async (world: TestWorld) =>
+  (await world.names(Secret)).filter((name) => name.includes("encryption-key"));
+const podSpecs = async (world: TestWorld) =>
+  (await osdDeployments(world)).map(({ spec }) => spec?.template.spec);
 const three = ["data", "metadata", "wal"].map((name) => claimTemplate(name));
 
 describe("a device set", () => {
@@ -30,7 +42,9 @@ describe("a device set", () => {
 
     expect(await readiness(world)).toMatch(isReady);
     expect(await claimIds(world)).toEqual(["set1-data-0", "set1-data-1", "set1-data-2"]);
-    expect((await placedOsds(world)).map((osd) => osd.claims?.names.data ?? "").sort()).toEqual(await world.names(PersistentVolumeClaim));
+    expect((await placedOsds(world)).map((osd) => osd.claims?.names.data ?? "").sort()).toEqual(
+      await world.names(PersistentVolumeClaim),
+    );
     expect((await world.names(Job)).filter((name) => name.includes("prepare"))).toEqual([]);
   });
 
@@ -42,7 +56,11 @@ describe("a device set", () => {
     await change(world, { resources: { requests: { cpu: "100m" } } });
 
     expect(await world.names(PersistentVolumeClaim)).toContain(name);
-    expect((await podSpecs(world)).filter((spec) => spec?.containers[0]?.resources?.requests?.["cpu"] === "100m")).toHaveLength(2);
+    expect(
+      (await podSpecs(world)).filter(
+        (spec) => spec?.containers[0]?.resources?.requests?.["cpu"] === "100m",
+      ),
+    ).toHaveLength(2);
     expect(await readiness(world)).toContain(`only its Pod keeps the deleted claim ${name}`);
   });
 
@@ -51,7 +69,9 @@ describe("a device set", () => {
     const world = await start({ portable: true });
     const [osd] = await placedOsds(world);
 
-    expect(pinned?.nodeSelector).toEqual({ "kubernetes.io/hostname": expect.stringMatching(/^node\d$/) });
+    expect(pinned?.nodeSelector).toEqual({
+      "kubernetes.io/hostname": expect.stringMatching(/^node\d$/),
+    });
     expect((await podSpecs(world))[0]?.nodeSelector).toBeUndefined();
     expect(osd?.crushLocation).toContain(`host=${osd?.claims?.names.data}`);
   });
@@ -59,14 +79,30 @@ describe("a device set", () => {
   test("a portable OSD stays in the zone in which it was created, within the set's placement", async () => {
     const world = await osdWorld(nodes, {});
     for (const name of await world.names(Node))
-      await world.kube.mergePatch(Node, { name }, { metadata: { labels: { "topology.kubernetes.io/zone": "a", role: "storage" } } });
+      await world.kube.mergePatch(
+        Node,
+        { name },
+        { metadata: { labels: { "topology.kubernetes.io/zone": "a", role: "storage" } } },
+      );
     const role = { key: "role", operator: "Exists" };
-    const nodeAffinity = { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms: [{ matchExpressions: [role] }] } };
+    const nodeAffinity = {
+      requiredDuringSchedulingIgnoredDuringExecution: {
+        nodeSelectorTerms: [{ matchExpressions: [role] }],
+      },
+    };
     await change(world, { count: 1, portable: true, placement: { nodeAffinity } });
     const [spec] = await podSpecs(world);
 
-    expect(spec?.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms).toEqual([
-      { matchExpressions: [role, { key: "topology.kubernetes.io/zone", operator: "In", values: ["a"] }] },
+    expect(
+      spec?.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution
+        ?.nodeSelectorTerms,
+    ).toEqual([
+      {
+        matchExpressions: [
+          role,
+          { key: "topology.kubernetes.io/zone", operator: "In", values: ["a"] },
+        ],
+      },
     ]);
     expect((await placedOsds(world))[0]?.crushLocation).toContain("zone=a");
   });
@@ -74,9 +110,13 @@ describe("a device set", () => {
   test("a portable OSD goes on elsewhere when its node is deleted", async () => {
     const world = await start({ portable: true });
     const pods = await world.kube.list(Pod, { namespace });
-    const ofMon = pods.find(({ metadata }) => metadata.labels?.["app"] === "rook-ceph-mon")?.spec?.nodeName;
+    const ofMon = pods.find(({ metadata }) => metadata.labels?.["app"] === "rook-ceph-mon")?.spec
+      ?.nodeName;
     const name =
-      pods.find(({ metadata, spec }) => metadata.labels?.["app"] === "rook-ceph-osd" && spec?.nodeName !== ofMon)?.spec?.nodeName ?? "";
+      pods.find(
+        ({ metadata, spec }) =>
+          metadata.labels?.["app"] === "rook-ceph-osd" && spec?.nodeName !== ofMon,
+      )?.spec?.nodeName ?? "";
     const before = await placedOsds(world);
     await world.kube.delete(Node, { name });
     await world.clock.advance(120_000);
@@ -87,12 +127,23 @@ describe("a device set", () => {
   });
 
   test("has its class, resources, scheduler and tuning", async () => {
-    const volumeClaimTemplates = [claimTemplate("data", "10Gi", { crushDeviceClass: "nvme", crushPrimaryAffinity: "0" })];
+    const volumeClaimTemplates = [
+      claimTemplate("data", "10Gi", { crushDeviceClass: "nvme", crushPrimaryAffinity: "0" }),
+    ];
     const resources = { requests: { memory: "2Gi" } };
-    const world = await start({ count: 1, volumeClaimTemplates, resources, tuneDeviceClass: true, schedulerName: "default-scheduler" });
+    const world = await start({
+      count: 1,
+      volumeClaimTemplates,
+      resources,
+      tuneDeviceClass: true,
+      schedulerName: "default-scheduler",
+    });
     const [spec] = await podSpecs(world);
 
-    expect(world.ceph.state()?.osds.get(0)).toMatchObject({ deviceClass: "nvme", primaryAffinity: 0 });
+    expect(world.ceph.state()?.osds.get(0)).toMatchObject({
+      deviceClass: "nvme",
+      primaryAffinity: 0,
+    });
     expect(spec).toMatchObject({ schedulerName: "default-scheduler", containers: [{ resources }] });
     expect(spec?.containers[0]?.args).toContain("--osd-recovery-sleep=0.1");
   });
@@ -110,7 +161,8 @@ describe("a device set", () => {
 
   test("enlarges its claims, and then its OSDs", async () => {
     const world = await start();
-    const sizes = () => [...(world.ceph.state()?.osds.values() ?? [])].map(({ sizeKib }) => sizeKib / 2 ** 20);
+    const sizes = () =>
+      [...(world.ceph.state()?.osds.values() ?? [])].map(({ sizeKib }) => sizeKib / 2 ** 20);
     const before = sizes();
     await change(world, { volumeClaimTemplates: [claimTemplate("data", "15Gi")] });
     await world.clock.advance(60_000);
@@ -135,33 +187,47 @@ describe("a device set", () => {
   test("gives an OSD that has lost its claim no empty one", async () => {
     const world = await start();
     const [osd] = await placedOsds(world);
-    await world.kube.delete(PersistentVolumeClaim, { namespace, name: osd?.claims?.names.data ?? "" });
-    for (const name of await world.names(Pod)) if (name.startsWith("rook-ceph-osd-0")) await world.kube.delete(Pod, { namespace, name });
+    await world.kube.delete(PersistentVolumeClaim, {
+      namespace,
+      name: osd?.claims?.names.data ?? "",
+    });
+    for (const name of await world.names(Pod))
+      if (name.startsWith("rook-ceph-osd-0")) await world.kube.delete(Pod, { namespace, name });
     await world.settle();
 
     expect(await claims(world)).toHaveLength(2);
-    expect(await readiness(world)).toContain(`persistentvolumeclaim "${osd?.claims?.names.data}" not found`);
+    expect(await readiness(world)).toContain(
+      `persistentvolumeclaim "${osd?.claims?.names.data}" not found`,
+    );
   });
 
   test("says why a claim gets no OSD", async () => {
-    const missing = { ...claimTemplate("data"), spec: { ...claimTemplate("data").spec, storageClassName: "missing" } };
+    const missing = {
+      ...claimTemplate("data"),
+      spec: { ...claimTemplate("data").spec, storageClassName: "missing" },
+    };
 
     expect(await readiness(await start({ count: 1, volumeClaimTemplates: [missing] }))).toContain(
       "unbound immediate PersistentVolumeClaims",
     );
-    expect(await readiness(await start({ count: 1, volumeClaimTemplates: [claimTemplate("data", "1Gi")] }))).toMatch(
-      /^DevicesRefused: .*PersistentVolumeClaim set1-data-0\w{5} is too small: 1.0 GiB/,
-    );
+    expect(
+      await readiness(
+        await start({ count: 1, volumeClaimTemplates: [claimTemplate("data", "1Gi")] }),
+      ),
+    ).toMatch(/^DevicesRefused: .*PersistentVolumeClaim set1-data-0\w{5} is too small: 1.0 GiB/);
   });
 
   test("whose node is gone is told to delete the Deployment, after which its OSD starts elsewhere", async () => {
     const world = await osdWorld([...nodes, ""], withSet());
     const [mon] = await world.kube.list(Pod, { namespace, labels: { app: "rook-ceph-mon" } });
-    const { id, hostname = "" } = (await placedOsds(world)).find((osd) => osd.hostname !== mon?.spec?.nodeName) ?? {};
+    const { id, hostname = "" } =
+      (await placedOsds(world)).find((osd) => osd.hostname !== mon?.spec?.nodeName) ?? {};
     await world.kube.delete(Node, { name: hostname });
     await world.clock.advance(120_000);
     await world.settle();
-    expect(await readiness(world)).toContain(`can attach the volumes of its claims, delete Deployment rook-ceph-osd-${id}`);
+    expect(await readiness(world)).toContain(
+      `can attach the volumes of its claims, delete Deployment rook-ceph-osd-${id}`,
+    );
 
     await world.kube.delete(Deployment, { namespace, name: `rook-ceph-osd-${id}` });
     await world.settle();
@@ -170,16 +236,27 @@ describe("a device set", () => {
 
   test("is told to delete the claim of a purged OSD, and leaves one alone that has lost its id label", async () => {
     const world = await start();
-    const [key, name = ""] = [{ namespace, name: "rook-ceph-osd-2" }, (await placedOsds(world))[2]?.claims?.names.data];
+    const [key, name = ""] = [
+      { namespace, name: "rook-ceph-osd-2" },
+      (await placedOsds(world))[2]?.claims?.names.data,
+    ];
     await world.kube.mergePatch(Deployment, key, { spec: { replicas: 0 } });
     await world.clock.advance(60_000);
-    await world.ceph.admin().command({ prefix: "osd purge-actual", id: 2, yes_i_really_mean_it: true });
+    await world.ceph
+      .admin()
+      .command({ prefix: "osd purge-actual", id: 2, yes_i_really_mean_it: true });
     await world.kube.delete(Deployment, key);
     await world.settle();
-    expect(await readiness(world)).toMatch(new RegExp(`${name} contains OSD 2.*if you have removed that OSD, delete the claim`));
+    expect(await readiness(world)).toMatch(
+      new RegExp(`${name} contains OSD 2.*if you have removed that OSD, delete the claim`),
+    );
 
     const labels = { "ceph.rook.io/DeviceSetPVCId": null };
-    await world.kube.mergePatch(PersistentVolumeClaim, { namespace, name }, { metadata: { labels } });
+    await world.kube.mergePatch(
+      PersistentVolumeClaim,
+      { namespace, name },
+      { metadata: { labels } },
+    );
     await patchSpec(world, { storage: withSet({ tuneDeviceClass: false }) });
     expect(await readiness(world)).toMatch(isReady);
     expect(await claims(world)).toHaveLength(4);
@@ -187,14 +264,20 @@ describe("a device set", () => {
 
   test("that cannot be scheduled is told its own placement", async () => {
     const nodeSelectorTerms = [{ matchExpressions: [{ key: "absent", operator: "Exists" }] }];
-    const placement = { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms } } };
+    const placement = {
+      nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms } },
+    };
 
-    expect(await readiness(await start({ count: 1, placement }))).toContain("storage.storageClassDeviceSets[].preparePlacement");
+    expect(await readiness(await start({ count: 1, placement }))).toContain(
+      "storage.storageClassDeviceSets[].preparePlacement",
+    );
   });
 
   test("is told of settings that do not reach its OSDs", async () => {
     const world = await start({ count: 1 });
-    await patchSpec(world, { storage: { ...withSet({ count: 1, portable: true }), config: { encryptedDevice: "true" } } });
+    await patchSpec(world, {
+      storage: { ...withSet({ count: 1, portable: true }), config: { encryptedDevice: "true" } },
+    });
 
     expect((await world.conditionOf(CephCluster, "rook-ceph", "Progressing"))?.message).toMatch(
       /encryptedDevice does not encrypt device set set1.*portable applies only to new OSDs: to make osd.0/,
@@ -204,7 +287,11 @@ describe("a device set", () => {
   test("that becomes invalid gets no claim, and restarts no OSD", async () => {
     const world = await start({ tuneDeviceClass: true });
     const before = await podSpecs(world);
-    await change(world, { tuneDeviceClass: true, count: 5, volumeClaimTemplates: [claimTemplate("data"), claimTemplate("db")] });
+    await change(world, {
+      tuneDeviceClass: true,
+      count: 5,
+      volumeClaimTemplates: [claimTemplate("data"), claimTemplate("db")],
+    });
 
     expect(await readiness(world)).toContain('volumeClaimTemplates[1].metadata.name is "db"');
     expect(await claims(world)).toHaveLength(3);
@@ -213,7 +300,10 @@ describe("a device set", () => {
 });
 
 describe("an encrypted device set", () => {
-  const vault = { connectionDetails: { KMS_PROVIDER: "vault", VAULT_ADDR: "https://vault.example:8200" }, tokenSecretName: "vault-token" };
+  const vault = {
+    connectionDetails: { KMS_PROVIDER: "vault", VAULT_ADDR: "https://vault.example:8200" },
+    tokenSecretName: "vault-token",
+  };
   const giveToken = (world: TestWorld) =>
     world.kube.create(Secret, {
       apiVersion: "v1",
@@ -225,8 +315,8 @@ describe("an encrypted device set", () => {
   test("has one passphrase for each OSD, which only the activation mounts", async () => {
     const world = await start({ encrypted: true, volumeClaimTemplates: three });
     const [spec] = await podSpecs(world);
-    const mounts = [...(spec?.initContainers ?? []), ...(spec?.containers ?? [])].map(({ volumeMounts }) =>
-      volumeMounts?.map(({ name }) => name),
+    const mounts = [...(spec?.initContainers ?? []), ...(spec?.containers ?? [])].map(
+      ({ volumeMounts }) => volumeMounts?.map(({ name }) => name),
     );
 
     expect(await readiness(world)).toMatch(isReady);
@@ -243,7 +333,9 @@ describe("an encrypted device set", () => {
     };
 
     expect(await left({})).toEqual([3, 3]);
-    expect(await left({ cleanupPolicy: { confirmation: "yes-really-destroy-data" } })).toEqual([0, 0]);
+    expect(await left({ cleanupPolicy: { confirmation: "yes-really-destroy-data" } })).toEqual([
+      0, 0,
+    ]);
   });
 
   test("never gives an OSD that has lost its passphrase a new one", async () => {
@@ -258,7 +350,10 @@ describe("an encrypted device set", () => {
   test("with Vault, new OSDs get no Secret, and older ones keep theirs", async () => {
     const world = await start({ encrypted: true });
     await giveToken(world);
-    await patchSpec(world, { security: { kms: vault }, storage: withSet({ encrypted: true, count: 4 }) });
+    await patchSpec(world, {
+      security: { kms: vault },
+      storage: withSet({ encrypted: true, count: 4 }),
+    });
 
     expect(await readiness(world)).toMatch(isReady);
     expect([(await placedOsds(world)).length, (await passphrases(world)).length]).toEqual([4, 3]);
@@ -267,13 +362,18 @@ describe("an encrypted device set", () => {
   test("a claim that is restored without security.kms opens as soon as that is set", async () => {
     const world = await osdWorld(nodes, {});
     await giveToken(world);
-    await patchSpec(world, { security: { kms: vault }, storage: withSet({ encrypted: true, count: 1 }) });
+    await patchSpec(world, {
+      security: { kms: vault },
+      storage: withSet({ encrypted: true, count: 1 }),
+    });
     const before = await placedOsds(world);
     await world.kube.delete(Deployment, { namespace, name: "rook-ceph-osd-0" });
     await patchSpec(world, { security: { kms: null } });
     const [secret = "none"] = await passphrases(world);
     expect(await readiness(world)).toMatch(
-      new RegExp(`no passphrase opens it.*Secret ${secret}.*set security.kms.*delete the claim only if`),
+      new RegExp(
+        `no passphrase opens it.*Secret ${secret}.*set security.kms.*delete the claim only if`,
+      ),
     );
 
     await patchSpec(world, { security: { kms: vault } });
@@ -285,16 +385,25 @@ describe("an encrypted device set", () => {
     const world = await start({ encrypted: true });
     const before = await podSpecs(world);
     const kms = { connectionDetails: { KMS_PROVIDER: "kmip" } };
-    await patchSpec(world, { security: { kms }, storage: withSet({ encrypted: true, count: 4, tuneDeviceClass: true }) });
+    await patchSpec(world, {
+      security: { kms },
+      storage: withSet({ encrypted: true, count: 4, tuneDeviceClass: true }),
+    });
 
-    expect(await readiness(world)).toMatch(/^StorageNotSupported: .*KMS_PROVIDER is "kmip".*supports only vault/);
+    expect(await readiness(world)).toMatch(
+      /^StorageNotSupported: .*KMS_PROVIDER is "kmip".*supports only vault/,
+    );
     expect(await podSpecs(world)).toEqual(before);
     expect(await claims(world)).toHaveLength(3);
   });
 
   test("has a CronJob for each OSD while keyRotation is enabled", async () => {
-    const world = await start({ encrypted: true }, { security: { keyRotation: { enabled: true } } });
-    const schedules = async () => (await world.kube.list(CronJob, { namespace })).map(({ spec }) => spec?.schedule);
+    const world = await start(
+      { encrypted: true },
+      { security: { keyRotation: { enabled: true } } },
+    );
+    const schedules = async () =>
+      (await world.kube.list(CronJob, { namespace })).map(({ spec }) => spec?.schedule);
     expect(await schedules()).toEqual(["@weekly", "@weekly", "@weekly"]);
 
     await patchSpec(world, { security: { keyRotation: { schedule: "0 3 * * *" } } });
@@ -308,28 +417,46 @@ describe("an encrypted device set", () => {
 test("a rotation leaves no old key of the lockbox that ceph-volume has created for an encrypted claim", async () => {
   const world = await osdWorld([""], withSet({ count: 1, encrypted: true }));
   const entity = `client.osd-lockbox.${(await placedOsds(world))[0]?.uuid}`;
-  await world.ceph.admin().command({ prefix: "auth get-or-create", entity, caps: ["mon", "allow r"] });
+  await world.ceph
+    .admin()
+    .command({ prefix: "auth get-or-create", entity, caps: ["mon", "allow r"] });
   const key = () => world.ceph.state()?.entities.get(entity)?.key;
   const before = key();
-  await patchSpec(world, { security: { cephx: { daemon: { keyRotationPolicy: "KeyGeneration", keyGeneration: 2 } } } });
+  await patchSpec(world, {
+    security: { cephx: { daemon: { keyRotationPolicy: "KeyGeneration", keyGeneration: 2 } } },
+  });
 
   expect([undefined, before]).not.toContain(key());
 });
 
-test.each([true, false])("OSDs keep their Pods when their set leaves the spec (portable: %s)", async (portable) => {
-  const placement = { tolerations: [{ key: "storage", operator: "Exists" }] };
-  const world = await start({ count: 1, portable, placement, tuneDeviceClass: true, resources: { requests: { cpu: "100m" } } });
-  const before = await podSpecs(world);
-  await patchSpec(world, { storage: { storageClassDeviceSets: [] } });
+test.each([true, false])(
+  "OSDs keep their Pods when their set leaves the spec (portable: %s)",
+  async (portable) => {
+    const placement = { tolerations: [{ key: "storage", operator: "Exists" }] };
+    const world = await start({
+      count: 1,
+      portable,
+      placement,
+      tuneDeviceClass: true,
+      resources: { requests: { cpu: "100m" } },
+    });
+    const before = await podSpecs(world);
+    await patchSpec(world, { storage: { storageClassDeviceSets: [] } });
 
-  expect(await podSpecs(world)).toEqual(before);
-});
+    expect(await podSpecs(world)).toEqual(before);
+  },
+);
 
 test("the rotation of a passphrase keeps its tolerations when the set leaves the spec", async () => {
   const tolerations = [{ key: "storage", operator: "Exists" }];
-  const world = await start({ count: 1, encrypted: true, placement: { tolerations } }, { security: { keyRotation: { enabled: true } } });
+  const world = await start(
+    { count: 1, encrypted: true, placement: { tolerations } },
+    { security: { keyRotation: { enabled: true } } },
+  );
   await patchSpec(world, { storage: { storageClassDeviceSets: [] } });
 
   const [cronJob] = await world.kube.list(CronJob, { namespace });
-  expect(cronJob?.spec?.jobTemplate.spec?.template.spec?.tolerations).toEqual(expect.arrayContaining(tolerations));
+  expect(cronJob?.spec?.jobTemplate.spec?.template.spec?.tolerations).toEqual(
+    expect.arrayContaining(tolerations),
+  );
 });

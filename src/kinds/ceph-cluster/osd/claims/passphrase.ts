@@ -6,7 +6,11 @@ import { passphraseName } from "../../storage/osd-claims.ts";
 const passphraseKey = "dmcrypt-key";
 
 /** A new Secret with the passphrase of a claim, in Rook's form. It has no owner: without it, the claim's data is lost. */
-export function passphraseSecret({ namespace }: BuildContext, dataClaim: string, random: (bytes: number) => Uint8Array): Secret {
+export function passphraseSecret(
+  { namespace }: BuildContext,
+  dataClaim: string,
+  random: (bytes: number) => Uint8Array,
+): Secret {
   return {
     apiVersion: "v1",
     kind: "Secret",
@@ -26,17 +30,30 @@ export interface PassphraseAccess {
 
 type Source = NonNullable<NonNullable<Volume["projected"]>["sources"]>[number];
 
-const fileOf = (name: string, key: string, path: string): Source[] => (name === "" ? [] : [{ secret: { name, items: [{ key, path }] } }]);
+const fileOf = (name: string, key: string, path: string): Source[] =>
+  name === "" ? [] : [{ secret: { name, items: [{ key, path }] } }];
 
 /** The Secret is optional with Vault: OSDs from before Vault keep theirs. */
 export function passphraseAccess({ spec }: BuildContext, dataClaim: string): PassphraseAccess {
   const { keyStore } = spec.security;
   const name = passphraseName(dataClaim);
   const vault = keyStore.type === "vault" ? keyStore : undefined;
-  const own = { secret: { name, items: [{ key: passphraseKey, path: "passphrase" }], ...(vault && { optional: true }) } };
+  const own = {
+    secret: {
+      name,
+      items: [{ key: passphraseKey, path: "passphrase" }],
+      ...(vault && { optional: true }),
+    },
+  };
   return {
-    wanted: { passphraseIn: `${vault ? "Vault's entry" : "Secret"} ${name}`, vault: vault?.settings },
-    volume: { name: "encryption", projected: { defaultMode: 0o400, sources: [own, ...(vault ? vaultFiles(vault) : [])] } },
+    wanted: {
+      passphraseIn: `${vault ? "Vault's entry" : "Secret"} ${name}`,
+      vault: vault?.settings,
+    },
+    volume: {
+      name: "encryption",
+      projected: { defaultMode: 0o400, sources: [own, ...(vault ? vaultFiles(vault) : [])] },
+    },
     mount: { name: "encryption", mountPath: "/etc/osd-encryption", readOnly: true },
   };
 }
@@ -47,7 +64,9 @@ function vaultFiles({ secrets, settings }: Extract<KeyStore, { type: "vault" }>)
     ...fileOf(secrets.ca, "cert", "ca.crt"),
     ...fileOf(secrets.clientCertificate, "cert", "client.crt"),
     ...fileOf(secrets.clientKey, "key", "client.key"),
-    ...(settings.role === undefined ? [] : [{ serviceAccountToken: { path: "jwt", expirationSeconds: 3600 } }]),
+    ...(settings.role === undefined
+      ? []
+      : [{ serviceAccountToken: { path: "jwt", expirationSeconds: 3600 } }]),
   ];
 }
 
@@ -62,6 +81,8 @@ export function neededSecrets(context: BuildContext, dataClaim: string): SecretK
   if (context.spec.security.keyStore.type === "unusable") return [];
   const sources = passphraseAccess(context, dataClaim).volume.projected?.sources ?? [];
   return sources.flatMap(({ secret }) =>
-    secret?.optional ? [] : (secret?.items ?? []).map(({ key }) => ({ name: secret?.name ?? "", key })),
+    secret?.optional
+      ? []
+      : (secret?.items ?? []).map(({ key }) => ({ name: secret?.name ?? "", key })),
   );
 }

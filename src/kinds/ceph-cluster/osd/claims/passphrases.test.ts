@@ -39,7 +39,10 @@ withPython("the passphrase of an encrypted claim, with Vault", () => {
       const wanted = { osd: 3, uuid: "u", claims: { data: "claim" }, isEncrypted: true, vault: {} };
       const program = `import sys; sys.modules["rados"] = sys\n${pythonScene(module, { standIns, run })}`;
       const env = { ...process.env, WANTED: JSON.stringify(wanted) };
-      const { stdout, stderr } = spawnSync("python3", ["-S", "-c", program, inSecret, inVault], { env, encoding: "utf8" });
+      const { stdout, stderr } = spawnSync("python3", ["-S", "-c", program, inSecret, inVault], {
+        env,
+        encoding: "utf8",
+      });
 
       expect({ stdout, stderr }).toEqual({ stdout: expected, stderr: "" });
     });

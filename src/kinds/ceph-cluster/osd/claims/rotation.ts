@@ -4,7 +4,13 @@ import { appLabels } from "../../../../daemons/labels.ts";
 import { named } from "../../../../daemons/lookups.ts";
 import { applier } from "../../../../daemons/names.ts";
 import type { DaemonContext } from "../../../../daemons/pod/context.ts";
-import { CronJob, deleteStored, isApplied, type Named, rejectionOf } from "../../../../kube/index.ts";
+import {
+  CronJob,
+  deleteStored,
+  isApplied,
+  type Named,
+  rejectionOf,
+} from "../../../../kube/index.ts";
 import { lazyProgram } from "../../../../scripts/python-program.ts";
 import type { Act } from "../../pass/act.ts";
 import { apps, names } from "../../pass/names.ts";
@@ -36,7 +42,10 @@ export function rotationCronJob(
   const labels = { ...appLabels(apps.osdKeyRotation, namespace), "ceph-osd-id": String(osd.id) };
   const { wanted, volume, mount } = passphraseAccess(context, osd.claims.names.data);
   const { tolerations } = osd.kept?.scheduling ?? claimPlacement(context, osd.claims, osd.hostname);
-  const nextToOsd = { labelSelector: { matchLabels: { ...labels, app: apps.osd } }, topologyKey: "kubernetes.io/hostname" };
+  const nextToOsd = {
+    labelSelector: { matchLabels: { ...labels, app: apps.osd } },
+    topologyKey: "kubernetes.io/hostname",
+  };
   const template = devicePodTemplate(context, {
     ...{
       image,
@@ -61,7 +70,11 @@ export function rotationCronJob(
       ...{ name: `${apps.osdKeyRotation}-${osd.id}`, namespace, labels },
       ownerReferences: [{ apiVersion: "apps/v1", kind: "Deployment", name, uid, controller: true }],
     },
-    spec: { schedule, concurrencyPolicy: "Forbid", jobTemplate: { spec: { backoffLimit: 2, activeDeadlineSeconds: 1800, template } } },
+    spec: {
+      schedule,
+      concurrencyPolicy: "Forbid",
+      jobTemplate: { spec: { backoffLimit: 2, activeDeadlineSeconds: 1800, template } },
+    },
   };
 }
 
@@ -69,7 +82,15 @@ export function rotationCronJob(
 export async function ensureRotations(
   { deployments, unmanaged }: World,
   act: Act,
-  { context, image, osds }: { readonly context: DaemonContext; readonly image: string; readonly osds: readonly PlacedOsd[] },
+  {
+    context,
+    image,
+    osds,
+  }: {
+    readonly context: DaemonContext;
+    readonly image: string;
+    readonly osds: readonly PlacedOsd[];
+  },
 ): Promise<Troubled[]> {
   const { namespace, spec } = context;
   const { passphraseSchedule: schedule, keyStore } = spec.security;
@@ -79,13 +100,17 @@ export async function ensureRotations(
   const rejected: Troubled[] = [];
   for (const osd of encrypted.filter(({ id }) => !unmanaged.has(`osd.${id}`))) {
     const [deployment] = named(deployments, names.osd(osd.id));
-    const wanted = schedule !== undefined && deployment && rotationCronJob(context, osd, { schedule, image, deployment });
+    const wanted =
+      schedule !== undefined &&
+      deployment &&
+      rotationCronJob(context, osd, { schedule, image, deployment });
     const [current] = named(found, `${apps.osdKeyRotation}-${osd.id}`);
     if (schedule === undefined && current !== undefined)
       await deleteStored(act.kube, CronJob, current, { propagationPolicy: "Background" });
     if (!wanted || (current !== undefined && isApplied(wanted, current, applier))) continue;
     const why = await rejectionOf(() => act.apply(CronJob, wanted));
-    if (why !== undefined) rejected.push({ object: `CronJob ${wanted.metadata.name}`, trouble: rejectionTrouble(why) });
+    if (why !== undefined)
+      rejected.push({ object: `CronJob ${wanted.metadata.name}`, trouble: rejectionTrouble(why) });
   }
   return rejected;
 }

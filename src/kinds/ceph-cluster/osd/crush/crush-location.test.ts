@@ -15,14 +15,32 @@ const node = (name: string, labels: Labels = {}) =>
 const zone = (name: string) => ({ "topology.kubernetes.io/zone": name });
 const rack = (name: string) => ({ "topology.rook.io/rack": name });
 
-const places = (nodes: readonly Stored<Node>[], root = "default", existing: CrushView["existing"] = []) =>
-  nodes.map(crushLocations({ nodes, root, existing }));
+const places = (
+  nodes: readonly Stored<Node>[],
+  root = "default",
+  existing: CrushView["existing"] = [],
+) => nodes.map(crushLocations({ nodes, root, existing }));
 
 test.each<[name: string, nodes: readonly Stored<Node>[], root: string, places: readonly string[]]>([
   ["a host alone", [node("node.1")], "default", ["root=default host=node-1"]],
-  ["a zone and a rack", [node("a", { ...zone("eu.1"), ...rack("r1") })], "default", ["root=default host=a zone=eu-1 rack=r1"]],
-  ["a zone with the root's name", [node("a", zone("default"))], "default", ["root=default host=a zone=default-zone"]],
-  ["a zone with the name of Ceph's first root", [node("a", zone("default"))], "ssds", ["root=ssds host=a zone=default-zone"]],
+  [
+    "a zone and a rack",
+    [node("a", { ...zone("eu.1"), ...rack("r1") })],
+    "default",
+    ["root=default host=a zone=eu-1 rack=r1"],
+  ],
+  [
+    "a zone with the root's name",
+    [node("a", zone("default"))],
+    "default",
+    ["root=default host=a zone=default-zone"],
+  ],
+  [
+    "a zone with the name of Ceph's first root",
+    [node("a", zone("default"))],
+    "ssds",
+    ["root=ssds host=a zone=default-zone"],
+  ],
   ["a host with the root's name", [node("ssds")], "ssds", ["root=ssds host=ssds-host"]],
   [
     "numbered zones and racks, the same on every node",
@@ -42,9 +60,17 @@ test.each<[name: string, nodes: readonly Stored<Node>[], root: string, places: r
   ],
   [
     "racks with the same name in two zones",
-    [node("n1", { ...zone("b"), ...rack("r1") }), node("n2", { ...zone("a"), ...rack("r1") }), node("n3", { ...zone("b"), ...rack("r2") })],
+    [
+      node("n1", { ...zone("b"), ...rack("r1") }),
+      node("n2", { ...zone("a"), ...rack("r1") }),
+      node("n3", { ...zone("b"), ...rack("r2") }),
+    ],
     "default",
-    ["root=default host=n1 zone=b rack=r1-b", "root=default host=n2 zone=a rack=r1", "root=default host=n3 zone=b rack=r2"],
+    [
+      "root=default host=n1 zone=b rack=r1-b",
+      "root=default host=n2 zone=a rack=r1",
+      "root=default host=n3 zone=b rack=r2",
+    ],
   ],
   [
     "a zone whose name has no space for a suffix",
@@ -68,7 +94,14 @@ test.each<[name: string, nodes: readonly Stored<Node>[], root: string, places: r
   expect(places(nodes, root)).toEqual(expected);
 });
 
-test.each<[name: string, nodes: readonly Stored<Node>[], existing: CrushView["existing"], places: readonly string[]]>([
+test.each<
+  [
+    name: string,
+    nodes: readonly Stored<Node>[],
+    existing: CrushView["existing"],
+    places: readonly string[],
+  ]
+>([
   [
     "a zone gets its name later",
     [node("a", zone("a")), node("b", zone("a"))],
@@ -107,10 +140,9 @@ test("a bucket that only Ceph knows keeps its name, unless an OSD's Deployment u
 
 test("racks with OSDs keep their names if zones get the same names later", () => {
   const nodes = [node("a", { ...rack("1"), ...zone("1") }), node("b", zone("1"))];
-  expect(places(nodes, "default", [{ hostname: "a", crushLocation: "root=default host=a rack=1" }])).toEqual([
-    "root=default host=a zone=1-zone rack=1",
-    "root=default host=b zone=1-zone",
-  ]);
+  expect(
+    places(nodes, "default", [{ hostname: "a", crushLocation: "root=default host=a rack=1" }]),
+  ).toEqual(["root=default host=a zone=1-zone rack=1", "root=default host=b zone=1-zone"]);
 });
 
 test.each<[name: string, existing: CrushView["existing"], places: readonly string[]]>([
@@ -133,6 +165,9 @@ test.each<[name: string, existing: CrushView["existing"], places: readonly strin
     ["root=default host=n1 zone=a rack=r1-a", "root=default host=n2 zone=b rack=r1"],
   ],
 ])("for a rack with OSDs, %s", (_name, existing, expected) => {
-  const nodes = [node("n1", { ...zone("a"), ...rack("r1") }), node("n2", { ...zone("b"), ...rack("r1") })];
+  const nodes = [
+    node("n1", { ...zone("a"), ...rack("r1") }),
+    node("n2", { ...zone("b"), ...rack("r1") }),
+  ];
   expect(places(nodes, "default", existing)).toEqual(expected);
 });

@@ -30,34 +30,54 @@ export interface CrushView {
  * their own type to the name, in the same way on all nodes. A host with OSDs keeps its bucket, because a new one would move all of its
  * data. A hash distinguishes hosts whose names differ only in dots, and the zone distinguishes racks with the same name.
  */
-export function crushLocations({ nodes, root, existing: all, buckets = [] }: CrushView): CrushLocationOf {
+export function crushLocations({
+  nodes,
+  root,
+  existing: all,
+  buckets = [],
+}: CrushView): CrushLocationOf {
   const existing = withoutRepeats(all).filter(({ crushLocation }) => !hasOwnRoot(crushLocation));
   const hosts = hostBuckets(nodes, existing);
   const owners = new Map([root, firstRoot].map((name) => [name, "root"]));
   const take = (type: string, name: string) => owners.has(name) || owners.set(name, type);
-  for (const [type, name] of [...existing.flatMap(({ crushLocation }) => bucketsOf(crushLocation)), ...buckets]) take(type, name);
+  for (const [type, name] of [
+    ...existing.flatMap(({ crushLocation }) => bucketsOf(crushLocation)),
+    ...buckets,
+  ])
+    take(type, name);
   for (const [type, label] of topologyTypes)
-    for (const { metadata } of nodes) if (metadata.labels?.[label]) take(type, crushName(metadata.labels[label]));
+    for (const { metadata } of nodes)
+      if (metadata.labels?.[label]) take(type, crushName(metadata.labels[label]));
   for (const node of nodes) take("host", hosts(hostnameOf(node)));
-  const bucket = (type: string, name: string): Bucket => [type, (owners.get(name) ?? type) === type ? name : bucketName(`${name}-${type}`)];
+  const bucket = (type: string, name: string): Bucket => [
+    type,
+    (owners.get(name) ?? type) === type ? name : bucketName(`${name}-${type}`),
+  ];
   const levelsOf = ({ metadata: { labels = {} } }: Stored<Node>): Bucket[] => [
     ["root", root],
-    ...topologyTypes.flatMap(([type, label]) => (labels[label] ? [bucket(type, crushName(labels[label]))] : [])),
+    ...topologyTypes.flatMap(([type, label]) =>
+      labels[label] ? [bucket(type, crushName(labels[label]))] : [],
+    ),
   ];
   const nested = nestedNames(
     nodes.map(levelsOf),
-    existing.map(({ crushLocation }) => bucketsOf(crushLocation).filter(([type]) => type !== "host")),
+    existing.map(({ crushLocation }) =>
+      bucketsOf(crushLocation).filter(([type]) => type !== "host"),
+    ),
   );
   return (node) => {
     const [top = [], ...levels] = nested(levelsOf(node));
-    return [top, bucket("host", hosts(hostnameOf(node))), ...levels].map((each) => each.join("=")).join(" ");
+    return [top, bucket("host", hosts(hostnameOf(node))), ...levels]
+      .map((each) => each.join("="))
+      .join(" ");
   };
 }
 
 /** The OSDs of a node mostly follow each other, and have the same location. */
 function withoutRepeats(osds: CrushView["existing"]): CrushView["existing"] {
   return osds.filter(
-    ({ hostname, crushLocation }, at) => hostname !== osds[at - 1]?.hostname || crushLocation !== osds[at - 1]?.crushLocation,
+    ({ hostname, crushLocation }, at) =>
+      hostname !== osds[at - 1]?.hostname || crushLocation !== osds[at - 1]?.crushLocation,
   );
 }
 
@@ -82,13 +102,17 @@ export function hasOwnRoot(crushLocation: string): boolean {
 }
 
 /** The bucket that a host below a root of its own has in the usual root. */
-export const nodeBucketOf = (host: string): string => host.slice(0, Math.max(0, host.lastIndexOf("--")));
+export const nodeBucketOf = (host: string): string =>
+  host.slice(0, Math.max(0, host.lastIndexOf("--")));
 
 export const hostOfLocation = (crushLocation: string): string | undefined =>
   bucketsOf(crushLocation).find(([type]) => type === "host")?.[1];
 
 /** The name of each host's bucket, before the comparison with buckets of other types. */
-function hostBuckets(nodes: readonly Stored<Node>[], existing: CrushView["existing"]): (hostname: string) => string {
+function hostBuckets(
+  nodes: readonly Stored<Node>[],
+  existing: CrushView["existing"],
+): (hostname: string) => string {
   const known = new Map(
     existing.flatMap(({ hostname, crushLocation }) => {
       const host = bucketsOf(crushLocation).find(([type]) => type === "host");
@@ -100,7 +124,9 @@ function hostBuckets(nodes: readonly Stored<Node>[], existing: CrushView["existi
   return (hostname) => {
     const name = crushName(hostname);
     const isShared = taken.has(name) || (new Set(alike.get(name)).size > 1 && name !== hostname);
-    const own = isShared ? bucketName(`${name}-${createHash("sha256").update(hostname).digest("hex").slice(0, 8)}`) : name;
+    const own = isShared
+      ? bucketName(`${name}-${createHash("sha256").update(hostname).digest("hex").slice(0, 8)}`)
+      : name;
     return known.get(hostname) ?? own;
   };
 }

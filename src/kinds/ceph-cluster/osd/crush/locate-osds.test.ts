@@ -5,11 +5,21 @@ import { osdTree } from "../../../../ceph/commands/osd.ts";
 import { Node } from "../../../../kube/kinds.ts";
 
 test("an OSD starts on a node whose name is that of a rack that only Ceph still knows", async () => {
-  const storageOf = (...names: string[]) => ({ nodes: names.map((name) => ({ name, devices: [{ name: "sdb" }] })) });
+  const storageOf = (...names: string[]) => ({
+    nodes: names.map((name) => ({ name, devices: [{ name: "sdb" }] })),
+  });
   const spec = { mon: { count: 1 }, mgr: { count: 1 }, storage: storageOf("node1") };
-  const world = await createTestWorld({ devices: { node1: ["sdb"], node2: ["sdb"] }, nodes: 2, spec });
+  const world = await createTestWorld({
+    devices: { node1: ["sdb"], node2: ["sdb"] },
+    nodes: 2,
+    spec,
+  });
   const setRack = (rack: string) =>
-    world.kube.mergePatch(Node, { name: "node1" }, { metadata: { labels: { "topology.rook.io/rack": rack } } });
+    world.kube.mergePatch(
+      Node,
+      { name: "node1" },
+      { metadata: { labels: { "topology.rook.io/rack": rack } } },
+    );
   await setRack("node2");
   await world.settle();
   // Ceph keeps the host, and so the rack

@@ -16,7 +16,15 @@ import { weightingFor } from "./weighting.ts";
 export async function locateOsds(
   { nodes, context }: World,
   { ceph }: Act,
-  { osds, existing, dump }: { readonly osds: readonly PlacedOsd[]; readonly existing: readonly PlacedOsd[]; readonly dump: OsdMap },
+  {
+    osds,
+    existing,
+    dump,
+  }: {
+    readonly osds: readonly PlacedOsd[];
+    readonly existing: readonly PlacedOsd[];
+    readonly dump: OsdMap;
+  },
 ): Promise<PlacedOsd[]> {
   const root = context.spec.storage.config["crushRoot"] ?? "default";
   const deployed = new Map(existing.map(({ id, crushLocation }) => [id, crushLocation]));
@@ -25,10 +33,16 @@ export async function locateOsds(
     return osds.map((osd) => {
       const [node] = withHostname(nodes, osd.claims?.foundOn ?? osd.hostname);
       if (node === undefined || hasOwnRoot(osd.crushLocation)) return osd;
-      const usual = osd.claims?.isPortable ? locationOf(node).replace(/ host=\S+/, ` host=${crushName(osd.hostname)}`) : locationOf(node);
+      const usual = osd.claims?.isPortable
+        ? locationOf(node).replace(/ host=\S+/, ` host=${crushName(osd.hostname)}`)
+        : locationOf(node);
       if (deployed.has(osd.id)) return { ...osd, crushLocation: usual };
       const { crushRoot = root, initialWeight } = weightingFor(context, osd);
-      return { ...osd, crushLocation: crushRoot === root ? usual : inOwnRoot(usual, crushRoot), ...(initialWeight && { initialWeight }) };
+      return {
+        ...osd,
+        crushLocation: crushRoot === root ? usual : inOwnRoot(usual, crushRoot),
+        ...(initialWeight && { initialWeight }),
+      };
     });
   };
   const located = locate([]);
@@ -36,5 +50,7 @@ export async function locateOsds(
   // OSDs create all buckets but the first root when they start
   if (!located.some(isNew) || dump.osds.every(({ up_from }) => up_from === 0)) return located;
   const tree = await osdTree(ceph);
-  return locate(tree.nodes.flatMap(({ id, type, name }): Bucket[] => (id < 0 ? [[type, name]] : [])));
+  return locate(
+    tree.nodes.flatMap(({ id, type, name }): Bucket[] => (id < 0 ? [[type, name]] : [])),
+  );
 }

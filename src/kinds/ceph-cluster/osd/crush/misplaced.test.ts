@@ -1,5 +1,13 @@
 import { describe, expect, test } from "@jest/globals";
-import { isReady, namespace, osdWorld, patchSpec, placedOsds, readiness, withSet } from "../../../../../test/support/osd-world.ts";
+import {
+  isReady,
+  namespace,
+  osdWorld,
+  patchSpec,
+  placedOsds,
+  readiness,
+  withSet,
+} from "../../../../../test/support/osd-world.ts";
 import type { TestWorld } from "../../../../../test/support/test-world.ts";
 import { moveBucket, reweightOsd } from "../../../../ceph/commands/crush.ts";
 import { Deployment, Node } from "../../../../kube/kinds.ts";
@@ -15,8 +23,12 @@ async function rest(world: TestWorld): Promise<void> {
 
 /** Four portable OSDs, whose Jobs run in this zone. */
 const inZone = (zone: string) => {
-  const nodeSelectorTerms = [{ matchExpressions: [{ key: zoneLabel, operator: "In", values: [zone] }] }];
-  const preparePlacement = { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms } } };
+  const nodeSelectorTerms = [
+    { matchExpressions: [{ key: zoneLabel, operator: "In", values: [zone] }] },
+  ];
+  const preparePlacement = {
+    nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms } },
+  };
   return { storage: withSet({ count: 4, portable: true, preparePlacement }) };
 };
 
@@ -28,14 +40,19 @@ async function inZoneA(): Promise<TestWorld> {
   return world;
 }
 
-const zonesInCrush = (world: TestWorld) => [0, 1, 2, 3].map((id) => new Map(world.ceph.state()?.osds.get(id)?.location).get("zone"));
+const zonesInCrush = (world: TestWorld) =>
+  [0, 1, 2, 3].map((id) => new Map(world.ceph.state()?.osds.get(id)?.location).get("zone"));
 
 describe("a portable OSD", () => {
   test("that is replaced in another zone is there in CRUSH, too", async () => {
     const world = await inZoneA();
     await patchSpec(world, inZone("b"));
     const annotations = { "osd.rook.io/replace": "yes-really-replace-osd-2" };
-    await world.kube.mergePatch(Deployment, { namespace, name: "rook-ceph-osd-2" }, { metadata: { annotations } });
+    await world.kube.mergePatch(
+      Deployment,
+      { namespace, name: "rook-ceph-osd-2" },
+      { metadata: { annotations } },
+    );
     await rest(world);
 
     expect(zonesInCrush(world)).toEqual(["a", "a", "b", "a"]);
@@ -52,7 +69,9 @@ describe("a portable OSD", () => {
     await moveBucket(world.ceph.admin(), host, [root, "zone=c"]);
     await world.kube.delete(Deployment, { namespace, name: "rook-ceph-osd-1" });
     await rest(world);
-    const warning = new RegExp(`CRUSH has osd.1 in zone c, .*run ceph osd crush move ${host} root=default zone=a`);
+    const warning = new RegExp(
+      `CRUSH has osd.1 in zone c, .*run ceph osd crush move ${host} root=default zone=a`,
+    );
 
     expect(zonesInCrush(world)).toEqual(["a", "c", "a", "a"]);
     expect(warning.test(await readiness(world))).toBe(isReported);
@@ -64,9 +83,14 @@ test.each([
   ["weights in another unit are no reason for that", [100, 100, 100], false],
 ])("%s", async (_, factors, isReported) => {
   const world = await osdWorld(["sdb", "sdb", "sdb"], { useAllNodes: true, useAllDevices: true });
-  for (const [id, factor] of factors.entries()) await reweightOsd(world.ceph.admin(), id, factor / 128);
+  for (const [id, factor] of factors.entries())
+    await reweightOsd(world.ceph.admin(), id, factor / 128);
   world.ceph.setHealth("OSD_NEARFULL", { severity: "HEALTH_WARN", message: "1 nearfull osd(s)" });
   await rest(world);
 
-  expect(/warning: osd.1 has the CRUSH weight 0.78.*ceph osd crush reweight osd.1 0.0078/.test(await readiness(world))).toBe(isReported);
+  expect(
+    /warning: osd.1 has the CRUSH weight 0.78.*ceph osd crush reweight osd.1 0.0078/.test(
+      await readiness(world),
+    ),
+  ).toBe(isReported);
 });

@@ -8,7 +8,9 @@ const longest = 63;
 
 /** Joins a name that fits in a label: if it is too long, a hash of the whole name replaces its end. */
 export function bucketName(name: string): string {
-  return name.length <= longest ? name : `${name.slice(0, longest - 9)}-${createHash("sha256").update(name).digest("hex").slice(0, 8)}`;
+  return name.length <= longest
+    ? name
+    : `${name.slice(0, longest - 9)}-${createHash("sha256").update(name).digest("hex").slice(0, 8)}`;
 }
 
 /**
@@ -16,7 +18,10 @@ export function bucketName(name: string): string {
  * put the OSDs of both in the rack that existed first. `paths` are those of all nodes, from the highest bucket to the lowest. A bucket with
  * existing OSDs keeps its name; otherwise the first by name keeps it, and the others append their parent's name.
  */
-export function nestedNames(paths: readonly (readonly Bucket[])[], existing: readonly (readonly Bucket[])[]) {
+export function nestedNames(
+  paths: readonly (readonly Bucket[])[],
+  existing: readonly (readonly Bucket[])[],
+) {
   const known = new Set<string>();
   const parents = new Map<string, string>();
   const asked = new Map<string, Set<string>>();
@@ -27,7 +32,8 @@ export function nestedNames(paths: readonly (readonly Bucket[])[], existing: rea
       known.add(`${name} in ${parent}`);
       if (!parents.has(name)) parents.set(name, parent);
     });
-  for (const path of paths) each(path, (name, parent) => void asked.set(name, (asked.get(name) ?? new Set()).add(parent)));
+  for (const path of paths)
+    each(path, (name, parent) => void asked.set(name, (asked.get(name) ?? new Set()).add(parent)));
   const nameIn = (name: string, parent: string): string => {
     const own = bucketName(`${name}-${parent}`);
     if (known.has(`${own} in ${parent}`)) return own;

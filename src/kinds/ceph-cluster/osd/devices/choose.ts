@@ -34,12 +34,20 @@ const otherDomains = 3;
  * domain that allows one. With batches of up to 20 OSDs this takes at most 17 questions, whatever the number of OSDs. It stops asking after
  * a question without an answer.
  */
-export async function chooseOsds({ candidates, most, turn, ask }: OsdChoiceInput): Promise<OsdChoice> {
+export async function chooseOsds({
+  candidates,
+  most,
+  turn,
+  ask,
+}: OsdChoiceInput): Promise<OsdChoice> {
   const [domain, ...others] = groupsOf(candidates, most);
   if (domain === undefined) return { stop: [] };
   const refused = await largest(domain.ids, domain.most, ask);
   if (isLast(refused)) return refused;
-  const rest = domain.ids.length > 1 ? await largest(turned(domain.ids.slice(1), turn), domain.most, ask) : undefined;
+  const rest =
+    domain.ids.length > 1
+      ? await largest(turned(domain.ids.slice(1), turn), domain.most, ask)
+      : undefined;
   if (rest !== undefined && isLast(rest)) return rest;
   for (let index = 0; index < Math.min(otherDomains, others.length); index += 1) {
     const next = turn * otherDomains + index;
@@ -57,9 +65,15 @@ export async function chooseOsds({ candidates, most, turn, ask }: OsdChoiceInput
 }
 
 /** The OSDs of one failure domain and how many of them may stop together. OSDs that update alone form groups of their own. */
-function groupsOf(candidates: readonly OsdCandidate[], most: number): { readonly ids: readonly number[]; readonly most: number }[] {
+function groupsOf(
+  candidates: readonly OsdCandidate[],
+  most: number,
+): { readonly ids: readonly number[]; readonly most: number }[] {
   const groups = Map.groupBy(candidates, ({ domain, isTrial }) => `${domain} ${isTrial}`);
-  return [...groups.values()].map((each) => ({ ids: each.map(({ id }) => id), most: each.some(({ isTrial }) => isTrial) ? 1 : most }));
+  return [...groups.values()].map((each) => ({
+    ids: each.map(({ id }) => id),
+    most: each.some(({ isTrial }) => isTrial) ? 1 : most,
+  }));
 }
 
 /** Whether the search is over: some OSDs may stop, or Ceph does not answer. */
@@ -68,7 +82,12 @@ function isLast(choice: OsdChoice): boolean {
 }
 
 /** Finds how many of these OSDs may stop together, starting with the first: `most`, half as many, and so on, down to `fewest`. */
-async function largest(ids: readonly number[], most: number, ask: OsdChoiceInput["ask"], fewest = 1): Promise<OsdChoice> {
+async function largest(
+  ids: readonly number[],
+  most: number,
+  ask: OsdChoiceInput["ask"],
+  fewest = 1,
+): Promise<OsdChoice> {
   let refused: OsdChoice = { stop: [] };
   for (let count = Math.min(most, ids.length); count >= fewest; count = Math.floor(count / 2)) {
     const some = ids.slice(0, count);

@@ -52,25 +52,40 @@ function evaluate(expression: string, { bytes, udev = "", tools, wanted }: Scene
     PATH: `${root}:${process.env["PATH"] ?? ""}`,
     WANTED: JSON.stringify({ fsid: "f", ...wanted }),
   };
-  const { stdout, stderr } = spawnSync("python3", ["-S", "-c", program, expression], { env, encoding: "utf8" });
+  const { stdout, stderr } = spawnSync("python3", ["-S", "-c", program, expression], {
+    env,
+    encoding: "utf8",
+  });
   expect(stderr).toBe("");
   return JSON.parse(stdout.trimEnd().split("\n").at(-1) ?? "");
 }
 
 const withPython = hasPython ? describe : describe.skip; // without python3 the script cannot run
 const bcachefs = [Buffer.from("c68573f666ce90a9d96a60cf803df7ef", "hex"), 4120] as const;
-const aio = "bdev(0x1 /dev/sdb) _aio_start io_setup(2) failed with EAGAIN; try increasing /proc/sys/fs/aio-max-nr";
+const aio =
+  "bdev(0x1 /dev/sdb) _aio_start io_setup(2) failed with EAGAIN; try increasing /proc/sys/fs/aio-max-nr";
 
 withPython("a disk on which the image's blkid finds nothing", () => {
   test.each<[string, Scene, string[] | null]>([
     ["is empty", { udev: "E:ID_FS_TYPE=\nE:ID_SERIAL=1\n" }, null],
     ["has bcachefs", { bytes: bcachefs }, ["fileSystem", "bcachefs"]],
-    ["has bcachefs on a partition", { bytes: bcachefs, tools: { blkid: "echo PART_ENTRY_NUMBER=1" } }, ["fileSystem", "bcachefs"]],
-    ["has what the node's udev found", { udev: "S:disk/by-id/a\nE:ID_FS_TYPE=vdo\n" }, ["udevSignature", "vdo"]],
+    [
+      "has bcachefs on a partition",
+      { bytes: bcachefs, tools: { blkid: "echo PART_ENTRY_NUMBER=1" } },
+      ["fileSystem", "bcachefs"],
+    ],
+    [
+      "has what the node's udev found",
+      { udev: "S:disk/by-id/a\nE:ID_FS_TYPE=vdo\n" },
+      ["udevSignature", "vdo"],
+    ],
     ["is empty just after its OSD was wiped", { udev: "E:ID_FS_TYPE=ceph_bluestore\n" }, null],
   ])("%s", (_what, scene, found) => {
     // the second function decides whether the partition table around it may be removed
-    expect(evaluate("[signature(DISK), has_signature(Device(DISK))]", scene)).toEqual([found, found !== null]);
+    expect(evaluate("[signature(DISK), has_signature(Device(DISK))]", scene)).toEqual([
+      found,
+      found !== null,
+    ]);
   });
 });
 
@@ -84,24 +99,38 @@ withPython("a label that Ceph's tool", () => {
       `echo '{"/dev/sdb": {}}'; echo '2026-01-01T00:00:00.000+0000 7f00 -1 ${aio}' >&2; echo 'unable to read label' >&2; exit 1`,
       ["labelUnreadable", aio],
     ],
-    ["crashes on is unreadable", "exit 134", ["labelUnreadable", "ceph-bluestore-tool show-label exited with 134"]],
+    [
+      "crashes on is unreadable",
+      "exit 134",
+      ["labelUnreadable", "ceph-bluestore-tool show-label exited with 134"],
+    ],
   ])("%s", (_what, tool, result) => {
-    expect(evaluate("label(DISK)", { bytes, tools: { "ceph-bluestore-tool": tool } })).toEqual(result);
+    expect(evaluate("label(DISK)", { bytes, tools: { "ceph-bluestore-tool": tool } })).toEqual(
+      result,
+    );
   });
 });
 
 withPython("the script", () => {
   test("lets mkfs ask the mons, and passes defaults that they override", () => {
     const wanted = { mkfsDefaults: { bluestore_elastic_shared_blobs: "false" } };
-    const [, , command] = evaluate('mkfs(3, "u", "/data", "key")', { wanted, tools: { "ceph-osd": 'echo "$*" >&2; exit 1' } }) as string[];
+    const [, , command] = evaluate('mkfs(3, "u", "/data", "key")', {
+      wanted,
+      tools: { "ceph-osd": 'echo "$*" >&2; exit 1' },
+    }) as string[];
 
-    expect(command).toMatch(/^--mkfs -i 3 .* --default-bluestore_elastic_shared_blobs=false .* --keyring \/data\/keyring /);
+    expect(command).toMatch(
+      /^--mkfs -i 3 .* --default-bluestore_elastic_shared_blobs=false .* --keyring \/data\/keyring /,
+    );
     expect(command).not.toContain("--no-mon-config");
   });
 
   test("reads the inf and nan in Ceph's JSON as null, but not in strings", () => {
     const answer = String.raw`{"a": [inf,-inf, nan, -nan, -1e3], "info": "inf \" nan"}`;
 
-    expect(evaluate(`ceph_json(rb'${answer}')`, {})).toEqual({ a: [null, null, null, null, -1000], info: 'inf " nan' });
+    expect(evaluate(`ceph_json(rb'${answer}')`, {})).toEqual({
+      a: [null, null, null, null, -1000],
+      info: 'inf " nan',
+    });
   });
 });

@@ -8,7 +8,9 @@ import { regexAutomaton } from "../../../../api/shared/regex-automaton.ts";
 
 const texts = [
   "",
-  ..."sda sdb SDB sdb1 sd sdc12 nvme0n1 vdb dm-0 loop0 sd_b sd-b sd[b] sd{,2} sd{b} b]c x.y x+y".split(" "),
+  ..."sda sdb SDB sdb1 sd sdc12 nvme0n1 vdb dm-0 loop0 sd_b sd-b sd[b] sd{,2} sd{b} b]c x.y x+y".split(
+    " ",
+  ),
   "/dev/sdb",
   "/dev/disk/by-path/pci-0000:00:04.0-scsi-0:0:0:1",
   "/dev/disk/by-label/größe",
@@ -23,7 +25,15 @@ const texts = [
 ];
 
 const patterns = [
-  ...["^sd[b-d]$", "^nvme.n1", "^/dev/disk/by-path/pci-.*", "^sd[^a]", "(sdb|sdc)", "^vd[b-z]+$", "^sd.{1,2}$"],
+  ...[
+    "^sd[b-d]$",
+    "^nvme.n1",
+    "^/dev/disk/by-path/pci-.*",
+    "^sd[^a]",
+    "(sdb|sdc)",
+    "^vd[b-z]+$",
+    "^sd.{1,2}$",
+  ],
   // Python's `re` would not end
   String.raw`^/dev/disk/by-id/(\w+-?)+-part1$`,
   "^(.*)*X$",
@@ -89,13 +99,30 @@ const patterns = [
   "^(a+)+$",
 ];
 
-const atoms = fc.constantFrom("s", "d", "B", ".", "[a-c]", "[^s]", "^", "$", String.raw`\b`, String.raw`\d`, "(?i)", "()");
+const atoms = fc.constantFrom(
+  "s",
+  "d",
+  "B",
+  ".",
+  "[a-c]",
+  "[^s]",
+  "^",
+  "$",
+  String.raw`\b`,
+  String.raw`\d`,
+  "(?i)",
+  "()",
+);
 const { expression } = fc.letrec<{ expression: string }>((tie) => ({
   expression: fc.oneof(
     { maxDepth: 4 },
     atoms,
-    fc.tuple(tie("expression"), fc.constantFrom("", "", "|"), tie("expression")).map((parts) => parts.join("")),
-    fc.tuple(tie("expression"), fc.constantFrom("*", "+", "?", "*?", "{2}", "{1,3}")).map(([inner, times]) => `(${inner})${times}`),
+    fc
+      .tuple(tie("expression"), fc.constantFrom("", "", "|"), tie("expression"))
+      .map((parts) => parts.join("")),
+    fc
+      .tuple(tie("expression"), fc.constantFrom("*", "+", "?", "*?", "{2}", "{1,3}"))
+      .map(([inner, times]) => `(${inner})${times}`),
   ),
 }));
 
@@ -122,7 +149,8 @@ function inScript(filters: readonly string[]): Record<string, string[] | undefin
   return Object.fromEntries(filters.map((filter, index) => [filter, matched[index]]));
 }
 
-const inGo = (filters: readonly string[]) => Object.fromEntries(filters.map((filter) => [filter, texts.filter(goRegex(filter))]));
+const inGo = (filters: readonly string[]) =>
+  Object.fromEntries(filters.map((filter) => [filter, texts.filter(goRegex(filter))]));
 
 const withPython = hasPython ? describe : describe.skip; // without python3 the script cannot run
 

@@ -3,14 +3,25 @@ import { describe, expect, test } from "@jest/globals";
 import { readAnswer } from "../../../../daemons/diagnosis/script-answer.ts";
 import { explainRefusal, refusalCodes } from "./device-refusal.ts";
 
-const scripts = ["devices", "gate", "program", "lvm_osds", "new_osd", "prepare_claim", "prepare_osds"]
+const scripts = [
+  "devices",
+  "gate",
+  "program",
+  "lvm_osds",
+  "new_osd",
+  "prepare_claim",
+  "prepare_osds",
+]
   .map((name) => readFileSync(new URL(`../../../../scripts/${name}.py`, import.meta.url), "utf8"))
   .join("\n");
 
 /** The codes in the scripts: in a refusal, for a signature, and next to a device's path. */
-const answered = [/Refused\("(\w+)"/g, /super\(\).__init__\("(\w+)", /g, /return \(?"(\w+)", /g, /attempt\("(\w+)"/g].flatMap((pattern) =>
-  [...scripts.matchAll(pattern)].flatMap(([, code]) => code ?? []),
-);
+const answered = [
+  /Refused\("(\w+)"/g,
+  /super\(\).__init__\("(\w+)", /g,
+  /return \(?"(\w+)", /g,
+  /attempt\("(\w+)"/g,
+].flatMap((pattern) => [...scripts.matchAll(pattern)].flatMap(([, code]) => code ?? []));
 
 describe("why a device is not used", () => {
   test("every code in the scripts is known, and the only others are the operator's", () => {
@@ -29,20 +40,55 @@ describe("why a device is not used", () => {
       "contains an OSD of another cluster (fsid f-1)",
       "to get that cluster back after a reinstallation, run jackdaw recover; wipe the device only if nobody needs that cluster's data",
     ],
-    ["removed", ["3"], "contains OSD 3, which this cluster no longer has", "if you have removed that OSD, wipe the device to use it again"],
+    [
+      "removed",
+      ["3"],
+      "contains OSD 3, which this cluster no longer has",
+      "if you have removed that OSD, wipe the device to use it again",
+    ],
     [
       "udevSignature",
       ["mpath_member"],
       "has a signature of mpath_member, according to the node's udev",
       expect.stringMatching(/^do not wipe/),
     ],
-    ["metadataInUse", ["sdc", "an OSD"], "has the metadataDevice sdc, which is not empty (an OSD)", "choose another"],
-    ["loop", [], "is a loop device that devices does not name", "name it in devices, for tests only"],
+    [
+      "metadataInUse",
+      ["sdc", "an OSD"],
+      "has the metadataDevice sdc, which is not empty (an OSD)",
+      "choose another",
+    ],
+    [
+      "loop",
+      [],
+      "is a loop device that devices does not name",
+      "name it in devices, for tests only",
+    ],
     ["type", ["crypt"], "is a device of type crypt", "use a whole disk or a partition instead"],
-    ["mounted", ["/data"], "is mounted at /data", "unmount it permanently, and wipe it if nothing on it is needed"],
-    ["partitions", ["sdc1, sdc2"], "has partitions (sdc1, sdc2)", "wipe it (wipefs --all) if nothing on it is needed"],
-    ["fileSystem", ["ext4"], "has an ext4 file system", "wipe it (wipefs --all) if nothing on it is needed"],
-    ["fileSystem", ["btrfs"], "has a btrfs file system", "wipe it (wipefs --all) if nothing on it is needed"],
+    [
+      "mounted",
+      ["/data"],
+      "is mounted at /data",
+      "unmount it permanently, and wipe it if nothing on it is needed",
+    ],
+    [
+      "partitions",
+      ["sdc1, sdc2"],
+      "has partitions (sdc1, sdc2)",
+      "wipe it (wipefs --all) if nothing on it is needed",
+    ],
+    [
+      "fileSystem",
+      ["ext4"],
+      "has an ext4 file system",
+      "wipe it (wipefs --all) if nothing on it is needed",
+    ],
+    [
+      "fileSystem",
+      ["btrfs"],
+      "has a btrfs file system",
+      "wipe it (wipefs --all) if nothing on it is needed",
+    ],
     ["tooSmall", ["1.0"], "is too small: 1.0 GiB, the minimum is 5 GiB", "use a larger one"],
     [
       "mkfsFailed",
@@ -52,7 +98,10 @@ describe("why a device is not used", () => {
     ],
   ])("%s %j", (code, given, what, help) => {
     const refusal = readAnswer(refusalCodes, code, given);
-    expect(refusal === undefined ? undefined : explainRefusal(refusal)).toMatchObject({ what, help });
+    expect(refusal === undefined ? undefined : explainRefusal(refusal)).toMatchObject({
+      what,
+      help,
+    });
   });
 
   test("text from an older script is not a code", () => {

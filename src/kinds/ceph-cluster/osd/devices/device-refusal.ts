@@ -74,10 +74,12 @@ const another = "use a whole disk or a partition instead";
 const say = (what: string, help: string): ExplainedRefusal => ({ what, help, isOwn: false });
 
 /** The same for an error of Ceph or the system, which may have a remedy of its own. */
-const sayError = (what: string, error: string, help: string): ExplainedRefusal => say(`${what}: ${error}`, remedyFor(error) ?? help);
+const sayError = (what: string, error: string, help: string): ExplainedRefusal =>
+  say(`${what}: ${error}`, remedyFor(error) ?? help);
 
 /** The remedy for a label that could not be read because of this error. The OSD may be healthy. */
-export const helpWithLabel = (error: string): string => `keep the disk as it is; ${remedyFor(error) ?? "check the node's kernel log"}`;
+export const helpWithLabel = (error: string): string =>
+  `keep the disk as it is; ${remedyFor(error) ?? "check the node's kernel log"}`;
 
 /** The remedy for an OSD with the cluster's fsid that its maps have never had. */
 export const helpWithLostStore =
@@ -98,16 +100,27 @@ const failureCodes = [
 
 type Failure = Extract<DeviceRefusal, { code: (typeof failureCodes)[number] }>;
 
-const isFailure = (refusal: DeviceRefusal): refusal is Failure => failureCodes.some((code) => code === refusal.code);
+const isFailure = (refusal: DeviceRefusal): refusal is Failure =>
+  failureCodes.some((code) => code === refusal.code);
 
 function explainFailure(failure: Failure): ExplainedRefusal {
   switch (failure.code) {
     case "silent":
-      return say(`did not answer within ${failure.seconds} s`, "check the node's kernel log: the disk may be failing");
+      return say(
+        `did not answer within ${failure.seconds} s`,
+        "check the node's kernel log: the disk may be failing",
+      );
     case "unreadable":
-      return sayError("could not be inspected", failure.words, "check the node's kernel log: the disk may be failing");
+      return sayError(
+        "could not be inspected",
+        failure.words,
+        "check the node's kernel log: the disk may be failing",
+      );
     case "labelUnreadable":
-      return say(`may contain an OSD, but its label could not be read: ${failure.words}`, helpWithLabel(failure.words));
+      return say(
+        `may contain an OSD, but its label could not be read: ${failure.words}`,
+        helpWithLabel(failure.words),
+      );
     case "mkfsFailed":
       return sayError(
         `could not be set up as an OSD: ceph-osd --mkfs exited with ${failure.status}`,
@@ -125,7 +138,11 @@ function explainFailure(failure: Failure): ExplainedRefusal {
         "fix what Ceph reports",
       );
     case "unmade":
-      return sayError("could not be set up as an OSD", failure.words, "check the log of the Job's Pod");
+      return sayError(
+        "could not be set up as an OSD",
+        failure.words,
+        "check the log of the Job's Pod",
+      );
     case "unproven":
       return say(
         "has changed while the Job inspected it, so the Job wrote nothing to it",
@@ -185,7 +202,10 @@ function explainContent(content: Content): ExplainedRefusal {
     case "ambivalent":
       return say(`has ambiguous signatures (blkid: ${content.words})`, wipe);
     case "fileSystem":
-      return say(`has ${/^[aeioux]/.test(content.name) ? "an" : "a"} ${content.name} file system`, wipe);
+      return say(
+        `has ${/^[aeioux]/.test(content.name) ? "an" : "a"} ${content.name} file system`,
+        wipe,
+      );
     case "signature":
       return say(`has a signature of ${content.name}`, helpWithSignature(content.name));
     case "signatureFields":
@@ -205,7 +225,16 @@ function explainContent(content: Content): ExplainedRefusal {
 /** Devices that belong to an OSD, or did so. */
 type OsdPart = Extract<
   DeviceRefusal,
-  { code: "foreign" | "removed" | "neverKnown" | "unfinished" | "companion" | "halfWiped" | "otherDisk" }
+  {
+    code:
+      | "foreign"
+      | "removed"
+      | "neverKnown"
+      | "unfinished"
+      | "companion"
+      | "halfWiped"
+      | "otherDisk";
+  }
 >;
 
 const wayBack = "to get that cluster back after a reinstallation, run jackdaw recover";
@@ -225,9 +254,16 @@ function explainOsdParts(part: OsdPart): ExplainedRefusal {
         isOwn: true,
       };
     case "neverKnown":
-      return { what: `contains OSD ${part.id} of this cluster, which is missing in Ceph's maps`, help: helpWithLostStore, isOwn: true };
+      return {
+        what: `contains OSD ${part.id} of this cluster, which is missing in Ceph's maps`,
+        help: helpWithLostStore,
+        isOwn: true,
+      };
     case "unfinished":
-      return say("has a BlueStore label without a cluster fsid, left by an OSD whose creation was interrupted", wipe);
+      return say(
+        "has a BlueStore label without a cluster fsid, left by an OSD whose creation was interrupted",
+        wipe,
+      );
     case "companion":
       return say(
         `is the ${part.part} device of the OSD with uuid ${part.uuid}, which loses its data without it`,
@@ -262,28 +298,41 @@ const layoutCodes = [
 
 type OfLayout = Extract<DeviceRefusal, { code: (typeof layoutCodes)[number] }>;
 
-const isOfLayout = (refusal: DeviceRefusal): refusal is OfLayout => layoutCodes.some((code) => code === refusal.code);
+const isOfLayout = (refusal: DeviceRefusal): refusal is OfLayout =>
+  layoutCodes.some((code) => code === refusal.code);
 
 function explainLayout(refusal: OfLayout): Omit<ExplainedRefusal, "isOwn"> {
   switch (refusal.code) {
     case "ofClaim":
-      return say(`contains OSD ${refusal.id}, which runs on a volume claim`, "do not select it as a node's device");
+      return say(
+        `contains OSD ${refusal.id}, which runs on a volume claim`,
+        "do not select it as a node's device",
+      );
     case "locked":
       return say(
         `is encrypted, and no passphrase opens it; without security.kms, the operator replaces a missing Secret ${refusal.secret} with a new passphrase`,
         "set security.kms if the passphrase is in Vault, or restore that Secret, and set encrypted in the set; delete the claim only if its data is not needed",
       );
     case "retired":
-      return say(`is the wiped disk of OSD ${refusal.id}`, "swap it, or erase its first 4 KiB (dd) to use it again");
+      return say(
+        `is the wiped disk of OSD ${refusal.id}`,
+        "swap it, or erase its first 4 KiB (dd) to use it again",
+      );
     case "retiredVolume":
       return say(
         `has the wiped volume of OSD ${refusal.id}`,
         `replace its other OSDs too, or remove ${refusal.volume} (lvremove) to use it again`,
       );
     case "isMetadata":
-      return say("is a metadataDevice too", "remove it from devices, or choose another metadataDevice");
+      return say(
+        "is a metadataDevice too",
+        "remove it from devices, or choose another metadataDevice",
+      );
     case "metadataAbsent":
-      return say(`has the metadataDevice ${refusal.device}, which does not exist on this node`, "attach that, or correct its name");
+      return say(
+        `has the metadataDevice ${refusal.device}, which does not exist on this node`,
+        "attach that, or correct its name",
+      );
     case "metadataInUse":
       return say(
         `has the metadataDevice ${refusal.device}, which is not empty (${refusal.words})`,
@@ -328,17 +377,32 @@ export function explainRefusal(refusal: DeviceRefusal): ExplainedRefusal {
     case "otherDisk":
       return explainOsdParts(refusal);
     case "untold":
-      return say("were refused too; the Job's answer had no room for their reasons", "check the log of the Job's Pod");
+      return say(
+        "were refused too; the Job's answer had no room for their reasons",
+        "check the log of the Job's Pod",
+      );
     case "loop":
-      return say("is a loop device that devices does not name", "name it in devices, for tests only");
+      return say(
+        "is a loop device that devices does not name",
+        "name it in devices, for tests only",
+      );
     case "lvm":
-      return say("is an LVM logical volume that devices does not name", "name it in devices to use it");
+      return say(
+        "is an LVM logical volume that devices does not name",
+        "name it in devices to use it",
+      );
     case "type":
       return say(`is a device of type ${refusal.kind}`, another);
     case "mounted":
-      return say(`is mounted at ${refusal.folder}`, "unmount it permanently, and wipe it if nothing on it is needed");
+      return say(
+        `is mounted at ${refusal.folder}`,
+        "unmount it permanently, and wipe it if nothing on it is needed",
+      );
     case "osdPartitions":
-      return say(`has OSDs of this cluster on its partitions (${refusal.names})`, "do not wipe it; select its partitions instead of it");
+      return say(
+        `has OSDs of this cluster on its partitions (${refusal.names})`,
+        "do not wipe it; select its partitions instead of it",
+      );
     case "swap":
       return say("is in use as swap", "stop what uses it");
     case "readOnly":
@@ -364,29 +428,43 @@ export function explainRefusalOfClaim(refusal: DeviceRefusal): ExplainedRefusal 
     isOwn: true,
   });
   if (refusal.code === "removed") return deleteIt("if you have removed that OSD");
-  if (refusal.code === "foreign") return deleteIt(`${wayBack}; only if nobody needs that cluster's data`);
+  if (refusal.code === "foreign")
+    return deleteIt(`${wayBack}; only if nobody needs that cluster's data`);
   return explained.help.startsWith(wipe) ? deleteIt("if nothing on it is needed") : explained;
 }
 
 /** Reports that a search for new devices on a node failed; `now` in milliseconds since 1970. */
-export function sayLookFailed(hostname: string, { object, trouble }: Troubled, now: number): string {
+export function sayLookFailed(
+  hostname: string,
+  { object, trouble }: Troubled,
+  now: number,
+): string {
   return `cannot look for new devices on ${hostname}: ${object} ${sayTrouble(trouble, now)}; the operator retries`;
 }
 
 function explainSize(
-  refusal: Extract<DeviceRefusal, { code: "tooSmall" | "tooSmallToDivide" | "nodeFull" | "indivisible" }>,
+  refusal: Extract<
+    DeviceRefusal,
+    { code: "tooSmall" | "tooSmallToDivide" | "nodeFull" | "indivisible" }
+  >,
 ): ExplainedRefusal {
   switch (refusal.code) {
     case "tooSmall":
       return say(`is too small: ${refusal.gib} GiB, the minimum is 5 GiB`, "use a larger one");
     case "tooSmallToDivide":
-      return say(`is too small for ${refusal.count} OSDs: ${refusal.gib} GiB, each needs more than 5 GiB`, "reduce osdsPerDevice");
+      return say(
+        `is too small for ${refusal.count} OSDs: ${refusal.gib} GiB, each needs more than 5 GiB`,
+        "reduce osdsPerDevice",
+      );
     case "nodeFull":
       return say(
         `is not used: its node would have ${refusal.count} OSDs, and the limit is ${refusal.most}`,
         "select fewer devices, or reduce osdsPerDevice",
       );
     case "indivisible":
-      return say(`is not a whole disk, so it cannot have ${refusal.count} OSDs`, 'set osdsPerDevice: "1" for this device');
+      return say(
+        `is not a whole disk, so it cannot have ${refusal.count} OSDs`,
+        'set osdsPerDevice: "1" for this device',
+      );
   }
 }

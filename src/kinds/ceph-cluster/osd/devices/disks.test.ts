@@ -12,7 +12,11 @@ const key = { namespace: "rook-ceph", name: "rook-ceph" };
 const onNode1 = (...devices: string[]) => ({
   devices: { node1: devices },
   nodes: 1,
-  spec: { mon: { count: 1 }, mgr: { count: 1 }, storage: { nodes: [{ name: "node1", devices: devices.map((name) => ({ name })) }] } },
+  spec: {
+    mon: { count: 1 },
+    mgr: { count: 1 },
+    storage: { nodes: [{ name: "node1", devices: devices.map((name) => ({ name })) }] },
+  },
 });
 
 /** Devices of the OSDs that have Deployments. */
@@ -25,7 +29,8 @@ async function devicesOf(world: TestWorld): Promise<string[]> {
 
 /** Reboots the node with these disks. */
 async function restart(world: TestWorld, node: string, disks: string): Promise<void> {
-  const annotate = (annotations: Record<string, string>) => world.kube.mergePatch(Node, { name: node }, { metadata: { annotations } });
+  const annotate = (annotations: Record<string, string>) =>
+    world.kube.mergePatch(Node, { name: node }, { metadata: { annotations } });
   await annotate({ [powerAnnotation]: "off" });
   await world.clock.advance(60_000);
   await annotate({ [disksAnnotation]: disks, [powerAnnotation]: "on" });
@@ -35,20 +40,30 @@ async function restart(world: TestWorld, node: string, disks: string): Promise<v
 describe("the devices of a node", () => {
   test("partitions become OSDs, and survive a new disk name after a reboot", async () => {
     const names = ["sdb1", "/dev/disk/by-id/two"];
-    const world = await createTestWorld({ ...onNode1(...names), disks: { node1: "sdb#disk sdb1#one sdb2#two sdb3=ext4" } });
+    const world = await createTestWorld({
+      ...onNode1(...names),
+      disks: { node1: "sdb#disk sdb1#one sdb2#two sdb3=ext4" },
+    });
     await world.settle();
     expect(await devicesOf(world)).toEqual(["/dev/disk/by-id/two", "/dev/sdb1"]);
     expect(await world.condition("Ready")).toMatchObject({ status: "True" });
 
     await restart(world, "node1", "sdb#other sdc#disk sdc1#one sdc2#two sdc3=ext4");
 
-    expect([...(world.ceph.state()?.osds.values() ?? [])].map(({ up }) => up)).toEqual([true, true]);
+    expect([...(world.ceph.state()?.osds.values() ?? [])].map(({ up }) => up)).toEqual([
+      true,
+      true,
+    ]);
     expect(await devicesOf(world)).toEqual(["/dev/disk/by-id/two", "/dev/sdb1"]);
   });
 
   test("partitions that match a filter become OSDs; their disk is reported with the reason", async () => {
     const spec = { ...onNode1().spec, storage: { useAllNodes: true, deviceFilter: "^nvme0n1" } };
-    const world = await createTestWorld({ ...onNode1(), spec, disks: { node1: "nvme0n1 nvme0n1p1=vfat nvme0n1p5" } });
+    const world = await createTestWorld({
+      ...onNode1(),
+      spec,
+      disks: { node1: "nvme0n1 nvme0n1p1=vfat nvme0n1p5" },
+    });
     await world.settle();
 
     expect(await devicesOf(world)).toEqual(["/dev/nvme0n1p5"]);
@@ -59,11 +74,18 @@ describe("the devices of a node", () => {
 
   test("a device that is not used causes one event per half hour, however often the status changes", async () => {
     const spec = { ...onNode1().spec, storage: { useAllNodes: true, useAllDevices: true } };
-    const world = await createTestWorld({ ...onNode1(), spec, disks: { node1: "sda=ext4 sdb sdc" } });
+    const world = await createTestWorld({
+      ...onNode1(),
+      spec,
+      disks: { node1: "sda=ext4 sdb sdc" },
+    });
     const told = () => world.events().filter(({ reason }) => reason === "DeviceRefused");
     const recover = async (minutes: number) => {
       for (let left = minutes * 2; left > 0; left -= 1) {
-        world.ceph.setHealth("OBJECT_MISPLACED", { severity: "HEALTH_WARN", message: `${left} objects misplaced` });
+        world.ceph.setHealth("OBJECT_MISPLACED", {
+          severity: "HEALTH_WARN",
+          message: `${left} objects misplaced`,
+        });
         await world.reconcile(key);
         await world.clock.advance(30_000);
       }
@@ -87,14 +109,20 @@ describe("the devices of a node", () => {
       told()
         .slice(before + 1)
         .map(({ message }) => message),
-    ).toEqual([expect.stringContaining("/dev/sdc contains OSD 1, which this cluster no longer has")]);
+    ).toEqual([
+      expect.stringContaining("/dev/sdc contains OSD 1, which this cluster no longer has"),
+    ]);
   });
 
   test("a new OSD skips the id that the user of a removed one still has", async () => {
     const world = await createTestWorld({ ...onNode1("sdb", "sdc"), disks: { node1: "sdb" } });
     await world.settle();
     await authGetOrCreate(world.ceph.admin(), "osd.1", { mon: "allow profile osd" });
-    await world.kube.mergePatch(Node, { name: "node1" }, { metadata: { annotations: { [disksAnnotation]: "sdb sdc" } } });
+    await world.kube.mergePatch(
+      Node,
+      { name: "node1" },
+      { metadata: { annotations: { [disksAnnotation]: "sdb sdc" } } },
+    );
     await world.kube.delete(Job, { ...key, name: "rook-ceph-osd-prepare-node1" });
 
     await world.settle();
@@ -113,22 +141,39 @@ describe("the devices of a node", () => {
     await world.kube.delete(Deployment, osd);
     await world.settle();
     const removed = "node1 /dev/sdc contains OSD 1, which this cluster no longer has";
-    expect(await world.condition("Ready")).toMatchObject({ reason: "DevicesRefused", message: expect.stringContaining(removed) });
+    expect(await world.condition("Ready")).toMatchObject({
+      reason: "DevicesRefused",
+      message: expect.stringContaining(removed),
+    });
 
-    await world.kube.mergePatch(Node, { name: "node1" }, { metadata: { annotations: { [disksAnnotation]: "sdb sdc sdd" } } });
+    await world.kube.mergePatch(
+      Node,
+      { name: "node1" },
+      { metadata: { annotations: { [disksAnnotation]: "sdb sdc sdd" } } },
+    );
     await world.kube.mergePatch(CephCluster, key, { spec: onNode1("sdb", "sdd").spec });
     await world.settle();
 
     expect(await devicesOf(world)).toEqual(["/dev/sdb", "/dev/sdd"]);
-    expect(await world.condition("Ready")).toMatchObject({ status: "True", message: expect.stringContaining(removed) });
+    expect(await world.condition("Ready")).toMatchObject({
+      status: "True",
+      message: expect.stringContaining(removed),
+    });
   });
 
   test("a disk that replaces the disk of a removed OSD under the same name becomes an OSD within 10 minutes", async () => {
-    const world = await createTestWorld({ ...onNode1("sdb", "sdc"), disks: { node1: "sdb sdc#old" } });
+    const world = await createTestWorld({
+      ...onNode1("sdb", "sdc"),
+      disks: { node1: "sdb sdc#old" },
+    });
     await world.settle();
     const uuid = world.ceph.state()?.osds.get(1)?.uuid;
     const osd = { ...key, name: "rook-ceph-osd-1" };
-    await world.kube.mergePatch(Node, { name: "node1" }, { metadata: { annotations: { [disksAnnotation]: "sdb sdc#new" } } });
+    await world.kube.mergePatch(
+      Node,
+      { name: "node1" },
+      { metadata: { annotations: { [disksAnnotation]: "sdb sdc#new" } } },
+    );
     await world.kube.mergePatch(Deployment, osd, { spec: { replicas: 0 } });
     await world.clock.advance(30_000);
     await purgeOsd(permitted(world.ceph.admin()), 1);
@@ -145,16 +190,26 @@ describe("the devices of a node", () => {
   });
 
   test("the status names the remedy for the OSDs of a node that is gone once", async () => {
-    const world = await createTestWorld({ devices: { node1: ["sdb"], node2: ["sdb", "sdc", "sdd"] }, spec: { mon: { count: 1 } } });
+    const world = await createTestWorld({
+      devices: { node1: ["sdb"], node2: ["sdb", "sdc", "sdd"] },
+      spec: { mon: { count: 1 } },
+    });
     await world.settle();
 
-    await world.kube.mergePatch(Node, { name: "node2" }, { metadata: { annotations: { [powerAnnotation]: "off" } } });
+    await world.kube.mergePatch(
+      Node,
+      { name: "node2" },
+      { metadata: { annotations: { [powerAnnotation]: "off" } } },
+    );
     await world.clock.advance(60_000);
     await world.kube.delete(Node, { name: "node2" });
     await world.settle();
 
-    const { message = "" } = (await world.conditionOf(CephCluster, "rook-ceph", "Progressing")) ?? {};
-    expect(message).toMatch(/osd\.\d's node node2 is gone \(also for osd\.\d and osd\.\d\): bring it back/);
+    const { message = "" } =
+      (await world.conditionOf(CephCluster, "rook-ceph", "Progressing")) ?? {};
+    expect(message).toMatch(
+      /osd\.\d's node node2 is gone \(also for osd\.\d and osd\.\d\): bring it back/,
+    );
     expect(message.split("bring it back with its disks")).toHaveLength(2);
   });
 
@@ -163,10 +218,15 @@ describe("the devices of a node", () => {
     const disks = { node1: "sdb", node2: "sdb#one sdc#two", node3: "sdb", node4: "sdb" };
     const world = await createTestWorld({ devices: {}, nodes: 4, disks, spec });
     await world.settle();
-    const ids = () => [...(world.ceph.state()?.osds.values() ?? [])].map(({ up, uuid }) => ({ up, uuid }));
+    const ids = () =>
+      [...(world.ceph.state()?.osds.values() ?? [])].map(({ up, uuid }) => ({ up, uuid }));
     const before = ids();
 
-    await world.kube.mergePatch(Node, { name: "node2" }, { metadata: { annotations: { [powerAnnotation]: "off" } } });
+    await world.kube.mergePatch(
+      Node,
+      { name: "node2" },
+      { metadata: { annotations: { [powerAnnotation]: "off" } } },
+    );
     await world.clock.advance(60_000);
     await world.kube.delete(Node, { name: "node2" });
     await restart(world, "node4", "sdb sdc#one sdd#two");
@@ -174,7 +234,9 @@ describe("the devices of a node", () => {
     await world.settle();
 
     expect(ids()).toEqual(before);
-    const osds = (await world.kube.list(Deployment, { labels: { app: "rook-ceph-osd" } })).flatMap((each) => osdOfDeployment(each) ?? []);
+    const osds = (await world.kube.list(Deployment, { labels: { app: "rook-ceph-osd" } })).flatMap(
+      (each) => osdOfDeployment(each) ?? [],
+    );
     expect(osds.map(({ hostname, device }) => `${hostname} ${device}`).sort()).toEqual([
       "node1 /dev/sdb",
       "node3 /dev/sdb",
@@ -182,14 +244,19 @@ describe("the devices of a node", () => {
       "node4 /dev/sdc",
       "node4 /dev/sdd",
     ]);
-    expect(osds.filter(({ hostname, crushLocation }) => !crushLocation.includes(`host=${hostname}`))).toEqual([]);
+    expect(
+      osds.filter(({ hostname, crushLocation }) => !crushLocation.includes(`host=${hostname}`)),
+    ).toEqual([]);
   });
 
   test.each([true, false])(
     "a disk of a node that is gone is found on a node whose named devices all have OSDs; with its Job: %s",
     async (hasJob) => {
       const devices = { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] };
-      const nodes = Object.entries(devices).map(([name, names]) => ({ name, devices: names.map((each) => ({ name: each })) }));
+      const nodes = Object.entries(devices).map(([name, names]) => ({
+        name,
+        devices: names.map((each) => ({ name: each })),
+      }));
       const world = await createTestWorld({
         devices,
         disks: { node1: "sdb#one", node2: "sdb", node3: "sdb" },
@@ -203,22 +270,34 @@ describe("the devices of a node", () => {
       await world.settle();
       expect((await world.names(Job)).includes(job.name)).toBe(hasJob);
 
-      await world.kube.mergePatch(Node, { name: "node1" }, { metadata: { annotations: { [powerAnnotation]: "off" } } });
+      await world.kube.mergePatch(
+        Node,
+        { name: "node1" },
+        { metadata: { annotations: { [powerAnnotation]: "off" } } },
+      );
       await world.clock.advance(60_000);
       await world.kube.delete(Node, { name: "node1" });
       await world.settle();
-      await world.kube.mergePatch(Node, { name: "node2" }, { metadata: { annotations: { [disksAnnotation]: "sdb sdc#one" } } });
+      await world.kube.mergePatch(
+        Node,
+        { name: "node2" },
+        { metadata: { annotations: { [disksAnnotation]: "sdb sdc#one" } } },
+      );
       await world.clock.advance(610_000);
       await world.settle();
 
-      expect([...(world.ceph.state()?.osds.values() ?? [])].map(({ up, uuid }) => up && uuid)).toEqual(before);
+      expect(
+        [...(world.ceph.state()?.osds.values() ?? [])].map(({ up, uuid }) => up && uuid),
+      ).toEqual(before);
       expect(await devicesOf(world)).toEqual(["/dev/sdb", "/dev/sdb", "/dev/sdc"]);
     },
   );
 
   test("200 devices, half of them refused with long reasons: every OSD gets its Deployment from a single Job", async () => {
     const names = Array.from({ length: 200 }, (_, index) => `disk${index}x`);
-    const disks = names.map((name, index) => (index % 2 === 0 ? `${name}@nvme` : `${name}=!aio`)).join(" ");
+    const disks = names
+      .map((name, index) => (index % 2 === 0 ? `${name}@nvme` : `${name}=!aio`))
+      .join(" ");
     const world = await createTestWorld({ ...onNode1(...names), disks: { node1: disks } });
     await world.settle();
 
@@ -226,7 +305,9 @@ describe("the devices of a node", () => {
     expect(await devicesOf(world)).toHaveLength(100);
     expect(await world.condition("Ready")).toMatchObject({
       reason: "DevicesRefused",
-      message: expect.stringMatching(/^Starting OSDs: 100 of 200 up; .*more devices were refused too/),
+      message: expect.stringMatching(
+        /^Starting OSDs: 100 of 200 up; .*more devices were refused too/,
+      ),
     });
     await world.clock.advance(60_000);
     await world.reconcile(key);
@@ -238,7 +319,11 @@ describe("a Job that hangs", () => {
   test("is reported, ends at its deadline, and is retried", async () => {
     const world = await createTestWorld(onNode1("sdb"));
     let hangs = true;
-    world.sim.faults.onStart((pod) => (hangs && pod.metadata.labels?.["app"] === "rook-ceph-osd-prepare" ? { type: "hang" } : undefined));
+    world.sim.faults.onStart((pod) =>
+      hangs && pod.metadata.labels?.["app"] === "rook-ceph-osd-prepare"
+        ? { type: "hang" }
+        : undefined,
+    );
     await world.settle();
 
     await world.clock.advance(700_000);
@@ -264,10 +349,16 @@ describe("a Job that hangs", () => {
 
   test("does not delay the inspection of other nodes", async () => {
     const spec = { storage: { useAllNodes: true, useAllDevices: true } };
-    const world = await createTestWorld({ devices: {}, disks: { node1: "sdb", node2: "sdb", node3: "sdb" }, spec });
+    const world = await createTestWorld({
+      devices: {},
+      disks: { node1: "sdb", node2: "sdb", node3: "sdb" },
+      spec,
+    });
     await world.settle();
     world.sim.faults.onStart((pod, node) =>
-      node.metadata.name === "node1" && pod.metadata.labels?.["app"] === "rook-ceph-osd-prepare" ? { type: "hang" } : undefined,
+      node.metadata.name === "node1" && pod.metadata.labels?.["app"] === "rook-ceph-osd-prepare"
+        ? { type: "hang" }
+        : undefined,
     );
     await world.clock.advance(1.3 * 3_600_000);
     for (let second = 0; second < 800; second += 20) {
@@ -276,7 +367,11 @@ describe("a Job that hangs", () => {
     }
 
     const jobs = (await world.names(Job)).filter((name) => name.includes("prepare"));
-    expect(jobs).toEqual(["node1", "node1-again", "node2-again", "node3-again"].map((name) => `rook-ceph-osd-prepare-${name}`).sort());
+    expect(jobs).toEqual(
+      ["node1", "node1-again", "node2-again", "node3-again"]
+        .map((name) => `rook-ceph-osd-prepare-${name}`)
+        .sort(),
+    );
     expect(await world.condition("Ready")).toMatchObject({
       status: "True",
       message: expect.stringContaining(

@@ -13,7 +13,11 @@ export interface Findings {
     readonly device: string | undefined;
     readonly deviceClass: string;
     /** Only on a logical volume. Its names are absent if they derive from the uuid. */
-    readonly lvm?: { readonly isEncrypted: boolean; readonly group: string | undefined; readonly volume: string | undefined };
+    readonly lvm?: {
+      readonly isEncrypted: boolean;
+      readonly group: string | undefined;
+      readonly volume: string | undefined;
+    };
   }[];
   readonly refused: readonly { readonly device: string; readonly refusal: DeviceRefusal }[];
   /** Number of refused devices that did not fit in the answer. */
@@ -41,7 +45,11 @@ export function findingsOf(job: Stored<Job>, pods: readonly Pod[]): Findings | u
     if (ended?.exitCode !== 0) continue;
     const parsed = parseFindings(ended.message ?? "");
     // the clock of the node may be wrong; the time of the Job comes from the control plane
-    if (parsed !== undefined) return { ...parsed, at: Date.parse(job.status?.completionTime ?? ended.finishedAt ?? "") || 0 };
+    if (parsed !== undefined)
+      return {
+        ...parsed,
+        at: Date.parse(job.status?.completionTime ?? ended.finishedAt ?? "") || 0,
+      };
   }
   return undefined;
 }
@@ -74,7 +82,9 @@ export function parseFindings(text: string): Omit<Findings, "at"> | undefined {
           uuid,
           device,
           deviceClass,
-          ...(isEncrypted !== undefined && { lvm: { isEncrypted: isEncrypted === 1, group, volume } }),
+          ...(isEncrypted !== undefined && {
+            lvm: { isEncrypted: isEncrypted === 1, group, volume },
+          }),
         };
       }),
       refused,

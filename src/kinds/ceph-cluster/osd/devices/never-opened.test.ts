@@ -1,6 +1,10 @@
 import { spawnSync } from "node:child_process";
 import { afterAll, beforeAll, expect, test } from "@jest/globals";
-import { type DeviceTree, deviceTree, type RecordedDevice } from "../../../../../test/support/device-tree.ts";
+import {
+  type DeviceTree,
+  deviceTree,
+  type RecordedDevice,
+} from "../../../../../test/support/device-tree.ts";
 import { hasPython } from "../../../../../test/support/has-python.ts";
 import { pythonScene } from "../../../../../test/support/python-scene.ts";
 import devicesModule from "../../../../scripts/devices.py";
@@ -42,7 +46,9 @@ beforeAll(() => {
 afterAll(() => tree.remove());
 
 test("bash and Python list the same kernel names", () => {
-  const [inBash, inPython] = [osdScript, devicesModule].map((script) => /^NEVER_OPENED ?= ?"(.+)"$/m.exec(script)?.[1]);
+  const [inBash, inPython] = [osdScript, devicesModule].map(
+    (script) => /^NEVER_OPENED ?= ?"(.+)"$/m.exec(script)?.[1],
+  );
 
   expect(inPython).toContain("rbd");
   expect(inBash).toBe(inPython);
@@ -52,7 +58,9 @@ test("the script that starts an OSD reads only these devices", () => {
   const rules = /NEVER_OPENED=[\s\S]*?(?=is_mine\(\))/.exec(osdScript)?.[0] ?? "";
   const script = `set -eu\n${rules.replaceAll("/sys/", `${tree.root}/sys/`)}
 for name; do if is_free "${tree.root}/dev/$name"; then echo "$name"; fi; done`;
-  const { stdout, stderr } = spawnSync("bash", ["-c", script, "osd", ...names], { encoding: "utf8" });
+  const { stdout, stderr } = spawnSync("bash", ["-c", script, "osd", ...names], {
+    encoding: "utf8",
+  });
 
   expect(stderr).toBe("");
   expect(stdout.trim().split("\n")).toEqual(readable);
@@ -74,7 +82,11 @@ for name in sys.argv[1:]:
         print(name)
 `;
   const env = { ...process.env, ROOT: tree.root, WANTED: "{}" };
-  const { stdout, stderr } = spawnSync("python3", ["-c", pythonScene("devices", { standIns, run }), ...names], { env, encoding: "utf8" });
+  const { stdout, stderr } = spawnSync(
+    "python3",
+    ["-c", pythonScene("devices", { standIns, run }), ...names],
+    { env, encoding: "utf8" },
+  );
 
   expect(stderr).toBe("");
   expect(stdout.trim().split("\n")).toEqual(readable);

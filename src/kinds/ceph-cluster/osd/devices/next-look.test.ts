@@ -8,14 +8,29 @@ import { isLookDue, looksAtATime } from "./next-look.ts";
 
 const hour = 3_600_000;
 const now = Date.UTC(2026, 0, 1, 12);
-const everyDevice: DeviceSelection = { devices: [], deviceFilter: "", devicePathFilter: "", useAllDevices: true, deviceClass: "" };
+const everyDevice: DeviceSelection = {
+  devices: [],
+  deviceFilter: "",
+  devicePathFilter: "",
+  useAllDevices: true,
+  deviceClass: "",
+};
 const named: DeviceSelection = { ...everyDevice, devices: [{ name: "sdb" }], useAllDevices: false };
-const node = (bootID?: string) => ({ metadata: { name: "node1" }, status: { nodeInfo: { bootID } } }) as unknown as Stored<Node>;
+const node = (bootID?: string) =>
+  ({ metadata: { name: "node1" }, status: { nodeInfo: { bootID } } }) as unknown as Stored<Node>;
 const job = (bootId?: string) =>
-  ({ metadata: { name: "look", annotations: bootId === undefined ? {} : { "ceph.rook.io/boot-id": bootId } } }) as unknown as Job;
+  ({
+    metadata: {
+      name: "look",
+      annotations: bootId === undefined ? {} : { "ceph.rook.io/boot-id": bootId },
+    },
+  }) as unknown as Job;
 const found = (hoursAgo: number, refused = 0) => ({
   osds: [],
-  refused: Array.from({ length: refused }, () => ({ device: "/dev/sda", refusal: { code: "mounted", folder: "/" } as const })),
+  refused: Array.from({ length: refused }, () => ({
+    device: "/dev/sda",
+    refusal: { code: "mounted", folder: "/" } as const,
+  })),
   more: 0,
   at: now - hoursAgo * hour,
 });
@@ -24,8 +39,18 @@ const unreached = (hoursAgo: number) => ({
   refused: [{ device: "/dev/sda", refusal: { code: "unreached" } as const }],
 });
 /** An OSD with a Deployment, and findings that contain an OSD on this device. */
-const osd: PlacedOsd = { id: 1, uuid: "aaaaaa-1", hostname: "node1", device: "/dev/sdb", deviceClass: "", crushLocation: "" };
-const holding = (device: string, uuid = "aaaaaa") => ({ ...found(0.2), osds: [{ id: 1, uuid, device, deviceClass: "" }] });
+const osd: PlacedOsd = {
+  id: 1,
+  uuid: "aaaaaa-1",
+  hostname: "node1",
+  device: "/dev/sdb",
+  deviceClass: "",
+  crushLocation: "",
+};
+const holding = (device: string, uuid = "aaaaaa") => ({
+  ...found(0.2),
+  osds: [{ id: 1, uuid, device, deviceClass: "" }],
+});
 
 describe("when the operator inspects a node's devices again", () => {
   test.each<[string, boolean, Partial<Parameters<typeof isLookDue>[0]>]>([
@@ -35,19 +60,56 @@ describe("when the operator inspects a node's devices again", () => {
     ["after a reboot", true, { node: node("second"), intervalMs: 0 }],
     ["not if it is unknown whether the node rebooted", false, { node: node(), job: job("first") }],
     ["not for a Job without a boot ID", false, { job: job() }],
-    ["not if the spec names devices and all are OSDs", false, { selection: named, findings: found(1000), node: node("second") }],
-    ["after ten minutes if the spec names devices and one is refused", true, { selection: named, findings: found(0.2, 1) }],
-    ["after ten minutes if the last Job did not reach a device", true, { findings: unreached(0.2) }],
+    [
+      "not if the spec names devices and all are OSDs",
+      false,
+      { selection: named, findings: found(1000), node: node("second") },
+    ],
+    [
+      "after ten minutes if the spec names devices and one is refused",
+      true,
+      { selection: named, findings: found(0.2, 1) },
+    ],
+    [
+      "after ten minutes if the last Job did not reach a device",
+      true,
+      { findings: unreached(0.2) },
+    ],
     [
       "after ten minutes if a device has changed during the last Job",
       true,
-      { findings: { ...found(0.2), refused: [{ device: "/dev/sda", refusal: { code: "unproven", part: "owner" } }] } },
+      {
+        findings: {
+          ...found(0.2),
+          refused: [{ device: "/dev/sda", refusal: { code: "unproven", part: "owner" } }],
+        },
+      },
     ],
-    ["not if the OSD on a named device has its Deployment", false, { selection: named, findings: holding("/dev/sdb") }],
-    ["after ten minutes if it has none", true, { selection: named, findings: holding("/dev/sdb"), osds: [] }],
-    ["after ten minutes if its id belongs to another OSD now", true, { selection: named, findings: holding("/dev/sdb", "bbbbbb") }],
-    ["after ten minutes if an OSD's node is gone", true, { selection: named, findings: found(0.2), nodes: [] }],
-    ["not if the spec does not name the device of a removed OSD", false, { selection: named, findings: holding("/dev/sdc"), osds: [] }],
+    [
+      "not if the OSD on a named device has its Deployment",
+      false,
+      { selection: named, findings: holding("/dev/sdb") },
+    ],
+    [
+      "after ten minutes if it has none",
+      true,
+      { selection: named, findings: holding("/dev/sdb"), osds: [] },
+    ],
+    [
+      "after ten minutes if its id belongs to another OSD now",
+      true,
+      { selection: named, findings: holding("/dev/sdb", "bbbbbb") },
+    ],
+    [
+      "after ten minutes if an OSD's node is gone",
+      true,
+      { selection: named, findings: found(0.2), nodes: [] },
+    ],
+    [
+      "not if the spec does not name the device of a removed OSD",
+      false,
+      { selection: named, findings: holding("/dev/sdc"), osds: [] },
+    ],
     ["but not before", false, { selection: named, findings: found(0.1, 1) }],
   ])("%s", (_what, expected, more) => {
     expect(

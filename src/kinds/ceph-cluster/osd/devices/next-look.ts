@@ -48,9 +48,17 @@ export function isLookDue(input: {
   const isSoon = age > refusedAgainMs;
   if (isSoon && reuseOf(job).length > 0) return true;
   if (selection.devices.length > 0)
-    return isSoon && (findings.refused.length + findings.more > 0 || isOsdGone(input) || mayAnyHaveMoved(input, osds));
+    return (
+      isSoon &&
+      (findings.refused.length + findings.more > 0 ||
+        isOsdGone(input) ||
+        mayAnyHaveMoved(input, osds))
+    );
   if (isSoon && findings.refused.some(({ refusal }) => failures.has(refusal.code))) return true;
-  const [before, bootId] = [job.metadata.annotations?.[bootIdAnnotation], node.status?.nodeInfo?.bootID];
+  const [before, bootId] = [
+    job.metadata.annotations?.[bootIdAnnotation],
+    node.status?.nodeInfo?.bootID,
+  ];
   if (before !== undefined && bootId && before !== bootId) return true;
   return intervalMs > 0 && age >= intervalMs * (1 + spread(node.metadata.name));
 }

@@ -17,15 +17,21 @@ export type OthersKept =
   | { readonly type: "unknown"; readonly clusters: readonly string[] };
 
 /** Whether a text is an fsid as Ceph writes it. */
-export const isFsid = (text: string): boolean => /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/.test(text);
+export const isFsid = (text: string): boolean =>
+  /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/.test(text);
 
 /**
  * Reads from the API server, because a cache may not contain a new CephCluster or its Secret yet. The fsid in the identity Secret is
  * sufficient to find an OSD's owner, even if other keys are missing.
  */
-export async function othersKept({ context: { namespace, spec } }: World, { live }: Act): Promise<OthersKept> {
+export async function othersKept(
+  { context: { namespace, spec } }: World,
+  { live }: Act,
+): Promise<OthersKept> {
   if (!spec.cleanupPolicy.wipeDevicesFromOtherClusters) return { type: "all" };
-  const others = (await live.list(CephCluster)).filter(({ metadata }) => metadata.namespace !== namespace);
+  const others = (await live.list(CephCluster)).filter(
+    ({ metadata }) => metadata.namespace !== namespace,
+  );
   const found = await Promise.all(
     others.map(async ({ metadata: { namespace: theirs, name } }) => {
       const secret = await orUnread(live.get(Secret, { namespace: theirs, name: names.identity }));

@@ -1,5 +1,10 @@
 import type { NormalizedNode, NormalizedStorage } from "../../../../api/ceph-cluster/defaults.ts";
-import { isSelecting, type SelectingField, selectingFields, selectionOf } from "../../storage/storage-nodes.ts";
+import {
+  isSelecting,
+  type SelectingField,
+  selectingFields,
+  selectionOf,
+} from "../../storage/storage-nodes.ts";
 
 /** A field that selects no devices because of another one; both are paths below `spec`. */
 export interface OverriddenField {
@@ -13,14 +18,23 @@ export interface OverriddenField {
  */
 export function overriddenFields(storage: NormalizedStorage): OverriddenField[] {
   const [decisive, ...others] = selectingFields.filter((field) => isSelecting(storage, field));
-  const common = others.map((field) => ({ field: `storage.${field}`, by: `storage.${decisive ?? ""}` }));
-  return [...storage.nodes.flatMap((node, index) => ofNode(storage, node, `storage.nodes[${index}]`)), ...common];
+  const common = others.map((field) => ({
+    field: `storage.${field}`,
+    by: `storage.${decisive ?? ""}`,
+  }));
+  return [
+    ...storage.nodes.flatMap((node, index) => ofNode(storage, node, `storage.nodes[${index}]`)),
+    ...common,
+  ];
 }
 
 function ofNode(storage: NormalizedStorage, node: NormalizedNode, path: string): OverriddenField[] {
   if (storage.useAllNodes) {
     // only a node's resources apply to it nevertheless
-    const isForResources = node.resources !== undefined && ownFields(node).length === 0 && Object.keys(node.config).length === 0;
+    const isForResources =
+      node.resources !== undefined &&
+      ownFields(node).length === 0 &&
+      Object.keys(node.config).length === 0;
     return isForResources ? [] : [{ field: path, by: "storage.useAllNodes" }];
   }
   const selection = selectionOf(storage, node);
@@ -28,10 +42,17 @@ function ofNode(storage: NormalizedStorage, node: NormalizedNode, path: string):
   if (decisive === undefined) return [];
   const isOwn = isSelecting(node, decisive);
   // `useAllDevices: false` next to a field of the node itself means what happens; alone, it may mean that the node is to have no OSD
-  const asked = ownFields(node).filter((field) => field !== decisive && (isSelecting(node, field) || !isOwn));
-  return asked.map((field) => ({ field: `${path}.${field}`, by: `${isOwn ? path : "storage"}.${decisive}` }));
+  const asked = ownFields(node).filter(
+    (field) => field !== decisive && (isSelecting(node, field) || !isOwn),
+  );
+  return asked.map((field) => ({
+    field: `${path}.${field}`,
+    by: `${isOwn ? path : "storage"}.${decisive}`,
+  }));
 }
 
 function ownFields(node: NormalizedNode): SelectingField[] {
-  return selectingFields.filter((field) => (field === "useAllDevices" ? node.useAllDevices !== undefined : isSelecting(node, field)));
+  return selectingFields.filter((field) =>
+    field === "useAllDevices" ? node.useAllDevices !== undefined : isSelecting(node, field),
+  );
 }

@@ -40,10 +40,16 @@ export interface PrepareInput {
 
 /** The Job that inspects a node's devices and creates OSDs on the empty ones that the spec selects. */
 export function prepareJob(context: DaemonContext, input: PrepareInput): Named<Job> {
-  const labels = { ...appLabels(apps.prepare, context.namespace), [nodeLabel]: input.hostname.slice(0, 63) };
-  const osdPriority = context.spec.priorityClassNames["osd"] ?? context.spec.priorityClassNames["all"];
+  const labels = {
+    ...appLabels(apps.prepare, context.namespace),
+    [nodeLabel]: input.hostname.slice(0, 63),
+  };
+  const osdPriority =
+    context.spec.priorityClassNames["osd"] ?? context.spec.priorityClassNames["all"];
   const placement = placementOf(context, "prepareosd");
-  const usesLvm = [input.selection, ...input.selection.devices].some(({ layout }) => layout !== undefined);
+  const usesLvm = [input.selection, ...input.selection.devices].some(
+    ({ layout }) => layout !== undefined,
+  );
   return {
     apiVersion: "batch/v1",
     kind: "Job",
@@ -64,7 +70,10 @@ export function prepareJob(context: DaemonContext, input: PrepareInput): Named<J
         ...(usesLvm && { volumes: [lvmLocks.volume], volumeMounts: [lvmLocks.mount] }),
         spec: {
           ...placement,
-          tolerations: [...(placement.tolerations ?? []), ...(placementOf(context, "osd").tolerations ?? [])],
+          tolerations: [
+            ...(placement.tolerations ?? []),
+            ...(placementOf(context, "osd").tolerations ?? []),
+          ],
           activeDeadlineSeconds: prepareDeadlineSeconds,
           ...(osdPriority ? { priorityClassName: osdPriority } : {}),
         },
@@ -75,7 +84,15 @@ export function prepareJob(context: DaemonContext, input: PrepareInput): Named<J
 
 /** The script's input. */
 function wantedOf({ fsid }: DaemonContext, input: PrepareInput) {
-  const { hostname, keyType, selection, mkfsDefaults = {}, wipeOthersBut, wipeOnly, reuse = [] } = input;
+  const {
+    hostname,
+    keyType,
+    selection,
+    mkfsDefaults = {},
+    wipeOthersBut,
+    wipeOnly,
+    reuse = [],
+  } = input;
   const filter = selection.deviceFilter || selection.devicePathFilter;
   return {
     fsid,

@@ -9,12 +9,17 @@ const everything = { storage: { useAllNodes: true, useAllDevices: true } };
 const looks = ["node1", "node2", "node3"].map((node) => `rook-ceph-osd-prepare-${node}`);
 
 function ready(): Promise<TestWorld> {
-  return createSettledWorld({ devices: {}, disks: { node1: "sdb sda=ext4", node2: "sdb", node3: "sdb" }, spec: everything });
+  return createSettledWorld({
+    devices: {},
+    disks: { node1: "sdb sda=ext4", node2: "sdb", node3: "sdb" },
+    spec: everything,
+  });
 }
 
 const annotate = (world: TestWorld, node: string, annotations: Record<string, string>) =>
   world.kube.mergePatch(Node, { name: node }, { metadata: { annotations } });
-const prepareJobs = async (world: TestWorld) => (await world.names(Job)).filter((name) => name.includes("prepare"));
+const prepareJobs = async (world: TestWorld) =>
+  (await world.names(Job)).filter((name) => name.includes("prepare"));
 const ready3 = {
   status: "True",
   reason: "ClusterCreated",
@@ -90,7 +95,13 @@ describe("repeated inspections of devices", () => {
       {
         status: {
           failed: 1,
-          conditions: [{ type: "Failed", status: "True", lastTransitionTime: new Date(world.clock.now()).toISOString() }],
+          conditions: [
+            {
+              type: "Failed",
+              status: "True",
+              lastTransitionTime: new Date(world.clock.now()).toISOString(),
+            },
+          ],
         },
       },
       { subresource: "status" },

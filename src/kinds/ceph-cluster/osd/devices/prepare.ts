@@ -41,7 +41,12 @@ import { mostRequestBytes, prepareJob, prepareJobNames, requestBytes } from "./p
 /** The progress of inspecting one node's devices. */
 export type Preparation =
   /** `again`: the next Job that is due while the findings are still valid; `remarks`: what to report about such a Job. */
-  | { state: "prepared"; findings: Findings | undefined; again?: Named<Job>; remarks?: readonly string[] }
+  | {
+      state: "prepared";
+      findings: Findings | undefined;
+      again?: Named<Job>;
+      remarks?: readonly string[];
+    }
   /** `hasStarted`: false while other steps come first. */
   | { state: "preparing"; hasStarted: boolean; troubled?: Troubled | undefined }
   | { state: "failed"; troubled: Troubled; recheckAfterMs: number }
@@ -104,30 +109,46 @@ export async function prepareNode(
   const [first, second] = jobNames.map((name) => prepareJob(context, { ...asked, name }));
   const others = jobs.filter((job) => {
     const wanted = [first, second].find((each) => each?.metadata.name === job.metadata.name);
-    return wanted === undefined || askedOf(job) !== askedOf(wanted) || isOutdated(job, wanted, world, applier);
+    return (
+      wanted === undefined ||
+      askedOf(job) !== askedOf(wanted) ||
+      isOutdated(job, wanted, world, applier)
+    );
   });
   for (const job of others) await removeJob(act, job);
-  const looks = await Promise.all(jobs.filter((job) => !others.includes(job)).map((job) => lookOf(world, act, job)));
+  const looks = await Promise.all(
+    jobs.filter((job) => !others.includes(job)).map((job) => lookOf(world, act, job)),
+  );
 
   const latest = looks.findIndex(({ findings }) => findings !== undefined);
   const { job, findings } = looks[latest] ?? {};
   if (job !== undefined && findings !== undefined) {
     for (const look of looks.slice(latest + 1)) await removeJob(act, look.job);
-    const remarks = latest > 0 ? await followAgain(world, act, hostname, looks.slice(0, latest)) : [];
+    const remarks =
+      latest > 0 ? await followAgain(world, act, hostname, looks.slice(0, latest)) : [];
     const next = job.metadata.name === jobNames[0] ? second : first;
     const { nodes, deviceIntervalMs: intervalMs } = world;
     const isDue =
-      latest === 0 && others.length === 0 && isLookDue({ node, nodes, selection, job, findings, osds, intervalMs, now: world.now });
-    return { state: "prepared", findings, remarks, ...(isDue && next !== undefined ? { again: next } : {}) };
+      latest === 0 &&
+      others.length === 0 &&
+      isLookDue({ node, nodes, selection, job, findings, osds, intervalMs, now: world.now });
+    return {
+      state: "prepared",
+      findings,
+      remarks,
+      ...(isDue && next !== undefined ? { again: next } : {}),
+    };
   }
   const [current] = looks;
   const isNeedless = asked.reuse.length === 0 && hasNothingToFind(world, storage, osds);
-  if (current !== undefined && !(isNeedless && isComplete(current.job))) return followJob(world, act, current.job);
+  if (current !== undefined && !(isNeedless && isComplete(current.job)))
+    return followJob(world, act, current.job);
   if (current === undefined && others.length > 0) return { state: "preparing", hasStarted: true };
   if (isNeedless) return { state: "prepared", findings: undefined };
   const bytes = first === undefined ? 0 : requestBytes(first);
   if (bytes > mostRequestBytes) return { state: "tooLarge", bytes };
-  if (world.ceph === undefined || !isConfigured || first === undefined) return { state: "preparing", hasStarted: false };
+  if (world.ceph === undefined || !isConfigured || first === undefined)
+    return { state: "preparing", hasStarted: false };
   return startJob(act, first);
 }
 
@@ -153,10 +174,18 @@ export function remarksOf(preparation: Preparation): readonly string[] {
  * Inspects nodes again that are due, a few at a time. The previous findings stay valid until there is a new answer. A Job that hangs, or that
  * the API server rejects, delays only its own node. Returns the rejected ones.
  */
-export async function lookAgain(world: World, act: Act, preparations: readonly Preparation[]): Promise<readonly Troubled[]> {
+export async function lookAgain(
+  world: World,
+  act: Act,
+  preparations: readonly Preparation[],
+): Promise<readonly Troubled[]> {
   if (world.ceph === undefined) return [];
-  const due = preparations.flatMap((each) => (each.state === "prepared" && each.again !== undefined ? [each.again] : []));
-  const running = world.jobs.filter((job) => isPrepareJob(job) && !hasJobEnded(job) && !isLate(job, world.now)).length;
+  const due = preparations.flatMap((each) =>
+    each.state === "prepared" && each.again !== undefined ? [each.again] : [],
+  );
+  const running = world.jobs.filter(
+    (job) => isPrepareJob(job) && !hasJobEnded(job) && !isLate(job, world.now),
+  ).length;
   let mayStart = looksAtATime(preparations.length) - running;
   const rejected: Troubled[] = [];
   for (const job of due) {
@@ -172,26 +201,38 @@ export async function lookAgain(world: World, act: Act, preparations: readonly P
 
 /** A Job's answer, if it has one. The operator checks the API server before it considers the answer lost. */
 async function lookOf(world: World, act: Act, job: Stored<Job>): Promise<Look> {
-  const findings = findingsOf(job, world.pods) ?? (isComplete(job) ? findingsOf(job, await podsOfJob(act.live, job)) : undefined);
+  const findings =
+    findingsOf(job, world.pods) ??
+    (isComplete(job) ? findingsOf(job, await podsOfJob(act.live, job)) : undefined);
   return { job, findings };
 }
 
 /** Handles repeated inspections while the previous answer is valid: it reports a failed Job and deletes it after a while. */
-async function followAgain(world: World, act: Act, hostname: string, looks: readonly Look[]): Promise<string[]> {
+async function followAgain(
+  world: World,
+  act: Act,
+  hostname: string,
+  looks: readonly Look[],
+): Promise<string[]> {
   const remarks: string[] = [];
   for (const { job } of looks) {
     const failedAt = failureOf(job);
     const isStuck = failedAt !== undefined || isLate(job, world.now);
     const trouble = isStuck ? (troubleOf(world, job) ?? lateTrouble(job, world.now)) : undefined;
-    if (isComplete(job) || (failedAt !== undefined && world.now - failedAt >= refusedAgainMs)) await removeJob(act, job);
-    else if (trouble !== undefined) remarks.push(sayLookFailed(hostname, { object: `Job ${job.metadata.name}`, trouble }, world.now));
+    if (isComplete(job) || (failedAt !== undefined && world.now - failedAt >= refusedAgainMs))
+      await removeJob(act, job);
+    else if (trouble !== undefined)
+      remarks.push(
+        sayLookFailed(hostname, { object: `Job ${job.metadata.name}`, trouble }, world.now),
+      );
   }
   return remarks;
 }
 
 /** The progress of a Job that has no answer. One that failed a while ago, or whose answer is lost, is deleted. */
 export async function followJob(world: World, act: Act, job: Stored<Job>): Promise<Preparation> {
-  const trouble = troubleOf(world, job) ?? (isComplete(job) ? undefined : lateTrouble(job, world.now));
+  const trouble =
+    troubleOf(world, job) ?? (isComplete(job) ? undefined : lateTrouble(job, world.now));
   const troubled = trouble && { object: `Job ${job.metadata.name}`, trouble };
   const againAfterMs = retryAfter(job, world.now);
   if (againAfterMs !== undefined && troubled !== undefined) {
@@ -206,7 +247,11 @@ export async function followJob(world: World, act: Act, job: Stored<Job>): Promi
 }
 
 function troubleOf(world: World, job: Stored<Job>): Trouble | undefined {
-  const trouble = jobTrouble(world, job, job.metadata.labels?.[claimLabels.set] === undefined ? prepareFields : claimJobFields);
+  const trouble = jobTrouble(
+    world,
+    job,
+    job.metadata.labels?.[claimLabels.set] === undefined ? prepareFields : claimJobFields,
+  );
   return trouble && explainOsdExit(trouble);
 }
 
@@ -219,14 +264,22 @@ function isLate({ metadata }: Stored<Job>, now: number): boolean {
 function lateTrouble(job: Stored<Job>, now: number): Trouble | undefined {
   if (!isLate(job, now)) return undefined;
   const since = Date.parse(job.metadata.creationTimestamp);
-  return { what: "is still running", since, help: "check the kernel log of its node: a disk may be hanging" };
+  return {
+    what: "is still running",
+    since,
+    help: "check the kernel log of its node: a disk may be hanging",
+  };
 }
 
 /**
  * Whether every device has its OSD, and no disk of a node that is gone may be here. The operator can know this without an inspection only if
  * the spec names the devices.
  */
-function hasNothingToFind(world: World, { selection, hostname }: StorageNode, osds: readonly PlacedOsd[]): boolean {
+function hasNothingToFind(
+  world: World,
+  { selection, hostname }: StorageNode,
+  osds: readonly PlacedOsd[],
+): boolean {
   if (selection.devices.length === 0 || mayAnyHaveMoved(world, osds)) return false;
   const taken = new Set(osdsOn(osds, hostname).map((osd) => osd.device));
   return selection.devices.every((d) => taken.has(pathOf(d.fullpath ?? d.name ?? "")));

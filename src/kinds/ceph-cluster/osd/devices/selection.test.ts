@@ -6,37 +6,71 @@ import { disksAnnotation } from "../../../../simkube/controllers/nodes.ts";
 
 type Storage = NonNullable<CephClusterSpec["storage"]>;
 
-const noNodes = "but storage selects no nodes; set storage.useAllNodes to true, or name nodes in storage.nodes";
+const noNodes =
+  "but storage selects no nodes; set storage.useAllNodes to true, or name nodes in storage.nodes";
 
 test.each<[string, Storage, string]>([
   ["all devices", { useAllDevices: true }, `storage.useAllDevices is true, ${noNodes}`],
-  ["devices by a filter", { useAllNodes: false, deviceFilter: "^sd" }, `storage.deviceFilter is ^sd, ${noNodes}`],
-  ["devices by their paths", { devicePathFilter: "^/dev/sd" }, `storage.devicePathFilter is ^/dev/sd, ${noNodes}`],
-  ["devices by name", { devices: [{ name: "sdb" }, { name: "sdc" }] }, `storage.devices is sdb and sdc, ${noNodes}`],
-])("a cluster that asks for %s, but for no nodes, is not Ready", async (_what, storage, message) => {
-  const world = await createTestWorld({ devices: {}, disks: { node1: "sdb" }, spec: { storage } });
-  await world.settle();
-  expect(await world.condition("Ready")).toMatchObject({
-    status: "False",
-    reason: "NoUsableDevices",
-    message: `Starting OSDs: no device can be used; ${message}`,
-  });
-});
+  [
+    "devices by a filter",
+    { useAllNodes: false, deviceFilter: "^sd" },
+    `storage.deviceFilter is ^sd, ${noNodes}`,
+  ],
+  [
+    "devices by their paths",
+    { devicePathFilter: "^/dev/sd" },
+    `storage.devicePathFilter is ^/dev/sd, ${noNodes}`,
+  ],
+  [
+    "devices by name",
+    { devices: [{ name: "sdb" }, { name: "sdc" }] },
+    `storage.devices is sdb and sdc, ${noNodes}`,
+  ],
+])(
+  "a cluster that asks for %s, but for no nodes, is not Ready",
+  async (_what, storage, message) => {
+    const world = await createTestWorld({
+      devices: {},
+      disks: { node1: "sdb" },
+      spec: { storage },
+    });
+    await world.settle();
+    expect(await world.condition("Ready")).toMatchObject({
+      status: "False",
+      reason: "NoUsableDevices",
+      message: `Starting OSDs: no device can be used; ${message}`,
+    });
+  },
+);
 
 test.each<[string, Storage]>([
   ["no storage", {}],
   ["all nodes, but no devices", { useAllNodes: true, useAllDevices: false }],
-  ["some nodes, but no devices", { nodes: [{ name: "node1" }, { name: "node2", useAllDevices: false }] }],
+  [
+    "some nodes, but no devices",
+    { nodes: [{ name: "node1" }, { name: "node2", useAllDevices: false }] },
+  ],
 ])("a cluster that asks for %s is Ready without OSDs", async (_what, storage) => {
   const world = await createTestWorld({ devices: {}, disks: { node1: "sdb" }, spec: { storage } });
   await world.settle();
-  expect(await world.condition("Ready")).toMatchObject({ status: "True", message: "Cluster created successfully" });
+  expect(await world.condition("Ready")).toMatchObject({
+    status: "True",
+    message: "Cluster created successfully",
+  });
 });
 
 describe("the spec may contain the name of a Node whose label kubernetes.io/hostname is shorter:", () => {
   const relabelled = async (nodes: NonNullable<Storage["nodes"]>) => {
-    const world = await createTestWorld({ devices: {}, disks: { node1: "sdb", node2: "sdb" }, spec: { storage: { nodes } } });
-    await world.kube.mergePatch(Node, { name: "node2" }, { metadata: { labels: { "kubernetes.io/hostname": "n2" } } });
+    const world = await createTestWorld({
+      devices: {},
+      disks: { node1: "sdb", node2: "sdb" },
+      spec: { storage: { nodes } },
+    });
+    await world.kube.mergePatch(
+      Node,
+      { name: "node2" },
+      { metadata: { labels: { "kubernetes.io/hostname": "n2" } } },
+    );
     await world.settle();
     return world;
   };
@@ -54,9 +88,13 @@ describe("the spec may contain the name of a Node whose label kubernetes.io/host
   });
 
   test("the settings of the node apply", async () => {
-    const world = await relabelled([{ name: "node2", devices, config: { encryptedDevice: "true" } }]);
+    const world = await relabelled([
+      { name: "node2", devices, config: { encryptedDevice: "true" } },
+    ]);
 
-    expect(await world.kube.list(Deployment, { labels: { app: "rook-ceph-osd", encrypted: "true" } })).toHaveLength(1);
+    expect(
+      await world.kube.list(Deployment, { labels: { app: "rook-ceph-osd", encrypted: "true" } }),
+    ).toHaveLength(1);
   });
 
   test("a node that is listed by both is reported, and the label counts", async () => {
@@ -76,7 +114,10 @@ describe("the spec may contain the name of a Node whose label kubernetes.io/host
 const small = { mon: { count: 1 }, mgr: { count: 1 }, disruptionManagement: {} };
 
 /** A cluster at rest on two nodes with these disks each, and the disks that it took. */
-async function started(storage: Storage, disks = "sdb nvme0n1#Samsung_SSD_980_PRO_2TB_S6B0NL0T123456A") {
+async function started(
+  storage: Storage,
+  disks = "sdb nvme0n1#Samsung_SSD_980_PRO_2TB_S6B0NL0T123456A",
+) {
   const world = await createTestWorld({
     nodes: 2,
     devices: {},
@@ -150,29 +191,47 @@ describe("a field that another one overrides is reported, and the disks are thos
       "the devices of a node, which replace the cluster's",
       { useAllDevices: true, nodes: [{ name: "node1", useAllDevices: false, devices: sdb }] },
     ],
-    ["the resources of a node next to useAllNodes", { useAllNodes: true, devices: sdb, nodes: [{ name: "node1", resources: {} }] }],
+    [
+      "the resources of a node next to useAllNodes",
+      { useAllNodes: true, devices: sdb, nodes: [{ name: "node1", resources: {} }] },
+    ],
   ])("but not %s", async (_what, storage) => {
     expect((await started(storage)).message).toBe("Cluster created successfully");
   });
 });
 
 test("a filter on which other engines backtrack selects its disks", async () => {
-  const { taken } = await started({ useAllNodes: true, devicePathFilter: String.raw`^/dev/disk/by-id/(\w+-?)+-part1$|^(.*)*456A$` });
+  const { taken } = await started({
+    useAllNodes: true,
+    devicePathFilter: String.raw`^/dev/disk/by-id/(\w+-?)+-part1$|^(.*)*456A$`,
+  });
 
   expect(taken).toEqual(["node1 nvme0n1"]);
 });
 
 test("a name that Kubernetes would expand reaches the Job and the OSD as it is", async () => {
   const name = "a$$b$(CONTAINER_IMAGE)";
-  const { world, message, taken } = await started({ nodes: [{ name: "node1", devices: [{ name }] }] }, name);
-  expect({ message, taken }).toEqual({ message: "Cluster created successfully", taken: [`node1 ${name}`] });
+  const { world, message, taken } = await started(
+    { nodes: [{ name: "node1", devices: [{ name }] }] },
+    name,
+  );
+  expect({ message, taken }).toEqual({
+    message: "Cluster created successfully",
+    taken: [`node1 ${name}`],
+  });
 
-  await world.kube.mergePatch(Node, { name: "node1" }, { metadata: { annotations: { [disksAnnotation]: "" } } });
+  await world.kube.mergePatch(
+    Node,
+    { name: "node1" },
+    { metadata: { annotations: { [disksAnnotation]: "" } } },
+  );
   for (const { metadata } of await world.kube.list(Pod, { labels: { app: "rook-ceph-osd" } }))
     await world.kube.delete(Pod, { namespace: "rook-ceph", name: metadata.name ?? "" });
   await world.clock.advance(15_000);
   await world.reconcile({ namespace: "rook-ceph", name: "rook-ceph" });
-  expect(await world.condition("Ready")).toMatchObject({ message: expect.stringContaining(`it was /dev/${name};`) });
+  expect(await world.condition("Ready")).toMatchObject({
+    message: expect.stringContaining(`it was /dev/${name};`),
+  });
 });
 
 test("a message shows the blank in the name of a device", async () => {
@@ -182,7 +241,9 @@ test("a message shows the blank in the name of a device", async () => {
 });
 
 test("a selection that does not fit in a variable is refused, and other nodes get their OSDs", async () => {
-  const devices = Array.from({ length: 600 }, (_, index) => ({ fullpath: `/dev/disk/by-id/${"x".repeat(200)}${index}` }));
+  const devices = Array.from({ length: 600 }, (_, index) => ({
+    fullpath: `/dev/disk/by-id/${"x".repeat(200)}${index}`,
+  }));
   const { message, taken } = await started({
     nodes: [
       { name: "node1", devices },

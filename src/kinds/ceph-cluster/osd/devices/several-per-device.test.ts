@@ -12,21 +12,33 @@ const per = (osdsPerDevice: string) => ({ config: { osdsPerDevice } });
 /** The devices of all OSDs and the Ready condition, on a node with two disks. */
 async function settle(storage: Storage) {
   const spec = { mon: { count: 1 }, mgr: { count: 1 }, storage };
-  const world = await createTestWorld({ devices: { node1: ["sdb:20", "nvme0n1#fast:20"] }, nodes: 1, spec });
+  const world = await createTestWorld({
+    devices: { node1: ["sdb:20", "nvme0n1#fast:20"] },
+    nodes: 1,
+    spec,
+  });
   await world.settle();
   const variables = (await world.kube.list(Deployment, { namespace })).flatMap(
     (each) => each.spec?.template.spec?.containers[0]?.env ?? [],
   );
   const [cluster] = await world.kube.list(CephCluster, { namespace });
   return {
-    devices: variables.flatMap(({ name, value = "" }) => (name === "ROOK_BLOCK_PATH" ? [value.replace("/dev/", "")] : [])).join(" "),
+    devices: variables
+      .flatMap(({ name, value = "" }) =>
+        name === "ROOK_BLOCK_PATH" ? [value.replace("/dev/", "")] : [],
+      )
+      .join(" "),
     ready: cluster?.status?.conditions?.find(({ type }) => type === "Ready"),
   };
 }
 
 describe("osdsPerDevice", () => {
   test.each<[string, Storage, string]>([
-    ["of the cluster divides every disk", { useAllNodes: true, useAllDevices: true, ...per("2") }, "sdb1 sdb2 nvme0n1p1 nvme0n1p2"],
+    [
+      "of the cluster divides every disk",
+      { useAllNodes: true, useAllDevices: true, ...per("2") },
+      "sdb1 sdb2 nvme0n1p1 nvme0n1p2",
+    ],
     [
       "of a node overrides the cluster's",
       { ...per("2"), nodes: [{ name: "node1", deviceFilter: "^sd.$", ...per("3") }] },
@@ -34,7 +46,15 @@ describe("osdsPerDevice", () => {
     ],
     [
       "of a device overrides the cluster's",
-      { ...per("2"), nodes: [{ name: "node1", devices: [{ name: "sdb", ...per("1") }, { name: "/dev/disk/by-id/fast" }] }] },
+      {
+        ...per("2"),
+        nodes: [
+          {
+            name: "node1",
+            devices: [{ name: "sdb", ...per("1") }, { name: "/dev/disk/by-id/fast" }],
+          },
+        ],
+      },
       "sdb disk/by-id/fast-part1 disk/by-id/fast-part2",
     ],
   ])("%s", async (_what, storage, devices) => {

@@ -27,7 +27,10 @@ export function storeSearchName(fsid: string, hostname: string): string {
 }
 
 /** The Job that looks for an earlier cluster's mon stores in a node's `dataDirHostPath`. */
-export function storeSearchJob(context: DaemonContext, { fsid, hostname, image }: SearchInput): Named<Job> {
+export function storeSearchJob(
+  context: DaemonContext,
+  { fsid, hostname, image }: SearchInput,
+): Named<Job> {
   const labels = { ...appLabels(apps.storeSearch, context.namespace), [earlierLabel]: fsid };
   return {
     apiVersion: "batch/v1",

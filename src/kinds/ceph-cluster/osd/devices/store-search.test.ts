@@ -20,9 +20,14 @@ const store = "/var/lib/rook/mon-x";
 /** A new CephCluster that may wipe, on three disks of an earlier cluster. node4 has no disk. */
 async function worldOnUsedDisks(): Promise<TestWorld> {
   const devices = { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] };
-  const world = await createTestWorld({ devices, nodes: 4, spec: { cleanupPolicy: { wipeDevicesFromOtherClusters: true } } });
+  const world = await createTestWorld({
+    devices,
+    nodes: 4,
+    spec: { cleanupPolicy: { wipeDevicesFromOtherClusters: true } },
+  });
   for (const [id, node] of nodesOf(world).entries())
-    for (const disk of world.disks.on(node)) world.disks.write(node, disk, { type: "osd", fsid: earlier, id, uuid: `uuid-${id}` });
+    for (const disk of world.disks.on(node))
+      world.disks.write(node, disk, { type: "osd", fsid: earlier, id, uuid: `uuid-${id}` });
   return world;
 }
 
@@ -33,10 +38,13 @@ const earlierOsds = (world: TestWorld) =>
     .flatMap((node) => world.disks.on(node))
     .filter(({ content }) => "fsid" in content && content.fsid === earlier).length;
 
-const searchJobs = async (world: TestWorld) => (await world.names(Job)).filter((name) => name.includes("-search-"));
+const searchJobs = async (world: TestWorld) =>
+  (await world.names(Job)).filter((name) => name.includes("-search-"));
 
 const abandon = (world: TestWorld, fsid: string) =>
-  world.kube.mergePatch(CephCluster, key, { metadata: { annotations: { [abandonAnnotation]: fsid } } });
+  world.kube.mergePatch(CephCluster, key, {
+    metadata: { annotations: { [abandonAnnotation]: fsid } },
+  });
 
 describe("wipeDevicesFromOtherClusters", () => {
   test("spares a cluster with a store on any node, until a user abandons that cluster", async () => {
@@ -51,7 +59,9 @@ describe("wipeDevicesFromOtherClusters", () => {
     expect(message).toContain(
       `the operator does not wipe the OSDs of cluster ${earlier}: it can come back with the mon store in node4 ${store}`,
     );
-    expect(message).toContain(`kubectl -n rook-ceph annotate --overwrite cephcluster rook-ceph ${abandonAnnotation}=${earlier}`);
+    expect(message).toContain(
+      `kubectl -n rook-ceph annotate --overwrite cephcluster rook-ceph ${abandonAnnotation}=${earlier}`,
+    );
 
     await abandon(world, earlier);
     await world.settle();
@@ -67,8 +77,8 @@ describe("wipeDevicesFromOtherClusters", () => {
 
     await world.settle();
 
-    const searches = (await world.kube.list(Job, { namespace: key.namespace })).filter(({ metadata }) =>
-      metadata.name?.includes("-search-"),
+    const searches = (await world.kube.list(Job, { namespace: key.namespace })).filter(
+      ({ metadata }) => metadata.name?.includes("-search-"),
     );
     const volumes = searches.flatMap(({ spec }) => spec?.template.spec?.volumes ?? []);
     expect(volumes).not.toEqual([]);
@@ -96,8 +106,15 @@ describe("wipeDevicesFromOtherClusters", () => {
 
   test("spares a cluster while a node has not been searched", async () => {
     const world = await worldOnUsedDisks();
-    await world.kube.mergePatch(Node, { name: "node4" }, { status: { allocatable: { cpu: "0", memory: "0" } } }, { subresource: "status" });
-    await world.kube.mergePatch(CephCluster, key, { spec: { resources: { prepareosd: { requests: { cpu: "100m" } } } } });
+    await world.kube.mergePatch(
+      Node,
+      { name: "node4" },
+      { status: { allocatable: { cpu: "0", memory: "0" } } },
+      { subresource: "status" },
+    );
+    await world.kube.mergePatch(CephCluster, key, {
+      spec: { resources: { prepareosd: { requests: { cpu: "100m" } } } },
+    });
 
     await world.settle();
 
@@ -107,7 +124,9 @@ describe("wipeDevicesFromOtherClusters", () => {
     });
 
     // the search does not hold up a clean-up
-    await world.kube.mergePatch(CephCluster, key, { spec: { cleanupPolicy: { confirmation: "yes-really-destroy-data" } } });
+    await world.kube.mergePatch(CephCluster, key, {
+      spec: { cleanupPolicy: { confirmation: "yes-really-destroy-data" } },
+    });
     await world.kube.delete(CephCluster, key);
     await world.settle();
 
@@ -131,7 +150,11 @@ test.each([
   ["of mons that stopped together long ago counts", [90, 90.001, 200], [90, 90.001]],
 ])("a store %s", (_, daysBefore, current) => {
   const createdAt = Date.UTC(2026, 0);
-  const stores = daysBefore.map((days) => ({ hostname: "node1", folder: String(days), writtenAt: createdAt - days * 86_400_000 }));
+  const stores = daysBefore.map((days) => ({
+    hostname: "node1",
+    folder: String(days),
+    writtenAt: createdAt - days * 86_400_000,
+  }));
 
   expect(currentStores(stores, createdAt, 3).map(({ folder }) => Number(folder))).toEqual(current);
 });
@@ -161,10 +184,15 @@ withPython("the script finds the stores of the earlier cluster, with their last 
     write("mon-d", "1.sst", `${fsid} ${earlier}`, 5000);
     write("copy", "1.sst", earlier, 6000);
     mkdirSync(join(root, "mon-e"));
-    const program = pythonScene("find_stores", { standIns: `DATA = "${root}"\nANSWER = "${root}/answer"` });
+    const program = pythonScene("find_stores", {
+      standIns: `DATA = "${root}"\nANSWER = "${root}/answer"`,
+    });
     const env = { ...process.env, WANTED: JSON.stringify({ fsid, earlier }) };
 
-    expect(spawnSync("python3", ["-S", "-c", program], { env, encoding: "utf8" })).toMatchObject({ stderr: "", status: 0 });
+    expect(spawnSync("python3", ["-S", "-c", program], { env, encoding: "utf8" })).toMatchObject({
+      stderr: "",
+      status: 0,
+    });
     expect(readFileSync(join(root, "answer"), "utf8")).toBe('[["mon-b", 3000], ["mon-a", 2000]]');
   } finally {
     rmSync(root, { recursive: true });

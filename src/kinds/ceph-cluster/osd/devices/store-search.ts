@@ -45,18 +45,27 @@ export interface StoreSearch {
  * off long ago. Age counts back from `createdAt`, the CephCluster's creation, so that waiting never ends the protection. `monCount` is that
  * of the spec, which the earlier cluster probably had too.
  */
-export function currentStores(stores: readonly EarlierStore[], createdAt: number, monCount: number): EarlierStore[] {
+export function currentStores(
+  stores: readonly EarlierStore[],
+  createdAt: number,
+  monCount: number,
+): EarlierStore[] {
   // a cluster's only mon always stops alone
   if (monCount === 1) return [...stores];
   const isAlone = (store: EarlierStore) =>
-    stores.every((other) => other === store || Math.abs(other.writtenAt - store.writtenAt) > togetherMs);
+    stores.every(
+      (other) => other === store || Math.abs(other.writtenAt - store.writtenAt) > togetherMs,
+    );
   return stores.filter((store) => !(createdAt - store.writtenAt > staleMs && isAlone(store)));
 }
 
 /** The earlier clusters whose OSDs may be wiped: the one that a user has abandoned, and those without a current store on any node. */
 export function hopelessClusters(world: World): string[] {
-  const abandoned = world.cluster.metadata.annotations?.[abandonAnnotation]?.trim().toLowerCase() ?? "";
-  const searched = [...new Set(searchJobs(world).map(earlierOf))].filter((fsid) => isHopeless(searchOf(world, fsid)));
+  const abandoned =
+    world.cluster.metadata.annotations?.[abandonAnnotation]?.trim().toLowerCase() ?? "";
+  const searched = [...new Set(searchJobs(world).map(earlierOf))].filter((fsid) =>
+    isHopeless(searchOf(world, fsid)),
+  );
   return [...new Set([abandoned, ...searched])].filter(isFsid).sort();
 }
 
@@ -70,10 +79,16 @@ export async function searchStores(
   { daemons, image, kept }: Pick<PrepareSettings, "daemons" | "image" | "kept">,
   preparations: readonly Preparation[],
 ): Promise<{ readonly searches: readonly StoreSearch[]; readonly rejected: readonly Troubled[] }> {
-  const spared = new Set(preparations.flatMap((each) => (each.state === "prepared" ? (each.findings?.spared ?? []) : [])));
+  const spared = new Set(
+    preparations.flatMap((each) =>
+      each.state === "prepared" ? (each.findings?.spared ?? []) : [],
+    ),
+  );
   const isSettled = preparations.every(({ state }) => state === "prepared");
   for (const [fsid, jobs] of Map.groupBy(searchJobs(world), earlierOf)) {
-    const isNeeded = kept.type === "these" && (spared.has(fsid) || !isSettled || isHopeless(searchOf(world, fsid)));
+    const isNeeded =
+      kept.type === "these" &&
+      (spared.has(fsid) || !isSettled || isHopeless(searchOf(world, fsid)));
     if (!isNeeded) for (const job of jobs) await removeJob(act, job);
   }
   const searches = [...spared].sort().map((fsid) => searchOf(world, fsid));
@@ -89,7 +104,8 @@ export async function searchStores(
   return { searches: searches.filter((search) => !isHopeless(search)), rejected };
 }
 
-const isHopeless = ({ current, unsearched }: StoreSearch) => current.length === 0 && unsearched.length === 0;
+const isHopeless = ({ current, unsearched }: StoreSearch) =>
+  current.length === 0 && unsearched.length === 0;
 
 const searchJobs = ({ jobs }: World) => jobs.filter((job) => appOf(job) === apps.storeSearch);
 
@@ -102,18 +118,32 @@ function isDueAgain(world: World, job: Job, wanted: Job): boolean {
 }
 
 function searchOf(world: World, fsid: string): StoreSearch {
-  const nodes = world.nodes.filter(({ metadata }) => metadata.labels?.["kubernetes.io/os"] !== "windows");
-  const answers = nodes.map(hostnameOf).map((hostname) => ({ hostname, stores: storesOn(world, fsid, hostname) }));
+  const nodes = world.nodes.filter(
+    ({ metadata }) => metadata.labels?.["kubernetes.io/os"] !== "windows",
+  );
+  const answers = nodes
+    .map(hostnameOf)
+    .map((hostname) => ({ hostname, stores: storesOn(world, fsid, hostname) }));
   const found = answers.flatMap(({ stores = [] }) => stores);
   return {
     fsid,
-    current: currentStores(found, Date.parse(world.cluster.metadata.creationTimestamp ?? ""), world.context.spec.mon.count),
-    unsearched: answers.filter(({ stores }) => stores === undefined).map(({ hostname }) => hostname),
+    current: currentStores(
+      found,
+      Date.parse(world.cluster.metadata.creationTimestamp ?? ""),
+      world.context.spec.mon.count,
+    ),
+    unsearched: answers
+      .filter(({ stores }) => stores === undefined)
+      .map(({ hostname }) => hostname),
   };
 }
 
 /** The answer of a node's Job; undefined without one. */
-function storesOn({ jobs, pods }: World, fsid: string, hostname: string): EarlierStore[] | undefined {
+function storesOn(
+  { jobs, pods }: World,
+  fsid: string,
+  hostname: string,
+): EarlierStore[] | undefined {
   const ended = named(jobs, storeSearchName(fsid, hostname))
     .filter((job) => earlierOf(job) === fsid)
     .flatMap((job) => belongingTo(pods, job))
@@ -121,5 +151,9 @@ function storesOn({ jobs, pods }: World, fsid: string, hostname: string): Earlie
     .find((state) => state?.exitCode === 0);
   const stores = parseJson(ended?.message ?? "");
   if (!Array.isArray(stores)) return undefined;
-  return stores.map(([folder, seconds]: readonly [string, number]) => ({ hostname, folder, writtenAt: seconds * 1000 }));
+  return stores.map(([folder, seconds]: readonly [string, number]) => ({
+    hostname,
+    folder,
+    writtenAt: seconds * 1000,
+  }));
 }

@@ -19,7 +19,12 @@ export function keyJobName(osd: number): string {
  * The Job that compares the key on an OSD's disk with Ceph's and repairs any difference. It runs on the OSD's node. If `device` contains the
  * OSD, it reads no other; without `device`, it also finds a second disk with the same OSD.
  */
-export function keyJob(context: DaemonContext, { id, uuid, hostname }: PlacedOsd, image: string, device?: string): Job {
+export function keyJob(
+  context: DaemonContext,
+  { id, uuid, hostname }: PlacedOsd,
+  image: string,
+  device?: string,
+): Job {
   const labels = { ...appLabels(apps.osdKey, context.namespace), "ceph-osd-id": String(id) };
   const { tolerations } = placementOf(context, "osd");
   return {

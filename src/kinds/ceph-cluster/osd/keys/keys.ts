@@ -4,7 +4,16 @@ import { rejectionTrouble } from "../../../../daemons/diagnosis/rejection-troubl
 import type { Trouble } from "../../../../daemons/diagnosis/trouble.ts";
 import { labelled } from "../../../../daemons/lookups.ts";
 import type { DaemonContext } from "../../../../daemons/pod/context.ts";
-import { createOnce, deleteStored, Job, type Pod, podsOfJob, rejectionOf, retryAfter, type Stored } from "../../../../kube/index.ts";
+import {
+  createOnce,
+  deleteStored,
+  Job,
+  type Pod,
+  podsOfJob,
+  rejectionOf,
+  retryAfter,
+  type Stored,
+} from "../../../../kube/index.ts";
 import type { Act } from "../../pass/act.ts";
 import { apps } from "../../pass/names.ts";
 import type { World } from "../../pass/world.ts";
@@ -30,7 +39,12 @@ const answerHoldsMs = 600_000;
 export async function ensureOsdKeys(
   world: World,
   act: Act,
-  input: { readonly context: DaemonContext; readonly image: string; readonly wanted: readonly PlacedOsd[]; readonly dump: OsdMap },
+  input: {
+    readonly context: DaemonContext;
+    readonly image: string;
+    readonly wanted: readonly PlacedOsd[];
+    readonly dump: OsdMap;
+  },
 ): Promise<ReadonlyMap<number, KeyFinding>> {
   const { context, image, wanted, dump } = input;
   const up = new Set(dump.osds.filter((osd) => osd.up === 1).map(({ osd }) => osd));
@@ -38,8 +52,11 @@ export async function ensureOsdKeys(
   const jobs = new Map(world.jobs.filter(isKeyJob).map((job) => [job.metadata.name, job]));
   const findings = new Map<number, KeyFinding>();
   for (const [name, job] of jobs)
-    if (!down.some(({ id }) => keyJobName(id) === name)) await deleteStored(act.kube, Job, job, { propagationPolicy: "Background" });
-  let running = [...jobs.values()].filter((job) => !job.status?.succeeded && !job.status?.failed).length;
+    if (!down.some(({ id }) => keyJobName(id) === name))
+      await deleteStored(act.kube, Job, job, { propagationPolicy: "Background" });
+  let running = [...jobs.values()].filter(
+    (job) => !job.status?.succeeded && !job.status?.failed,
+  ).length;
   for (const osd of down) {
     const endedAt = refusedAt(world.pods, osd.id);
     const job = jobs.get(keyJobName(osd.id));
@@ -48,23 +65,37 @@ export async function ensureOsdKeys(
       if (found !== undefined) findings.set(osd.id, found);
     } else if (endedAt !== undefined && running < mostAtATime) {
       running += 1;
-      const why = await rejectionOf(() => createOnce(() => act.kube.create(Job, keyJob(context, osd, image))));
-      findings.set(osd.id, why === undefined ? { type: "comparing" } : { type: "failed", trouble: rejectionTrouble(why, prepareFields) });
+      const why = await rejectionOf(() =>
+        createOnce(() => act.kube.create(Job, keyJob(context, osd, image))),
+      );
+      findings.set(
+        osd.id,
+        why === undefined
+          ? { type: "comparing" }
+          : { type: "failed", trouble: rejectionTrouble(why, prepareFields) },
+      );
     }
   }
   return findings;
 }
 
 /** The result of a Job, while it can explain why the OSD is down. */
-async function follow(world: World, act: Act, job: Stored<Job>, endedAt: number | undefined): Promise<KeyFinding | undefined> {
+async function follow(
+  world: World,
+  act: Act,
+  job: Stored<Job>,
+  endedAt: number | undefined,
+): Promise<KeyFinding | undefined> {
   const againAfterMs = retryAfter(job, world.now);
   if (againAfterMs !== undefined) {
     const trouble = jobTrouble(world, job, prepareFields);
-    if (againAfterMs === 0) await deleteStored(act.kube, Job, job, { propagationPolicy: "Background" });
+    if (againAfterMs === 0)
+      await deleteStored(act.kube, Job, job, { propagationPolicy: "Background" });
     return trouble === undefined ? undefined : { type: "failed", trouble };
   }
   if (!job.status?.succeeded) return { type: "comparing" };
-  const found = readKeyAnswer(job, world.pods) ?? readKeyAnswer(job, await podsOfJob(act.live, job));
+  const found =
+    readKeyAnswer(job, world.pods) ?? readKeyAnswer(job, await podsOfJob(act.live, job));
   if (found === undefined || world.now - found.at >= answerHoldsMs) {
     await deleteStored(act.kube, Job, job, { propagationPolicy: "Background" });
     return undefined;
@@ -72,7 +103,9 @@ async function follow(world: World, act: Act, job: Stored<Job>, endedAt: number 
   const { answer, at } = found;
   // a repaired key does not explain a later crash
   const isMended = answer === "missing" || answer === "other";
-  return answer === "same" || answer === "absent" || (isMended && endedAt !== undefined && endedAt > at)
+  return answer === "same" ||
+    answer === "absent" ||
+    (isMended && endedAt !== undefined && endedAt > at)
     ? undefined
     : { type: "answered", answer };
 }
@@ -83,11 +116,17 @@ const notLetIn = /^\s*$|failed to fetch mon config/;
 /** When the OSD's container last terminated, in milliseconds since 1970, if it has terminated more than once and its key may be the cause. */
 function refusedAt(pods: readonly Pod[], osd: number): number | undefined {
   const pod = labelled(pods, "ceph-osd-id", String(osd)).find(
-    ({ metadata }) => metadata.labels?.["app"] === apps.osd && metadata.deletionTimestamp === undefined,
+    ({ metadata }) =>
+      metadata.labels?.["app"] === apps.osd && metadata.deletionTimestamp === undefined,
   );
   const status = pod?.status?.containerStatuses?.find(({ name }) => name === "osd");
   const ended = status?.state?.terminated ?? status?.lastState?.terminated;
-  if (ended === undefined || (status?.restartCount ?? 0) === 0 || ended.exitCode !== 1 || !notLetIn.test(ended.message ?? ""))
+  if (
+    ended === undefined ||
+    (status?.restartCount ?? 0) === 0 ||
+    ended.exitCode !== 1 ||
+    !notLetIn.test(ended.message ?? "")
+  )
     return undefined;
   return Date.parse(ended.finishedAt ?? "") || 0;
 }
@@ -102,12 +141,16 @@ const answers = ["same", "missing", "other", "purged", "absent"] as const;
 export type KeyAnswer = (typeof answers)[number];
 
 /** The answer from the Job's Pod and its time in milliseconds since 1970; undefined if the Job has not answered or the answer is lost. */
-export function readKeyAnswer(job: Job, pods: readonly Pod[]): { readonly answer: KeyAnswer; readonly at: number } | undefined {
+export function readKeyAnswer(
+  job: Job,
+  pods: readonly Pod[],
+): { readonly answer: KeyAnswer; readonly at: number } | undefined {
   for (const pod of pods) {
     if (!pod.metadata.ownerReferences?.some(({ uid }) => uid === job.metadata.uid)) continue;
     const ended = pod.status?.containerStatuses?.[0]?.state?.terminated;
     const answer = answers.find((each) => each === ended?.message?.trim());
-    if (ended?.exitCode === 0 && answer !== undefined) return { answer, at: Date.parse(ended.finishedAt ?? "") || 0 };
+    if (ended?.exitCode === 0 && answer !== undefined)
+      return { answer, at: Date.parse(ended.finishedAt ?? "") || 0 };
   }
   return undefined;
 }

@@ -6,7 +6,14 @@ test.each([
   ["labelNotWritten status=1", "see the OSD's log"],
 ])("after %s, the status has the remedy for it, or else the OSD's", (message, remedy) => {
   const trouble = { what: "is crash-looping", since: undefined, help: "see the OSD's log" };
-  const job = { what: "failed", since: undefined, help: "see the Job's log", exit: { how: "exit code 1", message } };
+  const job = {
+    what: "failed",
+    since: undefined,
+    help: "see the Job's log",
+    exit: { how: "exit code 1", message },
+  };
 
-  expect(sayKey(trouble, { type: "failed", trouble: job }, 3).help).toMatch(new RegExp(`the operator retries every 30 s; ${remedy}$`));
+  expect(sayKey(trouble, { type: "failed", trouble: job }, 3).help).toMatch(
+    new RegExp(`the operator retries every 30 s; ${remedy}$`),
+  );
 });

@@ -5,7 +5,8 @@ import type { KeyFinding } from "./keys.ts";
 
 /** The trouble of an OSD whose key the mons may not accept, with the Job's findings about its keys. */
 export function sayKey(trouble: Trouble, finding: KeyFinding, osd: number): Trouble {
-  const restart = "it starts when Kubernetes next restarts its Pod, within 5 minutes, or at once if you delete the Pod";
+  const restart =
+    "it starts when Kubernetes next restarts its Pod, within 5 minutes, or at once if you delete the Pod";
   switch (finding.type) {
     case "comparing":
       return { ...trouble, help: "a Job is comparing the key on its disk with Ceph's key" };
@@ -21,9 +22,17 @@ export function sayKey(trouble: Trouble, finding: KeyFinding, osd: number): Trou
     case "answered":
       switch (finding.answer) {
         case "missing":
-          return { ...trouble, detail: `Ceph had no user osd.${osd}; the operator restored it with the key on the disk`, help: restart };
+          return {
+            ...trouble,
+            detail: `Ceph had no user osd.${osd}; the operator restored it with the key on the disk`,
+            help: restart,
+          };
         case "other":
-          return { ...trouble, detail: `the key on its disk differed from Ceph's; the disk now has Ceph's key`, help: restart };
+          return {
+            ...trouble,
+            detail: `the key on its disk differed from Ceph's; the disk now has Ceph's key`,
+            help: restart,
+          };
         case "purged":
           return {
             ...trouble,

@@ -1,8 +1,22 @@
 import { expect, test } from "@jest/globals";
-import { type CopyFacts, decideRemoval, lossRiskOf, type RemovalAction, type RemovalFacts } from "./decide.ts";
+import {
+  type CopyFacts,
+  decideRemoval,
+  lossRiskOf,
+  type RemovalAction,
+  type RemovalFacts,
+} from "./decide.ts";
 
-const pgsIn = (...states: string[]) => ({ pgs: states.map((state_name) => ({ state_name, count: 1 })) });
-const sound: CopyFacts = { hasMgr: true, ...pgsIn("active+clean+remapped"), healthChecks: [], poolSizes: [3], isUp: true };
+const pgsIn = (...states: string[]) => ({
+  pgs: states.map((state_name) => ({ state_name, count: 1 })),
+});
+const sound: CopyFacts = {
+  hasMgr: true,
+  ...pgsIn("active+clean+remapped"),
+  healthChecks: [],
+  poolSizes: [3],
+  isUp: true,
+};
 
 test.each<[Partial<CopyFacts>, string | undefined]>([
   [{}, undefined],

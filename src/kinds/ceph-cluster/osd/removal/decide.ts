@@ -7,7 +7,9 @@ export type RemovalGoal = "replace" | "remove" | "migrate";
 export interface RemovalFacts {
   readonly requested: RemovalGoal | undefined;
   /** Its Job; undefined before the removal has begun. */
-  readonly job: { readonly goal: RemovalGoal; readonly state: "suspended" | "running" | "complete" } | undefined;
+  readonly job:
+    | { readonly goal: RemovalGoal; readonly state: "suspended" | "running" | "complete" }
+    | undefined;
   /** Undefined once Ceph has destroyed or purged it. */
   readonly inCeph: { readonly isIn: boolean; readonly isUp: boolean } | undefined;
   readonly isScaledDown: boolean;
@@ -31,12 +33,20 @@ export type RemovalAction =
   | "finish";
 
 /** Until Ceph has destroyed the OSD, the request decides. Afterwards there is no way back, and the Job does. */
-export function decideRemoval({ requested, job, inCeph, isScaledDown, hasPod, isNodeGone }: RemovalFacts): RemovalAction {
+export function decideRemoval({
+  requested,
+  job,
+  inCeph,
+  isScaledDown,
+  hasPod,
+  isNodeGone,
+}: RemovalFacts): RemovalAction {
   if (job === undefined) return "begin";
   if (inCeph !== undefined) {
     if (requested === undefined) return "cancel";
     // a migration has another Job, and begins only while all OSDs serve
-    if (requested !== job.goal) return [requested, job.goal].includes("migrate") ? "cancel" : "changeGoal";
+    if (requested !== job.goal)
+      return [requested, job.goal].includes("migrate") ? "cancel" : "changeGoal";
     if (inCeph.isIn) return "markOut";
     if (!isScaledDown) return "stopIfSafe";
     return inCeph.isUp || hasPod ? "awaitStop" : "destroyIfSafe";
@@ -61,11 +71,18 @@ export interface CopyFacts {
 }
 
 /** Undefined if the other OSDs have all data, although maybe with too few copies. */
-export function lossRiskOf({ hasMgr, pgs, healthChecks, poolSizes, isUp }: CopyFacts): LossRisk | undefined {
+export function lossRiskOf({
+  hasMgr,
+  pgs,
+  healthChecks,
+  poolSizes,
+  isUp,
+}: CopyFacts): LossRisk | undefined {
   const states = pgs.map(({ state_name }) => state_name.split("+"));
   if (!hasMgr) return "noMgr";
   if (poolSizes.includes(1)) return "oneCopy";
-  if (states.some((words) => !words.includes("active") || words.includes("stale"))) return "inactive";
+  if (states.some((words) => !words.includes("active") || words.includes("stale")))
+    return "inactive";
   if (healthChecks.includes("OBJECT_UNFOUND")) return "unfound";
   // such a PG may be active only because of this OSD
   return isUp && states.some((words) => words.includes("degraded")) ? "degraded" : undefined;

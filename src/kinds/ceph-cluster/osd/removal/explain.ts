@@ -9,20 +9,27 @@ import type { Removal, Removals, UnconfirmedRequest } from "./progress.ts";
 import { annotationOf, confirmationsOf } from "./request.ts";
 import type { WipeReport } from "./wipe-job.ts";
 
-const verbs: Readonly<Record<RemovalGoal, string>> = { replace: "Replacing", remove: "Removing", migrate: "Migrating" };
+const verbs: Readonly<Record<RemovalGoal, string>> = {
+  replace: "Replacing",
+  remove: "Removing",
+  migrate: "Migrating",
+};
 
 const daemonsOf = (osds: readonly PlacedOsd[]) => sayObjects(osds.map(({ id }) => `osd.${id}`));
 
 /** The progress of the first few removals, or what the next migration waits for. */
 export function sayRemovals(world: World, { underWay, queued, waiting }: Removals): string {
-  if (underWay.length === 0) return `Migrating OSDs: ${queued.length} left; the next one waits until ${sayAwaited(waiting)}`;
+  if (underWay.length === 0)
+    return `Migrating OSDs: ${queued.length} left; the next one waits until ${sayAwaited(waiting)}`;
   const [first, others] = [underWay.slice(0, 3), underWay.slice(3)];
   return [
     ...first.map((each) => `${verbs[each.goal]} osd.${each.osd.id}: ${sayStage(world, each)}`),
     ...(others.length === 0 ? [] : [`and ${others.length} more OSDs`]),
     ...(queued.length === 0 ? [] : [`${queued.length} more to migrate`]),
     ...underWay
-      .flatMap(({ osd, stage }) => (stage.type === "draining" && !isMoving(world) ? [sayStalled(osd, stage.risk)] : []))
+      .flatMap(({ osd, stage }) =>
+        stage.type === "draining" && !isMoving(world) ? [sayStalled(osd, stage.risk)] : [],
+      )
       .slice(0, 1),
   ].join("; ");
 }
@@ -33,7 +40,9 @@ function sayAwaited([first]: Removals["waiting"]): string {
 }
 
 const isMoving = ({ ceph }: World) =>
-  ceph?.status.pgmap.pgs_by_state?.some(({ state_name }) => /backfilling|recovering|peering|activating/.test(state_name));
+  ceph?.status.pgmap.pgs_by_state?.some(({ state_name }) =>
+    /backfilling|recovering|peering|activating/.test(state_name),
+  );
 
 const risks: Readonly<Record<LossRisk, string>> = {
   noMgr: "no mgr reports the state of the PGs",
@@ -44,8 +53,10 @@ const risks: Readonly<Record<LossRisk, string>> = {
 };
 
 function sayStalled({ id }: PlacedOsd, risk: LossRisk | undefined): string {
-  const stalled = "no data is moving now; if the other OSDs cannot take all copies, add a disk first";
-  if (risk !== undefined) return `${stalled}; keep the disk of osd.${id}: it may hold the only copy of some data, because ${risks[risk]}`;
+  const stalled =
+    "no data is moving now; if the other OSDs cannot take all copies, add a disk first";
+  if (risk !== undefined)
+    return `${stalled}; keep the disk of osd.${id}: it may hold the only copy of some data, because ${risks[risk]}`;
   const force = `scale Deployment ${names.osd(id)} to 0 and run ceph osd destroy ${id} --force`;
   return `${stalled}, or accept fewer copies for a while: ${force}`;
 }
@@ -57,12 +68,17 @@ function sayStage({ now }: World, { osd, stage }: Removal): string {
     case "cancelling":
       return "cancelled, marking it in again";
     case "draining":
-      if (stage.left !== undefined) return `${stage.left.pgs} PGs with ${(stage.left.kib / 2 ** 20).toFixed(1)} GiB are left to move`;
-      return stage.isUp ? "waiting for a mgr" : "it is down, and Ceph has not restored all copies of its data yet";
+      if (stage.left !== undefined)
+        return `${stage.left.pgs} PGs with ${(stage.left.kib / 2 ** 20).toFixed(1)} GiB are left to move`;
+      return stage.isUp
+        ? "waiting for a mgr"
+        : "it is down, and Ceph has not restored all copies of its data yet";
     case "stopping":
       return stage.trouble ? `it ${sayTrouble(stage.trouble, now)}` : "stopping it";
     case "wiping":
-      return stage.trouble ? `Job ${apps.osdWipe}-${osd.id} ${sayTrouble(explainOsdExit(stage.trouble), now)}` : "wiping its devices";
+      return stage.trouble
+        ? `Job ${apps.osdWipe}-${osd.id} ${sayTrouble(explainOsdExit(stage.trouble), now)}`
+        : "wiping its devices";
     case "refused":
       return stage.refusal.message;
     case "deletingClaims":
@@ -72,19 +88,31 @@ function sayStage({ now }: World, { osd, stage }: Removal): string {
   }
 }
 
-function explainWipe({ hostname, device, claims }: PlacedOsd, report: WipeReport | "unknown" | "nodeGone"): string {
+function explainWipe(
+  { hostname, device, claims }: PlacedOsd,
+  report: WipeReport | "unknown" | "nodeGone",
+): string {
   const disk = claims ? "its volumes" : `${visible(device) || "its disk"} on ${hostname}`;
   if (report === "nodeGone") return `did not wipe ${disk}, because the node is gone`;
   if (report === "unknown") return `cannot tell whether its Job has wiped ${disk}`;
-  const named = (devices: readonly string[]) => (claims ? disk : `${sayObjects(devices.map(visible))} on ${hostname}`);
-  if (report.left.length > 0) return `could not wipe ${named(report.left)}, where its data may remain`;
-  return report.wiped.length > 0 ? `wiped ${named(report.wiped)}` : `did not find ${disk}, so its data may remain there`;
+  const named = (devices: readonly string[]) =>
+    claims ? disk : `${sayObjects(devices.map(visible))} on ${hostname}`;
+  if (report.left.length > 0)
+    return `could not wipe ${named(report.left)}, where its data may remain`;
+  return report.wiped.length > 0
+    ? `wiped ${named(report.wiped)}`
+    : `did not find ${disk}, so its data may remain there`;
 }
 
 /** The event at the end of a removal. */
-export function sayEnded(osd: PlacedOsd, goal: RemovalGoal, report: WipeReport | "unknown" | "nodeGone"): string {
+export function sayEnded(
+  osd: PlacedOsd,
+  goal: RemovalGoal,
+  report: WipeReport | "unknown" | "nodeGone",
+): string {
   const { id, claims } = osd;
-  const done = claims && goal !== "migrate" ? "deleted its volume claims" : explainWipe(osd, report);
+  const done =
+    claims && goal !== "migrate" ? "deleted its volume claims" : explainWipe(osd, report);
   const next = {
     remove: "",
     migrate: "; creating it again",
@@ -103,10 +131,12 @@ export function sayUnconfirmed(requests: readonly UnconfirmedRequest[]): string[
 
 /** The remarks about OSDs that the spec would create with another encryption. */
 export function sayDiffering(osds: readonly PlacedOsd[]): string[] {
-  return [...Map.groupBy(osds, ({ isEncrypted }) => isEncrypted === true)].map(([isEncrypted, some]) => {
-    const state = `${some.length === 1 ? "is" : "are"} ${isEncrypted ? "" : "not "}encrypted, unlike new OSDs`;
-    return `${daemonsOf(some)} ${state}: set storage.migration.confirmation to yes-really-migrate-osds to create them again`;
-  });
+  return [...Map.groupBy(osds, ({ isEncrypted }) => isEncrypted === true)].map(
+    ([isEncrypted, some]) => {
+      const state = `${some.length === 1 ? "is" : "are"} ${isEncrypted ? "" : "not "}encrypted, unlike new OSDs`;
+      return `${daemonsOf(some)} ${state}: set storage.migration.confirmation to yes-really-migrate-osds to create them again`;
+    },
+  );
 }
 
 /** The remark about OSDs that a confirmed migration leaves as they are. */

@@ -22,13 +22,20 @@ describe("a migration", () => {
   });
 
   test.each<[string, (status: CephStatus) => object]>([
-    ["a PG lacks a copy", ({ pgmap }) => ({ pgmap: { ...pgmap, pgs_by_state: [{ state_name: "active+degraded", count: 1 }] } })],
+    [
+      "a PG lacks a copy",
+      ({ pgmap }) => ({
+        pgmap: { ...pgmap, pgs_by_state: [{ state_name: "active+degraded", count: 1 }] },
+      }),
+    ],
     ["no mgr reports the PGs", ({ mgrmap }) => ({ mgrmap: { ...mgrmap, available: false } })],
   ])("does not begin while %s", async (_, change) => {
     const world = await osdWorld(four, all);
     world.ceph.surround(async ({ prefix }, run) => {
       const answer = await run();
-      return prefix === "status" ? { ...(answer as CephStatus), ...change(answer as CephStatus) } : answer;
+      return prefix === "status"
+        ? { ...(answer as CephStatus), ...change(answer as CephStatus) }
+        : answer;
     });
 
     expect(await begunBy(world, { ...encrypted, migration })).toEqual([]);
@@ -44,7 +51,11 @@ describe("a migration", () => {
   test("passes over an OSD that is excluded from reconciliation", async () => {
     const world = await osdWorld(four, all);
     const labels = { "ceph.rook.io/do-not-reconcile": "true" };
-    await world.kube.mergePatch(Deployment, { namespace, name: "rook-ceph-osd-0" }, { metadata: { labels } });
+    await world.kube.mergePatch(
+      Deployment,
+      { namespace, name: "rook-ceph-osd-0" },
+      { metadata: { labels } },
+    );
 
     expect(await begunBy(world, { ...encrypted, migration })).not.toContain("0");
   });
@@ -57,10 +68,21 @@ describe("a migration", () => {
 
   test("does not begin while the API server has the Job of another OSD, which the cache lacks", async () => {
     const world = await osdWorld(four, all);
-    const template = { spec: { containers: [{ name: "wipe", image: "ceph" }], restartPolicy: "OnFailure" } };
+    const template = {
+      spec: { containers: [{ name: "wipe", image: "ceph" }], restartPolicy: "OnFailure" },
+    };
     // without the label of the cluster, it is not cached
-    const metadata = { namespace, name: "rook-ceph-osd-wipe-9", labels: { app: "rook-ceph-osd-wipe" } };
-    await world.kube.create(Job, { apiVersion: "batch/v1", kind: "Job", metadata, spec: { suspend: true, template } });
+    const metadata = {
+      namespace,
+      name: "rook-ceph-osd-wipe-9",
+      labels: { app: "rook-ceph-osd-wipe" },
+    };
+    await world.kube.create(Job, {
+      apiVersion: "batch/v1",
+      kind: "Job",
+      metadata,
+      spec: { suspend: true, template },
+    });
 
     expect(await begunBy(world, { ...encrypted, migration })).toEqual([]);
   });

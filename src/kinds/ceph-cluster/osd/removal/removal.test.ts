@@ -13,7 +13,14 @@ import {
 import type { TestWorld } from "../../../../../test/support/test-world.ts";
 import { CephError } from "../../../../ceph/ceph-error.ts";
 import type { OsdMap } from "../../../../ceph/commands/osd.ts";
-import { Deployment, Job, Node, PersistentVolumeClaim, Pod, Secret } from "../../../../kube/kinds.ts";
+import {
+  Deployment,
+  Job,
+  Node,
+  PersistentVolumeClaim,
+  Pod,
+  Secret,
+} from "../../../../kube/kinds.ts";
 import { KubeError } from "../../../../kube/kube-error.ts";
 import { powerAnnotation } from "../../../../simkube/controllers/nodes.ts";
 
@@ -22,7 +29,12 @@ const all = { useAllNodes: true, useAllDevices: true };
 const four = ["sdb#a", "sdb#b", "sdb#c", "sdb#d"];
 const three = four.slice(0, 3);
 
-async function annotate(world: TestWorld, ids: readonly number[], goal: string, value: string | null): Promise<void> {
+async function annotate(
+  world: TestWorld,
+  ids: readonly number[],
+  goal: string,
+  value: string | null,
+): Promise<void> {
   for (const id of ids)
     await world.kube.mergePatch(
       Deployment,
@@ -40,12 +52,15 @@ async function rest(world: TestWorld, rounds = 3): Promise<void> {
   await world.settle();
 }
 
-const request = (world: TestWorld, goal: string, id: number) => annotate(world, [id], goal, `yes-really-${goal}-osd-${id}`);
+const request = (world: TestWorld, goal: string, id: number) =>
+  annotate(world, [id], goal, `yes-really-${goal}-osd-${id}`);
 const idsOn = async (world: TestWorld, node: string) =>
   (await placedOsds(world)).filter(({ hostname }) => hostname === node).map(({ id }) => id);
 const inCeph = (world: TestWorld, id: number) => world.ceph.state()?.osds.get(id);
-const endings = (world: TestWorld) => world.events().flatMap(({ reason, message }) => (reason === "OSDDestroyed" ? [message] : []));
-const wipeJobs = async (world: TestWorld) => (await world.names(Job)).filter((name) => name.includes("wipe"));
+const endings = (world: TestWorld) =>
+  world.events().flatMap(({ reason, message }) => (reason === "OSDDestroyed" ? [message] : []));
+const wipeJobs = async (world: TestWorld) =>
+  (await world.names(Job)).filter((name) => name.includes("wipe"));
 
 describe("the replacement of an OSD", () => {
   test("destroys and wipes it, leaves its disk alone, and gives a new disk its id", async () => {
@@ -55,13 +70,19 @@ describe("the replacement of an OSD", () => {
     await request(world, "replace", id);
 
     expect(inCeph(world, id)).toMatchObject({ isDestroyed: true });
-    expect(await readiness(world)).toMatch(new RegExp(`^ClusterCreated: .*node4 /dev/sdb is the wiped disk of OSD ${id}; swap it`));
+    expect(await readiness(world)).toMatch(
+      new RegExp(`^ClusterCreated: .*node4 /dev/sdb is the wiped disk of OSD ${id}; swap it`),
+    );
     expect(await wipeJobs(world)).toEqual([]);
     expect(endings(world)).toEqual([expect.stringContaining("and wiped /dev/sdb on node4")]);
 
     await setDisks(world, "node4", "sdb#new");
     expect(await idsOn(world, "node4")).toEqual([id]);
-    expect(inCeph(world, id)).toMatchObject({ up: true, in: true, uuid: expect.not.stringMatching(before ?? "") });
+    expect(inCeph(world, id)).toMatchObject({
+      up: true,
+      in: true,
+      uuid: expect.not.stringMatching(before ?? ""),
+    });
   });
 
   test("keeps the id for its own node", async () => {
@@ -115,26 +136,43 @@ describe("the replacement of an OSD", () => {
 
   test("advises no force while the OSD may hold the only copy", async () => {
     const world = await osdWorld(three, all);
-    await world.ceph.admin().command({ prefix: "osd pool set", pool: ".mgr", var: "min_size", val: "3" });
+    await world.ceph
+      .admin()
+      .command({ prefix: "osd pool set", pool: ".mgr", var: "min_size", val: "3" });
     await request(world, "replace", 1);
-    await world.kube.mergePatch(Deployment, { namespace, name: "rook-ceph-osd-1" }, { spec: { replicas: 0 } });
+    await world.kube.mergePatch(
+      Deployment,
+      { namespace, name: "rook-ceph-osd-1" },
+      { spec: { replicas: 0 } },
+    );
     await rest(world);
 
-    expect(await readiness(world)).toContain("osd.1: it may hold the only copy of some data, because not all PGs are active");
+    expect(await readiness(world)).toContain(
+      "osd.1: it may hold the only copy of some data, because not all PGs are active",
+    );
     expect(await readiness(world)).not.toContain("--force");
   });
 
   test("does not wait for a Pod that was evicted", async () => {
     const world = await osdWorld(four, all);
     const [pod] = await world.kube.list(Pod, { namespace, labels: { "ceph-osd-id": "1" } });
-    const metadata = { namespace, name: "evicted", labels: { app: "rook-ceph-osd", rook_cluster: namespace, "ceph-osd-id": "1" } };
+    const metadata = {
+      namespace,
+      name: "evicted",
+      labels: { app: "rook-ceph-osd", rook_cluster: namespace, "ceph-osd-id": "1" },
+    };
     await world.kube.create(Pod, {
       apiVersion: "v1",
       kind: "Pod",
       metadata,
       spec: { containers: [{ name: "osd", image: "ceph" }], nodeName: pod?.spec?.nodeName ?? "" },
     });
-    await world.kube.mergePatch(Pod, metadata, { status: { phase: "Failed", reason: "Evicted" } }, { subresource: "status" });
+    await world.kube.mergePatch(
+      Pod,
+      metadata,
+      { status: { phase: "Failed", reason: "Evicted" } },
+      { subresource: "status" },
+    );
     await request(world, "replace", 1);
 
     expect((await world.kube.get(Pod, metadata))?.status?.phase).toBe("Failed");
@@ -144,11 +182,19 @@ describe("the replacement of an OSD", () => {
   test("names a dead node that keeps the Pod, and goes on when its Node is deleted", async () => {
     const world = await osdWorld(four, all);
     const [id = -1] = await idsOn(world, "node4");
-    await world.kube.mergePatch(Node, { name: "node4" }, { metadata: { annotations: { [powerAnnotation]: "off" } } });
+    await world.kube.mergePatch(
+      Node,
+      { name: "node4" },
+      { metadata: { annotations: { [powerAnnotation]: "off" } } },
+    );
     await world.clock.advance(120_000);
     await request(world, "remove", id);
-    expect(await readiness(world)).toMatch(/cannot terminate on node4, which is not ready.*delete its Node object/);
-    expect((await world.reconcile({ namespace, name: "rook-ceph" })).requeueAfterMs).toBeGreaterThan(1000);
+    expect(await readiness(world)).toMatch(
+      /cannot terminate on node4, which is not ready.*delete its Node object/,
+    );
+    expect(
+      (await world.reconcile({ namespace, name: "rook-ceph" })).requeueAfterMs,
+    ).toBeGreaterThan(1000);
 
     await world.kube.delete(Node, { name: "node4" });
     await world.clock.advance(120_000);
@@ -159,7 +205,11 @@ describe("the replacement of an OSD", () => {
   test("can be cancelled until the OSD is destroyed", async () => {
     const world = await osdWorld(three, all);
     await request(world, "replace", 1);
-    await world.kube.mergePatch(Deployment, { namespace, name: "rook-ceph-osd-1" }, { spec: { replicas: 0 } });
+    await world.kube.mergePatch(
+      Deployment,
+      { namespace, name: "rook-ceph-osd-1" },
+      { spec: { replicas: 0 } },
+    );
     await annotate(world, [1], "replace", null);
 
     expect(inCeph(world, 1)).toMatchObject({ up: true, in: true });
@@ -186,9 +236,15 @@ describe("the replacement of an OSD", () => {
   test("goes on when a user destroys the OSD, whatever happens to the annotation", async () => {
     const world = await osdWorld(three, all);
     await request(world, "replace", 1);
-    await world.kube.mergePatch(Deployment, { namespace, name: "rook-ceph-osd-1" }, { spec: { replicas: 0 } });
+    await world.kube.mergePatch(
+      Deployment,
+      { namespace, name: "rook-ceph-osd-1" },
+      { spec: { replicas: 0 } },
+    );
     await rest(world);
-    await world.ceph.admin().command({ prefix: "osd destroy-actual", id: 1, yes_i_really_mean_it: true });
+    await world.ceph
+      .admin()
+      .command({ prefix: "osd destroy-actual", id: 1, yes_i_really_mean_it: true });
     await annotate(world, [1], "replace", null);
 
     expect((await placedOsds(world)).map(({ id }) => id)).toEqual([0, 2]);
@@ -199,10 +255,16 @@ describe("the replacement of an OSD", () => {
     const world = await osdWorld(four, all);
     const [id = -1] = await idsOn(world, "node4");
     await setDisks(world, "node4", "");
-    await world.ceph.admin().command({ prefix: "osd destroy-actual", id, yes_i_really_mean_it: true });
+    await world.ceph
+      .admin()
+      .command({ prefix: "osd destroy-actual", id, yes_i_really_mean_it: true });
     await setDisks(world, "node4", "sdc#new");
 
-    expect((await placedOsds(world)).filter(({ hostname }) => hostname === "node4").map(({ device }) => device)).toContain("/dev/sdc");
+    expect(
+      (await placedOsds(world))
+        .filter(({ hostname }) => hostname === "node4")
+        .map(({ device }) => device),
+    ).toContain("/dev/sdc");
   });
 
   test("leaves an OSD out that a user has marked out", async () => {
@@ -218,13 +280,17 @@ describe("the replacement of an OSD", () => {
     await annotate(world, [1], "replace", "yes-really-replace-osd-2");
 
     expect([1, 2].map((id) => inCeph(world, id)?.in)).toEqual([true, true]);
-    expect(await readiness(world)).toMatch(/^ClusterCreated: .*has no effect: set it to yes-really-replace-osd-1/);
+    expect(await readiness(world)).toMatch(
+      /^ClusterCreated: .*has no effect: set it to yes-really-replace-osd-1/,
+    );
   });
 
   test("never follows from a name that left the spec", async () => {
     const world = await osdWorld(four, all);
     const migration = { confirmation: "yes-really-migrate-osds" };
-    await patchSpec(world, { storage: { useAllNodes: false, nodes: [], config: { encryptedDevice: "true" }, migration } });
+    await patchSpec(world, {
+      storage: { useAllNodes: false, nodes: [], config: { encryptedDevice: "true" }, migration },
+    });
     await rest(world);
 
     expect([0, 1, 2, 3].map((id) => inCeph(world, id)?.in)).toEqual([true, true, true, true]);
@@ -245,22 +311,33 @@ describe("the removal of a node's OSDs", () => {
     const world = await osdWorld(four, all);
     world.ceph.surround(async ({ prefix }, run) => {
       const answer = await run();
-      const successor = prefix === "osd dump" ? (answer as OsdMap).osds.find(({ state }) => state.includes("destroyed")) : undefined;
-      if (successor !== undefined) Object.assign(successor, { uuid: "another", state: ["exists", "new"] });
+      const successor =
+        prefix === "osd dump"
+          ? (answer as OsdMap).osds.find(({ state }) => state.includes("destroyed"))
+          : undefined;
+      if (successor !== undefined)
+        Object.assign(successor, { uuid: "another", state: ["exists", "new"] });
       return answer;
     });
     await request(world, "remove", 1);
 
     expect(endings(world)).toHaveLength(1);
-    expect(world.ceph.mutations().filter(({ prefix }) => prefix.startsWith("osd purge"))).toEqual([]);
+    expect(world.ceph.mutations().filter(({ prefix }) => prefix.startsWith("osd purge"))).toEqual(
+      [],
+    );
   });
 });
 
 describe("an OSD on claims", () => {
   const set = { count: 4, portable: true, encrypted: true };
   const uids = async (world: TestWorld) => {
-    const objects = [...(await world.kube.list(PersistentVolumeClaim, { namespace })), ...(await world.kube.list(Secret, { namespace }))];
-    return objects.filter(({ metadata }) => metadata.name?.includes("set1")).map(({ metadata }) => metadata.uid);
+    const objects = [
+      ...(await world.kube.list(PersistentVolumeClaim, { namespace })),
+      ...(await world.kube.list(Secret, { namespace })),
+    ];
+    return objects
+      .filter(({ metadata }) => metadata.name?.includes("set1"))
+      .map(({ metadata }) => metadata.uid);
   };
 
   test("is replaced with new claims and a new passphrase, under its id", async () => {
@@ -270,23 +347,40 @@ describe("an OSD on claims", () => {
 
     expect((await uids(world)).filter((uid) => !before.includes(uid))).toHaveLength(2);
     expect((await placedOsds(world)).map(({ id }) => id)).toEqual([0, 1, 2, 3]);
-    expect(inCeph(world, 2)).toMatchObject({ up: true, in: true, uuid: expect.not.stringMatching(uuid ?? "") });
+    expect(inCeph(world, 2)).toMatchObject({
+      up: true,
+      in: true,
+      uuid: expect.not.stringMatching(uuid ?? ""),
+    });
   });
 
   test("keeps claims that another OSD's Deployment uses", async () => {
     const world = await osdWorld(["", "", ""], withSet(set));
     const before = await uids(world);
-    const labels = { app: "rook-ceph-osd", "ceph.rook.io/pvc": (await placedOsds(world))[2]?.claims?.names.data ?? "" };
-    const template = { metadata: { labels }, spec: { containers: [{ name: "osd", image: "ceph" }] } };
+    const labels = {
+      app: "rook-ceph-osd",
+      "ceph.rook.io/pvc": (await placedOsds(world))[2]?.claims?.names.data ?? "",
+    };
+    const template = {
+      metadata: { labels },
+      spec: { containers: [{ name: "osd", image: "ceph" }] },
+    };
     const [metadata, spec] = [
       { namespace, name: "rook-ceph-osd-9", labels },
       { replicas: 0, selector: { matchLabels: labels }, template },
     ];
-    await world.kube.create(Deployment, { apiVersion: "apps/v1", kind: "Deployment", metadata, spec });
+    await world.kube.create(Deployment, {
+      apiVersion: "apps/v1",
+      kind: "Deployment",
+      metadata,
+      spec,
+    });
     await request(world, "replace", 2);
 
     expect(await uids(world)).toEqual(before);
-    expect(await readiness(world)).toMatch(/^RemovingOSDs: .*will not destroy osd.2 .*Deployment: \[rook-ceph-osd-9\]/);
+    expect(await readiness(world)).toMatch(
+      /^RemovingOSDs: .*will not destroy osd.2 .*Deployment: \[rook-ceph-osd-9\]/,
+    );
   });
 
   test("is removed for good after the count was lowered", async () => {
@@ -304,18 +398,28 @@ describe("a migration", () => {
 
   test.each([
     ["devices", four, all, { ...all, config: { encryptedDevice: "true" } }],
-    ["claims", ["", "", ""], withSet({ count: 4, portable: true }), withSet({ count: 4, portable: true, encrypted: true })],
+    [
+      "claims",
+      ["", "", ""],
+      withSet({ count: 4, portable: true }),
+      withSet({ count: 4, portable: true, encrypted: true }),
+    ],
   ])("encrypts the OSDs on %s in place, one at a time", async (_, disks, from, to) => {
     const world = await osdWorld(disks, from);
     const claims = await world.kube.list(PersistentVolumeClaim, { namespace });
     let mostAway = 0;
     world.sim.store.subscribe(() => {
-      mostAway = Math.max(mostAway, [0, 1, 2, 3].filter((id) => inCeph(world, id)?.in !== true).length);
+      mostAway = Math.max(
+        mostAway,
+        [0, 1, 2, 3].filter((id) => inCeph(world, id)?.in !== true).length,
+      );
     });
     await patchSpec(world, { storage: { ...to, migration } });
     await rest(world, 12);
 
-    expect((await placedOsds(world)).map(({ id, isEncrypted }) => [id, isEncrypted])).toEqual([0, 1, 2, 3].map((id) => [id, true]));
+    expect((await placedOsds(world)).map(({ id, isEncrypted }) => [id, isEncrypted])).toEqual(
+      [0, 1, 2, 3].map((id) => [id, true]),
+    );
     expect(mostAway).toBe(1);
     expect(await world.kube.list(PersistentVolumeClaim, { namespace })).toEqual(claims);
     expect(await readiness(world)).toMatch(isReady);
@@ -324,9 +428,13 @@ describe("a migration", () => {
   test("takes no further OSD while the API server rejects the passphrase of the first", async () => {
     const world = await osdWorld(["", "", ""], withSet({ count: 5, portable: true }));
     world.kube.intercept(({ verb, kind }) =>
-      kind === "Secret" && verb === "create" ? new KubeError("forbidden", "exceeded quota") : undefined,
+      kind === "Secret" && verb === "create"
+        ? new KubeError("forbidden", "exceeded quota")
+        : undefined,
     );
-    await patchSpec(world, { storage: { ...withSet({ count: 5, portable: true, encrypted: true }), migration } });
+    await patchSpec(world, {
+      storage: { ...withSet({ count: 5, portable: true, encrypted: true }), migration },
+    });
     await rest(world, 6);
 
     expect((await placedOsds(world)).map(({ id }) => id)).toEqual([1, 2, 3, 4]);
@@ -335,20 +443,30 @@ describe("a migration", () => {
 
   test("leaves an OSD alone whose disk would get no new one, and says so", async () => {
     const world = await osdWorld([...three, "nvme0n1"], all);
-    await patchSpec(world, { storage: { deviceFilter: "^nvme", config: { encryptedDevice: "true" }, migration } });
+    await patchSpec(world, {
+      storage: { deviceFilter: "^nvme", config: { encryptedDevice: "true" }, migration },
+    });
     await rest(world, 6);
 
-    expect((await placedOsds(world)).map(({ device, isEncrypted }) => `${device} ${isEncrypted === true}`).sort()).toEqual([
-      "/dev/nvme0n1 true",
-      ...three.map(() => "/dev/sdb false"),
-    ]);
-    expect(await readiness(world)).toMatch(/^ClusterCreated: .*does not migrate osd.\d, osd.\d and osd.\d.* in devices/);
+    expect(
+      (await placedOsds(world))
+        .map(({ device, isEncrypted }) => `${device} ${isEncrypted === true}`)
+        .sort(),
+    ).toEqual(["/dev/nvme0n1 true", ...three.map(() => "/dev/sdb false")]);
+    expect(await readiness(world)).toMatch(
+      /^ClusterCreated: .*does not migrate osd.\d, osd.\d and osd.\d.* in devices/,
+    );
   });
 
   test("leaves the OSDs of a set alone that is invalid", async () => {
     const world = await osdWorld(["", "", ""], withSet({ count: 4, portable: true }));
     const volumeClaimTemplates = [claimTemplate("data"), claimTemplate("db")];
-    await patchSpec(world, { storage: { ...withSet({ count: 4, portable: true, encrypted: true, volumeClaimTemplates }), migration } });
+    await patchSpec(world, {
+      storage: {
+        ...withSet({ count: 4, portable: true, encrypted: true, volumeClaimTemplates }),
+        migration,
+      },
+    });
     await rest(world);
 
     expect(await placedOsds(world)).toHaveLength(4);
@@ -360,7 +478,9 @@ describe("a migration", () => {
     await request(world, "replace", id);
     await patchSpec(world, { storage: { config: { encryptedDevice: "true" }, migration } });
 
-    expect(await readiness(world)).toContain(`3 left; the next one waits until the destroyed osd.${id} has a new disk on node4`);
+    expect(await readiness(world)).toContain(
+      `3 left; the next one waits until the destroyed osd.${id} has a new disk on node4`,
+    );
   });
 
   test("is cancelled with its confirmation", async () => {
@@ -396,7 +516,10 @@ test("a set migrates with its ids on nodes that also have OSDs on their disks", 
   const ids = async () => (await placedOsds(world)).map(({ id }) => id);
   const before = await ids();
   await patchSpec(world, {
-    storage: { ...withSet({ count: 2, encrypted: true }), migration: { confirmation: "yes-really-migrate-osds" } },
+    storage: {
+      ...withSet({ count: 2, encrypted: true }),
+      migration: { confirmation: "yes-really-migrate-osds" },
+    },
   });
   await rest(world, 8);
 
@@ -408,7 +531,9 @@ test("a new claim leaves a node the id that waits for its disk", async () => {
   const world = await osdWorld(four, all);
   const [id = -1] = await idsOn(world, "node4");
   await request(world, "replace", id);
-  await patchSpec(world, { storage: withSet({ count: 1, volumeClaimTemplates: [claimTemplate("data", "100Gi")] }) });
+  await patchSpec(world, {
+    storage: withSet({ count: 1, volumeClaimTemplates: [claimTemplate("data", "100Gi")] }),
+  });
   await setDisks(world, "node4", "sdb#new");
 
   const osds = await placedOsds(world);
@@ -416,12 +541,17 @@ test("a new claim leaves a node the id that waits for its disk", async () => {
 }, 60_000);
 
 test("a replaced claim gets its id on a node that also has OSDs on its disks", async () => {
-  const world = await osdWorld(four, { ...all, ...withSet({ count: 1, volumeClaimTemplates: [claimTemplate("data", "8Gi")] }) });
+  const world = await osdWorld(four, {
+    ...all,
+    ...withSet({ count: 1, volumeClaimTemplates: [claimTemplate("data", "8Gi")] }),
+  });
   const onClaims = async () => (await placedOsds(world)).filter(({ claims }) => claims);
   const [old] = await onClaims();
   await request(world, "replace", old?.id ?? -1);
 
-  expect(await onClaims()).toMatchObject([{ id: old?.id, uuid: expect.not.stringMatching(old?.uuid ?? "") }]);
+  expect(await onClaims()).toMatchObject([
+    { id: old?.id, uuid: expect.not.stringMatching(old?.uuid ?? "") },
+  ]);
 }, 60_000);
 
 test("a stopped OSD starts again if its request is withdrawn while the spec asks for a migration", async () => {
@@ -432,7 +562,12 @@ test("a stopped OSD starts again if its request is withdrawn while the spec asks
     if (isBusy && prefix.startsWith("osd destroy")) throw new CephError("EBUSY", prefix, "not now");
   });
   await request(world, "replace", id);
-  await patchSpec(world, { storage: { config: { encryptedDevice: "true" }, migration: { confirmation: "yes-really-migrate-osds" } } });
+  await patchSpec(world, {
+    storage: {
+      config: { encryptedDevice: "true" },
+      migration: { confirmation: "yes-really-migrate-osds" },
+    },
+  });
   expect(inCeph(world, id)).toMatchObject({ up: false, in: false });
   expect(inCeph(world, id)?.isDestroyed).toBeUndefined();
 
@@ -440,5 +575,10 @@ test("a stopped OSD starts again if its request is withdrawn while the spec asks
   await annotate(world, [id], "replace", null);
   await rest(world, 12);
 
-  expect((await placedOsds(world)).map(({ isEncrypted }) => isEncrypted)).toEqual([true, true, true, true]);
+  expect((await placedOsds(world)).map(({ isEncrypted }) => isEncrypted)).toEqual([
+    true,
+    true,
+    true,
+    true,
+  ]);
 }, 60_000);

@@ -23,20 +23,30 @@ export const confirmationsOf = (goal: RemovalGoal, { id, hostname }: PlacedOsd) 
   [`yes-really-${goal}-osd-${id}`, `yes-really-${goal}-node-${hostname}`] as const;
 
 /** What the annotations on an OSD's Deployment request. With both, the id is kept. */
-export function requestOn({ metadata }: Deployment, osd: PlacedOsd): { goal: RemovalGoal | undefined; unconfirmed: UnconfirmedRequest[] } {
+export function requestOn(
+  { metadata }: Deployment,
+  osd: PlacedOsd,
+): { goal: RemovalGoal | undefined; unconfirmed: UnconfirmedRequest[] } {
   const given = requested.flatMap((goal) => {
     const value = metadata.annotations?.[annotationOf(goal)];
-    return value === undefined ? [] : [{ goal, value, osd, isValid: confirmationsOf(goal, osd).some((each) => each === value) }];
+    return value === undefined
+      ? []
+      : [{ goal, value, osd, isValid: confirmationsOf(goal, osd).some((each) => each === value) }];
   });
-  return { goal: given.find(({ isValid }) => isValid)?.goal, unconfirmed: given.filter(({ isValid }) => !isValid) };
+  return {
+    goal: given.find(({ isValid }) => isValid)?.goal,
+    unconfirmed: given.filter(({ isValid }) => !isValid),
+  };
 }
 
 type Looks = Inspection["looks"];
 
 const looksAt = lookupBy(({ node }: Looks[number]) => node.hostname);
 
-const differs = (osd: PlacedOsd, wanted: { readonly isEncrypted?: boolean | undefined } | undefined) =>
-  (wanted?.isEncrypted === true) !== (osd.isEncrypted === true);
+const differs = (
+  osd: PlacedOsd,
+  wanted: { readonly isEncrypted?: boolean | undefined } | undefined,
+) => (wanted?.isEncrypted === true) !== (osd.isEncrypted === true);
 
 /**
  * Whether the spec would create the OSD with encryption that it lacks, or the other way round. An OSD whose device, node or set the spec does
@@ -44,7 +54,11 @@ const differs = (osd: PlacedOsd, wanted: { readonly isEncrypted?: boolean | unde
  */
 export function differsInEncryption(world: World, looks: Looks, osd: PlacedOsd): boolean {
   // matching a filter costs more than this
-  if (osd.claims === undefined && !offeredLayouts(looks, osd).some((layout) => differs(osd, layout))) return false;
+  if (
+    osd.claims === undefined &&
+    !offeredLayouts(looks, osd).some((layout) => differs(osd, layout))
+  )
+    return false;
   const layouts = selectedLayouts(world, looks, osd);
   return layouts.length > 0 && layouts.every((layout) => differs(osd, layout));
 }
@@ -52,14 +66,20 @@ export function differsInEncryption(world: World, looks: Looks, osd: PlacedOsd):
 /** Whether an OSD differs in encryption from all new ones of its node, but its disk might get no new OSD after a migration. */
 export function isPassedOver(world: World, looks: Looks, osd: PlacedOsd): boolean {
   const layouts = osd.claims === undefined ? offeredLayouts(looks, osd) : [];
-  return layouts.length > 0 && layouts.every((layout) => differs(osd, layout)) && selectedLayouts(world, looks, osd).length === 0;
+  return (
+    layouts.length > 0 &&
+    layouts.every((layout) => differs(osd, layout)) &&
+    selectedLayouts(world, looks, osd).length === 0
+  );
 }
 
 /** The layouts of all new OSDs on an OSD's node. */
 function offeredLayouts(looks: Looks, { hostname }: PlacedOsd) {
   const selection = looksAt(looks, hostname)[0]?.node.selection;
   if (selection === undefined || !selectsAnything(selection)) return [];
-  return selection.devices.length === 0 ? [selection.layout] : selection.devices.map(({ layout }) => layout);
+  return selection.devices.length === 0
+    ? [selection.layout]
+    : selection.devices.map(({ layout }) => layout);
 }
 
 /** The layouts that the spec has for an OSD's claims or device; none unless they are known to get a new OSD once they are wiped. */
@@ -71,11 +91,16 @@ function selectedLayouts({ context }: World, looks: Looks, osd: PlacedOsd) {
   }
   const [look] = looksAt(looks, osd.hostname);
   if (look === undefined) return [];
-  return layoutsOfDisk(look.node.selection, look.preparation.state === "prepared" ? look.preparation.findings : undefined, osd);
+  return layoutsOfDisk(
+    look.node.selection,
+    look.preparation.state === "prepared" ? look.preparation.findings : undefined,
+    osd,
+  );
 }
 
 /** The disk of a partition: /dev/sdb of /dev/sdb1, /dev/nvme0n1 of /dev/nvme0n1p1. */
-const diskOf = (device: string) => device.replace(/(?<=\d)p\d+$|(?<=^\/dev\/[a-z]+d[a-z]+)\d+$/, "");
+const diskOf = (device: string) =>
+  device.replace(/(?<=\d)p\d+$|(?<=^\/dev\/[a-z]+d[a-z]+)\d+$/, "");
 
 /**
  * The layouts with which a selection certainly takes the device of an OSD. The findings have its present name, and the disk below one of Rook's
@@ -89,11 +114,15 @@ export function layoutsOfDisk(
   const { devices, deviceFilter, devicePathFilter, useAllDevices, layout } = selection;
   const device = findings?.osds.find(({ id }) => id === osd.id)?.device ?? osd.device;
   // the Job refuses a disk whose partitions the operator has not created
-  const isRefused = (isIt: (path: string) => boolean) => findings?.refused.some((each) => isIt(each.device)) === true;
+  const isRefused = (isIt: (path: string) => boolean) =>
+    findings?.refused.some((each) => isIt(each.device)) === true;
   if (devices.length > 0)
-    return devices.filter((entry) => isDevice(entry, device) && !isRefused((path) => namesDevice(entry, path))).map((each) => each.layout);
+    return devices
+      .filter((entry) => isDevice(entry, device) && !isRefused((path) => namesDevice(entry, path)))
+      .map((each) => each.layout);
   // loop devices and a user's logical volumes are taken only by name
-  if (!/^\/dev\/(?!loop|dm-)[^/]+$/.test(device) || osd.volume?.startsWith("/dev/ceph-") === false) return [];
+  if (!/^\/dev\/(?!loop|dm-)[^/]+$/.test(device) || osd.volume?.startsWith("/dev/ceph-") === false)
+    return [];
   const paths = [device, diskOf(device)].filter((each) => !isRefused((path) => path === each));
   const texts = deviceFilter === "" ? paths : paths.map((path) => path.slice("/dev/".length));
   const filter = deviceFilter || devicePathFilter;
@@ -105,7 +134,9 @@ export function isToMigrate(world: World, looks: Looks, osd: PlacedOsd): boolean
   const { storage, security } = world.context.spec;
   if (osd.claims !== undefined && security.keyStore.type === "unusable") return false;
   return (
-    (storage.migrates.store && osd.store !== undefined && selectedLayouts(world, looks, osd).length > 0) ||
+    (storage.migrates.store &&
+      osd.store !== undefined &&
+      selectedLayouts(world, looks, osd).length > 0) ||
     (storage.migrates.encryption && differsInEncryption(world, looks, osd))
   );
 }

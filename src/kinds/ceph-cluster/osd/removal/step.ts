@@ -1,4 +1,11 @@
-import { destroyOsd, markOsdsIn, markOsdsOut, type OsdMap, osdUse, purgeOsd } from "../../../../ceph/commands/osd.ts";
+import {
+  destroyOsd,
+  markOsdsIn,
+  markOsdsOut,
+  type OsdMap,
+  osdUse,
+  purgeOsd,
+} from "../../../../ceph/commands/osd.ts";
 import { jobTrouble } from "../../../../daemons/diagnosis/job-trouble.ts";
 import { podTroubleOf } from "../../../../daemons/diagnosis/pod-trouble.ts";
 import { rejectionTrouble } from "../../../../daemons/diagnosis/rejection-trouble.ts";
@@ -21,7 +28,11 @@ import {
 } from "../../../../kube/index.ts";
 import { objectDependents } from "../../../../reconcile/deletion/dependents.ts";
 import type { Permission, Proof, Refusal } from "../../../../reconcile/deletion/gate.ts";
-import { gateOsd, isSafeToDestroy, isWaitingForData } from "../../../../reconcile/deletion/gate-osd.ts";
+import {
+  gateOsd,
+  isSafeToDestroy,
+  isWaitingForData,
+} from "../../../../reconcile/deletion/gate-osd.ts";
 import type { Act } from "../../pass/act.ts";
 import { apps, names } from "../../pass/names.ts";
 import type { World } from "../../pass/world.ts";
@@ -60,21 +71,43 @@ interface Subject extends Pick<RemovalInput, "context" | "image" | "dump" | "dep
 export async function removeOsds(world: World, act: Act, input: RemovalInput): Promise<Removals> {
   const { deployed, looks, dump, waiting } = input;
   const jobs = begunRemovals(world.jobs);
-  for (const begun of jobs) if (!deployed.some(({ uuid }) => uuid === begun.uuid)) await forget(act, begun, dump);
+  for (const begun of jobs)
+    if (!deployed.some(({ uuid }) => uuid === begun.uuid)) await forget(act, begun, dump);
   const deployments = new Map(world.deployments.map((each) => [each.metadata.name, each]));
   const all = deployed.flatMap((osd) => {
-    const deployment = world.unmanaged.has(`osd.${osd.id}`) ? undefined : deployments.get(names.osd(osd.id));
-    return deployment ? [{ osd, deployment, ...requestOn(deployment, osd), begun: jobs.find(({ uuid }) => uuid === osd.uuid) }] : [];
+    const deployment = world.unmanaged.has(`osd.${osd.id}`)
+      ? undefined
+      : deployments.get(names.osd(osd.id));
+    return deployment
+      ? [
+          {
+            osd,
+            deployment,
+            ...requestOn(deployment, osd),
+            begun: jobs.find(({ uuid }) => uuid === osd.uuid),
+          },
+        ]
+      : [];
   });
   const due = all.filter(({ osd, goal }) => goal === undefined && isToMigrate(world, looks, osd));
-  const isQuiet = jobs.length === 0 && all.every(({ goal }) => goal === undefined) && input.isWhole && isSound(world, input);
-  const migrating = due.filter(({ begun }, index) => begun !== undefined || (index === 0 && isQuiet));
+  const isQuiet =
+    jobs.length === 0 &&
+    all.every(({ goal }) => goal === undefined) &&
+    input.isWhole &&
+    isSound(world, input);
+  const migrating = due.filter(
+    ({ begun }, index) => begun !== undefined || (index === 0 && isQuiet),
+  );
   const underWay: Removal[] = [];
   for (const each of all) {
     const requested = migrating.includes(each) ? "migrate" : each.goal;
     const goal = each.begun?.goal ?? requested;
     if (goal !== undefined)
-      underWay.push({ osd: each.osd, goal, stage: await advance(world, act, { ...input, ...each, requested, goal }) });
+      underWay.push({
+        osd: each.osd,
+        goal,
+        stage: await advance(world, act, { ...input, ...each, requested, goal }),
+      });
   }
   const queued = due.filter((each) => !migrating.includes(each)).map(({ osd }) => osd);
   return { underWay, queued, waiting, unconfirmed: all.flatMap(({ unconfirmed }) => unconfirmed) };
@@ -82,26 +115,46 @@ export async function removeOsds(world: World, act: Act, input: RemovalInput): P
 
 /** Whether all OSDs serve, and all data has its copies. Without a mgr, the mons repeat its last report of the PGs. */
 function isSound(world: World, { deployed, dump }: RemovalInput): boolean {
-  const serving = new Set(dump.osds.filter((osd) => osd.up === 1 && osd.in === 1).map(({ osd }) => osd));
-  return deployed.every(({ id }) => serving.has(id)) && hasMgr(world) && uncleanPgs(world) === undefined;
+  const serving = new Set(
+    dump.osds.filter((osd) => osd.up === 1 && osd.in === 1).map(({ osd }) => osd),
+  );
+  return (
+    deployed.every(({ id }) => serving.has(id)) && hasMgr(world) && uncleanPgs(world) === undefined
+  );
 }
 
-const isOut = ({ osds }: OsdMap, uuid: string) => osds.some((osd) => osd.uuid === uuid && osd.in === 0);
+const isOut = ({ osds }: OsdMap, uuid: string) =>
+  osds.some((osd) => osd.uuid === uuid && osd.in === 0);
 
 /** Deletes a Job whose Deployment is gone: at the end, or because a user has deleted it and the request with it. */
-async function forget(act: Act, { job, id, uuid, wasOut }: BegunRemoval, dump: OsdMap): Promise<void> {
+async function forget(
+  act: Act,
+  { job, id, uuid, wasOut }: BegunRemoval,
+  dump: OsdMap,
+): Promise<void> {
   if (!wasOut && isOut(dump, uuid)) await markOsdsIn(act.ceph, [id]);
   await removeJob(act, job);
 }
 
 /** An evicted Pod stays until someone deletes it, but holds no device. */
 const podsOf = ({ pods }: World, id: number): Stored<Pod>[] =>
-  pods.filter((pod) => appOf(pod) === apps.osd && !hasEnded(pod) && pod.metadata.labels?.["ceph-osd-id"] === String(id));
+  pods.filter(
+    (pod) =>
+      appOf(pod) === apps.osd &&
+      !hasEnded(pod) &&
+      pod.metadata.labels?.["ceph-osd-id"] === String(id),
+  );
 
 async function advance(world: World, act: Act, subject: Subject): Promise<RemovalStage> {
   const { osd, deployment, requested, begun, dump } = subject;
-  const known = dump.osds.find((each) => each.osd === osd.id && each.uuid === osd.uuid && !each.state.includes("destroyed"));
-  const state = begun?.job.spec?.suspend ? "suspended" : begun && jobEnd(begun.job, "Complete") ? "complete" : "running";
+  const known = dump.osds.find(
+    (each) => each.osd === osd.id && each.uuid === osd.uuid && !each.state.includes("destroyed"),
+  );
+  const state = begun?.job.spec?.suspend
+    ? "suspended"
+    : begun && jobEnd(begun.job, "Complete")
+      ? "complete"
+      : "running";
   const bound = begun?.job.spec?.template.spec?.nodeSelector?.["kubernetes.io/hostname"];
   const action = decideRemoval({
     requested,
@@ -112,7 +165,10 @@ async function advance(world: World, act: Act, subject: Subject): Promise<Remova
     isNodeGone: bound !== undefined && isNodeGone(world, { hostname: bound }),
   });
   if (action === "begin" || begun === undefined) return begin(world, act, subject);
-  const mustWait = action === "stopIfSafe" ? !(await mayStop(world, act, osd.id)) : action === "destroyIfSafe" && !hasMgr(world);
+  const mustWait =
+    action === "stopIfSafe"
+      ? !(await mayStop(world, act, osd.id))
+      : action === "destroyIfSafe" && !hasMgr(world);
   if (mustWait) return draining(world, act, subject, known?.up === 1);
   return perform(world, act, action, { ...subject, begun });
 }
@@ -120,26 +176,45 @@ async function advance(world: World, act: Act, subject: Subject): Promise<Remova
 async function begin(world: World, act: Act, subject: Subject): Promise<RemovalStage> {
   const { context, osd, goal, image } = subject;
   // an older cache may lack the Job of the OSD that migrates now, or have an OSD that is gone
-  const others = goal === "migrate" ? await act.live.list(Job, { namespace: context.namespace, labels: { app: apps.osdWipe } }) : [];
+  const others =
+    goal === "migrate"
+      ? await act.live.list(Job, { namespace: context.namespace, labels: { app: apps.osdWipe } })
+      : [];
   if (others.length > 0 || !(await isAsSeen(act, subject))) return { type: "beginning" };
-  const job = wipeJob(context, osd, { goal, image, hostname: lastNodeOf(world, osd), wasOut: isOut(subject.dump, osd.uuid) });
+  const job = wipeJob(context, osd, {
+    goal,
+    image,
+    hostname: lastNodeOf(world, osd),
+    wasOut: isOut(subject.dump, osd.uuid),
+  });
   const why = await rejectionOf(() => createOnce(() => act.kube.create(Job, job)));
-  return why === undefined ? { type: "beginning" } : { type: "wiping", trouble: rejectionTrouble(why, prepareFields) };
+  return why === undefined
+    ? { type: "beginning" }
+    : { type: "wiping", trouble: rejectionTrouble(why, prepareFields) };
 }
 
 /** The node that has an OSD's devices now. */
 function lastNodeOf(world: World, { id, hostname, claims }: PlacedOsd): string | undefined {
   if (claims?.isPortable !== true) return hostname;
-  const node = world.nodes.find(({ metadata }) => podsOf(world, id).some(({ spec }) => spec?.nodeName === metadata.name));
+  const node = world.nodes.find(({ metadata }) =>
+    podsOf(world, id).some(({ spec }) => spec?.nodeName === metadata.name),
+  );
   return node && hostnameOf(node);
 }
 
 const hasMgr = ({ ceph }: World) => ceph?.status.mgrmap.available === true;
 
-const mayStop = async (world: World, act: Act, id: number) => hasMgr(world) && (await isSafeToDestroy(act, id));
+const mayStop = async (world: World, act: Act, id: number) =>
+  hasMgr(world) && (await isSafeToDestroy(act, id));
 
-async function draining(world: World, act: Act, { osd: { id }, dump }: Subject, isUp: boolean): Promise<RemovalStage> {
-  const use = isUp && hasMgr(world) ? (await osdUse(act.ceph)).find((each) => each.id === id) : undefined;
+async function draining(
+  world: World,
+  act: Act,
+  { osd: { id }, dump }: Subject,
+  isUp: boolean,
+): Promise<RemovalStage> {
+  const use =
+    isUp && hasMgr(world) ? (await osdUse(act.ceph)).find((each) => each.id === id) : undefined;
   const { pgmap, health } = world.ceph?.status ?? {};
   const risk = lossRiskOf({
     hasMgr: hasMgr(world),
@@ -153,16 +228,27 @@ async function draining(world: World, act: Act, { osd: { id }, dump }: Subject, 
 
 /** Why a Pod of an OSD does not terminate; undefined while it has time left. */
 function stopTrouble(world: World, id: number): Trouble | undefined {
-  const ending = podsOf(world, id).filter(({ metadata }) => metadata.deletionTimestamp !== undefined);
-  return ending.flatMap((pod) => podTroubleOf(pod, { now: world.now, nodes: world.nodes, fields: osdType.fields }) ?? [])[0];
+  const ending = podsOf(world, id).filter(
+    ({ metadata }) => metadata.deletionTimestamp !== undefined,
+  );
+  return ending.flatMap(
+    (pod) =>
+      podTroubleOf(pod, { now: world.now, nodes: world.nodes, fields: osdType.fields }) ?? [],
+  )[0];
 }
 
 type Begun = Subject & { readonly begun: BegunRemoval };
 
-async function perform(world: World, act: Act, action: Exclude<RemovalAction, "begin">, subject: Begun): Promise<RemovalStage> {
+async function perform(
+  world: World,
+  act: Act,
+  action: Exclude<RemovalAction, "begin">,
+  subject: Begun,
+): Promise<RemovalStage> {
   const { osd, deployment, begun, context } = subject;
   const place = { namespace: context.namespace, name: begun.job.metadata.name };
-  const patchJob = (spec: object) => act.kube.mergePatch(Job, place, { metadata: { uid: begun.job.metadata.uid }, spec });
+  const patchJob = (spec: object) =>
+    act.kube.mergePatch(Job, place, { metadata: { uid: begun.job.metadata.uid }, spec });
   switch (action) {
     case "cancel":
       if (!(await isAsSeen(act, subject))) return { type: "cancelling" };
@@ -170,18 +256,28 @@ async function perform(world: World, act: Act, action: Exclude<RemovalAction, "b
       await forget(act, begun, subject.dump);
       return { type: "cancelling" };
     case "changeGoal":
-      await act.kube.mergePatch(Job, place, relabelled(begun, { ...begun, goal: subject.requested ?? begun.goal }));
+      await act.kube.mergePatch(
+        Job,
+        place,
+        relabelled(begun, { ...begun, goal: subject.requested ?? begun.goal }),
+      );
       return { type: "beginning" };
     case "markOut":
-      if (begun.wasOut) await act.kube.mergePatch(Job, place, relabelled(begun, { ...begun, wasOut: false }));
+      if (begun.wasOut)
+        await act.kube.mergePatch(Job, place, relabelled(begun, { ...begun, wasOut: false }));
       if (await isAsSeen(act, subject)) await markOsdsOut(act.ceph, [osd.id]);
       return { type: "beginning" };
     case "stopIfSafe":
     case "stop": {
       // a portable OSD may have moved while its data did
       const hostname = begun.job.spec?.suspend ? lastNodeOf(world, osd) : undefined;
-      if (hostname !== undefined && hostname !== begun.job.spec?.template.spec?.nodeSelector?.["kubernetes.io/hostname"])
-        await patchJob({ template: { spec: { nodeSelector: { "kubernetes.io/hostname": hostname } } } });
+      if (
+        hostname !== undefined &&
+        hostname !== begun.job.spec?.template.spec?.nodeSelector?.["kubernetes.io/hostname"]
+      )
+        await patchJob({
+          template: { spec: { nodeSelector: { "kubernetes.io/hostname": hostname } } },
+        });
       await scale(act, deployment, 0);
       return { type: "stopping" };
     }
@@ -210,7 +306,11 @@ const acts = {
 } as const;
 
 /** Until the OSD is destroyed, the request is on its Deployment; afterwards the Job stands for it. */
-async function gateRemoval(act: Act, subject: Begun, step: keyof typeof acts): Promise<Permission | Refusal> {
+async function gateRemoval(
+  act: Act,
+  subject: Begun,
+  step: keyof typeof acts,
+): Promise<Permission | Refusal> {
   const { osd, dump, deployed, begun, context } = subject;
   // with an older cache, the request may be withdrawn, and the id and the claims may be those of a new OSD
   const request: Proof = (await isAsSeen(act, subject))
@@ -225,24 +325,48 @@ async function gateRemoval(act: Act, subject: Begun, step: keyof typeof acts): P
   };
   const wayOut = `if they are in use, delete Deployment ${names.osd(osd.id)} instead`;
   const target = step === "destroy" ? "id" : "remains";
-  return gateOsd(act, { what: acts[step](`osd.${osd.id}`), request, osd, dump, deployed, target, dependents, wayOut });
+  return gateOsd(act, {
+    what: acts[step](`osd.${osd.id}`),
+    request,
+    osd,
+    dump,
+    deployed,
+    target,
+    dependents,
+    wayOut,
+  });
 }
 
-async function stageOfRefusal(world: World, act: Act, subject: Subject, refusal: Refusal): Promise<RemovalStage> {
+async function stageOfRefusal(
+  world: World,
+  act: Act,
+  subject: Subject,
+  refusal: Refusal,
+): Promise<RemovalStage> {
   if (refusal.reason === "NotRequested") return { type: "stopping" };
-  return isWaitingForData(refusal) ? draining(world, act, subject, false) : { type: "refused", refusal };
+  return isWaitingForData(refusal)
+    ? draining(world, act, subject, false)
+    : { type: "refused", refusal };
 }
 
 /** Whether the API server has the Deployment with the same request and replicas: the cache may lack a user's last word. */
 async function isAsSeen({ live }: Act, { deployment, osd, context }: Subject): Promise<boolean> {
   const now = await live.get(Deployment, { namespace: context.namespace, name: names.osd(osd.id) });
-  const viewOf = (each: Deployment) => JSON.stringify([each.metadata.uid, each.spec?.replicas, requestOn(each, osd).goal]);
+  const viewOf = (each: Deployment) =>
+    JSON.stringify([each.metadata.uid, each.spec?.replicas, requestOn(each, osd).goal]);
   return now !== undefined && viewOf(now) === viewOf(deployment);
 }
 
-async function scale({ kube }: Act, deployment: Stored<Deployment>, replicas: number): Promise<void> {
+async function scale(
+  { kube }: Act,
+  deployment: Stored<Deployment>,
+  replicas: number,
+): Promise<void> {
   const { uid, resourceVersion } = deployment.metadata;
-  await kube.mergePatch(Deployment, keyOf(deployment), { metadata: { uid, resourceVersion }, spec: { replicas } });
+  await kube.mergePatch(Deployment, keyOf(deployment), {
+    metadata: { uid, resourceVersion },
+    spec: { replicas },
+  });
 }
 
 /** The Deployment goes last: while it exists, no new OSD takes the id or the names of the claims. */
@@ -250,9 +374,13 @@ async function finish(world: World, act: Act, subject: Begun): Promise<RemovalSt
   const { osd, deployment, begun, dump, context } = subject;
   const { namespace } = context;
   const permit = await gateRemoval(act, subject, "finish");
-  if (permit.state !== "permitted") return permit.reason === "NotRequested" ? { type: "ending" } : { type: "refused", refusal: permit };
+  if (permit.state !== "permitted")
+    return permit.reason === "NotRequested"
+      ? { type: "ending" }
+      : { type: "refused", refusal: permit };
   if (begun.goal === "remove") {
-    if (dump.osds.some((each) => each.osd === osd.id && each.state.includes("destroyed"))) await purgeOsd(permit, osd.id);
+    if (dump.osds.some((each) => each.osd === osd.id && each.state.includes("destroyed")))
+      await purgeOsd(permit, osd.id);
     await removeEmptyHost(act, osd);
   }
   const { claims } = osd;
@@ -261,7 +389,9 @@ async function finish(world: World, act: Act, subject: Begun): Promise<RemovalSt
     if (await hasClaims(act, namespace, claims.names)) return { type: "deletingClaims" };
   }
   // their findings are from before the wipe
-  const outdated = world.jobs.filter((job) => isPrepareJob(job) && job.metadata.labels?.[nodeLabel] === osd.hostname.slice(0, 63));
+  const outdated = world.jobs.filter(
+    (job) => isPrepareJob(job) && job.metadata.labels?.[nodeLabel] === osd.hostname.slice(0, 63),
+  );
   for (const job of osd.claims === undefined ? outdated : []) await removeJob(act, job);
   const isComplete = jobEnd(begun.job, "Complete") !== undefined;
   const report = isComplete ? wipeReportOf(await podsOfJob(act.live, begun.job)) : "nodeGone";

@@ -84,15 +84,30 @@ export interface BegunRemoval {
 }
 
 /** A merge patch that corrects what a Job says. The Jobs for `replace` and `remove` differ only in their labels. */
-export function relabelled({ job }: BegunRemoval, { goal, wasOut }: Pick<BegunRemoval, "goal" | "wasOut">): MergePatch {
-  return { metadata: { uid: job.metadata.uid, labels: { [goalLabel]: goal, [wasOutLabel]: wasOut ? "true" : null } } };
+export function relabelled(
+  { job }: BegunRemoval,
+  { goal, wasOut }: Pick<BegunRemoval, "goal" | "wasOut">,
+): MergePatch {
+  return {
+    metadata: {
+      uid: job.metadata.uid,
+      labels: { [goalLabel]: goal, [wasOutLabel]: wasOut ? "true" : null },
+    },
+  };
 }
 
 export function begunRemovals(jobs: readonly Stored<Job>[]): BegunRemoval[] {
   return jobs.flatMap((job) => {
-    const { [goalLabel]: given, [uuidLabel]: uuid = "", "ceph-osd-id": id, [wasOutLabel]: out } = job.metadata.labels ?? {};
+    const {
+      [goalLabel]: given,
+      [uuidLabel]: uuid = "",
+      "ceph-osd-id": id,
+      [wasOutLabel]: out,
+    } = job.metadata.labels ?? {};
     const goal = (["replace", "remove", "migrate"] as const).find((each) => each === given);
-    return appOf(job) === apps.osdWipe && goal !== undefined ? [{ job, id: Number(id), uuid, goal, wasOut: out === "true" }] : [];
+    return appOf(job) === apps.osdWipe && goal !== undefined
+      ? [{ job, id: Number(id), uuid, goal, wasOut: out === "true" }]
+      : [];
   });
 }
 
@@ -104,7 +119,9 @@ export interface WipeReport {
 
 /** The answer in the Pods of a Job that is complete; `unknown` if they are gone, or of an earlier release. */
 export function wipeReportOf(pods: readonly Pod[]): WipeReport | "unknown" {
-  const ended = pods.map(({ status }) => status?.containerStatuses?.[0]?.state?.terminated).find((each) => each?.exitCode === 0);
+  const ended = pods
+    .map(({ status }) => status?.containerStatuses?.[0]?.state?.terminated)
+    .find((each) => each?.exitCode === 0);
   const { wiped, left } = (parseJson(ended?.message ?? "") ?? {}) as Partial<WipeReport>;
   return wiped && left ? { wiped, left } : "unknown";
 }

@@ -58,11 +58,20 @@ withPython("the disk of a replaced OSD", () => {
     ["raw", ["label", "mark"]],
     ["lvm", ["retired volume", "mark"]],
   ])("is at no time free for a new OSD: %s", (form, states) => {
-    const env = { ...process.env, WANTED: JSON.stringify({ fsid: "f", osd: 3, uuid: "u", retires: true }) };
+    const env = {
+      ...process.env,
+      WANTED: JSON.stringify({ fsid: "f", osd: 3, uuid: "u", retires: true }),
+    };
     const program = pythonScene("wipe_osd", { standIns, run });
-    const { stdout, stderr } = spawnSync("python3", ["-S", "-c", program, form], { env, encoding: "utf8" });
+    const { stdout, stderr } = spawnSync("python3", ["-S", "-c", program, form], {
+      env,
+      encoding: "utf8",
+    });
 
     expect(stderr).toBe("");
-    expect(JSON.parse(stdout.trimEnd().split("\n").at(-1) ?? "")).toEqual({ states, isErased: true });
+    expect(JSON.parse(stdout.trimEnd().split("\n").at(-1) ?? "")).toEqual({
+      states,
+      isErased: true,
+    });
   });
 });

@@ -5,13 +5,23 @@ import type { OsdStopRefusal } from "../../storage/ask-to-stop-osds.ts";
 /** Why the operator must not stop an OSD to update its Pod. */
 export type OsdHold =
   /** OSDs that got the same change went down with it and did not come back. */
-  | { readonly type: "othersLost"; readonly lost: readonly { readonly daemon: string; readonly trouble: Trouble | undefined }[] }
+  | {
+      readonly type: "othersLost";
+      readonly lost: readonly { readonly daemon: string; readonly trouble: Trouble | undefined }[];
+    }
   /** Its new Pod may not get its passphrase. */
   | { readonly type: "passphrase" }
   /** Ceph has not updated its PG states since the last change. */
   | { readonly type: "settling" }
   /** The number of PGs by state; `upgradeOSDRequiresHealthyPGs` is set. */
-  | { readonly type: "unclean"; readonly states: readonly { readonly state_name: string; readonly count: number }[] }
-  | { readonly type: "notOk"; readonly refusal: OsdStopRefusal; readonly pools: readonly PoolDetail[] }
+  | {
+      readonly type: "unclean";
+      readonly states: readonly { readonly state_name: string; readonly count: number }[];
+    }
+  | {
+      readonly type: "notOk";
+      readonly refusal: OsdStopRefusal;
+      readonly pools: readonly PoolDetail[];
+    }
   /** Another hold that ends at `until` (milliseconds since 1970) because `continueUpgradeAfterChecksEvenIfNotHealthy` is set. */
   | { readonly type: "until"; readonly why: OsdHold; readonly until: number };

@@ -25,18 +25,24 @@ export async function requireRelease(
   const { ceph, unmanaged } = world;
   const plan = versions?.plan;
   // neither an unusable device nor an OSD that is out or dead prevents the end of an update
-  if (osds?.isUpdated !== true || plan?.target === undefined || ceph?.versions === undefined) return done;
+  if (osds?.isUpdated !== true || plan?.target === undefined || ceph?.versions === undefined)
+    return done;
   const { dump } = osds;
   if (behindOf(plan, "osd", ceph.versions, unmanaged) !== undefined) return done;
   const running = versionsOf(ceph.versions, "osd");
   const up = dump.osds.filter((osd) => osd.up === 1).length;
   // the versions do not include an OSD that came up after they were read
-  if (dump.osds.some((osd) => osd.in === 1 && osd.up === 0) || running.reduce((sum, { daemons }) => sum + daemons, 0) < up) return done;
+  if (
+    dump.osds.some((osd) => osd.in === 1 && osd.up === 0) ||
+    running.reduce((sum, { daemons }) => sum + daemons, 0) < up
+  )
+    return done;
   const [oldest] = running;
   if (oldest === undefined || oldest.version.name === "") return done;
   const release = oldest.version.name;
   // a release without a known major version is newer than all known ones
-  if ((majorOf(dump.require_osd_release) ?? Number.POSITIVE_INFINITY) >= oldest.version.major) return done;
+  if ((majorOf(dump.require_osd_release) ?? Number.POSITIVE_INFINITY) >= oldest.version.major)
+    return done;
   const error = await failureOf(requireOsdRelease(act.ceph, release), "EPERM", "EINVAL");
   if (error === undefined) return done;
   return waiting("UpdatingOSDs", sayReleaseRefused(release, error.words), recheck.slowWork);

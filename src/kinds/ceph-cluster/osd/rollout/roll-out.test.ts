@@ -12,13 +12,17 @@ const key = { namespace: "rook-ceph", name: "rook-ceph" };
 const nodes = ["node1", "node2", "node3"];
 const devices = (...names: string[]) => Object.fromEntries(nodes.map((node) => [node, names]));
 
-async function readyCluster(disks: readonly string[], spec: CephClusterSpec = {}): Promise<TestWorld> {
+async function readyCluster(
+  disks: readonly string[],
+  spec: CephClusterSpec = {},
+): Promise<TestWorld> {
   const world = await createSettledWorld({ devices: devices(...disks), spec });
   expect(await world.condition("Ready")).toMatchObject({ status: "True" });
   return world;
 }
 
-const edit = (world: TestWorld, spec: CephClusterSpec) => world.kube.mergePatch(CephCluster, key, { spec });
+const edit = (world: TestWorld, spec: CephClusterSpec) =>
+  world.kube.mergePatch(CephCluster, key, { spec });
 const moreMemory: CephClusterSpec = { resources: { osd: { requests: { memory: "4Gi" } } } };
 const messageOf = async (world: TestWorld) => (await world.cluster()).status?.message ?? "";
 
@@ -31,7 +35,10 @@ function addPool(world: TestWorld, pool_name: string, size: number, min_size: nu
 }
 
 /** Runs passes until `ends` is true for the message; returns the updated OSDs of each pass that updated any. */
-async function batchesUntil(world: TestWorld, ends: (message: string) => boolean): Promise<string[][]> {
+async function batchesUntil(
+  world: TestWorld,
+  ends: (message: string) => boolean,
+): Promise<string[][]> {
   const batches: string[][] = [];
   for (let round = 0; round < 300; round += 1) {
     const before = world.kube.writes().length;
@@ -54,14 +61,16 @@ describe("an update of OSDs", () => {
     const world = await readyCluster(["sdb"]);
     const { ceph } = world;
     await ceph.admin().command({ prefix: "osd set", key: "noup" });
-    const [pod] = await world.kube.list(Pod, { labels: { app: "rook-ceph-osd", "ceph-osd-id": "0" } });
+    const [pod] = await world.kube.list(Pod, {
+      labels: { app: "rook-ceph-osd", "ceph-osd-id": "0" },
+    });
     await world.kube.delete(Pod, { namespace: key.namespace, name: pod?.metadata.name ?? "" });
     await world.clock.advance(30_000);
     await edit(world, moreMemory);
     await world.reconcile(key);
     const memory = async () =>
-      (await world.kube.get(Deployment, { namespace: key.namespace, name: "rook-ceph-osd-0" }))?.spec?.template.spec?.containers[0]
-        ?.resources;
+      (await world.kube.get(Deployment, { namespace: key.namespace, name: "rook-ceph-osd-0" }))
+        ?.spec?.template.spec?.containers[0]?.resources;
     expect(await memory()).toBeUndefined();
 
     await world.clock.advance(60_000);
@@ -83,7 +92,11 @@ describe("an update of OSDs", () => {
     await edit(world, moreMemory);
     await world.reconcile(key);
 
-    expect(world.kube.writes().filter(({ kind, name }) => kind === "Deployment" && name === "rook-ceph-osd-0")).toEqual([]);
+    expect(
+      world.kube
+        .writes()
+        .filter(({ kind, name }) => kind === "Deployment" && name === "rook-ceph-osd-0"),
+    ).toEqual([]);
   });
 
   test("changes OSDs that have long been down with few questions, however many they are", async () => {
@@ -121,9 +134,13 @@ describe("an update of OSDs", () => {
 
   test("does not wait for the clock of a node that is ahead", async () => {
     const world = await readyCluster(["sdb"]);
-    const [pod] = await world.kube.list(Pod, { labels: { app: "rook-ceph-osd", "ceph-osd-id": "2" } });
+    const [pod] = await world.kube.list(Pod, {
+      labels: { app: "rook-ceph-osd", "ceph-osd-id": "2" },
+    });
     const lastTransitionTime = new Date(world.clock.now() + 3_600_000).toISOString();
-    const conditions = pod?.status?.conditions?.map((each) => (each.type === "Ready" ? { ...each, lastTransitionTime } : each));
+    const conditions = pod?.status?.conditions?.map((each) =>
+      each.type === "Ready" ? { ...each, lastTransitionTime } : each,
+    );
     const pods = { namespace: key.namespace, name: pod?.metadata.name ?? "" };
     await world.kube.mergePatch(Pod, pods, { status: { conditions } }, { subresource: "status" });
     await edit(world, moreMemory);
@@ -136,9 +153,8 @@ describe("an update of OSDs", () => {
   test("runs in batches of one host, starting with a single OSD, with few questions", async () => {
     const world = await readyCluster(["sdb", "sdc", "sdd", "sde"]);
     const hostOf = async (name: string) =>
-      (await world.kube.get(Deployment, { namespace: key.namespace, name: `rook-ceph-${name}` }))?.metadata.labels?.[
-        "topology-location-host"
-      ] ?? "";
+      (await world.kube.get(Deployment, { namespace: key.namespace, name: `rook-ceph-${name}` }))
+        ?.metadata.labels?.["topology-location-host"] ?? "";
     await edit(world, moreMemory);
 
     const batches = await batchesUntil(world, isReady);
@@ -146,14 +162,19 @@ describe("an update of OSDs", () => {
     expect(batches.map((batch) => batch.length)).toEqual([1, 3, 4, 4]);
     expect(batches.flat().length).toBe(new Set(batches.flat()).size);
     for (const batch of batches) expect(new Set(await Promise.all(batch.map(hostOf))).size).toBe(1);
-    expect(world.ceph.commands().filter(({ prefix }) => prefix === "osd ok-to-stop")).toHaveLength(4);
+    expect(world.ceph.commands().filter(({ prefix }) => prefix === "osd ok-to-stop")).toHaveLength(
+      4,
+    );
   });
 
   test("updates no more OSDs together than osdMaxUpdatesInParallel allows", async () => {
     const world = await readyCluster(["sdb", "sdc", "sdd", "sde"], {
       storage: {
         osdMaxUpdatesInParallel: 2,
-        nodes: nodes.map((name) => ({ name, devices: ["sdb", "sdc", "sdd", "sde"].map((device) => ({ name: device })) })),
+        nodes: nodes.map((name) => ({
+          name,
+          devices: ["sdb", "sdc", "sdd", "sde"].map((device) => ({ name: device })),
+        })),
       },
     });
     await edit(world, moreMemory);
@@ -185,11 +206,14 @@ describe("an update of OSDs", () => {
   test("asks an mgr that does not answer only once in a pass, and reports it", async () => {
     const world = await readyCluster(["sdb", "sdc", "sdd"]);
     await edit(world, moreMemory);
-    await batchesUntil(world, (message) => message.includes("osd.1 waits: PG states are still settling"));
+    await batchesUntil(world, (message) =>
+      message.includes("osd.1 waits: PG states are still settling"),
+    );
     const isStop = ({ prefix }: { prefix: string }) => prefix === "osd ok-to-stop";
     const before = world.ceph.commands().filter(isStop).length;
     const end = world.ceph.intercept((command, when) => {
-      if (isStop(command) && when === "before") throw new CephError("timedOut", command.prefix, "no answer within 5 s");
+      if (isStop(command) && when === "before")
+        throw new CephError("timedOut", command.prefix, "no answer within 5 s");
     });
     await world.clock.advance(7000);
 
@@ -211,13 +235,19 @@ describe("an update of OSDs", () => {
     addPool(world, "rbd", 2, 2);
     await edit(world, moreMemory);
 
-    await batchesUntil(world, (message) => message.includes("continueUpgradeAfterChecksEvenIfNotHealthy"));
+    await batchesUntil(world, (message) =>
+      message.includes("continueUpgradeAfterChecksEvenIfNotHealthy"),
+    );
     const began = world.clock.now();
-    const [first] = await batchesUntil(world, (message) => message.startsWith("Updating OSDs: 1 of 6"));
+    const [first] = await batchesUntil(world, (message) =>
+      message.startsWith("Updating OSDs: 1 of 6"),
+    );
 
     expect(first).toEqual(["osd-0"]);
     expect(world.clock.now() - began).toBeGreaterThan(60_000);
-    await batchesUntil(world, (message) => /^Updating OSDs: 1 of 6.*it will be restarted anyway/.test(message));
+    await batchesUntil(world, (message) =>
+      /^Updating OSDs: 1 of 6.*it will be restarted anyway/.test(message),
+    );
   });
 
   test("does not ask Ceph if the user disables that, and still updates one OSD after another", async () => {
@@ -244,12 +274,18 @@ describe("an update of OSDs", () => {
   });
 
   test("skips an OSD that a user works on, and reports it at the end", async () => {
-    const world = await readyCluster(["sdb"], { cephVersion: { image: "quay.io/ceph/ceph:v20.2.1" } });
+    const world = await readyCluster(["sdb"], {
+      cephVersion: { image: "quay.io/ceph/ceph:v20.2.1" },
+    });
     const name = { namespace: key.namespace, name: "rook-ceph-osd-1" };
-    await world.kube.mergePatch(Deployment, name, { metadata: { labels: { "ceph.rook.io/do-not-reconcile": "true" } } });
+    await world.kube.mergePatch(Deployment, name, {
+      metadata: { labels: { "ceph.rook.io/do-not-reconcile": "true" } },
+    });
     await edit(world, { cephVersion: { image: "quay.io/ceph/ceph:v20.2.4" } });
 
-    const batches = await batchesUntil(world, (message) => message.includes("it is not reconciled"));
+    const batches = await batchesUntil(world, (message) =>
+      message.includes("it is not reconciled"),
+    );
 
     expect(batches).toEqual([["osd-0"], ["osd-2"]]);
     expect(await messageOf(world)).toBe(
@@ -265,9 +301,10 @@ describe("an update of OSDs", () => {
     for (const [index, id] of ["0", "1"].entries()) {
       await batchesUntil(world, (message) => message.includes(`osd.${id} is being changed`));
       await pullDiskOf(world, id);
-      const said = await batchesUntil(world, (message) => message.includes(`osd.${id} on node`) && message.includes("no device")).then(() =>
-        messageOf(world),
-      );
+      const said = await batchesUntil(
+        world,
+        (message) => message.includes(`osd.${id} on node`) && message.includes("no device"),
+      ).then(() => messageOf(world));
       expect(said).toMatch(new RegExp(`^Updating OSDs: 0 of 6, ${5 - index} of 6 up; osd`));
       // Ceph has copied its data elsewhere by now
       await markOsdsOut(world.ceph.admin(), [Number(id)]);
@@ -275,23 +312,27 @@ describe("an update of OSDs", () => {
     await batchesUntil(world, (message) => message.includes("did not come back"));
     await world.settle();
 
-    const changed = (await world.kube.list(Deployment, { labels: { app: "rook-ceph-osd" } })).filter(
+    const changed = (
+      await world.kube.list(Deployment, { labels: { app: "rook-ceph-osd" } })
+    ).filter(
       (each) => each.spec?.template.spec?.containers[0]?.resources?.requests?.["memory"] === "4Gi",
     );
-    expect(changed.map(({ metadata }) => metadata.name).toSorted((a = "", b = "") => a.localeCompare(b))).toEqual([
-      "rook-ceph-osd-0",
-      "rook-ceph-osd-1",
-    ]);
+    expect(
+      changed.map(({ metadata }) => metadata.name).toSorted((a = "", b = "") => a.localeCompare(b)),
+    ).toEqual(["rook-ceph-osd-0", "rook-ceph-osd-1"]);
   });
 
   test("stops after two OSDs that run and never come up, also after their Pods were replaced", async () => {
     const world = await readyCluster(["sdb", "sdc", "sdd", "sde"]);
     const hanging = async () =>
-      (await world.kube.list(Pod)).filter(({ metadata }) => metadata.annotations?.[hangsAnnotation] !== undefined);
+      (await world.kube.list(Pod)).filter(
+        ({ metadata }) => metadata.annotations?.[hangsAnnotation] !== undefined,
+      );
     await edit(world, { annotations: { osd: { [hangsAnnotation]: "true" } } });
 
     await live(world, 1400);
-    for (const { metadata } of await hanging()) await world.kube.delete(Pod, { ...key, name: metadata.name });
+    for (const { metadata } of await hanging())
+      await world.kube.delete(Pod, { ...key, name: metadata.name });
     await world.clock.advance(10_000);
     await live(world, 60);
 
@@ -304,17 +345,30 @@ describe("an update of OSDs", () => {
     await pullDiskOf(world, "0");
     await pullDiskOf(world, "2");
     for (const id of ["0", "2"]) {
-      const [pod] = await world.kube.list(Pod, { labels: { app: "rook-ceph-osd", "ceph-osd-id": id } });
+      const [pod] = await world.kube.list(Pod, {
+        labels: { app: "rook-ceph-osd", "ceph-osd-id": id },
+      });
       await world.kube.delete(Pod, { namespace: key.namespace, name: pod?.metadata.name ?? "" });
     }
-    await batchesUntil(world, (message) => message.includes("osd.0") && message.includes("osd.2") && message.includes("is crash-looping"));
+    await batchesUntil(
+      world,
+      (message) =>
+        message.includes("osd.0") &&
+        message.includes("osd.2") &&
+        message.includes("is crash-looping"),
+    );
     await world.clock.advance(360_000);
     world.kube.clearWrites();
     await edit(world, moreMemory);
 
-    const first = await batchesUntil(world, (message) => message.includes("osd.1 waits: osd.0 is not back yet"));
+    const first = await batchesUntil(world, (message) =>
+      message.includes("osd.1 waits: osd.0 is not back yet"),
+    );
     await markOsdsOut(world.ceph.admin(), [0, 2]);
-    const then = await batchesUntil(world, (message) => isReady(message) && message.includes("without osd.0 and osd.2"));
+    const then = await batchesUntil(
+      world,
+      (message) => isReady(message) && message.includes("without osd.0 and osd.2"),
+    );
 
     expect(first).toEqual([["osd-0", "osd-2"]]);
     expect(then[0]).toHaveLength(1);
@@ -324,7 +378,9 @@ describe("an update of OSDs", () => {
   test("starts with a single OSD if it concerns only some", async () => {
     const world = await readyCluster(["sdb", "sdc", "sdd", "sde"]);
     const { storage } = (await world.cluster()).spec;
-    const changed = storage?.nodes?.map((node) => (node.name === "node1" ? { ...node, resources: { requests: { memory: "4Gi" } } } : node));
+    const changed = storage?.nodes?.map((node) =>
+      node.name === "node1" ? { ...node, resources: { requests: { memory: "4Gi" } } } : node,
+    );
     await edit(world, { storage: { ...storage, nodes: changed } });
 
     const batches = await batchesUntil(world, isReady);
@@ -339,7 +395,10 @@ describe("an update of OSDs", () => {
     await world.settle();
     await edit(world, moreMemory);
 
-    const batches = await batchesUntil(world, (message) => isReady(message) && message.includes("without osd.0"));
+    const batches = await batchesUntil(
+      world,
+      (message) => isReady(message) && message.includes("without osd.0"),
+    );
 
     expect(batches.flat()).toHaveLength(6);
     expect(batches.at(-1)).toEqual(["osd-0"]);
@@ -348,7 +407,9 @@ describe("an update of OSDs", () => {
 
 describe("an OSD that is out and up", () => {
   test("does not keep an update from finishing", async () => {
-    const world = await readyCluster(["sdb", "sdc"], { cephVersion: { image: "quay.io/ceph/ceph:v18.2.7" } });
+    const world = await readyCluster(["sdb", "sdc"], {
+      cephVersion: { image: "quay.io/ceph/ceph:v18.2.7" },
+    });
     await markOsdsOut(world.ceph.admin(), [0]);
     await world.settle();
     await edit(world, { cephVersion: { image: "quay.io/ceph/ceph:v20.2.4" } });
@@ -366,22 +427,40 @@ describe("an OSD that is out and up", () => {
     await world.settle();
     await edit(world, moreMemory);
     const name = { namespace: key.namespace, name: "rook-ceph-osd-0" };
-    await world.kube.mergePatch(Deployment, name, { status: { availableReplicas: 0, readyReplicas: 0 } }, { subresource: "status" });
+    await world.kube.mergePatch(
+      Deployment,
+      name,
+      { status: { availableReplicas: 0, readyReplicas: 0 } },
+      { subresource: "status" },
+    );
     world.kube.clearWrites();
 
     await world.reconcile(key);
 
-    expect(world.kube.writes().filter(({ kind, name: changed }) => kind === "Deployment" && changed.includes("-osd-"))).toEqual([]);
+    expect(
+      world.kube
+        .writes()
+        .filter(({ kind, name: changed }) => kind === "Deployment" && changed.includes("-osd-")),
+    ).toEqual([]);
     expect(await messageOf(world)).toContain("osd.1 waits: Ceph says it is not ok to stop");
   });
 });
 
 /** A user pulls the disk of an OSD. */
 async function pullDiskOf(world: TestWorld, id: string): Promise<void> {
-  const env = (await world.kube.get(Deployment, { namespace: key.namespace, name: `rook-ceph-osd-${id}` }))?.spec?.template.spec
-    ?.containers[0]?.env;
-  const [node, disk] = ["ROOK_NODE_NAME", "ROOK_BLOCK_PATH"].map((name) => env?.find((each) => each.name === name)?.value ?? "");
+  const env = (
+    await world.kube.get(Deployment, { namespace: key.namespace, name: `rook-ceph-osd-${id}` })
+  )?.spec?.template.spec?.containers[0]?.env;
+  const [node, disk] = ["ROOK_NODE_NAME", "ROOK_BLOCK_PATH"].map(
+    (name) => env?.find((each) => each.name === name)?.value ?? "",
+  );
   const found = await world.kube.get(Node, { name: node ?? "" });
-  const left = (found?.metadata.annotations?.[disksAnnotation] ?? "").split(" ").filter((name) => `/dev/${name}` !== disk);
-  await world.kube.mergePatch(Node, { name: node ?? "" }, { metadata: { annotations: { [disksAnnotation]: left.join(" ") } } });
+  const left = (found?.metadata.annotations?.[disksAnnotation] ?? "")
+    .split(" ")
+    .filter((name) => `/dev/${name}` !== disk);
+  await world.kube.mergePatch(
+    Node,
+    { name: node ?? "" },
+    { metadata: { annotations: { [disksAnnotation]: left.join(" ") } } },
+  );
 }

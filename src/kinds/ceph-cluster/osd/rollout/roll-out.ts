@@ -12,7 +12,13 @@ import { type DaemonState, isChanged, isProven } from "../../../../daemons/rollo
 import { followPlan } from "../../../../daemons/rollout/follow-plan.ts";
 import { lackOf } from "../../../../daemons/rollout/lack.ts";
 import { type Rollout, rollOut, type StopChoice } from "../../../../daemons/rollout/roll-out.ts";
-import { ConfigMap, type Deployment, type Pod, rejectionOf, type Stored } from "../../../../kube/index.ts";
+import {
+  ConfigMap,
+  type Deployment,
+  type Pod,
+  rejectionOf,
+  type Stored,
+} from "../../../../kube/index.ts";
 import type { Act } from "../../pass/act.ts";
 import { apps, names } from "../../pass/names.ts";
 import type { DaemonInputs } from "../../pass/versions.ts";
@@ -62,28 +68,48 @@ interface RolloutInput {
 }
 
 /** Updates the OSDs in batches within one failure domain that Ceph allows to stop together. The first batch is a single OSD. */
-export async function rollOutOsds(world: World, act: Act, input: RolloutInput): Promise<Rollout<OsdHold>> {
+export async function rollOutOsds(
+  world: World,
+  act: Act,
+  input: RolloutInput,
+): Promise<Rollout<OsdHold>> {
   const { daemons, wanted, dump, mayChange, lockedOut } = input;
   const { context, image, plan, rotation } = daemons;
   // before the OSDs that read it, and that start without it, too
-  const counts = wanted.length === 0 ? undefined : await rejectionOf(() => act.apply(ConfigMap, osdsPerNode(context, wanted)));
+  const counts =
+    wanted.length === 0
+      ? undefined
+      : await rejectionOf(() => act.apply(ConfigMap, osdsPerNode(context, wanted)));
   const up = new Set(dump.osds.filter((osd) => osd.up === 1).map(({ osd }) => `osd.${osd}`));
   // apart from the OSD's own name and location, the template depends only on settings for all OSDs and on these
-  const resources = new Map(wanted.map((osd) => [`osd.${osd.id}`, JSON.stringify(osd.own?.resources ?? {}) + formOf(osd)]));
-  const encrypted = new Map(wanted.filter(({ isEncrypted }) => isEncrypted).map((osd) => [`osd.${osd.id}`, osd]));
+  const resources = new Map(
+    wanted.map((osd) => [`osd.${osd.id}`, JSON.stringify(osd.own?.resources ?? {}) + formOf(osd)]),
+  );
+  const encrypted = new Map(
+    wanted.filter(({ isEncrypted }) => isEncrypted).map((osd) => [`osd.${osd.id}`, osd]),
+  );
   const isIn = new Set(dump.osds.filter((osd) => osd.in === 1).map(({ osd }) => `osd.${osd}`));
   const fields = new Map(wanted.map((osd) => [`osd.${osd.id}`, fieldsOfOsd(osd)]));
   const built = wanted.map((osd) => ({
     daemon: `osd.${osd.id}`,
     build: (image: BuiltImage) => osdDeployment(context, withNextKey(osd, rotation), image),
   }));
-  const followed = followPlan(plan, osdType.type, { ...world, image, mayChange, versions: world.ceph?.versions });
+  const followed = followPlan(plan, osdType.type, {
+    ...world,
+    image,
+    mayChange,
+    versions: world.ceph?.versions,
+  });
   const stuck = await findStuck(world, act, dump, (id) => {
     const daemon = built.find((each) => each.daemon === `osd.${id}`);
-    return daemon !== undefined && isOutdated(world, daemon.build(followed.imageFor(daemon.daemon)));
+    return (
+      daemon !== undefined && isOutdated(world, daemon.build(followed.imageFor(daemon.daemon)))
+    );
   });
   const moved = findMoved(world, wanted);
-  const due = new Set(wanted.filter((osd) => withNextKey(osd, rotation) !== osd).map(({ id }) => `osd.${id}`));
+  const due = new Set(
+    wanted.filter((osd) => withNextKey(osd, rotation) !== osd).map(({ id }) => `osd.${id}`),
+  );
   const rollout = await rollOut<OsdHold>(world, act, built, {
     type: osdType,
     ruleField: ruleFieldOf(context, "osd"),
@@ -100,12 +126,16 @@ export async function rollOutOsds(world: World, act: Act, input: RolloutInput): 
       const osd = encrypted.get(daemon);
       if (osd !== undefined) await nextLockboxKey(act, osd, rotation);
     },
-    choose: (candidates, states) => choose(world, act, { candidates, states, wanted, dump, lockedOut }),
+    choose: (candidates, states) =>
+      choose(world, act, { candidates, states, wanted, dump, lockedOut }),
   });
   if (counts === undefined) return rollout;
   return {
     ...rollout,
-    rejected: [{ object: `ConfigMap ${names.osdsPerNode}`, trouble: rejectionTrouble(counts) }, ...(rollout.rejected ?? [])],
+    rejected: [
+      { object: `ConfigMap ${names.osdsPerNode}`, trouble: rejectionTrouble(counts) },
+      ...(rollout.rejected ?? []),
+    ],
   };
 }
 
@@ -119,7 +149,11 @@ async function nextOsdKey({ ceph }: Act, daemon: string, rotation: Rotation): Pr
 }
 
 /** On claims, only ceph-volume creates this user, and nothing keeps its key: so no Pod has to take the next one over. */
-async function nextLockboxKey(act: Act, { uuid, claims }: PlacedOsd, rotation: Rotation): Promise<void> {
+async function nextLockboxKey(
+  act: Act,
+  { uuid, claims }: PlacedOsd,
+  rotation: Rotation,
+): Promise<void> {
   const user = `client.osd-lockbox.${uuid}`;
   if (claims === undefined) return nextOsdKey(act, user, rotation);
   if ((await authGet(act.ceph, user)) === undefined) return;
@@ -151,27 +185,42 @@ async function choose(world: World, act: Act, asked: Choosing): Promise<StopChoi
     isRefused: false,
   });
   if (upgrade.skipChecks || dump.osds.length < fewestToAsk) return { stop: [first] };
-  if (world.ceph?.status.mgrmap.available !== true) return wait({ type: "notOk", refusal: { type: "noMgr" }, pools: dump.pools });
+  if (world.ceph?.status.mgrmap.available !== true)
+    return wait({ type: "notOk", refusal: { type: "noMgr" }, pools: dump.pools });
 
   const rest = lastReturn(world, [apps.osd]) + settleMs - world.now;
   if (rest > 0) return wait({ type: "settling" }, rest);
   const unclean = upgrade.needsCleanPgs ? uncleanPgs(world) : undefined;
   const choice: StopChoice<OsdHold> =
-    unclean === undefined ? await askCeph(world, act, world.ceph, choosing) : { held: { daemon: first, why: unclean }, isRefused: true };
+    unclean === undefined
+      ? await askCeph(world, act, world.ceph, choosing)
+      : { held: { daemon: first, why: unclean }, isRefused: true };
   if ("stop" in choice || !upgrade.continueUnhealthy) return choice;
   const until = lastReturn(world, [apps.mon, apps.mgr, apps.osd]) + upgrade.waitForOsdMs;
   if (until <= world.now) return { stop: [first] };
-  return { ...choice, held: { ...choice.held, why: { type: "until", why: choice.held.why, until } } };
+  return {
+    ...choice,
+    held: { ...choice.held, why: { type: "until", why: choice.held.why, until } },
+  };
 }
 
 /** OSDs that would not come back, each with the reason: they lack their passphrases, or others did not come back after the same change. */
-async function findNeverOkToStop(world: World, act: Act, { states, dump, lockedOut }: Choosing): Promise<ReadonlyMap<string, OsdHold>> {
-  const reasons = new Map<string, OsdHold>([...lockedOut].map((daemon) => [daemon, { type: "passphrase" }]));
+async function findNeverOkToStop(
+  world: World,
+  act: Act,
+  { states, dump, lockedOut }: Choosing,
+): Promise<ReadonlyMap<string, OsdHold>> {
+  const reasons = new Map<string, OsdHold>(
+    [...lockedOut].map((daemon) => [daemon, { type: "passphrase" }]),
+  );
   // all groups count together, or a bad release would cost two OSDs of each set
   const unproven = groupsOf(states).flatMap((alike) => (isProven(alike) ? [] : alike));
   const away = unproven.filter(isChanged);
   const lost = away.length < mostLost ? [] : await downWithChange(world, act, dump, away);
-  const hold = { type: "othersLost", lost: lost.map(({ daemon, trouble }) => ({ daemon, trouble })) } as const;
+  const hold = {
+    type: "othersLost",
+    lost: lost.map(({ daemon, trouble }) => ({ daemon, trouble })),
+  } as const;
   if (lost.length >= mostLost) for (const { daemon } of unproven) reasons.set(daemon, hold);
   return reasons;
 }
@@ -180,9 +229,16 @@ async function findNeverOkToStop(world: World, act: Act, { states, dump, lockedO
  * Those that were running until their update or since: others were down before, and prove nothing. If there are many, the last ones to go
  * down.
  */
-async function downWithChange(world: World, act: Act, dump: OsdMap, away: readonly DaemonState[]): Promise<DaemonState[]> {
+async function downWithChange(
+  world: World,
+  act: Act,
+  dump: OsdMap,
+  away: readonly DaemonState[],
+): Promise<DaemonState[]> {
   const epochs = new Map(dump.osds.map(({ osd, down_at }) => [`osd.${osd}`, down_at]));
-  const last = away.toSorted((a, b) => (epochs.get(b.daemon) ?? 0) - (epochs.get(a.daemon) ?? 0)).slice(0, mostNamed);
+  const last = away
+    .toSorted((a, b) => (epochs.get(b.daemon) ?? 0) - (epochs.get(a.daemon) ?? 0))
+    .slice(0, mostNamed);
   const found = await Promise.all(
     last.map(async (state) => {
       const epoch = epochs.get(state.daemon) ?? 0;
@@ -198,7 +254,8 @@ async function downWithChange(world: World, act: Act, dump: OsdMap, away: readon
 /** The OSD's Pods that are not terminating. */
 function podsOf({ pods }: World, daemon: string): Stored<Pod>[] {
   return labelled(pods, "ceph_daemon_id", daemon.slice("osd.".length)).filter(
-    ({ metadata: { labels, deletionTimestamp } }) => labels?.["app"] === apps.osd && deletionTimestamp === undefined,
+    ({ metadata: { labels, deletionTimestamp } }) =>
+      labels?.["app"] === apps.osd && deletionTimestamp === undefined,
   );
 }
 
@@ -220,10 +277,18 @@ function isOutdated({ deployments }: World, wanted: Deployment): boolean {
  * OSDs that have long been down although their Pods are ready, among those with a change that may help (`hasChange`). One that went down just
  * now may come back by itself.
  */
-async function findStuck(world: World, act: Act, dump: OsdMap, hasChange: (id: number) => boolean): Promise<ReadonlySet<string>> {
+async function findStuck(
+  world: World,
+  act: Act,
+  dump: OsdMap,
+  hasChange: (id: number) => boolean,
+): Promise<ReadonlySet<string>> {
   const isLong = (since: number) => world.now - since >= stuckAfterMs;
   const silent = dump.osds.filter(
-    ({ osd, up }) => up !== 1 && podsOf(world, `osd.${osd}`).some((pod) => isReady(pod) && isLong(readySince(pod))) && hasChange(osd),
+    ({ osd, up }) =>
+      up !== 1 &&
+      podsOf(world, `osd.${osd}`).some((pod) => isReady(pod) && isLong(readySince(pod))) &&
+      hasChange(osd),
   );
   const epochs = silent.map(({ down_at }) => down_at);
   const newest = await newestEpochBefore(act, epochs, world.now - stuckAfterMs);
@@ -234,8 +299,14 @@ async function findStuck(world: World, act: Act, dump: OsdMap, hasChange: (id: n
 /** OSDs whose disks are on another node now: their Pods wait for a node that is gone. */
 function findMoved({ deployments }: World, wanted: readonly PlacedOsd[]): ReadonlySet<string> {
   const hosts = new Map(wanted.map(({ id, hostname }) => [id, hostname]));
-  const deployed = deployments.filter((each) => appOf(each) === apps.osd).flatMap((each) => osdOfDeployment(each) ?? []);
-  return new Set(deployed.flatMap(({ id, hostname }) => ((hosts.get(id) ?? hostname) === hostname ? [] : [`osd.${id}`])));
+  const deployed = deployments
+    .filter((each) => appOf(each) === apps.osd)
+    .flatMap((each) => osdOfDeployment(each) ?? []);
+  return new Set(
+    deployed.flatMap(({ id, hostname }) =>
+      (hosts.get(id) ?? hostname) === hostname ? [] : [`osd.${id}`],
+    ),
+  );
 }
 
 /** Groups OSDs that get the same change. */
@@ -249,14 +320,26 @@ async function askCeph(
   ceph: NonNullable<World["ceph"]>,
   { candidates, states, wanted, dump }: Choosing,
 ): Promise<StopChoice<OsdHold>> {
-  const trials = new Set(groupsOf(states).flatMap((alike) => (isProven(alike) ? [] : alike.map(({ daemon }) => daemon))));
-  const most = candidates.every((daemon) => trials.has(daemon)) ? 1 : world.context.spec.upgrade.osdsAtOnce;
+  const trials = new Set(
+    groupsOf(states).flatMap((alike) => (isProven(alike) ? [] : alike.map(({ daemon }) => daemon))),
+  );
+  const most = candidates.every((daemon) => trials.has(daemon))
+    ? 1
+    : world.context.spec.upgrade.osdsAtOnce;
   const domain = most > 1 ? batchDomain(await crushRules(act.ceph), dump.pools) : "host";
   const places = new Map(wanted.map((osd) => [`osd.${osd.id}`, osd]));
   const choice = await chooseOsds({
     candidates: candidates.flatMap((daemon) => {
       const osd = places.get(daemon);
-      return osd === undefined ? [] : [{ id: osd.id, domain: bucketOf(osd.crushLocation, domain), isTrial: trials.has(daemon) }];
+      return osd === undefined
+        ? []
+        : [
+            {
+              id: osd.id,
+              domain: bucketOf(osd.crushLocation, domain),
+              isTrial: trials.has(daemon),
+            },
+          ];
     }),
     most,
     turn: Math.floor(world.now / settleMs),
@@ -264,7 +347,10 @@ async function askCeph(
   });
   if ("stop" in choice) return { stop: choice.stop.map((id) => `osd.${id}`) };
   const { id, why } = choice.refused;
-  return { held: { daemon: `osd.${id}`, why: { type: "notOk", refusal: why, pools: dump.pools } }, isRefused: true };
+  return {
+    held: { daemon: `osd.${id}`, why: { type: "notOk", refusal: why, pools: dump.pools } },
+    isRefused: true,
+  };
 }
 
 /** PGs that are not clean; undefined if all are. */
@@ -287,5 +373,8 @@ function lastReturn({ pods, deployments, now }: World, daemons: readonly string[
     const condition = status?.conditions?.find(({ type }) => type === "Available");
     return condition?.status === "True" ? Date.parse(condition.lastTransitionTime ?? "") || 0 : [];
   });
-  return [...ready.filter((since) => since <= now), ...available].reduce((last, time) => Math.max(last, time), 0);
+  return [...ready.filter((since) => since <= now), ...available].reduce(
+    (last, time) => Math.max(last, time),
+    0,
+  );
 }

@@ -13,7 +13,10 @@ import { silentLogger } from "./kube/logger.ts";
 import type { Kind } from "./kube/object.ts";
 import { createRuntimeMetrics } from "./runtime/metrics/metrics.ts";
 
-/** The same client, which adds the namespace of each request for a namespaced kind to `asked`; `*` stands for all namespaces. */
+/**
+ * The same client, which adds the namespace of each request for a namespaced kind to `asked`; `*`
+ * stands for all namespaces.
+ */
 function noting(kube: Kube, asked: Set<string>): Kube {
   const note = (kind: Kind, namespace = "*"): Kube => {
     if (kind.namespaced) asked.add(`${namespace} ${kind.kind}`);
@@ -33,7 +36,10 @@ function noting(kube: Kube, asked: Set<string>): Kube {
   };
 }
 
-/** Runs an operator for one namespace while a node, a setting and a connection to Ceph trigger passes. Returns what it asked for. */
+/**
+ * Runs an operator for one namespace while a node, a setting and a connection to Ceph trigger
+ * passes. Returns what it asked for.
+ */
 async function runIn(
   namespace: string,
   world: TestWorld,

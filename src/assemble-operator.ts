@@ -36,8 +36,8 @@ import {
 const name = "rook-ceph-operator";
 
 /**
- * Milliseconds for which changes are batched. Users do not notice the delay, and it covers most changes that follow a new Pod of a
- * Deployment.
+ * Milliseconds for which changes are batched. Users do not notice the delay, and it covers most
+ * changes that follow a new Pod of a Deployment.
  */
 const gatherMs = 30;
 
@@ -48,7 +48,10 @@ const maxConcurrentPerNamespace = 90;
 export interface OperatorParts {
   /** The API server, not a cache. */
   readonly kube: Kube;
-  /** Creates the connector to Ceph from a reader of Kubernetes and a function that enqueues the clusters of a namespace. */
+  /**
+   * Creates the connector to Ceph from a reader of Kubernetes and a function that enqueues the
+   * clusters of a namespace.
+   */
   readonly connect: (
     reader: KubeReader,
     triggerNamespace: (namespace: string) => void,
@@ -67,19 +70,37 @@ export interface OperatorParts {
   readonly watchNamespace?: string | undefined;
   /** Identity of this process in the leader election; without it there is no election. */
   readonly identity?: string;
-  /** The API server for the leader election; `kube` if absent. A connection of its own keeps renewals apart from slow writes. */
+  /**
+   * The API server for the leader election; `kube` if absent. A connection of its own keeps
+   * renewals apart from slow writes.
+   */
   readonly electionKube?: Kube;
-  /** Closes `kube`. With it, an operator that loses its Lease ends its work, so that its process may assemble another one. */
+  /**
+   * Closes `kube`. With it, an operator that loses its Lease ends its work, so that its process may
+   * assemble another one.
+   */
   readonly closeKube?: () => Promise<void>;
   /** Milliseconds that a pass waits for Ceph's response while the mons form a quorum. */
   readonly cephPatienceMs: number;
-  /** Milliseconds after which the operator scans a node's devices again; 0 disables periodic scans. Each pass reads it. */
+  /**
+   * Milliseconds after which the operator scans a node's devices again; 0 disables periodic scans.
+   * Each pass reads it.
+   */
   readonly deviceIntervalMs: number;
-  /** The keys that a claim's `additionalConfig` may have; the usual ones if missing. Each pass reads it. */
+  /**
+   * The keys that a claim's `additionalConfig` may have; the usual ones if missing. Each pass reads
+   * it.
+   */
   readonly claimFields?: readonly string[] | undefined;
-  /** Whether the operator fences dead nodes, and takes them out of service; not if missing. Each pass reads it. */
+  /**
+   * Whether the operator fences dead nodes, and takes them out of service; not if missing. Each
+   * pass reads it.
+   */
   readonly fencesDeadNodes?: boolean | undefined;
-  /** Privileges that daemons need for host directories; if missing, root is enough. Each pass reads it. */
+  /**
+   * Privileges that daemons need for host directories; if missing, root is enough. Each pass reads
+   * it.
+   */
   readonly hostAccess?: HostAccess | undefined;
   /** `off` disables periodic passes, so that tests detect missing triggers. Defaults to `on`. */
   readonly intervals?: "on" | "off";
@@ -96,7 +117,10 @@ export interface Operator {
   close(): Promise<void>;
 }
 
-/** Assembles the operator: a cache, a controller for each kind, leader election and events. Nothing runs before `manager.run`. */
+/**
+ * Assembles the operator: a cache, a controller for each kind, leader election and events. Nothing
+ * runs before `manager.run`.
+ */
 export function assembleOperator(parts: OperatorParts): Operator {
   const { kube, clock, random, log, metrics, namespace, watchNamespace, identity, closeKube } =
     parts;
@@ -166,8 +190,9 @@ export function assembleOperator(parts: OperatorParts): Operator {
 }
 
 /**
- * Runs an operator, and a new one after each lost Lease; resolves to the end of the last. The operator has no state, so a new one in this process is
- * as good as a restart, for which the kubelet may wait five minutes.
+ * Runs an operator, and a new one after each lost Lease; resolves to the end of the last. The
+ * operator has no state, so a new one in this process is as good as a restart, for which the
+ * kubelet may wait five minutes.
  */
 export async function runTerms(
   connect: () => HttpKube,
@@ -187,7 +212,10 @@ export async function runTerms(
   }
 }
 
-/** The reconciler gets requests and not objects, because it keeps Rook's finalizers, conditions and `do-not-reconcile` itself. */
+/**
+ * The reconciler gets requests and not objects, because it keeps Rook's finalizers, conditions and
+ * `do-not-reconcile` itself.
+ */
 function addController(
   manager: ControllerManager,
   definition: KindDefinition,

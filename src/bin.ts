@@ -1,5 +1,6 @@
 #!/usr/bin/env node
-// The command `jackdaw`. It imports nothing before it has checked Node, because an older one fails while it loads the libraries.
+// The command `jackdaw`. It imports nothing before it has checked Node, because an older one fails
+// while it loads the libraries.
 
 const [major = 0, minor = 0] = process.versions.node.split(".").map(Number);
 

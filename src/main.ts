@@ -15,7 +15,10 @@ const startedAs = basename(process.argv[1] ?? "");
 /** kubectl runs `kubectl jackdaw` as the program `kubectl-jackdaw`. */
 const program = startedAs.startsWith("kubectl-") ? "kubectl jackdaw" : "jackdaw";
 
-/** The commands that work with and without `ceph` before them: Rook's own Deployment starts the operator with `rook ceph operator`. */
+/**
+ * The commands that work with and without `ceph` before them: Rook's own Deployment starts the
+ * operator with `rook ceph operator`.
+ */
 const afterCeph = [
   "operator",
   "plan",
@@ -63,7 +66,8 @@ async function main(args: readonly string[]): Promise<number> {
   if (isHelp || asksForHelp(command, rest)) return print(await help(name, process.stdout));
   try {
     const code = await command.start(rest, io);
-    // Node writes to a pipe in the background, and the exit after a failure would drop the rest; the operator must not wait for its reader
+    // Node writes to a pipe in the background, and the exit after a failure would drop the rest;
+    // the operator must not wait for its reader
     if (code === 1 && name !== "operator")
       await Promise.all([flushed(process.stdout), flushed(process.stderr)]);
     return code;
@@ -94,7 +98,10 @@ async function help(name: string | undefined, stream: NodeJS.WriteStream): Promi
   return helpOf(name, program, screenOf(stream, process.env));
 }
 
-/** Says why the arguments name no command, with a similar command or else with all; resolves to the exit code. */
+/**
+ * Says why the arguments name no command, with a similar command or else with all; resolves to the
+ * exit code.
+ */
 async function refuse([first, second, third = ""]: readonly string[]): Promise<number> {
   if (first === "ceph" && second === "osd")
     throw new SettingsError(
@@ -183,7 +190,8 @@ function asTyped(text: string): string {
   );
 }
 
-// only this timer keeps the process alive between requests, because all timers of the clock are unreferenced
+// only this timer keeps the process alive between requests, because all timers of the clock are
+// unreferenced
 const alive = setInterval(() => {}, 3_600_000);
 // the single program is CommonJS, which cannot wait at the top level
 main(process.argv.slice(2))

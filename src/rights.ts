@@ -12,7 +12,10 @@ export interface Right {
 
 const all = ["create", "delete", "get", "list", "patch", "watch"] as const;
 
-/** The finalizers of every kind that the operator reconciles: the CephCluster's, then the others' by the names of their kinds. */
+/**
+ * The finalizers of every kind that the operator reconciles: the CephCluster's, then the others' by
+ * the names of their kinds.
+ */
 const finalizers: readonly string[] = operatorKinds
   .map(({ kind }) => kind)
   .filter(({ apiVersion }) => apiVersion === CephCluster.apiVersion)
@@ -58,12 +61,18 @@ const purgeRights: readonly Right[] = [
   { apiGroups: ["apps"], resources: ["deployments"], verbs: ["delete"] },
 ];
 
-/** The permissions of the CronJobs that replace passphrases. No other Pod of their service account gets a token for the API server. */
+/**
+ * The permissions of the CronJobs that replace passphrases. No other Pod of their service account
+ * gets a token for the API server.
+ */
 const rotationRights: readonly Right[] = [
   { apiGroups: [""], resources: ["secrets"], verbs: ["get", "patch"] },
 ];
 
-/** The service account of the Job that removes OSDs (manifests/osd-purge.yaml), and the name of its Role. */
+/**
+ * The service account of the Job that removes OSDs (manifests/osd-purge.yaml), and the name of its
+ * Role.
+ */
 const purge = "rook-ceph-purge-osd";
 
 /** Service accounts of the Ceph Pods. */
@@ -75,10 +84,16 @@ const accounts = [
   purge,
 ] as const;
 
-/** The name of the operator's Role and its binding. Rook has none of this name: a binding cannot change its role. */
+/**
+ * The name of the operator's Role and its binding. Rook has none of this name: a binding cannot
+ * change its role.
+ */
 const roleName = "rook-ceph-operator";
 
-/** The objects that a namespace needs for a CephCluster: service accounts for the Ceph Pods, and the operator's permissions. */
+/**
+ * The objects that a namespace needs for a CephCluster: service accounts for the Ceph Pods, and the
+ * operator's permissions.
+ */
 export function namespaceObjects(namespace: string, operatorNamespace: string): KubeObject[] {
   const accountsOfPods = accounts.map((name) => ({
     apiVersion: "v1",
@@ -110,7 +125,9 @@ export function namespaceObjects(namespace: string, operatorNamespace: string): 
 
 const api = "rbac.authorization.k8s.io";
 
-/** A Role and its binding to a service account; without a namespace, a ClusterRole and its binding. */
+/**
+ * A Role and its binding to a service account; without a namespace, a ClusterRole and its binding.
+ */
 export function roleWithBinding({
   namespace,
   name,

@@ -1,4 +1,7 @@
-/** Scripts that run in Ceph's containers are imported as text; esbuild and the jest transform inline them. */
+/**
+ * Scripts that run in Ceph's containers are imported as text; esbuild and the jest transform inline
+ * them.
+ */
 declare module "*.py" {
   const text: string;
   export default text;

@@ -14,7 +14,10 @@ const pages = [
   ...docs.filter((name) => name.endsWith(".md")).map((name) => `docs/${name}`),
 ];
 
-/** These tests run the commands of their pages as they are written: the commands need servers or a second cluster. */
+/**
+ * These tests run the commands of their pages as they are written: the commands need servers or a
+ * second cluster.
+ */
 const endToEnd = ["nfs", "mirroring"]
   .map((name) => readFileSync(new URL(`./e2e/long/${name}.test.ts`, import.meta.url), "utf8"))
   .join("");
@@ -25,7 +28,9 @@ const commandsIn = (page: string, program: string) =>
 const commandsOf = (program: string) =>
   [...new Set(pages.flatMap((page) => commandsIn(page, program)))].sort();
 
-/** Commands that are not in the recorded list: those for a single daemon, and some of mgr modules. */
+/**
+ * Commands that are not in the recorded list: those for a single daemon, and some of mgr modules.
+ */
 const unrecorded = new RegExp(
   `^(?:${[
     ...[
@@ -49,7 +54,10 @@ const unrecorded = new RegExp(
   ].join("|")})$`,
 );
 
-/** What is wrong with the words behind `ceph`, by Ceph's own list of commands; undefined if it accepts them. */
+/**
+ * What is wrong with the words behind `ceph`, by Ceph's own list of commands; undefined if it
+ * accepts them.
+ */
 function misuse(words: readonly string[]): string | undefined {
   if (unrecorded.test(words.join(" "))) return undefined;
   const positional = words.filter((word) => !word.startsWith("--"));

@@ -21,7 +21,8 @@ import {
 } from "../src/runtime/index.ts";
 import { createFakeKube, createVirtualClock } from "../src/simkube/index.ts";
 
-// A complete controller for an example kind. Each Greeting owns a ConfigMap with the same name, which contains its text.
+// A complete controller for an example kind. Each Greeting owns a ConfigMap with the same name,
+// which contains its text.
 
 interface Greeting extends KubeObject {
   spec: { text: string };
@@ -62,7 +63,8 @@ function runGreeter(kube: Kube, clock: Clock, registry: Registry, stop: AbortSig
   const controllers: Controller[] = [];
   const common = { clock, log: silentLogger, random: Math.random };
   const kinds = [{ kind: Greeting }, { kind: ConfigMap }];
-  // the cache reports changes to the controller, and the controller reads from the cache: the cache finds it in this array, which is filled below
+  // the cache reports changes to the controller, and the controller reads from the cache: the cache
+  // finds it in this array, which is filled below
   const cache = createCachedKube({
     ...common,
     kube,

@@ -6,7 +6,9 @@ const textOf = (path: string) => readFileSync(new URL(`../${path}`, import.meta.
 const objectsOf = (text: string) =>
   parseAllDocuments(text).map((document) => document.toJS() as unknown);
 
-/** The `yaml` blocks of the pages whose first line names a file: `# manifests/examples/nfs.yaml`. */
+/**
+ * The `yaml` blocks of the pages whose first line names a file: `# manifests/examples/nfs.yaml`.
+ */
 const shown = readdirSync(new URL("../docs", import.meta.url), {
   recursive: true,
   encoding: "utf8",

@@ -14,7 +14,10 @@ Object.defineProperty(process, "platform", { value: process.env.PRETEND_OS });
 Object.defineProperty(process, "arch", { value: process.env.PRETEND_CPU });
 `;
 
-/** Without what an npm around this test set: under `npm run --silent` the npm below would say nothing. */
+/**
+ * Without what an npm around this test set: under `npm run --silent` the npm below would say
+ * nothing.
+ */
 function withoutNpm(env: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
   return Object.fromEntries(Object.entries(env).filter(([name]) => !/^npm_/i.test(name)));
 }

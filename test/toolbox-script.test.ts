@@ -15,7 +15,10 @@ afterEach(() => rmSync(root, { recursive: true }));
 
 const textOf = (path: string) => readFileSync(join(root, path), "utf8");
 
-/** Runs image/toolbox.sh as Rook's toolbox-job.yaml does, with a folder instead of the machine's root. */
+/**
+ * Runs image/toolbox.sh as Rook's toolbox-job.yaml does, with a folder instead of the machine's
+ * root.
+ */
 function writeOnce() {
   const script = readFileSync("image/toolbox.sh", "utf8").replaceAll(
     /(?<=[\s"'(])\/(?=(?:etc|var)\/)/g,

@@ -1,4 +1,5 @@
-// `make up`: a 3-node Kubernetes with the operator and a Ready CephCluster, to look at and to try things on.
+// `make up`: a 3-node Kubernetes with the operator and a Ready CephCluster, to look at and to try
+// things on.
 import {
   createCephCluster,
   deployToolbox,

@@ -20,7 +20,10 @@ interface Example {
 const documentsOf = <T>(file: string): T[] =>
   parseAllDocuments(readFileSync(file, "utf8")).map((document) => document.toJS() as T);
 
-/** Files with classes, and the namespace of their cluster. Those of Rook's chart are what it creates. */
+/**
+ * Files with classes, and the namespace of their cluster. Those of Rook's chart are what it
+ * creates.
+ */
 const files: readonly (readonly [file: string, namespace: string])[] = [
   ...readdirSync("manifests/volumes").map(
     (file) => [`manifests/volumes/${file}`, "rook-ceph"] as const,

@@ -8,7 +8,10 @@ import {
   type StoredReader,
 } from "../kube/index.ts";
 
-/** The answer; undefined if the request fails with one of `codes`, or, without codes, with any error of Kubernetes. */
+/**
+ * The answer; undefined if the request fails with one of `codes`, or, without codes, with any error
+ * of Kubernetes.
+ */
 export async function unlessKubeError<T>(
   answer: Promise<T>,
   ...codes: KubeErrorCode[]
@@ -47,7 +50,10 @@ export async function getIfInstalled<T extends KubeObject>(
   );
 }
 
-/** Whether Kubernetes has the kind that a request is about; false if the request fails with `notFound`. */
+/**
+ * Whether Kubernetes has the kind that a request is about; false if the request fails with
+ * `notFound`.
+ */
 export async function isServed(request: Promise<unknown>): Promise<boolean> {
   const answered = request.then(() => true);
   return (await unlessKubeError(answered, "notFound")) ?? false;

@@ -21,7 +21,8 @@ function objectsIn(name: string): KubeObject[] {
   });
 }
 
-// csi.yaml has the accounts and rights of ceph-csi-operator and its drivers, which have their own tests below
+// csi.yaml has the accounts and rights of ceph-csi-operator and its drivers, which have their own
+// tests below
 const everything = files.filter((name) => name !== "csi.yaml").flatMap(objectsIn);
 
 interface Rule {

@@ -22,7 +22,8 @@ export function encodeCommand(command: CephCommand): string {
 /**
  * The result of a command: parsed JSON if it asked for JSON and got it, else the text.
  *
- * A few commands, such as `config-key get`, return text that a client stored: use another format, such as `plain`, to get it unparsed.
+ * A few commands, such as `config-key get`, return text that a client stored: use another format,
+ * such as `plain`, to get it unparsed.
  *
  * @throws CephError if Ceph refused the command; `EIO` if the JSON is truncated
  */
@@ -47,10 +48,16 @@ function commandError(prefix: string, { ret, out, outs }: CephAnswer): CephError
 
 const isStructured = (text: string): boolean => /^\s*[[{]/.test(text);
 
-/** A JSON string, or a number that JSON lacks: Ceph before 18.2.5 and 19.2.7 prints these bare, as in the read balance of a small pool. */
+/**
+ * A JSON string, or a number that JSON lacks: Ceph before 18.2.5 and 19.2.7 prints these bare, as
+ * in the read balance of a small pool.
+ */
 const stringOrNotFinite = /("[^"\\]*(?:\\.[^"\\]*)*")|-?\b(?:inf|nan)\b/g;
 
-/** The value of a JSON text, with null for numbers that are not finite; undefined if the text is not JSON. */
+/**
+ * The value of a JSON text, with null for numbers that are not finite; undefined if the text is not
+ * JSON.
+ */
 function jsonOf(text: string): unknown {
   const strict = parseJson(text);
   if (strict !== undefined || !isStructured(text)) return strict;
@@ -58,8 +65,8 @@ function jsonOf(text: string): unknown {
 }
 
 /**
- * The error for a failed connection. A refused user or key keeps its errno; any other failure except a timeout means that the cluster is
- * unreachable.
+ * The error for a failed connection. A refused user or key keeps its errno; any other failure
+ * except a timeout means that the cluster is unreachable.
  */
 export function connectError(prefix: string, ret: number, detail = ""): CephError {
   const why = detail === "" ? "" : `: ${detail}`;

@@ -1,4 +1,7 @@
-/** Why a command failed: Ceph's own errno by name (`ENOENT`, `EBUSY`…), or one of three codes that do not come from Ceph. */
+/**
+ * Why a command failed: Ceph's own errno by name (`ENOENT`, `EBUSY`…), or one of three codes that
+ * do not come from Ceph.
+ */
 export type CephErrorCode = CephErrno | "timedOut" | "unreachable" | "aborted";
 
 export type CephErrno =
@@ -17,7 +20,10 @@ export type CephErrno =
   | "ENOSPC"
   | "EUNKNOWN";
 
-/** The error that every failing method of `Ceph` throws. Its message is Ceph's own if there is one; it never contains a key. */
+/**
+ * The error that every failing method of `Ceph` throws. Its message is Ceph's own if there is one;
+ * it never contains a key.
+ */
 export class CephError extends Error {
   override readonly name = "CephError";
   readonly code: CephErrorCode;
@@ -44,7 +50,10 @@ export class CephError extends Error {
     this.#answer = options.answer;
   }
 
-  /** The JSON answer that came with a refusal, if any: `osd ok-to-stop` names the affected PGs. Not logged. */
+  /**
+   * The JSON answer that came with a refusal, if any: `osd ok-to-stop` names the affected PGs. Not
+   * logged.
+   */
   get answer(): unknown {
     return this.#answer;
   }

@@ -1,4 +1,7 @@
-/** A Ceph version: `ceph version 20.2.4-7-gabc (sha) tentacle (stable)` is major 20, minor 2, extra 4, build 7, name tentacle. */
+/**
+ * A Ceph version: `ceph version 20.2.4-7-gabc (sha) tentacle (stable)` is major 20, minor 2, extra
+ * 4, build 7, name tentacle.
+ */
 export interface CephVersion {
   readonly major: number;
   readonly minor: number;
@@ -9,7 +12,10 @@ export interface CephVersion {
   readonly name: string;
 }
 
-/** Parses the output of `ceph --version` and `ceph versions`, and the short forms `20.2.4` and `20.2.4-0`; undefined for anything else. */
+/**
+ * Parses the output of `ceph --version` and `ceph versions`, and the short forms `20.2.4` and
+ * `20.2.4-0`; undefined for anything else.
+ */
 export function parseCephVersion(text: string): CephVersion | undefined {
   const match =
     /^(?:ceph version )?v?(\d+)\.(\d+)\.(\d+)(?:-(\d+))?(?:[-~+.][\w.~+-]*)?(?: \([^)]*\) (\w+))?/.exec(
@@ -40,8 +46,9 @@ const atLeast = (version: CephVersion, major: number, minor: number, extra: numb
   compareCephVersions(version, { major, minor, extra, build: 0, name: "" }) >= 0;
 
 /**
- * Whether the operator supports this version. It runs a `tooNew` or `oldPython` one only if the spec allows unsupported versions, and a
- * `tooOld` one never. `oldPython`: its official image has Python 3.6, which cannot run the programs in src/scripts.
+ * Whether the operator supports this version. It runs a `tooNew` or `oldPython` one only if the
+ * spec allows unsupported versions, and a `tooOld` one never. `oldPython`: its official image has
+ * Python 3.6, which cannot run the programs in src/scripts.
  */
 export function cephVersionSupport(version: CephVersion): "ok" | "tooOld" | "oldPython" | "tooNew" {
   if (!atLeast(version, 18, 2, 0)) return "tooOld";
@@ -50,7 +57,10 @@ export function cephVersionSupport(version: CephVersion): "ok" | "tooOld" | "old
   return version.major > 20 ? "tooNew" : "ok";
 }
 
-/** Whether this version supports cephx keys of type aes256k, and therefore the settings for key types. */
+/**
+ * Whether this version supports cephx keys of type aes256k, and therefore the settings for key
+ * types.
+ */
 export function knowsAes256k(version: CephVersion): boolean {
   if (version.major === 19) return atLeast(version, 19, 2, 6);
   return atLeast(version, 20, 2, 4);

@@ -1,4 +1,7 @@
-/** A Ceph command: `prefix` is its name, the rest are its named arguments, as the `ceph` CLI sends them (`ceph --verbose` shows them). */
+/**
+ * A Ceph command: `prefix` is its name, the rest are its named arguments, as the `ceph` CLI sends
+ * them (`ceph --verbose` shows them).
+ */
 export interface CephCommand {
   readonly prefix: string;
   readonly [argument: string]: string | number | boolean | readonly string[] | undefined;
@@ -13,13 +16,20 @@ export interface CephCommandOptions {
   /** Names of arguments whose values are secret: no log and no plan shows them. */
   readonly secretArguments?: readonly string[];
   /**
-   * The recipient: the mons (the default), the active mgr, or one daemon (`tell`), such as `osd.3`. `client`: no daemon has such
-   * a command; a client runs it by itself, in a process of its own. `scripts/client_commands.py` contains all of these.
+   * The recipient: the mons (the default), the active mgr, or one daemon (`tell`), such as `osd.3`.
+   * `client`: no daemon has such a command; a client runs it by itself, in a process of its own.
+   * `scripts/client_commands.py` contains all of these.
    */
   readonly target?: "mon" | "mgr" | "client" | `osd.${number}` | `mon.${string}`;
-  /** Set by a `Permit`. The guard of a pass refuses a command that cannot be undone without it; see `needsPermit`. */
+  /**
+   * Set by a `Permit`. The guard of a pass refuses a command that cannot be undone without it; see
+   * `needsPermit`.
+   */
   readonly isPermitted?: true;
-  /** If set, the command is a request over HTTP to this gateway, and has no `target`; see `askGateway`. */
+  /**
+   * If set, the command is a request over HTTP to this gateway, and has no `target`; see
+   * `askGateway`.
+   */
   readonly gateway?: GatewayAccess;
 }
 
@@ -41,11 +51,14 @@ export interface GatewayAccess {
 }
 
 /**
- * The operator's only client for a Ceph cluster, with implementations for librados, `exec` in a Pod, and simulation. Errors are
- * `CephError`.
+ * The operator's only client for a Ceph cluster, with implementations for librados, `exec` in a
+ * Pod, and simulation. Errors are `CephError`.
  */
 export interface Ceph {
-  /** Returns the command's answer: parsed if it is JSON (`format: "json"` is the default), else the text. */
+  /**
+   * Returns the command's answer: parsed if it is JSON (`format: "json"` is the default), else the
+   * text.
+   */
   command<T = unknown>(command: CephCommand, options?: CephCommandOptions): Promise<T>;
   /** Closes the connection; pending commands fail with `aborted`. */
   close(): Promise<void>;
@@ -64,15 +77,20 @@ export interface CephIdentity {
 }
 
 /**
- * Provides connections to clusters. A connection is created on first use and reused while the identity stays the same. It holds no state:
- * losing it costs only time.
+ * Provides connections to clusters. A connection is created on first use and reused while the
+ * identity stays the same. It holds no state: losing it costs only time.
  */
 export interface CephConnector {
   /** Does not wait for the cluster; the first command does, up to its time limit. */
   connect(identity: CephIdentity): Ceph;
-  /** Closes the connection to a namespace's cluster, if any. Without this, librados would keep trying to reach a deleted cluster. */
+  /**
+   * Closes the connection to a namespace's cluster, if any. Without this, librados would keep
+   * trying to reach a deleted cluster.
+   */
   release(namespace: string): Promise<void>;
   close(): Promise<void>;
-  /** Resolves when the changes that were sent so far have returned. Absent if `close` cancels them. */
+  /**
+   * Resolves when the changes that were sent so far have returned. Absent if `close` cancels them.
+   */
   readonly changesEnded?: (() => Promise<unknown>) | undefined;
 }

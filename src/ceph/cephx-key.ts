@@ -1,4 +1,7 @@
-/** A key's encryption: `aes` is AES-128, `aes256k` is AES-256 with HMAC, which only newer Ceph versions support (`knowsAes256k`). */
+/**
+ * A key's encryption: `aes` is AES-128, `aes256k` is AES-256 with HMAC, which only newer Ceph
+ * versions support (`knowsAes256k`).
+ */
 export type CephxKeyType = "aes" | "aes256k";
 
 const types: Readonly<Record<CephxKeyType, { code: number; length: number }>> = {
@@ -8,7 +11,10 @@ const types: Readonly<Record<CephxKeyType, { code: number; length: number }>> = 
 
 const headerLength = 12;
 
-/** A new cephx key in Ceph's text form: base64 of a little-endian header (type, seconds, nanoseconds, length) and the secret. */
+/**
+ * A new cephx key in Ceph's text form: base64 of a little-endian header (type, seconds,
+ * nanoseconds, length) and the secret.
+ */
 export function makeCephxKey(input: {
   readonly type: CephxKeyType;
   /** Returns `n` cryptographically strong random bytes. */
@@ -36,7 +42,10 @@ export function cephxKeyType(key: string): CephxKeyType | undefined {
   );
 }
 
-/** Whether `key` was created after `other`, by the times in their headers. A text that is no key is older than every key. */
+/**
+ * Whether `key` was created after `other`, by the times in their headers. A text that is no key is
+ * older than every key.
+ */
 export function isNewerKey(key: string, other: string): boolean {
   return createdAt(key) > createdAt(other);
 }

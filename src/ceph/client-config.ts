@@ -10,8 +10,9 @@ export interface ClientFile {
 }
 
 /**
- * The keyring and configuration with which Ceph's command-line tools reach a cluster as its admin, below `folder`. Rook's kubectl plugin
- * runs `ceph --conf=<folder>/<namespace>/<namespace>.config` in the operator's Pod.
+ * The keyring and configuration with which Ceph's command-line tools reach a cluster as its admin,
+ * below `folder`. Rook's kubectl plugin runs `ceph --conf=<folder>/<namespace>/<namespace>.config`
+ * in the operator's Pod.
  */
 export function clientFiles(
   folder: string,

@@ -8,7 +8,10 @@ const units: Readonly<Record<string, number>> = {
   e: 2 ** 60,
 };
 
-/** Whether two option values are equivalent: Ceph shows `True` for `true`, `1073741824` for `1G`, `0.050000` for `.05`. */
+/**
+ * Whether two option values are equivalent: Ceph shows `True` for `true`, `1073741824` for `1G`,
+ * `0.050000` for `.05`.
+ */
 export function sameValue(left: string, right: string): boolean {
   return left === right || normal(left) === normal(right);
 }

@@ -5,7 +5,10 @@ export interface CachedConnection extends Ceph {
   readonly closed: boolean;
 }
 
-/** A connector that keeps one connection for each namespace. A new identity replaces the connection and closes the previous one. */
+/**
+ * A connector that keeps one connection for each namespace. A new identity replaces the connection
+ * and closes the previous one.
+ */
 export function createConnectionCache(
   make: (identity: CephIdentity) => CachedConnection,
 ): CephConnector {

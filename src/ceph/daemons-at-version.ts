@@ -1,7 +1,10 @@
 import { type CephVersion, compareCephVersions, parseCephVersion } from "./ceph-version.ts";
 import type { CephVersions } from "./commands/cluster.ts";
 
-/** The number of running daemons of a type (`mon`) by version, oldest first. Empty if Ceph reports none. */
+/**
+ * The number of running daemons of a type (`mon`) by version, oldest first. Empty if Ceph reports
+ * none.
+ */
 export function versionsOf(
   versions: CephVersions | undefined,
   type: string,
@@ -15,9 +18,9 @@ export function versionsOf(
 }
 
 /**
- * Whether all running daemons of a type run this version according to `ceph versions`; also true if none runs. During an update, a daemon
- * may be changed once this holds for every earlier type: an MDS waits for `mon`, `mgr` and `osd`. Daemons that are down and mons out of
- * quorum do not count.
+ * Whether all running daemons of a type run this version according to `ceph versions`; also true if
+ * none runs. During an update, a daemon may be changed once this holds for every earlier type: an
+ * MDS waits for `mon`, `mgr` and `osd`. Daemons that are down and mons out of quorum do not count.
  */
 export function isAtVersion(
   versions: CephVersions | undefined,

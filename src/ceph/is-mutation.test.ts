@@ -2,7 +2,8 @@ import { readdirSync, readFileSync } from "node:fs";
 import { expect, test } from "@jest/globals";
 import { isMutation } from "./is-mutation.ts";
 
-// A new command belongs in one of these lists. A plan sends the first ones to Ceph, and only records the others.
+// A new command belongs in one of these lists. A plan sends the first ones to Ceph, and only
+// records the others.
 const reading = [
   "auth get",
   "auth ls",

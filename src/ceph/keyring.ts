@@ -1,4 +1,7 @@
-/** One entity of a keyring: its full name (`client.admin`, `mon.`), key, and capabilities by service (`mon`: `allow r`). */
+/**
+ * One entity of a keyring: its full name (`client.admin`, `mon.`), key, and capabilities by service
+ * (`mon`: `allow r`).
+ */
 export interface KeyringEntry {
   readonly entity: string;
   readonly key: string;

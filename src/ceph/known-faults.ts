@@ -126,8 +126,8 @@ export function faultOfUpdate(running: CephVersion, wanted: CephVersion): KnownF
 }
 
 /**
- * The version that mends these RGWs, if they refuse uploads whose Content-Type is not signed. That fault concerns only object stores.
- * `rgw_sigv4_insecure` hides it, but reopens CVE-2026-54330.
+ * The version that mends these RGWs, if they refuse uploads whose Content-Type is not signed. That
+ * fault concerns only object stores. `rgw_sigv4_insecure` hides it, but reopens CVE-2026-54330.
  */
 export function mendOfUploads({
   major,

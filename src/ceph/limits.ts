@@ -6,9 +6,9 @@ import { CephError } from "./ceph-error.ts";
 export const defaultTimeoutMs = 15_000;
 
 /**
- * Waits for `work`, but no longer than `timeoutMs` (then `timedOut`) and only until `signal` or `closing` aborts (then `aborted`). Work
- * that has started may continue: a call into librados cannot be canceled. The signal passed to `work` aborts once the caller no longer
- * waits.
+ * Waits for `work`, but no longer than `timeoutMs` (then `timedOut`) and only until `signal` or
+ * `closing` aborts (then `aborted`). Work that has started may continue: a call into librados
+ * cannot be canceled. The signal passed to `work` aborts once the caller no longer waits.
  */
 export function withinLimits<T>(
   clock: Clock,

@@ -11,7 +11,10 @@ export interface MonAddress {
 export const msgr2Port = 3300;
 export const msgr1Port = 6789;
 
-/** The port under which clients find a mon: 3300 if it uses only msgr2 (v2), 6789 if it also uses the older protocol (v1). */
+/**
+ * The port under which clients find a mon: 3300 if it uses only msgr2 (v2), 6789 if it also uses
+ * the older protocol (v1).
+ */
 export type MonPort = typeof msgr2Port | typeof msgr1Port;
 
 /** A mon by its name, as in the endpoints ConfigMap and the toolbox. */
@@ -28,8 +31,8 @@ export function hostPort(host: string, port: number): string {
 }
 
 /**
- * mon_host: `[v2:10.0.0.1:3300,v1:10.0.0.1:6789],…`. Each address occurs once, even if several mons are recorded with it: librados ends the
- * whole process if one occurs twice.
+ * mon_host: `[v2:10.0.0.1:3300,v1:10.0.0.1:6789],…`. Each address occurs once, even if several mons
+ * are recorded with it: librados ends the whole process if one occurs twice.
  */
 export function formatMonHost(addresses: readonly MonAddress[]): string {
   const written = new Set<string>();
@@ -62,7 +65,8 @@ export function monAddressAt(host: string, port: MonPort): MonAddress {
 }
 
 /**
- * Parses mon_host: address vectors as from `formatMonHost`, single addresses such as `v2:host:port`, or plain hosts with or without a port.
+ * Parses mon_host: address vectors as from `formatMonHost`, single addresses such as
+ * `v2:host:port`, or plain hosts with or without a port.
  */
 export function parseMonHost(text: string): MonAddress[] {
   return splitVectors(text).map((parts) => {
@@ -86,8 +90,8 @@ export function formatMonEndpoints(endpoints: readonly MonEndpoint[]): string {
 }
 
 /**
- * Parses the output of `formatMonEndpoints`, which users and tools may edit. Skips invalid parts, such as one without a port. Of several
- * parts for one mon, the last one counts.
+ * Parses the output of `formatMonEndpoints`, which users and tools may edit. Skips invalid parts,
+ * such as one without a port. Of several parts for one mon, the last one counts.
  */
 export function parseMonEndpoints(text: string): MonEndpoint[] {
   const found = new Map<string, MonEndpoint>();
@@ -109,7 +113,10 @@ function splitHostPort(text: string): { host: string; port?: number } {
   return port === undefined ? { host } : { host, port: Number(port) };
 }
 
-/** Splits a mon_host into address vectors: the parts within one pair of outer brackets belong to one mon. */
+/**
+ * Splits a mon_host into address vectors: the parts within one pair of outer brackets belong to one
+ * mon.
+ */
 function splitVectors(text: string): string[][] {
   const vectors: string[][] = [];
   let rest = text.trim();

@@ -14,7 +14,10 @@ const alsoDestructive: readonly string[] = [
   "s3 lifecycle set",
 ];
 
-/** They remove only what a spec or the operator can create again, or what Ceph refuses to remove while it is in use. */
+/**
+ * They remove only what a spec or the operator can create again, or what Ceph refuses to remove
+ * while it is in use.
+ */
 const restorable: readonly string[] = [
   ...["config rm", "mgr module disable", "mon rm", "nfs grace remove", "nvme-gw delete"],
   ...[
@@ -27,7 +30,10 @@ const restorable: readonly string[] = [
   ...["rgw caps rm", "s3 lifecycle rm", "s3 notification rm", "s3 policy rm"],
 ];
 
-/** Whether a command cannot be undone. Every command that removes something counts, unless it is known to be harmless. */
+/**
+ * Whether a command cannot be undone. Every command that removes something counts, unless it is
+ * known to be harmless.
+ */
 export function needsPermit(command: CephCommand): boolean {
   const { prefix, entity, key, mode, objname } = command;
   if (prefix === "auth rm") return !daemonUser.test(String(entity));

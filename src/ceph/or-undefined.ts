@@ -3,7 +3,10 @@ import { type CephError, type CephErrorCode, isCephError } from "./ceph-error.ts
 /** Milliseconds after which an unanswered command is sent again. */
 export const unansweredAgainMs = 5_000;
 
-/** The answer; undefined if the command fails with one of `codes`, or, without codes, with any error of Ceph. */
+/**
+ * The answer; undefined if the command fails with one of `codes`, or, without codes, with any error
+ * of Ceph.
+ */
 export async function orUndefined<T>(
   answer: Promise<T>,
   ...codes: CephErrorCode[]
@@ -21,7 +24,10 @@ export function unlessAbsent<T>(answer: Promise<T>): Promise<T | undefined> {
   return orUndefined(answer, "ENOENT");
 }
 
-/** The error with which a command fails, if it has one of `codes`; undefined if the command succeeds. */
+/**
+ * The error with which a command fails, if it has one of `codes`; undefined if the command
+ * succeeds.
+ */
 export async function failureOf(
   command: Promise<unknown>,
   ...codes: CephErrorCode[]

@@ -1,9 +1,15 @@
 import type { CephStatus } from "./commands/cluster.ts";
 
-/** Whether every PG is active with all its copies. `unknown`: no PG is known to lack one, but Ceph cannot tell for all of them. */
+/**
+ * Whether every PG is active with all its copies. `unknown`: no PG is known to lack one, but Ceph
+ * cannot tell for all of them.
+ */
 export type Copies = "complete" | "missing" | "unknown";
 
-/** Work on a PG that has all its copies. Backfill alone only moves them: a PG that lacks one is also `undersized` or `degraded`. */
+/**
+ * Work on a PG that has all its copies. Backfill alone only moves them: a PG that lacks one is also
+ * `undersized` or `degraded`.
+ */
 const withAllCopies: ReadonlySet<string> = new Set([
   ...["active", "clean", "scrubbing", "deep", "snaptrim", "snaptrim_wait", "premerge"],
   ...["remapped", "backfill_wait", "backfilling", "backfill_toofull", "forced_backfill"],
@@ -19,7 +25,10 @@ const passing: ReadonlySet<string> = new Set([
   "unknown",
 ]);
 
-/** Judges one state, such as `active+remapped+backfilling`. A word that the operator does not know counts as a missing copy. */
+/**
+ * Judges one state, such as `active+remapped+backfilling`. A word that the operator does not know
+ * counts as a missing copy.
+ */
 export function copiesIn(state: string): Copies {
   const words = state.split("+");
   if (!words.every((word) => withAllCopies.has(word) || passing.has(word))) return "missing";
@@ -30,7 +39,10 @@ export function copiesIn(state: string): Copies {
   return hasPeered && !words.some((word) => passing.has(word)) ? "complete" : "unknown";
 }
 
-/** Judges the PGs of `ceph status`. Without a mgr the mons repeat its last report for ever, so that report is no evidence. */
+/**
+ * Judges the PGs of `ceph status`. Without a mgr the mons repeat its last report for ever, so that
+ * report is no evidence.
+ */
 export function judgeCopies({ mgrmap, pgmap }: Pick<CephStatus, "mgrmap" | "pgmap">): Copies {
   if (!mgrmap.available) return "unknown";
   const all = pgmap.pgs_by_state.map(({ state_name }) => copiesIn(state_name));

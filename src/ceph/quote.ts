@@ -1,5 +1,6 @@
 /**
- * A name as one argument of a command that users copy into a shell, such as a remedy. A plain name stays as it is.
+ * A name as one argument of a command that users copy into a shell, such as a remedy. A plain name
+ * stays as it is.
  *
  * @example shellWord("$(date)") // '$(date)'
  */
@@ -8,7 +9,8 @@ export function shellWord(text: string): string {
 }
 
 /**
- * A value of a spec for a sentence: in quotes if it is empty, or contains blanks or other characters that readers would not see.
+ * A value of a spec for a sentence: in quotes if it is empty, or contains blanks or other
+ * characters that readers would not see.
  *
  * @example visible("ssd ") // "ssd "
  */
@@ -20,7 +22,10 @@ export function visible(text: string): string {
   );
 }
 
-/** Whether a refusal may quote the value of an option: only a switch or an amount. A typo in its name hides that it is a password. */
+/**
+ * Whether a refusal may quote the value of an option: only a switch or an amount. A typo in its
+ * name hides that it is a password.
+ */
 export function isQuotable(name: string, value: string): boolean {
   return (
     /^(?:|true|false|[-+]?[\d.]{1,12} ?[a-z%]{0,3})$/i.test(value) &&
@@ -28,7 +33,10 @@ export function isQuotable(name: string, value: string): boolean {
   );
 }
 
-/** Ceph's refusal of an option, without its value unless that may be quoted. A shorter value is in every text by chance. */
+/**
+ * Ceph's refusal of an option, without its value unless that may be quoted. A shorter value is in
+ * every text by chance.
+ */
 export function withoutValue(
   words: string,
   { name, value }: { readonly name: string; readonly value: string },

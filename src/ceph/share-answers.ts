@@ -3,7 +3,10 @@ import { type Clock, monotonicMs } from "../kube/index.ts";
 import type { Ceph, CephCommand, CephCommandOptions, CephConnector } from "./ceph.ts";
 import { abortedError } from "./limits.ts";
 
-/** Questions about the whole cluster that the pass of each object asks. Their answers are large, and have readonly types. */
+/**
+ * Questions about the whole cluster that the pass of each object asks. Their answers are large, and
+ * have readonly types.
+ */
 const shared: ReadonlySet<string> = new Set([
   "status",
   "osd pool ls",
@@ -16,19 +19,28 @@ const shared: ReadonlySet<string> = new Set([
 /** Milliseconds for which a question waits for the answer to an equal one: that one may be lost. */
 const longestWaitMs = 100;
 
-/** Each pool's pass asks these, and their answers grow with the pools: to megabytes, which the mons must build and the operator must parse. */
+/**
+ * Each pool's pass asks these, and their answers grow with the pools: to megabytes, which the mons
+ * must build and the operator must parse.
+ */
 const costly: ReadonlySet<string> = new Set(["osd pool ls", "osd crush dump"]);
 
-/** Milliseconds for which a costly question waits for the answer to an equal one, and for the pause after it. */
+/**
+ * Milliseconds for which a costly question waits for the answer to an equal one, and for the pause
+ * after it.
+ */
 const longestCostlyWaitMs = 1000;
 
 /**
- * Lets callers that ask Ceph the same question at the same time share one command. A caller joins only a command that has not been sent yet,
- * so no answer is older than its question, and each shows all changes that were done before. A command is sent at the next turn of the event
- * loop, or when the last equal one is answered. Its time limit counts from then. A caller that aborts ends it only if it was the last one.
+ * Lets callers that ask Ceph the same question at the same time share one command. A caller joins
+ * only a command that has not been sent yet, so no answer is older than its question, and each
+ * shows all changes that were done before. A command is sent at the next turn of the event loop, or
+ * when the last equal one is answered. Its time limit counts from then. A caller that aborts ends
+ * it only if it was the last one.
  *
- * After a costly answer that several callers shared, the next equal command waits for as long as that one took. Otherwise busy passes would keep
- * the mons building one answer after the other, each for the few callers that have gathered meanwhile.
+ * After a costly answer that several callers shared, the next equal command waits for as long as
+ * that one took. Otherwise busy passes would keep the mons building one answer after the other,
+ * each for the few callers that have gathered meanwhile.
  */
 export function shareAnswers(connector: CephConnector, clock: Clock): CephConnector {
   const sharing = new WeakMap<Ceph, Ceph>();

@@ -1,6 +1,9 @@
 import { isIPv6, SocketAddress } from "node:net";
 
-/** Converts a value as a user gives it to the text that the mons store; undefined if it is no value of the type. */
+/**
+ * Converts a value as a user gives it to the text that the mons store; undefined if it is no value
+ * of the type.
+ */
 type Form = (value: string) => string | undefined;
 
 const scaled =
@@ -122,8 +125,9 @@ const formsByName: readonly (readonly [name: RegExp, form: Form])[] = [
 ];
 
 /**
- * Whether the mons show `stored` for an option that was set to `value`. That depends on the option's type: `1K` is 1000 as a number, 1024 as a
- * size, and `1K` as a text. `askType` is called only if the answer depends on it; without a type, any counts.
+ * Whether the mons show `stored` for an option that was set to `value`. That depends on the
+ * option's type: `1K` is 1000 as a number, 1024 as a size, and `1K` as a text. `askType` is called
+ * only if the answer depends on it; without a type, any counts.
  */
 export async function isStoredAs(
   { name, value }: { readonly name: string; readonly value: string },

@@ -8,7 +8,10 @@ export type CephTarget =
   | { readonly type: "client" }
   | { readonly type: "osd"; readonly id: number };
 
-/** Whether the mgr refuses this command if the mons pass it on: its module for RBD checks the capabilities of the sender's own session. */
+/**
+ * Whether the mgr refuses this command if the mons pass it on: its module for RBD checks the
+ * capabilities of the sender's own session.
+ */
 export const needsOwnMgrSession = ({ prefix }: CephCommand): boolean => prefix.startsWith("rbd ");
 
 /** Parses `mon`, `mgr`, `client`, `osd.3` or `mon.a`; the default is `mon`. */

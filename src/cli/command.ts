@@ -4,11 +4,14 @@ import { type Flags, type Given, readFlags, type Syntax } from "./read-flags.ts"
 export interface Io extends Pick<NodeJS.Process, "env" | "stdin" | "stdout" | "stderr"> {
   /** How the user starts the program, for commands to copy: `jackdaw` or `kubectl jackdaw`. */
   readonly program: string;
-  /** Writes a result to standard output, whose reader may stop early, as `head` does. Returns 0, the exit code of a success. */
+  /**
+   * Writes a result to standard output, whose reader may stop early, as `head` does. Returns 0, the
+   * exit code of a success.
+   */
   readonly print: (text: string) => number;
   /**
-   * Returns a signal that aborts on SIGINT and SIGTERM, which from then on no longer end the process. With `unread`, it also aborts once
-   * standard output has lost its reader.
+   * Returns a signal that aborts on SIGINT and SIGTERM, which from then on no longer end the
+   * process. With `unread`, it also aborts once standard output has lost its reader.
    */
   readonly untilStopped: (also?: "unread") => AbortSignal;
 }
@@ -37,7 +40,10 @@ export interface Command<F extends Flags = Flags> extends Described<F> {
   readonly start: (args: readonly string[], io: Io) => Promise<number>;
 }
 
-/** `run` resolves to the exit code. It imports the command's code itself, so that no other command loads that. */
+/**
+ * `run` resolves to the exit code. It imports the command's code itself, so that no other command
+ * loads that.
+ */
 export function defineCommand<const F extends Flags>({
   run,
   ...described

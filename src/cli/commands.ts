@@ -1,4 +1,5 @@
-// All commands. The operator loads this file too, so a command imports its code and its libraries in `run`.
+// All commands. The operator loads this file too, so a command imports its code and its libraries
+// in `run`.
 import { commit, version } from "../version.ts";
 import { type Command, clusterFlags, defineCommand, kubeFlags, outputFlag } from "./command.ts";
 import { type Flags, SettingsError } from "./read-flags.ts";
@@ -16,7 +17,10 @@ const listFlags = {
   },
 } as const satisfies Flags;
 
-/** The commands by their names. The help and docs/reference/commands.md list those of a group in this order. */
+/**
+ * The commands by their names. The help and docs/reference/commands.md list those of a group in
+ * this order.
+ */
 export const commands = {
   status: defineCommand({
     group: "Look at a cluster",

@@ -43,7 +43,8 @@ test.each([[[]], [["fish"]], [["bash", "zsh"]]])("there is no script for %j", (o
 const hasZsh = spawnSync("zsh", ["--version"]).status === 0;
 
 (hasZsh ? test : test.skip)("zsh passes on the words, and inserts the answer", () => {
-  // zsh completes only on a terminal; this `jackdaw` offers one word, which has the words that it got
+  // zsh completes only on a terminal; this `jackdaw` offers one word, which has the words that it
+  // got
   const setup = `autoload compinit; compinit -u -D; eval "$SCRIPT"
     jackdaw() { [[ $1 == __complete ]] && print "$@[-1]-after-$2\\tits: meaning\\n:4" || { print "ran $*"; exit } }`;
   const typing = `zmodload zsh/zpty; zpty shell zsh -f -i; zpty -w shell 'eval "$SETUP"'; zpty -w shell $'jackdaw recover vo\\t'; zpty -r shell`;

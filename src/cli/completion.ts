@@ -1,4 +1,5 @@
-// The shells only pass on what the user has typed. So their scripts name no command, and stay right after an update.
+// The shells only pass on what the user has typed. So their scripts name no command, and stay right
+// after an update.
 import { type Command, clusterFlags, outputFlag } from "./command.ts";
 import { type Flag, type Flags, SettingsError } from "./read-flags.ts";
 
@@ -48,8 +49,9 @@ type Commands = Readonly<Record<string, Command>>;
 type Offer = readonly (readonly [word: string, about?: string])[] | "files";
 
 /**
- * What may stand in the place of the last of `typed`, the words after the program's name. The format is that of kubectl's plugins: a line
- * for each word, with its meaning after a tab, and then `:0` if the shell shall offer files, or else `:4`.
+ * What may stand in the place of the last of `typed`, the words after the program's name. The
+ * format is that of kubectl's plugins: a line for each word, with its meaning after a tab, and then
+ * `:0` if the shell shall offer files, or else `:4`.
  */
 export function completionsOf(commands: Commands, typed: readonly string[]): string {
   // bash makes three words of `--output=json`, and replaces only the last

@@ -43,8 +43,8 @@ export interface Connection {
 }
 
 /**
- * Calls `use` with a connection to the cluster that `kubeFlags` select, and closes it afterwards. Sends no request by itself. `agent` is
- * the name in the API server's audit log.
+ * Calls `use` with a connection to the cluster that `kubeFlags` select, and closes it afterwards.
+ * Sends no request by itself. `agent` is the name in the API server's audit log.
  *
  * @throws ConfigurationError if there is no usable kubeconfig
  */
@@ -74,8 +74,8 @@ export async function withKubernetes<T>(
 }
 
 /**
- * The variables from which a command reads its settings. In a Pod, those choose librados. But that reaches only the Pod's own cluster,
- * and the single program cannot load it.
+ * The variables from which a command reads its settings. In a Pod, those choose librados. But that
+ * reaches only the Pod's own cluster, and the single program cannot load it.
  */
 export function variablesFor(
   { server }: Pick<ClusterCredentials, "server">,
@@ -87,10 +87,12 @@ export function variablesFor(
 }
 
 /**
- * The namespace that a command is about: `given`, the value of `-n`; else that of the context, if it has a CephCluster; else the only one
- * that has a CephCluster; else rook-ceph. A missing CRD or right counts as no CephCluster.
+ * The namespace that a command is about: `given`, the value of `-n`; else that of the context, if
+ * it has a CephCluster; else the only one that has a CephCluster; else rook-ceph. A missing CRD or
+ * right counts as no CephCluster.
  *
- * @throws SettingsError if `given` is invalid, or if several namespaces have a CephCluster and rook-ceph has none; KubeError
+ * @throws SettingsError if `given` is invalid, or if several namespaces have a CephCluster and
+ *   rook-ceph has none; KubeError
  */
 export async function chooseNamespace(
   {
@@ -114,7 +116,10 @@ export async function chooseNamespace(
   return (found.length === 1 ? found[0] : undefined) ?? "rook-ceph";
 }
 
-/** The admin's access to the Ceph cluster of a namespace; undefined if it has no Secret or no mons yet. @throws KubeError */
+/**
+ * The admin's access to the Ceph cluster of a namespace; undefined if it has no Secret or no mons
+ * yet. @throws KubeError
+ */
 export async function identityIn(
   kube: KubeReader,
   namespace: string,
@@ -129,7 +134,10 @@ export async function identityIn(
   );
 }
 
-/** The Ceph cluster of a namespace; undefined as with `identityIn`. Only its first command waits for Ceph. @throws KubeError */
+/**
+ * The Ceph cluster of a namespace; undefined as with `identityIn`. Only its first command waits for
+ * Ceph. @throws KubeError
+ */
 export async function reachCeph(
   { kube, connector }: { readonly kube: KubeReader; readonly connector: CephConnector },
   namespace: string,
@@ -138,7 +146,10 @@ export async function reachCeph(
   return identity && connector.connect(identity);
 }
 
-/** The user's `kubeFlags` for a command to copy, each after a space. Without them, it would change another cluster. */
+/**
+ * The user's `kubeFlags` for a command to copy, each after a space. Without them, it would change
+ * another cluster.
+ */
 export function accessFlags({
   kubeconfig,
   context,

@@ -3,7 +3,10 @@ import { renderCrds } from "../api/crd/crd.ts";
 import { loadCrds } from "../kinds/index.ts";
 import { SettingsError } from "./read-flags.ts";
 
-/** Runs `jackdaw crds`. Resolves to what it prints: nothing if it has written `file`. @throws SettingsError */
+/**
+ * Runs `jackdaw crds`. Resolves to what it prints: nothing if it has written `file`. @throws
+ * SettingsError
+ */
 export async function runCrds(file: string | undefined): Promise<string> {
   const text = renderCrds(await loadCrds());
   if (file === undefined) return text;

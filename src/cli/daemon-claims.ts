@@ -4,7 +4,10 @@ import { appOf } from "../daemons/labels.ts";
 import { apps, claimLabels, names } from "../kinds/ceph-cluster/for-recovery.ts";
 import type { PersistentVolumeClaim, Stored } from "../kube/index.ts";
 
-/** The operator finds a mon's claim by its name, so one that a user has written again may lack the labels. */
+/**
+ * The operator finds a mon's claim by its name, so one that a user has written again may lack the
+ * labels.
+ */
 export function monOf(claim: Stored<PersistentVolumeClaim>): string | undefined {
   const { name } = claim.metadata;
   const id = name.slice(names.mon("").length);

@@ -1,4 +1,5 @@
-// Deletions that Kubernetes has begun, and that nobody can cancel. `jackdaw status`, `recover` and `shutdown` say the same about them.
+// Deletions that Kubernetes has begun, and that nobody can cancel. `jackdaw status`, `recover` and
+// `shutdown` say the same about them.
 
 import { type Advice, advise, command } from "../daemons/diagnosis/advice.ts";
 import { sayObjects } from "../daemons/diagnosis/trouble.ts";
@@ -23,7 +24,10 @@ export const claimsIn = (spec: PodSpec | undefined): string[] =>
     ({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName ?? [],
   );
 
-/** Of claims that are being deleted, those whose data may go when their last Pod ends. Only a volume that shows Retain is safe. */
+/**
+ * Of claims that are being deleted, those whose data may go when their last Pod ends. Only a volume
+ * that shows Retain is safe.
+ */
 export function withoutRetain<T extends PersistentVolumeClaim>(
   deleted: readonly T[],
   volumes: readonly PersistentVolume[],
@@ -63,7 +67,10 @@ export const createAgain = "again on its volume, as docs/disasters.md#a-deleted-
 
 const retain = '{"spec":{"persistentVolumeReclaimPolicy":"Retain"}}';
 
-/** For claims of mons and OSDs that are being deleted; `endangered` are those of them without Retain. */
+/**
+ * For claims of mons and OSDs that are being deleted; `endangered` are those of them without
+ * Retain.
+ */
 export function explainDeletedClaims(
   deleted: readonly Stored<PersistentVolumeClaim>[],
   endangered: readonly PersistentVolumeClaim[],

@@ -5,7 +5,10 @@ import { printable } from "./printable.ts";
 import type { Flag } from "./read-flags.ts";
 import { type Screen, wrap } from "./terminal.ts";
 
-/** The help of a command; without a name, the list of all commands. `program` is how the user starts the program. */
+/**
+ * The help of a command; without a name, the list of all commands. `program` is how the user starts
+ * the program.
+ */
 export function helpOf(
   name: string | undefined,
   program: string,
@@ -32,7 +35,10 @@ export function helpOf(
   return `${text}\n${paint("bold", "Examples:")}\n${examples.join("\n")}`;
 }
 
-/** `Did you mean …?` for an unknown command, or for an unknown argument of the command `name`; undefined if nothing is similar. */
+/**
+ * `Did you mean …?` for an unknown command, or for an unknown argument of the command `name`;
+ * undefined if nothing is similar.
+ */
 export function suggestionFor(typo: string, name?: string): string | undefined {
   if (name === undefined) return suggestionOfCommander([typo]);
   if (typo.startsWith("-")) return suggestionOfCommander([name, typo]);

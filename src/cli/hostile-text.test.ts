@@ -1,4 +1,5 @@
-// Whoever may write an object, an event or a log must not choose a command to copy, or steer the administrator's terminal.
+// Whoever may write an object, an event or a log must not choose a command to copy, or steer the
+// administrator's terminal.
 
 import { describe, expect, test } from "@jest/globals";
 import { leavesOf, specWith } from "../../test/support/spec-leaves.ts";
@@ -53,7 +54,10 @@ async function specsWith(text: string): Promise<Map<string, object[]>> {
   );
 }
 
-/** An object that is not Ready for a reason, with `text` in its message and in all parts of its spec. */
+/**
+ * An object that is not Ready for a reason, with `text` in its message and in all parts of its
+ * spec.
+ */
 function objectWith(
   { kind }: Managed["definition"],
   reason: string,

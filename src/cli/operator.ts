@@ -40,17 +40,26 @@ import { version } from "../version.ts";
 import { createOperatorConfig, type OperatorConfig } from "./operator-config/operator-config.ts";
 import type { Settings } from "./settings.ts";
 
-/** Where Rook's kubectl plugin looks for the configuration of Ceph's tools in the operator's Pod. */
+/**
+ * Where Rook's kubectl plugin looks for the configuration of Ceph's tools in the operator's Pod.
+ */
 const configFolder = "/var/lib/rook";
 
-/** A key of Ceph in base64, even without its padding. It starts with its type, 1 or 2, as a little-endian number. */
+/**
+ * A key of Ceph in base64, even without its padding. It starts with its type, 1 or 2, as a
+ * little-endian number.
+ */
 const cephxKey = /(?<![A-Za-z0-9+/])A[Qg][A-D][A-Za-z0-9+/]{35,}={0,2}/;
 
-/** Milliseconds after which a renewal of the Lease tries another connection: the server behind the last one may have lost its power. */
+/**
+ * Milliseconds after which a renewal of the Lease tries another connection: the server behind the
+ * last one may have lost its power.
+ */
 const electionPatienceMs = 4_000;
 
 /**
- * Runs the operator until `stop` aborts: caches, leader election, controllers, health and metrics. Resolves to the exit code.
+ * Runs the operator until `stop` aborts: caches, leader election, controllers, health and metrics.
+ * Resolves to the exit code.
  *
  * `read` returns the settings with these additional variables.
  *
@@ -88,7 +97,8 @@ export async function runOperator(
     contentType: registry.contentType,
   });
   if (!given.inCluster) log.info("Connecting", { server: credentials.server });
-  // a user on the command line gets an error at once; a Pod keeps trying, and reports in its log and at /readyz what it waits for
+  // a user on the command line gets an error at once; a Pod keeps trying, and reports in its log
+  // and at /readyz what it waits for
   if (given.inCluster)
     await waitForConfig(config, { port: given.healthPort, metrics: metricsText, stop });
   else if (!stop.aborted)
@@ -181,8 +191,9 @@ function withCurrentSettings(
 }
 
 /**
- * Waits for the settings in the ConfigMap: with the default ones, the operator could restart daemons without the privileges that they need.
- * Meanwhile it serves its health, or the kubelet would restart it again and again. It also returns when `stop` aborts.
+ * Waits for the settings in the ConfigMap: with the default ones, the operator could restart
+ * daemons without the privileges that they need. Meanwhile it serves its health, or the kubelet
+ * would restart it again and again. It also returns when `stop` aborts.
  */
 async function waitForConfig(
   config: OperatorConfig,
@@ -206,7 +217,10 @@ async function waitForConfig(
   }
 }
 
-/** Enqueues the objects of a cluster that answers, and provides its address to Ceph's tools in this Pod. */
+/**
+ * Enqueues the objects of a cluster that answers, and provides its address to Ceph's tools in this
+ * Pod.
+ */
 function afterConnecting(
   identity: CephIdentity,
   {
@@ -221,7 +235,10 @@ function afterConnecting(
   );
 }
 
-/** Lists the CephClusters once. @throws ConfigurationError with a remedy if there is no cluster, no CRD or no permission. */
+/**
+ * Lists the CephClusters once. @throws ConfigurationError with a remedy if there is no cluster, no
+ * CRD or no permission.
+ */
 async function checkAccess(kube: KubeReader, namespace: string | undefined): Promise<void> {
   try {
     await kube.list(CephCluster, namespace === undefined ? {} : { namespace });

@@ -1,4 +1,5 @@
-// The only reader of the command line. It uses Node's parser: the operator must not load commander, which also refuses `--yes=true`.
+// The only reader of the command line. It uses Node's parser: the operator must not load commander,
+// which also refuses `--yes=true`.
 import { parseArgs } from "node:util";
 
 /** An invalid flag or setting; the message is meant for the user. */
@@ -38,9 +39,15 @@ export type Flags = Readonly<Record<string, Flag>>;
 /** What may follow the name of a command. */
 export interface Syntax<F extends Flags = Flags> {
   readonly flags?: F;
-  /** The help's words for the arguments that are no flags, such as `FILE...`. The command checks their number; without this, it has none. */
+  /**
+   * The help's words for the arguments that are no flags, such as `FILE...`. The command checks
+   * their number; without this, it has none.
+   */
   readonly operands?: string;
-  /** Whether the first argument that is none of `flags`, and all after it, are operands: they belong to another program. */
+  /**
+   * Whether the first argument that is none of `flags`, and all after it, are operands: they belong
+   * to another program.
+   */
   readonly passesOn?: true;
 }
 
@@ -99,15 +106,18 @@ function tokensOf({ flags = {}, passesOn }: Syntax, args: readonly string[]) {
   };
 }
 
-/** Whether the arguments of a command have `--help` or `-h`. One that is passed on to another program does not count. */
+/**
+ * Whether the arguments of a command have `--help` or `-h`. One that is passed on to another
+ * program does not count.
+ */
 export function asksForHelp(syntax: Syntax, args: readonly string[]): boolean {
   const own = syntax.passesOn ? tokensOf(syntax, args).passed.slice(0, 1) : args;
   return own.some((arg) => arg === "--help" || arg === "-h");
 }
 
 /**
- * Reads `--name=value`, `--name value`, and the same with a short name. A switch may have `=true` or `=false`. If a flag is repeated, the
- * last value applies, unless it `repeats`.
+ * Reads `--name=value`, `--name value`, and the same with a short name. A switch may have `=true`
+ * or `=false`. If a flag is repeated, the last value applies, unless it `repeats`.
  *
  * @throws SettingsError for anything else, and for a flag without its value
  * @example readFlags({ flags: { nodes: { about: "…", value: "N" }, once: { about: "…" } } }, ["--nodes=5"]).flags // { nodes: "5", once: false }

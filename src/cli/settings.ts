@@ -4,7 +4,10 @@ import type { HostAccess } from "../daemons/pod/host-access.ts";
 import { isDnsLabel } from "../kube/index.ts";
 import { type Flag as Described, SettingsError, type Texts } from "./read-flags.ts";
 
-/** One setting of the operator: a flag and its environment variable. docs/reference/settings.md lists all of them. */
+/**
+ * One setting of the operator: a flag and its environment variable. docs/reference/settings.md
+ * lists all of them.
+ */
 export interface Setting extends Described {
   readonly flag: string;
   readonly env?: string;
@@ -109,7 +112,9 @@ export interface Settings {
   readonly logLevel: LogLevel;
   readonly logFormat: "json" | "text";
   readonly cephTransport: "librados" | "exec";
-  /** Milliseconds after which the operator scans a node's devices again; 0 disables periodic scans. */
+  /**
+   * Milliseconds after which the operator scans a node's devices again; 0 disables periodic scans.
+   */
   readonly deviceIntervalMs: number;
   /** Privileges that daemons need for host directories. */
   readonly hostAccess: HostAccess;
@@ -122,7 +127,10 @@ export interface Settings {
 
 export type LogLevel = "error" | "warn" | "info" | "debug";
 
-/** Reads flags, then environment variables, then defaults, which differ inside and outside a cluster. @throws SettingsError */
+/**
+ * Reads flags, then environment variables, then defaults, which differ inside and outside a
+ * cluster. @throws SettingsError
+ */
 export function readSettings(
   given: GivenSettings,
   env: Readonly<Record<string, string | undefined>>,
@@ -183,7 +191,9 @@ export function readSettings(
   };
 }
 
-/** The value, if it is a valid name of a namespace. `what` names the setting. @throws SettingsError */
+/**
+ * The value, if it is a valid name of a namespace. `what` names the setting. @throws SettingsError
+ */
 export function namespaceOf(what: string, value: string): string {
   if (isDnsLabel(value)) return value;
   throw new SettingsError(

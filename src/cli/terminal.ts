@@ -14,7 +14,10 @@ export interface Screen {
 /** 80 columns without colors, as in a file or a pipe. */
 export const plainScreen: Readonly<Screen> = { width: 80, paint: (_style, text) => text };
 
-/** The screen behind a stream. Only a terminal has its own width, and colors unless `NO_COLOR` is set or `TERM` is `dumb`. */
+/**
+ * The screen behind a stream. Only a terminal has its own width, and colors unless `NO_COLOR` is
+ * set or `TERM` is `dumb`.
+ */
 export function screenOf(
   { isTTY, columns }: { readonly isTTY?: boolean; readonly columns?: number },
   env: Readonly<Record<string, string | undefined>>,
@@ -28,8 +31,9 @@ export function screenOf(
 const lengthOf = (text: string): number => stripVTControlCharacters(text).length;
 
 /**
- * Breaks a text at spaces into lines of at most `width` columns, without a final newline. The first line starts with `first`, the others
- * with `rest`. A word that is too long stays whole, so that users can copy it.
+ * Breaks a text at spaces into lines of at most `width` columns, without a final newline. The first
+ * line starts with `first`, the others with `rest`. A word that is too long stays whole, so that
+ * users can copy it.
  */
 export function wrap(text: string, width: number, first = "", rest = first): string {
   const lines: string[] = [];
@@ -70,8 +74,9 @@ const chars: Readonly<Record<string, string>> = Object.fromEntries(
 );
 
 /**
- * A table without borders, as kubectl prints them, with a final newline. If it is wider than the screen, its widest columns shrink and
- * their cells continue on further lines. `right` has the headings of the columns with numbers. An empty `head` prints no headings.
+ * A table without borders, as kubectl prints them, with a final newline. If it is wider than the
+ * screen, its widest columns shrink and their cells continue on further lines. `right` has the
+ * headings of the columns with numbers. An empty `head` prints no headings.
  */
 export function table(
   head: readonly string[],

@@ -17,8 +17,8 @@ interface Streams {
 }
 
 /**
- * Runs `jackdaw tools`: one of Ceph's programs as the admin, in a mon's Pod. `line` is its name and arguments. Passes its output on
- * unchanged, and resolves to its exit code.
+ * Runs `jackdaw tools`: one of Ceph's programs as the admin, in a mon's Pod. `line` is its name and
+ * arguments. Passes its output on unchanged, and resolves to its exit code.
  *
  * @throws SettingsError, ConfigurationError, KubeError
  */
@@ -87,7 +87,10 @@ export async function runTool(
   });
 }
 
-/** A flag of this command among the program's arguments, where kubectl's users put it. Ceph's own `-n` takes a name such as `client.a`. */
+/**
+ * A flag of this command among the program's arguments, where kubectl's users put it. Ceph's own
+ * `-n` takes a name such as `client.a`.
+ */
 function misplacedFlag(line: readonly string[]): string | undefined {
   const words = line.includes("--") ? line.slice(0, line.indexOf("--")) : line;
   const isNamespace = (word: string, index: number) =>

@@ -51,7 +51,10 @@ export function assemble<Service>(
   return { run: (stop) => installed.then(() => manager.run(stop)) };
 }
 
-/** Creates the CRDs of all declared kinds, and the rights that the operator's manifests would, unless an earlier process has. */
+/**
+ * Creates the CRDs of all declared kinds, and the rights that the operator's manifests would,
+ * unless an earlier process has.
+ */
 function install(kube: FakeKube, name: string, manager: ControllerManager): void {
   const store = typedStore(kube.store);
   if (store.get(ClusterRole, { name }) !== undefined) return;
@@ -86,7 +89,9 @@ function install(kube: FakeKube, name: string, manager: ControllerManager): void
   });
 }
 
-/** Another operator's kind may be in a group of Kubernetes itself, as those of the Gateway API are. */
+/**
+ * Another operator's kind may be in a group of Kubernetes itself, as those of the Gateway API are.
+ */
 export function asInstalledByOthers(crd: CustomResourceDefinition): CustomResourceDefinition {
   const annotations = {
     "api-approved.kubernetes.io": "unapproved, simulated",

@@ -2,15 +2,26 @@ import type { VirtualClock } from "../simkube/index.ts";
 import type { SimProcess } from "./sim-process.ts";
 import { type Interference, tapCall } from "./tap.ts";
 
-/** Wraps the operator's calls of anything but Kubernetes, so that they meet faults. No virtual time passes while one takes real time. */
+/**
+ * Wraps the operator's calls of anything but Kubernetes, so that they meet faults. No virtual time
+ * passes while one takes real time.
+ */
 export interface Calls {
-  /** A call that changes nothing, such as a lookup or WebCrypto. The first one of each name can fail or be slow. */
+  /**
+   * A call that changes nothing, such as a lookup or WebCrypto. The first one of each name can fail
+   * or be slow.
+   */
   readonly query: <T>(name: string, ask: () => T | Promise<T>) => Promise<T>;
-  /** A call that changes a service. Each one can time out with or without effect, be slow, or be the last act of its process. */
+  /**
+   * A call that changes a service. Each one can time out with or without effect, be slow, or be the
+   * last act of its process.
+   */
   readonly command: <T>(name: string, act: () => T | Promise<T>) => Promise<T>;
 }
 
-/** Runs calls one after the other while the world stands still, so that real time decides no order. */
+/**
+ * Runs calls one after the other while the world stands still, so that real time decides no order.
+ */
 export interface CallQueue {
   readonly add: <T>(act: () => T | Promise<T>) => Promise<T>;
   readonly finish: () => Promise<void>;

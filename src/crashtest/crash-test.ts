@@ -9,18 +9,26 @@ export type TestFunction = (name: string, run: () => Promise<void>, timeoutMs?: 
 
 export interface CrashTestOptions<Service = undefined, Kind extends AnyFaultKind = FaultKind>
   extends Scenario<Service, Kind> {
-  /** Registers a test; the global `test` or `it` if absent. Pass it for node:test, and for vitest without globals. */
+  /**
+   * Registers a test; the global `test` or `it` if absent. Pass it for node:test, and for vitest
+   * without globals.
+   */
   readonly test?: TestFunction | undefined;
 }
 
-/** Plans run in virtual time and end by themselves; the limit only has to exceed the runners' defaults of a few seconds. */
+/**
+ * Plans run in virtual time and end by themselves; the limit only has to exceed the runners'
+ * defaults of a few seconds.
+ */
 const timeoutMs = 600_000;
 const mostShown = 3;
 
 /**
- * Registers a test for each workload, which runs it once for each fault at each place. Every plan must pass the workload's `check` and
- * the `invariant`, end as the run without a fault does, create and delete the same objects, and leave nothing to do for a new operator.
- * A failure prints the command that repeats its plan: with `CRASH_PLAN=workload/plan`, only that plan runs, and a failure has a timeline.
+ * Registers a test for each workload, which runs it once for each fault at each place. Every plan
+ * must pass the workload's `check` and the `invariant`, end as the run without a fault does, create
+ * and delete the same objects, and leave nothing to do for a new operator. A failure prints the
+ * command that repeats its plan: with `CRASH_PLAN=workload/plan`, only that plan runs, and a
+ * failure has a timeline.
  *
  * @throws Error if there is no workload, two have one name, or there is no test function.
  */
@@ -54,7 +62,8 @@ export function crashTest<Service = undefined>(
         `CRASH_PLAN=${quote(`${workload.name}/${plan}`)} ${commandFor(file, process.env)}`;
       if (report.failures.length > 0) throw new Error(explain(report, repeat, only !== undefined));
     };
-    // jest and vitest take the limit as the third argument, node:test ignores it there and has none, mocha's tests have a method
+    // jest and vitest take the limit as the third argument, node:test ignores it there and has
+    // none, mocha's tests have a method
     const registered = test(`${workload.name} survives every fault`, run, timeoutMs as never) as
       | { timeout?: unknown }
       | undefined;
@@ -97,7 +106,10 @@ function explain(
   ].join("\n");
 }
 
-/** The command that runs one test file. A script of package.json comes first, because it has the options that the runner needs. */
+/**
+ * The command that runs one test file. A script of package.json comes first, because it has the
+ * options that the runner needs.
+ */
 export function commandFor(
   file: string | undefined,
   env: Readonly<Record<string, string | undefined>>,

@@ -21,8 +21,8 @@ export interface Downtime {
   /** The user is about to act. */
   onUserAction(): void;
   /**
-   * Whether a later action in the downtime has changed the service, or an object that was already written in it. Then no operator saw the
-   * state in between.
+   * Whether a later action in the downtime has changed the service, or an object that was already
+   * written in it. Then no operator saw the state in between.
    */
   hasHiddenAState(): boolean;
 }

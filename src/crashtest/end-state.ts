@@ -1,10 +1,16 @@
 import { fieldsOf, type SimObject } from "../simkube/index.ts";
 import { changedLines, pathOf } from "./lines.ts";
 
-/** The result of a plan: the lines of each object (`Secret default/token`), with masks for random values. */
+/**
+ * The result of a plan: the lines of each object (`Secret default/token`), with masks for random
+ * values.
+ */
 export type EndState = ReadonlyMap<string, string>;
 
-/** How an end differs from the wanted one, in sentences. The predicates get a thing, a thing with the path of a line, or a changed line. */
+/**
+ * How an end differs from the wanted one, in sentences. The predicates get a thing, a thing with
+ * the path of a line, or a changed line.
+ */
 export function endDifferences(
   wanted: EndState,
   end: EndState,
@@ -60,7 +66,10 @@ function withoutHash(labels: Readonly<Record<string, string>> | undefined): obje
   return labels === undefined ? undefined : others;
 }
 
-/** An object as ends are compared by it. `hasMoved` names the conditions whose transition time moved although their status did not. */
+/**
+ * An object as ends are compared by it. `hasMoved` names the conditions whose transition time moved
+ * although their status did not.
+ */
 export function shownObject(
   object: SimObject,
   alive: ReadonlySet<string | undefined>,

@@ -1,4 +1,7 @@
-/** Ways in which a write to Kubernetes can go wrong. The write happens, unless the text says otherwise. */
+/**
+ * Ways in which a write to Kubernetes can go wrong. The write happens, unless the text says
+ * otherwise.
+ */
 export const writeFaults = {
   kill: "the operator is stopped right after it",
   hang: "its answer never comes, and the operator is stopped 2 s later",
@@ -39,10 +42,16 @@ export const watchFaults = {
   gone: "the watch ends before it, and the versions since then are forgotten",
 } as const;
 
-/** How long no operator runs under the fault `down`, in milliseconds. It is shorter than `watch:freeze`, so it adds no longer delay. */
+/**
+ * How long no operator runs under the fault `down`, in milliseconds. It is shorter than
+ * `watch:freeze`, so it adds no longer delay.
+ */
 export const downtimeMs = 10_000;
 
-/** What goes wrong, once. `at` counts from 1 within what the operator does after the workload's own act. */
+/**
+ * What goes wrong, once. `at` counts from 1 within what the operator does after the workload's own
+ * act.
+ */
 export type Fault =
   | { readonly type: "none" }
   | { readonly type: "write"; readonly how: keyof typeof writeFaults; readonly at: number }
@@ -55,7 +64,10 @@ export type Fault =
   /** Two operators work at the same time, without asking each other. */
   | { readonly type: "twoOperators" };
 
-/** Programs list all members of `Fault` in tables and switches, so further faults go here. Programs must expect more of them. */
+/**
+ * Programs list all members of `Fault` in tables and switches, so further faults go here. Programs
+ * must expect more of them.
+ */
 export type AnyFault =
   | Fault
   /** No operator runs during the user's nth action; the first is the workload's own act. */

@@ -1,6 +1,7 @@
 /**
- * Crash testing for controllers: a workload runs on a simulated Kubernetes once for each fault at each place, and must always end the
- * same. Anything that is not exported here is internal and may change.
+ * Crash testing for controllers: a workload runs on a simulated Kubernetes once for each fault at
+ * each place, and must always end the same. Anything that is not exported here is internal and may
+ * change.
  */
 
 export type { Calls } from "./calls.ts";

@@ -27,7 +27,10 @@ export interface FaultInterference<Command> extends Interference<Command> {
   hasCome(): boolean;
   /** From here on no fault comes. */
   end(): void;
-  /** The number of delivered changes, and of requests that found no API server and will be sent again. */
+  /**
+   * The number of delivered changes, and of requests that found no API server and will be sent
+   * again.
+   */
   stirs(): number;
 }
 

@@ -51,7 +51,10 @@ export interface Journal<Command = unknown> {
   ask(question: string): number | undefined;
   /** A change by others reaches an operator. */
   watchEvent(): number | undefined;
-  /** The user acts at this time; returns the number of the action, if it is new. All that a user does in one moment is one action. */
+  /**
+   * The user acts at this time; returns the number of the action, if it is new. All that a user
+   * does in one moment is one action.
+   */
   userAction?(now: number): number | undefined;
   counts(): JournalCounts;
   entries(): JournalEntries<Command>;

@@ -1,4 +1,7 @@
-/** A JSON value as lines `path: value`, one for each leaf, in order: elements of a list go by their name or type where they have one. */
+/**
+ * A JSON value as lines `path: value`, one for each leaf, in order: elements of a list go by their
+ * name or type where they have one.
+ */
 export function linesOf(value: unknown, path = ""): string[] {
   if (Array.isArray(value)) {
     if (value.length === 0) return [`${path}: []`];
@@ -37,7 +40,10 @@ export function pathOf(line: string): string {
   return colon < 0 ? line : line.slice(0, colon);
 }
 
-/** `- path: old` and `+ path: new` of each line that is in one of them only, in the order of their paths. */
+/**
+ * `- path: old` and `+ path: new` of each line that is in one of them only, in the order of their
+ * paths.
+ */
 export function changedLines(was: string, is: string): string[] {
   const [before, after] = [was.split("\n"), is.split("\n")];
   const [known, now] = [new Set(before), new Set(after)];

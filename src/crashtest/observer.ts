@@ -2,7 +2,10 @@ import { fieldsOf, type KubeStore, type SimObject } from "../simkube/index.ts";
 import { type EndState, shownMeta, shownObject } from "./end-state.ts";
 import { linesOf } from "./lines.ts";
 
-/** Follows a store, and describes it without what chance decides: UIDs, times, generated names, addresses and nodes. */
+/**
+ * Follows a store, and describes it without what chance decides: UIDs, times, generated names,
+ * addresses and nodes.
+ */
 export interface Observer {
   /** Counts creations and deletions from now on. */
   begin(): void;
@@ -12,7 +15,10 @@ export interface Observer {
   end(service: unknown): EndState;
 }
 
-/** How many events there are depends on the faults, and a Lease exists only in plans with an election. */
+/**
+ * How many events there are depends on the faults, and a Lease exists only in plans with an
+ * election.
+ */
 export const isIgnored = (kind: string): boolean =>
   kind === "Event" || kind === "Lease" || kind === "CustomResourceDefinition";
 
@@ -26,8 +32,9 @@ export const idOf = (
 ): string => `${kind} ${namespace === undefined ? "" : `${namespace}/`}${name}`;
 
 /**
- * Must be created before the objects that it is to mask. With `forgivesOrphans`, a child that is created after its owner's deletion is no
- * effect: a process that stands still between its last check and its write cannot avoid that, and Kubernetes deletes the child at once.
+ * Must be created before the objects that it is to mask. With `forgivesOrphans`, a child that is
+ * created after its owner's deletion is no effect: a process that stands still between its last
+ * check and its write cannot avoid that, and Kubernetes deletes the child at once.
  */
 export function observe(
   store: KubeStore,
@@ -95,7 +102,10 @@ function shownPod(pod: SimObject, alive: ReadonlySet<string | undefined>): objec
   return { metadata: shownMeta(pod, alive), spec, status: { phase, ready: ready?.["status"] } };
 }
 
-/** JSON that also shows Maps and Sets, without their order. Test runners load code in other realms, where `instanceof` fails. */
+/**
+ * JSON that also shows Maps and Sets, without their order. Test runners load code in other realms,
+ * where `instanceof` fails.
+ */
 export function jsonOf(state: unknown): string {
   return JSON.stringify(state ?? null, (_key, value: unknown) => {
     const tag = Object.prototype.toString.call(value);

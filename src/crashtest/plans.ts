@@ -12,21 +12,26 @@ import type { JournalCounts } from "./journal.ts";
 import { viewedWrite } from "./views.ts";
 
 /**
- * How many places share the faults of answers and of changes that reach the operator: as many as there are faults of each, so that every place
- * gets one of them. These faults differ in how long the operator's view is old, and with all of them at each place they are half of all plans.
+ * How many places share the faults of answers and of changes that reach the operator: as many as
+ * there are faults of each, so that every place gets one of them. These faults differ in how long
+ * the operator's view is old, and with all of them at each place they are half of all plans.
  */
 export const usualEvery = 3;
 
 interface PlanOptions {
   /** That of the workload. */
   readonly underFaults?: readonly AnyFaultKind[] | undefined;
-  /** Adds the plans `down`. Such a plan may rightly end otherwise if the testbed's `interference.hasHiddenAState()` is true. */
+  /**
+   * Adds the plans `down`. Such a plan may rightly end otherwise if the testbed's
+   * `interference.hasHiddenAState()` is true.
+   */
   readonly withDown?: boolean | undefined;
 }
 
 /**
- * Every plan for a workload, as follows from its places for faults: none, each fault at each write and command, and the faults
- * of answers and of changes by turns: each of them at one place in `every`. With 1 every place gets all of them.
+ * Every plan for a workload, as follows from its places for faults: none, each fault at each write
+ * and command, and the faults of answers and of changes by turns: each of them at one place in
+ * `every`. With 1 every place gets all of them.
  */
 export function plansFor(
   counts: JournalCounts,
@@ -76,8 +81,8 @@ export function plansFor(
 }
 
 /**
- * One plan in `share`, beginning at `turn`: with each turn from 0 on, all plans were run, each once. The plan without a fault is in each share, as
- * the others are compared with what it does.
+ * One plan in `share`, beginning at `turn`: with each turn from 0 on, all plans were run, each
+ * once. The plan without a fault is in each share, as the others are compared with what it does.
  */
 export function shareOf<F extends AnyFault = Fault>(
   plans: readonly F[],
@@ -86,7 +91,9 @@ export function shareOf<F extends AnyFault = Fault>(
   return plans.filter((fault, index) => fault.type === "none" || (index + turn) % share === 0);
 }
 
-/** Whether an old view differs from those of the other plans; at the first writes there are too few. */
+/**
+ * Whether an old view differs from those of the other plans; at the first writes there are too few.
+ */
 function isNoRepetition(fault: Fault): boolean {
   if (fault.type !== "write") return true;
   if (fault.how === "staleAct") return fault.at > 1;

@@ -9,33 +9,51 @@ export interface Doers {
   readonly planned: readonly TrackedClock[];
   /** What the simulation is about to do. */
   readonly sim: TrackedClock;
-  /** The operators that live: their timers, whether a pass runs or is about to, and whether one waits for another one to end. */
+  /**
+   * The operators that live: their timers, whether a pass runs or is about to, and whether one
+   * waits for another one to end.
+   */
   readonly operators: () => readonly {
     readonly timers: TrackedClock;
     readonly load: Pick<ProcessLoad, "isBusy" | "isInTrouble" | "retries" | "standsBy">;
   }[];
   /** When an external service next becomes otherwise by itself, in milliseconds since 1970. */
   readonly serviceDueAt: () => number | undefined;
-  /** Grows with each change to Kubernetes and to a service, with each change that a watch delivers, and with each request that will be sent again. */
+  /**
+   * Grows with each change to Kubernetes and to a service, with each change that a watch delivers,
+   * and with each request that will be sent again.
+   */
   readonly changes: () => number;
   /** Finishes the work that takes real time, so that no virtual time passes meanwhile. */
   readonly finishCalls?: (() => Promise<void>) | undefined;
-  /** The longest step of time while a watch is in trouble: a quiet one recovers without a timer. Up to the next timer if absent. */
+  /**
+   * The longest step of time while a watch is in trouble: a quiet one recovers without a timer. Up
+   * to the next timer if absent.
+   */
   readonly troubleStepMs?: number | undefined;
 }
 
-/** A timer that is due later than this is not waited for: a daemon that has crashed often is started again after minutes. */
+/**
+ * A timer that is due later than this is not waited for: a daemon that has crashed often is started
+ * again after minutes.
+ */
 const lookAheadMs = 75_000;
-/** A shorter timer of the simulation is work in progress, such as a Pod that ends or a controller that reacts. */
+/**
+ * A shorter timer of the simulation is work in progress, such as a Pod that ends or a controller
+ * that reacts.
+ */
 const onItsWayMs = 5_000;
-/** A shorter timer of an operator is work in progress too: a trigger that waits for further ones. */
+/**
+ * A shorter timer of an operator is work in progress too: a trigger that waits for further ones.
+ */
 const wakesSoonMs = 100;
 const longestMs = 3_600_000;
 
 /**
- * Lets time go on until nothing will change any more: users and faults have done all, no pass runs or is queued, and each timer of the
- * simulation and of an operator (a step that asked for another pass) has fired once since the last change or failed pass without another
- * one. With `restForMs`, nothing changes for so long, too. False if that takes more than an hour.
+ * Lets time go on until nothing will change any more: users and faults have done all, no pass runs
+ * or is queued, and each timer of the simulation and of an operator (a step that asked for another
+ * pass) has fired once since the last change or failed pass without another one. With `restForMs`,
+ * nothing changes for so long, too. False if that takes more than an hour.
  */
 export async function settle(doers: Doers, restForMs = 0): Promise<boolean> {
   const {

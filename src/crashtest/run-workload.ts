@@ -36,14 +36,18 @@ interface Outcome {
   readonly end: EndState;
   readonly effects: ReadonlyMap<string, number>;
   readonly counts: JournalCounts;
-  /** False if the operator could not see a state, of which it rightly leaves a trace in the other runs. */
+  /**
+   * False if the operator could not see a state, of which it rightly leaves a trace in the other
+   * runs.
+   */
   readonly isComparable: boolean;
   readonly result: FailedPlan;
 }
 
 /**
- * Runs a workload without a fault, and then once for each fault at each place; if the first run fails, no other follows. `only` selects
- * plans by their name or its beginning: `write`, `write:kill`, `write:kill:3`.
+ * Runs a workload without a fault, and then once for each fault at each place; if the first run
+ * fails, no other follows. `only` selects plans by their name or its beginning: `write`,
+ * `write:kill`, `write:kill:3`.
  *
  * @throws Error if `only` names no plan, or the workload's duration is invalid.
  */

@@ -1,7 +1,10 @@
 import { type Clock, sleepBy } from "../kube/index.ts";
 import { createTrackedClock, type TrackedClock } from "./tracked-clock.ts";
 
-/** A process that can be killed or made to stand still at any moment: nothing that happens to it afterwards gets through. */
+/**
+ * A process that can be killed or made to stand still at any moment: nothing that happens to it
+ * afterwards gets through.
+ */
 export interface SimProcess {
   /** The world's clock, as long as the process lives. */
   readonly clock: Clock;

@@ -38,11 +38,17 @@ export interface TestbedOptions<F extends AnyFault = Fault>
   readonly wipeStatus: () => void;
   /** When an external service next changes by itself, in milliseconds since 1970. */
   readonly serviceDueAt?: (() => number | undefined) | undefined;
-  /** The state of the external services as text, by which a plan `down` notices that the user changes it. */
+  /**
+   * The state of the external services as text, by which a plan `down` notices that the user
+   * changes it.
+   */
   readonly serviceState?: (() => string) | undefined;
 }
 
-/** Operators that are started again whenever they are stopped, with one fault to come. `Command` is what changes an external service. */
+/**
+ * Operators that are started again whenever they are stopped, with one fault to come. `Command` is
+ * what changes an external service.
+ */
 export interface Testbed<Command> {
   /** The clock of users: the world is not at rest while they have something planned. */
   readonly clock: VirtualClock;
@@ -60,28 +66,43 @@ export interface Testbed<Command> {
   readonly lastChange: () => number;
   readonly violated: (violation: string) => void;
   readonly violations: () => readonly string[];
-  /** Calls `act` 10 s after an operator has begun to stand still, with 20 s to go: another has not taken over yet. */
+  /**
+   * Calls `act` 10 s after an operator has begun to stand still, with 20 s to go: another has not
+   * taken over yet.
+   */
   readonly onPause: (act: () => void) => void;
   /** Starts one, or two where the fault asks for them. */
   readonly startOperators: () => void;
   readonly stopOperators: () => void;
-  /** Lets time go on until nothing changes any more, for at least `restForMs`; false if that takes more than an hour. */
+  /**
+   * Lets time go on until nothing changes any more, for at least `restForMs`; false if that takes
+   * more than an hour.
+   */
   readonly settle: (restForMs?: number) => Promise<boolean>;
   /** Lets exactly this much time pass, whatever happens. */
   readonly runFor: (ms: number) => Promise<void>;
 }
 
-/** What `createTestbed` returns. Programs may write a `Testbed` of their own, so new members go here. */
+/**
+ * What `createTestbed` returns. Programs may write a `Testbed` of their own, so new members go
+ * here.
+ */
 export interface CreatedTestbed<Command> extends Testbed<Command> {
   readonly interference: FaultInterference<Command> & Downtime;
   /** Starts one, whatever the fault. */
   readonly startOperator: () => void;
 }
 
-/** An operator that makes this many changes without rest is stopped, because an endless loop may not even let time pass. */
+/**
+ * An operator that makes this many changes without rest is stopped, because an endless loop may not
+ * even let time pass.
+ */
 const mostChanges = 2_000;
 
-/** A testbed without an operator. `crashTest` is built on it; use it directly for a harness with a simulation of its own. */
+/**
+ * A testbed without an operator. `crashTest` is built on it; use it directly for a harness with a
+ * simulation of its own.
+ */
 export function createTestbed<Command>(options: TestbedOptions<AnyFault>): CreatedTestbed<Command> {
   const {
     fault,
@@ -236,7 +257,10 @@ function hasRestarted(object: SimObject): boolean {
   );
 }
 
-/** What a user acts with. `onAction` is called before the workload's act, which follows `begin`, and before each write and timer. */
+/**
+ * What a user acts with. `onAction` is called before the workload's act, which follows `begin`, and
+ * before each write and timer.
+ */
 function createUser<Command>(
   {
     kube,

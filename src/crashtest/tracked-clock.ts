@@ -4,7 +4,9 @@ import { type Clock, sleepBy } from "../kube/index.ts";
 export interface TrackedClock extends Clock {
   /** How many timers wait. */
   pending(): number;
-  /** The latest due time up to `limit`, in milliseconds since 1970; undefined without such a timer. */
+  /**
+   * The latest due time up to `limit`, in milliseconds since 1970; undefined without such a timer.
+   */
   lastDueBy(limit: number): number | undefined;
   /** Whether a pending timer was set for at most `ms`. */
   hasTimerOf(ms: number): boolean;

@@ -35,7 +35,9 @@ export function viewedWrite(fault: AnyFault): number | undefined {
   return fault.how === "staleBetween" ? someBefore(fault.at) : undefined;
 }
 
-/** Views of what `store` has, for one fault. A view shows the world as it was just before the write. */
+/**
+ * Views of what `store` has, for one fault. A view shows the world as it was just before the write.
+ */
 export function createViews(store: KubeStore, fault: AnyFault): Views {
   const wanted = viewedWrite(fault);
   let view: View | undefined;

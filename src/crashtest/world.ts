@@ -36,7 +36,9 @@ import { createTrackedClock } from "./tracked-clock.ts";
 export interface Happening {
   /** Virtual milliseconds since the world began. */
   readonly ms: number;
-  /** `change`: of an object or the service. `problem`: a warning or an error in the operator's log. */
+  /**
+   * `change`: of an object or the service. `problem`: a warning or an error in the operator's log.
+   */
   readonly type: "change" | "problem" | "note";
   readonly text: string;
 }
@@ -47,7 +49,10 @@ export interface PlanWorld<Service> {
   readonly testbed: CreatedTestbed<string>;
   readonly observer: Observer;
   readonly timeline: readonly Happening[];
-  /** From now on, the operators' time of day is a thousand times slower than their timers. At a standstill, no Lease could be renewed. */
+  /**
+   * From now on, the operators' time of day is a thousand times slower than their timers. At a
+   * standstill, no Lease could be renewed.
+   */
   readonly slowDown: () => void;
 }
 

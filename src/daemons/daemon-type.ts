@@ -1,8 +1,9 @@
 import type { SettingFields } from "./diagnosis/setting-fields.ts";
 
 /**
- * One type of Ceph daemon: what all daemons of the type share. Each kind defines the rows of its own daemons, and `kinds/index.ts` joins
- * them in one table. The layers below the kinds know no type by name.
+ * One type of Ceph daemon: what all daemons of the type share. Each kind defines the rows of its
+ * own daemons, and `kinds/index.ts` joins them in one table. The layers below the kinds know no
+ * type by name.
  *
  * @example const mdsType: DaemonType = { type: "mds", app: "rook-ceph-mds", updateTurn: 4, selector: (id) => ({ ceph_daemon_id: id, mds: id }), … };
  */
@@ -23,7 +24,10 @@ export interface DaemonType {
   readonly caps?: Readonly<Record<string, string>>;
   /** The admin socket command that its probes run. */
   readonly question: string;
-  /** The values of `state` in that command's answer with which it serves: then its Pod is ready at once. If absent, that takes 5 to 10 s. */
+  /**
+   * The values of `state` in that command's answer with which it serves: then its Pod is ready at
+   * once. If absent, that takes 5 to 10 s.
+   */
   readonly servingStates?: readonly string[];
   /** How many periods of 5 s it may take to start before the kubelet restarts it. */
   readonly startupFailures: number;

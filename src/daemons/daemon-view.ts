@@ -22,18 +22,25 @@ export interface DaemonView {
   readonly lagging?: Stored<Pod> | undefined;
   /** Undefined for a type that Ceph does not list. */
   readonly inCeph: InCeph | undefined;
-  /** Whether its Pod has the newest template and is ready, and Ceph lists it without a transition. */
+  /**
+   * Whether its Pod has the newest template and is ready, and Ceph lists it without a transition.
+   */
   readonly isBack: boolean;
 }
 
-/** The one that counts among the Pods of a daemon. A finished one, such as an evicted Pod, counts only if there is no other. */
+/**
+ * The one that counts among the Pods of a daemon. A finished one, such as an evicted Pod, counts
+ * only if there is no other.
+ */
 export function currentPod(pods: readonly Stored<Pod>[]): Stored<Pod> | undefined {
   const staying = pods.filter(({ metadata }) => metadata.deletionTimestamp === undefined);
   const running = staying.filter((each) => !hasEnded(each));
   return running.find(isReady) ?? running[0] ?? staying[0];
 }
 
-/** What keeps a daemon from being back; undefined if it is back. `now` in milliseconds since 1970. */
+/**
+ * What keeps a daemon from being back; undefined if it is back. `now` in milliseconds since 1970.
+ */
 export function explainAway(
   { type, fields }: DaemonType,
   { name, isBack, found, pod: current, lagging, inCeph }: DaemonView,

@@ -1,8 +1,8 @@
 import { EndpointSlice, familyOf, type Named } from "../kube/index.ts";
 
 /**
- * The addresses of a Service without Pods, for daemons outside Kubernetes; `metadata` has the Service's name. A slice has one IP family: that
- * of the first address.
+ * The addresses of a Service without Pods, for daemons outside Kubernetes; `metadata` has the
+ * Service's name. A slice has one IP family: that of the first address.
  */
 export function endpointSlice(
   metadata: Named<EndpointSlice>["metadata"],

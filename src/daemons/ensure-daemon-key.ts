@@ -47,9 +47,11 @@ export interface KeyedDaemon {
 }
 
 /**
- * Ensures a daemon's key in its Secret and in Ceph, and rotates it if it is due. Ceph is authoritative for the key, the operator for its
- * capabilities. The Secret is created first: it lets the operator find and clean up a daemon that is no longer wanted, however much of it
- * exists. Undefined if another client has just created the Secret: its key counts, and a later pass imports it into Ceph.
+ * Ensures a daemon's key in its Secret and in Ceph, and rotates it if it is due. Ceph is
+ * authoritative for the key, the operator for its capabilities. The Secret is created first: it
+ * lets the operator find and clean up a daemon that is no longer wanted, however much of it exists.
+ * Undefined if another client has just created the Secret: its key counts, and a later pass imports
+ * it into Ceph.
  */
 export async function ensureDaemonKey(
   act: KeyAct,
@@ -74,7 +76,10 @@ export async function ensureDaemonKey(
   return current;
 }
 
-/** A key for Ceph to import: the one in the Secret, which the daemon may already use, or a new one. `isNew`: the Secret does not exist. */
+/**
+ * A key for Ceph to import: the one in the Secret, which the daemon may already use, or a new one.
+ * `isNew`: the Secret does not exist.
+ */
 async function keyFor(
   { kube, random }: KeyAct,
   { secret: { namespace = "", name = "" }, keyType, now, rotation }: KeyedDaemon,

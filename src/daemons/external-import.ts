@@ -54,7 +54,10 @@ export const absentAdminKey = "admin-secret";
 /** Where the JSON output of Rook's export script keeps the user. */
 const credentialsSecret = "rook-ceph-operator-creds";
 
-/** Reads the Secrets and the ConfigMap that Rook's import script, or `jackdaw export-external`, has made. */
+/**
+ * Reads the Secrets and the ConfigMap that Rook's import script, or `jackdaw export-external`, has
+ * made.
+ */
 export async function readImport(
   kube: StoredReader,
   namespace: string,
@@ -93,7 +96,9 @@ export async function readImport(
   };
 }
 
-/** Whether the Secret `rook-ceph-mon` was imported: it then has no key with which mons could start. */
+/**
+ * Whether the Secret `rook-ceph-mon` was imported: it then has no key with which mons could start.
+ */
 export function isImported(secret: Secret): boolean {
   return textIn(secret, "mon-secret") === absentMonKey;
 }
@@ -106,7 +111,10 @@ export function formatExternalMons(mons: readonly ExternalMon[]): string {
     .join(",");
 }
 
-/** The mons of a monmap. One with both protocols has the port of the older one, which stands for both, unless `prefersMsgr2` is set. */
+/**
+ * The mons of a monmap. One with both protocols has the port of the older one, which stands for
+ * both, unless `prefersMsgr2` is set.
+ */
 export function monsOfMap(
   { mons }: Pick<MonMap, "mons">,
   { prefersMsgr2 }: { readonly prefersMsgr2: boolean },
@@ -138,7 +146,10 @@ function parseExternalMons(text: string): ExternalMon[] {
   });
 }
 
-/** Only in a list without protocols does librados resolve names, and try both protocols on an unusual port. */
+/**
+ * Only in a list without protocols does librados resolve names, and try both protocols on an
+ * unusual port.
+ */
 function monHostOf(mons: readonly ExternalMon[]): string {
   const usual = mons.flatMap(({ address, port }) =>
     isIP(address) !== 0 && (port === msgr1Port || port === msgr2Port)

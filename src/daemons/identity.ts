@@ -14,7 +14,10 @@ export interface ClusterIdentity {
   readonly adminRecord?: KeyRecord | undefined;
 }
 
-/** The entries of the Secret with the records. They are data, so that every backup has them together with the keys. */
+/**
+ * The entries of the Secret with the records. They are data, so that every backup has them together
+ * with the keys.
+ */
 export const recordEntries = { mon: "mon-cephx-status", admin: "admin-cephx-status" } as const;
 
 /** Reads the identity from the Secret with Rook's keys; undefined if one is missing. */

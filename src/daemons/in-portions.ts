@@ -3,7 +3,10 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 /** A few milliseconds of work on daemons. */
 const portion = 100;
 
-/** Twice the connections to the API server. More would only hold their requests in memory, and make other passes queue behind them. */
+/**
+ * Twice the connections to the API server. More would only hold their requests in memory, and make
+ * other passes queue behind them.
+ */
 const mostAtOnce = 32;
 
 /** Whether work on each of these takes so long that a pass should let others run in between. */
@@ -29,7 +32,10 @@ export async function mapInPortions<T, R>(items: readonly T[], work: (item: T) =
   return results;
 }
 
-/** Like `Promise.all` of `items.map`, for work that may send requests: only some items are in progress, and none begins after a failure. */
+/**
+ * Like `Promise.all` of `items.map`, for work that may send requests: only some items are in
+ * progress, and none begins after a failure.
+ */
 export function mapSomeAtOnce<T, R>(
   items: readonly T[],
   work: (item: T) => Promise<R>,

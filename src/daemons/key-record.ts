@@ -2,7 +2,10 @@ import { type Deployment, type ObjectMeta, Secret, type StoredReader } from "../
 import { parseJson } from "../text.ts";
 import type { BuildContext } from "./pod/context.ts";
 
-/** The generation of a key, in the form of Rook's `status.cephx`. Ceph keeps none, so the operator writes it together with the key. */
+/**
+ * The generation of a key, in the form of Rook's `status.cephx`. Ceph keeps none, so the operator
+ * writes it together with the key.
+ */
 export interface KeyRecord {
   readonly keyGeneration: number;
   /** The version of Ceph when the key was created: `20.2.4-0`. */
@@ -14,10 +17,16 @@ export interface KeyRecord {
 /** The annotation with a `KeyRecord`: of a keyring's Secret, and of an OSD's Pods. */
 export const keyRecordAnnotation = "cephx-status";
 
-/** The annotation of Pods that names the key with which they start: `rook-ceph-mgr-a-keyring/2`. Its change restarts them. */
+/**
+ * The annotation of Pods that names the key with which they start: `rook-ceph-mgr-a-keyring/2`. Its
+ * change restarts them.
+ */
 export const keyIdAnnotation = "cephx-key-identifier";
 
-/** Reads a record from its JSON or from a status; undefined for anything else. Rook omits generation 0, which keys older than its records have. */
+/**
+ * Reads a record from its JSON or from a status; undefined for anything else. Rook omits generation
+ * 0, which keys older than its records have.
+ */
 export function keyRecordOf(value: unknown): KeyRecord | undefined {
   const found = typeof value === "string" ? parseJson(value) : value;
   if (typeof found !== "object" || found === null) return undefined;
@@ -39,7 +48,10 @@ export function generationOf(record: KeyRecord | undefined): number {
   return record?.keyGeneration ?? 1;
 }
 
-/** A key's own record, unless `inStatus`, an entry of `status.cephx`, shows that Rook has a later one. */
+/**
+ * A key's own record, unless `inStatus`, an entry of `status.cephx`, shows that Rook has a later
+ * one.
+ */
 export function recordOrRooks(
   own: KeyRecord | undefined,
   inStatus: unknown,
@@ -65,10 +77,16 @@ export function withRecord(metadata: ObjectMeta, record: KeyRecord | undefined):
   };
 }
 
-/** The generations of the keys that the operator has created on request, by the names of their Secrets. */
+/**
+ * The generations of the keys that the operator has created on request, by the names of their
+ * Secrets.
+ */
 export type KeyGenerations = ReadonlyMap<string, number>;
 
-/** Adds the records of Secrets, by their names. No generation decreases, so an outdated copy of a Secret restarts no daemon. */
+/**
+ * Adds the records of Secrets, by their names. No generation decreases, so an outdated copy of a
+ * Secret restarts no daemon.
+ */
 export function withRecords(
   known: KeyGenerations | undefined,
   records: Iterable<readonly [string, KeyRecord | undefined]>,
@@ -80,7 +98,10 @@ export function withRecords(
   return all;
 }
 
-/** The generations in a cluster's Secrets. Those in its Deployments count too, because a Secret may be lost. */
+/**
+ * The generations in a cluster's Secrets. Those in its Deployments count too, because a Secret may
+ * be lost.
+ */
 export async function readKeyGenerations(
   kube: StoredReader,
   { namespace, spec }: Pick<BuildContext, "namespace" | "spec">,

@@ -25,17 +25,23 @@ import {
 import { hasOnlyNewPods } from "./pod/pods.ts";
 import type { DeploymentChange } from "./rollout/roll-out.ts";
 
-/** Why no key is rotated now. `tooOld`: the wanted version of Ceph cannot do it. `update`: an update has to come first. */
+/**
+ * Why no key is rotated now. `tooOld`: the wanted version of Ceph cannot do it. `update`: an update
+ * has to come first.
+ */
 export type RotationObstacle = "tooOld" | "update";
 
-/** What the daemons of a cluster allow: the version for which keys can be rotated, or why none can. */
+/**
+ * What the daemons of a cluster allow: the version for which keys can be rotated, or why none can.
+ */
 export type KeySupport =
   | { readonly cephVersion: string; readonly hasTypes: boolean }
   | { readonly obstacle: RotationObstacle };
 
 /**
- * Decides by the versions in the Deployments and those that run. Daemons that lack the type aes256k cannot talk to those with such a key, so
- * an update that brings this type ends before a rotation begins. An external cluster has no plan, or one without daemons.
+ * Decides by the versions in the Deployments and those that run. Daemons that lack the type aes256k
+ * cannot talk to those with such a key, so an update that brings this type ends before a rotation
+ * begins. An external cluster has no plan, or one without daemons.
  */
 export function keySupport(
   plan: VersionPlan | undefined,
@@ -67,7 +73,10 @@ export interface Rotation {
   readonly type: CephxKeyType | undefined;
 }
 
-/** The rotation of the daemons' keys; undefined if the spec requests none, or if it is not possible now. */
+/**
+ * The rotation of the daemons' keys; undefined if the spec requests none, or if it is not possible
+ * now.
+ */
 export function rotationOf(
   settings: KeySettings,
   plan: VersionPlan,
@@ -94,7 +103,10 @@ export function firstRecord(rotation: Rotation | undefined): KeyRecord | undefin
   return isDue(rotation, undefined) ? rotation.record : undefined;
 }
 
-/** Gives a user its next key, and returns it. The present key stays valid until the next one is used; a repeated call returns the same key. */
+/**
+ * Gives a user its next key, and returns it. The present key stays valid until the next one is
+ * used; a repeated call returns the same key.
+ */
 export async function nextKey(ceph: Ceph, entity: string, { type }: Rotation): Promise<string> {
   const ciphers = type && (await readCiphers(ceph));
   // the command takes no type
@@ -111,7 +123,10 @@ export interface RotationFacts {
   readonly inStatus: unknown;
   /** Those of the cluster. */
   readonly deployments: readonly Deployment[];
-  /** Whether its daemons are the next to restart. A running daemon may read its keyring again, and so end the validity of its own key. */
+  /**
+   * Whether its daemons are the next to restart. A running daemon may read its keyring again, and
+   * so end the validity of its own key.
+   */
   readonly isTurn: () => Promise<boolean>;
 }
 
@@ -130,7 +145,10 @@ export function keyIn(secret: Secret | undefined, entity: string): string | unde
   )?.key;
 }
 
-/** The record of the key in the Secret `name`. For a Secret that was lost, it is in the Deployments that use it. */
+/**
+ * The record of the key in the Secret `name`. For a Secret that was lost, it is in the Deployments
+ * that use it.
+ */
 export function recordFor(
   name: string,
   secret: Secret | undefined,
@@ -165,8 +183,9 @@ export async function dueRecords(
 }
 
 /**
- * The key for the Secret of a user that Ceph knows; rotates it if it is due. The caller writes key and record in one request. At every
- * point, Ceph accepts both the key in the Secret and the one with which the daemons run.
+ * The key for the Secret of a user that Ceph knows; rotates it if it is due. The caller writes key
+ * and record in one request. At every point, Ceph accepts both the key in the Secret and the one
+ * with which the daemons run.
  */
 export async function currentKey(
   {
@@ -205,15 +224,17 @@ export async function currentKey(
   if (record === undefined || record.isInherited === true) return { key, record };
   const hasKey = (each: Deployment) =>
     keyIdOf(each)?.generation === record.keyGeneration && hasOnlyNewPods(each);
-  // a crash collector may not use its key for months, and a pass may have ended before `commitBeforeStart`
+  // a crash collector may not use its key for months, and a pass may have ended before
+  // `commitBeforeStart`
   if (keyIn(secret, entity) === pending && mounting(deployments, place.name).every(hasKey))
     await authCommitPending(ceph, entity);
   return { key: pending, record, isWaiting };
 }
 
 /**
- * Commits the pending key of a mgr or an MDS whose Deployment has just got it. The mons encrypt their keys for tickets with the committed
- * key, so such a daemon may abort if it starts first. Any earlier, an interrupted pass would leave a running daemon with an invalid key.
+ * Commits the pending key of a mgr or an MDS whose Deployment has just got it. The mons encrypt
+ * their keys for tickets with the committed key, so such a daemon may abort if it starts first. Any
+ * earlier, an interrupted pass would leave a running daemon with an invalid key.
  */
 export async function commitBeforeStart(
   { live, ceph }: { readonly live: Pick<KubeReader, "get">; readonly ceph: Ceph },

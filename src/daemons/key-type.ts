@@ -14,8 +14,9 @@ interface KeyUsers {
 }
 
 /**
- * The type of new keys: the one in the spec, else the strongest that every daemon supports, also during an update. Ceph 20.2.4 and later
- * warns about `aes` keys; a new cluster with only `aes256k` keys avoids that warning.
+ * The type of new keys: the one in the spec, else the strongest that every daemon supports, also
+ * during an update. Ceph 20.2.4 and later warns about `aes` keys; a new cluster with only `aes256k`
+ * keys avoids that warning.
  */
 export function keyTypeOf({ context, version, versions }: KeyUsers): CephxKeyType {
   const oldest = (versions && oldestImage(versions)) ?? version;

@@ -15,8 +15,9 @@ export interface KnownMon {
 }
 
 /**
- * The cluster's mons, from the endpoints ConfigMap, which users and tools such as `mons restore-quorum` may edit. If the ConfigMap is lost,
- * from the mons' Deployments. Empty for a new cluster.
+ * The cluster's mons, from the endpoints ConfigMap, which users and tools such as
+ * `mons restore-quorum` may edit. If the ConfigMap is lost, from the mons' Deployments. Empty for a
+ * new cluster.
  */
 export function knownMons(
   endpoints: ConfigMap | undefined,
@@ -66,8 +67,9 @@ export function byIndex(left: string, right: string): number {
 }
 
 /**
- * A mon's address, from the endpoints, its Deployment and its Service. Backup tools restore a Service with a new address, and a user can
- * mistype the endpoints. So the Service counts only if the Deployment confirms it, or if nothing else is left.
+ * A mon's address, from the endpoints, its Deployment and its Service. Backup tools restore a
+ * Service with a new address, and a user can mistype the endpoints. So the Service counts only if
+ * the Deployment confirms it, or if nothing else is left.
  */
 function addressOf({
   listed,

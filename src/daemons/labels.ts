@@ -24,7 +24,10 @@ export function daemonSelector(
 /** All labels of a daemon's Pod and Deployment. */
 export function daemonLabels(input: {
   namespace: string;
-  /** Name of the object that owns the daemon; `plural` is its resource name if it is not a CephCluster. */
+  /**
+   * Name of the object that owns the daemon; `plural` is its resource name if it is not a
+   * CephCluster.
+   */
   clusterName: string;
   plural?: string;
   operatorNamespace: string;
@@ -46,7 +49,10 @@ export function daemonLabels(input: {
   };
 }
 
-/** An object's name as a label value. A name that is too long becomes the first 32 hex digits of its SHA-256. */
+/**
+ * An object's name as a label value. A name that is too long becomes the first 32 hex digits of its
+ * SHA-256.
+ */
 function asLabelValue(name: string): string {
   return isLabelValue(name) ? name : createHash("sha256").update(name).digest("hex").slice(0, 32);
 }

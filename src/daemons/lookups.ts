@@ -1,11 +1,15 @@
-// A pass looks something up for each of thousands of daemons. These functions index a list at its first use, and the index goes with the list.
-// So the list must not change afterwards, as none of a `World` does. Results are in the order of the list.
+// A pass looks something up for each of thousands of daemons. These functions index a list at its
+// first use, and the index goes with the list. So the list must not change afterwards, as none of a
+// `World` does. Results are in the order of the list.
 
 import type { OsdMapEntry } from "../ceph/commands/osd.ts";
 import type { KubeObject, Node, Stored } from "../kube/index.ts";
 import { hostnameOf } from "./pod/schedulable-nodes.ts";
 
-/** Returns a function that calls `derive` only once for each of its arguments, which must be immutable. */
+/**
+ * Returns a function that calls `derive` only once for each of its arguments, which must be
+ * immutable.
+ */
 export function onceFor<From extends object, Derived>(
   derive: (from: From) => Derived,
 ): (from: From) => Derived {

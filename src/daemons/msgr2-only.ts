@@ -11,8 +11,8 @@ export function requestedMonPort({ network }: Pick<NormalizedClusterSpec, "netwo
 }
 
 /**
- * Whether the daemons use only msgr2: the spec requests it, and no mon still listens for clients of the older protocol. Such clients would
- * lose the other daemons, too.
+ * Whether the daemons use only msgr2: the spec requests it, and no mon still listens for clients of
+ * the older protocol. Such clients would lose the other daemons, too.
  */
 export function isMsgr2Only(
   spec: NormalizedClusterSpec,
@@ -28,8 +28,9 @@ export function isMsgr2Only(
 export const msgr2OnlyFlag = "--ms-bind-msgr1=false";
 
 /**
- * The spec by which clients connect. It goes on requiring msgr2 while a mon, OSD or MDS listens for nothing else, because the kernel's
- * clients speak only one protocol, and those daemons restart one after the other.
+ * The spec by which clients connect. It goes on requiring msgr2 while a mon, OSD or MDS listens for
+ * nothing else, because the kernel's clients speak only one protocol, and those daemons restart one
+ * after the other.
  */
 export function specForClients(
   spec: NormalizedClusterSpec,

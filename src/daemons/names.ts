@@ -1,10 +1,14 @@
 import type { Applier } from "../kube/index.ts";
 
 /**
- * Names of objects that several kinds use. They are Rook's, and other tools rely on them: the toolbox, the kubectl plugin, CSI, dashboards.
+ * Names of objects that several kinds use. They are Rook's, and other tools rely on them: the
+ * toolbox, the kubectl plugin, CSI, dashboards.
  */
 export const names = {
-  /** Secret: fsid and the keys of mon. and client.admin. The cluster's identity, which cannot be derived from anything else. */
+  /**
+   * Secret: fsid and the keys of mon. and client.admin. The cluster's identity, which cannot be
+   * derived from anything else.
+   */
   identity: "rook-ceph-mon",
   /** ConfigMap: the mons and their addresses. */
   endpoints: "rook-ceph-mon-endpoints",
@@ -14,7 +18,10 @@ export const names = {
   override: "rook-config-override",
   /** ConfigMap of `jackdaw recover`: while it exists, all kinds leave the cluster alone. */
   recovery: "jackdaw-recovery",
-  /** ConfigMap that `jackdaw shutdown` creates and `jackdaw start` deletes: while it exists, all kinds leave the cluster alone. */
+  /**
+   * ConfigMap that `jackdaw shutdown` creates and `jackdaw start` deletes: while it exists, all
+   * kinds leave the cluster alone.
+   */
   shutdown: "jackdaw-shutdown",
   /** ConfigMap: the dead nodes that the operator has fenced, each under its name. */
   fences: "jackdaw-fences",
@@ -28,11 +35,15 @@ export const apps = {
 /** The operator's field manager for server-side apply. */
 export const fieldManager = "jackdaw";
 
-/** The operator, and the field managers whose objects it takes over completely: Rook creates objects of the same names. */
+/**
+ * The operator, and the field managers whose objects it takes over completely: Rook creates objects
+ * of the same names.
+ */
 export const applier: Readonly<Applier & { imageVariable: string }> = {
   fieldManager,
   predecessors: ["rook"],
-  // after a restore from a backup, and in objects that are older than Kubernetes 1.18, Rook's fields have other managers
+  // after a restore from a backup, and in objects that are older than Kubernetes 1.18, Rook's
+  // fields have other managers
   predecessorFields: [
     ["f:metadata", "f:labels", "f:rook-version"],
     [
@@ -48,7 +59,10 @@ export const applier: Readonly<Applier & { imageVariable: string }> = {
   imageVariable: "CONTAINER_IMAGE",
 };
 
-/** The service account of daemons that do not use the Kubernetes API; manifests/common.yaml creates it. */
+/**
+ * The service account of daemons that do not use the Kubernetes API; manifests/common.yaml creates
+ * it.
+ */
 export const serviceAccounts = {
   default: "rook-ceph-default",
 } as const;

@@ -14,8 +14,8 @@ import type { KeyringEntry } from "../ceph/keyring.ts";
 import { generationOf, type KeyRecord, keyRecordOf, recordOrRooks } from "./key-record.ts";
 
 /**
- * The record of a user whose key need not be in a Secret, so Ceph's store of keys and values has it. `replaces` is the digest of the key that
- * this generation has yet to replace.
+ * The record of a user whose key need not be in a Secret, so Ceph's store of keys and values has
+ * it. `replaces` is the digest of the key that this generation has yet to replace.
  */
 type UserRecord = KeyRecord & { readonly replaces?: string | undefined };
 
@@ -41,7 +41,9 @@ async function writeRecord(ceph: Ceph, entity: string, record: UserRecord): Prom
   await configKeySet(ceph, placeOf(entity), JSON.stringify(record));
 }
 
-/** Records the generation of a user that does not exist yet, so that its first key is not rotated. */
+/**
+ * Records the generation of a user that does not exist yet, so that its first key is not rotated.
+ */
 export async function recordFirstKey(
   ceph: Ceph,
   entity: string,
@@ -59,7 +61,10 @@ export async function removeKeyRecord(ceph: Ceph, entity: string): Promise<void>
   if (await configKeyExists(ceph, placeOf(entity))) await configKeyRemove(ceph, placeOf(entity));
 }
 
-/** The generation of the key that has to replace this one: for a higher generation in the spec, or for another type. Undefined if it stays. */
+/**
+ * The generation of the key that has to replace this one: for a higher generation in the spec, or
+ * for another type. Undefined if it stays.
+ */
 export function nextGeneration(
   { isRotated, generation, type }: KeySettings,
   present: number,
@@ -83,8 +88,9 @@ export type Rotatable<Obstacle> =
   | { readonly obstacle: Obstacle };
 
 /**
- * Rotates the key of a client outside the cluster if it is due, exactly once, wherever the operator is interrupted. Ceph refuses the old key
- * at once. `inStatus` is the entry of `status.cephx` for it; `prepare` runs only for a key that is due.
+ * Rotates the key of a client outside the cluster if it is due, exactly once, wherever the operator
+ * is interrupted. Ceph refuses the old key at once. `inStatus` is the entry of `status.cephx` for
+ * it; `prepare` runs only for a key that is due.
  */
 export async function rotateUserKey<Obstacle>(
   ceph: Ceph,

@@ -11,18 +11,25 @@ export type UnsupportedDaemon = {
   readonly daemon: string;
 } & (
   | { readonly storage: UnsupportedStorage }
-  /** Rook knows its node by this label (`ROOK_CUSTOM_HOSTNAME_LABEL`), whose values this operator would take for hostnames. */
+  /**
+   * Rook knows its node by this label (`ROOK_CUSTOM_HOSTNAME_LABEL`), whose values this operator
+   * would take for hostnames.
+   */
   | { readonly storage: "nodeLabel"; readonly label: string }
 );
 
-/** The version of Rook that wrote a Deployment, such as `v1.20.6`; undefined for one of this operator. */
+/**
+ * The version of Rook that wrote a Deployment, such as `v1.20.6`; undefined for one of this
+ * operator.
+ */
 export function rookVersionOf({ metadata }: Deployment): string | undefined {
   return metadata.labels?.["rook-version"];
 }
 
 /**
- * The mons and OSDs among these Deployments whose storage this operator does not support or would not find. Rook records an OSD's storage
- * in its labels and in the variables of its containers (pkg/operator/ceph/cluster/osd/spec.go).
+ * The mons and OSDs among these Deployments whose storage this operator does not support or would
+ * not find. Rook records an OSD's storage in its labels and in the variables of its containers
+ * (pkg/operator/ceph/cluster/osd/spec.go).
  */
 export function unsupportedDaemons(deployments: readonly Deployment[]): UnsupportedDaemon[] {
   return deployments
@@ -38,7 +45,10 @@ export function unsupportedDaemons(deployments: readonly Deployment[]): Unsuppor
     .sort((a, b) => a.daemon.localeCompare(b.daemon, "en", { numeric: true }));
 }
 
-/** Judges by the content too: field managers are lost in a restore from a backup. The labels of the spec may say anything on other Deployments. */
+/**
+ * Judges by the content too: field managers are lost in a restore from a backup. The labels of the
+ * spec may say anything on other Deployments.
+ */
 const isByRook = onceFor(
   (deployment: Deployment): boolean =>
     rookVersionOf(deployment) !== undefined ||
@@ -74,7 +84,10 @@ function storageOf({ metadata: { labels }, spec }: Deployment): UnsupportedStora
     : undefined;
 }
 
-/** The label that pins the daemon to its node, if that is not the hostname. A mon on a volume claim needs no node. */
+/**
+ * The label that pins the daemon to its node, if that is not the hostname. A mon on a volume claim
+ * needs no node.
+ */
 function otherNodeLabelOf({ spec }: Deployment): string | undefined {
   const { nodeSelector = {}, volumes = [] } = spec?.template.spec ?? {};
   const isFree = volumes.some(({ persistentVolumeClaim }) => persistentVolumeClaim !== undefined);

@@ -13,8 +13,9 @@ import {
 import { appOf } from "./labels.ts";
 
 /**
- * The spec that applies to an existing cluster with these Deployments: without its invalid settings. If daemons run with such a setting,
- * it has their value, so that a typing error restarts none of them. A valid spec is returned as it is.
+ * The spec that applies to an existing cluster with these Deployments: without its invalid
+ * settings. If daemons run with such a setting, it has their value, so that a typing error restarts
+ * none of them. A valid spec is returned as it is.
  */
 export function usableSpec(
   spec: CephClusterSpec,
@@ -72,7 +73,9 @@ function without(
   }
 }
 
-/** A copy with another value at a path such as `monitoring.interval`; undefined removes the field. */
+/**
+ * A copy with another value at a path such as `monitoring.interval`; undefined removes the field.
+ */
 function withField<T extends object>(object: T, path: string, value: unknown): T {
   const [key = "", ...rest] = path.split(".");
   const { [key]: old, ...others } = object as Record<string, object | undefined>;
@@ -80,7 +83,10 @@ function withField<T extends object>(object: T, path: string, value: unknown): T
   return (changed === undefined ? others : { ...others, [key]: changed }) as T;
 }
 
-/** The spec selects no device, and changes no existing OSD. With `rootOf`, it has the CRUSH root of the OSDs among these Deployments. */
+/**
+ * The spec selects no device, and changes no existing OSD. With `rootOf`, it has the CRUSH root of
+ * the OSDs among these Deployments.
+ */
 function withoutNewOsds(
   spec: CephClusterSpec,
   rootOf: readonly Deployment[] | undefined,
@@ -136,7 +142,10 @@ function withRunningLimit(
   return withField(spec, "storage.nodes", nodes);
 }
 
-/** Whether a Deployment takes its resources from this place in the spec. An OSD prefers those of its node, then those of its class. */
+/**
+ * Whether a Deployment takes its resources from this place in the spec. An OSD prefers those of its
+ * node, then those of its class.
+ */
 function usesResources(
   deployment: Deployment,
   key: ResourcesKey,
@@ -176,7 +185,10 @@ function flagOf(deployment: Deployment, prefix: string): string | undefined {
 const flagOfOsds = (deployments: readonly Deployment[], prefix: string): string | undefined =>
   mostCommon(osdsIn(deployments).map((osd) => flagOf(osd, prefix)));
 
-/** If daemons differ, the others follow the majority, so the choice stays the same from pass to pass. */
+/**
+ * If daemons differ, the others follow the majority, so the choice stays the same from pass to
+ * pass.
+ */
 function mostCommon<T>(values: readonly T[]): T | undefined {
   return [...Map.groupBy(values, (value) => value).values()].sort(
     (a, b) => b.length - a.length,

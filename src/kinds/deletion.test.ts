@@ -32,7 +32,10 @@ const pairOrders = (some: readonly Kind[]) =>
 const turningOrders = (some: readonly Kind[]) =>
   some.map((_, index) => [...some.slice(index), ...some.slice(0, index)]);
 
-/** Kinds that depend on each other, each after those that it needs. All orders of all kinds would take too long. */
+/**
+ * Kinds that depend on each other, each after those that it needs. All orders of all kinds would
+ * take too long.
+ */
 const namedFamilies = [
   {
     kinds: named(

@@ -50,7 +50,10 @@ test("a file system whose Pods Kubernetes refuses says so", async () => {
 const nodes = ["node1", "node2", "node3"].map((name) => ({ name, devices: [{ name: "sdb" }] }));
 const denied = 'admission webhook "policy.example.com" denied the request';
 
-/** An object that the API server rejects, and another one that a user has deleted: the operator restores it. */
+/**
+ * An object that the API server rejects, and another one that a user has deleted: the operator
+ * restores it.
+ */
 interface Rejection {
   /** `Job`, or `Secret rook-ceph-mgr-b-keyring`; absent if the spec alone causes it. */
   readonly object?: string;

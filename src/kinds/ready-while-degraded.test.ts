@@ -47,7 +47,10 @@ const start = () =>
     return world;
   });
 
-/** The same, over an hour after the disk of osd.3 has died: Ceph has marked it out, and the operator has inspected its node again. */
+/**
+ * The same, over an hour after the disk of osd.3 has died: Ceph has marked it out, and the operator
+ * has inspected its node again.
+ */
 const withDeadDisk = () =>
   shared("dead disk", async () => {
     const world = await start();

@@ -5,7 +5,10 @@ import { CephCluster } from "../api/ceph-cluster/ceph-cluster.ts";
 
 const key = { namespace: "rook-ceph", name: "rook-ceph" };
 
-/** Strings of the status that scripts, dashboards and GitOps tools wait for, because Rook writes them. No change of words may touch them. */
+/**
+ * Strings of the status that scripts, dashboards and GitOps tools wait for, because Rook writes
+ * them. No change of words may touch them.
+ */
 describe("the strings that clients of Rook rely on", () => {
   let world: TestWorld;
   const status = async () => (await world.cluster()).status;

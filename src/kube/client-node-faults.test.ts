@@ -1,5 +1,5 @@
-// Each test shows a fault of client-node for which src/kube has code of its own. If one fails after an update, the library has mended the
-// fault: delete the test, and the code that its group names.
+// Each test shows a fault of client-node for which src/kube has code of its own. If one fails after
+// an update, the library has mended the fault: delete the test, and the code that its group names.
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import type { IncomingMessage, RequestListener } from "node:http";
 import { createServer, get, type RequestOptions } from "node:https";
@@ -165,7 +165,8 @@ describe("client/connections.ts and proxy.ts, because KubeConfig's agent", () =>
     const proxy = await startHttpProxy(port, "me:word");
     toClose.push(proxy);
     jest.replaceProperty(process, "env", { HTTPS_PROXY: `http://me:word@127.0.0.1:${proxy.port}` });
-    // no rule exempts this address from the proxy, and a direct connection to it stays on this machine
+    // no rule exempts this address from the proxy, and a direct connection to it stays on this
+    // machine
     await ask(configOf({}, { server: `https://0.0.0.0:${port}`, tlsServerName: "localhost" }));
     expect(proxy.asked).toEqual([]);
   });

@@ -2,16 +2,23 @@
 export interface Clock {
   /** Milliseconds since 1970. May jump in both directions, so durations use `monotonicMs`. */
   now(): number;
-  /** Milliseconds since an arbitrary start, which never jump and are never negative. Without it, durations are measured with `now`. */
+  /**
+   * Milliseconds since an arbitrary start, which never jump and are never negative. Without it,
+   * durations are measured with `now`.
+   */
   monotonic?(): number;
-  /** Resolves after `ms`; rejects with the signal's reason when it aborts first. Keeps no process alive. */
+  /**
+   * Resolves after `ms`; rejects with the signal's reason when it aborts first. Keeps no process
+   * alive.
+   */
   sleep(ms: number, signal?: AbortSignal): Promise<void>;
   /** Calls `fn` once after `ms`; the answer cancels. Keeps no process alive. */
   after(ms: number, fn: () => void): () => void;
 }
 
 /**
- * The time for durations and deadlines within this process, in milliseconds. Only differences of two results have a meaning.
+ * The time for durations and deadlines within this process, in milliseconds. Only differences of
+ * two results have a meaning.
  *
  * @example const deadline = monotonicMs(systemClock) + 10_000;
  */
@@ -58,7 +65,10 @@ const after: Clock["after"] = (ms, fn) => {
   return () => clearTimeout(timer);
 };
 
-/** The machine's clock. `monotonic` is not enumerable, so that a copy such as `{ ...systemClock, now }` measures durations with its own time. */
+/**
+ * The machine's clock. `monotonic` is not enumerable, so that a copy such as
+ * `{ ...systemClock, now }` measures durations with its own time.
+ */
 export const systemClock: Readonly<Clock> = Object.defineProperty(
   { now: () => Date.now(), sleep: sleepBy(after), after },
   "monotonic",

@@ -1,6 +1,7 @@
 /**
- * A client of the Kubernetes API: kinds and their objects, one interface with an HTTP implementation and a cache, and helpers that write
- * only if something differs. Anything that is not exported here is internal and may change.
+ * A client of the Kubernetes API: kinds and their objects, one interface with an HTTP
+ * implementation and a cache, and helpers that write only if something differs. Anything that is
+ * not exported here is internal and may change.
  */
 export { applyWhenDifferent } from "./apply/apply-when-different.ts";
 export { createOnce } from "./apply/create-once.ts";

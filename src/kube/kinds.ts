@@ -1,7 +1,10 @@
 import type * as k8s from "@kubernetes/client-node";
 import { defineKind, type Kind, type KubeObject, type ObjectMeta, type Wire } from "./object.ts";
 
-/** A model of client-node as the type of a kind's objects, for `defineKind`: `Typed<V1beta1LeaseCandidate>`. */
+/**
+ * A model of client-node as the type of a kind's objects, for `defineKind`:
+ * `Typed<V1beta1LeaseCandidate>`.
+ */
 export type Typed<T> = Omit<Wire<T>, "apiVersion" | "kind" | "metadata"> &
   KubeObject & { metadata: ObjectMeta };
 

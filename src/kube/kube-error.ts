@@ -1,4 +1,6 @@
-/** The kinds of failed requests; `httpStatus` is the server's status code if there was a response. */
+/**
+ * The kinds of failed requests; `httpStatus` is the server's status code if there was a response.
+ */
 export type KubeErrorCode =
   | "unauthorized" // 401
   | "forbidden" // 403

@@ -4,7 +4,10 @@ import type { Kind, KubeObject, ObjectKey } from "./object.ts";
 export interface KubeReader {
   /** Returns the object; undefined if it does not exist. */
   get<T extends KubeObject>(kind: Kind<T>, key: ObjectKey): Promise<T | undefined>;
-  /** Returns all objects that match the selection, in no particular order. The implementation handles paging. */
+  /**
+   * Returns all objects that match the selection, in no particular order. The implementation
+   * handles paging.
+   */
   list<T extends KubeObject>(kind: Kind<T>, selection?: ListSelection): Promise<T[]>;
 }
 
@@ -14,7 +17,10 @@ export interface Selector {
   labels?: Readonly<Record<string, string>>;
   /** Set-based requirements for labels, like the `matchExpressions` in a spec. */
   expressions?: readonly UncheckedExpression[];
-  /** Values by path: `{ "spec.nodeName": "a", "status.phase": { not: "Failed" } }`. The API server knows only a few fields of each kind. */
+  /**
+   * Values by path: `{ "spec.nodeName": "a", "status.phase": { not: "Failed" } }`. The API server
+   * knows only a few fields of each kind.
+   */
   fields?: Readonly<Record<string, string | { readonly not: string }>>;
 }
 
@@ -25,7 +31,10 @@ export interface LabelExpression {
   readonly values?: readonly string[] | undefined;
 }
 
-/** A `LabelExpression`, or one of a spec's selector, whose operator is a plain string. A request with another operator is `invalid`. */
+/**
+ * A `LabelExpression`, or one of a spec's selector, whose operator is a plain string. A request
+ * with another operator is `invalid`.
+ */
 export interface UncheckedExpression extends Omit<LabelExpression, "operator"> {
   readonly operator: LabelExpression["operator"] | (string & {});
 }
@@ -38,7 +47,10 @@ export interface ListSelection extends Selector {
   ownerUid?: string;
   /** Only events about the object with this UID. Must not be used with other kinds. */
   about?: string;
-  /** Only objects to which the index gives this key. The client filters them; a cache that has the index needs no search. */
+  /**
+   * Only objects to which the index gives this key. The client filters them; a cache that has the
+   * index needs no search.
+   */
   indexed?: { readonly index: ObjectIndex; readonly key: string };
 }
 
@@ -49,17 +61,21 @@ export interface ObjectIndex {
 }
 
 /**
- * The operator's only client for Kubernetes, with an HTTP implementation and a fake. Errors are `KubeError`. A change of an object
- * whose name is empty, "." or "..", or contains "/" or "%", fails as `invalid` without a request.
+ * The operator's only client for Kubernetes, with an HTTP implementation and a fake. Errors are
+ * `KubeError`. A change of an object whose name is empty, "." or "..", or contains "/" or "%",
+ * fails as `invalid` without a request.
  */
 export interface Kube extends KubeReader {
   /** Creates an object; `alreadyExists` if it exists. */
   create<T extends KubeObject>(kind: Kind<T>, object: T): Promise<T>;
-  /** Replaces an object. With `metadata.resourceVersion` set, `conflict` if the object has changed since. */
+  /**
+   * Replaces an object. With `metadata.resourceVersion` set, `conflict` if the object has changed
+   * since.
+   */
   update<T extends KubeObject>(kind: Kind<T>, object: T): Promise<T>;
   /**
-   * Server-side apply with force: sets the fields of `object`, and removes those that this manager applied before and that `object` no
-   * longer has.
+   * Server-side apply with force: sets the fields of `object`, and removes those that this manager
+   * applied before and that `object` no longer has.
    */
   apply<T extends KubeObject>(kind: Kind<T>, object: T, options: ApplyOptions): Promise<T>;
   /** JSON merge patch (RFC 7386). */
@@ -75,9 +91,15 @@ export interface Kube extends KubeReader {
     key: ObjectKey,
     options?: DeleteOptions,
   ): Promise<boolean>;
-  /** Watches a collection. See `WatchEvent`. Ends, with or without a `KubeError`, when the stream ends or `signal` aborts. */
+  /**
+   * Watches a collection. See `WatchEvent`. Ends, with or without a `KubeError`, when the stream
+   * ends or `signal` aborts.
+   */
   watch<T extends KubeObject>(kind: Kind<T>, options: WatchOptions): AsyncIterable<WatchEvent<T>>;
-  /** Lists a collection with its version, from which to start `watch`. A client that reads pages passes each item through `compact`. */
+  /**
+   * Lists a collection with its version, from which to start `watch`. A client that reads pages
+   * passes each item through `compact`.
+   */
   listForWatch<T extends KubeObject>(
     kind: Kind<T>,
     options?: Pick<WatchOptions, "namespace" | keyof Selector | "signal"> & {
@@ -94,7 +116,10 @@ export interface WriteOptions {
 }
 
 export interface PatchOptions extends WriteOptions {
-  /** Stores nothing, and returns the object as it would be stored, with the changes of admission webhooks. */
+  /**
+   * Stores nothing, and returns the object as it would be stored, with the changes of admission
+   * webhooks.
+   */
   dryRun?: true;
 }
 
@@ -108,7 +133,9 @@ export interface DeleteOptions {
   uid?: string;
   /** Only if the object still has this version; `conflict` otherwise. */
   resourceVersion?: string;
-  /** How to delete its dependents; the API server's default (background for most kinds) if absent. */
+  /**
+   * How to delete its dependents; the API server's default (background for most kinds) if absent.
+   */
   propagationPolicy?: "Background" | "Foreground" | "Orphan";
   gracePeriodSeconds?: number;
 }

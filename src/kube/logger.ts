@@ -1,4 +1,7 @@
-/** Messages are constant, with values as fields. Use info for changes and debug for no-ops. Never log secrets. */
+/**
+ * Messages are constant, with values as fields. Use info for changes and debug for no-ops. Never
+ * log secrets.
+ */
 export interface Logger {
   debug(message: string, fields?: LogFields): void;
   info(message: string, fields?: LogFields): void;

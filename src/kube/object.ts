@@ -42,7 +42,10 @@ export interface OwnerReference {
   blockOwnerDeletion?: boolean;
 }
 
-/** Any Kubernetes object in its JSON wire format. Objects read from a cache must not be changed in place. */
+/**
+ * Any Kubernetes object in its JSON wire format. Objects read from a cache must not be changed in
+ * place.
+ */
 export interface KubeObject {
   apiVersion: string;
   kind: string;
@@ -55,7 +58,10 @@ export interface ObjectKey {
   name: string;
 }
 
-/** Client-node's types adapted to the wire format: `Date` is an RFC 3339 string, and fields such as `_from` have their real names. */
+/**
+ * Client-node's types adapted to the wire format: `Date` is an RFC 3339 string, and fields such as
+ * `_from` have their real names.
+ */
 export type Wire<T> = T extends Date
   ? string
   : T extends (infer U)[]
@@ -86,14 +92,18 @@ export interface Kind<T extends KubeObject = KubeObject> {
   readonly kind: string;
   readonly plural: string;
   readonly namespaced: boolean;
-  /** Reads keep the `managedFields` of its objects, for `applyWhenDifferent`; for other kinds they are dropped to save memory. */
+  /**
+   * Reads keep the `managedFields` of its objects, for `applyWhenDifferent`; for other kinds they
+   * are dropped to save memory.
+   */
   readonly keepsManagers?: true;
   /** Never set; only carries the type. */
   readonly objectType?: T;
 }
 
 /**
- * Defines a kind: `defineKind<Pod>({apiVersion: "v1", kind: "Pod", plural: "pods", namespaced: true})`.
+ * Defines a kind: `defineKind<Pod>({apiVersion: "v1", kind: "Pod", plural: "pods", namespaced:
+ * true})`.
  *
  * @example
  * interface Widget extends KubeObject {

@@ -17,7 +17,10 @@ export type Stored<T extends KubeObject> = T & {
 /** An object that has a name, whether or not it is stored. */
 export type Named<T extends KubeObject> = T & { metadata: { name: string } };
 
-/** The base of a namespaced kind whose objects are only read: its type can promise the namespace, which `Stored` cannot. */
+/**
+ * The base of a namespaced kind whose objects are only read: its type can promise the namespace,
+ * which `Stored` cannot.
+ */
 export interface NamespacedObject extends KubeObject {
   metadata: ObjectMeta & { name: string; namespace: string };
 }
@@ -62,7 +65,8 @@ export function keyOf({ metadata: { namespace, name = "" } }: KubeObject): Objec
 /**
  * The namespace of a stored object.
  *
- * @throws Error for an object of a cluster-scoped kind, because a list in the namespace "" would cover all namespaces
+ * @throws Error for an object of a cluster-scoped kind, because a list in the namespace "" would
+ *   cover all namespaces
  * @example const siblings = await kube.list(Pod, { namespace: namespaceOf(pod) });
  */
 export function namespaceOf({ kind, metadata: { namespace, name } }: KubeObject): string {

@@ -5,11 +5,16 @@ export interface Places {
   readonly root: string;
   /** Undefined: any. */
   readonly deviceClass: string | undefined;
-  /** The bucket type over which copies or chunks are spread; the largest one if there are several. */
+  /**
+   * The bucket type over which copies or chunks are spread; the largest one if there are several.
+   */
   readonly failureDomain: string;
   /** Only for a replicated pool with several copies in each failure domain. */
   readonly within?: SubDomains;
-  /** Only for a replicated pool with `hybridStorage`: the class of the first copy. `deviceClass` is that of the others. */
+  /**
+   * Only for a replicated pool with `hybridStorage`: the class of the first copy. `deviceClass` is
+   * that of the others.
+   */
   readonly firstClass?: string;
 }
 
@@ -24,7 +29,10 @@ export function placesOf({ steps, type }: CrushRule): Places | undefined {
   return { root, deviceClass, failureDomain: chosen, ...(within === undefined ? {} : { within }) };
 }
 
-/** The placement of a rule for `hybridStorage`: one copy from a class, then the others. Undefined for a rule of another form. */
+/**
+ * The placement of a rule for `hybridStorage`: one copy from a class, then the others. Undefined
+ * for a rule of another form.
+ */
 export function hybridPlacesOf(rule: CrushRule): Places | undefined {
   const { steps, type } = rule;
   if (type !== 1 || steps.length !== 6 || steps[1]?.num !== 1) return undefined;
@@ -47,14 +55,17 @@ function subDomainsOf(steps: CrushRule["steps"]): SubDomains | undefined {
 }
 
 /**
- * The bucket type over which a rule spreads copies or chunks, the largest one if there are several; undefined for a rule of an unknown
- * form.
+ * The bucket type over which a rule spreads copies or chunks, the largest one if there are several;
+ * undefined for a rule of an unknown form.
  */
 export function failureDomainOf({ steps }: Pick<CrushRule, "steps">): string | undefined {
   return steps.find(({ op, type }) => op.startsWith("choose") && type !== undefined)?.type;
 }
 
-/** Whether a rule puts each copy into a separate failure domain: it has one take step and one choose step. */
+/**
+ * Whether a rule puts each copy into a separate failure domain: it has one take step and one choose
+ * step.
+ */
 export function isPlain({ steps }: CrushRule): boolean {
   return ["take", "choose"].every(
     (op) => steps.filter((step) => step.op.startsWith(op)).length === 1,
@@ -66,7 +77,10 @@ export function hasRoot(crush: CrushMap, root: string): boolean {
   return crush.buckets.some(({ name }) => name === root);
 }
 
-/** Number of failure domains for this placement, each with the sub-domains for its copies, or else with at least `osds` OSDs. */
+/**
+ * Number of failure domains for this placement, each with the sub-domains for its copies, or else
+ * with at least `osds` OSDs.
+ */
 export function countDomains(
   crush: CrushMap,
   { root, deviceClass, failureDomain, within }: Places,

@@ -18,7 +18,10 @@ import {
 import { type PoolView, poolsNamed } from "./look-at-pool.ts";
 import type { PoolAction } from "./pool-action.ts";
 
-/** Why a pool cannot have the CRUSH rule of its spec. `isComing`: the cluster is new, and its OSDs may still add what is missing. */
+/**
+ * Why a pool cannot have the CRUSH rule of its spec. `isComing`: the cluster is new, and its OSDs
+ * may still add what is missing.
+ */
 export type RuleObstacle =
   /** `known`: the possible types of a failure domain. */
   | {
@@ -26,7 +29,10 @@ export type RuleObstacle =
       readonly failureDomain: string;
       readonly known: readonly string[];
     }
-  /** The type of the sub-domains is not one of the types below the failure domain, which are `known`. */
+  /**
+   * The type of the sub-domains is not one of the types below the failure domain, which are
+   * `known`.
+   */
   | {
       readonly type: "subTypeMissing";
       readonly failureDomain: string;
@@ -90,7 +96,10 @@ export function samePlaces(left: Places | undefined, right: Places): boolean {
   );
 }
 
-/** What is missing in CRUSH for this placement; undefined if nothing is missing. `isForming`: OSDs are still being created. */
+/**
+ * What is missing in CRUSH for this placement; undefined if nothing is missing. `isForming`: OSDs
+ * are still being created.
+ */
 export function missingInCrush(
   crush: CrushMap,
   places: Places,
@@ -122,8 +131,8 @@ export function missingInCrush(
 }
 
 /**
- * The rule for a replicated pool, and the actions that create it. The rule has the pool's name, or another one if that rule is in use;
- * returns undefined if both are in use.
+ * The rule for a replicated pool, and the actions that create it. The rule has the pool's name, or
+ * another one if that rule is in use; returns undefined if both are in use.
  *
  * @example ruleFor(view, "a", { root: "default", deviceClass: undefined, failureDomain: "host" }) // rule "a", else "a_host"
  */
@@ -163,7 +172,10 @@ export function ruleFor(
   return undefined;
 }
 
-/** Names of earlier rules of the pool that no pool uses any more, except the rule with the ID `keep`. */
+/**
+ * Names of earlier rules of the pool that no pool uses any more, except the rule with the ID
+ * `keep`.
+ */
 export function leftRules(
   { crush, pools }: Pick<PoolView, "crush" | "pools">,
   pool: string,

@@ -8,7 +8,10 @@ import type { PoolReason } from "./reasons.ts";
 
 type Outcome = StepOutcome<PoolReason>;
 
-/** The outcome for a pool that does not serve as it should. `remarks`: accepted differences from its spec, which may be the cause. */
+/**
+ * The outcome for a pool that does not serve as it should. `remarks`: accepted differences from its
+ * spec, which may be the cause.
+ */
 export function outcomeOfTrouble(
   pool: string,
   trouble: PoolTrouble,
@@ -38,7 +41,10 @@ export function outcomeOfTrouble(
   }
 }
 
-/** The outcome for a pool that the operator cannot create or change: `waiting` if new OSDs may remove the obstacle, else `blocked`. */
+/**
+ * The outcome for a pool that the operator cannot create or change: `waiting` if new OSDs may
+ * remove the obstacle, else `blocked`.
+ */
 export function outcomeOfObstacle(
   pool: string,
   obstacle: CreationObstacle | SettingsObstacle,

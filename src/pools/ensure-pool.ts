@@ -58,9 +58,10 @@ export interface PoolFindings {
 const absent = { pool: undefined, serves: false, failureDomain: undefined, remarks: [] } as const;
 
 /**
- * Reconciles one pool with its CRUSH rule or erasure code profile, its settings, quotas and application, as far as possible now.
- * Idempotent, and writes only differences. `done` means that the pool exists, matches its spec and serves clients. Throws Ceph's errors,
- * except for rejected settings, which it reports. A caller with many pools passes the `maps` that it has just read.
+ * Reconciles one pool with its CRUSH rule or erasure code profile, its settings, quotas and
+ * application, as far as possible now. Idempotent, and writes only differences. `done` means that
+ * the pool exists, matches its spec and serves clients. Throws Ceph's errors, except for rejected
+ * settings, which it reports. A caller with many pools passes the `maps` that it has just read.
  */
 export async function ensurePool(
   pass: PoolPass,
@@ -133,7 +134,10 @@ export async function isServing(pass: PoolPass, pool: PoolDetail): Promise<boole
 const stopsClients = (trouble: PoolTrouble | undefined) =>
   trouble !== undefined && trouble.type !== "pgsUnknown";
 
-/** The spec for a new pool with as many copies as this replicated one, in the same type of failure domain. */
+/**
+ * The spec for a new pool with as many copies as this replicated one, in the same type of failure
+ * domain.
+ */
 export async function specOfCopies(ceph: Ceph, pool: PoolDetail): Promise<PoolSpec> {
   const rule = ruleOf(await crushDump(ceph), pool);
   const { root, failureDomain } = (rule && placesOf(rule)) ?? {};
@@ -162,7 +166,10 @@ async function performAll(
   return rejected.length === 0 ? undefined : { type: "settingsRejected", rejected };
 }
 
-/** Asks the gate whether a pool may lose copies. `planSettings` plans that only for a pool of the object, and if its rule still spreads them. */
+/**
+ * Asks the gate whether a pool may lose copies. `planSettings` plans that only for a pool of the
+ * object, and if its rule still spreads them.
+ */
 function askToShrink(
   pass: PoolPass,
   { pool_name, size }: PoolDetail,
@@ -176,7 +183,10 @@ function askToShrink(
   });
 }
 
-/** Whether the operator can count the failure domains for a rule. Only Ceph can evaluate a rule with several roots or of another form. */
+/**
+ * Whether the operator can count the failure domains for a rule. Only Ceph can evaluate a rule with
+ * several roots or of another form.
+ */
 function isCountable(rule: CrushRule | undefined): boolean {
   return rule === undefined || placesOf(rule) !== undefined;
 }
@@ -212,7 +222,10 @@ function stuckPgsOf(
   return first && { count: own.length, total: pg_num, first };
 }
 
-/** Reports too few failure domains for the copies or chunks. Domains with down OSDs count, since they come back. */
+/**
+ * Reports too few failure domains for the copies or chunks. Domains with down OSDs count, since
+ * they come back.
+ */
 function shortage(
   pass: PoolPass,
   view: PoolView,
@@ -237,7 +250,10 @@ function shortage(
   };
 }
 
-/** `copiesEach`: the copies that the pool's rule puts into each domain; the spec's number counts only for a rule of an unknown form. */
+/**
+ * `copiesEach`: the copies that the pool's rule puts into each domain; the spec's number counts
+ * only for a rule of an unknown form.
+ */
 function neededDomains(spec: PoolSpec, copiesEach = copiesPerDomainOf(spec)): NeededDomains {
   const { crushNumFailureDomains, crushOSDsPerFailureDomain } = spec.erasureCoded ?? {};
   if (isErasureCoded(spec) && crushNumFailureDomains !== undefined)

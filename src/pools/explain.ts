@@ -6,7 +6,10 @@ import type { KeptRule, WhyRuleStays } from "./plan-rule.ts";
 import type { PoolConflict, SettingsObstacle, SettingsRemark } from "./plan-settings.ts";
 import type { PoolPgs, PoolTrouble, RejectedAction } from "./pool-trouble.ts";
 
-/** Explains what is wrong with this pool. `remarks`: accepted differences from its spec, which may be the cause of too few domains. */
+/**
+ * Explains what is wrong with this pool. `remarks`: accepted differences from its spec, which may
+ * be the cause of too few domains.
+ */
 export function sayTrouble(
   pool: string,
   trouble: Exclude<PoolTrouble, { type: "pgsUnknown" }>,
@@ -80,7 +83,10 @@ export function sayRemark(pool: string, remark: SettingsRemark): string {
   }
 }
 
-/** Lists settings of this pool in Ceph that are not in its spec, and how to clear them; may be empty. */
+/**
+ * Lists settings of this pool in Ceph that are not in its spec, and how to clear them; may be
+ * empty.
+ */
 export function sayLeftovers(pool: string, leftovers: readonly PoolLeftover[]): string[] {
   const settings = leftovers.flatMap((left) => (left.type === "setting" ? [left] : []));
   const apps = leftovers.flatMap((left) => (left.type === "application" ? [left.application] : []));
@@ -99,7 +105,10 @@ export function sayLeftovers(pool: string, leftovers: readonly PoolLeftover[]): 
   ];
 }
 
-/** Nothing for one of Ceph's own applications: it may have data in the pool, and its clients may have their rights through it. */
+/**
+ * Nothing for one of Ceph's own applications: it may have data in the pool, and its clients may
+ * have their rights through it.
+ */
 function sayHowToDisable(pool: string, app: string): string {
   if (["cephfs", "rgw", "mgr", "nfs", "rbd"].includes(app)) return ", which may have data in it";
   return `; to remove it, run ceph osd pool application disable ${shellWord(pool)} ${shellWord(app)} --yes-i-really-mean-it`;
@@ -170,7 +179,8 @@ function sayWhyRuleStays(why: WhyRuleStays): string {
     case "erasureCoded":
       return "the placement of an erasure coded pool cannot change after its creation";
     case "ruleNamed":
-      // the operator has named this rule, and one for a device class would keep the pool from serving with one site
+      // the operator has named this rule, and one for a device class would keep the pool from
+      // serving with one site
       if (why.rule === stretchRule)
         return "stretch mode supports no device classes, and gives all pools one CRUSH rule";
       return `parameters.crush_rule: ${visible(why.rule)} takes precedence`;

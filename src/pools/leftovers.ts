@@ -3,7 +3,10 @@ import type { PoolDetail } from "../ceph/commands/pool.ts";
 import { lacksSite } from "./stretched.ts";
 import { wantedSettings } from "./wanted-settings.ts";
 
-/** A setting of a pool in Ceph that is not in its spec. It may come from an earlier spec or from a user: Ceph does not record that. */
+/**
+ * A setting of a pool in Ceph that is not in its spec. It may come from an earlier spec or from a
+ * user: Ceph does not record that.
+ */
 export type PoolLeftover =
   /** `clearedBy`: the field's value that clears it. */
   | {
@@ -28,7 +31,10 @@ const flags: readonly string[] = [
   ...["bulk", "eio", "write_fadvise_dontneed"],
 ];
 
-/** All leftovers in the order of the spec's fields; empty for a pool that has only the settings of its spec. */
+/**
+ * All leftovers in the order of the spec's fields; empty for a pool that has only the settings of
+ * its spec.
+ */
 export function leftoversOf(pool: PoolDetail, wanted: WantedPool): PoolLeftover[] {
   const { spec, application } = wanted;
   const named = wantedSettings(spec);

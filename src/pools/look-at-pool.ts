@@ -20,7 +20,10 @@ export interface PoolView {
   readonly pool: PoolDetail | undefined;
   /** Its settings by name; empty if the pool does not exist or its spec has no settings. */
   readonly settings: PoolSettings;
-  /** Its erasure code profile, or an existing profile with the name for it; undefined if it does not exist or the pool is replicated. */
+  /**
+   * Its erasure code profile, or an existing profile with the name for it; undefined if it does not
+   * exist or the pool is replicated.
+   */
   readonly profile: ErasureCodeProfile | undefined;
 }
 
@@ -41,7 +44,10 @@ export async function lookAtMaps(ceph: Ceph): Promise<PoolMaps> {
   return { pools, crush };
 }
 
-/** Queries Ceph: for the maps unless they are given, and once more if the spec has parameters or an erasure code. */
+/**
+ * Queries Ceph: for the maps unless they are given, and once more if the spec has parameters or an
+ * erasure code.
+ */
 export async function lookAtPool(
   ceph: Ceph,
   { name, spec }: WantedPool,

@@ -17,7 +17,10 @@ export type Creation =
   | { readonly state: "plan"; readonly actions: readonly PoolAction[] }
   | { readonly state: "obstacle"; readonly obstacle: CreationObstacle };
 
-/** Plans the creation of a pool: first its rule or profile, then the pool. `isForming`: OSDs are still being created. */
+/**
+ * Plans the creation of a pool: first its rule or profile, then the pool. `isForming`: OSDs are
+ * still being created.
+ */
 export function planCreation(view: PoolView, wanted: WantedPool, isForming: boolean): Creation {
   const places = wantedPlaces(wanted);
   const custom =
@@ -45,7 +48,10 @@ function createReplicated(wanted: WantedPool, rule: string): PoolAction {
   };
 }
 
-/** A rule that a user created for the pool: the spec names it, or it has the pool's name and a form that the operator never creates. */
+/**
+ * A rule that a user created for the pool: the spec names it, or it has the pool's name and a form
+ * that the operator never creates.
+ */
 function customRule({ crush }: PoolView, { name, spec }: WantedPool): string | undefined {
   const named = spec.parameters?.["crush_rule"];
   const found = crush.rules.find(
@@ -98,7 +104,10 @@ function newPool({
   };
 }
 
-/** The profile for the spec. Fields that are not in the spec have the values of Ceph's default profile. */
+/**
+ * The profile for the spec. Fields that are not in the spec have the values of Ceph's default
+ * profile.
+ */
 export function profileFor(
   { spec }: WantedPool,
   { root, deviceClass, failureDomain }: Places,

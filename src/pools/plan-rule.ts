@@ -36,7 +36,10 @@ export type RulePlan =
   | UnnamedRule
   | { readonly type: "obstacle"; readonly obstacle: RuleObstacle };
 
-/** The pool keeps a rule that is not in its spec and that the operator cannot compare: it has several roots or another form. */
+/**
+ * The pool keeps a rule that is not in its spec and that the operator cannot compare: it has
+ * several roots or another form.
+ */
 export interface UnnamedRule {
   readonly type: "ruleUnnamed";
   readonly rule: string;
@@ -78,7 +81,9 @@ export type WhyRuleStays =
   /** The user has not enabled it, and it moves all data. */
   | { readonly type: "updatesOff" };
 
-/** Decides whether an existing pool gets another rule, and which of its earlier rules are removed. */
+/**
+ * Decides whether an existing pool gets another rule, and which of its earlier rules are removed.
+ */
 export function planRule(view: PoolView, pool: PoolDetail, wanted: WantedPool): RulePlan {
   const rule = ruleOf(view.crush, pool);
   if (rule === undefined) return { type: "change", actions: [] };
@@ -125,7 +130,10 @@ function isAskedFor(spec: PoolSpec): boolean {
 /** The pool in which the mgrs store their data. */
 const poolOfMgrs = ".mgr";
 
-/** The target placement of a pool that may move. Ceph created the mgrs' pool with a placement that need not be in the spec. */
+/**
+ * The target placement of a pool that may move. Ceph created the mgrs' pool with a placement that
+ * need not be in the spec.
+ */
 function placesToBe(wanted: WantedPool, is: Places): Places {
   const { spec, name } = wanted;
   if (name !== poolOfMgrs || spec.enableCrushUpdates === true) return wantedPlaces(wanted);
@@ -170,7 +178,8 @@ function whyRuleStays(
     return { type: "ruleOfOthers", rule: rule.rule_name };
   if (is.within !== undefined && spec.replicated?.replicasPerFailureDomain === undefined)
     return { type: "copiesUnnamed" };
-  // this pool contains some megabytes and no user data; with another placement than the user pools' it would stop their autoscaling
+  // this pool contains some megabytes and no user data; with another placement than the user pools'
+  // it would stop their autoscaling
   const moves = spec.enableCrushUpdates ?? name === poolOfMgrs;
   return moves ? undefined : { type: "updatesOff" };
 }

@@ -17,7 +17,10 @@ export type SettingsObstacle =
   /** The pool belongs to the service `owner`, but the spec needs it for `application`. */
   | { readonly type: "poolOfAnother"; readonly owner: string; readonly application: string }
   | { readonly type: "poolTypeConflict"; readonly conflict: PoolConflict }
-  /** The pool's rule puts `copies` into each failure domain, so that all of the wanted `size` would be in the first. */
+  /**
+   * The pool's rule puts `copies` into each failure domain, so that all of the wanted `size` would
+   * be in the first.
+   */
   | {
       readonly type: "sizeUnsafe";
       readonly size: number;
@@ -56,7 +59,9 @@ export interface SettingsPlan {
 /** Applications whose services own their pools. */
 const services: readonly string[] = ["cephfs", "rgw", "mgr", "nfs"];
 
-/** Plans how to make a pool match its spec. Fields that are not in the spec stay unchanged in Ceph. */
+/**
+ * Plans how to make a pool match its spec. Fields that are not in the spec stay unchanged in Ceph.
+ */
 export function planSettings(view: PoolView, pool: PoolDetail, wanted: WantedPool): SettingsPlan {
   const owner = otherService(pool, wanted.application);
   if (owner !== undefined)
@@ -110,8 +115,8 @@ export function planSettings(view: PoolView, pool: PoolDetail, wanted: WantedPoo
 }
 
 /**
- * A smaller pool keeps the first copies of its rule. Both the rule that the spec names and the present one count, because Ceph may reject
- * a new one.
+ * A smaller pool keeps the first copies of its rule. Both the rule that the spec names and the
+ * present one count, because Ceph may reject a new one.
  */
 function unsafeSize(
   { crush }: PoolView,

@@ -4,7 +4,9 @@ import { poolDefaultsOf, type WantedPool } from "../api/shared/pool-spec.ts";
 import type { Act, ChildWorld } from "../reconcile/pass/pass.ts";
 import type { PoolPass } from "./ensure-pool.ts";
 
-/** Milliseconds for which a cluster is new: OSDs will then probably add what is missing in CRUSH. */
+/**
+ * Milliseconds for which a cluster is new: OSDs will then probably add what is missing in CRUSH.
+ */
 const formingMs = 300_000;
 
 /** What `ensurePool` needs of a pass. */

@@ -13,7 +13,10 @@ export type PoolTrouble =
   | { readonly type: "settingsRejected"; readonly rejected: readonly RejectedAction[] }
   /** The pool's CRUSH rule finds too few OSDs for some PGs. */
   | { readonly type: "unplaced"; readonly rule: string; readonly pgs: PoolPgs }
-  /** `canWrite`: clients can write with the existing domains. `isComing`: new OSDs may add the missing ones. */
+  /**
+   * `canWrite`: clients can write with the existing domains. `isComing`: new OSDs may add the
+   * missing ones.
+   */
   | {
       readonly type: "tooFewDomains";
       readonly places: Places;

@@ -10,7 +10,8 @@ import { profileNameOf } from "./look-at-pool.ts";
 import type { PoolReason } from "./reasons.ts";
 
 /**
- * Removes a pool with all its data, then its CRUSH rules and its erasure code profile if no other pool uses them. Idempotent.
+ * Removes a pool with all its data, then its CRUSH rules and its erasure code profile if no other
+ * pool uses them. Idempotent.
  */
 export async function removePool(ceph: Permit, name: string): Promise<StepOutcome<PoolReason>> {
   if ((await poolDetails(ceph)).some(({ pool_name }) => pool_name === name)) {

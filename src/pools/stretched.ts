@@ -2,7 +2,10 @@ import { type Stretch, stretchRule } from "../api/ceph-cluster/stretch.ts";
 import type { WantedPool } from "../api/shared/pool-spec.ts";
 import type { PoolDetail } from "../ceph/commands/pool.ts";
 
-/** Whether the pool goes on without one of its sites. Ceph has then halved its `min_size`, and restores it when the site is back. */
+/**
+ * Whether the pool goes on without one of its sites. Ceph has then halved its `min_size`, and
+ * restores it when the site is back.
+ */
 export function lacksSite({
   peering_crush_bucket_count: needed = 0,
   peering_crush_bucket_target: sites = 0,

@@ -1,6 +1,9 @@
 import type { PoolSpec } from "../api/shared/pool-spec.ts";
 
-/** Settings in the spec, by their names in `ceph osd pool set`. The autoscale mode comes first, because others depend on it. */
+/**
+ * Settings in the spec, by their names in `ceph osd pool set`. The autoscale mode comes first,
+ * because others depend on it.
+ */
 export function wantedSettings({
   parameters,
   replicated,

@@ -5,8 +5,9 @@ import { hasFlag, type PoolDetail, type PoolUsage, poolUsage } from "../ceph/com
 import type { Uncounted } from "./say-uncounted.ts";
 
 /**
- * Explains why the mgr's object count of a pool may be incomplete; returns undefined if at most the last seconds are missing. A mgr that
- * has just started knows nothing about a PG that no OSD reports.
+ * Explains why the mgr's object count of a pool may be incomplete; returns undefined if at most the
+ * last seconds are missing. A mgr that has just started knows nothing about a PG that no OSD
+ * reports.
  */
 export async function whyUncounted(
   { ceph, status }: { readonly ceph: Ceph; readonly status: CephStatus },
@@ -40,7 +41,10 @@ export async function whyUncounted(
       };
 }
 
-/** Whether the mgr has counted all PGs of a pool, and found no object. For a pool that no client can read, nothing else shows that. */
+/**
+ * Whether the mgr has counted all PGs of a pool, and found no object. For a pool that no client can
+ * read, nothing else shows that.
+ */
 export async function isCountedEmpty(
   pass: { readonly ceph: Ceph; readonly status: CephStatus },
   pool: PoolDetail,

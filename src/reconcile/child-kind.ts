@@ -40,7 +40,10 @@ export interface ChildParts<T extends ManagedObject>
     > {
   /** Rook's equivalent of `DeletionIsBlocked` for this kind, with its two reasons. */
   readonly deletionCondition?: DeletionCondition;
-  /** The operator's kinds whose objects can block its deletion, and that `moreTriggers` does not watch. */
+  /**
+   * The operator's kinds whose objects can block its deletion, and that `moreTriggers` does not
+   * watch.
+   */
   readonly blockers?: readonly Kind[];
   /** Triggers for objects that it reads and does not own. */
   readonly moreTriggers?: KindDefinition["triggers"];
@@ -56,8 +59,9 @@ const cluster: readonly ReadKind[] = [
 ];
 
 /**
- * The definition of a kind that belongs to a CephCluster. Changes of the object, of objects that it owns and of its CephCluster trigger a
- * pass: after a change of the CephCluster, Ceph may respond again.
+ * The definition of a kind that belongs to a CephCluster. Changes of the object, of objects that it
+ * owns and of its CephCluster trigger a pass: after a change of the CephCluster, Ceph may respond
+ * again.
  */
 export function defineChildKind<T extends ManagedObject>(
   child: ChildParts<T>,
@@ -82,7 +86,10 @@ export function defineChildKind<T extends ManagedObject>(
   };
 }
 
-/** The end of an object of `blocker` triggers the objects of `kind` that are being deleted, also in other namespaces. */
+/**
+ * The end of an object of `blocker` triggers the objects of `kind` that are being deleted, also in
+ * other namespaces.
+ */
 function triggerDeleting<T extends ManagedObject>(
   blocker: Kind,
   kind: Kind<T>,
@@ -104,8 +111,9 @@ function triggerDeleting<T extends ManagedObject>(
 }
 
 /**
- * The fields of a CephCluster that trigger passes over the objects in its namespace. During an update, its message and Ceph's health change every
- * few seconds, and nothing in its namespace depends on them.
+ * The fields of a CephCluster that trigger passes over the objects in its namespace. During an
+ * update, its message and Ceph's health change every few seconds, and nothing in its namespace
+ * depends on them.
  */
 function clusterView({ metadata, status }: CephCluster): unknown {
   const { uid, generation, deletionTimestamp, labels, annotations } = metadata;

@@ -37,23 +37,36 @@ import {
 import { whoIs } from "./status/report.ts";
 import { sayProblems } from "./status/say-problems.ts";
 
-/** The status fields that are specific to a kind. Missing or undefined ones are removed from the status, except `keptFields`. */
+/**
+ * The status fields that are specific to a kind. Missing or undefined ones are removed from the
+ * status, except `keptFields`.
+ */
 export type OwnStatus<T extends ManagedObject> = Omit<
   NonNullable<T["status"]>,
   keyof ManagedStatus
 >;
 
-/** The steps of a pass. `hold` adds the finalizer; it throws on a conflict, so call it outside `run`. */
+/**
+ * The steps of a pass. `hold` adds the finalizer; it throws on a conflict, so call it outside
+ * `run`.
+ */
 export type HoldingSteps<T = unknown> = Steps & { readonly hold: () => Promise<T> };
 
-/** What a kind that belongs to a CephCluster does in a pass. All functions are idempotent and write only differences. */
+/**
+ * What a kind that belongs to a CephCluster does in a pass. All functions are idempotent and write
+ * only differences.
+ */
 export interface ChildSteps<T extends ManagedObject>
   extends Pick<KindDefinition<T>, "kind" | "daemonTypes"> {
-  /** The namespace of the object's CephCluster; its own by default. `namespace` in its world is always its own. */
+  /**
+   * The namespace of the object's CephCluster; its own by default. `namespace` in its world is
+   * always its own.
+   */
   clusterNamespace?(object: T): string;
   /**
-   * Whether `reconcile` adds the finalizer itself, with `hold`, in every pass in which the object has something in Ceph. It is for kinds
-   * whose finalizer Rook and earlier releases take as the permission to remove whatever has the object's name.
+   * Whether `reconcile` adds the finalizer itself, with `hold`, in every pass in which the object
+   * has something in Ceph. It is for kinds whose finalizer Rook and earlier releases take as the
+   * permission to remove whatever has the object's name.
    */
   readonly holdsItself?: true;
   /** Problems that the schema cannot catch; empty for a valid spec. */
@@ -61,30 +74,42 @@ export interface ChildSteps<T extends ManagedObject>
   /** Runs the steps that make Ceph and Kubernetes match the spec, as far as possible now. */
   reconcile(world: ChildWorld<T>, act: Act, steps: HoldingSteps<Stored<T>>): Promise<OwnStatus<T>>;
   /**
-   * The names of the pools without which the object cannot serve its clients; `all` are the pools in Ceph. The object is not Ready while one of
-   * them is full or inactive, so its kind needs `healthReasons`.
+   * The names of the pools without which the object cannot serve its clients; `all` are the pools
+   * in Ceph. The object is not Ready while one of them is full or inactive, so its kind needs
+   * `healthReasons`.
    */
   pools?(
     world: ChildWorld<T>,
     act: Act,
     all: readonly PoolDetail[],
   ): readonly string[] | Promise<readonly string[]>;
-  /** What still uses an object whose removal destroys nothing, and so does not ask the gate. `remove` runs only once this is empty. */
+  /**
+   * What still uses an object whose removal destroys nothing, and so does not ask the gate.
+   * `remove` runs only once this is empty.
+   */
   dependents?(world: ChildWorld<T>, act: Act): Promise<readonly Dependents[]>;
   /**
-   * Removes what was created in Ceph; done when nothing is left. Kubernetes deletes objects with an owner reference. If the gate refuses
-   * because of dependents, the object is reconciled as usual, so change nothing before asking it.
+   * Removes what was created in Ceph; done when nothing is left. Kubernetes deletes objects with an
+   * owner reference. If the gate refuses because of dependents, the object is reconciled as usual,
+   * so change nothing before asking it.
    */
   remove(world: ChildWorld<T>, act: Act): Promise<StepOutcome<string> | Refusal>;
-  /** Replaces these steps in an external cluster, for a kind that there only refers to what the cluster's admin has made. */
+  /**
+   * Replaces these steps in an external cluster, for a kind that there only refers to what the
+   * cluster's admin has made.
+   */
   readonly external?: Pick<ChildSteps<T>, "reconcile" | "dependents" | "remove">;
-  /** Whether this object of a kind with `daemonTypes` runs daemons; true by default. The operator runs none for an external cluster. */
+  /**
+   * Whether this object of a kind with `daemonTypes` runs daemons; true by default. The operator
+   * runs none for an external cluster.
+   */
   hasDaemons?(object: T): boolean;
 }
 
 /**
- * Runs one reconcile pass over an object that belongs to a CephCluster: finds the cluster, checks that Ceph responds, keeps a finalizer
- * while the object has data in Ceph, and lets the kind create or remove it.
+ * Runs one reconcile pass over an object that belongs to a CephCluster: finds the cluster, checks
+ * that Ceph responds, keeps a finalizer while the object has data in Ceph, and lets the kind create
+ * or remove it.
  */
 export async function workOnChild<T extends ManagedObject>(
   kind: ChildSteps<T>,
@@ -99,7 +124,8 @@ export async function workOnChild<T extends ManagedObject>(
     deletion: isDeleting ? going : undefined,
   });
 
-  // no daemon can start there again, so Ceph cannot remove the object's data: it stays on the disks, as the cluster's does
+  // no daemon can start there again, so Ceph cannot remove the object's data: it stays on the
+  // disks, as the cluster's does
   if (isDeleting && (await isNamespaceGoing(deps.live, namespace))) return letGo(holding);
   // the reconciler has looked in the object's own namespace
   const whyNot = namespace === ownNamespace ? undefined : await whyLeftAlone(deps.kube, namespace);
@@ -201,7 +227,8 @@ async function runSteps<T extends ManagedObject>(
     // its users still rely on it; only what is unfinished is reported
     const { outcomes, status, harms, warnings }: PassResult =
       problemsOf(kind, object).length > 0 ? { outcomes: [] } : await reconcile();
-    // for volumes and for contents in Ceph, which no watch reports; not sooner, because each pass reconciles the object completely
+    // for volumes and for contents in Ceph, which no watch reports; not sooner, because each pass
+    // reconciles the object completely
     const rechecks = [recheck.repair];
     return {
       outcomes: outcomes.filter(({ state }) => state !== "done"),
@@ -212,7 +239,8 @@ async function runSteps<T extends ManagedObject>(
       rechecks,
     };
   } catch (error) {
-    // no step can run without what precedes it; as for a CephCluster, the queue retries what Kubernetes did not answer
+    // no step can run without what precedes it; as for a CephCluster, the queue retries what
+    // Kubernetes did not answer
     if (
       !isCephError(error) &&
       (!isKubeError(error, "invalid", "forbidden") || missingRight(error) !== undefined)
@@ -269,15 +297,17 @@ function heldUp(object: ManagedObject, dependents: readonly Dependents[]): Delet
 interface ServingCluster {
   readonly cluster: Stored<CephCluster>;
   /**
-   * The PersistentVolumes that hold up its deletion with all data; none in any other cluster. Every object stays and is reconciled until
-   * they are gone: without the daemons and users of an object, a node could never unmount its volumes.
+   * The PersistentVolumes that hold up its deletion with all data; none in any other cluster. Every
+   * object stays and is reconciled until they are gone: without the daemons and users of an object,
+   * a node could never unmount its volumes.
    */
   readonly volumes: readonly string[];
 }
 
 /**
- * The CephCluster of a namespace; see `tenantOf` for several. `doomed` if it is being deleted with all its data, and no volume holds that
- * up: the data of its objects is lost anyway, so nothing has to be removed from Ceph.
+ * The CephCluster of a namespace; see `tenantOf` for several. `doomed` if it is being deleted with
+ * all its data, and no volume holds that up: the data of its objects is lost anyway, so nothing has
+ * to be removed from Ceph.
  */
 async function findCluster(
   kube: StoredReader,

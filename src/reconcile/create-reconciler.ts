@@ -19,8 +19,9 @@ import { report } from "./status/report.ts";
 import { labelledNotToReconcile, tellNotReconciled } from "./status/tell-not-reconciled.ts";
 
 /**
- * The reconciler of a kind, with the parts that all kinds share. It skips unmanaged objects, calls the kind, and reports the result in
- * conditions and events. It keeps no state between passes, and never decides by a status.
+ * The reconciler of a kind, with the parts that all kinds share. It skips unmanaged objects, calls
+ * the kind, and reports the result in conditions and events. It keeps no state between passes, and
+ * never decides by a status.
  */
 export function createReconciler<T extends ManagedObject, Own extends string = never>(
   kind: KindDefinition<T, Own>,
@@ -75,7 +76,10 @@ async function work<T extends ManagedObject, Own extends string>(
     : { outcomes: [waiting("Deleting", message)], deletion: { state: "going" } };
 }
 
-/** The result of a pass that has reached its time limit. Without it, an object whose passes all do so would keep an outdated status. */
+/**
+ * The result of a pass that has reached its time limit. Without it, an object whose passes all do
+ * so would keep an outdated status.
+ */
 function outOfTime<T extends ManagedObject>({ metadata }: T, error: unknown): Worked<T> {
   if (error instanceof ObjectGoneError) throw error;
   const message =
@@ -87,7 +91,10 @@ function outOfTime<T extends ManagedObject>({ metadata }: T, error: unknown): Wo
   };
 }
 
-/** The result of a pass that failed because of a missing permission. @throws the error if it has another cause */
+/**
+ * The result of a pass that failed because of a missing permission. @throws the error if it has
+ * another cause
+ */
 function refusedTo<T extends ManagedObject>(
   { operatorNamespace }: OperatorDependencies,
   { metadata }: T,

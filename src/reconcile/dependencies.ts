@@ -8,8 +8,8 @@ import type { Clock, Kind, Logger, Stored, StoredKube, StoredReader } from "../k
 import type { EventRecorder } from "../runtime/index.ts";
 
 /**
- * Lists the daemons of one kind in a CephCluster, each with the Deployment that it should have. Changes nothing. Daemons that do not exist yet
- * may be missing.
+ * Lists the daemons of one kind in a CephCluster, each with the Deployment that it should have.
+ * Changes nothing. Daemons that do not exist yet may be missing.
  */
 export type WantedDaemons = (
   deps: OperatorDependencies,
@@ -21,7 +21,10 @@ export type WantedDaemons = (
 export interface OperatorDependencies {
   /** Reads from a cache, which may be behind, for some kinds more than for others. */
   readonly kube: StoredKube;
-  /** Reads from the API server. Used before the operator deletes something, or re-creates something that seems to be missing. */
+  /**
+   * Reads from the API server. Used before the operator deletes something, or re-creates something
+   * that seems to be missing.
+   */
   readonly live: StoredReader;
   readonly connector: CephConnector;
   readonly events: EventRecorder;
@@ -29,7 +32,10 @@ export interface OperatorDependencies {
   readonly log: Logger;
   /** Cryptographically strong random bytes, for keys. */
   readonly random: (bytes: number) => Uint8Array;
-  /** One task of each key at a time, among all passes: for a read and a write that Ceph cannot make one step. */
+  /**
+   * One task of each key at a time, among all passes: for a read and a write that Ceph cannot make
+   * one step.
+   */
   readonly inTurn: Lane;
   /** All daemon types in update order. */
   readonly daemonTypes: readonly DaemonType[];
@@ -39,11 +45,18 @@ export interface OperatorDependencies {
   readonly dependentKinds: readonly Kind[];
   /** The operator's own namespace. */
   readonly operatorNamespace: string;
-  /** Whether the kinds of ceph-csi-operator are installed. Passes ask this first, to send no requests without them. */
+  /**
+   * Whether the kinds of ceph-csi-operator are installed. Passes ask this first, to send no
+   * requests without them.
+   */
   readonly hasCsi: () => Promise<boolean>;
-  /** Milliseconds that a pass waits for Ceph's first response. A later response serves a later pass. */
+  /**
+   * Milliseconds that a pass waits for Ceph's first response. A later response serves a later pass.
+   */
   readonly cephPatienceMs: number;
-  /** Milliseconds after which the operator scans a node's devices again; 0 disables periodic scans. */
+  /**
+   * Milliseconds after which the operator scans a node's devices again; 0 disables periodic scans.
+   */
   readonly deviceIntervalMs: number;
   /** The keys that a claim's `additionalConfig` may have; the usual ones if missing. */
   readonly claimFields?: readonly string[] | undefined;

@@ -39,9 +39,15 @@ export interface Handout<R extends string = "NameTaken"> {
   readonly data: (current: Texts) => Texts;
   /** A finalizer to remove from it. */
   readonly formerFinalizer?: string;
-  /** Whether a foreground deletion of its owner waits for it. That needs a right that the operator has only in the namespaces of clusters. */
+  /**
+   * Whether a foreground deletion of its owner waits for it. That needs a right that the operator
+   * has only in the namespaces of clusters.
+   */
   readonly blocksDeletion?: true;
-  /** What to report if it belongs to something else, for a kind with a reason or a remedy of its own. */
+  /**
+   * What to report if it belongs to something else, for a kind with a reason or a remedy of its
+   * own.
+   */
   readonly taken?: { readonly reason?: R; readonly message: string };
 }
 
@@ -49,7 +55,10 @@ type Template = Readonly<
   Partial<Record<"labels" | "annotations", Readonly<Record<string, string>> | null | undefined>>
 >;
 
-/** Lists the keys of the template from which an object was built, to tell them from those of other programs. */
+/**
+ * Lists the keys of the template from which an object was built, to tell them from those of other
+ * programs.
+ */
 const templateAnnotation = "ceph.rook.io/template-keys";
 
 /** The labels and annotations of an object that has `present` and gets `template`. */
@@ -81,8 +90,9 @@ function withTemplate(present: Template, template: Template = {}) {
 type Texts = Readonly<Record<string, string | undefined>>;
 
 /**
- * Creates or updates a Secret or ConfigMap that the object owns, in the object's namespace. Outside the namespaces of clusters nothing is
- * cached, and only `get`, `create` and `patch` are needed. Never changes an object of another owner; keys and labels of others stay.
+ * Creates or updates a Secret or ConfigMap that the object owns, in the object's namespace. Outside
+ * the namespaces of clusters nothing is cached, and only `get`, `create` and `patch` are needed.
+ * Never changes an object of another owner; keys and labels of others stay.
  */
 export async function handOut<R extends string = "NameTaken">(
   world: ChildWorld,
@@ -196,7 +206,10 @@ function isAbandoned(
   return owners.every(({ kind, name }) => kind === owner.kind && name === owner.name);
 }
 
-/** Reads what `handOut` may have written. The operator needs no right in an application's namespace until it hands something out there. */
+/**
+ * Reads what `handOut` may have written. The operator needs no right in an application's namespace
+ * until it hands something out there.
+ */
 export async function findHandout<T extends KubeObject>(
   live: KubeReader,
   kind: Kind<T>,

@@ -16,18 +16,24 @@ import type { CommonEvent } from "./status/common-reasons.ts";
 import type { EventMeanings, Meanings } from "./status/meanings.ts";
 import type { Verdict } from "./status/verdict.ts";
 
-/** A kind that reconcilers read. The operator caches all objects of its own kinds, and of other kinds those described here. */
+/**
+ * A kind that reconcilers read. The operator caches all objects of its own kinds, and of other
+ * kinds those described here.
+ */
 export interface ReadKind {
   readonly kind: Kind;
-  /** `homes`: in namespaces with a CephCluster; `everywhere`: in the whole Kubernetes cluster, as for nodes. */
+  /**
+   * `homes`: in namespaces with a CephCluster; `everywhere`: in the whole Kubernetes cluster, as
+   * for nodes.
+   */
   readonly where: "homes" | "everywhere";
   /** Whether to read and cache only objects with the label `rook_cluster`. */
   readonly isLabelled?: boolean;
 }
 
 /**
- * Objects that only some clusters have. The operator watches them from the first read on. Without the right to watch them, which earlier
- * releases lack, each read goes to the API server.
+ * Objects that only some clusters have. The operator watches them from the first read on. Without
+ * the right to watch them, which earlier releases lack, each read goes to the API server.
  */
 export interface OnDemandKind extends Selector {
   readonly kind: Kind;
@@ -41,7 +47,10 @@ export interface TriggerContext {
   readonly reader: StoredReader;
   /** Enqueues one object of the kind. */
   readonly enqueue: (request: Request) => void;
-  /** Enqueues all objects of the kind in a namespace, or in all if it is missing. A trigger can return its result: no further request. */
+  /**
+   * Enqueues all objects of the kind in a namespace, or in all if it is missing. A trigger can
+   * return its result: no further request.
+   */
   readonly triggerNamespace: (namespace?: string) => [];
 }
 
@@ -64,25 +73,31 @@ export interface Holding<T extends ManagedObject> {
   readonly object: Stored<T>;
   readonly signal: AbortSignal;
   /**
-   * Adds the kind's finalizer if it is missing, so that the object cannot disappear unnoticed. Must run before anything is created for it.
-   * Returns the object.
+   * Adds the kind's finalizer if it is missing, so that the object cannot disappear unnoticed. Must
+   * run before anything is created for it. Returns the object.
    */
   readonly hold: () => Promise<Stored<T>>;
   /**
-   * Reads the object that is being deleted from the API server, as the basis for what to remove. Undefined if the operator has already
-   * released it: Kubernetes deletes what it owned.
+   * Reads the object that is being deleted from the API server, as the basis for what to remove.
+   * Undefined if the operator has already released it: Kubernetes deletes what it owned.
    */
   readonly asItIsNow: () => Promise<Stored<T> | undefined>;
   /**
-   * Removes the kind's finalizer. The API server deletes the object once no other finalizer is left. `latest` is the last version that was
-   * read.
+   * Removes the kind's finalizer. The API server deletes the object once no other finalizer is
+   * left. `latest` is the last version that was read.
    */
   readonly release: (latest: KubeObject) => Promise<void>;
 }
 
-/** Result of a pass: `released` if the finalizer was removed, undefined if the operator had already released the object. */
+/**
+ * Result of a pass: `released` if the finalizer was removed, undefined if the operator had already
+ * released the object.
+ */
 export type Worked<T extends ManagedObject, Own extends string = never> =
-  /** `latest`: a newer version of the object, if the pass has read one. The result is compared with its status. */
+  /**
+   * `latest`: a newer version of the object, if the pass has read one. The result is compared with
+   * its status.
+   */
   (PassResult<Own> & { readonly latest?: Stored<T> | undefined }) | "released" | undefined;
 
 /** How a kind fills the common parts of the status; `Own` are its specific event reasons. */
@@ -109,7 +124,10 @@ export interface StatusTraits<T extends ManagedObject, Own extends string = neve
   ): Partial<NonNullable<T["status"]>>;
   /** Status fields that repeat the message of the conditions. */
   readonly messageFields?: readonly string[];
-  /** Whether two statuses are equivalent except for the times of conditions. Defaults to strict equality. */
+  /**
+   * Whether two statuses are equivalent except for the times of conditions. Defaults to strict
+   * equality.
+   */
   isSame?(left: NonNullable<T["status"]>, right: NonNullable<T["status"]>): boolean;
   /** The reason of the event while a step is blocked. */
   readonly failureEvent?: (reason: string) => CommonEvent | Own;
@@ -118,8 +136,9 @@ export interface StatusTraits<T extends ManagedObject, Own extends string = neve
 }
 
 /**
- * One kind that the operator reconciles; `Own` are its specific event reasons. src/kinds/index.ts lists all of them. `defineChildKind` fills in
- * what is the same for all kinds that belong to a CephCluster.
+ * One kind that the operator reconciles; `Own` are its specific event reasons. src/kinds/index.ts
+ * lists all of them. `defineChildKind` fills in what is the same for all kinds that belong to a
+ * CephCluster.
  */
 export interface KindDefinition<
   T extends ManagedObject = ManagedObject,
@@ -128,7 +147,9 @@ export interface KindDefinition<
   readonly kind: Kind<T>;
   /** Description for docs/reference/reasons.md. */
   readonly about: string;
-  /** All its condition reasons; for a kind that belongs to a CephCluster, without `commonReasons`. */
+  /**
+   * All its condition reasons; for a kind that belongs to a CephCluster, without `commonReasons`.
+   */
   readonly reasons: Meanings;
   /** Its event reasons. Defaults to `commonEvents`. */
   readonly events?: EventMeanings;
@@ -140,14 +161,23 @@ export interface KindDefinition<
   readonly isDependent: boolean;
   /** The daemon types that it runs. */
   readonly daemonTypes?: readonly DaemonType[];
-  /** Lists them, so that daemons of later types can wait for their changes. Required with `daemonTypes`. */
+  /**
+   * Lists them, so that daemons of later types can wait for their changes. Required with
+   * `daemonTypes`.
+   */
   readonly wantedDaemons?: WantedDaemons;
-  /** The indexes by which passes find other objects of this kind, so that none has to search all of them. */
+  /**
+   * The indexes by which passes find other objects of this kind, so that none has to search all of
+   * them.
+   */
   readonly indexes?: readonly ObjectIndex[];
   /** Other kinds that its reconciler reads. */
   readonly reads: readonly ReadKind[];
   readonly onDemand?: readonly OnDemandKind[];
-  /** Kinds whose objects it reads and writes one by one in the namespaces with a CephCluster, without a cache. */
+  /**
+   * Kinds whose objects it reads and writes one by one in the namespaces with a CephCluster,
+   * without a cache.
+   */
   readonly uncached?: readonly Kind[];
   triggers(context: TriggerContext): readonly Trigger[];
   /** Milliseconds until the next pass if no watch triggers one. */

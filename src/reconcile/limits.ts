@@ -16,7 +16,10 @@ export function problemsOf<T extends KubeObject>(
   return tooLarge.length > 0 ? tooLarge : kind.problems(object);
 }
 
-/** Refuses a new object in a namespace that has reached the limit. An object that the operator manages already is never refused. */
+/**
+ * Refuses a new object in a namespace that has reached the limit. An object that the operator
+ * manages already is never refused.
+ */
 export async function refusalByCount(
   kube: KubeReader,
   kind: Kind,

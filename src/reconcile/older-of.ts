@@ -1,8 +1,9 @@
 import type { KubeObject, Stored } from "../kube/index.ts";
 
 /**
- * If several objects refer to the same thing in Ceph, only the oldest one manages it. Returns that object; undefined if it is `object`
- * itself. An object that is being deleted counts until it no longer exists. `thingOf` returns the name of the thing in Ceph.
+ * If several objects refer to the same thing in Ceph, only the oldest one manages it. Returns that
+ * object; undefined if it is `object` itself. An object that is being deleted counts until it no
+ * longer exists. `thingOf` returns the name of the thing in Ceph.
  */
 export function olderOf<T extends Stored<KubeObject>>(
   object: T,

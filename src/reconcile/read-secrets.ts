@@ -3,7 +3,10 @@ import { visible } from "../ceph/quote.ts";
 import { isDnsSubdomain, type KubeReader, Secret, secretText } from "../kube/index.ts";
 import { blocked, done, recheck, type StepOutcome } from "./pass/outcome.ts";
 
-/** A Secret that a spec names. `of` says where, such as `spec.keys`; `remedy` follows the message about a missing one. */
+/**
+ * A Secret that a spec names. `of` says where, such as `spec.keys`; `remedy` follows the message
+ * about a missing one.
+ */
 export interface SecretRef {
   readonly of: string;
   readonly name?: string | undefined;
@@ -15,7 +18,10 @@ export interface SecretRef {
 export const explainSecret = ({ of, name = "" }: SecretRef, flaw: string): string =>
   `Secret ${visible(name)} of ${of} ${flaw}`;
 
-/** Whether these texts are a certificate and its private key, in PEM. A server with any others does not start. */
+/**
+ * Whether these texts are a certificate and its private key, in PEM. A server with any others does
+ * not start.
+ */
 export function isKeyPair(cert = "", key = ""): boolean {
   try {
     return new X509Certificate(cert).checkPrivateKey(createPrivateKey(key));
@@ -24,7 +30,10 @@ export function isKeyPair(cert = "", key = ""): boolean {
   }
 }
 
-/** Reads the Secrets that one spec names, each once, and collects their problems under the kind's `reason`. Create one for each step. */
+/**
+ * Reads the Secrets that one spec names, each once, and collects their problems under the kind's
+ * `reason`. Create one for each step.
+ */
 export function createSecretReader<R extends string>(
   kube: KubeReader,
   namespace: string,
@@ -61,7 +70,10 @@ export function createSecretReader<R extends string>(
         refuse(ref, `needs the key ${visible(ref.key)}`);
       return text;
     },
-    /** Done, or all problems so far. No watch reports the change of a Secret outside the namespaces of clusters. */
+    /**
+     * Done, or all problems so far. No watch reports the change of a Secret outside the namespaces
+     * of clusters.
+     */
     outcome: (state = blocked): StepOutcome<R> =>
       problems.size === 0 ? done : state(reason, [...problems].join("; "), recheck.repair),
     /** The Secrets that were read, as Rook lists them in a status. */

@@ -4,7 +4,10 @@ import { untilTurn } from "./take-turns.ts";
 const intervalMs = 30_000;
 const start = Date.parse("2026-01-01T00:00:07Z");
 
-/** The times of each object's passes in 10 minutes, after all had one at `start`. A pass takes 50 ms. */
+/**
+ * The times of each object's passes in 10 minutes, after all had one at `start`. A pass takes
+ * 50 ms.
+ */
 function passesOf(count: number): number[][] {
   return Array.from({ length: count }, (_, n) => {
     const next = (now: number) => now + untilTurn(`uid-${n}`, { intervalMs, count, now });

@@ -3,8 +3,9 @@ import { type Condition, triggerViewed } from "../runtime/index.ts";
 import type { KindDefinition } from "./kind-definition.ts";
 
 /**
- * Extends `parent`, so that a change of a child's `Ready` in the same namespace triggers a pass. Ceph's health and versions in the parent's
- * status have then changed, and no other watch reports that.
+ * Extends `parent`, so that a change of a child's `Ready` in the same namespace triggers a pass.
+ * Ceph's health and versions in the parent's status have then changed, and no other watch reports
+ * that.
  */
 export function triggeredByChildren(
   parent: KindDefinition,

@@ -4,7 +4,10 @@ import { listIfInstalled } from "../api/if-installed.ts";
 import type { KubeObject, KubeReader, Stored } from "../kube/index.ts";
 import { olderOf } from "../reconcile/older-of.ts";
 
-/** Ceph has one default realm, so of several objects that ask for it only the oldest gets it. Returns the remark for any other. */
+/**
+ * Ceph has one default realm, so of several objects that ask for it only the oldest gets it.
+ * Returns the remark for any other.
+ */
 export async function whyNotDefault(
   kube: KubeReader,
   object: Stored<KubeObject>,

@@ -2,7 +2,9 @@ import { forceDeletion } from "../reconcile/deletion/is-forced.ts";
 
 /** Facts to report about the pools of a zone. */
 export type ZonePoolFact =
-  /** `isShared`: `sharedPools` names them; else the spec has no settings from which to create them. */
+  /**
+   * `isShared`: `sharedPools` names them; else the spec has no settings from which to create them.
+   */
   | { readonly type: "missing"; readonly pools: readonly string[]; readonly isShared: boolean }
   | { readonly type: "notServing"; readonly pools: readonly string[] }
   | { readonly type: "erasureCoded"; readonly pool: string }

@@ -32,8 +32,9 @@ export const storeReasons = {
 } as const satisfies Meanings;
 
 /**
- * Finds what `askGateway` needs to talk to a store as the operator's user; sends nothing to the store. Like Rook, it uses the advertised
- * endpoint by default, because certificates are issued for that name.
+ * Finds what `askGateway` needs to talk to a store as the operator's user; sends nothing to the
+ * store. Like Rook, it uses the advertised endpoint by default, because certificates are issued for
+ * that name.
  */
 export async function findGateway(
   kube: KubeReader,

@@ -35,8 +35,8 @@ export async function reachStore(
 }
 
 /**
- * Like `reachStore`, for a deletion: done, and nothing found, if the API server confirms that the store is gone. Nothing can be removed from
- * it then.
+ * Like `reachStore`, for a deletion: done, and nothing found, if the API server confirms that the
+ * store is gone. Nothing can be removed from it then.
  */
 export async function reachStoreIfAny(
   { kube, live }: Act,
@@ -52,8 +52,9 @@ export async function reachStoreIfAny(
 }
 
 /**
- * Runs the removal of something for which its store waits. That needs an RGW; if none can be asked, the forced deletion of the store lets
- * the object go, because otherwise neither could ever be deleted.
+ * Runs the removal of something for which its store waits. That needs an RGW; if none can be asked,
+ * the forced deletion of the store lets the object go, because otherwise neither could ever be
+ * deleted.
  */
 export async function removeFromStore(
   act: Act,
@@ -84,7 +85,10 @@ export async function removeFromStore(
   return done;
 }
 
-/** Triggers passes over all objects of a kind, in any namespace, when a store or the operator's keys for it change. */
+/**
+ * Triggers passes over all objects of a kind, in any namespace, when a store or the operator's keys
+ * for it change.
+ */
 export function storeTriggers({ triggerNamespace }: TriggerContext): Trigger[] {
   const storeView = ({
     metadata: { uid, generation, deletionTimestamp },

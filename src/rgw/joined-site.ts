@@ -56,7 +56,10 @@ export interface JoinedSite {
   readonly isMaster: boolean;
 }
 
-/** The site of the CephObjectZone with this name, once the realm's period contains the zone. Changes nothing. */
+/**
+ * The site of the CephObjectZone with this name, once the realm's period contains the zone. Changes
+ * nothing.
+ */
 export async function findJoinedSite(
   kube: KubeReader,
   ceph: Ceph,
@@ -84,7 +87,10 @@ export function committedGroupOf(
   return period?.period_map.zonegroups.find(({ zones }) => zones.some(({ id }) => id === zoneId));
 }
 
-/** The names of the zones whose master has this id, sorted. The master zone of the master zonegroup leads the whole realm. */
+/**
+ * The names of the zones whose master has this id, sorted. The master zone of the master zonegroup
+ * leads the whole realm.
+ */
 export function followersOf(zoneId: string, group: RgwZoneGroup, period: RgwPeriod): string[] {
   if (group.master_zone !== zoneId) return [];
   const others = group.is_master
@@ -95,7 +101,10 @@ export function followersOf(zoneId: string, group: RgwZoneGroup, period: RgwPeri
     .sort();
 }
 
-/** The name of the object that becomes the master of these, if it is not `name`: the oldest, and of those of one second the first by name. */
+/**
+ * The name of the object that becomes the master of these, if it is not `name`: the oldest, and of
+ * those of one second the first by name.
+ */
 export function earlierMaster(name: string, rivals: readonly KubeObject[]): string | undefined {
   const [first] = rivals
     .map(({ metadata }) => `${metadata.creationTimestamp} ${metadata.name}`)
@@ -104,7 +113,10 @@ export function earlierMaster(name: string, rivals: readonly KubeObject[]): stri
   return master === name ? undefined : master;
 }
 
-/** The stores whose RGWs serve a zone. One without `zone.name` serves the site of its own name, which a CephObjectZone may adopt. */
+/**
+ * The stores whose RGWs serve a zone. One without `zone.name` serves the site of its own name,
+ * which a CephObjectZone may adopt.
+ */
 export async function storesOfZone(
   kube: KubeReader,
   namespace: string,
@@ -119,7 +131,10 @@ export async function storesOfZone(
   );
 }
 
-/** Whether a store without `zone.name` has this name, and so wants the zone and the pools of this name. */
+/**
+ * Whether a store without `zone.name` has this name, and so wants the zone and the pools of this
+ * name.
+ */
 export async function isNameOfStore(
   kube: KubeReader,
   namespace: string,
@@ -136,7 +151,10 @@ export function followerDependents(followers: readonly string[]): Dependents[] {
     : [{ what: "other zones of the realm", count: followers.length, names: followers }];
 }
 
-/** An object of `kind` triggers all objects in its namespace when it comes, goes, or changes its spec or a condition. */
+/**
+ * An object of `kind` triggers all objects in its namespace when it comes, goes, or changes its
+ * spec or a condition.
+ */
 export function triggerNeighbors(kind: Kind, { triggerNamespace }: TriggerContext): Trigger {
   return triggerViewed(kind, progressOf, (object) => triggerNamespace(namespaceOf(object)));
 }

@@ -1,12 +1,16 @@
-// RGW has no labels. A user's placement tags and an account's email are free text, which RGW stores with the thing at its creation, and
-// replicates with it. Rook changes neither, and a placement tag that no placement lists has no effect.
+// RGW has no labels. A user's placement tags and an account's email are free text, which RGW stores
+// with the thing at its creation, and replicates with it. Rook changes neither, and a placement tag
+// that no placement lists has no effect.
 import type { RgwUser } from "../ceph/gateway/users.ts";
 import type { KubeObject } from "../kube/index.ts";
 
 // older versions of radosgw-admin split tags at "="
 const ownerPrefix = "ceph.rook.io/owner:";
 
-/** The mark of a user or an account that this object has created. Like an owner reference, it has the UID, which no copy of the object has. */
+/**
+ * The mark of a user or an account that this object has created. Like an owner reference, it has
+ * the UID, which no copy of the object has.
+ */
 export function ownerMark(object: KubeObject): string {
   return `${namespaceMark(object)}/${object.metadata.name}/${object.metadata.uid}`;
 }
@@ -16,12 +20,18 @@ export function namespaceMark({ kind, metadata }: KubeObject): string {
   return `${ownerPrefix}${kind.toLowerCase()}/${metadata.namespace}`;
 }
 
-/** The tag of a user without an owner, which says that this object has found it. It keeps the object from ever counting as its creator. */
+/**
+ * The tag of a user without an owner, which says that this object has found it. It keeps the object
+ * from ever counting as its creator.
+ */
 export function adoptionMark({ metadata }: KubeObject): string {
   return `ceph.rook.io/adopted-by:${metadata.uid}`;
 }
 
-/** The mark of the owner among these texts; undefined for what an administrator, Rook or an earlier release has created. */
+/**
+ * The mark of the owner among these texts; undefined for what an administrator, Rook or an earlier
+ * release has created.
+ */
 export function markIn(texts: readonly (string | undefined)[] = []): string | undefined {
   return texts.find((text) => text?.startsWith(ownerPrefix));
 }

@@ -15,8 +15,9 @@ import { explainZonePools } from "./explain.ts";
 import { namedPools, withSharedPools, withTargets } from "./placements.ts";
 
 /**
- * Gives a zone the places of `sharedPools`, and its zonegroup their targets. Call it before the first commit, which would create the pools
- * that a new zone names. Returns the zonegroup as it is now, and what stays different from the spec.
+ * Gives a zone the places of `sharedPools`, and its zonegroup their targets. Call it before the
+ * first commit, which would create the pools that a new zone names. Returns the zonegroup as it is
+ * now, and what stays different from the spec.
  */
 export async function ensurePlacements(
   ceph: Ceph,
@@ -40,7 +41,10 @@ export async function ensurePlacements(
   };
 }
 
-/** Commits the period if it lacks a change of the zonegroup; a commit makes all RGWs of the realm pause. Returns whether it has. */
+/**
+ * Commits the period if it lacks a change of the zonegroup; a commit makes all RGWs of the realm
+ * pause. Returns whether it has.
+ */
 export async function commitIfDifferent(
   ceph: Ceph,
   site: RgwSite,

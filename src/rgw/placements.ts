@@ -5,9 +5,13 @@ import {
 } from "../api/shared/zone-pools.ts";
 import type { RgwPlacement, RgwZone, RgwZoneGroup } from "../ceph/commands/rgw.ts";
 
-// A place is `pool` or `pool:namespace`. All names of namespaces are Rook's, so that either operator finds the data of the other.
+// A place is `pool` or `pool:namespace`. All names of namespaces are Rook's, so that either
+// operator finds the data of the other.
 
-/** The end of the RADOS namespace for each of a zone's fields. Older versions of Ceph lack some of the fields. */
+/**
+ * The end of the RADOS namespace for each of a zone's fields. Older versions of Ceph lack some of
+ * the fields.
+ */
 const namespaceEnds: Readonly<Record<string, string>> = {
   domain_root: "meta.root",
   control_pool: "control",
@@ -86,8 +90,9 @@ function placesOfPlacement({
 }
 
 /**
- * The zone with the places of `shared`. A place in one of the `existing` pools may contain data, which RGW would no longer find; so it
- * stays, and is listed in `kept`. Placements and storage classes that the spec does not name are removed, except Ceph's default placement.
+ * The zone with the places of `shared`. A place in one of the `existing` pools may contain data,
+ * which RGW would no longer find; so it stays, and is listed in `kept`. Placements and storage
+ * classes that the spec does not name are removed, except Ceph's default placement.
  */
 export function withSharedPools(
   zone: RgwZone,
@@ -149,8 +154,8 @@ export function withSharedPools(
 }
 
 /**
- * The zonegroup with a target for each placement of the zone. Other zones may have other placements, so only a single zone removes targets,
- * and only the master zone chooses the default.
+ * The zonegroup with a target for each placement of the zone. Other zones may have other
+ * placements, so only a single zone removes targets, and only the master zone chooses the default.
  */
 export function withTargets(group: RgwZoneGroup, zone: RgwZone, shared: SharedPools): RgwZoneGroup {
   const present = new Map(group.placement_targets.map((target) => [target.name, target]));

@@ -68,8 +68,9 @@ export async function pull(
 }
 
 /**
- * Pulls the newest period of a realm that this cluster has. `given` is the URL in `pull.endpoint`. Once the master zone has changed, it may
- * be that of the former master, whose older period would undo the failover; then only the endpoints of the present master count.
+ * Pulls the newest period of a realm that this cluster has. `given` is the URL in `pull.endpoint`.
+ * Once the master zone has changed, it may be that of the former master, whose older period would
+ * undo the failover; then only the endpoints of the present master count.
  */
 export function pullAgain(
   act: Act,

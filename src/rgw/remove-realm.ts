@@ -9,8 +9,9 @@ import { deletionOf, gate, leaveOrWait, nothing } from "../reconcile/deletion/ga
 import type { Act, ChildWorld } from "../reconcile/pass/pass.ts";
 
 /**
- * Removes the realm with the name of the object, and its zonegroups, from this cluster. They stay while a zone of this cluster lives in
- * them, because its buckets cannot be opened without them. Other clusters keep their copies. `.rgw.root` must serve.
+ * Removes the realm with the name of the object, and its zonegroups, from this cluster. They stay
+ * while a zone of this cluster lives in them, because its buckets cannot be opened without them.
+ * Other clusters keep their copies. `.rgw.root` must serve.
  */
 export async function removeRealmOf({ object, name }: ChildWorld, act: Act): Promise<void> {
   const realm = await getRealm(act.ceph, name);

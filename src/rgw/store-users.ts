@@ -44,7 +44,10 @@ export interface WantedUser extends Omit<UserSettings, "tags"> {
   readonly isRoot?: true;
 }
 
-/** Creates or updates a user, and returns it; `found` is its current state. Undefined only in a plan, where nothing is created. */
+/**
+ * Creates or updates a user, and returns it; `found` is its current state. Undefined only in a
+ * plan, where nothing is created.
+ */
 export async function ensureRgwUser(
   ceph: Ceph,
   gateway: Gateway,
@@ -102,16 +105,20 @@ export function hasKeys(
   );
 }
 
-/** Whether the operator, the dashboard, a realm or a claim relies on the user, whatever name has led to it. */
+/**
+ * Whether the operator, the dashboard, a realm or a claim relies on the user, whatever name has led
+ * to it.
+ */
 export function isReservedUser(user: RgwUser, { keys }: Gateway): boolean {
   const isOfRealm = user.system === true && user.user_id.endsWith("-system-user");
   return isReservedUid(user.user_id) || isOfRealm || hasKeys(user, keys);
 }
 
 /**
- * Makes keys of a user invalid in all zones. A zone does not forward the removal of a key to the master zone, but it forwards a new secret,
- * so that comes first. The secret follows from the operator's and from `holder`, the UID of the object that loses the keys: a key that the
- * master zone copies back is then recognised, and not changed there again.
+ * Makes keys of a user invalid in all zones. A zone does not forward the removal of a key to the
+ * master zone, but it forwards a new secret, so that comes first. The secret follows from the
+ * operator's and from `holder`, the UID of the object that loses the keys: a key that the master
+ * zone copies back is then recognised, and not changed there again.
  */
 export async function revokeKeys(
   permit: Permit,
@@ -147,7 +154,10 @@ export async function withKey(ceph: Ceph, gateway: Gateway, user: RgwUser): Prom
   return (await getUser(ceph, gateway, user.user_id)) ?? user;
 }
 
-/** The keys for a Secret that contains `accessKey` now: the same as long as they are valid, because applications use them. */
+/**
+ * The keys for a Secret that contains `accessKey` now: the same as long as they are valid, because
+ * applications use them.
+ */
 export function keysToHandOut(
   keys: readonly S3Keys[],
   accessKey: string | undefined,
@@ -174,7 +184,9 @@ export function userSecret(
   };
 }
 
-/** A name as the value of a label, which has at most 63 characters and ends with a letter or digit. */
+/**
+ * A name as the value of a label, which has at most 63 characters and ends with a letter or digit.
+ */
 export function labelValue(name: string): string {
   return name.slice(0, 63).replace(/[^a-zA-Z0-9]+$/, "");
 }

@@ -14,7 +14,10 @@ import type { KubeReader, Stored, StoredReader } from "../kube/index.ts";
 import { olderOf } from "../reconcile/older-of.ts";
 import { findSite } from "./joined-site.ts";
 
-/** The older object of any namespace that manages the same topic: all stores of a realm have one set of names. */
+/**
+ * The older object of any namespace that manages the same topic: all stores of a realm have one set
+ * of names.
+ */
 export async function olderTopic(
   kube: StoredReader,
   object: Stored<CephBucketTopic>,
@@ -43,15 +46,19 @@ async function realmOf(kube: KubeReader, topic: CephBucketTopic): Promise<string
   return found !== undefined && "site" in found ? found.site.realm : `zone ${joined}`;
 }
 
-/** An attribute of each topic that the operator writes. Ceph 18 records no owner of a topic, and later ones the same for all namespaces. */
+/**
+ * An attribute of each topic that the operator writes. Ceph 18 records no owner of a topic, and
+ * later ones the same for all namespaces.
+ */
 export function topicMark(namespace: string): { readonly "managed-by": string } {
   return { "managed-by": `${CephBucketTopic.kind}/${namespace}` };
 }
 
 /**
- * The topic with the object's name; `foreign` if an S3 user or another namespace has made it. That RGW shows it proves nothing, because it may have no owner, or a
- * policy. Without the operator's user as its owner and without the mark, it is the object's only if it has the object's destination, as those
- * that Rook has made.
+ * The topic with the object's name; `foreign` if an S3 user or another namespace has made it. That
+ * RGW shows it proves nothing, because it may have no owner, or a policy. Without the operator's
+ * user as its owner and without the mark, it is the object's only if it has the object's
+ * destination, as those that Rook has made.
  */
 export async function findOwnTopic(
   ceph: Ceph,

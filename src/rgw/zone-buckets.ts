@@ -11,8 +11,9 @@ import { explainZonePools } from "./explain.ts";
 import { poolOf, sharedMetadataPool } from "./placements.ts";
 
 /**
- * The places with an object for each bucket that the pools of this name and spec may have. Pools outlive their zone: Rook deletes the
- * zone of preserved pools, and so does the operator for a zone that has left its realm.
+ * The places with an object for each bucket that the pools of this name and spec may have. Pools
+ * outlive their zone: Rook deletes the zone of preserved pools, and so does the operator for a zone
+ * that has left its realm.
  */
 export function bucketPlaces(
   name: string,
@@ -29,7 +30,10 @@ export function bucketPlaces(
   ];
 }
 
-/** The places that can be listed and may have buckets; undefined if one may have buckets and cannot be listed. */
+/**
+ * The places that can be listed and may have buckets; undefined if one may have buckets and cannot
+ * be listed.
+ */
 async function placesToList(
   pass: PoolPass,
   places: readonly string[],
@@ -45,7 +49,10 @@ async function placesToList(
   return served;
 }
 
-/** The names of the buckets in these places, sorted; undefined if Ceph cannot tell. It needs no zone, and creates no pool. */
+/**
+ * The names of the buckets in these places, sorted; undefined if Ceph cannot tell. It needs no
+ * zone, and creates no pool.
+ */
 export async function bucketsIn(
   pass: PoolPass,
   places: readonly string[],
@@ -67,7 +74,10 @@ export async function bucketsIn(
 /** Stands for the buckets that Ceph cannot list. */
 const hidden: Readonly<Dependents> = { what: "buckets", count: 0, names: [] };
 
-/** Buckets as dependents. If Ceph cannot list them, there may be some: pass the gate's refusal to `waitForDependents`. */
+/**
+ * Buckets as dependents. If Ceph cannot list them, there may be some: pass the gate's refusal to
+ * `waitForDependents`.
+ */
 export function bucketDependents(names: readonly string[] | undefined): Dependents[] {
   if (names === undefined) return [hidden];
   return names.length === 0
@@ -75,7 +85,10 @@ export function bucketDependents(names: readonly string[] | undefined): Dependen
     : [{ what: "buckets", count: names.length, names: names.toSorted() }];
 }
 
-/** The outcome of a deletion that dependents hold up. It mentions force only if that is all that the gate lacks. */
+/**
+ * The outcome of a deletion that dependents hold up. It mentions force only if that is all that the
+ * gate lacks.
+ */
 export function waitForDependents(
   zone: string,
   refusal: Refusal,

@@ -48,8 +48,9 @@ const dataPoolOf = (zone: string) => `${zone}.rgw.buckets.data`;
 const metadataPgs = 8;
 
 /**
- * Reconciles the pools of the object's zone: creates its own ones and `.rgw.root`, and checks those that it only uses. Finds `true` once all
- * of them serve; until then radosgw-admin would create them with Ceph's defaults, or wait for them.
+ * Reconciles the pools of the object's zone: creates its own ones and `.rgw.root`, and checks those
+ * that it only uses. Finds `true` once all of them serve; until then radosgw-admin would create
+ * them with Ceph's defaults, or wait for them.
  */
 export async function ensureZonePools(
   world: ChildWorld<ZoneOwner>,
@@ -109,7 +110,10 @@ export function poolsOfZone({ metadata: { name }, spec }: ZoneOwner): string[] {
   return [...own, ...namedPools(spec.sharedPools ?? {}).all, rootPool];
 }
 
-/** The same for a store, which may have joined a CephObjectZone. Empty if the store or its zone is missing, or if its RGWs run elsewhere. */
+/**
+ * The same for a store, which may have joined a CephObjectZone. Empty if the store or its zone is
+ * missing, or if its RGWs run elsewhere.
+ */
 export async function poolsOfStore(
   kube: KubeReader,
   store: CephObjectStore | undefined,
@@ -140,8 +144,9 @@ async function lackOf(
 }
 
 /**
- * The settings that this object gives `.rgw.root`; undefined if it leaves the pool alone. All zones share it: a CephBlockPool with its name
- * manages it, else the oldest object with a `metadataPool`. Any other object only creates it, like its own metadata pool.
+ * The settings that this object gives `.rgw.root`; undefined if it leaves the pool alone. All zones
+ * share it: a CephBlockPool with its name manages it, else the oldest object with a `metadataPool`.
+ * Any other object only creates it, like its own metadata pool.
  */
 async function rootSpec(
   { namespace, object }: ChildWorld<ZoneOwner>,
@@ -176,12 +181,18 @@ async function hasRootObject(kube: KubeReader, namespace: string): Promise<boole
   );
 }
 
-/** Whether `.rgw.root` exists. Without it there is no realm, zonegroup or zone, and radosgw-admin must not run. */
+/**
+ * Whether `.rgw.root` exists. Without it there is no realm, zonegroup or zone, and radosgw-admin
+ * must not run.
+ */
 export async function hasRootPool(ceph: Ceph): Promise<boolean> {
   return (await poolDetails(ceph)).some(({ pool_name }) => pool_name === rootPool);
 }
 
-/** What a deletion finds in `.rgw.root`. `empty`: there is no realm, zonegroup or zone. `unreadable`: radosgw-admin would wait for its PGs. */
+/**
+ * What a deletion finds in `.rgw.root`. `empty`: there is no realm, zonegroup or zone.
+ * `unreadable`: radosgw-admin would wait for its PGs.
+ */
 export async function rootStateOf(pass: PoolPass): Promise<"serving" | "empty" | "unreadable"> {
   const root = (await poolDetails(pass.ceph)).find(({ pool_name }) => pool_name === rootPool);
   if (root === undefined) return "empty";
@@ -190,8 +201,9 @@ export async function rootStateOf(pass: PoolPass): Promise<"serving" | "empty" |
 }
 
 /**
- * Removes a zone's objects from its RADOS namespaces in shared pools. Call it while the zone exists, and after its RGWs have stopped.
- * `mayLeave`: a forced deletion leaves the objects in pools with inactive PGs.
+ * Removes a zone's objects from its RADOS namespaces in shared pools. Call it while the zone
+ * exists, and after its RGWs have stopped. `mayLeave`: a forced deletion leaves the objects in
+ * pools with inactive PGs.
  */
 export async function purgeSharedPools(
   pass: PoolPass,
@@ -232,9 +244,9 @@ function ownPoolsOf({ metadata: { name }, spec }: ZoneOwner): string[] {
 }
 
 /**
- * The others that use a pool that `removeZonePools` would remove: CephBlockPools, stores and zones by their `sharedPools`, and zones by their
- * places in Ceph, which outlast a change of the spec and a preserved zone's object. While Ceph cannot tell, each object with `sharedPools`
- * may be one.
+ * The others that use a pool that `removeZonePools` would remove: CephBlockPools, stores and zones
+ * by their `sharedPools`, and zones by their places in Ceph, which outlast a change of the spec and
+ * a preserved zone's object. While Ceph cannot tell, each object with `sharedPools` may be one.
  */
 export async function guestsOfPools(world: ChildWorld<ZoneOwner>, act: Act): Promise<Dependents[]> {
   const { object, namespace, name } = world;
@@ -281,8 +293,9 @@ export async function guestsOfPools(world: ChildWorld<ZoneOwner>, act: Act): Pro
 }
 
 /**
- * Whose the pools with the object's name are, while `.rgw.root` cannot say which zone has them. Undefined if they are its own, or if the
- * deletion is not forced, and so waits for `.rgw.root` anyway.
+ * Whose the pools with the object's name are, while `.rgw.root` cannot say which zone has them.
+ * Undefined if they are its own, or if the deletion is not forced, and so waits for `.rgw.root`
+ * anyway.
  */
 export async function ownershipWithoutRoot(
   ceph: Ceph,
@@ -317,7 +330,10 @@ export async function removeOwnPools(permit: Permit, object: ZoneOwner): Promise
   return outcomes.find(({ state }) => state !== "done") ?? done;
 }
 
-/** Removes the object's own pools after its zone was deleted, and then `.rgw.root` if nothing else needs it. */
+/**
+ * Removes the object's own pools after its zone was deleted, and then `.rgw.root` if nothing else
+ * needs it.
+ */
 export async function removeZonePools(
   world: ChildWorld<ZoneOwner>,
   act: Act,
@@ -357,7 +373,8 @@ async function mayServeOthers(world: ChildWorld, act: Act): Promise<boolean> {
   if (await isRootNeeded(live, world.namespace)) return true;
   const state = await rootStateOf(poolPassOf(world, act));
   if (state === "empty") return false;
-  // no client can read it: it may have the realms of others if it is older than the object, or if RGW has more pools
+  // no client can read it: it may have the realms of others if it is older than the object, or if
+  // RGW has more pools
   if (state === "unreadable")
     return (await poolDetails(ceph)).some((pool) =>
       pool.pool_name === rootPool

@@ -1,6 +1,7 @@
 /**
- * The runtime for controllers: controllers with their queues and triggers, leader election, events, conditions, metrics, logs, and a
- * manager that starts and stops all of them. Users write only reconcilers. Anything that is not exported here is internal and may change.
+ * The runtime for controllers: controllers with their queues and triggers, leader election, events,
+ * conditions, metrics, logs, and a manager that starts and stops all of them. Users write only
+ * reconcilers. Anything that is not exported here is internal and may change.
  */
 
 export {

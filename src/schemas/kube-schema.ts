@@ -18,8 +18,9 @@ export type KubeType<Name extends KubeTypeName> = Models[`V1${Name}` &
   : never;
 
 /**
- * The zod schema of one of Kubernetes' types, for a spec or a status. It checks the names and types of fields, and that the required ones
- * exist. Kubernetes makes its other checks when the value becomes part of a built-in object.
+ * The zod schema of one of Kubernetes' types, for a spec or a status. It checks the names and types
+ * of fields, and that the required ones exist. Kubernetes makes its other checks when the value
+ * becomes part of a built-in object.
  *
  * @throws ConfigurationError if no stored kind has the type
  * @example const spec = z.object({ template: kubeSchema("PodTemplateSpec"), selector: kubeSchema("LabelSelector").optional() });

@@ -5,7 +5,10 @@ import { pythonScene } from "../../test/support/python-scene.ts";
 
 const withPython = hasPython ? describe : describe.skip; // without python3 the program cannot run
 
-/** A node after a reboot: osd.0 with a volume for its database, osd.1 of another cluster, and a plain osd.2 of a third. A view shows its OSD's label. */
+/**
+ * A node after a reboot: osd.0 with a volume for its database, osd.1 of another cluster, and a
+ * plain osd.2 of a third. A view shows its OSD's label.
+ */
 const standIns = `
 from types import SimpleNamespace
 def volume(uuid, **tags):
@@ -130,7 +133,10 @@ withPython("the search of jackdaw recover for encrypted OSDs", () => {
   });
 });
 
-/** The claims of one OSD, all locked. `done` notes what happens to their views, and what Ceph's tools get. */
+/**
+ * The claims of one OSD, all locked. `done` notes what happens to their views, and what Ceph's
+ * tools get.
+ */
 const onClaims = `
 import tempfile
 from types import SimpleNamespace

@@ -3,7 +3,10 @@ import { describe, expect, test } from "@jest/globals";
 import { hasPython } from "../../test/support/has-python.ts";
 import { pythonScene } from "../../test/support/python-scene.ts";
 
-/** Like librados, whose threads may use what the destructors of its libraries free when the process exits. */
+/**
+ * Like librados, whose threads may use what the destructors of its libraries free when the process
+ * exits.
+ */
 const standIns = `
 import ctypes
 libc = ctypes.CDLL(None)

@@ -60,8 +60,9 @@ const modules = {
 export type PythonModule = keyof typeof modules;
 
 /**
- * The argument of `python3 -c` that runs a module as the main one. It contains the modules that this one imports, and no others, so a change
- * of another module changes no Pod. It is ASCII without `$`: neither a locale nor a kubelet changes it.
+ * The argument of `python3 -c` that runs a module as the main one. It contains the modules that
+ * this one imports, and no others, so a change of another module changes no Pod. It is ASCII
+ * without `$`: neither a locale nor a kubelet changes it.
  *
  * @param more the texts of further modules, by name
  * @throws Error if a module imports one that does not exist
@@ -85,19 +86,24 @@ export function pythonProgram<More extends string = never>(
     entries.push(`"${name}": ${pythonString(source)},\n`);
   }
   const text = `${loader}\n\nrun_module("${main}", {\n${entries.join("")}})\n`;
-  // V8 keeps two bytes for each character of a text that was made from one with other characters than ASCII
+  // V8 keeps two bytes for each character of a text that was made from one with other characters
+  // than ASCII
   return Buffer.from(text).toString();
 }
 
-/** Returns `pythonProgram(main)`, which is put together at the first call: most clusters need few programs. */
+/**
+ * Returns `pythonProgram(main)`, which is put together at the first call: most clusters need few
+ * programs.
+ */
 export function lazyProgram(main: PythonModule): () => string {
   let text: string | undefined;
   return () => (text ??= pythonProgram(main));
 }
 
 /**
- * The command for an `exec` whose input begins with this program and a line break; the program gets the rest of the input. A command travels
- * in the URL, for which gateways to the API server allow as little as 8 KiB.
+ * The command for an `exec` whose input begins with this program and a line break; the program gets
+ * the rest of the input. A command travels in the URL, for which gateways to the API server allow
+ * as little as 8 KiB.
  */
 export function commandFor(program: string): string[] {
   return ["python3", "-c", starter, String(Buffer.byteLength(program) + 1)];

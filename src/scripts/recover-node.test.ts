@@ -5,7 +5,10 @@ import { pythonScene } from "../../test/support/python-scene.ts";
 
 const withPython = hasPython ? describe : describe.skip; // without python3 the program cannot run
 
-/** A node with the store of mon a, and OSDs of two clusters. Ceph's tools do nothing but note their names. */
+/**
+ * A node with the store of mon a, and OSDs of two clusters. Ceph's tools do nothing but note their
+ * names.
+ */
 const standIns = `
 import atexit, subprocess
 DATA, SCRATCH = tempfile.mkdtemp(), tempfile.mkdtemp()

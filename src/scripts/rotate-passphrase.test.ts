@@ -4,7 +4,9 @@ import { onFiles } from "../../test/support/on-files.ts";
 
 const withPython = hasPython ? describe : describe.skip; // without python3 the script cannot run
 
-/** The slots of one volume, and a store in which an earlier Pod's write of `late` may still arrive. */
+/**
+ * The slots of one volume, and a store in which an earlier Pod's write of `late` may still arrive.
+ */
 const scene = `
 import types
 volume, slots, clock = types.SimpleNamespace(path="volume"), {"0": "old", "1": "late"}, [0]

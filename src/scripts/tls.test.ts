@@ -13,7 +13,10 @@ import { pythonScene } from "../../test/support/python-scene.ts";
 
 type Issued = Awaited<ReturnType<typeof generate>>;
 
-/** It has only what Go's clients require: neither key identifiers nor a key usage, which Python demands by default from 3.13 on. */
+/**
+ * It has only what Go's clients require: neither key identifiers nor a key usage, which Python
+ * demands by default from 3.13 on.
+ */
 function issue(name: string, issuer?: Issued): Promise<Issued> {
   return generate([{ name: "commonName", value: name }], {
     keyType: "ec",

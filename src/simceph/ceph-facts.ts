@@ -43,7 +43,9 @@ const ofOlder = once((): CephFacts => {
   };
 });
 
-/** Ceph 21 has not been recorded. It has at least the commands of 20, and its own name as a release. */
+/**
+ * Ceph 21 has not been recorded. It has at least the commands of 20, and its own name as a release.
+ */
 const ofNext = once(() => parseFacts(newer.replace("squid,tentacle", "squid,tentacle,umbrella")));
 
 /** The facts of the closest recorded version. */
@@ -116,7 +118,10 @@ function valuesOf(words: readonly string[]): Readonly<Record<string, string>> {
   );
 }
 
-/** Returns a function that calls `make` once and caches the result. For constant values, such as a parsed file. */
+/**
+ * Returns a function that calls `make` once and caches the result. For constant values, such as a
+ * parsed file.
+ */
 export function once<T>(make: () => T): () => T {
   let made: { readonly value: T } | undefined;
   return () => {

@@ -64,7 +64,8 @@ export interface FakeCephOptions {
 export type FakeCephState = ReadonlyMap<string, SimState>;
 
 /**
- * Called before and after each command. If it throws, the command fails with that error; after the command, this simulates a lost response.
+ * Called before and after each command. If it throws, the command fails with that error; after the
+ * command, this simulates a lost response.
  */
 export type CephIntercept = (
   command: CephCommand,
@@ -81,26 +82,32 @@ export type CephSurround = (
 ) => unknown;
 
 /**
- * Simulated Ceph clusters, one in each namespace and controlled by their Pods, for testing clients of Ceph.
+ * Simulated Ceph clusters, one in each namespace and controlled by their Pods, for testing clients
+ * of Ceph.
  *
- * A cluster forms when a majority of the mons in an identity's mon_host have ready Pods (label `app: rook-ceph-mon`, `mon: <id>`, their
- * `--public-addr` the address), with that identity's fsid and key and the entities in the Secret rook-ceph-mons-keyring. A mgr with a ready
- * Pod and a key becomes active or standby; an OSD made by `osd new` is up while its Pod is ready; an additional mon joins when its Pod
- * becomes ready; one that was removed from the monmap exits and never joins again. An MDS with a ready Pod and a key is a standby and takes
- * over ranks without an MDS; taking over or stopping a rank takes a few seconds. Without a majority, commands fail immediately with
+ * A cluster forms when a majority of the mons in an identity's mon_host have ready Pods (label
+ * `app: rook-ceph-mon`, `mon: <id>`, their `--public-addr` the address), with that identity's fsid
+ * and key and the entities in the Secret rook-ceph-mons-keyring. A mgr with a ready Pod and a key
+ * becomes active or standby; an OSD made by `osd new` is up while its Pod is ready; an additional
+ * mon joins when its Pod becomes ready; one that was removed from the monmap exits and never joins
+ * again. An MDS with a ready Pod and a key is a standby and takes over ranks without an MDS; taking
+ * over or stopping a rank takes a few seconds. Without a majority, commands fail immediately with
  * `timedOut`. Each command first reads the Pods.
  *
- * An OSD that is down for 600 s is marked out, unless `noout` is set for it, one of its buckets or all OSDs, and is marked in again when it
- * comes up. Without a mgr, the status repeats its last report of the PGs. With `setPace`, OSDs boot, data moves and reports arrive in time.
+ * An OSD that is down for 600 s is marked out, unless `noout` is set for it, one of its buckets or
+ * all OSDs, and is marked in again when it comes up. Without a mgr, the status repeats its last
+ * report of the PGs. With `setPace`, OSDs boot, data moves and reports arrive in time.
  *
- * It rejects what real Ceph rejects, with the same code (test/contract/ceph-refusals.ts): commands, arguments and options are checked
- * against Ceph's own descriptions (facts/).
+ * It rejects what real Ceph rejects, with the same code (test/contract/ceph-refusals.ts): commands,
+ * arguments and options are checked against Ceph's own descriptions (facts/).
  *
- * Not simulated: the duration of elections, and the time until the mons miss a daemon; checks of capabilities; the effects of options, except
- * osd_pool_default_size, osd_crush_update_on_start and auth_allow_insecure_global_id_reclaim; single PGs and data (all PGs of a pool have
- * the same state, usage is 0, and objects have only names); the PG autoscaler; the effects of CRUSH weights; shadow buckets; health checks except those
- * for missing daemons, flags, space, PGs and file systems; files; what clients read and write; object stores; the commands of most mgr modules. Unknown commands
- * fail with `EINVAL`.
+ * Not simulated: the duration of elections, and the time until the mons miss a daemon; checks of
+ * capabilities; the effects of options, except osd_pool_default_size, osd_crush_update_on_start and
+ * auth_allow_insecure_global_id_reclaim; single PGs and data (all PGs of a pool have the same
+ * state, usage is 0, and objects have only names); the PG autoscaler; the effects of CRUSH weights;
+ * shadow buckets; health checks except those for missing daemons, flags, space, PGs and file
+ * systems; files; what clients read and write; object stores; the commands of most mgr modules.
+ * Unknown commands fail with `EINVAL`.
  */
 export interface FakeCeph extends CephConnector {
   /** All commands that were sent through connections, in order. */
@@ -112,17 +119,18 @@ export interface FakeCeph extends CephConnector {
   /** Adds a hook; returns a function to remove it. */
   intercept(hook: CephIntercept): () => void;
   /**
-   * Wraps the execution of each command from a connection: `run` returns the answer, or throws. For tests that compare the state before and
-   * after. A later hook wraps the earlier ones.
+   * Wraps the execution of each command from a connection: `run` returns the answer, or throws. For
+   * tests that compare the state before and after. A later hook wraps the earlier ones.
    */
   surround(hook: CephSurround): void;
   /**
-   * An admin client for the test itself, whose commands are neither recorded nor intercepted, to the newest cluster of a namespace. Fails
-   * without a quorum.
+   * An admin client for the test itself, whose commands are neither recorded nor intercepted, to
+   * the newest cluster of a namespace. Fails without a quorum.
    */
   admin(namespace?: string): Ceph;
   /**
-   * Creates an OSD like a prepare Job and returns its id; the same id for the same uuid. Throws without a cluster, and if `osd new` fails.
+   * Creates an OSD like a prepare Job and returns its id; the same id for the same uuid. Throws
+   * without a cluster, and if `osd new` fails.
    */
   osdNew(
     uuid: string,
@@ -133,35 +141,55 @@ export interface FakeCeph extends CephConnector {
       readonly hasLockbox?: boolean;
     },
   ): number;
-  /** Whether the mon with this store was removed from the monmap of a namespace's newest cluster. */
+  /**
+   * Whether the mon with this store was removed from the monmap of a namespace's newest cluster.
+   */
   monWasRemoved(namespace: string, name: string, node: string): boolean;
-  /** The mon's address in the monmap of the cluster with this fsid; undefined if it is not a member. */
+  /**
+   * The mon's address in the monmap of the cluster with this fsid; undefined if it is not a member.
+   */
   monAddress(fsid: string, name: string): string | undefined;
   /** Whether the other mons of a namespace's newest cluster have a quorum without this one. */
   haveQuorumWithout(namespace: string, name: string): boolean;
   /**
-   * The complete state of a namespace's newest cluster, for a test's assertions; undefined if there is no cluster yet. Must not be changed.
+   * The complete state of a namespace's newest cluster, for a test's assertions; undefined if there
+   * is no cluster yet. Must not be changed.
    */
   state(namespace?: string): SimState | undefined;
   /** All clusters, including former ones, the newest last. Must not be changed. */
   states(): readonly SimState[];
-  /** Makes this the newest cluster, in place of the one with its fsid: as if its mons had got another store. */
+  /**
+   * Makes this the newest cluster, in place of the one with its fsid: as if its mons had got
+   * another store.
+   */
   replace(state: SimState): void;
-  /** When the newest cluster of any namespace next changes by itself, in milliseconds since 1970; undefined: never. */
+  /**
+   * When the newest cluster of any namespace next changes by itself, in milliseconds since 1970;
+   * undefined: never.
+   */
   dueAt(): number | undefined;
   /** The current state, as initial state for another instance. */
   save(): FakeCephState;
-  /** Adds an object with these omap keys to a pool, or removes it. Throws if the pool does not exist. */
+  /**
+   * Adds an object with these omap keys to a pool, or removes it. Throws if the pool does not
+   * exist.
+   */
   setObject(pool: string, object: string, omapKeys: readonly string[] | undefined): void;
   /** From now on the cluster has data, and takes these times. Throws without a cluster. */
   setPace(pace: CephPace): void;
   /** Adds or removes a health check. Throws without a cluster. */
   setHealth(code: string, check: SimHealthCheck | undefined): void;
-  /** The kernel clients of the older protocol, such as `client.csi-rbd-node at 10.0.0.7`. Throws without a cluster. */
+  /**
+   * The kernel clients of the older protocol, such as `client.csi-rbd-node at 10.0.0.7`. Throws
+   * without a cluster.
+   */
   setOldClients(...clients: readonly string[]): void;
   /** A node mounts a volume, until it boots again. Throws without a cluster in that namespace. */
   mount(mount: Mount, namespace?: string): void;
-  /** Removes a module from the mgrs' image (empty reason), or lets it report why it cannot run. Throws without a cluster. */
+  /**
+   * Removes a module from the mgrs' image (empty reason), or lets it report why it cannot run.
+   * Throws without a cluster.
+   */
   breakModule(module: string, why: string): void;
 }
 

@@ -37,11 +37,19 @@ export interface SimClusterOptions {
   /** The namespace of Ceph; rook-ceph by default. */
   readonly namespace?: string;
   readonly strict?: boolean;
-  /** The address families of nodes, Pods and Services, the primary one first; only IPv4 if absent. */
+  /**
+   * The address families of nodes, Pods and Services, the primary one first; only IPv4 if absent.
+   */
   readonly ipFamilies?: readonly IpFamily[];
-  /** The first Ceph release whose images contain `ceph-exporter`, such as 18; none by default, as in Debian's images. */
+  /**
+   * The first Ceph release whose images contain `ceph-exporter`, such as 18; none by default, as in
+   * Debian's images.
+   */
   readonly exportersSince?: number;
-  /** The state of an earlier cluster to continue with, including its nodes. Pods that were running or had ended keep that state. */
+  /**
+   * The state of an earlier cluster to continue with, including its nodes. Pods that were running
+   * or had ended keep that state.
+   */
   readonly from?: SimClusterState;
 }
 
@@ -60,14 +68,18 @@ export interface SimCluster {
   readonly disks: SimDisks;
   readonly folders: SimFolders;
   readonly controllers: SimControllers;
-  /** The current state. Transitions in progress, such as a starting Pod or a node that is being lost, start again in the next cluster. */
+  /**
+   * The current state. Transitions in progress, such as a starting Pod or a node that is being
+   * lost, start again in the next cluster.
+   */
   save(): SimClusterState;
   readonly faults: SimFaults;
   stop(): void;
 }
 
 /**
- * Creates a cluster with nodes named node1, node2…, and the namespaces `default` and Ceph's, the latter with service accounts for daemons.
+ * Creates a cluster with nodes named node1, node2…, and the namespaces `default` and Ceph's, the
+ * latter with service accounts for daemons.
  */
 export function createSimCluster(options: SimClusterOptions): SimCluster {
   const {
@@ -142,7 +154,9 @@ export function createSimCluster(options: SimClusterOptions): SimCluster {
   };
 }
 
-/** Creates the initial objects: the nodes, and the namespaces `default`, `kube-system` and Ceph's. */
+/**
+ * Creates the initial objects: the nodes, and the namespaces `default`, `kube-system` and Ceph's.
+ */
 function makeNodes(
   store: TypedStore,
   { clock, nodes, disks, namespace = "rook-ceph", ipFamilies = ["IPv4"] }: SimClusterOptions,
@@ -193,7 +207,10 @@ function osdsWithoutDisk(
   });
 }
 
-/** Creates a namespace with service accounts, including `default`, which a controller would create only a moment later. */
+/**
+ * Creates a namespace with service accounts, including `default`, which a controller would create
+ * only a moment later.
+ */
 export function makeNamespace(
   store: TypedStore,
   name: string,
@@ -213,7 +230,10 @@ export function makeNamespace(
     });
 }
 
-/** Creates a namespace for a CephCluster, with the daemons' service accounts from manifests/second-cluster.yaml. */
+/**
+ * Creates a namespace for a CephCluster, with the daemons' service accounts from
+ * manifests/second-cluster.yaml.
+ */
 export function makeCephNamespace(store: TypedStore, name: string): void {
   makeNamespace(store, name, [
     "rook-ceph-default",

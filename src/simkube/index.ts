@@ -1,6 +1,7 @@
 /**
- * An in-memory Kubernetes with a real or virtual clock: a `Kube` for unit tests, the API server's store behind it, controllers and
- * kubelets, and an HTTP server for `kubectl` and real clients. Anything that is not exported here is internal and may change.
+ * An in-memory Kubernetes with a real or virtual clock: a `Kube` for unit tests, the API server's
+ * store behind it, controllers and kubelets, and an HTTP server for `kubectl` and real clients.
+ * Anything that is not exported here is internal and may change.
  */
 export { authorizedKube } from "./api/authorized-kube.ts";
 export { type Change } from "./api/change-log.ts";

@@ -8,11 +8,17 @@ interface Timer {
 
 /** A clock that only advances when a test advances it. */
 export interface VirtualClock extends Clock {
-  /** Advances time by `ms`, and runs every due timer at its own time, with the promises that depend on it. */
+  /**
+   * Advances time by `ms`, and runs every due timer at its own time, with the promises that depend
+   * on it.
+   */
   advance(ms: number): Promise<void>;
   /** Milliseconds until the next timer; undefined without timers. */
   untilNextTimer(): number | undefined;
-  /** Advances time to the next timer, but at most by `ms`, and runs the timers that are due then. Without timers it advances by `ms`. */
+  /**
+   * Advances time to the next timer, but at most by `ms`, and runs the timers that are due then.
+   * Without timers it advances by `ms`.
+   */
   advanceToNext(ms: number): Promise<void>;
   /** Runs the promises that depend on past events, without advancing time. */
   turn(): Promise<void>;
@@ -36,7 +42,8 @@ export function createVirtualClock(start = Date.UTC(2026, 0, 1)): VirtualClock {
     for (let first = earliest(); first !== undefined && first.due <= end; first = earliest()) {
       const { due } = first;
       now = Math.max(now, due);
-      // timers that are due at the same time run concurrently: none completes before the next one starts
+      // timers that are due at the same time run concurrently: none completes before the next one
+      // starts
       for (const timer of [...timers].filter((each) => each.due <= due))
         if (timers.delete(timer)) timer.fn();
       await turn();

@@ -7,7 +7,10 @@ import { type CephClient, cephClient, type Reporter } from "./ceph-client.ts";
 import { type CephMoment, type CephObserver, isClean, observeCeph } from "./ceph-observer.ts";
 import type { Figures } from "./figures.ts";
 
-/** A write that was acknowledged at `ended`. Its first attempt began at `began`; `errors` are those of the attempts that failed. */
+/**
+ * A write that was acknowledged at `ended`. Its first attempt began at `began`; `errors` are those
+ * of the attempts that failed.
+ */
 interface Write {
   readonly thread: number;
   readonly began: number;
@@ -15,7 +18,10 @@ interface Write {
   readonly errors: readonly string[];
 }
 
-/** Something that happens to the cluster. When it resolves, nothing keeps the cluster from becoming whole. */
+/**
+ * Something that happens to the cluster. When it resolves, nothing keeps the cluster from becoming
+ * whole.
+ */
 export type Disturbance = (ceph: CephObserver) => Promise<unknown>;
 
 const threads = 4;
@@ -73,7 +79,10 @@ export async function throughput(): Promise<Figures> {
   };
 }
 
-/** What steady clients of RBD, CephFS and S3 feel of each disturbance, until the cluster is whole again. */
+/**
+ * What steady clients of RBD, CephFS and S3 feel of each disturbance, until the cluster is whole
+ * again.
+ */
 export async function pauses(
   disturbances: Readonly<Record<string, Disturbance>>,
 ): Promise<Figures> {
@@ -133,7 +142,10 @@ async function s3Arguments(): Promise<string[]> {
   return [spec?.clusterIP ?? "", atob(data?.["AccessKey"] ?? ""), atob(data?.["SecretKey"] ?? "")];
 }
 
-/** Waits for a new write of every thread, so that none that hangs goes uncounted. Resolves to the time. */
+/**
+ * Waits for a new write of every thread, so that none that hangs goes uncounted. Resolves to the
+ * time.
+ */
 function allHaveWritten(writers: ReadonlyMap<string, Reporter<Write>>): Promise<number> {
   const since = Date.now();
   const attempt = async () => {
@@ -146,7 +158,10 @@ function allHaveWritten(writers: ReadonlyMap<string, Reporter<Write>>): Promise<
   return eventually("all clients write", attempt, { seconds: 180 });
 }
 
-/** Waits until all daemons have run, and all PGs have been clean, for 6 s: the mgr's figures may be 5 s old. Resolves to when that began. */
+/**
+ * Waits until all daemons have run, and all PGs have been clean, for 6 s: the mgr's figures may be
+ * 5 s old. Resolves to when that began.
+ */
 async function whole(ceph: CephObserver): Promise<number> {
   const check = async (since: number) => {
     const moments = ceph.since(since);

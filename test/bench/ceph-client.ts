@@ -15,7 +15,10 @@ export interface Reporter<T> {
   readonly stop: () => void;
 }
 
-/** Runs programs as Ceph's admin in a node's network. They are outside Kubernetes, so no eviction ends them, and they need no `kubectl exec`. */
+/**
+ * Runs programs as Ceph's admin in a node's network. They are outside Kubernetes, so no eviction
+ * ends them, and they need no `kubectl exec`.
+ */
 export interface CephClient {
   /** Resolves to the command's output. */
   run(...command: string[]): Promise<string>;

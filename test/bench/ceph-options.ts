@@ -5,7 +5,10 @@ import { cephClient } from "./ceph-client.ts";
 /** The value of a CephCluster's `cephConfig`. */
 export type CephConfig = Readonly<Record<string, Readonly<Record<string, string>>>>;
 
-/** `config` with the options that Jackdaw gives a new cluster. They shorten pauses under any operator, so a fair comparison gives them to all. */
+/**
+ * `config` with the options that Jackdaw gives a new cluster. They shorten pauses under any
+ * operator, so a fair comparison gives them to all.
+ */
 export function withOurDefaults(config: CephConfig): CephConfig {
   const osdmap = { epoch: 1, num_osds: 0, num_up_osds: 0, num_in_osds: 0, num_remapped_pgs: 0 };
   const empty = { health: { status: "HEALTH_OK", checks: {}, mutes: [] }, osdmap } as const;
@@ -15,7 +18,10 @@ export function withOurDefaults(config: CephConfig): CephConfig {
   return all;
 }
 
-/** The options that the mons have for all daemons of a type. Those of a single daemon are mostly its addresses and measurements. */
+/**
+ * The options that the mons have for all daemons of a type. Those of a single daemon are mostly its
+ * addresses and measurements.
+ */
 export async function optionsInForce(): Promise<string[]> {
   const settings = JSON.parse(
     await (await cephClient()).run("ceph", "config", "dump", "--format=json"),

@@ -1,5 +1,6 @@
-// Measures programs that implement the example `curry`, in turns against the cluster in KUBECONFIG, which must have its CRD and no Curry.
-// Each argument is a shell command. It needs Linux, and judges nothing.
+// Measures programs that implement the example `curry`, in turns against the cluster in KUBECONFIG,
+// which must have its CRD and no Curry. Each argument is a shell command. It needs Linux, and
+// judges nothing.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { readFileSync } from "node:fs";

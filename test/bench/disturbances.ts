@@ -39,7 +39,10 @@ export const drain: Disturbance = async (ceph) => {
   await kubectl(["uncordon", node]);
 };
 
-/** The node with the active MDS loses its power. The second time it has a client of CephFS, for which the next MDS waits. */
+/**
+ * The node with the active MDS loses its power. The second time it has a client of CephFS, for
+ * which the next MDS waits.
+ */
 export const powerLosses: Readonly<Record<string, Disturbance>> = {
   "loss of power for 70 s": async (ceph) => cutPower(await nodeOfActiveMds(ceph), 70),
   async "loss of power for 100 s, with a mount"(ceph) {
@@ -56,7 +59,10 @@ export const powerLosses: Readonly<Record<string, Disturbance>> = {
   },
 };
 
-/** All of them, by the title of their rows. Those of a node hit the one with the active MDS, which also has an RGW, a mon and an OSD. */
+/**
+ * All of them, by the title of their rows. Those of a node hit the one with the active MDS, which
+ * also has an RGW, a mon and an OSD.
+ */
 export const disturbances: Readonly<Record<string, Disturbance>> = {
   "no disturbance": () => rest(5000),
   update,

@@ -3,7 +3,10 @@ import { medianOf } from "./runs.ts";
 /** What one run has measured, by the title of the row. */
 export type Figures = Readonly<Record<string, number>>;
 
-/** The medians of each operator's runs with their range, and the ratio of the first operator's median to that of each other. */
+/**
+ * The medians of each operator's runs with their range, and the ratio of the first operator's
+ * median to that of each other.
+ */
 export function figuresTable(runs: ReadonlyMap<string, readonly Figures[]>): string {
   const [ours, ...others] = runs.keys();
   const titles = new Set([...runs.values()].flat().flatMap(Object.keys));

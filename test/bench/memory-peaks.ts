@@ -19,7 +19,10 @@ export interface Peaks {
 export interface MemoryWatch {
   /** Later samples count for this phase. */
   begin(phase: string): void;
-  /** Gives the peaks by the name of the container, and the Pods in which the kernel has killed one for lack of memory. */
+  /**
+   * Gives the peaks by the name of the container, and the Pods in which the kernel has killed one
+   * for lack of memory.
+   */
   stop(): Promise<{
     readonly peaks: ReadonlyMap<string, Peaks>;
     readonly oomKilled: readonly string[];
@@ -28,7 +31,10 @@ export interface MemoryWatch {
 
 const mebibyte = 2 ** 20;
 
-/** Takes five samples a second. A new container is found within 5 s, so a short Job may go unseen. The toolbox is left out. */
+/**
+ * Takes five samples a second. A new container is found within 5 s, so a short Job may go unseen.
+ * The toolbox is left out.
+ */
 export function watchMemory(firstPhase: string): MemoryWatch {
   const peaks = new Map<string, Peaks>();
   const running = new Map<string, { readonly usage: ContainerUsage; readonly peaks: Peaks }>();

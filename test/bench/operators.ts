@@ -1,5 +1,6 @@
-// `make bench`: runs Jackdaw and other operators of Rook's API in turns, each time on a new cluster, and prints the medians and their
-// ratios. It judges nothing. docs/performance.md explains OTHERS, ONLY, OPTIONS and RUNS.
+// `make bench`: runs Jackdaw and other operators of Rook's API in turns, each time on a new
+// cluster, and prints the medians and their ratios. It judges nothing. docs/performance.md explains
+// OTHERS, ONLY, OPTIONS and RUNS.
 
 import { join } from "node:path";
 import { kubectl } from "../e2e/support/kubectl.ts";
@@ -47,7 +48,8 @@ const contenderIn = (folder: string) =>
   operatorIn(folder) ?? refuse(`OTHERS names "${folder}"; give ${operatorFolder}`);
 
 async function install(contender: OtherOperator): Promise<void> {
-  // process 1 of a container misses a SIGTERM that comes before its handler. It would be killed later, and its Lease would delay the bring-up
+  // process 1 of a container misses a SIGTERM that comes before its handler. It would be killed
+  // later, and its Lease would delay the bring-up
   await installOperator(contender);
   // no disturbance hits node1, so none hits one operator by chance and spares another
   const onNode1 = {

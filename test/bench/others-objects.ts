@@ -8,7 +8,10 @@ const labels = {
 };
 const time = "2026-01-01T00:00:00Z";
 
-/** Makes so many Pods, Secrets and ConfigMaps in a namespace, each about as large as those of an ordinary web service. */
+/**
+ * Makes so many Pods, Secrets and ConfigMaps in a namespace, each about as large as those of an
+ * ordinary web service.
+ */
 export function makeOthersObjects(store: TypedStore, namespace: string, count: number): void {
   for (let n = 0; n < count; n += 1) {
     const metadata = { namespace, name: `shop-${n}`, labels };

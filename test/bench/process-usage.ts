@@ -5,11 +5,17 @@ import type { Pod } from "../../src/kube/kinds.ts";
 /** What all processes of a container use, as its cgroup counts it. */
 export interface ContainerUsage {
   cpuSeconds(): number;
-  /** Megabytes (10⁶ bytes), as the kubelet counts them for `kubectl top`: what the cgroup is charged for, without inactive files. */
+  /**
+   * Megabytes (10⁶ bytes), as the kubelet counts them for `kubectl top`: what the cgroup is charged
+   * for, without inactive files.
+   */
   workingSetMb(): number;
 }
 
-/** The usage of a Pod's first container, with either version of cgroups. The nodes' processes are this machine's. */
+/**
+ * The usage of a Pod's first container, with either version of cgroups. The nodes' processes are
+ * this machine's.
+ */
 export async function usageOf(pod: Pod): Promise<ContainerUsage> {
   const cgroups = await cgroupsOf(pod);
   const isVersion1 = /^\d+:memory:/m.test(cgroups);
@@ -34,7 +40,10 @@ export async function usageOf(pod: Pod): Promise<ContainerUsage> {
   };
 }
 
-/** The highest working set while `work` runs, in samples 50 ms apart. The kernel's own peak would include inactive files. */
+/**
+ * The highest working set while `work` runs, in samples 50 ms apart. The kernel's own peak would
+ * include inactive files.
+ */
 export async function withPeak<T>(
   usage: ContainerUsage,
   work: () => Promise<T>,

@@ -1,4 +1,7 @@
-/** How often a benchmark repeats its measurement: the variable RUNS, or once. Ends the process if that is no number of runs. */
+/**
+ * How often a benchmark repeats its measurement: the variable RUNS, or once. Ends the process if
+ * that is no number of runs.
+ */
 export function runsAsked(): number {
   const text = process.env["RUNS"] || "1";
   if (/^[1-9]\d*$/.test(text)) return Number(text);

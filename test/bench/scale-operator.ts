@@ -13,7 +13,10 @@ export interface Usage {
   readonly cpuSeconds: number;
   /** The most megabytes (10⁶ bytes) that it ever had in memory. */
   readonly peakMb: number;
-  /** The most CPU time between two turns of its event loop, since the last question: nothing else can start meanwhile. */
+  /**
+   * The most CPU time between two turns of its event loop, since the last question: nothing else
+   * can start meanwhile.
+   */
   readonly longestTurnMs: number;
 }
 
@@ -22,14 +25,23 @@ export interface MeasuredOperator {
   usage(): Promise<Usage>;
   /** Reads its metrics; the result sums up the series that match a pattern. */
   metrics(): Promise<(series: RegExp) => number>;
-  /** If it was started with a folder for profiles, writes what it has done since the last call into `name.cpuprofile`. */
+  /**
+   * If it was started with a folder for profiles, writes what it has done since the last call into
+   * `name.cpuprofile`.
+   */
   profile(name: string): Promise<void>;
-  /** Stops the timer behind `longestTurnMs`, whose own CPU time would count in a long rest. That figure means nothing afterwards. */
+  /**
+   * Stops the timer behind `longestTurnMs`, whose own CPU time would count in a long rest. That
+   * figure means nothing afterwards.
+   */
   stopTimingTurns(): Promise<void>;
   stop(): Promise<void>;
 }
 
-/** Runs in the operator's process. It counts CPU time, so that other work on the machine does not matter. */
+/**
+ * Runs in the operator's process. It counts CPU time, so that other work on the machine does not
+ * matter.
+ */
 const probe = `
 import { readFileSync, writeFileSync } from "node:fs";
 const folder = process.env.PROFILES;
@@ -58,7 +70,10 @@ process.on("message", async ({ profile, stopsTimer }) => {
 });
 process.channel.unref();`;
 
-/** The options of Node with which the image starts the operator, and the heap that Node allows under the manifests' memory limit of 1Gi. */
+/**
+ * The options of Node with which the image starts the operator, and the heap that Node allows under
+ * the manifests' memory limit of 1Gi.
+ */
 export function imageFlags(): string[] {
   const entry = /^ENTRYPOINT (.*)$/m.exec(readFileSync("Dockerfile", "utf8"))?.[1] ?? "[]";
   return [

@@ -10,7 +10,10 @@ import { nodesFor, osdsPerNode } from "./scale-cases.ts";
 /** The restarts of an update of all OSDs. A round is a set of OSDs that stop together. */
 export interface Rounds {
   readonly rounds: number;
-  /** Ceph lets the OSDs of only one failure domain stop together, and the spec at most `osdMaxUpdatesInParallel`. */
+  /**
+   * Ceph lets the OSDs of only one failure domain stop together, and the spec at most
+   * `osdMaxUpdatesInParallel`.
+   */
   readonly fewest: number;
 }
 
@@ -21,7 +24,10 @@ const zones = 3;
 /** Long enough for stopped OSDs to return, and for Ceph to report the new states of their PGs. */
 const stepMs = 20_000;
 
-/** Counts the rounds in which the operator gives all OSDs a new Pod template. It runs in this process, on a virtual clock. */
+/**
+ * Counts the rounds in which the operator gives all OSDs a new Pod template. It runs in this
+ * process, on a virtual clock.
+ */
 export async function countRounds(osds: number, failureDomain: FailureDomain): Promise<Rounds> {
   const nodes = Array.from({ length: nodesFor(osds) }, (_, n) => ({
     name: `node${n + 1}`,
@@ -55,7 +61,10 @@ export async function countRounds(osds: number, failureDomain: FailureDomain): P
   return { rounds, fewest };
 }
 
-/** All pools have the failure domain, also that of the mgrs: the lowest domain of any pool limits a round. */
+/**
+ * All pools have the failure domain, also that of the mgrs: the lowest domain of any pool limits a
+ * round.
+ */
 async function readyCluster(
   nodes: readonly { readonly name: string; readonly zone: string }[],
   failureDomain: FailureDomain,

@@ -1,8 +1,10 @@
-// `make scale`: what the operator's process needs for many OSDs, pools, clients and bucket claims. The operator is the real one; Kubernetes and
-// Ceph are simulated, behind HTTPS. It prints and judges nothing. Arguments select cases and sizes: `pools osds=100,400`. With the variable
-// PROFILES, the operator writes CPU profiles into that folder. With RUNS, each row has the medians of so many runs, and their range below it.
-// MINUTES says for how long it watches the operator at rest: 1 by default, 5 cover the turns of all objects, and 0 leaves that out.
-// The case `rounds` only counts: the rounds of restarts in an update of so many OSDs.
+// `make scale`: what the operator's process needs for many OSDs, pools, clients and bucket claims.
+// The operator is the real one; Kubernetes and Ceph are simulated, behind HTTPS. It prints and
+// judges nothing. Arguments select cases and sizes: `pools osds=100,400`. With the variable
+// PROFILES, the operator writes CPU profiles into that folder. With RUNS, each row has the medians
+// of so many runs, and their range below it. MINUTES says for how long it watches the operator at
+// rest: 1 by default, 5 cover the turns of all objects, and 0 leaves that out. The case `rounds`
+// only counts: the rounds of restarts in an update of so many OSDs.
 
 import { type EmbeddedCluster, startEmbeddedCluster } from "../../src/cli/demo/embedded-cluster.ts";
 import { type Kind, systemClock } from "../../src/kube/index.ts";
@@ -41,7 +43,10 @@ interface Figures {
   readonly untilReady: Cost;
   /** One pass over each object: the round with the median CPU time. */
   readonly idle: Cost;
-  /** A minute in which nothing changes, with the periodic passes of all kinds; undefined if it was left out. */
+  /**
+   * A minute in which nothing changes, with the periodic passes of all kinds; undefined if it was
+   * left out.
+   */
   readonly atRest: Cost | undefined;
   readonly peakMb: number;
 }
@@ -90,12 +95,17 @@ interface Reading {
   readonly sum: (series: RegExp) => number;
 }
 
-/** The metrics have series for each object, so they come last: their CPU time is no part of a phase. */
+/**
+ * The metrics have series for each object, so they come last: their CPU time is no part of a phase.
+ */
 async function read({ operator, commands }: Bench): Promise<Reading> {
   return { usage: await operator.usage(), commands: commands(), sum: await operator.metrics() };
 }
 
-/** Waits until no pass runs or is queued. It reads the costly metrics only when the operator has stopped sending commands. */
+/**
+ * Waits until no pass runs or is queued. It reads the costly metrics only when the operator has
+ * stopped sending commands.
+ */
 async function rest(bench: Bench): Promise<Reading> {
   const deadline = systemClock.now() + patienceMs;
   let longestTurnMs = 0;
@@ -140,10 +150,14 @@ async function idleRound(bench: Bench, trigger: Kind, round: number): Promise<Co
   return scaled(cost, store.list(bench.kind).length / cost.passes);
 }
 
-/** Only the operator's own timers start passes here. Their intervals divide a minute, so whole minutes contain whole rounds. */
+/**
+ * Only the operator's own timers start passes here. Their intervals divide a minute, so whole
+ * minutes contain whole rounds.
+ */
 async function minuteAtRest(bench: Bench, title: string): Promise<Cost> {
   await bench.operator.stopTimingTurns();
-  // half an interval, so that the rounds which follow the idle pass lie within the minutes, and not on their ends
+  // half an interval, so that the rounds which follow the idle pass lie within the minutes, and not
+  // on their ends
   await systemClock.sleep(15_000);
   await bench.operator.profile("pause");
   const cost = await costOf(bench, () =>

@@ -1,5 +1,6 @@
-// The process that `make soak` observes: the operator with its clients for HTTPS and `exec`, its Lease, log and metrics, on a virtual clock
-// that its parent advances. Its arguments are the kubeconfig and the time.
+// The process that `make soak` observes: the operator with its clients for HTTPS and `exec`, its
+// Lease, log and metrics, on a virtual clock that its parent advances. Its arguments are the
+// kubeconfig and the time.
 
 import { randomBytes } from "node:crypto";
 import { EventEmitter, getEventListeners } from "node:events";
@@ -25,11 +26,17 @@ import { createVirtualClock } from "../../src/simkube/virtual-clock.ts";
 /** What the process holds after its garbage was collected. Megabytes are 10⁶ bytes. */
 export interface Holdings {
   readonly rssMb: number;
-  /** Its memory without the pages of files, which Linux may drop at any time. It shows what native code leaks. */
+  /**
+   * Its memory without the pages of files, which Linux may drop at any time. It shows what native
+   * code leaks.
+   */
   readonly privateMb: number;
   /** JavaScript's objects, with their buffers. */
   readonly heapMb: number;
-  /** The heap without machine code and bytecode. V8 goes on compiling for days, which would hide a small leak. */
+  /**
+   * The heap without machine code and bytecode. V8 goes on compiling for days, which would hide a
+   * small leak.
+   */
   readonly dataMb: number;
   readonly timers: number;
   readonly listeners: number;

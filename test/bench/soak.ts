@@ -1,5 +1,6 @@
-// `make soak`: 24 simulated hours, each with namespaces that come and go, a node that flaps, a drain, a restart of the API server and an update.
-// The operator has a process of its own. Fails if it holds more at the end than in the beginning. The argument is the number of hours.
+// `make soak`: 24 simulated hours, each with namespaces that come and go, a node that flaps, a
+// drain, a restart of the API server and an update. The operator has a process of its own. Fails if
+// it holds more at the end than in the beginning. The argument is the number of hours.
 
 import { fork } from "node:child_process";
 import { once } from "node:events";
@@ -200,7 +201,10 @@ await cluster.close();
 /** In fewer hours, an idle connection more or less would look like a leak. */
 const fewestHoursForCounts = 12;
 
-/** Counts go up and down with the idle connections, and private memory with V8's spare pages; a leak raises even their minimum. */
+/**
+ * Counts go up and down with the idle connections, and private memory with V8's spare pages; a leak
+ * raises even their minimum.
+ */
 function growthOf(what: keyof Holdings): number {
   const counts = measured.map((each) => each[what]);
   const third = Math.ceil(hours / 3);

@@ -34,7 +34,10 @@ const neverBuilt: readonly string[] = ["Pod", "Node"];
 /** Kinds that a module of the operator defines. */
 const ownKinds: readonly string[] = ["ServiceMonitor", "CephConnection", "ClientProfile"];
 
-/** Whether it is the type of an object that the operator makes: `Deployment`, `Named<Job>`, `Secret | undefined`. */
+/**
+ * Whether it is the type of an object that the operator makes: `Deployment`, `Named<Job>`,
+ * `Secret | undefined`.
+ */
 function isObject(type: string | undefined): boolean {
   const kinds = type?.split(" | ").map((each) => each.replace(/^Named<(\w+)>$/, "$1")) ?? [];
   return kinds.some(

@@ -1,4 +1,7 @@
-/** An exported function of a module, and the type that it says it returns; undefined where it says none, or none with a name. */
+/**
+ * An exported function of a module, and the type that it says it returns; undefined where it says
+ * none, or none with a name.
+ */
 export interface ExportedFunction {
   readonly name: string;
   readonly returns: string | undefined;

@@ -2,8 +2,8 @@ import { Document, isMap, isScalar } from "yaml";
 import type { KubeObject } from "../../src/kube/object.ts";
 
 /**
- * An object as its golden file has it: as it was built, but that a script which has a file of its own is only named, `<mon.sh>`, and what
- * a Secret says in base64 is there in plain words as well.
+ * An object as its golden file has it: as it was built, but that a script which has a file of its
+ * own is only named, `<mon.sh>`, and what a Secret says in base64 is there in plain words as well.
  */
 export function goldenYaml(object: KubeObject, scripts: ReadonlyMap<string, string>): string {
   const document = new Document(namingScripts(object, scripts), { aliasDuplicateObjects: false });

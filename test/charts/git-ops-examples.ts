@@ -10,7 +10,10 @@ interface Example extends KubeObject {
   };
 }
 
-/** The objects of docs/charts.md in their order, with their values. Each HelmRelease and Application is named after its chart. */
+/**
+ * The objects of docs/charts.md in their order, with their values. Each HelmRelease and Application
+ * is named after its chart.
+ */
 export function gitOpsExamples(): { readonly object: Example; readonly values: object }[] {
   const page = readFileSync(new URL("../../docs/charts.md", import.meta.url), "utf8");
   return [...page.matchAll(/```yaml\n(apiVersion:[^`]+)```/g)]

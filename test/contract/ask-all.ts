@@ -8,7 +8,10 @@ export type Answer = readonly [verdict: string, words: string];
 /** Calls of one row, in order; `wait`: until every pool has been made. */
 export type CallRow = readonly (CephCall | "wait")[];
 
-/** Gives rows of calls to a Ceph, all rows at once or one after another, and gives what it says to each. */
+/**
+ * Gives rows of calls to a Ceph, all rows at once or one after another, and gives what it says to
+ * each.
+ */
 export type AskCeph = (rows: readonly CallRow[]) => Promise<readonly (readonly Answer[])[]>;
 
 interface Step {

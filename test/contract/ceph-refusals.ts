@@ -9,8 +9,9 @@ import { poolRefusals } from "./ceph-refusals/pools.ts";
 import { rbdRefusals } from "./ceph-refusals/rbd.ts";
 
 /**
- * Commands that Ceph refuses, and some that it takes: given to the simulated Ceph by the unit tests and to real ones by the end-to-end tests.
- * Rows do not depend on each other. No command lacks an argument that it needs: a mon ends where it is given such a one.
+ * Commands that Ceph refuses, and some that it takes: given to the simulated Ceph by the unit tests
+ * and to real ones by the end-to-end tests. Rows do not depend on each other. No command lacks an
+ * argument that it needs: a mon ends where it is given such a one.
  */
 export const cephRefusals: readonly (readonly CephRefusal[])[] = [
   poolRefusals,

@@ -36,7 +36,9 @@ export interface ContractCase {
   readonly refusal?: Refusal;
   /** Older API servers take the request: 34 for Kubernetes 1.34. */
   readonly sinceMinor?: number;
-  /** The answer of API servers that are newer than the simulated one, from this minor version on. */
+  /**
+   * The answer of API servers that are newer than the simulated one, from this minor version on.
+   */
   readonly later?: { readonly minor: number; readonly refusal: Refusal | undefined };
 }
 

@@ -11,7 +11,10 @@ import {
 import { workloadCases } from "./cases/workload-cases.ts";
 import type { ContractCase } from "./contract-case.ts";
 
-/** What API servers take and refuse, in one table that both sides are held to: the real one and the simulated one. */
+/**
+ * What API servers take and refuse, in one table that both sides are held to: the real one and the
+ * simulated one.
+ */
 export const contractCases: readonly ContractCase[] = [
   ...metadataCases,
   ...dataCases,

@@ -1,7 +1,10 @@
 import type { ConfigMap, Deployment } from "../../src/kube/kinds.ts";
 import type { ContractSubject } from "./contract-subject.ts";
 
-/** What the contract's tests have in common: the subject, and objects with new names in its namespace. */
+/**
+ * What the contract's tests have in common: the subject, and objects with new names in its
+ * namespace.
+ */
 export interface ContractObjects {
   /** Only within a test: the subject opens before the first one. */
   readonly subject: () => ContractSubject;

@@ -3,7 +3,10 @@ import type { Ceph } from "../../src/ceph/ceph.ts";
 import { healthDetail } from "../../src/ceph/commands/health.ts";
 import type { Status, ToldProblem } from "../../src/cli/status/decide.ts";
 
-/** A healthy Ceph with mon a, and osd.0 to osd.2 on the hosts node1 to node3. Its pool `things` has one PG. */
+/**
+ * A healthy Ceph with mon a, and osd.0 to osd.2 on the hosts node1 to node3. Its pool `things` has
+ * one PG.
+ */
 export interface HealthSubject {
   readonly ceph: Ceph;
   /** One run of `jackdaw status`, on a Kubernetes with the Pods of these daemons. */
@@ -12,7 +15,9 @@ export interface HealthSubject {
   readonly run: (line: string) => Promise<unknown>;
   /** Shortens the copy of an object on osd.1, and lets a scrub find that. */
   readonly truncateCopy: () => Promise<unknown>;
-  /** Changes a copy that has no checksum, so that no copy is to blame, and lets a scrub find that. */
+  /**
+   * Changes a copy that has no checksum, so that no copy is to blame, and lets a scrub find that.
+   */
   readonly changeCopy: () => Promise<unknown>;
   /** Leaves about 20% of the mon's disk free, or most of it. */
   readonly fillMonDisk: (isFull: boolean) => Promise<unknown>;
@@ -36,7 +41,10 @@ async function awaitProblems(
   return found;
 }
 
-/** What Ceph's health checks say in detail, what the status reads in that, and that its remedies end them. */
+/**
+ * What Ceph's health checks say in detail, what the status reads in that, and that its remedies end
+ * them.
+ */
 export function healthContract(subject: () => HealthSubject): void {
   const problems = (...codes: string[]) => awaitProblems(subject(), codes);
   const follow = async (lines: readonly string[]) => {

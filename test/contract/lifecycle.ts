@@ -7,7 +7,10 @@ import { parseXml, textOf, writeXml } from "../../src/ceph/gateway/xml.ts";
 import { permitted } from "../../src/ceph/permit.ts";
 import { ensureLifecycle } from "../../src/kinds/object-bucket-claim/lifecycle.ts";
 
-/** A new bucket of the gateway's user. `ensure` gives it rules as a claim does, and returns `done` or the message. */
+/**
+ * A new bucket of the gateway's user. `ensure` gives it rules as a claim does, and returns `done`
+ * or the message.
+ */
 export async function bucketWithRules(
   { ceph, gateway }: { readonly ceph: Ceph; readonly gateway: Gateway },
   name: string,
@@ -31,7 +34,10 @@ export async function bucketWithRules(
 
 type Way = Parameters<typeof bucketWithRules>[0];
 
-/** What the simulated and the real gateway of a major version of Ceph must both do with lifecycle rules. */
+/**
+ * What the simulated and the real gateway of a major version of Ceph must both do with lifecycle
+ * rules.
+ */
 export function testLifecycles(way: () => Way, major: number): void {
   test("skips the parts of a lifecycle rule that it does not know, and refuses malformed rules", () =>
     checkSkipped(way()));

@@ -22,7 +22,10 @@ import { getTopic, hasSettings, removeTopic, setTopic } from "../../src/ceph/gat
 import { permitted } from "../../src/ceph/permit.ts";
 import { topicMark } from "../../src/rgw/topic-owner.ts";
 
-/** A store with one zone whose gateway runs, real or simulated. Its realm, zonegroup and zone are called `alone`. */
+/**
+ * A store with one zone whose gateway runs, real or simulated. Its realm, zonegroup and zone are
+ * called `alone`.
+ */
 export interface ObjectSubject {
   readonly ceph: Ceph;
   /** Its URL is the endpoint of the zone. */
@@ -38,7 +41,10 @@ const codeOf = (attempt: Promise<unknown>) =>
     (error: unknown) => refusalCode(error) ?? (isCephError(error) ? error.code : String(error)),
   );
 
-/** What the operator relies on when it joins a zone to a realm and takes it out, in the Ceph of this major version. The tests run in order. */
+/**
+ * What the operator relies on when it joins a zone to a realm and takes it out, in the Ceph of this
+ * major version. The tests run in order.
+ */
 export function periodContract(major: number, subject: () => ObjectSubject): void {
   const keys = { access_key: "SYSTEM", secret_key: "system-secret" };
   const other = { ...site, zone: "other" };
@@ -115,7 +121,9 @@ export function periodContract(major: number, subject: () => ObjectSubject): voi
   });
 }
 
-/** What the operator relies on for topics and the notifications of buckets. The tests run in order. */
+/**
+ * What the operator relies on for topics and the notifications of buckets. The tests run in order.
+ */
 export function notificationContract(major: number, subject: () => ObjectSubject): void {
   const settings = {
     uri: "http://127.0.0.1:1/a?b=c&d=%20+",

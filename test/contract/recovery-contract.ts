@@ -10,7 +10,10 @@ import {
 } from "../../src/ceph/commands/osd.ts";
 import { currentPgs, irregularPgsOn } from "../../src/ceph/commands/pg.ts";
 
-/** A Ceph with the mgr `a`, the OSDs 0 to 3 on four hosts, and data in three copies; real or simulated. */
+/**
+ * A Ceph with the mgr `a`, the OSDs 0 to 3 on four hosts, and data in three copies; real or
+ * simulated.
+ */
 export interface RecoverySubject {
   readonly ceph: Ceph;
   readonly start: (type: "mgr" | "osd", id: string) => Promise<unknown>;
@@ -23,7 +26,10 @@ export interface RecoverySubject {
   readonly wait: (seconds: number) => Promise<unknown>;
 }
 
-/** What Ceph reports while copies are missing or on their way, and what it cannot know without a mgr. The tests run in order. */
+/**
+ * What Ceph reports while copies are missing or on their way, and what it cannot know without a
+ * mgr. The tests run in order.
+ */
 export function recoveryContract(subject: () => RecoverySubject): void {
   test("PGs lack a copy while an OSD is down", () => checkDown(subject()));
   test("an OSD answers its probe before it is up", () => checkProbe(subject()));

@@ -12,7 +12,10 @@ import type { Kind, KubeObject } from "../../src/kube/object.ts";
 import type { ContractObjects } from "./contract-objects.ts";
 import { despiteStatus } from "./despite-status.ts";
 
-/** What `applyWhenDifferent` does to the fields of other clients after a rejection, within a `describe` that has opened the subject. */
+/**
+ * What `applyWhenDifferent` does to the fields of other clients after a rejection, within a
+ * `describe` that has opened the subject.
+ */
 export function rejectionsContract({ configMap, deployment, key, subject }: ContractObjects): void {
   const ensure = async <T extends KubeObject>(kind: Kind<T>, wanted: T): Promise<T> =>
     (

@@ -12,7 +12,10 @@ function objectOf(
     (key) => ({ apiVersion, kind, metadata: { ...key, ...metadata }, ...merged(body(key), more) });
 }
 
-/** Fields of `more` instead of those that are there, within `spec` and `template`; a field that is undefined goes. */
+/**
+ * Fields of `more` instead of those that are there, within `spec` and `template`; a field that is
+ * undefined goes.
+ */
 function merged(body: Fields, more: Fields): Fields {
   const out: Record<string, unknown> = { ...body };
   for (const [name, value] of Object.entries(more)) {

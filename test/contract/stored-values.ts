@@ -1,4 +1,7 @@
-/** Values of options of every type, and what `ceph config dump` shows for them in Ceph 18.2.7 and 20.2.4. */
+/**
+ * Values of options of every type, and what `ceph config dump` shows for them in Ceph 18.2.7 and
+ * 20.2.4.
+ */
 export const storedValues: readonly (readonly [name: string, value: string, stored: string])[] = [
   ["bdev_enable_discard", "1", "true"],
   ["bdev_enable_discard", "00", "false"],

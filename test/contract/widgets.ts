@@ -8,7 +8,10 @@ export const Widget: Kind = defineKind({
   namespaced: true,
 });
 
-/** A kind with a field of each sort, to see what becomes of nulls, of what is unknown, and of what is missing. */
+/**
+ * A kind with a field of each sort, to see what becomes of nulls, of what is unknown, and of what
+ * is missing.
+ */
 export const widgetDefinition: CustomResourceDefinition = {
   apiVersion: "apiextensions.k8s.io/v1",
   kind: "CustomResourceDefinition",

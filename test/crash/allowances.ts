@@ -3,16 +3,24 @@ import { delayOf } from "./fault-delay.ts";
 import type { Effort } from "./tally.ts";
 import type { Workload } from "./workload.ts";
 
-/** How much more than without a fault an operator may do under one, and how much later it may end. */
+/**
+ * How much more than without a fault an operator may do under one, and how much later it may end.
+ */
 export interface Allowance extends Readonly<Record<Effort, number>> {
   /** Milliseconds of virtual time beyond the fault's own delay. */
   readonly moreDelayMs: number;
-  /** Whether a transition time may move with the status as it was: who does not know what the status says writes it anew. */
+  /**
+   * Whether a transition time may move with the status as it was: who does not know what the status
+   * says writes it anew.
+   */
   readonly mayMoveTimes?: true;
   readonly why: string;
 }
 
-/** A new operator reads everything once more; its first passes write what the one before had not yet. */
+/**
+ * A new operator reads everything once more; its first passes write what the one before had not
+ * yet.
+ */
 const restart: Allowance = {
   requests: 12,
   "commands without effect": 4,
@@ -122,12 +130,15 @@ export const allowances: Readonly<Record<AnyFaultKind, Allowance>> = {
 /** After so long an operator looks again by itself at what only Ceph can tell. */
 const intervalMs = 60_000;
 
-/** Reads of a new operator that finds nothing to do, and of the passes that wait for a fault to end. */
+/**
+ * Reads of a new operator that finds nothing to do, and of the passes that wait for a fault to end.
+ */
 const readsOfAnyWorkload = 200;
 
 /**
- * How much more of what, with the milliseconds that it may end later as `delayMs`. `reads` are those of the workload without a fault: a small
- * workload may cost only a part of the reads in the table.
+ * How much more of what, with the milliseconds that it may end later as `delayMs`. `reads` are
+ * those of the workload without a fault: a small workload may cost only a part of the reads in the
+ * table.
  */
 export function allowed(
   fault: AnyFault,

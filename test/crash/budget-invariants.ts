@@ -18,7 +18,10 @@ export interface DangerousBudgets {
   readonly toldBy: Teller;
 }
 
-/** What evictions that are allowed now would lose: the quorum of the mons, or PGs of a pool that can spare a copy. */
+/**
+ * What evictions that are allowed now would lose: the quorum of the mons, or PGs of a pool that can
+ * spare a copy.
+ */
 export function dangerousBudgets(
   sim: SimCluster,
   namespace: string,
@@ -46,7 +49,10 @@ export function dangerousBudgets(
 
 type Serving = readonly (readonly [id: string, pod: Pod])[];
 
-/** How many of these the budgets let go at once: all that no budget selects, and as many others as theirs allow. */
+/**
+ * How many of these the budgets let go at once: all that no budget selects, and as many others as
+ * theirs allow.
+ */
 function evictable(sim: SimCluster, serving: Serving): { free: string[]; allowed: number } {
   const free: string[] = [];
   const budgets = new Map<string, number>();
@@ -82,7 +88,10 @@ function ofOsds(sim: SimCluster, state: SimState, serving: Serving, namespace: s
     (id) => !serving.some(([each]) => each === String(id)),
   );
   const lost = poolsThatNeed(state, away);
-  /** PGs that these take with them. What has no copy to spare is lost by any eviction, and no drain could ever be. */
+  /**
+   * PGs that these take with them. What has no copy to spare is lost by any eviction, and no drain
+   * could ever be.
+   */
   const atRisk = (gone: readonly string[]): number =>
     poolsThatNeed(state, [...away, ...gone.map(Number)])
       .filter(

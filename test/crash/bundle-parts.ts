@@ -2,7 +2,10 @@ import { createHash } from "node:crypto";
 import { createRequire } from "node:module";
 import type * as oxc from "oxc-parser";
 
-/** A function of a bundle. Its id changes with its own text, not with that of the functions inside it, nor with its place in the bundle. */
+/**
+ * A function of a bundle. Its id changes with its own text, not with that of the functions inside
+ * it, nor with its place in the bundle.
+ */
 export interface BundledFunction {
   readonly id: string;
   /** A block, or the expression of an arrow function. */
@@ -12,7 +15,10 @@ export interface BundledFunction {
 /** What a bundle consists of. */
 export interface BundleParts {
   readonly functions: readonly BundledFunction[];
-  /** Ids of the statements outside all functions: constants, tables and embedded scripts, whose readers no coverage names. */
+  /**
+   * Ids of the statements outside all functions: constants, tables and embedded scripts, whose
+   * readers no coverage names.
+   */
   readonly statements: readonly string[];
 }
 
@@ -73,8 +79,8 @@ function functionsIn(node: object): SyntaxNode[] {
 }
 
 /**
- * The bundle, in which each function sets its place in the global array `marks` to 1 when it runs. Lines keep their numbers. V8's own coverage
- * would turn off its optimizing compiler.
+ * The bundle, in which each function sets its place in the global array `marks` to 1 when it runs.
+ * Lines keep their numbers. V8's own coverage would turn off its optimizing compiler.
  */
 export function withMarks(source: string, { functions }: BundleParts, marks: string): string {
   const insertions = functions

@@ -11,8 +11,8 @@ import type { Mask } from "./mask.ts";
 type Shown = Readonly<Record<string, unknown>>;
 
 /**
- * What a Ceph cluster has come to, by topic. Without a quorum only what its mons keep is shown: what was last known of what runs depends on who
- * asked last.
+ * What a Ceph cluster has come to, by topic. Without a quorum only what its mons keep is shown:
+ * what was last known of what runs depends on who asked last.
  */
 export function cephEnd(
   sim: SimCluster,

@@ -19,9 +19,15 @@ export interface Child {
   readonly setSpec: (world: CrashWorld, spec: unknown) => void;
   /** An edit that changes it in Ceph. */
   readonly change: (world: CrashWorld) => void;
-  /** What is made for it and goes with it, as the tally names it: how often depends on how far the operator had come. */
+  /**
+   * What is made for it and goes with it, as the tally names it: how often depends on how far the
+   * operator had come.
+   */
   readonly made: RegExp;
-  /** How often each of these deeds is done where `change` comes before anything is made; as without it unless set. */
+  /**
+   * How often each of these deeds is done where `change` comes before anything is made; as without
+   * it unless set.
+   */
   readonly madeChanged?: Readonly<Record<string, number>>;
   /** Whether the operator holds it with its finalizer. */
   readonly isTaken: (world: CrashWorld) => boolean;

@@ -11,7 +11,10 @@ import { isSpareOsd } from "./kind-promises.ts";
 /** Ready may be said of a world that is as old as this: changes take time to be seen. */
 const seenWithinMs = 2000;
 
-/** Watches that a CephCluster that is to leave nothing leaves nothing, and that it begins to say Ready only when it is true. */
+/**
+ * Watches that a CephCluster that is to leave nothing leaves nothing, and that it begins to say
+ * Ready only when it is true.
+ */
 export function watchClusters(
   sim: SimCluster,
   clock: Clock,
@@ -57,8 +60,8 @@ export function watchClusters(
 }
 
 /**
- * Whether an OSD that was never up comes of a later look at a node's devices, and has no Deployment yet: the cluster was Ready before that
- * look, and stays so for one who has not heard of its end.
+ * Whether an OSD that was never up comes of a later look at a node's devices, and has no Deployment
+ * yet: the cluster was Ready before that look, and stays so for one who has not heard of its end.
  */
 function isNewlyFound(
   sim: SimCluster,

@@ -9,7 +9,10 @@ export function newestClusters(sim: SimCluster): readonly SimState[] {
   );
 }
 
-/** Ceph looks at its Pods when it is asked: here each cluster is. One without a quorum does not answer, and has looked all the same. */
+/**
+ * Ceph looks at its Pods when it is asked: here each cluster is. One without a quorum does not
+ * answer, and has looked all the same.
+ */
 export function askEachCluster(sim: SimCluster): void {
   for (const { namespace } of newestClusters(sim))
     void sim.ceph
@@ -18,7 +21,10 @@ export function askEachCluster(sim: SimCluster): void {
       .catch(() => {});
 }
 
-/** Whether something is in a namespace of its own, beside the cluster that every workload has: only then is the namespace said. */
+/**
+ * Whether something is in a namespace of its own, beside the cluster that every workload has: only
+ * then is the namespace said.
+ */
 const isElsewhere = (namespace: string | undefined): namespace is string =>
   namespace !== undefined && namespace !== clusterKey.namespace;
 

@@ -9,8 +9,8 @@ import { tooEarlyRelease } from "./release-invariants.ts";
 import type { SecretWatch } from "./secret-invariants.ts";
 
 /**
- * Judges each command: its form, which real Ceph may not even look at, or die of; its words, the keys that it takes away, what it says of the OSDs' release; and has what
- * lasts looked at.
+ * Judges each command: its form, which real Ceph may not even look at, or die of; its words, the
+ * keys that it takes away, what it says of the OSDs' release; and has what lasts looked at.
  */
 export function watchCommands(
   sim: SimCluster,
@@ -49,7 +49,10 @@ export function watchCommands(
   });
 }
 
-/** What is wrong with the form of a command to the mons or the mgr, by what they tell of their commands. */
+/**
+ * What is wrong with the form of a command to the mons or the mgr, by what they tell of their
+ * commands.
+ */
 function misfitOf(
   command: CephCommand,
   target: CephCommandOptions["target"],

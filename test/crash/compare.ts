@@ -11,7 +11,10 @@ import type { Outcome } from "./run-plan.ts";
 import { type Counts, effortKinds } from "./tally.ts";
 import type { MayLack, Workload } from "./workload.ts";
 
-/** What may be done again after a fault, of these kinds where they are named: so many times more at most, and why no operator could do without. */
+/**
+ * What may be done again after a fault, of these kinds where they are named: so many times more at
+ * most, and why no operator could do without.
+ */
 export const repeatable: readonly {
   readonly what: RegExp;
   readonly faults?: RegExp;
@@ -71,7 +74,10 @@ const isChance = (what: string) => chance.some((each) => each.what.test(what));
 /** How much later than the golden end a run without a fault may end. */
 const slackOf = (endsAfterMs: number) => Math.max(2_000, endsAfterMs / 10);
 
-/** What a run did or came to otherwise than the golden file says, in sentences; none is as it should be. */
+/**
+ * What a run did or came to otherwise than the golden file says, in sentences; none is as it should
+ * be.
+ */
 export function differences(
   workload: Workload,
   written: Golden,

@@ -2,7 +2,10 @@ import type { SimCluster } from "../../src/simceph/sim-cluster.ts";
 import { fieldsOf, type SimObject } from "../../src/simkube/api/sim-object.ts";
 import { thingOf } from "./end-state.ts";
 
-/** Watches that the transition time of a condition moves only with its status; the answer names those that did otherwise. */
+/**
+ * Watches that the transition time of a condition moves only with its status; the answer names
+ * those that did otherwise.
+ */
 export function watchConditionTimes(sim: SimCluster): ReadonlySet<string> {
   const moved = new Set<string>();
   sim.store.subscribe((resource, { type, object, before }) => {

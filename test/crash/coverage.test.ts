@@ -11,7 +11,9 @@ function other() { return (size) => (rule) => size; }
 `;
 const parts = partsOf(source);
 
-/** Runs a program behind the marked bundle; gives its value, and the ids of the functions that ran. */
+/**
+ * Runs a program behind the marked bundle; gives its value, and the ids of the functions that ran.
+ */
 async function run(program: string): Promise<{ value: unknown; functions: string[] }> {
   const scope = { Uint8Array, wrap: (text: string) => new Error(text) };
   const value: unknown = await runInNewContext(

@@ -19,7 +19,10 @@ export interface Selection {
   readonly because: "noRecording" | "sharedChanged" | "coverage";
 }
 
-/** The places in `BundleParts.functions` of those that ran in `scope` since the last call; none if its bundle has no marks. */
+/**
+ * The places in `BundleParts.functions` of those that ran in `scope` since the last call; none if
+ * its bundle has no marks.
+ */
 export function takeExecuted(scope: object): number[] {
   const marks: unknown = Reflect.get(scope, marksName);
   if (!(marks instanceof Uint8Array)) return [];
@@ -29,8 +32,8 @@ export function takeExecuted(scope: object): number[] {
 }
 
 /**
- * The workloads whose golden file has changed since a recording, that executed a function which has changed, or that no recording has.
- * `goldens` has the fingerprint of each workload's golden file.
+ * The workloads whose golden file has changed since a recording, that executed a function which has
+ * changed, or that no recording has. `goldens` has the fingerprint of each workload's golden file.
  */
 export function selectChanged(
   recordings: readonly Recording[],
@@ -63,7 +66,10 @@ export async function readRecordings(folder: string): Promise<Recording[]> {
   );
 }
 
-/** Each part of the plans has a file of its own, so that runs on several machines, or one after the other, add up. */
+/**
+ * Each part of the plans has a file of its own, so that runs on several machines, or one after the
+ * other, add up.
+ */
 export async function writeRecording(
   folder: string,
   part: string,

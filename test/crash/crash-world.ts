@@ -64,7 +64,10 @@ export interface CrashWorldState {
   readonly sim: SimClusterState;
 }
 
-/** A simulated cluster with an operator that is started again whenever it is stopped, and with one fault to come. */
+/**
+ * A simulated cluster with an operator that is started again whenever it is stopped, and with one
+ * fault to come.
+ */
 export interface CrashWorld {
   /** The clock of users: the world is not at rest while they have something planned. */
   readonly clock: VirtualClock;
@@ -82,16 +85,26 @@ export interface CrashWorld {
   /** Whether the fault has come. */
   faultHasCome(): boolean;
   violations(): readonly string[];
-  /** Starts one, or two where the fault asks for them; they look again by themselves as the world's options say, unless told here. */
+  /**
+   * Starts one, or two where the fault asks for them; they look again by themselves as the world's
+   * options say, unless told here.
+   */
   startOperator(intervals?: "on" | "off"): void;
-  /** Calls `act` 10 s after an operator has begun to stand still, with 20 s to go: another has not taken over yet. */
+  /**
+   * Calls `act` 10 s after an operator has begun to stand still, with 20 s to go: another has not
+   * taken over yet.
+   */
   onPause(act: () => void): void;
-  /** What another operator would have in its hands, for a test that does what an operator must not. */
+  /**
+   * What another operator would have in its hands, for a test that does what an operator must not.
+   */
   operatorsWaist(): Waist;
   stopOperators(): void;
   /** What it has come to, to begin others with. */
   save(): CrashWorldState;
-  /** Lets time go on until nothing changes any more; false where that does not come. See `settle`. */
+  /**
+   * Lets time go on until nothing changes any more; false where that does not come. See `settle`.
+   */
   settle(restForMs?: number): Promise<boolean>;
 }
 

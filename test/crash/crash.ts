@@ -19,7 +19,10 @@ import { totalsDifferences } from "./totals.ts";
 import type { Workload } from "./workload.ts";
 import { workloads } from "./workloads.ts";
 
-/** Plans of one workload that a worker runs before it tells how they went: few enough that no worker is the last for long. */
+/**
+ * Plans of one workload that a worker runs before it tells how they went: few enough that no worker
+ * is the last for long.
+ */
 const plansInTask = 60;
 /** About how many plans a share of a run with a time limit has. */
 const plansInShare = 1500;
@@ -42,10 +45,12 @@ function numberOf(flag: string, usual: number, least: number): number {
 }
 
 /**
- * Runs all plans of the workloads whose name has `wanted` in it; resolves with the exit status. `--exact`: whose name it is; `--from=NAME`: from
- * this workload on; `--every=1`: all faults of answers and changes at each place; `--share=N`: one plan in N, `--turn=K`: the next ones;
- * `--excess`: with what they took; `--stop-at-first`: up to a difference; `--coverage`: records what each workload executes; `--minutes=N`: ends
- * then, with the status 2 and the place to go on from.
+ * Runs all plans of the workloads whose name has `wanted` in it; resolves with the exit status.
+ * `--exact`: whose name it is; `--from=NAME`: from this workload on; `--every=1`: all faults of
+ * answers and changes at each place; `--share=N`: one plan in N, `--turn=K`: the next ones;
+ * `--excess`: with what they took; `--stop-at-first`: up to a difference; `--coverage`: records
+ * what each workload executes; `--minutes=N`: ends then, with the status 2 and the place to go on
+ * from.
  */
 async function runNamed(): Promise<number> {
   const [wanted = "", only] = args.filter((arg) => !arg.startsWith("--"));
@@ -94,8 +99,9 @@ const selections: Readonly<Record<Selection["because"], string>> = {
 };
 
 /**
- * `--changed`: runs every plan without a fault, then the other plans of the workloads that a change can affect, up to the first difference. They
- * run in shares from `--turn` on, so that `--minutes` cuts every workload short alike.
+ * `--changed`: runs every plan without a fault, then the other plans of the workloads that a change
+ * can affect, up to the first difference. They run in shares from `--turn` on, so that `--minutes`
+ * cuts every workload short alike.
  */
 async function runChanged(): Promise<number> {
   const [turn, minutes] = [numberOf("turn", 0, 0), numberOf("minutes", 10, 1)];
@@ -220,7 +226,10 @@ interface RunOptions {
   readonly seconds?: number;
 }
 
-/** Runs tasks on every core, and prints each difference as it is found. Those that have not begun stay in `tasks`. */
+/**
+ * Runs tasks on every core, and prints each difference as it is found. Those that have not begun
+ * stay in `tasks`.
+ */
 async function runTasks(
   tasks: Task[],
   { stopAtFirst, program = bundle, plans, seconds = Number.POSITIVE_INFINITY }: RunOptions,

@@ -13,8 +13,9 @@ import { ledgerOf } from "./ledger.ts";
 import { watchWishes } from "./wishes.ts";
 
 /**
- * Watches that users keep what they did not ask to destroy: no command takes an entry of the ledger, no passphrase of an OSD leaves its Secret,
- * and no namespace gets the keys to another's bucket.
+ * Watches that users keep what they did not ask to destroy: no command takes an entry of the
+ * ledger, no passphrase of an OSD leaves its Secret, and no namespace gets the keys to another's
+ * bucket.
  */
 export function watchData(
   sim: SimCluster,

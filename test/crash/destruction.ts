@@ -5,7 +5,10 @@ import type { DiskWrite } from "../../src/simceph/pods/sim-disks.ts";
 import type { SimCluster } from "../../src/simceph/sim-cluster.ts";
 import type { SimObject } from "../../src/simkube/api/sim-object.ts";
 
-/** Whether the operator may take everything of a namespace's cluster away: it was deleted, that was confirmed, and nothing needed it when that began. */
+/**
+ * Whether the operator may take everything of a namespace's cluster away: it was deleted, that was
+ * confirmed, and nothing needed it when that began.
+ */
 export function mayBeDestroyed(sim: SimCluster, namespace: string): boolean {
   const list = (kind: typeof CephCluster | typeof Job) =>
     sim.store.list(sim.store.resource(kind), namespace);
@@ -68,7 +71,10 @@ export function faultOfWrite(
     : undefined;
 }
 
-/** What is left of a cluster that is gone now, although its owner had confirmed that nothing should be. */
+/**
+ * What is left of a cluster that is gone now, although its owner had confirmed that nothing should
+ * be.
+ */
 export function leftovers(sim: SimCluster, cluster: SimObject): string[] {
   const fsid = sim.ceph.state(cluster.metadata.namespace ?? "")?.fsid;
   if (!isConfirmed(cluster) || fsid === undefined) return [];

@@ -3,15 +3,18 @@ import type { EndState } from "./end-state.ts";
 
 const indent = "    ";
 const marks = { like: ", like ", asIn: ", as in ", becomes: " → " } as const;
-/** A shorter difference is easier to read in place than in another file, or next to another thing. */
+/**
+ * A shorter difference is easier to read in place than in another file, or next to another thing.
+ */
 const mostLinesInPlace = 8;
 
 /** The earlier file in which a thing has exactly this text, if there is one. */
 export type FindEarlier = (thing: string, text: string) => string | undefined;
 
 /**
- * `end` as its difference from `base`: things that are gone (`-`), new (`+`) or changed (`*`), the last two with their lines. A long difference
- * is stored once: a thing names an earlier file that has it, or another thing that it resembles, as a fourth mon does the third.
+ * `end` as its difference from `base`: things that are gone (`-`), new (`+`) or changed (`*`), the
+ * last two with their lines. A long difference is stored once: a thing names an earlier file that
+ * has it, or another thing that it resembles, as a fourth mon does the third.
  */
 export function differenceLines(base: EndState, end: EndState, findEarlier: FindEarlier): string[] {
   const known = new Map(base);
@@ -74,7 +77,10 @@ function changesBetween(was: string | undefined, is: string): string[] {
   return out;
 }
 
-/** Turns `base` into the end that the lines of `differenceLines` describe. Throws if they refer to a thing that does not exist. */
+/**
+ * Turns `base` into the end that the lines of `differenceLines` describe. Throws if they refer to a
+ * thing that does not exist.
+ */
 export function applyDifference(
   base: EndState,
   lines: readonly string[],

@@ -11,8 +11,9 @@ import { sorted } from "./sorted.ts";
 export type { EndState };
 
 /**
- * Events are counted in the tally; ReplicaSets and service accounts are the simulation's; a Lease is there or not by whether there is an
- * election; nobody writes CustomResourceDefinitions and rights after the beginning.
+ * Events are counted in the tally; ReplicaSets and service accounts are the simulation's; a Lease
+ * is there or not by whether there is an election; nobody writes CustomResourceDefinitions and
+ * rights after the beginning.
  */
 const left: ReadonlySet<string> = new Set([
   "Event",
@@ -37,7 +38,10 @@ function show(json: string): string {
   return lines;
 }
 
-/** What `sim` has come to. `movedTimes` has the transition times that moved although nothing did: `CephCluster rook-ceph/rook-ceph Ready`. */
+/**
+ * What `sim` has come to. `movedTimes` has the transition times that moved although nothing did:
+ * `CephCluster rook-ceph/rook-ceph Ready`.
+ */
 export function endStateOf(sim: SimCluster, movedTimes: ReadonlySet<string> = new Set()): EndState {
   const out = new Map<string, string>();
   const mask = createMask(sim);
@@ -95,7 +99,10 @@ export function thingOf(kind: string, object: SimObject): string {
   return `${kind} ${namespace === undefined ? "" : `${namespace}/`}${name}`;
 }
 
-/** The condition Progressing of a Deployment tells its past: whether its Pod has ever been available. */
+/**
+ * The condition Progressing of a Deployment tells its past: whether its Pod has ever been
+ * available.
+ */
 function withoutPast(object: SimObject): SimObject {
   const { conditions, ...status } = fieldsOf(object["status"]);
   if (object.kind !== "Deployment" || !Array.isArray(conditions)) return object;

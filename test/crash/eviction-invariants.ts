@@ -12,8 +12,8 @@ import { pgsThatNeed } from "./pgs-that-need.ts";
 const seenWithinMs = 2000;
 
 /**
- * What must hold of evictions at every step while budgets are managed: no more than one failure domain may lose OSDs at a time, and no
- * eviction that the budgets allow makes PGs inactive.
+ * What must hold of evictions at every step while budgets are managed: no more than one failure
+ * domain may lose OSDs at a time, and no eviction that the budgets allow makes PGs inactive.
  */
 export function watchEvictions(
   sim: SimCluster,
@@ -69,7 +69,8 @@ export function watchEvictions(
       const allowed = Number(spec?.maxUnavailable ?? 0);
       if (metadata.labels?.["app"] !== "rook-ceph-osd" || allowed === 0) continue;
       if (!serving.some((pod) => selects(pod).includes(metadata.name))) continue;
-      // Kubernetes counts the Pods that Deployments want; one that has just come back may not have been seen
+      // Kubernetes counts the Pods that Deployments want; one that has just come back may not have
+      // been seen
       const missing =
         wantedPods(namespace) - serving.filter((pod) => readyForMs(pod) >= seenWithinMs).length;
       if (free.length > 0)

@@ -3,7 +3,10 @@ import { type AnyFault, type AnyFaultKind, kindOfFault } from "../../src/crashte
 
 /** How long a killed operator is gone: Kubernetes starts it anew, and it lists what there is. */
 const restartMs = 1000;
-/** How long a failed pass waits before it is tried again: 200 ms the first time, twice that the next. */
+/**
+ * How long a failed pass waits before it is tried again: 200 ms the first time, twice that the
+ * next.
+ */
 const retryMs = 600;
 /** How long an object waits one of whose steps failed. */
 const stepRetryMs = 3000 + retryMs;
@@ -47,7 +50,10 @@ const delays: Readonly<Record<AnyFaultKind, number>> = {
   twoOperators: 2 * retryMs,
 };
 
-/** How much later than without it the operator may see something, or do something about it: milliseconds. */
+/**
+ * How much later than without it the operator may see something, or do something about it:
+ * milliseconds.
+ */
 export function delayOf(fault: AnyFault): number {
   return delays[kindOfFault(fault)];
 }

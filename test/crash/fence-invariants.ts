@@ -5,7 +5,10 @@ import type { SimCluster } from "../../src/simceph/sim-cluster.ts";
 import { epochOfOsds, isBlocked } from "../../src/simceph/state/sim-clients.ts";
 import { typedStore } from "../../src/simkube/controllers/sim-kinds.ts";
 
-/** No volume gets two writers: when the operator takes a node out of service, every OSD refuses its clients, and does so until it boots. */
+/**
+ * No volume gets two writers: when the operator takes a node out of service, every OSD refuses its
+ * clients, and does so until it boots.
+ */
 export function watchFences(sim: SimCluster, clock: Clock, say: (violation: string) => void): void {
   const bootOf = (name: string) =>
     typedStore(sim.store).get(Node, { name })?.status?.nodeInfo?.bootID;

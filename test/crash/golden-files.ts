@@ -12,9 +12,14 @@ import {
 } from "./golden-layout.ts";
 import type { Totals } from "./totals.ts";
 
-/** The golden files in a folder: one for each workload, one for each start, and one table of costs. */
+/**
+ * The golden files in a folder: one for each workload, one for each start, and one table of costs.
+ */
 export interface GoldenFiles {
-  /** Undefined where there is none. Throws if a file that it needs is missing or has a merge conflict. */
+  /**
+   * Undefined where there is none. Throws if a file that it needs is missing or has a merge
+   * conflict.
+   */
   read(workload: string): Promise<Golden | undefined>;
   /** Like `read`, with the workload's start. */
   entryOf(workload: string): Promise<GoldenEntry | undefined>;

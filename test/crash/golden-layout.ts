@@ -3,7 +3,9 @@ import type { EndState } from "./end-state.ts";
 import { costColumns, type Golden, writeEnd, writeGolden } from "./golden.ts";
 
 export const costsFile = "costs.tsv";
-/** The only state that is stored whole. Workloads that begin with nothing are shown against it, too. */
+/**
+ * The only state that is stored whole. Workloads that begin with nothing are shown against it, too.
+ */
 export const standardFile = "starts/standard-cluster.txt";
 export const fileOfWorkload = (name: string): string => `${name}.txt`;
 
@@ -15,7 +17,9 @@ export const baseOf = (text: string): string => text.slice(baseHead.length, text
 /** What is stored of one workload. */
 export interface GoldenEntry {
   readonly golden: Golden;
-  /** What its end is shown against. The choice changes the files, but not what a plan must match. */
+  /**
+   * What its end is shown against. The choice changes the files, but not what a plan must match.
+   */
   readonly start: EndState;
 }
 
@@ -25,8 +29,9 @@ interface Start {
 }
 
 /**
- * The text of each golden file by its path. Workloads with equal starts share one file, which is named after the first of them and shows the
- * difference from the nearest earlier start. A file refers only to earlier ones.
+ * The text of each golden file by its path. Workloads with equal starts share one file, which is
+ * named after the first of them and shows the difference from the nearest earlier start. A file
+ * refers only to earlier ones.
  */
 export function layOut(
   standard: EndState,
@@ -52,7 +57,10 @@ export function layOut(
   return files.set(costsFile, `${[costColumns.join("\t"), ...rows.sort()].join("\n\n")}\n`);
 }
 
-/** Makes the lines of each file's state, and remembers for later files in which one each text of a thing is stored first. */
+/**
+ * Makes the lines of each file's state, and remembers for later files in which one each text of a
+ * thing is stored first.
+ */
 function createShower(root: Start): (file: string, state: EndState, base: Start) => string[] {
   const firstFiles = new Map<string, Map<string, string>>();
   const remember = (file: string, state: EndState, base?: EndState) => {

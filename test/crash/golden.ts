@@ -37,7 +37,10 @@ export const costColumns = [
 
 const effortsInFile = effortKinds.filter((effort) => effort !== "reads");
 
-/** A workload as the repository stores it: a file with what it does, and a row in the table of costs. */
+/**
+ * A workload as the repository stores it: a file with what it does, and a row in the table of
+ * costs.
+ */
 export interface GoldenText {
   readonly file: string;
   readonly row: string;

@@ -6,7 +6,9 @@ import { dataOf, keyOf, objectOf, storeSpec } from "../support/store-objects.ts"
 import type { CrashWorld } from "./crash-world.ts";
 import { readyOf } from "./kind-promises.ts";
 
-/** Creates the store `my-store`, and the namespace `apps`, in which the operator may write Secrets. */
+/**
+ * Creates the store `my-store`, and the namespace `apps`, in which the operator may write Secrets.
+ */
 export function createStore({ user }: CrashWorld): void {
   user.create(CephObjectStore, objectOf(CephObjectStore, "my-store", storeSpec(3)));
   makeNamespace(user, "apps");
@@ -32,7 +34,10 @@ export function removeAt({ user }: CrashWorld, kind: Kind, path: string): void {
   user.remove(kind, object);
 }
 
-/** A sentence unless there are this many objects of a kind, all Ready, and the store has this many users and buckets besides its own. */
+/**
+ * A sentence unless there are this many objects of a kind, all Ready, and the store has this many
+ * users and buckets besides its own.
+ */
 export const hasReady =
   (
     kind: Kind,

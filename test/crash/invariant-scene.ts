@@ -23,7 +23,10 @@ import { smallCluster } from "./small-cluster.ts";
 
 export const { namespace } = clusterKey;
 
-/** A cluster with one object of each kind, all Ready, and what the invariants said while it was made. */
+/**
+ * A cluster with one object of each kind, all Ready, and what the invariants said while it was
+ * made.
+ */
 export interface SceneBeginning {
   /** Where it is; in any other than the usual one there is a small cluster beside it. */
   readonly namespace: string;

@@ -46,10 +46,12 @@ export interface Invariants {
 }
 
 /**
- * Watches what must hold of every cluster at every step, whoever is stopped when: mons are never stopped below a majority, no OSD is stopped that others
- * need, nothing is written to a device that is not empty unless it is to be wiped and nobody uses it, a cluster that is to leave nothing leaves
- * nothing, users keep their data, Ready is said only when it is true and no longer, keys are nowhere but in Secrets, no daemon runs without
- * its own, and whatever the operator writes is guarded and in its place.
+ * Watches what must hold of every cluster at every step, whoever is stopped when: mons are never
+ * stopped below a majority, no OSD is stopped that others need, nothing is written to a device that
+ * is not empty unless it is to be wiped and nobody uses it, a cluster that is to leave nothing
+ * leaves nothing, users keep their data, Ready is said only when it is true and no longer, keys are
+ * nowhere but in Secrets, no daemon runs without its own, and whatever the operator writes is
+ * guarded and in its place.
  */
 export function watchInvariants(
   sim: SimCluster,

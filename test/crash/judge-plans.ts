@@ -7,9 +7,10 @@ import type { Workload } from "./workload.ts";
 import { workloads } from "./workloads.ts";
 
 /**
- * Judges a few plans of one workload in this process, for seeded faults: `judge-plans FOLDER WORKLOAD PLAN…`, with the folder of the golden
- * files. The plan without a fault comes first; then, for each PLAN, those of this name or beginning with it, up to the first that differs. Each
- * is one line of JSON on standard output.
+ * Judges a few plans of one workload in this process, for seeded faults:
+ * `judge-plans FOLDER WORKLOAD PLAN…`, with the folder of the golden files. The plan without a
+ * fault comes first; then, for each PLAN, those of this name or beginning with it, up to the first
+ * that differs. Each is one line of JSON on standard output.
  */
 async function main([folder = "", name = "", ...wanted]: readonly string[]): Promise<void> {
   const workload = workloads.find((each) => each.name === name);

@@ -11,8 +11,8 @@ interface Waiting {
 const waiting = new WeakMap<FakeKube, Waiting[]>();
 
 /**
- * Somebody else acts between an operator's look and its write: right before the first write that `what` accepts, once. In a run without such a
- * write nothing happens.
+ * Somebody else acts between an operator's look and its write: right before the first write that
+ * `what` accepts, once. In a run without such a write nothing happens.
  */
 export function justBefore({ kube }: CrashWorld, what: Waiting["what"], act: () => void): void {
   const known = waiting.get(kube);

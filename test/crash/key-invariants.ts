@@ -20,7 +20,10 @@ const usersOfAgents: ReadonlyMap<string, string> = new Map([
 
 const types: readonly LiveType[] = ["mgr", "osd", "mds"];
 
-/** Daemons that run and whose key Ceph does not have: they are cut off as soon as they have to log in again. */
+/**
+ * Daemons that run and whose key Ceph does not have: they are cut off as soon as they have to log
+ * in again.
+ */
 export function daemonsWithoutKey(sim: SimCluster, namespace: string, live: LiveDaemons): string[] {
   const state = sim.ceph.state(namespace);
   if (state === undefined || !hasQuorum(state)) return [];
@@ -37,7 +40,10 @@ function isOfThis(state: SimState, type: LiveType, id: string): boolean {
   return type !== "osd" || state.osds.has(Number(id));
 }
 
-/** Daemons whose key a command has just taken away while their Pods serve; `before` are the keys that there were. */
+/**
+ * Daemons whose key a command has just taken away while their Pods serve; `before` are the keys
+ * that there were.
+ */
 export function robbedDaemons(
   sim: SimCluster,
   namespace: string,
@@ -52,7 +58,10 @@ export function robbedDaemons(
   );
 }
 
-/** The MDSs of a file system that is about to be removed lose their keys first: that marks the removal. */
+/**
+ * The MDSs of a file system that is about to be removed lose their keys first: that marks the
+ * removal.
+ */
 function isToGo(sim: SimCluster, namespace: string, entity: string): boolean {
   const mds = /^mds\.(.+)$/.exec(entity)?.[1];
   if (mds === undefined) return false;
@@ -69,7 +78,10 @@ function entityOf({ metadata }: Pod): string | undefined {
   return usersOfAgents.get(metadata.labels?.["app"] ?? "");
 }
 
-/** Watches that the operator never makes Ceph refuse the admin key in the Secret of the identity: after a crash, it has no other. */
+/**
+ * Watches that the operator never makes Ceph refuse the admin key in the Secret of the identity:
+ * after a crash, it has no other.
+ */
 export function watchAdminKey(
   sim: SimCluster,
   isUsersDoing: () => boolean,

@@ -6,8 +6,8 @@ import { fieldsOf, type SimObject } from "../../src/simkube/api/sim-object.ts";
 import { newestClusters } from "./clusters.ts";
 
 /**
- * Shows each key in the JSON of a Secret as whose it is in the Ceph cluster of its namespace; one of another namespace's cluster, and one that
- * no Ceph knows, as such.
+ * Shows each key in the JSON of a Secret as whose it is in the Ceph cluster of its namespace; one
+ * of another namespace's cluster, and one that no Ceph knows, as such.
  */
 export function keyMask(sim: SimCluster): (json: string, secret: SimObject) => string {
   return (json, secret) => {

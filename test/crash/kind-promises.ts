@@ -53,8 +53,9 @@ export function readyOf({ status }: KubeObject & { readonly status?: unknown }):
 }
 
 /**
- * Deployments of daemons of an owner that do not have what they ask for. Ready promises nothing of helpers, such as crash collectors. Of a
- * daemon that `isSpare`, such as `mgr.b`, it promises only that nobody has stopped it.
+ * Deployments of daemons of an owner that do not have what they ask for. Ready promises nothing of
+ * helpers, such as crash collectors. Of a daemon that `isSpare`, such as `mgr.b`, it promises only
+ * that nobody has stopped it.
  */
 export function deploymentsOf(
   { sim, namespace }: Look,

@@ -15,13 +15,17 @@ import { brokenPromises, type Teller } from "./ready-promises.ts";
 
 /** What was so just now may be believed. */
 const seenWithinMs = 2000;
-/** How long what is Ready is not looked at again, where nothing tells: a CephCluster, and what is in it. */
+/**
+ * How long what is Ready is not looked at again, where nothing tells: a CephCluster, and what is in
+ * it.
+ */
 const clusterIntervalMs = 60_000;
 const childIntervalMs = 30_000;
 
 /**
- * Watches what may be wrong for a short while only: a kind's Ready that is not true, daemons without their key, budgets that allow too much,
- * OSDs without their disk. The answer looks anew, for whenever Ceph has changed and for the end.
+ * Watches what may be wrong for a short while only: a kind's Ready that is not true, daemons
+ * without their key, budgets that allow too much, OSDs without their disk. The answer looks anew,
+ * for whenever Ceph has changed and for the end.
  */
 export function watchLastingInvariants(
   sim: SimCluster,

@@ -9,8 +9,8 @@ export interface Wrong {
 }
 
 /**
- * Says what is wrong for longer than it may be; time in which no operator was there does not count. The answer is to be called with what is
- * wrong whenever that may have changed, and at the end.
+ * Says what is wrong for longer than it may be; time in which no operator was there does not count.
+ * The answer is to be called with what is wrong whenever that may have changed, and at the end.
  */
 export function watchLasting(
   clock: Clock,

@@ -41,8 +41,9 @@ export interface Books {
 }
 
 /**
- * All that users have in a cluster. An empty pool, file system or bucket counts too, so the ledger also judges workloads that store nothing.
- * Its rules come from the manual and not from the operator's checks, so that one mistake cannot pass both.
+ * All that users have in a cluster. An empty pool, file system or bucket counts too, so the ledger
+ * also judges workloads that store nothing. Its rules come from the manual and not from the
+ * operator's checks, so that one mistake cannot pass both.
  */
 export function ledgerOf(books: Books): Entry[] {
   const { pools, fsMap, realmData = [] } = books.state;
@@ -218,7 +219,10 @@ function realmEntries(
   });
 }
 
-/** The mons keep the passphrase of an encrypted OSD on a host, behind a key of its own. Both may go only with the OSD. */
+/**
+ * The mons keep the passphrase of an encrypted OSD on a host, behind a key of its own. Both may go
+ * only with the OSD.
+ */
 function passphraseEntries({ state: { osds, entities, configKeys } }: Books): Entry[] {
   return [...osds.values()].flatMap(({ id, uuid }): Entry[] => {
     const isKept =

@@ -7,9 +7,15 @@ export type LiveType = "mon" | "mgr" | "osd" | "mds";
 
 /** The daemons of a namespace that run and serve, whatever Ceph or Kubernetes has heard of it. */
 export interface LiveDaemons {
-  /** Those of one type by their ids, each with its Pod; ended are those whose node has lost its power. */
+  /**
+   * Those of one type by their ids, each with its Pod; ended are those whose node has lost its
+   * power.
+   */
   of(type: LiveType): ReadonlyMap<string, Pod>;
-  /** How it is told that one does not run: while a node has no power, it may be of those that were on it. */
+  /**
+   * How it is told that one does not run: while a node has no power, it may be of those that were
+   * on it.
+   */
   readonly toldBy: "kubernetes" | "lostNode";
 }
 

@@ -7,7 +7,10 @@ import { clusterKey } from "./crash-world.ts";
 import { keyMask } from "./key-mask.ts";
 import { namingPodScripts } from "./pod-scripts.ts";
 
-/** Replaces what chance or order decides by what it stands for: identities, addresses, times, names of Pods, and which OSD got which id. */
+/**
+ * Replaces what chance or order decides by what it stands for: identities, addresses, times, names
+ * of Pods, and which OSD got which id.
+ */
 export interface Mask {
   /** A text about anything in a namespace: each namespace's cluster has its own OSDs. */
   text(text: string, namespace: string | undefined): string;
@@ -102,7 +105,10 @@ export function createMask(sim: SimCluster): Mask {
   };
 }
 
-/** Where each OSD of a namespace's cluster is, by id. The place is that of its Deployment, or of the CRUSH map if it has none. */
+/**
+ * Where each OSD of a namespace's cluster is, by id. The place is that of its Deployment, or of the
+ * CRUSH map if it has none.
+ */
 function placesOf(sim: SimCluster, namespace: string): ReadonlyMap<string, string> {
   const places = new Map<string, string>();
   const store = typedStore(sim.store);

@@ -12,8 +12,9 @@ import { sameDaemon } from "./mon-invariants.ts";
 const seenWithinMs = 2000;
 
 /**
- * Watches what must hold of file systems at every step: where standbys are wanted, no MDS with a rank is stopped while none can take over;
- * none is stopped while its rank hands over what it has; those that serve and follow run one version; and Ready is said only when it is true.
+ * Watches what must hold of file systems at every step: where standbys are wanted, no MDS with a
+ * rank is stopped while none can take over; none is stopped while its rank hands over what it has;
+ * those that serve and follow run one version; and Ready is said only when it is true.
  */
 // oxlint-disable-next-line jackdaw/long-functions -- one invariant after the other, about the same simulated cluster
 export function watchFilesystems(

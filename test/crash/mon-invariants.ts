@@ -25,10 +25,11 @@ interface MonJudge {
 }
 
 /**
- * Watches that no act of the operator leaves fewer healthy mons than a majority of the monmap, if it was so before: neither what it does
- * to a Deployment, nor what it tells Ceph; that a mon leaves only where there are more than are wanted; and that the endpoints never forget
- * more than one mon at a time, nor so many that no majority is left. A mon is healthy when it is in quorum and nobody has told its Deployment
- * to change; one that runs and is about to join counts as joined.
+ * Watches that no act of the operator leaves fewer healthy mons than a majority of the monmap, if
+ * it was so before: neither what it does to a Deployment, nor what it tells Ceph; that a mon leaves
+ * only where there are more than are wanted; and that the endpoints never forget more than one mon
+ * at a time, nor so many that no majority is left. A mon is healthy when it is in quorum and nobody
+ * has told its Deployment to change; one that runs and is about to join counts as joined.
  */
 export function watchMonInvariants(
   sim: SimCluster,

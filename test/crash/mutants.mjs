@@ -1,4 +1,5 @@
-// Puts known faults into the operator and the harness, one at a time, and shows that the crash plans or the harness's own tests catch each.
+// Puts known faults into the operator and the harness, one at a time, and shows that the crash
+// plans or the harness's own tests catch each.
 import { availableParallelism } from "node:os";
 import { performance } from "node:perf_hooks";
 import { createJudge } from "./mutants/judge-mutant.mjs";

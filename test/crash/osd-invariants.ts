@@ -7,13 +7,19 @@ import { mayBeDestroyed } from "./destruction.ts";
 import { sameDaemon } from "./mon-invariants.ts";
 import { pgsThatNeed } from "./pgs-that-need.ts";
 
-/** Watches that no OSD is stopped that others need, those counted as stopped that were told to change and are not back. */
+/**
+ * Watches that no OSD is stopped that others need, those counted as stopped that were told to
+ * change and are not back.
+ */
 export function watchOsds(
   sim: SimCluster,
   isUsersDoing: () => boolean,
   say: (violation: string) => void,
 ): void {
-  /** Whether an OSD's Deployment has nothing left to do: one that was told to change is on its way down, however long that takes. */
+  /**
+   * Whether an OSD's Deployment has nothing left to do: one that was told to change is on its way
+   * down, however long that takes.
+   */
   const isUnmanaged = (namespace: string, id: number): boolean => {
     const key = { namespace, name: `rook-ceph-osd-${id}` };
     const found = sim.store.get(sim.store.resource(Deployment), key) as unknown as
@@ -32,7 +38,8 @@ export function watchOsds(
     const stops = type === "deleted" || !sameDaemon(before, object);
     const { namespace = "" } = object.metadata;
     const state = sim.ceph.state(namespace);
-    // what a user deletes, or what goes with its CephCluster, goes by a wish that is not the operator's
+    // what a user deletes, or what goes with its CephCluster, goes by a wish that is not the
+    // operator's
     const hasCluster = sim.store.list(sim.store.resource(CephCluster), namespace).length > 0;
     if (
       !stops ||

@@ -1,18 +1,26 @@
 import { type AnyFault, nameOfFault } from "../../src/crashtest/index.ts";
 import type { Golden } from "./golden.ts";
 
-/** What comes of a workload under some faults instead of what its golden file says, to the letter. */
+/**
+ * What comes of a workload under some faults instead of what its golden file says, to the letter.
+ */
 export interface Otherwise {
   /** Names of plans. */
   readonly under: RegExp;
   readonly why: string;
-  /** Lines of the end that are not there, each behind its thing: `CephCluster rook-ceph/rook-ceph status.phase: Ready`. */
+  /**
+   * Lines of the end that are not there, each behind its thing:
+   * `CephCluster rook-ceph/rook-ceph status.phase: Ready`.
+   */
   readonly without?: RegExp;
   /** How often each of these deeds, as the tally names them, is done instead. */
   readonly deeds?: Readonly<Record<string, number>>;
 }
 
-/** What a plan with this fault is compared with. Throws where the end has no line that an entry leaves out. */
+/**
+ * What a plan with this fault is compared with. Throws where the end has no line that an entry
+ * leaves out.
+ */
 export function expectedUnder(
   golden: Golden,
   fault: AnyFault,

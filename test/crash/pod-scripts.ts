@@ -1,7 +1,10 @@
 import { pythonProgram } from "../../src/scripts/python-program.ts";
 import { scripts } from "../kinds/generated/scripts.ts";
 
-/** The programs of the Python package that are in objects, each with all its modules, by the file of the main one. */
+/**
+ * The programs of the Python package that are in objects, each with all its modules, by the file of
+ * the main one.
+ */
 export const podPrograms: Readonly<Record<string, string>> = Object.fromEntries(
   (
     [
@@ -25,7 +28,10 @@ const inJson = Object.entries(podScripts).map(
 );
 const shortest = Math.min(...inJson.map(([, script]) => script.length));
 
-/** JSON with the names of scripts in their places: a golden file says which scripts a Pod runs, and does not change with their text. */
+/**
+ * JSON with the names of scripts in their places: a golden file says which scripts a Pod runs, and
+ * does not change with their text.
+ */
 export function namingPodScripts(json: string): string {
   return json.length < shortest
     ? json

@@ -2,7 +2,9 @@ import { CephBlockPool, poolNameOf } from "../../src/api/ceph-block-pool/ceph-bl
 import { sizeOf } from "../../src/api/shared/pool-spec.ts";
 import type { SimCluster } from "../../src/simceph/sim-cluster.ts";
 
-/** Watches that no pool of a mgr is deleted, and that no pool is called Ready that is not as asked. */
+/**
+ * Watches that no pool of a mgr is deleted, and that no pool is called Ready that is not as asked.
+ */
 export function watchPools(sim: SimCluster, say: (violation: string) => void): void {
   sim.ceph.intercept(({ prefix, pool: name }, when, _options, { namespace }) => {
     if (prefix !== "osd pool delete" || when !== "before") return;

@@ -94,7 +94,10 @@ const plain = (value: unknown): string =>
       ? "1"
       : String(value);
 
-/** Only what the spec names: Ceph or a user may have chosen the rest. A rule with several roots is left out, because its places are ambiguous. */
+/**
+ * Only what the spec names: Ceph or a user may have chosen the rest. A rule with several roots is
+ * left out, because its places are ambiguous.
+ */
 function placement(
   { crushRules }: SimState,
   pool: SimPool,

@@ -16,8 +16,8 @@ export interface BrokenPromise {
 }
 
 /**
- * Who tells: Kubernetes at once, or of a node's loss after a while; what only Ceph knows is seen when it is asked next, which the CephCluster's
- * pass does less often than those of what is in it.
+ * Who tells: Kubernetes at once, or of a node's loss after a while; what only Ceph knows is seen
+ * when it is asked next, which the CephCluster's pass does less often than those of what is in it.
  */
 export type Teller = "kubernetes" | "lostNode" | "cephToCluster" | "cephToChild";
 
@@ -67,7 +67,10 @@ export function brokenPromises(
   );
 }
 
-/** Whether it says that it is Ready; one that is to be left alone, or that the operator has let go, says what was so then. */
+/**
+ * Whether it says that it is Ready; one that is to be left alone, or that the operator has let go,
+ * says what was so then.
+ */
 function isJudged(object: KubeObject & { readonly status?: unknown }): boolean {
   const { metadata } = object;
   const isLetGo =

@@ -7,9 +7,10 @@ import { releaseMajor, type SimOsd } from "../../src/simceph/state/sim-state.ts"
 import { typedStore } from "../../src/simkube/controllers/sim-kinds.ts";
 
 /**
- * Why Ceph must not be told yet that every OSD has a release: it would let no OSD start that is older. Every OSD that is up or in must run it.
- * One that is down and out may never come back, and an update that waited for it would never end. Its data is elsewhere, and it can start
- * again as long as its Deployment has the release.
+ * Why Ceph must not be told yet that every OSD has a release: it would let no OSD start that is
+ * older. Every OSD that is up or in must run it. One that is down and out may never come back, and
+ * an update that waited for it would never end. Its data is elsewhere, and it can start again as
+ * long as its Deployment has the release.
  */
 export function tooEarlyRelease(
   sim: SimCluster,

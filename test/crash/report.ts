@@ -29,7 +29,10 @@ export function progress(reports: readonly Report[], all: number, seconds: numbe
   return `${plans} plans, ${Math.floor((plans / all) * 100)} %, ${seconds.toFixed(0)} s, at ${reports.at(-1)?.workload}\n`;
 }
 
-/** Prints a line for each workload and the sum; answers the exit status. `wrong` is what is not right with the run itself. */
+/**
+ * Prints a line for each workload and the sum; answers the exit status. `wrong` is what is not
+ * right with the run itself.
+ */
 export function printTotals(
   reports: readonly Report[],
   chosen: readonly Workload[],
@@ -70,7 +73,10 @@ export function printTotals(
   return failures === 0 && plans > 0 ? 0 : 1;
 }
 
-/** The most that any plan did more, by the kind of fault: what the table of allowances has to be above. */
+/**
+ * The most that any plan did more, by the kind of fault: what the table of allowances has to be
+ * above.
+ */
 function excessTable(reports: readonly Report[]): string {
   const most = new Map<string, Map<string, { count: number; where: string }>>();
   for (const { workload, excess } of reports)

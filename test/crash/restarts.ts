@@ -18,8 +18,9 @@ export interface Restarts {
 }
 
 /**
- * Watches the Pods that come from now on: each daemon starts once at most, in the order of an update, and crash collectors come last.
- * `monsTwice`: the mons also move to another port, which restarts them once more.
+ * Watches the Pods that come from now on: each daemon starts once at most, in the order of an
+ * update, and crash collectors come last. `monsTwice`: the mons also move to another port, which
+ * restarts them once more.
  */
 export function watchRestarts(
   { sim }: Pick<CrashWorld, "sim">,

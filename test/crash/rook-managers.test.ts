@@ -34,7 +34,10 @@ const objects = recordedObjects((what) => (what.startsWith("uid of ") ? uid : wh
   withoutChoices(JSON.parse(asInReality(JSON.stringify(object))) as SimObject),
 );
 
-/** The fields of a set, each with its path. `.`, a map or list that was new itself, means nothing for a take-over. */
+/**
+ * The fields of a set, each with its path. `.`, a map or list that was new itself, means nothing
+ * for a take-over.
+ */
 const pathsIn = (set: object = {}, path = ""): string[] =>
   Object.entries(set)
     .filter(([element]) => element !== ".")

@@ -35,7 +35,10 @@ export const recordedKinds: readonly Kind[] = [
 ];
 const owners: readonly Kind[] = [CephCluster, CephFilesystem, CephClient];
 
-/** Kinds with fields that cannot change, and that differ from the operator's: Rook would have created these objects itself. */
+/**
+ * Kinds with fields that cannot change, and that differ from the operator's: Rook would have
+ * created these objects itself.
+ */
 const isCreatedAgain = ({ kind, metadata }: SimObject): boolean =>
   kind === Job.kind || metadata.labels?.["app"] === "rook-ceph-crashcollector";
 
@@ -51,8 +54,9 @@ const rooksUsers = [
 ] as const;
 
 /**
- * Replaces the operator's objects by those that Rook 1.20.6 would have created for the same cluster, with its fsid, keys, addresses and
- * disks. Rook writes with updates, as field manager `rook`. Objects for daemons, nodes or file systems that the cluster lacks are left out.
+ * Replaces the operator's objects by those that Rook 1.20.6 would have created for the same
+ * cluster, with its fsid, keys, addresses and disks. Rook writes with updates, as field manager
+ * `rook`. Objects for daemons, nodes or file systems that the cluster lacks are left out.
  */
 export function letRookWrite(world: RooksWorld): void {
   const { store } = world.sim;
@@ -88,7 +92,10 @@ export function letRookWrite(world: RooksWorld): void {
       if (!names.has(`${kind.kind} ${object.metadata.name ?? ""}`)) world.user.remove(kind, object);
 }
 
-/** Rook also writes the objects of users: its finalizers, the empty parts of their specs, and their status. */
+/**
+ * Rook also writes the objects of users: its finalizers, the empty parts of their specs, and their
+ * status.
+ */
 function writeOwners({ sim: { store }, user }: RooksWorld): void {
   for (const kind of owners)
     for (const { metadata } of user.list(kind, namespace)) {
@@ -144,7 +151,10 @@ function createRooksUsers({ sim, clock }: RooksWorld): void {
 export const rooksObjects = (world: RooksWorld): SimObject[] =>
   recordedObjects((what) => valueOf(world, what));
 
-/** The recorded objects with the cluster's own values, such as the `address of mon a`. Objects with an unknown value are left out. */
+/**
+ * The recorded objects with the cluster's own values, such as the `address of mon a`. Objects with
+ * an unknown value are left out.
+ */
 export const recordedObjects = (
   valueFor: (what: string) => string | undefined,
   objects: readonly object[] = recorded,

@@ -26,7 +26,10 @@ export interface Outcome {
 
 /** How long a new operator, which looks again by itself, has nothing to do at the end. */
 const surelyMs = 75_000;
-/** How often an operator may read at rest, a minute: what has just begun is looked at ever less often, from twice a second on. */
+/**
+ * How often an operator may read at rest, a minute: what has just begun is looked at ever less
+ * often, from twice a second on.
+ */
 const mostReadsAtRest = 600;
 
 /** Runs a workload from its beginning, with one fault. */
@@ -74,8 +77,8 @@ export async function runPlan(workload: Workload, fault: AnyFault): Promise<Outc
 }
 
 /**
- * The plans in which the operator is down. Their places are the user's actions, which no golden file counts. They are so few that each
- * workload gets them, whatever its `underFaults`.
+ * The plans in which the operator is down. Their places are the user's actions, which no golden
+ * file counts. They are so few that each workload gets them, whatever its `underFaults`.
  */
 export async function downPlansOf(workload: Workload): Promise<AnyFault[]> {
   const { counts } = await runPlan(workload, { type: "none" });
@@ -139,9 +142,10 @@ async function readsOfAMinute(world: CrashWorld, problems: string[]): Promise<nu
 }
 
 /**
- * A new operator that finds everything done does nothing at all, so no object rests while each pass writes the same thing again: to Kubernetes,
- * Ceph or an RGW. `surely`: not even where it looks again by itself, as long as any of its intervals. Returns what is not so.
- * `retried`: commands that may come again, as long as Ceph refuses each of them.
+ * A new operator that finds everything done does nothing at all, so no object rests while each pass
+ * writes the same thing again: to Kubernetes, Ceph or an RGW. `surely`: not even where it looks
+ * again by itself, as long as any of its intervals. Returns what is not so. `retried`: commands
+ * that may come again, as long as Ceph refuses each of them.
  */
 export async function judgeRestart(
   world: CrashWorld,

@@ -7,10 +7,16 @@ import type { SimCluster } from "../../src/simceph/sim-cluster.ts";
 import { fieldsOf } from "../../src/simkube/api/sim-object.ts";
 import type { OperatorWrite } from "./operator-waist.ts";
 
-/** Whatever looks like a key of cephx: its type as a little-endian number, then time and bytes, in base64. */
+/**
+ * Whatever looks like a key of cephx: its type as a little-endian number, then time and bytes, in
+ * base64.
+ */
 const keyLike = /(?<![A-Za-z0-9+/])A[Qg][A-D][A-Za-z0-9+/]{35,}={0,2}/;
 
-/** Watches that no key and no password comes to where it can be read: outside of Secrets, in logs, or in the words of a command. */
+/**
+ * Watches that no key and no password comes to where it can be read: outside of Secrets, in logs,
+ * or in the words of a command.
+ */
 export interface SecretWatch {
   hearWrite(write: OperatorWrite): void;
   /** Ceph logs the words of each command, but not its input. */

@@ -21,7 +21,10 @@ const golden = createGoldenFiles(new URL("./golden", import.meta.url).pathname);
 
 const noFault: Fault = { type: "none" };
 
-/** What the plans say of a workload in whose end somebody does `spoil`; the operators have been stopped, unless they are to stay. */
+/**
+ * What the plans say of a workload in whose end somebody does `spoil`; the operators have been
+ * stopped, unless they are to stay.
+ */
 async function saidOf(
   name: string,
   spoil: (world: CrashWorld) => void,

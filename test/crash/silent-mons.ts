@@ -3,7 +3,10 @@ import { brokenMonsAnnotation } from "../../src/simceph/pods/ceph-pods.ts";
 import { type CrashWorld, clusterKey } from "./crash-world.ts";
 import { withMetadata } from "./user-acts.ts";
 
-/** Mon a, the only one of a small cluster, cannot be started any more, and ends: Ceph is silent until `hearMons`. */
+/**
+ * Mon a, the only one of a small cluster, cannot be started any more, and ends: Ceph is silent
+ * until `hearMons`.
+ */
 export function silenceMons(world: CrashWorld): void {
   breakMon(world, "node1", "a");
   for (const pod of world.user.list(Pod, clusterKey.namespace))

@@ -1,7 +1,9 @@
 import type { CephCluster, CephClusterSpec } from "../../src/api/ceph-cluster/ceph-cluster.ts";
 import { clusterOf } from "./crash-world.ts";
 
-/** A cluster of one mon, one mgr, and whatever OSDs its nodes have, so that plans are few and cheap. */
+/**
+ * A cluster of one mon, one mgr, and whatever OSDs its nodes have, so that plans are few and cheap.
+ */
 export function smallCluster(spec: CephClusterSpec = {}): CephCluster {
   return clusterOf({
     mon: { count: 1 },

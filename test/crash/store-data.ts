@@ -1,7 +1,10 @@
 import type { SimCluster } from "../../src/simceph/sim-cluster.ts";
 import { isServed } from "../../src/simceph/state/sim-filesystem.ts";
 
-/** Stores data wherever there is a place for it: images and subvolumes with a snapshot, files, and objects in buckets. */
+/**
+ * Stores data wherever there is a place for it: images and subvolumes with a snapshot, files, and
+ * objects in buckets.
+ */
 export function storeData({ ceph }: SimCluster): void {
   const state = ceph.state();
   if (state === undefined) return;

@@ -21,7 +21,10 @@ const harmless: readonly {
   },
 ];
 
-/** Calls that may fail in the pass that releases an object of the kind, after which no pass can follow. */
+/**
+ * Calls that may fail in the pass that releases an object of the kind, after which no pass can
+ * follow.
+ */
 const needlessForRelease: readonly {
   readonly kind: string;
   readonly what: RegExp;
@@ -43,15 +46,19 @@ const needlessForRelease: readonly {
 export interface SwallowedErrors {
   /** `metrics` for an operator, through which its passes are seen to begin and end. */
   readonly through: (metrics: RuntimeMetrics) => RuntimeMetrics;
-  /** `log` for an operator, which tells of a pass that ends because its object has changed: that change triggers the next. */
+  /**
+   * `log` for an operator, which tells of a pass that ends because its object has changed: that
+   * change triggers the next.
+   */
   readonly hearing: (log: Logger) => Logger;
   /** The caller's pass gets this error now. */
   readonly given: (error: CephError) => void;
 }
 
 /**
- * A pass that gets an error from Ceph must fail, or ask for another pass. The end alone does not show one that swallows it, because a later
- * pass, which something else triggers by chance, often repairs the damage.
+ * A pass that gets an error from Ceph must fail, or ask for another pass. The end alone does not
+ * show one that swallows it, because a later pass, which something else triggers by chance, often
+ * repairs the damage.
  */
 export function watchSwallowedErrors(say: (violation: string) => void): SwallowedErrors {
   const passes = new AsyncLocalStorage<{ error?: CephError | undefined }>();

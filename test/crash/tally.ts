@@ -16,9 +16,15 @@ export type Counts = ReadonlyMap<string, number>;
 
 /** What was done in a run. */
 export interface Tally {
-  /** Creations, deletions, writes to disks, and commands that changed something in Ceph: alike in every plan. */
+  /**
+   * Creations, deletions, writes to disks, and commands that changed something in Ceph: alike in
+   * every plan.
+   */
   readonly deeds: Counts;
-  /** Other requests to Kubernetes that write, commands that changed nothing, reads, refusals and events: alike without a fault. */
+  /**
+   * Other requests to Kubernetes that write, commands that changed nothing, reads, refusals and
+   * events: alike without a fault.
+   */
   readonly efforts: Readonly<Record<Effort, Counts>>;
 }
 
@@ -58,7 +64,8 @@ export function startTally(world: CrashWorld): () => Tally {
     const disks = world.sim.disks.writes().slice(disksBefore);
     return {
       deeds: countOf([
-        // a Pod for a node that is no more is made again and taken away until its Deployment goes; how often depends on who is faster
+        // a Pod for a node that is no more is made again and taken away until its Deployment goes;
+        // how often depends on who is faster
         ...seen
           .filter(({ object }) => !gone.has(pinnedTo(object) ?? ""))
           .map(({ what, object }) => mask.object(what, object)),
@@ -159,7 +166,10 @@ function withoutChance(kind: string, name: string): string {
   return kind === "Pod" ? name.replace(/(-[0-9a-f]{10})?-[0-9a-f]{5}$/, "") : name;
 }
 
-/** `ceph osd pool set pool=images var=size val=3`: the words, and every argument but what is chance or a secret. */
+/**
+ * `ceph osd pool set pool=images var=size val=3`: the words, and every argument but what is chance
+ * or a secret.
+ */
 function wordsOf({ prefix, ...more }: CephCommand, input: string | undefined): string {
   const said = Object.entries(more)
     .filter(([name, value]) => value !== undefined && name !== "format")

@@ -17,13 +17,14 @@ export interface WholeRun {
 }
 
 /**
- * One fault in so many may not find its place again. Up to its fault a plan is the run without one, so nearly each finds it.
+ * One fault in so many may not find its place again. Up to its fault a plan is the run without one,
+ * so nearly each finds it.
  */
 const plansPerMissed = 1_000;
 
 /**
- * What is wrong with a run of all workloads itself, in sentences: fewer or more workloads or plans than stand in the repository, plans that were
- * not run, and faults that did not come.
+ * What is wrong with a run of all workloads itself, in sentences: fewer or more workloads or plans
+ * than stand in the repository, plans that were not run, and faults that did not come.
  */
 export async function totalsDifferences(
   files: Pick<GoldenFiles, "totals">,

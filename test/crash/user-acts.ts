@@ -7,7 +7,10 @@ import { type CrashWorld, clusterKey } from "./crash-world.ts";
 
 const { namespace } = clusterKey;
 
-/** The object of that name in the cluster's namespace. Throws where there is none: a workload that does nothing shows nothing. */
+/**
+ * The object of that name in the cluster's namespace. Throws where there is none: a workload that
+ * does nothing shows nothing.
+ */
 export function mustGet<T extends KubeObject>(world: CrashWorld, kind: Kind<T>, name: string): T {
   const object = world.user.get(kind, { namespace, name });
   if (object === undefined) throw new Error(`there is no ${kind.kind} ${name}`);

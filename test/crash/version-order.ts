@@ -10,8 +10,8 @@ import type { SimCluster } from "../../src/simceph/sim-cluster.ts";
 import type { Change } from "../../src/simkube/api/change-log.ts";
 
 /**
- * What a Deployment's change makes newer than it may be: a mgr or an OSD newer than any mon, an OSD newer than any mgr; whether by what the
- * others are made to run, or by what they do run.
+ * What a Deployment's change makes newer than it may be: a mgr or an OSD newer than any mon, an OSD
+ * newer than any mgr; whether by what the others are made to run, or by what they do run.
  */
 export function versionsOutOfOrder(sim: SimCluster, { type, object, before }: Change): string[] {
   if (type === "deleted") return [];

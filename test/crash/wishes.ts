@@ -8,9 +8,15 @@ const passLastsMs = 60_000;
 
 /** What users have asked to destroy. */
 export interface Wishes {
-  /** The objects of a kind that are being deleted, or have just gone; in all namespaces unless one is given. */
+  /**
+   * The objects of a kind that are being deleted, or have just gone; in all namespaces unless one
+   * is given.
+   */
   deleted<T extends KubeObject>(kind: Kind<T>, namespace?: string): T[];
-  /** The deleted objects that `isFor` accepts; none if another such object stays, and the operator had time to see it. */
+  /**
+   * The deleted objects that `isFor` accepts; none if another such object stays, and the operator
+   * had time to see it.
+   */
   lastDeleted<T extends KubeObject>(
     kind: Kind<T>,
     namespace: string,

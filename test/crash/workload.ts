@@ -13,7 +13,9 @@ import type { Condition } from "../../src/runtime/pass/conditions.ts";
 import { type CrashWorld, type CrashWorldState, clusterKey, clusterOf } from "./crash-world.ts";
 import type { Otherwise } from "./otherwise.ts";
 
-/** What may be missing in the end under a fault, or done less often, but never more or otherwise. */
+/**
+ * What may be missing in the end under a fault, or done less often, but never more or otherwise.
+ */
 export interface MayLack {
   /** Things of the end, and deeds, as the tally names them. */
   readonly what: RegExp;
@@ -24,7 +26,10 @@ export interface MayLack {
 
 /** What may be otherwise under a fault than without one: lines of the end, too. */
 export interface MayDiffer extends MayLack {
-  /** How many times more, or less, each of these deeds may be done; as often as without a fault unless set. */
+  /**
+   * How many times more, or less, each of these deeds may be done; as often as without a fault
+   * unless set.
+   */
   readonly times?: number;
 }
 
@@ -39,7 +44,10 @@ export interface Workload {
   readonly operatorNamespace?: string;
   /** The hostname of a node, by its number from 1; its name unless set. */
   readonly hostnames?: (node: number) => string;
-  /** Families of the addresses of nodes, Pods and Services, the usual one first; IPv4 alone unless set. */
+  /**
+   * Families of the addresses of nodes, Pods and Services, the usual one first; IPv4 alone unless
+   * set.
+   */
   readonly ipFamilies?: readonly IpFamily[];
   /** The first Ceph release whose images contain `ceph-exporter`; none unless set. */
   readonly exportersSince?: number;
@@ -47,17 +55,29 @@ export interface Workload {
   readonly fencesDeadNodes?: true;
   /** What there is before: a cluster that is Ready, or nothing. */
   readonly from?: CephCluster;
-  /** Instead of `from`: a world that another operator has left. The start of this operator is part of the workload. */
+  /**
+   * Instead of `from`: a world that another operator has left. The start of this operator is part
+   * of the workload.
+   */
   readonly takesOver?: () => Promise<CrashWorldState>;
   /** What a user does before, and what has come to rest when the workload begins. */
   readonly before?: (world: CrashWorld) => void;
   /** What a user does; the operator's doings count from here on. */
   act(world: CrashWorld): void;
-  /** How long nothing may change before it counts as over, in milliseconds; for what the operator decides by the time that has passed. */
+  /**
+   * How long nothing may change before it counts as over, in milliseconds; for what the operator
+   * decides by the time that has passed.
+   */
   readonly restForMs?: number;
-  /** What only Ceph can tell, so that the operator has to look again by itself: its intervals are on in these workloads alone. */
+  /**
+   * What only Ceph can tell, so that the operator has to look again by itself: its intervals are on
+   * in these workloads alone.
+   */
   readonly onlyCephTells?: string;
-  /** What the cluster must say in the end: the reason why it is not Ready, or `gone`; Ready where absent. */
+  /**
+   * What the cluster must say in the end: the reason why it is not Ready, or `gone`; Ready where
+   * absent.
+   */
   readonly ends?: ConditionReason | "gone";
   readonly mayDiffer?: MayDiffer;
   readonly mayLack?: MayLack;
@@ -69,7 +89,10 @@ export interface Workload {
   readonly wants?: (world: CrashWorld) => string | undefined;
 }
 
-/** The plans that follow from the places in a golden file, which are all but those of `downPlansOf`; `every` as for `plansFor`. */
+/**
+ * The plans that follow from the places in a golden file, which are all but those of `downPlansOf`;
+ * `every` as for `plansFor`.
+ */
 export function plansOfWorkload(
   { underFaults }: Workload,
   counts: JournalCounts,

@@ -40,8 +40,9 @@ async function record(workload: Workload, standard: EndState): Promise<GoldenEnt
 }
 
 /**
- * Records the workloads whose names contain an argument, or all without any. Those whose files are missing or have a merge conflict are always
- * recorded; `--missing` records no others. What the others must match stays as it is, even if their files change with a start that they share.
+ * Records the workloads whose names contain an argument, or all without any. Those whose files are
+ * missing or have a merge conflict are always recorded; `--missing` records no others. What the
+ * others must match stays as it is, even if their files change with a start that they share.
  */
 async function main(args: readonly string[]): Promise<void> {
   const parts = args.filter((arg) => arg !== "--missing");

@@ -21,9 +21,10 @@ const ofApplications: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * What is wrong with how the operator writes: a delete without the UID of what it is about may take another of the same name; finalizers that are
- * patched without the version they were read at may lose another's; and nothing is written where neither a CephCluster is nor the operator,
- * except for the objects of applications.
+ * What is wrong with how the operator writes: a delete without the UID of what it is about may take
+ * another of the same name; finalizers that are patched without the version they were read at may
+ * lose another's; and nothing is written where neither a CephCluster is nor the operator, except
+ * for the objects of applications.
  */
 export function judgeWrites(
   sim: SimCluster,

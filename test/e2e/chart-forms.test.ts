@@ -27,7 +27,10 @@ const allValuesOf = (name: ChartName) =>
     valuesIn(join(top, `test/charts/all-values/${name}.yaml`)),
   ) as Values;
 
-/** Replaces each value of a map for which `change` returns something. The values at the top have the depth 1. */
+/**
+ * Replaces each value of a map for which `change` returns something. The values at the top have the
+ * depth 1.
+ */
 function changed(
   values: Values,
   change: (value: unknown, key: string, depth: number) => unknown,

@@ -46,7 +46,9 @@ const ofManifests = [files.manifest, "manifests/operator.yaml", "manifests/csi.y
 const ofClusterChart = Object.values(await renderValues("rook-ceph-cluster", values, withDrivers));
 const ofCharts = [...Object.values(await renderValues("rook-ceph", {})), ...ofClusterChart];
 
-/** The containers of one driver: a node runs its node plugin, and at most one of its controllers. */
+/**
+ * The containers of one driver: a node runs its node plugin, and at most one of its controllers.
+ */
 function containersOfDriver(objects: readonly KubeObject[]): Container[] {
   const plugins = all<CsiConfig>(objects, "OperatorConfig").map(
     ({ spec }) => spec.driverSpecDefaults,
@@ -72,7 +74,8 @@ const mebibytesOf = (containers: Container[]) =>
 
 describe("the profile for small nodes", () => {
   test("gives the same cluster as values and as a manifest", async () => {
-    // the chart's defaults spell out what the operator does anyway: probes, keys of the type aes for the drivers, and no module rook
+    // the chart's defaults spell out what the operator does anyway: probes, keys of the type aes
+    // for the drivers, and no module rook
     const spelledOut =
       "cephClusterSpec.healthCheck.livenessProbe=null,cephClusterSpec.security=null,cephClusterSpec.mgr.modules=null";
     const withoutSpelledOut = await renderValues("rook-ceph-cluster", values, {
@@ -80,7 +83,8 @@ describe("the profile for small nodes", () => {
     });
     const clustersOf = (objects: readonly KubeObject[]) =>
       all<CephCluster>(objects, "CephCluster").map(({ spec }) => withDefaults(spec));
-    // each keeps the names of its defaults, which the StorageClasses and the clusters that exist have
+    // each keeps the names of its defaults, which the StorageClasses and the clusters that exist
+    // have
     const renamed = JSON.stringify(ofCharts)
       .replaceAll('"ceph-filesystem"', '"myfs"')
       .replaceAll('"data0"', '"replicated"');

@@ -20,7 +20,10 @@ import { namespace } from "./support/operator.ts";
 import { commandsOf, filledIn, Reader } from "./support/reader.ts";
 import { testCluster, top } from "./support/test-cluster.ts";
 
-/** The registry of the pages is the nodes' own store of images, which has the operator under this name. */
+/**
+ * The registry of the pages is the nodes' own store of images, which has the operator under this
+ * name.
+ */
 const image = { "REGISTRY/jackdaw": "jackdaw/operator", [`image.tag=${version}`]: "image.tag=dev" };
 /** Helm 4 applies on the server side, so it conflicts with each field that the operator owns. */
 const program = { "helm ": `${helmPrograms[4]} ` };

@@ -53,7 +53,9 @@ describe("a deleted CephCluster on one node", () => {
     await applyObjects(confirmed);
   }
 
-  /** Bytes that are not zero, of those that a label, a file system or a partition table is known by. */
+  /**
+   * Bytes that are not zero, of those that a label, a file system or a partition table is known by.
+   */
   async function knownBytes(): Promise<string> {
     const GiB = 1024 ** 3;
     const at = (offset: number) =>

@@ -123,7 +123,8 @@ describe("the embedded cluster, with kubectl", () => {
     expect(await kubectl(`${asReader} --list`)).toMatch(/secrets +\[\] +\[\] +\[get\]/);
     expect(await kubectl("auth whoami")).toContain("system:masters");
 
-    // kubectl sends JSON up to 1.31, and later protobuf, which the embedded cluster reads for few kinds
+    // kubectl sends JSON up to 1.31, and later protobuf, which the embedded cluster reads for few
+    // kinds
     const sendsJson = /^Client Version: v1\.3[01]\./.test(await kubectl("version --client"));
     expect(await kubectl("-n team create deployment shop --image=shop").catch(String)).toContain(
       sendsJson ? "deployment.apps/shop created" : "--dry-run=client -o yaml | kubectl apply -f -",

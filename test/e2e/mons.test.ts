@@ -83,7 +83,8 @@ describe("the mons of a CephCluster on four nodes", () => {
     await moveTestToolsOff(node);
     await timed("failover of a mon whose node is deleted", async () => {
       await kubectl(["delete", "node", node]);
-      // the garbage collector of Pods would do the same a minute later, in the middle of the next test
+      // the garbage collector of Pods would do the same a minute later, in the middle of the next
+      // test
       const ofNode = `--field-selector=spec.nodeName=${node}`;
       await kubectl([
         "delete",
@@ -197,7 +198,10 @@ async function timed(what: string, act: () => Promise<void>): Promise<void> {
   process.stdout.write(`    ${what}: ${((Date.now() - began) / 1000).toFixed(1)} s\n`);
 }
 
-/** The toolbox and the operator run on any node. With their node, the test would lose its answers, and the operator its unwritten events. */
+/**
+ * The toolbox and the operator run on any node. With their node, the test would lose its answers,
+ * and the operator its unwritten events.
+ */
 async function moveTestToolsOff(node: string): Promise<void> {
   const tools = [
     "-l",
@@ -210,7 +214,10 @@ async function moveTestToolsOff(node: string): Promise<void> {
   await eventually("the toolbox answers", monmap);
 }
 
-/** The mons in the first monmap that has so many. Asking again could fail in the election that follows the change. */
+/**
+ * The mons in the first monmap that has so many. Asking again could fail in the election that
+ * follows the change.
+ */
 function monsOnceThereAre(count: number): Promise<string[]> {
   const attempt = async () => {
     const { mons } = await monmap();
@@ -227,7 +234,10 @@ function expectFailoverEvent(message: RegExp): Promise<void> {
   );
 }
 
-/** Expects monmap and quorum, endpoints, the daemons' Secret, Deployments and Services to come to name just these. */
+/**
+ * Expects monmap and quorum, endpoints, the daemons' Secret, Deployments and Services to come to
+ * name just these.
+ */
 async function expectMons(...ids: string[]): Promise<void> {
   await eventually(
     `the mons are ${ids.join(", ")}`,

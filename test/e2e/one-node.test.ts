@@ -167,7 +167,10 @@ describe("a CephCluster on one node", () => {
   });
 });
 
-/** A hash of a disk's first and last 64 MiB: where labels of file systems, partitions and OSDs are. All of it would take a minute. */
+/**
+ * A hash of a disk's first and last 64 MiB: where labels of file systems, partitions and OSDs are.
+ * All of it would take a minute.
+ */
 function edgesOf(disk: string): Promise<string> {
   return testCluster.exec(
     1,

@@ -25,7 +25,10 @@ const isUp = async (id: number) =>
     ({ osd }) => osd === id,
   )?.up === 1;
 
-/** Restarts the OSD's Pod, as after a power failure. The status reports `words` about its key; then the OSD is up. */
+/**
+ * Restarts the OSD's Pod, as after a power failure. The status reports `words` about its key; then
+ * the OSD is up.
+ */
 async function expectBackWithWords(id: number, words: string): Promise<void> {
   await kubectl(["delete", "pod", "-n", namespace, "-l", `ceph-osd-id=${id},app=rook-ceph-osd`]);
   await eventually(

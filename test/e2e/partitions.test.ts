@@ -12,7 +12,10 @@ const [ours, theirs] = [
 ];
 let [folder, disk] = ["", ""];
 
-/** The kernel and the disk tools are real. An OSD is only a label here; `several-osds.test.ts` has real ones. */
+/**
+ * The kernel and the disk tools are real. An OSD is only a label here; `several-osds.test.ts` has
+ * real ones.
+ */
 const withoutCeph = `
 ANSWER, DATA, mon_key = WANTED["folder"] + "/answer", WANTED["folder"], "key"
 all_devices = devices
@@ -35,7 +38,10 @@ def make(device, entry, cluster, taken):
     return osd_on(device, own)
 `;
 
-/** Runs a script on the disk, after the Python code `first`; returns its answer with `disk` for the disk's path. */
+/**
+ * Runs a script on the disk, after the Python code `first`; returns its answer with `disk` for the
+ * disk's path.
+ */
 async function answerOf(module: PythonModule, wanted: object, first: string): Promise<string> {
   const program = pythonScene(module, { standIns: withoutCeph + first });
   const WANTED = JSON.stringify({ fsid: ours, node: "node1", folder, disk, ...wanted });

@@ -28,7 +28,10 @@ const copy = { replicated: { size: 1, requireSafeReplicaSize: false } };
 const osd = "rook-ceph-osd-0";
 const osds = async () => (await ceph<CephStatus>("status")).osdmap;
 
-/** Every subcommand of Rook's kubectl plugin but `multus` and `flatten-rbd-pvc`; `mons restore-quorum` is in mons.test.ts. */
+/**
+ * Every subcommand of Rook's kubectl plugin but `multus` and `flatten-rbd-pvc`;
+ * `mons restore-quorum` is in mons.test.ts.
+ */
 describe("kubectl rook-ceph", () => {
   beforeAll(async () => {
     await testCluster.up(1);
@@ -123,7 +126,8 @@ describe("kubectl rook-ceph", () => {
     expect(await plugin.tool("rbd", "ls", "--pool=images")).toBe("one\n");
     expect(await plugin.tool("rbd", "ls", "--pool=images", "--namespace=tenant")).toBe("two\n");
 
-    // the cluster is its own peer here: the operator refuses that, but the plugin only reads the token
+    // the cluster is its own peer here: the operator refuses that, but the plugin only reads the
+    // token
     const token = (
       await toolbox([
         "rbd",

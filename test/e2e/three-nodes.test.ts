@@ -32,7 +32,8 @@ describe("a CephCluster on three nodes", () => {
   });
 
   test("is left as it is by a new operator, by a pass more, and at rest", async () => {
-    // Ceph reports capacity and versions some seconds after Ready, and the next periodic pass may be a minute away
+    // Ceph reports capacity and versions some seconds after Ready, and the next periodic pass may
+    // be a minute away
     await kubectl([
       "annotate",
       "-n",
@@ -129,7 +130,8 @@ async function operatorAtRest(): Promise<void> {
 }
 
 async function expectBackAfterDelete(object: DerivedObject): Promise<void> {
-  // kubectl's own waiting can miss an object that is back within milliseconds; what follows tells it by its uid
+  // kubectl's own waiting can miss an object that is back within milliseconds; what follows tells
+  // it by its uid
   await kubectl([
     "delete",
     "-n",

@@ -6,7 +6,10 @@ import { pythonProgram } from "../../src/scripts/python-program.ts";
 import { run } from "./support/run.ts";
 import { top } from "./support/test-cluster.ts";
 
-/** Adds three rules to a map with every bucket algorithm, and with gaps between the IDs of buckets and of rules. */
+/**
+ * Adds three rules to a map with every bucket algorithm, and with gaps between the IDs of buckets
+ * and of rules.
+ */
 const scene = `
 import json, rados, subprocess
 from .two_step_rule import create_two_step_rule

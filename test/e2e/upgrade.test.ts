@@ -114,7 +114,8 @@ describe("an update of Ceph from 18.2 to 20.2 on three nodes", () => {
       mgrs,
       osds,
     ]);
-    // each one only after the previous one of its type was back; Pods that a user deleted become ready again later
+    // each one only after the previous one of its type was back; Pods that a user deleted become
+    // ready again later
     for (const [index, { daemon, at }] of changes.entries()) {
       const before = changes[index - 1];
       if (
@@ -180,7 +181,9 @@ interface Change {
   readonly readyAt: number;
 }
 
-/** What the operator did to the daemons' Deployments, in order, as the API server's audit log tells. */
+/**
+ * What the operator did to the daemons' Deployments, in order, as the API server's audit log tells.
+ */
 async function changesSince(time: number): Promise<Change[]> {
   const requests = await apiRequests({ user: operatorUser, from: time });
   const pods = await listObjects<Pod>(namespace, "pods", `rook_cluster=${namespace}`);

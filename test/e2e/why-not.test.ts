@@ -97,7 +97,10 @@ async function restartMonWith(config: string): Promise<void> {
 
 type Told = KubeObject & { status?: { conditions?: readonly Condition[] } };
 
-/** The row's message, as `kubectl get` and `kubectl describe` show it; undefined where they do not, or not yet. */
+/**
+ * The row's message, as `kubectl get` and `kubectl describe` show it; undefined where they do not,
+ * or not yet.
+ */
 async function tellingOf({
   cause,
   teller = cluster,

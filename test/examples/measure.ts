@@ -14,7 +14,10 @@ import { createFakeKube, createVirtualClock, type VirtualClock } from "../../src
 import type { Show } from "./show.ts";
 import { createStage } from "./stage.ts";
 
-/** What one pattern costs. Requests are those to Kubernetes, without events, Leases, and the lists and watches of the cache. */
+/**
+ * What one pattern costs. Requests are those to Kubernetes, without events, Leases, and the lists
+ * and watches of the cache.
+ */
 export interface Figures {
   readonly name: string;
   /** Without tests. */

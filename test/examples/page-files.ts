@@ -1,6 +1,9 @@
 import { readFileSync } from "node:fs";
 
-/** The files that a page has its reader write: each block of code after a sentence that ends with a file's name. */
+/**
+ * The files that a page has its reader write: each block of code after a sentence that ends with a
+ * file's name.
+ */
 export function filesOfPage(page: string): Map<string, string> {
   return filesOfText(readFileSync(new URL(`../../${page}`, import.meta.url), "utf8"));
 }

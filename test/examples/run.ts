@@ -1,4 +1,5 @@
-// `make examples`: shows each example on an embedded cluster, which its operator reaches over HTTPS.
+// `make examples`: shows each example on an embedded cluster, which its operator reaches over
+// HTTPS.
 import { randomBytes } from "node:crypto";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
@@ -54,7 +55,10 @@ function conditionsOf(object: SimObject | undefined): string[] {
   );
 }
 
-/** Prints the objects that come and go, and the new conditions of custom objects. Returns a function that ends it. */
+/**
+ * Prints the objects that come and go, and the new conditions of custom objects. Returns a function
+ * that ends it.
+ */
 function narrate(store: KubeStore, print: (text: string) => void): () => void {
   return store.subscribe(({ kind, isCustom }, { type, object, before }) => {
     const what = `${kind} ${object.metadata.name}`;

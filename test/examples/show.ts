@@ -8,9 +8,15 @@ export interface Stage {
   readonly kube: StoredKube;
   /** Real for `make examples`, virtual for `make patterns`. */
   readonly clock: Clock;
-  /** Installs the operator's CRDs, and runs it until the show ends. `pods` says what containers do; by default they serve. */
+  /**
+   * Installs the operator's CRDs, and runs it until the show ends. `pods` says what containers do;
+   * by default they serve.
+   */
   readonly start: (operator: Operator, pods?: (pod: Pod) => PodPlan | undefined) => Promise<void>;
-  /** Tells the audience what the user does. The stage itself prints the operator's writes and conditions. */
+  /**
+   * Tells the audience what the user does. The stage itself prints the operator's writes and
+   * conditions.
+   */
   readonly say: (text: string) => void;
   /** Waits until `check` returns true. @throws Error with `what` after two minutes */
   readonly until: (what: string, check: () => Promise<boolean> | boolean) => Promise<void>;
@@ -24,6 +30,9 @@ export interface Show {
   readonly name: string;
   /** A sentence about its pattern. */
   readonly pattern: string;
-  /** Starts the operator, creates one object, and waits until it is Ready. Resolves to the rest of the story, which disturbs it. */
+  /**
+   * Starts the operator, creates one object, and waits until it is Ready. Resolves to the rest of
+   * the story, which disturbs it.
+   */
   readonly begin: (stage: Stage) => Promise<() => Promise<void>>;
 }

@@ -1,6 +1,9 @@
 import type { Kind, KubeObject, ObjectKey } from "../../src/kube/object.ts";
 
-/** What the contract of kinds has to know of one: objects of it, as small as they can be, on a cluster of one node. */
+/**
+ * What the contract of kinds has to know of one: objects of it, as small as they can be, on a
+ * cluster of one node.
+ */
 export interface KindFixture {
   readonly kind: Kind;
   readonly key: Required<ObjectKey>;
@@ -14,11 +17,19 @@ export interface KindFixture {
   readonly marks?: { readonly finalizer: string; readonly phase: string };
   /** A change of its spec that the operator acts on; undefined if the spec only names its place. */
   readonly change: object | undefined;
-  /** A change of its spec that the schema lets pass and that cannot be, and the field that says so. */
+  /**
+   * A change of its spec that the schema lets pass and that cannot be, and the field that says so.
+   */
   readonly bad: { readonly spec: object; readonly field: string };
-  /** A change of its spec that is not supported yet, and the fields that are named for it; undefined where every field acts. */
+  /**
+   * A change of its spec that is not supported yet, and the fields that are named for it; undefined
+   * where every field acts.
+   */
   readonly withoutEffect: { readonly spec: object; readonly fields: string | undefined };
-  /** Each place in a spec whose name goes into a name of Kubernetes or Ceph, and an object with a given name there. */
+  /**
+   * Each place in a spec whose name goes into a name of Kubernetes or Ceph, and an object with a
+   * given name there.
+   */
   readonly oddNames: Readonly<
     Record<string, (name: string) => { readonly name?: string; readonly spec: object }>
   >;

@@ -17,7 +17,8 @@ test("each fixture is of a kind that the operator reconciles", () => {
   );
 });
 
-// what each kind does, whatever it is about: a new one needs a fixture, and no test of its own for these
+// what each kind does, whatever it is about: a new one needs a fixture, and no test of its own for
+// these
 describe.each(operatorKinds.map((operatorKind) => [operatorKind.kind.kind, operatorKind] as const))(
   "a %s",
   (_name, operatorKind) => {

@@ -23,7 +23,10 @@ export function fixtureOf(kind: Kind): KindFixture {
 /** The further objects that a fixture needs, each with its kind. */
 export const surroundingsOf = ({ beside = [] }: KindFixture) => beside;
 
-/** Creates the object of a kind's fixture, after those that it needs have come to rest. The CephCluster is there. */
+/**
+ * Creates the object of a kind's fixture, after those that it needs have come to rest. The
+ * CephCluster is there.
+ */
 export async function createFixture(world: TestWorld, kind: Kind): Promise<void> {
   const { good, needs, beside = [] } = fixtureOf(kind);
   for (const needed of needs) {

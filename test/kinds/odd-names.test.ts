@@ -130,7 +130,10 @@ describe.each(["kubernetes.io/hostname", "topology.kubernetes.io/zone", "topolog
   },
 );
 
-/** What is wrong with the answer to an odd name, and with what Ceph was asked meanwhile; nothing where Kubernetes refuses the name itself. */
+/**
+ * What is wrong with the answer to an odd name, and with what Ceph was asked meanwhile; nothing
+ * where Kubernetes refuses the name itself.
+ */
 async function answerOf(
   world: TestWorld,
   act: () => Promise<unknown>,

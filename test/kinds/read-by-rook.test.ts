@@ -63,7 +63,10 @@ const pick = (fields: Readonly<Record<string, string>> = {}, names: RegExp) =>
 const locationOf = ({ command = [], args = [] }: Container) =>
   [...command, ...args].find((arg) => arg.startsWith("--crush-location="));
 
-/** What Rook reads of an object when it takes the cluster back; see `reference` in docs/moving-from-rook.md. */
+/**
+ * What Rook reads of an object when it takes the cluster back; see `reference` in
+ * docs/moving-from-rook.md.
+ */
 function readBack(object: KubeObject): unknown {
   switch (object.kind) {
     case "Deployment": {
@@ -184,7 +187,10 @@ describe("Rook can take a cluster back: it finds in the operator's objects what 
   });
 });
 
-/** What Rook reads about mons, by their ids. From these fields it decides whether to replace a mon, and where its successor may run. */
+/**
+ * What Rook reads about mons, by their ids. From these fields it decides whether to replace a mon,
+ * and where its successor may run.
+ */
 async function monsReadByRook(spec: CephClusterSpec, ipFamilies: readonly ("IPv4" | "IPv6")[]) {
   const world = await createTestWorld({ devices: { node1: ["sdb"] }, nodes: 2, spec, ipFamilies });
   for (const n of [1, 2])

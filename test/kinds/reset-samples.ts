@@ -1,14 +1,17 @@
 import { claimTemplate } from "../support/osd-world.ts";
 
 /**
- * Fields that a test adds to the object of a kind's fixture, and takes out again. They may name the Secret and the ConfigMap `sample`, and the
- * pools `shared` and `mirrored`.
+ * Fields that a test adds to the object of a kind's fixture, and takes out again. They may name the
+ * Secret and the ConfigMap `sample`, and the pools `shared` and `mirrored`.
  */
 export interface ResetSample {
   readonly kind: string;
   /** What the object has before and after, if `fields` need more than the fixture has. */
   readonly start?: object;
-  /** Values other than the defaults. One that the object must have, such as `caps`, gets its former value back. */
+  /**
+   * Values other than the defaults. One that the object must have, such as `caps`, gets its former
+   * value back.
+   */
   readonly fields: object;
   /** The lines of the difference that may remain. */
   readonly lasting?: RegExp;
@@ -54,7 +57,10 @@ const selection = {
 const set = { name: "set1", count: 1, volumeClaimTemplates: [claimTemplate("data")] };
 const monClaim = { spec: { storageClassName: "fast" } };
 
-/** The mon ends with another name and address, so of the lines about mons only those about a claim or the host network count. */
+/**
+ * The mon ends with another name and address, so of the lines about mons only those about a claim
+ * or the host network count.
+ */
 const replacingMons = (fields: object) => ({
   start: { mon: { allowMultiplePerNode: true } },
   fields,
@@ -415,7 +421,10 @@ export const resetSamples: readonly ResetSample[] = [
   { kind: "ObjectBucketClaim", fields: { additionalConfig: { maxSize: "2G", maxObjects: "7" } } },
 ];
 
-/** Fields whose removal one cluster on one node cannot show: they need three sites, another zone, or RGWs elsewhere. */
+/**
+ * Fields whose removal one cluster on one node cannot show: they need three sites, another zone, or
+ * RGWs elsewhere.
+ */
 export const withoutSample: Readonly<Record<string, readonly string[]>> = {
   CephCluster: [
     "mon.stretchCluster.zones[].name",

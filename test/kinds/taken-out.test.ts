@@ -32,7 +32,9 @@ const reportedOf = (spec: z.ZodType) =>
     onRemoval === "reported" ? [path] : [],
   );
 
-/** Fields of a CephCluster whose values Ceph stores, each with one that differs from the default. */
+/**
+ * Fields of a CephCluster whose values Ceph stores, each with one that differs from the default.
+ */
 const stored = {
   dashboard: { urlPrefix: "/storage", prometheusEndpoint: "http://prometheus.example:9090" },
   monitoring: { port: 9284, interval: "30s" },
@@ -148,7 +150,10 @@ describe("what is taken out of a spec", () => {
       "also has application mine; to remove it, run ceph osd pool application disable a mine",
     ],
   };
-  /** These need other OSDs, or a rule made by hand: see `two-step-rules.test.ts`, `hybrid-rules.test.ts` and `pool-placement.test.ts`. */
+  /**
+   * These need other OSDs, or a rule made by hand: see `two-step-rules.test.ts`,
+   * `hybrid-rules.test.ts` and `pool-placement.test.ts`.
+   */
   const testedElsewhere = [
     "replicated.replicasPerFailureDomain",
     "replicated.subFailureDomain",
@@ -216,7 +221,8 @@ const crds = await loadCrds();
 
 describe("a field that is marked as reset", () => {
   test.each(crds)("of a $kind has a sample in reset-samples.ts", (crd) => {
-    // the reference gives fields with one rule one row, and a field without a mark has its parent's rule
+    // the reference gives fields with one rule one row, and a field without a mark has its parent's
+    // rule
     const marked = [
       ...flatten(markedFields(crd.spec)),
       ...specFields(crd).filter(({ path }) => !path.endsWith("}")),

@@ -3,7 +3,10 @@ import type { RuleTester } from "oxlint/plugins-dev";
 // oxlint's own names for these are in a package of its own
 type Rule = Parameters<RuleTester["run"]>[1];
 
-/** Every function and class that a module exports where it is declared has an `@example` in its doc comment. Types and constants need none. */
+/**
+ * Every function and class that a module exports where it is declared has an `@example` in its doc
+ * comment. Types and constants need none.
+ */
 export const examples: Rule = {
   create(context) {
     return {

@@ -6,13 +6,17 @@ type Rule = Parameters<RuleTester["run"]>[1];
 /** Options of the rule, as `.oxlintrc.json` gives them. */
 interface Options {
   /**
-   * Folders and files below `src`, from the lowest layer to the highest. `kinds/*` is each folder in `kinds`. A room within another one is
-   * imported from there alone. What no layer names may import everything and be imported by nothing.
+   * Folders and files below `src`, from the lowest layer to the highest. `kinds/*` is each folder
+   * in `kinds`. A room within another one is imported from there alone. What no layer names may
+   * import everything and be imported by nothing.
    */
   readonly layers: readonly (readonly string[])[];
   /** Rooms that may import these and nothing else, wherever they are. */
   readonly only: Readonly<Record<string, readonly string[]>>;
-  /** Rooms that the package publishes. All other rooms import them as a user does, through their `index.ts`. */
+  /**
+   * Rooms that the package publishes. All other rooms import them as a user does, through their
+   * `index.ts`.
+   */
   readonly published: readonly string[];
 }
 

@@ -14,8 +14,8 @@ interface Options {
 }
 
 /**
- * Functions of tests are as short as others. What is passed to `describe` is a list of tests, however long: it is not counted, neither as a
- * function nor as a part of one around it.
+ * Functions of tests are as short as others. What is passed to `describe` is a list of tests,
+ * however long: it is not counted, neither as a function nor as a part of one around it.
  */
 export const longFunctions: Rule = {
   meta: { schema: [{ type: "object", properties: { max: { type: "number" } } }] },

@@ -10,7 +10,10 @@ type NodeOf<Type extends Node["type"]> = Extract<Node, { type: Type }>;
 
 /** What the rule is told in the configuration. */
 interface Options {
-  /** Functions whose results hold no state, by name: `defineKind`, or `z` for all that begins with it. */
+  /**
+   * Functions whose results hold no state, by name: `defineKind`, or `z` for all that begins with
+   * it.
+   */
   readonly makers: readonly string[];
 }
 
@@ -22,10 +25,12 @@ const mutators: ReadonlySet<string> = new Set(
 );
 
 /**
- * No module keeps state at its top: a restart of the operator in a test is another call in the same modules, so such state would live on.
- * Refused are `let` and `var`; `WeakMap` and `WeakSet`; collections, arrays, objects and instances that are not `as const`, frozen or of a
- * type that begins with `readonly` or `Readonly`; calls of functions that `makers` does not name; patterns that remember where they were;
- * static fields of classes that are not readonly; and every change of what a module's own or imported name leads to.
+ * No module keeps state at its top: a restart of the operator in a test is another call in the same
+ * modules, so such state would live on. Refused are `let` and `var`; `WeakMap` and `WeakSet`;
+ * collections, arrays, objects and instances that are not `as const`, frozen or of a type that
+ * begins with `readonly` or `Readonly`; calls of functions that `makers` does not name; patterns
+ * that remember where they were; static fields of classes that are not readonly; and every change
+ * of what a module's own or imported name leads to.
  */
 export const moduleState: Rule = {
   meta: {
@@ -161,7 +166,10 @@ function faultOfNew(
     : undefined;
 }
 
-/** Calls of methods make a value out of another one, as `map` does; who calls a function may get anything. */
+/**
+ * Calls of methods make a value out of another one, as `map` does; who calls a function may get
+ * anything.
+ */
 function faultOfCall(
   call: NodeOf<"CallExpression">,
   isFixed: "said" | "unsaid",
@@ -196,7 +204,10 @@ function isConst(type: Node): boolean {
   );
 }
 
-/** Whether a type says at its beginning that what has it is not changed; primitives and functions cannot be. */
+/**
+ * Whether a type says at its beginning that what has it is not changed; primitives and functions
+ * cannot be.
+ */
 function isReadonly(type: Node | undefined): boolean {
   if (type?.type === "TSTypeOperator") return type.operator === "readonly";
   return (
@@ -213,7 +224,10 @@ function leadsFromTop(context: Context, target: Node): boolean {
   );
 }
 
-/** Whose the name is that a chain of fields begins with: a module's own or one that it imports; undefined where it is neither. */
+/**
+ * Whose the name is that a chain of fields begins with: a module's own or one that it imports;
+ * undefined where it is neither.
+ */
 function rootOf(context: Context, target: Node): "own" | "imported" | undefined {
   let root = target;
   while (

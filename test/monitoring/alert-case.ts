@@ -1,4 +1,6 @@
-/** Series and their values, one a minute, in the notation of promtool: `1x5` is a 1 and five more. */
+/**
+ * Series and their values, one a minute, in the notation of promtool: `1x5` is a 1 and five more.
+ */
 export type SeriesValues = Readonly<Record<string, string>>;
 
 /** When an alert fires, and when it does not. */
@@ -18,7 +20,9 @@ export interface AlertCase {
 /** One or several cases for each alert, by its name. */
 export type AlertCases = Readonly<Record<string, AlertCase | readonly AlertCase[]>>;
 
-/** Adds labels to the names of series, as Prometheus adds those of the target to what it scrapes. */
+/**
+ * Adds labels to the names of series, as Prometheus adds those of the target to what it scrapes.
+ */
 export function withLabels(
   labels: Readonly<Record<string, string>>,
   series: SeriesValues,

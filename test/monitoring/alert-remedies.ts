@@ -12,7 +12,8 @@ const checksOfAlerts: Readonly<Record<string, string>> = {
 };
 
 /**
- * The text of a PrometheusRule in which each alert about a health check has that check's row as its description.
+ * The text of a PrometheusRule in which each alert about a health check has that check's row as its
+ * description.
  *
  * @throws if the table lacks such a check
  */

@@ -13,7 +13,10 @@ const sets = [
   { name: "rook-ceph-operator-rules", cases: operatorCases },
 ];
 
-/** A text of the alert, with its templates filled in. @throws if a template names a label that the alert does not have. */
+/**
+ * A text of the alert, with its templates filled in. @throws if a template names a label that the
+ * alert does not have.
+ */
 function filledIn(text: string, { labels, value }: AlertCase): string {
   return text.replaceAll(/\{\{ (.+?) \}\}/g, (template, inside: string) => {
     const label = /^\$labels\.(\w+)$/.exec(inside)?.[1];
@@ -43,7 +46,10 @@ function unitTest(
   };
 }
 
-/** The tests of a case: the alert fires after the time in its `for`, and not before; and it does not fire in the other situation. */
+/**
+ * The tests of a case: the alert fires after the time in its `for`, and not before; and it does not
+ * fire in the other situation.
+ */
 function testsOf(rule: AlertRule, alertCase: AlertCase): object[] {
   const { fires, silent, labels, every = 1 } = alertCase;
   const wait = minutesOf(rule.for);

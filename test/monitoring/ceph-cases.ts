@@ -17,7 +17,10 @@ const fromMgr = (series: SeriesValues, mgr = "a"): SeriesValues =>
     series,
   );
 
-/** The same series from the old and from the new active mgr: for some seconds after a change, Prometheus knows both. */
+/**
+ * The same series from the old and from the new active mgr: for some seconds after a change,
+ * Prometheus knows both.
+ */
 const fromBothMgrs = (series: SeriesValues): SeriesValues => ({
   ...fromMgr(series, "a"),
   ...fromMgr(series, "b"),
@@ -124,7 +127,8 @@ const ofDaemons: AlertCases = {
     value: "50",
   },
   CephOSDDown: {
-    // a dead disk whose data has moved: Ceph is healthy and the CephCluster is Ready, so no other alert tells of it
+    // a dead disk whose data has moved: Ceph is healthy and the CephCluster is Ready, so no other
+    // alert tells of it
     fires: fromBothMgrs({
       ...osds(one, zero),
       ...each("ceph_osd_in", [one, zero], "osd."),

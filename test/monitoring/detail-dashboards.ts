@@ -1,4 +1,7 @@
-/** A panel: its title, Grafana's unit, and its queries by their legends. `{}` in a query selects the series of the chosen cluster and items. */
+/**
+ * A panel: its title, Grafana's unit, and its queries by their legends. `{}` in a query selects the
+ * series of the chosen cluster and items.
+ */
 type Graph = readonly [title: string, unit: string, queries: Readonly<Record<string, string>>];
 
 interface Board {
@@ -147,7 +150,8 @@ const boards: readonly Board[] = [
           "{{instance_id}} active": rgw.gauge("ceph_rgw_qactive"),
         },
       ],
-      // the RGWs of a store share their name, and the mgr's ids for them are not those of ceph-exporter
+      // the RGWs of a store share their name, and the mgr's ids for them are not those of
+      // ceph-exporter
       versions("ceph_rgw_metadata", "instance_id", '{cluster="$cluster"}'),
     ],
   },
@@ -258,7 +262,9 @@ function linesOf({ name, title, items, graphs }: Board): string[] {
   ];
 }
 
-/** The manifest with the dashboards of single OSDs, pools, RGWs, MDSs and mirroring, by its path. */
+/**
+ * The manifest with the dashboards of single OSDs, pools, RGWs, MDSs and mirroring, by its path.
+ */
 export function dashboardFiles(): Readonly<Record<string, string>> {
   const maps = boards.map((board) =>
     [

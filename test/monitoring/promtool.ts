@@ -10,7 +10,9 @@ const hasPromtool = spawnSync("promtool", ["--version"]).error === undefined;
 /** `describe` for tests that evaluate the rules with promtool. `.ci/run` installs it. */
 export const describeWithPromtool = hasPromtool ? describe : describe.skip; // Debian's package prometheus is an optional program
 
-/** Runs promtool on files with this content, by name; returns what it reports, or "" if all is well. */
+/**
+ * Runs promtool on files with this content, by name; returns what it reports, or "" if all is well.
+ */
 export function promtool(
   command: readonly string[],
   files: Readonly<Record<string, unknown>>,

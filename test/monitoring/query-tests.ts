@@ -3,7 +3,10 @@ import type { AlertRule } from "./manifests.ts";
 import { promtool } from "./promtool.ts";
 import type { Sample } from "./scrape.ts";
 
-/** The samples as series of promtool that keep their values for hours. Counters of the mgr's own work grow. */
+/**
+ * The samples as series of promtool that keep their values for hours. Counters of the mgr's own
+ * work grow.
+ */
 export function constantSeries(
   samples: readonly Sample[],
   target: Readonly<Record<string, string>>,
@@ -35,7 +38,10 @@ export function firingAmong(rules: readonly AlertRule[], series: readonly object
   );
 }
 
-/** What promtool reports if one of the queries has no result; "" if all have one. A filter at the end, such as `> 0`, does not count. */
+/**
+ * What promtool reports if one of the queries has no result; "" if all have one. A filter at the
+ * end, such as `> 0`, does not count.
+ */
 export function emptyAmong(queries: readonly string[], series: readonly object[]): string {
   const tests = queries.map((query) => ({
     expr: `count(${query.replace(/ > 0$| == 1$/, "")}) > bool 0`,

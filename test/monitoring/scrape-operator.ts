@@ -11,7 +11,10 @@ import { makeCertificate } from "../../src/simkube/http/certificate.ts";
 import { base64 } from "../../src/text.ts";
 import { createTestWorld } from "../support/test-world.ts";
 
-/** Runs the whole operator on a simulated cluster, and scrapes it after these seconds of simulated time. */
+/**
+ * Runs the whole operator on a simulated cluster, and scrapes it after these seconds of simulated
+ * time.
+ */
 export async function scrapeOperator(...seconds: readonly number[]): Promise<string[]> {
   const { kube, ceph, clock } = await createTestWorld({ devices: { node1: ["sdb"] } });
   const { cert, key } = await makeCertificate(clock.now());

@@ -87,8 +87,8 @@ export const withoutEffect: Readonly<Record<string, string>> = {
 };
 
 /**
- * Fields that no CRD has, each with the specs that set it. Kubernetes drops them, unless the client asks for strict validation as kubectl
- * does, so no status can name them.
+ * Fields that no CRD has, each with the specs that set it. Kubernetes drops them, unless the client
+ * asks for strict validation as kubectl does, so no status can name them.
  */
 export const dropped: Readonly<Record<string, string>> = {
   "CephBlockPool replicated.minSize": "035",

@@ -36,7 +36,10 @@ async function droppedOf({ world, objects, refused }: SpecWorld): Promise<string
 const specOf = (object: KubeObject | undefined): unknown =>
   (object as { readonly spec?: unknown } | undefined)?.spec;
 
-/** Paths of the fields that `given` has and `kept` lacks; `[]` is every element of a list. A null asks for nothing. */
+/**
+ * Paths of the fields that `given` has and `kept` lacks; `[]` is every element of a list. A null
+ * asks for nothing.
+ */
 function lostFields(given: unknown, kept: unknown, path = ""): string[] {
   if (given === null || typeof given !== "object")
     return given === null || kept !== undefined ? [] : [path];

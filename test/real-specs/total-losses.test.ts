@@ -22,7 +22,10 @@ type Loss = (typeof losses)[number];
 interface Shape {
   readonly number: string;
   readonly shape: string;
-  /** What only a backup brings back: the claims after a loss of Kubernetes, or the passphrases after one of the stores. */
+  /**
+   * What only a backup brings back: the claims after a loss of Kubernetes, or the passphrases after
+   * one of the stores.
+   */
   readonly backupHas?: "claims" | "passphrases";
   /** The rules of `placement.mon` allow no more mons than `mon.count`. */
   readonly isFull?: true;

@@ -23,7 +23,10 @@ export async function backUpWith(publicKey) {
   return written;
 }`;
 
-/** The file that `jackdaw backup` of a temporary checkout writes for an encrypted OSD and a volume; undefined if it has no such command. */
+/**
+ * The file that `jackdaw backup` of a temporary checkout writes for an encrypted OSD and a volume;
+ * undefined if it has no such command.
+ */
 export async function backupOfCheckout(tree: string): Promise<Uint8Array | undefined> {
   if (!existsSync(join(tree, "src/cli/backup/backup.ts"))) return undefined;
   writeFileSync(join(tree, "back-up.js"), program);

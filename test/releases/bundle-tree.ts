@@ -4,7 +4,10 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { promisify } from "node:util";
 
-/** Packages stay outside, and a command loads only its own chunks: bundling and each start take a fraction of a second. */
+/**
+ * Packages stay outside, and a command loads only its own chunks: bundling and each start take a
+ * fraction of a second.
+ */
 const options = [
   ...["--bundle", "--splitting", "--packages=external", "--platform=node", "--format=esm"],
   ...[

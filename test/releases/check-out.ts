@@ -3,7 +3,10 @@ import { mkdtempSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 
-/** Calls `use` with a temporary directory that has the files of a commit, and today's npm packages. Requires the git history. */
+/**
+ * Calls `use` with a temporary directory that has the files of a commit, and today's npm packages.
+ * Requires the git history.
+ */
 export async function withCheckout<T>(
   commit: string,
   use: (tree: string) => Promise<T>,

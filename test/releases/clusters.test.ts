@@ -19,7 +19,10 @@ const records = releases.map((release) => {
   return { ...release, text, names: clusterNames(text) };
 });
 
-/** The clusters whose two OSDs get new programs. Ceph never agrees to stop one of two, so the operator restarts them in turn, and clients wait. */
+/**
+ * The clusters whose two OSDs get new programs. Ceph never agrees to stop one of two, so the
+ * operator restarts them in turn, and clients wait.
+ */
 const withPause: Readonly<Record<string, readonly ClusterName[]>> = {
   "16ac5eea": ["encrypted-disks", "encrypted-claims"],
 };

@@ -2,7 +2,10 @@ import { globSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { parseSync } from "oxc-parser";
 
-/** What stands for a type parameter: an object of a user's kind, with the sorts of fields that mapped types treat differently. */
+/**
+ * What stands for a type parameter: an object of a user's kind, with the sorts of fields that
+ * mapped types treat differently.
+ */
 const sample = `interface Sample {
   apiVersion: string;
   kind: string;
@@ -11,7 +14,10 @@ const sample = `interface Sample {
   status?: { url: string };
 }`;
 
-/** The arguments of the types whose parameters do not take the sample, and of functions that can only be compared for one argument. */
+/**
+ * The arguments of the types whose parameters do not take the sample, and of functions that can
+ * only be compared for one argument.
+ */
 const otherArguments: Readonly<Record<string, string>> = {
   ObjectOf: "<kubeThen.Kind<Sample>>",
   CrdParts: "<never>",
@@ -20,8 +26,9 @@ const otherArguments: Readonly<Record<string, string>> = {
 };
 
 /**
- * A program that compiles only if today's package can replace the release whose declarations are in the folder `types`. Each value must
- * fit its former type. Each type must fit both ways, because programs read the library's objects and also write their own, such as fakes.
+ * A program that compiles only if today's package can replace the release whose declarations are in
+ * the folder `types`. Each value must fit its former type. Each type must fit both ways, because
+ * programs read the library's objects and also write their own, such as fakes.
  */
 export function comparisonsOf(types: string): string {
   const lines = globSync("*/index.d.ts", { cwd: types }).flatMap((index) => {

@@ -11,7 +11,10 @@ const examples = {
   "crash.test.ts": "src/examples/curry/crash.test.ts",
 };
 
-/** The example tests of a source tree as they are, except that their imports lead from `test/releases/COMMIT` to today's modules. */
+/**
+ * The example tests of a source tree as they are, except that their imports lead from
+ * `test/releases/COMMIT` to today's modules.
+ */
 export function exampleTests(tree: string): Map<string, string> {
   const found = Object.entries(examples).filter(([, path]) => existsSync(join(tree, path)));
   const tests = new Map(

@@ -6,7 +6,10 @@ import { filesOfText } from "../examples/page-files.ts";
 /** Texts by their paths. */
 export type Files = ReadonlyMap<string, string>;
 
-/** Runs the compiler in a folder with these settings on top of the project's, and returns what it prints. */
+/**
+ * Runs the compiler in a folder with these settings on top of the project's, and returns what it
+ * prints.
+ */
 export function compile(folder: string, settings: object, ...flags: readonly string[]): string {
   const project = join(folder, "tsconfig.compile.json");
   writeFileSync(
@@ -24,8 +27,9 @@ export function compile(folder: string, settings: object, ...flags: readonly str
 }
 
 /**
- * Writes the declarations that the package of a source tree has to `types` in a folder, without comments. Returns the files that its
- * subpaths need, from `types/kube/index.d.ts` on; none if the tree is no library.
+ * Writes the declarations that the package of a source tree has to `types` in a folder, without
+ * comments. Returns the files that its subpaths need, from `types/kube/index.d.ts` on; none if the
+ * tree is no library.
  */
 export function writeTypes(tree: string, folder: string): Files {
   const { exports = {} } = JSON.parse(readFileSync(join(tree, "package.json"), "utf8")) as {
@@ -60,7 +64,10 @@ export function writeTypes(tree: string, folder: string): Files {
   );
 }
 
-/** The programs that a source tree shows its users: its examples with their tests, and in `tutorial` the files of that page. */
+/**
+ * The programs that a source tree shows its users: its examples with their tests, and in `tutorial`
+ * the files of that page.
+ */
 export function programsOf(tree: string): Files {
   const examples = read(
     tree,

@@ -7,7 +7,10 @@ import { bundleTree } from "./bundle-tree.ts";
 /** The text of a file of the source tree; empty if it has none. */
 type Read = (path: string) => string;
 
-/** Everything by which a user's program, manifest or values file can depend on a source tree: sorted lines such as `flag demo --nodes`. */
+/**
+ * Everything by which a user's program, manifest or values file can depend on a source tree: sorted
+ * lines such as `flag demo --nodes`.
+ */
 export async function offersOf(tree: string): Promise<string[]> {
   const read: Read = (path) =>
     existsSync(join(tree, path)) ? readFileSync(join(tree, path), "utf8") : "";
@@ -35,7 +38,10 @@ export async function offersOf(tree: string): Promise<string[]> {
 const matches = (text: string, pattern: RegExp): string[] =>
   [...text.matchAll(pattern)].map(([, found = ""]) => found);
 
-/** Everything that Node prints with these arguments. Without a kubeconfig, the program cannot reach a cluster. */
+/**
+ * Everything that Node prints with these arguments. Without a kubeconfig, the program cannot reach
+ * a cluster.
+ */
 function printed(file: string, args: readonly string[]): Promise<string> {
   const env = { HOME: dirname(file), KUBECONFIG: join(dirname(file), "none") };
   return new Promise((resolve) => {
@@ -43,7 +49,10 @@ function printed(file: string, args: readonly string[]): Promise<string> {
   });
 }
 
-/** Asks the program: its usage lists the commands, and each command answers an unknown flag with its own. */
+/**
+ * Asks the program: its usage lists the commands, and each command answers an unknown flag with its
+ * own.
+ */
 function commandLine(tree: string): Promise<string[]> {
   return bundleTree(tree, "src/main.ts", async (file) => {
     const usage = await printed(file, [file]);
@@ -108,7 +117,10 @@ function placesOf(
   return below.flatMap(([place, schema]) => [[place, schema] as const, ...placesOf(schema, place)]);
 }
 
-/** The values with a default or in the chart's schema. The specs among them have the paths of the CRDs. */
+/**
+ * The values with a default or in the chart's schema. The specs among them have the paths of the
+ * CRDs.
+ */
 function chartValues(read: Read, chart: string): string[] {
   const pathsOf = (value: unknown, path: string): string[] =>
     typeof value !== "object" || value === null || Array.isArray(value)

@@ -1,8 +1,14 @@
 import { readFileSync } from "node:fs";
 
-/** A release whose promises every later version keeps. Paths start at the top of the repository, where all tests run. */
+/**
+ * A release whose promises every later version keeps. Paths start at the top of the repository,
+ * where all tests run.
+ */
 export interface Release {
-  /** Its commit, abbreviated. `test/releases/COMMIT` contains what it offered, and its example tests. */
+  /**
+   * Its commit, abbreviated. `test/releases/COMMIT` contains what it offered, and its example
+   * tests.
+   */
   readonly commit: string;
   /** The file with the clusters that it created. */
   readonly clusters: string;

@@ -1,4 +1,5 @@
-// Applications in the cluster of `statusScene`. Only the command's clock moves, so no simulated controller binds a claim or starts a Pod.
+// Applications in the cluster of `statusScene`. Only the command's clock moves, so no simulated
+// controller binds a claim or starts a Pod.
 
 import { StorageClass } from "../../src/api/object-bucket-claim/storage-class.ts";
 import type { CephCommand } from "../../src/ceph/ceph.ts";
@@ -166,7 +167,10 @@ function objectMakers(kube: Kube, timeAt: (seconds: number) => string) {
   };
 }
 
-/** The claim `shop/db` has the image `images/csi-vol-1`, and `shop/files` a subvolume that several nodes may mount. */
+/**
+ * The claim `shop/db` has the image `images/csi-vol-1`, and `shop/files` a subvolume that several
+ * nodes may mount.
+ */
 export async function applicationScene() {
   const { world, kube } = await statusScene();
   const start = world.clock.now();
@@ -215,7 +219,10 @@ export async function applicationScene() {
         { name },
         { metadata: { annotations: { "csi.volume.kubernetes.io/nodeid": null } } },
       ),
-    /** Lets Ceph give this answer to a command that the simulation lacks, or add these fields to its own. */
+    /**
+     * Lets Ceph give this answer to a command that the simulation lacks, or add these fields to its
+     * own.
+     */
     answer: (prefix: string, answer: object) =>
       world.ceph.surround(async (command: CephCommand, run) => {
         if (command.prefix !== prefix) return run();

@@ -1,4 +1,5 @@
-// Applications with Ceph's volumes in a simulated cluster, as the CSI drivers and Kubernetes would leave them.
+// Applications with Ceph's volumes in a simulated cluster, as the CSI drivers and Kubernetes would
+// leave them.
 
 import { addressesAnnotation } from "../../src/csi/observe/client-addresses.ts";
 import { nameOnNodes } from "../../src/csi/observe/volumes.ts";
@@ -43,7 +44,10 @@ export interface Application extends Partial<Mount> {
   readonly cluster?: string;
 }
 
-/** A Pod in the namespace `default` with a claim of its name. The image is in the pool `.mgr`, which every cluster has. */
+/**
+ * A Pod in the namespace `default` with a claim of its name. The image is in the pool `.mgr`, which
+ * every cluster has.
+ */
 export function runApplication(
   { ceph }: SimCluster,
   store: TypedStore,

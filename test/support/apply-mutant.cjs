@@ -1,4 +1,5 @@
-// Puts a seeded fault into a source on its way to a bundle or to jest: `edits` are places {file, find, put} of files, by their path from the top.
+// Puts a seeded fault into a source on its way to a bundle or to jest: `edits` are places {file,
+// find, put} of files, by their path from the top.
 
 /** The edits that are about the file at `path`. */
 function editsOf(edits, path) {

@@ -1,4 +1,5 @@
-// Bundles a program of the tests, since Node alone cannot import the scripts that the operator's Pods run.
+// Bundles a program of the tests, since Node alone cannot import the scripts that the operator's
+// Pods run.
 import { build } from "esbuild";
 
 /** What a program of the tests is bundled with. */

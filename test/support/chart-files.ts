@@ -15,7 +15,10 @@ const shared = [
   "files/csi-rights.yaml",
 ];
 
-/** The generated and copied files that the charts' templates read, and the manifests that follow from a chart. `make manifests` writes them. */
+/**
+ * The generated and copied files that the charts' templates read, and the manifests that follow
+ * from a chart. `make manifests` writes them.
+ */
 export async function chartFiles(): Promise<Readonly<Record<string, string>>> {
   const crds = await textOf("manifests/crds.yaml");
   const operator = await textOf("manifests/operator.yaml");
@@ -51,7 +54,10 @@ export async function chartFiles(): Promise<Readonly<Record<string, string>>> {
   };
 }
 
-/** The schema of a chart's values, and what its templates need to know about them: Helm hides values.yaml and the schema from them. */
+/**
+ * The schema of a chart's values, and what its templates need to know about them: Helm hides
+ * values.yaml and the schema from them.
+ */
 async function valueFiles(
   chart: string,
   fields: Readonly<Record<string, FieldSchema>>,
@@ -68,7 +74,9 @@ async function valueFiles(
   };
 }
 
-/** The names of values, nested like the values, except for those in lists and in the CephCluster. */
+/**
+ * The names of values, nested like the values, except for those in lists and in the CephCluster.
+ */
 function namesOf({ fields = {} }: ValueType): object {
   return Object.fromEntries(
     Object.entries(fields).map(([name, value]) => [

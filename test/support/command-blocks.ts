@@ -9,7 +9,9 @@ export interface CommandBlock {
   readonly printed: string | undefined;
 }
 
-/** Every `sh` block of a page of the repository, such as `docs/operating.md`, from top to bottom. */
+/**
+ * Every `sh` block of a page of the repository, such as `docs/operating.md`, from top to bottom.
+ */
 export function commandBlocks(page: string): CommandBlock[] {
   const text = readFileSync(new URL(`../../${page}`, import.meta.url), "utf8");
   const parts = text.matchAll(

@@ -1,4 +1,5 @@
-// Ends a jest run with one plain line, for scripts: "N passed, N failed" (", N skipped" where there are any).
+// Ends a jest run with one plain line, for scripts: "N passed, N failed" (", N skipped" where there
+// are any).
 // It waits for the end of the process, as jest prints its own summary after every other reporter's.
 module.exports = class CountReporter {
   onRunComplete(_contexts, results) {

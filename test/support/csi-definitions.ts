@@ -22,7 +22,10 @@ const secrets = {
   },
 } as const;
 
-/** The kinds of ceph-csi-operator that the operator writes, with the fields and limits of release 1.0.4. */
+/**
+ * The kinds of ceph-csi-operator that the operator writes, with the fields and limits of release
+ * 1.0.4.
+ */
 export const csiDefinitions: readonly CustomResourceDefinition[] = [
   defineCrd(CephConnection, {
     type: "object",

@@ -20,7 +20,10 @@ export interface RecordedDevice {
   readonly backingFile?: string;
 }
 
-/** A folder with the `dev` and `sys` of a node; whoever makes it removes it. A device there is a file that has its number. */
+/**
+ * A folder with the `dev` and `sys` of a node; whoever makes it removes it. A device there is a
+ * file that has its number.
+ */
 export interface DeviceTree {
   readonly root: string;
   remove(): void;

@@ -19,9 +19,10 @@ export interface Drain {
 }
 
 /**
- * `kubectl drain` of a simulated node: cordons it, and evicts its Pods in the order of their names until none is left. As there, an answer
- * other than that a budget is used up ends it: that is in `refused`. Other tools mark the node with a taint instead of the cordon, or not at
- * all: these evict only the Pods that they found at first.
+ * `kubectl drain` of a simulated node: cordons it, and evicts its Pods in the order of their names
+ * until none is left. As there, an answer other than that a budget is used up ends it: that is in
+ * `refused`. Other tools mark the node with a taint instead of the cordon, or not at all: these
+ * evict only the Pods that they found at first.
  */
 export function drainNode(
   store: KubeStore,

@@ -1,9 +1,11 @@
-// jest's environment for Node, with a plain global object. jest's own one is a proxy behind interceptors of Node: there, each use of `Array`, `JSON`
-// or any other global takes a microsecond, which adds up to a third of the time of the tests.
+// jest's environment for Node, with a plain global object. jest's own one is a proxy behind
+// interceptors of Node: there, each use of `Array`, `JSON` or any other global takes a microsecond,
+// which adds up to a third of the time of the tests.
 const vm = require("node:vm");
 const { TestEnvironment } = require("jest-environment-node");
 
-// Each test file evaluates hundreds of modules again. With this cache, V8 parses each module only once a worker.
+// Each test file evaluates hundreds of modules again. With this cache, V8 parses each module only
+// once a worker.
 const { SourceTextModule } = vm;
 const parsed = new Map();
 vm.SourceTextModule = class extends SourceTextModule {
@@ -16,9 +18,13 @@ vm.SourceTextModule = class extends SourceTextModule {
   }
 };
 
-// The same for CommonJS, such as jest's own modules: a script runs anew in each context, but keeps the functions that V8 has compiled.
+// The same for CommonJS, such as jest's own modules: a script runs anew in each context, but keeps
+// the functions that V8 has compiled.
 const compiled = new Map();
-/** How the modules of the current test file import; a script must not keep it, or that file's context would stay alive. */
+/**
+ * How the modules of the current test file import; a script must not keep it, or that file's
+ * context would stay alive.
+ */
 const importers = new Map();
 const importerOf =
   (filename) =>
@@ -48,7 +54,8 @@ module.exports = class PlainEnvironment extends TestEnvironment {
     } finally {
       vm.createContext = createContext;
     }
-    // jest asks for 100 calls with every error, and simulated servers answer with thousands of errors
+    // jest asks for 100 calls with every error, and simulated servers answer with thousands of
+    // errors
     this.global.Error.stackTraceLimit = 25;
     this.global.textsOfWorker = textsOfWorker;
     importers.clear();

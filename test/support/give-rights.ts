@@ -31,7 +31,10 @@ function commonObjects(operatorNamespace: string): readonly KubeObject[] {
   return objects;
 }
 
-/** Gives the operator its rights in the whole cluster and in its own namespace, as `manifests/common.yaml` has them. */
+/**
+ * Gives the operator its rights in the whole cluster and in its own namespace, as
+ * `manifests/common.yaml` has them.
+ */
 export function giveOperatorRights(store: TypedStore, operatorNamespace: string): void {
   for (const object of commonObjects(operatorNamespace))
     if (!ofHomes.has(object.metadata.name)) give(store, object);
@@ -74,7 +77,9 @@ export function giveBucketRights(store: TypedStore): void {
     give(store, document.toJS() as KubeObject);
 }
 
-/** Lets the operator in namespace rook-ceph fence nodes. The simulation has no admission policies. */
+/**
+ * Lets the operator in namespace rook-ceph fence nodes. The simulation has no admission policies.
+ */
 export function giveFencingRights(store: TypedStore): void {
   for (const document of parseAllDocuments(readFileSync("manifests/fencing.yaml", "utf8")))
     give(store, document.toJS() as KubeObject);

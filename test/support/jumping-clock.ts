@@ -1,6 +1,9 @@
 import type { Clock } from "../../src/kube/clock.ts";
 
-/** A clock with the timers of `steady`, whose time of day a test can set, as NTP or an administrator does. */
+/**
+ * A clock with the timers of `steady`, whose time of day a test can set, as NTP or an administrator
+ * does.
+ */
 export function jumpingClock(steady: Clock): Clock & { jump(ms: number): void } {
   let offsetMs = 0;
   return {

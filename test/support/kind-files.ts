@@ -13,7 +13,10 @@ const exported = {
   "built.ts": "objects",
 };
 
-/** The files that follow from the registry of kinds, as they have to be, by their paths from the working directory. */
+/**
+ * The files that follow from the registry of kinds, as they have to be, by their paths from the
+ * working directory.
+ */
 export async function kindFiles(): Promise<Record<string, string>> {
   return {
     "src/api/field-tables.ts": renderFieldTables(await loadCrds()),
@@ -55,7 +58,10 @@ ${found.map(({ file, alias }) => `  "${file}": ${alias},\n`).join("")}} as const
 `;
 }
 
-/** A module that lists one file of each kind's folder. Static imports keep it typed, and in the bundle of the crash plans. */
+/**
+ * A module that lists one file of each kind's folder. Static imports keep it typed, and in the
+ * bundle of the crash plans.
+ */
 function listOf(file: string, name: string): string {
   const folders = readdirSync("test/kinds").filter((folder) =>
     existsSync(`test/kinds/${folder}/${file}`),
@@ -72,7 +78,10 @@ ${found.map(({ alias }) => `  ${alias},\n`).join("")}] as const;
 `;
 }
 
-/** A manifest whose rules for ceph.rook.io name the kinds of the registry. The rest of it is written by hand. */
+/**
+ * A manifest whose rules for ceph.rook.io name the kinds of the registry. The rest of it is written
+ * by hand.
+ */
 function withKinds(path: string): string {
   const rule = /(?<=apiGroups: \[ceph\.rook\.io\]\n) {4}resources:\s+\[([^\]]*)\]/g;
   return readFileSync(path, "utf8").replaceAll(rule, (text, named: string) => {

@@ -3,7 +3,10 @@ import { namespace } from "../kinds/fixture.ts";
 import { oneNodeSpec } from "../kinds/kind-fixtures.ts";
 import { createSettledWorld } from "./test-world.ts";
 
-/** A Ready cluster of one node. `put` creates an object or replaces its spec, and returns its condition Ready once all has settled. */
+/**
+ * A Ready cluster of one node. `put` creates an object or replaces its spec, and returns its
+ * condition Ready once all has settled.
+ */
 export async function createScene() {
   const world = await createSettledWorld({
     devices: { node1: ["sdb"] },

@@ -3,7 +3,8 @@ import { dashboardFiles } from "../monitoring/detail-dashboards.ts";
 import { chartFiles } from "./chart-files.ts";
 import { referencePages } from "./reference-pages.ts";
 
-// `make manifests` writes the reference and the copies in the charts; without --write they are printed
+// `make manifests` writes the reference and the copies in the charts; without --write they are
+// printed
 for (const [path, text] of Object.entries({
   ...(await referencePages()),
   ...(await chartFiles()),

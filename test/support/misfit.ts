@@ -3,8 +3,8 @@ import { type ArgumentFact, cephFacts } from "../../src/simceph/ceph-facts.ts";
 import { type ArgumentValue, fits } from "../../src/simceph/handlers/check-arguments.ts";
 
 /**
- * How a command violates Ceph's own description of it, although Ceph may accept it; undefined if it does not. If a required argument is
- * missing, a real mon crashes.
+ * How a command violates Ceph's own description of it, although Ceph may accept it; undefined if it
+ * does not. If a required argument is missing, a real mon crashes.
  */
 export function misfit(command: CephCommand, version: string): string | undefined {
   const facts = cephFacts(version).command(command.prefix);

@@ -22,7 +22,10 @@ export async function listenOnLoopback(server: Server): Promise<Listening> {
   };
 }
 
-/** A proxy that demands `USER:PASSWORD`, and connects to one port on loopback, whatever it is asked for. */
+/**
+ * A proxy that demands `USER:PASSWORD`, and connects to one port on loopback, whatever it is asked
+ * for.
+ */
 export interface MockProxy extends Listening {
   /** `HOST:PORT` of each tunnel. */
   readonly asked: string[];

@@ -28,7 +28,9 @@ export async function startWith(nodes: number, spec: CephClusterSpec = {}): Prom
 export const setCount = (world: TestWorld, count: number) =>
   world.kube.mergePatch(CephCluster, request, { spec: { mon: { count } } });
 
-/** The sources that list mons: endpoints, daemons' Secret, Deployments, Services, monmap, quorum. */
+/**
+ * The sources that list mons: endpoints, daemons' Secret, Deployments, Services, monmap, quorum.
+ */
 export async function monsOf(world: TestWorld) {
   const endpoints = (await world.kube.get(ConfigMap, endpointsKey))?.data ?? {};
   const secret = (await world.kube.get(Secret, keyOf("rook-ceph-config")))?.data ?? {};
@@ -88,7 +90,10 @@ export const restorePower = (world: TestWorld, node: string) =>
 export const breakMons = (world: TestWorld, node: string, letters: string) =>
   change(world, Node, node, { metadata: { annotations: { [brokenMonsAnnotation]: letters } } });
 
-/** Advances the time with a pass every ten seconds, as for a cluster that is not Ready; in the middle of a long time every thirty. */
+/**
+ * Advances the time with a pass every ten seconds, as for a cluster that is not Ready; in the
+ * middle of a long time every thirty.
+ */
 export async function live(world: TestWorld, seconds: number): Promise<void> {
   for (let left = seconds; left > 0; ) {
     const step = left < seconds && left > 90 ? 30 : 10;

@@ -11,7 +11,10 @@ const pool = { replicated: { size: 1 } };
 /** The URL of the store of zone `west` in the namespace rook-ceph. */
 export const westUrl = "http://rook-ceph-rgw-west-store.rook-ceph.svc:80";
 
-/** The objects of one zone of the realm `company` and the zonegroup `europe`, for a cluster with one OSD. */
+/**
+ * The objects of one zone of the realm `company` and the zonegroup `europe`, for a cluster with one
+ * OSD.
+ */
 export function siteObjects(
   namespace: string,
   zone: string,

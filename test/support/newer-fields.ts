@@ -6,7 +6,10 @@ import { CustomResourceDefinition } from "../../src/kube/index.ts";
 import type { TypedStore } from "../../src/simkube/index.ts";
 import { objectOf } from "./store-objects.ts";
 
-/** Installs the CRD of CephObjectStoreUser as a later Rook may have it, and stores the user `ann` with its field `tenant`. */
+/**
+ * Installs the CRD of CephObjectStoreUser as a later Rook may have it, and stores the user `ann`
+ * with its field `tenant`.
+ */
 export function storeNewerFields(store: TypedStore, namespace: string): void {
   const crd = crdOf({
     ...storeUserCrd,

@@ -26,7 +26,10 @@ const input = {
   },
 };
 
-/** Runs Python code beside a module and the stand-ins of scene-on-files.py, and returns what it prints, errors included. */
+/**
+ * Runs Python code beside a module and the stand-ins of scene-on-files.py, and returns what it
+ * prints, errors included.
+ */
 export function onFiles(module: PythonModule, run: string, wanted: object = {}): string {
   const env = { ...process.env, WANTED: JSON.stringify({ ...input, ...wanted }) };
   const program = `import sys; sys.modules["rados"] = sys\n${pythonScene(module, { standIns, run: `import sys\n${run}` })}`;

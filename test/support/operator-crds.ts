@@ -2,12 +2,18 @@ import { crdOf } from "../../src/api/crd/crd.ts";
 import { loadCrds } from "../../src/kinds/index.ts";
 import type { CustomResourceDefinition } from "../../src/kube/kinds.ts";
 
-/** Outlives a test file, see environment.cjs. It has only texts, so that no test can change what another file gets. */
+/**
+ * Outlives a test file, see environment.cjs. It has only texts, so that no test can change what
+ * another file gets.
+ */
 const { textsOfWorker = new Map<string, string>() } = globalThis as {
   textsOfWorker?: Map<string, string>;
 };
 
-/** The CRDs of the operator's kinds. A worker of jest builds them once, because that takes as long as the start of a cluster. */
+/**
+ * The CRDs of the operator's kinds. A worker of jest builds them once, because that takes as long
+ * as the start of a cluster.
+ */
 export async function operatorCrds(): Promise<readonly CustomResourceDefinition[]> {
   const text = textsOfWorker.get("crds") ?? JSON.stringify((await loadCrds()).map(crdOf));
   textsOfWorker.set("crds", text);

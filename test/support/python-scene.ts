@@ -12,7 +12,10 @@ interface Scene {
   readonly main?: PythonModule;
 }
 
-/** The argument of `python3 -c` that imports a module of src/scripts, and runs it with some parts replaced. */
+/**
+ * The argument of `python3 -c` that imports a module of src/scripts, and runs it with some parts
+ * replaced.
+ */
 export function pythonScene(
   module: PythonModule | keyof typeof ownModules,
   { standIns = "", run = "main()", main }: Scene,

@@ -1,4 +1,5 @@
-// Records `make demo` as an animated SVG: record-demo OUTPUT. Each line appears as long after the one before it as it did.
+// Records `make demo` as an animated SVG: record-demo OUTPUT. Each line appears as long after the
+// one before it as it did.
 import { execFile } from "node:child_process";
 import { writeFile } from "node:fs/promises";
 import { promisify } from "node:util";

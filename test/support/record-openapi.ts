@@ -1,5 +1,5 @@
-// Records the shapes of the built-in kinds that the simulation serves, as a running API server has them: that of KUBECONFIG, or
-// else of a test cluster that is started for it.
+// Records the shapes of the built-in kinds that the simulation serves, as a running API server has
+// them: that of KUBECONFIG, or else of a test cluster that is started for it.
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { builtInResources } from "../../src/simkube/api/resources.ts";

@@ -66,7 +66,10 @@ export interface SceneNode {
   passphrase?: string;
 }
 
-/** A simulated Kubernetes with a Ready CephCluster, and stand-ins for the command's program on its nodes. */
+/**
+ * A simulated Kubernetes with a Ready CephCluster, and stand-ins for the command's program on its
+ * nodes.
+ */
 export interface RecoveryScene {
   readonly world: TestWorld;
   /** By the name of the place. */
@@ -78,7 +81,10 @@ export interface RecoveryScene {
   readonly said: string[];
   /** Its writes to Kubernetes and to the nodes, without those for its own Pods and Lease. */
   readonly writes: string[];
-  /** Runs the command. It dies after write number `killAfter` of this run, and after that nothing of it takes effect. */
+  /**
+   * Runs the command. It dies after write number `killAfter` of this run, and after that nothing of
+   * it takes effect.
+   */
   readonly run: (
     how?: Partial<RecoveryOptions> & {
       killAfter?: number;
@@ -103,7 +109,10 @@ const onClaims = {
   storage: { storageClassDeviceSets: [deviceSet] },
 };
 
-/** Three mons and three OSDs, on the nodes or on claims, have the data of the cluster `fsid`; by default that of the CephCluster. */
+/**
+ * Three mons and three OSDs, on the nodes or on claims, have the data of the cluster `fsid`; by
+ * default that of the CephCluster.
+ */
 export async function createRecoveryScene(
   fsid?: string,
   isOnClaims = false,
@@ -282,7 +291,10 @@ function behindLock(
   return given === undefined ? locked : { ...locked, passphrase: "wrong" };
 }
 
-/** `host` is the node of the Pod. `guests` are the OSDs of claims that run on a node, which sees their admin sockets. */
+/**
+ * `host` is the node of the Pod. `guests` are the OSDs of claims that run on a node, which sees
+ * their admin sockets.
+ */
 function actionsOn(
   node: SceneNode,
   host: SceneNode,

@@ -35,7 +35,8 @@ export async function referencePages(): Promise<Record<string, string>> {
     ([name, text]) => `- [${titleOf(text)}](reference/${name}.md)\n`,
   );
   return {
-    // installed alerts and manifests send their readers here, for "Rights of the operator" and "Settings of the operator"
+    // installed alerts and manifests send their readers here, for "Rights of the operator" and
+    // "Settings of the operator"
     "docs/reference.md": `# Reference\n\nFor administrators: the pages that are generated from the code.\n\n${links.join("")}${note}`,
     ...Object.fromEntries(
       Object.entries(pages).map(([name, text]) => [`docs/reference/${name}.md`, text + note]),

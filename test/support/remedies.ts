@@ -1,4 +1,7 @@
-/** A `ceph` or `rbd` command that a page has in a sentence or table, and how `test/e2e/long/remedies.test.ts` runs it in the toolbox. */
+/**
+ * A `ceph` or `rbd` command that a page has in a sentence or table, and how
+ * `test/e2e/long/remedies.test.ts` runs it in the toolbox.
+ */
 export interface Remedy {
   /** As the page has it, with its placeholders. */
   readonly command: string;

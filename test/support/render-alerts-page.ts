@@ -25,7 +25,10 @@ function alertTable(rules: readonly AlertRule[]): string {
   return `| alert | severity | after | what happens | what to do |\n| --- | --- | --- | --- | --- |\n${rows.join("")}`;
 }
 
-/** A summary with placeholders, such as DAEMON for `{{ $labels.ceph_daemon }}` and N for `{{ $value }}`. */
+/**
+ * A summary with placeholders, such as DAEMON for `{{ $labels.ceph_daemon }}` and N for
+ * `{{ $value }}`.
+ */
 function withPlaceholders(summary: string): string {
   return summary
     .replaceAll(/ (?:of|in) Ceph cluster \{\{ \$labels\.cluster \}\}/g, "")

@@ -3,7 +3,9 @@ import { code, markdownTable } from "./markdown-table.ts";
 import { kindsTable } from "./render-kinds-table.ts";
 import { type Effect, fieldTable, type SpecField, specFields } from "./spec-fields.ts";
 
-/** The text of docs/reference/fields.md: which fields of each kind act, and what their removal does. */
+/**
+ * The text of docs/reference/fields.md: which fields of each kind act, and what their removal does.
+ */
 export function fieldsPage(crds: readonly CrdDefinition[]): string {
   return `# Fields of every kind
 

@@ -1,7 +1,9 @@
 import type { CrdDefinition } from "../../src/api/crd/crd.ts";
 import { specFields } from "./spec-fields.ts";
 
-/** Which kinds the operator reconciles, with links to their sections in docs/reference/fields.md. */
+/**
+ * Which kinds the operator reconciles, with links to their sections in docs/reference/fields.md.
+ */
 export function kindsTable(crds: readonly CrdDefinition[]): string {
   const rows = crds.map((crd) => `| ${crd.kind} | ${crd.description} | ${withoutEffect(crd)} |\n`);
   return `| kind | what it is | fields without effect |\n| --- | --- | --- |\n${rows.join("")}`;

@@ -13,7 +13,10 @@ export interface RunningOsd {
   readonly deviceClass?: string;
 }
 
-/** A simulated Ceph that runs, with the settings that the operator gives every cluster; no Kubernetes around it. */
+/**
+ * A simulated Ceph that runs, with the settings that the operator gives every cluster; no
+ * Kubernetes around it.
+ */
 export interface RunningCeph {
   readonly fake: FakeCeph;
   readonly clock: VirtualClock;

@@ -11,7 +11,9 @@ export interface ScriptedRequest {
   body: string;
 }
 
-/** What the server does with one request: answers, streams, destroys the socket, or nothing at all. */
+/**
+ * What the server does with one request: answers, streams, destroys the socket, or nothing at all.
+ */
 export type ScriptedAnswer = (request: ScriptedRequest, response: ServerResponse) => void;
 
 /** An HTTP server in this process that plays an API server's answers, faults among them. */
@@ -115,7 +117,10 @@ export function sendEvents(response: ServerResponse, ...events: object[]): void 
   for (const event of events) response.write(`${JSON.stringify(event)}\n`);
 }
 
-/** Yields to what is under way until `condition` holds; fails after many turns, so that a broken test ends. */
+/**
+ * Yields to what is under way until `condition` holds; fails after many turns, so that a broken
+ * test ends.
+ */
 export async function until(condition: () => boolean, what = "the condition"): Promise<void> {
   const deadline = Date.now() + 5_000;
   while (!condition()) {

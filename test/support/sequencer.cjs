@@ -1,4 +1,5 @@
-// Begins with the files that take long although they are small: without the times of an earlier run, jest begins with the largest files.
+// Begins with the files that take long although they are small: without the times of an earlier
+// run, jest begins with the largest files.
 const { default: Sequencer } = require("@jest/test-sequencer");
 
 const takesLong = /\/test\/(?:why-not\/|isolation\.)/;

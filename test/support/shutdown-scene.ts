@@ -1,4 +1,5 @@
-// A cluster on 4 nodes for `jackdaw shutdown` and `jackdaw start`, with applications whose mounts kubelets and Ceph show.
+// A cluster on 4 nodes for `jackdaw shutdown` and `jackdaw start`, with applications whose mounts
+// kubelets and Ceph show.
 
 import { readFileSync } from "node:fs";
 import { parseAllDocuments } from "yaml";
@@ -218,7 +219,10 @@ interface Running {
   readonly each?: (second: number) => unknown;
 }
 
-/** The Deployments `db`, `files` and `foreign` run on node4, with an image, a subvolume, and a volume of another driver. */
+/**
+ * The Deployments `db`, `files` and `foreign` run on node4, with an image, a subvolume, and a
+ * volume of another driver.
+ */
 export async function shutdownScene() {
   const world = await createTestWorld({ ...options, from: await (saved ??= prepare()) });
   await world.clock.advance(100);

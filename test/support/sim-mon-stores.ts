@@ -1,4 +1,5 @@
-// What recover_node.py does to a mon's store, on the state of a simulated Ceph. All stores of a cluster have that one state.
+// What recover_node.py does to a mon's store, on the state of a simulated Ceph. All stores of a
+// cluster have that one state.
 
 import type { CephCommand } from "../../src/ceph/ceph.ts";
 import { makeCephxKey } from "../../src/ceph/cephx-key.ts";
@@ -77,8 +78,8 @@ export function withOnlyMon(
 }
 
 /**
- * The cluster after a rebuild: it keeps the OSD map and the contents of its pools, and of all else only what the request and the OSDs
- * with these keys bring.
+ * The cluster after a rebuild: it keeps the OSD map and the contents of its pools, and of all else
+ * only what the request and the OSDs with these keys bring.
  *
  * @throws CephError if Ceph refuses a command of the rebuild
  */

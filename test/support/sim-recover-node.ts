@@ -163,8 +163,9 @@ function collect(
 }
 
 /**
- * Simulates recover_node.py on the disks, folders and Ceph of a world, so that the operator can go on afterwards. The result gives the
- * program in one of the command's Pods. Its stores are never damaged or old; the recovery scene has those.
+ * Simulates recover_node.py on the disks, folders and Ceph of a world, so that the operator can go
+ * on afterwards. The result gives the program in one of the command's Pods. Its stores are never
+ * damaged or old; the recovery scene has those.
  */
 export function simulateRecoverNode(world: TestWorld): (pod: string) => NodeActions {
   const { sim, folders, ceph, clock, dependencies } = world;

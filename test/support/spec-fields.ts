@@ -12,7 +12,10 @@ export interface SpecField {
   /** Below `spec`. `[]` stands for every element of a list, `{a, b}` for these keys of a map. */
   readonly path: string;
   readonly effect: Effect;
-  /** Every field that acts has one. Of the others, only one whose setting a user may have made in Ceph. */
+  /**
+   * Every field that acts has one. Of the others, only one whose setting a user may have made in
+   * Ceph.
+   */
   readonly onRemoval: Removal | undefined;
   /** From the CRD; empty if the CRD has none. */
   readonly description: string;

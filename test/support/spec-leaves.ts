@@ -39,8 +39,8 @@ export function valuesFor(node: Structural): unknown[] {
 }
 
 /**
- * A spec that sets only this field; list elements also have a name, and the mirroring of pools is enabled if the field belongs to it.
- * Without a value it contains only the parents of the field.
+ * A spec that sets only this field; list elements also have a name, and the mirroring of pools is
+ * enabled if the field belongs to it. Without a value it contains only the parents of the field.
  */
 export function specWith(path: string, value?: unknown): object {
   return path

@@ -1,4 +1,5 @@
-// The cluster that the tests of `status` share: 3 nodes with 2 OSDs each, a pool, a file system, a store, both drivers, and two claims.
+// The cluster that the tests of `status` share: 3 nodes with 2 OSDs each, a pool, a file system, a
+// store, both drivers, and two claims.
 
 import { CephBlockPool } from "../../src/api/ceph-block-pool/ceph-block-pool.ts";
 import { CephFilesystem } from "../../src/api/ceph-filesystem/ceph-filesystem.ts";

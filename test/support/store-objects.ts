@@ -79,7 +79,10 @@ export function holderOf(
   );
 }
 
-/** Gives each simulated zone a placement with a further storage class, in the pools of its first one. */
+/**
+ * Gives each simulated zone a placement with a further storage class, in the pools of its first
+ * one.
+ */
 export function addPlacement({ zones }: SimRgw, key: string, storageClass: string): void {
   for (const [name, zone] of zones) {
     const added = zone.placement_pools.slice(0, 1).map(({ val }) => {

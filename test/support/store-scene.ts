@@ -42,9 +42,10 @@ async function withStore(): Promise<TestWorldState> {
 }
 
 /**
- * A Ready store `my-store`, the namespaces `apps` and `apps-two`, and the classes `deleted`, `kept` and `shared`, which names the bucket
- * `photos`. A path is `name` or `namespace/name`. Each action runs passes over its object alone, and returns `reason: message` of its Ready.
- * `reroute` gets the simulated Ceph, and returns the one that these passes use.
+ * A Ready store `my-store`, the namespaces `apps` and `apps-two`, and the classes `deleted`, `kept`
+ * and `shared`, which names the bucket `photos`. A path is `name` or `namespace/name`. Each action
+ * runs passes over its object alone, and returns `reason: message` of its Ready. `reroute` gets the
+ * simulated Ceph, and returns the one that these passes use.
  */
 export async function createStoreScene(
   allowed: readonly string[] = claimFields,
@@ -93,7 +94,10 @@ export async function createStoreScene(
       kube.mergePatch(kind, keyOf(path), { spec }).then(() => pass(kind, path)),
     remove: (kind: Kind, path: string) =>
       kube.delete(kind, keyOf(path)).then(() => pass(kind, path)),
-    /** Puts a user into the store, as an administrator or another cluster does. Its access key is its id. */
+    /**
+     * Puts a user into the store, as an administrator or another cluster does. Its access key is
+     * its id.
+     */
     addUser: (uid: string, more: Partial<RgwUser> = {}): RgwUser => {
       const user = {
         ...newUser(uid, uid),

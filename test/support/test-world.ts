@@ -45,7 +45,10 @@ export interface TestWorldOptions {
   readonly spec?: CephClusterSpec;
   /** Replaces the usual CephCluster; in the namespace rook-ceph. */
   readonly cluster?: CephCluster;
-  /** Families of the addresses of nodes, Pods and Services, the usual one first; IPv4 alone unless set. */
+  /**
+   * Families of the addresses of nodes, Pods and Services, the usual one first; IPv4 alone unless
+   * set.
+   */
   readonly ipFamilies?: readonly IpFamily[];
   /** The first Ceph release whose images contain `ceph-exporter`; none unless set. */
   readonly exportersSince?: number;
@@ -79,7 +82,10 @@ export interface TestWorld {
   reconcile(request: Request): Promise<Result>;
   /** One pass for each object of all other kinds. */
   reconcileOthers(): Promise<void>;
-  /** Runs the operator and the cluster until neither has anything to do. After a failed pass, a new operator tries again. */
+  /**
+   * Runs the operator and the cluster until neither has anything to do. After a failed pass, a new
+   * operator tries again.
+   */
   settle(): Promise<void>;
   cluster(): Promise<Stored<CephCluster>>;
   condition(type: "Ready" | "Progressing" | "Deleting" | "DeletionIsBlocked"): Promise<unknown>;
@@ -102,8 +108,9 @@ let crds: Promise<readonly CustomResourceDefinition[]> | undefined;
 const settled = new Map<string, Promise<TestWorldState>>();
 
 /**
- * A world at rest, as `settle` leaves it, but without a record of earlier writes, events and commands. Worlds with the same options begin with
- * the same saved state, so only the first one of a test file has to start a cluster.
+ * A world at rest, as `settle` leaves it, but without a record of earlier writes, events and
+ * commands. Worlds with the same options begin with the same saved state, so only the first one of
+ * a test file has to start a cluster.
  */
 export async function createSettledWorld(
   options: Omit<TestWorldOptions, "from">,

@@ -1,4 +1,7 @@
-/** Which test or script runs the commands of the pages, by page and section. No test runs those of other sections. */
+/**
+ * Which test or script runs the commands of the pages, by page and section. No test runs those of
+ * other sections.
+ */
 export const testedCommands: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   "README.md": {
     "Try it": "test/e2e/embedded.test.ts", // `make test` is the first step of .ci/run

@@ -1,4 +1,5 @@
-// jest's transform: TypeScript without its types, scripts as text. SEEDED_FAULT holds the edits of a seeded fault as JSON, see `make mutants`.
+// jest's transform: TypeScript without its types, scripts as text. SEEDED_FAULT holds the edits of
+// a seeded fault as JSON, see `make mutants`.
 const { createHash } = require("node:crypto");
 const { stripTypeScriptTypes } = require("node:module");
 const { applyMutant, editsOf } = require("./apply-mutant.cjs");
@@ -13,7 +14,8 @@ module.exports = {
   process(original, path) {
     const source = applyMutant(edits, path, original);
     if (/\.(py|sh|txt)$/.test(path)) return { code: `module.exports = ${JSON.stringify(source)};` };
-    // blanks take the place of the types, so lines and columns stay as they are, and no source map is necessary
+    // blanks take the place of the types, so lines and columns stay as they are, and no source map
+    // is necessary
     return { code: stripTypeScriptTypes(source) };
   },
 };

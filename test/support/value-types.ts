@@ -38,7 +38,10 @@ interface ChartValues {
   readonly defaults: unknown;
   /** Values for defaults that are empty, which do not show their types. */
   readonly examples: unknown;
-  /** The schemas of values that are fields of a CRD, by path. `[]` in a path stands for the elements of a list. */
+  /**
+   * The schemas of values that are fields of a CRD, by path. `[]` in a path stands for the elements
+   * of a list.
+   */
   readonly fields: Readonly<Record<string, FieldSchema>>;
 }
 
@@ -47,7 +50,10 @@ const marks = /(^|\.)(annotations|labels|nodeSelector|operatorPodLabels)$/;
 /** Maps whose content the templates or the API server check. */
 const open =
   /(^|\.)(affinity|containerSecurityContext|defaults|parameters|podSecurityContext|prometheusRuleOverrides|resources|spec)$/;
-/** Rook's charts take "false" for true. To read it as false here would change a class, or delete what runs, in the move from Rook. */
+/**
+ * Rook's charts take "false" for true. To read it as false here would change a class, or delete
+ * what runs, in the move from Rook.
+ */
 const switches = /^(rbacEnable|crds\.enabled|csi\.installCsiOperator)$|Class\.(enabled|isDefault)$/;
 /** Rook's chart renders these labels only if they are a string. */
 const textualMap = "cephBlockPools[].storageClass.labels";
@@ -90,7 +96,9 @@ export function valueTypes({ defaults, examples, fields }: ChartValues): ValueTy
   return typeOf(withExamples(defaults, examples), "");
 }
 
-/** The values with an example for each that is empty or missing. Of a list, only the first element. */
+/**
+ * The values with an example for each that is empty or missing. Of a list, only the first element.
+ */
 function withExamples(value: unknown, example: unknown): unknown {
   if (
     value === undefined ||

@@ -7,7 +7,10 @@ const textLike = (pattern: string) => ({ type: "string", pattern });
 const anyCase = (words: string) =>
   words.replaceAll(/[a-z]/g, (letter) => `[${letter}${letter.toUpperCase()}]`);
 
-/** A type, and other forms that the templates convert to it. With `else`, Helm's error names only the type. */
+/**
+ * A type, and other forms that the templates convert to it. With `else`, Helm's error names only
+ * the type.
+ */
 const typeWith = (type: string | readonly string[], ...forms: readonly object[]) => ({
   if: { anyOf: [empty, ...forms] },
   else: { type },
@@ -33,8 +36,9 @@ const definitions: Readonly<Record<ValueType["is"], object>> = {
 };
 
 /**
- * The JSON schema of a chart's values: `helm lint` and `helm install` refuse a value that the templates cannot convert to its type. Unknown
- * values are allowed, because users keep old ones in their files.
+ * The JSON schema of a chart's values: `helm lint` and `helm install` refuse a value that the
+ * templates cannot convert to its type. Unknown values are allowed, because users keep old ones in
+ * their files.
  */
 export function valuesSchema(type: ValueType): object {
   return { $schema: "http://json-schema.org/draft-07/schema#", definitions, ...schemaOf(type) };

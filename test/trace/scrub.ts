@@ -1,6 +1,9 @@
 import { cephxKeyType, makeCephxKey } from "../../src/ceph/cephx-key.ts";
 
-/** Replaces what is secret or long: each key by a stand-in of the same type, always the same one; passwords; scripts. */
+/**
+ * Replaces what is secret or long: each key by a stand-in of the same type, always the same one;
+ * passwords; scripts.
+ */
 export function createScrubber(): (value: unknown) => unknown {
   const standIns = new Map<string, string>();
   const standIn = (key: string): string => {

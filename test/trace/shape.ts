@@ -14,8 +14,9 @@ const open: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Where `simulated` says what `real` does not: a field that is not there, or is of another type. Lists are compared by their first
- * elements; what the real one says beyond that is not asked of the simulated one.
+ * Where `simulated` says what `real` does not: a field that is not there, or is of another type.
+ * Lists are compared by their first elements; what the real one says beyond that is not asked of
+ * the simulated one.
  */
 export function misfits(simulated: unknown, real: unknown, path = "answer"): string[] {
   if (simulated === null || real === null || simulated === undefined) return [];

@@ -1,6 +1,9 @@
 import type { CephCommand } from "../../src/ceph/ceph.ts";
 
-/** Something that the operator said, in one real run, and what it was answered. Keys and passwords are stand-ins. */
+/**
+ * Something that the operator said, in one real run, and what it was answered. Keys and passwords
+ * are stand-ins.
+ */
 export type TraceEntry =
   | {
       readonly type: "write";

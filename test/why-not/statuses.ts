@@ -1,4 +1,5 @@
-// What `jackdaw status` says in each case: the severity of its first problem, and a part of its remedy.
+// What `jackdaw status` says in each case: the severity of its first problem, and a part of its
+// remedy.
 
 import { expect } from "@jest/globals";
 import { decide, type Status } from "../../src/cli/status/decide.ts";
@@ -15,7 +16,10 @@ const editPool: Expected = ["fault", "kubectl -n rook-ceph edit cephblockpool im
 const describe: Expected = ["fault", "kubectl -n rook-ceph describe ceph"];
 const describeJob: Expected = ["fault", "kubectl -n rook-ceph describe job rook-ceph-"];
 const logs: Expected = ["fault", "kubectl logs -n rook-ceph rook-ceph-"];
-/** Only the message says that the operator waits in vain, so it takes some minutes until that is a fault. */
+/**
+ * Only the message says that the operator waits in vain, so it takes some minutes until that is a
+ * fault.
+ */
 const wait: Expected = ["progress", "jackdaw status --watch"];
 
 const ofReason: Readonly<Record<string, Expected>> = {
@@ -110,7 +114,10 @@ function firstOf({
   ];
 }
 
-/** Runs the command on a case. In none of them does waiting help, so at the latest after a while, it must not advise that. */
+/**
+ * Runs the command on a case. In none of them does waiting help, so at the latest after a while, it
+ * must not advise that.
+ */
 export async function expectStatus(
   { kube, sim, clock }: CrashWorld,
   { cause, reason }: Row,

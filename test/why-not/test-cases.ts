@@ -26,7 +26,10 @@ type Told = KubeObject & {
 const conditionOf = (object: Told, type: string) =>
   object.status?.conditions?.find((condition) => condition.type === type);
 
-/** Tests each case of a group: the status names the problem within a minute, and no longer a minute after its end. */
+/**
+ * Tests each case of a group: the status names the problem within a minute, and no longer a minute
+ * after its end.
+ */
 export function testCases(group: keyof typeof whyNotCases): void {
   describe("within a minute the status names", () => {
     test.each(whyNotCases[group].map((each) => [each.cause, each] as const))(
@@ -123,7 +126,9 @@ async function makeReady(given: WhyNotCase): Promise<CrashWorldState> {
   return world.save();
 }
 
-/** The object that tells, as soon as it is as wanted; undefined where that takes more than a minute. */
+/**
+ * The object that tells, as soon as it is as wanted; undefined where that takes more than a minute.
+ */
 async function waitFor(
   world: CrashWorld,
   given: Pick<WhyNotCase, "told">,

@@ -11,13 +11,19 @@ export interface Row {
   readonly message: string;
 }
 
-/** A problem: how to cause it, what the status must report, and how to fix it. `make manifests` writes its row. */
+/**
+ * A problem: how to cause it, what the status must report, and how to fix it. `make manifests`
+ * writes its row.
+ */
 export interface WhyNotCase extends Row {
   readonly nodes?: number;
   readonly disks?: (node: number) => string;
   /** Added to the spec of the CephCluster. */
   readonly spec?: CephClusterSpec;
-  /** Whether the cause exists before the CephCluster. Otherwise it happens to a CephCluster that is Ready. */
+  /**
+   * Whether the cause exists before the CephCluster. Otherwise it happens to a CephCluster that is
+   * Ready.
+   */
   readonly isThereBefore?: boolean;
   /** Causes the problem. The returned function removes the cause. */
   plant(world: CrashWorld): (() => void) | void;

@@ -21,13 +21,19 @@ export const CephBlockPoolRadosNamespace = defineKind<CephBlockPoolRadosNamespac
 /** The `name` in a spec that stands for the default namespace of the pool. */
 export const implicitName = "<implicit>";
 
-/** The pool, and the name of the namespace in Ceph; empty for the default namespace, which every pool has. */
+/**
+ * The pool, and the name of the namespace in Ceph; empty for the default namespace, which every
+ * pool has.
+ */
 export function placeOf({ metadata, spec }: CephBlockPoolRadosNamespace): RbdPlace {
   const namespace = spec.name === undefined || spec.name === "" ? metadata.name : spec.name;
   return { pool: spec.blockPoolName, namespace: namespace === implicitName ? "" : namespace };
 }
 
-/** Its `clusterID` in StorageClasses. It equals Rook's, so that volumes created with Rook keep working. */
+/**
+ * Its `clusterID` in StorageClasses. It equals Rook's, so that volumes created with Rook keep
+ * working.
+ */
 export function clusterIdOf(object: CephBlockPoolRadosNamespace): string {
   const { clusterID } = object.spec;
   if (clusterID !== undefined && clusterID !== "") return clusterID;

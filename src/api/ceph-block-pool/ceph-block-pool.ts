@@ -34,7 +34,9 @@ export function applicationOf(pool: CephBlockPool): string {
   return pool.spec.application || (applications[poolNameOf(pool)] ?? "rbd");
 }
 
-/** The name of the Secret with the token by which other clusters mirror the pool. It equals Rook's. */
+/**
+ * The name of the Secret with the token by which other clusters mirror the pool. It equals Rook's.
+ */
 export function tokenSecretOf({ metadata }: CephBlockPool): string {
   return `pool-peer-token-${metadata.name}`;
 }

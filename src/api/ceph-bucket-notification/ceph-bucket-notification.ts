@@ -16,5 +16,7 @@ export const CephBucketNotification = defineKind<CephBucketNotification>({
   namespaced: true,
 });
 
-/** The label with which a claim asks for a notification. Its value is also the notification's name. */
+/**
+ * The label with which a claim asks for a notification. Its value is also the notification's name.
+ */
 export const labelOf = (notification: string) => `bucket-notification-${notification}`;

@@ -3,7 +3,10 @@ import type { z } from "zod";
 import { defineKind, type NamespacedObject, type ObjectKey } from "../../kube/index.ts";
 import type { topicSpec, topicStatus } from "./schema.ts";
 
-/** A destination for the notifications of buckets: an HTTP server, an AMQP exchange or a topic of Kafka. */
+/**
+ * A destination for the notifications of buckets: an HTTP server, an AMQP exchange or a topic of
+ * Kafka.
+ */
 export interface CephBucketTopic extends NamespacedObject {
   spec: z.input<typeof topicSpec>;
   status?: z.infer<typeof topicStatus>;

@@ -4,7 +4,10 @@ import type { CephBucketTopic } from "./ceph-bucket-topic.ts";
 
 const schemes = { http: ["http", "https"], amqp: ["amqp", "amqps"], kafka: ["kafka"] } as const;
 
-/** Problems of a CephBucketTopic that the schema cannot catch, each with a remedy. None shows a password. */
+/**
+ * Problems of a CephBucketTopic that the schema cannot catch, each with a remedy. None shows a
+ * password.
+ */
 export function topicProblems({ spec }: CephBucketTopic): SpecProblem[] {
   const { endpoint } = spec;
   const given = (["http", "amqp", "kafka"] as const).filter((type) => endpoint[type] !== undefined);

@@ -1,4 +1,6 @@
-/** Prefixes of the users that Ceph, the operator and Rook create, with the suffixes that may follow. */
+/**
+ * Prefixes of the users that Ceph, the operator and Rook create, with the suffixes that may follow.
+ */
 const reserved: readonly RegExp[] = [
   // users of Ceph itself
   /^admin$/,
@@ -15,8 +17,9 @@ const reserved: readonly RegExp[] = [
 ];
 
 /**
- * Whether Ceph, the operator or Rook uses a user of this name; the name is without `client.`. A CephClient with such a name would change
- * that user's capabilities, and its deletion would remove the user. The names are those of Rook 1.20.
+ * Whether Ceph, the operator or Rook uses a user of this name; the name is without `client.`. A
+ * CephClient with such a name would change that user's capabilities, and its deletion would remove
+ * the user. The names are those of Rook 1.20.
  */
 export function isReservedUser(name: string): boolean {
   return reserved.some((pattern) => pattern.test(name));

@@ -3,7 +3,10 @@ import type { CrdDefinition } from "../crd/crd.ts";
 import { childStatusFields } from "../shared/conditions-schema.ts";
 import { acts, flag, oneOf, rules, text } from "../shared/fields.ts";
 
-/** A renamed user would stay in Ceph under its old name, with a valid key. The rule also covers setting and removing the field. */
+/**
+ * A renamed user would stay in Ceph under its old name, with a valid key. The rule also covers
+ * setting and removing the field.
+ */
 const oneName = {
   rule: "(has(self.name) ? self.name : '') == (has(oldSelf.name) ? oldSelf.name : '')",
   message:

@@ -6,7 +6,10 @@ import type { CephClusterSpec } from "./ceph-cluster.ts";
 /** Clients and all daemons use the public network; OSDs replicate over the cluster network. */
 export type CephNetwork = "public" | "cluster";
 
-/** A NetworkAttachmentDefinition for a Pod, as an element of Multus' annotation. Its other keys go to Multus as they are. */
+/**
+ * A NetworkAttachmentDefinition for a Pod, as an element of Multus' annotation. Its other keys go
+ * to Multus as they are.
+ */
 export interface Attachment {
   readonly name: string;
   /** Absent: the namespace of the CephCluster. */
@@ -60,7 +63,10 @@ export function selectorProblems(network: Network): SpecProblem[] {
   });
 }
 
-/** Every attachment gets a known interface, so that a daemon finds its address there. Undefined for an invalid selector. */
+/**
+ * Every attachment gets a known interface, so that a daemon finds its address there. Undefined for
+ * an invalid selector.
+ */
 function parseSelector(network: CephNetwork, selector: string): Attachment | undefined {
   const fields = /^\s*[[{]/.test(selector) ? onlyObjectIn(selector) : selectorFields(selector);
   const { name, namespace, interface: named = `ceph-${network}`, ...others } = fields ?? {};
@@ -78,7 +84,10 @@ function parseSelector(network: CephNetwork, selector: string): Attachment | und
     : undefined;
 }
 
-/** The keys of `namespace/name@interface`, of which only the name is needed; undefined for another text. */
+/**
+ * The keys of `namespace/name@interface`, of which only the name is needed; undefined for another
+ * text.
+ */
 export function selectorFields(selector: string): Readonly<Record<string, unknown>> | undefined {
   return /^(?:(?<namespace>[^/]+)\/)?(?<name>[^/@]+)(?:@(?<interface>.+))?$/.exec(selector.trim())
     ?.groups;

@@ -1,18 +1,25 @@
 import type { SpecProblem } from "../shared/spec-problem.ts";
 
-/** An invalid field of a CephCluster. It stops the creation of a new cluster, except for a `memoryRequest`. */
+/**
+ * An invalid field of a CephCluster. It stops the creation of a new cluster, except for a
+ * `memoryRequest`.
+ */
 export interface ClusterProblem extends SpecProblem {
   readonly scope: ProblemScope;
 }
 
 /**
- * What a problem concerns in a cluster that exists; the operator manages everything else. A check of a value that a release accepted must
- * not have the scope `cluster`: an update of the operator would end the management of clusters that run with that value.
+ * What a problem concerns in a cluster that exists; the operator manages everything else. A check
+ * of a value that a release accepted must not have the scope `cluster`: an update of the operator
+ * would end the management of clusters that run with that value.
  */
 export type ProblemScope =
   /** The operator cannot tell which daemons the spec means, and changes nothing. */
   | { readonly type: "cluster" }
-  /** The value works, and cannot change or is beyond a stated limit, so only a new cluster has this problem. */
+  /**
+   * The value works, and cannot change or is beyond a stated limit, so only a new cluster has this
+   * problem.
+   */
   | { readonly type: "creation" }
   /** A time or a pattern of the operator's own checks: the default applies. */
   | { readonly type: "default" }

@@ -7,7 +7,10 @@ import type { CephClusterSpec } from "./ceph-cluster.ts";
 const mostNodes = 5000;
 const mostOptions = 20_000;
 
-/** Each pass compiles the expressions. The Job of a node has room for about a quarter of the first limit. */
+/**
+ * Each pass compiles the expressions. The Job of a node has room for about a quarter of the first
+ * limit.
+ */
 const mostRegexSize = { each: 50_000, together: 500_000 } as const;
 const unit = "characters with all repetitions written out";
 

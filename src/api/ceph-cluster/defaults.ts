@@ -101,7 +101,10 @@ export interface NormalizedClusterSpec {
     statusIntervalMs: number;
     /** Milliseconds between two checks for dead OSDs. Undefined: the operator removes none. */
     osdIntervalMs: number | undefined;
-    /** How long a mon may be out of quorum before it is replaced, and how often that is checked. Undefined: lost mons are not replaced. */
+    /**
+     * How long a mon may be out of quorum before it is replaced, and how often that is checked.
+     * Undefined: lost mons are not replaced.
+     */
     monFailover: { timeoutMs: number; intervalMs: number } | undefined;
   };
   cleanupPolicy: NormalizedCleanupPolicy;
@@ -122,13 +125,19 @@ export interface NormalizedClusterSpec {
       allowedCiphers: readonly CephxKeyType[] | undefined;
     };
     keyStore: KeyStore;
-    /** When the passphrases of OSDs on volume claims are replaced, as for a CronJob; undefined: never. */
+    /**
+     * When the passphrases of OSDs on volume claims are replaced, as for a CronJob; undefined:
+     * never.
+     */
     passphraseSchedule: string | undefined;
   };
   csi: {
     /** Whether the user provides Ceph users and Secrets for the CSI drivers. */
     skipsUsers: boolean;
-    /** Whether volumes read from the nearest OSD, and the node labels by which they find it; empty for the usual ones. */
+    /**
+     * Whether volumes read from the nearest OSD, and the node labels by which they find it; empty
+     * for the usual ones.
+     */
     readAffinity: { enabled: boolean; labels: readonly string[] };
     /** Mount options for CephFS volumes, in the format `a=1,b=2`. */
     cephfs: { kernelMountOptions: string; fuseMountOptions: string };
@@ -145,7 +154,10 @@ export interface NormalizedNetwork {
   isCompressed: boolean;
   /** The networks that Multus attaches to Pods. */
   attachments: Partial<Record<CephNetwork, Attachment>>;
-  /** CIDRs from which daemons on the host network or with an attachment take their addresses; empty for any. */
+  /**
+   * CIDRs from which daemons on the host network or with an attachment take their addresses; empty
+   * for any.
+   */
   ranges: { public: readonly string[]; cluster: readonly string[] };
 }
 
@@ -170,7 +182,10 @@ export interface NormalizedStorage {
   /** Whether a changed device class also applies to existing OSDs. */
   allowsDeviceClassUpdate: boolean;
   allowsCrushWeightUpdate: boolean;
-  /** Hours until an OSD restarts that ended itself because others often reported it as down; 0 restarts it at once. */
+  /**
+   * Hours until an OSD restarts that ended itself because others often reported it as down; 0
+   * restarts it at once.
+   */
   restHoursAfterFlapping: number;
   /** Whether OSDs are removed that are down and out, and whose data Ceph has copied elsewhere. */
   removesDeadOsds: boolean;
@@ -193,7 +208,10 @@ export interface NormalizedNode {
   resources: ResourceRequirements | undefined;
 }
 
-/** The spec with Rook's run-time defaults: three mons, one mgr, the usual ports. A count of 0 also means the default. */
+/**
+ * The spec with Rook's run-time defaults: three mons, one mgr, the usual ports. A count of 0 also
+ * means the default.
+ */
 export function withDefaults(spec: CephClusterSpec): NormalizedClusterSpec {
   const { cephVersion, mon, mgr, dashboard, monitoring, network, healthCheck } = spec;
   const ssl = dashboard?.ssl ?? false;
@@ -456,7 +474,10 @@ function devicesOf(devices: Storage["devices"]): Device[] {
   }));
 }
 
-/** The settings with a value; an empty one means the default. A node's empty `metadataDevice` takes back that of the cluster. */
+/**
+ * The settings with a value; an empty one means the default. A node's empty `metadataDevice` takes
+ * back that of the cluster.
+ */
 function setOnes(
   config: Readonly<Record<string, string>> | null | undefined,
 ): Record<string, string> {

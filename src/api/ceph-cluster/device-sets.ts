@@ -134,7 +134,10 @@ const mostInSet = 5000;
 /** The names of claims are values of labels, and end with five more characters. */
 const longestId = 63 - 5;
 
-/** The problems that keep the operator from creating a set's OSDs, and the settings that it `ignores`. */
+/**
+ * The problems that keep the operator from creating a set's OSDs, and the settings that it
+ * `ignores`.
+ */
 export function deviceSetProblems(sets: readonly GivenSet[]): {
   stops: SpecProblem[];
   ignores: SpecProblem[];

@@ -8,8 +8,8 @@ const fields: Readonly<Record<string, string>> = {
 };
 
 /**
- * The field that overrides `cephConfig` for this option; undefined for most options. Services and Pods get their ports from the field, so
- * another value in Ceph would cut them off.
+ * The field that overrides `cephConfig` for this option; undefined for most options. Services and
+ * Pods get their ports from the field, so another value in Ceph would cut them off.
  */
 export function fieldOfOption(option: string): string | undefined {
   return fields[option];

@@ -23,7 +23,10 @@ export interface OsdWeighting {
   readonly primaryAffinity?: number | undefined;
 }
 
-/** The values of a setting, in the order of `configs`. Its name may have any case: a mistyped request for encryption must not be lost. */
+/**
+ * The values of a setting, in the order of `configs`. Its name may have any case: a mistyped
+ * request for encryption must not be lost.
+ */
 function valuesOf(name: string, configs: readonly OsdConfig[]): string[] {
   const entries = configs.flatMap((config) => Object.entries(config ?? {}));
   return entries.flatMap(([key, value]) =>
@@ -37,9 +40,13 @@ const valueOf = (name: string, configs: readonly OsdConfig[]) =>
 /** Rook ignores a smaller size. */
 const leastDatabaseMiB = 1024;
 
-/** The layout from the settings of a device, its node and the cluster, in this order; undefined for an OSD on its device alone. */
+/**
+ * The layout from the settings of a device, its node and the cluster, in this order; undefined for
+ * an OSD on its device alone.
+ */
 export function layoutOf(configs: readonly OsdConfig[]): OsdLayout | undefined {
-  // Rook takes only "true", but an OSD cannot be encrypted later: so everything counts that does not clearly say no
+  // Rook takes only "true", but an OSD cannot be encrypted later: so everything counts that does
+  // not clearly say no
   const isEncrypted = !/^(?:false|f|no|n|off|0|none|disabled?)$/i.test(
     valueOf("encryptedDevice", configs) ?? "no",
   );

@@ -25,7 +25,10 @@ const zoneLabels =
   /^topology\.(?:kubernetes\.io\/(region|zone)|rook\.io\/(datacenter|room|pod|pdu|row|rack|chassis))$/;
 const usualLabel = "topology.kubernetes.io/zone";
 
-/** The settings of `mon.stretchCluster`; undefined without them, or if they describe no stretch cluster. */
+/**
+ * The settings of `mon.stretchCluster`; undefined without them, or if they describe no stretch
+ * cluster.
+ */
 export function stretchOf(mon: Mon): Stretch | undefined {
   if (!mon?.stretchCluster || layoutProblems(mon).length > 0) return undefined;
   const { failureDomainLabel, subFailureDomain, zones } = mon.stretchCluster;

@@ -10,7 +10,8 @@ import { obsoleteFields, unsupportedFields } from "./unsupported.ts";
 const schema = structuralSchema(clusterSpec);
 
 describe("fields without effect", () => {
-  // these act only together with other fields; reconcile-external.test.ts, stretch.test.ts multus.test.ts and the tests of OSDs cover them
+  // these act only together with other fields; reconcile-external.test.ts, stretch.test.ts
+  // multus.test.ts and the tests of OSDs cover them
   const needsOthers =
     /^(external\.|monitoring\.externalMgr|mon\.stretchCluster\.|network\.selectors|security\.k|storage\.storageClassDeviceSets)|SizeMB$/;
 

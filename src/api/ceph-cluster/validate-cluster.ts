@@ -25,8 +25,9 @@ type Within = (scope: ProblemScope) => Add;
 const takenFolders: readonly string[] = ["/etc/ceph", "/rook", "/var/log/ceph"];
 
 /**
- * Finds problems that the schema cannot catch, each with a remedy; returns an empty list for a valid spec. It repeats the schema's check
- * where a wrong value would do harm, since the CRD in the cluster may be older, or Rook's.
+ * Finds problems that the schema cannot catch, each with a remedy; returns an empty list for a
+ * valid spec. It repeats the schema's check where a wrong value would do harm, since the CRD in the
+ * cluster may be older, or Rook's.
  */
 export function validateCluster(spec: CephClusterSpec): ClusterProblem[] {
   const normal = withDefaults(spec);
@@ -272,7 +273,9 @@ function checkOsdSettings(
       within({ type: "osdWeighting" })(field, value, message);
 }
 
-/** Ceph requires that an OSD is nearfull before it accepts no backfill, and that before it is full. */
+/**
+ * Ceph requires that an OSD is nearfull before it accepts no backfill, and that before it is full.
+ */
 function checkRatios(
   { full, backfillfull, nearfull }: NormalizedClusterSpec["storage"]["ratios"],
   add: Add,
@@ -334,7 +337,10 @@ function checkSelection(path: string, selection: Selection, add: Add): void {
   });
 }
 
-/** Checks that a name is valid in CRUSH (`CrushWrapper::is_valid_crush_name`) and as a label value, by which the operator finds OSDs. */
+/**
+ * Checks that a name is valid in CRUSH (`CrushWrapper::is_valid_crush_name`) and as a label value,
+ * by which the operator finds OSDs.
+ */
 function checkCrushName(field: string, name: string | undefined, add: Add): void {
   if (name !== undefined && (name === "" || !isLabelValue(name)))
     add(

@@ -1,7 +1,10 @@
 import type { SpecProblem } from "../shared/spec-problem.ts";
 import { type CephFilesystemSubVolumeGroup, groupNameOf, quotaOf } from "./subvolume-group.ts";
 
-/** Directories next to the groups that are reserved for the mgr module volumes: https://docs.ceph.com/en/latest/cephfs/fs-volumes/ */
+/**
+ * Directories next to the groups that are reserved for the mgr module volumes:
+ * https://docs.ceph.com/en/latest/cephfs/fs-volumes/
+ */
 const reserved: readonly string[] = ["_nogroup", "_legacy", "_deleting", "_index"];
 
 /** Problems of a CephFilesystemSubVolumeGroup that the schema cannot catch, each with a remedy. */

@@ -38,13 +38,18 @@ export function pinsOf({ spec }: CephFilesystemSubVolumeGroup): GroupPins {
   return { ...none, distributed: distributed ?? 1 };
 }
 
-/** The pinning in the status: `distributed=1`. If a group has several pins, the one with priority. */
+/**
+ * The pinning in the status: `distributed=1`. If a group has several pins, the one with priority.
+ */
 export function sayPins({ export: rank, random, distributed }: GroupPins): string {
   if (rank !== -1) return `export=${rank}`;
   return random === 0 ? `distributed=${distributed}` : `random=${random}`;
 }
 
-/** Its `clusterID` in StorageClasses. It equals Rook's, so that volumes created with Rook keep working. */
+/**
+ * Its `clusterID` in StorageClasses. It equals Rook's, so that volumes created with Rook keep
+ * working.
+ */
 export function clusterIdOf(group: CephFilesystemSubVolumeGroup): string {
   const { clusterID, filesystemName } = group.spec;
   if (clusterID !== undefined && clusterID !== "") return clusterID;

@@ -64,7 +64,10 @@ export function mdsNamesOf(filesystem: CephFilesystem): string[] {
   );
 }
 
-/** Whether an MDS with that name belongs or belonged to this file system. The letters contain no dash, so the match is unambiguous. */
+/**
+ * Whether an MDS with that name belongs or belonged to this file system. The letters contain no
+ * dash, so the match is unambiguous.
+ */
 export function isMdsOf(filesystem: CephFilesystem, mds: string): boolean {
   const prefix = `${nameOf(filesystem)}-`;
   return mds.startsWith(prefix) && daemonIndex(mds.slice(prefix.length)) >= 0;

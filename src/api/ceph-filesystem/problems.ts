@@ -14,8 +14,8 @@ import {
 const longestLabel = 63;
 
 /**
- * Problems of a CephFilesystem that the schema cannot catch, each with a remedy. A spec without data pools adopts an existing file system,
- * whose pools stay unmanaged.
+ * Problems of a CephFilesystem that the schema cannot catch, each with a remedy. A spec without
+ * data pools adopts an existing file system, whose pools stay unmanaged.
  */
 export function filesystemProblems(filesystem: CephFilesystem): SpecProblem[] {
   const dataPools = filesystem.spec.dataPools ?? [];
@@ -29,7 +29,10 @@ export function filesystemProblems(filesystem: CephFilesystem): SpecProblem[] {
   ];
 }
 
-/** Problems that only prevent the creation of a new file system. An existing one, such as one from an older Ceph, may have them. */
+/**
+ * Problems that only prevent the creation of a new file system. An existing one, such as one from
+ * an older Ceph, may have them.
+ */
 export function newFilesystemProblems({
   spec: { metadataPool, dataPools },
 }: CephFilesystem): SpecProblem[] {

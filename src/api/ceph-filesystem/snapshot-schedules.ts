@@ -16,7 +16,9 @@ export interface WantedSnapshots {
 
 const pathOf = ({ path }: { readonly path?: string | undefined }) => path || "/";
 
-/** `2020-01-01T11:55:00` in UTC. A time alone gets a day in the past. Undefined if it is invalid. */
+/**
+ * `2020-01-01T11:55:00` in UTC. A time alone gets a day in the past. Undefined if it is invalid.
+ */
 function startOf(text: string): string | undefined {
   const [, day = "2000-01-01", hours = "", rest = "", zone = "Z"] =
     /^(?:(\d{4}-\d\d-\d\d)[T ]?)?(?:(\d\d?)(:\d\d(?::\d\d)?)(Z|[+-]\d\d:\d\d)?)?$/.exec(
@@ -34,8 +36,8 @@ function countsOf(duration = ""): (readonly [period: string, count: number])[] |
 }
 
 /**
- * The counts that keep every snapshot which one of the entries for a directory keeps. Ceph takes `/a` and `/a/` for two directories, but
- * prunes the same snapshots for both.
+ * The counts that keep every snapshot which one of the entries for a directory keeps. Ceph takes
+ * `/a` and `/a/` for two directories, but prunes the same snapshots for both.
  */
 function retentionOf(
   path: string,

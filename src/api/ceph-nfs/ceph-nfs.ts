@@ -17,7 +17,10 @@ export const CephNFS = defineKind<CephNFS>({
   namespaced: true,
 });
 
-/** The pool in which the mgr's module `nfs` stores exports. Each CephNFS has the RADOS namespace of its name there. */
+/**
+ * The pool in which the mgr's module `nfs` stores exports. Each CephNFS has the RADOS namespace of
+ * its name there.
+ */
 export const nfsPool = ".nfs";
 
 /** The label `app` of the servers, and the beginning of the names of their objects. */

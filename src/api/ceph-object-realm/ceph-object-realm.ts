@@ -3,7 +3,10 @@ import type { z } from "zod";
 import { defineKind, type NamespacedObject } from "../../kube/index.ts";
 import type { realmSpec, realmStatus } from "./schema.ts";
 
-/** A realm of RGW: one namespace of users and buckets, which the zones of several Ceph clusters can share. */
+/**
+ * A realm of RGW: one namespace of users and buckets, which the zones of several Ceph clusters can
+ * share.
+ */
 export interface CephObjectRealm extends NamespacedObject {
   /** Rook's CRD allows an object without it, so use `realmSpecOf`. */
   spec: NonNullable<z.input<typeof realmSpec>>;

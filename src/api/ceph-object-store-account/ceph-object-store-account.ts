@@ -16,7 +16,10 @@ export const CephObjectStoreAccount = defineKind<CephObjectStoreAccount>({
   namespaced: true,
 });
 
-/** Its id in RGW. Unless the spec sets one, it follows from the UID as with Rook: the last 12 and the first 2 hex digits, in decimal. */
+/**
+ * Its id in RGW. Unless the spec sets one, it follows from the UID as with Rook: the last 12 and
+ * the first 2 hex digits, in decimal.
+ */
 export function accountIdOf({ metadata: { uid }, spec }: Stored<CephObjectStoreAccount>): string {
   return (
     spec.accountID ??

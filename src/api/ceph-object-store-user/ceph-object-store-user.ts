@@ -3,7 +3,9 @@ import type { z } from "zod";
 import { defineKind, type NamespacedObject, type ObjectKey } from "../../kube/index.ts";
 import type { storeUserSpec, storeUserStatus } from "./schema.ts";
 
-/** A user of an object store, with its keys in a Secret. Its id in RGW is the name of the object. */
+/**
+ * A user of an object store, with its keys in a Secret. Its id in RGW is the name of the object.
+ */
 export interface CephObjectStoreUser extends NamespacedObject {
   spec: z.input<typeof storeUserSpec>;
   status?: z.infer<typeof storeUserStatus>;

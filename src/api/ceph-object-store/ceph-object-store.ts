@@ -76,8 +76,9 @@ export function allowsUsersIn({ metadata, spec }: CephObjectStore, namespace: st
 export const adminOpsUser = "rgw-admin-ops-user";
 
 /**
- * The Secret in the store's namespace with the keys of `adminOpsUser`, in `accessKey` and `secretKey`. The store's pass writes it as soon as
- * the user exists. For an external store, an administrator provides it.
+ * The Secret in the store's namespace with the keys of `adminOpsUser`, in `accessKey` and
+ * `secretKey`. The store's pass writes it as soon as the user exists. For an external store, an
+ * administrator provides it.
  */
 export function adminOpsSecretOf(store: CephObjectStore): string {
   return isExternal(store) ? adminOpsUser : `rook-ceph-rgw-${nameOf(store)}-admin-ops`;

@@ -8,12 +8,14 @@ export interface StoreEndpoint {
   readonly isTls: boolean;
 }
 
-/** With this annotation of a Service, OpenShift writes a certificate into the Secret that it names. */
+/**
+ * With this annotation of a Service, OpenShift writes a certificate into the Secret that it names.
+ */
 const servingCertificate = "service.beta.openshift.io/serving-cert-secret-name";
 
 /**
- * The Secret with the certificate of the RGWs, in `cert` or `tls.crt`; undefined without HTTPS. With `insecureSkipVerify: "true"` in it, the
- * operator does not check the certificate.
+ * The Secret with the certificate of the RGWs, in `cert` or `tls.crt`; undefined without HTTPS.
+ * With `insecureSkipVerify: "true"` in it, the operator does not check the certificate.
  */
 export function tlsSecretOf(store: CephObjectStore): string | undefined {
   const { securePort, sslCertificateRef, service } = gatewayOf(store);
@@ -27,14 +29,20 @@ export function serviceHostOf(store: CephObjectStore): string {
   return `${names.service(nameOf(store))}.${store.metadata.namespace}.svc`;
 }
 
-/** Where the RGWs themselves answer: the Service, or the first external endpoint. HTTPS if they have a certificate. */
+/**
+ * Where the RGWs themselves answer: the Service, or the first external endpoint. HTTPS if they have
+ * a certificate.
+ */
 export function serviceEndpointOf(store: CephObjectStore): StoreEndpoint {
   const { port, securePort } = gatewayOf(store);
   const isTls = tlsSecretOf(store) !== undefined || !port;
   return { host: directHostsOf(store)[0] ?? "", port: (isTls ? securePort : port) ?? 0, isTls };
 }
 
-/** The endpoint that users, claims and other zones get: `hosting.advertiseEndpoint`, else `serviceEndpointOf`. */
+/**
+ * The endpoint that users, claims and other zones get: `hosting.advertiseEndpoint`, else
+ * `serviceEndpointOf`.
+ */
 export function advertisedEndpointOf(store: CephObjectStore): StoreEndpoint {
   const given = store.spec.hosting?.advertiseEndpoint;
   return given

@@ -12,7 +12,10 @@ import {
 import { tlsSecretOf } from "./endpoints.ts";
 import { vaultProblems, vaultsOf } from "./vault.ts";
 
-/** The longest name with which all names of the store's objects are valid, also those that only Rook creates. */
+/**
+ * The longest name with which all names of the store's objects are valid, also those that only Rook
+ * creates.
+ */
 const longestName = 38;
 
 /** Problems of a CephObjectStore that the schema cannot catch, each with a remedy. */

@@ -3,7 +3,10 @@ import type { z } from "zod";
 import { defineKind, type NamespacedObject } from "../../kube/index.ts";
 import type { zoneSpec, zoneStatus } from "./schema.ts";
 
-/** A zone of RGW: the pools of one Ceph cluster with a copy of its zonegroup's objects. A CephObjectStore runs its gateways. */
+/**
+ * A zone of RGW: the pools of one Ceph cluster with a copy of its zonegroup's objects. A
+ * CephObjectStore runs its gateways.
+ */
 export interface CephObjectZone extends NamespacedObject {
   spec: z.input<typeof zoneSpec>;
   status?: z.infer<typeof zoneStatus>;

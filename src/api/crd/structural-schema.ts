@@ -2,7 +2,10 @@ import { z } from "zod";
 import { type Structural, toStructural } from "../../runtime/index.ts";
 import type { FieldMarks } from "../shared/fields.ts";
 
-/** Converts a zod type into a structural schema, without the marks of its fields. @throws ConfigurationError for a union */
+/**
+ * Converts a zod type into a structural schema, without the marks of its fields. @throws
+ * ConfigurationError for a union
+ */
 export function structuralSchema(type: z.ZodType): Structural {
   const schema = z.toJSONSchema(type, {
     target: "openapi-3.0",

@@ -22,7 +22,10 @@ export const usualClaimFields: readonly ClaimField[] = ["maxObjects", "maxSize"]
 
 export type ClaimConfig = Readonly<Partial<Record<ClaimField, string>>>;
 
-/** The known keys of an `additionalConfig`, without empty ones. A number, or a policy in YAML, becomes the text that Rook requires. */
+/**
+ * The known keys of an `additionalConfig`, without empty ones. A number, or a policy in YAML,
+ * becomes the text that Rook requires.
+ */
 export function configOf(given: Readonly<Record<string, unknown>> | null | undefined): ClaimConfig {
   const textOf = (value: unknown) =>
     typeof value === "string" ? value.trim() : JSON.stringify(value);
@@ -43,7 +46,10 @@ export function unknownFields({ spec }: ObjectBucketClaim): string[] {
 const fieldMeantBy = (key: string) =>
   claimFields.find((field) => field.toLowerCase() === key.trim().toLowerCase());
 
-/** The keys of `additionalConfig` that have no effect only because of their letter case or of blanks. */
+/**
+ * The keys of `additionalConfig` that have no effect only because of their letter case or of
+ * blanks.
+ */
 export function misspelledFields({
   spec,
 }: ObjectBucketClaim): { readonly key: string; readonly field: ClaimField }[] {

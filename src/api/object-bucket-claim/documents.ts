@@ -2,7 +2,10 @@
 import { z } from "zod";
 import type { SpecProblem } from "../shared/spec-problem.ts";
 
-/** An object with only these keys, in any letter case, as Rook reads them. A key with the value null counts as missing, unless `keepsNull`. */
+/**
+ * An object with only these keys, in any letter case, as Rook reads them. A key with the value null
+ * counts as missing, unless `keepsNull`.
+ */
 function knownKeys<Shape extends z.ZodRawShape>(shape: Shape, { keepsNull = false } = {}) {
   const known = Object.keys(shape);
   const spelled = (key: string) => known.find((each) => each.toLowerCase() === key.toLowerCase());
@@ -96,7 +99,10 @@ function leavesOf(value: unknown): unknown[] {
     : Object.values(value).flatMap(leavesOf);
 }
 
-/** Whether a rule names conditions and none has a value, as when a template lacks one. It would then apply to the whole bucket. */
+/**
+ * Whether a rule names conditions and none has a value, as when a template lacks one. It would then
+ * apply to the whole bucket.
+ */
 function hasLostItsConditions(given: unknown): boolean {
   const values = Object.entries(given ?? {}).flatMap(([key, value]) =>
     /^(prefix|filter)$/i.test(key) ? leavesOf(value) : [],
@@ -113,7 +119,9 @@ const givenRule = z
   .pipe(rule);
 const lifecycle = knownKeys({ Rules: z.array(givenRule, "it must be a list of rules") });
 
-/** A rule of a lifecycle, in the JSON of AWS's tools. It has at most one prefix that is not empty. */
+/**
+ * A rule of a lifecycle, in the JSON of AWS's tools. It has at most one prefix that is not empty.
+ */
 export type LifecycleRule = z.output<typeof rule>;
 
 const texts = z.union([text, z.array(text)], "it must be a text, or a list of texts");
@@ -200,7 +208,10 @@ function valueAt(parent: unknown, key: PropertyKey): unknown {
 /** No valid document has half as many levels. */
 const mostLevels = 20;
 
-/** What valid JSON can hide: of two equal keys, `JSON.parse` drops the first, which may be the one that restricts a rule. */
+/**
+ * What valid JSON can hide: of two equal keys, `JSON.parse` drops the first, which may be the one
+ * that restricts a rule.
+ */
 function flawOf(json: string): string | undefined {
   const open: Set<unknown>[] = [];
   for (const [token, quoted = "", colon] of json.matchAll(

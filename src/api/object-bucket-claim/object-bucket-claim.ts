@@ -21,7 +21,10 @@ export const ObjectBucketClaim = defineKind<ObjectBucketClaim>({
   namespaced: true,
 });
 
-/** The bucket to which a claim is bound. Unlike the claim, only the operator and administrators can write it. */
+/**
+ * The bucket to which a claim is bound. Unlike the claim, only the operator and administrators can
+ * write it.
+ */
 export interface ObjectBucket extends KubeObject {
   spec: z.input<typeof bucketSpec>;
   status?: z.infer<typeof bucketStatus>;
@@ -34,7 +37,10 @@ export const ObjectBucket = defineKind<ObjectBucket>({
   namespaced: false,
 });
 
-/** The name of a claim's ObjectBucket, the same as Rook's. Two claims may have the same: check `isBoundTo`. */
+/**
+ * The name of a claim's ObjectBucket, the same as Rook's. Two claims may have the same: check
+ * `isBoundTo`.
+ */
 export function objectBucketNameOf({ metadata }: ObjectBucketClaim): string {
   return `obc-${metadata.namespace}-${metadata.name}`;
 }

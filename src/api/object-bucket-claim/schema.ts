@@ -3,7 +3,10 @@ import { type CrdDefinition, column, messageColumn, phaseAndAge, readyColumn } f
 import { childStatusFields } from "../shared/conditions-schema.ts";
 import { acts, keepsUnknown, obsolete, text, whole } from "../shared/fields.ts";
 
-/** A map that the API server does not check, as with the CRDs that other provisioners of buckets install. */
+/**
+ * A map that the API server does not check, as with the CRDs that other provisioners of buckets
+ * install.
+ */
 const anyMap = <T>(description: string) =>
   z
     .custom<Record<string, T>>(() => true)

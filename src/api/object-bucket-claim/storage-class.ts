@@ -15,7 +15,10 @@ export const StorageClass = defineKind<StorageClass>({
   namespaced: false,
 });
 
-/** Whether this operator serves the claims of a provisioner. Rook's names begin with the cluster's namespace, with a prefix, or with nothing. */
+/**
+ * Whether this operator serves the claims of a provisioner. Rook's names begin with the cluster's
+ * namespace, with a prefix, or with nothing.
+ */
 export function isBucketProvisioner(provisioner: string): boolean {
   return /(^|\.)ceph\.rook\.io\/bucket$/.test(provisioner);
 }

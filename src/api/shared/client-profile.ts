@@ -6,8 +6,9 @@ export interface ProfileSecrets {
 }
 
 /**
- * What the CSI drivers do for one `clusterID` of StorageClasses; a kind of ceph-csi-operator. Its name is that id, and it is in the
- * namespace of the drivers. Only the fields that the operator uses, and that all releases of ceph-csi-operator since 1.0 have.
+ * What the CSI drivers do for one `clusterID` of StorageClasses; a kind of ceph-csi-operator. Its
+ * name is that id, and it is in the namespace of the drivers. Only the fields that the operator
+ * uses, and that all releases of ceph-csi-operator since 1.0 have.
  */
 export interface ClientProfile extends KubeObject {
   readonly spec: {
@@ -16,14 +17,19 @@ export interface ClientProfile extends KubeObject {
     readonly cephFs?: {
       /** The subvolume group for new volumes; the drivers use `csi` if it is not set. */
       readonly subVolumeGroup?: string;
-      /** The RADOS namespace of the metadata pool where the drivers record volumes; `csi` if it is not set. Immutable. */
+      /**
+       * The RADOS namespace of the metadata pool where the drivers record volumes; `csi` if it is
+       * not set. Immutable.
+       */
       readonly radosNamespace?: string;
       readonly kernelMountOptions?: Readonly<Record<string, string>>;
       readonly fuseMountOptions?: Readonly<Record<string, string>>;
       readonly cephCsiSecrets?: ProfileSecrets;
     };
     readonly rbd?: {
-      /** The RADOS namespace for images, in each pool; the default one if it is not set. Immutable. */
+      /**
+       * The RADOS namespace for images, in each pool; the default one if it is not set. Immutable.
+       */
       readonly radosNamespace?: string;
       readonly cephCsiSecrets?: ProfileSecrets;
     };

@@ -26,7 +26,10 @@ function kubernetes<T>(schema: Structural) {
 
 const anything = kubernetes<Record<string, unknown>>(anySchema);
 
-/** `metadata` and `spec` of a volume claim. Kubernetes validates the claim when it is created; this schema accepts anything. */
+/**
+ * `metadata` and `spec` of a volume claim. Kubernetes validates the claim when it is created; this
+ * schema accepts anything.
+ */
 export const claimTemplate = anything;
 
 export const objectReference = kubernetes<Record<string, string>>(objectReferenceSchema);

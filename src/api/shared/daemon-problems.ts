@@ -25,7 +25,10 @@ export function podSettingsProblems(parent: string, { resources }: PodSettings):
   );
 }
 
-/** The problem of an object's name that becomes part of the names of `count` Services: `<app>-<name>-a`. */
+/**
+ * The problem of an object's name that becomes part of the names of `count` Services:
+ * `<app>-<name>-a`.
+ */
 export function serviceNameProblems(app: string, name: string, count: number): SpecProblem[] {
   const longest = 63 - `${app}--${lettersOf(count).at(-1) ?? "a"}`.length;
   if (name.length <= longest && !name.includes(".")) return [];

@@ -10,7 +10,10 @@ const units: Readonly<Record<string, number>> = {
   h: 3_600_000,
 };
 
-/** Parses a duration such as `45s`, `1h30m` or `0` into milliseconds. Returns undefined for invalid or negative durations. */
+/**
+ * Parses a duration such as `45s`, `1h30m` or `0` into milliseconds. Returns undefined for invalid
+ * or negative durations.
+ */
 export function parseDuration(text: string): number | undefined {
   if (text === "0") return 0;
   if (!/^(\d+(\.\d+)?(ns|us|µs|μs|ms|s|m|h))+$/.test(text)) return undefined;

@@ -3,8 +3,8 @@ import { fieldTables } from "../field-tables.ts";
 import { parseDuration } from "./duration.ts";
 
 /**
- * The supported fields of a spec. In paths, `[]` is every element of a list and `*` every key of a map; a path covers everything below it.
- * `osd-*` is every key that begins with `osd-`.
+ * The supported fields of a spec. In paths, `[]` is every element of a list and `*` every key of a
+ * map; a path covers everything below it. `osd-*` is every key that begins with `osd-`.
  */
 export interface FieldTable {
   readonly acting: readonly string[];
@@ -23,7 +23,10 @@ interface Generated extends Partial<Omit<FieldTable, "usual">> {
 
 const generated: Readonly<Record<string, Generated>> = fieldTables;
 
-/** What the marks on a kind's schema say. The settings of a feature that this spec does not enable ask for nothing, and count as acting. */
+/**
+ * What the marks on a kind's schema say. The settings of a feature that this spec does not enable
+ * ask for nothing, and count as acting.
+ */
 export function fieldTable(kind: string, spec: object = {}): Required<FieldTable> {
   const { acting = [], dead = [], whole = [], usual = [], switches = [] } = generated[kind] ?? {};
   const off = switches
@@ -32,7 +35,10 @@ export function fieldTable(kind: string, spec: object = {}): Required<FieldTable
   return { acting: [...acting, ...off], dead, whole, usual: new Map(usual) };
 }
 
-/** Paths do not distinguish the elements of a list: a feature that one of them enables counts for all. */
+/**
+ * Paths do not distinguish the elements of a list: a feature that one of them enables counts for
+ * all.
+ */
 function isEnabled(value: unknown, path: readonly string[]): boolean {
   const [name, ...rest] = path;
   if (name === undefined) return value === true;
@@ -40,7 +46,10 @@ function isEnabled(value: unknown, path: readonly string[]): boolean {
   return typeof value === "object" && value !== null && isEnabled(Reflect.get(value, name), rest);
 }
 
-/** The most harmful first: what protects data and keys, then where data is stored, then how daemons run. */
+/**
+ * The most harmful first: what protects data and keys, then where data is stored, then how daemons
+ * run.
+ */
 const harmful: readonly string[] = [
   ...[
     "security",
@@ -67,8 +76,9 @@ function harmOf(path: string): number {
 }
 
 /**
- * Paths of the fields that this spec sets and that have no effect yet, the most harmful first; `[]` is every element of a list. Fields with
- * an empty value (null, false, 0, "") or a usual value are left out, since they ask for nothing.
+ * Paths of the fields that this spec sets and that have no effect yet, the most harmful first; `[]`
+ * is every element of a list. Fields with an empty value (null, false, 0, "") or a usual value are
+ * left out, since they ask for nothing.
  */
 export function fieldsWithoutEffect(
   spec: object,

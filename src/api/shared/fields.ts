@@ -11,20 +11,35 @@ import { z } from "zod";
 export type Removal = "reset" | "reported" | "kept" | "fixed";
 
 /**
- * What the operator does with a field and everything below it, given with `.meta()`. Marks are not part of the CRD: `make manifests`
- * writes them to field-tables.ts and to the reference. The operator reports a field without a mark as without effect.
+ * What the operator does with a field and everything below it, given with `.meta()`. Marks are not
+ * part of the CRD: `make manifests` writes them to field-tables.ts and to the reference. The
+ * operator reports a field without a mark as without effect.
  */
 export interface FieldMarks {
-  /** `obsolete`: Rook ignores it too, or this operator does not need it. `none` takes back the mark of a shared field. */
+  /**
+   * `obsolete`: Rook ignores it too, or this operator does not need it. `none` takes back the mark
+   * of a shared field.
+   */
   readonly support?: "acts" | "obsolete" | "none";
   readonly onRemoval?: Removal;
-  /** A value that is not reported although the field has no effect: a default of the API server, of Rook or of its charts. */
+  /**
+   * A value that is not reported although the field has no effect: a default of the API server, of
+   * Rook or of its charts.
+   */
   readonly usual?: unknown;
-  /** It works as a whole or not at all: it is reported by one name, and marks below it do not count. */
+  /**
+   * It works as a whole or not at all: it is reported by one name, and marks below it do not count.
+   */
   readonly reportedAsOne?: true;
-  /** The path, from the field's parent, of a switch. While that is off, the field asks for nothing and is not reported. */
+  /**
+   * The path, from the field's parent, of a switch. While that is off, the field asks for nothing
+   * and is not reported.
+   */
   readonly enabledBy?: string;
-  /** For a map: the marks of its keys. `*` stands for every other key, `osd-*` for every key that begins with `osd-`. */
+  /**
+   * For a map: the marks of its keys. `*` stands for every other key, `osd-*` for every key that
+   * begins with `osd-`.
+   */
   readonly knownKeys?: Readonly<Record<string, FieldMarks>>;
 }
 
@@ -47,7 +62,8 @@ export const actsFor = (components: readonly string[], others: FieldMarks["known
   },
 });
 
-// Each function creates an optional field with its description, so that a schema reads as a list of fields.
+// Each function creates an optional field with its description, so that a schema reads as a list of
+// fields.
 
 export const flag = (description: string) => z.boolean().describe(description).optional();
 
@@ -87,7 +103,9 @@ export const ratio = (description: string) =>
 export const textMap = (description: string) =>
   z.record(z.string(), z.string()).describe(description).nullable().optional();
 
-/** CEL validation rules for the API server; a rule with `oldSelf` compares with the previous value. */
+/**
+ * CEL validation rules for the API server; a rule with `oldSelf` compares with the previous value.
+ */
 export const rules = (
   ...validations: readonly { readonly rule: string; readonly message: string }[]
 ) => ({
@@ -95,7 +113,7 @@ export const rules = (
 });
 
 /**
- * For an object whose unknown fields the API server keeps, as with Rook's CRD: a strict apply does not refuse them, and the operator reports
- * them as without effect.
+ * For an object whose unknown fields the API server keeps, as with Rook's CRD: a strict apply does
+ * not refuse them, and the operator reports them as without effect.
  */
 export const keepsUnknown = { "x-kubernetes-preserve-unknown-fields": true } as const;

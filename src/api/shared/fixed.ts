@@ -1,7 +1,10 @@
 import { z } from "zod";
 import { rules } from "./fields.ts";
 
-/** Schema metadata with which the API server refuses another value of a field. An optional field also needs `neverRemoved`. */
+/**
+ * Schema metadata with which the API server refuses another value of a field. An optional field
+ * also needs `neverRemoved`.
+ */
 export const neverChanged = (field: string) =>
   rules({ rule: "self == oldSelf", message: `${field} cannot be changed` });
 
@@ -16,8 +19,9 @@ export const fixed = (
 ) => z.string().meta({ ...limits, ...neverChanged(field) });
 
 /**
- * Schema metadata for an object: the API server refuses to remove these string fields. Kubernetes evaluates a field's own rule only if both
- * versions of the object have the field. An empty string counts as absent, because Rook drops it when it updates an object.
+ * Schema metadata for an object: the API server refuses to remove these string fields. Kubernetes
+ * evaluates a field's own rule only if both versions of the object have the field. An empty string
+ * counts as absent, because Rook drops it when it updates an object.
  *
  * @example z.object({ name: fixed("name").optional() }).meta(neverRemoved("name"))
  */

@@ -1,8 +1,9 @@
 import { RE2JS } from "re2js";
 
 /**
- * Compiles a regular expression with Go's syntax, as Rook does, into a test that matches anywhere in a text. Matching takes linear
- * time, so that a pattern of one cluster cannot slow down the others.
+ * Compiles a regular expression with Go's syntax, as Rook does, into a test that matches anywhere
+ * in a text. Matching takes linear time, so that a pattern of one cluster cannot slow down the
+ * others.
  *
  * @throws RE2JSException with Go's message if the pattern is invalid
  * @example goRegex("^active\\+clean$")("active+clean") // true
@@ -19,8 +20,9 @@ const parts =
   /\{(\d+)(?:,(\d*))?\}|\\Q.*?(?:\\E|$)|\\[pPx]\{[^{}\\]*\}|\\.|\[\^?\]?(?:\[:\^?\w+:\]|\\.|[^\]])*\]?|./gs;
 
 /**
- * The length of a pattern with its counted repetitions written out. Time and memory for compiling grow with it. A repeated class counts as
- * one character, and a class of Unicode, such as `\pL`, as a hundred more.
+ * The length of a pattern with its counted repetitions written out. Time and memory for compiling
+ * grow with it. A repeated class counts as one character, and a class of Unicode, such as `\pL`, as
+ * a hundred more.
  *
  * @example regexSize("(ab){100}") // 400
  */

@@ -1,7 +1,7 @@
 import type { Structural } from "../../runtime/index.ts";
 
-// Schemas of the Kubernetes types that a CephCluster embeds. With them the API server rejects a mistake when the CephCluster is
-// applied, not later when the operator creates a Pod.
+// Schemas of the Kubernetes types that a CephCluster embeds. With them the API server rejects a
+// mistake when the CephCluster is applied, not later when the operator creates a Pod.
 
 const string: Readonly<Structural> = { type: "string" };
 const int32: Readonly<Structural> = { type: "integer", format: "int32" };

@@ -1,7 +1,10 @@
 import { parseQuantity } from "../../kube/index.ts";
 import type { SpecProblem } from "./spec-problem.ts";
 
-/** A limit such as `10Gi` or `1000` as a whole number; undefined if it is not set or not valid. `500m` is no limit that anybody means. */
+/**
+ * A limit such as `10Gi` or `1000` as a whole number; undefined if it is not set or not valid.
+ * `500m` is no limit that anybody means.
+ */
 export function limitOf(value: string | number | null | undefined): number | undefined {
   const amount = /[num]$/.test(String(value)) ? undefined : parseQuantity(String(value));
   return amount === undefined ? undefined : Math.min(Math.ceil(amount), Number.MAX_SAFE_INTEGER);

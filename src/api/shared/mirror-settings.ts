@@ -23,7 +23,10 @@ interface Start {
   readonly text: string;
   /** The number by which Ceph before 21 compares starts. */
   readonly minutes: number;
-  /** Date and time in UTC, as Ceph 21 keeps them. It gives a start without a date the first day of 1970. */
+  /**
+   * Date and time in UTC, as Ceph 21 keeps them. It gives a start without a date the first day
+   * of 1970.
+   */
   readonly inUtc: string;
   readonly hasDate: boolean;
 }
@@ -57,7 +60,10 @@ function timeOf(text: string): Start | undefined {
   };
 }
 
-/** A valid schedule of a pool or RADOS namespace as Ceph takes it: before 21 with the start as `text`, and from then on `inUtc`. */
+/**
+ * A valid schedule of a pool or RADOS namespace as Ceph takes it: before 21 with the start as
+ * `text`, and from then on `inUtc`.
+ */
 export function mirrorScheduleOf(
   { interval, startTime = "" }: ScheduleSpec,
   form: "text" | "inUtc",
@@ -68,7 +74,9 @@ export function mirrorScheduleOf(
   };
 }
 
-/** Whether the Ceph that has listed a schedule takes it for the wanted one, as with `1d` and `24h`. */
+/**
+ * Whether the Ceph that has listed a schedule takes it for the wanted one, as with `1d` and `24h`.
+ */
 export function isSameSchedule(
   { interval, start_time }: MirrorSchedule,
   wanted: ScheduleSpec,
@@ -114,7 +122,10 @@ export function statusCheckProblems(statusCheck: PoolSpec["statusCheck"]): SpecP
   ];
 }
 
-/** Whether the status reports mirroring, and the milliseconds after which it is to be refreshed if the spec says so. */
+/**
+ * Whether the status reports mirroring, and the milliseconds after which it is to be refreshed if
+ * the spec says so.
+ */
 export function statusCheckOf(statusCheck: PoolSpec["statusCheck"]): {
   readonly isOn: boolean;
   readonly everyMs: number | undefined;

@@ -6,7 +6,10 @@ const report = (description: string) =>
     .meta({ type: "object", "x-kubernetes-preserve-unknown-fields": true, description })
     .optional();
 
-/** The status fields of mirroring, in Rook's form. They have no `lastChecked`, so they are written only when something changes. */
+/**
+ * The status fields of mirroring, in Rook's form. They have no `lastChecked`, so they are written
+ * only when something changes.
+ */
 export const mirrorStatusFields = {
   mirroringStatus: report("Health of mirroring, as Ceph reports it."),
   mirroringInfo: report("Mode, site name and peers of mirroring."),

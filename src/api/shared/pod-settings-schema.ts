@@ -2,7 +2,10 @@ import type { z } from "zod";
 import { placement, resources } from "./common.ts";
 import { acts, text, textMap } from "./fields.ts";
 
-/** The fields that configure the Pods of a kind's daemons; `daemons` is their name in descriptions, such as `NFS servers`. */
+/**
+ * The fields that configure the Pods of a kind's daemons; `daemons` is their name in descriptions,
+ * such as `NFS servers`.
+ */
 export const podSettingsFields = (daemons: string) => ({
   placement: placement
     .describe(`Scheduling constraints of the ${daemons}.`)

@@ -2,7 +2,10 @@ import { parseQuantity } from "../../kube/index.ts";
 import { copiesPerDomainOf, isErasureCoded, type PoolSpec, sizeOf } from "./pool-spec.ts";
 import type { SpecProblem } from "./spec-problem.ts";
 
-/** Problems of a pool's spec that the schema cannot catch, each with a remedy. `prefix` is its path below `spec`: `metadataPool.`. */
+/**
+ * Problems of a pool's spec that the schema cannot catch, each with a remedy. `prefix` is its path
+ * below `spec`: `metadataPool.`.
+ */
 export function poolProblems(spec: PoolSpec, prefix = ""): SpecProblem[] {
   const problems: SpecProblem[] = [];
   const problem = (field: string, value: unknown, message: string) =>

@@ -157,7 +157,9 @@ const quotas = z
   .optional()
   .meta(acts("reported"));
 
-/** The fields of a pool, with Rook's names, in CephBlockPool, CephFilesystem and CephObjectStore. */
+/**
+ * The fields of a pool, with Rook's names, in CephBlockPool, CephFilesystem and CephObjectStore.
+ */
 export const poolFields = {
   failureDomain: text(
     "CRUSH bucket type over which copies or chunks are spread: osd, host, rack, zone … Defaults to host.",

@@ -14,7 +14,10 @@ export interface WantedPool {
   readonly spec: PoolSpec;
   /** The CRUSH root if the spec has none. */
   readonly crushRoot: string;
-  /** The number of PGs, and their minimum, with which it is created if the spec names neither. Without it, Ceph chooses. */
+  /**
+   * The number of PGs, and their minimum, with which it is created if the spec names neither.
+   * Without it, Ceph chooses.
+   */
   readonly initialPgs?: number | undefined;
   /** Defaults for new pools in the CephCluster's cephConfig. */
   readonly defaults?: PoolDefaults;
@@ -25,7 +28,10 @@ export type PoolDefaults = Readonly<Partial<Record<(typeof defaultNames)[number]
 
 const defaultNames = ["osd_pool_default_min_size", "osd_pool_default_pg_autoscale_mode"] as const;
 
-/** Defaults for new pools in a cluster's `cephConfig`. The mons create pools, so the sections global and mon apply. */
+/**
+ * Defaults for new pools in a cluster's `cephConfig`. The mons create pools, so the sections global
+ * and mon apply.
+ */
 export function poolDefaultsOf(
   cephConfig: Readonly<Record<string, Readonly<Record<string, string>>>> | null | undefined,
 ): PoolDefaults {
@@ -48,7 +54,10 @@ export function sizeOf(spec: PoolSpec): number {
     : (replicated?.size ?? 0);
 }
 
-/** Where the copies within each failure domain go; undefined for one copy in each. The default type, host, is Rook's. */
+/**
+ * Where the copies within each failure domain go; undefined for one copy in each. The default type,
+ * host, is Rook's.
+ */
 export function wantedSubDomains(spec: PoolSpec): SubDomains | undefined {
   const copies = copiesPerDomainOf(spec);
   return copies > 1 && !isErasureCoded(spec)
@@ -56,7 +65,10 @@ export function wantedSubDomains(spec: PoolSpec): SubDomains | undefined {
     : undefined;
 }
 
-/** The device classes of the first copy and of the others; undefined if the spec does not distinguish them. */
+/**
+ * The device classes of the first copy and of the others; undefined if the spec does not
+ * distinguish them.
+ */
 export function hybridOf(
   spec: PoolSpec,
 ): { readonly primaryDeviceClass: string; readonly secondaryDeviceClass: string } | undefined {

@@ -5,7 +5,10 @@ type State =
   | readonly ["match"]
   /** Continues in all of these states; a dead end without any. */
   | readonly ["go", ...next: number[]]
-  /** Continues if all conditions hold. Their bits, from the lowest: start and end of a line, start and end of the text, `\b`, `\B`. */
+  /**
+   * Continues if all conditions hold. Their bits, from the lowest: start and end of a line, start
+   * and end of the text, `\b`, `\B`.
+   */
   | readonly ["if", next: number, conditions: number]
   /** Reads one character of the class with this index. */
   | readonly ["read", next: number, characters: number];
@@ -18,7 +21,10 @@ export interface RegexAutomaton {
   readonly classes: readonly (readonly number[])[];
 }
 
-/** A compiled expression of re2js, which declares no type for it. The tests compare the result with the library's own matcher. */
+/**
+ * A compiled expression of re2js, which declares no type for it. The tests compare the result with
+ * the library's own matcher.
+ */
 interface Program {
   readonly start: number;
   readonly inst: readonly Instruction[];
@@ -52,8 +58,8 @@ const lastCodePoint = 0x10ffff;
 const programOf = (pattern: string) => RE2JS.compile(pattern).re2().prog as Program;
 
 /**
- * Compiles a regular expression with Go's syntax for a script in a Pod. The Ceph image has no RE2, and Python's `re` has another syntax and
- * backtracks.
+ * Compiles a regular expression with Go's syntax for a script in a Pod. The Ceph image has no RE2,
+ * and Python's `re` has another syntax and backtracks.
  *
  * @throws RE2JSException with Go's message if the pattern is invalid
  */

@@ -2,7 +2,10 @@ import type { SpecProblem } from "./spec-problem.ts";
 
 const mostEntries = 1000;
 
-/** Half of what Linux allows for an argument or a variable: texts get a prefix there, and lists separators. */
+/**
+ * Half of what Linux allows for an argument or a variable: texts get a prefix there, and lists
+ * separators.
+ */
 const mostTextBytes = 65_536;
 
 /** Fields that go unchanged to the API server or to Ceph, which have limits of their own. */
@@ -23,8 +26,9 @@ export function beyondLimit(
 }
 
 /**
- * The lists, maps and texts in a spec that are too large; the texts of a list count together. Check this first: it takes linear time, which
- * other checks need not. No problem shows a value, which may be a secret.
+ * The lists, maps and texts in a spec that are too large; the texts of a list count together. Check
+ * this first: it takes linear time, which other checks need not. No problem shows a value, which
+ * may be a secret.
  */
 export function sizeProblems(value: unknown, field = ""): SpecProblem[] {
   if (typeof value === "string") return textProblems(field, [value], "shorten it");

@@ -1,6 +1,9 @@
 import type { SpecProblem } from "./spec-problem.ts";
 
-/** The problem of a field that should contain the URL of a gateway. radosgw-admin separates URLs by commas. */
+/**
+ * The problem of a field that should contain the URL of a gateway. radosgw-admin separates URLs by
+ * commas.
+ */
 export function gatewayUrlProblems(field: string, value: string): SpecProblem[] {
   if (value.includes("@"))
     return [

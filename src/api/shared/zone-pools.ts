@@ -19,7 +19,10 @@ export interface ZonePoolsSpec {
 /** The placement that every zone has. */
 export const defaultPlacement = "default-placement";
 
-/** The pool's spec if it asks for a pool. Rook writes a size of 0 for each pool that a user left out. */
+/**
+ * The pool's spec if it asks for a pool. Rook writes a size of 0 for each pool that a user left
+ * out.
+ */
 export function givenPool(spec: PoolSpec | null | undefined): PoolSpec | undefined {
   return spec && (sizeOf(spec) > 0 || spec.failureDomain || spec.deviceClass) ? spec : undefined;
 }

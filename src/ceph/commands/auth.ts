@@ -4,12 +4,18 @@ import { type CephxKeyType, cephxKeyType } from "../cephx-key.ts";
 import { type KeyringEntry, renderKeyring } from "../keyring.ts";
 import type { Permit } from "../permit.ts";
 
-/** A user of Ceph. Both of its keys are valid; when a client first uses the pending key, that one replaces the other. */
+/**
+ * A user of Ceph. Both of its keys are valid; when a client first uses the pending key, that one
+ * replaces the other.
+ */
 export interface AuthEntry extends KeyringEntry {
   readonly pending_key?: string;
 }
 
-/** The entity with its key and capabilities; undefined if it does not exist. `EIO` if the answer does not contain it. */
+/**
+ * The entity with its key and capabilities; undefined if it does not exist. `EIO` if the answer
+ * does not contain it.
+ */
 export async function authGet(ceph: Ceph, entity: string): Promise<AuthEntry | undefined> {
   try {
     const answer = await ceph.command<unknown>({ prefix: "auth get", entity });
@@ -27,8 +33,9 @@ export async function authGet(ceph: Ceph, entity: string): Promise<AuthEntry | u
 }
 
 /**
- * Returns the entity; creates it with a new key if it does not exist. `EINVAL` if it exists with other capabilities, or if the monmap does
- * not allow the key type; `authImport` accepts any type. Pass `keyType` only if `knowsAes256k` holds for the Ceph version.
+ * Returns the entity; creates it with a new key if it does not exist. `EINVAL` if it exists with
+ * other capabilities, or if the monmap does not allow the key type; `authImport` accepts any type.
+ * Pass `keyType` only if `knowsAes256k` holds for the Ceph version.
  */
 export async function authGetOrCreate(
   ceph: Ceph,
@@ -46,7 +53,9 @@ export async function authGetOrCreate(
   return made;
 }
 
-/** Creates the entities, or sets their keys and capabilities. Each requires at least one capability. */
+/**
+ * Creates the entities, or sets their keys and capabilities. Each requires at least one capability.
+ */
 export async function authImport(ceph: Ceph, entries: readonly KeyringEntry[]): Promise<void> {
   await ceph.command({ prefix: "auth import" }, { input: renderKeyring(entries) });
 }
@@ -71,8 +80,9 @@ export async function authList(ceph: Ceph): Promise<readonly KeyringEntry[]> {
 }
 
 /**
- * Replaces an entity's key and returns the new one. The old key is refused at once. Without `keyType`, it has the type that the mons prefer.
- * Pass it only if `knowsAes256k` holds for the Ceph version.
+ * Replaces an entity's key and returns the new one. The old key is refused at once. Without
+ * `keyType`, it has the type that the mons prefer. Pass it only if `knowsAes256k` holds for the
+ * Ceph version.
  */
 export async function authRotate(
   ceph: Ceph,
@@ -115,7 +125,10 @@ export async function authRemove(permit: Permit, entity: string): Promise<void> 
   await permit.command({ prefix: "auth rm", entity });
 }
 
-/** Removes the user of a daemon that has ended, if it exists. That can be undone, so it needs no permit. */
+/**
+ * Removes the user of a daemon that has ended, if it exists. That can be undone, so it needs no
+ * permit.
+ */
 export async function removeDaemonUser(ceph: Ceph, user: string): Promise<void> {
   if ((await authGet(ceph, user)) !== undefined)
     await ceph.command({ prefix: "auth rm", entity: user });

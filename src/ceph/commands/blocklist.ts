@@ -9,8 +9,9 @@ const entryOf = (address: string) => ({
 });
 
 /**
- * Makes OSDs and MDSs refuse all clients at `10.0.0.1` or in `10.0.0.0/24` for so many milliseconds; it replaces the end of an existing entry.
- * OSDs drop their watches, and MDSs evict them, also while they wait for clients to reconnect. The mons still answer them.
+ * Makes OSDs and MDSs refuse all clients at `10.0.0.1` or in `10.0.0.0/24` for so many
+ * milliseconds; it replaces the end of an existing entry. OSDs drop their watches, and MDSs evict
+ * them, also while they wait for clients to reconnect. The mons still answer them.
  */
 export async function block(ceph: Ceph, address: string, forMs: number): Promise<void> {
   // Ceph does not accept an integer as a fraction
@@ -26,7 +27,9 @@ export async function unblock(ceph: Ceph, address: string): Promise<void> {
   await ceph.command({ ...entryOf(address), blocklistop: "rm" });
 }
 
-/** The newest epoch of the OSD map that an OSD has, in its own words. `EIO` if the answer has none. */
+/**
+ * The newest epoch of the OSD map that an OSD has, in its own words. `EIO` if the answer has none.
+ */
 export async function epochOfOsd(ceph: Ceph, id: number): Promise<number> {
   const answer = await ceph.command<{ readonly newest_map?: unknown } | undefined>(
     { prefix: "status" },

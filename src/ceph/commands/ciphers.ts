@@ -28,7 +28,10 @@ export async function readCiphers(ceph: Ceph): Promise<Ciphers | undefined> {
   );
 }
 
-/** Lets the mons accept a type, and returns it as the argument for commands that create a key: undefined if they know no types. */
+/**
+ * Lets the mons accept a type, and returns it as the argument for commands that create a key:
+ * undefined if they know no types.
+ */
 export async function allowKeyType(
   ceph: Ceph,
   type: CephxKeyType,

@@ -42,7 +42,10 @@ export interface CephStatus {
   };
 }
 
-/** `ceph versions`: the number of daemons by type and version; `parseCephVersion` parses the keys. A type without daemons is absent. */
+/**
+ * `ceph versions`: the number of daemons by type and version; `parseCephVersion` parses the keys. A
+ * type without daemons is absent.
+ */
 export interface CephVersions {
   readonly [type: string]: Readonly<Record<string, number>> | undefined;
   readonly overall: Readonly<Record<string, number>>;

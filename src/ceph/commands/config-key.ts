@@ -29,7 +29,10 @@ export function configKeyNames(ceph: Ceph): Promise<readonly string[]> {
   return ceph.command({ prefix: "config-key ls" });
 }
 
-/** All values of the mons' store. `binaryKeys` are the keys that it leaves out, because their values do not survive as text. */
+/**
+ * All values of the mons' store. `binaryKeys` are the keys that it leaves out, because their values
+ * do not survive as text.
+ */
 export async function configKeyDump(
   ceph: Ceph,
 ): Promise<{ values: Record<string, string>; binaryKeys: string[] }> {

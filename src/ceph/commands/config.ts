@@ -22,7 +22,10 @@ export function settingOwner(setting: Pick<ConfigSetting, "section" | "mask">): 
   return setting.mask === "" ? setting.section : `${setting.section}/${setting.mask}`;
 }
 
-/** Sets an option; no log and no plan shows a secret value. `EINVAL` if Ceph does not know the option (unless `force`) or rejects the value. */
+/**
+ * Sets an option; no log and no plan shows a secret value. `EINVAL` if Ceph does not know the
+ * option (unless `force`) or rejects the value.
+ */
 export async function configSet(
   ceph: Ceph,
   who: string,

@@ -68,8 +68,8 @@ export interface SubDomains {
 }
 
 /**
- * Creates a rule. An existing rule of this name is not changed, even if it differs. `ENOENT` if the root does not exist, `EINVAL` if the
- * type or class does not exist.
+ * Creates a rule. An existing rule of this name is not changed, even if it differs. `ENOENT` if the
+ * root does not exist, `EINVAL` if the type or class does not exist.
  */
 export async function createReplicatedRule(ceph: Ceph, rule: ReplicatedRule): Promise<void> {
   const { name, root, failureDomain, deviceClass, within, firstClass } = rule;
@@ -101,7 +101,10 @@ export function crushRules(ceph: Ceph, options?: CephCommandOptions): Promise<Cr
   return ceph.command({ prefix: "osd crush rule dump" }, options);
 }
 
-/** Sets a flag, such as `noout`, on all OSDs under a bucket of the CRUSH map. `EINVAL` if the bucket does not exist. */
+/**
+ * Sets a flag, such as `noout`, on all OSDs under a bucket of the CRUSH map. `EINVAL` if the bucket
+ * does not exist.
+ */
 export async function setBucketFlag(
   ceph: Ceph,
   bucket: string,
@@ -126,12 +129,18 @@ export function crushClasses(ceph: Ceph): Promise<readonly string[]> {
   return ceph.command<string[]>({ prefix: "osd crush class ls" });
 }
 
-/** Removes a bucket that contains nothing, such as a host without OSDs. `ENOTEMPTY` if it contains something. */
+/**
+ * Removes a bucket that contains nothing, such as a host without OSDs. `ENOTEMPTY` if it contains
+ * something.
+ */
 export async function removeBucket(ceph: Ceph, name: string): Promise<void> {
   await ceph.command({ prefix: "osd crush rm", name });
 }
 
-/** Moves a bucket with all below it to a location such as `["root=default", "zone=b"]`, whose missing buckets Ceph creates. */
+/**
+ * Moves a bucket with all below it to a location such as `["root=default", "zone=b"]`, whose
+ * missing buckets Ceph creates.
+ */
 export async function moveBucket(
   ceph: Ceph,
   name: string,
@@ -142,7 +151,8 @@ export async function moveBucket(
 
 /** Changes an OSD's share of the data. Ceph moves data accordingly. */
 export async function reweightOsd(ceph: Ceph, osd: number, weight: number): Promise<void> {
-  // Ceph rejects an integer, which JSON cannot write as a float; it stores weights in steps of 2^-16
+  // Ceph rejects an integer, which JSON cannot write as a float; it stores weights in steps of
+  // 2^-16
   const float = Number.isInteger(weight) ? weight + 2 ** -20 : weight;
   await ceph.command({ prefix: "osd crush reweight", name: `osd.${osd}`, weight: float });
 }

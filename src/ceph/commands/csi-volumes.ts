@@ -13,11 +13,17 @@ export interface RbdImage {
   readonly dataPool: string;
   /** Only the keys that begin with `csi.`. */
   readonly metadata: Readonly<Record<string, string>>;
-  /** What its first bytes show. `ext4` includes ext2 and ext3; an image that begins with `zeros` may have data further on. */
+  /**
+   * What its first bytes show. `ext4` includes ext2 and ext3; an image that begins with `zeros` may
+   * have data further on.
+   */
   readonly content: "ext4" | "xfs" | "btrfs" | "luks" | "other" | "zeros";
 }
 
-/** What the CSI drivers have recorded under the UUID with which the name of an image or subvolume ends. */
+/**
+ * What the CSI drivers have recorded under the UUID with which the name of an image or subvolume
+ * ends.
+ */
 export interface CsiRecord {
   readonly name: string;
   /** The omap `csi.volume.UUID`; empty if there is none. */
@@ -31,7 +37,10 @@ export interface CsiRecord {
 /** A request has its own connection, and must end within its time limit. */
 const namesPerRequest = 250;
 
-/** Reads the records of these names in a pool and RADOS namespace. `csi image get` also opens the images of these names. */
+/**
+ * Reads the records of these names in a pool and RADOS namespace. `csi image get` also opens the
+ * images of these names.
+ */
 export async function csiRecords(
   ceph: Ceph,
   prefix: "csi image get" | "csi journal get",
@@ -51,7 +60,10 @@ export async function csiRecords(
   return records;
 }
 
-/** The clients that have an image open, such as `10.0.0.1:0/1234`. A client that dies stays in the list for 30 s. */
+/**
+ * The clients that have an image open, such as `10.0.0.1:0/1234`. A client that dies stays in the
+ * list for 30 s.
+ */
 export function imageWatchers(ceph: Ceph, place: RbdPlace, name: string): Promise<string[]> {
   return ceph.command({ prefix: "csi watcher ls", ...place, name }, { target: "client" });
 }
@@ -60,15 +72,22 @@ export function imageWatchers(ceph: Ceph, place: RbdPlace, name: string): Promis
 export interface ImageClients {
   /** Its only watcher if that has answered just now, or all of several. */
   readonly answering: readonly string[];
-  /** Its only watcher if that has not answered within 5 s, and the owner of its lock unless that is among the others. */
+  /**
+   * Its only watcher if that has not answered within 5 s, and the owner of its lock unless that is
+   * among the others.
+   */
   readonly silent: readonly string[];
-  /** The address, without port and nonce, that a driver with `enableFencing` has written into the image for the node. */
+  /**
+   * The address, without port and nonce, that a driver with `enableFencing` has written into the
+   * image for the node.
+   */
   readonly recorded: readonly string[];
 }
 
 /**
- * The clients of each image, in their order. The list of watchers alone shows no life: an OSD that takes over an image keeps a dead one for
- * 30 s after the first request. So a single one gets an empty notification, on which it reads the header again. `EIO` for any other answer.
+ * The clients of each image, in their order. The list of watchers alone shows no life: an OSD that
+ * takes over an image keeps a dead one for 30 s after the first request. So a single one gets an
+ * empty notification, on which it reads the header again. `EIO` for any other answer.
  */
 export async function imageClients(
   ceph: Ceph,
@@ -104,7 +123,10 @@ export interface FsMount {
   readonly state?: string;
 }
 
-/** The sessions of a file system's first rank, which every mount has until Ceph evicts it. It waits for an active MDS. */
+/**
+ * The sessions of a file system's first rank, which every mount has until Ceph evicts it. It waits
+ * for an active MDS.
+ */
 export function filesystemMounts(ceph: Ceph, filesystem: string): Promise<FsMount[]> {
   return ceph.command({ prefix: "csi mount ls", filesystem }, { target: "client" });
 }
@@ -119,7 +141,10 @@ export interface Subvolume {
   readonly metadata: Readonly<Record<string, string>>;
 }
 
-/** Undefined if the subvolume has no files to mount: it is gone, Ceph keeps only its snapshots, or it is a clone that is not complete. */
+/**
+ * Undefined if the subvolume has no files to mount: it is gone, Ceph keeps only its snapshots, or
+ * it is a clone that is not complete.
+ */
 export async function completeSubvolume(
   ceph: Ceph,
   place: {

@@ -1,7 +1,10 @@
 import type { Ceph, CephCommand, CephCommandOptions } from "../ceph.ts";
 import { failureOf, unlessAbsent } from "../or-undefined.ts";
 
-/** The dashboard is a module of the active mgr. These commands work only after the mgr has loaded it. */
+/**
+ * The dashboard is a module of the active mgr. These commands work only after the mgr has loaded
+ * it.
+ */
 const ask = (ceph: Ceph, command: CephCommand, options: CephCommandOptions = {}) =>
   ceph.command(command, { ...options, target: "mgr" });
 
@@ -13,7 +16,10 @@ export async function createDashboardCertificate(
   await ask(ceph, { prefix: "dashboard create-self-signed-cert" }, options);
 }
 
-/** The certificate of the dashboard and its private key, in PEM. The module reads them when it starts, and waits while it has none. */
+/**
+ * The certificate of the dashboard and its private key, in PEM. The module reads them when it
+ * starts, and waits while it has none.
+ */
 export interface DashboardCertificate {
   readonly crt: string;
   readonly key: string;
@@ -47,7 +53,10 @@ export async function setDashboardPem(
 /** Rook keeps the same record. */
 const secretNameKey = "rook/dashboard/sslCertificateRef";
 
-/** The name of the Secret from which the certificate came; empty for one that is self-signed, or that a user has given to Ceph. */
+/**
+ * The name of the Secret from which the certificate came; empty for one that is self-signed, or
+ * that a user has given to Ceph.
+ */
 export async function getDashboardSecretName(ceph: Ceph): Promise<string> {
   return (
     (await unlessAbsent(
@@ -69,7 +78,10 @@ export async function hasDashboardUser(ceph: Ceph, username: string): Promise<bo
   );
 }
 
-/** `dashboard ac-user-create`, with the role administrator; Ceph does not check the strength of the password. */
+/**
+ * `dashboard ac-user-create`, with the role administrator; Ceph does not check the strength of the
+ * password.
+ */
 export async function createDashboardAdmin(
   ceph: Ceph,
   username: string,

@@ -3,7 +3,8 @@ import { unlessAbsent } from "../or-undefined.ts";
 import type { Permit } from "../permit.ts";
 import type { PeerAccess } from "./rbd-mirror.ts";
 
-// Commands `fs snapshot mirror` need the mgr's module mirroring, and `fs snap-schedule` its module snap_schedule.
+// Commands `fs snapshot mirror` need the mgr's module mirroring, and `fs snap-schedule` its module
+// snap_schedule.
 
 /** A file system of another cluster to which snapshots are copied. */
 export interface FsPeer {
@@ -25,7 +26,10 @@ export interface SnapSchedule {
   readonly schedule: string;
   /** In UTC: `2020-01-01T11:55:00`. */
   readonly start: string;
-  /** The numbers of snapshots to keep by period, such as `h`; the same for all schedules of a directory. */
+  /**
+   * The numbers of snapshots to keep by period, such as `h`; the same for all schedules of a
+   * directory.
+   */
   readonly retention: Readonly<Record<string, number>>;
   /** Ceph deactivates a schedule whose directory does not exist when it is due. */
   readonly active: boolean;
@@ -48,7 +52,10 @@ export function fsPeers(ceph: Ceph, fs_name: string): Promise<Readonly<Record<st
   return inMgr(ceph, { prefix: "fs snapshot mirror peer_list", fs_name });
 }
 
-/** Lets the mgr connect to the file system of a token, and add it as a peer. `timedOut` if that does not answer. */
+/**
+ * Lets the mgr connect to the file system of a token, and add it as a peer. `timedOut` if that does
+ * not answer.
+ */
 export async function importFsPeer(ceph: Ceph, fs_name: string, token: string): Promise<void> {
   await ceph.command(
     { prefix: "fs snapshot mirror peer_bootstrap import", fs_name, token },
@@ -57,8 +64,9 @@ export async function importFsPeer(ceph: Ceph, fs_name: string, token: string): 
 }
 
 /**
- * Lets the mgr remove the mark `ceph.mirror.info` from a peer's file system, and then the peer with its key. A marked file system accepts no
- * other source, and cannot become one. `timedOut` if the peer does not answer.
+ * Lets the mgr remove the mark `ceph.mirror.info` from a peer's file system, and then the peer with
+ * its key. A marked file system accepts no other source, and cannot become one. `timedOut` if the
+ * peer does not answer.
  */
 export async function removeFsPeer(
   permit: Permit,
@@ -114,7 +122,9 @@ export function snapSchedules(
   return inMgr(ceph, { prefix: "fs snap-schedule status", fs, path });
 }
 
-/** A change of a directory's schedules. Without `start`, a new schedule starts at the last midnight. */
+/**
+ * A change of a directory's schedules. Without `start`, a new schedule starts at the last midnight.
+ */
 export interface SnapScheduleChange {
   readonly type: "add" | "remove";
   readonly interval: string;
@@ -133,13 +143,19 @@ export async function changeSnapSchedule(
   else await inMgr(ceph, { prefix: "fs snap-schedule remove", repeat: interval, start, fs, path });
 }
 
-/** `counts`: `24h4w`. Ceph refuses to add a period that has a count, and to remove another count than it has. */
+/**
+ * `counts`: `24h4w`. Ceph refuses to add a period that has a count, and to remove another count
+ * than it has.
+ */
 export interface RetentionChange {
   readonly type: "retain" | "release";
   readonly counts: string;
 }
 
-/** Ceph deletes the scheduled snapshots that the new retention does not keep. `ENOENT` for an invalid value. */
+/**
+ * Ceph deletes the scheduled snapshots that the new retention does not keep. `ENOENT` for an
+ * invalid value.
+ */
 export async function changeRetention(
   permit: Permit,
   fs: string,

@@ -61,7 +61,10 @@ export interface MdsInfo {
   readonly laggy_since?: string;
 }
 
-/** The intermediate states are `up:creating`, `up:replay`, `up:resolve`, `up:reconnect`, `up:rejoin`… */
+/**
+ * The intermediate states are `up:creating`, `up:replay`, `up:resolve`, `up:reconnect`,
+ * `up:rejoin`…
+ */
 export type MdsState =
   | "up:active"
   | "up:standby"
@@ -96,19 +99,26 @@ export function takingOver({ info }: MdsMap): MdsInfo[] {
   );
 }
 
-/** The names of the file systems with ranks that have lost their MDSs, and without any other MDS. */
+/**
+ * The names of the file systems with ranks that have lost their MDSs, and without any other MDS.
+ */
 export function withoutMds({ filesystems }: FsMap): string[] {
   const isDeserted = ({ failed, info }: MdsMap) =>
     failed.length > 0 && Object.values(info).every((mds) => mds.laggy_since !== undefined);
   return filesystems.flatMap(({ mdsmap }) => (isDeserted(mdsmap) ? mdsmap.fs_name : []));
 }
 
-/** Whether an MDS has served it since `fs new`. With `--force`, that command also takes pools that have files. */
+/**
+ * Whether an MDS has served it since `fs new`. With `--force`, that command also takes pools that
+ * have files.
+ */
 export function wasServed({ in: ranks, failed, stopped, damaged }: MdsMap): boolean {
   return [ranks, failed, stopped, damaged].some((each) => each.length > 0);
 }
 
-/** Which command took it out of service, and which one restores it; undefined if it is in service. */
+/**
+ * Which command took it out of service, and which one restores it; undefined if it is in service.
+ */
 export function takenAway({ fs_name: name, flags_state, max_mds }: MdsMap): string | undefined {
   if (!flags_state.joinable)
     return `was failed (ceph fs fail); ceph fs set ${name} joinable true restores it`;
@@ -118,8 +128,8 @@ export function takenAway({ fs_name: name, flags_state, max_mds }: MdsMap): stri
 }
 
 /**
- * Creates a file system on two empty pools; succeeds if it exists with these pools. `EINVAL` if a pool is not empty or belongs to another
- * file system, `ENOENT` if a pool does not exist.
+ * Creates a file system on two empty pools; succeeds if it exists with these pools. `EINVAL` if a
+ * pool is not empty or belongs to another file system, `ENOENT` if a pool does not exist.
  */
 export async function newFilesystem(
   ceph: Ceph,
@@ -129,14 +139,18 @@ export async function newFilesystem(
   await ceph.command({ prefix: "fs new", fs_name, ...pools });
 }
 
-/** Adds a data pool to a file system. `EINVAL` if it already has the pool, or the pool belongs to another file system. */
+/**
+ * Adds a data pool to a file system. `EINVAL` if it already has the pool, or the pool belongs to
+ * another file system.
+ */
 export async function addDataPool(ceph: Ceph, fs_name: string, pool: string): Promise<void> {
   await ceph.command({ prefix: "fs add_data_pool", fs_name, pool });
 }
 
 /**
- * Sets an option of a file system. Setting `max_mds` also puts a failed file system back into service. Since 20.2: `EPERM` if `max_mds`
- * changes while an MDS has a health warning, unless `isSure`.
+ * Sets an option of a file system. Setting `max_mds` also puts a failed file system back into
+ * service. Since 20.2: `EPERM` if `max_mds` changes while an MDS has a health warning, unless
+ * `isSure`.
  */
 export async function setFilesystem(
   ceph: Ceph,
@@ -154,7 +168,10 @@ export async function setFilesystem(
   });
 }
 
-/** Allows several file systems. This is the default in clusters created by a supported version, but may have been disabled. */
+/**
+ * Allows several file systems. This is the default in clusters created by a supported version, but
+ * may have been disabled.
+ */
 export async function allowSeveralFilesystems(ceph: Ceph): Promise<void> {
   await ceph.command({
     prefix: "fs flag set",
@@ -169,7 +186,10 @@ export async function failFilesystem(permit: Permit, fs_name: string): Promise<v
   await permit.command({ prefix: "fs fail", fs_name, yes_i_really_mean_it: true });
 }
 
-/** Removes a file system permanently; its pools stay. `EINVAL` if an MDS serves it; succeeds if it does not exist. */
+/**
+ * Removes a file system permanently; its pools stay. `EINVAL` if an MDS serves it; succeeds if it
+ * does not exist.
+ */
 export async function removeFilesystem(permit: Permit, fs_name: string): Promise<void> {
   await permit.command({ prefix: "fs rm", fs_name, yes_i_really_mean_it: true });
 }

@@ -45,8 +45,8 @@ export function healthDetail(ceph: Ceph): Promise<HealthReport> {
 }
 
 /**
- * Mutes a health check, whether or not it is currently raised. With `sticky` the mute survives when the check clears and returns. Example
- * of `ttl`: `1h`.
+ * Mutes a health check, whether or not it is currently raised. With `sticky` the mute survives when
+ * the check clears and returns. Example of `ttl`: `1h`.
  */
 export async function muteHealth(
   ceph: Ceph,

@@ -41,7 +41,10 @@ export interface MgrModules {
   readonly always_on_modules: readonly string[];
   /** Since Ceph 19. */
   readonly force_disabled_modules?: readonly string[];
-  /** Also lists modules that an earlier mgr or the initial configuration enabled, even if the active mgr does not have them. */
+  /**
+   * Also lists modules that an earlier mgr or the initial configuration enabled, even if the active
+   * mgr does not have them.
+   */
   readonly enabled_modules: readonly string[];
   readonly disabled_modules: readonly MgrModule[];
 }
@@ -50,12 +53,18 @@ export function mgrStat(ceph: Ceph): Promise<MgrStat> {
   return ceph.command({ prefix: "mgr stat" });
 }
 
-/** Milliseconds since the mons have dropped or chosen an active mgr; `now` is in milliseconds since 1970. */
+/**
+ * Milliseconds since the mons have dropped or chosen an active mgr; `now` is in milliseconds
+ * since 1970.
+ */
 export async function sinceMgrChange(ceph: Ceph, now: number): Promise<number> {
   return now - (parseStamp((await mgrDump(ceph)).active_change) ?? 0);
 }
 
-/** Removes a mgr from the map. If it was active, the MDSs drop it as a client, and a standby takes over. An unknown name is no error. */
+/**
+ * Removes a mgr from the map. If it was active, the MDSs drop it as a client, and a standby takes
+ * over. An unknown name is no error.
+ */
 export async function failMgr(ceph: Ceph, who: string): Promise<void> {
   await ceph.command({ prefix: "mgr fail", who });
 }
@@ -65,7 +74,9 @@ export function mgrDump(ceph: Ceph): Promise<MgrMap> {
   return ceph.command({ prefix: "mgr dump" });
 }
 
-/** The answer is as long as that of `mgrDump`; `clusterStatus` also contains the enabled modules. */
+/**
+ * The answer is as long as that of `mgrDump`; `clusterStatus` also contains the enabled modules.
+ */
 export function mgrModules(ceph: Ceph): Promise<MgrModules> {
   return ceph.command({ prefix: "mgr module ls" });
 }

@@ -74,7 +74,10 @@ export async function removeMon(ceph: Ceph, name: string): Promise<void> {
   await ceph.command({ prefix: "mon rm", name });
 }
 
-/** Changes a mon's addresses in the monmap. The mon then restarts by itself. `ENOENT` if the monmap does not contain it. */
+/**
+ * Changes a mon's addresses in the monmap. The mon then restarts by itself. `ENOENT` if the monmap
+ * does not contain it.
+ */
 export async function setMonAddresses(ceph: Ceph, name: string, addrs: string): Promise<void> {
   await ceph.command({ prefix: "mon set-addrs", name, addrs });
 }
@@ -87,7 +90,10 @@ export async function electByConnectivity(ceph: Ceph): Promise<void> {
   await ceph.command({ prefix: "mon set election_strategy", strategy: "connectivity" });
 }
 
-/** Enables stretch mode, and gives every pool the rule and four copies. `EINVAL` if mons, CRUSH or pools do not allow it. */
+/**
+ * Enables stretch mode, and gives every pool the rule and four copies. `EINVAL` if mons, CRUSH or
+ * pools do not allow it.
+ */
 export async function enableStretchMode(
   ceph: Ceph,
   { tiebreaker, rule, domain }: Record<"tiebreaker" | "rule" | "domain", string>,
@@ -112,7 +118,10 @@ interface MonSession {
   readonly addrs: AddressVector;
 }
 
-/** Milliseconds after an election until every kernel client has a session again: it pauses up to 30 s between two attempts. */
+/**
+ * Milliseconds after an election until every kernel client has a session again: it pauses up to
+ * 30 s between two attempts.
+ */
 export const reconnectMs = 35_000;
 
 /** The connection of a client to a mon. Every mount has one. */
@@ -122,13 +131,16 @@ export interface ClientSession {
   /** Without the port; one of IPv6 is in brackets. */
   readonly address: string;
   /**
-   * Whether it uses the older protocol (v1). Only kernel clients insist on it: librados changes to msgr2 by itself, and its address has the
-   * type `any`. That of a kernel client has the type `none` in its first session, and `v1` in later ones.
+   * Whether it uses the older protocol (v1). Only kernel clients insist on it: librados changes to
+   * msgr2 by itself, and its address has the type `any`. That of a kernel client has the type
+   * `none` in its first session, and `v1` in later ones.
    */
   readonly usesMsgr1: boolean;
 }
 
-/** The sessions of clients with these mons. They are complete only `reconnectMs` after an election. */
+/**
+ * The sessions of clients with these mons. They are complete only `reconnectMs` after an election.
+ */
 export async function clientSessions(
   ceph: Ceph,
   mons: readonly string[],
@@ -149,7 +161,10 @@ export async function clientSessions(
     });
 }
 
-/** Clients that are connected to these mons with the older protocol, such as `client.csi-rbd-node at 10.0.0.7`. */
+/**
+ * Clients that are connected to these mons with the older protocol, such as
+ * `client.csi-rbd-node at 10.0.0.7`.
+ */
 export async function clientsOfMsgr1(ceph: Ceph, mons: readonly string[]): Promise<string[]> {
   const old = (await clientSessions(ceph, mons)).filter(({ usesMsgr1 }) => usesMsgr1);
   return [...new Set(old.map(({ user, address }) => `${user || "a client"} at ${address}`))].sort();

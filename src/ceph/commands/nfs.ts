@@ -2,7 +2,8 @@ import type { Ceph } from "../ceph.ts";
 import { omapKeys } from "./object.ts";
 import { inClient, type RbdPlace } from "./rbd.ts";
 
-// The servers of one NFS cluster share the objects of a RADOS namespace. All functions throw `EAGAIN` if no OSD serves the pool.
+// The servers of one NFS cluster share the objects of a RADOS namespace. All functions throw
+// `EAGAIN` if no OSD serves the pool.
 
 /** The pool, and the RADOS namespace, whose name is the id of the NFS cluster. */
 export type NfsPlace = RbdPlace;
@@ -18,14 +19,20 @@ export const nfsConfigUrl = (place: NfsPlace): string => urlOf(place, configObje
 const exists = async (ceph: Ceph, { pool, namespace }: NfsPlace, object: string) =>
   (await omapKeys(ceph, pool, object, namespace)) !== undefined;
 
-/** Creates the object for exports if it is missing. Servers need it to start, and by it `ceph nfs` knows the cluster. */
+/**
+ * Creates the object for exports if it is missing. Servers need it to start, and by it `ceph nfs`
+ * knows the cluster.
+ */
 export async function ensureNfsConfig(ceph: Ceph, place: NfsPlace): Promise<void> {
   const objname = configObject(place);
   if (!(await exists(ceph, place, objname)))
     await inClient(ceph, { prefix: "nfs config create", ...place, objname });
 }
 
-/** Removes an object that the configuration includes, and first the line that includes it. Does nothing if it does not exist. */
+/**
+ * Removes an object that the configuration includes, and first the line that includes it. Does
+ * nothing if it does not exist.
+ */
 export async function removeNfsInclude(
   ceph: Ceph,
   place: NfsPlace,
@@ -41,7 +48,10 @@ export async function removeNfsInclude(
   await inClient(ceph, { prefix: "rados rm", ...place, objname });
 }
 
-/** Removes a server from the grace database if it is there. After a restart, each server waits for all that the database lists. */
+/**
+ * Removes a server from the grace database if it is there. After a restart, each server waits for
+ * all that the database lists.
+ */
 export async function removeGraceNode(ceph: Ceph, place: NfsPlace, node: string): Promise<void> {
   const nodes = await omapKeys(ceph, place.pool, "grace", place.namespace);
   if (nodes?.includes(node) === true)

@@ -6,7 +6,10 @@ export interface GatewayGroup {
   readonly group: string;
 }
 
-/** The names of the gateways that the mons know. `EINVAL` before Ceph 20, which has no such commands. */
+/**
+ * The names of the gateways that the mons know. `EINVAL` before Ceph 20, which has no such
+ * commands.
+ */
 export async function nvmeGateways(ceph: Ceph, group: GatewayGroup): Promise<string[]> {
   type Shown = {
     readonly "Created Gateways:"?: readonly {
@@ -38,7 +41,10 @@ export async function deleteNvmeGateway(
   await ceph.command({ prefix: "nvme-gw delete", id, ...group });
 }
 
-/** The image that this version of Ceph recommends. `ENOENT` unless a mgr has the module cephadm, enabled or not. */
+/**
+ * The image that this version of Ceph recommends. `ENOENT` unless a mgr has the module cephadm,
+ * enabled or not.
+ */
 export function defaultGatewayImage(ceph: Ceph): Promise<string> {
   return ceph.command({
     prefix: "config get",

@@ -9,7 +9,10 @@ export interface ObjectPlace {
   readonly acting_primary: number;
 }
 
-/** `osd map`: the OSD that serves an object, whether or not the object exists. It also depends on the object's RADOS namespace. */
+/**
+ * `osd map`: the OSD that serves an object, whether or not the object exists. It also depends on
+ * the object's RADOS namespace.
+ */
 export function objectPlace(
   ceph: Ceph,
   pool: string,
@@ -25,9 +28,9 @@ export function objectPlace(
 }
 
 /**
- * The keys of an object's omap; undefined if the object does not exist. Only for replicated pools: erasure-coded ones have no omaps. The
- * mons cannot read objects, so this asks the OSD that serves it with `tell osd.N getomap`, which Ceph's own tests use and every version
- * from 12 to 20 has.
+ * The keys of an object's omap; undefined if the object does not exist. Only for replicated pools:
+ * erasure-coded ones have no omaps. The mons cannot read objects, so this asks the OSD that serves
+ * it with `tell osd.N getomap`, which Ceph's own tests use and every version from 12 to 20 has.
  *
  * @throws CephError also `EAGAIN` if no OSD currently serves the object's PG
  */
@@ -67,7 +70,9 @@ async function ask(ceph: Ceph, osd: number, pool: string, object: string): Promi
   }
 }
 
-/** Removes objects of RADOS namespaces for a few seconds. Returns whether the namespaces are empty. */
+/**
+ * Removes objects of RADOS namespaces for a few seconds. Returns whether the namespaces are empty.
+ */
 export async function purgeNamespaces(
   permit: Permit,
   pool: string,
@@ -81,7 +86,9 @@ export async function purgeNamespaces(
   );
 }
 
-/** The names of all objects in a RADOS namespace. It waits for inactive PGs until its time limit. */
+/**
+ * The names of all objects in a RADOS namespace. It waits for inactive PGs until its time limit.
+ */
 export function listObjects(
   ceph: Ceph,
   pool: string,

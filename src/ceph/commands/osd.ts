@@ -28,7 +28,9 @@ export interface OsdMap {
   readonly pg_temp?: readonly { readonly pgid: string }[];
   /** Flags of buckets and single OSDs, by name: `{"node2": ["noout"]}`. */
   readonly crush_node_flags: Readonly<Record<string, readonly string[]>>;
-  /** Until when Ceph refuses one client, `10.0.0.1:0/1234`, or all with an address, `10.0.0.1:0/0`. */
+  /**
+   * Until when Ceph refuses one client, `10.0.0.1:0/1234`, or all with an address, `10.0.0.1:0/0`.
+   */
   readonly blocklist?: Readonly<Record<string, string>>;
   /** The same for networks: `cidr:10.0.0.0:0/24`. */
   readonly range_blocklist?: Readonly<Record<string, string>>;
@@ -85,13 +87,17 @@ export function osdMapAt(
   return unlessAbsent(ceph.command<OsdMap>({ prefix: "osd dump", epoch }, options));
 }
 
-/** Whether any OSD has had this id. If not, a disk with such an OSD is from before the mons lost their store, and no one has removed it. */
+/**
+ * Whether any OSD has had this id. If not, a disk with such an OSD is from before the mons lost
+ * their store, and no one has removed it.
+ */
 export const hasHadOsd = ({ max_osd }: OsdMap, id: number): boolean => id < max_osd;
 
 /**
- * When an epoch of the OSD map was created, in milliseconds since 1970; undefined if the mons no longer have it. They keep at least 500
- * epochs, and all since the PGs were last clean. (The map's `down_stamp` does not say when an OSD went down: an OSD that shuts down cleanly
- * keeps its old stamp.)
+ * When an epoch of the OSD map was created, in milliseconds since 1970; undefined if the mons no
+ * longer have it. They keep at least 500 epochs, and all since the PGs were last clean. (The map's
+ * `down_stamp` does not say when an OSD went down: an OSD that shuts down cleanly keeps its old
+ * stamp.)
  */
 export async function osdMapTime(
   ceph: Ceph,
@@ -153,7 +159,10 @@ export function metadataOfOsd(ceph: Ceph, id: number): Promise<OsdMetadata> {
   return ceph.command({ prefix: "osd metadata", id });
 }
 
-/** The details of Ceph's verdict on stopping OSDs: the affected PGs (`2.1a`, pool id first) by reason. Absent: no PGs. */
+/**
+ * The details of Ceph's verdict on stopping OSDs: the affected PGs (`2.1a`, pool id first) by
+ * reason. Absent: no PGs.
+ */
 export interface OsdStopReport {
   readonly unknown_pgs?: readonly string[];
   readonly bad_no_pool_pgs?: readonly string[];
@@ -191,8 +200,8 @@ export interface DestroyReport {
 }
 
 /**
- * Which of these OSDs can be destroyed without data loss. Requires an active mgr. `EBUSY` or `EAGAIN` if Ceph cannot confirm it for one of
- * them; `EIO` if the answer is not such a report.
+ * Which of these OSDs can be destroyed without data loss. Requires an active mgr. `EBUSY` or
+ * `EAGAIN` if Ceph cannot confirm it for one of them; `EIO` if the answer is not such a report.
  */
 export async function osdSafeToDestroy(ceph: Ceph, ids: readonly number[]): Promise<DestroyReport> {
   const command = { prefix: "osd safe-to-destroy", ids: ids.map(String) };
@@ -216,7 +225,8 @@ export async function markOsdsIn(ceph: Ceph, ids: readonly number[]): Promise<vo
 }
 
 /**
- * Removes an OSD's keys and its passphrase permanently, and keeps its id and its place in CRUSH for a new disk. Requires that the OSD is down.
+ * Removes an OSD's keys and its passphrase permanently, and keeps its id and its place in CRUSH for
+ * a new disk. Requires that the OSD is down.
  */
 export async function destroyOsd(permit: Permit, id: number): Promise<void> {
   await permit.command({ prefix: "osd destroy-actual", id, yes_i_really_mean_it: true });
@@ -234,13 +244,14 @@ export async function setPrimaryAffinity(ceph: Ceph, id: number, affinity: numbe
 
 /** Removes an OSD's id, key and CRUSH entry permanently. Requires that the OSD is down. */
 export async function purgeOsd(permit: Permit, id: number): Promise<void> {
-  // what the mgr sends for `osd purge`: the mons take that name for the beginning of their own command, and do not pass it on
+  // what the mgr sends for `osd purge`: the mons take that name for the beginning of their own
+  // command, and do not pass it on
   await permit.command({ prefix: "osd purge-actual", id, yes_i_really_mean_it: true });
 }
 
 /**
- * Sets the ratio at which OSDs count as nearfull, backfillfull or full: more than 0 and less than 1. `EINVAL` for 0 and 1, because Ceph
- * does not accept an integer as a fraction.
+ * Sets the ratio at which OSDs count as nearfull, backfillfull or full: more than 0 and less
+ * than 1. `EINVAL` for 0 and 1, because Ceph does not accept an integer as a fraction.
  */
 export async function setOsdRatio(
   ceph: Ceph,

@@ -9,8 +9,8 @@ export interface PgCount {
 }
 
 /**
- * The PGs as the active mgr knows them now; undefined while it waits for the first reports of OSDs. `ceph status` has only the mons' copy
- * of its last report, which may be that of a former mgr.
+ * The PGs as the active mgr knows them now; undefined while it waits for the first reports of OSDs.
+ * `ceph status` has only the mons' copy of its last report, which may be that of a former mgr.
  */
 export async function currentPgs(
   ceph: Ceph,
@@ -36,7 +36,10 @@ export interface PlacedPg {
 /** What stands in `up` and `acting` for a shard without an OSD. */
 export const noOsd = 2 ** 31 - 1;
 
-/** The PGs of an OSD that lack copies, or whose copies are not where CRUSH wants them. None if it is down. Requires an active mgr. */
+/**
+ * The PGs of an OSD that lack copies, or whose copies are not where CRUSH wants them. None if it is
+ * down. Requires an active mgr.
+ */
 export async function irregularPgsOn(
   ceph: Ceph,
   osd: number,
@@ -45,7 +48,10 @@ export async function irregularPgsOn(
   const command = { prefix: "pg ls-by-osd", osd, states: ["degraded", "undersized", "remapped"] };
   const asked = ceph.command<{
     readonly pg_ready?: boolean;
-    /** `avail_no_missing` has entries such as `3`, or `3(1)` for a shard; Ceph keeps it current only while the PG is degraded. */
+    /**
+     * `avail_no_missing` has entries such as `3`, or `3(1)` for a shard; Ceph keeps it current only
+     * while the PG is degraded.
+     */
     readonly pg_stats?: readonly (StuckPg & {
       readonly acting: readonly number[];
       readonly avail_no_missing: readonly string[];
@@ -71,7 +77,10 @@ export interface StuckPg {
   readonly state: string;
   /** When it got this state: `2026-01-31T12:00:00.123456+0000`. */
   readonly last_change?: string;
-  /** The OSDs that CRUSH has chosen for it, also those that have no copy yet. 2147483647 stands for a chunk without an OSD. */
+  /**
+   * The OSDs that CRUSH has chosen for it, also those that have no copy yet. 2147483647 stands for
+   * a chunk without an OSD.
+   */
   readonly up?: readonly number[];
 }
 
@@ -81,14 +90,17 @@ export function longUncleanPgs(ceph: Ceph, seconds: number): Promise<readonly St
 }
 
 /**
- * PGs that have been inactive or stale for this many seconds. All OSDs of a stale one are down, so it keeps its last state, which may be
- * `active`. Requires an active mgr.
+ * PGs that have been inactive or stale for this many seconds. All OSDs of a stale one are down, so
+ * it keeps its last state, which may be `active`. Requires an active mgr.
  */
 export function unservedPgs(ceph: Ceph, seconds: number): Promise<readonly StuckPg[]> {
   return stuckPgs(ceph, ["inactive", "stale"], seconds);
 }
 
-/** PGs that have had fewer OSDs than their pool's size for this many seconds. Requires an active mgr. */
+/**
+ * PGs that have had fewer OSDs than their pool's size for this many seconds. Requires an active
+ * mgr.
+ */
 export function undersizedPgs(ceph: Ceph, seconds: number): Promise<readonly StuckPg[]> {
   return stuckPgs(ceph, ["undersized"], seconds);
 }
@@ -109,7 +121,10 @@ async function stuckPgs(
 export interface InconsistentObject {
   /** Differences between its copies, such as `data_digest_mismatch`. They blame none of them. */
   readonly errors: readonly string[];
-  /** Its copies or chunks, each with its own errors, such as `read_error`. A scrub that is not deep computes no digests. */
+  /**
+   * Its copies or chunks, each with its own errors, such as `read_error`. A scrub that is not deep
+   * computes no digests.
+   */
   readonly shards: readonly {
     readonly osd: number;
     readonly errors: readonly string[];

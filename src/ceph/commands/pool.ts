@@ -2,14 +2,20 @@ import type { Ceph } from "../ceph.ts";
 import { unlessAbsent } from "../or-undefined.ts";
 import type { Permit } from "../permit.ts";
 
-/** A pool, as in `osd dump` and `osd pool ls detail`; the id is `pool` in the former and `pool_id` in the latter. */
+/**
+ * A pool, as in `osd dump` and `osd pool ls detail`; the id is `pool` in the former and `pool_id`
+ * in the latter.
+ */
 export interface PoolDetail {
   readonly pool?: number;
   readonly pool_id?: number;
   readonly pool_name: string;
   /** Creation time: `2026-11-23T22:52:57.850453+0000`. */
   readonly create_time: string;
-  /** Comma-separated: `hashpspool`, `creating` until all its PGs exist, `full`, `full_quota`, `nodelete`… */
+  /**
+   * Comma-separated: `hashpspool`, `creating` until all its PGs exist, `full`, `full_quota`,
+   * `nodelete`…
+   */
   readonly flags_names: string;
   /** 1: replicated, 3: erasure coded. */
   readonly type: number;
@@ -53,7 +59,10 @@ export interface NewPool {
   readonly pgNumMin?: number;
 }
 
-/** A pool's settings by their names in `setPool`; unset ones are absent. `crush_rule` is the rule's name. */
+/**
+ * A pool's settings by their names in `setPool`; unset ones are absent. `crush_rule` is the rule's
+ * name.
+ */
 export type PoolSettings = Readonly<Record<string, string | number | boolean>>;
 
 /** A pool's usage as last reported to the mgr; some seconds old. */
@@ -96,7 +105,10 @@ export async function createPool(
   });
 }
 
-/** Removes a pool with all its data; succeeds if it does not exist. `EPERM` unless mon_allow_pool_delete is true. */
+/**
+ * Removes a pool with all its data; succeeds if it does not exist. `EPERM` unless
+ * mon_allow_pool_delete is true.
+ */
 export async function deletePool(permit: Permit, name: string): Promise<void> {
   await permit.command({
     prefix: "osd pool delete",
@@ -111,7 +123,10 @@ export function poolSettings(ceph: Ceph, pool: string): Promise<PoolSettings | u
   return unlessAbsent(ceph.command<PoolSettings>({ prefix: "osd pool get", pool, var: "all" }));
 }
 
-/** Sets an option of a pool. `EINVAL` if Ceph does not know the option or rejects the value. Confirms a size of 1 automatically. */
+/**
+ * Sets an option of a pool. `EINVAL` if Ceph does not know the option or rejects the value.
+ * Confirms a size of 1 automatically.
+ */
 export async function setPool(ceph: Ceph, pool: string, name: string, val: string): Promise<void> {
   const sure = name === "size" && Number(val) === 1 ? { yes_i_really_mean_it: true } : {};
   await ceph.command({ prefix: "osd pool set", pool, var: name, val, ...sure });

@@ -39,7 +39,10 @@ export interface MirrorInfo {
   readonly states: Readonly<Record<string, number>>;
 }
 
-/** A schedule of mirror snapshots, in Ceph's form: `1d`, and `14:00:00-05:00` or, from Ceph 21 on, `1970-01-01 19:00:00` in UTC. */
+/**
+ * A schedule of mirror snapshots, in Ceph's form: `1d`, and `14:00:00-05:00` or, from Ceph 21 on,
+ * `1970-01-01 19:00:00` in UTC.
+ */
 export interface MirrorSchedule {
   readonly interval: string;
   readonly start_time: string | null;
@@ -71,8 +74,9 @@ export async function setMirrorMode(
 }
 
 /**
- * Sets a mode that mirrors no image. In the mode `pool`, Ceph disables the mirroring of each image, and the peer then deletes its copies; in
- * the mode `image` it refuses. `disabled` also fails with `EBUSY` while there are peers, and with `EINVAL` while a namespace is mirrored.
+ * Sets a mode that mirrors no image. In the mode `pool`, Ceph disables the mirroring of each image,
+ * and the peer then deletes its copies; in the mode `image` it refuses. `disabled` also fails with
+ * `EBUSY` while there are peers, and with `EINVAL` while a namespace is mirrored.
  */
 export async function endMirrorMode(
   permit: Permit,
@@ -96,8 +100,9 @@ export async function setRemoteNamespace(
 }
 
 /**
- * Connects to the cluster of a token, and adds it as a peer; with `rx-tx` also this cluster as a peer there. `timedOut` if it does not
- * answer; `ENOENT` if it has no pool of this name; `EINVAL` if the pool has another peer.
+ * Connects to the cluster of a token, and adds it as a peer; with `rx-tx` also this cluster as a
+ * peer there. `timedOut` if it does not answer; `ENOENT` if it has no pool of this name; `EINVAL`
+ * if the pool has another peer.
  */
 export async function importMirrorPeer(
   ceph: Ceph,
@@ -123,7 +128,10 @@ export async function setPeerAccess(
   );
 }
 
-/** Lets this cluster also copy from a `tx-only` peer, as the user `client_name`. An import changes neither of the two. */
+/**
+ * Lets this cluster also copy from a `tx-only` peer, as the user `client_name`. An import changes
+ * neither of the two.
+ */
 export async function receiveFromPeer(
   ceph: Ceph,
   pool: string,
@@ -143,7 +151,10 @@ export async function removeMirrorPeer(permit: Permit, pool: string, uuid: strin
   await inClient(permit, { prefix: "rbd mirror peer rm", pool, namespace: "", uuid });
 }
 
-/** Removes the addresses and the key of a peer from the mons, which needs no OSD. The pool still lists the peer. */
+/**
+ * Removes the addresses and the key of a peer from the mons, which needs no OSD. The pool still
+ * lists the peer.
+ */
 export async function removePeerAccess(
   permit: Permit,
   poolId: number,
@@ -155,7 +166,10 @@ export async function removePeerAccess(
 const levelOf = ({ pool, namespace }: RbdPlace) =>
   namespace === "" ? `${pool}/` : `${pool}/${namespace}/`;
 
-/** The schedules of exactly this pool or namespace, from the mgr: not those that it inherits, nor those of its images. */
+/**
+ * The schedules of exactly this pool or namespace, from the mgr: not those that it inherits, nor
+ * those of its images.
+ */
 export async function mirrorSchedules(
   ceph: Ceph,
   place: RbdPlace,

@@ -4,8 +4,8 @@ import { orUndefined, unlessAbsent } from "../or-undefined.ts";
 import type { Permit } from "../permit.ts";
 import { omapKeys } from "./object.ts";
 
-// RBD has no commands of mons or mgrs for namespaces and snapshots: its clients change the objects of a pool by themselves. All functions
-// throw `EAGAIN` if no OSD serves the pool.
+// RBD has no commands of mons or mgrs for namespaces and snapshots: its clients change the objects
+// of a pool by themselves. All functions throw `EAGAIN` if no OSD serves the pool.
 
 /** The place of RBD images: a pool, and a RADOS namespace in it. */
 export interface RbdPlace {
@@ -20,7 +20,10 @@ export interface RbdContents {
   readonly groups: readonly string[];
 }
 
-/** Objects in which RBD and its CSI driver store their metadata, and which RBD leaves behind when it removes a namespace. */
+/**
+ * Objects in which RBD and its CSI driver store their metadata, and which RBD leaves behind when it
+ * removes a namespace.
+ */
 const leftovers: readonly string[] = [
   ...[
     "rbd_info",
@@ -47,7 +50,8 @@ export async function inClient<T = void>(ceph: Ceph, command: CephCommand): Prom
 }
 
 /**
- * Whether RBD knows the namespace, and can create images in it. `incomplete`: a client stopped while it created or removed the namespace.
+ * Whether RBD knows the namespace, and can create images in it. `incomplete`: a client stopped
+ * while it created or removed the namespace.
  */
 export async function rbdNamespaceState(
   ceph: Ceph,
@@ -70,12 +74,18 @@ export async function createRbdNamespace(ceph: Ceph, place: RbdPlace): Promise<v
   await inClient(ceph, { prefix: "rbd namespace create", ...place });
 }
 
-/** Removes a namespace; succeeds if it does not exist. `EBUSY` while it contains images, also in the trash. */
+/**
+ * Removes a namespace; succeeds if it does not exist. `EBUSY` while it contains images, also in the
+ * trash.
+ */
 export async function removeRbdNamespace(permit: Permit, place: RbdPlace): Promise<void> {
   await unlessAbsent(inClient(permit, { prefix: "rbd namespace remove", ...place }));
 }
 
-/** Removes the metadata objects that are left of a removed namespace: they would count as contents of the pool. */
+/**
+ * Removes the metadata objects that are left of a removed namespace: they would count as contents
+ * of the pool.
+ */
 export async function removeRbdLeftovers(permit: Permit, place: RbdPlace): Promise<void> {
   for (const objname of leftovers)
     if ((await omapKeys(permit, place.pool, objname, place.namespace)) !== undefined)
@@ -92,8 +102,9 @@ export async function rbdContents(ceph: Ceph, place: RbdPlace): Promise<RbdConte
 }
 
 /**
- * Removes groups, and up to `atOnce` images with their snapshots. The mgr deletes the images in the background. An image stays for the next
- * call if something still needs it, such as a clone of one of its snapshots.
+ * Removes groups, and up to `atOnce` images with their snapshots. The mgr deletes the images in the
+ * background. An image stays for the next call if something still needs it, such as a clone of one
+ * of its snapshots.
  */
 export async function emptyRbdNamespace(
   permit: Permit,

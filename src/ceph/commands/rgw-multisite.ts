@@ -3,7 +3,8 @@ import { unlessAbsent } from "../or-undefined.ts";
 import type { Permit } from "../permit.ts";
 import { type RgwSite, type RgwZone, type RgwZoneGroup, radosgwAdmin } from "./rgw.ts";
 
-// The commands of radosgw-admin for realms with several zones. Names of zonegroups and zones are unique in a cluster, not in a realm.
+// The commands of radosgw-admin for realms with several zones. Names of zonegroups and zones are
+// unique in a cluster, not in a realm.
 
 /** The keys of a realm's system user, with which its zones sign their requests to each other. */
 export type SystemKeys = RgwZone["system_key"];
@@ -15,8 +16,8 @@ export const keyOptions = ({ access_key, secret_key }: SystemKeys) => ({
 });
 
 /**
- * Copies a realm with its current period from a gateway. It replaces the zonegroups of this cluster with those of the period, so their
- * uncommitted changes are lost.
+ * Copies a realm with its current period from a gateway. It replaces the zonegroups of this cluster
+ * with those of the period, so their uncommitted changes are lost.
  *
  * @throws CephError EACCES for wrong keys, ENOENT if the gateway's cluster has no such realm
  */
@@ -29,12 +30,18 @@ export async function pullRealm(
   await radosgwAdmin(ceph, "realm pull", { realm }, { url, ...keyOptions(keys) });
 }
 
-/** Removes a zone from this cluster, and leaves its pools. Their buckets cannot be opened without it. */
+/**
+ * Removes a zone from this cluster, and leaves its pools. Their buckets cannot be opened without
+ * it.
+ */
 export async function deleteZone(permit: Permit, site: RgwSite): Promise<void> {
   await radosgwAdmin(permit, "zone delete", site);
 }
 
-/** Removes a zonegroup from this cluster. Buckets name it by its id, so a new one of the same name does not serve them. */
+/**
+ * Removes a zonegroup from this cluster. Buckets name it by its id, so a new one of the same name
+ * does not serve them.
+ */
 export async function deleteZoneGroup(permit: Permit, site: Omit<RgwSite, "zone">): Promise<void> {
   await radosgwAdmin(permit, "zonegroup delete", site);
 }

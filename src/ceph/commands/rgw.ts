@@ -4,8 +4,9 @@ import { secretOptions } from "../exec/radosgw-admin.ts";
 import type { RgwUser } from "../gateway/users.ts";
 import { unlessAbsent } from "../or-undefined.ts";
 
-// The commands of radosgw-admin. Each of them fails with ENOENT without the pool .rgw.root, and waits without a limit for inactive PGs.
-// Commits and the commands about users and buckets create the missing pools of their zone.
+// The commands of radosgw-admin. Each of them fails with ENOENT without the pool .rgw.root, and
+// waits without a limit for inactive PGs. Commits and the commands about users and buckets create
+// the missing pools of their zone.
 
 export { rootPool } from "../exec/radosgw-admin.ts";
 
@@ -79,10 +80,16 @@ export interface RgwPeriod {
   readonly period_map: { readonly zonegroups: readonly RgwZoneGroup[] };
 }
 
-/** Options of radosgw-admin without their dashes: `true` is a flag, and `false` or undefined leaves one out. */
+/**
+ * Options of radosgw-admin without their dashes: `true` is a flag, and `false` or undefined leaves
+ * one out.
+ */
 export type RgwOptions = Readonly<Record<string, CephCommand[string]>>;
 
-/** Runs radosgw-admin with these words, such as `zone get`. The keys in `access-key` and `secret-key` appear in no log or plan. */
+/**
+ * Runs radosgw-admin with these words, such as `zone get`. The keys in `access-key` and
+ * `secret-key` appear in no log or plan.
+ */
 export function radosgwAdmin<T = unknown>(
   ceph: Ceph,
   words: string,

@@ -1,7 +1,10 @@
 import type { Ceph, CephCommand, CephCommandOptions } from "../ceph.ts";
 import { CephError, isCephError } from "../ceph-error.ts";
 
-/** Ceph's verdict on stopping daemons. `why` is its message, `answer` the JSON that came with it, if any. */
+/**
+ * Ceph's verdict on stopping daemons. `why` is its message, `answer` the JSON that came with it, if
+ * any.
+ */
 export type StopVerdict =
   | { readonly ok: true }
   | { readonly ok: false; readonly why: string; readonly answer?: unknown };
@@ -14,8 +17,9 @@ export const saysOkToStop = (answer: unknown): answer is { readonly osds?: unkno
   answer.ok_to_stop === true;
 
 /**
- * Runs one of the `ok-to-stop` commands. Success means yes, EBUSY no, EAGAIN that Ceph cannot tell now; any other error is thrown. `EIO` if
- * a success does not have the answer that `isConsent` expects: about mons and MDSs Ceph prints none.
+ * Runs one of the `ok-to-stop` commands. Success means yes, EBUSY no, EAGAIN that Ceph cannot tell
+ * now; any other error is thrown. `EIO` if a success does not have the answer that `isConsent`
+ * expects: about mons and MDSs Ceph prints none.
  */
 export async function stopVerdict(
   ceph: Ceph,

@@ -2,8 +2,8 @@ import type { Ceph, CephCommand } from "../ceph.ts";
 import { CephError, isCephError } from "../ceph-error.ts";
 import type { Permit } from "../permit.ts";
 
-// The mgr's module volumes implements these commands. EINVAL if no mgr has the module or has loaded it yet. They require an active rank:
-// without one they wait until they time out.
+// The mgr's module volumes implements these commands. EINVAL if no mgr has the module or has loaded
+// it yet. They require an active rank: without one they wait until they time out.
 
 /** The default group of the CSI driver for its volumes; every CephFilesystem gets it. */
 export const csiGroup = "csi";
@@ -19,8 +19,9 @@ export interface SubvolumeGroup {
 }
 
 /**
- * How a group's directories are distributed over ranks. Each number is a setting of its own: `export`, the rank of the whole group, has
- * priority; -1 means no pin. `distributed` is 1 or 0, `random` a probability.
+ * How a group's directories are distributed over ranks. Each number is a setting of its own:
+ * `export`, the rank of the whole group, has priority; -1 means no pin. `distributed` is 1 or 0,
+ * `random` a probability.
  */
 export type GroupPins = Readonly<Record<"export" | "distributed" | "random", number>>;
 
@@ -34,7 +35,10 @@ export async function subvolumeGroups(ceph: Ceph, vol_name: string): Promise<str
   );
 }
 
-/** The names of the subvolumes in a group; without `group`, of those outside all groups. `ENOENT` if the group does not exist. */
+/**
+ * The names of the subvolumes in a group; without `group`, of those outside all groups. `ENOENT` if
+ * the group does not exist.
+ */
 export async function subvolumes(
   ceph: Ceph,
   vol_name: string,
@@ -62,8 +66,8 @@ export async function subvolumeSnapshots(
 }
 
 /**
- * Removes a snapshot; succeeds if it does not exist. `EAGAIN` while it is being cloned. With the last snapshot Ceph also removes a deleted
- * subvolume that it had retained for its snapshots.
+ * Removes a snapshot; succeeds if it does not exist. `EAGAIN` while it is being cloned. With the
+ * last snapshot Ceph also removes a deleted subvolume that it had retained for its snapshots.
  */
 export async function removeSubvolumeSnapshot(
   permit: Permit,
@@ -83,8 +87,8 @@ export async function removeSubvolumeSnapshot(
 }
 
 /**
- * Removes a subvolume with its files; succeeds if it does not exist. `ENOTEMPTY` while it has snapshots, `EAGAIN` while Ceph is still
- * cloning it from one.
+ * Removes a subvolume with its files; succeeds if it does not exist. `ENOTEMPTY` while it has
+ * snapshots, `EAGAIN` while Ceph is still cloning it from one.
  */
 export async function removeSubvolume(
   permit: Permit,
@@ -95,7 +99,10 @@ export async function removeSubvolume(
   await ask(permit, { prefix: "fs subvolume rm", vol_name, group_name, sub_name, force: true });
 }
 
-/** A group; undefined if the group or the file system does not exist. `EIO` if the answer does not contain the group. */
+/**
+ * A group; undefined if the group or the file system does not exist. `EIO` if the answer does not
+ * contain the group.
+ */
 export async function subvolumeGroup(
   ceph: Ceph,
   vol_name: string,
@@ -116,7 +123,10 @@ export async function subvolumeGroup(
   }
 }
 
-/** Creates a group; for an existing one only the quota is changed. `EINVAL` if the pool is not a data pool of the file system. */
+/**
+ * Creates a group; for an existing one only the quota is changed. `EINVAL` if the pool is not a
+ * data pool of the file system.
+ */
 export async function createSubvolumeGroup(
   ceph: Ceph,
   vol_name: string,
@@ -144,8 +154,8 @@ export async function resizeSubvolumeGroup(
 }
 
 /**
- * How a group is pinned. A client reads it from the group's directory, because neither mons nor mgrs know it. `ENOENT` if there is no
- * group.
+ * How a group is pinned. A client reads it from the group's directory, because neither mons nor
+ * mgrs know it. `ENOENT` if there is no group.
  */
 export async function subvolumeGroupPins(
   ceph: Ceph,
@@ -174,7 +184,10 @@ export async function pinSubvolumeGroup(
   });
 }
 
-/** Removes a group; succeeds if it does not exist. `ENOTEMPTY` if it contains subvolumes, or snapshots of deleted ones. */
+/**
+ * Removes a group; succeeds if it does not exist. `ENOTEMPTY` if it contains subvolumes, or
+ * snapshots of deleted ones.
+ */
 export async function removeSubvolumeGroup(
   permit: Permit,
   vol_name: string,

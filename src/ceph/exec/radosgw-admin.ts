@@ -2,8 +2,9 @@ import type { ExecResult } from "../../kube/index.ts";
 import { decodeAnswer } from "../answer.ts";
 import type { CephCommand, CephIdentity } from "../ceph.ts";
 
-// Realms, zones and the first user of RGW have no commands of mons or mgrs, and no API before an RGW runs. So a command such as
-// `{ prefix: "radosgw-admin zone get", "rgw-zone": "a" }`, with the target `client`, runs that program.
+// Realms, zones and the first user of RGW have no commands of mons or mgrs, and no API before an
+// RGW runs. So a command such as `{ prefix: "radosgw-admin zone get", "rgw-zone": "a" }`, with the
+// target `client`, runs that program.
 
 /** Whether the program radosgw-admin runs this command. */
 export const isRadosgwAdmin = ({ prefix }: CephCommand): boolean =>
@@ -13,8 +14,9 @@ export const isRadosgwAdmin = ({ prefix }: CephCommand): boolean =>
 export const rootPool = ".rgw.root";
 
 /**
- * Fails with ENOENT if the pool is missing, which radosgw-admin would create even to read. Whatever starts the program sends this directly
- * before: what a pass has seen may be old, after a pause or during a deletion.
+ * Fails with ENOENT if the pool is missing, which radosgw-admin would create even to read. Whatever
+ * starts the program sends this directly before: what a pass has seen may be old, after a pause or
+ * during a deletion.
  */
 export const rootPoolCheck: Readonly<CephCommand> = {
   prefix: "osd pool get",
@@ -25,7 +27,10 @@ export const rootPoolCheck: Readonly<CephCommand> = {
 /** Options whose values are the keys of S3 users. */
 export const secretOptions: readonly string[] = ["access-key", "secret-key"];
 
-/** The command line and the additional environment for a command. Keys are in the environment, which process lists do not show. */
+/**
+ * The command line and the additional environment for a command. Keys are in the environment, which
+ * process lists do not show.
+ */
 export function radosgwAdminCall(
   { user, key, monHost }: CephIdentity,
   { prefix, ...options }: CephCommand,

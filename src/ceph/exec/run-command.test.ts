@@ -16,7 +16,10 @@ const identity: CephIdentity = {
   key: "SECRET",
 };
 
-/** Stands in for Ceph's Python modules. `status` is answered with the time limits of all connections so far. */
+/**
+ * Stands in for Ceph's Python modules. `status` is answered with the time limits of all connections
+ * so far.
+ */
 const modules = `
 import json, sys, threading, types
 limits = []

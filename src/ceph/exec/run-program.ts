@@ -1,7 +1,10 @@
 import { spawn } from "node:child_process";
 import type { ExecResult } from "../../kube/index.ts";
 
-/** Runs a program on this machine and waits until it exits. Rejects if it cannot be started. Killed if `signal` aborts. */
+/**
+ * Runs a program on this machine and waits until it exits. Rejects if it cannot be started. Killed
+ * if `signal` aborts.
+ */
 export type RunProgram = (
   program: {
     readonly command: readonly string[];

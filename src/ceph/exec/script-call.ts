@@ -15,13 +15,19 @@ import {
 /** A line of the script's output. */
 export type ScriptAnswer = CephAnswer & { readonly connected: boolean };
 
-/** The program that sends commands to Ceph, or runs them as a client, wherever Ceph's Python modules are. */
+/**
+ * The program that sends commands to Ceph, or runs them as a client, wherever Ceph's Python modules
+ * are.
+ */
 export const script = pythonProgram("run_command");
 
 /** The command that runs it on this machine. */
 export const scriptProgram: readonly string[] = ["python3", "-c", script];
 
-/** A command as the script reads it. It contains the key, so it belongs on standard input, where process lists do not show it. */
+/**
+ * A command as the script reads it. It contains the key, so it belongs on standard input, where
+ * process lists do not show it.
+ */
 export function scriptRequest(
   identity: CephIdentity,
   command: CephCommand,
@@ -49,7 +55,8 @@ function targetOf(
       check: encodeCommand(rootPoolCheck),
       ...radosgwAdminCall(identity, command),
     };
-  // Python's librados cannot list what a scrub has found; the program `rados` takes the same options as radosgw-admin
+  // Python's librados cannot list what a scrub has found; the program `rados` takes the same
+  // options as radosgw-admin
   if (command.prefix === "rados list-inconsistent-obj") {
     const call = radosgwAdminCall(identity, { prefix: command.prefix });
     return {

@@ -7,8 +7,8 @@ import { type ScriptAnswer, script } from "./script-call.ts";
 /** One process of `run_command.py` in a mon's Pod. */
 export interface ScriptSession {
   /**
-   * Sends a request, and waits for the answer with its id. If `givenUp` aborts first, the session is retired, because only the end of the
-   * process ends a call into librados.
+   * Sends a request, and waits for the answer with its id. If `givenUp` aborts first, the session
+   * is retired, because only the end of the process ends a call into librados.
    *
    * @throws CephError `unreachable` if the session ends first
    */

@@ -15,9 +15,10 @@ export interface SessionConnectorOptions {
 }
 
 /**
- * Connects to clusters through their mon Pods, for an operator that cannot reach the mons' addresses, such as one on a laptop. All commands
- * for a cluster share one `exec` session, whose Python process sends the same requests to Ceph as the librados transport. After a command
- * without an answer, later ones use a new session in another Pod.
+ * Connects to clusters through their mon Pods, for an operator that cannot reach the mons'
+ * addresses, such as one on a laptop. All commands for a cluster share one `exec` session, whose
+ * Python process sends the same requests to Ceph as the librados transport. After a command without
+ * an answer, later ones use a new session in another Pod.
  */
 export function createSessionConnector(options: SessionConnectorOptions): CephConnector {
   return createConnectionCache((identity) => connect(options, identity));

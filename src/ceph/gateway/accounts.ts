@@ -4,12 +4,18 @@ import { askAdminOps } from "./admin-ops.ts";
 import { askGateway, type Gateway, unlessRefused } from "./gateway.ts";
 import { elementsOf, parseXml, textOf } from "./xml.ts";
 
-/** An account of an object store, which owns the buckets of its users. Ceph has them from version 19 on. */
+/**
+ * An account of an object store, which owns the buckets of its users. Ceph has them from version 19
+ * on.
+ */
 export interface RgwAccount {
   /** `RGW` and 17 digits. */
   readonly id: string;
   readonly name: string;
-  /** Any text that no other account or user has; empty without one. In a change, undefined leaves it as it is. */
+  /**
+   * Any text that no other account or user has; empty without one. In a change, undefined leaves it
+   * as it is.
+   */
   readonly email?: string | undefined;
 }
 
@@ -32,7 +38,9 @@ export function getAccount(
   );
 }
 
-/** Creates an account. Refused with `AccountAlreadyExists` if another one has its id or its name. */
+/**
+ * Creates an account. Refused with `AccountAlreadyExists` if another one has its id or its name.
+ */
 export async function createAccount(
   ceph: Ceph,
   gateway: Gateway,
@@ -46,7 +54,10 @@ export async function createAccount(
   });
 }
 
-/** Gives an account another name or email. Refused with `BucketAlreadyExists` if another account has it. */
+/**
+ * Gives an account another name or email. Refused with `BucketAlreadyExists` if another account has
+ * it.
+ */
 export async function renameAccount(
   ceph: Ceph,
   gateway: Gateway,
@@ -60,7 +71,10 @@ export async function renameAccount(
   });
 }
 
-/** The ids of an account's first 100 users, without its root users. `root` has the keys of one of those: Admin Ops cannot list them. */
+/**
+ * The ids of an account's first 100 users, without its root users. `root` has the keys of one of
+ * those: Admin Ops cannot list them.
+ */
 export async function listAccountUsers(ceph: Ceph, root: Gateway): Promise<string[]> {
   const request = {
     prefix: "iam user ls",
@@ -73,7 +87,10 @@ export async function listAccountUsers(ceph: Ceph, root: Gateway): Promise<strin
   );
 }
 
-/** Removes an account, if it exists. Refused with `BucketNotEmpty` while it has users, and with `BucketAlreadyExists` while it has buckets. */
+/**
+ * Removes an account, if it exists. Refused with `BucketNotEmpty` while it has users, and with
+ * `BucketAlreadyExists` while it has buckets.
+ */
 export async function removeAccount(permit: Permit, gateway: Gateway, id: string): Promise<void> {
   await unlessRefused(
     askAdminOps(permit, gateway, {

@@ -31,7 +31,10 @@ export function quotaParameters({
   return { quota: "", enabled, "max-size": max_size, "max-objects": max_objects };
 }
 
-/** Like `askGateway`, for Admin Ops. Its parameters arrive as they are given, also with + and %, which Ceph 20 decodes twice. */
+/**
+ * Like `askGateway`, for Admin Ops. Its parameters arrive as they are given, also with + and %,
+ * which Ceph 20 decodes twice.
+ */
 export async function askAdminOps<T = unknown>(
   ceph: Ceph,
   gateway: Gateway,

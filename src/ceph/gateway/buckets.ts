@@ -12,9 +12,14 @@ export interface RgwBucket {
   readonly bucket_quota: RgwQuota;
   /** Tells it from other buckets that have had its name. Unlike its `id`, it never changes. */
   readonly marker: string;
-  /** Its placement, such as `fast`; with another storage class than STANDARD, `fast/COLD`. It never changes. */
+  /**
+   * Its placement, such as `fast`; with another storage class than STANDARD, `fast/COLD`. It never
+   * changes.
+   */
   readonly placement_rule?: string;
-  /** By category: `rgw.main` has the objects, and `rgw.multimeta` the uploads that are not complete. */
+  /**
+   * By category: `rgw.main` has the objects, and `rgw.multimeta` the uploads that are not complete.
+   */
   readonly usage: Readonly<Record<string, { readonly num_objects: number }>>;
 }
 
@@ -23,7 +28,10 @@ export function objectsIn({ usage }: RgwBucket): number {
   return Object.values(usage).reduce((sum, { num_objects }) => sum + num_objects, 0);
 }
 
-/** The name of a user's bucket for Admin Ops: `team/photos` for the user `team$bob`, because each tenant has its own names. */
+/**
+ * The name of a user's bucket for Admin Ops: `team/photos` for the user `team$bob`, because each
+ * tenant has its own names.
+ */
 export function bucketPath(bucket: string, uid: string): string {
   const [, tenant] = /^([^$]+)\$/.exec(uid) ?? [];
   return tenant === undefined ? bucket : `${tenant}/${bucket}`;
@@ -60,7 +68,9 @@ export function getBucket(
   );
 }
 
-/** Makes a user the owner of a bucket. Its objects keep their ACLs, so the user cannot read them. */
+/**
+ * Makes a user the owner of a bucket. Its objects keep their ACLs, so the user cannot read them.
+ */
 export async function linkBucket(
   permit: Permit,
   gateway: Gateway,
@@ -101,7 +111,10 @@ export async function purgeBucket(permit: Permit, gateway: Gateway, bucket: stri
   );
 }
 
-/** Where a bucket stores its objects. RGW takes what is missing from the bucket's owner, and then from the zone group. */
+/**
+ * Where a bucket stores its objects. RGW takes what is missing from the bucket's owner, and then
+ * from the zone group.
+ */
 export interface BucketPlace {
   readonly placement?: string | undefined;
   readonly storageClass?: string | undefined;
@@ -116,8 +129,9 @@ export function placeOf({
 }
 
 /**
- * Creates a bucket that belongs to the user of `owner`. Refused with `BucketAlreadyExists`, `InvalidBucketName`, `TooManyBuckets`, or
- * `InvalidLocationConstraint` for a place that the zone lacks; Ceph 18 says `InvalidArgument` for a storage class.
+ * Creates a bucket that belongs to the user of `owner`. Refused with `BucketAlreadyExists`,
+ * `InvalidBucketName`, `TooManyBuckets`, or `InvalidLocationConstraint` for a place that the zone
+ * lacks; Ceph 18 says `InvalidArgument` for a storage class.
  */
 export async function createBucket(
   ceph: Ceph,
@@ -138,7 +152,10 @@ export async function createBucket(
   });
 }
 
-/** A document of a bucket that only its owner can read and write: the policy is JSON, the lifecycle XML. */
+/**
+ * A document of a bucket that only its owner can read and write: the policy is JSON, the lifecycle
+ * XML.
+ */
 export type BucketDocument = "policy" | "lifecycle";
 
 /** The policy, parsed, or the text of the lifecycle; undefined if the bucket has none. */

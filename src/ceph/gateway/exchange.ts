@@ -19,7 +19,10 @@ export type HttpAnswer =
   | { readonly status: number; readonly body: string }
   | { readonly failure: string };
 
-/** Signs the command of `askGateway` at the time `now`, sends it with `send`, and returns or throws what `askGateway` promises. */
+/**
+ * Signs the command of `askGateway` at the time `now`, sends it with `send`, and returns or throws
+ * what `askGateway` promises.
+ */
 export async function exchange(
   command: CephCommand,
   {
@@ -99,7 +102,10 @@ async function signed(
   };
 }
 
-/** A field of an error, which is JSON from Admin Ops and XML from S3 and SNS; empty if it is missing, as in the page of a proxy. */
+/**
+ * A field of an error, which is JSON from Admin Ops and XML from S3 and SNS; empty if it is
+ * missing, as in the page of a proxy.
+ */
 function fieldOf(body: string, name: string): string {
   try {
     const value = body.startsWith("<")

@@ -10,20 +10,27 @@ export interface Gateway extends GatewayAccess {
 /** A request of Admin Ops, S3, IAM or SNS. */
 export interface GatewayRequest
   extends Pick<CephCommandOptions, "secretArguments" | "signal" | "timeoutMs"> {
-  /** Its name in logs, plans and the simulation, such as `rgw user create`. Only names that end in `get` or `ls` count as reads. */
+  /**
+   * Its name in logs, plans and the simulation, such as `rgw user create`. Only names that end in
+   * `get` or `ls` count as reads.
+   */
   readonly prefix: string;
   readonly method: "GET" | "PUT" | "POST" | "DELETE";
   /** Not encoded, such as `/admin/user` or `/my-bucket`. */
   readonly path: string;
-  /** The query; for `POST /`, which is IAM or SNS, the form. A subresource such as `?policy` has the value "". `x-amz-…` are headers. */
+  /**
+   * The query; for `POST /`, which is IAM or SNS, the form. A subresource such as `?policy` has the
+   * value "". `x-amz-…` are headers.
+   */
   readonly parameters?: Readonly<Record<string, string | number | boolean | undefined>>;
   /** JSON or XML. */
   readonly body?: string;
 }
 
 /**
- * Sends a request as a command of `ceph`, so that everything that guards, plans or interrupts commands covers it. Returns the body of the
- * answer, parsed if it is JSON. In a plan, each change is answered with "".
+ * Sends a request as a command of `ceph`, so that everything that guards, plans or interrupts
+ * commands covers it. Returns the body of the answer, parsed if it is JSON. In a plan, each change
+ * is answered with "".
  *
  * @throws CephError `unreachable` or `timedOut` without an answer; else see `refusalCode`
  */
@@ -47,7 +54,10 @@ const errnoOfStatus: Readonly<Record<number, CephErrno>> = {
   503: "EAGAIN",
 };
 
-/** The error for an answer with an HTTP status other than 2xx. `code` is RGW's, such as `NoSuchUser`. */
+/**
+ * The error for an answer with an HTTP status other than 2xx. `code` is RGW's, such as
+ * `NoSuchUser`.
+ */
 export function gatewayRefusal(
   prefix: string,
   status: number,
@@ -66,7 +76,10 @@ export function refusalCode(error: unknown): string | undefined {
     : undefined;
 }
 
-/** The answer; undefined if RGW refuses with one of these codes. A bare 404 does not count: it may come from a proxy. */
+/**
+ * The answer; undefined if RGW refuses with one of these codes. A bare 404 does not count: it may
+ * come from a proxy.
+ */
 export async function unlessRefused<T>(
   answer: Promise<T>,
   ...codes: readonly string[]

@@ -5,7 +5,9 @@ import { element, elementsOf, parseXml, writeXml, type XmlElement } from "./xml.
 
 const placeOf = (bucket: string) => ({ path: `/${bucket}`, parameters: { lifecycle: "" } });
 
-/** The elements `Rule` of a bucket's lifecycle, which only its owner can read; empty if it has none. */
+/**
+ * The elements `Rule` of a bucket's lifecycle, which only its owner can read; empty if it has none.
+ */
 export async function getLifecycle(
   ceph: Ceph,
   owner: Gateway,
@@ -20,7 +22,10 @@ export async function getLifecycle(
   return xml === undefined ? [] : elementsOf(parseXml(xml), "Rule");
 }
 
-/** Replaces all rules; there must be at least one. RGW skips the elements that it does not know, and does not say so. */
+/**
+ * Replaces all rules; there must be at least one. RGW skips the elements that it does not know, and
+ * does not say so.
+ */
 export async function setLifecycle(
   permit: Permit,
   owner: Gateway,

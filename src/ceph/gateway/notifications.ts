@@ -69,7 +69,10 @@ export function parseNotifications(xml: string): RgwNotification[] {
   });
 }
 
-/** Whether RGW would show `wanted` as `shown`. It sorts filters, drops empty ones of keys, and cannot name one event that it accepts. */
+/**
+ * Whether RGW would show `wanted` as `shown`. It sorts filters, drops empty ones of keys, and
+ * cannot name one event that it accepts.
+ */
 export function isSameNotification(shown: RgwNotification, wanted: RgwNotification): boolean {
   const pairs = (rules: Rules) =>
     [...new Set(rules.map(({ name, value }) => JSON.stringify([name, value])))].sort();
@@ -106,7 +109,10 @@ export async function listNotifications(
   return parseNotifications(await askGateway<string>(ceph, owner, request));
 }
 
-/** Adds a notification, or replaces the one with its id and topic. Unlike S3, RGW keeps the others. Refuses unknown events as invalid. */
+/**
+ * Adds a notification, or replaces the one with its id and topic. Unlike S3, RGW keeps the others.
+ * Refuses unknown events as invalid.
+ */
 export async function setNotification(
   ceph: Ceph,
   owner: Gateway,

@@ -10,7 +10,10 @@ export type SendDirectly = (request: HttpRequest, signal: AbortSignal) => Promis
 /** Each renewal of a certificate adds a set. */
 const mostCertificateSets = 16;
 
-/** A sender that loads the public authorities once for each set of certificates, and not for each connection. */
+/**
+ * A sender that loads the public authorities once for each set of certificates, and not for each
+ * connection.
+ */
 export function createDirectSender(secureContextOf = createSecureContext): SendDirectly {
   // an agent reuses a connection whatever context has checked it, so each context needs its own
   const agents = new Map<string | undefined, Agent>();

@@ -23,7 +23,10 @@ export interface RgwTopic extends TopicSettings {
 /** RGW finds a topic by its name, and ignores the zonegroup in an ARN. */
 const arnOf = (name: string) => `arn:aws:sns:::${name}`;
 
-/** The topic; undefined if it does not exist. Since Ceph 19 it is refused with `AuthorizationError` if another user owns it. */
+/**
+ * The topic; undefined if it does not exist. Since Ceph 19 it is refused with `AuthorizationError`
+ * if another user owns it.
+ */
 export async function getTopic(
   ceph: Ceph,
   gateway: Gateway,
@@ -76,7 +79,10 @@ export function hasSettings(
   );
 }
 
-/** Creates a topic or replaces its settings, and returns its ARN, or nothing in a plan. Refused with `InvalidArgument` for a password over plain HTTP. */
+/**
+ * Creates a topic or replaces its settings, and returns its ARN, or nothing in a plan. Refused with
+ * `InvalidArgument` for a password over plain HTTP.
+ */
 export async function setTopic(
   ceph: Ceph,
   gateway: Gateway,

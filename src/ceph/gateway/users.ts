@@ -12,7 +12,10 @@ export interface RgwUser {
   readonly display_name: string;
   /** 0: any number; below 0: none. */
   readonly max_buckets: number;
-  /** Sorted by access key. `user` is `id:name` for the key of a subuser. Ceph 18 cannot deactivate a key. */
+  /**
+   * Sorted by access key. `user` is `id:name` for the key of a subuser. Ceph 18 cannot deactivate a
+   * key.
+   */
   readonly keys: readonly {
     readonly user: string;
     readonly access_key: string;
@@ -58,7 +61,10 @@ export function activeKeysOf(user: RgwUser): S3Keys[] {
   return keysOf({ ...user, keys: user.keys.filter(({ active }) => active !== false) });
 }
 
-/** The keys to hand out and to sign with: the active ones. A user whom an administrator has locked out keeps the others, and gets no new one. */
+/**
+ * The keys to hand out and to sign with: the active ones. A user whom an administrator has locked
+ * out keeps the others, and gets no new one.
+ */
 export function usableKeysOf(user: RgwUser): S3Keys[] {
   const active = activeKeysOf(user);
   return active.length > 0 ? active : keysOf(user);
@@ -66,7 +72,10 @@ export function usableKeysOf(user: RgwUser): S3Keys[] {
 
 const path = "/admin/user";
 
-/** The user; undefined if it does not exist. RGW accepts several spellings of an id, such as `$ann`, so judge the answer and not `uid`. */
+/**
+ * The user; undefined if it does not exist. RGW accepts several spellings of an id, such as `$ann`,
+ * so judge the answer and not `uid`.
+ */
 export async function getUser(
   ceph: Ceph,
   gateway: Gateway,
@@ -92,7 +101,10 @@ const settingsOf = ({
   "placement-tags": tags?.join(","),
 });
 
-/** Creates a user, with a generated key if `hasKey`. Refused with `UserAlreadyExists`, also for a display name that its account has. */
+/**
+ * Creates a user, with a generated key if `hasKey`. Refused with `UserAlreadyExists`, also for a
+ * display name that its account has.
+ */
 export async function createUser(
   ceph: Ceph,
   gateway: Gateway,
@@ -129,8 +141,8 @@ export async function modifyUser(
 }
 
 /**
- * Sets the placement and the storage class of a user's new buckets; without a class, that becomes STANDARD. Refused with `InvalidArgument` if
- * the zone lacks one of them. No request clears them.
+ * Sets the placement and the storage class of a user's new buckets; without a class, that becomes
+ * STANDARD. Refused with `InvalidArgument` if the zone lacks one of them. No request clears them.
  */
 export async function setUserPlacement(
   ceph: Ceph,
@@ -152,7 +164,8 @@ export async function setUserPlacement(
     });
   } catch (error) {
     if (storageClass === undefined || refusalCode(error) !== "InvalidArgument") throw error;
-    // Ceph 20 takes the class only as a parameter of its own. Older gateways would ignore that, and reset the user's class.
+    // Ceph 20 takes the class only as a parameter of its own. Older gateways would ignore that, and
+    // reset the user's class.
     const { rgw, overall } = await daemonVersions(ceph);
     if (Object.keys(rgw ?? overall).some((text) => (parseCephVersion(text)?.major ?? 0) < 20))
       throw error;
@@ -207,8 +220,9 @@ export async function changeCaps(
 }
 
 /**
- * Adds a key, or replaces the secret of one; RGW generates it if `keys` is missing. Refused with `KeyExists` if another user has it. It is
- * sent as a change of the user, because a zone forwards only those to the master zone, and keeps requests for `?key` to itself.
+ * Adds a key, or replaces the secret of one; RGW generates it if `keys` is missing. Refused with
+ * `KeyExists` if another user has it. It is sent as a change of the user, because a zone forwards
+ * only those to the master zone, and keeps requests for `?key` to itself.
  */
 export async function putKey(
   ceph: Ceph,

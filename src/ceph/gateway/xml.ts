@@ -7,7 +7,10 @@ import {
   XMLSerializer,
 } from "@xmldom/xmldom";
 
-/** An element of XML, as S3, IAM and SNS use it: with a text or with other elements, and without attributes. */
+/**
+ * An element of XML, as S3, IAM and SNS use it: with a text or with other elements, and without
+ * attributes.
+ */
 export interface XmlElement {
   readonly name: string;
   /** Empty if it has children. */
@@ -22,7 +25,9 @@ export function element(name: string, content: string | readonly XmlElement[]): 
     : { name, text: "", children: content };
 }
 
-/** The root of a document, with all texts as they are. @throws if the text is no complete document */
+/**
+ * The root of a document, with all texts as they are. @throws if the text is no complete document
+ */
 export function parseXml(xml: string): XmlElement {
   // by default, the parser turns some characters of Unicode into line feeds
   const parser = new DOMParser({

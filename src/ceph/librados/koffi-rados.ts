@@ -11,8 +11,8 @@ const answers =
 const request = `const char **cmd, size_t cmdlen, const uint8_t *inbuf, size_t inbuflen, ${answers}`;
 
 /**
- * librados through koffi. Loads the library and koffi, which is a native module, only when called. Throws an `Error` that says what to
- * install if either is missing.
+ * librados through koffi. Loads the library and koffi, which is a native module, only when called.
+ * Throws an `Error` that says what to install if either is missing.
  */
 export function loadRados(library = "librados.so.2"): Rados {
   const koffi = loadKoffi();

@@ -1,9 +1,15 @@
 import type { CephIdentity } from "../ceph.ts";
 
-/** Seconds after which librados itself times out: the upper limit for every command, whatever its caller allows. */
+/**
+ * Seconds after which librados itself times out: the upper limit for every command, whatever its
+ * caller allows.
+ */
 export const nativeTimeoutSeconds = 30;
 
-/** Seconds after which an attempt to connect times out. Callers stop waiting earlier; the attempt continues for the next caller. */
+/**
+ * Seconds after which an attempt to connect times out. Callers stop waiting earlier; the attempt
+ * continues for the next caller.
+ */
 export const connectTimeoutSeconds = 15;
 
 /** Options that every connection requires: the address and the user. */
@@ -11,7 +17,10 @@ export function requiredOptions(identity: CephIdentity): Record<string, string> 
   return { mon_host: identity.monHost, key: identity.key };
 }
 
-/** Options that limit the resources of librados in this process. An option that the installed version does not know is skipped. */
+/**
+ * Options that limit the resources of librados in this process. An option that the installed
+ * version does not know is skipped.
+ */
 export const guestOptions: Readonly<Record<string, string>> = {
   // the key is passed directly; ignore configuration files of this machine
   keyring: "",

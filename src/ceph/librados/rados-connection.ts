@@ -28,9 +28,11 @@ const closePatienceMs = 2_000;
 /**
  * A connection to a cluster through librados.
  *
- * Guarantees: no caller waits longer than its time limit. All callers share one attempt to connect, which continues after they time out.
- * After a failed attempt, or if the mons did not answer in time, the next command opens a new connection. An unresponsive cluster blocks at
- * most three of libuv's worker threads, and eight more if it stops in the middle of changes; the operator's image has 128.
+ * Guarantees: no caller waits longer than its time limit. All callers share one attempt to connect,
+ * which continues after they time out. After a failed attempt, or if the mons did not answer in
+ * time, the next command opens a new connection. An unresponsive cluster blocks at most three of
+ * libuv's worker threads, and eight more if it stops in the middle of changes; the operator's image
+ * has 128.
  */
 export class RadosConnection implements CachedConnection {
   readonly #rados: () => Rados;
@@ -108,12 +110,14 @@ export class RadosConnection implements CachedConnection {
       return this.#clients(givenUp, () => this.#runAsClient(command, options, givenUp));
     const lane =
       target.type === "mon" ? (isMutation(command) ? this.#changes : this.#mons) : this.#daemons;
-    // connecting does not count in a lane: there is only one attempt at a time, which all callers share
+    // connecting does not count in a lane: there is only one attempt at a time, which all callers
+    // share
     const session = await this.#connected(command.prefix);
     const answer = await lane(givenUp, () => {
       if (session.retired)
         throw new CephError("unreachable", command.prefix, "the connection was lost");
-      // the mons pass commands on to the mgr, and librados forgets a command to the mons when it times out
+      // the mons pass commands on to the mgr, and librados forgets a command to the mons when it
+      // times out
       const call = session.command(
         target.type === "mgr" ? { type: "mon" } : target,
         encodeCommand(command),
@@ -126,7 +130,10 @@ export class RadosConnection implements CachedConnection {
     return decodeAnswer(command, answer);
   }
 
-  /** In a process of its own: RBD's library can block all threads of a connection, and a process can be killed. */
+  /**
+   * In a process of its own: RBD's library can block all threads of a connection, and a process can
+   * be killed.
+   */
   async #runAsClient(
     command: CephCommand,
     options: CephCommandOptions,

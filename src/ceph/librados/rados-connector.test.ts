@@ -21,7 +21,10 @@ interface Call<T> {
   end(value: T): void;
 }
 
-/** A librados that the test controls: records handles, options and commands, and blocks calls until the test completes them. */
+/**
+ * A librados that the test controls: records handles, options and commands, and blocks calls until
+ * the test completes them.
+ */
 class HandDrivenRados implements Rados {
   readonly handles: HandDrivenHandle[] = [];
   refusedOption: string | undefined;

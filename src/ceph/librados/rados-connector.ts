@@ -20,14 +20,15 @@ export interface RadosConnectorOptions {
 }
 
 /**
- * Connects to clusters through librados, with one connection each, for an operator that can reach the mons' addresses because it runs in
- * the Kubernetes cluster.
+ * Connects to clusters through librados, with one connection each, for an operator that can reach
+ * the mons' addresses because it runs in the Kubernetes cluster.
  */
 export function createRadosConnector(options: RadosConnectorOptions): CephConnector {
   const { clock, log } = options;
   let loaded = options.rados;
   const rados = () => (loaded ??= loadRados(options.library));
-  // librados cannot cancel a command, and sends it again to each mon that it finds, also after its caller has left
+  // librados cannot cancel a command, and sends it again to each mon that it finds, also after its
+  // caller has left
   const changes = new Set<Promise<unknown>>();
   const onChange = (call: Promise<unknown>): void => {
     changes.add(call);

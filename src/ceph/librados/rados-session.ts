@@ -6,7 +6,8 @@ import type { Rados, RadosHandle, RadosTarget } from "./rados.ts";
 /**
  * One native connection, from creation to release.
  *
- * Guarantees: the handle is freed once, after every call on it has returned, and is not used afterwards.
+ * Guarantees: the handle is freed once, after every call on it has returned, and is not used
+ * afterwards.
  */
 export class RadosSession {
   /** Resolves to 0 once connected, or to the negated errno; rejects if the library throws. */
@@ -30,7 +31,10 @@ export class RadosSession {
     return this.#retired !== undefined;
   }
 
-  /** Accepts no more commands, and frees the handle when all pending calls have returned. Resolves then; never rejects. */
+  /**
+   * Accepts no more commands, and frees the handle when all pending calls have returned. Resolves
+   * then; never rejects.
+   */
   retire(): Promise<void> {
     this.#retired ??= Promise.allSettled(this.#calls).then(() =>
       this.#handle.shutdown().catch(() => {}),

@@ -31,7 +31,10 @@ import { SettingsError } from "../read-flags.ts";
 import { isNeededKey } from "./contents.ts";
 import type { Backup } from "./format.ts";
 
-/** The kinds in a backup, in the order of their return: volumes before the classes that would give their claims empty ones. */
+/**
+ * The kinds in a backup, in the order of their return: volumes before the classes that would give
+ * their claims empty ones.
+ */
 export const savedKinds: readonly Kind[] = [
   Secret,
   ConfigMap,
@@ -50,7 +53,9 @@ export interface BackupTools {
   readonly clock: Pick<Clock, "now">;
 }
 
-/** The content for a backup, which `sealerFor` checks, and the names in config-key that it lacks. */
+/**
+ * The content for a backup, which `sealerFor` checks, and the names in config-key that it lacks.
+ */
 export interface Collected {
   readonly content: Omit<Backup, "maps" | "objects"> & {
     readonly maps: object;
@@ -60,7 +65,8 @@ export interface Collected {
 }
 
 /**
- * Reads all that cannot be derived from the disks of a namespace's cluster. It changes nothing, and fails rather than leave a part out.
+ * Reads all that cannot be derived from the disks of a namespace's cluster. It changes nothing, and
+ * fails rather than leave a part out.
  *
  * @throws SettingsError, KubeError, CephError
  */
@@ -175,7 +181,10 @@ async function objectsOf(
   }));
 }
 
-/** That of an OSD's claim, or the one with which the CSI drivers encrypt volumes: only their own settings name that Secret. */
+/**
+ * That of an OSD's claim, or the one with which the CSI drivers encrypt volumes: only their own
+ * settings name that Secret.
+ */
 function hasPassphrase({ metadata, data }: Secret): boolean {
   return (
     metadata.labels?.["pvc_name"] !== undefined || data?.["encryptionPassphrase"] !== undefined

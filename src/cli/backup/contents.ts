@@ -12,7 +12,10 @@ export function passphrasesIn({ configKeys }: Pick<Backup, "configKeys">): Recor
   );
 }
 
-/** Whether to keep an entry of config-key. A new store numbers its own history, and mgrs collect crashes and the health of disks again. */
+/**
+ * Whether to keep an entry of config-key. A new store numbers its own history, and mgrs collect
+ * crashes and the health of disks again.
+ */
 export const isNeededKey = (key: string): boolean =>
   !/^(?:config-history|device|mgr\/crash)\//.test(key);
 
@@ -22,7 +25,10 @@ export interface SavedStore {
   readonly configKeys: Readonly<Record<string, string>>;
 }
 
-/** It leaves out the users that have a fresher source: OSDs have their keys on their disks, and the identity may still have its Secret. */
+/**
+ * It leaves out the users that have a fresher source: OSDs have their keys on their disks, and the
+ * identity may still have its Secret.
+ */
 export function savedStoreOf({
   users,
   configKeys,

@@ -8,7 +8,8 @@ import { type Backup, inMiB, limits, unseal } from "./format.ts";
 const codeOf = (error: unknown) => (error as NodeJS.ErrnoException).code ?? "unknown error";
 
 /**
- * Writes a file that only its owner can read. It gets its name only when it is complete, and never replaces another one.
+ * Writes a file that only its owner can read. It gets its name only when it is complete, and never
+ * replaces another one.
  *
  * @throws SettingsError
  */
@@ -33,7 +34,10 @@ export async function writeNewFile(
   }
 }
 
-/** In a folder, the name has the fsid: after a disaster, a CronJob may go on with backups of a new, empty cluster. */
+/**
+ * In a folder, the name has the fsid: after a disaster, a CronJob may go on with backups of a new,
+ * empty cluster.
+ */
 export function pathFor(
   given: string,
   { namespace, identity, created }: Pick<Backup, "namespace" | "identity" | "created">,

@@ -10,7 +10,10 @@ import { z } from "zod";
 import { parseJson } from "../../text.ts";
 import { SettingsError } from "../read-flags.ts";
 
-/** The limits of a file and of its unpacked content, in bytes. A cluster with 10,000 volumes needs a tenth of them. */
+/**
+ * The limits of a file and of its unpacked content, in bytes. A cluster with 10,000 volumes needs a
+ * tenth of them.
+ */
 export const limits = { file: 32 * 2 ** 20, content: 256 * 2 ** 20 } as const;
 
 const texts = z.record(z.string(), z.string());
@@ -28,7 +31,10 @@ const savedObject = z.looseObject({
   }),
 });
 
-/** Format 1, as docs/disasters.md describes it. Later releases must open it, so it may only gain optional fields. */
+/**
+ * Format 1, as docs/disasters.md describes it. Later releases must open it, so it may only gain
+ * optional fields.
+ */
 const backup = z.object({
   ...header.shape,
   version: z.literal(1),
@@ -65,7 +71,8 @@ export async function newKeyPair(): Promise<{
 }
 
 /**
- * Returns what encrypts a backup so that the private key of each public one opens it. That throws if `unseal` would refuse the result.
+ * Returns what encrypts a backup so that the private key of each public one opens it. That throws
+ * if `unseal` would refuse the result.
  *
  * @throws SettingsError for a text that is no public key
  */
@@ -102,9 +109,11 @@ export function sealerFor(
 }
 
 /**
- * Opens a backup. `keyFile` is the content of a file with private keys; no error quotes it or the backup.
+ * Opens a backup. `keyFile` is the content of a file with private keys; no error quotes it or the
+ * backup.
  *
- * @throws SettingsError if no key fits, or the file is damaged, too large, no backup, or of a later format
+ * @throws SettingsError if no key fits, or the file is damaged, too large, no backup, or of a later
+ *   format
  */
 export async function unseal(given: Uint8Array, keyFile: string): Promise<Backup> {
   const decrypter = decrypterOf(keyFile);
@@ -147,7 +156,8 @@ function withoutArmor(file: Uint8Array): Uint8Array {
 }
 
 function decrypterOf(keyFile: string): Decrypter {
-  // editors and password managers join lines, add a byte order mark, or write UTF-16, which has a zero next to each letter of a key
+  // editors and password managers join lines, add a byte order mark, or write UTF-16, which has a
+  // zero next to each letter of a key
   const keys =
     keyFile.replaceAll("\0", "").match(/AGE-SECRET-KEY-(?:(?!AGE-SECRET-KEY-)[0-9A-Z-])+/g) ?? [];
   const decrypter = new Decrypter();

@@ -21,7 +21,10 @@ export interface Missing {
   readonly object: KubeObject;
 }
 
-/** The backup's objects of a kind. Those of another namespace do not count, whoever has put them there. */
+/**
+ * The backup's objects of a kind. Those of another namespace do not count, whoever has put them
+ * there.
+ */
 export function savedOf<T extends KubeObject>(
   { objects, namespace }: Backup,
   { apiVersion, kind, namespaced }: Kind<T>,
@@ -35,8 +38,8 @@ export function savedOf<T extends KubeObject>(
 }
 
 /**
- * The objects to create, in order. If Kubernetes still has the very CephCluster of the backup, it has lost nothing: somebody has deleted
- * what it lacks, so only Secrets return.
+ * The objects to create, in order. If Kubernetes still has the very CephCluster of the backup, it
+ * has lost nothing: somebody has deleted what it lacks, so only Secrets return.
  */
 export async function missingObjects(kube: StoredReader, backup: Backup): Promise<Missing[]> {
   const clusters = await kube.list(CephCluster, { namespace: backup.namespace });
@@ -60,7 +63,10 @@ export async function missingObjects(kube: StoredReader, backup: Backup): Promis
 const is = <T extends KubeObject>(kind: Kind<T>, object: KubeObject): object is T =>
   object.kind === kind.kind;
 
-/** Two objects of a kind that share one of these must not both exist. Two PersistentVolumes of one image would allow two writers. */
+/**
+ * Two objects of a kind that share one of these must not both exist. Two PersistentVolumes of one
+ * image would allow two writers.
+ */
 function marksOf(object: KubeObject): string[] {
   if (object.kind === CephCluster.kind) return ["the only one"];
   const csi = is(PersistentVolume, object) ? object.spec?.csi : undefined;
@@ -71,13 +77,18 @@ function marksOf(object: KubeObject): string[] {
   ];
 }
 
-/** With these, Kubernetes would take a claim or volume for bound, and a missing partner for lost. */
+/**
+ * With these, Kubernetes would take a claim or volume for bound, and a missing partner for lost.
+ */
 const bindingMarks: readonly string[] = [
   "pv.kubernetes.io/bind-completed",
   "pv.kubernetes.io/bound-by-controller",
 ];
 
-/** Without what the former Kubernetes has given it. An owner's old UID would make the garbage collector delete it. */
+/**
+ * Without what the former Kubernetes has given it. An owner's old UID would make the garbage
+ * collector delete it.
+ */
 function returning(saved: KubeObject): KubeObject {
   const {
     status: _status,
@@ -99,7 +110,8 @@ function changesOf(saved: KubeObject, metadata: object): object {
     };
   // its claim's old UID tells the operator that the bucket is not the new claim's to delete
   if (is(ObjectBucket, saved)) return { spec: { ...saved.spec, reclaimPolicy: "Retain" } };
-  // the id of an account derives from the UID, and only with its finalizer does the object get an account that exists
+  // the id of an account derives from the UID, and only with its finalizer does the object get an
+  // account that exists
   if (is(CephObjectStoreAccount, saved) && saved.status?.accountID !== undefined)
     return {
       metadata: { ...metadata, finalizers: saved.metadata.finalizers },
@@ -108,7 +120,10 @@ function changesOf(saved: KubeObject, metadata: object): object {
   return {};
 }
 
-/** A volume whose claim was deleted keeps that claim's UID, and so stays Released: a later claim of the same name has another volume. */
+/**
+ * A volume whose claim was deleted keeps that claim's UID, and so stays Released: a later claim of
+ * the same name has another volume.
+ */
 function reservation({ spec, status }: PersistentVolume): object {
   if (spec?.claimRef === undefined || status?.phase === "Released" || status?.phase === "Failed")
     return {};
@@ -126,7 +141,9 @@ export async function createMissing(kube: StoredKube, missing: readonly Missing[
       );
 }
 
-/** The claims, as `namespace/name`, that have another volume than the one which returns for them. */
+/**
+ * The claims, as `namespace/name`, that have another volume than the one which returns for them.
+ */
 export async function claimsWithOtherVolumes(
   kube: StoredReader,
   missing: readonly Missing[],

@@ -12,7 +12,8 @@ type Given = Texts<"namespace" | "kubeconfig" | "context" | "file" | "new-key"> 
 };
 
 /**
- * Runs `jackdaw backup`. In a Pod it reaches Ceph through librados, so its account needs no right to `exec`.
+ * Runs `jackdaw backup`. In a Pod it reaches Ceph through librados, so its account needs no right
+ * to `exec`.
  *
  * @throws SettingsError, ConfigurationError, KubeError
  */

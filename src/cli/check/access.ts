@@ -29,7 +29,10 @@ const reviewKind = (kind: string) =>
     namespaced: false,
   });
 
-/** Those of the accesses that the API server refuses to a service account, or without one to the caller. A review stores nothing. */
+/**
+ * Those of the accesses that the API server refuses to a service account, or without one to the
+ * caller. A review stores nothing.
+ */
 export async function refusedOf(
   kube: Pick<Kube, "create">,
   wanted: readonly Access[],
@@ -70,7 +73,10 @@ interface RbacObject extends KubeObject {
   readonly subjects?: readonly { readonly name: string }[];
 }
 
-/** What `common`, the text of manifests/common.yaml, allows an operator in `namespace`, with CephClusters in `homes`. */
+/**
+ * What `common`, the text of manifests/common.yaml, allows an operator in `namespace`, with
+ * CephClusters in `homes`.
+ */
 export function operatorAccess(
   common: string,
   namespace: string,
@@ -98,7 +104,10 @@ function boundIn(objects: readonly RbacObject[], namespace: string): Access[] {
   });
 }
 
-/** What a user needs who installs the operator in `namespace`. Who gives rights without having them needs `escalate` and `bind`. */
+/**
+ * What a user needs who installs the operator in `namespace`. Who gives rights without having them
+ * needs `escalate` and `bind`.
+ */
 export function installerAccess(namespace: string): Access[] {
   const [rbac, verbs] = [["rbac.authorization.k8s.io"], ["create", "patch"]];
   const everywhere = [

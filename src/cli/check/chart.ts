@@ -1,4 +1,5 @@
-// What the chart rook-ceph-cluster makes of values, without Helm. test/e2e/chart-check.test.ts compares it with the templates.
+// What the chart rook-ceph-cluster makes of values, without Helm. test/e2e/chart-check.test.ts
+// compares it with the templates.
 import defaults from "../../../charts/rook-ceph-cluster/files/value-defaults.json" with {
   type: "json",
 };
@@ -10,7 +11,10 @@ import { similarName } from "./similar-name.ts";
 import { isUnknown } from "./unknown-values.ts";
 import { compose, type Place, Written } from "./written.ts";
 
-/** A node of value-types.json. The templates read only the listed fields of a `group`, and pass a `map` on as it is. */
+/**
+ * A node of value-types.json. The templates read only the listed fields of a `group`, and pass a
+ * `map` on as it is.
+ */
 interface ValueType {
   readonly is: string;
   readonly fields?: Readonly<Record<string, ValueType>>;
@@ -22,7 +26,10 @@ const valueTypes: ValueType = types;
 const typeOfField = ({ fields = {}, each }: ValueType, key: string) =>
   Object.hasOwn(fields, key) ? fields[key] : each;
 
-/** As Helm merges values: maps field by field, while a list replaces the other, and null removes a field. */
+/**
+ * As Helm merges values: maps field by field, while a list replaces the other, and null removes a
+ * field.
+ */
 function merge(below: Written, above: Written): Written {
   if (above.value === undefined) return below;
   if (!above.isMap) return above;
@@ -33,7 +40,10 @@ function merge(below: Written, above: Written): Written {
   return compose({ ...below.fields, ...Object.fromEntries(fields) }, above.place);
 }
 
-/** Jackdaw's chart converts each value to its type, such as "3" to 3. Rook's passes the specs on as they are. */
+/**
+ * Jackdaw's chart converts each value to its type, such as "3" to 3. Rook's passes the specs on as
+ * they are.
+ */
 function convert(written: Written, type: ValueType | undefined, operator: Operator): Written {
   const { value, place } = written;
   if (
@@ -86,8 +96,9 @@ const kindsOfLists = {
 } as const;
 
 /**
- * The objects of Ceph's kinds in a release, and of its StorageClasses what names their storage. What comes from the chart's defaults has the
- * release's place. The values of a patch (`isPartial`) get no defaults.
+ * The objects of Ceph's kinds in a release, and of its StorageClasses what names their storage.
+ * What comes from the chart's defaults has the release's place. The values of a patch (`isPartial`)
+ * get no defaults.
  */
 export function objectsOfRelease(
   release: Release,
@@ -255,7 +266,10 @@ export function toolboxFindings({ layers, place }: Release): (FieldFinding & Pla
   });
 }
 
-/** The values that the chart does not read. Rook's chart and a user's own may read others, so there only evident mistakes count. */
+/**
+ * The values that the chart does not read. Rook's chart and a user's own may read others, so there
+ * only evident mistakes count.
+ */
 export function valueFindings(
   { layers, isNamed }: Release,
   operator: Operator,
@@ -270,7 +284,8 @@ export function valueFindings(
       const [known, field] = [typeOfField(type, key), `${path}${path && "."}${key}`];
       if (known !== undefined) return search(each, known, field);
       const similar = similarName(key, Object.keys(type.fields ?? {}));
-      // a value inserted in the middle of cephClusterSpec adopts the fields after it; but any part of a chart may have labels
+      // a value inserted in the middle of cephClusterSpec adopts the fields after it; but any part
+      // of a chart may have labels
       const mayBeOfCluster =
         path === "" || !(path.includes("[") || ["annotations", "labels"].includes(key));
       const isMisplaced = isNamed && mayBeOfCluster && clusterFields.includes(key);

@@ -7,7 +7,10 @@ import { type Check, checkInstallation } from "./decide.ts";
 import type { Operator } from "./finding.ts";
 import { observeInstallation } from "./observe.ts";
 
-/** Checks a Kubernetes against the manifests of this release, which are part of the bundle. @throws KubeError as `observeInstallation` does */
+/**
+ * Checks a Kubernetes against the manifests of this release, which are part of the bundle. @throws
+ * KubeError as `observeInstallation` does
+ */
 export async function checkCluster(
   kube: Kube,
   reader: TextReader,

@@ -21,7 +21,10 @@ export interface FileFinding extends FieldFinding, Place {
 /** The result of `jackdaw check -f`, and its JSON. Lists are in the order of files and lines. */
 export interface FilesResult {
   readonly files: number;
-  /** The number of objects of the operator's kinds, also those that values describe, and of StorageClasses that it compared with them. */
+  /**
+   * The number of objects of the operator's kinds, also those that values describe, and of
+   * StorageClasses that it compared with them.
+   */
   readonly checked: number;
   /** The number of other documents. */
   readonly passedOver: number;
@@ -33,7 +36,10 @@ export interface FilesResult {
   readonly hasRook: boolean;
 }
 
-/** Checks the objects of these kinds in these files, and those that the cluster's chart makes of values in them, without a cluster. */
+/**
+ * Checks the objects of these kinds in these files, and those that the cluster's chart makes of
+ * values in them, without a cluster.
+ */
 export async function checkFiles(
   files: readonly ManifestFile[],
   resources: readonly SimResource[],

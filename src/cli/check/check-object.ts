@@ -31,7 +31,10 @@ import { similarName } from "./similar-name.ts";
 import { isUnknown, isWithin, unknownPaths } from "./unknown-values.ts";
 import { partsOf, type Written } from "./written.ts";
 
-/** `base`: patches or further values may add what it lacks. `partial`: a patch or a template, whose fields count only one by one. */
+/**
+ * `base`: patches or further values may add what it lacks. `partial`: a patch or a template, whose
+ * fields count only one by one.
+ */
 export type Completeness = "whole" | "base" | "partial";
 
 interface Question {
@@ -41,8 +44,9 @@ interface Question {
 }
 
 /**
- * What the API server and then the operator say about an object that is to be created, as far as that depends on nothing else. Undefined
- * for an object of another program. One that only mistypes its kind or its version is none.
+ * What the API server and then the operator say about an object that is to be created, as far as
+ * that depends on nothing else. Undefined for an object of another program. One that only mistypes
+ * its kind or its version is none.
  */
 export async function checkObject(
   object: Written,
@@ -151,7 +155,10 @@ async function checkFields(
   ];
 }
 
-/** The fields whose rules may read an unknown value: those beside it, and in a pool those of the other way to keep copies. */
+/**
+ * The fields whose rules may read an unknown value: those beside it, and in a pool those of the
+ * other way to keep copies.
+ */
 function neighborhoodOf(field: string): string[] {
   const parent = field.replace(/\.[^.]*$/, "");
   return parent === "spec" ? [field] : [parent, parent.replace(/erasureCoded$/, "replicated")];
@@ -190,7 +197,10 @@ function unknownField(field: string, { schema }: SimResource, operator: Operator
   );
 }
 
-/** Where a schema keeps unknown fields, as in `network`, Kubernetes accepts a misspelled one, and no operator reads it. */
+/**
+ * Where a schema keeps unknown fields, as in `network`, Kubernetes accepts a misspelled one, and no
+ * operator reads it.
+ */
 function keptMisspellings(
   schema: SimResource["schema"] | boolean,
   written: Written,
@@ -273,7 +283,10 @@ function celFindings(
   return [...broken.map(({ message }) => refused(path, message)), ...below];
 }
 
-/** Whether a value satisfies a CEL rule. As for Kubernetes, a field that is null is absent, and a whole number is an int. */
+/**
+ * Whether a value satisfies a CEL rule. As for Kubernetes, a field that is null is absent, and a
+ * whole number is an int.
+ */
 export function satisfies(rule: string, value: unknown): boolean {
   const asCel = (_key: string, each: unknown) =>
     Number.isInteger(each) ? BigInt(Number(each)) : (each ?? undefined);
@@ -297,7 +310,8 @@ function ofProblem(problem: SpecProblem, severity: FieldFinding["severity"]): Fi
 async function ruleFindings(object: ManagedObject, operator: Operator): Promise<FieldFinding[]> {
   // the limits of sizes are Jackdaw's own
   const holds = ({ size }: SpecProblem) => operator === "jackdaw" || size === undefined;
-  // Rook ignores, or only logs, many of the values that Jackdaw refuses; but no daemon runs with too little memory
+  // Rook ignores, or only logs, many of the values that Jackdaw refuses; but no daemon runs with
+  // too little memory
   const isFatal = ({ field }: SpecProblem) =>
     operator === "jackdaw" || field.endsWith(".limits.memory");
   if (isOf(CephCluster, object))

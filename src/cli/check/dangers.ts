@@ -9,7 +9,9 @@ import type { FieldFinding, Operator } from "./finding.ts";
 import { similarName } from "./similar-name.ts";
 import type { Written } from "./written.ts";
 
-/** The valid values in a CephCluster's spec that hurt. The spec may be partial, and have any types. */
+/**
+ * The valid values in a CephCluster's spec that hurt. The spec may be partial, and have any types.
+ */
 export function clusterDangers(spec: Written, operator: Operator): FieldFinding[] {
   const destroys = spec.at("cleanupPolicy", "confirmation").text === "yes-really-destroy-data";
   const field = "spec.cleanupPolicy.confirmation";
@@ -20,7 +22,10 @@ export function clusterDangers(spec: Written, operator: Operator): FieldFinding[
   ];
 }
 
-/** The maps of a CephCluster that have a key for each component, and all keys that Rook reads in any of them. */
+/**
+ * The maps of a CephCluster that have a key for each component, and all keys that Rook reads in any
+ * of them.
+ */
 const mapsByComponent: readonly string[] = [
   "annotations",
   "labels",
@@ -74,7 +79,10 @@ const warning = (type: FieldFinding["type"], field: string, message: string): Fi
   message,
 });
 
-/** Only warnings, since a tag does not prove what an image contains. Vendors number their images in other ways than Ceph does. */
+/**
+ * Only warnings, since a tag does not prove what an image contains. Vendors number their images in
+ * other ways than Ceph does.
+ */
 function versionFindings(cephVersion: Written, operator: Operator): FieldFinding[] {
   const [field, image] = ["spec.cephVersion.image", cephVersion.at("image").text];
   const [, major, minor = "2", extra] =

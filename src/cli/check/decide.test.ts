@@ -107,7 +107,9 @@ async function kubernetes() {
   return { raw, store, observe, install, addCluster };
 }
 
-/** What is not in order, except for protection, drivers and snapshots, which these clusters lack. */
+/**
+ * What is not in order, except for protection, drivers and snapshots, which these clusters lack.
+ */
 const problemsOf = (seen: Installation, without = ["protection", "drivers", "snapshots"]) =>
   checkInstallation(seen)
     .filter(({ name, result }) => result !== "ok" && !without.includes(name))
@@ -385,7 +387,10 @@ describe("the check of an installation", () => {
   });
 
   describe("with a cluster on three nodes", () => {
-    /** `running` and `waiting` are Pods as `TYPE MEMORY NODE`; those of the type `app` are in another namespace, and have no priority. */
+    /**
+     * `running` and `waiting` are Pods as `TYPE MEMORY NODE`; those of the type `app` are in
+     * another namespace, and have no priority.
+     */
     async function problemsWith(
       allocatable: string,
       running: readonly string[],

@@ -27,7 +27,10 @@ import type { Sizes } from "./sizes.ts";
 /** One line of `jackdaw check`. A check may have several. */
 export interface Check {
   readonly name: keyof typeof checks;
-  /** `failed`: Ceph or its volumes cannot work. `warning`: a part may not. `unknown`: Kubernetes gave no answer. */
+  /**
+   * `failed`: Ceph or its volumes cannot work. `warning`: a part may not. `unknown`: Kubernetes
+   * gave no answer.
+   */
   readonly result: "ok" | "warning" | "failed" | "unknown";
   readonly message: string;
   /** What to run for a remedy. */
@@ -252,7 +255,10 @@ function crdsOfRook(seen: Installation): readonly Verdict[] {
   ];
 }
 
-/** The fields and columns of a CRD as nested keys, without what the API server may spell differently. */
+/**
+ * The fields and columns of a CRD as nested keys, without what the API server may spell
+ * differently.
+ */
 function outlineOf({ spec }: CustomResourceDefinition): object {
   const fields = (schema: unknown): object => {
     const {
@@ -493,7 +499,10 @@ function nodes(seen: Installation): readonly Verdict[] {
   return orOk(problems, "no Pod of Ceph waits for a node");
 }
 
-/** Before a cluster exists: the room for the defaults of the way in which the operator is installed, or else of both ways. */
+/**
+ * Before a cluster exists: the room for the defaults of the way in which the operator is installed,
+ * or else of both ways.
+ */
 function roomForCluster({ namespace, sizes, operators, nodes: all, pods }: Installation): Verdict {
   const installed = "value" in operators ? operators.value.find(isJackdaw) : undefined;
   const isOfChart = installed?.metadata.labels?.["app.kubernetes.io/managed-by"] === "Helm";

@@ -26,10 +26,16 @@ export interface Unread {
   readonly place: Place;
 }
 
-/** A document, or why there is none. Of a template, `written` has what does not depend on its values. */
+/**
+ * A document, or why there is none. Of a template, `written` has what does not depend on its
+ * values.
+ */
 export type Parsed = Unread | { readonly isTemplate: boolean; readonly written: Written };
 
-/** The documents of a file that have content. It parses nothing, so that the caller can pass over most of them at no cost. */
+/**
+ * The documents of a file that have content. It parses nothing, so that the caller can pass over
+ * most of them at no cost.
+ */
 export function splitDocuments(file: string, whole: string): DocumentText[] {
   let line = 1;
   return whole.split(/^(?=---(?:\s|$))/m).flatMap((text) => {
@@ -39,7 +45,9 @@ export function splitDocuments(file: string, whole: string): DocumentText[] {
   });
 }
 
-/** The parser needs about 50 times as much memory. Kubernetes takes no request of this size either. */
+/**
+ * The parser needs about 50 times as much memory. Kubernetes takes no request of this size either.
+ */
 const mostCharacters = 4 * 2 ** 20;
 
 /** An action of Go's or Jinja's templates outside quotes and comments. */
@@ -86,7 +94,10 @@ function withoutActions(text: string): string {
     .replaceAll(/^(?:[ \t]*\$\(_+\))+[ \t]*(?:#.*)?$/gm, "");
 }
 
-/** kubectl reads YAML 1.1, in which `yes` and `off` are booleans, but takes dates and `1:30` for text. */
+/**
+ * kubectl reads YAML 1.1, in which `yes` and `off` are booleans, but takes dates and `1:30` for
+ * text.
+ */
 const asKubectl = {
   version: "1.1",
   prettyErrors: false,
@@ -136,7 +147,8 @@ function parse({ text, start, isKustomized }: DocumentText, isLocated: boolean):
     // only the first error counts, since the others follow from it
     const error = document.errors.find(({ code }) => code !== "DUPLICATE_KEY");
     if (error !== undefined) return invalid(error.message, error.pos[0]);
-    // Helm takes the last of two equal keys, so such a document may well describe a cluster that runs
+    // Helm takes the last of two equal keys, so such a document may well describe a cluster that
+    // runs
     const repeated = document.errors.slice(0, 1).flatMap(({ message, pos: [at] }) => {
       const key = /^.{1,100}?(?=:\s|:$)/m.exec(text.slice(at))?.[0];
       return invalid(key === undefined ? message : `${message}, but ${key} occurs twice`, at);

@@ -23,7 +23,10 @@ export function explainRoom(size: keyof typeof daemonsOf, { nodes, misfits }: Ro
   return `${nodes - misfits.length} of ${nodes} nodes have room for ${daemonsOf[size]}`;
 }
 
-/** The same if they are too few, with a size that fits. `small` is the room for the profile for small nodes. */
+/**
+ * The same if they are too few, with a size that fits. `small` is the room for the profile for
+ * small nodes.
+ */
 export function explainLackOfRoom(size: keyof typeof daemonsOf, room: Room, small: Room): string {
   const { needed, requests, misfits } = room;
   return [

@@ -22,7 +22,10 @@ const sayPlace = ({ file, line, column }: Place) => `${file}:${line}:${column}`;
 const sayFinding = ({ object, message }: FileFinding) =>
   `${object === undefined ? "" : `${object}: `}${message}`;
 
-/** One line for each finding, in the form that editors and CI systems link to the file, then what it has checked and what not. */
+/**
+ * One line for each finding, in the form that editors and CI systems link to the file, then what it
+ * has checked and what not.
+ */
 export function explainFiles(given: FilesResult, { paint }: Screen, operator?: Operator): string {
   const result = printable(given);
   const lines = result.findings.map(
@@ -33,7 +36,10 @@ export function explainFiles(given: FilesResult, { paint }: Screen, operator?: O
   return `${[...lines, ...nothing, ...summaryOf(result, operator)].join("\n")}\n`;
 }
 
-/** The same with commands for GitHub Actions, which shows each finding at its line of a pull request. */
+/**
+ * The same with commands for GitHub Actions, which shows each finding at its line of a pull
+ * request.
+ */
 export function annotateFiles(given: FilesResult, operator?: Operator): string {
   const result = printable(given);
   const lines = result.findings.map((each) => {

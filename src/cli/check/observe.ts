@@ -71,7 +71,10 @@ export interface Installation {
       readonly found: CustomResourceDefinition | undefined;
     }[]
   >;
-  /** The warnings about stored fields that the CRDs of this release lack; none once its operator is installed. */
+  /**
+   * The warnings about stored fields that the CRDs of this release lack; none once its operator is
+   * installed.
+   */
   readonly dropped: Seen<DroppedFields>;
   readonly clusters: Seen<readonly Stored<CephCluster>[]>;
   readonly rights: Seen<Rights>;
@@ -97,7 +100,8 @@ interface Sources {
 }
 
 /**
- * Reads what the checks need; it sends only reads, access reviews and dry runs. `given` is the namespace that the user means.
+ * Reads what the checks need; it sends only reads, access reviews and dry runs. `given` is the
+ * namespace that the user means.
  *
  * @throws KubeError if the API server does not even tell its version
  */
@@ -250,7 +254,10 @@ async function operatorsRights(
 
 const enforceLabel = "pod-security.kubernetes.io/enforce";
 
-/** Only a dry run shows the level that the API server enforces without a label, as Talos does, and the policies of other programs. */
+/**
+ * Only a dry run shows the level that the API server enforces without a label, as Talos does, and
+ * the policies of other programs.
+ */
 async function admissionOf(kube: StoredKube, namespace: string): Promise<Admission> {
   const found = await kube.get(Namespace, { name: namespace });
   const about = { namespace, exists: found !== undefined };

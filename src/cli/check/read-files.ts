@@ -1,4 +1,5 @@
-// The calls are synchronous: on a busy machine, several trips to the thread pool for each of a thousand files take longer than the check.
+// The calls are synchronous: on a busy machine, several trips to the thread pool for each of a
+// thousand files take longer than the check.
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join, normalize } from "node:path";
 import { buffer } from "node:stream/consumers";
@@ -9,7 +10,10 @@ export interface ManifestFile {
   /** As the user wrote it, or below the folder that the user wrote. */
   readonly name: string;
   readonly text: string;
-  /** Whether the user named only a folder above it, which may also hold templates and other programs' files. */
+  /**
+   * Whether the user named only a folder above it, which may also hold templates and other
+   * programs' files.
+   */
   readonly isFound: boolean;
   /** Why the text of a file in a folder is empty instead. */
   readonly unread?: string;
@@ -18,10 +22,12 @@ export interface ManifestFile {
 const mostBytes = 64 * 2 ** 20;
 
 /**
- * Reads files, the YAML and JSON files in and below folders, and for `-` the input. It enters no hidden folder and no link to a folder.
- * `excluded` are patterns for the ends of paths, with `*` and `**`.
+ * Reads files, the YAML and JSON files in and below folders, and for `-` the input. It enters no
+ * hidden folder and no link to a folder. `excluded` are patterns for the ends of paths, with `*`
+ * and `**`.
  *
- * @throws SettingsError also for an empty input or folder: a pipeline whose first command failed must not pass
+ * @throws SettingsError also for an empty input or folder: a pipeline whose first command failed
+ *   must not pass
  */
 export async function readManifestFiles(
   paths: readonly string[],
@@ -84,7 +90,10 @@ function textOf(path: string): string {
   return decode(readFileSync(path));
 }
 
-/** A link to nothing, or a large file of data, does not keep the rest of a folder from being checked. */
+/**
+ * A link to nothing, or a large file of data, does not keep the rest of a folder from being
+ * checked.
+ */
 function readFound(name: string): ManifestFile {
   const noFile = { name, text: "", isFound: true, unread: "a link that leads to no file" };
   try {
@@ -110,7 +119,10 @@ function filesBelow(folder: string, isWanted: (path: string) => boolean): string
   return found.sort();
 }
 
-/** Like kubectl: UTF-16 if the text begins with its mark, as PowerShell writes it, and otherwise UTF-8. */
+/**
+ * Like kubectl: UTF-16 if the text begins with its mark, as PowerShell writes it, and otherwise
+ * UTF-8.
+ */
 function decode(bytes: Buffer): string {
   const mark = bytes.length < 2 ? 0 : bytes.readUInt16BE();
   return new TextDecoder(mark === 0xfffe ? "utf-16le" : mark === 0xfeff ? "utf-16be" : "utf-8")

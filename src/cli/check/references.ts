@@ -15,8 +15,8 @@ export function isCephClass(object: Written): boolean {
 }
 
 /**
- * The pools, file systems and stores that a StorageClass names, but none of `all` objects creates. Undefined if the files cannot tell,
- * because its Ceph is managed elsewhere.
+ * The pools, file systems and stores that a StorageClass names, but none of `all` objects creates.
+ * Undefined if the files cannot tell, because its Ceph is managed elsewhere.
  */
 export function classFindings(
   storageClass: Written,
@@ -71,7 +71,10 @@ function poolsOf(filesystem: Written): string[] {
   } as CephFilesystem);
 }
 
-/** Finds the objects of one file or release that repeat an earlier one. In different files they may belong to different clusters. */
+/**
+ * Finds the objects of one file or release that repeat an earlier one. In different files they may
+ * belong to different clusters.
+ */
 export function repetitionsIn(objects: readonly Written[]): (readonly [Written, FieldFinding])[] {
   const named = objects.filter((each) => nameOf(each) !== "" && !isUnknown(nameOf(each)));
   const groups = Map.groupBy(named, (each) =>

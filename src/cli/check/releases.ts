@@ -14,7 +14,10 @@ export interface Release {
   readonly missing: readonly Unchecked[];
   /** Its values in a text that is no YAML. */
   readonly unread: readonly Unread[];
-  /** Whether something names the chart. Otherwise the values only look like its own, and may have more for the user's templates. */
+  /**
+   * Whether something names the chart. Otherwise the values only look like its own, and may have
+   * more for the user's templates.
+   */
   readonly isNamed: boolean;
 }
 
@@ -40,7 +43,10 @@ const hasChartKeys = ({ fields }: Written) =>
     ([key, { value }]) => chartKeys.exec(key)?.[0] === key && typeof value === "object",
   );
 
-/** The releases that a document describes: as Flux's HelmRelease, Argo CD's Application, a kustomization or a chart's dependency. */
+/**
+ * The releases that a document describes: as Flux's HelmRelease, Argo CD's Application, a
+ * kustomization or a chart's dependency.
+ */
 export function releasesIn(document: Written, repository: Repository): Release[] {
   const release = (at: Written, namespace: string, layers: readonly Layer[]): Release => ({
     place: at.place,
@@ -131,7 +137,10 @@ function hasChartOfFlux(spec: Written, repository: Repository): boolean {
   );
 }
 
-/** The values in a ConfigMap or a Secret, which a kustomization may generate. Of several with one name, the nearest counts. */
+/**
+ * The values in a ConfigMap or a Secret, which a kustomization may generate. Of several with one
+ * name, the nearest counts.
+ */
 function valuesFrom(reference: Written, repository: Repository): readonly Layer[] {
   const [kind, name] = [reference.at("kind").text, reference.at("name").text];
   const key = reference.at("valuesKey").text || "values.yaml";
@@ -194,7 +203,10 @@ export function valuesIn(document: Written): Written[] {
   });
 }
 
-/** Values that no release names. Those of one stage, such as `values-test.yaml`, lie over the `values.yaml` beside them. */
+/**
+ * Values that no release names. Those of one stage, such as `values-test.yaml`, lie over the
+ * `values.yaml` beside them.
+ */
 export function releaseOfValues(values: Written, repository: Repository): Release {
   const isOfStage = /^values[-_.].+\.ya?ml$/.test(basename(values.place.file));
   const common = isOfStage

@@ -14,7 +14,10 @@ export interface Repository {
   readonly documents: readonly Parsed[];
   /** The number of the others, which it has not parsed. */
   readonly others: number;
-  /** The documents of the file that a field names by a path from its own folder; undefined if the run has no such file. */
+  /**
+   * The documents of the file that a field names by a path from its own folder; undefined if the
+   * run has no such file.
+   */
   readonly beside: (reference: Written, path?: string) => readonly Written[] | undefined;
   /** The same for a path from the root of some Git repository, which may be this one. */
   readonly fromRoot: (path: string) => readonly Written[] | undefined;
@@ -27,13 +30,17 @@ const aboutCeph =
   /kind\W+(?:Ceph[A-Z]|ObjectBucket)|ceph\.rook\.io\/(?:v|bucket)|objectbucket\.io\/v|\.csi\.ceph\.com/;
 const aboutCharts = /rook-ceph-(?:cluster|operator)/;
 
-/** Reads what may concern Ceph. Parsing takes nearly all the time of a run, so a search in the text comes first. */
+/**
+ * Reads what may concern Ceph. Parsing takes nearly all the time of a run, so a search in the text
+ * comes first.
+ */
 export function openRepository(files: readonly ManifestFile[]): Repository {
   const kustomized = new Set(
     files.filter(({ name }) => isKustomization(name)).flatMap(filesNamedIn),
   );
   const documentsOf = ({ name, text }: ManifestFile): DocumentText[] => {
-    // Flux builds every folder with Kustomize. A kustomization also names files of values, but leaves them to Helm
+    // Flux builds every folder with Kustomize. A kustomization also names files of values, but
+    // leaves them to Helm
     const mark = kustomized.has(resolve(name)) ? /^(?:kind|- op):/m : /^kind: HelmRelease\b/m;
     return splitDocuments(name, text).map((part) => ({
       ...part,

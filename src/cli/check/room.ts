@@ -32,7 +32,9 @@ const amountOf = (spec: PodSpec | undefined, resource: string) => requestOf(spec
 const allocatableOf = ({ status }: Node, resource: string) =>
   parseQuantity(String(status?.allocatable?.[resource] ?? 0)) ?? 0;
 
-/** Each node needs room for a daemon of every type, because mgrs and MDSs move when a node fails. */
+/**
+ * Each node needs room for a daemon of every type, because mgrs and MDSs move when a node fails.
+ */
 export function roomFor(size: Size, { namespace, nodes, pods }: Surroundings): Room {
   const spec = { containers: [...size.containers] };
   const fit = podFit(namespace, nodes, pods);
@@ -66,7 +68,10 @@ export interface Shortage {
   readonly profileHelps: boolean;
 }
 
-/** Bytes up to which a node is small. On a larger one, Ceph's caches are worth more than what the profile would free. */
+/**
+ * Bytes up to which a node is small. On a larger one, Ceph's caches are worth more than what the
+ * profile would free.
+ */
 const smallNode = 16 * 2 ** 30;
 
 const typeOf = ({ metadata }: Pod) => metadata.labels?.["ceph_daemon_type"];
@@ -78,8 +83,9 @@ const waitsForRoom = ({ status }: Pod) =>
   ) === true;
 
 /**
- * What lacks room in a cluster that exists; one example for each cause. These are a Pod of the cluster that waits, a mgr or MDS that could not
- * leave a failed node, and a waiting application. The last counts only if the profile would help it, since it may just be too large.
+ * What lacks room in a cluster that exists; one example for each cause. These are a Pod of the
+ * cluster that waits, a mgr or MDS that could not leave a failed node, and a waiting application.
+ * The last counts only if the profile would help it, since it may just be too large.
  */
 export function shortagesOf(around: Surroundings, profile: Size): Shortage[] {
   const isOwn = ({ metadata }: Pod) => metadata.namespace === around.namespace;

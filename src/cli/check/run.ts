@@ -20,8 +20,8 @@ type CheckFlags = Texts<"namespace" | "kubeconfig" | "context" | "output"> &
   };
 
 /**
- * Runs `jackdaw check`. Resolves to 2 if something fails, with `--strict` also for anything else that is not in order, and otherwise to 0.
- * `more` are the files that a shell makes of `-f *.yaml`.
+ * Runs `jackdaw check`. Resolves to 2 if something fails, with `--strict` also for anything else
+ * that is not in order, and otherwise to 0. `more` are the files that a shell makes of `-f *.yaml`.
  *
  * @throws SettingsError, ConfigurationError, KubeError if it cannot check at all
  */
@@ -92,7 +92,10 @@ export async function runCheck(
   );
 }
 
-/** A remedy as this user must type it. The commands of `jackdaw` in it only print, and need no cluster. */
+/**
+ * A remedy as this user must type it. The commands of `jackdaw` in it only print, and need no
+ * cluster.
+ */
 function forUser(command: string, program: string, access: string): string {
   return command
     .replaceAll(/(?<=^|\| )kubectl/g, (kubectl) => kubectl + access)

@@ -1,4 +1,7 @@
-/** The name of which a word is probably a misspelling: it differs only in case and in one letter, or a long one in two. */
+/**
+ * The name of which a word is probably a misspelling: it differs only in case and in one letter, or
+ * a long one in two.
+ */
 export function similarName(word: string, names: readonly string[]): string | undefined {
   const most = word.length < 10 ? 1 : 2;
   for (let edits = 0; edits <= most; edits += 1) {

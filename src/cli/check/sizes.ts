@@ -9,11 +9,17 @@ import { objectsOfRelease } from "./chart.ts";
 export interface Size {
   /** How many nodes it needs. */
   readonly nodes: number;
-  /** What a node with one daemon of each type runs. A daemon's container is named after its type, such as `osd`. */
+  /**
+   * What a node with one daemon of each type runs. A daemon's container is named after its type,
+   * such as `osd`.
+   */
   readonly containers: readonly Container[];
 }
 
-/** The sizes that a release offers: manifests/cluster.yaml, the defaults of the cluster's chart, and the profile for small nodes. */
+/**
+ * The sizes that a release offers: manifests/cluster.yaml, the defaults of the cluster's chart, and
+ * the profile for small nodes.
+ */
 export type Sizes = Readonly<Record<"manifest" | "chart" | "small", Size>>;
 
 /** Takes the texts of manifests/cluster.yaml and manifests/cluster-small.yaml. */

@@ -17,7 +17,10 @@ export interface Unit {
 /** A text is parsed anew each time, so only its place tells that two values are the same. */
 const keyOf = ({ place }: Written) => JSON.stringify(place);
 
-/** The objects that a document carries for a chart, a policy or a playbook to apply. A mere reference to one has no spec. */
+/**
+ * The objects that a document carries for a chart, a policy or a playbook to apply. A mere
+ * reference to one has no spec.
+ */
 function objectsInside(document: Written): Written[] {
   return partsOf(document)
     .slice(1)

@@ -5,14 +5,20 @@ export interface Place {
   readonly column: number;
 }
 
-/** A JSON value whose parts know where the user wrote them, also after they have been merged or moved into another object. */
+/**
+ * A JSON value whose parts know where the user wrote them, also after they have been merged or
+ * moved into another object.
+ */
 export class Written {
   readonly value: unknown;
   /** That of its key, where a reader looks for it. */
   readonly place: Place;
   /** The fields of a map, or the elements of a list by their indexes. */
   readonly children: ReadonlyMap<string, Written>;
-  /** Where the first character of a block of text is, whose lines are those of the file; undefined for all else. */
+  /**
+   * Where the first character of a block of text is, whose lines are those of the file; undefined
+   * for all else.
+   */
   readonly block: Place | undefined;
 
   constructor(
@@ -54,7 +60,10 @@ export class Written {
   }
 }
 
-/** A value whose `Written` parts keep their places; all other parts get `place`. Fields that are undefined are left out. */
+/**
+ * A value whose `Written` parts keep their places; all other parts get `place`. Fields that are
+ * undefined are left out.
+ */
 export function compose(value: unknown, place: Place): Written {
   if (value instanceof Written) return value;
   if (typeof value !== "object" || value === null) return new Written(value, place);
@@ -77,7 +86,9 @@ export function nest(keys: readonly string[], value: Written): Written {
   );
 }
 
-/** A value and all that is below it, each with its path as in messages: `spec.dataPools[0].name`. */
+/**
+ * A value and all that is below it, each with its path as in messages: `spec.dataPools[0].name`.
+ */
 export function partsOf(written: Written, path = ""): (readonly [path: string, part: Written])[] {
   const pathOf = (key: string) =>
     written.isMap ? `${path}${path && "."}${key}` : `${path}[${key}]`;
@@ -88,8 +99,9 @@ export function partsOf(written: Written, path = ""): (readonly [path: string, p
 }
 
 /**
- * The place of a field, or of its nearest parent that is written. `path` is as in messages: keys may contain dots, `[2]` and `[name]`
- * choose an element, `[]` is any element, and a remark may follow after a blank.
+ * The place of a field, or of its nearest parent that is written. `path` is as in messages: keys
+ * may contain dots, `[2]` and `[name]` choose an element, `[]` is any element, and a remark may
+ * follow after a blank.
  */
 export function locate(written: Written, path: string): Place {
   const search = (

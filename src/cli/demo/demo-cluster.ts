@@ -3,7 +3,10 @@ import type { Deployment } from "../../kube/index.ts";
 
 export const demoKey = { namespace: "rook-ceph", name: "rook-ceph" } as const;
 
-/** The images before and after the demo's upgrade. The old one has `aes256k`, or the upgrade would end at HEALTH_ERR. */
+/**
+ * The images before and after the demo's upgrade. The old one has `aes256k`, or the upgrade would
+ * end at HEALTH_ERR.
+ */
 export const demoImages = {
   old: "quay.io/ceph/ceph:v19.2.6",
   new: "quay.io/ceph/ceph:v20.2.4",

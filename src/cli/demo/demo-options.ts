@@ -10,7 +10,10 @@ export interface DemoOptions {
   readonly upgrade: boolean;
   /** Exit when the demo is complete, instead of keeping the cluster running. */
   readonly once: boolean;
-  /** Milliseconds after which `--once` gives up if the cluster is not Ready, or the upgrade is not complete. */
+  /**
+   * Milliseconds after which `--once` gives up if the cluster is not Ready, or the upgrade is not
+   * complete.
+   */
   readonly timeoutMs: number;
 }
 

@@ -32,9 +32,10 @@ interface Requests {
 }
 
 /**
- * Starts an embedded cluster, runs the operator against it over HTTPS, creates a CephCluster, and shows the progress until it is Ready.
- * Then it upgrades Ceph, deletes a Pod during the upgrade, and claims a bucket. It runs until `stop` aborts, or exits then with `--once`.
- * With `--operator no`, the work is left to an operator of the user. Resolves to the exit code.
+ * Starts an embedded cluster, runs the operator against it over HTTPS, creates a CephCluster, and
+ * shows the progress until it is Ready. Then it upgrades Ceph, deletes a Pod during the upgrade,
+ * and claims a bucket. It runs until `stop` aborts, or exits then with `--once`. With
+ * `--operator no`, the work is left to an operator of the user. Resolves to the exit code.
  */
 export async function runDemo(
   flags: DemoFlags,
@@ -78,7 +79,10 @@ export async function runDemo(
         ({ reason }) => reason,
       )
     : aborted(end.signal);
-  /** Waits for a step of the demo, the operator's end, the user's interrupt, or with `--once` the timeout. */
+  /**
+   * Waits for a step of the demo, the operator's end, the user's interrupt, or with `--once` the
+   * timeout.
+   */
   const race = async <T>(
     act: Promise<T>,
   ): Promise<{ is: "shown"; answer: T } | { is: "over"; code: number }> => {
@@ -178,7 +182,10 @@ async function showMore(parts: {
   );
 }
 
-/** Makes clients of the embedded cluster, over HTTPS. Their requests are counted if `requests` is given. */
+/**
+ * Makes clients of the embedded cluster, over HTTPS. Their requests are counted if `requests` is
+ * given.
+ */
 async function connectorOf(
   cluster: EmbeddedCluster,
   clock: Clock,

@@ -27,7 +27,10 @@ export interface EmbeddedClusterOptions {
   readonly timing?: SimClusterOptions["timing"];
 }
 
-/** A simulated cluster that listens on the loopback interface, with the operator's CRDs and a toolbox. */
+/**
+ * A simulated cluster that listens on the loopback interface, with the operator's CRDs and a
+ * toolbox.
+ */
 export interface EmbeddedCluster {
   readonly sim: SimCluster;
   readonly server: ApiServer;

@@ -5,7 +5,10 @@ import { typedStore } from "../../simkube/index.ts";
 import { demoKey } from "./demo-cluster.ts";
 import { type UpgradeShow, when } from "./show-upgrade.ts";
 
-/** Creates an object store and claims a bucket in it, like a user. Resolves to the bucket's name once the claim is bound. */
+/**
+ * Creates an object store and claims a bucket in it, like a user. Resolves to the bucket's name
+ * once the claim is bound.
+ */
 export async function showBucket(
   { kube, store, tell }: Omit<UpgradeShow, "image">,
   nodes: number,

@@ -13,8 +13,9 @@ export interface UpgradeShow {
 }
 
 /**
- * Upgrades Ceph like a user, and deletes a Pod during the upgrade: once the first OSD runs the new image, it deletes the Pod of an OSD with
- * the old one. Resolves when the cluster is Ready and all daemons run the new image; never if that does not happen.
+ * Upgrades Ceph like a user, and deletes a Pod during the upgrade: once the first OSD runs the new
+ * image, it deletes the Pod of an OSD with the old one. Resolves when the cluster is Ready and all
+ * daemons run the new image; never if that does not happen.
  */
 export async function showUpgrade({ kube, store, image, tell }: UpgradeShow): Promise<void> {
   tell(`kubectl patch cephcluster rook-ceph: spec.cephVersion.image is now ${image}`);

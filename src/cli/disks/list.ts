@@ -20,7 +20,9 @@ import { skippedDisks } from "./skipped.ts";
 export interface UsedDisk {
   readonly osd: number;
   readonly node: string | undefined;
-  /** The kernel's name at the OSD's last start; for an OSD that never ran, the one at its creation. */
+  /**
+   * The kernel's name at the OSD's last start; for an OSD that never ran, the one at its creation.
+   */
   readonly device: string | undefined;
   /** Only for an OSD on a PersistentVolumeClaim. */
   readonly claim: string | undefined;
@@ -32,7 +34,10 @@ export interface UsedDisk {
   readonly isEncrypted: boolean;
   readonly bytes: number | undefined;
   readonly usedBytes: number | undefined;
-  /** `up`, `down`, `destroyed` or `unknown`; then any of `out`, `full`, `backfillfull` and `nearfull`. */
+  /**
+   * `up`, `down`, `destroyed` or `unknown`; then any of `out`, `full`, `backfillfull` and
+   * `nearfull`.
+   */
   readonly state: readonly string[];
 }
 
@@ -103,7 +108,10 @@ function stateOf(entry: OsdMapEntry | undefined): string[] {
   ];
 }
 
-/** The devices that the latest inspection of each node and claim has left unused, in the operator's words. */
+/**
+ * The devices that the latest inspection of each node and claim has left unused, in the operator's
+ * words.
+ */
 export function unusedDisks({
   deployments,
   jobs,

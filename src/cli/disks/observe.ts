@@ -16,7 +16,10 @@ import { Deployment, Job, Pod, type Stored } from "../../kube/index.ts";
 import type { Gap, Look, Sources } from "../status/look.ts";
 import { observeSkips, type Skips } from "./skipped.ts";
 
-/** What Kubernetes and Ceph know about a cluster's disks. An answer that Ceph has not given is undefined, and `silence` says why. */
+/**
+ * What Kubernetes and Ceph know about a cluster's disks. An answer that Ceph has not given is
+ * undefined, and `silence` says why.
+ */
 export interface DiskWorld {
   readonly deployments: readonly Deployment[];
   /** The Jobs that inspect devices, and their Pods. */
@@ -33,8 +36,8 @@ export interface DiskWorld {
 }
 
 /**
- * Sends three requests to Kubernetes and four to Ceph, however many OSDs there are. Under Rook, it also reads a log of each node and
- * claim, or only those of `nodes`.
+ * Sends three requests to Kubernetes and four to Ceph, however many OSDs there are. Under Rook, it
+ * also reads a log of each node and claim, or only those of `nodes`.
  */
 export async function observeDisks(
   sources: Sources,

@@ -71,7 +71,10 @@ async function observeWithLogs(
   }
 }
 
-/** The disks of these nodes, or all. @throws SettingsError for a node that has neither an OSD nor an inspection */
+/**
+ * The disks of these nodes, or all. @throws SettingsError for a node that has neither an OSD nor an
+ * inspection
+ */
 function disksOn(nodes: readonly string[], world: DiskWorld) {
   const [used, unused] = [usedDisks(world), unusedDisks(world)];
   const known = new Set([

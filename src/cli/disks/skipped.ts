@@ -57,7 +57,10 @@ interface OwnOsds {
   readonly metadata: readonly OsdMetadata[];
 }
 
-/** The skipped devices without those of the cluster's OSDs, and without the loop devices and volumes that every node has. */
+/**
+ * The skipped devices without those of the cluster's OSDs, and without the loop devices and volumes
+ * that every node has.
+ */
 export function skippedDisks(
   all: readonly Skips[],
   { placed, dump, metadata }: OwnOsds,

@@ -22,7 +22,8 @@ export interface Export extends Consumer {
 }
 
 /**
- * Creates the users of a consumer in a Ceph cluster, and returns all objects with which the consumer uses it as an external cluster.
+ * Creates the users of a consumer in a Ceph cluster, and returns all objects with which the
+ * consumer uses it as an external cluster.
  *
  * @throws SettingsError if a pool or the file system does not exist; CephError
  */
@@ -68,7 +69,9 @@ export async function exportCluster(ceph: Ceph, wanted: Export): Promise<KubeObj
   ];
 }
 
-/** Ceph accepts capabilities for any name, so a typing error would show only when a volume fails. */
+/**
+ * Ceph accepts capabilities for any name, so a typing error would show only when a volume fails.
+ */
 async function checkExistence(ceph: Ceph, { pools, filesystem }: Consumer): Promise<void> {
   const check = (flag: string, name: string, known: readonly string[]): void => {
     if (!known.includes(name))

@@ -25,8 +25,8 @@ type Given = Texts<
 type Env = Readonly<Record<string, string | undefined>>;
 
 /**
- * Runs `jackdaw export-external`. Resolves to the objects for the consumer, as YAML. The provider is a CephCluster, or, with `--conf`, the
- * cluster of this machine.
+ * Runs `jackdaw export-external`. Resolves to the objects for the consumer, as YAML. The provider
+ * is a CephCluster, or, with `--conf`, the cluster of this machine.
  *
  * @throws SettingsError, ConfigurationError, KubeError
  */

@@ -6,7 +6,10 @@ import type { KeyringEntry } from "../../ceph/keyring.ts";
 
 /** The Kubernetes cluster that gets access, and to what. */
 export interface Consumer {
-  /** Ends the names of its Ceph users, so that each consumer has its own, and the provider's stay as they are. */
+  /**
+   * Ends the names of its Ceph users, so that each consumer has its own, and the provider's stay as
+   * they are.
+   */
   readonly name: string;
   /** The pools for RBD; all if empty. */
   readonly pools: readonly string[];

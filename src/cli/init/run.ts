@@ -16,9 +16,11 @@ const throughNpx =
   "run: npx --package PACKAGE jackdaw init NAME, with a Git URL or a tarball as PACKAGE";
 
 /**
- * `jackdaw init NAME`: writes a project into the folder NAME below `cwd`, and returns what to print. `program` is the path of the command.
+ * `jackdaw init NAME`: writes a project into the folder NAME below `cwd`, and returns what to
+ * print. `program` is the path of the command.
  *
- * @throws SettingsError before it writes anything, if the name is invalid, the folder has files, or the package's origin is unknown
+ * @throws SettingsError before it writes anything, if the name is invalid, the folder has files, or
+ *   the package's origin is unknown
  */
 export function runInit(
   args: readonly string[],
@@ -57,7 +59,10 @@ export function runInit(
   return `${note}Created ${folder}. Next:\n\n  cd ${name}\n  npm install\n  npm test\n  npm run dev\n`;
 }
 
-/** The origin without passwords and tokens, because users commit package.json. With HTTP, a token may be in the place of the user's name. */
+/**
+ * The origin without passwords and tokens, because users commit package.json. With HTTP, a token
+ * may be in the place of the user's name.
+ */
 function withoutLogin(origin: string): string {
   const isSecret = (parameter: string) =>
     /^[^=]*(token|key|secret|password|auth|credential|sig)/i.test(parameter);
@@ -71,7 +76,10 @@ function withoutLogin(origin: string): string {
     });
 }
 
-/** The Git URL or tarball that the package in `root` came from. Never a version: the name in the registry may belong to someone else. */
+/**
+ * The Git URL or tarball that the package in `root` came from. Never a version: the name in the
+ * registry may belong to someone else.
+ */
 function originOf(root: string): string {
   if (existsSync(join(root, ".git"))) return `git+${pathToFileURL(root).href}`;
   const lock = join(root, "../.package-lock.json");

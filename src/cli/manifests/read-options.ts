@@ -10,23 +10,31 @@ export interface ManifestOptions {
   readonly hasBucketClaims: boolean;
   /** Whether the operator moves applications off a dead node. */
   readonly hasFencing: boolean;
-  /** Whether a policy refuses the deletion of the namespace and the CRDs while a CephCluster exists. */
+  /**
+   * Whether a policy refuses the deletion of the namespace and the CRDs while a CephCluster exists.
+   */
   readonly hasProtection: boolean;
 }
 
 export type ManifestFlags = Texts<"image" | "namespace"> &
   Switches<"crds" | "no-csi" | "bucket-claims" | "fence-dead-nodes" | "no-protection">;
 
-/** `[HOST[:PORT]/]NAME[:TAG][@DIGEST]`. Of the parts of the name, only a host may have upper-case letters. */
+/**
+ * `[HOST[:PORT]/]NAME[:TAG][@DIGEST]`. Of the parts of the name, only a host may have upper-case
+ * letters.
+ */
 const imageReference =
   /^(?:(?:[a-zA-Z\d][a-zA-Z\d.-]*|\[[a-fA-F\d:]+\])(?::\d+)?\/)?[a-z\d][a-z\d._-]*(?:\/[a-z\d][a-z\d._-]*)*(?::\w[\w.-]{0,127})?(?:@[a-z\d]+:[a-fA-F\d]{32,})?$/;
 
-/** ceph-csi-operator labels Pods with `NAMESPACE.cephfs.csi.ceph.com-ctrlplugin`, and a label's value has at most 63 characters. */
+/**
+ * ceph-csi-operator labels Pods with `NAMESPACE.cephfs.csi.ceph.com-ctrlplugin`, and a label's
+ * value has at most 63 characters.
+ */
 const longestCsiNamespace = 63 - ".cephfs.csi.ceph.com-ctrlplugin".length;
 
 /**
- * Reads the flags of `jackdaw manifests`. `--crds` accepts all others, so that both steps can have the same ones. `published` is the image of
- * the release, if this program is one.
+ * Reads the flags of `jackdaw manifests`. `--crds` accepts all others, so that both steps can have
+ * the same ones. `published` is the image of the release, if this program is one.
  *
  * @throws SettingsError
  */

@@ -23,10 +23,14 @@ export function publishedImage({ operator }: ManifestFiles): string | undefined 
   return image === unpublished ? undefined : image;
 }
 
-/** The objects of an installation as YAML, each after those that it needs. Without an image, only the CRDs. */
+/**
+ * The objects of an installation as YAML, each after those that it needs. Without an image, only
+ * the CRDs.
+ */
 export function renderManifests(files: ManifestFiles, options: ManifestOptions): string {
   const { image, namespace, hasCsi, hasBucketClaims, hasFencing, hasProtection } = options;
-  // the drivers' kinds come first, which gives the API server time to serve them before the next command creates a Driver
+  // the drivers' kinds come first, which gives the API server time to serve them before the next
+  // command creates a Driver
   const crds = hasCsi ? [files.csiCrds, files.crds] : [files.crds];
   if (image === undefined) return crds.join("---\n");
   const texts = [
@@ -36,7 +40,8 @@ export function renderManifests(files: ManifestFiles, options: ManifestOptions):
     files.operator,
     ...(hasCsi ? [files.csi] : []),
   ];
-  // the policy comes last, so that `kubectl delete` of this text meets its refusal before it removes the policy
+  // the policy comes last, so that `kubectl delete` of this text meets its refusal before it
+  // removes the policy
   if (hasProtection) texts.push(files.protection);
   const objects = texts
     .flatMap((text) => parseAllDocuments(text))

@@ -9,7 +9,10 @@ import protection from "../../../manifests/protection.yaml" with { type: "text" 
 import { type ManifestFlags, readManifestOptions } from "./read-options.ts";
 import { publishedImage, renderManifests } from "./render.ts";
 
-/** What `jackdaw manifests` prints. The files are part of the bundle, so the command also works in the operator's image. @throws SettingsError */
+/**
+ * What `jackdaw manifests` prints. The files are part of the bundle, so the command also works in
+ * the operator's image. @throws SettingsError
+ */
 export function runManifests(flags: ManifestFlags): string {
   const files = { bucketClaims, common, crds, csi, csiCrds, fencing, operator, protection };
   return renderManifests(files, readManifestOptions(flags, publishedImage(files)));

@@ -8,7 +8,10 @@ export interface IdleKey {
   readonly instead: string;
 }
 
-/** The keys of `rook-ceph-operator-config` that Rook reads and that have no effect here; docs/reference/settings.md lists them. */
+/**
+ * The keys of `rook-ceph-operator-config` that Rook reads and that have no effect here;
+ * docs/reference/settings.md lists them.
+ */
 export const idleKeys: Readonly<Record<string, IdleKey>> = {
   CSI_CEPHFS_KERNEL_MOUNT_OPTIONS: {
     usual: [""],
@@ -87,7 +90,10 @@ export const idleKeys: Readonly<Record<string, IdleKey>> = {
   },
 };
 
-/** The keys that act: the environment variables of settings, except those that say where the operator runs. */
+/**
+ * The keys that act: the environment variables of settings, except those that say where the
+ * operator runs.
+ */
 export const actingKeys: readonly string[] = settings
   .flatMap((setting: Setting) => setting.env ?? [])
   .filter((name) => name !== "KUBECONFIG" && name !== "POD_NAMESPACE");

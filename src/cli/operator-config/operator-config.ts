@@ -12,7 +12,10 @@ import { SettingsError } from "../read-flags.ts";
 import type { Settings } from "../settings.ts";
 import { actingKeys, idleKeys, problemsOf } from "./keys.ts";
 
-/** The ConfigMap with settings in the operator's namespace; Rook's name, which its charts and its kubectl plugin use. */
+/**
+ * The ConfigMap with settings in the operator's namespace; Rook's name, which its charts and its
+ * kubectl plugin use.
+ */
 export const configName = "rook-ceph-operator-config";
 
 /** Milliseconds between two looks at the ConfigMap, if the operator cannot watch it. */
@@ -24,7 +27,10 @@ const awaitedMs = 3_000;
 export interface OperatorConfig {
   /** The settings as last read. */
   readonly current: () => Settings;
-  /** Reads the ConfigMap. Returns whether it has changed. An invalid value leaves its setting as it is, an unreadable ConfigMap all of them. */
+  /**
+   * Reads the ConfigMap. Returns whether it has changed. An invalid value leaves its setting as it
+   * is, an unreadable ConfigMap all of them.
+   */
   refresh(): Promise<boolean>;
   /** Reads it until it can be read, or does not exist; false if the signal aborts first. */
   waitUntilRead(signal: AbortSignal): Promise<boolean>;
@@ -45,7 +51,8 @@ export interface OperatorConfigOptions {
 }
 
 /**
- * Creates the settings from flags, from the ConfigMap, and from the environment, in this order of precedence.
+ * Creates the settings from flags, from the ConfigMap, and from the environment, in this order of
+ * precedence.
  *
  * @throws SettingsError if flags or environment are invalid
  */
@@ -131,7 +138,10 @@ function warnOfVariables(env: Readonly<Record<string, string | undefined>>, log:
 
 const keyIn = ({ namespace }: Settings) => ({ namespace, name: configName });
 
-/** The valid settings of the ConfigMap. One that has become invalid keeps its value of `before`, because another one could restart daemons. */
+/**
+ * The valid settings of the ConfigMap. One that has become invalid keeps its value of `before`,
+ * because another one could restart daemons.
+ */
 function validOf(
   data: Readonly<Record<string, string>>,
   before: Readonly<Record<string, string>>,

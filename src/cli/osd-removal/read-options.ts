@@ -2,7 +2,10 @@ import type { CephIdentity } from "../../ceph/ceph.ts";
 import { formatMonHost, monAddressAt, parseMonEndpoints } from "../../ceph/mon-host.ts";
 import { SettingsError, type Texts } from "../read-flags.ts";
 
-/** The input of `rook ceph osd remove`, as Rook's Job `osd-purge.yaml` and its kubectl plugin provide it. */
+/**
+ * The input of `rook ceph osd remove`, as Rook's Job `osd-purge.yaml` and its kubectl plugin
+ * provide it.
+ */
 export interface RemovalOptions {
   readonly ids: readonly number[];
   /** Remove OSDs even if Ceph says that data would be lost. */
@@ -19,7 +22,8 @@ const consents: readonly string[] = ["true", "True", "TRUE", "t", "T", "1"];
 export const secretFile = "/var/lib/rook-ceph-mon/secret.keyring";
 
 /**
- * Reads flags and environment. `readFile` returns the content of a file; undefined if it does not exist.
+ * Reads flags and environment. `readFile` returns the content of a file; undefined if it does not
+ * exist.
  *
  * @throws SettingsError if an id is no number, or the environment names no mons or no key
  */

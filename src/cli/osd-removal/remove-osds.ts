@@ -21,9 +21,10 @@ export interface RemovalTools {
 }
 
 /**
- * Removes OSDs that are down from Ceph, and their Deployments, one after the other. Waits until Ceph has copied their data elsewhere, unless
- * the user forces the removal. Purges before it deletes the Deployment, because the operator re-creates a Deployment whose OSD exists.
- * Returns whether it removed all of them; an OSD that is up stays.
+ * Removes OSDs that are down from Ceph, and their Deployments, one after the other. Waits until
+ * Ceph has copied their data elsewhere, unless the user forces the removal. Purges before it
+ * deletes the Deployment, because the operator re-creates a Deployment whose OSD exists. Returns
+ * whether it removed all of them; an OSD that is up stays.
  */
 export async function removeOsds(
   tools: RemovalTools,
@@ -70,7 +71,10 @@ async function removeOsd(
   return true;
 }
 
-/** Waits until Ceph confirms that no data depends on the OSD. Meanwhile it may start again, or its id may pass to another OSD. */
+/**
+ * Waits until Ceph confirms that no data depends on the OSD. Meanwhile it may start again, or its
+ * id may pass to another OSD.
+ */
 async function untilSafe(
   { ceph, clock, signal, say }: RemovalTools,
   osd: { readonly id: number; readonly uuid: string },

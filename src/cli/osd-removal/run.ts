@@ -6,7 +6,8 @@ import { type RemovalFlags, readRemovalOptions } from "./read-options.ts";
 import { removeOsds } from "./remove-osds.ts";
 
 /**
- * Runs `rook ceph osd remove` in a Pod with librados. Resolves to the exit code: 1 if an OSD was up and stays.
+ * Runs `rook ceph osd remove` in a Pod with librados. Resolves to the exit code: 1 if an OSD was up
+ * and stays.
  *
  * @throws SettingsError, ConfigurationError, CephError, KubeError
  */

@@ -11,8 +11,8 @@ import { newReleaseWarning } from "./new-release.ts";
 import { newerRookWarning } from "./newer-rook.ts";
 
 /**
- * What a user should know about each cluster before the operator takes it over. A status has such remarks only once the cluster is Ready,
- * and a plan may end before that.
+ * What a user should know about each cluster before the operator takes it over. A status has such
+ * remarks only once the cluster is Ready, and a plan may end before that.
  */
 export async function clusterWarnings(
   kube: StoredReader,

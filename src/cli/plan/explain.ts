@@ -14,7 +14,10 @@ import {
 
 type Section = readonly [title: string, lines: readonly string[]];
 
-/** The whole plan, with every field and command. Lines are not wrapped, so that users can search them. */
+/**
+ * The whole plan, with every field and command. Lines are not wrapped, so that users can search
+ * them.
+ */
 export function explainPlan(plan: Plan): string {
   const { commands, restarts, unknown, statuses } = plan;
   const restarted = restarts.map(
@@ -41,7 +44,10 @@ export function explainPlan(plan: Plan): string {
   return [`${headline(plan)}\n`, ...sections(all, (line) => `  ${line}`)].join("\n");
 }
 
-/** The plan on about one screen. It leaves out nothing that cannot be undone, no refusal, and no setting to check. */
+/**
+ * The plan on about one screen. It leaves out nothing that cannot be undone, no refusal, and no
+ * setting to check.
+ */
 export function summarizePlan(plan: Plan, { width, paint }: Screen): string {
   const refused = refusedIn(plan);
   const notReady = plan.statuses.filter((status) => !status.isReady && !refused.includes(status));
@@ -186,7 +192,10 @@ function short(value: unknown): string {
   return text.length <= longest ? text : `${text.slice(0, longest)}…`;
 }
 
-/** `ceph config set who=global name=…`, without the values that a command reads from its standard input. */
+/**
+ * `ceph config set who=global name=…`, without the values that a command reads from its standard
+ * input.
+ */
 function commandLine({ prefix, ...args }: CephCommand): string {
   const given = Object.entries(args).flatMap(([name, value]) =>
     value === undefined

@@ -17,7 +17,8 @@ const uninteresting: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * The differences between two states of an object, without its status. Elements of lists are compared by their name, if they have one.
+ * The differences between two states of an object, without its status. Elements of lists are
+ * compared by their name, if they have one.
  *
  * @example fieldChanges({ spec: { a: 1 } }, { spec: { a: 2 } }) // [{ field: "spec.a", from: 1, to: 2 }]
  */

@@ -88,7 +88,10 @@ export interface Plan {
   readonly statuses: readonly PlannedStatus[];
   /** Errors of questions that Ceph did not answer: with any, the plan is incomplete. */
   readonly unanswered: readonly string[];
-  /** Settings that are invalid, that only Rook reads or stores, or that start an update to a new major release. */
+  /**
+   * Settings that are invalid, that only Rook reads or stores, or that start an update to a new
+   * major release.
+   */
   readonly warnings: readonly string[];
 }
 
@@ -120,8 +123,9 @@ const roundMs = 15_000;
 const mostRounds = 500;
 
 /**
- * Runs the operator's passes on a copy of the cluster's objects until they change nothing more. After each round, the copy goes on as if
- * every write had worked, so that each daemon has its turn.
+ * Runs the operator's passes on a copy of the cluster's objects until they change nothing more.
+ * After each round, the copy goes on as if every write had worked, so that each daemon has its
+ * turn.
  *
  * @throws ConfigurationError if a cluster has mons, and they do not answer
  */
@@ -192,7 +196,8 @@ export async function makePlan(options: PlanOptions): Promise<Plan> {
 /**
  * The namespaces of the clusters that have mons.
  *
- * @throws ConfigurationError if those of one cluster do not answer: passes would wait, and the plan would be empty
+ * @throws ConfigurationError if those of one cluster do not answer: passes would wait, and the plan
+ *   would be empty
  */
 async function reachClusters(
   deps: OperatorDependencies,
@@ -267,7 +272,10 @@ async function copyOf({
   );
 }
 
-/** The objects in these namespaces; nothing if Kubernetes does not have the kind, or if the operator's rights do not suffice to list it. */
+/**
+ * The objects in these namespaces; nothing if Kubernetes does not have the kind, or if the
+ * operator's rights do not suffice to list it.
+ */
 async function listIfServed(
   kube: KubeReader,
   kind: Kind,
@@ -302,7 +310,8 @@ function dependenciesFor(
   const isOfApplication = async ({ kind }: Kind, namespace = "") =>
     ["Secret", "ConfigMap"].includes(kind) &&
     (await copy.list(CephCluster, { namespace })).length === 0;
-  // the operator may not list an application's objects, so each enters the copy when a pass first reads it, before that pass writes it
+  // the operator may not list an application's objects, so each enters the copy when a pass first
+  // reads it, before that pass writes it
   const copyLater = async (kind: Kind, key: ObjectKey): Promise<void> => {
     const found = (await real.get(kind, key)) as SimObject | undefined;
     const resource = store.resource(kind);
@@ -430,7 +439,10 @@ export function refusedIn({ statuses }: Plan): PlannedStatus[] {
   );
 }
 
-/** The exit code of `jackdaw plan`: 1 if the plan is incomplete or a cluster is refused, else 2 if there is something to do, else 0. */
+/**
+ * The exit code of `jackdaw plan`: 1 if the plan is incomplete or a cluster is refused, else 2 if
+ * there is something to do, else 0.
+ */
 export function exitCodeOf(plan: Plan): number {
   if (plan.unanswered.length > 0 || refusedIn(plan).length > 0) return 1;
   return isEmpty(plan) ? 0 : 2;

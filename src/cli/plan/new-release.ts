@@ -5,8 +5,8 @@ import { type CephImage, sayLabel } from "../../daemons/image/daemon-images.ts";
 const stride = 2;
 
 /**
- * The warning about an update that leaves the major release of the mons; undefined for any other image. A plan runs no Job, so the tag has
- * to tell the release.
+ * The warning about an update that leaves the major release of the mons; undefined for any other
+ * image. A plan runs no Job, so the tag has to tell the release.
  */
 export function newReleaseWarning(image: string, mons: readonly CephImage[]): string | undefined {
   const [oldest] = mons.toSorted((a, b) => a.version.major - b.version.major);

@@ -8,14 +8,20 @@ import { saySome } from "../../text.ts";
 /** The minor version of the newest Rook whose fields and objects the operator knows. */
 export const knownMinor = 21;
 
-/** The warning about a version of Rook, such as `v1.22.0`, that is newer than the known one; undefined for any other text. */
+/**
+ * The warning about a version of Rook, such as `v1.22.0`, that is newer than the known one;
+ * undefined for any other text.
+ */
 export function newerRookWarning(version: string): string | undefined {
   const [major = 0, minor = 0] = /^v?(\d+)\.(\d+)\./.exec(version)?.slice(1).map(Number) ?? [];
   if (major < 1 || (major === 1 && minor <= knownMinor)) return undefined;
   return `Rook ${version} is newer than 1.${knownMinor}, the newest that this release knows; try the move with a test cluster first`;
 }
 
-/** The warning about Pods with a newer ceph-csi-operator or driver than `manifest`, the text of manifests/csi.yaml; undefined without any. */
+/**
+ * The warning about Pods with a newer ceph-csi-operator or driver than `manifest`, the text of
+ * manifests/csi.yaml; undefined without any.
+ */
 export function newerCsiWarning(pods: readonly Pod[], manifest: string): string | undefined {
   const imagesIn = (text: string) => [
     ...text.matchAll(/(?<![\w-])(ceph-csi-operator|cephcsi):v(\d+\.\d+\.\d+)/g),
@@ -45,7 +51,10 @@ export interface DroppedFields {
   readonly unseen: readonly string[];
 }
 
-/** Looks at all namespaces, because CRDs apply to all; only at `namespace` for a kind that the user may not list in all. */
+/**
+ * Looks at all namespaces, because CRDs apply to all; only at `namespace` for a kind that the user
+ * may not list in all.
+ */
 export async function droppedFields(kube: KubeReader, namespace?: string): Promise<DroppedFields> {
   const unseen: string[] = [];
   const ofKinds = (await loadResources()).map(async (resource) => {

@@ -17,8 +17,9 @@ import type { Settings } from "../settings.ts";
 type Values = Readonly<Record<string, string>>;
 
 /**
- * The settings that the operator would use, including those from its ConfigMap. Only the way to Ceph is that of the plan, which may run
- * elsewhere. `read` returns the settings with these additional variables.
+ * The settings that the operator would use, including those from its ConfigMap. Only the way to
+ * Ceph is that of the plan, which may run elsewhere. `read` returns the settings with these
+ * additional variables.
  *
  * @throws SettingsError, ConfigurationError if the ConfigMap cannot be read
  */
@@ -35,8 +36,9 @@ export async function planSettings(
 }
 
 /**
- * What to say about the operator's ConfigMap and the variables in its Deployment: values that are invalid or without effect, and variables
- * that would change the plan, which does not use them. Says nothing about a Deployment that the user may not read.
+ * What to say about the operator's ConfigMap and the variables in its Deployment: values that are
+ * invalid or without effect, and variables that would change the plan, which does not use them.
+ * Says nothing about a Deployment that the user may not read.
  */
 export async function settingsWarnings(
   read: (config: Values) => Settings,
@@ -99,7 +101,10 @@ function whyInvalid(
   }
 }
 
-/** The variables in the operator's Deployment that are meant for Rook or for this operator, and have a value of their own. */
+/**
+ * The variables in the operator's Deployment that are meant for Rook or for this operator, and have
+ * a value of their own.
+ */
 async function variablesOf(
   kube: Pick<KubeReader, "get">,
   namespace: string,

@@ -13,7 +13,10 @@ import { once } from "./read-once.ts";
 /** What a plan shows instead of a secret. */
 export const hidden = "(secret)";
 
-/** A connector that asks Ceph only what changes nothing, and the commands that it recorded instead of sending them. */
+/**
+ * A connector that asks Ceph only what changes nothing, and the commands that it recorded instead
+ * of sending them.
+ */
 export interface PlanningCeph {
   readonly connector: CephConnector;
   /** Each command once, in order, without secrets. */
@@ -25,9 +28,10 @@ export interface PlanningCeph {
 }
 
 /**
- * Wraps a connector. A command that would change something is recorded and answered as if it had worked. Ceph's later answers do not show
- * its effect, except that a created user exists. So each question is sent once, and each cluster keeps its first connection, whatever
- * addresses the plan gives to its mons.
+ * Wraps a connector. A command that would change something is recorded and answered as if it had
+ * worked. Ceph's later answers do not show its effect, except that a created user exists. So each
+ * question is sent once, and each cluster keeps its first connection, whatever addresses the plan
+ * gives to its mons.
  */
 export function createPlanningCeph(connector: CephConnector): PlanningCeph {
   const recorded = new Map<string, CephCommand>();
@@ -90,7 +94,10 @@ export function createPlanningCeph(connector: CephConnector): PlanningCeph {
   };
 }
 
-/** The command without secret arguments, and without keys of users. What it reads from its standard input is not part of it. */
+/**
+ * The command without secret arguments, and without keys of users. What it reads from its standard
+ * input is not part of it.
+ */
 function withoutSecrets(
   { prefix, ...args }: CephCommand,
   secret: readonly string[] = [],

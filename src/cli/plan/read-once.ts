@@ -7,7 +7,10 @@ export function once<T>(known: Map<string, T>, key: string, make: () => T): T {
   return value;
 }
 
-/** A reader that sends each request once, and then repeats its answer or its error: all rounds of a plan see the same moment. */
+/**
+ * A reader that sends each request once, and then repeats its answer or its error: all rounds of a
+ * plan see the same moment.
+ */
 export function readOnce(kube: KubeReader): KubeReader {
   const answers = new Map<string, Promise<unknown>>();
   const ask = <T>(request: readonly unknown[], send: () => Promise<T>) =>

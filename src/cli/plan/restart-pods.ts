@@ -11,8 +11,8 @@ export interface Restart {
 }
 
 /**
- * Lets the world go on after a pass: Deployments that the pass changed get Pods with their new template, which run and are ready. Returns
- * them in order.
+ * Lets the world go on after a pass: Deployments that the pass changed get Pods with their new
+ * template, which run and are ready. Returns them in order.
  */
 export function restartPods(store: TypedStore, now: number): Restart[] {
   return store.list(Deployment).flatMap((deployment) => {
@@ -52,7 +52,10 @@ function podsOf(store: TypedStore, deployment: Deployment): Pod[] {
     .filter((pod) => labels.every(([name, value]) => pod.metadata.labels?.[name] === value));
 }
 
-/** Whether the Pod has the template of the Deployment; labels and containers are compared, because others only add to a Pod. */
+/**
+ * Whether the Pod has the template of the Deployment; labels and containers are compared, because
+ * others only add to a Pod.
+ */
 function runs({ metadata, spec }: Pod, deployment: Deployment): boolean {
   const template = deployment.spec?.template;
   const labels = Object.entries(template?.metadata?.labels ?? {});

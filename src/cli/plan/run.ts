@@ -13,8 +13,9 @@ import { planSettings, settingsWarnings } from "./plan-settings.ts";
 import { readOnce } from "./read-once.ts";
 
 /**
- * Runs `jackdaw plan`: prints what the operator would do in the cluster that the flags name, and does none of it. Writes its progress to
- * standard error. Resolves to the exit code; see `exitCodeOf`.
+ * Runs `jackdaw plan`: prints what the operator would do in the cluster that the flags name, and
+ * does none of it. Writes its progress to standard error. Resolves to the exit code; see
+ * `exitCodeOf`.
  *
  * @throws SettingsError, ConfigurationError, KubeError
  */

@@ -30,7 +30,10 @@ const saved = {
   },
 };
 
-/** The nodes have rebooted, so the encrypted OSDs are locked; only last night's copy of one mon's folder is left. */
+/**
+ * The nodes have rebooted, so the encrypted OSDs are locked; only last night's copy of one mon's
+ * folder is left.
+ */
 async function withOldStore(content: object = { saved }): Promise<RecoveryScene> {
   const scene = await createRecoveryScene();
   changeStores(scene, { osdEpoch: 40, ...content });
@@ -226,7 +229,10 @@ describe("a quorum", () => {
     );
   });
 
-  /** The mons have started empty with the old fsid, and have made a blank disk their osd.0, which has the Deployment of that name. */
+  /**
+   * The mons have started empty with the old fsid, and have made a blank disk their osd.0, which
+   * has the Deployment of that name.
+   */
   async function withSuccessor(): Promise<RecoveryScene> {
     const scene = await createRecoveryScene();
     const deployment = await scene.world.kube.get(Deployment, {

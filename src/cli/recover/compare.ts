@@ -1,4 +1,5 @@
-// Compares a mon store with the OSDs. OSDs that get an older history than their own delete the pools that it lacks.
+// Compares a mon store with the OSDs. OSDs that get an older history than their own delete the
+// pools that it lacks.
 
 import type { FoundOsd, MappedOsd, MonStore } from "./node-program.ts";
 import type { RecoveryOptions } from "./recovery.ts";
@@ -23,7 +24,10 @@ export type Mismatch =
       readonly store: Located<MonStore>;
       readonly osd: Located<FoundOsd>;
       readonly isLeftOut: boolean;
-      /** Whether only OSDs that are left out have newer maps, and the others suffice for a comparison. */
+      /**
+       * Whether only OSDs that are left out have newer maps, and the others suffice for a
+       * comparison.
+       */
       readonly mayBeTrusted: boolean;
     }
   | { readonly type: "storeNotCompared"; readonly store: Located<MonStore> }
@@ -58,8 +62,8 @@ export const mayOpen = (osd: FoundOsd, hasOpened: boolean): boolean =>
   osd.epoch === undefined && !hasOpened && !(osd.isLocked === true && lacksPassphrase(osd));
 
 /**
- * The OSDs that are older than the first map. They show that mons have started empty with their fsid; the disk of a removed OSD, which
- * the map does not know either, is younger.
+ * The OSDs that are older than the first map. They show that mons have started empty with their
+ * fsid; the disk of a removed OSD, which the map does not know either, is younger.
  */
 export function eldersOf(
   map: Pick<MonStore, "osds" | "createdAt">,
@@ -73,7 +77,10 @@ export function eldersOf(
 /** Milliseconds by which the clock of an OSD's node may have been behind that of the mons. */
 const skewMs = 3600_000;
 
-/** A user can tell empty mons the uuids of older OSDs, with `ceph osd new`. Their store has none of the history, so it does not know those. */
+/**
+ * A user can tell empty mons the uuids of older OSDs, with `ceph osd new`. Their store has none of
+ * the history, so it does not know those.
+ */
 export function withoutHearsay<T extends MonStore>(store: T, osds: readonly FoundOsd[]): T {
   if (store.osds.some(({ wasUp }) => wasUp !== false)) return store;
   const older = osds.filter(
@@ -85,7 +92,10 @@ export function withoutHearsay<T extends MonStore>(store: T, osds: readonly Foun
   };
 }
 
-/** An OSD that was down may have missed the later maps. After a shutdown, all were down, and only all together show the last map. */
+/**
+ * An OSD that was down may have missed the later maps. After a shutdown, all were down, and only
+ * all together show the last map.
+ */
 function suffice({ osds: mapped }: MonStore, read: readonly FoundOsd[]): boolean {
   const isRead = ({ uuid }: MappedOsd) => read.some((osd) => osd.uuid === uuid);
   const withData = mapped.filter(({ isIn }) => isIn);
@@ -114,7 +124,8 @@ export function compare(
   const isTrusted = (store.state === "inQuorum" ? Object.keys(store.mons) : [store.name]).some(
     (name) => choices.trusted === `mon.${name}`,
   );
-  // an OSD that is left out still starts; only those of an earlier cluster, which the user gives up, say nothing about this store
+  // an OSD that is left out still starts; only those of an earlier cluster, which the user gives
+  // up, say nothing about this store
   const givenUp = eldersOf(store, osds).filter((osd) => !kept.includes(osd));
   const newer = newerThan(store.osdEpoch, osds).filter((osd) => !givenUp.includes(osd));
   const newest = newer.find((osd) => kept.includes(osd)) ?? newer[0];

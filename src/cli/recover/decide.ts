@@ -37,7 +37,10 @@ export interface Survey {
   readonly full: readonly string[];
   /** The ids of the OSDs that have a Deployment. */
   readonly deployed: readonly number[];
-  /** The addresses of the mons' Services and of the nodes; undefined on the host network, where a mon listens at its address itself. */
+  /**
+   * The addresses of the mons' Services and of the nodes; undefined on the host network, where a
+   * mon listens at its address itself.
+   */
   readonly addresses: readonly string[] | undefined;
   /** The hostname of a node that takes mons. */
   readonly monNode: string;
@@ -91,7 +94,10 @@ export type Refusal =
 /** The way back. */
 export type Plan = {
   readonly fsid: string;
-  /** The uuids of the OSDs of a cluster that has taken this one's place: under its fsid, or under the one that the user abandons. */
+  /**
+   * The uuids of the OSDs of a cluster that has taken this one's place: under its fsid, or under
+   * the one that the user abandons.
+   */
   readonly givenUp: readonly string[];
 } & (
   | /** The mons need nothing; the Secret gets the keys of this store if it lacks them. */ {
@@ -215,7 +221,10 @@ export function decide(found: Survey, choices: Choices): Decision {
   };
 }
 
-/** Whether an operator has run since an interrupted run prepared this store: it has added mons to it, or has started the former ones. */
+/**
+ * Whether an operator has run since an interrupted run prepared this store: it has added mons to
+ * it, or has started the former ones.
+ */
 function isOvertaken(
   prepared: MonStore,
   stores: readonly MonStore[],
@@ -256,12 +265,18 @@ function againstRebuild(survey: Survey, fsid: string, mon: string, choices: Choi
   return refusals.filter((each) => each !== false && each !== undefined);
 }
 
-/** The newest OSD map of a store that is rebuilt from these OSDs. One that was not opened yet may give it any map. */
+/**
+ * The newest OSD map of a store that is rebuilt from these OSDs. One that was not opened yet may
+ * give it any map.
+ */
 export function lastMapOf(osds: readonly FoundOsd[], hidden: number): number {
   return hidden > 0 ? Infinity : Math.max(...osds.map(({ epoch }) => epoch ?? Infinity));
 }
 
-/** The stores of mons that have started empty with the cluster's fsid, and have got OSDs of their own since. */
+/**
+ * The stores of mons that have started empty with the cluster's fsid, and have got OSDs of their
+ * own since.
+ */
 function successorsOf(
   { stores, osds }: Survey,
   fsid: string,
@@ -273,7 +288,10 @@ function successorsOf(
   );
 }
 
-/** A single mon elects itself even if its Service has got another address. Several mons prove their addresses by their quorum. */
+/**
+ * A single mon elects itself even if its Service has got another address. Several mons prove their
+ * addresses by their quorum.
+ */
 export function isAtItsAddress(
   { addresses }: Pick<Survey, "addresses">,
   { name, mons }: MonStore,
@@ -283,14 +301,18 @@ export function isAtItsAddress(
   );
 }
 
-/** Whether an OSD has a newer map than the store. Mons that were restored from old snapshots form a quorum all the same. */
+/**
+ * Whether an OSD has a newer map than the store. Mons that were restored from old snapshots form a
+ * quorum all the same.
+ */
 function isBehind({ fsid, osdEpoch }: MonStore, osds: readonly FoundOsd[]): boolean {
   return osds.some((osd) => osd.fsid === fsid && (osd.epoch ?? 0) > osdEpoch);
 }
 
 /**
- * Whether only a later look shows if the quorum is sound. A mon that has lost the others counts itself in quorum until its lease ends, and
- * an OSD may have got a new map after the stores were read.
+ * Whether only a later look shows if the quorum is sound. A mon that has lost the others counts
+ * itself in quorum until its lease ends, and an OSD may have got a new map after the stores were
+ * read.
  */
 export function isQuorumInDoubt({ stores, osds }: Pick<Survey, "stores" | "osds">): boolean {
   const serving = stores.filter(({ state }) => state === "inQuorum");
@@ -310,7 +332,10 @@ function hiddenOsds(survey: Survey, fsid: string): number {
     : claimsOf(survey, fsid).filter((claims) => isOpenable(claims) && !claims.showsOsd).length;
 }
 
-/** A cluster counts if it has OSDs, on the nodes or in a store: the one that GitOps forms on used disks has none. */
+/**
+ * A cluster counts if it has OSDs, on the nodes or in a store: the one that GitOps forms on used
+ * disks has none.
+ */
 function chooseCluster(
   { stores, osds, encrypted, fsid: own, otherFsids }: Survey,
   { fsid: chosen, abandoned }: Choices,
@@ -337,7 +362,9 @@ function chooseCluster(
   return only;
 }
 
-/** The stores with OSDs, the freshest first. Mons that started empty with the old fsid have none. */
+/**
+ * The stores with OSDs, the freshest first. Mons that started empty with the old fsid have none.
+ */
 function storesOf({ stores }: Survey, fsid: string): Located<MonStore>[] {
   return stores
     .filter((store) => store.fsid === fsid && store.osds.length > 0)
@@ -363,7 +390,10 @@ function startsAsItIs({ fsid, reachable, listed }: Survey, store: Located<MonSto
   );
 }
 
-/** A name that no mon has had: an old store that returns under the same name would overwrite the new one. */
+/**
+ * A name that no mon has had: an old store that returns under the same name would overwrite the new
+ * one.
+ */
 export function newName({ folders, stores, listed }: Survey): string {
   const used = [...folders, ...stores.flatMap(({ mons }) => Object.keys(mons))];
   const last = Math.max(listed.lastIndex, ...used.map(daemonIndex));
@@ -371,7 +401,9 @@ export function newName({ folders, stores, listed }: Survey): string {
   return daemonLetters((last < 0 ? daemonIndex("z") : last) + 1);
 }
 
-/** Refuses if an OSD with data was not seen: it may have a newer map, and its node a newer store. */
+/**
+ * Refuses if an OSD with data was not seen: it may have a newer map, and its node a newer store.
+ */
 export function missingOsds(
   { fsid, osds: mapped }: Pick<MonStore, "fsid" | "osds">,
   survey: Survey,
@@ -402,7 +434,10 @@ function givenUpOsds(survey: Survey, successors: readonly MonStore[], choices: C
   ];
 }
 
-/** The stores that must not start again: the cluster's other ones, and those of the empty cluster that had taken its place. */
+/**
+ * The stores that must not start again: the cluster's other ones, and those of the empty cluster
+ * that had taken its place.
+ */
 export function storesToSetAside(
   { stores, fsid: own, otherFsids }: Survey,
   fsid: string,
@@ -431,7 +466,10 @@ export function withSeveralRanks(
     .map(({ name }) => ({ type: "severalRanks", name }));
 }
 
-/** The file systems for a rebuilt store, those with a known id first. The pools' tags say neither which was first, nor how many ranks ran. */
+/**
+ * The file systems for a rebuilt store, those with a known id first. The pools' tags say neither
+ * which was first, nor how many ranks ran.
+ */
 export function lostFilesystems(
   pools: readonly TaggedPool[],
   declared: readonly DeclaredFilesystem[],

@@ -1,4 +1,5 @@
-// A claim that is being deleted stays only while a Pod uses it, so the command must end none before its volume has Retain.
+// A claim that is being deleted stays only while a Pod uses it, so the command must end none before
+// its volume has Retain.
 
 import { sayHelp } from "../../daemons/diagnosis/advice.ts";
 import { Deployment, Job, Namespace, Pod, type StoredKube } from "../../kube/index.ts";
@@ -20,7 +21,8 @@ async function requireSafeClaims(kube: StoredKube, namespace: string): Promise<v
 /**
  * These obstacles stand alone, because the ways past the others end Pods.
  *
- * @throws RecoveryError if Kubernetes is deleting the namespace, or claims whose data it would destroy
+ * @throws RecoveryError if Kubernetes is deleting the namespace, or claims whose data it would
+ *   destroy
  */
 export async function requireNoDeletion(kube: StoredKube, namespace: string): Promise<void> {
   await requireSafeClaims(kube, namespace);

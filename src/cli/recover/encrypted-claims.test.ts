@@ -10,7 +10,10 @@ import type { Backup } from "../backup/format.ts";
 
 const namespace = "rook-ceph";
 
-/** All mons have lost their stores, and the claims of all OSDs are locked. Kubernetes has what `kept` returns of their Secrets. */
+/**
+ * All mons have lost their stores, and the claims of all OSDs are locked. Kubernetes has what
+ * `kept` returns of their Secrets.
+ */
 async function disaster(
   kept = (secrets: Secret[]) => secrets,
 ): Promise<RecoveryScene & { secrets: Secret[] }> {

@@ -1,4 +1,5 @@
-// Only stopped OSDs give up their map, and with it some obstacles of a rebuild. A former store or a backup has a copy of that map.
+// Only stopped OSDs give up their map, and with it some obstacles of a rebuild. A former store or a
+// backup has a copy of that map.
 
 import type { Backup } from "../backup/format.ts";
 import { eldersOf, newerThan } from "./compare.ts";
@@ -40,7 +41,10 @@ function mapIn({ maps: { osd: map } }: Backup): OsdMap {
   };
 }
 
-/** What a rebuild would refuse by the newest map that can be read now. `isCertain`: no OSD has a newer one. */
+/**
+ * What a rebuild would refuse by the newest map that can be read now. `isCertain`: no OSD has a
+ * newer one.
+ */
 export function foresee(
   plan: Extract<Plan, { type: "rebuild" }>,
   found: Survey,

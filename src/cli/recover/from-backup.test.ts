@@ -326,7 +326,10 @@ describe("a backup of a cluster on claims", () => {
 });
 
 describe("the objects of a backup", () => {
-  /** What would return of these objects, in a Kubernetes that has another CephCluster than the backup, and the volumes `present`. */
+  /**
+   * What would return of these objects, in a Kubernetes that has another CephCluster than the
+   * backup, and the volumes `present`.
+   */
   async function returning(
     objects: SavedObject[],
     present: PersistentVolume[] = [],

@@ -49,8 +49,8 @@ export function savedCluster(backup: Backup): Stored<CephCluster> | undefined {
 }
 
 /**
- * Creates the missing claims of mons and OSDs, with their volumes: the command can check the backup only against what a Pod can read.
- * Resolves to whether it may go on.
+ * Creates the missing claims of mons and OSDs, with their volumes: the command can check the backup
+ * only against what a Pod can read. Resolves to whether it may go on.
  */
 export async function restoreClaims(
   tools: RecoveryTools,
@@ -137,11 +137,17 @@ export async function requireFittingSecrets(
 export interface OtherSecret {
   readonly live: Stored<Secret>;
   readonly saved: Secret;
-  /** Whether only the backup's passphrase opens the claim. The operator gives a new one to a claim that has returned without its Secret. */
+  /**
+   * Whether only the backup's passphrase opens the claim. The operator gives a new one to a claim
+   * that has returned without its Secret.
+   */
   readonly isWrong: boolean;
 }
 
-/** Finds the Secrets that differ from the backup, and lets their claims show which passphrase is right. */
+/**
+ * Finds the Secrets that differ from the backup, and lets their claims show which passphrase is
+ * right.
+ */
 export async function otherSecrets(
   kube: StoredKube,
   onNode: OnNode,
@@ -163,7 +169,10 @@ export async function otherSecrets(
   return others;
 }
 
-/** Gives a Secret the backup's passphrase, unless it has changed meanwhile. The former one stays under another key. */
+/**
+ * Gives a Secret the backup's passphrase, unless it has changed meanwhile. The former one stays
+ * under another key.
+ */
 export async function mendSecret(kube: StoredKube, { live, saved }: OtherSecret): Promise<void> {
   const data = {
     [passphraseKey]: saved.data?.[passphraseKey],

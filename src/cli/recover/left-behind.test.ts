@@ -71,7 +71,10 @@ describe("with the objects of Rook 1.20.6", () => {
   });
 });
 
-/** As Velero does: the objects return without uid, owner and status, Services with other addresses, and Pods without a node. */
+/**
+ * As Velero does: the objects return without uid, owner and status, Services with other addresses,
+ * and Pods without a node.
+ */
 async function restoreAll(
   { world: { sim, clock } }: RecoveryScene,
   kinds: readonly Kind[],

@@ -17,7 +17,10 @@ import { awaitNo, type RecoveryOptions, type RecoveryTools, refusalFor } from ".
 
 const dryRun = "jackdaw-dry-run";
 
-/** The label `app` of the command's Pods. A dry run has its own, so that it does not disturb a recovery that it looks at. */
+/**
+ * The label `app` of the command's Pods. A dry run has its own, so that it does not disturb a
+ * recovery that it looks at.
+ */
 export const appFor = ({ isDryRun }: Pick<RecoveryOptions, "isDryRun">): string =>
   isDryRun ? dryRun : "jackdaw-recover";
 
@@ -28,10 +31,16 @@ export const podName = (app: string, place: string): string =>
 /** Seconds after which the Pods of a killed command end. */
 const lifeSeconds = 12 * 3600;
 
-/** Decrypted views appear only in the node's /dev, and a container that mounts that gets the devices of claims only as copies. */
+/**
+ * Decrypted views appear only in the node's /dev, and a container that mounts that gets the devices
+ * of claims only as copies.
+ */
 const claimsMount = { name: claimNodes.name, mountPath: "/claims" } as const;
 
-/** A Pod that waits for the command's requests. It is never on the host network, because it runs mons without authentication. */
+/**
+ * A Pod that waits for the command's requests. It is never on the host network, because it runs
+ * mons without authentication.
+ */
 function podFor(
   site: Site,
   app: string,
@@ -96,7 +105,10 @@ function podFor(
   };
 }
 
-/** A claim that no Pod uses goes to a node that takes mons if its volume allows it: a copy of its store may become a mon there. */
+/**
+ * A claim that no Pod uses goes to a node that takes mons if its volume allows it: a copy of its
+ * store may become a mon there.
+ */
 function schedulingOf(
   { nodes, monNodes }: Site,
   { hostname }: Place,
@@ -116,8 +128,9 @@ function schedulingOf(
 }
 
 /**
- * Starts a Pod for each place, and waits until all run. Those of a killed command may have another image or folder, so they go first.
- * Resolves to a function that gives the hostname of the node with a place's Pod.
+ * Starts a Pod for each place, and waits until all run. Those of a killed command may have another
+ * image or folder, so they go first. Resolves to a function that gives the hostname of the node
+ * with a place's Pod.
  */
 export async function startPods(
   tools: RecoveryTools,
@@ -126,7 +139,8 @@ export async function startPods(
 ): Promise<(place: string) => string> {
   const { context, image, places, nodes } = site;
   const { kube, clock } = tools;
-  // a kubelet whose disk is full admits only critical Pods; but those preempt others on a full node, which a dry run must not
+  // a kubelet whose disk is full admits only critical Pods; but those preempt others on a full
+  // node, which a dry run must not
   const priority = app === dryRun ? {} : { priorityClassName: "system-node-critical" };
   const ofDryRun =
     app === dryRun
@@ -179,7 +193,10 @@ export async function startPods(
   };
 }
 
-/** Deletes the command's Pods, and does not wait for their end. It leaves those that may be the last to keep a deleted claim. */
+/**
+ * Deletes the command's Pods, and does not wait for their end. It leaves those that may be the last
+ * to keep a deleted claim.
+ */
 export async function removePods(
   { kube }: Pick<RecoveryTools, "kube">,
   namespace: string,

@@ -25,7 +25,10 @@ export type StoreContents = Pick<Backup, "users" | "configKeys">;
 interface MonFolder {
   readonly name: string;
   readonly state: "stopped" | "running" | "inQuorum";
-  /** If no mon starts on the store, it has no users, and of config-key only the passphrases that can still be read. */
+  /**
+   * If no mon starts on the store, it has no users, and of config-key only the passphrases that can
+   * still be read.
+   */
   readonly saved?: StoreContents;
 }
 
@@ -67,9 +70,14 @@ export interface FoundOsd {
   /** From its label; unknown while it is locked or inactive. */
   readonly createdAt?: string;
   readonly isEncrypted?: boolean;
-  /** Whether it is encrypted and not unlocked, so that only the tags of its logical volume name it. */
+  /**
+   * Whether it is encrypted and not unlocked, so that only the tags of its logical volume name it.
+   */
   readonly isLocked?: boolean;
-  /** Whether the request's passphrase opens all its devices; undefined without one, or if that could not be tried. */
+  /**
+   * Whether the request's passphrase opens all its devices; undefined without one, or if that could
+   * not be tried.
+   */
   readonly passphrase?: "fits" | "wrong";
   /** Why it could not be opened. */
   readonly unreadable?: string;
@@ -93,7 +101,9 @@ export interface TaggedPool {
   readonly data?: string;
 }
 
-/** A file system for a rebuilt store. The first of `dataPools` is the one that it was created with. */
+/**
+ * A file system for a rebuilt store. The first of `dataPools` is the one that it was created with.
+ */
 export interface LostFilesystem {
   readonly name: string;
   readonly metadataPool: string;
@@ -113,13 +123,18 @@ export type StoredKeys = Readonly<Record<string, readonly string[]>>;
 
 /** The requests and answers of recover_node.py. */
 export interface NodeActions {
-  /** It verifies a copy of each. `freeShare` is that of the disk with dataDirHostPath, from 0 to 1. */
+  /**
+   * It verifies a copy of each. `freeShare` is that of the disk with dataDirHostPath, from 0 to 1.
+   */
   stores(request: object): {
     folders: string[];
     stores: (MonStore | DamagedStore)[];
     freeShare: number;
   };
-  /** Opening a stopped OSD writes to it, as its start does; so only those of the cluster `opensOsdsOf` are unlocked and opened. */
+  /**
+   * Opening a stopped OSD writes to it, as its start does; so only those of the cluster
+   * `opensOsdsOf` are unlocked and opened.
+   */
   osds(
     request: ClaimPassphrases & {
       opensOsdsOf?: string | undefined;
@@ -167,7 +182,10 @@ export type OnNode = <Action extends keyof NodeActions>(
   request: Parameters<NodeActions[Action]>[0],
 ) => Promise<ReturnType<NodeActions[Action]>>;
 
-/** The modules that only this command needs; python-program.ts does not list them, so that the operator does not load them. */
+/**
+ * The modules that only this command needs; python-program.ts does not list them, so that the
+ * operator does not load them.
+ */
 export const ownModules = {
   recover_node: recoverNode,
   mon_stores: monStores,
@@ -178,7 +196,10 @@ export const ownModules = {
 /** The name of the container in the command's Pods. */
 export const container = "recover";
 
-/** Runs the actions by exec and not as Jobs: keys must not be in the status of a Pod, and maps are too large for it. */
+/**
+ * Runs the actions by exec and not as Jobs: keys must not be in the status of a Pod, and maps are
+ * too large for it.
+ */
 export function onNodeBy(
   exec: PodExec,
   namespace: string,

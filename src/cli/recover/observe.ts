@@ -69,7 +69,10 @@ export const passphraseKey = "dmcrypt-key";
 export const passphraseIn = (secret: Secret): string | undefined =>
   secretText(secret, passphraseKey);
 
-/** Those in the Secrets of each place's claims, and in the backup. If only the backup's fits, the Secret gets it before any daemon stops. */
+/**
+ * Those in the Secrets of each place's claims, and in the backup. If only the backup's fits, the
+ * Secret gets it before any daemon stops.
+ */
 async function passphrasesOfClaims(
   kube: StoredReader,
   places: readonly Place[],
@@ -92,7 +95,8 @@ async function passphrasesOfClaims(
 /**
  * Reads where the recovery takes place.
  *
- * @throws RecoveryError for a cluster that the command does not support, and for a name in `--without` that it does not know
+ * @throws RecoveryError for a cluster that the command does not support, and for a name in
+ *   `--without` that it does not know
  */
 export async function siteOf(
   kube: StoredReader,
@@ -169,7 +173,10 @@ export async function siteOf(
   };
 }
 
-/** The site may be that of the backup's CephCluster. Kubernetes would delete objects whose owner has that one's UID. */
+/**
+ * The site may be that of the backup's CephCluster. Kubernetes would delete objects whose owner has
+ * that one's UID.
+ */
 export async function ownedByLiveCluster(
   kube: StoredReader,
   { context }: Site,
@@ -182,7 +189,10 @@ export async function ownedByLiveCluster(
   return { ...context, clusterName: cluster.metadata.name, owner: ownerReference(cluster) };
 }
 
-/** Those of the Pods that Kubernetes cannot stop, each with the way on. Two mons on nodes that are only cut off would go on as a second cluster. */
+/**
+ * Those of the Pods that Kubernetes cannot stop, each with the way on. Two mons on nodes that are
+ * only cut off would go on as a second cluster.
+ */
 export async function unstoppable(
   kube: StoredReader,
   pods: readonly Stored<Pod>[],
@@ -196,7 +206,10 @@ export async function unstoppable(
     );
 }
 
-/** Why mons with these Pods must not stop: a quorum would show in the places that the command reads, unless `--without` hides most of them. */
+/**
+ * Why mons with these Pods must not stop: a quorum would show in the places that the command reads,
+ * unless `--without` hides most of them.
+ */
 export async function hiddenQuorum(
   kube: StoredReader,
   pods: readonly Stored<Pod>[],
@@ -221,7 +234,10 @@ export async function hiddenQuorum(
 /** The default of Ceph's mon_data_avail_crit. */
 const leastFreeShare = 0.05;
 
-/** Looks at all places and at the cluster's objects. `opensOsdsOf`: the fsid whose stopped OSDs may be opened. */
+/**
+ * Looks at all places and at the cluster's objects. `opensOsdsOf`: the fsid whose stopped OSDs may
+ * be opened.
+ */
 export async function survey(
   kube: StoredReader,
   onNode: OnNode,

@@ -8,13 +8,17 @@ const expiryMs = 20_000;
 
 /** The right of one run to work in a namespace. */
 export interface OnlyRun {
-  /** Renews it. Resolves to false if another run has taken it while this one was cut off or suspended. */
+  /**
+   * Renews it. Resolves to false if another run has taken it while this one was cut off or
+   * suspended.
+   */
   readonly isHeld: () => Promise<boolean>;
   readonly release: () => Promise<void>;
 }
 
 /**
- * Takes the Lease of recoveries. It is named by its uid, so a run takes that of a killed one by creating it again.
+ * Takes the Lease of recoveries. It is named by its uid, so a run takes that of a killed one by
+ * creating it again.
  *
  * @throws RecoveryError while another run renews it
  */
@@ -62,7 +66,8 @@ export async function becomeOnlyRun(
   renewLater();
   const release = async () => {
     cancel();
-    // a failure here must not hide the result of the run, and the next one takes a Lease that is left
+    // a failure here must not hide the result of the run, and the next one takes a Lease that is
+    // left
     await kube
       .delete(Lease, key, { uid })
       .catch((error: unknown) => (isKubeError(error) ? false : Promise.reject(error)));

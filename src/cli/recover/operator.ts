@@ -21,7 +21,10 @@ export function operatorNamespaceOf(
   return labels.find((label) => label !== undefined) ?? namespace;
 }
 
-/** Why a recovered mon would not start; undefined if it would. Under Rook, the command starts it as Jackdaw's operator does. */
+/**
+ * Why a recovered mon would not start; undefined if it would. Under Rook, the command starts it as
+ * Jackdaw's operator does.
+ */
 export async function operatorRefusal(
   { kube, rook }: RecoveryTools,
   cluster: Stored<CephCluster>,

@@ -7,15 +7,23 @@ import { createAgain } from "../deletions.ts";
 /** The label by which a Pod selects its node. */
 export const hostnameLabel = "kubernetes.io/hostname";
 
-/** Where mon stores or OSDs may be: a node with its folders and disks, the claim of a mon, or the claims of an OSD. */
+/**
+ * Where mon stores or OSDs may be: a node with its folders and disks, the claim of a mon, or the
+ * claims of an OSD.
+ */
 export interface Place {
   /** For messages and `--without`: a node's hostname, or `pvc/NAME`. */
   readonly name: string;
-  /** The node for its Pod; undefined for claims that no Pod uses, which may be attached anywhere. */
+  /**
+   * The node for its Pod; undefined for claims that no Pod uses, which may be attached anywhere.
+   */
   readonly hostname: string | undefined;
   /** Empty for a node. */
   readonly claims: readonly string[];
-  /** For the claims of an OSD, in the same order: the names that its Pod gives their decrypted views. */
+  /**
+   * For the claims of an OSD, in the same order: the names that its Pod gives their decrypted
+   * views.
+   */
   readonly views?: readonly string[];
   /** The mon whose claim it is. */
   readonly mon?: string | undefined;
@@ -28,7 +36,10 @@ export interface ClaimPlaces {
   readonly known: readonly string[];
   /** The mons that have a claim, also those that the user does without. */
   readonly mons: readonly string[];
-  /** For each mon's claim that no Pod can use, and each claim that is being deleted: why, and the ways on. */
+  /**
+   * For each mon's claim that no Pod can use, and each claim that is being deleted: why, and the
+   * ways on.
+   */
   readonly obstacles: readonly string[];
 }
 
@@ -45,8 +56,9 @@ function viewOf({ metadata: { name, labels = {} } }: Claim): string {
 }
 
 /**
- * Finds the claims, whatever the spec asks for now. It skips those of an OSD that no Pod can use: the OSD map shows if they had data.
- * `hostnames` are those of the usable nodes, by the Nodes' names.
+ * Finds the claims, whatever the spec asks for now. It skips those of an OSD that no Pod can use:
+ * the OSD map shows if they had data. `hostnames` are those of the usable nodes, by the Nodes'
+ * names.
  */
 export async function claimPlaces(
   kube: StoredReader,

@@ -102,8 +102,9 @@ interface Run extends RecoveryTools {
 }
 
 /**
- * Brings back the mons and the identity of a namespace's cluster; the operator does the rest. Every step is idempotent and follows from
- * what the nodes and Kubernetes have, so a run that was killed is simply repeated. Resolves to false if the user has declined.
+ * Brings back the mons and the identity of a namespace's cluster; the operator does the rest. Every
+ * step is idempotent and follows from what the nodes and Kubernetes have, so a run that was killed
+ * is simply repeated. Resolves to false if the user has declined.
  *
  * @throws RecoveryError, KubeError
  */
@@ -309,7 +310,10 @@ async function recoverPaused(
 /** With Ceph's defaults, a mon leaves its quorum 10 s after the last answer of the others. */
 const leaseMs = 20_000;
 
-/** Looks at daemons that may run. A mon that is still in quorum after its lease has had an answer from a majority. */
+/**
+ * Looks at daemons that may run. A mon that is still in quorum after its lease has had an answer
+ * from a majority.
+ */
 async function surveyRunning(
   { kube, onNode, site, clock, say }: Run,
   opensOsdsOf?: string,
@@ -363,7 +367,10 @@ async function againstFlags({ kube, options }: Run, found: Survey): Promise<stri
   ].filter((each) => each !== false);
 }
 
-/** What keeps the command from stopping the mons, or the operator from starting a new one. A refused plan probably needs both. */
+/**
+ * What keeps the command from stopping the mons, or the operator from starting a new one. A refused
+ * plan probably needs both.
+ */
 async function againstNewMon(
   run: Run,
   plan: ReturnType<typeof decide>,
@@ -439,8 +446,9 @@ function propose({ say, options }: Run, plan: Plan, found: Survey): void {
 }
 
 /**
- * Decides again before each step that stops daemons, and after it: only stopped daemons show all. Returns the plan that it has followed,
- * and the new mon if there is one. The confirmed plan rests on `seen`.
+ * Decides again before each step that stops daemons, and after it: only stopped daemons show all.
+ * Returns the plan that it has followed, and the new mon if there is one. The confirmed plan rests
+ * on `seen`.
  */
 async function carryOut(
   run: Run,
@@ -483,7 +491,8 @@ async function keepMons(
   { stores }: Survey,
   sign: Stored<ConfigMap>,
 ): Promise<{ done: Plan }> {
-  // a later mon of that name would start on the store that an interrupted run has prepared, as a second cluster
+  // a later mon of that name would start on the store that an interrupted run has prepared, as a
+  // second cluster
   const unused = stores.filter(
     ({ name, preparedBy }) => preparedBy === sign.metadata.uid && !(name in plan.store.mons),
   );
@@ -505,7 +514,9 @@ async function setAside(
   }
 }
 
-/** Asks the user again if another way is needed that stops daemons, or that gives up further OSDs. */
+/**
+ * Asks the user again if another way is needed that stops daemons, or that gives up further OSDs.
+ */
 async function planAgain(run: Run, confirmed: Plan, found: Survey): Promise<Plan> {
   const plan = await planFor({ ...run, options: { ...run.options, fsid: confirmed.fsid } }, found);
   const givesUpMore = plan.givenUp.some((uuid) => !confirmed.givenUp.includes(uuid));
@@ -531,7 +542,8 @@ async function replaceMons(
   const mon = await (plan.type === "rebuild"
     ? rebuild(run, plan, found, sign)
     : restore(run, plan, sign));
-  // this also proves that the new store is whole, and that a mon starts on it, before the old ones move
+  // this also proves that the new store is whole, and that a mon starts on it, before the old ones
+  // move
   const keys = await keysOf(run, {
     place: plan.type === "rebuild" ? plan.node : run.hostOf(plan.store.place),
     name: mon.id,

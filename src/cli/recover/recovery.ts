@@ -27,7 +27,10 @@ export interface RecoveryOptions {
   readonly namespace: string;
   /** The cluster to recover, if the nodes have several. */
   readonly fsid?: string | undefined;
-  /** Nodes (by hostname), claims, mon stores (`mon.a`), OSDs (`osd.3`) and file systems (`fs.myfs`) that the user does without. */
+  /**
+   * Nodes (by hostname), claims, mon stores (`mon.a`), OSDs (`osd.3`) and file systems (`fs.myfs`)
+   * that the user does without.
+   */
   readonly without: readonly string[];
   /** Whether the OSDs' maps may replace stores that are damaged or too old. */
   readonly mayRebuild: boolean;
@@ -62,13 +65,19 @@ export interface Rook {
   stop(): Promise<void>;
   /** @throws RecoveryError if it may have run since `stop` */
   requireStopped(): Promise<void>;
-  /** Starts it, if the command has stopped it, in this run or an earlier one, and no recovery is unfinished. */
+  /**
+   * Starts it, if the command has stopped it, in this run or an earlier one, and no recovery is
+   * unfinished.
+   */
   start(): Promise<void>;
   /** What the user must know if it is stopped. */
   explainStop(): Promise<string | undefined>;
 }
 
-/** Tools that call `check` before each write to Kubernetes, before and after each step on a node, and after each question. */
+/**
+ * Tools that call `check` before each write to Kubernetes, before and after each step on a node,
+ * and after each question.
+ */
 export function checking(tools: RecoveryTools, check: () => Promise<void>): RecoveryTools {
   const { kube, exec, confirm } = tools;
   const checked = <T>(result: T) => check().then(() => result);

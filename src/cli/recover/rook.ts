@@ -1,4 +1,5 @@
-// Rook's operator ignores the pause, so the command stops it. The field manager of its replicas records that for a later run.
+// Rook's operator ignores the pause, so the command stops it. The field manager of its replicas
+// records that for a later run.
 
 import { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
 import { daemonIndex } from "../../ceph/daemon-letters.ts";
@@ -147,8 +148,9 @@ export function tooFewNodes({ context, nodes, monNodes }: Site): string | undefi
 }
 
 /**
- * Starts the recovered mon as Jackdaw's operator would, and waits until it is ready. Rook takes that Deployment over. Without it, Rook
- * would give the mon's node to another mon, or start it on a new, empty claim.
+ * Starts the recovered mon as Jackdaw's operator would, and waits until it is ready. Rook takes
+ * that Deployment over. Without it, Rook would give the mon's node to another mon, or start it on a
+ * new, empty claim.
  */
 export async function startMon(
   { kube, clock, say }: RecoveryTools,
@@ -189,7 +191,10 @@ export async function startMon(
   });
 }
 
-/** Whether the endpoints differ from the monmap. Rook knows its mons only from them, and would form an empty cluster without them. */
+/**
+ * Whether the endpoints differ from the monmap. Rook knows its mons only from them, and would form
+ * an empty cluster without them.
+ */
 export async function lacksEndpoints(
   { kube, rook }: RecoveryTools,
   namespace: string,
@@ -204,7 +209,10 @@ export async function lacksEndpoints(
   );
 }
 
-/** Makes the endpoints name the mons of a sound store. It looks again, because Rook may have replaced a mon before it stopped. */
+/**
+ * Makes the endpoints name the mons of a sound store. It looks again, because Rook may have
+ * replaced a mon before it stopped.
+ */
 export async function mendEndpoints(
   run: RecoveryTools & { site: Site; onNode: OnNode },
   { place, name }: Located<MonStore>,
@@ -250,7 +258,10 @@ async function restoreEndpoints(
   );
 }
 
-/** Rook deletes each claim with the label of mons that has no Deployment. The former stores may have the only passphrases. */
+/**
+ * Rook deletes each claim with the label of mons that has no Deployment. The former stores may have
+ * the only passphrases.
+ */
 export async function hideFormerClaims(kube: StoredKube, namespace: string): Promise<void> {
   for (const claim of await kube.list(PersistentVolumeClaim, {
     namespace,

@@ -14,14 +14,20 @@ export interface Sources {
   readonly backup: Backup | undefined;
 }
 
-/** Those of the two that a rebuild uses. The OSD maps show which is newer; if they are the same, it uses both, and the backup wins. */
+/**
+ * Those of the two that a rebuild uses. The OSD maps show which is newer; if they are the same, it
+ * uses both, and the backup wins.
+ */
 export function newestOf({ store, backup }: Sources): Sources {
   const ofBackup = Number(backup?.maps.osd["epoch"]);
   if (store === undefined || store.osdEpoch < ofBackup) return { store: undefined, backup };
   return { store, backup: store.osdEpoch > ofBackup ? undefined : backup };
 }
 
-/** The passphrases of nodes' disks in these stores and in the backup, by the uuids of their OSDs. None of them ever changes. */
+/**
+ * The passphrases of nodes' disks in these stores and in the backup, by the uuids of their OSDs.
+ * None of them ever changes.
+ */
 export function passphrasesOf(
   stores: readonly { readonly saved?: StoreContents }[],
   backup: Backup | undefined,
@@ -52,8 +58,9 @@ function keysIn(secrets: readonly Secret[]): Map<string, string> {
 const isText = (value: string) => !/^<<< binary blob of length \d+ >>>$/.test(value);
 
 /**
- * What a rebuilt store of the cluster `fsid` gets: the keys of `mon.` and the admin as far as they are known, and the rest. The
- * namespace's `secrets` win over all sources, unless they are of another cluster.
+ * What a rebuilt store of the cluster `fsid` gets: the keys of `mon.` and the admin as far as they
+ * are known, and the rest. The namespace's `secrets` win over all sources, unless they are of
+ * another cluster.
  */
 export function savedFor(
   fsid: string,

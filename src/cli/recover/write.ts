@@ -41,7 +41,10 @@ import type { StoredKeys } from "./node-program.ts";
 import type { Site } from "./observe.ts";
 import { awaitNo, RecoveryError, type RecoveryOptions, type RecoveryTools } from "./recovery.ts";
 
-/** Makes the operator leave the namespace's cluster alone. Returns the ConfigMap that does so, also that of an interrupted run. */
+/**
+ * Makes the operator leave the namespace's cluster alone. Returns the ConfigMap that does so, also
+ * that of an interrupted run.
+ */
 export async function pause(
   { kube, rook }: RecoveryTools,
   { namespace, backup }: Pick<RecoveryOptions, "namespace" | "backup">,
@@ -55,7 +58,10 @@ export async function pause(
   return record === undefined ? sign : kube.mergePatch(ConfigMap, metadata, record);
 }
 
-/** Waits until the operator has seen the pause. One of an earlier release never does, and would undo the command's work. */
+/**
+ * Waits until the operator has seen the pause. One of an earlier release never does, and would undo
+ * the command's work.
+ */
 export function awaitOperator(
   { kube, clock }: RecoveryTools,
   { namespace, clusterName }: BuildContext,
@@ -87,9 +93,10 @@ export const mustStopFor =
   };
 
 /**
- * Stops the mons, the mgrs, the Jobs that prepare OSDs, and the daemons of any other cluster than `fsid`; with `isAll` every daemon. It deletes
- * their Deployments, which the operator creates again. Those of OSDs are only scaled to 0: they keep mons without a store from forming an
- * empty cluster, and the spec may no longer name their disks.
+ * Stops the mons, the mgrs, the Jobs that prepare OSDs, and the daemons of any other cluster than
+ * `fsid`; with `isAll` every daemon. It deletes their Deployments, which the operator creates
+ * again. Those of OSDs are only scaled to 0: they keep mons without a store from forming an empty
+ * cluster, and the spec may no longer name their disks.
  */
 export async function stopDaemons(
   { kube, clock }: RecoveryTools,
@@ -102,7 +109,8 @@ export async function stopDaemons(
   const how = { propagationPolicy: "Background" } as const;
   for (const { metadata } of (await kube.list(Job, selection)).filter(mustStop))
     await kube.delete(Job, { namespace, name: metadata.name }, how);
-  // a mgr that has outlived the quorum may never join the new one; it holds no data, so one on a lost node is not awaited
+  // a mgr that has outlived the quorum may never join the new one; it holds no data, so one on a
+  // lost node is not awaited
   const mustGo = (deployment: Deployment) => mustStop(deployment) || appOf(deployment) === apps.mgr;
   for (const deployment of (await kube.list(Deployment, selection)).filter(mustGo)) {
     if (appOf(deployment) !== apps.osd)
@@ -124,14 +132,20 @@ export async function stopDaemons(
   });
 }
 
-/** Restarts the daemons that still run, but for the mons: they look for mons only at the addresses that they know. */
+/**
+ * Restarts the daemons that still run, but for the mons: they look for mons only at the addresses
+ * that they know.
+ */
 export async function restartDaemons(kube: StoredKube, namespace: string): Promise<void> {
   const isDaemon = mustStopFor(undefined, true);
   for (const pod of await kube.list(Pod, { namespace, labels: { rook_cluster: namespace } }))
     if (isDaemon(pod) && appOf(pod) !== apps.mon) await kube.delete(Pod, keyOf(pod));
 }
 
-/** Deletes the Deployments of the OSDs with these uuids, which have the ids of the cluster's own OSDs. Their disks stay as they are. */
+/**
+ * Deletes the Deployments of the OSDs with these uuids, which have the ids of the cluster's own
+ * OSDs. Their disks stay as they are.
+ */
 export async function removeOsds(
   kube: StoredKube,
   namespace: string,
@@ -145,7 +159,10 @@ export async function removeOsds(
       await kube.delete(Deployment, keyOf(deployment));
 }
 
-/** The field manager that tells the Deployments which the command has stopped from those that a user has. */
+/**
+ * The field manager that tells the Deployments which the command has stopped from those that a user
+ * has.
+ */
 const scaler = "jackdaw-recover";
 
 /** Scales a Deployment in the command's name. */
@@ -178,7 +195,10 @@ export async function startOsds(kube: StoredKube, namespace: string): Promise<vo
     if (isStoppedByCommand(deployment)) await scale(kube, deployment, 1);
 }
 
-/** Gives the new mon its address: the `former` one if Kubernetes allows it, because mounted volumes know no other. */
+/**
+ * Gives the new mon its address: the `former` one if Kubernetes allows it, because mounted volumes
+ * know no other.
+ */
 export async function placeMon(
   kube: StoredKube,
   { context, nodes }: Site,
@@ -213,7 +233,10 @@ export async function placeMon(
   return { ...mon, address, zone: spec.mon.zones && zoneOf(zonesIn(context), node) };
 }
 
-/** Makes the endpoints name only these mons, also for the OSDs, which start before the operator goes on. `usedIndex` is that of a former mon. */
+/**
+ * Makes the endpoints name only these mons, also for the OSDs, which start before the operator goes
+ * on. `usedIndex` is that of a former mon.
+ */
 export async function writeEndpoints(
   kube: StoredKube,
   { context, nodes }: Site,
@@ -244,7 +267,10 @@ export async function hasIdentity(
   );
 }
 
-/** Writes the identity, and the keys of the mgrs, which the operator starts before it can ask Ceph for them. */
+/**
+ * Writes the identity, and the keys of the mgrs, which the operator starts before it can ask Ceph
+ * for them.
+ */
 export async function writeKeys(
   kube: StoredKube,
   context: BuildContext,

@@ -6,8 +6,8 @@ import { SettingsError } from "../read-flags.ts";
 import type { Report } from "./collect.ts";
 
 /**
- * Writes a report as a .tar.gz whose files are in `folder`, readable only by its owner; resolves to its size in bytes. It replaces no file,
- * which would keep its mode.
+ * Writes a report as a .tar.gz whose files are in `folder`, readable only by its owner; resolves to
+ * its size in bytes. It replaces no file, which would keep its mode.
  *
  * @throws SettingsError
  */

@@ -19,7 +19,10 @@ import { kindsEverywhere, kindsInNamespaces, type ReportedKind, reportedOf } fro
 import { createScrubber, type Scrubber } from "./scrub.ts";
 import { mapTexts, withholdIn } from "./withhold.ts";
 
-/** Makes a text of findings, which it first passes through `scrubbed`: a secret that a line break divides would not be recognized. */
+/**
+ * Makes a text of findings, which it first passes through `scrubbed`: a secret that a line break
+ * divides would not be recognized.
+ */
 export type Output = (scrubbed: <T>(findings: T) => T) => string;
 
 /** Where a report comes from. */
@@ -39,7 +42,10 @@ export interface Sources {
 }
 
 export interface Report {
-  /** By path: a text, or the JSON of a file whose name ends in `.json`, or the objects of one that ends in `.yaml`. */
+  /**
+   * By path: a text, or the JSON of a file whose name ends in `.json`, or the objects of one that
+   * ends in `.yaml`.
+   */
   readonly files: ReadonlyMap<string, unknown>;
   /** Each part that it lacks, and why. */
   readonly missing: readonly string[];
@@ -54,7 +60,10 @@ interface Draft {
   readonly attempt: <T>(part: string, get: () => Promise<T>) => Promise<T | undefined>;
 }
 
-/** Collects a report, whatever parts are unavailable. It only reads. Every text in the result is scrubbed, and nothing else leaves here. */
+/**
+ * Collects a report, whatever parts are unavailable. It only reads. Every text in the result is
+ * scrubbed, and nothing else leaves here.
+ */
 export async function collectReport(sources: Sources): Promise<Report> {
   const [files, missing, scrubber] = [new Map<string, unknown>(), [] as string[], createScrubber()];
   // any error: a report is most needed where the program has a fault
@@ -162,7 +171,10 @@ function timeOf(object: KubeObject): string {
 const mostLogs = 200;
 const mostLogBytes = 1024 * 1024;
 
-/** The operator first, then what is not well, then mons and mgrs: a large cluster has more logs than a report takes. */
+/**
+ * The operator first, then what is not well, then mons and mgrs: a large cluster has more logs than
+ * a report takes.
+ */
 function rankOf(pod: Stored<Pod>): number {
   const app = pod.metadata.labels?.["app"] ?? "";
   const hasRestarted =
@@ -217,7 +229,10 @@ async function addLogs(
   await Promise.all(reads);
 }
 
-/** Commands whose answers have no field for a secret. Never `auth ls`, `config-key dump` or the audit log. */
+/**
+ * Commands whose answers have no field for a secret. Never `auth ls`, `config-key dump` or the
+ * audit log.
+ */
 const cephCommands: readonly (readonly [CephCommand, CephCommandOptions?])[] = [
   [{ prefix: "health", detail: "detail" }],
   [{ prefix: "versions" }],

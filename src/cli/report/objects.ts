@@ -39,7 +39,10 @@ import {
   withholdInConfig,
 } from "./withhold.ts";
 
-/** Whether an object belongs to Ceph, the operator or the drivers, and not to an application in the same namespace. */
+/**
+ * Whether an object belongs to Ceph, the operator or the drivers, and not to an application in the
+ * same namespace.
+ */
 const isOfCeph = (object: KubeObject): boolean =>
   object.metadata.labels?.["rook_cluster"] !== undefined ||
   /^(?:rook-|jackdaw|csi-(?:rbd|cephfs|nfs))|ceph-csi|\.csi\.ceph\.com/.test(keyOf(object).name);

@@ -28,7 +28,10 @@ const namespace = "rook-ceph";
 const settled = () =>
   createSettledWorld({ devices: { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] } });
 
-/** The world's objects, and after them these, which need not be valid: an older CRD or another program may have stored them. */
+/**
+ * The world's objects, and after them these, which need not be valid: an older CRD or another
+ * program may have stored them.
+ */
 function withObjects(
   { kube }: TestWorld,
   more: Readonly<Record<string, readonly object[]>>,

@@ -16,7 +16,8 @@ import { collectReport, type Output, type Report } from "./collect.ts";
 /**
  * Runs `jackdaw report`. Resolves to 0 also if parts are missing.
  *
- * @throws SettingsError, ConfigurationError, KubeError if it can reach no API server, or cannot write the file
+ * @throws SettingsError, ConfigurationError, KubeError if it can reach no API server, or cannot
+ *   write the file
  */
 export async function runReport(
   flags: Texts<"namespace" | "kubeconfig" | "context" | "write" | "log-lines">,

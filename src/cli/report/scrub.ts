@@ -17,7 +17,10 @@ export interface Scrubber {
   learn(secret: Secret): void;
   /** Takes a text that is certainly a secret. */
   add(secret: string): void;
-  /** The function that removes what has been collected so far, also if it is encoded, and all that looks like a secret. `known` is public. */
+  /**
+   * The function that removes what has been collected so far, also if it is encoded, and all that
+   * looks like a secret. `known` is public.
+   */
   finish(known: readonly string[]): (text: string) => string;
 }
 
@@ -89,7 +92,10 @@ const spellingsOf = (secret: string) => [
   base64(secret).replace(/=+$/, ""),
 ];
 
-/** Replaces all of these in one pass over a text: a cluster has thousands of secrets, and its logs have megabytes. */
+/**
+ * Replaces all of these in one pass over a text: a cluster has thousands of secrets, and its logs
+ * have megabytes.
+ */
 function remover(secrets: readonly string[]): (text: string) => string {
   const startAt = (text: string, at: number) =>
     (text.charCodeAt(at) << 21) ^

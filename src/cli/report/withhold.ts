@@ -4,7 +4,10 @@ import { parseJson } from "../../text.ts";
 /** Learns of each text: whether it stays, and if not, whether its name says that it is a secret. */
 export type Witness = (text: string, fate: "kept" | "withheld" | "secret") => void;
 
-/** A text stays if the last word of its name is one of these, as in `storageClassName`, `ROOK_OSD_ID` or `compression_mode`. */
+/**
+ * A text stays if the last word of its name is one of these, as in `storageClassName`,
+ * `ROOK_OSD_ID` or `compression_mode`.
+ */
 const harmlessWords: ReadonlySet<string> = new Set(
   `account action addr address addresses affinity algorithm application arbiter architecture at backend capacity category changed checked ciphers
   class classes component condition cpu device devices directory domain driver duration effect family families field filter finalizers flag format
@@ -16,7 +19,10 @@ const harmlessWords: ReadonlySet<string> = new Set(
   ),
 );
 
-/** Sentences of programs, which may quote anything: they stay, but say nothing about what is harmless. */
+/**
+ * Sentences of programs, which may quote anything: they stay, but say nothing about what is
+ * harmless.
+ */
 const proseNames: ReadonlySet<string> = new Set(["message", "reason"]);
 
 /** Fields of Kubernetes and of the operator below which everything stays. */
@@ -46,7 +52,9 @@ export const isSecretName = (name: string): boolean =>
 /** Whether a text is empty, `true` or `false`, which is no secret under any name. */
 export const isSwitch = (text: string): boolean => /^(?:true|false|)$/i.test(text);
 
-/** A named value if the lists above allow it, of a URL only its server, and otherwise `withheld`. */
+/**
+ * A named value if the lists above allow it, of a URL only its server, and otherwise `withheld`.
+ */
 export function allowedValue(name: string, text: string, witness: Witness): string {
   if (isSwitch(text)) return text;
   if (isSecretName(name)) return withhold(text, witness, "secret");
@@ -83,8 +91,9 @@ function serverOf(url: string, witness: Witness): string {
 }
 
 /**
- * A copy of an object of Kubernetes with only those values that are known to be harmless, so that a new field is withheld until it is
- * allowed here. All keys stay. Messages stay too, and must still be scrubbed.
+ * A copy of an object of Kubernetes with only those values that are known to be harmless, so that a
+ * new field is withheld until it is allowed here. All keys stay. Messages stay too, and must still
+ * be scrubbed.
  */
 export function withholdIn(value: unknown, witness: Witness, name = "", parent = ""): unknown {
   if (typeof value === "number")
@@ -127,7 +136,10 @@ function textIn(text: string, witness: Witness, name: string, parent: string): u
   return allowedValue(name, text, witness);
 }
 
-/** Of a command line, the flags, Ceph's programs and paths in system folders stay. An argument without a flag may be a password or a script that contains one. */
+/**
+ * Of a command line, the flags, Ceph's programs and paths in system folders stay. An argument
+ * without a flag may be a password or a script that contains one.
+ */
 function argumentOf(argument: string, witness: Witness): string {
   const [, flag, value] = /^(--[a-z][a-z_-]*)(?:=(.*))?$/s.exec(argument) ?? [];
   if (argument.startsWith("/") && plainValue.test(argument))
@@ -141,7 +153,9 @@ function argumentOf(argument: string, witness: Witness): string {
     : withhold(argument, witness);
 }
 
-/** Tools put whole objects into annotations, as `kubectl apply` does, and users put anything there. */
+/**
+ * Tools put whole objects into annotations, as `kubectl apply` does, and users put anything there.
+ */
 function annotationsIn(annotations: object, witness: Witness): unknown {
   const entries = Object.entries(annotations).map(([key, value]: [string, unknown]) => {
     if (typeof value !== "string") return [key, annotationsIn(value ?? {}, witness)];
@@ -152,7 +166,10 @@ function annotationsIn(annotations: object, witness: Witness): unknown {
   return Object.fromEntries(entries);
 }
 
-/** The lines of a ceph.conf with the values that `allowedValue` lets stay. Comments are withheld: they may hold a former password. */
+/**
+ * The lines of a ceph.conf with the values that `allowedValue` lets stay. Comments are withheld:
+ * they may hold a former password.
+ */
 export function withholdInConfig(config: string, witness: Witness): string {
   const lines = config.split(/\r?\n/).map((line) => {
     const [, start, name = "", value = ""] =

@@ -6,7 +6,10 @@ import type { Plan, Use } from "./decide.ts";
 import type { Seen } from "./observe.ts";
 import type { Client } from "./observe-clients.ts";
 
-/** Whether a Pod that nothing can stop has the volume on that node. To wait for it would only use up the time of a UPS. */
+/**
+ * Whether a Pod that nothing can stop has the volume on that node. To wait for it would only use up
+ * the time of a UPS.
+ */
 function isKept({ users }: Plan, volume: PersistentVolume, node: Node | undefined): boolean {
   return users.some(
     (user) =>
@@ -16,7 +19,10 @@ function isKept({ users }: Plan, volume: PersistentVolume, node: Node | undefine
   );
 }
 
-/** The volumes that kubelets still have. A kubelet that does not answer says nothing new, so Ceph decides for it, if Ceph can be asked. */
+/**
+ * The volumes that kubelets still have. A kubelet that does not answer says nothing new, so Ceph
+ * decides for it, if Ceph can be asked.
+ */
 export function awaitedUses({ clusters }: Seen, plan: Plan): Use[] {
   const unasked = new Set(
     clusters.flatMap(({ state, volumes }) => (state.type === "elsewhere" ? volumes : [])),
@@ -26,13 +32,19 @@ export function awaitedUses({ clusters }: Seen, plan: Plan): Use[] {
   );
 }
 
-/** `mounts`: those of PersistentVolumes on nodes. `others`: all other clients but Ceph's own daemons. */
+/**
+ * `mounts`: those of PersistentVolumes on nodes. `others`: all other clients but Ceph's own
+ * daemons.
+ */
 export interface Clients {
   readonly mounts: readonly { readonly client: Client; readonly node: Stored<Node> | undefined }[];
   readonly others: readonly Client[];
 }
 
-/** The daemons of Ceph that are such a client themselves. On the host network, they have the address of their node. */
+/**
+ * The daemons of Ceph that are such a client themselves. On the host network, they have the address
+ * of their node.
+ */
 function appsLike({ type, what, volumes }: Client): readonly string[] {
   if (type === "rbd") return ["rook-ceph-rbd-mirror"];
   return volumes.length === 0 || what.endsWith(":/")
@@ -72,12 +84,14 @@ export function sortClients(
       own?.metadata.labels?.["rook_cluster"] !== undefined ||
       there.some((pod) => appsLike(client).includes(appOf(pod) ?? ""));
     const isInside = node !== undefined || there.length > 0;
-    // this command is the admin in a mon's Pod, and reaches that mon from an address that only the network's plugin knows
+    // this command is the admin in a mon's Pod, and reaches that mon from an address that only the
+    // network's plugin knows
     const isOwnSession =
       type === "mon" &&
       (client.what === "client.admin" || (isInside && ownUsers.test(client.what)));
     if (isDaemon || isOwnSession || volumes.some((volume) => isKept(plan, volume, node))) continue;
-    // a node may reach Ceph from an address that Kubernetes does not know, and for a lost one no kubelet vouches
+    // a node may reach Ceph from an address that Kubernetes does not know, and for a lost one no
+    // kubelet vouches
     const isMount =
       own === undefined && volumes.some((volume) => node !== undefined || ofLostNodes.has(volume));
     if (isMount) mounts.push({ client, node });

@@ -15,7 +15,10 @@ import {
 import type { Seen, SeenCluster } from "./observe.ts";
 import { type Lacks, recordIn, type ShutdownRecord } from "./record.ts";
 
-/** Keeps off the Pods that a cordon does not, such as those of DaemonSets. Its key shows whose it is, so the record does not list it. */
+/**
+ * Keeps off the Pods that a cordon does not, such as those of DaemonSets. Its key shows whose it
+ * is, so the record does not list it.
+ */
 export const shutdownTaint = { key: "ceph.rook.io/shutdown", effect: "NoSchedule" } as const;
 
 const cordonTaint = { key: "node.kubernetes.io/unschedulable", effect: "NoSchedule" } as const;
@@ -26,7 +29,10 @@ export interface User {
   readonly node: Stored<Node>;
   /** Empty if it only names an NFS server itself. */
   readonly volumes: readonly Stored<PersistentVolume>[];
-  /** Why an eviction would not help: its node does not answer, it is a daemon of Ceph, or its controller would start it again. */
+  /**
+   * Why an eviction would not help: its node does not answer, it is a daemon of Ceph, or its
+   * controller would start it again.
+   */
   readonly stays: "lostNode" | "daemon" | "returns" | undefined;
 }
 
@@ -109,7 +115,10 @@ export const hasTaint = ({ spec }: Node): boolean =>
 
 const lacksNoout = ({ state }: SeenCluster) => state.type === "answered" && !state.hasNoout;
 
-/** A record only grows: what an earlier run has changed now looks like the work of a person, and what is down now may be off already. */
+/**
+ * A record only grows: what an earlier run has changed now looks like the work of a person, and
+ * what is down now may be off already.
+ */
 function recordFor(
   cluster: SeenCluster,
   former: ShutdownRecord | undefined,
@@ -136,7 +145,10 @@ function tolerates(
   return untoleratedTaint(node, spec?.tolerations ?? []) === undefined;
 }
 
-/** Whether it was created with its node, so that no scheduler is asked. A scheduler's binding leaves no field manager. */
+/**
+ * Whether it was created with its node, so that no scheduler is asked. A scheduler's binding leaves
+ * no field manager.
+ */
 const namesItsNode = (pod: Pod) => ownerOfField(pod, ["f:spec", "f:nodeName"]) !== undefined;
 
 function usersIn({ nodes, pods, clusters }: Seen, returning: ReadonlySet<string>): User[] {
@@ -172,7 +184,10 @@ function usersIn({ nodes, pods, clusters }: Seen, returning: ReadonlySet<string>
   });
 }
 
-/** A kubelet lists a volume until it has unmounted it, which may be long after its last Pod has gone. */
+/**
+ * A kubelet lists a volume until it has unmounted it, which may be long after its last Pod has
+ * gone.
+ */
 function usesIn({ nodes, clusters }: Seen, users: readonly User[]): Use[] {
   const byName = new Map(
     clusters.flatMap(({ volumes }) => volumes).map((volume) => [nameOnNodes(volume), volume]),
@@ -186,7 +201,10 @@ function usesIn({ nodes, clusters }: Seen, users: readonly User[]): Use[] {
   });
 }
 
-/** No evicted Pod gets a successor, so a budget must allow all its evictions now. Kubernetes evicts no Pod that has two budgets. */
+/**
+ * No evicted Pod gets a successor, so a budget must allow all its evictions now. Kubernetes evicts
+ * no Pod that has two budgets.
+ */
 function refusingBudgets(
   budgets: Seen["budgets"],
   leaving: readonly Stored<Pod>[],
@@ -220,8 +238,8 @@ function refusingBudgets(
 }
 
 /**
- * What Ceph lacks now and did not lack before the shutdown, with `pgs` for its PGs. The mons may still have the maps from before the power-off,
- * so the mgr has to report, unless there was none.
+ * What Ceph lacks now and did not lack before the shutdown, with `pgs` for its PGs. The mons may
+ * still have the maps from before the power-off, so the mgr has to report, unless there was none.
  */
 export function newLacks(now: Lacks, before: Lacks | undefined): string[] {
   const daemons = now.daemons.filter((daemon) => before?.daemons.includes(daemon) !== true);

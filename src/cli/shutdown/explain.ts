@@ -136,7 +136,10 @@ export function explainUses(uses: readonly Use[]): string[] {
   });
 }
 
-/** The Pods without a PersistentVolume that have not ended. Only their end shows that the kubelet has unmounted NFS. */
+/**
+ * The Pods without a PersistentVolume that have not ended. Only their end shows that the kubelet
+ * has unmounted NFS.
+ */
 export function explainNfsUsers(users: readonly User[]): string[] {
   const pods = users
     .filter(({ volumes, stays }) => volumes.length === 0 && stays === undefined)

@@ -50,7 +50,10 @@ export type CephState =
       readonly hasNoout: boolean;
       readonly quorum: readonly string[];
       readonly lacks: Lacks;
-      /** The OSDs that the map shows as up, and whose Pods are not ready: the map may be old, or their probes slow. */
+      /**
+       * The OSDs that the map shows as up, and whose Pods are not ready: the map may be old, or
+       * their probes slow.
+       */
       readonly doubted: readonly string[];
     };
 
@@ -95,7 +98,8 @@ export async function observeHomes({ kube }: Tools): Promise<Home[]> {
 /** Reads Kubernetes, and asks each Ceph. */
 export async function observe(tools: Tools): Promise<Seen> {
   const { kube } = tools;
-  // before the records: whoever sees a node that `start` has uncordoned also sees that `start` has begun
+  // before the records: whoever sees a node that `start` has uncordoned also sees that `start` has
+  // begun
   const nodes = await kube.list(Node);
   const homes = await observeHomes(tools);
   const [pods, budgets, allVolumes, profiles] = await Promise.all([
@@ -178,7 +182,8 @@ export async function askCeph(
   try {
     const { quorum_names: quorum, monmap } = await quorumStatus(ceph);
     const { available } = (await clusterStatus(ceph)).mgrmap;
-    // after a power cut, the mons show OSDs as up that are not. A new mgr calls their PGs active only once the map is right, so it comes first
+    // after a power cut, the mons show OSDs as up that are not. A new mgr calls their PGs active
+    // only once the map is right, so it comes first
     const pgs = available ? await orUndefined(currentPgs(ceph, {})) : undefined;
     const [{ osds, flags_set }, { filesystems }] = await Promise.all([osdDump(ceph), fsDump(ceph)]);
     const inactivePgs = pgs?.reduce(

@@ -9,15 +9,23 @@ export interface Lacks {
   readonly inactivePgs: number | undefined;
 }
 
-/** What a shutdown has changed or is about to change, so that `jackdaw start` undoes that and nothing else. */
+/**
+ * What a shutdown has changed or is about to change, so that `jackdaw start` undoes that and
+ * nothing else.
+ */
 export interface ShutdownRecord {
-  /** `starting` once `jackdaw start` has begun. Each command ends if the other one changes it, so the later one prevails. */
+  /**
+   * `starting` once `jackdaw start` has begun. Each command ends if the other one changes it, so
+   * the later one prevails.
+   */
   readonly phase: "shutdown" | "starting";
   /** The nodes that the shutdown cordons; not those that were cordoned before. */
   readonly nodes: readonly string[];
   /** Whether the flag `noout` is the shutdown's. */
   readonly setsNoout: boolean;
-  /** What Ceph lacked before, for which the start does not wait; undefined if Ceph did not answer. */
+  /**
+   * What Ceph lacked before, for which the start does not wait; undefined if Ceph did not answer.
+   */
   readonly lacked: Lacks | undefined;
 }
 
@@ -35,7 +43,10 @@ export function recordIn({ data = {} }: ConfigMap): ShutdownRecord {
   };
 }
 
-/** Creates the record of a namespace, or replaces `former`. @throws KubeError if another run has written it since */
+/**
+ * Creates the record of a namespace, or replaces `former`. @throws KubeError if another run has
+ * written it since
+ */
 export function writeRecord(
   kube: StoredKube,
   namespace: string,

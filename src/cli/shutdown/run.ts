@@ -19,7 +19,10 @@ import type { Tools } from "./tools.ts";
 type Common = Texts<"timeout" | "kubeconfig" | "context"> & Switches<"force">;
 type Streams = Pick<Io, "env" | "stdin" | "stdout" | "print">;
 
-/** Runs `jackdaw shutdown`; resolves to the exit code. @throws SettingsError, ConfigurationError, KubeError */
+/**
+ * Runs `jackdaw shutdown`; resolves to the exit code. @throws SettingsError, ConfigurationError,
+ * KubeError
+ */
 export async function runShutdown(
   flags: Common & Switches<"ignore-budgets" | "dry-run" | "yes">,
   io: Streams,
@@ -37,7 +40,10 @@ export async function runShutdown(
   );
 }
 
-/** Runs `jackdaw start`; resolves to the exit code. @throws SettingsError, ConfigurationError, KubeError */
+/**
+ * Runs `jackdaw start`; resolves to the exit code. @throws SettingsError, ConfigurationError,
+ * KubeError
+ */
 export async function runStart(flags: Common, io: Streams): Promise<number> {
   const options = { timeoutMs: timeoutOf(flags.timeout ?? "30m"), isForced: flags.force };
   return withKubernetes(flags, { env: io.env, agent: "jackdaw-start" }, (connection) =>

@@ -60,14 +60,17 @@ interface Run extends Tools, ShutdownOptions {
   readonly evictions: Map<string, number>;
 }
 
-/** A Pod may have been on its way to the node before the cordon, so only its second successor proves that nothing keeps it off. */
+/**
+ * A Pod may have been on its way to the node before the cordon, so only its second successor proves
+ * that nothing keeps it off.
+ */
 const mostEvictions = 2;
 /** Milliseconds in which an operator that runs shows the shutdown in the status. */
 const confirmedAfterMs = 10_000;
 
 /**
- * Prepares all nodes for a power-off. Each round follows from Kubernetes, Ceph and the records, so a run that was killed is simply repeated.
- * Resolves to the exit code.
+ * Prepares all nodes for a power-off. Each round follows from Kubernetes, Ceph and the records, so
+ * a run that was killed is simply repeated. Resolves to the exit code.
  *
  * @throws SettingsError, KubeError
  */
@@ -179,7 +182,10 @@ function silenceOf({ clusters }: Seen): string[] {
   );
 }
 
-/** Carries out the plan, and returns why another round has to follow. The flag comes early, because the power may fail at any time. */
+/**
+ * Carries out the plan, and returns why another round has to follow. The flag comes early, because
+ * the power may fail at any time.
+ */
 async function act(run: Run, seen: Seen, plan: Plan): Promise<string[]> {
   const { kube, begun } = run;
   const isOvertaken = ({ namespace, record }: Home) =>
@@ -241,7 +247,8 @@ async function stop(
   try {
     await unlessKubeError(evict(pod), "notFound");
   } catch (error) {
-    // a webhook or a namespace that is being deleted refuses only this Pod, and must not keep the others running
+    // a webhook or a namespace that is being deleted refuses only this Pod, and must not keep the
+    // others running
     if (!isKubeError(error) || missingRight(error) !== undefined) throw error;
     const isOfBudget = error.code === "tooManyRequests" || error.code === "serverError";
     if (!ignoresBudgets || !isOfBudget) return error.message;
@@ -250,7 +257,10 @@ async function stop(
   return undefined;
 }
 
-/** The clusters that no operator leaves alone, as far as their status shows. All is unmounted by now, so no failure here changes the result. */
+/**
+ * The clusters that no operator leaves alone, as far as their status shows. All is unmounted by
+ * now, so no failure here changes the result.
+ */
 async function unconfirmed(tools: Tools, until: number): Promise<Home[]> {
   const { clock } = tools;
   const isConfirmed = ({ clusters }: Home) =>

@@ -28,8 +28,8 @@ const serverStartMs = 60_000;
 type ShutHome = Home & { readonly record: Stored<ConfigMap> };
 
 /**
- * Undoes a shutdown, and only that. It outlasts an API server that is still starting, and a run that was killed is simply repeated. Resolves
- * to the exit code.
+ * Undoes a shutdown, and only that. It outlasts an API server that is still starting, and a run
+ * that was killed is simply repeated. Resolves to the exit code.
  *
  * @throws SettingsError, KubeError
  */
@@ -68,7 +68,10 @@ export async function start(tools: Tools, { timeoutMs, isForced }: StartOptions)
   return exits.done;
 }
 
-/** An API server that is starting refuses requests until it has read tokens, roles and CRDs. Only a refusal that lasts is an error. */
+/**
+ * An API server that is starting refuses requests until it has read tokens, roles and CRDs. Only a
+ * refusal that lasts is an error.
+ */
 function whileServerStarts(
   { clock }: Tools,
   round: () => Promise<string[]>,
@@ -120,7 +123,9 @@ async function openNodes({ kube, say }: Tools, cordoned: ReadonlySet<string>): P
   if (nodes.some(isOurs)) say(`Uncordoned ${sayAll("node", nodes.filter(isOurs))}.`);
 }
 
-/** Removes the flag and then the record, once Ceph has all that it had. Returns what it waits for. */
+/**
+ * Removes the flag and then the record, once Ceph has all that it had. Returns what it waits for.
+ */
 async function finish(tools: Tools, home: ShutHome, isForced: boolean): Promise<string[]> {
   const { namespace, record } = home;
   const { setsNoout, lacked } = recordIn(record);

@@ -24,8 +24,9 @@ export const exits = { done: 0, declined: 1, unfinished: 2 } as const;
 const pauseMs = 2000;
 
 /**
- * Repeats `round` until it names nothing to wait for, and tells the user what it names. Resolves to false after `timeoutMs`, also in the
- * middle of a round: a UPS cannot wait for a request that hangs. A failure that may pass only costs a round.
+ * Repeats `round` until it names nothing to wait for, and tells the user what it names. Resolves to
+ * false after `timeoutMs`, also in the middle of a round: a UPS cannot wait for a request that
+ * hangs. A failure that may pass only costs a round.
  */
 export async function repeat(
   { clock, say }: Pick<Tools, "clock" | "say">,

@@ -8,13 +8,19 @@ import { observeUnscaled } from "./crush-misfits.ts";
 import { type CheckFacts, observeChecks } from "./health-checks/observe.ts";
 import { type Look, read } from "./look.ts";
 
-/** `hasMajority`: the Pods of most mons are ready. Ceph is not asked if it is external or has no mons, or if the user lacks a right. */
+/**
+ * `hasMajority`: the Pods of most mons are ready. Ceph is not asked if it is external or has no
+ * mons, or if the user lacks a right.
+ */
 export type CephAnswer =
   | { readonly type: "answered"; readonly health: HealthFacts; readonly checks: CheckFacts }
   | { readonly type: "silent"; readonly hasMajority: boolean; readonly words: string }
   | { readonly type: "notAsked"; readonly lacksIdentity?: boolean };
 
-/** Milliseconds for each attempt to reach Ceph. The second one uses another mon's Pod: the first may be on a node that has just died. */
+/**
+ * Milliseconds for each attempt to reach Ceph. The second one uses another mon's Pod: the first may
+ * be on a node that has just died.
+ */
 const attemptsMs = { withMajority: [3000, 4000], withoutMajority: [1500] } as const;
 
 /** Asks Ceph through the Pods of its mons, of which `unready` are not ready. */

@@ -1,4 +1,5 @@
-// Disruption budgets that keep daemons on nodes that are being drained. Only the tool that drains hears of them.
+// Disruption budgets that keep daemons on nodes that are being drained. Only the tool that drains
+// hears of them.
 
 import type { CephStatus } from "../../ceph/commands/cluster.ts";
 import { type Advice, advise, command } from "../../daemons/diagnosis/advice.ts";
@@ -38,7 +39,10 @@ interface Around {
   readonly pods: readonly Stored<Pod>[];
 }
 
-/** Costs no request unless a node is cordoned or tainted, and lists all Pods only if a budget allows no eviction. */
+/**
+ * Costs no request unless a node is cordoned or tainted, and lists all Pods only if a budget allows
+ * no eviction.
+ */
 export async function observeDrains(
   look: Look,
   { nodes, deployments, pods: known }: Around,
@@ -56,7 +60,8 @@ export async function observeDrains(
     (await read(look, kube.list(Pod, { namespace, labels: { rook_cluster: namespace } }))) ?? [];
   const unready = pods.filter((pod) => !isReady(pod) && !hasEnded(pod));
   const now = look.clock.now();
-  // every drain uses a budget up for a while, until the Pod runs elsewhere or the operator has made room
+  // every drain uses a budget up for a while, until the Pod runs elsewhere or the operator has made
+  // room
   const lasts = ({ missing }: BlockedDrain) =>
     missing.length === 0 || missing.some((pod) => now - readySince(pod) >= lastingMs);
   return exhaustedBudgets(budgets, { pods, nodes, now })
@@ -75,7 +80,10 @@ export async function observeDrains(
 const idOf = ({ metadata }: Pod | Deployment) => metadata.labels?.["ceph_daemon_id"] ?? "";
 const typeOf = (pod: Pod) => daemonTypes.find(({ app }) => app === appOf(pod))?.type ?? "Pod";
 
-/** The operator's remedy, unless the daemons that are missing cannot come back while the drain lasts. */
+/**
+ * The operator's remedy, unless the daemons that are missing cannot come back while the drain
+ * lasts.
+ */
 function helpWith(
   drain: BlockedDrain,
   deployments: readonly Deployment[],
@@ -104,7 +112,10 @@ function helpWith(
   return advise(`to go on with the drain: ${remedyForBudget(drain, status)}`);
 }
 
-/** A warning for each budget, or an effect of the daemons that use it up. Jackdaw's operator itself tells of a budget that none uses up. */
+/**
+ * A warning for each budget, or an effect of the daemons that use it up. Jackdaw's operator itself
+ * tells of a budget that none uses up.
+ */
 export function drainProblems(
   {
     drains,

@@ -1,4 +1,5 @@
-// What Ceph says: the operator's verdicts on its health, what only its maps show, and its health checks.
+// What Ceph says: the operator's verdicts on its health, what only its maps show, and its health
+// checks.
 
 import { type CephCluster, isExternal } from "../../api/ceph-cluster/ceph-cluster.ts";
 import type { CephStatus } from "../../ceph/commands/cluster.ts";
@@ -44,7 +45,10 @@ import {
 import { helpToWait, type Problem, patienceMs, type Severity } from "./problems.ts";
 import { adviseEdit } from "./source.ts";
 
-/** The code of each fault, the topics that may cause it, and the check with its detail. It explains the topic of its own name. */
+/**
+ * The code of each fault, the topics that may cause it, and the check with its detail. It explains
+ * the topic of its own name.
+ */
 const ofFault: Readonly<
   Record<
     Fault["code"],
@@ -64,13 +68,22 @@ const ofFault: Readonly<
   nearlyFull: { code: "OSDsNearlyFull", follows: ["osdsFull"] },
 };
 
-/** Milliseconds after which a daemon that Ceph misses is not just starting, or on a node whose loss Kubernetes has yet to notice. */
+/**
+ * Milliseconds after which a daemon that Ceph misses is not just starting, or on a node whose loss
+ * Kubernetes has yet to notice.
+ */
 const lostMs = 300_000;
-/** Milliseconds for which an MDS may take over a rank. It waits up to 45 s for clients, and its replay usually takes seconds. */
+/**
+ * Milliseconds for which an MDS may take over a rank. It waits up to 45 s for clients, and its
+ * replay usually takes seconds.
+ */
 const takeoverMs = 120_000;
 /** With fewer PGs on each OSD, single ones are too large for the balancer. */
 const fewPgs = 50;
-/** The factor by which the weights of two OSDs must differ, for their sizes, before that explains an imbalance. */
+/**
+ * The factor by which the weights of two OSDs must differ, for their sizes, before that explains an
+ * imbalance.
+ */
 const lighterBy = 1.25;
 
 /** The faults that Ceph has now; none if it has not answered. */
@@ -102,7 +115,10 @@ export function recordOf(
   return isOperatorDown || record?.details?.["error"] !== undefined ? undefined : record;
 }
 
-/** What keeps daemons from serving although their Pods run. It explains why the operator waits for them. */
+/**
+ * What keeps daemons from serving although their Pods run. It explains why the operator waits for
+ * them.
+ */
 export function cephCauses(seen: Observed): Problem[] {
   if (seen.ceph.type !== "answered") return [];
   const around = { ...seen.ceph.checks, deployments: seen.deployments };
@@ -116,7 +132,9 @@ export function cephCauses(seen: Observed): Problem[] {
   ];
 }
 
-/** A lost quorum or a silent Ceph, then the faults, then the health checks that no user has muted. */
+/**
+ * A lost quorum or a silent Ceph, then the faults, then the health checks that no user has muted.
+ */
 export function cephProblems(seen: Observed, isOperatorDown: boolean): Problem[] {
   const { ceph, cluster, deployments } = seen;
   if (ceph.type === "answered") {
@@ -174,7 +192,10 @@ export function cephProblems(seen: Observed, isOperatorDown: boolean): Problem[]
   ];
 }
 
-/** Requests for unfound objects hang until a user acts, so these lead an outage that otherwise ends by itself. */
+/**
+ * Requests for unfound objects hang until a user acts, so these lead an outage that otherwise ends
+ * by itself.
+ */
 function unfoundFirst(problems: Problem[]): Problem[] {
   const unfound = problems.find(
     ({ code }) => code === ofFault.unfound.code || code === ofFault.unfound.check,
@@ -200,7 +221,10 @@ function downButRunning(around: Surroundings): Mentioned[] {
     .filter((osd) => runs(around, osd));
 }
 
-/** OSDs that the flag `noup` keeps down: that of the cluster, their own, or that of a bucket above them. */
+/**
+ * OSDs that the flag `noup` keeps down: that of the cluster, their own, or that of a bucket above
+ * them.
+ */
 function keptDown(seen: Observed, around: Surroundings): Problem[] {
   const named = namedBy(seen, around);
   const barsOf = (osd: Mentioned) => {
@@ -257,7 +281,10 @@ function rankProblems(seen: Observed, around: Surroundings, map: MdsMap): Proble
   ];
 }
 
-/** Ceph notices a lost node before Kubernetes does. If it lasts, the daemons run, and cannot reach the others. */
+/**
+ * Ceph notices a lost node before Kubernetes does. If it lasts, the daemons run, and cannot reach
+ * the others.
+ */
 function lostInCeph(
   seen: Observed,
   around: Surroundings,
@@ -320,7 +347,10 @@ function lostInCeph(
   ];
 }
 
-/** The mgrs and MDSs that have long been ready for Kubernetes, and that Ceph lacks. It has no check for most standbys. */
+/**
+ * The mgrs and MDSs that have long been ready for Kubernetes, and that Ceph lacks. It has no check
+ * for most standbys.
+ */
 function unlistedProblems(seen: Observed, around: Surroundings, { mgrmap }: CephStatus): Problem[] {
   const settled = (type: string) =>
     labelled(seen.deployments, "app", `rook-ceph-${type}`)
@@ -369,7 +399,10 @@ const isNew = (seen: Observed) =>
     ({ metadata }) => seen.now - Date.parse(metadata.creationTimestamp) < patienceMs,
   );
 
-/** Rook's mons are ready without a quorum, and do not say that they have met the stores of an earlier cluster. */
+/**
+ * Rook's mons are ready without a quorum, and do not say that they have met the stores of an
+ * earlier cluster.
+ */
 function helpUnderRook(seen: Observed): Advice | undefined {
   const text = "if mons are lost, or the nodes have an earlier cluster, see how to get it back";
   return isRook(seen) ? advise(text, command`jackdaw recover --dry-run`) : undefined;
@@ -457,7 +490,10 @@ function faultProblem(
   };
 }
 
-/** What the maps say about PGs that are inactive for another reason than an OSD that is down. `isAllOnCrush`: it leaves nothing to guess about their rules. */
+/**
+ * What the maps say about PGs that are inactive for another reason than an OSD that is down.
+ * `isAllOnCrush`: it leaves nothing to guess about their rules.
+ */
 function explainInactivity(
   seen: Observed,
   around: Surroundings,

@@ -43,7 +43,10 @@ export function allClaims(seen: Observed): string[] {
   return [...volumeClaims(seen, () => true), ...bucketClaims(seen, () => true)];
 }
 
-/** The claims with data in these pools. The pools of a file system or a store count if they have the names that the operator gives them. */
+/**
+ * The claims with data in these pools. The pools of a file system or a store count if they have the
+ * names that the operator gives them.
+ */
 export function claimsInPools(seen: Observed, pools: readonly string[]): string[] {
   const inVolumes = volumeClaims(seen, ({ volumeAttributes: of }) =>
     pools.some(

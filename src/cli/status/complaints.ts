@@ -19,7 +19,10 @@ export interface Complaint {
   readonly words: string;
 }
 
-/** Whether Ceph's maps lack a daemon, or count it as down. Ceph names no standby mgr, so mgrs count only if none is active. */
+/**
+ * Whether Ceph's maps lack a daemon, or count it as down. Ceph names no standby mgr, so mgrs count
+ * only if none is active.
+ */
 export function isMissed(
   ceph: CephAnswer,
   fsMap: FsMap | undefined,
@@ -39,7 +42,9 @@ export function isMissed(
   return type === "mds" && mdss?.every(({ name }) => name !== id) === true;
 }
 
-/** Reads the logs of the first such daemons among the Pods. A cluster that is well costs no request. */
+/**
+ * Reads the logs of the first such daemons among the Pods. A cluster that is well costs no request.
+ */
 export async function observeComplaints(
   look: Look,
   { ceph, fsMap }: { readonly ceph: CephAnswer; readonly fsMap: FsMap | undefined },
@@ -73,7 +78,10 @@ const withoutCause: readonly string[] = [
   "Progressing",
 ];
 
-/** Such a problem with the complaints of its daemons as its first evidence, and with the remedy for a known one. */
+/**
+ * Such a problem with the complaints of its daemons as its first evidence, and with the remedy for
+ * a known one.
+ */
 export function withComplaints(problem: Problem, complaints: readonly Complaint[]): Problem {
   const own = complaints.filter(({ type }) => problem.follows?.includes(type));
   if (own.length === 0 || problem.severity === "progress" || !withoutCause.includes(problem.code))

@@ -1,4 +1,5 @@
-// Pools whose CRUSH rules find too few OSDs or overlap, in the operator's words. Rook calls them Ready, and some have no object at all.
+// Pools whose CRUSH rules find too few OSDs or overlap, in the operator's words. Rook calls them
+// Ready, and some have no object at all.
 
 import type { Ceph } from "../../ceph/ceph.ts";
 import { type CrushMap, crushDump } from "../../ceph/commands/crush.ts";
@@ -57,7 +58,10 @@ function misfitOfPool(crush: CrushMap, pool: PoolDetail): Misfit[] {
   ];
 }
 
-/** The worst misfit of these pools, or of all; undefined if they have none, or if the maps were not read. */
+/**
+ * The worst misfit of these pools, or of all; undefined if they have none, or if the maps were not
+ * read.
+ */
 export function misfitOf(
   { crush, osdMap }: CheckFacts,
   among?: readonly string[],
@@ -67,7 +71,10 @@ export function misfitOf(
   return all.find(({ hasNoOsd }) => hasNoOsd) ?? all[0];
 }
 
-/** The pools that the autoscaler skips because rules take a root both with and without a class. Only the mgr knows whether its version does. */
+/**
+ * The pools that the autoscaler skips because rules take a root both with and without a class. Only
+ * the mgr knows whether its version does.
+ */
 export async function observeUnscaled(
   ceph: Ceph,
   { status, osdMap }: HealthFacts,

@@ -1,4 +1,5 @@
-// What Kubernetes shows about the daemons and the operator, by the operator's own diagnosis. It needs neither Ceph nor a status.
+// What Kubernetes shows about the daemons and the operator, by the operator's own diagnosis. It
+// needs neither Ceph nor a status.
 
 import { compareCephVersions, parseCephVersion } from "../../ceph/ceph-version.ts";
 import type { DaemonType } from "../../daemons/daemon-type.ts";
@@ -43,7 +44,10 @@ export interface Away {
   readonly trouble: Trouble | undefined;
   /** Since when its Pod is not ready, in milliseconds since 1970; undefined if it has none. */
   readonly since: number | undefined;
-  /** Whether it is a mere client of Ceph, such as an RGW, whose program has started. It then fails whenever Ceph does not serve. */
+  /**
+   * Whether it is a mere client of Ceph, such as an RGW, whose program has started. It then fails
+   * whenever Ceph does not serve.
+   */
   readonly needsCeph: boolean;
 }
 
@@ -63,7 +67,10 @@ function isGoing(seen: Observed, deployment: Deployment): boolean {
   );
 }
 
-/** The daemons that are away, in the order of their types. Those that the operator is removing are no problem. */
+/**
+ * The daemons that are away, in the order of their types. Those that the operator is removing are
+ * no problem.
+ */
 export function daemonsAway(seen: Observed): Away[] {
   const away = (type: DaemonType, deployment: Stored<Deployment>): Away => {
     const { name: deploymentName, labels } = deployment.metadata;
@@ -126,7 +133,9 @@ export function recoveryProblems(seen: Observed): Problem[] {
   ];
 }
 
-/** Between `jackdaw shutdown` and `jackdaw start`, nodes are off or cordoned, and Ceph has a flag. */
+/**
+ * Between `jackdaw shutdown` and `jackdaw start`, nodes are off or cordoned, and Ceph has a flag.
+ */
 export function shutdownProblems({ shutdown }: Observed): Problem[] {
   if (shutdown === undefined) return [];
   const { what, help } = shutdownWords(shutdown);
@@ -230,13 +239,19 @@ const ofExits: readonly (readonly [end: RegExp, help: string])[] = [
   ],
 ];
 
-/** Whether a container has ended with an error that has no remedy. The answer of one of the operator's scripts has its own words. */
+/**
+ * Whether a container has ended with an error that has no remedy. The answer of one of the
+ * operator's scripts has its own words.
+ */
 function isUnknownExit({ exit, detail = "" }: Trouble): boolean {
   const last = lastWords(exit?.message);
   return exit !== undefined && detail.endsWith(last ?? exit.how) && remedyFor(last) === undefined;
 }
 
-/** The errors that have led to a container's last one, which is often only their effect, and what its end suggests. */
+/**
+ * The errors that have led to a container's last one, which is often only their effect, and what
+ * its end suggests.
+ */
 function readExit(trouble: Trouble): { evidence: string[]; hints: Advice[] } {
   const { exit, detail = "" } = trouble;
   if (exit === undefined || !isUnknownExit(trouble)) return { evidence: [], hints: [] };
@@ -249,7 +264,10 @@ function readExit(trouble: Trouble): { evidence: string[]; hints: Advice[] } {
   };
 }
 
-/** The step for a daemon that ends for no known reason with a newer Ceph than others run, and with which none of its type runs. */
+/**
+ * The step for a daemon that ends for no known reason with a newer Ceph than others run, and with
+ * which none of its type runs.
+ */
 function updateOf({ deployments }: Observed, { deployment, trouble }: Away): Advice[] {
   const labelOf = ({ metadata }: Deployment) => metadata.labels?.[cephVersionLabel] ?? "";
   const [label, running] = [labelOf(deployment), deployments.filter((each) => !isUnready(each))];
@@ -367,7 +385,10 @@ export function restartProblems(seen: Observed): Problem[] {
   }));
 }
 
-/** Ceph has no health check for a store without RGWs. It reports what the loss of other daemons causes. */
+/**
+ * Ceph has no health check for a store without RGWs. It reports what the loss of other daemons
+ * causes.
+ */
 function harmOf(
   seen: Observed,
   daemons: readonly Away[],
@@ -420,7 +441,9 @@ export function startingProblems(seen: Observed, away: readonly Away[]): Problem
   );
 }
 
-/** The OSDs that serve, and on which Ceph keeps no data, although the operator is not removing them. */
+/**
+ * The OSDs that serve, and on which Ceph keeps no data, although the operator is not removing them.
+ */
 export function outProblems(seen: Observed): Problem[] {
   const osdMap = seen.ceph.type === "answered" ? seen.ceph.checks.osdMap : undefined;
   const isRemoving =

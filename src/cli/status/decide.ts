@@ -61,7 +61,10 @@ import { sourceOf } from "./source.ts";
 import { unattendedProblems, updateProblems } from "./unfinished-update.ts";
 import { refusalProblems, workloadProblems } from "./workload-problems.ts";
 
-/** All that `jackdaw status` says; `--output json` prints it, and docs/troubleshooting.md describes it. */
+/**
+ * All that `jackdaw status` says; `--output json` prints it, and docs/troubleshooting.md describes
+ * it.
+ */
 export interface Status {
   /** The severity of the first problem; `healthy` if there are at most notes. */
   readonly state: Exclude<Severity, "note"> | "healthy";
@@ -69,7 +72,10 @@ export interface Status {
   readonly namespace: string;
   /** The CephCluster. */
   readonly name: string | undefined;
-  /** `isLive` is false if the figures are from the CephCluster's status. Undefined if neither Ceph nor a current status has any. */
+  /**
+   * `isLive` is false if the figures are from the CephCluster's status. Undefined if neither Ceph
+   * nor a current status has any.
+   */
   readonly ceph: { readonly health: string; readonly isLive: boolean } | undefined;
   /** The versions of Ceph that the daemons' Deployments have, the oldest first. */
   readonly versions: readonly string[];
@@ -86,14 +92,19 @@ export interface Status {
   readonly operatorProgram: OperatorProgram | undefined;
   /** What applies the CephCluster, such as `Flux's Kustomization flux-system/storage`. */
   readonly source: string | undefined;
-  /** The CSI drivers of the cluster's StorageClasses and of ceph-csi-operator, and on how many nodes each is registered. */
+  /**
+   * The CSI drivers of the cluster's StorageClasses and of ceph-csi-operator, and on how many nodes
+   * each is registered.
+   */
   readonly drivers: readonly {
     readonly name: string;
     readonly nodes: number;
     readonly isMissing: boolean;
   }[];
   readonly objects: { readonly total: number; readonly notReady: readonly NotReady[] };
-  /** The claim or Pod about which the user has asked. `state` and `problems` then are only its own. */
+  /**
+   * The claim or Pod about which the user has asked. `state` and `problems` then are only its own.
+   */
   readonly subject: SubjectStatus | undefined;
   /** The worst first. */
   readonly problems: readonly ToldProblem[];
@@ -126,7 +137,10 @@ export interface ToldProblem extends Pick<Problem, "severity" | "code" | "summar
   readonly isOfTenant: boolean;
 }
 
-/** The exit code for scripts: 0 if nobody has to act or wait, 2 if somebody has to, 3 if clients are stopped. */
+/**
+ * The exit code for scripts: 0 if nobody has to act or wait, 2 if somebody has to, 3 if clients are
+ * stopped.
+ */
 export function exitCodeOf({ state }: Pick<Status, "state">): number {
   return { healthy: 0, warning: 0, progress: 2, fault: 2, outage: 3 }[state];
 }
@@ -199,7 +213,10 @@ function problemsOf(
   return [...all.map((problem) => withSuspects(problem, seen)), ...logProblems(seen, all)];
 }
 
-/** The status of what was observed. `access` has the flags with which the user has reached Kubernetes. */
+/**
+ * The status of what was observed. `access` has the flags with which the user has reached
+ * Kubernetes.
+ */
 export function decide(seen: Observed, access: Omit<Target, "namespace"> = {}): Status {
   const [operator, states] = [operatorState(seen), objectStates(seen)];
   const isOperatorDown = operator.type === "down";

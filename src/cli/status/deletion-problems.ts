@@ -1,4 +1,5 @@
-// What Kubernetes is deleting under a cluster. Neither Ceph nor a status shows it before it is too late.
+// What Kubernetes is deleting under a cluster. Neither Ceph nor a status shows it before it is too
+// late.
 
 import { unlessKubeError } from "../../api/if-installed.ts";
 import { advise, command } from "../../daemons/diagnosis/advice.ts";
@@ -66,7 +67,10 @@ export async function observeDeletions(
   };
 }
 
-/** The deletion of the namespace explains all else that is wrong. `orphans` are the objects for which no operator runs. */
+/**
+ * The deletion of the namespace explains all else that is wrong. `orphans` are the objects for
+ * which no operator runs.
+ */
 export function deletionProblems(
   { isOfNamespace, claims, endangered }: Deletions,
   namespace: string,
@@ -111,7 +115,10 @@ export function deletionProblems(
 
 const claimsCode = "ClaimsBeingDeleted";
 
-/** Many remedies end a Pod, if only through the operator or a node. So all wait while that would destroy a volume. */
+/**
+ * Many remedies end a Pod, if only through the operator or a node. So all wait while that would
+ * destroy a volume.
+ */
 export function withholdRemedies(
   problems: readonly Problem[],
   { endangered }: Deletions,

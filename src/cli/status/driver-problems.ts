@@ -116,7 +116,8 @@ function absenceProblems(seen: Observed, driver: string): Problem[] {
 
 function podProblems(seen: Observed, driver: string, role: Role): Problem[] {
   const pods = podsOf(seen.csi, driver, role);
-  // a second provisioner is only a standby, for which a single node has no room, and an evicted one has a successor
+  // a second provisioner is only a standby, for which a single node has no room, and an evicted one
+  // has a successor
   const needsEvery = role === "plugin" || !pods.some(isReady);
   const troubled = pods
     .filter(

@@ -28,7 +28,10 @@ export interface Subject {
   readonly name: string;
 }
 
-/** A request that failed: for lack of a right, or with these words. `unchecked` is the question that it leaves open. */
+/**
+ * A request that failed: for lack of a right, or with these words. `unchecked` is the question that
+ * it leaves open.
+ */
 export type Gap = ({ readonly right: MissingRight } | { readonly words: string }) & {
   readonly unchecked?: string | undefined;
 };

@@ -1,4 +1,5 @@
-// OSDs that were never created, or never started. No Deployment shows them, and Rook calls such a cluster Ready.
+// OSDs that were never created, or never started. No Deployment shows them, and Rook calls such a
+// cluster Ready.
 
 import type { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
 import { type Advice, advise, command } from "../../daemons/diagnosis/advice.ts";
@@ -23,7 +24,9 @@ export interface MissingOsds {
   /** How many Ceph has, and how many the spec names. */
   readonly count: number;
   readonly wanted: number;
-  /** False if the cluster has all that it needs, and Rook has only left a disk of another cluster. */
+  /**
+   * False if the cluster has all that it needs, and Rook has only left a disk of another cluster.
+   */
   readonly isLacking: boolean;
   /** The ids of those that Ceph has, that were never up, and that have no Deployment. */
   readonly unborn: readonly number[];
@@ -71,7 +74,10 @@ function wantedBy({ spec: { storage } }: CephCluster): number {
   ].reduce((sum, each) => sum + each, 0);
 }
 
-/** Undefined if none is missing, or if the operator is at work or says why itself, as Jackdaw's does of devices. */
+/**
+ * Undefined if none is missing, or if the operator is at work or says why itself, as Jackdaw's does
+ * of devices.
+ */
 export async function observeMissingOsds(
   look: Look,
   { ceph, cluster, deployments, nodes }: Around,
@@ -164,7 +170,10 @@ export async function observeMissingOsds(
   };
 }
 
-/** A disk of another cluster is the likeliest cause; a partition with files, a loop device, or an omitted or unreadable one, is unlikely. */
+/**
+ * A disk of another cluster is the likeliest cause; a partition with files, a loop device, or an
+ * omitted or unreadable one, is unlikely.
+ */
 function rankOf(line: string): number {
   const { code, device } = readSkip(line);
   if (code === "otherCluster") return 0;
@@ -176,7 +185,10 @@ function rankOf(line: string): number {
     : 1;
 }
 
-/** Rook's lines, each with its nodes. The disks of the system are left out, and with `haveOsds` those that may be the cluster's own. */
+/**
+ * Rook's lines, each with its nodes. The disks of the system are left out, and with `haveOsds`
+ * those that may be the cluster's own.
+ */
 function skippedDevices(
   logs: readonly { node: string; lines: readonly string[] }[],
   haveOsds: boolean,
@@ -215,7 +227,10 @@ function failureOf(pod: Stored<Pod>, now: number): string[] {
       ];
 }
 
-/** The entries of `storage.nodes` that match no Node, in words. Rook takes a Node's name or its hostname, whose label a user may choose. */
+/**
+ * The entries of `storage.nodes` that match no Node, in words. Rook takes a Node's name or its
+ * hostname, whose label a user may choose.
+ */
 function sayUnknownNodes(
   cluster: CephCluster | undefined,
   nodes: readonly Stored<Node>[],
@@ -319,7 +334,10 @@ export function missingOsdProblems({
   ];
 }
 
-/** The step for a failing OSD that Ceph has given up while its Deployment has stayed; none for another daemon. */
+/**
+ * The step for a failing OSD that Ceph has given up while its Deployment has stayed; none for
+ * another daemon.
+ */
 export function helpWithLeftover(
   { ceph, deployments }: Pick<Around, "ceph" | "deployments">,
   deployment: Deployment,

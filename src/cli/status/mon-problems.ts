@@ -25,7 +25,10 @@ export const helpRunningMons: Readonly<Advice> = advise(
   "check that the mons reach each other on ports 3300 and 6789 (firewalls, kube-proxy, the MTU), that their clocks agree, and that their disks answer. If they use a whole CPU, the container runtime has LimitNOFILE=infinity: set it to 1048576",
 );
 
-/** One problem for the mons that have found the store of another cluster, and one for those without a store. */
+/**
+ * One problem for the mons that have found the store of another cluster, and one for those without
+ * a store.
+ */
 export function storeProblems(
   { ceph, deployments }: Observed,
   away: readonly { readonly trouble: Trouble | undefined }[],
@@ -36,7 +39,8 @@ export function storeProblems(
     return answer === undefined ? [] : [{ ...answer, trouble }];
   });
   const hasQuorum = ceph.type === "answered";
-  // after a reinstallation, mons on other nodes than before form an empty cluster, which a recovery replaces
+  // after a reinstallation, mons on other nodes than before form an empty cluster, which a recovery
+  // replaces
   const isInUse = hasQuorum && labelled(deployments, "app", apps.osd).length > 0;
   return [...Map.groupBy(answers, ({ code }) => code).values()].flatMap(
     ([first, ...others]): Problem[] => {
@@ -90,7 +94,10 @@ export function emptyMapProblems({ ceph, deployments }: Observed): Problem[] {
   ];
 }
 
-/** Mons run on without their Secret or their endpoints, but the next pass of Rook takes that absence for a new cluster. */
+/**
+ * Mons run on without their Secret or their endpoints, but the next pass of Rook takes that absence
+ * for a new cluster.
+ */
 export function identityProblems(seen: Observed): Problem[] {
   const lacksKeys = seen.ceph.type === "notAsked" && seen.ceph.lacksIdentity === true;
   if (!isRook(seen) || !(lacksKeys || (seen.lacksEndpoints && seen.ceph.type === "answered")))
@@ -105,7 +112,10 @@ export function identityProblems(seen: Observed): Problem[] {
   return [{ severity: "fault", code: "IdentityLost", summary, help, follows: ["recovery"] }];
 }
 
-/** An uninstallation that removes the operator first leaves the mons' ConfigMap and Secret behind, and a new cluster takes them for its own. */
+/**
+ * An uninstallation that removes the operator first leaves the mons' ConfigMap and Secret behind,
+ * and a new cluster takes them for its own.
+ */
 export function leftoverProblems({ cluster, deployments, losesEndpoints }: Observed): Problem[] {
   if (!losesEndpoints || cluster === undefined || cluster.metadata.deletionTimestamp !== undefined)
     return [];
@@ -130,7 +140,10 @@ export function leftoverProblems({ cluster, deployments, losesEndpoints }: Obser
   ];
 }
 
-/** Rook's mons on the Pod network listen on the first address of their Pods, whichever family the others call. */
+/**
+ * Rook's mons on the Pod network listen on the first address of their Pods, whichever family the
+ * others call.
+ */
 export function familyProblems(seen: Observed): Problem[] {
   const { ipFamily, dualStack } = seen.cluster?.spec.network ?? {};
   if (!isRook(seen) || seen.ceph.type !== "silent" || !ipFamily || dualStack) return [];

@@ -1,4 +1,5 @@
-// Why mons that run have no quorum, or the operator does not reach them: their logs, their Services and the network's own Pods tell it.
+// Why mons that run have no quorum, or the operator does not reach them: their logs, their Services
+// and the network's own Pods tell it.
 
 import { isIP } from "node:net";
 import { isExternal } from "../../api/ceph-cluster/ceph-cluster.ts";
@@ -33,7 +34,9 @@ type Verdict = Pick<Problem, "code" | "summary" | "help"> & Partial<Problem>;
 const checkPath =
   "check the firewalls (ports 3300 and 6789, and the CNI plugin's own), the Pod network with kube-proxy, and the MTU";
 
-/** Rook's mons on the Pod network call each other at the addresses that their Services had at first. */
+/**
+ * Rook's mons on the Pod network call each other at the addresses that their Services had at first.
+ */
 function ofServices(seen: Observed): Verdict | undefined {
   const { services } = seen.network;
   if (
@@ -60,7 +63,10 @@ function ofServices(seen: Observed): Verdict | undefined {
   return evidence.length === 0 ? undefined : { code: "MonServiceWrong", summary, evidence, help };
 }
 
-/** Clocks that differ by seconds break elections and logins, which then looks like a fault of the network. */
+/**
+ * Clocks that differ by seconds break elections and logins, which then looks like a fault of the
+ * network.
+ */
 function ofClocks({ ceph, cluster, network }: Observed): Verdict | undefined {
   const lines =
     (ceph.type === "answered" &&
@@ -82,7 +88,10 @@ function ofClocks({ ceph, cluster, network }: Observed): Verdict | undefined {
   };
 }
 
-/** What the state of a mon means, and what helps. A mon that loses its peers logs that it probes within seconds. */
+/**
+ * What the state of a mon means, and what helps. A mon that loses its peers logs that it probes
+ * within seconds.
+ */
 const ofState = {
   probing: [
     "no answer from the other mons: the network between their nodes does not carry their traffic",
@@ -185,7 +194,10 @@ function ofOperator(seen: Observed): Verdict | undefined {
   return { ...common, summary, help: known.length > 0 ? known : [advise(checkPath)] };
 }
 
-/** At most one problem. A mon that does not run, or that logs a known error, has a better explanation. */
+/**
+ * At most one problem. A mon that does not run, or that logs a known error, has a better
+ * explanation.
+ */
 export function networkProblems(seen: Observed, isOperatorDown: boolean): Problem[] {
   const isExplained =
     labelled(seen.deployments, "app", apps.mon).some(isUnready) ||

@@ -47,7 +47,10 @@ const ofCause: Readonly<Record<string, readonly string[]>> = {
   CertificateExpired: ["rgw"],
 };
 
-/** Reasons that say that the object's own daemons are away. Rook has the last two for whatever it waits for. */
+/**
+ * Reasons that say that the object's own daemons are away. Rook has the last two for whatever it
+ * waits for.
+ */
 const aboutDaemons =
   /^(Starting|Updating|Scaling|Replacing|NodeDrained|MonFailoverBlocked|Progressing|ReconcileFailed)/;
 
@@ -62,7 +65,10 @@ const aboutDevices: readonly string[] = [
 /** Rook fails a store while its zone is not Ready, so zones come first. */
 const isZone = ({ object }: ObjectState) => object.kind === "CephObjectZone";
 
-/** The problems of objects: those that may explain what Ceph reports, and those that may follow from it. */
+/**
+ * The problems of objects: those that may explain what Ceph reports, and those that may follow from
+ * it.
+ */
 export function objectProblems(
   seen: Observed,
   states: readonly ObjectState[],
@@ -102,7 +108,10 @@ export function objectProblems(
   };
 }
 
-/** Whoever may create objects in an application's namespace can make them fail. A script still waits until the operator has seen them. */
+/**
+ * Whoever may create objects in an application's namespace can make them fail. A script still waits
+ * until the operator has seen them.
+ */
 function isOfTenant({ namespace }: Observed, { object }: ObjectState): boolean {
   return object.kind === ObjectBucketClaim.kind || object.metadata.namespace !== namespace;
 }
@@ -239,10 +248,14 @@ function mirroringProblems(seen: Observed, states: readonly ObjectState[]): Prob
   });
 }
 
-/** One problem for each warning that no other problem makes from a look of its own, and one for each remark of objects that are Ready. */
+/**
+ * One problem for each warning that no other problem makes from a look of its own, and one for each
+ * remark of objects that are Ready.
+ */
 function sideProblems(seen: Observed, states: readonly ObjectState[]): Problem[] {
   const cluster = seen.cluster ?? { spec: {} };
-  // an object names only its own pools, so the operator's sentences about a fault have just their remedy in common
+  // an object names only its own pools, so the operator's sentences about a fault have just their
+  // remedy in common
   const remedies = faultsOf(seen).map((fault) =>
     formatFault(fault, cluster).slice(explainFault(fault, cluster).what.length),
   );

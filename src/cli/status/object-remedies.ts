@@ -1,5 +1,5 @@
-// How severe an object that is not Ready is, and what helps. Severity and commands follow from its reason and from facts, never from its
-// message, which quotes what users wrote.
+// How severe an object that is not Ready is, and what helps. Severity and commands follow from its
+// reason and from facts, never from its message, which quotes what users wrote.
 
 import { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
 import { type Advice, advise, command } from "../../daemons/diagnosis/advice.ts";
@@ -164,10 +164,16 @@ function jobRemedy(seen: Observed, { object, reason }: ObjectState): Remedy | un
   };
 }
 
-/** Milliseconds for which the operator may wait to start or update a daemon, while no Pod starts and no data moves. */
+/**
+ * Milliseconds for which the operator may wait to start or update a daemon, while no Pod starts and
+ * no data moves.
+ */
 const idleMs = 120_000;
 
-/** Why work counts as stuck; undefined if it does not. An update of many daemons, a move of data and the wiping of a disk may take hours. */
+/**
+ * Why work counts as stuck; undefined if it does not. An update of many daemons, a move of data and
+ * the wiping of a disk may take hours.
+ */
 function stallOf(
   { ceph, cluster, causes, deployments, now }: Observed,
   { definition, object, reason, since }: ObjectState,
@@ -187,7 +193,8 @@ function stallOf(
     return undefined;
   if (reason === "RemovingOSDs" && states.some((each) => /remapped|undersized/.test(each)))
     return "Ceph moves no data, so waiting does not help";
-  // nothing says when the spec was changed, or when a phase of Rook began in an object that has been Ready
+  // nothing says when the spec was changed, or when a phase of Rook began in an object that has
+  // been Ready
   const hasBeenReady = object.status?.observedGeneration !== undefined;
   const began =
     since ??
@@ -280,7 +287,10 @@ function ownRemedy(
   }
 }
 
-/** After a reinstallation, an empty cluster forms next to the earlier one's OSDs. One that has OSDs of its own is in use. */
+/**
+ * After a reinstallation, an empty cluster forms next to the earlier one's OSDs. One that has OSDs
+ * of its own is in use.
+ */
 function devicesRemedy({ causes, deployments }: Observed): Advice[] {
   const isReinstalled =
     causes.hasForeignOsds && !deployments.some((each) => appOf(each) === apps.osd);

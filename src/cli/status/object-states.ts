@@ -11,7 +11,10 @@ import type { Managed, Observed } from "./observe.ts";
 import { operatorProgram } from "./operator.ts";
 import { type Reading, readRookStatus, unseen } from "./rook-status.ts";
 
-/** An object of the cluster, and what its status says. It is not Ready while that is old, or during a deletion. */
+/**
+ * An object of the cluster, and what its status says. It is not Ready while that is old, or during
+ * a deletion.
+ */
 export interface ObjectState extends Managed, Reading {
   /** `CephBlockPool images`; with its namespace if that is not the cluster's. */
   readonly title: string;
@@ -39,7 +42,10 @@ export function objectStates(seen: Observed): ObjectState[] {
 const classOf = (claim: Managed["object"]) =>
   (claim as ObjectBucketClaim).spec.storageClassName ?? "";
 
-/** Whether it is a bucket claim that waits for a StorageClass which does not exist, and may be meant for Ceph. */
+/**
+ * Whether it is a bucket claim that waits for a StorageClass which does not exist, and may be meant
+ * for Ceph.
+ */
 function lacksClass({ classes }: Observed["csi"], object: Managed["object"]): boolean {
   const isWaiting = object.kind === ObjectBucketClaim.kind && object.status?.phase !== "Bound";
   const hasRival = classes.some(
@@ -86,7 +92,10 @@ function mistakeInClass(
   return `no provisioner has taken it up: its StorageClass has ${found.provisioner}, but Rook's is ${usual} unless ROOK_OBC_PROVISIONER_NAME_PREFIX is set`;
 }
 
-/** The namespace in which an object looks for its CephCluster; undefined for a claim of another provisioner. */
+/**
+ * The namespace in which an object looks for its CephCluster; undefined for a claim of another
+ * provisioner.
+ */
 function homeOf({ csi }: Observed, { definition, object }: Managed): string | undefined {
   const own = object.metadata.namespace;
   if (definition.kind.kind !== ObjectBucketClaim.kind)
@@ -99,7 +108,10 @@ function homeOf({ csi }: Observed, { definition, object }: Managed): string | un
     : undefined;
 }
 
-/** Each operator leaves behind a status that the other one has yet to replace. Only Jackdaw's conditions have a generation. */
+/**
+ * Each operator leaves behind a status that the other one has yet to replace. Only Jackdaw's
+ * conditions have a generation.
+ */
 function readStatus(seen: Observed, { object }: Managed): Reading {
   const isOwn =
     object.status?.conditions?.some(

@@ -291,7 +291,10 @@ describe("with Rook's operator, jackdaw status", () => {
   };
   const logs = "kubectl logs -n rook-ceph deployment/rook-ceph-operator";
 
-  /** Rook keeps the condition Ready once the cluster was created. `pass` adds the condition of a pass that runs, or has failed. */
+  /**
+   * Rook keeps the condition Ready once the cluster was created. `pass` adds the condition of a
+   * pass that runs, or has failed.
+   */
   async function underRook() {
     const scene = await statusScene();
     const { world, kube } = scene;

@@ -1,4 +1,5 @@
-// The facts behind objects that are not Ready. A cluster that is well costs one request here, for Rook's log.
+// The facts behind objects that are not Ready. A cluster that is well costs one request here, for
+// Rook's log.
 
 import type { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
 import type { CephObjectStore } from "../../api/ceph-object-store/ceph-object-store.ts";
@@ -22,7 +23,10 @@ import {
 import { patienceMs } from "./problems.ts";
 import { isWellUnderRook } from "./rook-status.ts";
 
-/** What the command has found out by itself about objects that are not Ready. The maps are by the objects' UIDs. */
+/**
+ * What the command has found out by itself about objects that are not Ready. The maps are by the
+ * objects' UIDs.
+ */
 export interface Causes {
   /** The CephCluster's Jobs that have not completed, and their Pods. */
   readonly jobs: readonly Stored<Job>[];

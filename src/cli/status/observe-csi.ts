@@ -23,7 +23,10 @@ import { withLastWords } from "./observe-logs.ts";
 export interface CsiObjects {
   /** All StorageClasses. */
   readonly classes: readonly Stored<StorageClass>[];
-  /** Those of Ceph's drivers for this cluster, and those of its drivers for a `clusterID` that they do not know. */
+  /**
+   * Those of Ceph's drivers for this cluster, and those of its drivers for a `clusterID` that they
+   * do not know.
+   */
   readonly ownClasses: readonly Stored<StorageClass>[];
   /** The values of `clusterID` that mean this cluster. */
   readonly ids: readonly string[];
@@ -31,7 +34,9 @@ export interface CsiObjects {
   readonly drivers: readonly Stored<Driver>[];
   /** Of these Drivers, and of the drivers that the cluster's classes and volumes name. */
   readonly driverNames: readonly string[];
-  /** The Pods of those drivers in the operator's namespace; undefined if the user may not list them. */
+  /**
+   * The Pods of those drivers in the operator's namespace; undefined if the user may not list them.
+   */
   readonly pods: readonly Stored<Pod>[] | undefined;
   /** The Pods of ceph-csi-operator. */
   readonly operatorPods: readonly Stored<Pod>[];
@@ -39,14 +44,23 @@ export interface CsiObjects {
   readonly deployments: readonly Stored<Deployment>[];
   readonly volumes: readonly Stored<PersistentVolume>[];
   readonly lack: ReturnType<typeof lackOfDrivers>;
-  /** Those of all classes, or all in the subject's namespace. Empty without a subject if no class is the cluster's. */
+  /**
+   * Those of all classes, or all in the subject's namespace. Empty without a subject if no class is
+   * the cluster's.
+   */
   readonly claims: readonly Stored<PersistentVolumeClaim>[];
 }
 
-/** A driver's `provisioner` creates, attaches, enlarges and deletes volumes. Its `plugin` mounts them, with a Pod on each node. */
+/**
+ * A driver's `provisioner` creates, attaches, enlarges and deletes volumes. Its `plugin` mounts
+ * them, with a Pod on each node.
+ */
 export type Role = "provisioner" | "plugin";
 
-/** The name of a driver's Deployment or DaemonSet, and its label `app`. Without a Driver, it is the one that Rook has used before 1.20. */
+/**
+ * The name of a driver's Deployment or DaemonSet, and its label `app`. Without a Driver, it is the
+ * one that Rook has used before 1.20.
+ */
 export function workloadOf(
   { drivers }: Pick<CsiObjects, "drivers">,
   driver: string,

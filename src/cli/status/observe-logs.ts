@@ -19,7 +19,10 @@ const mostBytes = 1024 * 1024;
 /** Characters of a log's entry that are read. */
 const longestRead = 2000;
 
-/** The prefix of an entry of Rook, with its level and its logger, and that of Kubernetes' libraries and the drivers, with its level. */
+/**
+ * The prefix of an entry of Rook, with its level and its logger, and that of Kubernetes' libraries
+ * and the drivers, with its level.
+ */
 const goPrefix =
   /^(?:\d{4}-\d\d-\d\d [\d:.]+ ([A-Z]) \| (?=([\w-]+)?)|([A-Z])\d{4} [\d:.]+ +\d+ \S+\] )/;
 const levelOf = (line: string) =>
@@ -44,7 +47,10 @@ const runs = {
   recent: "sinceSeconds=1800",
 } as const;
 
-/** The last lines of a container's log. A missing right is a gap; a log that is gone, or on a lost node, is none. */
+/**
+ * The last lines of a container's log. A missing right is a gap; a log that is gone, or on a lost
+ * node, is none.
+ */
 async function tailOf(
   look: Look,
   pod: Pod,
@@ -66,7 +72,10 @@ async function tailOf(
 
 const shown = (line: string) => shorten(withoutSecrets(line.replace(goPrefix, "")));
 
-/** A log that ends with the signal that has killed its program, together with the thread and the function, which follow in later lines. */
+/**
+ * A log that ends with the signal that has killed its program, together with the thread and the
+ * function, which follow in later lines.
+ */
 function untilSignal(lines: readonly string[]): readonly string[] {
   const at = lines.findLastIndex((line) => line.includes("*** Caught signal"));
   if (at < 0) return lines;
@@ -78,7 +87,10 @@ function untilSignal(lines: readonly string[]): readonly string[] {
   ];
 }
 
-/** Where a stack trace of Ceph has begun, such as ` in thread safe_timer, in Monitor::tick`; empty if it has no names. */
+/**
+ * Where a stack trace of Ceph has begun, such as ` in thread safe_timer, in Monitor::tick`; empty
+ * if it has no names.
+ */
 export function placeInStack(stack: string): string {
   const [, thread] = /thread_name:(\S+)/.exec(stack) ?? [];
   const [, frame] = /\((?!ceph::__ceph_a|std::|boost::)(\w+(?:::~?\w+)+)\(/.exec(stack) ?? [];
@@ -91,7 +103,8 @@ function endOf(lines: readonly string[]): string {
   const told = (at < 0 ? untilSignal(lines) : lines.slice(0, at + 1)).filter(
     (line) => !trace.test(line) && !/[ID]/.test(levelOf(line) ?? ""),
   );
-  // the path of Ceph's source would fill the screen, and a wrapped error of Go has its cause at the end
+  // the path of Ceph's source would fill the screen, and a wrapped error of Go has its cause at the
+  // end
   const short = (line: string) => line.replace(/^.{120,}?: (?=.{60,200}$)/, "… ");
   return told
     .slice(-30)
@@ -104,7 +117,10 @@ function endOf(lines: readonly string[]): string {
     .join("\n");
 }
 
-/** The Pods, in the first of which the end of the log stands in for a termination message without any error. */
+/**
+ * The Pods, in the first of which the end of the log stands in for a termination message without
+ * any error.
+ */
 export async function withLastWords(
   look: Look,
   pods: readonly Stored<Pod>[],
@@ -152,7 +168,10 @@ function failedIn({ status }: Pod) {
   );
 }
 
-/** Rook ends only with the exit status of ceph-volume, whose error is among its debug lines, before a long rollback. An empty disk has no label. */
+/**
+ * Rook ends only with the exit status of ceph-volume, whose error is among its debug lines, before
+ * a long rollback. An empty disk has no label.
+ */
 export function errorsOfPreparing(lines: readonly string[]): string {
   const bare = lines
     .filter((line) => levelOf(line) !== "I" && !/read label|bdev.label|unparsable uuid/.test(line))
@@ -183,7 +202,10 @@ export async function lastErrorOf(look: Look, pod: Stored<Pod>): Promise<string 
   return words && shorten(words);
 }
 
-/** The state that a mon has last logged, such as `probing`, and the epoch of its monmap, or 0 if that line lacks it. */
+/**
+ * The state that a mon has last logged, such as `probing`, and the epoch of its monmap, or 0 if
+ * that line lacks it.
+ */
 export async function stateOfMon(
   look: Look,
   pod: Stored<Pod>,
@@ -240,7 +262,10 @@ export async function rooksEntries(
     .filter((entry) => !entry.includes("the object has been modified"));
 }
 
-/** The last entry with which Rook has left a daemon of this cluster out of an update; undefined if its log has none. */
+/**
+ * The last entry with which Rook has left a daemon of this cluster out of an update; undefined if
+ * its log has none.
+ */
 export async function rooksLastOmission(
   look: Look,
   operatorPods: readonly Stored<Pod>[],
@@ -253,7 +278,10 @@ export async function rooksLastOmission(
   return found && shown(found.replace(/ if the user wishes.*/, ""));
 }
 
-/** By UID, the last error about each object in the log of Rook's operator, or else the last entry about a wait. */
+/**
+ * By UID, the last error about each object in the log of Rook's operator, or else the last entry
+ * about a wait.
+ */
 export function rooksComplaints(
   entries: readonly string[],
   objects: readonly Stored<KubeObject>[],
@@ -283,7 +311,10 @@ const givenUp = /failed modules: |failed to enable service monitor/;
 /** An error lasts if Rook has logged it so often, over so long, and so lately. */
 const lasting = { times: 3, spanMs: 180_000, ageMs: 300_000 } as const;
 
-/** The last error that Rook keeps logging, or at which its last pass has given up, and that no status has. */
+/**
+ * The last error that Rook keeps logging, or at which its last pass has given up, and that no
+ * status has.
+ */
 export function rooksLastingError(
   entries: readonly string[],
   namespace: string,
@@ -345,7 +376,10 @@ function isAbout(entry: string, { kind, metadata: { namespace, name } }: KubeObj
 const skipping =
   /: (?:skipping (?:device|osd|partition|since|OSD conf)|(?:partition|logical volume|loop device) "\S+" is not picked)/;
 
-/** Rook's reasons in the log of a prepare Pod, without those for drives and mapped volumes. They come before the long output of ceph-volume. */
+/**
+ * Rook's reasons in the log of a prepare Pod, without those for drives and mapped volumes. They
+ * come before the long output of ceph-volume.
+ */
 export async function skipsOf(look: Look, pod: Pod): Promise<string[]> {
   const lines = await tailOf(look, pod, "provision", 20_000);
   return lines

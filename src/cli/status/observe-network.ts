@@ -10,7 +10,10 @@ import type { Look } from "./look.ts";
 import { mostRead, stateOfMon } from "./observe-logs.ts";
 import { isWellUnderRook } from "./rook-status.ts";
 
-/** What may keep Ceph's Pods from reaching each other. It only explains other problems, so a missing right is no gap. */
+/**
+ * What may keep Ceph's Pods from reaching each other. It only explains other problems, so a missing
+ * right is no gap.
+ */
 export interface Network {
   /** The mons that have run for some minutes, that Ceph misses, and whose logs have their state. */
   readonly mons: readonly {

@@ -1,4 +1,5 @@
-// All that Ceph, Rook and the drivers run in their namespaces, of whatever type, and Kubernetes' warnings about it.
+// All that Ceph, Rook and the drivers run in their namespaces, of whatever type, and Kubernetes'
+// warnings about it.
 
 import { lastEvent } from "../../daemons/diagnosis/warnings.ts";
 import { appOf } from "../../daemons/labels.ts";
@@ -19,14 +20,20 @@ import { withLastWords } from "./observe-logs.ts";
 
 /** The cluster's share of two namespaces. */
 export interface Workloads {
-  /** Without those that have succeeded. A large cluster has the Pods of each disk and node only if events warn of them. */
+  /**
+   * Without those that have succeeded. A large cluster has the Pods of each disk and node only if
+   * events warn of them.
+   */
   readonly pods: readonly Stored<Pod>[];
   /** Without those of daemons. */
   readonly deployments: readonly Stored<Deployment>[];
   readonly jobs: readonly Stored<Job>[];
   /** Those for which Kubernetes has lately refused a Pod. */
   readonly daemonSets: readonly Stored<DaemonSet>[];
-  /** The recent warnings, the newest first. Under Rook, they include those about its objects that no success has followed. */
+  /**
+   * The recent warnings, the newest first. Under Rook, they include those about its objects that no
+   * success has followed.
+   */
   readonly events: readonly Event[];
 }
 
@@ -39,7 +46,10 @@ interface Around {
   readonly ofRook: readonly Stored<KubeObject>[];
 }
 
-/** Milliseconds for which a warning counts. Controllers wait up to 17 minutes between attempts, and record a series every 30. */
+/**
+ * Milliseconds for which a warning counts. Controllers wait up to 17 minutes between attempts, and
+ * record a series every 30.
+ */
 const recentMs = 35 * 60_000;
 /** The most daemons of a cluster in which all Pods are listed: a thousand take seconds. */
 const mostListed = 100;
@@ -57,7 +67,10 @@ const numerous = [
 const ownNames =
   /(^| )(rook-ceph-|ceph-[\w-]+-controller-detect-version|cluster-cleanup-job-|cleanup-(svg|cephblockpool|radosnamespace)-)/;
 
-/** The operator's namespace may have another cluster too, and both may have any application, whose log is not this command's to read. */
+/**
+ * The operator's namespace may have another cluster too, and both may have any application, whose
+ * log is not this command's to read.
+ */
 function isOwn(namespace: string, object: KubeObject): boolean {
   const { name, labels = {} } = object.metadata;
   if (labels["rook_cluster"] !== undefined) return labels["rook_cluster"] === namespace;

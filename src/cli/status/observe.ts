@@ -32,7 +32,10 @@ import { observeWorkloads, type Workloads } from "./observe-workloads.ts";
 import { type OperatorObjects, observeOperator, operatorProgram } from "./operator.ts";
 import { observeUpdate, type UnfinishedUpdate } from "./unfinished-update.ts";
 
-/** One look at a cluster. What could not be read is empty or undefined, and `gaps` says why. `pods` has only those of unready daemons. */
+/**
+ * One look at a cluster. What could not be read is empty or undefined, and `gaps` says why. `pods`
+ * has only those of unready daemons.
+ */
 export interface Observed extends Seen {
   readonly namespace: string;
   readonly operatorNamespace: string;
@@ -205,7 +208,10 @@ const once = <T extends Stored<KubeObject>>(all: readonly T[]) => [
 const byAge = (a: Stored<KubeObject>, b: Stored<KubeObject>) =>
   (a.metadata.creationTimestamp ?? "").localeCompare(b.metadata.creationTimestamp ?? "");
 
-/** The objects of all namespaces; for a user who may not list those, the objects in the cluster's namespace. */
+/**
+ * The objects of all namespaces; for a user who may not list those, the objects in the cluster's
+ * namespace.
+ */
 async function listWidely<T extends KubeObject>(
   { kube, namespace }: Look,
   kind: Kind<T>,

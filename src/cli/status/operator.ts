@@ -19,13 +19,19 @@ export interface OperatorObjects {
   readonly lease: Stored<Lease> | undefined;
 }
 
-/** An operator. `version` is the tag of its image; undefined if that has none, or if it runs outside Kubernetes. */
+/**
+ * An operator. `version` is the tag of its image; undefined if that has none, or if it runs outside
+ * Kubernetes.
+ */
 export interface OperatorProgram {
   readonly name: "Jackdaw" | "Rook";
   readonly version: string | undefined;
 }
 
-/** Whether the operator works. `unknown`: nothing shows that one has ever run, or the user may not look. */
+/**
+ * Whether the operator works. `unknown`: nothing shows that one has ever run, or the user may not
+ * look.
+ */
 export type OperatorState =
   | { readonly type: "running" | "unknown" }
   | { readonly type: "down"; readonly trouble: Trouble };
@@ -33,7 +39,10 @@ export type OperatorState =
 /** The fields that configure a Pod that no spec of the operator's kinds describes. */
 export const ownFields = { resources: "resources", placement: "placement" } as const;
 
-/** Milliseconds after its last renewal for which a Lease shows that its holder runs. They leave room for a wrong clock of the user. */
+/**
+ * Milliseconds after its last renewal for which a Lease shows that its holder runs. They leave room
+ * for a wrong clock of the user.
+ */
 const leaseMs = 60_000;
 
 interface Seen {

@@ -1,4 +1,5 @@
-// What the states of the PGs say: whether clients wait, and whether Ceph can restore the copies that are missing.
+// What the states of the PGs say: whether clients wait, and whether Ceph can restore the copies
+// that are missing.
 
 import type { CephStatus } from "../../ceph/commands/cluster.ts";
 import type { StuckPg } from "../../ceph/commands/pg.ts";
@@ -67,7 +68,10 @@ export const restoresAll = (status: CephStatus): boolean =>
 const formatPgs = (some: number, { pgmap }: CephStatus) =>
   `${some} of ${pgmap.num_pgs} placement groups`;
 
-/** Why CRUSH finds too few OSDs for these pools, or for any: what its map shows, or else what may be. */
+/**
+ * Why CRUSH finds too few OSDs for these pools, or for any: what its map shows, or else what may
+ * be.
+ */
 function explainPlaces(
   around: Surroundings,
   pools?: readonly string[],
@@ -79,7 +83,10 @@ function explainPlaces(
   };
 }
 
-/** A PG that is clean and remapped has all its copies, and nowhere to move them. It passes through that state at the end of a move, too. */
+/**
+ * A PG that is clean and remapped has all its copies, and nowhere to move them. It passes through
+ * that state at the end of a move, too.
+ */
 export function misplacedProblems(
   status: CephStatus,
   around: Surroundings,
@@ -112,7 +119,10 @@ export function misplacedProblems(
   ];
 }
 
-/** The steps for inactive PGs that all have OSDs for their missing copies; undefined for others. It is `helpToWait` if nothing hinders Ceph. */
+/**
+ * The steps for inactive PGs that all have OSDs for their missing copies; undefined for others. It
+ * is `helpToWait` if nothing hinders Ceph.
+ */
 export function helpWithFilling(pgs: readonly StuckPg[], named: Named): Advice | undefined {
   const states = pgs.map(({ state }) => state.split("+"));
   if (!states.every((each) => hasAny(each, [...moving, ...tooFull]) && !each.includes("stale")))
@@ -121,7 +131,10 @@ export function helpWithFilling(pgs: readonly StuckPg[], named: Named): Advice |
   return unsetFlags(named, "let it go on", ["norecover", "nobackfill"]) ?? helpToWait;
 }
 
-/** The operator overlooks PGs that have only begun to peer, so that Ready does not flap. A script that waits for Ceph must not. */
+/**
+ * The operator overlooks PGs that have only begun to peer, so that Ready does not flap. A script
+ * that waits for Ceph must not.
+ */
 export function peeringProblems(status: CephStatus, around: Surroundings): Problem[] {
   const inactive = count(status, (states) => !serves(states));
   if (inactive === 0) return [];
@@ -161,7 +174,10 @@ export function peeringProblems(status: CephStatus, around: Surroundings): Probl
   ];
 }
 
-/** Ceph has no check for PGs that hold back reads because their OSDs do not confirm each other in time. */
+/**
+ * Ceph has no check for PGs that hold back reads because their OSDs do not confirm each other in
+ * time.
+ */
 export function laggyProblems(status: CephStatus): Problem[] {
   const laggy = count(status, (states) => serves(states) && states.includes("laggy"));
   if (laggy === 0) return [];
@@ -183,7 +199,10 @@ export function laggyProblems(status: CephStatus): Problem[] {
   ];
 }
 
-/** Missing copies are progress only while nothing keeps Ceph from restoring them. A user who has muted their check has accepted them. */
+/**
+ * Missing copies are progress only while nothing keeps Ceph from restoring them. A user who has
+ * muted their check has accepted them.
+ */
 export function copiesProblems(
   status: CephStatus,
   around: Surroundings,

@@ -1,11 +1,17 @@
 import { type Advice, advise, command } from "../../daemons/diagnosis/advice.ts";
 
-/** From the worst to the least. `outage`: clients are stopped. `fault`: a user has to act. `progress`: the operator or Ceph is at work. */
+/**
+ * From the worst to the least. `outage`: clients are stopped. `fault`: a user has to act.
+ * `progress`: the operator or Ceph is at work.
+ */
 export const severities = ["outage", "fault", "progress", "warning", "note"] as const;
 
 export type Severity = (typeof severities)[number];
 
-/** One thing that is wrong, as the operator, Ceph or Kubernetes tells it. It may be the effect of another one. */
+/**
+ * One thing that is wrong, as the operator, Ceph or Kubernetes tells it. It may be the effect of
+ * another one.
+ */
 export interface Problem {
   readonly severity: Severity;
   /** A reason of a condition, a health check of Ceph, or a name in their style. */
@@ -28,11 +34,17 @@ export interface Problem {
   readonly claims?: readonly string[];
   /** Set if it is about objects that are not Ready: each as `Kind name`. */
   readonly objects?: readonly string[];
-  /** Set if it is the mistake or trouble of one application. It is then a fault at worst, and `--wait` does not wait for it. */
+  /**
+   * Set if it is the mistake or trouble of one application. It is then a fault at worst, and
+   * `--wait` does not wait for it.
+   */
   readonly isOfTenant?: boolean;
   /** Set if it is a health check of Ceph. */
   readonly isCheck?: boolean;
-  /** Topics, such as `osd` or `space`: it is an effect of an earlier problem that `explains` one of those that it `follows`. */
+  /**
+   * Topics, such as `osd` or `space`: it is an effect of an earlier problem that `explains` one of
+   * those that it `follows`.
+   */
   readonly explains?: readonly string[];
   readonly follows?: readonly string[];
 }
@@ -44,7 +56,10 @@ export interface ProblemGroup {
   readonly effects: readonly Problem[];
 }
 
-/** Milliseconds without any sign of work after which progress counts as a fault. A mon is replaced, and an OSD marked out, after 10 minutes. */
+/**
+ * Milliseconds without any sign of work after which progress counts as a fault. A mon is replaced,
+ * and an OSD marked out, after 10 minutes.
+ */
 export const patienceMs = 15 * 60_000;
 
 /** The remedy for work in progress. */
@@ -55,7 +70,10 @@ export const helpToWait: Readonly<Advice> = advise(
 
 const rankOf = ({ severity }: { readonly severity: Severity }) => severities.indexOf(severity);
 
-/** Puts each problem under the first earlier one that explains it, and sorts the causes by harm. Causes of equal harm keep their order. */
+/**
+ * Puts each problem under the first earlier one that explains it, and sorts the causes by harm.
+ * Causes of equal harm keep their order.
+ */
 export function groupProblems(problems: readonly Problem[]): ProblemGroup[] {
   const groups: { severity: Severity; cause: Problem; effects: Problem[]; topics: Set<string> }[] =
     [];

@@ -17,7 +17,10 @@ export interface Target {
   readonly context?: string | undefined;
 }
 
-/** The steps of remedies, with commands that work as they are. Remedies with the same words share a step. */
+/**
+ * The steps of remedies, with commands that work as they are. Remedies with the same words share a
+ * step.
+ */
 export function stepsOf(remedies: readonly Advice[], target: Target): Step[] {
   return [...Map.groupBy(remedies, ({ text }) => text)].flatMap(([text, alike]) => {
     const sound = alike.flatMap(({ commands = [] }) => commands).filter(({ isSound }) => isSound);
@@ -32,7 +35,10 @@ export function stepsOf(remedies: readonly Advice[], target: Target): Step[] {
 const clusterScoped =
   /^(auth|cordon|uncordon|drain|taint|nodes?|csinodes?|csidrivers?|storageclass(es)?|pv|volumeattachments?)(\/|$)/;
 
-/** The words of a command that reaches the user's cluster. It gets the CephCluster's namespace, unless it names one or needs none. */
+/**
+ * The words of a command that reaches the user's cluster. It gets the CephCluster's namespace,
+ * unless it names one or needs none.
+ */
 function aimAt(
   { namespace, program: self = "jackdaw", kubeconfig, context }: Target,
   { program, args }: Command,

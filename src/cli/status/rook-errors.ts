@@ -1,4 +1,5 @@
-// The errors of Rook's operator that name a cause. A text only chooses the words: no command depends on it.
+// The errors of Rook's operator that name a cause. A text only chooses the words: no command
+// depends on it.
 
 import { type Advice, advise } from "../../daemons/diagnosis/advice.ts";
 import { lastWords, remedyFor } from "../../daemons/diagnosis/last-words.ts";
@@ -134,7 +135,10 @@ export function helpWithRooksError(text: string): Advice[] {
   return help === undefined ? [] : [advise(help)];
 }
 
-/** The cause in each output of ceph-volume that a message quotes, with its node and devices. It stands amid dozens of other lines. */
+/**
+ * The cause in each output of ceph-volume that a message quotes, with its node and devices. It
+ * stands amid dozens of other lines.
+ */
 export function quotedCauses(message: string): string[] {
   const [, ...failures] = message.split("failed to provision OSD(s) on ");
   return failures.flatMap((failure) => {
@@ -148,7 +152,10 @@ export function quotedCauses(message: string): string[] {
   });
 }
 
-/** A warning about an error that only Rook's log has. During an outage or an update, its errors are effects. */
+/**
+ * A warning about an error that only Rook's log has. During an outage or an update, its errors are
+ * effects.
+ */
 export function logProblems(seen: Observed, others: readonly Problem[]): Problem[] {
   const detail = seen.causes.lastingError;
   if (detail === undefined) return [];

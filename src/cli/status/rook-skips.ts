@@ -3,7 +3,10 @@
 const wipe = "wipe it if nothing on it is needed, then restart Rook's operator";
 const keep = "an OSD may need it, so wipe it only if you know that none does";
 
-/** Rook's reasons with their codes, words and remedies; the first that fits counts. `$1` is the group of the pattern. */
+/**
+ * Rook's reasons with their codes, words and remedies; the first that fits counts. `$1` is the
+ * group of the pattern.
+ */
 const reasons: readonly (readonly [pattern: RegExp, code: string, why: string, help: string])[] = [
   [
     /^skipping (osd\.?\d+).* different ceph cluster ("\S+")/,
@@ -84,7 +87,10 @@ export interface SkippedDisk {
   readonly code: string;
   readonly why: string;
   readonly help: string;
-  /** Whether `why` is of little use without `help`, as for a device that may have the data of an OSD. */
+  /**
+   * Whether `why` is of little use without `help`, as for a device that may have the data of an
+   * OSD.
+   */
   readonly needsHelp: boolean;
 }
 

@@ -1,4 +1,5 @@
-// How Rook reports. Most of its kinds have only a phase, and its errors are in events. A CephCluster keeps the condition Ready for ever.
+// How Rook reports. Most of its kinds have only a phase, and its errors are in events. A
+// CephCluster keeps the condition Ready for ever.
 
 import { withoutSecrets } from "../../daemons/diagnosis/secret-shapes.ts";
 import { timeOf } from "../../daemons/pod/pods.ts";
@@ -7,7 +8,9 @@ import type { ManagedObject } from "../../reconcile/kind-definition.ts";
 /** What a status says. */
 export interface Reading {
   readonly isReady: boolean;
-  /** Whether the operator, Ceph or Kubernetes is working, and nothing is known to wait for a user. */
+  /**
+   * Whether the operator, Ceph or Kubernetes is working, and nothing is known to wait for a user.
+   */
   readonly isProgressing: boolean;
   readonly reason: string;
   /** Whole, as the operator wrote it. It may quote anything. */
@@ -24,7 +27,10 @@ export const unseen = {
 
 const readyPhases: readonly string[] = ["Ready", "Connected", "Bound"];
 const failedPhases: readonly string[] = ["Failure", "Failed", "ReconcileFailed"];
-/** The reasons of the condition that a CephCluster has only during a pass, and after one that has failed. */
+/**
+ * The reasons of the condition that a CephCluster has only during a pass, and after one that has
+ * failed.
+ */
 const passReasons: readonly string[] = ["ClusterProgressing", "ClusterConnecting"];
 
 /** Reads a status of Rook. `error` is that of the object's last pass, if it has failed. */
@@ -44,7 +50,8 @@ export function readRookStatus({ kind, metadata, status }: ManagedObject, error?
     };
   const pass = conditions.find(({ reason = "" }) => passReasons.includes(reason));
   const [since, message] = [timeOf(pass?.lastTransitionTime), withoutSecrets(pass?.message ?? "")];
-  // Rook writes no status into a CephCOSIDriver, and notes the generation only after a pass that has succeeded
+  // Rook writes no status into a CephCOSIDriver, and notes the generation only after a pass that
+  // has succeeded
   const hasSucceeded =
     kind === "CephCOSIDriver" ||
     (readyPhases.includes(phase) && observedGeneration >= (metadata.generation ?? 0));

@@ -4,7 +4,10 @@ import { createVirtualClock } from "../../simkube/index.ts";
 import type { Status } from "./decide.ts";
 import { follow } from "./run.ts";
 
-/** Follows for 7 s a cluster that has these states in turn, and then keeps the last. `away`: its API server does not answer. */
+/**
+ * Follows for 7 s a cluster that has these states in turn, and then keeps the last. `away`: its API
+ * server does not answer.
+ */
 async function following(
   waitMs: number | undefined,
   ...script: readonly ("fault" | "tenant" | "healthy" | "away")[]

@@ -27,7 +27,10 @@ export interface Following {
   /** Gets each status, or the error of a look that may succeed later. */
   readonly show: (status: Status | Error) => void;
   readonly stop: AbortSignal;
-  /** Milliseconds after which to stop waiting for a cluster that needs nothing; undefined to go on until `stop`. */
+  /**
+   * Milliseconds after which to stop waiting for a cluster that needs nothing; undefined to go on
+   * until `stop`.
+   */
   readonly waitMs: number | undefined;
 }
 
@@ -90,7 +93,8 @@ function waitMsOf({ wait, timeout }: StatusFlags): number | undefined {
 }
 
 /**
- * Looks again and again, and resolves to the last status. It outlasts an API server that is away for a while.
+ * Looks again and again, and resolves to the last status. It outlasts an API server that is away
+ * for a while.
  *
  * @throws KubeError if the last look has failed, or one fails for good
  */
@@ -127,7 +131,10 @@ function textOf(status: Status, { output, all, watch }: StatusFlags, { stdout, e
   return renderStatus(status, { ...screenOf(stdout, env), height });
 }
 
-/** A terminal is redrawn. Elsewhere, `--watch` prints each status that differs from the last, and `--wait` says what it waits for. */
+/**
+ * A terminal is redrawn. Elsewhere, `--watch` prints each status that differs from the last, and
+ * `--wait` says what it waits for.
+ */
 function liveOutput(flags: StatusFlags, io: Io): Following["show"] {
   let last = "";
   return (result) => {

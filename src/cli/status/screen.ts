@@ -23,7 +23,10 @@ const widest = 120;
 const mostBrief = 5;
 /** The figures that stay longest on a small screen. */
 const mainFigures: readonly string[] = ["Ceph", "Data", "Daemons"];
-/** Characters to which the texts of problems are shortened, one after the other, until the page has room. */
+/**
+ * Characters to which the texts of problems are shortened, one after the other, until the page has
+ * room.
+ */
 const quoteLengths: readonly number[] = [600, 400, 240];
 /** A blank at which no line breaks. */
 const glue = "\u00a0";
@@ -45,7 +48,10 @@ const headlines: Readonly<Record<Status["state"], string>> = {
   healthy: "is healthy",
 };
 
-/** The status for a reader: the verdict, the figures, and then the problems. Only commands are wider than the page: a break would spoil them. */
+/**
+ * The status for a reader: the verdict, the figures, and then the problems. Only commands are wider
+ * than the page: a break would spoil them.
+ */
 export function renderStatus(raw: Status, given: Page): string {
   const [status, page] = [printable(raw), { ...given, width: Math.min(given.width, widest) }];
   const { subject, state } = status;
@@ -80,7 +86,8 @@ export function renderStatus(raw: Status, given: Page): string {
       fits,
     );
   };
-  // figures and details make room for the first problem, and if that is not enough, the verdict stands at the end too
+  // figures and details make room for the first problem, and if that is not enough, the verdict
+  // stands at the end too
   const main = figures.filter(([label]) => mainFigures.includes(label));
   const few = status.problems.map(withFewDetails);
   const cut = quoteLengths.map((most) =>
@@ -166,7 +173,10 @@ function renderLinks(links: readonly Link[], { paint, width }: Page): string {
     .join("\n");
 }
 
-/** A few problems of one line that are equally severe and have the same remedy, as Ceph's warnings do, stand above one copy of it. */
+/**
+ * A few problems of one line that are equally severe and have the same remedy, as Ceph's warnings
+ * do, stand above one copy of it.
+ */
 function groupByRemedy(problems: readonly ToldProblem[]): ToldProblem[][] {
   const keyOf = (problem: ToldProblem) => {
     const { severity, detail, effects, claims, remedy } = problem;

@@ -1,12 +1,16 @@
 import { withoutSecrets } from "../../daemons/diagnosis/secret-shapes.ts";
 
-/** Whoever may write an event chooses its length, and so the time that patterns take: those for causes, and the quicker ones for secrets. */
+/**
+ * Whoever may write an event chooses its length, and so the time that patterns take: those for
+ * causes, and the quicker ones for secrets.
+ */
 const longestRead = 2000;
 const longestScrubbed = 10_000;
 
 /**
- * A long text without its middle: the beginning of an error has the step, and its end the cause. The words that the cuts would split are left
- * out too, because a part of a key no longer looks like one.
+ * A long text without its middle: the beginning of an error has the step, and its end the cause.
+ * The words that the cuts would split are left out too, because a part of a key no longer looks
+ * like one.
  */
 export function shorten(text: string, most = 400): string {
   if (text.length <= most) return text;
@@ -17,7 +21,10 @@ export function shorten(text: string, most = 400): string {
   return `${head.slice(0, -1).join("")} … ${tail.slice(1).join("")}`.trim();
 }
 
-/** What is read of an event or a condition. A long one loses its secrets before its middle, because that cut could part a value from its name. */
+/**
+ * What is read of an event or a condition. A long one loses its secrets before its middle, because
+ * that cut could part a value from its name.
+ */
 export function readPart(message: string): string {
   if (message.length <= longestRead) return message;
   const beginning =

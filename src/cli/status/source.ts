@@ -1,9 +1,13 @@
-// Where a user changes an object. Flux and Argo CD undo an edit in the cluster, and so does Helm at its next upgrade.
+// Where a user changes an object. Flux and Argo CD undo an edit in the cluster, and so does Helm at
+// its next upgrade.
 
 import { type Advice, advise, command } from "../../daemons/diagnosis/advice.ts";
 import type { KubeObject } from "../../kube/index.ts";
 
-/** What applies an object, such as `Flux's HelmRelease flux-system/rook-ceph-cluster`; undefined if its metadata names nothing. */
+/**
+ * What applies an object, such as `Flux's HelmRelease flux-system/rook-ceph-cluster`; undefined if
+ * its metadata names nothing.
+ */
 export function sourceOf({
   metadata: { labels = {}, annotations = {} },
 }: KubeObject): string | undefined {

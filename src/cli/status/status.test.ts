@@ -61,7 +61,10 @@ function deploymentOf(app: string): Deployment {
   };
 }
 
-/** A Ready cluster with the operator's Deployment, the pool `images` with the volume of claim `shop/db`, and a store with `shop/photos`. */
+/**
+ * A Ready cluster with the operator's Deployment, the pool `images` with the volume of claim
+ * `shop/db`, and a store with `shop/photos`.
+ */
 async function prepare(): Promise<TestWorldState> {
   const world = await createTestWorld(options);
   const { kube } = world;

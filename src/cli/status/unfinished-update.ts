@@ -1,4 +1,5 @@
-// Rook leaves daemons out of an update, such as the OSDs of a node with a taint, and still calls the cluster Ready.
+// Rook leaves daemons out of an update, such as the OSDs of a node with a taint, and still calls
+// the cluster Ready.
 
 import type { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
 import { parseDuration } from "../../api/shared/duration.ts";
@@ -85,7 +86,10 @@ export async function observeUpdate(
   return undefined;
 }
 
-/** Why Rook may skip a daemon. Unlike the scheduler, it also avoids a node for a taint with the effect PreferNoSchedule. */
+/**
+ * Why Rook may skip a daemon. Unlike the scheduler, it also avoids a node for a taint with the
+ * effect PreferNoSchedule.
+ */
 function obstaclesOf(deployment: Deployment, nodes: readonly Stored<Node>[]): string[] {
   const { metadata, spec } = deployment;
   if (metadata.labels?.[doNotReconcileLabel] !== undefined)

@@ -1,4 +1,5 @@
-// Why Rook has made no OSD on a node. Each possible cause is tested, in the order in which Rook meets them.
+// Why Rook has made no OSD on a node. Each possible cause is tested, in the order in which Rook
+// meets them.
 
 import type { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
 import { type Advice, advise, command } from "../../daemons/diagnosis/advice.ts";
@@ -9,7 +10,10 @@ import { hostnameOf, untoleratedTaint } from "../../daemons/pod/schedulable-node
 import type { Node, Stored } from "../../kube/index.ts";
 import { readSkip } from "./rook-skips.ts";
 
-/** `words` follow the node's name. `isUsual`: most clusters have such nodes, as those of the control plane, or those without disks. */
+/**
+ * `words` follow the node's name. `isUsual`: most clusters have such nodes, as those of the control
+ * plane, or those without disks.
+ */
 export interface NodeCause {
   readonly words: string;
   readonly help: readonly Advice[];
@@ -18,7 +22,10 @@ export interface NodeCause {
   readonly isForeign?: boolean;
 }
 
-/** What the spec selects on a node; undefined if it does not have the node. Rook takes the first of these that is set. */
+/**
+ * What the spec selects on a node; undefined if it does not have the node. Rook takes the first of
+ * these that is set.
+ */
 export function selectionOn({ spec: { storage } }: CephCluster, node: Stored<Node>) {
   const own = storage?.nodes?.find(
     ({ name }) => name === node.metadata.name || name === hostnameOf(node),
@@ -40,7 +47,10 @@ export function selectionOn({ spec: { storage } }: CephCluster, node: Stored<Nod
 
 type Selection = NonNullable<ReturnType<typeof selectionOn>>;
 
-/** `skips` are the lines of the node's prepare Pod; undefined if it has none. The answer is undefined if no fact names a cause. */
+/**
+ * `skips` are the lines of the node's prepare Pod; undefined if it has none. The answer is
+ * undefined if no fact names a cause.
+ */
 export function causeOn(
   cluster: CephCluster,
   node: Stored<Node>,

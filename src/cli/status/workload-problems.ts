@@ -1,4 +1,5 @@
-// What Kubernetes shows and no other problem tells, by rules for all types of Pods. A cluster is healthy only if this finds nothing.
+// What Kubernetes shows and no other problem tells, by rules for all types of Pods. A cluster is
+// healthy only if this finds nothing.
 
 import { advise, command } from "../../daemons/diagnosis/advice.ts";
 import { creationTrouble } from "../../daemons/diagnosis/creation-trouble.ts";
@@ -29,7 +30,10 @@ import { shorten } from "./shorten.ts";
 
 /** Milliseconds for which a start may go wrong, and for which one may last without an error. */
 const grace = { failingMs: 120_000, silentMs: 600_000 } as const;
-/** Milliseconds for which an evicted Pod and a failed Job count. Both stay until somebody deletes them. */
+/**
+ * Milliseconds for which an evicted Pod and a failed Job count. Both stay until somebody deletes
+ * them.
+ */
 const rememberedMs = 86_400_000;
 const fewestRepeats = 3;
 
@@ -42,7 +46,10 @@ const describe = ({ kind, metadata }: KubeObject) =>
     command`kubectl -n ${metadata.namespace} describe ${kind.toLowerCase()} ${metadata.name}`,
   );
 
-/** The Deployments and DaemonSets for which Kubernetes refuses Pods. Those of drivers are faults, because applications will wait. */
+/**
+ * The Deployments and DaemonSets for which Kubernetes refuses Pods. Those of drivers are faults,
+ * because applications will wait.
+ */
 export function refusalProblems(seen: Observed): Problem[] {
   const { workloads, csi } = seen;
   // a daemon without any Pod is a problem of its own
@@ -244,7 +251,10 @@ function holdOf({ metadata: { finalizers = [] }, spec }: Pod): Partial<Trouble> 
   };
 }
 
-/** The warnings that go on about Pods that are ready and objects that count as Ready, and those about claims for which Pods wait. */
+/**
+ * The warnings that go on about Pods that are ready and objects that count as Ready, and those
+ * about claims for which Pods wait.
+ */
 function eventProblems(
   { workloads, objects, now }: Observed,
   pods: readonly Stored<Pod>[],

@@ -108,8 +108,9 @@ export async function observeBuckets(
 }
 
 /**
- * What a user says of its claim. The id does not count, because `obc-a-b-c` may come from namespace `a` or `a-b`. Without `name`, a deleted
- * claim has left the user to its namespace, or this command has. Rook's users say nothing.
+ * What a user says of its claim. The id does not count, because `obc-a-b-c` may come from namespace
+ * `a` or `a-b`. Without `name`, a deleted claim has left the user to its namespace, or this command
+ * has. Rook's users say nothing.
  */
 function originOf(user: RgwUser): {
   readonly namespace?: string | undefined;
@@ -123,7 +124,10 @@ function originOf(user: RgwUser): {
   return { namespace: found?.[1], name: found?.[2] };
 }
 
-/** Decides which buckets go back to which claims. A bucket never leaves the namespace that its user names. */
+/**
+ * Decides which buckets go back to which claims. A bucket never leaves the namespace that its user
+ * names.
+ */
 export async function planBuckets(
   kube: StoredReader,
   world: BucketWorld,
@@ -219,7 +223,10 @@ export async function planBuckets(
   return { returns, held };
 }
 
-/** Whether the claim still has the name of the new bucket in its spec, where the operator has written it. */
+/**
+ * Whether the claim still has the name of the new bucket in its spec, where the operator has
+ * written it.
+ */
 function isMisnamed(claim: Claim | undefined, { bucket }: RgwBucket): boolean {
   return (claim?.spec.bucketName || bucket) !== bucket;
 }
@@ -235,7 +242,10 @@ function absentClaim(key: string): Claim {
   };
 }
 
-/** For each of these classes with which the operator would look for the claim's own bucket in a store that has it: that store. */
+/**
+ * For each of these classes with which the operator would look for the claim's own bucket in a
+ * store that has it: that store.
+ */
 async function waysTo(
   kube: StoredReader,
   { buckets }: BucketWorld,
@@ -259,8 +269,9 @@ async function waysTo(
 }
 
 /**
- * Gives a bucket back, and deletes nothing. The ObjectBucket comes first: while it names the user, no other claim of the namespace can get
- * it. The mark comes last, because it says that the work is done. The operator then hands out the user's keys.
+ * Gives a bucket back, and deletes nothing. The ObjectBucket comes first: while it names the user,
+ * no other claim of the namespace can get it. The mark comes last, because it says that the work is
+ * done. The operator then hands out the user's keys.
  */
 export async function returnBucket(
   kube: StoredKube,

@@ -23,7 +23,10 @@ export interface Restored {
 /** The provisioner reads the parameters with this prefix itself. */
 const ofProvisioner = "csi.storage.k8s.io/";
 
-/** The PersistentVolume as the provisioner would have written it, but with Retain, and reserved for its claim. */
+/**
+ * The PersistentVolume as the provisioner would have written it, but with Retain, and reserved for
+ * its claim.
+ */
 export function buildVolume(restored: Restored): PersistentVolume {
   const { orphan, name, key, claim, storageClass, mode, access } = restored;
   const { provisioner: driver, parameters = {}, mountOptions } = storageClass;
@@ -41,7 +44,8 @@ export function buildVolume(restored: Restored): PersistentVolume {
   // only the claim or the user can allow a second node to map an image
   const usualAccess =
     orphan.type === "rbd" ? ["ReadWriteOnce"] : ["ReadWriteMany", "ReadWriteOnce"];
-  // a claim that was bound accepts its volume only with its UID; any other must be able to be created again
+  // a claim that was bound accepts its volume only with its UID; any other must be able to be
+  // created again
   const uid = claim?.spec?.volumeName === name ? { uid: claim.metadata.uid } : {};
   return {
     apiVersion: PersistentVolume.apiVersion,

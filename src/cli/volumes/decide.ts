@@ -51,7 +51,10 @@ export interface Held {
   readonly obstacle: Obstacle;
 }
 
-/** Why a PersistentVolume, printed or applied before, will not bind to the claim for which it is reserved. */
+/**
+ * Why a PersistentVolume, printed or applied before, will not bind to the claim for which it is
+ * reserved.
+ */
 export type Mismatch = { readonly claim: string; readonly volume: string } & (
   | { readonly type: "boundToOther"; readonly other: string; readonly isDeletedWithClaim: boolean }
   | { readonly type: "tooSmall"; readonly request: string; readonly capacity: string }
@@ -64,7 +67,10 @@ export interface VolumePlan {
   readonly mismatches: readonly Mismatch[];
   /** Volumes that several StorageClasses fit; they get the first. */
   readonly ambiguous: readonly { readonly orphan: Orphan; readonly classes: readonly string[] }[];
-  /** Images in the mode Block that get ReadWriteOnce by default, although virtual machines usually ask for ReadWriteMany. */
+  /**
+   * Images in the mode Block that get ReadWriteOnce by default, although virtual machines usually
+   * ask for ReadWriteMany.
+   */
   readonly exclusive: readonly Orphan[];
 }
 
@@ -80,8 +86,9 @@ export const keyOf = ({
 }): string => `${namespace}/${name}`;
 
 /**
- * A volume populator provisions through a claim of its own, and then binds the volume to the real one, whose UID ends this name. The prefixes
- * are those of lib-volume-populator and KubeVirt's CDI, of VolSync, and of CDI's clones.
+ * A volume populator provisions through a claim of its own, and then binds the volume to the real
+ * one, whose UID ends this name. The prefixes are those of lib-volume-populator and KubeVirt's CDI,
+ * of VolSync, and of CDI's clones.
  */
 const temporaryClaim = /\/(prime|vs-prime|tmp-pvc)-[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;
 
@@ -91,7 +98,10 @@ export function recordedClaim(orphan: Orphan): string | undefined {
   return key === undefined || temporaryClaim.test(key) ? undefined : key;
 }
 
-/** The claim for which the driver has provisioned. A clone inherits the metadata of its source, so they must name this very volume. */
+/**
+ * The claim for which the driver has provisioned. A clone inherits the metadata of its source, so
+ * they must name this very volume.
+ */
 function firstClaim({ metadata, journal }: Orphan): string | undefined {
   const [namespace, name, volume] = ["pvc/namespace", "pvc/name", "pv/name"].map(
     (key) => metadata[`csi.storage.k8s.io/${key}`],
@@ -101,7 +111,10 @@ function firstClaim({ metadata, journal }: Orphan): string | undefined {
     : undefined;
 }
 
-/** Decides which images and subvolumes get a PersistentVolume. None of these makes the driver format an image on a guess. */
+/**
+ * Decides which images and subvolumes get a PersistentVolume. None of these makes the driver format
+ * an image on a guess.
+ */
 export function decideVolumes(world: VolumeWorld, choices: Choices): VolumePlan {
   const claims = new Map(world.claims.map((claim) => [keyOf(claim.metadata), claim]));
   const existing = new Map(world.volumes.map((volume) => [volume.metadata.name, volume]));
@@ -128,7 +141,8 @@ export function decideVolumes(world: VolumeWorld, choices: Choices): VolumePlan 
     }
     const claim = claims.get(key);
     const bound = claim?.spec?.volumeName;
-    // a provisioner names a volume after its claim; any other one was restored, or chosen by somebody
+    // a provisioner names a volume after its claim; any other one was restored, or chosen by
+    // somebody
     const isRestored =
       bound !== undefined && bound !== name && bound !== `pvc-${claim?.metadata.uid}`;
     const served =
@@ -187,8 +201,9 @@ export function decideVolumes(world: VolumeWorld, choices: Choices): VolumePlan 
 }
 
 /**
- * The claim of each orphan. The user's word counts most, then a claim that names the volume, then the driver's record. Anybody can write a
- * claim that names a volume, so it `isForeign` if such a claim is outside the recorded namespace, or not the only one.
+ * The claim of each orphan. The user's word counts most, then a claim that names the volume, then
+ * the driver's record. Anybody can write a claim that names a volume, so it `isForeign` if such a
+ * claim is outside the recorded namespace, or not the only one.
  */
 function assignClaims({ orphans, claims }: VolumeWorld, choices: Choices) {
   const naming = Map.groupBy(claims, ({ spec }) => spec?.volumeName || undefined);
@@ -213,8 +228,9 @@ function assignClaims({ orphans, claims }: VolumeWorld, choices: Choices) {
 }
 
 /**
- * The driver formats an image in the mode Filesystem if it recognizes nothing on it, and never one in the mode Block. So Filesystem needs a
- * file system that was seen. Within the driver's encryption nothing can be seen, and only the claim or the user can say.
+ * The driver formats an image in the mode Filesystem if it recognizes nothing on it, and never one
+ * in the mode Block. So Filesystem needs a file system that was seen. Within the driver's
+ * encryption nothing can be seen, and only the claim or the user can say.
  */
 function modeOf(
   { content, journal }: Orphan,
@@ -229,7 +245,10 @@ function modeOf(
   return content === "zeros" ? "modeUnknown" : "Block";
 }
 
-/** The classes that lead the driver to the volume, best first; only the asked one, or that of the claim, if it is among them. */
+/**
+ * The classes that lead the driver to the volume, best first; only the asked one, or that of the
+ * claim, if it is among them.
+ */
 function classesFor(
   orphan: Orphan,
   { classes, profiles }: VolumeWorld,
@@ -292,7 +311,10 @@ function fits(
   return profile.rbdNamespace === group && [parameters["pool"], ...pools].includes(parent);
 }
 
-/** Kubernetes binds a reserved volume whatever its class is, but only if mode, access modes and size satisfy the claim. */
+/**
+ * Kubernetes binds a reserved volume whatever its class is, but only if mode, access modes and size
+ * satisfy the claim.
+ */
 function mismatchesOf(
   { metadata, spec }: PersistentVolume,
   claims: ReadonlyMap<string, Claim>,

@@ -110,7 +110,10 @@ export function explainUnread({ unread }: Pick<Inventory, "unread">): Finding[] 
 const shared =
   " Apply none whose volume another Kubernetes cluster uses: two writers destroy an image.";
 
-/** All that the user must know beside the printed PersistentVolumes; the summary comes last, where a terminal shows it. */
+/**
+ * All that the user must know beside the printed PersistentVolumes; the summary comes last, where a
+ * terminal shows it.
+ */
 export function explainVolumePlan({
   volumes,
   held,

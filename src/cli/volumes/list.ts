@@ -5,7 +5,10 @@ import { type Screen, saySize, table } from "../terminal.ts";
 import { keyOf, recordedClaim } from "./decide.ts";
 import { formatPlace, type Inventory, isDriver, type Located, uuidIn } from "./observe.ts";
 
-/** A row of `jackdaw volumes`, and an item of its JSON. `name`, `parent` and `group` are absent if Ceph shows no image or subvolume. */
+/**
+ * A row of `jackdaw volumes`, and an item of its JSON. `name`, `parent` and `group` are absent if
+ * Ceph shows no image or subvolume.
+ */
 export interface VolumeRow extends Partial<Located> {
   /** `namespace/name`; without a PersistentVolume, the one that the driver has recorded. */
   readonly claim: string | undefined;
@@ -14,7 +17,10 @@ export interface VolumeRow extends Partial<Located> {
   readonly bytes: number | undefined;
   /** The nodes to which Kubernetes has attached it. */
   readonly nodes: readonly string[];
-  /** The phase of the PersistentVolume; `NoPV` without one, and `Missing` if Ceph lacks its image or subvolume. */
+  /**
+   * The phase of the PersistentVolume; `NoPV` without one, and `Missing` if Ceph lacks its image or
+   * subvolume.
+   */
   readonly state: string;
 }
 
@@ -72,7 +78,10 @@ export function volumeRows(
   return [...rows.sort(byClaim), ...without.sort(byClaim)];
 }
 
-/** The table. Unless it `isWide`, a name keeps only the first part of its UUID, and the nodes after the first are counted. */
+/**
+ * The table. Unless it `isWide`, a name keeps only the first part of its UUID, and the nodes after
+ * the first are counted.
+ */
 export function formatVolumes(rows: readonly VolumeRow[], screen: Screen, isWide: boolean): string {
   const cells = printable(rows).map(
     ({

@@ -74,8 +74,8 @@ export const isDriver = (name: string, type: "rbd" | "cephfs" | "nfs"): boolean 
   `.${name}`.endsWith(`.${type}${driverSuffix}`);
 
 /**
- * Lists all images and subvolumes, and reads those without a PersistentVolume. It leaves out the trash, and the images that the driver keeps
- * for snapshots and clones.
+ * Lists all images and subvolumes, and reads those without a PersistentVolume. It leaves out the
+ * trash, and the images that the driver keeps for snapshots and clones.
  *
  * @throws CephError if the mons do not answer
  */
@@ -113,7 +113,8 @@ export async function observeVolumes(
     )),
   ].flat();
 
-  // Kubernetes comes second, so that a volume which is created meanwhile does not look like an orphan
+  // Kubernetes comes second, so that a volume which is created meanwhile does not look like an
+  // orphan
   const volumes = await kube.list(PersistentVolume);
   const referred = matchVolumes(volumes, all, profiles);
   const used = new Set(referred.values());
@@ -177,7 +178,10 @@ async function listSubvolumes(ceph: Ceph, parent: string): Promise<Located[]> {
   return (await mapSomeAtOnce(["", ...groups], inGroup)).flat();
 }
 
-/** A UUID counts whatever the cluster id is: the ClientProfile may be missing, and two PersistentVolumes could mean two writers. */
+/**
+ * A UUID counts whatever the cluster id is: the ClientProfile may be missing, and two
+ * PersistentVolumes could mean two writers.
+ */
 function matchVolumes(
   volumes: readonly Stored<PersistentVolume>[],
   all: readonly Located[],
@@ -214,7 +218,10 @@ function matchVolumes(
   return referred;
 }
 
-/** A copy of an image may have the UUID of the original in its name. Early drivers recorded no name, and had only one prefix. */
+/**
+ * A copy of an image may have the UUID of the original in its name. Early drivers recorded no name,
+ * and had only one prefix.
+ */
 function ownJournal(name: string, journal: Orphan["journal"]): Orphan["journal"] {
   return (journal["csi.imagename"] ?? `csi-vol-${uuidIn(name)}`) === name ? journal : {};
 }

@@ -74,7 +74,8 @@ export const accessFlag = {
 } as const;
 
 /**
- * Reads the values of a flag of the form `NAME=VALUE`. A name may begin with its pool, as the command prints it.
+ * Reads the values of a flag of the form `NAME=VALUE`. A name may begin with its pool, as the
+ * command prints it.
  *
  * @throws SettingsError for another form, or a name that is not `known`
  */

@@ -49,8 +49,9 @@ interface Change<T> {
 }
 
 /**
- * Creates or updates an object for the CSI drivers, unless it belongs to a user or to another object. Asks only the cache if nothing has
- * to change, and nothing if the kind is not installed. `build` gets the existing one to keep what others decide.
+ * Creates or updates an object for the CSI drivers, unless it belongs to a user or to another
+ * object. Asks only the cache if nothing has to change, and nothing if the kind is not installed.
+ * `build` gets the existing one to keep what others decide.
  */
 export async function applyOwn<T extends KubeObject>(
   { kube, live, log, hasCsi }: CsiClients,

@@ -1,8 +1,9 @@
 import { defineKind, type KubeObject } from "../../kube/index.ts";
 
 /**
- * Where the CSI drivers find a Ceph cluster; a kind of ceph-csi-operator. It has the name of the cluster's namespace, and is in the
- * namespace of the drivers, which is the operator's. Only the fields that the operator uses.
+ * Where the CSI drivers find a Ceph cluster; a kind of ceph-csi-operator. It has the name of the
+ * cluster's namespace, and is in the namespace of the drivers, which is the operator's. Only the
+ * fields that the operator uses.
  */
 export interface CephConnection extends KubeObject {
   readonly spec: {

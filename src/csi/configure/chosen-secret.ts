@@ -2,8 +2,9 @@ import type { ProfileSecrets } from "../../api/shared/client-profile.ts";
 import { Secret, type StoredReader } from "../../kube/index.ts";
 
 /**
- * Secrets with the users of the CSI drivers in Ceph, in the cluster's namespace. Names and annotations are Rook's: StorageClasses name
- * these Secrets, and users annotate their own, for example with the credentials of a restricted user.
+ * Secrets with the users of the CSI drivers in Ceph, in the cluster's namespace. Names and
+ * annotations are Rook's: StorageClasses name these Secrets, and users annotate their own, for
+ * example with the credentials of a restricted user.
  */
 export const csiSecrets = {
   rbdProvisioner: {
@@ -17,8 +18,9 @@ export const csiSecrets = {
 } as const;
 
 /**
- * The Secret for the ClientProfile of a subvolume group or RADOS namespace: the first by name that a user annotated for this purpose, or
- * the usual one. Reads all Secrets of the namespace, which the operator caches.
+ * The Secret for the ClientProfile of a subvolume group or RADOS namespace: the first by name that
+ * a user annotated for this purpose, or the usual one. Reads all Secrets of the namespace, which
+ * the operator caches.
  */
 export async function chosenSecret(
   kube: StoredReader,

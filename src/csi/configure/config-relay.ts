@@ -12,10 +12,16 @@ import {
 } from "../../kube/index.ts";
 import { driversIn, podsOfDrivers } from "../observe/drivers.ts";
 
-/** The ConfigMap in which ceph-csi-operator gives the drivers each cluster's address, RADOS namespaces and subvolume groups. */
+/**
+ * The ConfigMap in which ceph-csi-operator gives the drivers each cluster's address, RADOS
+ * namespaces and subvolume groups.
+ */
 const configName = "ceph-csi-config";
 
-/** On a driver's Pod: the resourceVersion of that ConfigMap when the operator last asked its kubelet to look. */
+/**
+ * On a driver's Pod: the resourceVersion of that ConfigMap when the operator last asked its kubelet
+ * to look.
+ */
 const configAnnotation = "ceph.rook.io/csi-config-version";
 
 /** Milliseconds after which it tries again if a request has failed. */
@@ -31,8 +37,9 @@ interface RelayOptions {
 }
 
 /**
- * Makes the kubelets give the drivers each change of their ConfigMap at once, until `stop` aborts. A kubelet updates a mounted ConfigMap only
- * about once a minute, or when the Pod changes; an annotation is such a change, and restarts nothing. It does nothing without its rights.
+ * Makes the kubelets give the drivers each change of their ConfigMap at once, until `stop` aborts.
+ * A kubelet updates a mounted ConfigMap only about once a minute, or when the Pod changes; an
+ * annotation is such a change, and restarts nothing. It does nothing without its rights.
  */
 export function relayConfig(options: RelayOptions, stop: AbortSignal): Promise<void> {
   const { kube, clock, log, namespace } = options;

@@ -8,17 +8,26 @@ import {
 } from "../../kube/index.ts";
 import { isCsiInstalled } from "./is-csi-installed.ts";
 
-/** Knows whether the kinds of ceph-csi-operator are installed, so that passes in a cluster without them send no requests. */
+/**
+ * Knows whether the kinds of ceph-csi-operator are installed, so that passes in a cluster without
+ * them send no requests.
+ */
 export interface CsiProbe {
   readonly name: string;
   /** Whether they are installed. Only the first call asks the API server. */
   hasCsi(): Promise<boolean>;
-  /** Watches the CRD of one of them until they are installed, then calls `onInstalled`. Ends with `stop`. */
+  /**
+   * Watches the CRD of one of them until they are installed, then calls `onInstalled`. Ends with
+   * `stop`.
+   */
   run(signals: { readonly stop: AbortSignal }): Promise<void>;
   health(): undefined;
 }
 
-/** Milliseconds between two requests, if the operator has the ClusterRole of an earlier release and cannot watch. */
+/**
+ * Milliseconds between two requests, if the operator has the ClusterRole of an earlier release and
+ * cannot watch.
+ */
 const againMs = 30_000;
 
 const definition = { name: "cephconnections.csi.ceph.io" } as const;

@@ -25,9 +25,10 @@ export interface EnsuredProfile {
 }
 
 /**
- * Whether an object gets its ClientProfile after the step that creates its place in Ceph: also while that step waits, but not after a refusal.
- * csi-provisioner tries a claim with an unknown clusterID again only after five minutes, whatever `--retry-interval-max` says. It never hurries to
- * take the clusterID of its cluster, which is the `namespace`.
+ * Whether an object gets its ClientProfile after the step that creates its place in Ceph: also
+ * while that step waits, but not after a refusal. csi-provisioner tries a claim with an unknown
+ * clusterID again only after five minutes, whatever `--retry-interval-max` says. It never hurries
+ * to take the clusterID of its cluster, which is the `namespace`.
  */
 export function mayHaveProfile(
   outcome: StepOutcome<string>,
@@ -37,10 +38,12 @@ export function mayHaveProfile(
 }
 
 /**
- * Ensures the ClientProfile of an object, and asks only the cache if nothing has to change. It takes over one that Rook wrote, and never changes
- * that of a user or of another object. Done without a ClientProfile if Kubernetes does not have that kind.
+ * Ensures the ClientProfile of an object, and asks only the cache if nothing has to change. It
+ * takes over one that Rook wrote, and never changes that of a user or of another object. Done
+ * without a ClientProfile if Kubernetes does not have that kind.
  *
- * @throws KubeError `forbidden` if a permission is missing, `invalid` if the API server rejects the spec
+ * @throws KubeError `forbidden` if a permission is missing, `invalid` if the API server rejects the
+ *   spec
  */
 export async function ensureClientProfile(
   clients: CsiClients,

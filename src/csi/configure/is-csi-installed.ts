@@ -2,7 +2,10 @@ import { isServed } from "../../api/if-installed.ts";
 import { type KubeReader } from "../../kube/index.ts";
 import { CephConnection } from "./ceph-connection.ts";
 
-/** Asks the API server whether the kinds of ceph-csi-operator are installed. `namespace` is any in which the operator may read them. */
+/**
+ * Asks the API server whether the kinds of ceph-csi-operator are installed. `namespace` is any in
+ * which the operator may read them.
+ */
 export function isCsiInstalled(kube: Pick<KubeReader, "get">, namespace: string): Promise<boolean> {
   return isServed(kube.get(CephConnection, { namespace, name: namespace }));
 }

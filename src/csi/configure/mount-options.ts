@@ -19,7 +19,10 @@ export const OperatorConfig = defineKind<
   namespaced: true,
 });
 
-/** The spec of an external cluster, for `mountOptionsOf`: it requires msgr2 if clients get only such ports of its mons, whatever it says. */
+/**
+ * The spec of an external cluster, for `mountOptionsOf`: it requires msgr2 if clients get only such
+ * ports of its mons, whatever it says.
+ */
 export function withProtocolOf(
   mons: readonly { readonly port: number }[],
   spec: NormalizedClusterSpec,
@@ -30,10 +33,11 @@ export function withProtocolOf(
 }
 
 /**
- * The mount options of the cluster's CephFS volumes, for a ClientProfile. Those for the kernel client take precedence, as in Rook. Options
- * without a value are left out, because a ClientProfile cannot express them. The kernel client uses the older protocol unless `ms_mode` says
- * otherwise, so a cluster that requires msgr2 sets it. Options in a ClientProfile replace all those of the Driver, so `ofDriver` are
- * repeated next to `ms_mode`.
+ * The mount options of the cluster's CephFS volumes, for a ClientProfile. Those for the kernel
+ * client take precedence, as in Rook. Options without a value are left out, because a ClientProfile
+ * cannot express them. The kernel client uses the older protocol unless `ms_mode` says otherwise,
+ * so a cluster that requires msgr2 sets it. Options in a ClientProfile replace all those of the
+ * Driver, so `ofDriver` are repeated next to `ms_mode`.
  */
 export function mountOptionsOf(
   { csi, network }: NormalizedClusterSpec,
@@ -60,8 +64,9 @@ export function mountOptionsOf(
 }
 
 /**
- * The kernel mount options of the CephFS Driver, for `mountOptionsOf`. Reads nothing, and returns none, if they make no difference for
- * this spec. Of several Drivers, the one with Rook's name counts, else the first.
+ * The kernel mount options of the CephFS Driver, for `mountOptionsOf`. Reads nothing, and returns
+ * none, if they make no difference for this spec. Of several Drivers, the one with Rook's name
+ * counts, else the first.
  */
 export async function driverMountOptions(
   { kube, hasCsi }: Pick<CsiClients, "hasCsi"> & { readonly kube: StoredReader },

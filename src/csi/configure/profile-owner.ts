@@ -9,7 +9,10 @@ import {
 } from "../../kube/index.ts";
 import { type Trigger, triggerMapped } from "../../runtime/index.ts";
 
-/** The CephCluster, subvolume group or RADOS namespace that an object for the CSI drivers belongs to. */
+/**
+ * The CephCluster, subvolume group or RADOS namespace that an object for the CSI drivers belongs
+ * to.
+ */
 export interface ProfileOwner {
   readonly kind: Kind;
   readonly namespace: string;
@@ -19,7 +22,10 @@ export interface ProfileOwner {
 /** The namespace of the Ceph cluster. */
 const clusterLabel = "rook_cluster";
 
-/** The owner in its namespace, as kubectl names it: `cephclusters/rook-ceph`. Owner references cannot cross namespaces. */
+/**
+ * The owner in its namespace, as kubectl names it: `cephclusters/rook-ceph`. Owner references
+ * cannot cross namespaces.
+ */
 const ownerAnnotation = "ceph.rook.io/owner";
 
 /** The metadata that marks an object for the CSI drivers as the operator's, and names its owner. */
@@ -30,7 +36,10 @@ export function markedFor(owner: ProfileOwner): Pick<ObjectMeta, "labels" | "ann
   };
 }
 
-/** Triggers a pass over the object of the kind `owner` that a changed object for the CSI drivers is marked for. */
+/**
+ * Triggers a pass over the object of the kind `owner` that a changed object for the CSI drivers is
+ * marked for.
+ */
 export function triggerMarked(kind: Kind, owner: Kind): Trigger {
   return triggerMapped(kind, ({ metadata }) => {
     const namespace = metadata.labels?.[clusterLabel];
@@ -42,8 +51,9 @@ export function triggerMarked(kind: Kind, owner: Kind): Trigger {
 }
 
 /**
- * Whose an object for the CSI drivers is. `own`: the owner's; also if Rook wrote it, or if the owner that it names no longer exists.
- * `foreign`: a user created it. `other`: it belongs to another object, which still exists.
+ * Whose an object for the CSI drivers is. `own`: the owner's; also if Rook wrote it, or if the
+ * owner that it names no longer exists. `foreign`: a user created it. `other`: it belongs to
+ * another object, which still exists.
  */
 export type Possession =
   | { readonly type: "own" }
@@ -73,8 +83,9 @@ const deployedByTool =
   /^(app\.kubernetes\.io\/(managed-by|instance)$|argocd\.argoproj\.io\/|[a-z]+\.toolkit\.fluxcd\.io\/)/;
 
 /**
- * Whether the operator may adopt an object without its marks, whatever the field managers say: it has exactly the desired spec, and belongs
- * to no other object or tool. Rook's objects look like this after a restore from a backup.
+ * Whether the operator may adopt an object without its marks, whatever the field managers say: it
+ * has exactly the desired spec, and belongs to no other object or tool. Rook's objects look like
+ * this after a restore from a backup.
  */
 export function isAsDesired<T extends KubeObject>(found: T, desired: T): boolean {
   const { labels, annotations, ownerReferences = [] } = found.metadata;
@@ -84,7 +95,10 @@ export function isAsDesired<T extends KubeObject>(found: T, desired: T): boolean
   return !isOfOthers && isPartApplied(desired, { ...found, metadata: {} }, ["spec"], applier);
 }
 
-/** Whether the operator or Rook created the object for a Ceph cluster, by the cluster's namespace. `connection` is the one that it uses. */
+/**
+ * Whether the operator or Rook created the object for a Ceph cluster, by the cluster's namespace.
+ * `connection` is the one that it uses.
+ */
 export function isOfCluster(
   { metadata }: KubeObject,
   namespace: string,

@@ -5,8 +5,8 @@ import type { WantedProfile } from "./ensure-client-profile.ts";
 import { possessionOf } from "./profile-owner.ts";
 
 /**
- * Deletes the ClientProfile of an object, if it is the object's own. ceph-csi-operator then removes its finalizer. Does nothing if
- * Kubernetes does not have that kind.
+ * Deletes the ClientProfile of an object, if it is the object's own. ceph-csi-operator then removes
+ * its finalizer. Does nothing if Kubernetes does not have that kind.
  */
 export async function removeClientProfile(
   { kube, live, log, hasCsi }: CsiClients,

@@ -8,7 +8,10 @@ import type { Node } from "../../kube/index.ts";
 const familyOf = (ip: string) => (isIP(ip) === 6 ? "ipv6" : "ipv4");
 const bitsOf = (ip: string) => (isIP(ip) === 6 ? 128 : 32);
 
-/** Returns a test whether an address is in one of these networks, such as `10.0.0.0/24`; `10.0.0.1` has one address. */
+/**
+ * Returns a test whether an address is in one of these networks, such as `10.0.0.0/24`; `10.0.0.1`
+ * has one address.
+ */
 export function inNetworks(networks: readonly string[]): (address: string) => boolean {
   const ranges = new BlockList();
   for (const [network = "", length] of networks.map((range) => range.split("/")))
@@ -16,7 +19,10 @@ export function inNetworks(networks: readonly string[]): (address: string) => bo
   return (address) => isIP(address) !== 0 && ranges.check(address, familyOf(address));
 }
 
-/** An address or a network as Ceph writes it, and a network of one address as that address; undefined if the text is neither. */
+/**
+ * An address or a network as Ceph writes it, and a network of one address as that address;
+ * undefined if the text is neither.
+ */
 export function parseAddress(text: string): string | undefined {
   const [, given = "", length] = /^([\da-f:.]+)(?:\/([1-9]\d*))?$/i.exec(text) ?? [];
   if (isIP(given) === 0 || Number(length) > bitsOf(given)) return undefined;
@@ -26,10 +32,16 @@ export function parseAddress(text: string): string | undefined {
     : `${address}/${length}`;
 }
 
-/** The annotation in which a user lists the addresses and networks that a node's clients can have, besides those of the Node. */
+/**
+ * The annotation in which a user lists the addresses and networks that a node's clients can have,
+ * besides those of the Node.
+ */
 export const addressesAnnotation = "ceph.rook.io/client-addresses";
 
-/** The annotations in which Calico and Cilium name the node's interfaces. Calico's `Address` has the length of its subnet, too. */
+/**
+ * The annotations in which Calico and Cilium name the node's interfaces. Calico's `Address` has the
+ * length of its subnet, too.
+ */
 export const interfaceAnnotations =
   /^(projectcalico\.org\/IPv[46](\w+Addr|Address)|network\.cilium\.io\/ipv[46]-cilium-host)$/;
 
@@ -58,8 +70,9 @@ const seemsToUsePodRanges = (node: Node) =>
   annotated(node, flannelAnnotations).length > 0;
 
 /**
- * The addresses and networks that a node's clients can have. On its way to Ceph's Pods, a node often has one from the range of its own Pods;
- * `usesPodRanges` says whether the CNI takes those from `podCIDRs`, for a caller that has seen the Pods.
+ * The addresses and networks that a node's clients can have. On its way to Ceph's Pods, a node
+ * often has one from the range of its own Pods; `usesPodRanges` says whether the CNI takes those
+ * from `podCIDRs`, for a caller that has seen the Pods.
  */
 export function addressesOf(node: Node, usesPodRanges = seemsToUsePodRanges(node)): string[] {
   const { [monIpAnnotation]: ofMons = "", [addressesAnnotation]: ofUser = "" } =
@@ -79,7 +92,10 @@ const inRangesOf = onceFor((node: Node) => inNetworks(addressesOf(node)));
 /** Whether a client with this address is on the node. */
 export const hasAddress = (node: Node, address: string): boolean => inRangesOf(node)(address);
 
-/** The parts of a client's address as Ceph prints it: `10.0.0.1:0/1234`, `cidr:[fd00::]:0/64`. Undefined for that of a daemon, which has a port. */
+/**
+ * The parts of a client's address as Ceph prints it: `10.0.0.1:0/1234`, `cidr:[fd00::]:0/64`.
+ * Undefined for that of a daemon, which has a port.
+ */
 export function parseClient(
   text: string,
 ): { readonly ip: string; readonly nonce: number } | undefined {
@@ -89,7 +105,10 @@ export function parseClient(
   return isIP(ip) === 0 ? undefined : { ip, nonce: Number(nonce) };
 }
 
-/** An entry of the blocklist. It refuses one `client`, or every client with an `address` or in a `range`. */
+/**
+ * An entry of the blocklist. It refuses one `client`, or every client with an `address` or in a
+ * `range`.
+ */
 export interface Blocked {
   readonly scope: "client" | "address" | "range";
   /** As `ceph osd blocklist` takes it. */

@@ -15,7 +15,10 @@ export interface DriverSpec {
   readonly kernelMountOptions?: Readonly<Record<string, string>>;
 }
 
-/** A CSI driver that ceph-csi-operator runs; a user or a chart creates it. Its name ends with its type: `rook-ceph.rbd.csi.ceph.com`. */
+/**
+ * A CSI driver that ceph-csi-operator runs; a user or a chart creates it. Its name ends with its
+ * type: `rook-ceph.rbd.csi.ceph.com`.
+ */
 export interface Driver extends KubeObject {
   readonly spec?: DriverSpec;
 }
@@ -27,7 +30,10 @@ export const Driver = defineKind<Driver>({
   namespaced: true,
 });
 
-/** The Drivers in a namespace; undefined if Kubernetes does not have that kind, or if the operator has the Role of an earlier release. */
+/**
+ * The Drivers in a namespace; undefined if Kubernetes does not have that kind, or if the operator
+ * has the Role of an earlier release.
+ */
 export function driversIn(
   kube: Pick<StoredReader, "list">,
   namespace: string,
@@ -55,7 +61,10 @@ export function classesOf(
   );
 }
 
-/** The kubelet lists the CSI drivers that run on its node as the keys of a JSON object, whoever has installed them. */
+/**
+ * The kubelet lists the CSI drivers that run on its node as the keys of a JSON object, whoever has
+ * installed them.
+ */
 export function hasRegistered({ metadata }: Node, driver: string): boolean {
   return (
     metadata.annotations?.["csi.volume.kubernetes.io/nodeid"]?.includes(`"${driver}"`) === true
@@ -63,8 +72,9 @@ export function hasRegistered({ metadata }: Node, driver: string): boolean {
 }
 
 /**
- * Those of the `classes` whose provisioner is neither one of the `drivers` nor registered on a node; undefined if there are none. All three
- * lists of the result are sorted names. `drivers` is undefined without the kinds of ceph-csi-operator.
+ * Those of the `classes` whose provisioner is neither one of the `drivers` nor registered on a
+ * node; undefined if there are none. All three lists of the result are sorted names. `drivers` is
+ * undefined without the kinds of ceph-csi-operator.
  */
 export function lackOfDrivers(
   classes: readonly Stored<StorageClass>[],

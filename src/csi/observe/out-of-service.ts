@@ -2,7 +2,10 @@ import type { Node } from "../../kube/index.ts";
 
 export type Taint = NonNullable<NonNullable<Node["spec"]>["taints"]>[number];
 
-/** With this taint, Kubernetes deletes a node's Pods and detaches its volumes without waiting for its kubelet. */
+/**
+ * With this taint, Kubernetes deletes a node's Pods and detaches its volumes without waiting for
+ * its kubelet.
+ */
 export const outOfService = "node.kubernetes.io/out-of-service";
 
 /** The policy in manifests/fencing.yaml allows the operator no other values. */
@@ -29,7 +32,10 @@ export const hasOwnTaint = (node: Node | undefined): boolean =>
 export const isOutOfService = ({ spec }: Node): boolean =>
   spec?.taints?.some(({ key }) => key === outOfService) === true;
 
-/** Since when the node's kubelet has not reported; undefined if it reports, and so can unmount volumes itself. */
+/**
+ * Since when the node's kubelet has not reported; undefined if it reports, and so can unmount
+ * volumes itself.
+ */
 export function silentSince({ status }: Node): number | undefined {
   const ready = status?.conditions?.find(({ type }) => type === "Ready");
   return ready?.status === "Unknown" ? Date.parse(ready.lastTransitionTime ?? "") : undefined;

@@ -1,12 +1,15 @@
 import { ConfigMap, isKubeError, type KubeReader } from "../../kube/index.ts";
 import { parseJson } from "../../text.ts";
 
-/** The ConfigMap in the operator's namespace from which the CSI drivers of Rook before 1.20 read the addresses of the mons. */
+/**
+ * The ConfigMap in the operator's namespace from which the CSI drivers of Rook before 1.20 read the
+ * addresses of the mons.
+ */
 export const rooksCsiConfig = "rook-ceph-csi-config";
 
 /**
- * The addresses of mons that this ConfigMap lists for the cluster in `namespace`, with ports; empty if it has no entry for the cluster, and
- * undefined if the operator may not read it.
+ * The addresses of mons that this ConfigMap lists for the cluster in `namespace`, with ports; empty
+ * if it has no entry for the cluster, and undefined if the operator may not read it.
  */
 export async function monsInCsiConfig(
   kube: Pick<KubeReader, "get">,
@@ -31,7 +34,10 @@ export async function monsInCsiConfig(
   }
 }
 
-/** The cluster ids in this ConfigMap, each with the namespace of its CephCluster if Rook has written the entry. */
+/**
+ * The cluster ids in this ConfigMap, each with the namespace of its CephCluster if Rook has written
+ * the entry.
+ */
 export function idsInCsiConfig(
   found: ConfigMap | undefined,
 ): { readonly id: string; readonly cluster: unknown }[] {

@@ -4,14 +4,18 @@ import { named } from "../../daemons/lookups.ts";
 import type { BuildContext } from "../../daemons/pod/context.ts";
 import { PersistentVolume, type Pod, type Stored, type StoredReader } from "../../kube/index.ts";
 
-/** How the names of Ceph's CSI drivers end, such as `rook-ceph.rbd.csi.ceph.com`. Each user chooses the prefix. */
+/**
+ * How the names of Ceph's CSI drivers end, such as `rook-ceph.rbd.csi.ceph.com`. Each user chooses
+ * the prefix.
+ */
 export const driverSuffix = ".csi.ceph.com";
 
 type Place = Pick<BuildContext, "namespace" | "operatorNamespace">;
 
 /**
- * The PersistentVolumes with data in a Ceph cluster, from the API server, whichever of Ceph's CSI drivers created them. Their cluster id is
- * the cluster's namespace, or the name of another ClientProfile for it: those of subvolume groups and RADOS namespaces.
+ * The PersistentVolumes with data in a Ceph cluster, from the API server, whichever of Ceph's CSI
+ * drivers created them. Their cluster id is the cluster's namespace, or the name of another
+ * ClientProfile for it: those of subvolume groups and RADOS namespaces.
  */
 export async function clusterVolumes(
   live: StoredReader,

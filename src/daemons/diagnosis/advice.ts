@@ -1,4 +1,5 @@
-// What a user can do, as data. A command stays a list of arguments until it is printed, so no name or message can become a part of its syntax.
+// What a user can do, as data. A command stays a list of arguments until it is printed, so no name
+// or message can become a part of its syntax.
 
 import { shellWord } from "../../ceph/quote.ts";
 
@@ -9,11 +10,17 @@ export interface Command {
   readonly args: readonly string[];
   /** The command that reads the output of this one. */
   readonly pipedTo?: Command;
-  /** False if a value is missing, looks like an option, or has a character that cannot be printed. Such a command is never offered. */
+  /**
+   * False if a value is missing, looks like an option, or has a character that cannot be printed.
+   * Such a command is never offered.
+   */
   readonly isSound: boolean;
 }
 
-/** A step of a remedy: words, and the commands to which they lead. The words may quote anything, because nobody parses them. */
+/**
+ * A step of a remedy: words, and the commands to which they lead. The words may quote anything,
+ * because nobody parses them.
+ */
 export interface Advice {
   readonly text: string;
   readonly commands?: readonly Command[];
@@ -23,8 +30,9 @@ export interface Advice {
 const slot = "\0";
 
 /**
- * The tag for a command: command`kubectl describe node ${name}`. Only the blanks and the ` | ` of the template itself separate anything. A
- * value becomes one argument, or a part of one as in `osd.${id}`, whatever it contains. Write no quotes.
+ * The tag for a command: command`kubectl describe node ${name}`. Only the blanks and the ` | ` of
+ * the template itself separate anything. A value becomes one argument, or a part of one as in
+ * `osd.${id}`, whatever it contains. Write no quotes.
  */
 export function command(
   template: TemplateStringsArray,

@@ -1,7 +1,10 @@
 import { remedyFor } from "./remedy-for.ts";
 import type { Trouble } from "./trouble.ts";
 
-/** The trouble of an object that has no Pod because the API server refuses to create one with this message. */
+/**
+ * The trouble of an object that has no Pod because the API server refuses to create one with this
+ * message.
+ */
 export function creationTrouble(message: string, since: number | undefined): Trouble {
   return {
     what: "has no Pod",

@@ -37,7 +37,10 @@ export function daemonTrouble(
     : deploymentTrouble(deployment, podsOf(seen, deployment), { ...seen, fields });
 }
 
-/** The same for a Deployment and its Pods. Without `nodes` no node is diagnosed; without `warnings` only the status of Pods counts. */
+/**
+ * The same for a Deployment and its Pods. Without `nodes` no node is diagnosed; without `warnings`
+ * only the status of Pods counts.
+ */
 export function deploymentTrouble(
   deployment: Stored<Deployment>,
   pods: readonly Stored<Pod>[],

@@ -1,21 +1,33 @@
 import { withoutSecrets } from "./secret-shapes.ts";
 
-/** The prefix of a Ceph daemon's log line: time, thread and level; in a dump of recent events also the event's number. */
+/**
+ * The prefix of a Ceph daemon's log line: time, thread and level; in a dump of recent events also
+ * the event's number.
+ */
 const logPrefix = /^(?:debug )?\s*(?:-?\d+> )?\d{4}-\d\d-\d\dT[\d:.+]+\s+[0-9a-f]{6,}\s+(-?\d+)\s+/;
 /**
- * Lines of the cluster log, which the mons also print and which may contain the arguments of any command; and bash's remark that a signal
- * ended a program, which the exit code tells.
+ * Lines of the cluster log, which the mons also print and which may contain the arguments of any
+ * command; and bash's remark that a signal ended a program, which the exit code tells.
  */
 const remark =
   /^(audit|cluster) \d{4}-\d\d-\d\dT|: line \d+: +\d+ (Aborted|Killed|Segmentation fault|Bus error)\b/;
-/** The last line of a crashed daemon's log. The lines before it, more than the kubelet reads, list log levels and threads. */
+/**
+ * The last line of a crashed daemon's log. The lines before it, more than the kubelet reads, list
+ * log levels and threads.
+ */
 const endOfDump = "--- end dump of recent events ---";
-/** Length in bytes of a message that the kubelet cut from the end of a log: it may begin within a line. */
+/**
+ * Length in bytes of a message that the kubelet cut from the end of a log: it may begin within a
+ * line.
+ */
 const cutLength = 2048;
 
 /** Ceph prints its last error in red. */
 const colours = /\p{Cc}\[[\d;]*m/gu;
-/** Addresses in memory, times, and the random numbers in network addresses: with them the status would change whenever a daemon restarts. */
+/**
+ * Addresses in memory, times, and the random numbers in network addresses: with them the status
+ * would change whenever a daemon restarts.
+ */
 const changing: readonly (readonly [number: RegExp, instead: string])[] = [
   [/\b(?:0x[57][0-9a-f]{11}|7f[0-9a-f]{10})\b ?/g, ""],
   [/\b\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d[\d.]*(?:Z|[+-]\d{4})?/g, "…"],
@@ -23,8 +35,8 @@ const changing: readonly (readonly [number: RegExp, instead: string])[] = [
 ];
 
 /**
- * The lines of a termination message that may be errors: a log's lines of other levels are left out, and so are keys and numbers that differ
- * each time.
+ * The lines of a termination message that may be errors: a log's lines of other levels are left
+ * out, and so are keys and numbers that differ each time.
  *
  * @example errorLines("debug 2026-11-23T12:00:00.000+0000 7f00aa11bb22 -1 mgr init failed\n") // ["mgr init failed"]
  */

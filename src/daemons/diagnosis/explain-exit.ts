@@ -10,8 +10,9 @@ export interface ExitWords {
 }
 
 /**
- * A container's trouble with a topic's words for the answer with which its script gave up. Unchanged if the container said anything else,
- * for example an error of Ceph or the sentence of an older script.
+ * A container's trouble with a topic's words for the answer with which its script gave up.
+ * Unchanged if the container said anything else, for example an error of Ceph or the sentence of an
+ * older script.
  */
 export function explainExit<Codes extends AnswerCodes>(
   trouble: Trouble,

@@ -1,7 +1,10 @@
 import { type Deployment, ownerOfField, type Stored } from "../../kube/index.ts";
 import { fieldManager } from "../names.ts";
 
-/** A field that another client added to a daemon's Deployment and that breaks a guarantee of the operator. */
+/**
+ * A field that another client added to a daemon's Deployment and that breaks a guarantee of the
+ * operator.
+ */
 export interface HarmfulField {
   readonly deployment: string;
   /** `spec.paused` */
@@ -11,7 +14,10 @@ export interface HarmfulField {
   readonly harm: "holdsChangesBack" | "changesItsAddress" | "runsItTwice";
 }
 
-/** Fields that the operator leaves unset or sets differently. Any other field that another client adds is left as it is. */
+/**
+ * Fields that the operator leaves unset or sets differently. Any other field that another client
+ * adds is left as it is.
+ */
 const harmful: readonly Omit<HarmfulField, "deployment" | "manager">[] = [
   { field: "spec.paused", harm: "holdsChangesBack" },
   // a scale to 0 stops the daemon, as users intend
@@ -40,7 +46,9 @@ export function harmfulFields(deployments: readonly Stored<Deployment>[]): Harmf
   );
 }
 
-/** `Deployment rook-ceph-mon-a is not updated because kubectl set spec.paused; remove that field`. */
+/**
+ * `Deployment rook-ceph-mon-a is not updated because kubectl set spec.paused; remove that field`.
+ */
 export function sayHarmfulField({ deployment, field, manager, harm }: HarmfulField): string {
   const cause = `because ${manager ?? "an admission webhook"} set ${field}`;
   switch (harm) {

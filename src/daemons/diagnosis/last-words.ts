@@ -1,6 +1,9 @@
 import { errorLines } from "./error-lines.ts";
 
-/** Errors of Ceph and the system with a known remedy. The operator's own scripts answer codes instead: see `explainExit`. */
+/**
+ * Errors of Ceph and the system with a known remedy. The operator's own scripts answer codes
+ * instead: see `explainExit`.
+ */
 const remedies: readonly (readonly [words: RegExp, help: string])[] = [
   [
     /aio-max-nr|io_setup.*(EAGAIN|\(11\))/i,
@@ -260,11 +263,17 @@ const telling =
 const vague =
   /osd init failed|OSD:init: unable to mount|failed to initialize|command returned non-zero exit status|failed (to run )?ceph-volume|unable to complete|Unable to create a new OSD id|Command failed with exit code|exception caught by decorator|commit suicide|log_to_monitors|set_numa_affinity|Falling back to public interface/;
 
-/** Lines that a program may survive. They are its error only if nothing follows but the end of its start. */
+/**
+ * Lines that a program may survive. They are its error only if nothing follows but the end of its
+ * start.
+ */
 const survivable =
   /Still connecting to unix:|belonging to a different ceph cluster|handle_auth_bad_method/;
 
-/** The most informative line of a container's termination message or of the end of its log; undefined if no line reports an error. */
+/**
+ * The most informative line of a container's termination message or of the end of its log;
+ * undefined if no line reports an error.
+ */
 export function lastWords(message: string | undefined): string | undefined {
   const lines = errorLines(message ?? "");
   const last = lines.findLast(

@@ -4,7 +4,10 @@ import { matchesAffinity, untoleratedTaint } from "../pod/schedulable-nodes.ts";
 import { nodeTrouble } from "./node-trouble.ts";
 import type { Trouble } from "./trouble.ts";
 
-/** Why a node accepts no new Pods with this placement; undefined if it does. `field` is the placement's path in the spec. */
+/**
+ * Why a node accepts no new Pods with this placement; undefined if it does. `field` is the
+ * placement's path in the spec.
+ */
 export function nodeRefusal(
   node: Stored<Node>,
   placement: { affinity?: Affinity; tolerations?: readonly Toleration[] },

@@ -23,9 +23,15 @@ export interface Surroundings {
   readonly warning?: Warning | undefined;
 }
 
-/** Milliseconds for which a termination counts: the kubelet restarts a crash-looping container every 5 minutes. */
+/**
+ * Milliseconds for which a termination counts: the kubelet restarts a crash-looping container every
+ * 5 minutes.
+ */
 const recentMs = 600_000;
-/** Milliseconds that a kubelet gets to remove a Pod after its deletion time, which is the present if the grace period is cut short. */
+/**
+ * Milliseconds that a kubelet gets to remove a Pod after its deletion time, which is the present if
+ * the grace period is cut short.
+ */
 const removalMs = 30_000;
 /** Waiting reasons of a container that is starting normally. */
 const onItsWay: ReadonlySet<string | undefined> = new Set(["ContainerCreating", "PodInitializing"]);
@@ -99,7 +105,10 @@ export function podTroubleOf(
   return warning && !isReady(pod) ? warningTrouble(pod, warning, fields) : undefined;
 }
 
-/** A Pod that is past its deletion time and still exists: no other Pod may use its data until it is gone. */
+/**
+ * A Pod that is past its deletion time and still exists: no other Pod may use its data until it is
+ * gone.
+ */
 function endingTrouble(
   pod: Stored<Pod>,
   now: number,
@@ -181,14 +190,20 @@ function containerTrouble(
   };
 }
 
-/** Whether a container's termination needs attention. A container that was restarted does not until it has terminated twice recently. */
+/**
+ * Whether a container's termination needs attention. A container that was restarted does not until
+ * it has terminated twice recently.
+ */
 function endsAgain({ state, lastState, restartCount }: ContainerStatus, now: number): boolean {
   if (state?.running === undefined && !onItsWay.has(state?.waiting?.reason)) return true;
   const last = timeOf(lastState?.terminated?.finishedAt);
   return restartCount > 1 && last !== undefined && now - last < recentMs;
 }
 
-/** The trouble in Kubernetes' own warning event about a Pod whose status names none. `killed` is the container that a probe has ended. */
+/**
+ * The trouble in Kubernetes' own warning event about a Pod whose status names none. `killed` is the
+ * container that a probe has ended.
+ */
 function warningTrouble(
   pod: Stored<Pod>,
   { reason, message }: Warning,
@@ -221,7 +236,10 @@ function warningTrouble(
   };
 }
 
-/** The probes of daemons ask the admin socket with Python, whose error the kubelet quotes, often with a traceback. */
+/**
+ * The probes of daemons ask the admin socket with Python, whose error the kubelet quotes, often
+ * with a traceback.
+ */
 function probeDetail(message: string): string {
   const [, intro, output] =
     /^(.*? probe failed: )((?:Traceback |\S+\.asok: ).*)$/s.exec(message.trim()) ?? [];
@@ -290,7 +308,10 @@ function lackOfMemory(
   };
 }
 
-/** The scheduler's message without its remarks on preemption and on nodes that the Pod is not meant for. */
+/**
+ * The scheduler's message without its remarks on preemption and on nodes that the Pod is not meant
+ * for.
+ */
 function schedulingDetail(message: string, pod: Pod): string {
   const [own = ""] = message.split(/\.? (?:preemption: |no new claims)/);
   const pinned = pod.spec?.nodeSelector?.["kubernetes.io/hostname"];
@@ -310,7 +331,8 @@ function schedulingHelp(message: string, fields: SettingFields, pod: Pod): Help 
   if (/unbound immediate PersistentVolumeClaims|available persistent volumes to bind/.test(message))
     return "its claim has no volume: check the claim's StorageClass, and that a free volume has its size and mode";
   const pinned = pod.spec?.nodeSelector?.["kubernetes.io/hostname"];
-  // the scheduler looks at other Pods only on a node that fits otherwise, so a taint or a cordon in the message is that of another node
+  // the scheduler looks at other Pods only on a node that fits otherwise, so a taint or a cordon in
+  // the message is that of another node
   if (pinned !== undefined && /anti-affinity rules|free ports/.test(message))
     return `it can run only on ${pinned}, where another Pod is in its way: move that Pod, unless it is ending`;
   if (/untolerated taint/.test(message))

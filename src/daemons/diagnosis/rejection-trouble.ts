@@ -3,7 +3,10 @@ import { remedyFor } from "./remedy-for.ts";
 import type { SettingFields } from "./setting-fields.ts";
 import type { Trouble } from "./trouble.ts";
 
-/** The trouble of an object that the API server rejects with this message. `fields` configure its Pod, if it has one. */
+/**
+ * The trouble of an object that the API server rejects with this message. `fields` configure its
+ * Pod, if it has one.
+ */
 export function rejectionTrouble(
   message: string,
   fields?: Pick<SettingFields, "resources">,

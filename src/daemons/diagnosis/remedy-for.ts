@@ -1,4 +1,6 @@
-/** Remedies for objects that the API server refuses to create or change, by the text of the refusal. */
+/**
+ * Remedies for objects that the API server refuses to create or change, by the text of the refusal.
+ */
 const remedies: readonly (readonly [words: RegExp, help: string])[] = [
   [
     /security context constraint/,
@@ -30,7 +32,10 @@ const remedies: readonly (readonly [words: RegExp, help: string])[] = [
   [/admission webhook|admission ?policy/i, "change that policy, or exempt the namespace from it"],
 ];
 
-/** What a user can do if the API server refuses an object with this message; undefined if only the message itself can help. */
+/**
+ * What a user can do if the API server refuses an object with this message; undefined if only the
+ * message itself can help.
+ */
 export function remedyFor(message: string): string | undefined {
   return remedies.find(([words]) => words.test(message))?.[1];
 }

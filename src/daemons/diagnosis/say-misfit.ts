@@ -10,7 +10,10 @@ export type PlacementRule =
   | "tolerations"
   | "topologySpreadConstraints";
 
-/** The fields that decide where a Pod may run. `ruleField` gives the path of a rule that is not below `placement`. */
+/**
+ * The fields that decide where a Pod may run. `ruleField` gives the path of a rule that is not
+ * below `placement`.
+ */
 export interface FitFields extends SettingFields {
   readonly ruleField?: ((rule: PlacementRule) => string) | undefined;
 }
@@ -62,7 +65,10 @@ export function sayUnfitNodes(nodes: readonly UnfitNode[], fields: FitFields): s
   return said.join(", ");
 }
 
-/** The trouble of a Deployment that keeps its template, because no node would take a Pod with the wanted one. */
+/**
+ * The trouble of a Deployment that keeps its template, because no node would take a Pod with the
+ * wanted one.
+ */
 export function unfitTrouble(nodes: readonly UnfitNode[], fields: FitFields): Trouble {
   const remedies = [...new Set(nodes.flatMap(({ misfit }) => remedyOf(misfit, fields) ?? []))];
   return {

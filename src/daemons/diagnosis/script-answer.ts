@@ -23,7 +23,8 @@ export function readAnswer<Codes extends AnswerCodes>(
 }
 
 /**
- * Reads the line with which a script gives up: `diskMissing node=node1 osd=3`. Undefined for any other text.
+ * Reads the line with which a script gives up: `diskMissing node=node1 osd=3`. Undefined for any
+ * other text.
  *
  * The facts are in the order of the table, so a value may contain spaces.
  */

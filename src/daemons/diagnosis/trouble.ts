@@ -11,7 +11,10 @@ export interface Trouble {
   readonly detail?: string | undefined;
   /** What the user can do. */
   readonly help: Help;
-  /** How a container terminated, such as `exit code 1`, and its last message, which may be a script's answer: see `explainExit`. */
+  /**
+   * How a container terminated, such as `exit code 1`, and its last message, which may be a
+   * script's answer: see `explainExit`.
+   */
   readonly exit?: { readonly how: string; readonly message: string };
 }
 
@@ -25,7 +28,10 @@ export interface Troubled {
 const longestDetail = 240;
 const dayMs = 86_400_000;
 
-/** `cannot be scheduled (since 12:04:31Z): 0/3 nodes are available: 3 Insufficient memory; free memory on a node`. */
+/**
+ * `cannot be scheduled (since 12:04:31Z): 0/3 nodes are available: 3 Insufficient memory; free
+ * memory on a node`.
+ */
 export function sayTrouble({ what, since, detail, help }: Trouble, now?: number): string {
   return `${what}${since === undefined ? "" : ` (since ${sayTime(since, now)})`}${sayDetail(detail)}; ${sayHelp(help)}`;
 }
@@ -41,8 +47,8 @@ export function sayShortly({ what, detail }: Pick<Trouble, "what" | "detail">): 
 }
 
 /**
- * One sentence for each trouble. Objects with the same trouble share a sentence with the earliest time. After `most` sentences, only the
- * number of the remaining ones follows.
+ * One sentence for each trouble. Objects with the same trouble share a sentence with the earliest
+ * time. After `most` sentences, only the number of the remaining ones follows.
  */
 export function sayTroubles(troubled: readonly Troubled[], now: number, most = 3): string[] {
   const groups = new Map<string, Troubled[]>();

@@ -12,7 +12,9 @@ import { belongingTo } from "../lookups.ts";
 import { isReady } from "../pod/pods.ts";
 import { withoutSecrets } from "./secret-shapes.ts";
 
-/** The last warning event about an object that makes no progress and whose status does not say why. */
+/**
+ * The last warning event about an object that makes no progress and whose status does not say why.
+ */
 export interface Warning {
   readonly reason: string;
   readonly message: string;
@@ -23,14 +25,20 @@ export type Warnings = ReadonlyMap<string, Warning>;
 
 /** Milliseconds without progress after which the operator looks for events about an object. */
 const patience = { podMs: 10_000, unreadyMs: 20_000, jobMs: 5000 } as const;
-/** Milliseconds before a container's end in which a failed probe may be its cause. The kubelet may hold back an event for 5 minutes. */
+/**
+ * Milliseconds before a container's end in which a failed probe may be its cause. The kubelet may
+ * hold back an event for 5 minutes.
+ */
 const probeMs = 600_000;
-/** Maximum number of objects whose events are read in one pass: each costs a request, and a few are enough for a diagnosis. */
+/**
+ * Maximum number of objects whose events are read in one pass: each costs a request, and a few are
+ * enough for a diagnosis.
+ */
 const mostAsked = 3;
 
 /**
- * Warnings about Pods that neither run nor say why, and about Jobs without a Pod. The operator requests events for these objects only and
- * caches none.
+ * Warnings about Pods that neither run nor say why, and about Jobs without a Pod. The operator
+ * requests events for these objects only and caches none.
  */
 export async function warningsAbout(
   live: KubeReader,
@@ -78,7 +86,10 @@ export async function warningsAbout(
   return new Map(found.filter((each) => each !== undefined));
 }
 
-/** Whether a container has ended as it does when the kubelet stops it. Ceph's daemons answer SIGTERM with the exit code 0. */
+/**
+ * Whether a container has ended as it does when the kubelet stops it. Ceph's daemons answer SIGTERM
+ * with the exit code 0.
+ */
 export function mayBeKilled(
   ended: { readonly exitCode: number; readonly reason?: string | undefined } | undefined,
 ): boolean {
@@ -98,7 +109,10 @@ async function lastWarning(
   );
 }
 
-/** The newest of the events about an object that `matters`, without secrets; undefined if none. A probe without output yields to an earlier one. */
+/**
+ * The newest of the events about an object that `matters`, without secrets; undefined if none. A
+ * probe without output yields to an earlier one.
+ */
 export async function lastEvent(
   live: KubeReader,
   object: Stored<KubeObject>,

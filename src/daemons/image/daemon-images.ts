@@ -25,8 +25,8 @@ export interface DaemonImage extends CephImage {
 }
 
 /**
- * The images of all daemons of these types whose Deployments have a version label. Maintenance twins do not count, nor do canaries that
- * Rook created to find a node for a mon.
+ * The images of all daemons of these types whose Deployments have a version label. Maintenance
+ * twins do not count, nor do canaries that Rook created to find a node for a mon.
  */
 export function daemonImages(
   deployments: readonly Deployment[],
@@ -49,7 +49,10 @@ export function imageFinder(
   };
 }
 
-/** Finds the daemon of these types to which a Deployment or Pod belongs, by its labels; undefined for any other object. */
+/**
+ * Finds the daemon of these types to which a Deployment or Pod belongs, by its labels; undefined
+ * for any other object.
+ */
 export function daemonFinder(
   types: readonly DaemonType[],
 ): (object: Deployment | Pod) => Pick<DaemonImage, "type" | "id"> | undefined {

@@ -6,8 +6,9 @@ import { requestedImageOf } from "./requested-image.ts";
 const noticedAfterMs = 60_000;
 
 /**
- * Whether a daemon's Deployment is settled and a Pod with its image has been ready long enough for Ceph to report its version. If that
- * version is not the expected one, waiting does not help. `pods` are the daemon's own.
+ * Whether a daemon's Deployment is settled and a Pod with its image has been ready long enough for
+ * Ceph to report its version. If that version is not the expected one, waiting does not help.
+ * `pods` are the daemon's own.
  */
 export function hasLasted(deployment: Deployment, pods: readonly Pod[], now: number): boolean {
   const image = requestedImageOf(deployment);

@@ -3,7 +3,9 @@ import type { DaemonType } from "../daemon-type.ts";
 import { daemonFinder, imageFinder } from "./daemon-images.ts";
 import { hasLasted } from "./has-lasted.ts";
 
-/** The types whose daemons have all lasted (`hasLasted`). A type without Deployments does not count. */
+/**
+ * The types whose daemons have all lasted (`hasLasted`). A type without Deployments does not count.
+ */
 export function lastingTypes(
   types: readonly DaemonType[],
   {

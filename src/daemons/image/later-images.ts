@@ -8,15 +8,18 @@ import { isDone, oldestImage, type VersionPlan } from "./plan-versions.ts";
 export interface LaterImages {
   /** The image for all of them; undefined until it is their turn in an update. */
   readonly target: CephImage | undefined;
-  /** The image for a new one until then: the oldest one among the other daemons. Undefined while their images are unknown. */
+  /**
+   * The image for a new one until then: the oldest one among the other daemons. Undefined while
+   * their images are unknown.
+   */
   readonly oldest: CephImage | undefined;
   readonly plan: VersionPlan;
 }
 
 /**
- * Decides the images of daemons that are updated after those of `types` (mons, mgrs, OSDs): only once all their Deployments have the wanted
- * image, and Ceph reports that all of them run it. Daemons of `lasting` types have run their image long enough that no other version can
- * appear.
+ * Decides the images of daemons that are updated after those of `types` (mons, mgrs, OSDs): only
+ * once all their Deployments have the wanted image, and Ceph reports that all of them run it.
+ * Daemons of `lasting` types have run their image long enough that no other version can appear.
  */
 export function laterImages(
   wanted: string,

@@ -6,13 +6,19 @@ import type { CephImage, DaemonImage } from "./daemon-images.ts";
 
 /** The Ceph version that each daemon should run. */
 export interface VersionPlan {
-  /** The target image of all daemons; undefined if it is unknown or not usable: then each daemon keeps its image. */
+  /**
+   * The target image of all daemons; undefined if it is unknown or not usable: then each daemon
+   * keeps its image.
+   */
   readonly target: CephImage | undefined;
   /** The types of daemons in update order. */
   readonly types: readonly DaemonType[];
   /** Every daemon of these types. */
   readonly daemons: readonly DaemonImage[];
-  /** Types whose Pods have run their Deployments' image long enough: the version that Ceph reports for them will not change any more. */
+  /**
+   * Types whose Pods have run their Deployments' image long enough: the version that Ceph reports
+   * for them will not change any more.
+   */
   readonly lasting: ReadonlySet<string>;
 }
 
@@ -22,9 +28,10 @@ export function isUpdate({ target, daemons }: Pick<VersionPlan, "target" | "daem
 }
 
 /**
- * The image that a daemon should run now. `type` is its type, or `rest` for daemons that update after all types; `own` is the image in its
- * Deployment; `isOpen`: all earlier types have finished. Until then a daemon keeps its image. One without a Deployment gets the image of
- * its type or else of an earlier type, and never a newer one than earlier types run.
+ * The image that a daemon should run now. `type` is its type, or `rest` for daemons that update
+ * after all types; `own` is the image in its Deployment; `isOpen`: all earlier types have finished.
+ * Until then a daemon keeps its image. One without a Deployment gets the image of its type or else
+ * of an earlier type, and never a newer one than earlier types run.
  */
 export function imageFor(
   plan: VersionPlan,
@@ -56,8 +63,8 @@ export function imagesFor(
 }
 
 /**
- * The image of the newest daemon of the first type, with which a cluster continues if its wanted image is not usable. Undefined without
- * daemons.
+ * The image of the newest daemon of the first type, with which a cluster continues if its wanted
+ * image is not usable. Undefined without daemons.
  */
 export function runningImage({ types: [first], daemons }: VersionPlan): CephImage | undefined {
   const byVersion = daemons.toSorted((a, b) => compareCephVersions(a.version, b.version));
@@ -65,19 +72,25 @@ export function runningImage({ types: [first], daemons }: VersionPlan): CephImag
 }
 
 /**
- * The oldest image in the daemons' Deployments, with which keys and settings must be compatible. The target image if there are no daemons
- * yet.
+ * The oldest image in the daemons' Deployments, with which keys and settings must be compatible.
+ * The target image if there are no daemons yet.
  */
 export function oldestImage({ target, daemons }: VersionPlan): CephImage | undefined {
   return daemons.toSorted((a, b) => compareCephVersions(a.version, b.version))[0] ?? target;
 }
 
-/** Why a type has not reached the target version. `label` is the version as a label value: `18.2.7-0`. */
+/**
+ * Why a type has not reached the target version. `label` is the version as a label value:
+ * `18.2.7-0`.
+ */
 export type BehindReason =
   /** The user excluded the daemon from reconciliation. */
   | { readonly type: "unmanaged"; readonly label: string }
   | { readonly type: "isAt"; readonly label: string }
-  /** Every Deployment has the target image, but Ceph reports that `daemons` daemons still run another version. */
+  /**
+   * Every Deployment has the target image, but Ceph reports that `daemons` daemons still run
+   * another version.
+   */
   | {
       readonly type: "stillRuns";
       readonly daemons: number;
@@ -91,9 +104,11 @@ export interface Behind {
 }
 
 /**
- * The first daemon of this type that has not reached the target version. Undefined if all have: every Deployment has the target image, and
- * Ceph reports its version for all running daemons. Ceph's report is ignored once they have run the image long enough, because a tag may
- * stand for another version on another node. Daemons in `unmanaged` count, because later types must not be newer than they are.
+ * The first daemon of this type that has not reached the target version. Undefined if all have:
+ * every Deployment has the target image, and Ceph reports its version for all running daemons.
+ * Ceph's report is ignored once they have run the image long enough, because a tag may stand for
+ * another version on another node. Daemons in `unmanaged` count, because later types must not be
+ * newer than they are.
  */
 export function behindOf(
   plan: VersionPlan,
@@ -119,7 +134,10 @@ export function behindOf(
   };
 }
 
-/** Whether every type has reached the target version, so that it is the turn of the daemons after them. */
+/**
+ * Whether every type has reached the target version, so that it is the turn of the daemons after
+ * them.
+ */
 export function isDone(
   plan: VersionPlan,
   versions: CephVersions | undefined,

@@ -11,7 +11,10 @@ export interface BudgetTerms {
   readonly allowed: { readonly maxUnavailable: number } | { readonly minAvailable: number };
 }
 
-/** Builds every budget of the operator. A Pod that is not ready may always be evicted, so that a broken daemon does not block a drain. */
+/**
+ * Builds every budget of the operator. A Pod that is not ready may always be evicted, so that a
+ * broken daemon does not block a drain.
+ */
 export function budgetOf(
   context: BuildContext,
   { name, selected, labels = selected, allowed }: BudgetTerms,

@@ -1,6 +1,9 @@
 import type { Container, Deployment, Job, Pod } from "../../kube/index.ts";
 
-/** The container that runs Ceph. Its name is the daemon's type; other clients may have inserted containers before it. */
+/**
+ * The container that runs Ceph. Its name is the daemon's type; other clients may have inserted
+ * containers before it.
+ */
 export function daemonContainer(object: Deployment | Job | Pod): Container | undefined {
   const { spec } = object;
   const containers =

@@ -31,13 +31,19 @@ export interface DaemonParts {
   readonly name: string;
   readonly image: BuiltImage;
   /**
-   * Set while the operator itself keeps the daemon stopped. Otherwise absent: Kubernetes defaults to one Pod, and users may scale the
-   * Deployment.
+   * Set while the operator itself keeps the daemon stopped. Otherwise absent: Kubernetes defaults
+   * to one Pod, and users may scale the Deployment.
    */
   readonly replicas?: 0;
-  /** For a daemon whose Pods share one key and serve side by side: their number. Kubernetes then replaces them one at a time. */
+  /**
+   * For a daemon whose Pods share one key and serve side by side: their number. Kubernetes then
+   * replaces them one at a time.
+   */
   readonly instances?: number;
-  /** Whether a new one of these Pods is ready before an old one stops; false if absent. The additional Pod needs room. */
+  /**
+   * Whether a new one of these Pods is ready before an old one stops; false if absent. The
+   * additional Pod needs room.
+   */
   readonly startsFirst?: boolean;
   /** Seconds for which a new Pod must be ready before the next old one stops; 0 if absent. */
   readonly minReadySeconds?: number | undefined;
@@ -51,16 +57,25 @@ export interface DaemonParts {
   readonly annotations?: Readonly<Record<string, string>>;
   /** The spec's settings for daemons of its type. */
   readonly settings: ComponentSettings;
-  /** The daemon sizes its caches by its memory limit, so it must not take the node's memory for the limit; false if absent. */
+  /**
+   * The daemon sizes its caches by its memory limit, so it must not take the node's memory for the
+   * limit; false if absent.
+   */
   readonly aimsAtItsLimit?: true;
   readonly probes: ProbeChanges;
   /** Placement and service account of its Pod, among others. */
   readonly pod: Omit<PodSpec, "containers" | "volumes">;
-  /** The flag that passes the daemon its address in the Pod network; if absent, the daemon finds its address itself. */
+  /**
+   * The flag that passes the daemon its address in the Pod network; if absent, the daemon finds its
+   * address itself.
+   */
   readonly addressFlag?: "--public-addr" | "--public-bind-addr";
   /** The shell script that prepares the container and then executes the daemon. */
   readonly script: string;
-  /** While the container has this file, its daemon does not run and the probes succeed; none if absent. */
+  /**
+   * While the container has this file, its daemon does not run and the probes succeed; none if
+   * absent.
+   */
   readonly restFile?: string;
   /** `env`, `volumeMounts` and `volumes` follow those that every daemon has. */
   readonly container: Pick<
@@ -80,7 +95,8 @@ const startFirst = {
 } as const;
 
 /**
- * A daemon's Deployment: one Pod with one container, which never runs at the same time as its successor, unless it has `instances`.
+ * A daemon's Deployment: one Pod with one container, which never runs at the same time as its
+ * successor, unless it has `instances`.
  *
  * @example daemonDeployment(context, { type: mdsType, id: "myfs-a", name: "rook-ceph-mds-myfs-a", image, labels, settings, … })
  */

@@ -2,14 +2,20 @@ import type { Container } from "../../kube/index.ts";
 
 type SecurityContext = NonNullable<Container["securityContext"]>;
 
-/** What containers need in addition to root to use directories of their node, from the operator's settings. */
+/**
+ * What containers need in addition to root to use directories of their node, from the operator's
+ * settings.
+ */
 export interface HostAccess {
   /** SELinux on the nodes denies host paths to unprivileged containers. */
   readonly privileged: boolean;
   readonly seLinuxOptions?: SecurityContext["seLinuxOptions"];
 }
 
-/** The security context of a container that uses directories of its node: `own` plus what the nodes require. */
+/**
+ * The security context of a container that uses directories of its node: `own` plus what the nodes
+ * require.
+ */
 export function withHostAccess(
   { hostAccess }: { readonly hostAccess?: HostAccess },
   own: SecurityContext,

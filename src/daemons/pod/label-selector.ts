@@ -10,7 +10,10 @@ export interface LabelSelector {
     | undefined;
 }
 
-/** Whether the labels match. As in Kubernetes, an empty selector matches all labels, and an absent one matches none. */
+/**
+ * Whether the labels match. As in Kubernetes, an empty selector matches all labels, and an absent
+ * one matches none.
+ */
 export function selects(
   selector: LabelSelector | undefined,
   labels: Readonly<Record<string, string>> = {},

@@ -8,9 +8,10 @@ const lostNode: readonly Readonly<Toleration>[] = ["not-ready", "unreachable"].m
 }));
 
 /**
- * Adds the tolerations of a Pod that has no data on its node: it is replaced on another node 5 seconds after its node is lost. The default
- * of Kubernetes is 5 minutes. They come first, because Kubernetes uses the first toleration that matches, and the spec may tolerate
- * everything. The spec decides about the taints that it names.
+ * Adds the tolerations of a Pod that has no data on its node: it is replaced on another node 5
+ * seconds after its node is lost. The default of Kubernetes is 5 minutes. They come first, because
+ * Kubernetes uses the first toleration that matches, and the spec may tolerate everything. The spec
+ * decides about the taints that it names.
  */
 export function leaveLostNode(tolerations: readonly Toleration[] = []): Toleration[] {
   return [

@@ -4,8 +4,9 @@ import type { Node, Pod, Stored } from "../../kube/index.ts";
 const usualSchedulingMs = 5_000;
 
 /**
- * Since when a daemon can start on its node, in milliseconds since 1970: since the node became Ready, or since it took a Pod that had waited
- * for it, as after a drain. Undefined if no maintenance shows.
+ * Since when a daemon can start on its node, in milliseconds since 1970: since the node became
+ * Ready, or since it took a Pod that had waited for it, as after a drain. Undefined if no
+ * maintenance shows.
  */
 export function mayStartSince(
   pods: readonly Stored<Pod>[],

@@ -5,7 +5,10 @@ import type { DaemonParts } from "./daemon-deployment.ts";
 import { leaveLostNode } from "./leave-lost-node.ts";
 import { preferEmptierNodes, schedulingOf } from "./placement.ts";
 
-/** Settings and scheduling of a daemon without data on its node. It prefers nodes without Pods that have the labels `peers`. */
+/**
+ * Settings and scheduling of a daemon without data on its node. It prefers nodes without Pods that
+ * have the labels `peers`.
+ */
 export function movablePod(
   given: PodSettings,
   peers: Record<string, string>,
@@ -29,7 +32,9 @@ export function movablePod(
   };
 }
 
-/** The context of daemons whose own field `hostNetwork`, if set, replaces the CephCluster's choice. */
+/**
+ * The context of daemons whose own field `hostNetwork`, if set, replaces the CephCluster's choice.
+ */
 export function withHostNetwork(
   context: DaemonContext,
   hostNetwork: boolean | null | undefined,

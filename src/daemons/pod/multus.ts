@@ -7,7 +7,10 @@ const annotation = "k8s.v1.cni.cncf.io/networks";
 
 type Annotations = Record<string, string>;
 
-/** Asks Multus to attach those of these networks that the spec selects. A Pod on the host network can have no attachments. */
+/**
+ * Asks Multus to attach those of these networks that the spec selects. A Pod on the host network
+ * can have no attachments.
+ */
 export function attachedTo(
   { spec, namespace }: BuildContext,
   networks: readonly CephNetwork[],
@@ -24,8 +27,9 @@ export function attachedTo(
 }
 
 /**
- * A Pod's annotations, of which the user's take precedence. If both ask Multus for networks, the Pod gets those of both, because a daemon
- * exits without Ceph's. Of the user's, one is left out that has the name of an interface of Ceph's.
+ * A Pod's annotations, of which the user's take precedence. If both ask Multus for networks, the
+ * Pod gets those of both, because a daemon exits without Ceph's. Of the user's, one is left out
+ * that has the name of an interface of Ceph's.
  */
 export function mergeAnnotations(own: Annotations = {}, ofUser: Annotations = {}): Annotations {
   const [ofCeph, further] = [own[annotation], ofUser[annotation]];
@@ -37,7 +41,10 @@ export function mergeAnnotations(own: Annotations = {}, ofUser: Annotations = {}
   return { ...own, ...ofUser, [annotation]: JSON.stringify([...attached, ...others]) };
 }
 
-/** The elements of Multus' annotation, which is a JSON list or `namespace/name@interface,…`. None if its JSON is invalid. */
+/**
+ * The elements of Multus' annotation, which is a JSON list or `namespace/name@interface,…`. None if
+ * its JSON is invalid.
+ */
 function networksIn(text: string): Readonly<Record<string, unknown>>[] {
   if (!/^\s*[[{]/.test(text))
     return text

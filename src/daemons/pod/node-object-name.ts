@@ -2,8 +2,8 @@ import { createHash } from "node:crypto";
 import { isDnsSubdomain } from "../../kube/index.ts";
 
 /**
- * `<prefix>-<node>`. As in Rook, the first 32 hex digits of the SHA-256 replace `node` if the name is too long, or not a valid object name
- * because `node` is a label value such as `EU_West.0`.
+ * `<prefix>-<node>`. As in Rook, the first 32 hex digits of the SHA-256 replace `node` if the name
+ * is too long, or not a valid object name because `node` is a label value such as `EU_West.0`.
  *
  * @example nodeObjectName("rook-ceph-osd-zone", "eu-west") // "rook-ceph-osd-zone-eu-west"
  */

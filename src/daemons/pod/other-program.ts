@@ -3,7 +3,8 @@ import type { DaemonContext } from "./context.ts";
 import { ownedBy } from "./metadata.ts";
 import { changedProbe, type ProbeChanges } from "./pod-parts.ts";
 
-// Servers that are clients of Ceph, such as NFS-Ganesha, have no admin socket, and may need further containers.
+// Servers that are clients of Ceph, such as NFS-Ganesha, have no admin socket, and may need further
+// containers.
 
 /** Replaces the container of a `daemonDeployment`. `containersOf` gets it without its probes. */
 export function withContainers(
@@ -25,7 +26,8 @@ export function withContainers(
 }
 
 /**
- * The probes of a server that is ready once it listens on `port`. `alive` is what the liveness probe runs; the user changes only its timing.
+ * The probes of a server that is ready once it listens on `port`. `alive` is what the liveness
+ * probe runs; the user changes only its timing.
  */
 export function serverProbes(
   port: number,

@@ -6,7 +6,10 @@ import {
   type PodSpec,
 } from "../../kube/index.ts";
 
-/** Linux starts no program with an argument or a variable of more than 128 KiB, including its last byte. */
+/**
+ * Linux starts no program with an argument or a variable of more than 128 KiB, including its last
+ * byte.
+ */
 const mostBytes = 128 * 1024 - 1;
 
 interface WithPods {
@@ -18,7 +21,8 @@ interface WithPods {
 export const isOversized = (message: string): boolean => / and Linux allows [\d,]+$/.test(message);
 
 /**
- * Refuses a Deployment, Job or CronJob whose container could not start. The API server would accept it, and a daemon would stop for it.
+ * Refuses a Deployment, Job or CronJob whose container could not start. The API server would accept
+ * it, and a daemon would stop for it.
  *
  * @throws KubeError `invalid`, as for an object that the API server rejects
  */

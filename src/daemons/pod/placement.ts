@@ -1,7 +1,10 @@
 import type { Placement } from "../../api/ceph-cluster/placement.ts";
 import type { Affinity, PodSpec, Toleration } from "../../kube/index.ts";
 
-/** The scheduling fields of a Pod's spec: each from `own`, or from `all` if `own` does not set it. Tolerations of both add up. */
+/**
+ * The scheduling fields of a Pod's spec: each from `own`, or from `all` if `own` does not set it.
+ * Tolerations of both add up.
+ */
 export function schedulingOf(
   all: Placement | undefined,
   own: Placement | undefined,
@@ -26,8 +29,9 @@ export function schedulingOf(
 }
 
 /**
- * Adds a preference for the node, or other domain, with the fewest Pods with these labels, unless the given constraints cover it. Unlike
- * anti-affinity, it does not count terminating Pods: with these, every node would seem as bad as the one with a new Pod.
+ * Adds a preference for the node, or other domain, with the fewest Pods with these labels, unless
+ * the given constraints cover it. Unlike anti-affinity, it does not count terminating Pods: with
+ * these, every node would seem as bad as the one with a new Pod.
  */
 export function preferEmptierNodes(
   labels: Record<string, string>,
@@ -46,7 +50,10 @@ export function preferEmptierNodes(
   ];
 }
 
-/** Adds a rule to `affinity`: no two Pods with these labels on one node. It is a preference unless `required`. */
+/**
+ * Adds a rule to `affinity`: no two Pods with these labels on one node. It is a preference unless
+ * `required`.
+ */
 export function spreadOverNodes(
   affinity: Affinity | undefined,
   labels: Record<string, string>,

@@ -17,7 +17,10 @@ type AffinityTerm = NonNullable<
 >[number];
 type Spread = NonNullable<PodSpec["topologySpreadConstraints"]>[number];
 
-/** Why Kubernetes would not schedule a Pod on a node. `pod` is the name of the Pod that is in its way. */
+/**
+ * Why Kubernetes would not schedule a Pod on a node. `pod` is the name of the Pod that is in its
+ * way.
+ */
 export type Misfit =
   | { readonly type: "notReady" | "cordoned" | "nodeSelector" | "nodeAffinity" | "podAffinity" }
   /** `taint` has the form `key=value:NoSchedule`. */
@@ -29,13 +32,17 @@ export type Misfit =
   | { readonly type: "hostPort"; readonly port: number; readonly pod: string }
   | { readonly type: "resources"; readonly resource: string };
 
-/** A Pod that does not exist yet. `replaces` selects the Pods that terminate before it is created. */
+/**
+ * A Pod that does not exist yet. `replaces` selects the Pods that terminate before it is created.
+ */
 export interface NewPod {
   readonly template: PodTemplateSpec;
   readonly replaces?: LabelSelector | undefined;
 }
 
-/** Why the Pod would not be scheduled on the node; undefined if nothing that is known prevents it. */
+/**
+ * Why the Pod would not be scheduled on the node; undefined if nothing that is known prevents it.
+ */
 export type PodFit = (pod: NewPod, node: Stored<Node>) => Misfit | undefined;
 
 /** A Pod that has a node and stays there. */
@@ -45,8 +52,9 @@ interface Neighbour {
 }
 
 /**
- * Predicts the required rules of Kubernetes' scheduler for new Pods in `namespace`, next to these Pods of that namespace. The Pods of other
- * namespaces are unknown: they may use up a node's resources, and an affinity to them counts as satisfied.
+ * Predicts the required rules of Kubernetes' scheduler for new Pods in `namespace`, next to these
+ * Pods of that namespace. The Pods of other namespaces are unknown: they may use up a node's
+ * resources, and an affinity to them counts as satisfied.
  */
 export function podFit(
   namespace: string,
@@ -95,8 +103,8 @@ export function podFit(
 }
 
 /**
- * The node as it is after a maintenance: ready, and not cordoned. Of its taints it keeps those that a Pod there tolerates with `tolerations`:
- * others came after the Pod, as for a drain.
+ * The node as it is after a maintenance: ready, and not cordoned. Of its taints it keeps those that
+ * a Pod there tolerates with `tolerations`: others came after the Pod, as for a drain.
  */
 export function asIfInService(
   node: Stored<Node>,
@@ -152,8 +160,8 @@ function nodeMisfit(spec: PodSpec | undefined, node: Stored<Node>): Misfit | und
 type Labels = Readonly<Record<string, string>> | undefined;
 
 /**
- * Whether a rule of a Pod with the labels `own` concerns a Pod of its namespace with the labels `other`. A key that only one of them has, such
- * as `pod-template-hash`, counts as different.
+ * Whether a rule of a Pod with the labels `own` concerns a Pod of its namespace with the labels
+ * `other`. A key that only one of them has, such as `pod-template-hash`, counts as different.
  */
 export function concerns(
   rule: Omit<AffinityTerm, "topologyKey">,
@@ -279,7 +287,10 @@ function roomMisfit(
   return resource === undefined ? undefined : { type: "resources", resource };
 }
 
-/** Whether a Pod needs no more of a node's resources and ports than `other` has, whatever else runs on that node. */
+/**
+ * Whether a Pod needs no more of a node's resources and ports than `other` has, whatever else runs
+ * on that node.
+ */
 export function needsNoMore(spec: PodSpec | undefined, other: PodSpec | undefined): boolean {
   const hasPorts = hostPortsOf(spec).every((port) => hostPortsOf(other).includes(port));
   return (
@@ -300,7 +311,10 @@ function hostPortsOf(spec: PodSpec | undefined): number[] {
   );
 }
 
-/** What a Pod requests, in thousandths of the resource's unit. A limit without a request is the request, too. */
+/**
+ * What a Pod requests, in thousandths of the resource's unit. A limit without a request is the
+ * request, too.
+ */
 export function requestOf(spec: PodSpec | undefined, resource: string): number {
   return (spec?.containers ?? []).reduce(
     (sum, { resources }) =>

@@ -29,8 +29,9 @@ export function imageOf(
 }
 
 /**
- * Where a container of the operator writes its answer, or why it gives up. If it fails without a word there, Kubernetes reports the end of its
- * log: Ceph's programs write their errors only to standard error.
+ * Where a container of the operator writes its answer, or why it gives up. If it fails without a
+ * word there, Kubernetes reports the end of its log: Ceph's programs write their errors only to
+ * standard error.
  */
 export const lastMessage = {
   terminationMessagePath: "/tmp/termination-log",
@@ -50,16 +51,19 @@ const config = (name: string, key: string): EnvVar => ({
   valueFrom: { secretKeyRef: { name: names.config, key } },
 });
 
-/** The requested image, as a variable of every container of the operator: an admission webhook may replace the image itself. */
+/**
+ * The requested image, as a variable of every container of the operator: an admission webhook may
+ * replace the image itself.
+ */
 export const imageEnv = (image: string): EnvVar => ({
   name: applier.imageVariable,
   value: escapeReferences(image),
 });
 
 /**
- * Environment of every daemon, including the name of its image. The mons' addresses come from a Secret, so that a change of mons restarts
- * no daemon. Without a memory limit Kubernetes would report the node's total memory as the limit; if `isLimited` is false, the variable is
- * left out.
+ * Environment of every daemon, including the name of its image. The mons' addresses come from a
+ * Secret, so that a change of mons restarts no daemon. Without a memory limit Kubernetes would
+ * report the node's total memory as the limit; if `isLimited` is false, the variable is left out.
  */
 export function daemonEnv(image: string, isLimited = true): EnvVar[] {
   return [
@@ -120,8 +124,9 @@ export const loggingFlags = [
 ] as const;
 
 /**
- * The address family that the daemons bind to: only one, also on dual-stack clusters. With both, Ceph 18.2.7 announces `[::]` before the
- * daemon's real address. Peers try only the first address, so they cannot reach the daemon.
+ * The address family that the daemons bind to: only one, also on dual-stack clusters. With both,
+ * Ceph 18.2.7 announces `[::]` before the daemon's real address. Peers try only the first address,
+ * so they cannot reach the daemon.
  */
 export function bindFlags({ spec }: BuildContext): string[] {
   const { ipFamily } = spec.network;
@@ -131,14 +136,17 @@ export function bindFlags({ spec }: BuildContext): string[] {
   ];
 }
 
-/** Connections to and among mons and mgrs have modes of their own. Clients prefer `secure` for these by default. */
+/**
+ * Connections to and among mons and mgrs have modes of their own. Clients prefer `secure` for these
+ * by default.
+ */
 const secureModes: readonly string[] = ["ms", "ms-mon"].flatMap((prefix) =>
   ["cluster", "service", "client"].map((side) => `--${prefix}-${side}-mode=secure`),
 );
 
 /**
- * The protocol, encryption and compression of the daemon's connections. A daemon reads these options only when it starts, so they are
- * flags: a change restarts it.
+ * The protocol, encryption and compression of the daemon's connections. A daemon reads these
+ * options only when it starts, so they are flags: a change restarts it.
  */
 export function connectionFlags({ spec: { network }, isMsgr2Only }: DaemonContext): string[] {
   return [
@@ -149,8 +157,9 @@ export function connectionFlags({ spec: { network }, isMsgr2Only }: DaemonContex
 }
 
 /**
- * Where a daemon on the host network or with attachments of Multus chooses its address: in the spec's ranges, or else on the attachment's
- * interface. It exits if it has no address there. Mons get their addresses from the operator.
+ * Where a daemon on the host network or with attachments of Multus chooses its address: in the
+ * spec's ranges, or else on the attachment's interface. It exits if it has no address there. Mons
+ * get their addresses from the operator.
  */
 export function rangeFlags(
   { spec: { network } }: BuildContext,
@@ -218,7 +227,10 @@ export function keyringVolume(
   };
 }
 
-/** Security context of a daemon that starts as root to take ownership of its directories and then switches to user `ceph`. */
+/**
+ * Security context of a daemon that starts as root to take ownership of its directories and then
+ * switches to user `ceph`.
+ */
 export const daemonSecurity: Readonly<NonNullable<Container["securityContext"]>> = {
   privileged: false,
   readOnlyRootFilesystem: false,
@@ -236,12 +248,15 @@ export interface ProbeChanges {
   readonly startupProbe?: ProbeSettings | null | undefined;
 }
 
-/** Seconds for which one startup probe waits until its daemon serves: as long as the mons need to notice that one of them has stopped. */
+/**
+ * Seconds for which one startup probe waits until its daemon serves: as long as the mons need to
+ * notice that one of them has stopped.
+ */
 const startSeconds = 10;
 
 /**
- * Liveness and startup probes on the daemon's admin socket, with the user's changes; the probe command cannot be changed. They also succeed
- * while `restFile` exists.
+ * Liveness and startup probes on the daemon's admin socket, with the user's changes; the probe
+ * command cannot be changed. They also succeed while `restFile` exists.
  */
 export function probesOf(
   { type, question, servingStates, startupFailures }: DaemonType,
@@ -310,7 +325,10 @@ export interface ComponentSettings {
   readonly labels: Readonly<Record<string, string>>;
 }
 
-/** Adds a component's labels and annotations to a Pod's spec. The operator's labels take precedence, because selectors need them. */
+/**
+ * Adds a component's labels and annotations to a Pod's spec. The operator's labels take precedence,
+ * because selectors need them.
+ */
 export function templateOf(settings: ComponentSettings, parts: TemplateParts): PodTemplateSpec {
   const annotations = mergeAnnotations(parts.annotations, settings.annotations);
   return {

@@ -10,13 +10,17 @@ export function isReady(pod: Pod): boolean {
 }
 
 /**
- * Whether the Pod's containers have terminated and will not restart. Such Pods, for example evicted ones, stay until a client deletes them.
+ * Whether the Pod's containers have terminated and will not restart. Such Pods, for example evicted
+ * ones, stay until a client deletes them.
  */
 export function hasEnded({ status }: Pod): boolean {
   return status?.phase === "Failed" || status?.phase === "Succeeded";
 }
 
-/** When the Pod's last started container started, in milliseconds since 1970; undefined if none runs or the Pod is being deleted. */
+/**
+ * When the Pod's last started container started, in milliseconds since 1970; undefined if none runs
+ * or the Pod is being deleted.
+ */
 export function runningSince(pod: Pod): number | undefined {
   if (pod.metadata.deletionTimestamp !== undefined) return undefined;
   const starts = (pod.status?.containerStatuses ?? []).flatMap(
@@ -25,7 +29,10 @@ export function runningSince(pod: Pod): number | undefined {
   return starts.length === 0 ? undefined : Math.max(...starts.map((at) => Date.parse(at)));
 }
 
-/** When the Pod became ready or not ready, in milliseconds since 1970; its creation time if it does not say. */
+/**
+ * When the Pod became ready or not ready, in milliseconds since 1970; its creation time if it does
+ * not say.
+ */
 export function readySince(pod: Pod): number {
   const at =
     pod.status?.conditions?.find((c) => c.type === "Ready")?.lastTransitionTime ??
@@ -33,14 +40,17 @@ export function readySince(pod: Pod): number {
   return at === undefined || at === null ? 0 : Date.parse(at);
 }
 
-/** When a Pod last became ready or not ready, in milliseconds since 1970; undefined without Pods. */
+/**
+ * When a Pod last became ready or not ready, in milliseconds since 1970; undefined without Pods.
+ */
 export function youngest(pods: readonly Pod[]): number | undefined {
   return pods.length === 0 ? undefined : Math.max(...pods.map(readySince));
 }
 
 /**
- * When a container last started, or a Pod with a running container last became ready or not ready, in milliseconds since 1970; 0 if none
- * runs. Only Ceph reports whether a running daemon serves. Until then, the watch of Pods reports each change.
+ * When a container last started, or a Pod with a running container last became ready or not ready,
+ * in milliseconds since 1970; 0 if none runs. Only Ceph reports whether a running daemon serves.
+ * Until then, the watch of Pods reports each change.
  */
 export function newestRunning(pods: readonly Pod[]): number {
   const times = pods.map((pod) => [runningSince(pod), readySince(pod)] as const);
@@ -50,7 +60,10 @@ export function newestRunning(pods: readonly Pod[]): number {
   );
 }
 
-/** Whether only Pods of the Deployment's newest template run. `serves` replaces readiness while probes have not run yet. */
+/**
+ * Whether only Pods of the Deployment's newest template run. `serves` replaces readiness while
+ * probes have not run yet.
+ */
 export function isSettled(deployment: Deployment, serves: boolean): boolean {
   const wanted = deployment.spec?.replicas ?? 1;
   const status = deployment.status;
@@ -62,7 +75,10 @@ export function isSettled(deployment: Deployment, serves: boolean): boolean {
   );
 }
 
-/** Whether Kubernetes has deleted all Pods of the Deployment's earlier templates. They may still be ending, and new ones may not exist yet. */
+/**
+ * Whether Kubernetes has deleted all Pods of the Deployment's earlier templates. They may still be
+ * ending, and new ones may not exist yet.
+ */
 export function hasOnlyNewPods({ metadata, status }: Deployment): boolean {
   return (
     (status?.observedGeneration ?? 0) >= (metadata.generation ?? 0) &&
@@ -75,14 +91,20 @@ export function isRolling(deployment: Deployment | undefined): boolean {
   return deployment?.spec?.strategy?.type === "RollingUpdate";
 }
 
-/** When the operator last changed the Deployment, in milliseconds since 1970; undefined if it never has. */
+/**
+ * When the operator last changed the Deployment, in milliseconds since 1970; undefined if it never
+ * has.
+ */
 export function appliedAt(deployment: Deployment | undefined): number | undefined {
   return timeOf(
     deployment?.metadata.managedFields?.find(({ manager }) => manager === fieldManager)?.time,
   );
 }
 
-/** The node, by its label, for all Pods of a Deployment or Job; undefined if they may run on several nodes. */
+/**
+ * The node, by its label, for all Pods of a Deployment or Job; undefined if they may run on several
+ * nodes.
+ */
 export function boundTo(object: Deployment | Job | undefined): string | undefined {
   return object?.spec?.template.spec?.nodeSelector?.["kubernetes.io/hostname"];
 }

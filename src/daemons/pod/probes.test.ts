@@ -56,7 +56,10 @@ describe("the startup probe of a daemon that tells its state", () => {
   });
 });
 
-/** Runs the probe against an admin socket that gives these answers in turn, and hangs up for undefined. */
+/**
+ * Runs the probe against an admin socket that gives these answers in turn, and hangs up for
+ * undefined.
+ */
 async function probe(seconds: number, answers: readonly (string | undefined)[]) {
   const folder = mkdtempSync(join(tmpdir(), "probe-"));
   const path = join(folder, "asok");

@@ -1,10 +1,16 @@
 import { type Deployment, ownerOfField } from "../../kube/index.ts";
 import { fieldManager } from "../names.ts";
 
-/** Why a Deployment is scaled to 0: the operator stopped the daemon, or another client scaled it, which the operator respects. */
+/**
+ * Why a Deployment is scaled to 0: the operator stopped the daemon, or another client scaled it,
+ * which the operator respects.
+ */
 export type ScaledDown =
   | { readonly by: "operator" }
-  /** `manager` and `since` (milliseconds since 1970) are undefined if the Deployment does not record them. */
+  /**
+   * `manager` and `since` (milliseconds since 1970) are undefined if the Deployment does not record
+   * them.
+   */
   | {
       readonly by: "another";
       readonly manager: string | undefined;

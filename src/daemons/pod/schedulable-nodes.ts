@@ -8,7 +8,9 @@ type NodeSelectorTerm = NonNullable<
 type Taint = NonNullable<NonNullable<Node["spec"]>["taints"]>[number];
 type Requirement = NonNullable<NodeSelectorTerm["matchExpressions"]>[number];
 
-/** The node's hostname label, which the scheduler and Ceph use; its object name without that label. */
+/**
+ * The node's hostname label, which the scheduler and Ceph use; its object name without that label.
+ */
 export function hostnameOf(node: Stored<Node>): string {
   return node.metadata.labels?.["kubernetes.io/hostname"] ?? node.metadata.name;
 }
@@ -19,8 +21,8 @@ export function isNodeReady(node: Node): boolean {
 }
 
 /**
- * Whether a new Pod with this placement may run on the node: the node is ready, not cordoned, has no untolerated taint, and matches the
- * required node affinity.
+ * Whether a new Pod with this placement may run on the node: the node is ready, not cordoned, has
+ * no untolerated taint, and matches the required node affinity.
  */
 export function isSchedulable(
   node: Node,
@@ -70,7 +72,10 @@ function matches(value: string | undefined, { operator, values }: Requirement): 
   }
 }
 
-/** The first taint that keeps new Pods with these tolerations off the node; with `effects`, the first untolerated one of those. */
+/**
+ * The first taint that keeps new Pods with these tolerations off the node; with `effects`, the
+ * first untolerated one of those.
+ */
 export function untoleratedTaint(
   node: Node,
   tolerations: readonly Toleration[],

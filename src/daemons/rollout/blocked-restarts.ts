@@ -8,8 +8,9 @@ import { restartBlockers } from "./restart-blockers.ts";
 import type { RolloutAct, RolloutWorld } from "./roll-out.ts";
 
 /**
- * For running daemons that all get the same change at once, without a roll-out: those whose new Pods could not start, each with its trouble.
- * `changes` contains their wanted and present Deployments by any name.
+ * For running daemons that all get the same change at once, without a roll-out: those whose new
+ * Pods could not start, each with its trouble. `changes` contains their wanted and present
+ * Deployments by any name.
  */
 export async function blockedRestarts(
   { context: { namespace }, pods }: Pick<RolloutWorld, "context" | "pods">,

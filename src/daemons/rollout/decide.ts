@@ -5,15 +5,24 @@ import type { Lack } from "./lack.ts";
 export interface DaemonState {
   /** `mon.a`, `osd.3` */
   readonly daemon: string;
-  /** Which part of its Deployment differs from the wanted one. A change of labels alone stops no daemon. */
+  /**
+   * Which part of its Deployment differs from the wanted one. A change of labels alone stops no
+   * daemon.
+   */
   readonly lacks: Lack;
   /** Its newest template runs, its Pod is ready, and Ceph reports it up. */
   readonly isBack: boolean;
   /** Ceph reports it up. This is current, while the operator's view of its Pod may be old. */
   readonly serves: boolean;
-  /** Whether it must be back before another daemon is stopped. False for an OSD that is out: its data has been copied elsewhere. */
+  /**
+   * Whether it must be back before another daemon is stopped. False for an OSD that is out: its
+   * data has been copied elsewhere.
+   */
   readonly isAwaited: boolean;
-  /** The API server has just rejected its Deployment or the same change of several others, or its new Pod could not start. */
+  /**
+   * The API server has just rejected its Deployment or the same change of several others, or its
+   * new Pod could not start.
+   */
   readonly isRejected?: boolean;
   /** It runs, but cannot serve before its Deployment changes. */
   readonly isStuck?: boolean;
@@ -21,7 +30,10 @@ export interface DaemonState {
   readonly keepsPod?: boolean;
   /** It is scaled to 0: it is not starting, and a change stops nothing. */
   readonly isStopped?: boolean;
-  /** What keeps its Pod from running although its node could run it. A change of the daemon may fix this. */
+  /**
+   * What keeps its Pod from running although its node could run it. A change of the daemon may fix
+   * this.
+   */
   readonly trouble?: Trouble | undefined;
   /** Daemons with the same key get the same change; one success proves it for all. */
   readonly changeKey?: string | undefined;
@@ -38,8 +50,8 @@ export interface RolloutDecision {
   /** Expected back; until then no daemon is stopped. */
   readonly awaited: readonly string[];
   /**
-   * Running and different: to be stopped and changed in this order when the others allow it. If some of them serve despite a trouble and
-   * must be back before others are stopped, only those.
+   * Running and different: to be stopped and changed in this order when the others allow it. If
+   * some of them serve despite a trouble and must be back before others are stopped, only those.
    */
   readonly candidates: readonly string[];
   /** Different, not running and not expected back: changed when no candidate can be stopped. */
@@ -57,7 +69,10 @@ interface Rule {
 
 /** The rules' settings for one type of daemon. */
 export interface RuleOptions {
-  /** Whether a daemon that Ceph does not report up, such as an MDS, holds no unique data, so that a change costs nothing. */
+  /**
+   * Whether a daemon that Ceph does not report up, such as an MDS, holds no unique data, so that a
+   * change costs nothing.
+   */
   readonly changesIdle?: boolean;
 }
 
@@ -144,7 +159,8 @@ export function decideRollout(
       fate === "make" || (isAway(state) && fate !== "ask" && fate !== "askFirst"),
   );
   const first = of("askFirst");
-  // behind a daemon that has failed for good, their turn would never come, not even for the rollback that mends them
+  // behind a daemon that has failed for good, their turn would never come, not even for the
+  // rollback that mends them
   const isStalled = fated.some(({ state, fate }) => fate === "await" && isTroubled(state));
   const overdue = isStalled
     ? fated.flatMap(({ state, fate }) => (fate === "last" && isTroubled(state) ? state.daemon : []))
@@ -164,7 +180,9 @@ export function isChanged({ lacks }: DaemonState): boolean {
   return lacks === "nothing" || lacks === "labels";
 }
 
-/** Whether a change is known to work for daemons with the same key: one of them has it and is back. */
+/**
+ * Whether a change is known to work for daemons with the same key: one of them has it and is back.
+ */
 export function isProven(alike: readonly DaemonState[]): boolean {
   return alike.some((each) => isChanged(each) && each.isBack);
 }

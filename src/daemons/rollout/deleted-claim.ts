@@ -7,8 +7,8 @@ import {
 import type { Trouble } from "../diagnosis/trouble.ts";
 
 /**
- * The trouble of a daemon whose claim a user has deleted; undefined without one. Only its Pod still keeps that claim, so a restart would
- * destroy the volume.
+ * The trouble of a daemon whose claim a user has deleted; undefined without one. Only its Pod still
+ * keeps that claim, so a restart would destroy the volume.
  */
 export async function deletedClaimTrouble(
   live: KubeReader,

@@ -7,7 +7,9 @@ import { doNotReconcileLabel } from "../labels.ts";
 import type { Held } from "./hold.ts";
 import type { Progress } from "./roll-out.ts";
 
-/** `osd.3 waits: osd.2 is not back yet`; `sayOwn` renders the reasons that are specific to the kind. */
+/**
+ * `osd.3 waits: osd.2 is not back yet`; `sayOwn` renders the reasons that are specific to the kind.
+ */
 export function sayHold<Own>({ daemon, why }: Held<Own>, sayOwn: (why: Own) => string): string {
   return `${daemon} waits: ${sayReason(why, sayOwn)}`;
 }

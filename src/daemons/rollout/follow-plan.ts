@@ -4,8 +4,8 @@ import { behindOf, imagesFor, isUpdate, type VersionPlan } from "../image/plan-v
 import type { RolloutOptions } from "./roll-out.ts";
 
 /**
- * The options with which the roll-out of one type follows the plan. `image` is the target image, `mayChange` whether it is the type's turn,
- * and `versions` the answer of `ceph versions`.
+ * The options with which the roll-out of one type follows the plan. `image` is the target image,
+ * `mayChange` whether it is the type's turn, and `versions` the answer of `ceph versions`.
  */
 export function followPlan(
   plan: VersionPlan,

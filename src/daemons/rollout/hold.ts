@@ -2,18 +2,24 @@ import type { FitFields, UnfitNode } from "../diagnosis/say-misfit.ts";
 import type { BehindReason } from "../image/plan-versions.ts";
 
 /**
- * Why a pending change of a daemon has to wait. `Own` is the reason specific to its kind: why a daemon of this type must not be stopped.
+ * Why a pending change of a daemon has to wait. `Own` is the reason specific to its kind: why a
+ * daemon of this type must not be stopped.
  */
 export type HoldReason<Own> =
   /** Daemons that update before its type have not finished. */
   | { readonly type: "notItsTurn" }
   /** Another daemon is not back yet. */
   | { readonly type: "awaits"; readonly daemon: string }
-  /** An object on which the decision depends has changed in the API server since the pass read it. */
+  /**
+   * An object on which the decision depends has changed in the API server since the pass read it.
+   */
   | { readonly type: "justChanged" }
   /** No change is left to apply, but the type has not reached the target version. */
   | { readonly type: "behind"; readonly why: BehindReason }
-  /** No node takes its new Pod now. `hostname`: the node to which it is bound; that one is gone if `nodes` is empty. */
+  /**
+   * No node takes its new Pod now. `hostname`: the node to which it is bound; that one is gone if
+   * `nodes` is empty.
+   */
   | {
       readonly type: "noNode";
       readonly hostname: string | undefined;

@@ -1,12 +1,15 @@
 import type { Deployment } from "../../kube/index.ts";
 import { isSettled } from "../pod/pods.ts";
 
-/** Milliseconds after which a daemon that has not come back may be lost, so that no other type waits for it. */
+/**
+ * Milliseconds after which a daemon that has not come back may be lost, so that no other type waits
+ * for it.
+ */
 const patienceMs = 300_000;
 
 /**
- * Whether a daemon's Pod is being replaced, or was replaced within 5 minutes and is not available yet. False for a Deployment that is scaled
- * to 0. `now` is in milliseconds since 1970.
+ * Whether a daemon's Pod is being replaced, or was replaced within 5 minutes and is not available
+ * yet. False for a Deployment that is scaled to 0. `now` is in milliseconds since 1970.
  */
 export function isReturning(deployment: Deployment, now: number): boolean {
   const { metadata, spec, status } = deployment;

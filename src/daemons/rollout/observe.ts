@@ -11,7 +11,10 @@ import { type Lack, lackOf } from "./lack.ts";
 export interface BuiltDaemon {
   /** `mon.a`, `osd.3` */
   readonly daemon: string;
-  /** The same as `found` if that lacks nothing: a pass then holds no second Deployment for each of thousands of OSDs. */
+  /**
+   * The same as `found` if that lacks nothing: a pass then holds no second Deployment for each of
+   * thousands of OSDs.
+   */
   readonly wanted: Named<Deployment>;
   readonly found: Stored<Deployment> | undefined;
   readonly lacks: Lack;
@@ -44,7 +47,10 @@ export interface DaemonFacts {
   readonly type: DaemonType;
   /** Whether Ceph reports the daemon up. Ceph knows this before Kubernetes has run its probes. */
   readonly serves: (daemon: string) => boolean;
-  /** Whether a daemon that is up has no transition in progress, such as taking over a rank; true for all if absent. */
+  /**
+   * Whether a daemon that is up has no transition in progress, such as taking over a rank; true for
+   * all if absent.
+   */
   readonly isSteady?: (daemon: string) => boolean;
   /** Whether it must be back before another daemon is stopped; true for all if absent. */
   readonly isAwaited?: (daemon: string) => boolean;
@@ -91,10 +97,12 @@ export function statesOf(
     const isReplaced = own.some(
       ({ metadata: { deletionTimestamp: end } }) => end !== undefined && Date.parse(end) > now,
     );
-    // a change fixes neither a lost node nor a Pod that is stuck terminating: both stay out of the diagnosis
+    // a change fixes neither a lost node nor a Pod that is stuck terminating: both stay out of the
+    // diagnosis
     const staying = own.filter(({ metadata }) => metadata.deletionTimestamp === undefined);
-    // a ready Pod has no trouble, whatever terminated it before: during an election Ceph reports no mon, although each may serve
-    // of several Pods, each counts: the next change may repair a roll-out that is stuck
+    // a ready Pod has no trouble, whatever terminated it before: during an election Ceph reports no
+    // mon, although each may serve of several Pods, each counts: the next change may repair a
+    // roll-out that is stuck
     const judged = isRolling(found) ? staying.filter((pod) => !isReady(pod)) : staying;
     const isFine = isBack || (!isScaledDown && (isReplaced || judged.some(isReady)));
     const trouble = isFine

@@ -14,9 +14,10 @@ import type { Trouble } from "../diagnosis/trouble.ts";
 import { applier } from "../names.ts";
 
 /**
- * Why the API server would refuse the Pod of a wanted Deployment, which it accepts without such a check: its PriorityClass does not exist,
- * or a LimitRange, a quota or a policy forbids it. `present` is the Pod that it replaces. Undefined if the API server would accept it, or
- * does not tell. This is a dry run: it creates nothing.
+ * Why the API server would refuse the Pod of a wanted Deployment, which it accepts without such a
+ * check: its PriorityClass does not exist, or a LimitRange, a quota or a policy forbids it.
+ * `present` is the Pod that it replaces. Undefined if the API server would accept it, or does not
+ * tell. This is a dry run: it creates nothing.
  */
 export async function podRefusal(
   kube: Pick<Kube, "apply">,
@@ -28,7 +29,8 @@ export async function podRefusal(
 ): Promise<string | undefined> {
   const why = await tryPod(kube, wanted, present);
   if (why === undefined || fitsQuotaWithout(why, present)) return undefined;
-  // a policy that also refuses the Pod that runs may concern the operator, who asks here, and not the ReplicaSet
+  // a policy that also refuses the Pod that runs may concern the operator, who asks here, and not
+  // the ReplicaSet
   if (
     !forAnyone.test(why) &&
     (found === undefined || (await tryPod(kube, found, present)) !== undefined)

@@ -8,9 +8,14 @@ import type { BuiltDaemon } from "./observe.ts";
 
 /** Why no node would take the Pod that a daemon gets with its pending change. */
 export type RestartBlocker =
-  /** The Pod's own rules or requests exclude every node: a user has to change the spec or the nodes. */
+  /**
+   * The Pod's own rules or requests exclude every node: a user has to change the spec or the nodes.
+   */
   | { readonly type: "spec"; readonly nodes: readonly UnfitNode[] }
-  /** The nodes that would take it are cordoned, tainted or not ready. `hostname`: the node to which it is bound, which may be gone. */
+  /**
+   * The nodes that would take it are cordoned, tainted or not ready. `hostname`: the node to which
+   * it is bound, which may be gone.
+   */
   | {
       readonly type: "nodes";
       readonly hostname: string | undefined;
@@ -26,8 +31,9 @@ interface Asked {
 }
 
 /**
- * The daemons with a pending change of their Pods that could not start afterwards. One that does not run counts only if its present Pod
- * could start: then the change would keep it from coming back.
+ * The daemons with a pending change of their Pods that could not start afterwards. One that does
+ * not run counts only if its present Pod could start: then the change would keep it from coming
+ * back.
  */
 export async function restartBlockers(
   { kube, live }: { readonly kube: StoredReader; readonly live: StoredReader },
@@ -78,7 +84,10 @@ function blockersAmong(
   return blockers;
 }
 
-/** The reason for each node that the node selector allows; undefined if one of them would take the Deployment's Pod. */
+/**
+ * The reason for each node that the node selector allows; undefined if one of them would take the
+ * Deployment's Pod.
+ */
 function unfitNodes(
   fit: PodFit,
   { spec }: Deployment,

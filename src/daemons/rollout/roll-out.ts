@@ -54,13 +54,19 @@ export interface WantedDaemon {
   readonly build: (image: BuiltImage) => Named<Deployment>;
 }
 
-/** A Deployment before and after the API server has accepted its change; `found` is undefined for a new one. */
+/**
+ * A Deployment before and after the API server has accepted its change; `found` is undefined for a
+ * new one.
+ */
 export interface DeploymentChange {
   readonly found: Deployment | undefined;
   readonly applied: Deployment;
 }
 
-/** Progress of a change: `done` of `of` daemons; `label` is the version of an update, as in labels of Deployments: `20.2.4-0`. */
+/**
+ * Progress of a change: `done` of `of` daemons; `label` is the version of an update, as in labels
+ * of Deployments: `20.2.4-0`.
+ */
 export interface Progress {
   readonly done: number;
   readonly of: number;
@@ -68,12 +74,18 @@ export interface Progress {
 }
 
 export interface Rollout<Own> {
-  /** Daemons that are being created, changed or brought back, in the given order; empty when all are as wanted. */
+  /**
+   * Daemons that are being created, changed or brought back, in the given order; empty when all are
+   * as wanted.
+   */
   readonly pending: readonly string[];
   /** Those of them that are starting or stopping, or that this pass changed. */
   readonly moving: readonly string[];
   readonly held?: Held<Own>;
-  /** Deployments that stay as they are, because the API server rejects them or their new Pods could not start; absent without any. */
+  /**
+   * Deployments that stay as they are, because the API server rejects them or their new Pods could
+   * not start; absent without any.
+   */
   readonly rejected?: readonly Troubled[];
   /** Those of `rejected` whose new Pods no node would take; absent without any. */
   readonly unfit?: readonly Troubled[];
@@ -81,7 +93,10 @@ export interface Rollout<Own> {
   readonly progress?: Progress;
 }
 
-/** Which daemons with a pending change may be stopped now. If none may, `held` names the first one. `isRefused`: Ceph refuses it. */
+/**
+ * Which daemons with a pending change may be stopped now. If none may, `held` names the first one.
+ * `isRefused`: Ceph refuses it.
+ */
 export type StopChoice<Own> =
   | { readonly stop: readonly string[] }
   | {
@@ -110,15 +125,19 @@ export interface RolloutOptions<Own> extends Omit<DaemonFacts, "asGiven" | "isRe
   /** Whether all daemons that update before this type have finished. */
   readonly mayChange: boolean;
   /**
-   * Whether the objects on which the roll-out depends are unchanged in the API server since the pass read them. Called before anything is
-   * created or changed. If absent, the roll-out lists the Deployments of its type before it creates one or stops a daemon.
+   * Whether the objects on which the roll-out depends are unchanged in the API server since the
+   * pass read them. Called before anything is created or changed. If absent, the roll-out lists the
+   * Deployments of its type before it creates one or stops a daemon.
    */
   readonly asSeen?: () => Promise<boolean>;
   /** Runs just before a daemon's Deployment is created or changed. */
   readonly prepare?: (daemon: string) => Promise<void>;
   /** Runs just afterwards, while Kubernetes replaces the daemon's Pod. */
   readonly afterChange?: (daemon: string, change: DeploymentChange) => Promise<void>;
-  /** Why the next daemon must not be stopped; undefined if it may. Use `choose` if several may be stopped together. */
+  /**
+   * Why the next daemon must not be stopped; undefined if it may. Use `choose` if several may be
+   * stopped together.
+   */
   readonly mayStop?: (daemon: string) => Promise<Own | undefined>;
   readonly choose?: (
     candidates: readonly string[],
@@ -127,12 +146,14 @@ export interface RolloutOptions<Own> extends Omit<DaemonFacts, "asGiven" | "isRe
 }
 
 /**
- * Brings Deployments to their wanted state. A missing one is created at once. One that does not run is changed at once if that may fix it.
- * One that runs is stopped only if all others are back, `mayChange` is true and Ceph agrees. Each daemon keeps its image until it is its
- * type's turn. Daemons in `unmanaged` are neither created nor changed.
+ * Brings Deployments to their wanted state. A missing one is created at once. One that does not run
+ * is changed at once if that may fix it. One that runs is stopped only if all others are back,
+ * `mayChange` is true and Ceph agrees. Each daemon keeps its image until it is its type's turn.
+ * Daemons in `unmanaged` are neither created nor changed.
  *
- * If the API server rejects a Deployment, or an admission webhook reverts its change, it stays as it was. This does not hold up other
- * daemons: the next one has its turn in the same pass. The same holds if no node would take its new Pod, or the API server would refuse it.
+ * If the API server rejects a Deployment, or an admission webhook reverts its change, it stays as
+ * it was. This does not hold up other daemons: the next one has its turn in the same pass. The same
+ * holds if no node would take its new Pod, or the API server would refuse it.
  */
 export async function rollOut<Own>(
   world: RolloutWorld,
@@ -157,8 +178,8 @@ interface Unmoved {
 }
 
 /**
- * After this many rejections of the same change, this pass does not try the other daemons that get it: each attempt costs questions to Ceph
- * and to the API server.
+ * After this many rejections of the same change, this pass does not try the other daemons that get
+ * it: each attempt costs questions to Ceph and to the API server.
  */
 const mostRejections = 3;
 
@@ -217,7 +238,8 @@ async function takeTurn<Own>(
     (await keepDeletedClaims(act, among(managed, decision.cure), unmoved))
   )
     return result();
-  // a pass that looked for all missing Deployments first might reach its time limit before it creates one, and so might the next
+  // a pass that looked for all missing Deployments first might reach its time limit before it
+  // creates one, and so might the next
   const missing = new Set(options.asSeen === undefined ? decision.make : []);
   for (const some of portionsOf(atOnce)) {
     const unsure = some.filter((daemon) => missing.has(daemon));
@@ -281,8 +303,9 @@ function unfitOf(
 }
 
 /**
- * Whether the API server would refuse the new Pod of one of these daemons, which is then recorded. Asks only about a change that no daemon has
- * proven yet, and only for a daemon that has a Pod to lose.
+ * Whether the API server would refuse the new Pod of one of these daemons, which is then recorded.
+ * Asks only about a change that no daemon has proven yet, and only for a daemon that has a Pod to
+ * lose.
  */
 async function refusesPod(
   { pods }: RolloutWorld,
@@ -352,7 +375,9 @@ async function applyOne(
   rejected.set(daemon, { object: `Deployment ${wanted.metadata.name}`, trouble });
 }
 
-/** Whether the API server has rejected a daemon's Deployment, or the same change of several others. */
+/**
+ * Whether the API server has rejected a daemon's Deployment, or the same change of several others.
+ */
 function isRejectedBy(
   managed: readonly BuiltDaemon[],
   rejected: ReadonlyMap<string, Troubled>,
@@ -400,8 +425,9 @@ function pendingOf(
 }
 
 /**
- * The daemons whose Deployments are missing in the API server, too, and not only in the operator's cache. An existing Deployment without
- * the labels by which the operator finds it gets them back; the next pass sees it.
+ * The daemons whose Deployments are missing in the API server, too, and not only in the operator's
+ * cache. An existing Deployment without the labels by which the operator finds it gets them back;
+ * the next pass sees it.
  */
 async function goneIndeed(
   act: RolloutAct,
@@ -433,7 +459,10 @@ async function makeFindable(
   });
 }
 
-/** Whether the Deployments of this type are unchanged in the API server: a daemon whose Deployment changed meanwhile is stopping. */
+/**
+ * Whether the Deployments of this type are unchanged in the API server: a daemon whose Deployment
+ * changed meanwhile is stopping.
+ */
 async function areAsSeen(
   { context: { namespace } }: RolloutWorld,
   { live }: RolloutAct,

@@ -18,7 +18,10 @@ const encode = (fields: Record<string, string>) =>
 const read = (secret: Secret | undefined, field: string): string =>
   atob(secret?.data?.[field] ?? "");
 
-/** The pattern of cert-manager: in a chain of kinds, each learns from a condition whether the next one is done. */
+/**
+ * The pattern of cert-manager: in a chain of kinds, each learns from a condition whether the next
+ * one is done.
+ */
 export function certificates(query: Query = (_name, work) => work()): Operator {
   return defineOperator("certificates", (manager) => {
     manager

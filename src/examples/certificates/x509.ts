@@ -10,7 +10,10 @@ import { TerminalError } from "jackdaw/runtime";
 
 const algorithm = { name: "ECDSA", namedCurve: "P-256", hash: "SHA-256" } as const;
 
-/** A new private key. Keys, requests and certificates are in PEM format, and times in milliseconds since 1970. */
+/**
+ * A new private key. Keys, requests and certificates are in PEM format, and times in milliseconds
+ * since 1970.
+ */
 export function createKey(): string {
   return generateKeyPairSync("ec", algorithm)
     .privateKey.export({ type: "pkcs8", format: "pem" })

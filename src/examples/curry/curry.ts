@@ -1,4 +1,5 @@
-// The conditions pattern: each pass looks into the pot, says what it sees as conditions, and chooses one action from them alone.
+// The conditions pattern: each pass looks into the pot, says what it sees as conditions, and
+// chooses one action from them alone.
 import { ConfigMap } from "jackdaw/kube";
 import {
   defineOperator,
@@ -47,12 +48,18 @@ function ingredientsOf({ servings }: Curry["spec"]) {
   };
 }
 
-/** Milliseconds that the pot has yet to simmer; NaN if it is not on the heat. The pot has the time, so a restart loses nothing. */
+/**
+ * Milliseconds that the pot has yet to simmer; NaN if it is not on the heat. The pot has the time,
+ * so a restart loses nothing.
+ */
 function simmerMs({ simmerSeconds }: Curry["spec"], pot: Pot, now: number): number {
   return Date.parse(pot["onHeatSince"] ?? "") + simmerSeconds * 1000 - now;
 }
 
-/** The conditions come from the pot, never from the last status: a user may have emptied the pot since. */
+/**
+ * The conditions come from the pot, never from the last status: a user may have emptied the pot
+ * since.
+ */
 export function observe(spec: Curry["spec"], pot: Pot, now: number): Conditions {
   const wanted = ingredientsOf(spec);
   const has = (name: keyof typeof wanted) => pot[name] === wanted[name];

@@ -10,7 +10,10 @@ const checkOut =
 const buildAndPush =
   'buildah build --tag "$IMAGE" /source && buildah push --tls-verify="$TLS_VERIFY" "$IMAGE"';
 
-/** The Job that builds a commit's Containerfile or Dockerfile without privileges, and pushes the image. */
+/**
+ * The Job that builds a commit's Containerfile or Dockerfile without privileges, and pushes the
+ * image.
+ */
 export function buildJob(
   name: string,
   { repository, revision, image, insecure }: Build["spec"],

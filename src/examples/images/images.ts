@@ -12,7 +12,10 @@ import { buildJob } from "./build-job.ts";
 import { Build, Check, Ensure, Image } from "./kinds.ts";
 import type { Remotes } from "./remotes.ts";
 
-/** The pattern of child resources: each kind has one task and one condition, and a step of the workflow is an object. */
+/**
+ * The pattern of child resources: each kind has one task and one condition, and a step of the
+ * workflow is an object.
+ */
 export function images(remotes: Remotes): Operator {
   return defineOperator("images", (manager) => {
     manager
@@ -51,7 +54,8 @@ function reconcileImage(remotes: Remotes): ReconcileFunction<Image> {
         message: `${repository} has no branch ${branch}.`,
       });
     const wanted = { repository, revision, image, insecure };
-    // the name follows from the content, so no pass creates a second Ensure for it; a Job's name has at most 63 characters
+    // the name follows from the content, so no pass creates a second Ensure for it; a Job's name
+    // has at most 63 characters
     const hash = createHash("sha256")
       .update(JSON.stringify([metadata.name, wanted]))
       .digest("hex");

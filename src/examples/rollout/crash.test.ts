@@ -68,7 +68,9 @@ crashTest({
   workloads: [created, updated, rolledBack, lost, deleted],
 });
 
-/** The plans that fail for a Rollout controller with a bug. `seed` is called in each new process. */
+/**
+ * The plans that fail for a Rollout controller with a bug. `seed` is called in each new process.
+ */
 async function failingPlans(
   seed: () => ReconcileFunction<Rollout>,
   workload: Workload,

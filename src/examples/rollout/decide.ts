@@ -14,7 +14,10 @@ export type Step =
   | { readonly type: "wait" | "delete"; readonly set: SetView }
   | { readonly type: "scale"; readonly set: SetView; readonly size: number };
 
-/** The next step. During an update, there is at most one Pod more than wanted, and a ready Pod stops only if all are ready. */
+/**
+ * The next step. During an update, there is at most one Pod more than wanted, and a ready Pod stops
+ * only if all are ready.
+ */
 export function decide(wanted: number, newest: SetView, older: readonly SetView[]): Step {
   const all = [newest, ...older];
   const unobserved = all.find(({ isObserved }) => !isObserved);

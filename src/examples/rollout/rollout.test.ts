@@ -13,7 +13,10 @@ import { Rollout, rollout } from "./rollout.ts";
 
 const key = { namespace: "default", name: "web" };
 
-/** A Rollout of three Pods after 10 s. A Pod is ready 2 s after its start, and never if its image is `typo`. */
+/**
+ * A Rollout of three Pods after 10 s. A Pod is ready 2 s after its start, and never if its image is
+ * `typo`.
+ */
 async function begin(image = "web:1") {
   const clock = createVirtualClock();
   const kube = asStored(createFakeKube({ now: () => clock.now() }));

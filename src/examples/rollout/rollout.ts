@@ -1,4 +1,5 @@
-// The Deployment pattern: a Rollout only counts. ReplicaSets keep the Pods running, and their sizes say how far the roll-out has come.
+// The Deployment pattern: a Rollout only counts. ReplicaSets keep the Pods running, and their sizes
+// say how far the roll-out has come.
 import { createHash } from "node:crypto";
 import { keyOf, ReplicaSet, type Stored } from "jackdaw/kube";
 import {
@@ -28,7 +29,10 @@ export const Rollout = defineResource({
 });
 export type Rollout = ObjectOf<typeof Rollout>;
 
-/** The ReplicaSet for the present spec, without Pods. Its name has a hash of the template, so each pass finds it again. */
+/**
+ * The ReplicaSet for the present spec, without Pods. Its name has a hash of the template, so each
+ * pass finds it again.
+ */
 function emptySetOf({
   metadata: { name },
   spec: { image, command },

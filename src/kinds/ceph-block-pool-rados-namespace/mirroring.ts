@@ -43,8 +43,9 @@ const poolOf = async ({ object, namespace }: World, { kube }: Act) =>
   );
 
 /**
- * Enables or disables the mirroring of a namespace that exists. Finds the fields of the status. Of several objects with one namespace, the
- * oldest one with `mirroring` decides. Asks Ceph nothing unless the object or its pool is mirrored.
+ * Enables or disables the mirroring of a namespace that exists. Finds the fields of the status. Of
+ * several objects with one namespace, the oldest one with `mirroring` decides. Asks Ceph nothing
+ * unless the object or its pool is mirrored.
  */
 export function ensureMirroring(world: World, act: Act): Promise<StepResult<MirrorStatus>> {
   const { object, namespace } = world;
@@ -108,7 +109,10 @@ async function enable(world: World, act: Act): Promise<StepResult<MirrorStatus>>
   });
 }
 
-/** Ceph changes the remote namespace only while nothing is mirrored. Returns the outcome if that is not possible. */
+/**
+ * Ceph changes the remote namespace only while nothing is mirrored. Returns the outcome if that is
+ * not possible.
+ */
 async function moveRemote(
   { object }: World,
   act: Act,
@@ -134,8 +138,8 @@ async function moveRemote(
 }
 
 /**
- * Disables the mirroring of a namespace whose pool the operator mirrors, unless it has mirrored images. That of the default namespace
- * is the pool's.
+ * Disables the mirroring of a namespace whose pool the operator mirrors, unless it has mirrored
+ * images. That of the default namespace is the pool's.
  */
 export async function stopMirroring(world: World, act: Act): Promise<StepOutcome<NamespaceReason>> {
   const { ceph, kube } = act;

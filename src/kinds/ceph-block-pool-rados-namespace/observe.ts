@@ -23,7 +23,9 @@ export type View =
   /** `incomplete`: a client stopped while it created or removed the namespace. */
   | { readonly state: "missing" | "incomplete" | "complete" };
 
-/** Queries Ceph for the pool and the namespace. The default namespace of a pool is always complete. */
+/**
+ * Queries Ceph for the pool and the namespace. The default namespace of a pool is always complete.
+ */
 export async function look({ object }: World, { ceph }: Act): Promise<View> {
   const place = placeOf(object);
   const pool = (await poolDetails(ceph)).find(({ pool_name }) => pool_name === place.pool);

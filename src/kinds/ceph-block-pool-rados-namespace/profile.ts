@@ -16,8 +16,8 @@ import type { Act } from "../../reconcile/pass/pass.ts";
 import type { World } from "./observe.ts";
 
 /**
- * Ensures the ClientProfile with which the CSI drivers create images in the namespace. Objects for the same namespace and with the same
- * clusterID share one, which names the oldest of them.
+ * Ensures the ClientProfile with which the CSI drivers create images in the namespace. Objects for
+ * the same namespace and with the same clusterID share one, which names the oldest of them.
  */
 export async function ensureProfile(
   { object, namespace, operatorNamespace }: World,

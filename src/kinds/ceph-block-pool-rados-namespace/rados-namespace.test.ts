@@ -62,7 +62,10 @@ describe("a CephBlockPoolRadosNamespace", () => {
     await world.kube.delete(CephBlockPoolRadosNamespace, { namespace, name });
     await world.settle();
   };
-  /** Puts two images, one of them with a snapshot, another one in the trash, and a group into the namespace. */
+  /**
+   * Puts two images, one of them with a snapshot, another one in the trash, and a group into the
+   * namespace.
+   */
   const fill = () => {
     world.ceph.setObject(
       "images",

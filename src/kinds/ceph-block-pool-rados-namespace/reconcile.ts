@@ -25,8 +25,8 @@ import { ensureProfile } from "./profile.ts";
 import type { NamespaceReason } from "./reasons.ts";
 
 /**
- * Runs all steps in order: the RADOS namespace, its ClientProfile for the CSI drivers, and its mirroring. Several objects may share a
- * namespace.
+ * Runs all steps in order: the RADOS namespace, its ClientProfile for the CSI drivers, and its
+ * mirroring. Several objects may share a namespace.
  */
 export async function reconcileNamespace(
   world: World,
@@ -43,7 +43,10 @@ export async function reconcileNamespace(
   return { info: { clusterID }, ...mirroring?.found };
 }
 
-/** In an external cluster the namespace is its admin's, and the imported key may not even read it: only the ClientProfile is left. */
+/**
+ * In an external cluster the namespace is its admin's, and the imported key may not even read it:
+ * only the ClientProfile is left.
+ */
 export async function referToNamespace(
   world: World,
   act: Act,

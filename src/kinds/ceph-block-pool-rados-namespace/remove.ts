@@ -46,7 +46,10 @@ export async function removeNamespace(world: World, act: Act): Promise<Outcome> 
   return outcome;
 }
 
-/** Removes the namespace from the pool. Ceph refuses that while it contains images; with forced deletion, they are deleted first. */
+/**
+ * Removes the namespace from the pool. Ceph refuses that while it contains images; with forced
+ * deletion, they are deleted first.
+ */
 async function removeFromCeph(world: World, act: Act): Promise<Outcome> {
   const { object, now } = world;
   const place = placeOf(object);
@@ -92,7 +95,10 @@ async function removeFromCeph(world: World, act: Act): Promise<Outcome> {
   }
 }
 
-/** Undefined unless the namespace ends only with its pool: the default namespace, and each one of a pool that is deleted with its contents. */
+/**
+ * Undefined unless the namespace ends only with its pool: the default namespace, and each one of a
+ * pool that is deleted with its contents.
+ */
 async function whyThePools(
   { object, namespace }: World,
   { live }: Act,

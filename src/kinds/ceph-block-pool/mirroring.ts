@@ -52,12 +52,17 @@ import { sayProblems } from "../../reconcile/status/say-problems.ts";
 
 type World = ChildWorld<CephBlockPool>;
 
-/** The user with which the daemons of all peers read from this cluster; librbd creates the same one. */
+/**
+ * The user with which the daemons of all peers read from this cluster; librbd creates the same one.
+ */
 const peerUser = "rbd-mirror-peer";
 
 const placeOfPool = ({ object }: World) => ({ pool: poolNameOf(object), namespace: "" });
 
-/** Enables or disables the mirroring of a pool that exists. Finds the fields of the status. Asks Ceph nothing about a pool without mirroring. */
+/**
+ * Enables or disables the mirroring of a pool that exists. Finds the fields of the status. Asks
+ * Ceph nothing about a pool without mirroring.
+ */
 export function ensureMirroring(world: World, act: Act): Promise<StepResult<MirrorStatus>> {
   const { object } = world;
   return withRefusals(async () => {
@@ -140,7 +145,9 @@ async function changeMode(
     : permit;
 }
 
-/** Whether a CephBlockPoolRadosNamespace sets the mode and the schedules of the pool's own images. */
+/**
+ * Whether a CephBlockPoolRadosNamespace sets the mode and the schedules of the pool's own images.
+ */
 async function hasMirroredDefaultNamespace(
   { object, namespace }: World,
   { kube }: Act,
@@ -153,7 +160,10 @@ async function hasMirroredDefaultNamespace(
   );
 }
 
-/** The token follows the key and the mons. It is valid for all pools, so the CephCluster gets it too, under Rook's name. */
+/**
+ * The token follows the key and the mons. It is valid for all pools, so the CephCluster gets it
+ * too, under Rook's name.
+ */
 async function ensureToken(world: World, act: Act): Promise<StepResult> {
   const { object, namespace } = world;
   const entity = `client.${peerUser}`;
@@ -216,7 +226,10 @@ async function disable(world: World, act: Act): Promise<StepOutcome<string>> {
   return done;
 }
 
-/** Removes the peers of a pool that is about to be deleted: the mons would keep their keys. The peers keep their copies. */
+/**
+ * Removes the peers of a pool that is about to be deleted: the mons would keep their keys. The
+ * peers keep their copies.
+ */
 export async function forgetPeers(
   world: World,
   act: Act,

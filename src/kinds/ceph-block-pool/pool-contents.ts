@@ -7,7 +7,10 @@ import { sayUncounted } from "../../pools/say-uncounted.ts";
 import { whyUncounted } from "../../pools/why-uncounted.ts";
 import type { Dependents } from "../../reconcile/deletion/dependents.ts";
 
-/** Objects in which RBD and its CSI driver store their metadata. They stay in a pool after its last image is deleted. */
+/**
+ * Objects in which RBD and its CSI driver store their metadata. They stay in a pool after its last
+ * image is deleted.
+ */
 const books: readonly string[] = [
   ...[
     "rbd_directory",
@@ -27,13 +30,16 @@ const books: readonly string[] = [
   ...["csi.volumes.default", "csi.snaps.default", "csi.groups.default"],
 ];
 
-/** Upper bound in bytes for RBD's metadata object in an erasure coded pool, which takes one stripe. */
+/**
+ * Upper bound in bytes for RBD's metadata object in an erasure coded pool, which takes one stripe.
+ */
 const bookBytes = 65_536;
 
 /**
- * Finds the user data in a pool: RBD images, images in the trash, RADOS namespaces and all other objects. Returns an empty list for an
- * empty pool. Images come from RBD's own directory, so that new ones count at once; the count of other objects comes from the mgr and is
- * some seconds old. Objects that no OSD serves or that the mgr cannot have counted are reported too.
+ * Finds the user data in a pool: RBD images, images in the trash, RADOS namespaces and all other
+ * objects. Returns an empty list for an empty pool. Images come from RBD's own directory, so that
+ * new ones count at once; the count of other objects comes from the mgr and is some seconds old.
+ * Objects that no OSD serves or that the mgr cannot have counted are reported too.
  */
 export async function poolContents(
   pass: { readonly ceph: Ceph; readonly status: CephStatus },
@@ -52,7 +58,8 @@ export async function poolContents(
   if (pool.type === 3)
     return others(objects - (why === undefined && hasOnlyItsBook(pool, objects, stored) ? 1 : 0));
   const found = new Map<string, readonly string[]>();
-  // the lists of images come first; the other metadata objects matter only for the count, and only if there are objects
+  // the lists of images come first; the other metadata objects matter only for the count, and only
+  // if there are objects
   try {
     for (const book of objects > 0 ? books : books.slice(0, 5)) {
       const keys = await omapKeys(ceph, name, book);
@@ -78,8 +85,9 @@ export async function poolContents(
 }
 
 /**
- * An erasure coded pool contains the data of images that another pool lists, and one small object, `rbd_info`. RBD creates it before the
- * first image and never deletes it. It cannot be looked up by name, because it has no omap.
+ * An erasure coded pool contains the data of images that another pool lists, and one small object,
+ * `rbd_info`. RBD creates it before the first image and never deletes it. It cannot be looked up by
+ * name, because it has no omap.
  */
 function hasOnlyItsBook(
   { application_metadata }: PoolDetail,

@@ -6,7 +6,10 @@ import type { StoredReader } from "../../kube/index.ts";
 import { type Dependents, dependentObjects } from "../../reconcile/deletion/dependents.ts";
 import { namedPools } from "../../rgw/placements.ts";
 
-/** The object stores, zones, NFS clusters and NVMe-oF gateways that keep their data in a pool. They need it also while it is empty. */
+/**
+ * The object stores, zones, NFS clusters and NVMe-oF gateways that keep their data in a pool. They
+ * need it also while it is empty.
+ */
 export async function servicesOn(
   live: StoredReader,
   namespace: string,

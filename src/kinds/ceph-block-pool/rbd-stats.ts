@@ -10,8 +10,9 @@ import { byImageMetrics, byPoolName } from "./indexes.ts";
 const option = "mgr/prometheus/rbd_stats_pools";
 
 /**
- * Updates the option, which all pools share, to match the CephBlockPools of the namespace. Entries for pools without a CephBlockPool stay,
- * and so does an option that the CephCluster's cephConfig sets.
+ * Updates the option, which all pools share, to match the CephBlockPools of the namespace. Entries
+ * for pools without a CephBlockPool stay, and so does an option that the CephCluster's cephConfig
+ * sets.
  */
 export async function rbdStats(
   world: ChildWorld<CephBlockPool>,
@@ -41,7 +42,10 @@ export async function rbdStats(
   return done;
 }
 
-/** The CephBlockPools on which `wantedNames` depends: those that ask for metrics, and those of the other pools in the option. */
+/**
+ * The CephBlockPools on which `wantedNames` depends: those that ask for metrics, and those of the
+ * other pools in the option.
+ */
 async function poolsThatMatter(
   kube: KubeReader,
   namespace: string,
@@ -61,7 +65,10 @@ async function poolsThatMatter(
   return [...asking, ...named.flat()];
 }
 
-/** Pools with per-image metrics: those whose CephBlockPool asks for it, and those without a CephBlockPool. */
+/**
+ * Pools with per-image metrics: those whose CephBlockPool asks for it, and those without a
+ * CephBlockPool.
+ */
 export function wantedNames(said: readonly string[], pools: readonly CephBlockPool[]): string[] {
   const known = new Set(said.length === 0 ? [] : pools.map(poolNameOf));
   const asked = pools

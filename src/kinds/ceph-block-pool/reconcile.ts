@@ -22,7 +22,9 @@ import { rbdStats } from "./rbd-stats.ts";
 
 type World = ChildWorld<CephBlockPool>;
 
-/** Runs all steps in order: the pool with its settings, its per-image metrics, and its mirroring. */
+/**
+ * Runs all steps in order: the pool with its settings, its per-image metrics, and its mirroring.
+ */
 export async function reconcileBlockPool(
   world: World,
   act: Act,

@@ -25,7 +25,10 @@ import { poolContents } from "./pool-contents.ts";
 import { servicesOn } from "./pool-services.ts";
 import { rbdStats } from "./rbd-stats.ts";
 
-/** Removes the pool with its CRUSH rule and erasure code profile, unless the pool outlives the object. */
+/**
+ * Removes the pool with its CRUSH rule and erasure code profile, unless the pool outlives the
+ * object.
+ */
 export async function removeBlockPool(
   world: ChildWorld<CephBlockPool>,
   act: Act,
@@ -64,7 +67,10 @@ export async function removeBlockPool(
   return removePool(permit, name);
 }
 
-/** Undefined if the object has created the pool, or has adopted it: then the pool has the type and the application of its spec. */
+/**
+ * Undefined if the object has created the pool, or has adopted it: then the pool has the type and
+ * the application of its spec.
+ */
 function whyForeign(object: CephBlockPool, pool: PoolDetail | undefined): Proof | undefined {
   if (poolNameOf(object) === ".mgr")
     return { no: "the mgr stores its data there", wayOut: "it stays as long as the cluster" };

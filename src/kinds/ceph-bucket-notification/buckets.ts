@@ -19,8 +19,8 @@ export interface BucketEntries {
 }
 
 /**
- * Reads a bucket's notifications as the claim's user, so that a label gives no user more than the claim's own keys do. Undefined if the user
- * or the bucket does not exist.
+ * Reads a bucket's notifications as the claim's user, so that a label gives no user more than the
+ * claim's own keys do. Undefined if the user or the bucket does not exist.
  */
 export async function readEntries(
   ceph: Ceph,
@@ -53,7 +53,8 @@ export async function ensureEntry(
   isStale: boolean,
 ): Promise<void> {
   const { owner, bucket, entries } = found;
-  // RGW would keep the entry with the former topic, and a request cannot choose which of two to remove
+  // RGW would keep the entry with the former topic, and a request cannot choose which of two to
+  // remove
   const hasOtherTopic = entries.some(({ topicArn }) => topicArn !== wanted.topicArn);
   if (hasOtherTopic) await removeEntries(ceph, found);
   if (hasOtherTopic || isStale || !entries.some((each) => isSameNotification(each, wanted)))

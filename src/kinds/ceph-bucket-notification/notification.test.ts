@@ -45,7 +45,10 @@ async function said(
 const notifications = () => notificationsIn(world.ceph.state());
 const data = () => world.ceph.state()?.realmData?.get("my-store");
 
-/** A world in which the bucket `photos` of the namespace shop has the notification, and `videos` has none. */
+/**
+ * A world in which the bucket `photos` of the namespace shop has the notification, and `videos` has
+ * none.
+ */
 async function start(version: string): Promise<TestWorld> {
   world = await createTestWorld({
     ...options,

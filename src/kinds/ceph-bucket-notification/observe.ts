@@ -22,7 +22,10 @@ export interface Claim {
   readonly binding: Binding | undefined;
 }
 
-/** All claims of the namespace that are not being deleted, the labelled ones first. Nothing says which of the others had the label. */
+/**
+ * All claims of the namespace that are not being deleted, the labelled ones first. Nothing says
+ * which of the others had the label.
+ */
 export async function observeClaims(
   kube: KubeReader,
   { metadata: { namespace, name } }: CephBucketNotification,
@@ -44,7 +47,10 @@ export async function observeClaims(
   );
 }
 
-/** The namespace of the CephCluster with the notification's topic. Without a topic, that of a bucket on which it may still be. */
+/**
+ * The namespace of the CephCluster with the notification's topic. Without a topic, that of a bucket
+ * on which it may still be.
+ */
 export async function findClusterNamespace(
   kube: KubeReader,
   notification: CephBucketNotification,

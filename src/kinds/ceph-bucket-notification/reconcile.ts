@@ -28,7 +28,10 @@ interface Target {
   readonly isStale: boolean;
 }
 
-/** Runs all steps in order: the topic, the bucket of each labelled claim, and the buckets of the other claims. */
+/**
+ * Runs all steps in order: the topic, the bucket of each labelled claim, and the buckets of the
+ * other claims.
+ */
 export async function reconcileNotification(
   world: World,
   act: Act,
@@ -155,7 +158,8 @@ async function detach(
     const found =
       reached &&
       (await unlessRefused(readEntries(act.ceph, reached.gateway, binding, name), "AccessDenied"));
-    // an application, or a notification of another namespace, may use the same id with a topic of its own
+    // an application, or a notification of another namespace, may use the same id with a topic of
+    // its own
     if (
       found?.entries.some(({ topicArn }) =>
         topics.some((topic) => topic === topicArn.split(":").at(-1)),

@@ -7,10 +7,16 @@ export interface Login {
   readonly password: string;
 }
 
-/** Like Rook, escapes only what a URI does not allow in a login: older RGWs give it to Kafka without decoding it. */
+/**
+ * Like Rook, escapes only what a URI does not allow in a login: older RGWs give it to Kafka without
+ * decoding it.
+ */
 const escaped = (text: string) => text.replaceAll(/[^\w.~!$&'()*+,;=-]+/g, encodeURIComponent);
 
-/** The settings of a valid topic, with the same options as Rook sets. `login` replaces the one in the URI. */
+/**
+ * The settings of a valid topic, with the same options as Rook sets. `login` replaces the one in
+ * the URI.
+ */
 export function topicSettings({ spec }: CephBucketTopic, login: Login | undefined): TopicSettings {
   const { http, amqp, kafka } = spec.endpoint;
   const { uri = "", disableVerifySSL } = http ?? amqp ?? kafka ?? {};

@@ -31,7 +31,10 @@ export async function reconcileTopic(
   return { ARN: arn || undefined, secrets: given.secrets };
 }
 
-/** Only the oldest object manages a topic; otherwise one namespace could redirect the notifications of another. */
+/**
+ * Only the oldest object manages a topic; otherwise one namespace could redirect the notifications
+ * of another.
+ */
 async function checkTopicName(
   { object, name }: World,
   { kube }: Act,

@@ -2,7 +2,9 @@ import { type CephClient, secretNameOf, userOf } from "../../api/ceph-client/cep
 import type { Handout } from "../../reconcile/hand-out.ts";
 import { explainClient } from "./explain.ts";
 
-/** The type of the Secrets that Rook and this operator write for a CephClient. They have no labels. */
+/**
+ * The type of the Secrets that Rook and this operator write for a CephClient. They have no labels.
+ */
 export const secretType = "kubernetes.io/rook";
 
 /** The Secret with a user's key, with Rook's field names. */

@@ -60,7 +60,10 @@ export async function reconcileClient(
   return isDone(secret) ? { info: { secretName: secretNameOf(object) }, ...cephx } : {};
 }
 
-/** The Secrets that an operator created for the CephClient. Users may make it the owner of other Secrets, for garbage collection. */
+/**
+ * The Secrets that an operator created for the CephClient. Users may make it the owner of other
+ * Secrets, for garbage collection.
+ */
 async function ownSecrets({ namespace, owner }: World, { kube }: Act): Promise<Stored<Secret>[]> {
   return (await kube.list(Secret, { namespace, ownerUid: owner.uid })).filter(
     ({ type }) => type === secretType,
@@ -99,7 +102,10 @@ async function checkUserName(
   );
 }
 
-/** Reports an existing key whose type differs from the spec. The key stays, because its clients use it. */
+/**
+ * Reports an existing key whose type differs from the spec. The key stays, because its clients use
+ * it.
+ */
 function otherKeyType(object: CephClient, key: string): string[] {
   const [asked, is] = [keyTypeOf(object), cephxKeyType(key)];
   if (asked === undefined || is === undefined || asked === is) return [];
@@ -108,7 +114,10 @@ function otherKeyType(object: CephClient, key: string): string[] {
 
 const settingsOf = ({ spec }: CephClient) => keySettingsOf(spec.security?.cephx);
 
-/** Creates or updates the user with its capabilities, and rotates its key if that is due. Finds its key, unless Ceph cannot create one. */
+/**
+ * Creates or updates the user with its capabilities, and rotates its key if that is due. Finds its
+ * key, unless Ceph cannot create one.
+ */
 async function ensureUser(
   world: World,
   act: Act,
@@ -176,7 +185,9 @@ async function rotatable(
   return { type: decided.type, cephVersion: support.cephVersion };
 }
 
-/** Hands out the key. Secrets under former names stay, because applications may still mount them. */
+/**
+ * Hands out the key. Secrets under former names stay, because applications may still mount them.
+ */
 async function ensureSecret(world: World, act: Act, key: string): Promise<StepResult> {
   const wanted = clientSecret(world.object, key);
   const former = (await ownSecrets(world, act)).flatMap(({ metadata: { name } }) =>
@@ -189,12 +200,18 @@ async function ensureSecret(world: World, act: Act, key: string): Promise<StepRe
   };
 }
 
-/** The key type to request from Ceph, if any; or why Ceph cannot create a key of the type in the spec. */
+/**
+ * The key type to request from Ceph, if any; or why Ceph cannot create a key of the type in the
+ * spec.
+ */
 export type NewKeyType =
   | { readonly type: CephxKeyType | undefined }
   | { readonly refused: KeyTypeRefusal };
 
-/** Decides the type of a new user's key; undefined means Ceph's default. Queries Ceph only if the spec sets a type. */
+/**
+ * Decides the type of a new user's key; undefined means Ceph's default. Queries Ceph only if the
+ * spec sets a type.
+ */
 export async function newKeyType(ceph: Ceph, asked: CephxKeyType | undefined): Promise<NewKeyType> {
   if (asked === undefined) return { type: undefined };
   const allowed = (await monDump(ceph)).auth_allowed_ciphers?.map(({ name }) => name);

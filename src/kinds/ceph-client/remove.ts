@@ -20,7 +20,10 @@ import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
 
 type World = ChildWorld<CephClient>;
 
-/** Removes the user from Ceph if it is the CephClient's. Its key ends with it, whoever still has a copy. */
+/**
+ * Removes the user from Ceph if it is the CephClient's. Its key ends with it, whoever still has a
+ * copy.
+ */
 export async function removeClient(world: World, act: Act): Promise<StepOutcome<never> | Refusal> {
   const { object } = world;
   const entity = `client.${userOf(object)}`;
@@ -46,7 +49,10 @@ export async function removeClient(world: World, act: Act): Promise<StepOutcome<
   return done;
 }
 
-/** Gives the user the capabilities of the next CephClient at once, so that the key ends with that one even if it is deleted before its next pass. */
+/**
+ * Gives the user the capabilities of the next CephClient at once, so that the key ends with that
+ * one even if it is deleted before its next pass.
+ */
 async function handOver(
   { ceph }: Act,
   user: AuthEntry,
@@ -57,7 +63,10 @@ async function handOver(
     await orUndefined(authCaps(ceph, user.entity, caps), "EINVAL");
 }
 
-/** Undefined if the CephClient has managed the user: the user has its capabilities, or it has handed out the user's key. */
+/**
+ * Undefined if the CephClient has managed the user: the user has its capabilities, or it has handed
+ * out the user's key.
+ */
 async function whyForeign(
   { object, namespace, owner }: World,
   { live }: Act,

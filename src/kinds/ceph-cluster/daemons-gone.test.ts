@@ -13,7 +13,10 @@ import { clusterKind } from "./kind.ts";
 
 const devices = { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] };
 
-/** Starts a pass in which Ceph falls silent from the first command that `isFirst` accepts: as with librados, the callers wait. */
+/**
+ * Starts a pass in which Ceph falls silent from the first command that `isFirst` accepts: as with
+ * librados, the callers wait.
+ */
 function passUntilSilence(
   world: TestWorld,
   isFirst: (command: CephCommand, options: CephCommandOptions) => boolean,

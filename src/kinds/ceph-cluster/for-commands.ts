@@ -1,4 +1,5 @@
-// The rules and words of the CephCluster's topics that commands share with the operator. Only this folder may import a topic.
+// The rules and words of the CephCluster's topics that commands share with the operator. Only this
+// folder may import a topic.
 export { explainCsi, explainHowToGetDriver } from "./csi/explain.ts";
 export { leftOverFences } from "./dead-nodes/left-over.ts";
 export { type ExhaustedBudget, exhaustedBudgets, lastingMs } from "./drain/exhausted-budgets.ts";

@@ -1,7 +1,10 @@
 import type { ClusterProblem, ProblemScope } from "../../api/ceph-cluster/cluster-problem.ts";
 import { sayProblems } from "../../reconcile/status/say-problems.ts";
 
-/** What to report about the invalid fields of a CephCluster; a message is undefined if it would name no field. */
+/**
+ * What to report about the invalid fields of a CephCluster; a message is undefined if it would name
+ * no field.
+ */
 export interface SpecVerdict {
   /** Why the operator changes nothing. */
   readonly refusal: string | undefined;

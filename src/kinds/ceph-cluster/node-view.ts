@@ -2,8 +2,8 @@ import { monIpAnnotation } from "../../daemons/names.ts";
 import type { Node } from "../../kube/index.ts";
 
 /**
- * The fields of a Node on which a cluster depends: location, addresses, schedulability, readiness and boot ID. Changes to other fields,
- * which kubelets write every few seconds, trigger no pass.
+ * The fields of a Node on which a cluster depends: location, addresses, schedulability, readiness
+ * and boot ID. Changes to other fields, which kubelets write every few seconds, trigger no pass.
  */
 export function nodeView({ metadata, spec, status }: Node): unknown {
   return {

@@ -35,8 +35,9 @@ export interface Observed {
 }
 
 /**
- * Reads the world once for a pass: the cluster's objects, and Ceph's status if Ceph answers. `mayRead` is false if the operator may not
- * read the objects: then the world seems empty, and the pass must not create anything based on it.
+ * Reads the world once for a pass: the cluster's objects, and Ceph's status if Ceph answers.
+ * `mayRead` is false if the operator may not read the objects: then the world seems empty, and the
+ * pass must not create anything based on it.
  */
 export async function observe(
   deps: OperatorDependencies,
@@ -121,7 +122,10 @@ function daemonOf({ metadata: { labels = {}, name } }: Stored<Deployment>): stri
   return type === undefined || id === undefined ? name : `${type}.${id}`;
 }
 
-/** When each mon's Pod started. Includes Pods that are not ready: the quorum forms seconds before the kubelet runs the probes. */
+/**
+ * When each mon's Pod started. Includes Pods that are not ready: the quorum forms seconds before
+ * the kubelet runs the probes.
+ */
 const runningMons = ({ pods }: World): number[] =>
   pods.filter((pod) => appOf(pod) === apps.mon).flatMap((pod) => runningSince(pod) ?? []);
 
@@ -165,9 +169,11 @@ async function askCeph(
 }
 
 /**
- * How long a pass waits for Ceph's answer. While the mons form their quorum, it waits only briefly, because the quorum triggers the next
- * pass anyway. The longer the mons have been running, the longer it waits, up to 5 s: the first question of a new operator has to connect
- * first. If Kubernetes shows no majority of the mons, an answer is unlikely, and the status should say so soon.
+ * How long a pass waits for Ceph's answer. While the mons form their quorum, it waits only briefly,
+ * because the quorum triggers the next pass anyway. The longer the mons have been running, the
+ * longer it waits, up to 5 s: the first question of a new operator has to connect first. If
+ * Kubernetes shows no majority of the mons, an answer is unlikely, and the status should say so
+ * soon.
  */
 function patience({ cephPatienceMs }: OperatorDependencies, world: World): number {
   return Math.max(

@@ -20,7 +20,10 @@ import type { EventReason } from "./pass/reasons.ts";
 import type { World } from "./pass/world.ts";
 import type { ClusterFindings } from "./reconcile.ts";
 
-/** Runs every step for a cluster that is managed elsewhere (`external.enable`). The operator starts no daemon for it. */
+/**
+ * Runs every step for a cluster that is managed elsewhere (`external.enable`). The operator starts
+ * no daemon for it.
+ */
 export async function reconcileExternal(
   deps: OperatorDependencies,
   observed: Observed,
@@ -53,7 +56,10 @@ export async function reconcileExternal(
   return { seen: seen(), steps: results(), identity };
 }
 
-/** Names the fields with options of Ceph, which only the provider sets. Those for daemons get no remark: charts always fill them in. */
+/**
+ * Names the fields with options of Ceph, which only the provider sets. Those for daemons get no
+ * remark: charts always fill them in.
+ */
 function ignoredOptions({ spec }: CephCluster): string[] {
   const fields = (["cephConfig", "cephConfigFromSecret"] as const).filter(
     (field) => Object.keys(spec?.[field] ?? {}).length > 0,

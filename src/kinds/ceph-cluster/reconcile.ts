@@ -48,9 +48,10 @@ export interface ClusterFindings {
 }
 
 /**
- * Runs every step of a pass from top to bottom. Each step is idempotent and runs in every pass. It never blocks: it does what is possible
- * now and reports its progress. Steps pass what they found as arguments. The order is also that of reporting: the first unfinished step
- * provides the reason, so a drain precedes the steps that it delays.
+ * Runs every step of a pass from top to bottom. Each step is idempotent and runs in every pass. It
+ * never blocks: it does what is possible now and reports its progress. Steps pass what they found
+ * as arguments. The order is also that of reporting: the first unfinished step provides the reason,
+ * so a drain precedes the steps that it delays.
  */
 export async function reconcileCluster(
   { world: begun, act }: Observed,

@@ -97,7 +97,8 @@ test("the Job of a claim that the cache lacks goes on", async () => {
 test("a former size of a claim in the cache restarts no OSD", async () => {
   const world = await start();
   const stalePass = await freeze(world, PersistentVolumeClaim);
-  // not through the spec: then the pass would first enlarge the claim again, and stop at the conflict
+  // not through the spec: then the pass would first enlarge the claim again, and stop at the
+  // conflict
   for (const name of await world.names(PersistentVolumeClaim))
     await world.kube.mergePatch(
       PersistentVolumeClaim,

@@ -79,7 +79,10 @@ function hasRun({ cluster, deployments }: World): boolean {
   );
 }
 
-/** Ceph's own status. While Ceph does not answer, a cluster that has run is in error, and a new one has only its fsid. */
+/**
+ * Ceph's own status. While Ceph does not answer, a cluster that has run is in error, and a new one
+ * has only its fsid.
+ */
 function cephOf(
   { fsid, ceph: status, versions, hasRun }: SaidByCeph,
   time: string,
@@ -124,7 +127,10 @@ function cephOf(
   };
 }
 
-/** Whether two statuses are equivalent for a reader: times of checks do not count, nor do usage changes of up to 5 % of the capacity. */
+/**
+ * Whether two statuses are equivalent for a reader: times of checks do not count, nor do usage
+ * changes of up to 5 % of the capacity.
+ */
 export function tellsTheSame(left: CephClusterStatus, right: CephClusterStatus): boolean {
   return (
     isSameJson(essence(left), essence(right)) &&

@@ -12,7 +12,10 @@ const late = new Error("The pass took too long");
 const osds = (world: TestWorld) =>
   world.kube.list(Deployment, { labels: { app: "rook-ceph-osd" } });
 
-/** One pass whose time is up after so many requests for Deployments. Returns how many objects it began to apply after that. */
+/**
+ * One pass whose time is up after so many requests for Deployments. Returns how many objects it
+ * began to apply after that.
+ */
 async function passWithTimeFor(
   requests: number,
   { dependencies, clock }: TestWorld,

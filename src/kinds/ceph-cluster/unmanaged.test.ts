@@ -21,7 +21,10 @@ const deployment = async (world: TestWorld, name: string): Promise<Deployment> =
   return found;
 };
 
-/** Does what `kubectl rook-ceph maintenance start` does: creates a twin with the label and scales the daemon's own Deployment to 0. */
+/**
+ * Does what `kubectl rook-ceph maintenance start` does: creates a twin with the label and scales
+ * the daemon's own Deployment to 0.
+ */
 async function startMaintenance(world: TestWorld, name: string): Promise<void> {
   const { metadata, spec } = await deployment(world, name);
   await world.kube.create(Deployment, {

@@ -30,7 +30,10 @@ function running({ pods, nodes }: Daemons, app: string): Pod[] {
   );
 }
 
-/** The connection for one pass, which waits for an answer only while Kubernetes shows the daemons that could give it. */
+/**
+ * The connection for one pass, which waits for an answer only while Kubernetes shows the daemons
+ * that could give it.
+ */
 export function whileDaemonsRun(
   connection: Ceph,
   { kube, clock }: Pick<OperatorDependencies, "kube" | "clock">,

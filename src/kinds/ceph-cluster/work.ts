@@ -45,7 +45,10 @@ interface Findings extends ClusterFindings {
   readonly invalid?: string | undefined;
 }
 
-/** Runs a pass over a CephCluster: nothing if another CephCluster conflicts with it, else its deletion or all steps. */
+/**
+ * Runs a pass over a CephCluster: nothing if another CephCluster conflicts with it, else its
+ * deletion or all steps.
+ */
 export async function workOnCluster(
   holding: Holding<CephCluster>,
 ): Promise<Worked<CephCluster, EventReason>> {
@@ -96,8 +99,9 @@ export async function workOnCluster(
 }
 
 /**
- * Releases a CephCluster whose objects the operator may not read: deleting a whole namespace deletes the operator's Role there too. The
- * operator still checks what blocks the deletion, but it can neither keep the cluster running nor clean its nodes.
+ * Releases a CephCluster whose objects the operator may not read: deleting a whole namespace
+ * deletes the operator's Role there too. The operator still checks what blocks the deletion, but it
+ * can neither keep the cluster running nor clean its nodes.
  */
 async function removeUnseen(
   deps: OperatorDependencies,
@@ -113,7 +117,10 @@ async function removeUnseen(
   };
 }
 
-/** Why the operator must not create anything for a CephCluster yet, because of another one that exists or existed there. */
+/**
+ * Why the operator must not create anything for a CephCluster yet, because of another one that
+ * exists or existed there.
+ */
 async function whyNot(
   { kube, live }: OperatorDependencies,
   cluster: Stored<CephCluster>,
@@ -122,8 +129,8 @@ async function whyNot(
 }
 
 /**
- * The findings for a CephCluster that the operator must not reconcile. They omit Ceph's status, because the Ceph in this namespace belongs to
- * another CephCluster.
+ * The findings for a CephCluster that the operator must not reconcile. They omit Ceph's status,
+ * because the Ceph in this namespace belongs to another CephCluster.
  */
 function refused({ world: { ceph: _ceph, ...seen } }: Observed, outcome: Outcome): Findings {
   return { seen, steps: [{ outcome }] };
@@ -161,7 +168,8 @@ async function work(
     remark: invalid,
   } = judgeSpec(problems, { exists: problems.length > 0 && (await identityExists(observed)) });
   if (refusal !== undefined) {
-    // the status also reports Ceph's health: ask Ceph again soon, since an invalid spec wakes no pass
+    // the status also reports Ceph's health: ask Ceph again soon, since an invalid spec wakes no
+    // pass
     const isSilent = world.ceph === undefined && world.deployments.some(isMonDeployment);
     return stop(blocked("InvalidSpec", refusal, isSilent ? unansweredAgainMs : undefined));
   }
@@ -192,7 +200,10 @@ async function work(
   return { ...findings, steps, invalid, ...(deletion === undefined ? {} : { deletion }) };
 }
 
-/** Whether `external.enable` contradicts the namespace: its mons would go unmanaged, or new ones would start with another cluster's fsid. */
+/**
+ * Whether `external.enable` contradicts the namespace: its mons would go unmanaged, or new ones
+ * would start with another cluster's fsid.
+ */
 async function hasChangedMode({
   world: { cluster, context, deployments },
   act,
@@ -236,7 +247,10 @@ async function remove(
   }
 }
 
-/** Adds a remedy for permissions that were deleted with their namespace: they cannot be restored, but the clean-up needs them. */
+/**
+ * Adds a remedy for permissions that were deleted with their namespace: they cannot be restored,
+ * but the clean-up needs them.
+ */
 function sayHowToLetGo({ context: { namespace, spec } }: World, outcome: Outcome): Outcome {
   if (!spec.cleanupPolicy.confirmed || outcome.state !== "blocked") return outcome;
   const how = `if namespace ${namespace} is being deleted, remove cleanupPolicy.confirmation to delete the CephCluster and keep its data`;

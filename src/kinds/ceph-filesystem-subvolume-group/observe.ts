@@ -45,7 +45,10 @@ export async function look(world: World, act: Act): Promise<View> {
   }
 }
 
-/** The pools that the group's files need: the file system's metadata pool, its first data pool, in which every file has an object, and their own. */
+/**
+ * The pools that the group's files need: the file system's metadata pool, its first data pool, in
+ * which every file has an object, and their own.
+ */
 export async function poolsOfGroup(
   { object: { spec } }: World,
   { ceph }: Act,

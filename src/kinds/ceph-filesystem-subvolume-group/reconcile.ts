@@ -38,7 +38,10 @@ type Outcome = StepOutcome<GroupReason>;
 /** Finds the group's MDS pinning, if it is known. */
 type Result = StepResult<string, GroupReason>;
 
-/** Runs all steps in order: the group, its quota, its MDS pinning, and its ClientProfile for the CSI drivers. */
+/**
+ * Runs all steps in order: the group, its quota, its MDS pinning, and its ClientProfile for the CSI
+ * drivers.
+ */
 export async function reconcileGroup(
   world: World,
   act: Act,
@@ -63,7 +66,10 @@ export async function reconcileGroup(
   return { info: { clusterID, ...(group.found === undefined ? {} : { pinning: group.found }) } };
 }
 
-/** In an external cluster the group is its admin's, and the imported key may not even read it: only the ClientProfile is left. */
+/**
+ * In an external cluster the group is its admin's, and the imported key may not even read it: only
+ * the ClientProfile is left.
+ */
 export async function referToGroup(
   world: World,
   act: Act,
@@ -141,8 +147,8 @@ async function make({ object }: World, { ceph }: Act): Promise<undefined> {
 }
 
 /**
- * Updates an existing group. Its files are never moved, and its quota is never set below its current size. Returns an outcome if the group is
- * in another pool than the spec asks for.
+ * Updates an existing group. Its files are never moved, and its quota is never set below its
+ * current size. Returns an outcome if the group is in another pool than the spec asks for.
  */
 async function adjust(
   { object }: World,

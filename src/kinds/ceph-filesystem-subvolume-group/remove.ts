@@ -45,7 +45,10 @@ const atOnce = 50;
 /** A mgr that fails over, or fails one command, answers again within this time. */
 const mgrPatienceMs = 60_000;
 
-/** Removes the group from the file system, then its ClientProfile. Both stay if another object manages the group. */
+/**
+ * Removes the group from the file system, then its ClientProfile. Both stay if another object
+ * manages the group.
+ */
 export async function removeGroup(world: World, act: Act): Promise<Outcome> {
   const { object } = world;
   const name = groupNameOf(object);
@@ -92,10 +95,11 @@ function whyForeign(
 }
 
 /**
- * Removes the group from the file system. Ceph refuses that while the group is not empty; with forced deletion, its contents are deleted
- * first. The group csi belongs to the CephFilesystem and only loses its quota. If no MDS serves the file system, and its CephFilesystem is
- * being deleted or does not exist, the group stays: the deletion of the file system checks its contents. The same holds if no mgr answers a
- * minute after the object's deletion began.
+ * Removes the group from the file system. Ceph refuses that while the group is not empty; with
+ * forced deletion, its contents are deleted first. The group csi belongs to the CephFilesystem and
+ * only loses its quota. If no MDS serves the file system, and its CephFilesystem is being deleted
+ * or does not exist, the group stays: the deletion of the file system checks its contents. The same
+ * holds if no mgr answers a minute after the object's deletion began.
  */
 async function removeFromCeph(
   world: World,

@@ -34,7 +34,9 @@ export const mdsDaemons: Readonly<ChildDaemons<CephFilesystem, FilesystemReason>
   deployment: mdsDeployment,
 };
 
-/** The Deployment of an MDS. `mds` is its name: `myfs-a`. The context's owner is the CephFilesystem. */
+/**
+ * The Deployment of an MDS. `mds` is its name: `myfs-a`. The context's owner is the CephFilesystem.
+ */
 export function mdsDeployment(
   context: DaemonContext,
   filesystem: CephFilesystem,
@@ -92,7 +94,10 @@ export function mdsDeployment(
   });
 }
 
-/** With standbys, evictions leave an MDS for every rank; without, for all ranks but one. Like Rook, undefined if that number is 0. */
+/**
+ * With standbys, evictions leave an MDS for every rank; without, for all ranks but one. Like Rook,
+ * undefined if that number is 0.
+ */
 export function mdsBudget(
   context: DaemonContext,
   filesystem: CephFilesystem,

@@ -13,8 +13,9 @@ import type { World } from "./observe.ts";
 import { isBeingRemoved } from "./removal-mark.ts";
 
 /**
- * Lists what users have in a file system: its subvolumes, group by group, or else the objects of files outside of subvolumes. For one that a
- * user has taken offline, for example for repairs, Ceph cannot list the contents.
+ * Lists what users have in a file system: its subvolumes, group by group, or else the objects of
+ * files outside of subvolumes. For one that a user has taken offline, for example for repairs, Ceph
+ * cannot list the contents.
  */
 export async function contentsOf(
   world: World,
@@ -33,7 +34,8 @@ export async function contentsOf(
     return filesIn({ ceph, status }, pools);
   };
   if (!isServed(mdsmap)) {
-    // after the loss of the mons' store, a file system with files can look new, or as if the operator had checked and failed it
+    // after the loss of the mons' store, a file system with files can look new, or as if the
+    // operator had checked and failed it
     if (!wasServed(mdsmap) || (await isBeingRemoved(world, act, filesystem))) return files();
     const taken = takenAway(mdsmap);
     return { state: "unknown", why: taken === undefined ? "no MDS serves it" : `it ${taken}` };
@@ -62,8 +64,9 @@ export type Contents =
   | { readonly state: "unknown"; readonly why: string };
 
 /**
- * Looks for files by the objects in the data pools: users also mount a file system without subvolumes. The mgr's count is a few seconds old,
- * and Ceph deletes the objects of deleted files a little later.
+ * Looks for files by the objects in the data pools: users also mount a file system without
+ * subvolumes. The mgr's count is a few seconds old, and Ceph deletes the objects of deleted files a
+ * little later.
  */
 export async function filesIn(
   { ceph, status }: { readonly ceph: Ceph; readonly status: CephStatus },
@@ -87,7 +90,9 @@ export async function filesIn(
   return { state: "known", found };
 }
 
-/** Ceph cannot tell what a file system contains, so the gate allows nothing. The message says why. */
+/**
+ * Ceph cannot tell what a file system contains, so the gate allows nothing. The message says why.
+ */
 export class ContentsUnknownError extends Error {
   override readonly name = "ContentsUnknownError";
 }

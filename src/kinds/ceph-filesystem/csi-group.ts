@@ -13,8 +13,9 @@ import type { World } from "./observe.ts";
 import type { FilesystemReason } from "./reasons.ts";
 
 /**
- * Creates the subvolume group for the volumes of the CSI driver. Without the mgr module volumes neither the group nor volumes can exist.
- * The file system works anyway, so that is only reported, and a missing mgr leaves Ready as it is.
+ * Creates the subvolume group for the volumes of the CSI driver. Without the mgr module volumes
+ * neither the group nor volumes can exist. The file system works anyway, so that is only reported,
+ * and a missing mgr leaves Ready as it is.
  */
 export async function ensureCsiGroup(
   world: World,

@@ -23,7 +23,10 @@ import { mdsSettings } from "./mds-settings.ts";
 import type { MdsRole } from "./mds-view.ts";
 import { howVersionsGo } from "./observe.ts";
 
-/** `a:active:template` is an MDS with a rank whose template has changed; with `!` at the end it is not back. */
+/**
+ * `a:active:template` is an MDS with a rank whose template has changed; with `!` at the end it is
+ * not back.
+ */
 function mds(text: string): { readonly role: MdsRole; readonly state: DaemonState } {
   const [daemon = "", role = "", lacks = "nothing"] = text.replace("!", "").split(":");
   const isBack = !text.endsWith("!") && role !== "moving";

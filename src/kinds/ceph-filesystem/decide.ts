@@ -9,14 +9,16 @@ export interface FilesystemSettings {
 }
 
 /**
- * `alike`: all MDSs run the wanted version. `updating`: some Deployments still have another version. `mixed`: all Deployments are updated,
- * but some MDSs still run another version, such as one that is terminating.
+ * `alike`: all MDSs run the wanted version. `updating`: some Deployments still have another
+ * version. `mixed`: all Deployments are updated, but some MDSs still run another version, such as
+ * one that is terminating.
  */
 export type MdsVersions = "alike" | "updating" | "mixed";
 
 /**
- * The settings to apply now: those of the spec, except during an update to another Ceph version. The update requires one rank and no
- * standby-replay MDSs. The others return only after all MDSs run the same version.
+ * The settings to apply now: those of the spec, except during an update to another Ceph version.
+ * The update requires one rank and no standby-replay MDSs. The others return only after all MDSs
+ * run the same version.
  */
 export function wantedSettings(
   spec: { readonly ranks: number; readonly standbys: number },
@@ -43,8 +45,9 @@ export function wantedSettings(
 }
 
 /**
- * Returns the settings that differ, in the order in which they are applied: standby-replay is disabled before the ranks are reduced. Ceph
- * itself sets the number of wanted standbys once rank 0 is active, so the operator sets it only after that.
+ * Returns the settings that differ, in the order in which they are applied: standby-replay is
+ * disabled before the ranks are reduced. Ceph itself sets the number of wanted standbys once rank 0
+ * is active, so the operator sets it only after that.
  */
 export function missingSettings(
   wanted: FilesystemSettings,
@@ -61,7 +64,10 @@ export function missingSettings(
   };
 }
 
-/** Whether at most `max` ranks are left and all are active, with standby-replay MDSs only if they are allowed. */
+/**
+ * Whether at most `max` ranks are left and all are active, with standby-replay MDSs only if they
+ * are allowed.
+ */
 export function hasSettled(map: MdsMap, max: number): boolean {
   const mdss = Object.values(map.info);
   return (
@@ -81,12 +87,15 @@ export type MdsHold =
   | { readonly type: "moving" }
   /** An update requires a single rank without standby-replay MDSs, and there are more. */
   | { readonly type: "ranks" }
-  /** `words` is Ceph's reason. Ceph refuses while any file system is degraded, as the `others` are that have no MDS. */
+  /**
+   * `words` is Ceph's reason. Ceph refuses while any file system is degraded, as the `others` are
+   * that have no MDS.
+   */
   | { readonly type: "refused"; readonly words: string; readonly others: readonly string[] };
 
 /**
- * Why an MDS must not be stopped, regardless of Ceph's answer; undefined if Ceph decides. `isReduced`: the ranks are reduced for the
- * change.
+ * Why an MDS must not be stopped, regardless of Ceph's answer; undefined if Ceph decides.
+ * `isReduced`: the ranks are reduced for the change.
  */
 export function holdOf(
   { role }: Pick<MdsView, "role">,
@@ -101,7 +110,10 @@ export function inChangeOrder<T extends Pick<MdsView, "role">>(mdss: readonly T[
   return mdss.toSorted((a, b) => Number(a.role !== "standby") - Number(b.role !== "standby"));
 }
 
-/** Whether MDSs of two releases may run together: Ceph supports that only with a single rank and without standby-replay MDSs. */
+/**
+ * Whether MDSs of two releases may run together: Ceph supports that only with a single rank and
+ * without standby-replay MDSs.
+ */
 export function mayMixReleases({
   versions,
   filesystem,

@@ -19,9 +19,15 @@ import type { MdsHold, MdsVersions } from "./decide.ts";
 export type FilesystemFact =
   /** A pool in the spec belongs to another service or file system. */
   | { readonly type: "poolTaken"; readonly pool: string; readonly of: string }
-  /** Ceph has no such file system, but its metadata pool still has objects; `more` are further data pools with its tag. */
+  /**
+   * Ceph has no such file system, but its metadata pool still has objects; `more` are further data
+   * pools with its tag.
+   */
   | { readonly type: "metadataLeft"; readonly more: readonly string[] }
-  /** Ceph does not add these data pools, because they have the tag of an earlier file system with its name. */
+  /**
+   * Ceph does not add these data pools, because they have the tag of an earlier file system with
+   * its name.
+   */
   | { readonly type: "tagsLeft"; readonly more: readonly string[] }
   /** It exists, and uses none of the pools in the spec. */
   | { readonly type: "otherPools"; readonly metadata: string; readonly data: readonly string[] }

@@ -205,7 +205,8 @@ describe("a CephFilesystem", () => {
     world.ceph.clearCommands();
     kube.clearWrites();
 
-    // the pass stops before its first change, and writes no status; the newer spec triggers the next one
+    // the pass stops before its first change, and writes no status; the newer spec triggers the
+    // next one
     expect(await reconciler.reconcile(key, new AbortController().signal)).toEqual({});
     expect(kube.writes()).toEqual([]);
 

@@ -26,7 +26,10 @@ export function leftSettings(
     );
 }
 
-/** Sets the MDS's options in Ceph's configuration, except those that the CephCluster's cephConfig sets. */
+/**
+ * Sets the MDS's options in Ceph's configuration, except those that the CephCluster's cephConfig
+ * sets.
+ */
 export async function ensureSettings(
   { cluster, object }: World,
   { ceph }: Act,

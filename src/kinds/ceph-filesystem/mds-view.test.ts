@@ -11,7 +11,10 @@ const map: FsMap = {
   filesystems: [],
 };
 
-/** `ready 10.0.0.7` is a ready Pod with that address; with `host` at the end it is on the host network. */
+/**
+ * `ready 10.0.0.7` is a ready Pod with that address; with `host` at the end it is on the host
+ * network.
+ */
 function podOf(text: string) {
   const [state = "", podIP = "", network] = text.split(" ");
   return stored<Pod>({

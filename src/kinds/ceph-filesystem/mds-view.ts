@@ -3,7 +3,9 @@ import { currentPod } from "../../daemons/daemon-view.ts";
 import { hasEnded, isSettled } from "../../daemons/pod/pods.ts";
 import type { Deployment, Pod, Stored } from "../../kube/index.ts";
 
-/** The role of an MDS in Ceph: active, standby (or standby-replay), changing between them, or none. */
+/**
+ * The role of an MDS in Ceph: active, standby (or standby-replay), changing between them, or none.
+ */
 export type MdsRole = "active" | "standby" | "moving" | "none";
 
 /** The observed state of one MDS. */
@@ -51,8 +53,9 @@ export function mdssOf({ standbys, filesystems }: FsMap): MdsInfo[] {
 }
 
 /**
- * Whether an entry in Ceph belongs to this Pod. Ceph lists a killed MDS until its beacons have timed out; the address distinguishes it from
- * its successor. On the host network or with Multus an MDS chooses its own address, so the Pod's does not help.
+ * Whether an entry in Ceph belongs to this Pod. Ceph lists a killed MDS until its beacons have
+ * timed out; the address distinguishes it from its successor. On the host network or with Multus an
+ * MDS chooses its own address, so the Pod's does not help.
  */
 function isOfPod({ addr }: MdsInfo, pod: Pod | undefined): boolean {
   const { podIP, podIPs = [{ ip: podIP }] } = pod?.status ?? {};

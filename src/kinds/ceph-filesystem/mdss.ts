@@ -14,7 +14,10 @@ import { ensureSettings, leftSettings } from "./mds-settings.ts";
 import type { View, World } from "./observe.ts";
 import { awayStandbys } from "./standbys.ts";
 
-/** Creates and updates the MDSs; done once each one is up to date, and is listed by Ceph or is a standby that has served and cannot run. */
+/**
+ * Creates and updates the MDSs; done once each one is up to date, and is listed by Ceph or is a
+ * standby that has served and cannot run.
+ */
 export async function ensureMdss(world: World, act: Act, view: View): Promise<StepResult> {
   const { object } = world;
   const config = await configDump(act.ceph);
@@ -58,8 +61,8 @@ export async function ensureMdss(world: World, act: Act, view: View): Promise<St
 }
 
 /**
- * Why Ceph refuses to stop an MDS now; undefined if it may be stopped. Without standbys in the spec Ceph's refusal is ignored: no MDS could
- * ever take over, so the file system pauses in any case.
+ * Why Ceph refuses to stop an MDS now; undefined if it may be stopped. Without standbys in the spec
+ * Ceph's refusal is ignored: no MDS could ever take over, so the file system pauses in any case.
  */
 async function refusalOf(
   { object, cluster }: World,

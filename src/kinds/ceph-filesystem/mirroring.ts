@@ -61,11 +61,17 @@ import { sayProblems } from "../../reconcile/status/say-problems.ts";
 import type { World } from "./observe.ts";
 import { keepsNoSnapshot, otherRetention, planRetention, planSchedules } from "./plan-snapshots.ts";
 
-/** The user with which a peer writes to the file system. Ceph cannot remove a peer whose user has a further dot. */
+/**
+ * The user with which a peer writes to the file system. Ceph cannot remove a peer whose user has a
+ * further dot.
+ */
 const peerUserOf = (object: CephFilesystem) =>
   `client.fs-mirror-peer-${nameOf(object).replaceAll(".", "_")}`;
 
-/** Enables or disables mirroring. Finds the fields of the status. Asks Ceph nothing about a file system without mirroring. */
+/**
+ * Enables or disables mirroring. Finds the fields of the status. Asks Ceph nothing about a file
+ * system without mirroring.
+ */
 export function ensureMirroring(
   world: World,
   act: Act,
@@ -110,7 +116,8 @@ async function endMirroring(
 ): Promise<StepOutcome<never>> {
   const token = await ownTokenSecret(world, act, names.token(world.name));
   if (token === undefined) return done;
-  // Rook goes on mirroring after `mirroring` is removed from the spec, and a take-over must not stop that
+  // Rook goes on mirroring after `mirroring` is removed from the spec, and a take-over must not
+  // stop that
   const isRooks =
     hasPredecessor(token, applier) && token.metadata.labels?.[tokenLabel] === undefined;
   const permit = await gate(act, {
@@ -168,7 +175,10 @@ async function ensurePeerUser({ object, name }: World, { ceph }: Act): Promise<K
     : authGetOrCreate(ceph, peerUserOf(object), caps);
 }
 
-/** Adds the peer of a Secret, or updates its addresses and key: Ceph ignores the token of a peer that it knows. */
+/**
+ * Adds the peer of a Secret, or updates its addresses and key: Ceph ignores the token of a peer
+ * that it knows.
+ */
 async function ensurePeer(
   world: World,
   act: Act,
@@ -200,7 +210,10 @@ async function ensurePeer(
   return (await tryImport(secret, add)) ?? outdated ?? done;
 }
 
-/** Gives each directory in the spec its schedules, and its periods of retention. Other directories and other periods stay. */
+/**
+ * Gives each directory in the spec its schedules, and its periods of retention. Other directories
+ * and other periods stay.
+ */
 async function ensureSnapshots(world: World, act: Act): Promise<StepResult<MirrorStatus>> {
   const { object, name } = world;
   const { ceph } = act;
@@ -293,10 +306,12 @@ const errorsOfOwnMgr: readonly CephErrorCode[] = [
 ];
 
 /**
- * Lets the mgr release and remove a peer. Returns the error if the peer is lost: that is a reason to end mirroring, so it must not hold that
- * up. A peer counts as lost if the mgr fails twice in the same way, and answers another question in between.
+ * Lets the mgr release and remove a peer. Returns the error if the peer is lost: that is a reason
+ * to end mirroring, so it must not hold that up. A peer counts as lost if the mgr fails twice in
+ * the same way, and answers another question in between.
  *
- * @throws CephError in any other case, which says nothing about the peer: without its key, no later pass could release it
+ * @throws CephError in any other case, which says nothing about the peer: without its key, no later
+ *   pass could release it
  */
 async function releasePeer(
   permit: Permit,
@@ -312,7 +327,10 @@ async function releasePeer(
   return failureOf(removeFsPeer(permit, name, uuid), first.code);
 }
 
-/** Stops mirroring that the operator has enabled, in both directions. Snapshots and their schedules stay. */
+/**
+ * Stops mirroring that the operator has enabled, in both directions. Snapshots and their schedules
+ * stay.
+ */
 export async function disableMirroring(
   { object, name }: World,
   act: Act,

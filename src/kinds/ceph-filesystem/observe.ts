@@ -77,8 +77,9 @@ export async function look(world: World, act: Act): Promise<View> {
 }
 
 /**
- * Compares the MDSs' versions. `made`: the images of the Deployments. `running`: the versions that Ceph reports, including MDSs that are
- * terminating; undefined once all MDSs have run their image long enough that no other version can appear.
+ * Compares the MDSs' versions. `made`: the images of the Deployments. `running`: the versions that
+ * Ceph reports, including MDSs that are terminating; undefined once all MDSs have run their image
+ * long enough that no other version can appear.
  */
 export function howVersionsGo(
   target: CephImage | undefined,

@@ -10,8 +10,8 @@ import type { Proof } from "../../reconcile/deletion/gate.ts";
 import { isCreatedSince } from "../../reconcile/deletion/last-manager.ts";
 
 /**
- * Pools in the spec that belong to another service or file system. The operator neither changes them nor removes them with the
- * CephFilesystem.
+ * Pools in the spec that belong to another service or file system. The operator neither changes
+ * them nor removes them with the CephFilesystem.
  */
 export function poolsOfOthers(
   filesystem: CephFilesystem,
@@ -29,7 +29,10 @@ export function poolsOfOthers(
   });
 }
 
-/** Whether the file system in Ceph is the object's. One that only has its name uses none of the pools in the spec. */
+/**
+ * Whether the file system in Ceph is the object's. One that only has its name uses none of the
+ * pools in the spec.
+ */
 export function ownsFilesystem(
   object: CephFilesystem,
   { mdsmap }: Filesystem,
@@ -49,10 +52,11 @@ export function ownsFilesystem(
 }
 
 /**
- * Pools to remove with a CephFilesystem after its file system was removed: those in the spec, and earlier ones, which Ceph marks as
- * belonging to the file system. A pool that is older than the CephFilesystem and not in the spec stays: a user kept it when an earlier
- * CephFilesystem was deleted. Pools in the spec are returned even if they no longer exist, since an interrupted removal may have left their
- * rules and profiles.
+ * Pools to remove with a CephFilesystem after its file system was removed: those in the spec, and
+ * earlier ones, which Ceph marks as belonging to the file system. A pool that is older than the
+ * CephFilesystem and not in the spec stays: a user kept it when an earlier CephFilesystem was
+ * deleted. Pools in the spec are returned even if they no longer exist, since an interrupted
+ * removal may have left their rules and profiles.
  */
 export function poolsToRemove(
   filesystem: CephFilesystem,
@@ -75,7 +79,9 @@ export function poolsToRemove(
   return [...found, ...named.filter((name) => pools.every(({ pool_name }) => pool_name !== name))];
 }
 
-/** The file system with which Ceph marks a pool. The mark stays after the file system is removed. */
+/**
+ * The file system with which Ceph marks a pool. The mark stays after the file system is removed.
+ */
 function ownerOf(applications: PoolDetail["application_metadata"]): string | undefined {
   const { data, metadata } = applications["cephfs"] ?? {};
   return metadata ?? data;

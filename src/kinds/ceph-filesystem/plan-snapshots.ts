@@ -21,7 +21,10 @@ const hoursOf = (interval: string) =>
 const format = (counts: readonly (readonly [string, number])[]) =>
   counts.map(([period, count]) => `${count}${period}`).join("");
 
-/** Periods of retention that Ceph has for a directory, and that the spec's retention for it does not name. */
+/**
+ * Periods of retention that Ceph has for a directory, and that the spec's retention for it does not
+ * name.
+ */
 export interface OtherRetention {
   /** Such as `8w`. */
   readonly counts: string;
@@ -30,8 +33,9 @@ export interface OtherRetention {
 }
 
 /**
- * Undefined without such periods. They are never released, because Ceph would prune their snapshots; not even for a moment, since after an
- * interruption nothing would tell what to restore. A period with the count 0 keeps no snapshot, so it is not among them.
+ * Undefined without such periods. They are never released, because Ceph would prune their
+ * snapshots; not even for a moment, since after an interruption nothing would tell what to restore.
+ * A period with the count 0 keeps no snapshot, so it is not among them.
  */
 export function otherRetention(
   { retention }: WantedSnapshots,
@@ -46,8 +50,8 @@ export function otherRetention(
 }
 
 /**
- * The changes that give a directory the wanted schedules. New schedules come first: with its last schedule a directory loses its retention.
- * A schedule without a start matches any start.
+ * The changes that give a directory the wanted schedules. New schedules come first: with its last
+ * schedule a directory loses its retention. A schedule without a start matches any start.
  */
 export function planSchedules(
   { schedules }: WantedSnapshots,
@@ -77,13 +81,18 @@ export function planSchedules(
   ];
 }
 
-/** Whether Ceph prunes all snapshots of a directory. Without any period, Ceph keeps all that it can. */
+/**
+ * Whether Ceph prunes all snapshots of a directory. Without any period, Ceph keeps all that it can.
+ */
 export function keepsNoSnapshot(found: readonly SnapSchedule[]): boolean {
   const counts = Object.values(found[0]?.retention ?? {});
   return counts.length > 0 && counts.every((count) => count === 0);
 }
 
-/** The changes that give a directory the wanted retention. One count changes only with all periods; see `otherRetention`. */
+/**
+ * The changes that give a directory the wanted retention. One count changes only with all periods;
+ * see `otherRetention`.
+ */
 export function planRetention(
   { schedules = [], retention }: WantedSnapshots,
   found: readonly SnapSchedule[],
@@ -91,7 +100,8 @@ export function planRetention(
   // without a schedule there is nothing to retain
   if (retention === undefined || found.length + schedules.length === 0) return [];
   const current = found[0]?.retention ?? {};
-  // a moment with fewer periods than both the old and the new retention have could prune snapshots that both keep; with none, Ceph keeps all it can
+  // a moment with fewer periods than both the old and the new retention have could prune snapshots
+  // that both keep; with none, Ceph keeps all it can
   if (Object.entries(current).some(([period, count]) => (retention[period] ?? count) !== count))
     return [
       { type: "release", counts: format(Object.entries(current)) },

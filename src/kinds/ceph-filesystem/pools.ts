@@ -27,7 +27,10 @@ import type { FilesystemReason } from "./reasons.ts";
 
 type Outcome = StepOutcome<FilesystemReason>;
 
-/** Reconciles the pools and the file system on them. Finds the file system as it is now, if this step has changed it. */
+/**
+ * Reconciles the pools and the file system on them. Finds the file system as it is now, if this
+ * step has changed it.
+ */
 export async function ensurePools(
   world: World,
   act: Act,
@@ -46,7 +49,8 @@ export async function ensurePools(
   const used = filesystem && poolsOf(filesystem, there);
   const [metadata, ...data] = wantedPools(world);
   const hasOtherMetadata = used !== undefined && used.metadata !== metadata.name;
-  // Rook creates a pool when an entry of the spec gets another name, and adds it if it is a data pool; the former one stays in use
+  // Rook creates a pool when an entry of the spec gets another name, and adds it if it is a data
+  // pool; the former one stays in use
   if (hasOtherMetadata && !data.some(({ name }) => used.data.includes(name))) {
     const message = explainFilesystem(object, { type: "otherPools", ...used });
     return blocked("FilesystemConflict", message, recheck.refusal);
@@ -90,7 +94,10 @@ export async function ensurePools(
   }
 }
 
-/** Explains a refusal with Ceph's `words`, if the pools are those of a file system that was removed, or lost with the mons' stores. */
+/**
+ * Explains a refusal with Ceph's `words`, if the pools are those of a file system that was removed,
+ * or lost with the mons' stores.
+ */
 function leftOfEarlier(
   object: CephFilesystem,
   pools: readonly PoolDetail[],

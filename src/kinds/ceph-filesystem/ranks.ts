@@ -44,7 +44,10 @@ interface RankInputs {
   readonly asSeen: () => Promise<boolean>;
 }
 
-/** Reconciles the number of ranks and standbys; done once all wanted ranks are active and all standbys exist. */
+/**
+ * Reconciles the number of ranks and standbys; done once all wanted ranks are active and all
+ * standbys exist.
+ */
 export async function ensureRanks(
   world: World,
   act: Act,
@@ -82,7 +85,8 @@ export async function ensureRanks(
   for (const setting of settingNames) {
     const value = missing[setting];
     if (value === undefined) continue;
-    // fewer MDSs than in the spec do not help an MDS with a warning, and a warning must not block an update
+    // fewer MDSs than in the spec do not help an MDS with a warning, and a warning must not block
+    // an update
     const isSure =
       setting === "max_mds" && (versions === "updating" || wanted.max_mds > mdsmap.max_mds);
     const error = await failureOf(setFilesystem(ceph, name, setting, value, { isSure }), "EPERM");

@@ -21,8 +21,9 @@ import { removeSurplus } from "./surplus.ts";
 type Status = OwnStatus<CephFilesystem>;
 
 /**
- * Runs all steps in order: the MDSs, which start meanwhile; the pools and the file system on them; the ranks and standbys; mirroring. While the
- * deletion is blocked, a file system that is already gone, or whose removal has begun, is not created again.
+ * Runs all steps in order: the MDSs, which start meanwhile; the pools and the file system on them;
+ * the ranks and standbys; mirroring. While the deletion is blocked, a file system that is already
+ * gone, or whose removal has begun, is not created again.
  */
 export async function reconcileFilesystem(
   world: World,

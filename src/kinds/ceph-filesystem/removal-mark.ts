@@ -6,9 +6,11 @@ import { Secret } from "../../kube/index.ts";
 import type { Act } from "../../reconcile/pass/pass.ts";
 import type { World } from "./observe.ts";
 
-// The contents of a failed file system cannot be listed. The operator itself fails a file system before it removes it. To recognize that
-// case after a restart, it deletes the MDSs' keys in Ceph first, while the Secrets still contain them. A user who fails a file system
-// leaves the keys in place. But a rebuilt mon store lacks them too, so the mark never shows that a file system is empty.
+// The contents of a failed file system cannot be listed. The operator itself fails a file system
+// before it removes it. To recognize that case after a restart, it deletes the MDSs' keys in Ceph
+// first, while the Secrets still contain them. A user who fails a file system leaves the keys in
+// place. But a rebuilt mon store lacks them too, so the mark never shows that a file system is
+// empty.
 
 /** Marks the start of a removal, after the operator has checked that the file system is empty. */
 export async function markRemoval(world: World, act: Act, permit: Permit): Promise<void> {

@@ -8,8 +8,8 @@ import { mdsSettingNames } from "./mds-settings.ts";
 import type { World } from "./observe.ts";
 
 /**
- * Names of all MDSs of this file system with a remaining Deployment, Secret or setting. It also finds what is deleted last, so that the
- * operator finishes an interrupted removal.
+ * Names of all MDSs of this file system with a remaining Deployment, Secret or setting. It also
+ * finds what is deleted last, so that the operator finishes an interrupted removal.
  */
 export async function mdssLeft(
   { object, namespace, owner }: World,
@@ -31,7 +31,10 @@ export async function mdssLeft(
   return [...new Set(found)].filter((mds) => isMdsOf(object, mds)).sort();
 }
 
-/** Removes an MDS: first its Deployment; once its Pod is gone, its key, settings and Secret. Returns true when nothing is left. */
+/**
+ * Removes an MDS: first its Deployment; once its Pod is gone, its key, settings and Secret. Returns
+ * true when nothing is left.
+ */
 export async function removeMds(
   world: World,
   act: Act,

@@ -44,8 +44,9 @@ import { mdssLeft, removeMds } from "./remove-mdss.ts";
 type Outcome = StepOutcome<ChildReason<FilesystemReason>> | Refusal;
 
 /**
- * What needs the MDSs, also if the file system is preserved: its CephFilesystemSubVolumeGroups, and its PersistentVolumes, which no node can
- * unmount without them. In a file system that is not preserved, the gate finds the volumes among its contents.
+ * What needs the MDSs, also if the file system is preserved: its CephFilesystemSubVolumeGroups, and
+ * its PersistentVolumes, which no node can unmount without them. In a file system that is not
+ * preserved, the gate finds the volumes among its contents.
  */
 export async function filesystemDependents(
   world: World,
@@ -69,8 +70,9 @@ export async function filesystemDependents(
 }
 
 /**
- * Removes the file system with its pools from Ceph, except what the spec preserves, and removes its MDSs. A preserved file system only
- * loses its MDSs: the next CephFilesystem with its name serves it again.
+ * Removes the file system with its pools from Ceph, except what the spec preserves, and removes its
+ * MDSs. A preserved file system only loses its MDSs: the next CephFilesystem with its name serves
+ * it again.
  */
 export async function removeFilesystemOf(world: World, act: Act): Promise<Outcome> {
   const { object } = world;
@@ -121,7 +123,10 @@ async function removeFromCeph(world: World, act: Act, filesystem: Filesystem): P
   );
 }
 
-/** Removes the pools that no file system uses. Those whose files no MDS of `former` has shown may have the files of an earlier one. */
+/**
+ * Removes the pools that no file system uses. Those whose files no MDS of `former` has shown may
+ * have the files of an earlier one.
+ */
 async function removePools(
   { object, name, ceph: { status } }: World,
   act: Act,
@@ -167,7 +172,10 @@ async function removePools(
   return done;
 }
 
-/** Ceph cannot list the contents: the operator keeps the MDSs running, so that Ceph can list them later. */
+/**
+ * Ceph cannot list the contents: the operator keeps the MDSs running, so that Ceph can list them
+ * later.
+ */
 async function unknown(world: World, act: Act, why: string): Promise<Outcome> {
   const view = await look(world, act);
   // their keys would make an interrupted removal look like a repair
@@ -192,8 +200,9 @@ function requestOf(object: CephFilesystem): Proof {
 }
 
 /**
- * Whether the file system stays in Ceph when the CephFilesystem is deleted: the spec asks for that, or it has no data pools, so that the
- * operator adopted an existing file system. Rook does the same.
+ * Whether the file system stays in Ceph when the CephFilesystem is deleted: the spec asks for that,
+ * or it has no data pools, so that the operator adopted an existing file system. Rook does the
+ * same.
  */
 export function outlives(filesystem: CephFilesystem): boolean {
   return (

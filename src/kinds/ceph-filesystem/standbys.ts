@@ -13,7 +13,10 @@ interface AwayStandby {
   readonly trouble: Trouble | undefined;
 }
 
-/** The MDSs that are away, if the others serve all ranks; none if a rank lacks its MDS, or an MDS has never served with its Pod. */
+/**
+ * The MDSs that are away, if the others serve all ranks; none if a rank lacks its MDS, or an MDS
+ * has never served with its Pod.
+ */
 export function awayStandbys({ object, now }: World, { mdss, pods }: View): AwayStandby[] {
   const away = mdss.filter(({ isBack }) => !isBack);
   const active = mdss.filter(({ isBack, role }) => isBack && role === "active");

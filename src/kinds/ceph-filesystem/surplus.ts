@@ -10,8 +10,8 @@ import type { FilesystemReason } from "./reasons.ts";
 import { mdssLeft, removeMds } from "./remove-mdss.ts";
 
 /**
- * Removes surplus MDSs, once all wanted MDSs run and the surplus ranks have stopped. Standbys are removed at once; an MDS with a rank only
- * when Ceph confirms that another one can take over.
+ * Removes surplus MDSs, once all wanted MDSs run and the surplus ranks have stopped. Standbys are
+ * removed at once; an MDS with a rank only when Ceph confirms that another one can take over.
  */
 export async function removeSurplus(
   world: World,

@@ -28,7 +28,10 @@ import { securityParts } from "./security.ts";
 
 const keyring = (server: string) => `${nfsApp}-${server}-keyring`;
 
-/** The servers of the CephNFS with this name. Their own key reaches only their RADOS namespace; each export has another one. */
+/**
+ * The servers of the CephNFS with this name. Their own key reaches only their RADOS namespace; each
+ * export has another one.
+ */
 export function nfsServers(name: string): ChildDaemons<CephNFS, NfsReason> {
   return {
     kind: CephNFS,
@@ -49,7 +52,10 @@ export function nfsServers(name: string): ChildDaemons<CephNFS, NfsReason> {
   };
 }
 
-/** The labels of a server, and those that select it. They are Rook's: users' own Services select `ceph_nfs` and `instance`. */
+/**
+ * The labels of a server, and those that select it. They are Rook's: users' own Services select
+ * `ceph_nfs` and `instance`.
+ */
 function labelsOf(
   { namespace, operatorNamespace }: DaemonContext,
   { metadata: { name } }: CephNFS,
@@ -136,7 +142,9 @@ export function nfsDeployment(
   }));
 }
 
-/** The Service of a server. Clients keep their state on one server, so no Service selects several. */
+/**
+ * The Service of a server. Clients keep their state on one server, so no Service selects several.
+ */
 export function nfsService(context: DaemonContext, nfs: CephNFS, id: string): Named<Service> {
   return serverService(withHostNetwork(context, nfs.spec.server.hostNetwork), {
     name: `${nfsApp}-${id}`,

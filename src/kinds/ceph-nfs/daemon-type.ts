@@ -4,7 +4,9 @@ import type { DaemonType } from "../../daemons/daemon-type.ts";
 /** The Ceph user of a server, without `client.`. */
 export const userIdOf = (server: string): string => `nfs-ganesha.${nodeIdOf(server)}`;
 
-/** The servers of a CephNFS. Their capabilities name its RADOS namespace, so `nfsServers` adds them. */
+/**
+ * The servers of a CephNFS. Their capabilities name its RADOS namespace, so `nfsServers` adds them.
+ */
 export const nfsType: Readonly<DaemonType> = {
   type: "nfs",
   app: nfsApp,

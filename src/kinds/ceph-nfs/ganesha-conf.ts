@@ -2,7 +2,10 @@ import { type CephNFS, nfsPool, nodeIdOf } from "../../api/ceph-nfs/ceph-nfs.ts"
 import { type NfsPlace, nfsConfigUrl } from "../../ceph/commands/nfs.ts";
 import { userIdOf } from "./daemon-type.ts";
 
-/** Where `ganesha.sh` writes a ceph.conf with the mons and the keyring: NFS-Ganesha takes no flags of Ceph. */
+/**
+ * Where `ganesha.sh` writes a ceph.conf with the mons and the keyring: NFS-Ganesha takes no flags
+ * of Ceph.
+ */
 export const cephConf = "/run/ganesha/ceph.conf";
 
 /** Where the servers of a CephNFS keep what they share. */
@@ -15,7 +18,10 @@ export const portOf = ({ spec }: CephNFS): number => spec.server.port ?? 2049;
 
 type Block = Readonly<Record<string, string | number | boolean | readonly number[]>>;
 
-/** The ganesha.conf of a server. It includes the exports from Ceph, and the server reloads them when they change. */
+/**
+ * The ganesha.conf of a server. It includes the exports from Ceph, and the server reloads them when
+ * they change.
+ */
 export function ganeshaConf(nfs: CephNFS, server: string): string {
   const [place, userid] = [placeOf(nfs), userIdOf(server)];
   const kerberos = nfs.spec.security?.kerberos;

@@ -12,7 +12,10 @@ import { nfsServers, nfsService } from "./build.ts";
 import { explainNfs } from "./explain.ts";
 import { ensureSharedObjects, forgetServer, type World } from "./shared-objects.ts";
 
-/** Runs all steps in order: what the servers share in Ceph, the servers with their Services, and the mgr's module for exports. */
+/**
+ * Runs all steps in order: what the servers share in Ceph, the servers with their Services, and the
+ * mgr's module for exports.
+ */
 export async function reconcileNfs(
   world: World,
   act: Act,

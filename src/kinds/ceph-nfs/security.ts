@@ -1,7 +1,10 @@
 import type { CephNFS } from "../../api/ceph-nfs/ceph-nfs.ts";
 import type { Container, EnvVar, Volume, VolumeMount } from "../../kube/index.ts";
 
-/** What `spec.security` adds to a server's Pod; `env` and `mounts` are those of the server's container. */
+/**
+ * What `spec.security` adds to a server's Pod; `env` and `mounts` are those of the server's
+ * container.
+ */
 export interface SecurityParts {
   readonly env: readonly EnvVar[];
   readonly mounts: readonly VolumeMount[];

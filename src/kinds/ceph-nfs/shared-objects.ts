@@ -27,8 +27,8 @@ const findPool = async ({ ceph }: Act) =>
   (await poolDetails(ceph)).find(({ pool_name }) => pool_name === nfsPool);
 
 /**
- * Creates what the servers need in Ceph to start: the pool, and the object for exports. The pool gets Ceph's defaults, unless a
- * CephBlockPool manages it.
+ * Creates what the servers need in Ceph to start: the pool, and the object for exports. The pool
+ * gets Ceph's defaults, unless a CephBlockPool manages it.
  */
 export async function ensureSharedObjects(
   { object, namespace, now }: World,
@@ -58,7 +58,8 @@ export async function ensureSharedObjects(
   if (hasFlag(pool, "full")) return notYet;
   try {
     await ensureNfsConfig(ceph, placeOf(object));
-    // Rook keeps the settings of Kerberos in this object; here they are in each server's own file, and a server refuses them twice
+    // Rook keeps the settings of Kerberos in this object; here they are in each server's own file,
+    // and a server refuses them twice
     await removeNfsInclude(ceph, placeOf(object), "kerberos");
     return done;
   } catch (error) {
@@ -68,7 +69,10 @@ export async function ensureSharedObjects(
   }
 }
 
-/** Removes a server that has ended from the grace database. Otherwise the others would wait for it after each restart. */
+/**
+ * Removes a server that has ended from the grace database. Otherwise the others would wait for it
+ * after each restart.
+ */
 export async function forgetServer({ object }: World, act: Act, server: string): Promise<void> {
   const pool = await findPool(act);
   // no server has run without the pool's PGs

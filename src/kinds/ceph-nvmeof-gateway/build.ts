@@ -62,7 +62,10 @@ function labelsOf(
   });
 }
 
-/** The Deployment of a gateway, such as `nvmeof-a`. `image` is the gateway's, with the version of the cluster as its label. */
+/**
+ * The Deployment of a gateway, such as `nvmeof-a`. `image` is the gateway's, with the version of
+ * the cluster as its label.
+ */
 export function gatewayDeployment(
   context: DaemonContext,
   object: CephNVMeOFGateway,

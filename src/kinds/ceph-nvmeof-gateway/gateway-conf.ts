@@ -11,7 +11,9 @@ export type Sections = Readonly<Record<string, Readonly<Record<string, string | 
 /** Where a gateway has the files that `configure.sh` writes. */
 export const confFolder = "/etc/ceph";
 
-/** The sections of an INI file; the number of the first line that is no section, option or comment. */
+/**
+ * The sections of an INI file; the number of the first line that is no section, option or comment.
+ */
 export function parseSections(text: string): Sections | number {
   const sections = new Map<string, Map<string, string>>();
   let options: Map<string, string> | undefined;
@@ -66,8 +68,8 @@ function defaultsOf(object: CephNVMeOFGateway): Sections {
 }
 
 /**
- * The configuration of a gateway: `base` or the defaults, then `nvmeofConfig`, then what must match its entry in the mons and its key. Its
- * Pod replaces `@@POD_IP@@`.
+ * The configuration of a gateway: `base` or the defaults, then `nvmeofConfig`, then what must match
+ * its entry in the mons and its key. Its Pod replaces `@@POD_IP@@`.
  */
 export function gatewayConf(
   object: CephNVMeOFGateway,

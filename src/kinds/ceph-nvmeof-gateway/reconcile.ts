@@ -30,7 +30,10 @@ type World = ChildWorld<CephNVMeOFGateway>;
 
 const groupOf = ({ object }: World) => ({ pool: poolOf(object), group: object.spec.group });
 
-/** Runs all steps in order: the group in Ceph, the image and the configuration, then the gateways with their Services. */
+/**
+ * Runs all steps in order: the group in Ceph, the image and the configuration, then the gateways
+ * with their Services.
+ */
 export async function reconcileNvmeof(
   world: World,
   act: Act,
@@ -96,7 +99,10 @@ async function readInputs(
     : { outcome: done, found: { image, base } };
 }
 
-/** Removes a gateway that has ended from its group, so that the others take over its namespaces for good. */
+/**
+ * Removes a gateway that has ended from its group, so that the others take over its namespaces for
+ * good.
+ */
 export async function forgetGateway(world: World, act: Act, id: string): Promise<void> {
   if ((await knownGateways(world, act))?.includes(gatewayName(id)) === true)
     await deleteNvmeGateway(act.ceph, groupOf(world), gatewayName(id));

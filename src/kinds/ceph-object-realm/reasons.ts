@@ -2,7 +2,10 @@ import { poolReasons } from "../../pools/reasons.ts";
 import type { Meanings } from "../../reconcile/status/meanings.ts";
 import { pullReasons } from "../../rgw/multisite-reasons.ts";
 
-/** Reasons of a CephObjectRealm's conditions, in addition to those of every kind. Those of pools are about `.rgw.root`. */
+/**
+ * Reasons of a CephObjectRealm's conditions, in addition to those of every kind. Those of pools are
+ * about `.rgw.root`.
+ */
 export const realmReasons = {
   ...pullReasons,
   PoolsMissing: {

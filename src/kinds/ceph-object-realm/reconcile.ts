@@ -18,7 +18,10 @@ import { ensureRootPool } from "./root-pool.ts";
 
 type World = ChildWorld<CephObjectRealm>;
 
-/** Runs all steps in order: the pool for the configuration, the realm, its keys, and the default realm. */
+/**
+ * Runs all steps in order: the pool for the configuration, the realm, its keys, and the default
+ * realm.
+ */
 export async function reconcileRealm(world: World, act: Act, { run }: Steps): Promise<object> {
   const url = pullEndpointOf(world.object);
   if (!isDone(await run("root pool", () => ensureRootPool(world, act)))) return {};
@@ -42,7 +45,10 @@ async function createRealm({ name }: World, { ceph }: Act): Promise<StepOutcome<
   return done;
 }
 
-/** Pulls the realm once. Afterwards the master zone sends each new period, and this cluster does not depend on it. */
+/**
+ * Pulls the realm once. Afterwards the master zone sends each new period, and this cluster does not
+ * depend on it.
+ */
 async function copyRealm(
   { name, namespace }: World,
   act: Act,

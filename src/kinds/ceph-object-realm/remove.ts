@@ -22,7 +22,10 @@ export async function realmDependents(
   );
 }
 
-/** Removes the realm unless a zone of this cluster needs it, and then `.rgw.root` unless anything does. */
+/**
+ * Removes the realm unless a zone of this cluster needs it, and then `.rgw.root` unless anything
+ * does.
+ */
 export async function removeRealm(world: World, act: Act): Promise<StepOutcome<string>> {
   if ((await rootStateOf(poolPassOf(world, act))) !== "empty") await removeRealmOf(world, act);
   return removeRootPool(world, act);

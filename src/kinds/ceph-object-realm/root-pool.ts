@@ -12,8 +12,9 @@ import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
 import { explainRealm } from "./explain.ts";
 
 /**
- * Creates `.rgw.root` if it is missing; done once it serves. radosgw-admin would create it with Ceph's defaults, which a small cluster
- * cannot fulfill. A realm has no settings for it, so it takes those of a zone, else of the first pool that serves, and never changes them.
+ * Creates `.rgw.root` if it is missing; done once it serves. radosgw-admin would create it with
+ * Ceph's defaults, which a small cluster cannot fulfill. A realm has no settings for it, so it
+ * takes those of a zone, else of the first pool that serves, and never changes them.
  */
 export async function ensureRootPool(world: ChildWorld, act: Act): Promise<StepOutcome<string>> {
   const { cluster, namespace } = world;

@@ -3,7 +3,10 @@ export type AccountFact =
   | { readonly type: "tooOld" | "denied"; readonly store: string }
   /** The account existed before the object, or an older object manages it. */
   | { readonly type: "idTaken"; readonly id: string }
-  /** The object was restored with its finalizer, and the account is not its own. `mark` would make it so. */
+  /**
+   * The object was restored with its finalizer, and the account is not its own. `mark` would make
+   * it so.
+   */
   | { readonly type: "adopted"; readonly id: string; readonly mark: string }
   | { readonly type: "nameTaken"; readonly name: string }
   | { readonly type: "rootNameTaken"; readonly name: string }

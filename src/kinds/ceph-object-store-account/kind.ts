@@ -10,7 +10,10 @@ import { storeAccountReasons } from "./reasons.ts";
 import { reconcileAccount } from "./reconcile.ts";
 import { removeStoreAccount } from "./remove.ts";
 
-/** CephObjectStoreAccount: an account of an object store, with the keys of its root user in a Secret. */
+/**
+ * CephObjectStoreAccount: an account of an object store, with the keys of its root user in a
+ * Secret.
+ */
 export const storeAccountKind = defineChildKind<CephObjectStoreAccount>({
   kind: CephObjectStoreAccount,
   about:

@@ -9,7 +9,10 @@ import { getUser, type RgwUser } from "../../ceph/gateway/users.ts";
 import { type Stored } from "../../kube/index.ts";
 import { adoptionMark, hasMark, markIn, ownerMark } from "../../rgw/owner-mark.ts";
 
-/** The account with an object's id, and the object's root user; each is undefined if it does not exist. */
+/**
+ * The account with an object's id, and the object's root user; each is undefined if it does not
+ * exist.
+ */
 export interface SeenAccount {
   readonly account: RgwAccount | undefined;
   readonly root: RgwUser | undefined;
@@ -34,8 +37,9 @@ export async function observeAccount(
 }
 
 /**
- * Rook and earlier releases have set no mark. There, the object's UID must show in the account's id or as that of its root user; without a
- * root user, only Rook's proof is left, the id in the status, which a copy of the object lacks.
+ * Rook and earlier releases have set no mark. There, the object's UID must show in the account's id
+ * or as that of its root user; without a root user, only Rook's proof is left, the id in the
+ * status, which a copy of the object lacks.
  */
 function isCreator(
   object: CephObjectStoreAccount,

@@ -53,7 +53,10 @@ export async function reconcileAccount(
 
 const taken = (fact: AccountFact) => blocked("AccountTaken", explainAccount(fact), recheck.repair);
 
-/** Finds the account, if it exists; nothing if the object must not enter it, because a root user gets all its buckets. */
+/**
+ * Finds the account, if it exists; nothing if the object must not enter it, because a root user
+ * gets all its buckets.
+ */
 async function admit(
   { object, namespace }: World,
   { kube, ceph }: Act,
@@ -83,7 +86,8 @@ async function admit(
   );
   const hasRival =
     olderOf(object, holders, (each) => `${each.spec.store} ${accountIdOf(each)}`) !== undefined;
-  // a restored object says with its finalizer that it means the account that exists; from then on, its root user says so too
+  // a restored object says with its finalizer that it means the account that exists; from then on,
+  // its root user says so too
   const hasEntered = hasFinalizer(CephObjectStoreAccount, object) || found.root?.account_id === id;
   const isStranger = found.account !== undefined && !hasEntered;
   if (isStranger || hasRival) return { outcome: taken({ type: "idTaken", id }) };
@@ -94,7 +98,10 @@ async function admit(
   return { outcome: done, found, remarks };
 }
 
-/** Creates the account, or updates it if it is the object's own. An email that an administrator has set stays. */
+/**
+ * Creates the account, or updates it if it is the object's own. An email that an administrator has
+ * set stays.
+ */
 async function ensureAccount(
   { object, name }: World,
   { ceph }: Act,

@@ -25,7 +25,10 @@ import { observeAccount } from "./observe.ts";
 
 type World = ChildWorld<CephObjectStoreAccount>;
 
-/** Removes the root user and the account; before them, if the deletion is forced, its buckets. Of another's account, only the root user. */
+/**
+ * Removes the root user and the account; before them, if the deletion is forced, its buckets. Of
+ * another's account, only the root user.
+ */
 export function removeStoreAccount(world: World, act: Act): Promise<StepOutcome<string>> {
   const store = { namespace: world.namespace, name: world.object.spec.store };
   return removeFromStore(act, store, ({ gateway }) => removeOwnAccount(world, act, gateway));

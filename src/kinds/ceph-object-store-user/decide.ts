@@ -31,7 +31,10 @@ const capabilityTypes: Readonly<Record<string, string>> = {
   userInfoWithoutKeys: "user-info-without-keys",
 };
 
-/** The capabilities to add and to remove, such as `users=read;users=write`; empty for none. What stays is never removed in between. */
+/**
+ * The capabilities to add and to remove, such as `users=read;users=write`; empty for none. What
+ * stays is never removed in between.
+ */
 export function capabilityChanges(
   { spec }: CephObjectStoreUser,
   user: RgwUser,

@@ -35,7 +35,10 @@ export type SeenUser =
   | { readonly tenure: "own"; readonly user: RgwUser }
   /** No object has created it. One in the store's namespace changes it, but leaves it. */
   | { readonly tenure: "adopted"; readonly user: RgwUser }
-  /** The object only hands out its keys: it may be a restored one, or the copy of one that another Kubernetes cluster still has. */
+  /**
+   * The object only hands out its keys: it may be a restored one, or the copy of one that another
+   * Kubernetes cluster still has.
+   */
   | { readonly tenure: "borrowed"; readonly user: RgwUser }
   | {
       readonly tenure: "refused";
@@ -113,7 +116,10 @@ async function rivalsOf(
   );
 }
 
-/** The rival that creates the user instead: one that has begun to, or else an older one. Objects that waited for a store start together. */
+/**
+ * The rival that creates the user instead: one that has begun to, or else an older one. Objects
+ * that waited for a store start together.
+ */
 function firstToCreate(
   object: Stored<CephObjectStoreUser>,
   rivals: readonly Stored<CephObjectStoreUser>[],
@@ -126,8 +132,9 @@ function firstToCreate(
 }
 
 /**
- * Whether the user was created for this very object. Rook and earlier releases have set no mark. There, the object needs both the finalizer,
- * which an adopting object lacks, and an owned Secret with the user's keys, which a copy of the object lacks.
+ * Whether the user was created for this very object. Rook and earlier releases have set no mark.
+ * There, the object needs both the finalizer, which an adopting object lacks, and an owned Secret
+ * with the user's keys, which a copy of the object lacks.
  */
 async function isCreator(
   live: KubeReader,

@@ -12,7 +12,8 @@ const ready = "ReconcileSucceeded: Everything matches the spec";
 const spec = { store: "my-store", clusterNamespace: "rook-ceph" };
 const secretOf = (path: string) => path.replace("ann", "rook-ceph-object-user-my-store-ann");
 const finalizers = ["cephobjectstoreuser.ceph.rook.io"];
-// `kubectl replace -f` keeps an object and its UID, but drops the finalizers that the manifest lacks
+// `kubectl replace -f` keeps an object and its UID, but drops the finalizers that the manifest
+// lacks
 const replaced = { metadata: { finalizers: null } };
 const otherMark =
   "ceph.rook.io/owner:cephobjectstoreuser/apps/ann/11111111-2222-3333-4444-555555555555";
@@ -33,7 +34,10 @@ async function createScene() {
   return {
     ...scene,
     addSecret,
-    /** Adds an object and its Secret as Rook, an earlier release or a restore has left them, without a pass. */
+    /**
+     * Adds an object and its Secret as Rook, an earlier release or a restore has left them, without
+     * a pass.
+     */
     addObject: async (
       path: string,
       { held = finalizers, uid = "", AccessKey = "ann", more = {} } = {},

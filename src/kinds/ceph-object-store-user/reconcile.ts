@@ -205,8 +205,9 @@ async function ensureCapabilities(
 }
 
 /**
- * Sets the placement of the spec, and finds the one that the user then has. What the spec leaves out stays. If RGW refuses it, the first keys
- * wait, because a bucket in the wrong placement cannot move; keys that are in use must stay replaceable.
+ * Sets the placement of the spec, and finds the one that the user then has. What the spec leaves
+ * out stays. If RGW refuses it, the first keys wait, because a bucket in the wrong placement cannot
+ * move; keys that are in use must stay replaceable.
  */
 async function ensurePlacement(
   { object, name, namespace }: World,

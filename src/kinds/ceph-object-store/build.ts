@@ -135,7 +135,8 @@ export function rgwDeployment(
         serviceAccountName: "rook-ceph-rgw",
         automountServiceAccountToken: true,
       }),
-      // 25 s for its clients, and 30 s in which Ceph 20 ends its background work; the others wait for an RGW that was killed
+      // 25 s for its clients, and 30 s in which Ceph 20 ends its background work; the others wait
+      // for an RGW that was killed
       terminationGracePeriodSeconds: 60,
     },
     script: rgwScript,
@@ -156,7 +157,10 @@ const settingsAnnotation = "ceph.rook.io/settings-hash";
 const settingsHash = (store: CephObjectStore, filesHash: string, image: BuiltImage) =>
   hashOf([filesHash, protocolOptionsOf(store, majorOf(image))]);
 
-/** Whether a certificate, a token or an option that RGWs read only when they start has changed. False for Rook's RGWs, which record none. */
+/**
+ * Whether a certificate, a token or an option that RGWs read only when they start has changed.
+ * False for Rook's RGWs, which record none.
+ */
 export function hasOldSettings(
   store: CephObjectStore,
   filesHash: string,
@@ -176,8 +180,9 @@ export function hasOldSettings(
 const onHostsLabel = { "ceph.rook.io/host-network": "true" } as const;
 
 /**
- * An RGW on the host network keeps all others off its node. One in the Pod network repeats that rule for itself: else the scheduler would not
- * notice for 5 minutes that its predecessor on the host network has ended.
+ * An RGW on the host network keeps all others off its node. One in the Pod network repeats that
+ * rule for itself: else the scheduler would not notice for 5 minutes that its predecessor on the
+ * host network has ended.
  */
 function affinityOf(
   given: Affinity | undefined,
@@ -217,8 +222,9 @@ function commandOf(
 }
 
 /**
- * An RGW listens once it has opened its zone, and is ready while it answers. Any status counts: an RGW that throttles or reports an error of
- * Ceph would otherwise leave its clients to the others. There is no liveness probe, because a restart does not help an RGW that waits for OSDs.
+ * An RGW listens once it has opened its zone, and is ready while it answers. Any status counts: an
+ * RGW that throttles or reports an error of Ceph would otherwise leave its clients to the others.
+ * There is no liveness probe, because a restart does not help an RGW that waits for OSDs.
  */
 function servingOf(
   store: CephObjectStore,
@@ -322,7 +328,10 @@ function volumesOf(
   ];
 }
 
-/** The Service in front of a store's RGWs. It follows the network of their present Deployment, whose change may wait for the OSDs. */
+/**
+ * The Service in front of a store's RGWs. It follows the network of their present Deployment, whose
+ * change may wait for the OSDs.
+ */
 export function rgwService(
   context: DaemonContext,
   store: CephObjectStore,

@@ -19,8 +19,8 @@ const ends = [
 ] as const;
 
 /**
- * Registers the validity of the RGWs' certificates, and returns a function that sets the cache which each scrape reads. A scrape omits what
- * is not cached, so it never waits for the API server.
+ * Registers the validity of the RGWs' certificates, and returns a function that sets the cache
+ * which each scrape reads. A scrape omits what is not cached, so it never waits for the API server.
  */
 export function createCertificateGauges(registry: Registry): (cache: Cache) => void {
   let source: Cache | undefined;

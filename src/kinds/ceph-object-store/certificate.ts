@@ -7,12 +7,15 @@ import { blocked, done, recheck } from "../../reconcile/pass/outcome.ts";
 import type { StepResult } from "../../reconcile/pass/steps.ts";
 import { explainStore } from "./explain.ts";
 
-/** The longest notice of an expiry, in milliseconds. A short-lived certificate gets a sixth of its life: cert-manager renews it at a third. */
+/**
+ * The longest notice of an expiry, in milliseconds. A short-lived certificate gets a sixth of its
+ * life: cert-manager renews it at a third.
+ */
 const noticeMs = 14 * 86_400_000;
 
 /**
- * Reports a certificate of the RGWs that has expired or soon will. It only reports, so the RGWs still get the next one. Call it after
- * `readSecrets` has accepted the Secret.
+ * Reports a certificate of the RGWs that has expired or soon will. It only reports, so the RGWs
+ * still get the next one. Call it after `readSecrets` has accepted the Secret.
  */
 export async function checkCertificate(
   kube: KubeReader,
@@ -51,7 +54,10 @@ interface StoreCertificate {
   readonly until: number;
 }
 
-/** Undefined if the store has no certificate, or if its Secret contains none; `readSecrets` reports that. */
+/**
+ * Undefined if the store has no certificate, or if its Secret contains none; `readSecrets` reports
+ * that.
+ */
 export async function readCertificate(
   kube: Pick<KubeReader, "get">,
   store: CephObjectStore,

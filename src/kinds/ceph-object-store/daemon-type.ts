@@ -1,7 +1,9 @@
 import { names } from "../../api/ceph-object-store/ceph-object-store.ts";
 import type { CappedDaemonType } from "../../daemons/daemon-type.ts";
 
-/** The RGWs of a CephObjectStore. All Pods of a store are one daemon, whose id is the store's name. */
+/**
+ * The RGWs of a CephObjectStore. All Pods of a store are one daemon, whose id is the store's name.
+ */
 export const rgwType: Readonly<CappedDaemonType> = {
   type: "rgw",
   app: "rook-ceph-rgw",

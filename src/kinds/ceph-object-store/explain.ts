@@ -13,7 +13,10 @@ import { sayLabel } from "../../daemons/image/daemon-images.ts";
 export type StoreFact =
   | { readonly type: "zoneTaken"; readonly what: "zone" | "zonegroup" | "realm" }
   | { readonly type: "onlyOtherZones" }
-  /** The RGWs serve `zone`, and the spec names another one. `count` is undefined if Ceph cannot list the buckets. */
+  /**
+   * The RGWs serve `zone`, and the spec names another one. `count` is undefined if Ceph cannot list
+   * the buckets.
+   */
   | { readonly type: "leavesBuckets"; readonly zone: string; readonly count: number | undefined }
   | { readonly type: "optionRefused"; readonly option: string; readonly words: string }
   /** Options in Ceph's configuration that the spec does not ask for. */
@@ -33,7 +36,10 @@ export type StoreFact =
     }
   | CertificateEnds;
 
-/** The RGWs' certificate is valid `until` then, in milliseconds since 1970. `isPair`: it is in `tls.crt`, and not in `cert`. */
+/**
+ * The RGWs' certificate is valid `until` then, in milliseconds since 1970. `isPair`: it is in
+ * `tls.crt`, and not in `cert`.
+ */
 interface CertificateEnds {
   readonly type: "certificateEnds";
   readonly secret: string;

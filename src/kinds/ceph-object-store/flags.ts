@@ -67,7 +67,10 @@ export function frontendsOf(store: CephObjectStore, isOnHosts: boolean): string 
 /** The file in which an RGW logs each request for `opsLogSidecar`. */
 export const opsLogFile = "/var/log/rgw/ops.log";
 
-/** The options on the command line of the RGWs, for a major version of Ceph. `rgwCommandFlags` overrides the others. */
+/**
+ * The options on the command line of the RGWs, for a major version of Ceph. `rgwCommandFlags`
+ * overrides the others.
+ */
 export function flagsOf(
   store: CephObjectStore,
   { site, customEndpoints }: ServedZone,
@@ -153,7 +156,10 @@ function apisOf(store: CephObjectStore): string | undefined {
   return servesApi(store, "s3") ? undefined : "swift,swift_auth,admin,sts,iam,notifications";
 }
 
-/** With this option, RGW takes any other host of a request for the name of a bucket. So it is set only for `hosting`, and lists all. */
+/**
+ * With this option, RGW takes any other host of a request for the name of a bucket. So it is set
+ * only for `hosting`, and lists all.
+ */
 function dnsNamesOf(
   store: CephObjectStore,
   customEndpoints: readonly string[],

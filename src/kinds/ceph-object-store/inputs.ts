@@ -10,11 +10,17 @@ import { createSecretReader, isKeyPair } from "../../reconcile/read-secrets.ts";
 export interface SecretInputs {
   /** Ceph options with values from Secrets. */
   readonly options: Readonly<Record<string, string>>;
-  /** Changes with the files that an RGW reads only when it starts: certificates and tokens. Empty without any. */
+  /**
+   * Changes with the files that an RGW reads only when it starts: certificates and tokens. Empty
+   * without any.
+   */
   readonly filesHash: string;
 }
 
-/** The files that a Vault needs: the field that names each Secret, its key, and the name of the file. */
+/**
+ * The files that a Vault needs: the field that names each Secret, its key, and the name of the
+ * file.
+ */
 export function vaultFilesOf({ use, details, tokenSecret }: Vault) {
   const ofTls = (name: string) => ({
     field: `security.${use}.connectionDetails.${name}`,

@@ -28,7 +28,10 @@ import type { StoreReason } from "./reasons.ts";
 
 export type World = ChildWorld<CephObjectStore>;
 
-/** The zone of a store by its objects in Kubernetes; undefined while its CephObjectZone or CephObjectZoneGroup is missing. */
+/**
+ * The zone of a store by its objects in Kubernetes; undefined while its CephObjectZone or
+ * CephObjectZoneGroup is missing.
+ */
 export async function servedZoneOf(
   kube: KubeReader,
   store: CephObjectStore,
@@ -51,7 +54,10 @@ export async function servedZoneOf(
   );
 }
 
-/** The zone that the RGWs of this Deployment serve, if the spec gives them other buckets: those of another zonegroup. */
+/**
+ * The zone that the RGWs of this Deployment serve, if the spec gives them other buckets: those of
+ * another zonegroup.
+ */
 export function zoneToLeave(
   store: CephObjectStore,
   wanted: ServedZone | undefined,
@@ -108,7 +114,10 @@ export function rgwsWith(inputs: GatewayInputs): ChildDaemons<CephObjectStore, S
   };
 }
 
-/** The result of a request, or its error. A gateway that does not answer says nothing about Ceph, so it must not fail a step. */
+/**
+ * The result of a request, or its error. A gateway that does not answer says nothing about Ceph, so
+ * it must not fail a step.
+ */
 export async function attempt<T>(
   request: Promise<T>,
 ): Promise<{ readonly answer: T } | { readonly error: CephError }> {
@@ -127,7 +136,10 @@ export const patienceMs = 5000;
 export type Answers =
   | { readonly type: "noKeys"; readonly outcome: StepOutcome<"StoreNotReady"> }
   | { readonly type: "failed"; readonly url: string; readonly error: CephError }
-  /** `admin`: how the operator reaches Admin Ops, and its user there. Undefined if the spec disables them. */
+  /**
+   * `admin`: how the operator reaches Admin Ops, and its user there. Undefined if the spec disables
+   * them.
+   */
   | {
       readonly type: "answered";
       readonly admin: AdminOps | { readonly url: string; readonly error: CephError } | undefined;
@@ -139,7 +151,10 @@ export interface AdminOps {
   readonly user: RgwUser | undefined;
 }
 
-/** Sends an S3 request through the Service, and a request of Admin Ops to the advertised endpoint, each if the RGWs serve that API. */
+/**
+ * Sends an S3 request through the Service, and a request of Admin Ops to the advertised endpoint,
+ * each if the RGWs serve that API.
+ */
 export async function askGateways({ object }: World, { kube, ceph }: Act): Promise<Answers> {
   const [direct, advertised] = await Promise.all([
     findGateway(kube, object, serviceEndpointOf(object)),
@@ -148,7 +163,8 @@ export async function askGateways({ object }: World, { kube, ceph }: Act): Promi
   if (direct.found === undefined || advertised.found === undefined)
     return { type: "noKeys", outcome: direct.outcome };
   if (servesApi(object, "s3")) {
-    // the certificate need not name the Service, and neither this request nor its answer contains a secret
+    // the certificate need not name the Service, and neither this request nor its answer contains a
+    // secret
     const request = {
       prefix: "s3 bucket ls",
       method: "GET",

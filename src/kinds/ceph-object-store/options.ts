@@ -21,15 +21,18 @@ import type { World } from "./observe.ts";
 import type { StoreReason } from "./reasons.ts";
 
 /**
- * Rook always sets this option from `disableMultisiteSyncTraffic`, and its value would override that field. The operator removes no other
- * option: Ceph does not record who set one, and users may depend on those for Keystone or Swift that an administrator has set.
+ * Rook always sets this option from `disableMultisiteSyncTraffic`, and its value would override
+ * that field. The operator removes no other option: Ceph does not record who set one, and users may
+ * depend on those for Keystone or Swift that an administrator has set.
  */
 const syncOption = "rgw_run_sync_thread";
 
 /** Options that Rook sets, and that change nothing here. */
 const ofRook = /^rgw_(zone|zonegroup|keystone_api_version)$/;
 
-/** The options of the store's RGWs in Ceph's configuration, except those that the CephCluster sets. */
+/**
+ * The options of the store's RGWs in Ceph's configuration, except those that the CephCluster sets.
+ */
 export async function ownOptions({ cluster, object }: World, ceph: Ceph): Promise<ConfigSetting[]> {
   const section = names.entity(nameOf(object));
   const { cephConfig, cephConfigFromSecret } = cluster.spec;
@@ -40,8 +43,8 @@ export async function ownOptions({ cluster, object }: World, ceph: Ceph): Promis
 }
 
 /**
- * Sets the RGWs' options in Ceph's configuration; running RGWs get most of them at once. `major` is their version of Ceph. The CephCluster's
- * cephConfig takes precedence for the same section.
+ * Sets the RGWs' options in Ceph's configuration; running RGWs get most of them at once. `major` is
+ * their version of Ceph. The CephCluster's cephConfig takes precedence for the same section.
  */
 export async function ensureOptions(
   world: World,

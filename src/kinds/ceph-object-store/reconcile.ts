@@ -53,8 +53,9 @@ import { statusOf } from "./status.ts";
 import { ensureAdminUser, ensureDashboardUser } from "./users.ts";
 
 /**
- * Runs all steps in order: the Service, the pools and the zone, the RGWs, the operator's user, and the request that proves that they serve.
- * RGWs start only once their zone exists; those that exist are managed whatever the state of their pools.
+ * Runs all steps in order: the Service, the pools and the zone, the RGWs, the operator's user, and
+ * the request that proves that they serve. RGWs start only once their zone exists; those that exist
+ * are managed whatever the state of their pools.
  */
 export async function reconcileStore(
   world: World,
@@ -139,7 +140,10 @@ async function observeRgws(world: World, act: Act): Promise<StepResult<Rgws>> {
   return { outcome: done, found: { seen, zone, deployment, replacement, image } };
 }
 
-/** Without usable Secrets, the Service keeps the ports of the RGWs that run. A missing one is created, because OpenShift issues a certificate for it. */
+/**
+ * Without usable Secrets, the Service keeps the ports of the RGWs that run. A missing one is
+ * created, because OpenShift issues a certificate for it.
+ */
 async function ensureService(
   { object, namespace, name }: World,
   { kube, apply }: Act,
@@ -177,7 +181,10 @@ function ensureRgws(
   });
 }
 
-/** The store's own pools and zone, or the zone that a CephObjectZone has made; undefined until RGWs can start in it. `isNew`: none serves it yet. */
+/**
+ * The store's own pools and zone, or the zone that a CephObjectZone has made; undefined until RGWs
+ * can start in it. `isNew`: none serves it yet.
+ */
 async function ensureZone(
   world: World,
   act: Act,
@@ -217,7 +224,9 @@ async function ensureZone(
   return zone.found;
 }
 
-/** Done if the RGWs have answered. Without `answers` none is ready, and an earlier step says why. */
+/**
+ * Done if the RGWs have answered. Without `answers` none is ready, and an earlier step says why.
+ */
 function checkAnswers(
   { object, now }: World,
   answers: Answers | undefined,

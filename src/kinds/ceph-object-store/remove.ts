@@ -75,17 +75,24 @@ import { ownOptions } from "./options.ts";
 import { isOfOthers, type ZoneState, zoneStateOf } from "./site.ts";
 import { dashboardOptions, isByRealm } from "./users.ts";
 
-/** What needs the store's RGWs, whether or not its data stays. What needs data that goes is evidence for the gate, in `removeStore`. */
+/**
+ * What needs the store's RGWs, whether or not its data stays. What needs data that goes is evidence
+ * for the gate, in `removeStore`.
+ */
 export async function storeDependents(world: World, act: Act): Promise<readonly Dependents[]> {
   const { object } = world;
-  // a blocked deletion asks every few seconds, and there may be thousands of claims: only `removeStore` asks the API server
+  // a blocked deletion asks every few seconds, and there may be thousands of claims: only
+  // `removeStore` asks the API server
   const clients = await clientsOf(world, act.kube);
   if (isExternal(object) || isForced(object) || mayGo(await titleOf(world, act.kube)))
     return clients;
   return [...clients, ...(await servedOnlyBy(world, act))];
 }
 
-/** The users and accounts of the store; and its bound claims, unless it is forced. Without RGWs, their keys could not be taken away. */
+/**
+ * The users and accounts of the store; and its bound claims, unless it is forced. Without RGWs,
+ * their keys could not be taken away.
+ */
 async function clientsOf(
   { object, namespace, name }: World,
   kube: KubeReader,
@@ -147,7 +154,9 @@ async function servedOnlyBy(world: World, act: Act): Promise<Dependents[]> {
   return [...role.followers, ...bucketDependents(buckets ?? [])];
 }
 
-/** The place of the zone in its realm; undefined if no period has it, so that no RGW has served it. */
+/**
+ * The place of the zone in its realm; undefined if no period has it, so that no RGW has served it.
+ */
 async function roleOf(
   ceph: Ceph,
   state: ZoneState,

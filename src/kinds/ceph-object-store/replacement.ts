@@ -15,7 +15,10 @@ import {
 export interface Replacement {
   /** Whether a new RGW is ready before an old one stops. */
   readonly startsFirst: boolean;
-  /** Seconds for which an old RGW stays after its successor is ready; undefined if it stays long enough by itself. */
+  /**
+   * Seconds for which an old RGW stays after its successor is ready; undefined if it stays long
+   * enough by itself.
+   */
   readonly overlapSeconds?: number | undefined;
   /** Labels that keep the old RGWs out of the Service; undefined if they may be in it. */
   readonly successors?: Readonly<Record<string, string>> | undefined;
@@ -33,8 +36,9 @@ const drainSeconds = 25;
 const templateLabel = "pod-template-hash";
 
 /**
- * Decides by the store's Deployment and its Pods. A new RGW starts first, unless Kubernetes has found no room for it. Rook's RGWs end at once
- * when their Pods are deleted, so they leave the Service as soon as a successor is ready, and are deleted only after their clients have left.
+ * Decides by the store's Deployment and its Pods. A new RGW starts first, unless Kubernetes has
+ * found no room for it. Rook's RGWs end at once when their Pods are deleted, so they leave the
+ * Service as soon as a successor is ready, and are deleted only after their clients have left.
  */
 export function replacementOf(
   deployment: Deployment | undefined,
@@ -52,11 +56,17 @@ export function replacementOf(
   };
 }
 
-/** Whether the Service selects the Pods of one template only, and so would lose its endpoints with the next template. */
+/**
+ * Whether the Service selects the Pods of one template only, and so would lose its endpoints with
+ * the next template.
+ */
 export const isPinned = ({ spec }: Service): boolean =>
   spec?.selector?.[templateLabel] !== undefined;
 
-/** The labels of the successors, only while they are there to stay, and Kubernetes is about to delete an old RGW for one of them. */
+/**
+ * The labels of the successors, only while they are there to stay, and Kubernetes is about to
+ * delete an old RGW for one of them.
+ */
 function successorsOf(
   { spec }: Deployment,
   pods: readonly Pod[],
@@ -84,14 +94,18 @@ function startsFirst(deployment: Deployment, pods: readonly Pod[], around: Surro
   const { metadata, spec, status } = deployment;
   // a roll-out that has found no room once would find none for its other Pods
   if (spec?.strategy?.rollingUpdate?.maxSurge === 0) return false;
-  // an outdated status does not say whether there are old Pods, and each change of the strategy would cause the next
+  // an outdated status does not say whether there are old Pods, and each change of the strategy
+  // would cause the next
   const isObserved = (status?.observedGeneration ?? 0) >= (metadata.generation ?? 0);
   if (!isObserved || !lacksRoom(deployment, pods)) return true;
   const [last, another] = pods.filter(isReady);
   return last !== undefined && another === undefined && !makesRoom(last, deployment, around);
 }
 
-/** Whether a new Pod could take the place of `old`. If it asks for more or for other nodes, it may not run at all. */
+/**
+ * Whether a new Pod could take the place of `old`. If it asks for more or for other nodes, it may
+ * not run at all.
+ */
 function makesRoom(old: Pod, { spec }: Deployment, { nodes, pods }: Surroundings): boolean {
   const node = nodes.find((each) => each.metadata.name === old.spec?.nodeName);
   if (node === undefined || spec === undefined || !needsNoMore(spec.template.spec, old.spec))
@@ -105,7 +119,10 @@ function makesRoom(old: Pod, { spec }: Deployment, { nodes, pods }: Surroundings
   );
 }
 
-/** Only Kubernetes knows: Pods of other namespaces use the nodes, too. A Pod that fails for another reason must not cost the old one. */
+/**
+ * Only Kubernetes knows: Pods of other namespaces use the nodes, too. A Pod that fails for another
+ * reason must not cost the old one.
+ */
 function lacksRoom({ status }: Deployment, pods: readonly Pod[]): boolean {
   if (
     status?.conditions?.some(
@@ -113,7 +130,8 @@ function lacksRoom({ status }: Deployment, pods: readonly Pod[]): boolean {
     )
   )
     return true;
-  // a Pod behind a scheduling gate has not been tried, and one with a nominated node is about to get room
+  // a Pod behind a scheduling gate has not been tried, and one with a nominated node is about to
+  // get room
   const isUnschedulable = (pod: Pod) =>
     !pod.status?.nominatedNodeName &&
     pod.status?.conditions?.some(
@@ -125,6 +143,8 @@ function lacksRoom({ status }: Deployment, pods: readonly Pod[]): boolean {
   return pods.some(isUnschedulable) && !pods.some(isLeaving);
 }
 
-/** Unlike `isReady`, also true while the Pod drains. A Pod on a lost node is not, and may never end. */
+/**
+ * Unlike `isReady`, also true while the Pod drains. A Pod on a lost node is not, and may never end.
+ */
 const isServing = ({ status }: Pod): boolean =>
   status?.conditions?.some((each) => each.type === "Ready" && each.status === "True") === true;

@@ -36,15 +36,19 @@ import { explainStore } from "./explain.ts";
 import { type AdminOps, attempt, patienceMs, servedZoneOf, type World } from "./observe.ts";
 import type { StoreReason } from "./reasons.ts";
 
-/** A zone in which RGWs can start. `isMaster`: it has the realm's users and buckets, which other zones copy. */
+/**
+ * A zone in which RGWs can start. `isMaster`: it has the realm's users and buckets, which other
+ * zones copy.
+ */
 export interface ReadySite {
   readonly site: RgwSite;
   readonly isMaster: boolean;
 }
 
 /**
- * Reconciles the realm, zonegroup and zone of a store without `zone.name`, and commits the period if it differs. The pools must serve. A
- * settled store with its own pools costs one request to its RGWs, and no run of radosgw-admin.
+ * Reconciles the realm, zonegroup and zone of a store without `zone.name`, and commits the period
+ * if it differs. The pools must serve. A settled store with its own pools costs one request to its
+ * RGWs, and no run of radosgw-admin.
  */
 export async function ensureOwnSite(
   { object }: World,
@@ -100,8 +104,8 @@ export async function ensureOwnSite(
 }
 
 /**
- * The zone of a store in Ceph. `noRoot`: `.rgw.root` is missing or empty. `unreadable`: that pool may have the zone, and does not serve.
- * `foreign`: the zone belongs to another realm.
+ * The zone of a store in Ceph. `noRoot`: `.rgw.root` is missing or empty. `unreadable`: that pool
+ * may have the zone, and does not serve. `foreign`: the zone belongs to another realm.
  */
 export type ZoneState =
   | { readonly type: "noRoot" | "absent" | "unreadable" | "foreign"; readonly zone?: undefined }
@@ -133,7 +137,10 @@ export async function checkZoneName(
   return type === "foreign" || mayBeOfZone ? refusal(object, "zone") : { outcome: done };
 }
 
-/** Done unless the spec moves the RGWs away from a zone that has buckets, or may have some. Claims would get new keys and empty buckets. */
+/**
+ * Done unless the spec moves the RGWs away from a zone that has buckets, or may have some. Claims
+ * would get new keys and empty buckets.
+ */
 export async function checkMove(
   world: World,
   act: Act,
@@ -152,7 +159,10 @@ export async function checkMove(
   );
 }
 
-/** Whether the realm with the store's name serves only other zonegroups. The store would replace their master, and take the realm with it. */
+/**
+ * Whether the realm with the store's name serves only other zonegroups. The store would replace
+ * their master, and take the realm with it.
+ */
 export function isOfOthers(period: RgwPeriod | undefined, site: RgwSite): boolean {
   const groups = period?.period_map.zonegroups ?? [];
   return groups.length > 0 && groups.every(({ name }) => name !== site.zonegroup);
@@ -238,7 +248,10 @@ function endpointsOf(store: CephObjectStore): string[] {
     : [urlOf(advertisedEndpointOf(store))];
 }
 
-/** The zonegroup with the store's endpoint. Once an administrator has added zones by hand, their replication relies on the present ones. */
+/**
+ * The zonegroup with the store's endpoint. Once an administrator has added zones by hand, their
+ * replication relies on the present ones.
+ */
 function withEndpoints(
   group: RgwZoneGroup,
   store: CephObjectStore,

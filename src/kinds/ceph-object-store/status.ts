@@ -16,7 +16,10 @@ import type { OwnStatus } from "../../reconcile/child-work.ts";
 import { rgwType } from "./daemon-type.ts";
 import { hostedNamesOf } from "./flags.ts";
 
-/** The status fields of a store, as Rook's tools and autoscalers read them. `deployment` is that of its RGWs. */
+/**
+ * The status fields of a store, as Rook's tools and autoscalers read them. `deployment` is that of
+ * its RGWs.
+ */
 export function statusOf(
   store: CephObjectStore,
   deployment: Deployment | undefined,

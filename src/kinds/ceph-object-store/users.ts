@@ -43,8 +43,9 @@ function capsFor(major: number): Readonly<Record<string, string>> {
 }
 
 /**
- * Ensures the operator's user in the zone, and its keys in the store's Secret. The zone is authoritative for the keys. radosgw-admin runs
- * only if the Secret has no keys, the RGWs refuse them, or capabilities are missing. Finds the keys if it has just created the user.
+ * Ensures the operator's user in the zone, and its keys in the store's Secret. The zone is
+ * authoritative for the keys. radosgw-admin runs only if the Secret has no keys, the RGWs refuse
+ * them, or capabilities are missing. Finds the keys if it has just created the user.
  */
 export async function ensureAdminUser(
   { object, namespace }: World,
@@ -116,8 +117,9 @@ export const isByRealm = ({ value }: Pick<ConfigSetting, "value">): boolean =>
   value.startsWith("{");
 
 /**
- * Gives Ceph's dashboard a system user in the store, or removes that user if the spec disables it. A new store has no `gateway` yet, and
- * gets the user while its RGWs start. `keys` are those of the operator's user.
+ * Gives Ceph's dashboard a system user in the store, or removes that user if the spec disables it.
+ * A new store has no `gateway` yet, and gets the user while its RGWs start. `keys` are those of the
+ * operator's user.
  */
 export async function ensureDashboardUser(
   world: World,
@@ -180,8 +182,9 @@ async function removeDashboardUser(act: Act, gateway: Gateway, { system }: RgwUs
 }
 
 /**
- * The keys in the dashboard's options, which get new ones if they have none; undefined if the dashboard has its own users. New ones follow
- * from the operator's keys: with random ones, two operators would leave a second key on a system user.
+ * The keys in the dashboard's options, which get new ones if they have none; undefined if the
+ * dashboard has its own users. New ones follow from the operator's keys: with random ones, two
+ * operators would leave a second key on a system user.
  */
 async function dashboardKeys(ceph: Ceph, { secretKey: seed }: S3Keys): Promise<S3Keys | undefined> {
   const config = (await configDump(ceph)).filter(({ section }) => section === "mgr");

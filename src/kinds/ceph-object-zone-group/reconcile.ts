@@ -70,7 +70,10 @@ async function remoteMaster(
     : master;
 }
 
-/** Passes over two new zonegroups may run at once, and Ceph would accept two masters. So only the oldest object may become it. */
+/**
+ * Passes over two new zonegroups may run at once, and Ceph would accept two masters. So only the
+ * oldest object may become it.
+ */
 async function createZoneGroup(
   { namespace, name, object }: World,
   { ceph, live }: Act,

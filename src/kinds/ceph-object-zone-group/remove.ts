@@ -30,7 +30,10 @@ export async function zoneGroupDependents(
   );
 }
 
-/** Removes the zonegroup if it is empty. The buckets of a preserved zone contain its id, and zones of other clusters still use it. */
+/**
+ * Removes the zonegroup if it is empty. The buckets of a preserved zone contain its id, and zones
+ * of other clusters still use it.
+ */
 export async function removeZoneGroup(world: World, act: Act): Promise<StepOutcome<string>> {
   const { name, object } = world;
   const { ceph } = act;

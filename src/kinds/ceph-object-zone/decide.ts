@@ -23,7 +23,10 @@ export function nameConflict(
     : undefined;
 }
 
-/** The zonegroup with these endpoints for one of its zones. Those of its master zone are also its own. Their order does not count. */
+/**
+ * The zonegroup with these endpoints for one of its zones. Those of its master zone are also its
+ * own. Their order does not count.
+ */
 export function withEndpoints(
   group: RgwZoneGroup,
   zoneId: string,
@@ -41,8 +44,9 @@ export function withEndpoints(
 }
 
 /**
- * Whether the period has all that the operator sets for a zone. Other differences may be the half-done work of an administrator, such as
- * a change of the master, and are not the operator's to commit.
+ * Whether the period has all that the operator sets for a zone. Other differences may be the
+ * half-done work of an administrator, such as a change of the master, and are not the operator's to
+ * commit.
  */
 export function isCommitted(period: RgwPeriod, group: RgwZoneGroup, zoneId: string): boolean {
   const managed = ({
@@ -77,8 +81,8 @@ export function leadsRealm(group: RgwZoneGroup, zoneId: string): boolean {
 }
 
 /**
- * Whether the zone succeeds a master zone that was deleted as the last of its realm. No period can be empty, so the period still names
- * that zone, and Ceph warns of losing its metadata.
+ * Whether the zone succeeds a master zone that was deleted as the last of its realm. No period can
+ * be empty, so the period still names that zone, and Ceph warns of losing its metadata.
  */
 export function succeedsDeletedMaster(
   period: RgwPeriod,

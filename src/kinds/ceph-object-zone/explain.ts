@@ -6,7 +6,9 @@ import type { NameConflict } from "./decide.ts";
 /** Facts to report about a CephObjectZone. */
 export type ZoneFact =
   | NameConflict
-  /** A store without `zone.name` has the zone's name, and so a zone of that name in its own realm. */
+  /**
+   * A store without `zone.name` has the zone's name, and so a zone of that name in its own realm.
+   */
   | { readonly type: "ofStore" }
   | { readonly type: "olderZone"; readonly older: string }
   | { readonly type: "noMaster" }
@@ -46,7 +48,10 @@ export function explainZone({ realm, zonegroup, zone }: RgwSite, fact: ZoneFact)
   }
 }
 
-/** The message of a zone that cannot leave its realm, with the way out. Without its master, its pools may have the only copies of objects. */
+/**
+ * The message of a zone that cannot leave its realm, with the way out. Without its master, its
+ * pools may have the only copies of objects.
+ */
 export function explainStuck(cause: string, keepsData: boolean): string {
   const first = keepsData
     ? ""

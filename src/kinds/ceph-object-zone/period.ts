@@ -18,8 +18,9 @@ export interface Place {
 }
 
 /**
- * Pulls the newest period from a master zone in another cluster, which refuses a commit that builds on an older one. A zone that exists
- * signs with its own keys: `kubectl delete -f` removes the Secret before the zone has left.
+ * Pulls the newest period from a master zone in another cluster, which refuses a commit that builds
+ * on an older one. A zone that exists signs with its own keys: `kubectl delete -f` removes the
+ * Secret before the zone has left.
  */
 export function catchUp(
   act: Act,
@@ -37,7 +38,10 @@ export function catchUp(
   return pullAgain(act, source, period, { name: master.site.zone, endpoints: master.endpoints });
 }
 
-/** Runs commands that build or commit a period, and explains the failures that are no errors of this cluster. */
+/**
+ * Runs commands that build or commit a period, and explains the failures that are no errors of this
+ * cluster.
+ */
 export async function committing(
   site: RgwSite,
   master: Master,

@@ -45,7 +45,10 @@ type Result<T> = StepResult<T, ZoneReason>;
 /** A zone that exists, and is a member of its zonegroup. */
 type Member = ZoneView & { readonly zone: RgwZone };
 
-/** Runs all steps in order: the site, the pools, the zone, the period with the zone's endpoints, and the system user. */
+/**
+ * Runs all steps in order: the site, the pools, the zone, the period with the zone's endpoints, and
+ * the system user.
+ */
 export async function reconcileZone(world: World, act: Act, { run }: Steps): Promise<object> {
   const { found: start } = await run("site", () => findPlace(world, act));
   if (start === undefined) return {};
@@ -65,7 +68,10 @@ export async function reconcileZone(world: World, act: Act, { run }: Steps): Pro
   return {};
 }
 
-/** Finds the zone's site and what Ceph has of it, unless its name is taken: then its pools are those of another zone. */
+/**
+ * Finds the zone's site and what Ceph has of it, unless its name is taken: then its pools are those
+ * of another zone.
+ */
 async function findPlace(
   world: World,
   act: Act,
@@ -134,7 +140,10 @@ async function currentView(
   return pulled.state === "done" ? viewOf(act, site) : { outcome: pulled };
 }
 
-/** Creates the zone with the realm's keys, in its zonegroup. The first zone becomes the master; the operator never changes that. */
+/**
+ * Creates the zone with the realm's keys, in its zonegroup. The first zone becomes the master; the
+ * operator never changes that.
+ */
 async function ensureZone(
   { namespace }: World,
   act: Act,
@@ -164,7 +173,10 @@ async function ensureZone(
     : { outcome: done, found: { ...now, zone: now.zone } };
 }
 
-/** Sets the zone's placements and endpoints, and commits them. Finds `true` once the period has them. */
+/**
+ * Sets the zone's placements and endpoints, and commits them. Finds `true` once the period has
+ * them.
+ */
 async function ensurePeriod(
   { object }: World,
   { ceph }: Act,
@@ -195,7 +207,9 @@ async function ensurePeriod(
   return { outcome, found: outcome.state === "done" || undefined, remarks };
 }
 
-/** Creates the user with the master zone's keys. Other zones get it through the sync of metadata. */
+/**
+ * Creates the user with the master zone's keys. Other zones get it through the sync of metadata.
+ */
 async function ensureSystemUser(
   { ceph }: Act,
   site: RgwSite,

@@ -82,7 +82,10 @@ export async function zoneDependents(
   );
 }
 
-/** What a deletion finds of a zone in Ceph. `unplaced`: it exists, but `cause` hides its realm or its zonegroup. */
+/**
+ * What a deletion finds of a zone in Ceph. `unplaced`: it exists, but `cause` hides its realm or
+ * its zonegroup.
+ */
 type Found =
   | { readonly type: "unreadable" | "absent" }
   | { readonly type: "unplaced"; readonly cause: string }
@@ -111,7 +114,10 @@ async function findZone(world: World, act: Act): Promise<Found> {
     : { type: "there", place, view: { ...view, zone } };
 }
 
-/** With preserved pools, only a zone that follows another one is deleted: the buckets of a master zone can be opened only with it. */
+/**
+ * With preserved pools, only a zone that follows another one is deleted: the buckets of a master
+ * zone can be opened only with it.
+ */
 function requestOf(object: CephObjectZone, found: Found): Proof {
   const mayLeave = found.type === "there" && found.view.group.master_zone !== found.view.zone.id;
   return keepsData(object) && !mayLeave
@@ -166,7 +172,9 @@ async function contentsOf(world: World, act: Act, found: Found): Promise<Depende
   ];
 }
 
-/** Takes the zone out of its realm, then removes it and, unless the spec preserves them, its pools. */
+/**
+ * Takes the zone out of its realm, then removes it and, unless the spec preserves them, its pools.
+ */
 export async function removeZone(world: World, act: Act): Promise<Outcome | Refusal> {
   const { object, name } = world;
   const isKept = keepsData(object);
@@ -202,7 +210,10 @@ export async function removeZone(world: World, act: Act): Promise<Outcome | Refu
   return isKept ? done : removeZonePools(world, act, permit);
 }
 
-/** It comes before the zone is deleted: afterwards nothing would say that the buckets in the pools are copies. */
+/**
+ * It comes before the zone is deleted: afterwards nothing would say that the buckets in the pools
+ * are copies.
+ */
 async function removeData(world: World, act: Act, permit: Permit, zone: RgwZone): Promise<Outcome> {
   const purged = await purgeSharedPools(
     poolPassOf(world, act),
@@ -213,7 +224,9 @@ async function removeData(world: World, act: Act, permit: Permit, zone: RgwZone)
   return purged.state === "done" ? removeOwnPools(permit, world.object) : purged;
 }
 
-/** Commits a period without the zone. Otherwise the other zones keep their logs for it without end. */
+/**
+ * Commits a period without the zone. Otherwise the other zones keep their logs for it without end.
+ */
 async function leaveRealm(
   act: Act,
   permit: Permit,
@@ -240,7 +253,8 @@ async function leaveRealm(
       ? radosgwAdmin(permit, "zonegroup remove", site)
       : deleteZoneGroup(permit, site));
     if (master.isLocal) return radosgwAdmin(ceph, "period update", master.site, { commit: true });
-    // radosgw-admin commits only as a member of its zonegroup, so the zone returns to it after the period was staged
+    // radosgw-admin commits only as a member of its zonegroup, so the zone returns to it after the
+    // period was staged
     await radosgwAdmin(ceph, "period update", { realm: site.realm });
     await setZoneGroup(ceph, site, group);
     return radosgwAdmin(ceph, "period commit", site);

@@ -2,7 +2,10 @@ import { CephRBDMirror, rbdMirrorApp } from "../../api/ceph-rbd-mirror/ceph-rbd-
 import { lettersOf } from "../../api/shared/daemon-problems.ts";
 import { type Mirrors, mirrorDaemons } from "../../reconcile/daemons/mirror-daemons.ts";
 
-/** The daemons of a CephRBDMirror: `a`, `b` … Each has its own Deployment, so that they restart one at a time. */
+/**
+ * The daemons of a CephRBDMirror: `a`, `b` … Each has its own Deployment, so that they restart one
+ * at a time.
+ */
 export const rbdMirrors: Readonly<Mirrors<CephRBDMirror>> = mirrorDaemons<CephRBDMirror>({
   kind: CephRBDMirror,
   program: "rbd-mirror",

@@ -63,7 +63,10 @@ export function createOwnBucket(
   );
 }
 
-/** Refuses a claim that asks for another placement or storage class than its bucket has: RGW cannot move a bucket. */
+/**
+ * Refuses a claim that asks for another placement or storage class than its bucket has: RGW cannot
+ * move a bucket.
+ */
 export function checkPlace(
   bucket: RgwBucket | undefined,
   config: ClaimConfig,
@@ -85,7 +88,10 @@ export function checkPlace(
   return done;
 }
 
-/** RGW can only replace a whole policy, so the claims of a bucket take turns. Several stores may serve it. */
+/**
+ * RGW can only replace a whole policy, so the claims of a bucket take turns. Several stores may
+ * serve it.
+ */
 export function changePolicy(
   { ceph, inTurn, signal }: Act,
   owner: Gateway,
@@ -101,7 +107,10 @@ export function changePolicy(
   return inTurn(signal, update, `policy of ${bucket}`);
 }
 
-/** Changes the policy of a shared bucket, which only its owner can. False if that is no user with a key. */
+/**
+ * Changes the policy of a shared bucket, which only its owner can. False if that is no user with a
+ * key.
+ */
 export async function changeSharedPolicy(
   act: Act,
   gateway: Gateway,
@@ -110,7 +119,8 @@ export async function changeSharedPolicy(
 ): Promise<boolean> {
   const { ceph } = act;
   const found = await getUser(ceph, gateway, bucket.owner);
-  // the owner of a retained bucket has lost its keys; with a new one, only a mark still says that it is retained
+  // the owner of a retained bucket has lost its keys; with a new one, only a mark still says that
+  // it is retained
   const mark = found && markOfClaimUser(found);
   if (found !== undefined && mark !== undefined) await ensureMark(ceph, gateway, found, mark);
   const owner = asUser(
@@ -130,7 +140,10 @@ export interface OwnBucket {
   readonly owner: Gateway;
 }
 
-/** Sets these fields of the bucket as `config` has them, or clears them. The rest stays: an application may set a policy or lifecycle itself. */
+/**
+ * Sets these fields of the bucket as `config` has them, or clears them. The rest stays: an
+ * application may set a policy or lifecycle itself.
+ */
 export async function ensureSettings(
   act: Act,
   { name, quota, uid, gateway, owner }: OwnBucket,

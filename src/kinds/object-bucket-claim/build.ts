@@ -68,7 +68,10 @@ export function objectBucket(
   };
 }
 
-/** Rook's, on a claim's Secret and ConfigMap. It would hold up the deletion of their namespace, which also removes the operator's rights. */
+/**
+ * Rook's, on a claim's Secret and ConfigMap. It would hold up the deletion of their namespace,
+ * which also removes the operator's rights.
+ */
 const formerFinalizer = "objectbucket.io/finalizer";
 
 /** The claim's Secret, with the names of the variables that AWS's clients read. */

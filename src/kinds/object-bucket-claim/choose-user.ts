@@ -23,7 +23,10 @@ import type { Source } from "./source.ts";
 export interface Choice {
   readonly uid: string;
   readonly user: RgwUser | undefined;
-  /** `own`: generated for this claim, or left to its namespace. `borrowed`: generated for another claim. `named`: a `bucketOwner`. */
+  /**
+   * `own`: generated for this claim, or left to its namespace. `borrowed`: generated for another
+   * claim. `named`: a `bucketOwner`.
+   */
   readonly tenure: "own" | "borrowed" | "named";
   readonly bucket: RgwBucket | undefined;
   /** The user that the ObjectBucket names; the same as `user` unless `bucketOwner` has changed. */
@@ -36,8 +39,9 @@ const refuse = (reason: string, fact: ClaimFact) =>
   blocked(reason, explainClaim(fact), recheck.repair);
 
 /**
- * Chooses the claim's user, and changes nothing. A claim gets an existing bucket only if its StorageClass names it, its user owns it, or a
- * claim of the same namespace has left it or its keys.
+ * Chooses the claim's user, and changes nothing. A claim gets an existing bucket only if its
+ * StorageClass names it, its user owns it, or a claim of the same namespace has left it or its
+ * keys.
  */
 export async function chooseUser(
   claim: ObjectBucketClaim,
@@ -139,7 +143,10 @@ function refuseBucket(
     : undefined;
 }
 
-/** Chooses the bucket's owner, if it comes from a claim of the same namespace; undefined if it does not. */
+/**
+ * Chooses the bucket's owner, if it comes from a claim of the same namespace; undefined if it does
+ * not.
+ */
 async function inherit(
   claim: ObjectBucketClaim,
   act: Act,
@@ -152,7 +159,8 @@ async function inherit(
   const found = { uid, user, bucket, former: user };
   if (isLeftTo(claim, user) || isOwnUser(claim, undefined, user))
     return { outcome: done, found: { ...found, tenure: "own" } };
-  // a restored claim looks like one whose original is in use in another cluster, so it gets only the keys that it already has
+  // a restored claim looks like one whose original is in use in another cluster, so it gets only
+  // the keys that it already has
   const { namespace, name } = claim.metadata;
   const { found: secret } = await findHandout(act.live, Secret, { namespace, name });
   if (

@@ -1,6 +1,9 @@
 import { visible } from "../../ceph/quote.ts";
 
-/** Facts to report about an ObjectBucketClaim. They name nothing of other namespaces, which the reader may not be allowed to see. */
+/**
+ * Facts to report about an ObjectBucketClaim. They name nothing of other namespaces, which the
+ * reader may not be allowed to see.
+ */
 export type ClaimFact =
   | { readonly type: "classMissing"; readonly storageClass: string }
   | { readonly type: "classWithoutStore"; readonly storageClass: string }

@@ -23,7 +23,10 @@ import { reconcileClaim } from "./reconcile.ts";
 import { releaseClaim, releaseHandouts, removeClaim } from "./remove.ts";
 import { nameProblems, sourceOf } from "./source.ts";
 
-/** ObjectBucketClaim: a bucket for an application in any namespace. Its StorageClass, not its namespace, leads to the CephCluster. */
+/**
+ * ObjectBucketClaim: a bucket for an application in any namespace. Its StorageClass, not its
+ * namespace, leads to the CephCluster.
+ */
 export const claimKind: Readonly<KindDefinition<ObjectBucketClaim, never>> = {
   kind: ObjectBucketClaim,
   about:

@@ -67,7 +67,10 @@ describe("a rule with a condition that RGW drops", () => {
   const widened = (xml: string) => xml.replace(condition, "<Prefix></Prefix>");
   const json = lifecycleWith({ Filter: { ObjectSizeGreaterThan: 9 } });
 
-  /** Runs one pass against an RGW that stores the nth write as `store` says. Returns the outcome, and the rule's status after each write. */
+  /**
+   * Runs one pass against an RGW that stores the nth write as `store` says. Returns the outcome,
+   * and the rule's status after each write.
+   */
   async function passOver(
     store: (xml: string, n: number) => string,
     before = "<LifecycleConfiguration/>",

@@ -8,8 +8,9 @@ import type { Act } from "../../reconcile/pass/pass.ts";
 import { explainClaim } from "./explain.ts";
 
 /**
- * Gives the bucket of `owner` the valid lifecycle in `json`, or none if that is undefined. RGW drops the conditions that it does not know, and
- * then expires more objects. So each new or changed rule is written disabled, and is enabled only once RGW shows it unchanged.
+ * Gives the bucket of `owner` the valid lifecycle in `json`, or none if that is undefined. RGW
+ * drops the conditions that it does not know, and then expires more objects. So each new or changed
+ * rule is written disabled, and is enabled only once RGW shows it unchanged.
  *
  * @throws CephError if RGW refuses the rules
  */
@@ -50,7 +51,10 @@ async function rulesIn(json: string): Promise<XmlElement[]> {
   return parseDocument("bucketLifecycle", json).Rules.map(ruleElement);
 }
 
-/** The rule as S3 takes it. All conditions go to one place, because RGW ignores those beside `Filter` and beside `And`. */
+/**
+ * The rule as S3 takes it. All conditions go to one place, because RGW ignores those beside
+ * `Filter` and beside `And`.
+ */
 function ruleElement(
   { ID, Status, Prefix, Filter = {}, ...actions }: LifecycleRule,
   index: number,
@@ -73,7 +77,10 @@ function ruleElement(
   ]);
 }
 
-/** The list `Tags` is a sequence of `Tag`, and so on. RGW refuses a flag that is false beside other fields, and an action without fields. */
+/**
+ * The list `Tags` is a sequence of `Tag`, and so on. RGW refuses a flag that is false beside other
+ * fields, and an action without fields.
+ */
 function fieldElements(fields: object): XmlElement[] {
   return Object.entries(fields).flatMap(
     ([name, value]: [string, string | number | boolean | object | undefined]) => {
@@ -91,7 +98,10 @@ function fieldElements(fields: object): XmlElement[] {
   );
 }
 
-/** The conditions and actions of a rule, with its ID. RGW rearranges filters, and shows an empty prefix for a rule without any. */
+/**
+ * The conditions and actions of a rule, with its ID. RGW rearranges filters, and shows an empty
+ * prefix for a rule without any.
+ */
 function partsOf({ children }: XmlElement): XmlElement[] {
   return children.flatMap((child) => {
     if (child.name === "Filter" || child.name === "And") return partsOf(child);
@@ -123,7 +133,10 @@ function safeRules(wanted: readonly XmlElement[], shown: readonly XmlElement[]):
   );
 }
 
-/** The elements that RGW has lost of a rule that it keeps disabled; empty if it has lost none, or if the write had no effect, as in a plan. */
+/**
+ * The elements that RGW has lost of a rule that it keeps disabled; empty if it has lost none, or if
+ * the write had no effect, as in a plan.
+ */
 function changeOf(
   rule: XmlElement,
   shown: readonly XmlElement[],

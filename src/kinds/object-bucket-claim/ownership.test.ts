@@ -26,7 +26,10 @@ const marks: [string, string[]][] = [
   ["from before there were marks", []],
 ];
 
-/** The store with the users `ann` and `bob`, and ways to change the bucket `photos` as its users and administrators do. */
+/**
+ * The store with the users `ann` and `bob`, and ways to change the bucket `photos` as its users and
+ * administrators do.
+ */
 async function createScene() {
   const scene = await createStoreScene();
   const { data, kube, addUser } = scene;

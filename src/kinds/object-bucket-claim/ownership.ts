@@ -17,8 +17,9 @@ export function owns(user: RgwUser | undefined, bucket: RgwBucket): boolean {
 }
 
 /**
- * Whether the user belongs to this very claim: it has the claim's UID in its id or in its mark. The id counts first, because earlier releases
- * let a copy of the claim take the user. They have set no mark, nor has Rook: there, the UID may be in the ObjectBucket that names the user.
+ * Whether the user belongs to this very claim: it has the claim's UID in its id or in its mark. The
+ * id counts first, because earlier releases let a copy of the claim take the user. They have set no
+ * mark, nor has Rook: there, the UID may be in the ObjectBucket that names the user.
  */
 export function isOwnUser(
   claim: ObjectBucketClaim,
@@ -32,8 +33,8 @@ export function isOwnUser(
 }
 
 /**
- * The namespace of a claim's user from before there were marks, as a mark. Only its display name says it: the id `obc-a-b-c` may come from
- * namespace `a` or `a-b`.
+ * The namespace of a claim's user from before there were marks, as a mark. Only its display name
+ * says it: the id `obc-a-b-c` may come from namespace `a` or `a-b`.
  */
 function formerMarkOf({ user_id, display_name }: RgwUser): string | undefined {
   const [, namespace] = /^ObjectBucketClaim ([a-z0-9-]+)\//.exec(display_name) ?? [];
@@ -43,7 +44,10 @@ function formerMarkOf({ user_id, display_name }: RgwUser): string | undefined {
     : namespaceMark({ apiVersion, kind, metadata: { namespace } });
 }
 
-/** The mark that a user has, or should have: one that an earlier release has retained shows only by its lack of keys. */
+/**
+ * The mark that a user has, or should have: one that an earlier release has retained shows only by
+ * its lack of keys.
+ */
 export function markOfClaimUser(user: RgwUser): string | undefined {
   return (
     markIn(user.placement_tags) ?? (keysOf(user).length === 0 ? formerMarkOf(user) : undefined)
@@ -55,14 +59,20 @@ export function isLeftTo(claim: ObjectBucketClaim, user: RgwUser): boolean {
   return markOfClaimUser(user) === namespaceMark(claim);
 }
 
-/** Whether the user comes from a claim in a namespace with the name of this one's, in any Kubernetes cluster. */
+/**
+ * Whether the user comes from a claim in a namespace with the name of this one's, in any Kubernetes
+ * cluster.
+ */
 export function isOfNamespace(claim: ObjectBucketClaim, user: RgwUser): boolean {
   return `${markIn(user.placement_tags) ?? formerMarkOf(user)}/`.startsWith(
     `${namespaceMark(claim)}/`,
   );
 }
 
-/** Whether this is the bucket that the claim got, and not one that only has its name. `user` is the one that the ObjectBucket names. */
+/**
+ * Whether this is the bucket that the claim got, and not one that only has its name. `user` is the
+ * one that the ObjectBucket names.
+ */
 export function isBoundBucket(
   claim: ObjectBucketClaim,
   bound: Bound,
@@ -89,7 +99,10 @@ export interface BoundBucket {
   readonly user: RgwUser | undefined;
 }
 
-/** Whether the claim may delete the bucket or give it away. Of a `bucketOwner`'s bucket, only Delete says that the claim has created it. */
+/**
+ * Whether the claim may delete the bucket or give it away. Of a `bucketOwner`'s bucket, only Delete
+ * says that the claim has created it.
+ */
 export function ownershipOfBucket(
   claim: ObjectBucketClaim,
   { source, bound, bucket, user }: BoundBucket,

@@ -16,7 +16,10 @@ export async function policyIn(json: string | undefined): Promise<Policy> {
       );
 }
 
-/** What a claim may do in a shared bucket: everything with objects, and nothing to the bucket's settings. */
+/**
+ * What a claim may do in a shared bucket: everything with objects, and nothing to the bucket's
+ * settings.
+ */
 const sharedActions: readonly string[] = [
   "s3:ListBucket*",
   "s3:GetBucketAcl",
@@ -42,7 +45,10 @@ function withStatements(policy: Policy, statements: readonly (Statement | null)[
     : { Version: "2012-10-17", ...policy, Statement: statements };
 }
 
-/** The policy with access for a user. As with Rook, the statement's `Sid` is the user's id; an existing one stays as it is. */
+/**
+ * The policy with access for a user. As with Rook, the statement's `Sid` is the user's id; an
+ * existing one stays as it is.
+ */
 export function withAccess(policy: Policy, bucket: string, uid: string): Policy {
   if (statementsOf(policy).some((statement) => statement?.["Sid"] === uid)) return policy;
   return withStatements(policy, [...statementsOf(policy), accessOf(uid, bucket, uid)]);
@@ -62,7 +68,10 @@ function accessOf(Sid: string, bucket: string, uid: string): Statement {
 /** It has the form of a claim's user, so that `keepingAccess` keeps the statement. */
 const ownerSid = "obc-bucket-owner";
 
-/** The policy with access for the bucket's owner: an object belongs to the guest who has written it, also after that one has left. */
+/**
+ * The policy with access for the bucket's owner: an object belongs to the guest who has written it,
+ * also after that one has left.
+ */
 export function withOwner(policy: Policy, bucket: string, owner: string): Policy {
   const hasOwner = statementsOf(policy).some((statement) => statement?.["Sid"] === ownerSid);
   return hasOwner

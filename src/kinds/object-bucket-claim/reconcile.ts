@@ -56,7 +56,10 @@ interface Known extends Choice, ReachedStore {
   readonly config: ClaimConfig;
 }
 
-/** Runs all steps in order. The ObjectBucket names each user, bucket and setting before it exists, so that a deletion finds all of them. */
+/**
+ * Runs all steps in order. The ObjectBucket names each user, bucket and setting before it exists,
+ * so that a deletion finds all of them.
+ */
 export async function reconcileClaim(
   world: World,
   act: Act,
@@ -87,7 +90,8 @@ export async function reconcileClaim(
     config,
     endpoint,
   };
-  // the mark comes first, because an ObjectBucket would make the claim look like the creator of a user without one
+  // the mark comes first, because an ObjectBucket would make the claim look like the creator of a
+  // user without one
   if (
     choice.tenure === "borrowed" &&
     !isDone(await run("borrowed user", () => borrowUser(act, known)))
@@ -128,7 +132,10 @@ export async function reconcileClaim(
   if (isDone(secret, address)) await run("binding", () => bind(held, act, source, updated));
 }
 
-/** Whether the ObjectBucket must say Retain: another claim or a `bucketOwner` has the bucket, and this claim has not created it. */
+/**
+ * Whether the ObjectBucket must say Retain: another claim or a `bucketOwner` has the bucket, and
+ * this claim has not created it.
+ */
 function isKept({ claim, source: { bound }, tenure, bucket, former }: Known): boolean {
   if (tenure === "borrowed") return true;
   return (
@@ -168,7 +175,10 @@ async function borrowUser(
   };
 }
 
-/** Creates or updates the claim's own user, which can own no bucket but the claim's. Any other user stays as it is. */
+/**
+ * Creates or updates the claim's own user, which can own no bucket but the claim's. Any other user
+ * stays as it is.
+ */
 async function ensureUser(
   { ceph }: Act,
   { claim, uid, user, tenure, source, config, gateway }: Known,
@@ -201,7 +211,10 @@ async function ensureUser(
   return { outcome: found === undefined ? notYet : done, found };
 }
 
-/** A bucket that the claim's keys open. `own` is undefined if its settings are not the claim's to change. */
+/**
+ * A bucket that the claim's keys open. `own` is undefined if its settings are not the claim's to
+ * change.
+ */
 interface Opened {
   readonly bucketId: string | undefined;
   readonly own: OwnBucket | undefined;
@@ -229,7 +242,10 @@ async function ensureBucket(act: Act, known: Known, user: RgwUser): Promise<Step
   return { outcome, found: { bucketId, own: tenure === "borrowed" ? undefined : own } };
 }
 
-/** Gives an empty bucket to the new `bucketOwner`. The former user loses it, so this needs the same ownership as a deletion. */
+/**
+ * Gives an empty bucket to the new `bucketOwner`. The former user loses it, so this needs the same
+ * ownership as a deletion.
+ */
 async function moveBucket(
   act: Act,
   known: Known,
@@ -301,7 +317,9 @@ async function ensureAccess(
   };
 }
 
-/** Removes the user and the settings that only the ObjectBucket still names, and then updates it. */
+/**
+ * Removes the user and the settings that only the ObjectBucket still names, and then updates it.
+ */
 async function updateRecord(
   act: Act,
   known: Known,

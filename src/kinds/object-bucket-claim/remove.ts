@@ -112,7 +112,10 @@ async function deleteBucket(
   return done;
 }
 
-/** The other claims that are bound to the bucket. They are only counted, because they may be in other namespaces. */
+/**
+ * The other claims that are bound to the bucket. They are only counted, because they may be in
+ * other namespaces.
+ */
 async function otherClaimsOf(
   { live }: Act,
   { store }: Source,
@@ -135,7 +138,10 @@ async function otherClaimsOf(
   return count === 0 ? [] : [{ what: "other claims of its bucket", count, names: [] }];
 }
 
-/** Removes the user that was generated for the claim. One that still owns a bucket stays without keys, for the claim's namespace. */
+/**
+ * Removes the user that was generated for the claim. One that still owns a bucket stays without
+ * keys, for the claim's namespace.
+ */
 export async function retireUser(
   act: Act,
   reached: ReachedStore,
@@ -173,7 +179,10 @@ async function release(kube: Kube, kind: Kind, object: KubeObject, key: ObjectKe
     await kube.mergePatch(kind, key, withoutFinalizer(object, finalizerOf(ObjectBucket)));
 }
 
-/** Removes Rook's finalizer from the Secret and the ConfigMap of a deleted claim. It comes first, because a foreground deletion waits for them. */
+/**
+ * Removes Rook's finalizer from the Secret and the ConfigMap of a deleted claim. It comes first,
+ * because a foreground deletion waits for them.
+ */
 export async function releaseHandouts({
   deps: { kube, live },
   object: claim,
@@ -187,7 +196,10 @@ export async function releaseHandouts({
   }
 }
 
-/** Deletes the ObjectBucket, and then removes the claim's finalizer. Kubernetes deletes the Secret and the ConfigMap. */
+/**
+ * Deletes the ObjectBucket, and then removes the claim's finalizer. Kubernetes deletes the Secret
+ * and the ConfigMap.
+ */
 export async function releaseClaim(holding: Holding<ObjectBucketClaim>): Promise<void> {
   // by now, the ObjectBucket may be that of a new claim
   const claim = await holding.asItIsNow();

@@ -23,14 +23,20 @@ import type { ClaimFact } from "./explain.ts";
 /** The label with the provisioner, on claims and on what is created for them. */
 export const provisionerLabel = "bucket-provisioner";
 
-/** Where a claim gets its bucket. Once it has an ObjectBucket, that alone decides: whoever may edit the claim must not redirect it. */
+/**
+ * Where a claim gets its bucket. Once it has an ObjectBucket, that alone decides: whoever may edit
+ * the claim must not redirect it.
+ */
 export interface Source extends Pick<Binding, "store" | "bucket"> {
   readonly storageClassName: string;
   readonly reclaimPolicy: string;
   /** Whether the StorageClass names the bucket, so that the claim only gets access to it. */
   readonly isShared: boolean;
   readonly labels: Readonly<Record<string, string>>;
-  /** The claim's ObjectBucket, with its user, who is generated or a `bucketOwner`; undefined until it is created. */
+  /**
+   * The claim's ObjectBucket, with its user, who is generated or a `bucketOwner`; undefined until
+   * it is created.
+   */
   readonly bound?: Bound;
 }
 
@@ -39,9 +45,15 @@ export interface Bound {
   readonly object: Stored<ObjectBucket>;
   readonly user: string;
   readonly isGenerated: boolean;
-  /** The marker of the bucket; undefined until that exists, and in an ObjectBucket of Rook or an earlier release. */
+  /**
+   * The marker of the bucket; undefined until that exists, and in an ObjectBucket of Rook or an
+   * earlier release.
+   */
   readonly bucketId: string | undefined;
-  /** Whether it was written for this very claim, and not for one of which this is a copy or a successor. */
+  /**
+   * Whether it was written for this very claim, and not for one of which this is a copy or a
+   * successor.
+   */
   readonly isOfClaim: boolean;
 }
 
@@ -112,7 +124,10 @@ export async function sourceOf(
   };
 }
 
-/** Rook goes by the provisioner alone, so a class that works there may have any `objectStoreNamespace`, such as that of an example. */
+/**
+ * Rook goes by the provisioner alone, so a class that works there may have any
+ * `objectStoreNamespace`, such as that of an example.
+ */
 async function storeNamespaceOf(
   kube: KubeReader,
   provisioner: string,
@@ -127,7 +142,10 @@ async function storeNamespaceOf(
 /** RGW takes requests for these names for those of its other APIs. */
 const reservedNames: readonly string[] = ["admin", "auth", "swift"];
 
-/** It follows from the claim, so that an interrupted pass leaves no second bucket. 26 characters and a UID make the 63 that S3 allows. */
+/**
+ * It follows from the claim, so that an interrupted pass leaves no second bucket. 26 characters and
+ * a UID make the 63 that S3 allows.
+ */
 function generatedName({ metadata, spec }: ObjectBucketClaim): string {
   return `${(spec.generateBucketName ?? "").slice(0, 26).replace(/\.$/, "")}-${metadata.uid}`;
 }

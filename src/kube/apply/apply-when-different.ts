@@ -7,16 +7,18 @@ import { findObstacles } from "./obstacles.ts";
 import { takeOver, withManagers } from "./take-over.ts";
 
 /**
- * Applies an object with server-side apply, but only if the object differs: a pass without changes sends no write. Reads through `kube`;
- * with a cache, reading causes no request either.
+ * Applies an object with server-side apply, but only if the object differs: a pass without changes
+ * sends no write. Reads through `kube`; with a cache, reading causes no request either.
  *
- * Guarantees: fields that the applier no longer sets are removed, whether it applied or updated them before, and so are the fields of its
- * predecessors. Fields of other clients stay. If they are incompatible with the object (a volume with two sources, two ports with one name),
- * the API server rejects the apply; then only those are removed that dry runs show to be the obstacle, and never the data of a Secret or
- * ConfigMap. An invalid object takes no field from them. Caveat: the kind must have `keepsManagers`; objects of other kinds are applied on
- * every call.
+ * Guarantees: fields that the applier no longer sets are removed, whether it applied or updated
+ * them before, and so are the fields of its predecessors. Fields of other clients stay. If they are
+ * incompatible with the object (a volume with two sources, two ports with one name), the API server
+ * rejects the apply; then only those are removed that dry runs show to be the obstacle, and never
+ * the data of a Secret or ConfigMap. An invalid object takes no field from them. Caveat: the kind
+ * must have `keepsManagers`; objects of other kinds are applied on every call.
  *
- * @throws KubeError `conflict` if fields have to change their owner and the object has changed since it was read
+ * @throws KubeError `conflict` if fields have to change their owner and the object has changed
+ *   since it was read
  * @example
  * const { changed } = await applyWhenDifferent(kube, ConfigMap, desired, { fieldManager: "widgets" });
  * if (changed) log.info("ConfigMap written", { name: desired.metadata.name });
@@ -59,7 +61,10 @@ export async function applyWhenDifferent<T extends KubeObject>(
   return answer(own === applied ? applied : await apply());
 }
 
-/** The API server stores `stringData` in `data`, without an owner: the Secret would always differ, and a removed key would stay. */
+/**
+ * The API server stores `stringData` in `data`, without an owner: the Secret would always differ,
+ * and a removed key would stay.
+ */
 function withoutStringData<T extends KubeObject>(
   secret: T & Pick<Secret, "data" | "stringData">,
 ): T {

@@ -1,7 +1,8 @@
 import { isKubeError } from "../kube-error.ts";
 
 /**
- * Creates an object that must never be overwritten, and returns whether it did. False: another client was faster, and its object counts.
+ * Creates an object that must never be overwritten, and returns whether it did. False: another
+ * client was faster, and its object counts.
  *
  * @example const isMine = await createOnce(() => kube.create(Secret, secret));
  */

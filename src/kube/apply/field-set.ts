@@ -1,6 +1,7 @@
 /**
- * Fields of an object in the format of `metadata.managedFields`: `f:name` is a field, `k:{"name":"x"}` a list element by its keys, `v:"x"`
- * an element of a set. A node without children is owned as one value; a child `.` means that the node itself is owned as well.
+ * Fields of an object in the format of `metadata.managedFields`: `f:name` is a field,
+ * `k:{"name":"x"}` a list element by its keys, `v:"x"` an element of a set. A node without children
+ * is owned as one value; a child `.` means that the node itself is owned as well.
  */
 export interface FieldSet {
   readonly [element: string]: FieldSet;

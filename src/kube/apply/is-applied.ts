@@ -8,23 +8,33 @@ import { transferable } from "./take-over.ts";
 /** The client that applies objects. */
 export interface Applier {
   readonly fieldManager: string;
-  /** Field managers that created the same objects before: the applier takes over all their fields. */
+  /**
+   * Field managers that created the same objects before: the applier takes over all their fields.
+   */
   readonly predecessors?: readonly string[];
   /**
-   * Fields that only predecessors write, as paths in the format of `managedFields`. Their owner counts as a predecessor whatever its name,
-   * such as a tool that restored the object from a backup.
+   * Fields that only predecessors write, as paths in the format of `managedFields`. Their owner
+   * counts as a predecessor whatever its name, such as a tool that restored the object from a
+   * backup.
    */
   readonly predecessorFields?: readonly (readonly string[])[];
-  /** Fields that each object has since its creation. Their owner counts as a predecessor until the applier has written the object. */
+  /**
+   * Fields that each object has since its creation. Their owner counts as a predecessor until the
+   * applier has written the object.
+   */
   readonly creatorFields?: readonly (readonly string[])[];
-  /** The variable in which each container has the name of its image. It shows which image was requested, whatever a webhook made of it. */
+  /**
+   * The variable in which each container has the name of its image. It shows which image was
+   * requested, whatever a webhook made of it.
+   */
   readonly imageVariable?: string;
 }
 
 /**
- * The fields of an object that the applier owns. `applied` are fields that it has applied: those that it no longer sets must be removed.
- * The others are fields that it or a predecessor wrote with another operation, including defaults from the API server. These are two
- * arguments and not an object for speed: each pass compares dozens of objects.
+ * The fields of an object that the applier owns. `applied` are fields that it has applied: those
+ * that it no longer sets must be removed. The others are fields that it or a predecessor wrote with
+ * another operation, including defaults from the API server. These are two arguments and not an
+ * object for speed: each pass compares dozens of objects.
  */
 type Owned = readonly [applied: FieldSet | undefined, written: FieldSet | undefined];
 
@@ -97,9 +107,11 @@ const selectors: readonly string[] = ["podSelector", "namespaceSelector"];
 const quantities: ReadonlySet<string> = new Set(["limits", "requests", "divisor", "sizeLimit"]);
 
 /**
- * Whether applying `desired` would change no value. This is true if each field of `desired` has its value, the applier owns no other
- * fields, and no predecessor has written the object since. Fields of other clients do not count. Quantities are compared by amount, and
- * empty values count as absent, because the API server normalizes both. An image that an admission webhook replaced counts as applied.
+ * Whether applying `desired` would change no value. This is true if each field of `desired` has its
+ * value, the applier owns no other fields, and no predecessor has written the object since. Fields
+ * of other clients do not count. Quantities are compared by amount, and empty values count as
+ * absent, because the API server normalizes both. An image that an admission webhook replaced
+ * counts as applied.
  *
  * @example if (!isApplied(wanted, found, { fieldManager: "widgets" })) await kube.apply(Deployment, wanted, { fieldManager: "widgets" });
  */
@@ -124,7 +136,8 @@ export function isApplied<T extends KubeObject>(desired: T, actual: T, applier: 
 }
 
 /**
- * The same for one part of the object, regardless of its field managers: whether an apply would leave that part unchanged.
+ * The same for one part of the object, regardless of its field managers: whether an apply would
+ * leave that part unchanged.
  *
  * @example isPartApplied(wanted, found, ["spec", "template"], applier) // no Pod would be replaced
  */
@@ -143,7 +156,10 @@ export function isPartApplied<T extends KubeObject>(
   );
 }
 
-/** Whether the desired object passes, as it is or with the images that a webhook would give it. Usually there is no webhook. */
+/**
+ * Whether the desired object passes, as it is or with the images that a webhook would give it.
+ * Usually there is no webhook.
+ */
 function withOrWithoutWebhook<T extends KubeObject>(
   desired: T,
   actual: T,
@@ -156,8 +172,8 @@ function withOrWithoutWebhook<T extends KubeObject>(
 }
 
 /**
- * Whether the entry contains fields of a predecessor that the applier takes over. Without `all`, the entries of the same object,
- * `creatorFields` do not count.
+ * Whether the entry contains fields of a predecessor that the applier takes over. Without `all`,
+ * the entries of the same object, `creatorFields` do not count.
  *
  * @example found.metadata.managedFields?.some((entry) => isOfPredecessor(entry, { fieldManager: "widgets", predecessors: ["gadgets"] }))
  */
@@ -307,7 +323,10 @@ function agreeOnList(
   );
 }
 
-/** Whether two items, such as variables of a container, are equal and contain no list. Such items agree, whoever owns their fields. */
+/**
+ * Whether two items, such as variables of a container, are equal and contain no list. Such items
+ * agree, whoever owns their fields.
+ */
 function isIdentical(item: unknown, other: unknown): boolean {
   if (!isRecord(item) || !isRecord(other)) return false;
   for (const name in item) {
@@ -397,9 +416,10 @@ function hasNoFields(fields: Fields): boolean {
 type Workload = KubeObject & { readonly spec?: { readonly template?: PodTemplateSpec } };
 
 /**
- * The image that the applier requested for a container. An admission webhook may have replaced it, for example to use a mirror; the
- * container's variable `imageVariable` still has it. If the container has no such variable, or another client changed the image since, it is
- * the container's own image.
+ * The image that the applier requested for a container. An admission webhook may have replaced it,
+ * for example to use a mirror; the container's variable `imageVariable` still has it. If the
+ * container has no such variable, or another client changed the image since, it is the container's
+ * own image.
  *
  * @example pod.spec?.containers.map((each) => requestedImage(pod, each, { fieldManager: "widgets", imageVariable: "IMAGE" }))
  */
@@ -420,8 +440,8 @@ export function requestedImage(
 }
 
 /**
- * `desired` with the images that admission webhooks made of those that the applier requested: the result of another apply. The same object
- * if webhooks changed no image.
+ * `desired` with the images that admission webhooks made of those that the applier requested: the
+ * result of another apply. The same object if webhooks changed no image.
  *
  * @example withRewrittenImages(wanted, found, applier) // the image is mirror.example.com/ceph:v20, if that is what a webhook made of it
  */

@@ -4,8 +4,8 @@ import type { MergePatch } from "../kube.ts";
 type Fields = Readonly<Record<string, unknown>>;
 
 /**
- * The JSON merge patch (RFC 7386) that turns `old` into `wanted`: only the differences, with null for fields to remove. Undefined if they
- * are equal. Undefined fields of `wanted` count as absent.
+ * The JSON merge patch (RFC 7386) that turns `old` into `wanted`: only the differences, with null
+ * for fields to remove. Undefined if they are equal. Undefined fields of `wanted` count as absent.
  *
  * @example mergePatchTo({ a: 1, b: 2 }, { a: 1, c: 3 }) // { b: null, c: 3 }
  */

@@ -2,8 +2,9 @@ import { type FieldSet, firstElement, whole } from "./field-set.ts";
 import { elementOf, isRecord } from "./is-applied.ts";
 
 /**
- * The value after an apply of `desired`, if the applier owned all `owned` fields except the `kept` ones. The API server's defaults are
- * missing. `owned` also shows the keys of lists, and which values are replaced whole.
+ * The value after an apply of `desired`, if the applier owned all `owned` fields except the `kept`
+ * ones. The API server's defaults are missing. `owned` also shows the keys of lists, and which
+ * values are replaced whole.
  *
  * @example mergedWith({ a: 1, b: 2 }, { c: 3 }, { "f:a": {}, "f:b": {} }, { "f:b": {} }) // { b: 2, c: 3 }
  */

@@ -8,9 +8,10 @@ import { absentFrom, mergedWith } from "./merged-with.ts";
 import { isApplyOf, transferable } from "./take-over.ts";
 
 /**
- * The fields of other writers because of which the API server rejects the apply of `desired`: it accepts the object without them, and not
- * with any one of them. Undefined if there are none, as when `desired` itself is invalid. Changes nothing: an apply cannot remove the fields
- * of others, so this asks with dry runs of merge patches, and with only one if `desired` is invalid.
+ * The fields of other writers because of which the API server rejects the apply of `desired`: it
+ * accepts the object without them, and not with any one of them. Undefined if there are none, as
+ * when `desired` itself is invalid. Changes nothing: an apply cannot remove the fields of others,
+ * so this asks with dry runs of merge patches, and with only one if `desired` is invalid.
  *
  * @throws KubeError `conflict` if the object has changed since it was read
  * @example const only = await findObstacles(kube, Deployment, { desired: wanted, actual: found }, "widgets");
@@ -63,7 +64,10 @@ export async function findObstacles<T extends KubeObject>(
   }
 }
 
-/** The fields of an entry that may go. What others have stored in a Secret or ConfigMap may exist nowhere else. */
+/**
+ * The fields of an entry that may go. What others have stored in a Secret or ConfigMap may exist
+ * nowhere else.
+ */
 function removable(entry: ManagedFields, fieldManager: string): FieldSet | undefined {
   const all = transferable(entry);
   const { "f:data": _data, "f:binaryData": _binaryData, ...settings } = all ?? whole;

@@ -2,7 +2,8 @@ import type { KubeObject, ManagedFields } from "../object.ts";
 import type { FieldSet } from "./field-set.ts";
 
 /**
- * The manager of a field; undefined if unknown, as for a field that an admission webhook set. `path` has the format of `managedFields`.
+ * The manager of a field; undefined if unknown, as for a field that an admission webhook set.
+ * `path` has the format of `managedFields`.
  *
  * @example ownerOfField(deployment, ["f:spec", "f:replicas"])?.manager // "kubectl"
  */

@@ -26,7 +26,10 @@ const wanted = (image: string): Deployment => ({
   },
 });
 
-/** The Deployment that requested `example.com/one:1` and has another image, which this client wrote last. */
+/**
+ * The Deployment that requested `example.com/one:1` and has another image, which this client wrote
+ * last.
+ */
 function found(image: string, manager: string): Deployment {
   const requested = "example.com/one:1";
   const fields = (own: FieldSet): FieldSet => {

@@ -2,15 +2,19 @@ import type { Kube } from "../kube.ts";
 import type { Kind, KubeObject, ManagedFields } from "../object.ts";
 import { type FieldSet, unionOf, withoutFields } from "./field-set.ts";
 
-/** Fields that never change their manager, so that finalizers and the scale of other clients stay in effect. */
+/**
+ * Fields that never change their manager, so that finalizers and the scale of other clients stay in
+ * effect.
+ */
 const keptApart = [
   ["f:metadata", "f:finalizers"],
   ["f:spec", "f:replicas"],
 ] as const;
 
 /**
- * Makes `fieldManager` the owner of other managers' fields by patching `managedFields`: the next apply removes those that it does not set.
- * `only` limits that to some fields. Returns the resulting object, or the same one if there is nothing to take over.
+ * Makes `fieldManager` the owner of other managers' fields by patching `managedFields`: the next
+ * apply removes those that it does not set. `only` limits that to some fields. Returns the
+ * resulting object, or the same one if there is nothing to take over.
  *
  * @throws KubeError `conflict` if the object has changed since it was read
  * @example
@@ -83,9 +87,10 @@ export function isApplyOf(
 }
 
 /**
- * The object with the field managers that an apply would find. The API server does not track an object without any, such as one that is
- * older than Kubernetes 1.18, until the first apply gives all its fields to the manager `before-first-apply`. For such an object, this asks
- * with the dry run of an empty apply.
+ * The object with the field managers that an apply would find. The API server does not track an
+ * object without any, such as one that is older than Kubernetes 1.18, until the first apply gives
+ * all its fields to the manager `before-first-apply`. For such an object, this asks with the dry
+ * run of an empty apply.
  *
  * @throws KubeError `conflict` if the object has changed since it was read
  * @example await takeOver(kube, Deployment, await withManagers(kube, Deployment, found, "widgets"), { fieldManager: "widgets", from });

@@ -11,7 +11,10 @@ export interface CachedKubeOptions {
   clock: Clock;
   log: Logger;
   kinds: readonly CachedKind[];
-  /** Called once for every change of a cached kind, including this process's own writes. Must be fast; exceptions are logged. */
+  /**
+   * Called once for every change of a cached kind, including this process's own writes. Must be
+   * fast; exceptions are logged.
+   */
   onChange: (kind: Kind, change: StoreChange) => void;
   /** Uniform in [0, 1); `Math.random` if absent. */
   random?: () => number;
@@ -32,18 +35,22 @@ export interface CachedKube extends Kube {
   start(signal: AbortSignal): void;
   /** Resolves when all cached kinds have synced; rejects if the signal of `start` aborts first. */
   synced(): Promise<void>;
-  /** Resolves when the first list of every cached kind has succeeded or failed, or the signal of `start` aborts. */
+  /**
+   * Resolves when the first list of every cached kind has succeeded or failed, or the signal of
+   * `start` aborts.
+   */
   looked(): Promise<void>;
   health(): CacheHealth;
 }
 
 /**
- * A `Kube` that answers `get` and `list` for its cached kinds from memory, and forwards everything else.
+ * A `Kube` that answers `get` and `list` for its cached kinds from memory, and forwards everything
+ * else.
  *
- * Guarantees: reads reflect all earlier writes through the same cache. Reads of a kind that has not synced, or that the client may no
- * longer read, go to the server.
- * Caveats: writes of other clients appear with a short delay; before a destructive operation, read from the inner `Kube`. Objects are
- * shared and must not be changed.
+ * Guarantees: reads reflect all earlier writes through the same cache. Reads of a kind that has not
+ * synced, or that the client may no longer read, go to the server.
+ * Caveats: writes of other clients appear with a short delay; before a destructive operation, read
+ * from the inner `Kube`. Objects are shared and must not be changed.
  *
  * @example
  * const cache = createCachedKube({ kube, clock, log, kinds: [{ kind: Pod, labelKeys: ["app"] }], onChange: controller.onChange });
@@ -126,8 +133,8 @@ export function createCachedKube(options: CachedKubeOptions): CachedKube {
 }
 
 /**
- * Prepares the cached kinds without starting them. Also returns a promise for the successful first lists of all kinds, and one for the end
- * of all first lists.
+ * Prepares the cached kinds without starting them. Also returns a promise for the successful first
+ * lists of all kinds, and one for the end of all first lists.
  */
 function holdKinds(options: CachedKubeOptions): {
   readonly held: readonly HeldKind[];

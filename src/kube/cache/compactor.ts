@@ -8,8 +8,9 @@ export type Compact = <T extends KubeObject>(object: T, earlier?: T) => T;
 const mostModels = 32;
 
 /**
- * Returns a function that makes objects of one kind share their equal parts, in place: the Deployments and Pods of one application differ in
- * little more than their names. An object shares with its earlier version, and with the last object that had the same label `app`.
+ * Returns a function that makes objects of one kind share their equal parts, in place: the
+ * Deployments and Pods of one application differ in little more than their names. An object shares
+ * with its earlier version, and with the last object that had the same label `app`.
  *
  * @example
  * const compact = createCompactor();
@@ -19,7 +20,8 @@ export function createCompactor(): Compact {
   const models = new Map<string | undefined, KubeObject>();
   return (object, earlier) => {
     const app = object.metadata.labels?.["app"];
-    // the earlier version comes last, so that a comparison of both ends at once at each part that has not changed
+    // the earlier version comes last, so that a comparison of both ends at once at each part that
+    // has not changed
     const compact = shareParts(shareParts(object, models.get(app)), earlier);
     if (models.size >= mostModels && !models.has(app)) models.clear();
     models.set(app, compact);

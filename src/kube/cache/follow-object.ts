@@ -11,18 +11,21 @@ export interface FollowOptions {
   /** The object need not exist. */
   readonly key: ObjectKey;
   readonly clock: Clock;
-  /** Milliseconds between two looks, while the object cannot be watched or a look must be repeated. */
+  /**
+   * Milliseconds between two looks, while the object cannot be watched or a look must be repeated.
+   */
   readonly againMs: number;
   /**
-   * Reads what depends on the object; `isThere` is undefined while the object cannot be watched. Resolves to `again` if it has no answer yet,
-   * and to `enough` if no later change matters.
+   * Reads what depends on the object; `isThere` is undefined while the object cannot be watched.
+   * Resolves to `again` if it has no answer yet, and to `enough` if no later change matters.
    */
   readonly look: (isThere: boolean | undefined) => Promise<"done" | "again" | "enough">;
 }
 
 /**
- * Calls `look` once the watch of one object has begun, and after each change of it, one call at a time. Without the right to watch it, it
- * looks periodically. Resolves when the signal aborts or a look is enough.
+ * Calls `look` once the watch of one object has begun, and after each change of it, one call at a
+ * time. Without the right to watch it, it looks periodically. Resolves when the signal aborts or a
+ * look is enough.
  *
  * @example
  * const key = { namespace: "default", name: "settings" };

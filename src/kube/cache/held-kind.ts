@@ -10,7 +10,10 @@ import { createKindCache, type KindCache } from "./kind-cache.ts";
 import { createReflector, type ReflectorTrouble } from "./reflector.ts";
 import { createObjectStore, type ObjectStore, type StoreChange } from "./store.ts";
 
-/** A collection to cache. With a selector, `get` finds no other objects, and a `list` that does not repeat it goes to the server. */
+/**
+ * A collection to cache. With a selector, `get` finds no other objects, and a `list` that does not
+ * repeat it goes to the server.
+ */
 export interface CachedKind<T extends KubeObject = KubeObject> extends Selector {
   kind: Kind<T>;
   /** Absent: every namespace. The same kind may be listed once for each of several namespaces. */
@@ -22,14 +25,15 @@ export interface CachedKind<T extends KubeObject = KubeObject> extends Selector 
   /** Removes unused fields in place, to save memory. `get` and `list` do not return them. */
   trim?: (object: T) => void;
   /**
-   * The cache does not wait for it if the server lacks the kind, which then reads as empty, or forbids listing it. It is watched as soon as
-   * that changes.
+   * The cache does not wait for it if the server lacks the kind, which then reads as empty, or
+   * forbids listing it. It is watched as soon as that changes.
    */
   isOptional?: boolean;
   /**
-   * The cache only saves requests. The first read starts the watch, and reads go to the server whenever the watch does not run, for example
-   * without the right or the CRD; neither the log nor `health` reports that. With a selector, it answers only lists, and the kind may be
-   * listed once for each selector.
+   * The cache only saves requests. The first read starts the watch, and reads go to the server
+   * whenever the watch does not run, for example without the right or the CRD; neither the log nor
+   * `health` reports that. With a selector, it answers only lists, and the kind may be listed once
+   * for each selector.
    */
   isOnDemand?: boolean;
 }
@@ -47,14 +51,19 @@ export interface KindHealth {
 export interface HeldKind {
   /** Watches it until the signal aborts. */
   run(signal: AbortSignal): void;
-  /** Whether objects of this kind in this namespace are cached; for an undefined namespace, whether those of all namespaces are. */
+  /**
+   * Whether objects of this kind in this namespace are cached; for an undefined namespace, whether
+   * those of all namespaces are.
+   */
   holds(kind: Kind, namespace: string | undefined): boolean;
   /**
-   * The store with all objects that a selection may match; undefined if only the server can answer. Without a selection: the store for
-   * `get`.
+   * The store with all objects that a selection may match; undefined if only the server can answer.
+   * Without a selection: the store for `get`.
    */
   reader(selection?: ListSelection): ObjectStore<KubeObject> | undefined;
-  /** Adds the result of this process's own write. The object is copied, because the caller owns it. */
+  /**
+   * Adds the result of this process's own write. The object is copied, because the caller owns it.
+   */
   wrote(object: KubeObject): void;
   readonly removed: KindCache<KubeObject>["removed"];
   /** Whether it has synced, or is optional and was refused. */
@@ -189,7 +198,10 @@ function holdAlways(spec: CachedKind, options: HeldKindOptions, refusedAgainMs?:
   };
 }
 
-/** Wraps `kube` to call `failed` before the error of a list is thrown, and to compact a list while it is read. */
+/**
+ * Wraps `kube` to call `failed` before the error of a list is thrown, and to compact a list while
+ * it is read.
+ */
 function sourceOf(
   kube: HeldKindOptions["kube"],
   failed: (error: unknown) => void,

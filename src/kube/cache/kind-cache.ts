@@ -4,12 +4,14 @@ import type { ReflectorSink } from "./reflector.ts";
 import type { ObjectStore, StoreChange } from "./store.ts";
 
 /**
- * Merges the events of a watch and this process's own writes, which the watch reports only later, in one store.
+ * Merges the events of a watch and this process's own writes, which the watch reports only later,
+ * in one store.
  *
- * Guarantees: the result of a write is visible immediately, and older events of the watch never revert it. An object that the server
- * reported as deleted does not return. Each change is reported once, whatever its source.
- * Assumptions: the versions of a kind are increasing numbers, as Kubernetes guarantees. With other versions only the events of the watch
- * count.
+ * Guarantees: the result of a write is visible immediately, and older events of the watch never
+ * revert it. An object that the server reported as deleted does not return. Each change is reported
+ * once, whatever its source.
+ * Assumptions: the versions of a kind are increasing numbers, as Kubernetes guarantees. With other
+ * versions only the events of the watch count.
  */
 export interface KindCache<T extends KubeObject> extends ReflectorSink<T> {
   /** Adds the result of this process's own write. */

@@ -15,7 +15,10 @@ const labelled = (name: string, app: string) => ({
   metadata: { namespace: "default", name, labels: { app } },
 });
 
-/** A running cache for the ConfigMaps of the apps web and db. The server answers `server.refuses` with `code`. */
+/**
+ * A running cache for the ConfigMaps of the apps web and db. The server answers `server.refuses`
+ * with `code`.
+ */
 async function start(
   refuses?: "listForWatch" | "watch",
   code: "forbidden" | "notFound" = "forbidden",

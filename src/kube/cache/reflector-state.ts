@@ -1,7 +1,10 @@
 import { backoffMs } from "../client/backoff.ts";
 import type { KubeError } from "../kube-error.ts";
 
-/** The next step of a reflector. `failures` counts consecutive failures; `refusals` counts those due to missing permissions separately. */
+/**
+ * The next step of a reflector. `failures` counts consecutive failures; `refusals` counts those due
+ * to missing permissions separately.
+ */
 export type ReflectorState =
   | ActiveState
   | { readonly phase: "waiting"; readonly delayMs: number; readonly next: ActiveState }
@@ -20,7 +23,10 @@ type ActiveState =
 export type ReflectorOutcome =
   | { readonly type: "listed"; readonly version: string }
   | { readonly type: "listFailed"; readonly error: KubeError }
-  /** `version` is the last one seen; undefined if an event had none, so that a change may be missing. */
+  /**
+   * `version` is the last one seen; undefined if an event had none, so that a change may be
+   * missing.
+   */
   | {
       readonly type: "watchEnded";
       readonly version: string | undefined;
@@ -34,21 +40,25 @@ export type ReflectorOutcome =
 const shortMs = 1_000;
 /** A watch of this duration resets the failure count. */
 const healthyMs = 120_000;
-/** After this many consecutive failures, a watch that the server fails counts as failed for its version. */
+/**
+ * After this many consecutive failures, a watch that the server fails counts as failed for its
+ * version.
+ */
 const mostFailures = 2;
 /**
- * Half of the delay is random, so that the clients of a server do not reconnect together. The maximum also applies to kinds whose CRD is
- * not installed.
+ * Half of the delay is random, so that the clients of a server do not reconnect together. The
+ * maximum also applies to kinds whose CRD is not installed.
  */
 const backoff = { firstMs: 800, longestMs: 30_000, jitter: 0.5 } as const;
 const refusal = { ...backoff, longestMs: 10_000 } as const;
 
 /**
- * The complete policy of a reflector: list, then watch from the list's version. After a watch ends or fails, watch again from the last
- * version seen. List again only if the version is too old, too new or unknown, or if the server keeps failing the watch. After a lost
- * connection, retry once immediately and then with increasing delays.
- * Retry a kind that is not installed every 30 s. Retry a forbidden request after less than a second, because the
- * permission is often granted moments later, and eventually every 10 s.
+ * The complete policy of a reflector: list, then watch from the list's version. After a watch ends
+ * or fails, watch again from the last version seen. List again only if the version is too old, too
+ * new or unknown, or if the server keeps failing the watch. After a lost connection, retry once
+ * immediately and then with increasing delays.
+ * Retry a kind that is not installed every 30 s. Retry a forbidden request after less than a
+ * second, because the permission is often granted moments later, and eventually every 10 s.
  *
  * @example
  * nextReflectorState({ phase: "listing", failures: 0 }, { type: "listed", version: "7" }, Math.random())
@@ -107,7 +117,10 @@ function afterWatch(
     : waiting(error, failures, random, next);
 }
 
-/** A version is too new after etcd was restored from a backup. A list does not help if the server is overloaded or unreachable. */
+/**
+ * A version is too new after etcd was restored from a backup. A list does not help if the server is
+ * overloaded or unreachable.
+ */
 function needsList(error: KubeError | undefined, failures: number): boolean {
   if (
     error?.status?.details?.causes?.some(({ reason }) => reason === "ResourceVersionTooLarge") ===

@@ -30,7 +30,10 @@ export interface ReflectorTrouble {
 }
 
 export interface Reflector {
-  /** Watches until the signal aborts; then resolves, and never rejects. A second call joins the first. */
+  /**
+   * Watches until the signal aborts; then resolves, and never rejects. A second call joins the
+   * first.
+   */
   run(signal: AbortSignal): Promise<void>;
   /** Undefined while healthy. */
   trouble(): ReflectorTrouble | undefined;
@@ -48,15 +51,18 @@ export interface ReflectorOptions<T extends KubeObject> extends Selector {
   clock: Clock;
   random: () => number;
   log: Logger;
-  /** Milliseconds until the next attempt if the server forbids the request or lacks the kind; at most 30 s if absent. */
+  /**
+   * Milliseconds until the next attempt if the server forbids the request or lacks the kind; at
+   * most 30 s if absent.
+   */
   refusedAgainMs?: number | undefined;
 }
 
 /**
  * Keeps `sink` in sync with a collection of the API server until the signal aborts.
  *
- * Guarantees: it continues after every failure. It reads and delivers nothing after the signal has aborted. It lists the collection again
- * only if the server cannot continue from the last version.
+ * Guarantees: it continues after every failure. It reads and delivers nothing after the signal has
+ * aborted. It lists the collection again only if the server cannot continue from the last version.
  * Assumptions: `kube.watch` ends when its signal aborts, and detects dead connections.
  *
  * @example

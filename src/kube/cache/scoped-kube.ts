@@ -9,8 +9,8 @@ export interface ScopedKubeOptions extends CachedKubeOptions {
   /** The additional kinds to cache in each home; the cache sets `namespace`. */
   inHomes: (namespace: string) => readonly CachedKind[];
   /**
-   * Called when a home has synced after its first list had failed: changes in between are not reported. Must be fast. Not called if the
-   * first list succeeds.
+   * Called when a home has synced after its first list had failed: changes in between are not
+   * reported. Must be fast. Not called if the first list succeeds.
    */
   onRecovered: (namespace: string) => void;
 }
@@ -24,12 +24,12 @@ interface Home {
 }
 
 /**
- * A `CachedKube` that caches some kinds only in namespaces with an object of the kind `home`. It starts watching a namespace with the first
- * such object, and drops it with the last.
+ * A `CachedKube` that caches some kinds only in namespaces with an object of the kind `home`. It
+ * starts watching a namespace with the first such object, and drops it with the last.
  *
- * Guarantees: the same as `CachedKube`. A read in a home waits for the first list of that home, so that an unread object never looks like a
- * missing one. If the list failed, reads go to the server, and the caller gets its error. An unreadable home delays neither other homes nor
- * `synced`.
+ * Guarantees: the same as `CachedKube`. A read in a home waits for the first list of that home, so
+ * that an unread object never looks like a missing one. If the list failed, reads go to the server,
+ * and the caller gets its error. An unreadable home delays neither other homes nor `synced`.
  * Caveats: dropping a home reports no deletions of its objects.
  *
  * @example
@@ -95,7 +95,10 @@ export function createScopedKube(options: ScopedKubeOptions): CachedKube {
 interface Homes {
   /** Called for each change of a `home` object. */
   note(change: StoreChange): void;
-  /** The cached collection of a kind in a namespace; undefined if the namespace is not a home or the kind is not cached there. */
+  /**
+   * The cached collection of a kind in a namespace; undefined if the namespace is not a home or the
+   * kind is not cached there.
+   */
   holder(kind: Kind, namespace: string | undefined): CachedKube | undefined;
   /** Resolves when the first lists of all homes have ended. */
   looked(): Promise<unknown>;

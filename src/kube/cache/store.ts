@@ -9,7 +9,10 @@ export type StoreChange<T extends KubeObject = KubeObject> =
   | { type: "modified"; object: T; old: T; isOwn?: true }
   | { type: "deleted"; object: T };
 
-/** The objects of one kind, by name, with indexes by namespace, owner and selected labels. Objects are stored without copying. */
+/**
+ * The objects of one kind, by name, with indexes by namespace, owner and selected labels. Objects
+ * are stored without copying.
+ */
 export interface ObjectStore<T extends KubeObject> {
   readonly size: number;
   get(key: ObjectKey): T | undefined;
@@ -116,7 +119,10 @@ interface Indexes<T extends KubeObject> {
   ownedBy(uid: string): ReadonlySet<T>;
   /** Undefined if the store lacks that index. */
   withKey(indexed: NonNullable<ListSelection["indexed"]>): ReadonlySet<T> | undefined;
-  /** The smallest indexed set that contains all objects with these labels; undefined if none of the labels is indexed. */
+  /**
+   * The smallest indexed set that contains all objects with these labels; undefined if none of the
+   * labels is indexed.
+   */
   labelled(labels: Readonly<Record<string, string>>): ReadonlySet<T> | undefined;
 }
 

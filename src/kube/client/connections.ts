@@ -9,12 +9,20 @@ import { checkedProxy, withoutBrackets } from "./proxy.ts";
 
 /** Time limit for a new connection. */
 export const connectTimeoutMs = 10_000;
-/** Shorter than the API server's own limit of 90 s, so that no request goes to a connection that the server is closing. */
+/**
+ * Shorter than the API server's own limit of 90 s, so that no request goes to a connection that the
+ * server is closing.
+ */
 const keepAliveMs = 60_000;
 
-/** Connections to one API server, with the certificates and through the proxy of its credentials. */
+/**
+ * Connections to one API server, with the certificates and through the proxy of its credentials.
+ */
 export interface ConnectionPool {
-  /** The agent for the next request. New connections use the current certificates; older ones close when they become idle. */
+  /**
+   * The agent for the next request. New connections use the current certificates; older ones close
+   * when they become idle.
+   */
   agent(): Promise<http.Agent>;
   /** Closes the connections of the current agent. */
   close(): void;
@@ -56,7 +64,8 @@ export async function identityHeaders(
 }
 
 /**
- * The text of a response without the credentials of its request: the error pages of gateways may quote them.
+ * The text of a response without the credentials of its request: the error pages of gateways may
+ * quote them.
  *
  * @example withoutCredentials("refused: Bearer 1234", { authorization: "Bearer 1234" }) // "refused: [redacted]"
  */
@@ -72,7 +81,8 @@ export function withoutCredentials(
 }
 
 /**
- * The error for a request without a response. It names the server and the proxy, but not the proxy's password.
+ * The error for a request without a response. It names the server and the proxy, but not the
+ * proxy's password.
  *
  * @example throw noAnswer("get Pod default/web", credentials, new Error("socket hang up"));
  */
@@ -142,7 +152,10 @@ function newAgent(
   return agent;
 }
 
-/** Trusts what kubectl trusts: each given certificate, also if it is no root, and without any the system's store. */
+/**
+ * Trusts what kubectl trusts: each given certificate, also if it is no root, and without any the
+ * system's store.
+ */
 function secureContextOf({ ca, cert, key }: TlsOptions, server: string): SecureContext {
   const trusted = ca || [
     ...new Set([...getCACertificates("default"), ...getCACertificates("system")]),
@@ -162,7 +175,9 @@ function secureContextOf({ ca, cert, key }: TlsOptions, server: string): SecureC
   }
 }
 
-/** Node's agents support only HTTP proxies. As with kubectl, the proxy resolves the server's name. */
+/**
+ * Node's agents support only HTTP proxies. As with kubectl, the proxy resolves the server's name.
+ */
 function connectThroughSocks(agent: http.Agent, proxy: URL): void {
   const secure = agent instanceof https.Agent ? agent.createConnection.bind(agent) : undefined;
   const connect = async (options: http.ClientRequestArgs): Promise<Duplex> => {

@@ -9,7 +9,10 @@ export type DeleteOutcome<T extends KubeObject> =
   /** The object waits for its finalizers, its dependents or its grace period. */
   | { type: "terminating"; object: T };
 
-/** A `Kube` that also reports the outcome of a delete, for a cache that reflects its own writes immediately. */
+/**
+ * A `Kube` that also reports the outcome of a delete, for a cache that reflects its own writes
+ * immediately.
+ */
 export interface DeleteTeller {
   deleteAndTell<T extends KubeObject>(
     kind: Kind<T>,

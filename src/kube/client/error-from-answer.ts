@@ -1,7 +1,8 @@
 import { KubeError, type KubeErrorCode, type KubeStatus } from "../kube-error.ts";
 
 /**
- * The `KubeError` for an unsuccessful response. `what` names the operation; the server's own message is kept.
+ * The `KubeError` for an unsuccessful response. `what` names the operation; the server's own
+ * message is kept.
  *
  * @example throw errorFromAnswer("get Pod default/web", 503, "the server is going down", "5"); // code "serverError", 5 s
  */

@@ -23,9 +23,15 @@ export interface ExecRequest {
   readonly pod: string;
   readonly container: string;
   readonly command: readonly string[];
-  /** `open`: the input stays open while the command runs. `ending`: `endInput` ends it, which requires version 5 of the protocol. */
+  /**
+   * `open`: the input stays open while the command runs. `ending`: `endInput` ends it, which
+   * requires version 5 of the protocol.
+   */
   readonly input: "none" | "open" | "ending";
-  /** If it returns a promise, the session stops reading from the connection until that resolves. A rejection ends the session. */
+  /**
+   * If it returns a promise, the session stops reading from the connection until that resolves. A
+   * rejection ends the session.
+   */
   readonly onStdout: (chunk: Buffer) => unknown;
   /** Like `onStdout`. */
   readonly onStderr: (chunk: Buffer) => unknown;
@@ -39,9 +45,15 @@ export interface ExecSession {
   readonly write: (input: string | Uint8Array) => void;
   /** Ends its standard input; only for `input: "ending"`. */
   readonly endInput: () => void;
-  /** Writes a stream to its standard input, no faster than the connection takes it, and then ends that; only for `input: "ending"`. */
+  /**
+   * Writes a stream to its standard input, no faster than the connection takes it, and then ends
+   * that; only for `input: "ending"`.
+   */
   readonly pipeInput: (source: NodeJS.ReadableStream) => void;
-  /** Its exit code, after all its output. Rejects with a `KubeError`: `aborted` by the signal, else `unreachable`, with the server's message and status if it refuses. */
+  /**
+   * Its exit code, after all its output. Rejects with a `KubeError`: `aborted` by the signal, else
+   * `unreachable`, with the server's message and status if it refuses.
+   */
   readonly exitCode: Promise<number>;
 }
 
@@ -52,8 +64,9 @@ const chunkBytes = 32_768;
 const pingMs = 5000;
 
 /**
- * Starts commands in containers with client-node's `Exec`, over a connection with the same credentials and proxy as all other requests.
- * It sends a ping every 5 s, so a command may be silent for any time.
+ * Starts commands in containers with client-node's `Exec`, over a connection with the same
+ * credentials and proxy as all other requests. It sends a ping every 5 s, so a command may be
+ * silent for any time.
  *
  * @example
  * const where = { namespace: "default", pod: "web", container: "web" };
@@ -85,7 +98,9 @@ export function createExecSessions(
   };
 }
 
-/** Delivers the output until the command exits or anything fails, and then closes the connection. */
+/**
+ * Delivers the output until the command exits or anything fails, and then closes the connection.
+ */
 async function run(
   request: ExecRequest,
   stdin: Readable | null,
@@ -109,7 +124,8 @@ async function run(
   const onAbort = (): void => reject(canceled());
   signal?.addEventListener("abort", onAbort, { once: true });
   let connection: WebSocket | undefined;
-  // client-node's own connection hides why the server refuses, cannot be canceled, and loses the output if the protocol cannot end the input
+  // client-node's own connection hides why the server refuses, cannot be canceled, and loses the
+  // output if the protocol cannot end the input
   const connect: WebSocketInterface["connect"] = (path, _onText, onMessage) => {
     const protocols =
       request.input === "ending"
@@ -185,7 +201,10 @@ function keepAlive(socket: WebSocket, clock: Clock): void {
   socket.once("open", pingLater).once("close", () => cancel?.());
 }
 
-/** client-node sends all input at once. With this socket, the input rests until each message has left, and for good if one cannot. */
+/**
+ * client-node sends all input at once. With this socket, the input rests until each message has
+ * left, and for good if one cannot.
+ */
 function paced(socket: WebSocket, stdin: Readable | null): WebSocket {
   const send = socket.send.bind(socket);
   socket.send = (message) => {
@@ -206,7 +225,8 @@ function sinkOf(
       done();
     },
   });
-  // client-node ends it with the status; output that follows would then raise an error that ends the process
+  // client-node ends it with the status; output that follows would then raise an error that ends
+  // the process
   sink.end = () => sink;
   return sink;
 }
@@ -228,7 +248,9 @@ async function refusal(
   });
 }
 
-/** @throws KubeError for a failure without an exit code, such as a program that the container lacks */
+/**
+ * @throws KubeError for a failure without an exit code, such as a program that the container lacks
+ */
 function exitCodeOf(what: string, status: V1Status): number {
   if (status.status === "Success") return 0;
   const code = status.details?.causes?.find((cause) => cause.reason === "ExitCode")?.message ?? "";

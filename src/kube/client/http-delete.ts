@@ -41,7 +41,10 @@ export async function httpDelete<T extends KubeObject>(
   }
 }
 
-/** The server responds with a `Status` or with the old or current object, depending on the kind and on whether the deletion has to wait. */
+/**
+ * The server responds with a `Status` or with the old or current object, depending on the kind and
+ * on whether the deletion has to wait.
+ */
 function outcomeOf<T extends KubeObject>(kind: Kind<T>, answer: KubeStatus | T): DeleteOutcome<T> {
   if ("metadata" in answer && answer.kind !== "Status") {
     const object = cleanObject(kind, answer);

@@ -36,12 +36,14 @@ export interface HttpKube extends Kube, DeleteTeller {
 /**
  * A client of the API server over HTTP.
  *
- * Guarantees: lists are read in pages of 500 with one consistent version. Objects have kind and apiVersion, and `managedFields` if their
- * kind keeps them. Reads are retried up to three times after 429, 5xx and lost connections; writes only if the server has certainly not
- * executed them (429, connection refused); `listForWatch` and `watch` never, because their callers have their own back-off. After a 401 the
- * credentials are read again, once. Each distinct warning of the server, such as for a deprecated field, is logged once.
- * Caveats: reads drop the annotation of `kubectl apply`, so an `update` of such an object removes it; use `mergePatch` to change objects of
- * other clients. Bodies and credentials are never logged.
+ * Guarantees: lists are read in pages of 500 with one consistent version. Objects have kind and
+ * apiVersion, and `managedFields` if their kind keeps them. Reads are retried up to three times
+ * after 429, 5xx and lost connections; writes only if the server has certainly not executed them
+ * (429, connection refused); `listForWatch` and `watch` never, because their callers have their own
+ * back-off. After a 401 the credentials are read again, once. Each distinct warning of the server,
+ * such as for a deprecated field, is logged once. Caveats: reads drop the annotation of
+ * `kubectl apply`, so an `update` of such an object removes it; use `mergePatch` to change objects
+ * of other clients. Bodies and credentials are never logged.
  *
  * @example
  * const credentials = await loadCredentials({ env: process.env });

@@ -65,7 +65,8 @@ export async function listPages<T extends KubeObject>(
 }
 
 /**
- * Lists the objects that match a selection. Filters by owner and index on the client: the API server knows only labels and a few fields.
+ * Lists the objects that match a selection. Filters by owner and index on the client: the API
+ * server knows only labels and a few fields.
  *
  * @throws KubeError
  * @example const pods = await listSelected(send, Pod, { namespace: "default", labels: { app: "web" } });

@@ -16,9 +16,15 @@ export type Send = (
   request: TransportRequest,
 ) => Promise<unknown>;
 
-/** Sends requests with or without retries. Both variants read the credentials again, once, if the server rejects them. */
+/**
+ * Sends requests with or without retries. Both variants read the credentials again, once, if the
+ * server rejects them.
+ */
 export interface HttpSender {
-  /** Retries after temporary failures: reads always, writes only if the server has certainly not executed them. */
+  /**
+   * Retries after temporary failures: reads always, writes only if the server has certainly not
+   * executed them.
+   */
   readonly send: Send;
   /** Never retries. */
   readonly sendOnce: Send;

@@ -37,9 +37,10 @@ export interface TransportAnswer {
 }
 
 /**
- * Sends requests over a few persistent connections: at most 16 for calls, and one for each watch, which has no time limit between bytes.
- * Uses only HTTP/1.1, so that a dead TCP connection affects one watch and not all of them. Resolves for a response with any status; without
- * a response, rejects with a `KubeError` `unreachable`, or `aborted` if the signal aborted.
+ * Sends requests over a few persistent connections: at most 16 for calls, and one for each watch,
+ * which has no time limit between bytes. Uses only HTTP/1.1, so that a dead TCP connection affects
+ * one watch and not all of them. Resolves for a response with any status; without a response,
+ * rejects with a `KubeError` `unreachable`, or `aborted` if the signal aborted.
  */
 export interface HttpTransport {
   call(request: TransportRequest): Promise<TransportAnswer>;
@@ -184,7 +185,10 @@ function headersOf({
     : { accept, "content-type": contentType, "content-length": Buffer.byteLength(body) };
 }
 
-/** Sends a request; resolves with the head of the response. Later failures surface while reading the body. */
+/**
+ * Sends a request; resolves with the head of the response. Later failures surface while reading the
+ * body.
+ */
 function answerOf(
   outgoing: http.ClientRequest,
   body: string | undefined,

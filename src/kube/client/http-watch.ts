@@ -11,11 +11,13 @@ import { collectionPath } from "./request-path.ts";
 import { linesOf, parseWatchLine } from "./watch-stream.ts";
 
 /**
- * The server sends bookmarks only while the version of a kind moves, so a silent connection may be healthy or dead. The next request tells
- * which.
+ * The server sends bookmarks only while the version of a kind moves, so a silent connection may be
+ * healthy or dead. The next request tells which.
  */
 const silenceMs = 150_000;
-/** The server ends each watch after its time limit; if it is this much overdue, the client ends it. */
+/**
+ * The server ends each watch after its time limit; if it is this much overdue, the client ends it.
+ */
 const overtimeMs = 5_000;
 
 /** What `httpWatch` needs. */
@@ -29,13 +31,14 @@ export interface WatchDependencies {
 }
 
 /**
- * Watches a collection from a version on. Ends without an error when the server ends the stream, after 150 s without data, or
- * when the signal aborts.
+ * Watches a collection from a version on. Ends without an error when the server ends the stream,
+ * after 150 s without data, or when the signal aborts.
  *
- * Guarantees: the connection is closed whenever and however the iteration ends, even while it is still being opened. `onAnswer`
- * receives the HTTP status, or the error's code.
+ * Guarantees: the connection is closed whenever and however the iteration ends, even while it is
+ * still being opened. `onAnswer` receives the HTTP status, or the error's code.
  *
- * @throws KubeError `gone` if the version is too old; else the failure of the connection or of the stream
+ * @throws KubeError `gone` if the version is too old; else the failure of the connection or of the
+ *   stream
  * @example
  * const deps = { transport, credentials, clock: systemClock, random: Math.random, onAnswer: () => {} };
  * for await (const event of httpWatch(deps, Pod, { resourceVersion: "4711", signal })) console.log(event.type);

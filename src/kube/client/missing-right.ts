@@ -10,13 +10,16 @@ export interface MissingRight {
   readonly namespace?: string;
 }
 
-/** Matches the end of RBAC's message; other admission plugins that forbid a request have different messages. */
+/**
+ * Matches the end of RBAC's message; other admission plugins that forbid a request have different
+ * messages.
+ */
 const refusal =
   /cannot (\S+) resource "([^"]+)" in API group "([^"]*)"(?: in the namespace "([^"]+)")?/;
 
 /**
- * The missing permission for which a request failed; undefined for any other failure. Requests that exceed a quota or create objects in a
- * terminating namespace are also forbidden.
+ * The missing permission for which a request failed; undefined for any other failure. Requests that
+ * exceed a quota or create objects in a terminating namespace are also forbidden.
  *
  * @example
  * const right = missingRight(error);

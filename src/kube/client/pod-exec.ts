@@ -18,10 +18,12 @@ export interface ExecResult {
 }
 
 /**
- * Runs commands in containers, like `kubectl exec`. If the server lacks version 5 of the protocol, which is the first
- * that can end the input, a command with `stdin` needs `sh` and `head` in its container.
+ * Runs commands in containers, like `kubectl exec`. If the server lacks version 5 of the protocol,
+ * which is the first that can end the input, a command with `stdin` needs `sh` and `head` in its
+ * container.
  *
- * @throws KubeError `unreachable` if the command could not be started or its exit status is unknown, `aborted` by the signal
+ * @throws KubeError `unreachable` if the command could not be started or its exit status is
+ *   unknown, `aborted` by the signal
  * @example
  * const exec = createPodExec(credentials);
  * const target = { namespace: "default", pod: "web", container: "web", command: ["date"] };
@@ -67,7 +69,10 @@ export function createPodExec(
   };
 }
 
-/** A server refuses an unknown protocol before it starts the command, and without a `Status`, which all its other refusals have. */
+/**
+ * A server refuses an unknown protocol before it starts the command, and without a `Status`, which
+ * all its other refusals have.
+ */
 function isProtocolRefused(error: unknown): boolean {
   return (
     isKubeError(error) &&

@@ -8,7 +8,10 @@ import { createPodSessions } from "./pod-session.ts";
 let api: Listening;
 afterEach(() => api.close());
 
-/** Sends lines to a command; resolves to the lines that it has written, and why the session has ended. */
+/**
+ * Sends lines to a command; resolves to the lines that it has written, and why the session has
+ * ended.
+ */
 async function talk(
   server: Server,
   command: readonly string[],

@@ -12,11 +12,17 @@ export interface PodSession {
   close(): void;
 }
 
-/** What a client learns about a session. Neither function is called before the session has been returned. */
+/**
+ * What a client learns about a session. Neither function is called before the session has been
+ * returned.
+ */
 export interface SessionListener {
   /** A line of standard output. */
   readonly onLine: (line: string) => void;
-  /** Called once if the program could not start, has exited, or the connection is lost. `why` is a clause for users. */
+  /**
+   * Called once if the program could not start, has exited, or the connection is lost. `why` is a
+   * clause for users.
+   */
   readonly onEnd: (why: string) => void;
 }
 

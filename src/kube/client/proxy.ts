@@ -6,8 +6,9 @@ type Environment = Readonly<Record<string, string | undefined>>;
 const schemes: readonly string[] = ["http:", "https:", "socks5:", "socks5h:"];
 
 /**
- * The proxy that the environment sets for a server, by the rules of kubectl: `HTTPS_PROXY` or `HTTP_PROXY` by the server's scheme, except
- * for loopback and for what `NO_PROXY` lists. The variables may be in lower case. Undefined for a direct connection.
+ * The proxy that the environment sets for a server, by the rules of kubectl: `HTTPS_PROXY` or
+ * `HTTP_PROXY` by the server's scheme, except for loopback and for what `NO_PROXY` lists. The
+ * variables may be in lower case. Undefined for a direct connection.
  *
  * @throws ConfigurationError if the proxy's URL is invalid
  * @example proxyFromEnvironment("https://10.96.0.1", { HTTPS_PROXY: "proxy:3128", NO_PROXY: "10.96.0.0/12" }) // undefined
@@ -61,7 +62,10 @@ export function withoutBrackets(hostname: string): string {
   return hostname.replace(/^\[|\]$/g, "");
 }
 
-/** Whether an entry of `NO_PROXY` applies: `*`, a network, or an address or a domain with an optional port. */
+/**
+ * Whether an entry of `NO_PROXY` applies: `*`, a network, or an address or a domain with an
+ * optional port.
+ */
 function covers(
   entry: string,
   { host, port }: { readonly host: string; readonly port: string },

@@ -2,8 +2,8 @@ import { isKubeError, type KubeError } from "../kube-error.ts";
 import { missingRight } from "./missing-right.ts";
 
 /**
- * Writes an object. If the API server rejects it, returns the server's message: the object is invalid, or a policy, a quota or an admission
- * webhook forbids it. Undefined after a success.
+ * Writes an object. If the API server rejects it, returns the server's message: the object is
+ * invalid, or a policy, a quota or an admission webhook forbids it. Undefined after a success.
  *
  * @throws any other error, also a missing permission, which concerns all objects of the kind
  * @example
@@ -27,7 +27,8 @@ function isRejection(error: KubeError): boolean {
     case "forbidden":
       return missingRight(error) === undefined;
     case "serverError":
-      // the webhook does not answer, and its failurePolicy is Fail; or the object does not fit in etcd
+      // the webhook does not answer, and its failurePolicy is Fail; or the object does not fit in
+      // etcd
       return /failed calling webhook|request is too large|message larger than max/.test(
         error.message,
       );

@@ -19,7 +19,8 @@ export function canExist(
 }
 
 /**
- * Refuses a request for one object that cannot exist: without a name, the API server would delete all objects of the kind.
+ * Refuses a request for one object that cannot exist: without a name, the API server would delete
+ * all objects of the kind.
  *
  * @throws KubeError `invalid`
  * @example checkKey(Secret, { namespace: "default", name: secretName });
@@ -78,7 +79,10 @@ function queryText(query: Readonly<Record<string, string | undefined>>): string 
   return text === "" ? "" : `?${text}`;
 }
 
-/** One request to the API server, for metrics. Watches count when they are answered, not when they end. */
+/**
+ * One request to the API server, for metrics. Watches count when they are answered, not when they
+ * end.
+ */
 export interface RequestInfo {
   verb: "get" | "list" | "watch" | "create" | "update" | "apply" | "patch" | "delete";
   kind: string;

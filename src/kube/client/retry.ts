@@ -13,14 +13,18 @@ export interface RetryOptions {
 }
 
 const retries = 3;
-/** If the server asks for a longer delay, the request fails: the caller's queue is better suited to wait. */
+/**
+ * If the server asks for a longer delay, the request fails: the caller's queue is better suited to
+ * wait.
+ */
 const longestDelayMs = 5_000;
 const longestRequestedMs = 300_000;
 const backoff = { firstMs: 400, longestMs: longestDelayMs, jitter: 0.5 } as const;
 
 /**
- * Tries an operation up to four times, with increasing random delays or the delay that the server requests. Only for short disruptions:
- * about 3 s in total, and only after failures that `retryable` accepts. Throws any other failure, and the last one, unchanged.
+ * Tries an operation up to four times, with increasing random delays or the delay that the server
+ * requests. Only for short disruptions: about 3 s in total, and only after failures that
+ * `retryable` accepts. Throws any other failure, and the last one, unchanged.
  *
  * @example
  * const options = { clock: systemClock, random: Math.random, retryable: readRetryable };
@@ -44,8 +48,8 @@ export function withRetries<T>(operation: () => Promise<T>, options: RetryOption
 }
 
 /**
- * The milliseconds that the server has asked to wait with this error or one of its causes; 0 if it has not. At most 5 minutes, so that a
- * wrong header cannot stop the work for long.
+ * The milliseconds that the server has asked to wait with this error or one of its causes; 0 if it
+ * has not. At most 5 minutes, so that a wrong header cannot stop the work for long.
  *
  * @example requestedDelayMs(new KubeError("tooManyRequests", "slow down", { retryAfterSeconds: 8 })) // 8,000
  */
@@ -69,7 +73,8 @@ export function readRetryable(error: KubeError): boolean {
 }
 
 /**
- * For write requests: only failures after which the server has certainly not executed the request. A lost response does not count.
+ * For write requests: only failures after which the server has certainly not executed the request.
+ * A lost response does not count.
  *
  * @example writeRetryable(new KubeError("serverError", "etcd has no leader")) // false: the server may have executed it
  */

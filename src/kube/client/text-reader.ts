@@ -3,9 +3,14 @@ import { errorFromAnswer } from "./error-from-answer.ts";
 import type { HttpKubeOptions } from "./http-kube.ts";
 import { createHttpTransport } from "./http-transport.ts";
 
-/** Reads what the API server has besides objects, such as its version and the logs of containers. */
+/**
+ * Reads what the API server has besides objects, such as its version and the logs of containers.
+ */
 export interface TextReader {
-  /** The body of a GET request, without retries. `what` names the operation in errors. @throws KubeError */
+  /**
+   * The body of a GET request, without retries. `what` names the operation in errors. @throws
+   * KubeError
+   */
   read(path: string, what: string): Promise<string>;
   /** Closes all connections; pending requests fail with `aborted`. */
   close(): Promise<void>;

@@ -33,8 +33,8 @@ export async function* linesOf(
 /**
  * Parses one line of a watch as an event.
  *
- * @throws KubeError `gone` if the version is too old, the code of any other `ERROR` event, and `serverError` for a line that is not an
- * event: continuing after it could miss a change
+ * @throws KubeError `gone` if the version is too old, the code of any other `ERROR` event, and
+ *   `serverError` for a line that is not an event: continuing after it could miss a change
  * @example parseWatchLine(Pod, line, "watch pods") // { type: "added", object: { ... } }
  */
 export function parseWatchLine<T extends KubeObject>(

@@ -1,4 +1,5 @@
-// Load this file on demand. It avoids the package's index, so that a bundle leaves out the generated clients, which are most of the package.
+// Load this file on demand. It avoids the package's index, so that a bundle leaves out the
+// generated clients, which are most of the package.
 import { KubeConfig } from "@kubernetes/client-node/dist/config.js";
 import type { Cluster, User } from "@kubernetes/client-node/dist/config_types.js";
 
@@ -7,7 +8,8 @@ export { Exec } from "@kubernetes/client-node/dist/exec.js";
 export { KubeConfig };
 
 /**
- * A new `KubeConfig`, which has cached no token yet: client-node cannot be told that the server has rejected one.
+ * A new `KubeConfig`, which has cached no token yet: client-node cannot be told that the server has
+ * rejected one.
  *
  * @example newKubeConfig({ name: "test", server: "https://127.0.0.1:6443", skipTLSVerify: false }, { name: "me" });
  */

@@ -1,5 +1,6 @@
 /**
- * An error in the user's configuration. The message is one sentence that says what to do. Retrying does not help.
+ * An error in the user's configuration. The message is one sentence that says what to do. Retrying
+ * does not help.
  *
  * @example
  * if (process.env["REGION"] === undefined) throw new ConfigurationError("The operator has no region; set the variable REGION.");

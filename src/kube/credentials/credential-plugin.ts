@@ -32,7 +32,8 @@ const answerSchema = z.object({
 });
 
 /**
- * Runs the `exec` plugin of a kubeconfig as kubectl does. The user sees what it writes to standard error, such as a code to log in with.
+ * Runs the `exec` plugin of a kubeconfig as kubectl does. The user sees what it writes to standard
+ * error, such as a code to log in with.
  *
  * @throws ConfigurationError, which never contains the plugin's output
  * @example

@@ -348,7 +348,10 @@ describe("a user", () => {
 });
 
 describe("a plugin", () => {
-  /** A plugin next to the kubeconfig that counts its runs in `$n`, runs `script`, and prints `status`. */
+  /**
+   * A plugin next to the kubeconfig that counts its runs in `$n`, runs `script`, and prints
+   * `status`.
+   */
   async function plugin(more: object = {}, { script = "", status = '"token":"run-$n"' } = {}) {
     const count = 'echo >>"$0.runs"; n=$(($(wc -l <"$0.runs")))';
     await write(
@@ -492,7 +495,10 @@ describe("a plugin", () => {
   });
 });
 
-/** Proxy variables do not apply to loopback. They apply to this address, and a direct connection to it would also stay on this machine. */
+/**
+ * Proxy variables do not apply to loopback. They apply to this address, and a direct connection to
+ * it would also stay on this machine.
+ */
 const behindProxy = { server: "https://0.0.0.0:1", "tls-server-name": "localhost" };
 
 describe.each([

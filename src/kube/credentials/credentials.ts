@@ -10,18 +10,24 @@ export interface LoadCredentialsOptions {
   kubeconfig?: string | undefined;
   /** A context in the kubeconfig; the current one if absent. */
   context?: string | undefined;
-  /** The environment: KUBECONFIG, HOME, KUBERNETES_SERVICE_HOST, KUBERNETES_SERVICE_PORT, HTTPS_PROXY, HTTP_PROXY and NO_PROXY are read. */
+  /**
+   * The environment: KUBECONFIG, HOME, KUBERNETES_SERVICE_HOST, KUBERNETES_SERVICE_PORT,
+   * HTTPS_PROXY, HTTP_PROXY and NO_PROXY are read.
+   */
   env: Readonly<Record<string, string | undefined>>;
   clock?: Clock;
   /** The directory where the Pod's service account is mounted; Kubernetes' default if absent. */
   serviceAccountDir?: string;
-  /** For a program that is deployed with its own rights: the Pod's service account comes before `~/.kube/config`. */
+  /**
+   * For a program that is deployed with its own rights: the Pod's service account comes before
+   * `~/.kube/config`.
+   */
   prefersServiceAccount?: boolean;
 }
 
 /**
- * Finds the cluster like kubectl: the kubeconfig from the caller, or the list in `KUBECONFIG`; else `~/.kube/config`; else, in a Pod, the
- * service account, also if that file has no current context.
+ * Finds the cluster like kubectl: the kubeconfig from the caller, or the list in `KUBECONFIG`; else
+ * `~/.kube/config`; else, in a Pod, the service account, also if that file has no current context.
  *
  * @throws ConfigurationError with one sentence that says what to do.
  * @example const credentials = await loadCredentials({ env: process.env });
@@ -62,7 +68,10 @@ export async function loadCredentials(
   );
 }
 
-/** client-node reads the token and the CA. Its own `loadFromCluster` accepts no other variables than the process's, and no other folder. */
+/**
+ * client-node reads the token and the CA. Its own `loadFromCluster` accepts no other variables than
+ * the process's, and no other folder.
+ */
 async function inClusterCredentials(
   host: string,
   dir: string,

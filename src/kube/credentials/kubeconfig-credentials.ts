@@ -17,13 +17,18 @@ export interface KubeconfigOptions {
   readonly terminal?: Terminal;
 }
 
-/** If the clocks differ, a plugin's credential may seem expired at once: one request must not run the plugin several times. */
+/**
+ * If the clocks differ, a plugin's credential may seem expired at once: one request must not run
+ * the plugin several times.
+ */
 const shortestMs = 1_000;
 
 /**
- * The credentials of a context in kubeconfig files. client-node supplies them, except those of a plugin and the impersonation of groups.
+ * The credentials of a context in kubeconfig files. client-node supplies them, except those of a
+ * plugin and the impersonation of groups.
  *
- * @throws ConfigurationError if a file is not readable or not a kubeconfig, or if the context, its cluster or its user does not exist
+ * @throws ConfigurationError if a file is not readable or not a kubeconfig, or if the context, its
+ *   cluster or its user does not exist
  * @example const credentials = await kubeconfigCredentials({ files: ["kubeconfig.yaml"], context: "staging", env: {}, clock: systemClock });
  */
 export async function kubeconfigCredentials(
@@ -32,7 +37,8 @@ export async function kubeconfigCredentials(
   const kubeconfig = await readKubeconfig(options.files, options.context);
   const { config, cluster, user, where } = kubeconfig;
   const { exec } = kubeconfig.userFields;
-  // like kubectl, run a plugin only for a user without other credentials; one with a token has lost its plugin already
+  // like kubectl, run a plugin only for a user without other credentials; one with a token has lost
+  // its plugin already
   const hasOwnCredentials = [user.username, user.password, user.certData, user.certFile].some(
     Boolean,
   );

@@ -59,10 +59,11 @@ export interface Kubeconfig {
 }
 
 /**
- * Loads files into client-node, merged as kubectl does it: the first file that has a name, or a current context, takes precedence. Relative
- * paths start at the folder of their file.
+ * Loads files into client-node, merged as kubectl does it: the first file that has a name, or a
+ * current context, takes precedence. Relative paths start at the folder of their file.
  *
- * @throws ConfigurationError that names the file and the field or line, but quotes none of its content except names
+ * @throws ConfigurationError that names the file and the field or line, but quotes none of its
+ *   content except names
  * @example const { cluster, user } = await readKubeconfig(["kubeconfig.yaml"], "staging");
  */
 export async function readKubeconfig(
@@ -213,7 +214,10 @@ function textOf(bytes: Buffer): string {
   ).decode(bytes);
 }
 
-/** The parser's own errors quote the file, so neither their messages nor they as causes are passed on. */
+/**
+ * The parser's own errors quote the file, so neither their messages nor they as causes are passed
+ * on.
+ */
 function parsed(content: string, file: string): unknown {
   const lineCounter = new LineCounter();
   const document = parseDocument(content, {

@@ -12,11 +12,17 @@ export interface LibraryOptions {
   readonly env?: Readonly<Record<string, string | undefined>>;
   /** Names the cluster and the user in messages: `user "admin" in /home/me/.kube/config`. */
   readonly where?: Readonly<Record<"cluster" | "user", string>>;
-  /** The configuration to ask when credentials have expired or were rejected, and for how long its answer is valid; the same if absent. */
+  /**
+   * The configuration to ask when credentials have expired or were rejected, and for how long its
+   * answer is valid; the same if absent.
+   */
   readonly renew?: () => Promise<{ readonly config: KubeConfig; readonly validMs?: number }>;
 }
 
-/** Files with tokens and certificates may be replaced. The kubelet replaces a token well before it expires. */
+/**
+ * Files with tokens and certificates may be replaced. The kubelet replaces a token well before it
+ * expires.
+ */
 const rereadMs = 60_000;
 const ofProgram = {
   cluster: "cluster of the program's KubeConfig",
@@ -24,7 +30,8 @@ const ofProgram = {
 } as const;
 
 /**
- * The credentials that client-node supplies for the current context. Asks it again after 60 s, and when the server has rejected them.
+ * The credentials that client-node supplies for the current context. Asks it again after 60 s, and
+ * when the server has rejected them.
  *
  * @throws ConfigurationError if there is no current cluster, or its server or proxy is not a URL
  * @example const own = credentialsFrom(await credentials.kubeConfig(), { clock: systemClock });
@@ -142,7 +149,10 @@ async function identityOf(config: KubeConfig): Promise<Identity> {
   };
 }
 
-/** The errors of client-node may quote tokens, and so may paths, into which users paste them by mistake. So only a code is passed on. */
+/**
+ * The errors of client-node may quote tokens, and so may paths, into which users paste them by
+ * mistake. So only a code is passed on.
+ */
 function explain(
   error: unknown,
   config: KubeConfig,

@@ -3,8 +3,9 @@ import { type Logger, silentLogger } from "../logger.ts";
 import type { ClusterCredentials } from "./cluster-credentials.ts";
 
 /**
- * Makes a request. If the server rejects its credentials, reads them again, and repeats the request once if they have changed. Requests
- * that are rejected together read them only once, because a plugin may ask the user to log in.
+ * Makes a request. If the server rejects its credentials, reads them again, and repeats the request
+ * once if they have changed. Requests that are rejected together read them only once, because a
+ * plugin may ask the user to log in.
  *
  * @example const pod = await withRenewedCredentials(credentials, () => kube.get(Pod, { namespace: "default", name: "web" }));
  */

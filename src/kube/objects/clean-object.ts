@@ -3,8 +3,9 @@ import type { Kind, KubeObject } from "../object.ts";
 const lastApplied = "kubectl.kubernetes.io/last-applied-configuration";
 
 /**
- * Prepares an object from the server for the cache: sets kind and apiVersion, which list items lack, and drops large unused fields
- * (`managedFields` unless the kind keeps them, and kubectl's copy of the object). Changes it in place.
+ * Prepares an object from the server for the cache: sets kind and apiVersion, which list items
+ * lack, and drops large unused fields (`managedFields` unless the kind keeps them, and kubectl's
+ * copy of the object). Changes it in place.
  *
  * @example const pods = body.items.map((item) => cleanObject(Pod, item));
  */

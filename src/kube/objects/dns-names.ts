@@ -2,7 +2,8 @@ const label = /^[a-z0-9]([-a-z0-9]*[a-z0-9])?$/;
 const subdomain = /^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$/;
 
 /**
- * Whether a string is a valid name for a volume or a container: a DNS label of at most 63 characters.
+ * Whether a string is a valid name for a volume or a container: a DNS label of at most 63
+ * characters.
  *
  * @example isDnsLabel("rook-ceph-mon-a") // true; "my.fs": false
  */
@@ -11,8 +12,8 @@ export function isDnsLabel(text: string): boolean {
 }
 
 /**
- * Whether a string is a valid name for most objects, such as a Secret or a Deployment: DNS labels separated by dots, at most 253
- * characters.
+ * Whether a string is a valid name for most objects, such as a Secret or a Deployment: DNS labels
+ * separated by dots, at most 253 characters.
  *
  * @example isDnsSubdomain("node1.example.com") // true; "EU_West": false
  */
@@ -21,7 +22,8 @@ export function isDnsSubdomain(text: string): boolean {
 }
 
 /**
- * Whether a string is a valid label value: at most 63 letters, digits, `-`, `_` and `.`, starting and ending with a letter or digit.
+ * Whether a string is a valid label value: at most 63 letters, digits, `-`, `_` and `.`, starting
+ * and ending with a letter or digit.
  *
  * @example isLabelValue("EU_West.0") // true; "-a": false
  */

@@ -1,6 +1,7 @@
 /**
- * Whether two values are equal as JSON: the order of fields does not count, and an undefined field is absent. Both must consist of plain
- * objects, arrays and primitives. Shared parts are not compared, so two versions of a large object cost only their difference.
+ * Whether two values are equal as JSON: the order of fields does not count, and an undefined field
+ * is absent. Both must consist of plain objects, arrays and primitives. Shared parts are not
+ * compared, so two versions of a large object cost only their difference.
  *
  * @example isSameJson({ phase: "Ready", message: undefined }, { phase: "Ready" }) // true
  */

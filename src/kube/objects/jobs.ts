@@ -4,8 +4,8 @@ import type { KubeReader } from "../kube.ts";
 import { isOwnedBy } from "./is-owned-by.ts";
 
 /**
- * The current Pods of a Job, read from the API server. A cache may show the end of a Job before the termination message of its Pod: only
- * this read shows whether the message is missing or late.
+ * The current Pods of a Job, read from the API server. A cache may show the end of a Job before the
+ * termination message of its Pod: only this read shows whether the message is missing or late.
  *
  * @example const [pod] = await podsOfJob(kube, job);
  */
@@ -40,11 +40,15 @@ export function hasJobEnded(job: Job): boolean {
   return jobEnd(job, "Complete") !== undefined || jobEnd(job, "Failed") !== undefined;
 }
 
-/** Milliseconds for which a failed Job stays, so that users can inspect it, before a new one replaces it. */
+/**
+ * Milliseconds for which a failed Job stays, so that users can inspect it, before a new one
+ * replaces it.
+ */
 export const jobRetryMs = 30_000;
 
 /**
- * Milliseconds until the operator should replace a failed Job, 0 for now; undefined if it has not failed.
+ * Milliseconds until the operator should replace a failed Job, 0 for now; undefined if it has not
+ * failed.
  *
  * @example
  * const waitMs = retryAfter(job, clock.now());
@@ -57,8 +61,9 @@ export function retryAfter(job: Job, now: number): number | undefined {
 }
 
 /**
- * Whether a Job differs from the wanted one, for example in its resources, and none of its Pods has started. A new Job is never outdated:
- * otherwise no Job would ever run if an admission webhook changes every Job.
+ * Whether a Job differs from the wanted one, for example in its resources, and none of its Pods has
+ * started. A new Job is never outdated: otherwise no Job would ever run if an admission webhook
+ * changes every Job.
  *
  * @example if (isOutdated(job, wanted, { pods, now: clock.now() }, applier)) await kube.delete(Job, key, { propagationPolicy: "Background" });
  */

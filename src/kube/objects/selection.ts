@@ -98,7 +98,10 @@ function formatExpression(expression: UncheckedExpression): string {
   return `${key} ${operator.toLowerCase()} (${values.join(",")})`;
 }
 
-/** Expressions often come from a spec. The API server would read `key in ()` as a label with an empty value. */
+/**
+ * Expressions often come from a spec. The API server would read `key in ()` as a label with an
+ * empty value.
+ */
 function checked(expression: UncheckedExpression): UncheckedExpression {
   const { key, operator, values = [] } = expression;
   if (operator === "Exists" || operator === "DoesNotExist") return expression;

@@ -1,6 +1,7 @@
 /**
- * Replaces, in place, each part of `value` that equals the same part of `model` by that part, so that both need its memory only once. Returns
- * `model` if all is equal, also the order of fields, and else `value`. Neither may be changed afterwards; frozen parts stay as they are.
+ * Replaces, in place, each part of `value` that equals the same part of `model` by that part, so
+ * that both need its memory only once. Returns `model` if all is equal, also the order of fields,
+ * and else `value`. Neither may be changed afterwards; frozen parts stay as they are.
  *
  * @example shareParts(pod, otherPod).spec?.volumes === otherPod.spec?.volumes // true, if they are equal
  */

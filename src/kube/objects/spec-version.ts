@@ -1,8 +1,8 @@
 import type { KubeObject } from "../object.ts";
 
 /**
- * Identifies an object's spec: equal for two versions of an object exactly if no client re-created it or changed its spec in between.
- * Changes of status or labels do not matter.
+ * Identifies an object's spec: equal for two versions of an object exactly if no client re-created
+ * it or changed its spec in between. Changes of status or labels do not matter.
  *
  * @example const isSame = specVersionOf(found) === specVersionOf(deployment);
  */

@@ -1,7 +1,9 @@
-// A kubelet expands `$(NAME)` in a container's command, arguments and variables, and turns `$$` into `$`.
+// A kubelet expands `$(NAME)` in a container's command, arguments and variables, and turns `$$`
+// into `$`.
 
 /**
- * The form in which a text reaches a container unchanged. A text that a kubelet would not change stays as it is.
+ * The form in which a text reaches a container unchanged. A text that a kubelet would not change
+ * stays as it is.
  *
  * @example escapeReferences("^sd$|$(A)") // "^sd$|$$(A)"
  */
@@ -10,8 +12,8 @@ export function escapeReferences(text: string): string {
 }
 
 /**
- * The text as a container gets it. A reference to a variable that is not among `variables` stays as it is. Without variables, this reverts
- * `escapeReferences`.
+ * The text as a container gets it. A reference to a variable that is not among `variables` stays as
+ * it is. Without variables, this reverts `escapeReferences`.
  *
  * @example expandReferences("$(A) $$(A) $(B)", new Map([["A", "1"]])) // "1 $(A) $(B)"
  */

@@ -11,7 +11,10 @@ export type SecretFlaw =
   | { readonly type: "otherUser"; readonly user: string; readonly present: string }
   | { readonly type: "direction"; readonly value: string };
 
-/** What keeps mirroring from matching the spec, or differs from it. `place` is `pool` or `pool/namespace`. */
+/**
+ * What keeps mirroring from matching the spec, or differs from it. `place` is `pool` or
+ * `pool/namespace`.
+ */
 export type MirroringFact =
   | { readonly type: "secret"; readonly secret: string; readonly flaw: SecretFlaw }
   | { readonly type: "peerSilent"; readonly secret: string; readonly monHost: string }
@@ -38,7 +41,10 @@ export type MirroringFact =
     }
   | { readonly type: "targetMarked"; readonly uuid: string; readonly words: string }
   | { readonly type: "needsCeph20"; readonly field: string }
-  /** A directory has the periods `counts` beyond its spec; with `holdsChange`, a new count of another period waits for that. */
+  /**
+   * A directory has the periods `counts` beyond its spec; with `holdsChange`, a new count of
+   * another period waits for that.
+   */
   | {
       readonly type: "otherRetention";
       readonly filesystem: string;

@@ -22,7 +22,10 @@ import {
 const addressesIn = (monHost = "") =>
   monHost.match(/(?<!\d)\d+(?:\.\d+){3}|\[[\da-f:]+\]/gi) ?? ([] as string[]);
 
-/** The peer from which the pool copies and that a token belongs to. Its key or its mons may have changed, and it may have a name. */
+/**
+ * The peer from which the pool copies and that a token belongs to. Its key or its mons may have
+ * changed, and it may have a name.
+ */
 export function peerOfToken(
   peers: readonly MirrorPeer[],
   token: Readonly<Record<TokenField, string>>,
@@ -45,8 +48,9 @@ export function peerOfToken(
 }
 
 /**
- * Adds the peer of a Secret to a mirrored pool that has `peers`, or updates its addresses and key. It never imports a token again: an
- * import also writes to the peer, whose operator would then do the same.
+ * Adds the peer of a Secret to a mirrored pool that has `peers`, or updates its addresses and key.
+ * It never imports a token again: an import also writes to the peer, whose operator would then do
+ * the same.
  */
 export async function ensurePeer(
   world: ChildWorld,
@@ -75,7 +79,10 @@ export async function ensurePeer(
   return done;
 }
 
-/** Finishes an import. A peer that so far only copied from here has got the token's key, but neither its user nor another direction. */
+/**
+ * Finishes an import. A peer that so far only copied from here has got the token's key, but neither
+ * its user nor another direction.
+ */
 async function receive(
   ceph: Ceph,
   pool: string,

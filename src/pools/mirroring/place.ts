@@ -60,8 +60,8 @@ export async function withRefusals<T>(step: () => Promise<StepResult<T>>): Promi
 }
 
 /**
- * Asks the gate whether the images of a pool or RADOS namespace may cease to be mirrored. That is refused while one of them is mirrored, in
- * every mode, because the peer would delete its copy.
+ * Asks the gate whether the images of a pool or RADOS namespace may cease to be mirrored. That is
+ * refused while one of them is mirrored, in every mode, because the peer would delete its copy.
  */
 export async function askToEndMirroring(
   act: Act,
@@ -85,11 +85,16 @@ export async function askToEndMirroring(
   );
 }
 
-/** The mgr refuses every command about the schedules of a namespace in another mode than `image`. */
+/**
+ * The mgr refuses every command about the schedules of a namespace in another mode than `image`.
+ */
 export const canSchedule = ({ namespace }: RbdPlace, { mode }: MirrorInfo): boolean =>
   namespace === "" || mode === "image";
 
-/** Makes the schedules equal to `wanted`, and returns them. New ones come first, so that there is no time without one. */
+/**
+ * Makes the schedules equal to `wanted`, and returns them. New ones come first, so that there is no
+ * time without one.
+ */
 export async function ensureSchedules(
   ceph: Ceph,
   place: RbdPlace,
@@ -117,7 +122,9 @@ async function addSchedule(ceph: Ceph, place: RbdPlace, spec: ScheduleSpec): Pro
   }
 }
 
-/** A mirrored pool or namespace, as Ceph has it after this pass's changes, and what its spec says. */
+/**
+ * A mirrored pool or namespace, as Ceph has it after this pass's changes, and what its spec says.
+ */
 export interface Mirrored {
   readonly place: RbdPlace;
   readonly info: MirrorInfo;

@@ -4,7 +4,10 @@ import type { MirrorInfo, MirrorSchedule, PoolReport } from "../../ceph/commands
 
 const healths = ["OK", "WARNING", "ERROR"] as const;
 
-/** The status fields of a pool or RADOS namespace, with the health that `rbd mirror pool status` shows. They contain no key. */
+/**
+ * The status fields of a pool or RADOS namespace, with the health that `rbd mirror pool status`
+ * shows. They contain no key.
+ */
 export function mirrorStatusOf(
   place: RbdPlace,
   { mode, site_name, peers, states }: MirrorInfo,

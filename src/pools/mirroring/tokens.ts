@@ -37,7 +37,10 @@ export function unusableSecret(secret: string, flaw: SecretFlaw): StepOutcome<Mi
   );
 }
 
-/** Reads the Secret of a peer, whose token must also have the fields `more`; an outcome if it is unusable. */
+/**
+ * Reads the Secret of a peer, whose token must also have the fields `more`; an outcome if it is
+ * unusable.
+ */
 export async function readPeerSecret<F extends string>(
   { namespace }: ChildWorld,
   { kube }: Act,
@@ -75,8 +78,9 @@ function objectIn(text: string): Readonly<Record<string, unknown>> | undefined {
 }
 
 /**
- * The outcome for a token that must not replace what Ceph has for its peer, whose key is `present`. After a rotation, Ceph may have got the
- * new key in another way, and nothing here logs in to the peer to try a key.
+ * The outcome for a token that must not replace what Ceph has for its peer, whose key is `present`.
+ * After a rotation, Ceph may have got the new key in another way, and nothing here logs in to the
+ * peer to try a key.
  */
 export function outdatedToken(
   { name, fields: { key } }: PeerSecret<never>,
@@ -87,7 +91,10 @@ export function outdatedToken(
     : unusableSecret(name, { type: "oldKey" });
 }
 
-/** Runs the command that adds the peer of a Secret; returns the outcome if the peer is silent or refuses. */
+/**
+ * Runs the command that adds the peer of a Secret; returns the outcome if the peer is silent or
+ * refuses.
+ */
 export async function tryImport(
   { name: secret, fields }: PeerSecret<never>,
   send: () => Promise<void>,
@@ -124,8 +131,9 @@ export async function ownAddress(
 }
 
 /**
- * The object's token Secret, if it exists. The operator creates it before it enables mirroring, and deletes it after it has disabled
- * mirroring. Without it the operator asks Ceph nothing, and leaves alone what a user has set up by hand.
+ * The object's token Secret, if it exists. The operator creates it before it enables mirroring, and
+ * deletes it after it has disabled mirroring. Without it the operator asks Ceph nothing, and leaves
+ * alone what a user has set up by hand.
  */
 export async function ownTokenSecret(
   { namespace, owner }: ChildWorld,
@@ -136,7 +144,10 @@ export async function ownTokenSecret(
   return isOwnedBy(secret, owner.uid) ? secret : undefined;
 }
 
-/** The proof that the operator has enabled the mirroring whose token `ownTokenSecret` has found in the cache. */
+/**
+ * The proof that the operator has enabled the mirroring whose token `ownTokenSecret` has found in
+ * the cache.
+ */
 export async function ownsMirroring(
   { namespace, owner }: ChildWorld,
   { live }: Act,
@@ -154,8 +165,9 @@ export async function ownsMirroring(
 export const tokenLabel = "ceph.rook.io/peer-token";
 
 /**
- * Hands out this cluster's token in Rook's form; `more` are the Secret's other keys. A peer's Secret has the same name, so one without an
- * owner is taken only if it has a token of this cluster.
+ * Hands out this cluster's token in Rook's form; `more` are the Secret's other keys. A peer's
+ * Secret has the same name, so one without an owner is taken only if it has a token of this
+ * cluster.
  */
 export function handOutToken(
   world: ChildWorld,

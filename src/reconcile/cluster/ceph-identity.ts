@@ -13,8 +13,9 @@ import {
 } from "../../kube/index.ts";
 
 /**
- * The address and credentials for reaching the Ceph cluster of a namespace as client.admin; undefined while it has no identity or no mons
- * with addresses. `deployments` are those of the cluster. All callers get the same values, so that they share one connection.
+ * The address and credentials for reaching the Ceph cluster of a namespace as client.admin;
+ * undefined while it has no identity or no mons with addresses. `deployments` are those of the
+ * cluster. All callers get the same values, so that they share one connection.
  */
 export async function cephIdentity(
   kube: KubeReader,

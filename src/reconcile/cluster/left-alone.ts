@@ -5,8 +5,9 @@ import { explainRecovery } from "./recovery.ts";
 import { explainShutdown } from "./shutdown.ts";
 
 /**
- * Why the operator leaves the cluster of a namespace alone: `jackdaw recover` works on it or was interrupted, or it is shut down. Undefined
- * if it does not. Each sign is a ConfigMap without an owner, because GitOps may replace the CephCluster with its labels and annotations.
+ * Why the operator leaves the cluster of a namespace alone: `jackdaw recover` works on it or was
+ * interrupted, or it is shut down. Undefined if it does not. Each sign is a ConfigMap without an
+ * owner, because GitOps may replace the CephCluster with its labels and annotations.
  */
 export async function whyLeftAlone(
   kube: KubeReader,

@@ -16,7 +16,10 @@ export type Reached =
   /** `recheckAfterMs` is set if no watch reports when Ceph responds again. */
   | { readonly state: "unreachable"; readonly message: string; readonly recheckAfterMs?: number };
 
-/** Checks whether the Ceph cluster of a CephCluster responds, with a short timeout. Only Ceph itself can show that. */
+/**
+ * Checks whether the Ceph cluster of a CephCluster responds, with a short timeout. Only Ceph itself
+ * can show that.
+ */
 export async function reachCeph(
   deps: OperatorDependencies,
   cluster: CephCluster,

@@ -29,10 +29,16 @@ export interface ReachedExternal {
   readonly status: CephStatus;
 }
 
-/** Milliseconds for the answer: librados needs 3 s to give up a mon that is away, and to try the next. */
+/**
+ * Milliseconds for the answer: librados needs 3 s to give up a mon that is away, and to try the
+ * next.
+ */
 const patienceMs = 8000;
 
-/** Connects to the external cluster that was imported into a namespace, and checks that it is the one with the imported fsid. */
+/**
+ * Connects to the external cluster that was imported into a namespace, and checks that it is the
+ * one with the imported fsid.
+ */
 export async function reachExternal(
   deps: OperatorDependencies,
   namespace: string,

@@ -2,10 +2,16 @@ import { type Advice, advise, command, sayHelp } from "../../daemons/diagnosis/a
 import { names } from "../../daemons/names.ts";
 import type { ConfigMap } from "../../kube/index.ts";
 
-/** The key in the ConfigMap of a recovery with the time of the backup that the recovery uses, if it uses one. */
+/**
+ * The key in the ConfigMap of a recovery with the time of the backup that the recovery uses, if it
+ * uses one.
+ */
 export const backupKey = "backup";
 
-/** The message of the status during a recovery. The command waits for it: it shows that the CephCluster's last pass has ended. */
+/**
+ * The message of the status during a recovery. The command waits for it: it shows that the
+ * CephCluster's last pass has ended.
+ */
 export function explainRecovery(sign: ConfigMap): string {
   const { what, help } = recoveryWords(sign);
   return `${what}; ${sayHelp(help)}`;

@@ -14,16 +14,23 @@ import type { OperatorDependencies } from "../dependencies.ts";
 /** Why the operator leaves a cluster as Rook left it. */
 export type TakeOverRefusal =
   | { readonly type: "daemons"; readonly daemons: readonly UnsupportedDaemon[] }
-  /** Rook runs the daemons on the host network although the spec does not ask for it (`ROOK_ENFORCE_HOST_NETWORK`). */
+  /**
+   * Rook runs the daemons on the host network although the spec does not ask for it
+   * (`ROOK_ENFORCE_HOST_NETWORK`).
+   */
   | { readonly type: "hostNetwork" }
   /** Rook's mons depend on this field, which has no effect here. */
   | { readonly type: "monField"; readonly field: "mon.floatingMon" | "network.multiClusterService" }
-  /** A Rook older than 1.20 runs the CSI drivers itself: no operator would tell them the addresses of new mons. */
+  /**
+   * A Rook older than 1.20 runs the CSI drivers itself: no operator would tell them the addresses
+   * of new mons.
+   */
   | { readonly type: "oldCsi"; readonly version: string };
 
 /**
- * Why the operator must not take over a cluster; undefined if it may. `deployments` are those of the cluster. Once the operator has
- * replaced a mon's Deployment, only daemons that it cannot run stop it. Sends requests only for a cluster of a Rook older than 1.20.
+ * Why the operator must not take over a cluster; undefined if it may. `deployments` are those of
+ * the cluster. Once the operator has replaced a mon's Deployment, only daemons that it cannot run
+ * stop it. Sends requests only for a cluster of a Rook older than 1.20.
  */
 export async function takeOverRefusal(
   { live, operatorNamespace }: Pick<OperatorDependencies, "live" | "operatorNamespace">,

@@ -3,9 +3,10 @@ import { names } from "../../daemons/names.ts";
 import { Secret, type Stored, type StoredReader } from "../../kube/index.ts";
 
 /**
- * The CephCluster that owns a namespace. Only one is possible, because the names of its objects do not contain the cluster's name. It is
- * the one with an existing identity. Without an identity it is the oldest, and of two from the same second the first by name. Undefined if
- * there is no CephCluster.
+ * The CephCluster that owns a namespace. Only one is possible, because the names of its objects do
+ * not contain the cluster's name. It is the one with an existing identity. Without an identity it
+ * is the oldest, and of two from the same second the first by name. Undefined if there is no
+ * CephCluster.
  */
 export async function tenantOf(
   kube: StoredReader,

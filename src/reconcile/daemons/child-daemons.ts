@@ -66,7 +66,10 @@ export interface DaemonBudget {
 /** What a pass has seen of an object's daemons. */
 export interface DaemonsSeen extends LaterImages {
   readonly context: DaemonContext;
-  /** The keys that they should get; undefined if the CephCluster requests no rotation, or the versions allow none now. */
+  /**
+   * The keys that they should get; undefined if the CephCluster requests no rotation, or the
+   * versions allow none now.
+   */
   readonly rotation: Rotation | undefined;
   /** All Deployments and Pods of the Ceph cluster. */
   readonly deployments: readonly Stored<Deployment>[];
@@ -76,9 +79,10 @@ export interface DaemonsSeen extends LaterImages {
   /** Ids of those with the do-not-reconcile label. */
   readonly unmanaged: ReadonlySet<string>;
   /**
-   * Whether the objects that decide about the daemons' image are unchanged on the API server: the CephCluster, the object and the
-   * Deployments. A cache may be behind, and daemons of two Ceph releases must not meet because of old data. Only the first call asks: later
-   * changes by the pass itself do not mean that the cache is behind.
+   * Whether the objects that decide about the daemons' image are unchanged on the API server: the
+   * CephCluster, the object and the Deployments. A cache may be behind, and daemons of two Ceph
+   * releases must not meet because of old data. Only the first call asks: later changes by the pass
+   * itself do not mean that the cache is behind.
    */
   readonly isAsSeen: () => Promise<boolean>;
 }

@@ -50,13 +50,18 @@ export interface DaemonOptions<Hold> {
   readonly seen?: DaemonsSeen;
   /** Without it, a daemon serves once its Pod is ready. */
   readonly inCeph?: (id: string) => InCeph;
-  /** Runs after a daemon has its key and before it starts, for example to set its options in Ceph. */
+  /**
+   * Runs after a daemon has its key and before it starts, for example to set its options in Ceph.
+   */
   readonly configure?: (id: string) => Promise<void>;
   /** The ids in the order in which the daemons restart; that of `ids` if absent. */
   readonly restartOrder?: readonly string[];
   /** While false, a missing daemon gets the image of the others, not that of an update. */
   readonly mayMixReleases?: boolean;
-  /** Whether the daemons restart without waiting for those of earlier types. A new image and new keys still wait for their turn. */
+  /**
+   * Whether the daemons restart without waiting for those of earlier types. A new image and new
+   * keys still wait for their turn.
+   */
   readonly isUrgent?: boolean;
   /** Without it, a daemon may stop whenever all others are back. */
   readonly stopping?: {
@@ -67,7 +72,10 @@ export interface DaemonOptions<Hold> {
     /** A clause that follows `mds.myfs-a waits:`. */
     readonly explain: (hold: Hold) => string;
   };
-  /** The ids of daemons that the object can do without; it does not wait for them, unless they are to change. */
+  /**
+   * The ids of daemons that the object can do without; it does not wait for them, unless they are
+   * to change.
+   */
   readonly spare?: readonly string[];
   readonly budget?: (seen: DaemonsSeen) => DaemonBudget;
 }
@@ -76,9 +84,11 @@ export interface DaemonOptions<Hold> {
 type AnyHold<Hold> = { readonly own: Hold } | { readonly first: string };
 
 /**
- * Creates and updates the daemons of an object, with their keys and their budget. Done once each one is up to date and back; until then the
- * message says what each one waits for. Daemons restart one at a time, after those of earlier types, and get a new image only after them.
- * One that does not serve is changed at once: that may repair it. Daemons that are no longer wanted stay; the kind removes them.
+ * Creates and updates the daemons of an object, with their keys and their budget. Done once each
+ * one is up to date and back; until then the message says what each one waits for. Daemons restart
+ * one at a time, after those of earlier types, and get a new image only after them. One that does
+ * not serve is changed at once: that may repair it. Daemons that are no longer wanted stay; the
+ * kind removes them.
  */
 export async function ensureDaemons<T extends KubeObject, R extends string, Hold = never>(
   world: ChildWorld<T>,
@@ -156,14 +166,20 @@ export async function ensureDaemons<T extends KubeObject, R extends string, Hold
   );
 }
 
-/** What the steps of `ensureDaemons` share. `restartsFirst` returns the type of daemons that restarts before these. */
+/**
+ * What the steps of `ensureDaemons` share. `restartsFirst` returns the type of daemons that
+ * restarts before these.
+ */
 interface Managed {
   readonly seen: DaemonsSeen;
   readonly managed: readonly DaemonView[];
   readonly restartsFirst: () => Promise<string | undefined>;
 }
 
-/** Ensures the keys and rotates those that are due. `isWaiting`: one is due, but it is not the turn of these daemons yet. */
+/**
+ * Ensures the keys and rotates those that are due. `isWaiting`: one is due, but it is not the turn
+ * of these daemons yet.
+ */
 async function ensureKeys<T extends KubeObject>(
   { object, now }: ChildWorld<T>,
   act: Act,
@@ -276,7 +292,10 @@ function rollOutDaemons<T extends KubeObject, Hold>(
   );
 }
 
-/** Applies the budget if the CephCluster manages such budgets, else deletes it. Returns it if the API server rejects it. */
+/**
+ * Applies the budget if the CephCluster manages such budgets, else deletes it. Returns it if the
+ * API server rejects it.
+ */
 async function ensureBudget(
   { cluster, namespace, owner }: ChildWorld,
   { kube, apply }: Act,
@@ -294,7 +313,10 @@ async function ensureBudget(
   return [];
 }
 
-/** Whether the operator changes a Deployment, or Kubernetes replaces the Pods of one that has several. */
+/**
+ * Whether the operator changes a Deployment, or Kubernetes replaces the Pods of one that has
+ * several.
+ */
 function isUpdating(all: readonly DaemonView[], { progress }: Rollout<unknown>): boolean {
   const hasOldPods = ({ metadata, status = {} }: Deployment) =>
     (status.replicas ?? 0) >

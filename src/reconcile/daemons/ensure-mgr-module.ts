@@ -7,7 +7,10 @@ export type ModuleState =
   | { readonly state: "running" | "starting" }
   | { readonly state: "refused"; readonly why: string };
 
-/** Enables a module that an object needs, unless the CephCluster disables it. The module stays enabled after the object is deleted. */
+/**
+ * Enables a module that an object needs, unless the CephCluster disables it. The module stays
+ * enabled after the object is deleted.
+ */
 export async function ensureMgrModule(
   { cluster, ceph: { status } }: ChildWorld,
   { ceph }: Act,

@@ -7,7 +7,10 @@ import { withRejections } from "../pass/with-rejections.ts";
 
 const isHeadless = ({ spec }: Service) => spec?.clusterIP === "None";
 
-/** Applies the Services of an object. One that becomes headless, or stops being so, is created again: Kubernetes cannot change that. */
+/**
+ * Applies the Services of an object. One that becomes headless, or stops being so, is created
+ * again: Kubernetes cannot change that.
+ */
 export async function ensureServices(
   { namespace, owner }: ChildWorld,
   { kube, apply }: Act,

@@ -13,7 +13,8 @@ import { type ChildDaemons, observeDaemons } from "./child-daemons.ts";
 import { ensureDaemons } from "./ensure-daemons.ts";
 import { removalReasons, removeDaemons } from "./remove-daemons.ts";
 
-// What CephRBDMirror and CephFilesystemMirror share. The names of their daemons do not contain the object's, so a namespace has one of each.
+// What CephRBDMirror and CephFilesystemMirror share. The names of their daemons do not contain the
+// object's, so a namespace has one of each.
 
 /** Reasons of the conditions of both kinds, in addition to those of every kind. */
 export const mirrorDaemonReasons = {
@@ -78,7 +79,10 @@ export async function checkOldestMirror<T extends Mirror>(
   );
 }
 
-/** Like `ensureDaemons`. First it deletes Deployments from Rook: their selectors, which cannot change, contain the labels of the spec. */
+/**
+ * Like `ensureDaemons`. First it deletes Deployments from Rook: their selectors, which cannot
+ * change, contain the labels of the spec.
+ */
 export async function ensureMirrors<T extends Mirror>(
   world: ChildWorld<T>,
   act: Act,

@@ -30,8 +30,9 @@ type Daemons<T extends KubeObject> = Pick<ChildDaemons<T>, "type" | "plural" | "
 type Forget = (id: string) => Promise<void>;
 
 /**
- * Removes the daemons of an object that its spec no longer asks for, except those with the do-not-reconcile label. Each loses its Service
- * and Deployment first. Once its Pod is gone, `forget` runs, and it loses its key, and last its Secret: so a later pass finds what is left.
+ * Removes the daemons of an object that its spec no longer asks for, except those with the
+ * do-not-reconcile label. Each loses its Service and Deployment first. Once its Pod is gone,
+ * `forget` runs, and it loses its key, and last its Secret: so a later pass finds what is left.
  */
 export async function removeSurplusDaemons<T extends KubeObject>(
   world: ChildWorld<T>,
@@ -48,7 +49,10 @@ export async function removeSurplusDaemons<T extends KubeObject>(
   return remove(world, act, daemons, { ids: surplus, forget });
 }
 
-/** The same for all daemons of an object that is being deleted, also those whose objects Kubernetes has already deleted. */
+/**
+ * The same for all daemons of an object that is being deleted, also those whose objects Kubernetes
+ * has already deleted.
+ */
 export async function removeDaemons<T extends KubeObject>(
   world: ChildWorld<T>,
   act: Act,

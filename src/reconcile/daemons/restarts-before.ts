@@ -15,9 +15,10 @@ import {
 import type { OperatorDependencies } from "../dependencies.ts";
 
 /**
- * The first type of daemons that restarts before those of `turn`: its turn is lower, and one of its daemons is restarting, or the operator
- * still has to replace its Pod. Undefined without such a type. So every change of several types has the order of an update, without a record of
- * its progress.
+ * The first type of daemons that restarts before those of `turn`: its turn is lower, and one of its
+ * daemons is restarting, or the operator still has to replace its Pod. Undefined without such a
+ * type. So every change of several types has the order of an update, without a record of its
+ * progress.
  */
 export async function restartsBefore(
   turn: number,
@@ -65,14 +66,16 @@ export async function restartsBefore(
 }
 
 /**
- * Whether applying the wanted Deployment would replace the Pod. An admission webhook may revert the change, or a policy reject it: then the
- * roll-out of its type goes on without it, and no other type may wait for it.
+ * Whether applying the wanted Deployment would replace the Pod. An admission webhook may revert the
+ * change, or a policy reject it: then the roll-out of its type goes on without it, and no other
+ * type may wait for it.
  */
 async function wouldChange(
   kube: Pick<Kube, "apply">,
   { wanted, found }: { readonly wanted: Deployment; readonly found: Deployment },
 ): Promise<boolean> {
-  // an apply alone does not remove the fields of a predecessor, nor those of an object without field managers
+  // an apply alone does not remove the fields of a predecessor, nor those of an object without
+  // field managers
   if (hasPredecessor(found, applier) || (found.metadata.managedFields ?? []).length === 0)
     return true;
   let isChanged = false;

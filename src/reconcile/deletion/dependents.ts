@@ -20,7 +20,10 @@ export function sayDependents({ what, count, names }: Dependents): string {
     : `${what}: [${names.slice(0, 10).join(" ")}${names.length > 10 ? " …" : ""}] (${count})`;
 }
 
-/** All of them, and what helps if a count is out of date: Ceph divides it among the PGs of a split, and only a scrub corrects that. */
+/**
+ * All of them, and what helps if a count is out of date: Ceph divides it among the PGs of a split,
+ * and only a scrub corrects that.
+ */
 export function sayAllDependents(all: readonly Dependents[]): string {
   const pool = all.find(({ countedIn }) => countedIn !== undefined)?.countedIn;
   const remedy = `; if you have removed all data, Ceph's count may be out of date after a split of PGs: run ceph osd pool scrub ${shellWord(pool ?? "")}`;
@@ -36,7 +39,10 @@ export function objectDependents(objects: readonly Named<KubeObject>[]): Depende
   }));
 }
 
-/** The objects of a kind in a namespace that `needsIt` holds for, as dependents. A kind that is not installed has none. */
+/**
+ * The objects of a kind in a namespace that `needsIt` holds for, as dependents. A kind that is not
+ * installed has none.
+ */
 export async function dependentObjects<T extends KubeObject>(
   live: StoredReader,
   kind: Kind<T>,

@@ -13,7 +13,8 @@ export function hasFinalizer(kind: Kind, { metadata }: KubeObject): boolean {
 }
 
 /**
- * The message for an object that is being deleted and has only finalizers of other controllers left; otherwise undefined.
+ * The message for an object that is being deleted and has only finalizers of other controllers
+ * left; otherwise undefined.
  */
 export function heldByOthers(
   kind: Kind,

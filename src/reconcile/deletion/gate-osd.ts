@@ -11,11 +11,14 @@ interface OsdEvidence
   readonly osd: { readonly id: number; readonly uuid: string };
   /** Read in this pass. */
   readonly dump: OsdMap;
-  /** The OSDs with a Deployment. If the maps have never had one of them, they may have lost all that they lack: new OSDs take the lowest ids. */
+  /**
+   * The OSDs with a Deployment. If the maps have never had one of them, they may have lost all that
+   * they lack: new OSDs take the lowest ids.
+   */
   readonly deployed?: readonly { readonly id: number }[];
   /**
-   * `id`: the act names the OSD by its id, which must not have passed to another OSD. `remains`: it concerns devices or claims, which are
-   * free only after Ceph has given the OSD up.
+   * `id`: the act names the OSD by its id, which must not have passed to another OSD. `remains`: it
+   * concerns devices or claims, which are free only after Ceph has given the OSD up.
    */
   readonly target: "id" | "remains";
 }
@@ -26,7 +29,10 @@ const withData = "OSDs whose data Ceph still needs";
 export const isWaitingForData = ({ dependents }: Refusal): boolean =>
   dependents.length === 1 && dependents[0]?.what === withData;
 
-/** The gate for an OSD: Ceph's maps must have had it, and it must be destroyed, or be down and have its data elsewhere. */
+/**
+ * The gate for an OSD: Ceph's maps must have had it, and it must be destroyed, or be down and have
+ * its data elsewhere.
+ */
 export function gateOsd(
   act: Pick<Act, "ceph" | "record">,
   { osd, dump, deployed = [], target, ...evidence }: OsdEvidence,

@@ -13,7 +13,10 @@ const complete: Evidence = {
 const images = () => Promise.resolve([{ what: "images", count: 1, names: ["a"] }]);
 const no = { no: "it is not so", wayOut: "make it so" };
 
-/** Asks the gate, and deletes the pool if it may. `happened` has the commands and events in their order. */
+/**
+ * Asks the gate, and deletes the pool if it may. `happened` has the commands and events in their
+ * order.
+ */
 async function attempt(changes: Partial<Evidence>) {
   const happened: string[] = [];
   const ceph: Ceph = {

@@ -5,10 +5,16 @@ import { done, recheck } from "../pass/outcome.ts";
 import type { Act } from "../pass/pass.ts";
 import { type Dependents, sayAllDependents } from "./dependents.ts";
 
-/** The answer to one question of the gate. All texts are clauses: "its object was deleted", "remove it with ceph auth rm client.a". */
+/**
+ * The answer to one question of the gate. All texts are clauses: "its object was deleted", "remove
+ * it with ceph auth rm client.a".
+ */
 export type Proof = { readonly yes: string } | { readonly no: string; readonly wayOut: string };
 
-/** Why an act that cannot be undone may happen. Read it in this pass, from Ceph and `live`, and never from the cache or a status. */
+/**
+ * Why an act that cannot be undone may happen. Read it in this pass, from Ceph and `live`, and
+ * never from the cache or a status.
+ */
 export interface Evidence {
   /** The act, as it follows "will": `delete pool images`. */
   readonly what: string;
@@ -25,10 +31,16 @@ export interface Evidence {
   readonly wayOut?: string;
 }
 
-/** Allows one act. Its first change records the event `Destroying`, so an act with nothing left to do records none. */
+/**
+ * Allows one act. Its first change records the event `Destroying`, so an act with nothing left to
+ * do records none.
+ */
 export interface Permission extends Permit {
   readonly state: "permitted";
-  /** Runs a part of the act that is no command of Ceph, such as the deletion of a claim, or the start of a Job that wipes. */
+  /**
+   * Runs a part of the act that is no command of Ceph, such as the deletion of a claim, or the
+   * start of a Job that wipes.
+   */
   readonly run: <T>(change: () => Promise<T>) => Promise<T>;
 }
 
@@ -43,7 +55,8 @@ export interface Refusal {
 }
 
 /**
- * The only way to an act that cannot be undone: allows it if somebody has asked for it, the thing is theirs, and nothing needs it.
+ * The only way to an act that cannot be undone: allows it if somebody has asked for it, the thing
+ * is theirs, and nothing needs it.
  *
  * @throws what reading the evidence throws, so that an act with unreadable evidence does not happen
  */
@@ -100,7 +113,10 @@ export async function gate(
   return { ...permit, state: "permitted", run };
 }
 
-/** The request of an object that is being deleted. The pass's guard confirms it with the API server before the first change. */
+/**
+ * The request of an object that is being deleted. The pass's guard confirms it with the API server
+ * before the first change.
+ */
 export function deletionOf({ kind, metadata }: KubeObject): Proof {
   return metadata.deletionTimestamp === undefined
     ? { no: `its ${kind} is not being deleted`, wayOut: "delete that first" }
@@ -111,8 +127,8 @@ export function deletionOf({ kind, metadata }: KubeObject): Proof {
 export const nothing = (): Promise<readonly Dependents[]> => Promise.resolve([]);
 
 /**
- * The outcome of a refused removal. Dependents hold the object. What is not its own, or was not asked for, outlives it, and the event
- * `Preserved` says so.
+ * The outcome of a refused removal. Dependents hold the object. What is not its own, or was not
+ * asked for, outlives it, and the event `Preserved` says so.
  */
 export function leaveOrWait(
   { record }: Pick<Act, "record">,

@@ -11,7 +11,10 @@ export interface HeldKinds {
 
 const required: readonly string[] = ["CephCluster", "Node"];
 
-/** All kinds that the reconcilers of these kinds read, each one once. `watchNamespace` is the only namespace to watch, if set. */
+/**
+ * All kinds that the reconcilers of these kinds read, each one once. `watchNamespace` is the only
+ * namespace to watch, if set.
+ */
 export function heldKinds(
   operatorKinds: readonly KindDefinition[],
   watchNamespace: string | undefined,

@@ -4,8 +4,9 @@ import type { Evidence } from "./gate.ts";
 import { isForced } from "./is-forced.ts";
 
 /**
- * The evidence for a thing in Ceph that several objects can name; `thingOf` returns its name. It belongs to an object that is being deleted
- * only if no other one stays, as its `heir`. Its contents are given up only if all of them are forced, because each protects them.
+ * The evidence for a thing in Ceph that several objects can name; `thingOf` returns its name. It
+ * belongs to an object that is being deleted only if no other one stays, as its `heir`. Its
+ * contents are given up only if all of them are forced, because each protects them.
  */
 export async function asLastManager<T extends KubeObject>(
   { object, namespace }: ChildWorld<T>,
@@ -34,7 +35,10 @@ export async function asLastManager<T extends KubeObject>(
 /** Tolerated clock difference between Ceph and Kubernetes in milliseconds. */
 const clocksDifferMs = 60_000;
 
-/** Whether something that Ceph created at `stamp`, in UTC, is not older than the object. False if either time is unknown. */
+/**
+ * Whether something that Ceph created at `stamp`, in UTC, is not older than the object. False if
+ * either time is unknown.
+ */
 export function isCreatedSince({ metadata }: KubeObject, stamp: string): boolean {
   const created = Date.parse(`${stamp.replace(" ", "T").replace(/(\+0000|Z)$/, "")}Z`);
   return created >= Date.parse(metadata.creationTimestamp ?? "") - clocksDifferMs;

@@ -90,7 +90,10 @@ export function formatFault(fault: Fault, cluster: Pick<CephCluster, "spec">): s
   ].join("; ");
 }
 
-/** For file systems without an MDS, because of which Ceph refuses changes of other daemons. Empty without any. */
+/**
+ * For file systems without an MDS, because of which Ceph refuses changes of other daemons. Empty
+ * without any.
+ */
 export function sayWithoutMds(filesystems: readonly string[]): string[] {
   if (filesystems.length === 0) return [];
   const help =
@@ -103,7 +106,9 @@ export function sayPgsUnknown(): string {
   return "Waiting for a mgr to report the state of the placement groups";
 }
 
-/** Ceph's default, and the ratio above which OSDs refuse writes whatever the map says, in percent. */
+/**
+ * Ceph's default, and the ratio above which OSDs refuse writes whatever the map says, in percent.
+ */
 const usualPercent = 95;
 const failsafePercent = 97;
 

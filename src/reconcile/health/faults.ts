@@ -14,7 +14,10 @@ const byHarm = [
   "nearlyFull",
 ] as const;
 
-/** The share of its capacity by which a cluster must be emptier than a nearly full OSD, before the cause is an imbalance. */
+/**
+ * The share of its capacity by which a cluster must be emptier than a nearly full OSD, before the
+ * cause is an imbalance.
+ */
 const unevenBy = 0.2;
 
 /** What only one kind of fault has. */
@@ -27,7 +30,10 @@ type Particulars =
       readonly total: number;
       readonly first: StuckPg;
     }
-  /** `ratio`: the share of an OSD above which it is full. `hasRoom`: the cluster as a whole is far from that. */
+  /**
+   * `ratio`: the share of an OSD above which it is full. `hasRoom`: the cluster as a whole is far
+   * from that.
+   */
   | { readonly code: "osdsFull"; readonly ratio: number; readonly hasRoom: boolean }
   /** `stopsRecovery`: some of the OSDs are `backfillfull`, and Ceph moves no data to them. */
   | { readonly code: "nearlyFull"; readonly stopsRecovery: boolean; readonly hasRoom: boolean };
@@ -42,11 +48,17 @@ export type Fault = Particulars & {
   readonly isClusterWide: boolean;
   /** The names of the affected pools. */
   readonly pools: readonly string[];
-  /** The OSDs that cause it: those that are down, or that lack space. Empty if the cause is in the pools. */
+  /**
+   * The OSDs that cause it: those that are down, or that lack space. Empty if the cause is in the
+   * pools.
+   */
   readonly osds: readonly number[];
 };
 
-/** The faults of the whole cluster, the worst first; with `poolNames`, those that affect these pools, and only as far as they do. */
+/**
+ * The faults of the whole cluster, the worst first; with `poolNames`, those that affect these
+ * pools, and only as far as they do.
+ */
 export function healthFaults(
   { status, osdMap, inactive, undersized, unfound }: HealthFacts,
   poolNames?: readonly string[],

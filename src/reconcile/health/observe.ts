@@ -15,7 +15,9 @@ import { orUndefined } from "../../ceph/or-undefined.ts";
 export interface InactivePgs {
   /** Those that have not served for longer than peering takes. */
   readonly inactive: readonly StuckPg[];
-  /** Ceph's last report has PGs that are not active, and no mgr can say now whether they still are. */
+  /**
+   * Ceph's last report has PGs that are not active, and no mgr can say now whether they still are.
+   */
   readonly isUnknown: boolean;
 }
 
@@ -24,21 +26,35 @@ export interface HealthFacts extends InactivePgs {
   readonly status: CephStatus;
   /** Undefined if the status shows no fault. */
   readonly osdMap?: OsdMap | undefined;
-  /** PGs that have lacked a copy for longer than the restart of an OSD takes; empty while all OSDs are up. */
+  /**
+   * PGs that have lacked a copy for longer than the restart of an OSD takes; empty while all OSDs
+   * are up.
+   */
   readonly undersized: readonly StuckPg[];
   /** PGs with objects whose newest version is on no OSD that is up. */
   readonly unfound: readonly StuckPg[];
-  /** The mgr has not listed the PGs, as during its restart, so some may be missing in these two lists. */
+  /**
+   * The mgr has not listed the PGs, as during its restart, so some may be missing in these two
+   * lists.
+   */
   readonly lacksPgs: boolean;
 }
 
-/** Seconds for which PGs may be inactive before the operator reports it. Ceph measures them, so no pass has to remember. */
+/**
+ * Seconds for which PGs may be inactive before the operator reports it. Ceph measures them, so no
+ * pass has to remember.
+ */
 export const inactiveSeconds = 10;
-/** The same for PGs that are on their way, which takes long on busy OSDs. Ceph's own health check waits as long. */
+/**
+ * The same for PGs that are on their way, which takes long on busy OSDs. Ceph's own health check
+ * waits as long.
+ */
 const passingSeconds = 60;
 const undersizedSeconds = 60;
 
-/** States through which a PG passes after any change of its OSDs, and when it is split or merged. */
+/**
+ * States through which a PG passes after any change of its OSDs, and when it is split or merged.
+ */
 const passing = /peering|activating|creating|premerge|unknown/;
 
 /** Ceph lists a muted check too. */
@@ -49,7 +65,10 @@ const checksOfSpace: readonly string[] = [
   "POOL_FULL",
 ];
 
-/** Asks Ceph for the details of what `status` shows, and so nothing in a healthy cluster. Rejects if the mons do not answer. */
+/**
+ * Asks Ceph for the details of what `status` shows, and so nothing in a healthy cluster. Rejects if
+ * the mons do not answer.
+ */
 export async function observeHealth(
   ceph: Ceph,
   status: CephStatus,
@@ -81,7 +100,10 @@ export async function observeHealth(
   };
 }
 
-/** The one check of all kinds whether PGs serve. Asks nothing if `status` shows only active ones, and never rejects with Ceph's errors. */
+/**
+ * The one check of all kinds whether PGs serve. Asks nothing if `status` shows only active ones,
+ * and never rejects with Ceph's errors.
+ */
 export async function observeInactive(
   ceph: Ceph,
   { pgmap, mgrmap, osdmap }: CephStatus,
@@ -105,7 +127,10 @@ export async function observeInactive(
   }
 }
 
-/** Only its primary notes when a PG was last active, so with a new primary Ceph may call it stuck from the first second. */
+/**
+ * Only its primary notes when a PG was last active, so with a new primary Ceph may call it stuck
+ * from the first second.
+ */
 function isOnItsWay({ state, last_change = "" }: StuckPg, now: number): boolean {
   return passing.test(state) && now - Date.parse(last_change) < passingSeconds * 1000;
 }

@@ -1,6 +1,9 @@
 import type { Meanings } from "../status/meanings.ts";
 
-/** Condition reasons of every kind that serves data. They report Ceph's health, and hold back nothing. */
+/**
+ * Condition reasons of every kind that serves data. They report Ceph's health, and hold back
+ * nothing.
+ */
 export const healthReasons = {
   ClientsPaused: {
     meaning: "a user has stopped all reads and writes with `ceph osd set pause`",

@@ -10,8 +10,9 @@ export function hasWantedPod(deployment: Deployment | undefined): deployment is 
 }
 
 /**
- * Whether the Deployment's Pod has been available since its last roll-out: Kubernetes keeps the reason if that Pod fails later. It also keeps
- * it while the old Pod of the next roll-out ends, so only a Deployment that has a Pod again has proven its present template.
+ * Whether the Deployment's Pod has been available since its last roll-out: Kubernetes keeps the
+ * reason if that Pod fails later. It also keeps it while the old Pod of the next roll-out ends, so
+ * only a Deployment that has a Pod again has proven its present template.
  */
 export function hasServed(deployment: Deployment | undefined): boolean {
   return (

@@ -19,9 +19,10 @@ import type { HealthReason } from "./reasons.ts";
 type Result = StepResult<never, HealthReason>;
 
 /**
- * The last step of a CephCluster; it only reports. Only a fault that stops the clients of all pools takes Ready away, because tools wait for
- * the CephCluster before they apply anything else; and PGs that are inactive while its own OSDs are down, because scripts wait for it before
- * they reboot a node. What has its cause in a pool is left to that pool's object.
+ * The last step of a CephCluster; it only reports. Only a fault that stops the clients of all pools
+ * takes Ready away, because tools wait for the CephCluster before they apply anything else; and PGs
+ * that are inactive while its own OSDs are down, because scripts wait for it before they reboot a
+ * node. What has its cause in a pool is left to that pool's object.
  */
 export async function checkClusterHealth(world: World, { ceph }: Act): Promise<Result> {
   if (world.ceph === undefined) return { outcome: done };
@@ -38,8 +39,8 @@ export async function checkClusterHealth(world: World, { ceph }: Act): Promise<R
 }
 
 /**
- * The last step of an object whose data is in pools; it only reports. `poolsOf` runs only if the cluster has a fault, and gets all pools.
- * `earlier` are the outcomes of the other steps.
+ * The last step of an object whose data is in pools; it only reports. `poolsOf` runs only if the
+ * cluster has a fault, and gets all pools. `earlier` are the outcomes of the other steps.
  */
 export async function checkPoolsHealth(
   world: World,
@@ -72,7 +73,10 @@ const reasons: Readonly<Partial<Record<Fault["code"], HealthReason>>> = {
   quotaReached: "PoolQuotaReached",
 };
 
-/** A silent mgr stops no client, so it takes Ready from no object; but the question is asked again soon. */
+/**
+ * A silent mgr stops no client, so it takes Ready from no object; but the question is asked again
+ * soon.
+ */
 function doneWith(facts?: HealthFacts): StepOutcome<HealthReason> {
   if (facts?.isUnknown) return pgsUnknown();
   return facts?.lacksPgs ? doneFor(recheck.slowWork) : done;

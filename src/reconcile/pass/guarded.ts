@@ -12,7 +12,10 @@ import {
 } from "../../kube/index.ts";
 import { isForced } from "../deletion/is-forced.ts";
 
-/** The object was deleted, replaced by another one with its name, or has a newer spec, so the pass must stop. A watch event triggers the next. */
+/**
+ * The object was deleted, replaced by another one with its name, or has a newer spec, so the pass
+ * must stop. A watch event triggers the next.
+ */
 export class ObjectGoneError extends Error {
   override readonly name = "ObjectGoneError";
 }
@@ -21,13 +24,16 @@ export class ObjectGoneError extends Error {
 const trustedMs = 2000;
 
 /**
- * Clients of Kubernetes and Ceph for a pass over `object`, which refuse changes after the object was deleted or replaced, or got a newer
- * spec. They ask the API server before the first change, and again if the last answer is older than 2 s. With a cache that is behind, the
- * pass could otherwise re-create what was removed, or restore settings that a user has already corrected. Worse, it could remove what
- * belongs to a new object with the same name. They also refuse Pods that Linux would not start; see `refuseOversized`.
- * And they refuse a command that cannot be undone unless it comes through a `Permit`, so that no raw command gets around the gate.
+ * Clients of Kubernetes and Ceph for a pass over `object`, which refuse changes after the object
+ * was deleted or replaced, or got a newer spec. They ask the API server before the first change,
+ * and again if the last answer is older than 2 s. With a cache that is behind, the pass could
+ * otherwise re-create what was removed, or restore settings that a user has already corrected.
+ * Worse, it could remove what belongs to a new object with the same name. They also refuse Pods
+ * that Linux would not start; see `refuseOversized`. And they refuse a command that cannot be
+ * undone unless it comes through a `Permit`, so that no raw command gets around the gate.
  *
- * After `signal` has aborted they refuse every change, so that a step over thousands of daemons ends at the pass's time limit.
+ * After `signal` has aborted they refuse every change, so that a step over thousands of daemons
+ * ends at the pass's time limit.
  *
  * @throws ObjectGoneError, or the signal's reason, from every call that would change something
  */

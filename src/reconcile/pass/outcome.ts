@@ -2,7 +2,10 @@
 export type StepOutcome<R extends string> =
   /** The step's part of the spec is fulfilled. */
   | { state: "done"; recheckAfterMs?: number }
-  /** An earlier step is not finished; its outcome contains the message. `otherwise` is reported if no step has one. */
+  /**
+   * An earlier step is not finished; its outcome contains the message. `otherwise` is reported if
+   * no step has one.
+   */
   | { state: "notYet"; otherwise?: { reason: R; message: string }; isUnsure?: true }
   /** Something is still missing, and will appear without user action. */
   | { state: "waiting"; reason: R; message: string; recheckAfterMs?: number; isUnsure?: true }
@@ -10,8 +13,9 @@ export type StepOutcome<R extends string> =
   | { state: "blocked"; reason: R; message: string; recheckAfterMs?: number };
 
 /**
- * The values for `recheckAfterMs`, by what the next pass waits for. A watch event or the kind's interval may start that pass earlier. If the
- * start of the wait is known and its length is not, use `recheckDelay`.
+ * The values for `recheckAfterMs`, by what the next pass waits for. A watch event or the kind's
+ * interval may start that pass earlier. If the start of the wait is known and its length is not,
+ * use `recheckDelay`.
  */
 export const recheck = {
   /** Nothing: this pass did one portion of the work, and the next one continues. */
@@ -52,8 +56,8 @@ export function waiting<R extends string>(
 }
 
 /**
- * Marks a wait that shows no fault: the step cannot see its part now, as during a failover of the mgr. It neither gives Ready nor takes it
- * away. For later steps it is a wait like any other.
+ * Marks a wait that shows no fault: the step cannot see its part now, as during a failover of the
+ * mgr. It neither gives Ready nor takes it away. For later steps it is a wait like any other.
  */
 export function unsure<R extends string>(outcome: StepOutcome<R>): StepOutcome<R> {
   return outcome.state === "waiting" || outcome.state === "notYet"
@@ -61,7 +65,9 @@ export function unsure<R extends string>(outcome: StepOutcome<R>): StepOutcome<R
     : outcome;
 }
 
-/** A problem that a user has to fix; `recheckAfterMs` is needed only if no watch reports the fix. */
+/**
+ * A problem that a user has to fix; `recheckAfterMs` is needed only if no watch reports the fix.
+ */
 export function blocked<R extends string>(
   reason: R,
   message: string,
@@ -76,8 +82,9 @@ export function blocked<R extends string>(
 }
 
 /**
- * Milliseconds until the next check of something that began at `since` and that no watch reports. The delay grows with its age, up to 10 s.
- * Both times are in milliseconds since 1970 and do not depend on the operator's memory, so a restart changes nothing.
+ * Milliseconds until the next check of something that began at `since` and that no watch reports.
+ * The delay grows with its age, up to 10 s. Both times are in milliseconds since 1970 and do not
+ * depend on the operator's memory, so a restart changes nothing.
  */
 export function recheckDelay(since: number | undefined, now: number): number {
   if (since === undefined) return 500;

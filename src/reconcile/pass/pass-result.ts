@@ -7,7 +7,10 @@ export interface KindEvent<Own extends string = never> extends EventNote {
   readonly reason: CommonEvent | Own;
 }
 
-/** A sentence that says what clients cannot do, and why. It replaces the messages of all outcomes with its reason. */
+/**
+ * A sentence that says what clients cannot do, and why. It replaces the messages of all outcomes
+ * with its reason.
+ */
 export interface Harm {
   readonly reason: string;
   readonly message: string;
@@ -24,9 +27,15 @@ export type DeletionState<Own extends string = never> =
 
 /** Result of a reconcile pass; `Own` are the specific event reasons of the kind. */
 export interface PassResult<Own extends string = never> {
-  /** The outcomes of all steps in the order of the message. The first unfinished one sets the reason. */
+  /**
+   * The outcomes of all steps in the order of the message. The first unfinished one sets the
+   * reason.
+   */
   readonly outcomes: readonly StepOutcome<string>[];
-  /** The status fields that are specific to the kind; undefined if the pass stopped earlier, so that they stay unchanged. */
+  /**
+   * The status fields that are specific to the kind; undefined if the pass stopped earlier, so that
+   * they stay unchanged.
+   */
   readonly status?: object | undefined;
   /** Events that the operator writes after the status. */
   readonly notes?: readonly KindEvent<Own>[] | undefined;
@@ -36,7 +45,10 @@ export interface PassResult<Own extends string = never> {
   readonly remarks?: readonly string[] | undefined;
   /** Always appended to the message. */
   readonly additions?: readonly string[] | undefined;
-  /** Dangers to data or access. They follow the message in any case, and each is also an event `AtRisk`. */
+  /**
+   * Dangers to data or access. They follow the message in any case, and each is also an event
+   * `AtRisk`.
+   */
   readonly warnings?: readonly string[] | undefined;
   /** While the object is being deleted. */
   readonly deletion?: DeletionState<Own> | undefined;

@@ -14,7 +14,9 @@ import { restartsBefore } from "../daemons/restarts-before.ts";
 import type { OperatorDependencies } from "../dependencies.ts";
 import type { KindEvent } from "./pass-result.ts";
 
-/** What a pass over one object has seen at its start. Steps do not change it. A kind may extend it. */
+/**
+ * What a pass over one object has seen at its start. Steps do not change it. A kind may extend it.
+ */
 export interface World<T extends KubeObject = KubeObject> {
   /** Milliseconds since 1970, read once for each pass. */
   readonly now: number;
@@ -46,8 +48,8 @@ export interface ObservedCeph {
 }
 
 /**
- * The clients through which a pass over one object acts. `kube` and `ceph` change nothing once the object is gone or has a newer spec; see
- * `guarded`. A kind may extend it.
+ * The clients through which a pass over one object acts. `kube` and `ceph` change nothing once the
+ * object is gone or has a newer spec; see `guarded`. A kind may extend it.
  */
 export interface Act
   extends Pick<OperatorDependencies, "kube" | "live" | "log" | "random" | "hasCsi" | "inTurn"> {
@@ -56,7 +58,10 @@ export interface Act
   readonly ceph: Ceph;
   /** Applies `object` if it differs, and logs the change. */
   readonly apply: <T extends KubeObject>(kind: Kind<T>, object: T) => Promise<Stored<T>>;
-  /** Records an event about the object at once. It is for `gate`: other events follow the status, as `notes` of a step. */
+  /**
+   * Records an event about the object at once. It is for `gate`: other events follow the status, as
+   * `notes` of a step.
+   */
   readonly record: (event: KindEvent) => void;
   /** The first type of daemons with a lower turn that restarts or has to. */
   readonly restartsBefore: (turn: number) => Promise<string | undefined>;

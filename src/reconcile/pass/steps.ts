@@ -10,10 +10,16 @@ import type { Act, World } from "./pass.ts";
 import type { Harm, KindEvent, PassResult } from "./pass-result.ts";
 import { withoutRight } from "./without-right.ts";
 
-/** The result of a step: its progress, what it found for later steps, and more messages. `R` and `Own` are its kind's reasons and events. */
+/**
+ * The result of a step: its progress, what it found for later steps, and more messages. `R` and
+ * `Own` are its kind's reasons and events.
+ */
 export interface StepResult<T = never, R extends string = string, Own extends string = never> {
   readonly outcome: StepOutcome<R>;
-  /** For a step over several things, such as pools: the outcome of each. They are reported instead of `outcome`. */
+  /**
+   * For a step over several things, such as pools: the outcome of each. They are reported instead
+   * of `outcome`.
+   */
   readonly parts?: readonly StepOutcome<R>[];
   readonly found?: T | undefined;
   /** Events that the operator records after it has written the pass's status. */
@@ -24,21 +30,30 @@ export interface StepResult<T = never, R extends string = string, Own extends st
   readonly remarks?: readonly string[];
   /** Sentences that follow the message in any case. */
   readonly additions?: readonly string[];
-  /** Dangers to data or access, with their remedies: one sentence for each kind of danger. They are reported whether or not the object is Ready. */
+  /**
+   * Dangers to data or access, with their remedies: one sentence for each kind of danger. They are
+   * reported whether or not the object is Ready.
+   */
   readonly warnings?: readonly string[];
 }
 
 type Answer<T, Own extends string> = StepOutcome<string> | StepResult<T, string, Own>;
 
-/** Runs the steps of one pass, one after another, and collects their results, so that the status leaves none out. */
+/**
+ * Runs the steps of one pass, one after another, and collects their results, so that the status
+ * leaves none out.
+ */
 export interface Steps<W extends World = World, Own extends string = never> {
   /**
-   * Runs a step. A step that fails has found nothing: it delays only the steps that need its result. The operator reports the error in the
-   * status and retries. If a step fails because Ceph does not answer, and Ceph does not answer a status request either, the remaining steps
-   * see a world without Ceph; otherwise each of them would wait for the same timeout. Steps are reported in the order in which they run,
-   * except for one that is to be reported `before` an earlier one. A step that `needs` an earlier one runs only if that one is done.
+   * Runs a step. A step that fails has found nothing: it delays only the steps that need its
+   * result. The operator reports the error in the status and retries. If a step fails because Ceph
+   * does not answer, and Ceph does not answer a status request either, the remaining steps see a
+   * world without Ceph; otherwise each of them would wait for the same timeout. Steps are reported
+   * in the order in which they run, except for one that is to be reported `before` an earlier one.
+   * A step that `needs` an earlier one runs only if that one is done.
    *
-   * @throws ObjectGoneError if the object no longer exists; and any error of the step if the pass was aborted
+   * @throws ObjectGoneError if the object no longer exists; and any error of the step if the pass
+   *   was aborted
    */
   readonly run: <T = never>(
     name: string,
@@ -61,8 +76,9 @@ export interface StepRunner<W extends World, Own extends string> extends Steps<W
 }
 
 /**
- * Creates the runner for the steps of a pass that starts in `world`. `patienceMs` is the time for Ceph to answer. `needsCeph`: the kind
- * cannot bring Ceph back, so it waits when Ceph does not answer, and runs no step in a world without Ceph.
+ * Creates the runner for the steps of a pass that starts in `world`. `patienceMs` is the time for
+ * Ceph to answer. `needsCeph`: the kind cannot bring Ceph back, so it waits when Ceph does not
+ * answer, and runs no step in a world without Ceph.
  */
 export function stepsOf<W extends World, Own extends string = never>(
   world: W,

@@ -2,8 +2,8 @@ import { sayTroubles, type Troubled } from "../../daemons/diagnosis/trouble.ts";
 import { blocked, recheck, type StepOutcome } from "./outcome.ts";
 
 /**
- * Adds the objects that the API server rejects to the outcome of a step that did everything else. Such a step is never done; `reason` counts
- * if nothing else is missing.
+ * Adds the objects that the API server rejects to the outcome of a step that did everything else.
+ * Such a step is never done; `reason` counts if nothing else is missing.
  */
 export function withRejections<R extends string>(
   outcome: StepOutcome<R>,

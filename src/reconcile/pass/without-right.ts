@@ -2,12 +2,16 @@ import { type Command, command, sayCommand } from "../../daemons/diagnosis/advic
 import type { MissingRight } from "../../kube/index.ts";
 import { blocked, recheck, type StepOutcome } from "./outcome.ts";
 
-/** Reports a missing permission of the operator, with the command that grants it. `operatorNamespace` is the operator's own namespace. */
+/**
+ * Reports a missing permission of the operator, with the command that grants it.
+ * `operatorNamespace` is the operator's own namespace.
+ */
 export function withoutRight(
   { verb, resource, namespace }: MissingRight,
   operatorNamespace: string,
 ): StepOutcome<"MissingRights"> {
-  // "rook rights" lists neither the objects for the CSI drivers nor namespaces; a Namespace counts as an object in itself
+  // "rook rights" lists neither the objects for the CSI drivers nor namespaces; a Namespace counts
+  // as an object in itself
   const isCommon =
     namespace === undefined || resource === "namespaces" || resource.endsWith(".csi.ceph.io");
   const isForFences =

@@ -1,6 +1,9 @@
 import type { EventMeanings, Meanings } from "./meanings.ts";
 
-/** Condition reasons of all kinds that belong to a CephCluster. The CephCluster shares those that mean the same. */
+/**
+ * Condition reasons of all kinds that belong to a CephCluster. The CephCluster shares those that
+ * mean the same.
+ */
 export const commonReasons = {
   ReconcileSucceeded: { meaning: "the object matches its spec", helps: "–" },
   InvalidSpec: {

@@ -1,4 +1,6 @@
-/** Meanings of condition reasons by name; `make manifests` writes them to docs/reference/reasons.md. */
+/**
+ * Meanings of condition reasons by name; `make manifests` writes them to docs/reference/reasons.md.
+ */
 export type Meanings = Readonly<Record<string, Meaning>>;
 
 /** The same for event reasons. */

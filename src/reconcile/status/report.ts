@@ -18,7 +18,8 @@ export async function report<T extends ManagedObject, Own extends string>(
   const unsupported = kind.withoutEffect(object);
   const told = { ...result, remarks: [...(result.remarks ?? []), ...sayUnsupported(unsupported)] };
   const verdict = verdictFor(kind, object, told);
-  // a pass that stopped early preserves the findings of an earlier one: they are reported again, but never used for decisions
+  // a pass that stopped early preserves the findings of an earlier one: they are reported again,
+  // but never used for decisions
   const kept = Object.fromEntries(
     Object.entries(object.status ?? {}).filter(([field]) => keptFields.includes(field)),
   );
@@ -185,5 +186,8 @@ function eventsOf<T extends ManagedObject, Own extends string>(
   return notes;
 }
 
-/** Status fields that stay if a pass has nothing to say about them. Rook and this operator read from `cephx` which keys were rotated. */
+/**
+ * Status fields that stay if a pass has nothing to say about them. Rook and this operator read from
+ * `cephx` which keys were rotated.
+ */
 export const keptFields: readonly string[] = ["cephx"];

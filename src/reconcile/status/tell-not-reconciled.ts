@@ -23,8 +23,9 @@ export function labelledNotToReconcile({
 }
 
 /**
- * Reports once that an object is unmanaged, and `message` says why. The operator does not check it, so `Ready` is Unknown. The rest of its
- * status stays. `inStatus`: status fields that repeat the message.
+ * Reports once that an object is unmanaged, and `message` says why. The operator does not check it,
+ * so `Ready` is Unknown. The rest of its status stays. `inStatus`: status fields that repeat the
+ * message.
  */
 export async function tellNotReconciled<T extends Conditioned>(
   deps: Pick<OperatorDependencies, "kube" | "live" | "clock" | "events">,

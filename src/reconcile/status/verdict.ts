@@ -30,10 +30,16 @@ export function cut(text: string): string {
   return text.length <= longest ? text : `${text.slice(0, longest - 1)}…`;
 }
 
-/** The length up to which `message` takes further findings, in characters: what `kubectl get` can show in a wide terminal. */
+/**
+ * The length up to which `message` takes further findings, in characters: what `kubectl get` can
+ * show in a wide terminal.
+ */
 const usual = 200;
 
-/** The findings that `message` has at any length. A harm counts as one; the second often has the remedy for the first. */
+/**
+ * The findings that `message` has at any length. A harm counts as one; the second often has the
+ * remedy for the first.
+ */
 const keptAfter = (harms: readonly unknown[]): number => (harms.length === 0 ? 2 : 1);
 
 /** A verdict before it has its messages. */
@@ -48,7 +54,10 @@ type Progress = Omit<Verdict, "message" | "details"> & {
 /** What stands before each warning in a message. */
 export const warningMark = "; warning: ";
 
-/** Combines all steps: the reason of the first unfinished step; then the harms, the messages of the unfinished steps, and the warnings. */
+/**
+ * Combines all steps: the reason of the first unfinished step; then the harms, the messages of the
+ * unfinished steps, and the warnings.
+ */
 export function verdictOf(result: PassResult<string>, words: Words): Verdict {
   const { first, further, last, ...state } = progressOf(result, words);
   const { warnings = [] } = result;
@@ -113,7 +122,10 @@ function progressOf(result: PassResult<string>, { done, unsaid }: Words): Progre
   };
 }
 
-/** Each sentence once. Those that say the same about several pools become one: `pool a (also b, c, d and 4 more) has …`. */
+/**
+ * Each sentence once. Those that say the same about several pools become one:
+ * `pool a (also b, c, d and 4 more) has …`.
+ */
 function sayOnce(sentences: readonly string[]): string[] {
   const parsed = [...new Set(sentences)].map((sentence) => {
     const [start = "", pool = ""] = /^[Pp]ool ([^\s:]+)/.exec(sentence) ?? [];

@@ -20,22 +20,25 @@ export interface ControllerOptions {
   /** Which changes trigger which requests. */
   triggers: readonly Trigger[];
   /**
-   * Called after each successful pass: after how many milliseconds to reconcile again for changes that no watch reports; undefined for
-   * never. Any earlier trigger replaces this timer.
+   * Called after each successful pass: after how many milliseconds to reconcile again for changes
+   * that no watch reports; undefined for never. Any earlier trigger replaces this timer.
    */
   intervalFor?: (request: Request) => number | undefined | Promise<number | undefined>;
   /**
-   * Milliseconds that a trigger waits for further triggers of the same object, so that a burst of changes causes one pass. Kubernetes'
-   * controllers react to a write within milliseconds, and a pass may be expensive. Counts from the first trigger, so no
-   * trigger waits longer. 0 if absent.
+   * Milliseconds that a trigger waits for further triggers of the same object, so that a burst of
+   * changes causes one pass. Kubernetes' controllers react to a write within milliseconds, and a
+   * pass may be expensive. Counts from the first trigger, so no trigger waits longer. 0 if absent.
    */
   gatherMs?: number;
   /**
-   * Maximum number of objects reconciled concurrently. 100 if absent: passes mostly wait for answers, and slow ones must not hold up the
-   * others.
+   * Maximum number of objects reconciled concurrently. 100 if absent: passes mostly wait for
+   * answers, and slow ones must not hold up the others.
    */
   maxConcurrentReconciles?: number;
-  /** Maximum number of them in one namespace, so that thousands of objects there do not make other namespaces wait. No limit if absent. */
+  /**
+   * Maximum number of them in one namespace, so that thousands of objects there do not make other
+   * namespaces wait. No limit if absent.
+   */
   maxConcurrentPerNamespace?: number;
   /** Milliseconds after which the signal of a pass aborts; 60 s if absent. */
   reconcileTimeoutMs?: number;
@@ -52,11 +55,11 @@ export interface ControllerOptions {
 /**
  * Runs one reconciler.
  *
- * Guarantees: an object never has two concurrent passes. A trigger during a pass causes another pass afterwards. No error of a reconciler
- * escapes. A failed pass is retried with increasing delays, and not before the API server's `Retry-After`; after a `TerminalError` there
- * is no retry.
- * Caveats: a pass that ignores its signal continues, and its object waits for it, because a second concurrent pass would be worse; `health`
- * reports it.
+ * Guarantees: an object never has two concurrent passes. A trigger during a pass causes another
+ * pass afterwards. No error of a reconciler escapes. A failed pass is retried with increasing
+ * delays, and not before the API server's `Retry-After`; after a `TerminalError` there is no retry.
+ * Caveats: a pass that ignores its signal continues, and its object waits for it, because a second
+ * concurrent pass would be worse; `health` reports it.
  */
 export interface Controller {
   readonly name: string;
@@ -65,8 +68,8 @@ export interface Controller {
   /** Queues the objects that are affected by a change. */
   onChange(kind: Kind, change: StoreChange): void;
   /**
-   * Reconciles until `stop` aborts, and resolves when all passes have ended. `abort` also aborts the signals of passes. Must be called only
-   * once.
+   * Reconciles until `stop` aborts, and resolves when all passes have ended. `abort` also aborts
+   * the signals of passes. Must be called only once.
    */
   run(signals: { stop: AbortSignal; abort: AbortSignal }): Promise<void>;
   /** A sentence if a pass is stuck; undefined if healthy. */
@@ -80,7 +83,10 @@ type PassOutcome =
   | { type: "terminal"; error: TerminalError }
   | { type: "stopped" };
 
-/** Maximum delay after a conflict. A conflict means that the cache is behind for a moment, and no trigger follows once it has caught up. */
+/**
+ * Maximum delay after a conflict. A conflict means that the cache is behind for a moment, and no
+ * trigger follows once it has caught up.
+ */
 const longestAfterConflictMs = 2_000;
 /** A pass that exceeds its time limit by this factor ignores its signal. */
 const stuckFactor = 3;

@@ -5,7 +5,10 @@ import type { KubeObject } from "../../kube/object.ts";
 import { isSelected } from "../../kube/objects/selection.ts";
 import type { Stored } from "../../kube/stored.ts";
 
-/** Whether a change triggers a pass. It only saves passes: after a restart, each object is added again. */
+/**
+ * Whether a change triggers a pass. It only saves passes: after a restart, each object is added
+ * again.
+ */
 export type Predicate<T extends KubeObject> = (change: StoreChange<Stored<T>>) => boolean;
 
 /**

@@ -11,9 +11,10 @@ export interface Trigger {
 }
 
 /**
- * An object's own changes trigger it: its creation and deletion, and changes of its generation, deletion time, finalizers, labels or
- * annotations. A change of only its status triggers it if another process wrote it, such as a user or an operator with an outdated view.
- * Objects without a generation, such as ConfigMaps, are triggered by every change of their content.
+ * An object's own changes trigger it: its creation and deletion, and changes of its generation,
+ * deletion time, finalizers, labels or annotations. A change of only its status triggers it if
+ * another process wrote it, such as a user or an operator with an outdated view. Objects without a
+ * generation, such as ConfigMaps, are triggered by every change of their content.
  *
  * @example const triggers = [triggerSelf(Widget)];
  */
@@ -28,7 +29,8 @@ export function triggerSelf<T extends KubeObject>(kind: Kind<T>): Trigger {
 }
 
 /**
- * Every change of an object of `kind` triggers its owners of kind `owner`, which are in the same namespace or cluster-scoped.
+ * Every change of an object of `kind` triggers its owners of kind `owner`, which are in the same
+ * namespace or cluster-scoped.
  *
  * @example const triggers = [triggerOwner(ConfigMap, Widget)];
  */
@@ -48,7 +50,8 @@ export function triggerOwner<T extends KubeObject>(kind: Kind<T>, owner: Kind): 
 }
 
 /**
- * Every change of an object of `kind` triggers the requests that `map` returns for the object before and after the change.
+ * Every change of an object of `kind` triggers the requests that `map` returns for the object
+ * before and after the change.
  *
  * @example const triggers = [triggerMapped(Secret, ({ metadata }) => [{ namespace: metadata.namespace ?? "default", name: "web" }])];
  */
@@ -63,8 +66,9 @@ export function triggerMapped<T extends KubeObject>(
 }
 
 /**
- * An object of `kind` triggers the requests that `map` returns if it is created or deleted, or if the result of `view` changes. For kinds
- * that other clients often update in fields that no pass reads.
+ * An object of `kind` triggers the requests that `map` returns if it is created or deleted, or if
+ * the result of `view` changes. For kinds that other clients often update in fields that no pass
+ * reads.
  *
  * @example const triggers = [triggerViewed(Node, (node) => node.spec?.unschedulable, () => [{ namespace: "default", name: "web" }])];
  */

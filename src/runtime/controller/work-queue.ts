@@ -7,7 +7,10 @@ export interface WorkQueueOptions {
   clock: Clock;
   /** Uniform in [0, 1). */
   random: () => number;
-  /** The delay of a key after consecutive failures; if absent, 200 ms doubled up to 60 s, with 20 % jitter. */
+  /**
+   * The delay of a key after consecutive failures; if absent, 200 ms doubled up to 60 s, with 20 %
+   * jitter.
+   */
   backoff?: Backoff;
   /** Rate limit for the retries of all keys together; 10 a second with a burst of 100 if absent. */
   rate?: { perSecond: number; burst: number };
@@ -16,7 +19,10 @@ export interface WorkQueueOptions {
   perGroup?: GroupLimit;
 }
 
-/** Workers have at most `most` keys of one group at a time, so that a group with thousands of keys leaves workers for the others. */
+/**
+ * Workers have at most `most` keys of one group at a time, so that a group with thousands of keys
+ * leaves workers for the others.
+ */
 export interface GroupLimit {
   readonly groupOf: (key: string) => string;
   readonly most: number;
@@ -47,9 +53,10 @@ export interface WorkQueueState {
 /**
  * A queue of keys that need work.
  *
- * Guarantees: a key is in the queue at most once, with the earliest requested time. No two workers have the same key. A key that is added
- * while a worker has it is returned once more afterwards. Keys are returned in the order in which they became ready, except those
- * that wait because of `perGroup`.
+ * Guarantees: a key is in the queue at most once, with the earliest requested time. No two workers
+ * have the same key. A key that is added while a worker has it is returned once more afterwards.
+ * Keys are returned in the order in which they became ready, except those that wait because of
+ * `perGroup`.
  * Assumptions: a worker always calls `done` for its key, also after an error.
  */
 export interface WorkQueue {
@@ -58,8 +65,9 @@ export interface WorkQueue {
   /** Makes a key ready after this many milliseconds, unless it is due earlier. */
   addAfter(key: string, ms: number): void;
   /**
-   * Counts a failure of the key and requeues it after its back-off, or later if the overall rate limit requires it. `mostMs` is the maximum
-   * back-off, `leastMs` the minimum delay. Returns the delay in milliseconds.
+   * Counts a failure of the key and requeues it after its back-off, or later if the overall rate
+   * limit requires it. `mostMs` is the maximum back-off, `leastMs` the minimum delay. Returns the
+   * delay in milliseconds.
    */
   retry(key: string, mostMs?: number, leastMs?: number): number;
   /** Resets the key's back-off after a success. */
@@ -141,7 +149,10 @@ export function createWorkQueue(options: WorkQueueOptions): WorkQueue {
   };
 }
 
-/** Keys that workers may take, in the order in which they became ready. No two workers have the same key. */
+/**
+ * Keys that workers may take, in the order in which they became ready. No two workers have the same
+ * key.
+ */
 export interface ReadyKeys {
   has(key: string): boolean;
   /** Makes a key ready; a key that is already ready keeps its place. */
@@ -152,7 +163,9 @@ export interface ReadyKeys {
   done(key: string): void;
   /** Drops all keys and returns no more. Keys that are added later are ignored. */
   close(): void;
-  /** The number of ready keys, and for each key in progress the milliseconds since a worker took it. */
+  /**
+   * The number of ready keys, and for each key in progress the milliseconds since a worker took it.
+   */
   state(): { ready: number; runningMs: number[] };
 }
 
@@ -190,7 +203,9 @@ export function createReadyKeys(
       idleWorkers.shift()?.(key);
     }
   };
-  /** Not immediately, so that a burst of triggers, such as a first list, causes one pass and not two */
+  /**
+   * Not immediately, so that a burst of triggers, such as a first list, causes one pass and not two
+   */
   const handOutSoon = (): void => {
     if (handingOut) return;
     handingOut = true;
@@ -235,7 +250,9 @@ export function createReadyKeys(
   };
 }
 
-/** The order of ready keys. Those of a group that is at its limit step aside, and return one by one. */
+/**
+ * The order of ready keys. Those of a group that is at its limit step aside, and return one by one.
+ */
 function createLine(
   { groupOf, most }: GroupLimit = { groupOf: () => "", most: Number.POSITIVE_INFINITY },
 ) {

@@ -21,11 +21,19 @@ export interface LeaderElectionOptions {
   identity: string;
   /** How long other processes wait after the last renewal before they take over; 15 s if absent. */
   leaseDurationMs?: number;
-  /** How long a leader keeps trying to renew before it steps down; must be shorter than the lease duration; 10 s if absent. */
+  /**
+   * How long a leader keeps trying to renew before it steps down; must be shorter than the lease
+   * duration; 10 s if absent.
+   */
   renewDeadlineMs?: number;
-  /** Interval between attempts to become leader; 2 s if absent. After a failed renewal, half of it. */
+  /**
+   * Interval between attempts to become leader; 2 s if absent. After a failed renewal, half of it.
+   */
   retryPeriodMs?: number;
-  /** Interval between successful renewals; 2 s if absent, which leaves time for two attempts of 4 s each before the deadline. */
+  /**
+   * Interval between successful renewals; 2 s if absent, which leaves time for two attempts of 4 s
+   * each before the deadline.
+   */
   renewIntervalMs?: number;
   /** Called when this process becomes leader and when it stops being leader. */
   onChange?: (isLeader: boolean) => void;
@@ -34,17 +42,27 @@ export interface LeaderElectionOptions {
 /**
  * Elects one of several processes as leader through a Lease.
  *
- * Guarantees: a leader that cannot renew in time reports `lost` before another process can take over. The clocks of the machines may
- * differ or jump: each process measures with its own monotonic clock how long the record has not changed. `resourceVersion` resolves concurrent writes.
+ * Guarantees: a leader that cannot renew in time reports `lost` before another process can take
+ * over. The clocks of the machines may differ or jump: each process measures with its own monotonic
+ * clock how long the record has not changed. `resourceVersion` resolves concurrent writes.
  * Assumptions: clocks run at about the same speed; the caller stops immediately on `lost`.
  * Cost: 30 requests a minute for the leader, 20 to 30 for each standby.
  */
 export interface LeaderElection {
-  /** Resolves to true when this process becomes leader, or to false if `signal` aborts first. Failures are logged and retried. */
+  /**
+   * Resolves to true when this process becomes leader, or to false if `signal` aborts first.
+   * Failures are logged and retried.
+   */
   acquire(signal: AbortSignal): Promise<boolean>;
-  /** After `acquire`: renews the Lease until `signal` aborts (`stopped`; this process still holds the Lease) or the Lease is lost. */
+  /**
+   * After `acquire`: renews the Lease until `signal` aborts (`stopped`; this process still holds
+   * the Lease) or the Lease is lost.
+   */
   hold(signal: AbortSignal): Promise<"stopped" | "lost">;
-  /** Lets another process take over immediately. Must be called after all controllers have stopped. Failures are logged. */
+  /**
+   * Lets another process take over immediately. Must be called after all controllers have stopped.
+   * Failures are logged.
+   */
   release(): Promise<void>;
 }
 

@@ -15,15 +15,18 @@ export interface LeaseClaimOptions {
 }
 
 /**
- * One process's claim to a Lease. Each method makes a single attempt and may throw a `KubeError`: `conflict` or `alreadyExists` if another
- * process was faster.
+ * One process's claim to a Lease. Each method makes a single attempt and may throw a `KubeError`:
+ * `conflict` or `alreadyExists` if another process was faster.
  */
 export interface LeaseClaim {
   /** Reads the Lease, and acquires it if no other process holds it. */
   tryAcquire(): Promise<"held" | "byAnother">;
   /** Renews the Lease as last seen. If another process has written it since, reads who holds it. */
   tryRenew(): Promise<"held" | "byAnother">;
-  /** When the last successful request to acquire or renew the Lease was sent, by `monotonicMs`; 0 before the first. */
+  /**
+   * When the last successful request to acquire or renew the Lease was sent, by `monotonicMs`; 0
+   * before the first.
+   */
   renewedAt(): number;
   /** The Lease as last seen. */
   seen(): Lease | undefined;

@@ -7,7 +7,8 @@ export interface LeaseTiming {
 }
 
 /**
- * The Lease with `identity` as its holder from `now` on. All other fields, including `resourceVersion`, stay unchanged.
+ * The Lease with `identity` as its holder from `now` on. All other fields, including
+ * `resourceVersion`, stay unchanged.
  *
  * @example
  * const timing = { identity: "a", leaseDurationMs: 15_000 };
@@ -58,7 +59,8 @@ export function releasedLease(lease: Lease, now: number): Lease {
 }
 
 /**
- * When the holder's claim expires, for a process that has seen no change of the Lease since `since`. Both are milliseconds of the same clock.
+ * When the holder's claim expires, for a process that has seen no change of the Lease since
+ * `since`. Both are milliseconds of the same clock.
  *
  * @example const mayBeTaken = monotonicMs(systemClock) >= expiryOf(lease, seenAt);
  */

@@ -10,14 +10,19 @@ export interface PendingEvent {
   times: number;
 }
 
-/** How long written events are remembered; by default, the API server deletes events after an hour. */
+/**
+ * How long written events are remembered; by default, the API server deletes events after an hour.
+ */
 const rememberedMs = 3_600_000;
-/** How many written events are remembered. Repeating any other event costs two additional requests. */
+/**
+ * How many written events are remembered. Repeating any other event costs two additional requests.
+ */
 const mostRemembered = 500;
 
 /**
- * Returns a function that writes events: it creates a new event, or increments the count of an existing one. `id` is the event's namespace
- * and name. If the event cannot be written, the function throws the error of `kube`.
+ * Returns a function that writes events: it creates a new event, or increments the count of an
+ * existing one. `id` is the event's namespace and name. If the event cannot be written, the
+ * function throws the error of `kube`.
  *
  * @example
  * const write = createEventWriter({ kube, clock: systemClock, onWritten: (outcome, times) => {} });

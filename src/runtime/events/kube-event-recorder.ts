@@ -20,7 +20,10 @@ export interface KubeEventRecorderOptions {
   component: string;
   /** The reporting process, in `reportingInstance`. */
   instance?: string;
-  /** Maximum number of different events that wait to be written; further ones are dropped. 200 if absent. */
+  /**
+   * Maximum number of different events that wait to be written; further ones are dropped. 200 if
+   * absent.
+   */
   capacity?: number;
 }
 
@@ -39,9 +42,10 @@ const backoff = { firstMs: 1_000, longestMs: 2_000, jitter: 0 } as const;
 /**
  * Writes events of the core API in the background, one after another.
  *
- * Guarantees: `record` never throws or waits. An event's name derives from the object and the content, so repetitions increment the count
- * of one event, also across restarts. A repetition of a waiting event causes no additional write. If an event cannot be written, the
- * recorder retries up to two times if that may help; then it drops, logs and counts the event.
+ * Guarantees: `record` never throws or waits. An event's name derives from the object and the
+ * content, so repetitions increment the count of one event, also across restarts. A repetition of a
+ * waiting event causes no additional write. If an event cannot be written, the recorder retries up
+ * to two times if that may help; then it drops, logs and counts the event.
  *
  * @example
  * const events = createKubeEventRecorder({ kube, clock: systemClock, log, metrics, component: "widgets" });

@@ -28,7 +28,8 @@ export function redactText(text: string): string {
 }
 
 /**
- * Redacts the matches of further patterns, which must be global, in each string of a result of `logValue` or `redactText`.
+ * Redacts the matches of further patterns, which must be global, in each string of a result of
+ * `logValue` or `redactText`.
  *
  * @example redactMatches({ url: "/hooks/pk_123" }, [/pk_\d+/g]) // { url: "/hooks/[redacted]" }
  */
@@ -42,8 +43,9 @@ export function redactMatches<T>(value: T, patterns: readonly RegExp[]): T {
 }
 
 /**
- * Converts a value to plain JSON for the log. Errors get their name, message, code and causes; unexpected errors, which have no code, also
- * their stack. Secrets are redacted, and depth and length are limited.
+ * Converts a value to plain JSON for the log. Errors get their name, message, code and causes;
+ * unexpected errors, which have no code, also their stack. Secrets are redacted, and depth and
+ * length are limited.
  *
  * @example logValue({ name: "web", password: "1234" }) // { name: "web", password: "[redacted]" }
  */

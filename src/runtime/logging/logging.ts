@@ -12,7 +12,10 @@ const ranks: Readonly<Record<LogLevel, number>> = { error: 0, warn: 1, info: 2, 
 export interface WinstonLoggerOptions {
   /** Less important entries are dropped. A function may return another level for each entry. */
   level: LogLevel | (() => LogLevel);
-  /** `json`: one object per line, with `time`, `level`, `message` and the fields; `text`: for humans. */
+  /**
+   * `json`: one object per line, with `time`, `level`, `message` and the fields; `text`: for
+   * humans.
+   */
   format: "json" | "text";
   /** Standard output if absent. */
   stream?: NodeJS.WritableStream;
@@ -23,7 +26,8 @@ export interface WinstonLoggerOptions {
 }
 
 /**
- * Creates a `Logger` with winston, one line per entry. It redacts everything that looks like a secret, and logs errors with their causes.
+ * Creates a `Logger` with winston, one line per entry. It redacts everything that looks like a
+ * secret, and logs errors with their causes.
  *
  * @example
  * const log = createWinstonLogger({ level: "info", format: "json" }).child({ controller: "widgets" });
@@ -56,7 +60,8 @@ export function createWinstonLogger(options: WinstonLoggerOptions): Logger {
     ],
   });
   const make = (bound: LogFields): Logger => {
-    // fields have a key of their own, because winston appends a field named `message` to the message
+    // fields have a key of their own, because winston appends a field named `message` to the
+    // message
     const write = (entryLevel: LogLevel, message: string, fields: LogFields = {}): void => {
       if (!isWanted(entryLevel)) return;
       const entry = redactMatches(
@@ -83,7 +88,9 @@ function jsonLine(time: string, level: string, message: string, fields: LogField
   return JSON.stringify(entry);
 }
 
-/** `2026-01-01T00:00:00.000Z info  Message name=value`, and the stacks of errors on separate lines. */
+/**
+ * `2026-01-01T00:00:00.000Z info  Message name=value`, and the stacks of errors on separate lines.
+ */
 function textLine(time: string, level: string, message: string, fields: LogFields): string {
   let line = `${time} ${level.padEnd(5)} ${message}`;
   const stacks: string[] = [];

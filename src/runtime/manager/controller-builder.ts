@@ -46,7 +46,10 @@ export interface ControllerSettings<T extends KubeObject>
   readonly name?: string;
   /** False leaves out the right to the status of the kind, for a controller that writes none. */
   readonly writesStatus?: boolean;
-  /** Milliseconds between passes, for changes that no watch reports. Undefined: only triggers cause passes. */
+  /**
+   * Milliseconds between passes, for changes that no watch reports. Undefined: only triggers cause
+   * passes.
+   */
   readonly intervalMs?: number | ((object: Stored<T>) => number | undefined) | undefined;
 }
 
@@ -54,15 +57,18 @@ export interface ControllerSettings<T extends KubeObject>
 export interface ControllerBuilder<T extends KubeObject> {
   /** The objects have children of this kind. A change of a child triggers its owner. */
   owns<C extends KubeObject>(kind: Kind<C>, settings?: WatchSettings<C>): this;
-  /** The objects name others of this kind, in their own namespace. A change of one triggers all that name it. */
+  /**
+   * The objects name others of this kind, in their own namespace. A change of one triggers all that
+   * name it.
+   */
   references<R extends KubeObject>(
     kind: Kind<R>,
     namesOf: (object: Stored<T>) => IndexValues,
     settings?: WatchSettings<R>,
   ): this;
   /**
-   * A change of an object of this kind triggers the objects or keys that `map` returns for it, before and after the change. A key without
-   * a namespace gets that of the changed object.
+   * A change of an object of this kind triggers the objects or keys that `map` returns for it,
+   * before and after the change. A key without a namespace gets that of the changed object.
    */
   watches<W extends KubeObject>(
     kind: Kind<W>,
@@ -72,18 +78,28 @@ export interface ControllerBuilder<T extends KubeObject> {
   /** Adds triggers, and watches their kinds. */
   triggeredBy(...triggers: readonly Trigger[]): this;
   /**
-   * Adds a finalizer before the first pass. When the object is deleted, `cleanUp` runs instead of the reconciler, until it ends without an
-   * error and without `requeueAfterMs`. Children need no finalizer. `name` has a domain: `example.org/cleanup`. The deletion of an
-   * object with this finalizer triggers a pass, whatever the controller's `when` says.
+   * Adds a finalizer before the first pass. When the object is deleted, `cleanUp` runs instead of
+   * the reconciler, until it ends without an error and without `requeueAfterMs`. Children need no
+   * finalizer. `name` has a domain: `example.org/cleanup`. The deletion of an object with this
+   * finalizer triggers a pass, whatever the controller's `when` says.
    */
   finalize(name: string, cleanUp: ReconcileFunction<T>): this;
-  /** Registers the controller. `fn` gets each object that exists and is not being deleted, with the defaults of its spec. */
+  /**
+   * Registers the controller. `fn` gets each object that exists and is not being deleted, with the
+   * defaults of its spec.
+   */
   reconcile(fn: ReconcileFunction<T>): ControllerHandle;
-  /** Registers the controller with a reconciler that gets only names, and handles deletions, finalizers and the status itself. */
+  /**
+   * Registers the controller with a reconciler that gets only names, and handles deletions,
+   * finalizers and the status itself.
+   */
   reconcileRequests(reconciler: Reconciler): ControllerHandle;
 }
 
-/** Triggers passes for changes outside Kubernetes. Both functions ignore namespaces that the manager does not watch. */
+/**
+ * Triggers passes for changes outside Kubernetes. Both functions ignore namespaces that the manager
+ * does not watch.
+ */
 export interface ControllerHandle {
   /** A key without a namespace means `default`, unless the kind is cluster-scoped. */
   readonly enqueue: (key: ObjectKey) => void;
@@ -215,7 +231,10 @@ function checkRightToStatus(
     );
 }
 
-/** Without the statuses that are being written, a pass that reports the time would trigger itself without end. */
+/**
+ * Without the statuses that are being written, a pass that reports the time would trigger itself
+ * without end.
+ */
 function selfTrigger(kind: Kind, writing: ReadonlyMap<string, object>): Trigger {
   const trigger = triggerSelf(kind);
   const isWritten = ({ metadata, status }: KubeObject & { status?: unknown }) =>

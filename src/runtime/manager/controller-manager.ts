@@ -51,17 +51,26 @@ import { type Manager, type ManagerOptions, manageParts } from "./manager.ts";
 
 /** Options of a manager. Only `name` and `kube` are required. */
 export interface ControllerManagerOptions {
-  /** The operator's name, a DNS label: its field manager, its Lease, the source of its events, and the prefix of its metrics. */
+  /**
+   * The operator's name, a DNS label: its field manager, its Lease, the source of its events, and
+   * the prefix of its metrics.
+   */
   readonly name: string;
   /** The API server or a fake; not a cache. */
   readonly kube: Kube;
   /** The only namespace to watch; all if absent. */
   readonly namespace?: string | undefined;
-  /** Turns on leader election with a Lease in `namespace`, and /healthz, /readyz and /metrics on `port`, 8080 if absent. */
+  /**
+   * Turns on leader election with a Lease in `namespace`, and /healthz, /readyz and /metrics on
+   * `port`, 8080 if absent.
+   */
   readonly production?:
     | { readonly namespace: string; readonly port?: number | undefined }
     | undefined;
-  /** Leader election alone. `identity` must be new for each process; with its own `kube`, slow writes delay no renewal. */
+  /**
+   * Leader election alone. `identity` must be new for each process; with its own `kube`, slow
+   * writes delay no renewal.
+   */
   readonly election?:
     | { readonly namespace: string; readonly identity?: string; readonly kube?: Kube | undefined }
     | undefined;
@@ -78,7 +87,9 @@ export interface ControllerManagerOptions {
   readonly metrics?: RuntimeMetrics;
   /** For tests: changing a cached object throws. */
   readonly freeze?: boolean;
-  /** Creates another cache than the usual one, which has the declared kinds. It is called at once. */
+  /**
+   * Creates another cache than the usual one, which has the declared kinds. It is called at once.
+   */
   readonly cache?: (options: Required<Omit<CachedKubeOptions, "kinds">>) => CachedKube;
   /** How long running passes may continue after a stop was requested; 10 s if absent. */
   readonly drainMs?: number;
@@ -93,34 +104,50 @@ type KubeConfigManagerOptions = Omit<ControllerManagerOptions, "kube"> & {
 
 /** Runs controllers with one shared cache. Declare everything before `run`. */
 export interface ControllerManager extends Manager {
-  /** Starts the declaration of a controller. Changes of an object trigger its pass, except the status that the pass has written. */
+  /**
+   * Starts the declaration of a controller. Changes of an object trigger its pass, except the
+   * status that the pass has written.
+   */
   controller<T extends KubeObject>(
     kind: Kind<T>,
     settings?: ControllerSettings<T>,
   ): ControllerBuilder<T>;
-  /** Caches a kind, or only a part of it. Objects that the selection excludes trigger nothing, and `get` does not find them. */
+  /**
+   * Caches a kind, or only a part of it. Objects that the selection excludes trigger nothing, and
+   * `get` does not find them.
+   */
   cache<T extends KubeObject>(kind: Kind<T>, settings?: CacheSettings<T>): void;
   /** Caches a kind, and indexes it by the values that the function returns. */
   index<T extends KubeObject>(
     kind: Kind<T>,
     valuesOf: (object: Stored<T>) => IndexValues,
   ): Index<T>;
-  /** Adds a right to `rules`, for requests that no other declaration shows. `{ ...Pod, subresource: "log", names: ["web"] }` narrows it. */
+  /**
+   * Adds a right to `rules`, for requests that no other declaration shows.
+   * `{ ...Pod, subresource: "log", names: ["web"] }` narrows it.
+   */
   allow(kind: RightTarget, ...verbs: readonly Verb[]): void;
   /** Adds a background task, which runs while this process is the leader. */
   add(task: ManagerOptions["controllers"][number]): void;
-  /** For tests: runs one pass without `run`, and so without a cache, but with its selectors. Rejects with the error of the pass. */
+  /**
+   * For tests: runs one pass without `run`, and so without a cache, but with its selectors. Rejects
+   * with the error of the pass.
+   */
   reconcile(kind: Kind, key: ObjectKey): Promise<Result>;
   /** Adds a kind to `crds` although no controller has a kind of its group. */
   provide(kind: Resource): void;
   /**
-   * The CRDs that the operator installs: of the declared kinds that come from `defineResource`, those in the groups of its controllers. Those
-   * of other groups belong to other operators, and would replace theirs.
+   * The CRDs that the operator installs: of the declared kinds that come from `defineResource`,
+   * those in the groups of its controllers. Those of other groups belong to other operators, and
+   * would replace theirs.
    *
    * @throws ConfigurationError if a kind has two versions
    */
   crds(): CustomResourceDefinition[];
-  /** The rights that the declarations need, without those for the Lease. `scope` selects those for a Role, or the others. */
+  /**
+   * The rights that the declarations need, without those for the Lease. `scope` selects those for a
+   * Role, or the others.
+   */
   rules(scope?: "Namespaced" | "Cluster"): PolicyRule[];
   /** The declared kinds. */
   kinds(): Kind[];
@@ -134,9 +161,11 @@ export interface ControllerManager extends Manager {
 /**
  * Creates a manager, which is idle until `run`.
  *
- * Guarantees: controllers run only after the cache has synced, and only while this process is the leader. A standby keeps its cache warm
- * and is ready. On shutdown no new pass starts, running passes may finish, events are written, and then the Lease is released. The Lease is
- * renewed while passes finish; if a pass does not, the Lease is left to expire. Shutdown takes at most `drainMs` plus 6 s.
+ * Guarantees: controllers run only after the cache has synced, and only while this process is the
+ * leader. A standby keeps its cache warm and is ready. On shutdown no new pass starts, running
+ * passes may finish, events are written, and then the Lease is released. The Lease is renewed while
+ * passes finish; if a pass does not, the Lease is left to expire. Shutdown takes at most `drainMs`
+ * plus 6 s.
  *
  * @example
  * const manager = createManager({ name: "widgets", kube });
@@ -150,7 +179,8 @@ export interface ControllerManager extends Manager {
  */
 export function createManager(options: ControllerManagerOptions): ControllerManager;
 /**
- * Creates a manager for the current context of a `KubeConfig` of client-node. It closes its connections when `run` ends.
+ * Creates a manager for the current context of a `KubeConfig` of client-node. It closes its
+ * connections when `run` ends.
  *
  * @throws ConfigurationError if the `KubeConfig` has no current cluster
  * @example createManager({ name: "widgets", kubeConfig: await credentials.kubeConfig() });
@@ -319,7 +349,10 @@ function createControllerManager(options: ControllerManagerOptions): ControllerM
   };
 }
 
-/** A client without a cache whose `get` misses the objects that a cache of these kinds would miss, so that a test meets what a cluster does. */
+/**
+ * A client without a cache whose `get` misses the objects that a cache of these kinds would miss,
+ * so that a test meets what a cluster does.
+ */
 function likeCache(live: Kube, cachedKinds: () => readonly CachedKind[]): Kube {
   return {
     ...forwardTo(() => live),

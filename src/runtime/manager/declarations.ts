@@ -24,7 +24,10 @@ export interface PolicyRule {
   readonly resourceNames?: string[];
 }
 
-/** What a right is for: a kind, or only one of its subresources, or only the objects with these names. */
+/**
+ * What a right is for: a kind, or only one of its subresources, or only the objects with these
+ * names.
+ */
 export type RightTarget = Kind & {
   readonly subresource?: string;
   readonly names?: readonly string[];

@@ -45,7 +45,10 @@ function createToldElection(
   };
 }
 
-/** A manager of one cache and one controller with a running pass, which ends on request or when it is aborted. */
+/**
+ * A manager of one cache and one controller with a running pass, which ends on request or when it
+ * is aborted.
+ */
 function setUp(
   options: Partial<ManagerOptions> & { alone?: boolean; heedsAbort?: boolean } = {},
 ): World {

@@ -33,8 +33,9 @@ export interface ManagerOptions {
   /** How long running passes may continue after a stop was requested; 10 s if absent. */
   drainMs?: number;
   /**
-   * Called when the Lease is lost: closes the clients of the passes, and resolves when no change that they sent is under way. If that and all
-   * passes end within 4 s, `run` resolves with `mayStandAgain`. Absent: a lost Lease always needs an exit.
+   * Called when the Lease is lost: closes the clients of the passes, and resolves when no change
+   * that they sent is under way. If that and all passes end within 4 s, `run` resolves with
+   * `mayStandAgain`. Absent: a lost Lease always needs an exit.
    */
   closeClients?: (() => Promise<unknown>) | undefined;
 }
@@ -43,29 +44,40 @@ export interface ManagerOptions {
 export interface ManagerEnd {
   exitCode: 0 | 1;
   reason: string;
-  /** The Lease was lost, and nothing runs any more: instead of exiting, the process may run a new manager with new clients. */
+  /**
+   * The Lease was lost, and nothing runs any more: instead of exiting, the process may run a new
+   * manager with new clients.
+   */
   mayStandAgain?: true;
 }
 
 /** Runs caches and controllers. */
 export interface Manager {
   /**
-   * Runs until `stop` aborts or the Lease is lost. Must be called only once. With `exitCode` 1 a pass that ignores its signal may still be
-   * running, so the process must exit immediately, unless it `mayStandAgain`.
+   * Runs until `stop` aborts or the Lease is lost. Must be called only once. With `exitCode` 1 a
+   * pass that ignores its signal may still be running, so the process must exit immediately, unless
+   * it `mayStandAgain`.
    *
    * @throws ConfigurationError if the health server's port is not available.
    */
   run(stop: AbortSignal): Promise<ManagerEnd>;
 }
 
-/** How long passes get to react to their aborted signal, and the time limit of each further shutdown step. */
+/**
+ * How long passes get to react to their aborted signal, and the time limit of each further shutdown
+ * step.
+ */
 const lastStepMs = 2_000;
-/** A leader steps down 5 s before another may take over, and must have ended its work or exited by then. */
+/**
+ * A leader steps down 5 s before another may take over, and must have ended its work or exited by
+ * then.
+ */
 const stepDownMs = 4_000;
 const complaintMs = 10_000;
 
 /**
- * Runs caches and controllers, with leader election, health checks and graceful shutdown. `createManager` states the guarantees.
+ * Runs caches and controllers, with leader election, health checks and graceful shutdown.
+ * `createManager` states the guarantees.
  *
  * @example const { exitCode } = await manageParts({ clock, log, caches: [cache], controllers: [controller] }).run(signal);
  */
@@ -177,8 +189,8 @@ async function startHealth({
 }
 
 /**
- * Waits until all caches have synced; false if `stop` aborts first. Until then it regularly logs the obstacles, which the user has to
- * remove.
+ * Waits until all caches have synced; false if `stop` aborts first. Until then it regularly logs
+ * the obstacles, which the user has to remove.
  */
 async function syncCaches(
   { clock, log, caches }: ManagerOptions,
@@ -198,7 +210,10 @@ async function syncCaches(
   return !stop.aborted;
 }
 
-/** Problems of unsynced caches. Later problems do not count: the cached objects are still usable, and a restart would not help. */
+/**
+ * Problems of unsynced caches. Later problems do not count: the cached objects are still usable,
+ * and a restart would not help.
+ */
 function troubleOf(caches: readonly ManagedCache[]): string | undefined {
   const unread = caches.map((cache) => cache.health()).filter((health) => !health.synced);
   if (unread.length === 0) return undefined;

@@ -1,6 +1,9 @@
 import { Counter, Gauge, Histogram, type Registry } from "prom-client";
 
-/** The metrics of one controller. They have controller-runtime's names and labels, so that its dashboards work. */
+/**
+ * The metrics of one controller. They have controller-runtime's names and labels, so that its
+ * dashboards work.
+ */
 export interface ControllerMetrics {
   /** A worker started a pass. */
   started(): void;

@@ -28,8 +28,9 @@ export interface RuntimeMetrics {
 export type EventOutcome = "created" | "counted" | "dropped";
 
 /**
- * Registers the runtime's metrics in `registry`. Must be called only once for each registry. Those that controller-runtime also has keep its
- * names; the others start with `prefix`, which is the name of this package if absent.
+ * Registers the runtime's metrics in `registry`. Must be called only once for each registry. Those
+ * that controller-runtime also has keep its names; the others start with `prefix`, which is the
+ * name of this package if absent.
  *
  * @example
  * const metrics = createRuntimeMetrics(new Registry(), { prefix: "widgets" });

@@ -2,8 +2,9 @@ import { performance } from "node:perf_hooks";
 import { Counter, Gauge, type Registry } from "prom-client";
 
 /**
- * Registers metrics of this process's resource usage, measured on each scrape. The default metrics of prom-client would run a timer 100
- * times a second and a hook on each garbage collection, which an idle operator does not need.
+ * Registers metrics of this process's resource usage, measured on each scrape. The default metrics
+ * of prom-client would run a timer 100 times a second and a hook on each garbage collection, which
+ * an idle operator does not need.
  *
  * @example
  * const registry = new Registry();

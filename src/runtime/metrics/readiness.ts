@@ -19,7 +19,8 @@ export interface ConditionedObject {
 }
 
 /**
- * Milliseconds since the condition `Ready` stopped being True; 0 while it is True. An object without that condition counts from its creation.
+ * Milliseconds since the condition `Ready` stopped being True; 0 while it is True. An object
+ * without that condition counts from its creation.
  *
  * @param now Milliseconds since 1970.
  * @example
@@ -35,7 +36,8 @@ export function notReadyMs({ metadata, status }: ConditionedObject, now: number)
 }
 
 /**
- * Registers the metric of objects that are not Ready, and returns a function that sets its source, which each scrape calls.
+ * Registers the metric of objects that are not Ready, and returns a function that sets its source,
+ * which each scrape calls.
  *
  * @example
  * const objects = createReadinessGauge(new Registry(), "widgets");
@@ -64,10 +66,12 @@ export function createReadinessGauge(
 }
 
 /**
- * How long each cached object of these kinds has not been Ready. Only for metrics: passes do not decide by a status. Omits kinds that the
- * cache cannot read, so that a scrape never waits for the API server.
+ * How long each cached object of these kinds has not been Ready. Only for metrics: passes do not
+ * decide by a status. Omits kinds that the cache cannot read, so that a scrape never waits for the
+ * API server.
  *
- * @param options `namespace`: the only namespace that is cached, if set; `now`: milliseconds since 1970.
+ * @param options `namespace`: the only namespace that is cached, if set; `now`: milliseconds
+ *   since 1970.
  * @example metrics.objects(() => readReadiness(cache, [Widget], { now: clock.now() }));
  */
 export async function readReadiness(

@@ -4,7 +4,8 @@ import type { WorkQueueObserver, WorkQueueState } from "../controller/work-queue
 const buckets = [0.001, 0.01, 0.1, 1, 10, 100, 1000] as const;
 
 /**
- * Registers the metrics of work queues with controller-runtime's names, and returns a function that provides those of one queue.
+ * Registers the metrics of work queues with controller-runtime's names, and returns a function that
+ * provides those of one queue.
  *
  * @example
  * const observerOf = createWorkQueueMetrics(new Registry());

@@ -7,19 +7,28 @@ import { isSameKind, type Kind, type KubeObject, type ObjectMeta } from "../../k
 import { keyOf, type Stored, type StoredKube } from "../../kube/stored.ts";
 import { controllerOf, controllerReference } from "./owners.ts";
 
-/** A child without the fields that the runtime fills in: kind, API version, owner, and the owner's namespace. */
+/**
+ * A child without the fields that the runtime fills in: kind, API version, owner, and the owner's
+ * namespace.
+ */
 export type Draft<T extends KubeObject> = Omit<T, "apiVersion" | "kind" | "metadata" | "status"> & {
   metadata: Pick<ObjectMeta, "namespace" | "labels" | "annotations"> & { name: string };
 };
 
 /**
- * The children of the object of a pass. Their kinds must be declared with `owns`. Kubernetes deletes them with their owner, so no method
- * takes over an object of another client.
+ * The children of the object of a pass. Their kinds must be declared with `owns`. Kubernetes
+ * deletes them with their owner, so no method takes over an object of another client.
  */
 export interface Children {
-  /** Makes a child equal to the draft with server-side apply, and sends nothing if it is. Fields of other clients stay. */
+  /**
+   * Makes a child equal to the draft with server-side apply, and sends nothing if it is. Fields of
+   * other clients stay.
+   */
   readonly apply: <C extends KubeObject>(kind: Kind<C>, draft: Draft<C>) => Promise<Stored<C>>;
-  /** Creates a child unless it exists, and returns the one that exists. For what must not change, such as a Job or a generated key. */
+  /**
+   * Creates a child unless it exists, and returns the one that exists. For what must not change,
+   * such as a Job or a generated key.
+   */
   readonly create: <C extends KubeObject>(kind: Kind<C>, draft: Draft<C>) => Promise<Stored<C>>;
   /** The children of a kind, sorted by name, including those that are being deleted. */
   readonly owned: <C extends KubeObject>(
@@ -153,8 +162,8 @@ function complete<C extends KubeObject>(
 }
 
 /**
- * The cache may show that a child is gone before it shows why: the owner was deleted, or its new spec has no such child. A Job would then
- * run once more.
+ * The cache may show that a child is gone before it shows why: the owner was deleted, or its new
+ * spec has no such child. A Job would then run once more.
  */
 async function checkCurrent(
   owner: Stored<KubeObject>,

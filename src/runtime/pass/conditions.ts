@@ -16,8 +16,8 @@ export interface Condition {
 export type ConditionUpdate = Omit<Condition, "lastTransitionTime">;
 
 /**
- * Returns the conditions with one of them set. Its `lastTransitionTime` changes only with its status. Returns the same array if nothing
- * changes.
+ * Returns the conditions with one of them set. Its `lastTransitionTime` changes only with its
+ * status. Returns the same array if nothing changes.
  *
  * @param now Milliseconds since 1970.
  * @example
@@ -48,7 +48,8 @@ export interface WithConditions<C> {
 }
 
 /**
- * An object's condition of this type. Undefined if it has none, or if the condition is about an earlier spec.
+ * An object's condition of this type. Undefined if it has none, or if the condition is about an
+ * earlier spec.
  *
  * @example const why = currentCondition(widget, "Ready")?.message ?? "The Widget has not been reconciled yet.";
  */

@@ -13,7 +13,8 @@ export function hasFinalizer({ metadata }: KubeObject, finalizer: string): boole
 }
 
 /**
- * A merge patch that adds a finalizer. It fails with a conflict if the object has changed, so it never drops that of another controller.
+ * A merge patch that adds a finalizer. It fails with a conflict if the object has changed, so it
+ * never drops that of another controller.
  *
  * @example await kube.mergePatch(Widget, widget.metadata, withFinalizer(widget, "example.org/cleanup"));
  */
@@ -36,7 +37,8 @@ export function withoutFinalizer(object: KubeObject, finalizer: string): MergePa
 }
 
 /**
- * Adds a finalizer unless the object has it, and resolves to the object that has it. Fails with a conflict if the object has changed.
+ * Adds a finalizer unless the object has it, and resolves to the object that has it. Fails with a
+ * conflict if the object has changed.
  *
  * @example const held = await addFinalizer(kube, Widget, widget, "example.org/cleanup");
  */
@@ -52,7 +54,8 @@ export async function addFinalizer<T extends KubeObject>(
 }
 
 /**
- * Removes a finalizer; false if the object is gone already. Fails with a conflict if the object has changed.
+ * Removes a finalizer; false if the object is gone already. Fails with a conflict if the object has
+ * changed.
  *
  * @example await removeFinalizer(kube, Widget, widget, "example.org/cleanup");
  */

@@ -2,7 +2,8 @@ import type { KubeObject, OwnerReference } from "../../kube/object.ts";
 import type { Stored } from "../../kube/stored.ts";
 
 /**
- * The reference that makes `owner` the controller of an object, which Kubernetes then deletes with it.
+ * The reference that makes `owner` the controller of an object, which Kubernetes then deletes with
+ * it.
  *
  * @example const metadata = { name: "web", ownerReferences: [controllerReference(widget)] };
  */

@@ -34,23 +34,35 @@ export type StatusInput<T> = T extends { status?: infer S }
 
 /** The tools of one pass over one object. They can be destructured. */
 export interface Pass<T extends KubeObject = KubeObject> extends Children {
-  /** Reads an object in the namespace of the pass. Kinds that a controller declares come from the cache. */
+  /**
+   * Reads an object in the namespace of the pass. Kinds that a controller declares come from the
+   * cache.
+   */
   readonly get: <O extends KubeObject>(
     kind: Kind<O>,
     name: string,
   ) => Promise<Stored<O> | undefined>;
-  /** Lists objects in no particular order; in the namespace of the pass, unless the selection names another. */
+  /**
+   * Lists objects in no particular order; in the namespace of the pass, unless the selection names
+   * another.
+   */
   readonly list: <O extends KubeObject>(
     kind: Kind<O>,
     selection?: ListSelection,
   ) => Promise<Stored<O>[]>;
-  /** Sets fields of the status. The status is written once, when the pass ends or fails, and only if it has changed. */
+  /**
+   * Sets fields of the status. The status is written once, when the pass ends or fails, and only if
+   * it has changed.
+   */
   readonly setStatus: (fields: StatusInput<T>) => void;
   /** Sets a condition, in the same write. */
   readonly setCondition: (condition: ConditionInput) => void;
   /** Records an event about the object, in the background. */
   readonly record: (note: EventNote) => void;
-  /** The whole client, with the cache. Reads reflect its own writes at once, and those of others after a moment. */
+  /**
+   * The whole client, with the cache. Reads reflect its own writes at once, and those of others
+   * after a moment.
+   */
   readonly kube: StoredKube;
   /** The API server without the cache: ask it before an action that cannot be undone. */
   readonly live: StoredKube;
@@ -63,8 +75,9 @@ export interface Pass<T extends KubeObject = KubeObject> extends Children {
 }
 
 /**
- * Brings the world closer to one object's spec, without waiting and without remembering anything. The object is shared with the cache and
- * must not be changed. An error causes a retry with increasing delays, except a `TerminalError`.
+ * Brings the world closer to one object's spec, without waiting and without remembering anything.
+ * The object is shared with the cache and must not be changed. An error causes a retry with
+ * increasing delays, except a `TerminalError`.
  */
 // biome-ignore lint/suspicious/noConfusingVoidType: most reconcilers have no return statement
 export type ReconcileFunction<T extends KubeObject> = (
@@ -86,7 +99,10 @@ export interface PassDependencies {
 export interface PassDefinition<T extends KubeObject> {
   readonly kind: Kind<T>;
   readonly owns: readonly Kind[];
-  /** The statuses that are being written, by UID: the watch may report one before the API server has answered. */
+  /**
+   * The statuses that are being written, by UID: the watch may report one before the API server has
+   * answered.
+   */
   readonly writing: Map<string, object>;
   readonly reconcile: ReconcileFunction<T>;
   readonly finalizer?:
@@ -100,7 +116,8 @@ type Status = { conditions?: Condition[] } & Record<string, unknown>;
 const failureReasons: ReadonlySet<string | undefined> = new Set(["InvalidSpec", "ReconcileFailed"]);
 
 /**
- * The `Reconciler` for a function of an object: it reads the object, handles the finalizer, and writes the status.
+ * The `Reconciler` for a function of an object: it reads the object, handles the finalizer, and
+ * writes the status.
  *
  * @example const reconciler = (deps: PassDependencies) => createObjectReconciler({ kind: Widget, owns: [], writing: new Map(), reconcile: () => {} }, deps);
  */
@@ -197,7 +214,8 @@ async function runPass<T extends KubeObject>(
   try {
     result = (await fn(object, pass)) ?? {};
   } catch (error) {
-    // without a report, an object whose passes all reach the time limit would keep an outdated status
+    // without a report, an object whose passes all reach the time limit would keep an outdated
+    // status
     const failure = isOutOfTime(signal)
       ? failureOf(signal.reason)
       : signal.aborted

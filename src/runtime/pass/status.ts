@@ -5,9 +5,10 @@ import type { Kind, KubeObject } from "../../kube/object.ts";
 import { keyOf } from "../../kube/stored.ts";
 
 /**
- * Replaces the status of the object that a pass has read. Resolves to false if that object was deleted or replaced by another one with its
- * name. It never overwrites a status that the cache has not seen yet: that is a conflict, which is thrown like any other error, so that the
- * pass is retried. An operator that was paused or has old data therefore reports nothing.
+ * Replaces the status of the object that a pass has read. Resolves to false if that object was
+ * deleted or replaced by another one with its name. It never overwrites a status that the cache has
+ * not seen yet: that is a conflict, which is thrown like any other error, so that the pass is
+ * retried. An operator that was paused or has old data therefore reports nothing.
  *
  * @param clients `kube`: the cache; `live`: the API server.
  * @example await patchStatus({ kube: cache, live: kube }, Widget, widget, { ...widget.status, url: "https://example.org" });

@@ -35,7 +35,8 @@ export interface CrdParts<S extends Structural = Structural> {
 }
 
 /**
- * A CustomResourceDefinition with one version and a status subresource, for a kind that needs more than `defineResource` offers.
+ * A CustomResourceDefinition with one version and a status subresource, for a kind that needs more
+ * than `defineResource` offers.
  *
  * @example const crd = buildCrd({ apiVersion: "example.org/v1", names: { kind: "Widget", plural: "widgets" }, shortNames: [], scope: "Cluster", columns: [], schema: { type: "object" } });
  */

@@ -13,7 +13,10 @@ export interface ManifestOptions {
   readonly image: string;
   /** `NAME-system` if absent. */
   readonly namespace?: string | undefined;
-  /** The only namespace that it watches, and in which it gets rights for namespaced kinds; all if absent. */
+  /**
+   * The only namespace that it watches, and in which it gets rights for namespaced kinds; all if
+   * absent.
+   */
   readonly watchNamespace?: string | undefined;
   /** Of health and metrics; 8080 if absent. With 0, the Pod has no probes. */
   readonly port?: number | undefined;
@@ -41,7 +44,8 @@ function managerWithoutCluster(name: string): ControllerManager {
 export function describeOperator({ name, setup }: Operator): Description {
   const manager = managerWithoutCluster(name);
   const result = setup(manager);
-  // an `async` setup that awaits nothing has already ended; only `inspect` shows that without waiting
+  // an `async` setup that awaits nothing has already ended; only `inspect` shows that without
+  // waiting
   if (!(isPromise(result) && inspect(result).includes("<pending>"))) return manager;
   throw new ConfigurationError(
     `The setup of ${name} is async; use the commands crds and manifests, or await before defineOperator.`,
@@ -60,8 +64,8 @@ export async function awaitDescription({ name, setup }: Operator): Promise<Descr
 }
 
 /**
- * All objects that install an operator: CRDs, namespace, service account, the rights that its declarations need, and a Deployment that
- * meets the restricted Pod Security Standard.
+ * All objects that install an operator: CRDs, namespace, service account, the rights that its
+ * declarations need, and a Deployment that meets the restricted Pod Security Standard.
  *
  * @param described What the operator declares, if its setup has already run.
  * @example const objects = manifestsOf(operator, { image: "registry.example.org/widgets:1.0" });

@@ -4,7 +4,10 @@ import type { ControllerManager } from "../manager/controller-manager.ts";
 export interface Operator {
   /** See `ControllerManagerOptions.name`. */
   readonly name: string;
-  /** Declares the controllers. It is called once in each process, and must not use the cluster. If it returns a promise, that is awaited. */
+  /**
+   * Declares the controllers. It is called once in each process, and must not use the cluster. If
+   * it returns a promise, that is awaited.
+   */
   readonly setup: (manager: ControllerManager) => unknown;
 }
 

@@ -6,7 +6,10 @@ import type { Condition } from "../pass/conditions.ts";
 import { buildCrd, type CrdParts, type PrinterColumn } from "./crd.ts";
 import { type Structural, toStructural, withoutNullableEnums } from "./structural-schema.ts";
 
-/** A schema of zod 4.2 or later. Only its Standard Schema interface is used, so the runtime does not load zod. */
+/**
+ * A schema of zod 4.2 or later. Only its Standard Schema interface is used, so the runtime does not
+ * load zod.
+ */
 export interface Schema<Input = unknown, Output = Input> {
   readonly "~standard": {
     readonly types?: { readonly input: Input; readonly output: Output } | undefined;
@@ -48,7 +51,10 @@ export interface ResourceOptions<Input, Spec, Status> {
   readonly annotations?: Readonly<Record<string, string>>;
   /** May have defaults and refinements, but no transforms: its output is stored. */
   readonly spec: Schema<Input, Spec>;
-  /** The fields besides `conditions` and `observedGeneration`, which every status has. All become optional. */
+  /**
+   * The fields besides `conditions` and `observedGeneration`, which every status has. All become
+   * optional.
+   */
   readonly status?: Schema<unknown, Status>;
   /** Shown after Ready, and before the age and the message. */
   readonly columns?: readonly PrinterColumn[];
@@ -63,11 +69,18 @@ export interface CustomObject<Spec, Status = unknown> extends KubeObject {
 /** A kind with its schema. It is accepted wherever a `Kind` is. */
 export interface Resource<T extends CustomObject<unknown> = CustomObject<unknown>, Input = never>
   extends Kind<T> {
-  /** Its CustomResourceDefinition. @throws ConfigurationError if Kubernetes cannot describe a field */
+  /**
+   * Its CustomResourceDefinition. @throws ConfigurationError if Kubernetes cannot describe a field
+   */
   crd(): CustomResourceDefinition;
-  /** Checks a spec, and fills in its defaults. @throws TerminalError that names each invalid field */
+  /**
+   * Checks a spec, and fills in its defaults. @throws TerminalError that names each invalid field
+   */
   parse(spec: unknown): T["spec"];
-  /** An object to create; in the namespace `default` unless `metadata` has one. @throws TerminalError like `parse` */
+  /**
+   * An object to create; in the namespace `default` unless `metadata` has one. @throws
+   * TerminalError like `parse`
+   */
   build(metadata: ObjectMeta & { name: string }, spec: Input): T;
 }
 
@@ -75,8 +88,9 @@ export interface Resource<T extends CustomObject<unknown> = CustomObject<unknown
 export type ObjectOf<K extends Kind> = NonNullable<K["objectType"]>;
 
 /**
- * Defines a custom kind: its TypeScript type, its CRD and its validation come from one schema. The API server makes the checks that a CRD
- * can express. A controller makes the others before each pass, and reports them in the condition `Ready`.
+ * Defines a custom kind: its TypeScript type, its CRD and its validation come from one schema. The
+ * API server makes the checks that a CRD can express. A controller makes the others before each
+ * pass, and reports them in the condition `Ready`.
  *
  * @throws ConfigurationError if Kubernetes would reject a name
  * @example

@@ -71,9 +71,11 @@ type Flags = ReturnType<typeof parseArgs<{ options: typeof flags }>>["values"];
 const electionPatienceMs = 4_000;
 
 /**
- * The main function of an operator. It reads the command line (see `--help`), finds the cluster as kubectl does, and runs the controllers
- * until SIGINT or SIGTERM. The commands `crds` and `manifests` print YAML instead. Then it ends the process. With
- * `kubeConfig`, a `KubeConfig` of client-node, the program selects the cluster itself, and `--kubeconfig` and `--context` are refused.
+ * The main function of an operator. It reads the command line (see `--help`), finds the cluster as
+ * kubectl does, and runs the controllers until SIGINT or SIGTERM. The commands `crds` and
+ * `manifests` print YAML instead. Then it ends the process. With `kubeConfig`, a `KubeConfig` of
+ * client-node, the program selects the cluster itself, and `--kubeconfig` and `--context` are
+ * refused.
  *
  * @example await runOperator(operator);
  */
@@ -149,7 +151,10 @@ export async function runCommand(operator: Operator, io: CommandIo): Promise<num
   }
 }
 
-/** What the operator declares. Names each kind whose CRD it could print and does not: nothing shows whether that kind is its own. */
+/**
+ * What the operator declares. Names each kind whose CRD it could print and does not: nothing shows
+ * whether that kind is its own.
+ */
 async function describeAndWarn(
   operator: Operator,
   { stderr }: CommandIo,
@@ -246,7 +251,8 @@ async function run({ name, setup }: Operator, values: Flags, io: CommandIo): Pro
       for (const kind of manager.kinds())
         await checkAccess(kube, kind, watched, () => installHint(manager, kind, io));
     };
-    // a user on the command line gets an error at once; a Pod keeps trying, and reports in its log and at /readyz what it waits for
+    // a user on the command line gets an error at once; a Pod keeps trying, and reports in its log
+    // and at /readyz what it waits for
     if (!production && !io.stop.aborted) await Promise.race([once(io.stop, "abort"), checkKinds()]);
     if (io.stop.aborted) return 0;
     return (await manager.run(io.stop)).exitCode;
@@ -265,7 +271,10 @@ function installHint(
     : "Install the operator that has this kind; if it is your own, pass it to manager.provide.";
 }
 
-/** Asks for no objects, by a name that none can have. @throws ConfigurationError without a cluster, a CRD or a right */
+/**
+ * Asks for no objects, by a name that none can have. @throws ConfigurationError without a cluster,
+ * a CRD or a right
+ */
 async function checkAccess(
   kube: Kube,
   kind: Kind,

@@ -29,8 +29,8 @@ function isKnown([keyword, value]: [string, unknown]): boolean {
 }
 
 /**
- * Converts a JSON Schema in the dialect of OpenAPI 3.0 into a structural schema, as the API server requires. Checks that it cannot make are
- * left out.
+ * Converts a JSON Schema in the dialect of OpenAPI 3.0 into a structural schema, as the API server
+ * requires. Checks that it cannot make are left out.
  *
  * @param path The field, for messages.
  * @throws ConfigurationError for a union or a recursive type
@@ -50,7 +50,8 @@ export function toStructural(schema: Structural, path: string): Structural {
     ...rest
   } = simplified(schema, path);
   const isAnything = type === undefined && rest["x-kubernetes-int-or-string"] === undefined;
-  // the API server accepts known fields or a type for all values, not both; it prunes the unknown fields of a closed object
+  // the API server accepts known fields or a type for all values, not both; it prunes the unknown
+  // fields of a closed object
   const isOpen = typeof additionalProperties === "object" && properties !== undefined;
   const fields = Object.entries(properties ?? {}).map(
     ([name, value]) => [name, toStructural(value, `${path}.${name}`)] as const,
@@ -77,8 +78,8 @@ export function toStructural(schema: Structural, path: string): Structural {
 }
 
 /**
- * The API server refuses null for an enum, even if the field is nullable and the enum has it. So a pattern stands in for such an enum of
- * strings, and any other is left out.
+ * The API server refuses null for an enum, even if the field is nullable and the enum has it. So a
+ * pattern stands in for such an enum of strings, and any other is left out.
  *
  * @example withoutNullableEnums({ type: "string", nullable: true, enum: ["a", "b"] }) // { type: "string", nullable: true, pattern: "^(a|b)$" }
  */
@@ -108,7 +109,10 @@ export function withoutNullableEnums(schema: Structural): Structural {
   };
 }
 
-/** Replaces the two unions that Kubernetes can express: one of several constants, and a string or an integer. */
+/**
+ * Replaces the two unions that Kubernetes can express: one of several constants, and a string or an
+ * integer.
+ */
 function simplified(schema: Structural, path: string): Structural {
   if (schema["x-kubernetes-int-or-string"] === true) return schema;
   // zod puts several patterns of a string into `allOf`
@@ -131,7 +135,10 @@ function simplified(schema: Structural, path: string): Structural {
   throw refuse("a union", "use an object with an optional field for each case");
 }
 
-/** Undefined for a pattern that Go cannot compile: with lookaround, a backreference or `\u`. Only JavaScript escapes a slash. */
+/**
+ * Undefined for a pattern that Go cannot compile: with lookaround, a backreference or `\u`. Only
+ * JavaScript escapes a slash.
+ */
 function patternForGo(pattern: string): string | undefined {
   return /\(\?<?[=!]|\\[1-9ku]/.test(pattern) ? undefined : pattern.replaceAll("\\/", "/");
 }

@@ -29,7 +29,10 @@ const capabilities: Readonly<Record<string, string>> = {
   "/admin/account": "accounts",
 };
 
-/** Answers a request of `askGateway` while an RGW Pod of its store is ready, with the data of that Pod's realm. */
+/**
+ * Answers a request of `askGateway` while an RGW Pod of its store is ready, with the data of that
+ * Pod's realm.
+ */
 export function answerRequest(call: SimCall, gateway: GatewayAccess, view: DaemonView): unknown {
   const { state, command } = call;
   const pod = view

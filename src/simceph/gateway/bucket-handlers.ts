@@ -104,7 +104,10 @@ export const bucketHandlers: Readonly<GatewayHandlers> = {
 
 const usualPlacement = "default-placement";
 
-/** The place of a new bucket, unless it is the usual one. The owner's storage class counts only together with the owner's placement. */
+/**
+ * The place of a new bucket, unless it is the usual one. The owner's storage class counts only
+ * together with the owner's placement.
+ */
 function placeIn(call: GatewayCall): Pick<SimBucket, "placement_rule"> {
   const { default_placement, default_storage_class } = call.caller;
   const asked = /<LocationConstraint>:([^<]+)/.exec(call.input)?.[1];

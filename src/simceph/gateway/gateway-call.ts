@@ -13,7 +13,10 @@ export interface GatewayCall extends SimCall {
   readonly caller: RgwUser;
 }
 
-/** Handlers by the request's prefix. Each returns the answer, as JSON or text, or throws a `refusal`. */
+/**
+ * Handlers by the request's prefix. Each returns the answer, as JSON or text, or throws a
+ * `refusal`.
+ */
 export type GatewayHandlers = Record<string, (call: GatewayCall) => unknown>;
 
 /** Rejects a request like RGW. */

@@ -8,7 +8,10 @@ import type { SimTopic } from "../state/sim-realm-data.ts";
 import { ownBucket, saveBucket } from "./bucket-handlers.ts";
 import { type GatewayCall, type GatewayHandlers, isAtLeast, refusal } from "./gateway-call.ts";
 
-/** The requests for topics and the notifications of buckets. Not simulated: sending them. Passwords are always refused, as over HTTP. */
+/**
+ * The requests for topics and the notifications of buckets. Not simulated: sending them. Passwords
+ * are always refused, as over HTTP.
+ */
 export const notificationHandlers: Readonly<GatewayHandlers> = {
   "sns topic get": (call) => {
     const topic = ownTopic(call, nameIn(String(call.command["TopicArn"])));
@@ -80,7 +83,10 @@ export const notificationHandlers: Readonly<GatewayHandlers> = {
 
 const nameIn = (arn: string) => arn.slice(arn.lastIndexOf(":") + 1);
 
-/** What RGW tells notifications apart by, and the name of the copy of the topic that Ceph 18 makes for one. */
+/**
+ * What RGW tells notifications apart by, and the name of the copy of the topic that Ceph 18 makes
+ * for one.
+ */
 const keyOf = ({ id, topicArn }: RgwNotification) => `${id}_${nameIn(topicArn)}`;
 
 function ownTopic(call: GatewayCall, name: string): SimTopic | undefined {

@@ -5,7 +5,10 @@ import { type GatewayCall, isAtLeast, refusal } from "./gateway-call.ts";
 const only = (parent: XmlElement | undefined, ...names: readonly string[]) =>
   names.flatMap((name) => parent?.children.filter((child) => child.name === name) ?? []);
 
-/** The lifecycle in the request as RGW shows it afterwards: in its own order, and without the elements that its release does not know. */
+/**
+ * The lifecycle in the request as RGW shows it afterwards: in its own order, and without the
+ * elements that its release does not know.
+ */
 export function storedLifecycle(call: GatewayCall): string {
   const rules = only(parseXml(call.input), "Rule").map((rule) => storedRule(call, rule));
   if (rules.length === 0) throw refusal(call, 400, "MalformedXML");

@@ -158,7 +158,10 @@ function sorted(caps: Readonly<Record<string, string>>): Record<string, string> 
   return Object.fromEntries(Object.entries(caps).sort(([a], [b]) => a.localeCompare(b)));
 }
 
-/** The entity in a command; rejected if its type is unknown. Its id may be any string, including the empty one. */
+/**
+ * The entity in a command; rejected if its type is unknown. Its id may be any string, including the
+ * empty one.
+ */
 export function entityOf(call: SimCall): string {
   const entity = text(call, "entity");
   if (!isEntity(entity))

@@ -44,7 +44,10 @@ export const blocklistHandlers: Readonly<SimHandlers> = {
 
 const addressOf = ({ ip, nonce }: SimClient) => `${hostPort(ip, 0)}/${nonce}`;
 
-/** What a client can ask about the mounts of others. No image has a lock, as with the usual StorageClass. */
+/**
+ * What a client can ask about the mounts of others. No image has a lock, as with the usual
+ * StorageClass.
+ */
 export const mountHandlers: Readonly<SimHandlers> = {
   "csi client ls": (call) =>
     list(call, "images").map((image) => {
@@ -63,7 +66,8 @@ export const mountHandlers: Readonly<SimHandlers> = {
       };
       return served(() => answer)({ ...call, command: { ...command, pool: image.split("/")[0] } });
     }),
-  // the worst case: nobody needs the capabilities of a silent client, so its session never becomes stale
+  // the worst case: nobody needs the capabilities of a silent client, so its session never becomes
+  // stale
   "csi mount ls": (call) => {
     const { state, command, now } = call;
     const filesystem = text(call, "filesystem");

@@ -1,6 +1,6 @@
 /**
- * The syntax of one grant in the capabilities of each service; see the manual page of ceph-authtool and Ceph's documentation on user
- * management.
+ * The syntax of one grant in the capabilities of each service; see the manual page of ceph-authtool
+ * and Ceph's documentation on user management.
  */
 const word = String.raw`(?:"[^"]*"|'[^']*'|[\w./*-]+)`;
 const equals = String.raw`\s*=\s*`;

@@ -6,8 +6,9 @@ import { monVersion, refuse, type SimCall } from "./sim-command.ts";
 const ofModules = /^(fs subvolume|fs volume|fs clone|dashboard )/;
 
 /**
- * Rejects an argument of the wrong type. The mons check nothing else: they do not accept an integer as a float, but accept anything as a
- * bool, as well as unknown arguments, invalid choices and numbers out of range.
+ * Rejects an argument of the wrong type. The mons check nothing else: they do not accept an integer
+ * as a float, but accept anything as a bool, as well as unknown arguments, invalid choices and
+ * numbers out of range.
  */
 export function checkArguments(call: SimCall): void {
   const { command } = call;

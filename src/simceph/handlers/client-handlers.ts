@@ -19,7 +19,10 @@ type Objects = Map<string, readonly string[]>;
 
 const longestNamespace = 256;
 
-/** What clients do by themselves: to the CRUSH map, to the objects of a pool, in a file system, and with radosgw-admin. */
+/**
+ * What clients do by themselves: to the CRUSH map, to the objects of a pool, in a file system, and
+ * with radosgw-admin.
+ */
 export const clientHandlers: Readonly<SimHandlers> = {
   ...rgwAdminHandlers,
   ...rgwPeriodHandlers,

@@ -68,7 +68,10 @@ function place(call: SimCall): { section: string; mask: string; name: string; ke
   return { section, mask, name, key: `${section}/${mask}/${name}` };
 }
 
-/** Running OSDs remove these options at once: their scheduler mClock chooses the values, unless it may be overridden. */
+/**
+ * Running OSDs remove these options at once: their scheduler mClock chooses the values, unless it
+ * may be overridden.
+ */
 function isOverridden(state: SimState, section: string, name: string): boolean {
   if (
     !/^osd_(max_backfills|recovery_max_active(_hdd|_ssd)?)$/.test(name) ||

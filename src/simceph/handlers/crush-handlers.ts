@@ -150,7 +150,10 @@ function isPlace(word: string): boolean {
   return /^[\w-]+=(?!osd\.\d+$)[\w.-]+$/.test(word);
 }
 
-/** Executes a command that creates a rule for replicated pools. An existing rule of that name stays as it is. */
+/**
+ * Executes a command that creates a rule for replicated pools. An existing rule of that name stays
+ * as it is.
+ */
 export function addReplicatedRule(
   call: SimCall,
   secondStep: Pick<ReplicatedRule, "within" | "firstClass"> = {},

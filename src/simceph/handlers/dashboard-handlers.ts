@@ -1,6 +1,9 @@
 import { refuse, type SimCall, type SimHandler, type SimHandlers, text } from "./sim-command.ts";
 
-/** The dashboard's commands that an operator uses. They are available only while the module is enabled. */
+/**
+ * The dashboard's commands that an operator uses. They are available only while the module is
+ * enabled.
+ */
 export const dashboardHandlers: Readonly<SimHandlers> = {
   "dashboard create-self-signed-cert": loaded(({ state }) => {
     state.configKeys.set("mgr/dashboard/crt", "simulated");

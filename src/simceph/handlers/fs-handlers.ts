@@ -173,7 +173,10 @@ function isOfOthers({ application_metadata }: SimPool): boolean {
   return Object.keys(application_metadata).some((app) => app !== "cephfs");
 }
 
-/** Rejects the pools for a new file system. `force` accepts those that are not empty, or have the tags of a former one. */
+/**
+ * Rejects the pools for a new file system. `force` accepts those that are not empty, or have the
+ * tags of a former one.
+ */
 function checkNewPools(call: SimCall, metadata: SimPool, data: SimPool): void {
   const isForced = call.command["force"] === true;
   for (const pool of [metadata, data]) {
@@ -222,7 +225,10 @@ function newId(call: SimCall): number {
   return id;
 }
 
-/** Rejects a pool with the tag of a file system. The tag outlasts that file system, and counts against one of the same name too. */
+/**
+ * Rejects a pool with the tag of a file system. The tag outlasts that file system, and counts
+ * against one of the same name too.
+ */
 function checkUntagged(call: SimCall, { pool_name, application_metadata }: SimPool): void {
   for (const [role, name] of Object.entries(application_metadata["cephfs"] ?? {}))
     if (role === "data" || role === "metadata")
@@ -277,7 +283,10 @@ function set(call: SimCall, filesystem: SimFilesystem, setting: string, value: s
   }
 }
 
-/** Since 20.2, changing the number of ranks requires a confirmation while an MDS has a health warning. */
+/**
+ * Since 20.2, changing the number of ranks requires a confirmation while an MDS has a health
+ * warning.
+ */
 function asksTwice({ mons, extraChecks }: SimState): boolean {
   return (
     mons.every(({ version }) => Number(version.split(".")[0]) >= 20) &&

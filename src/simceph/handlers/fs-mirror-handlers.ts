@@ -23,7 +23,10 @@ function peersOf(call: SimCall): NonNullable<SimFilesystem["peers"]> {
   return peers;
 }
 
-/** A command about the schedules of a directory; `change` returns the new ones. With its last schedule, a directory loses its retention. */
+/**
+ * A command about the schedules of a directory; `change` returns the new ones. With its last
+ * schedule, a directory loses its retention.
+ */
 function changing(change: (found: SimSnapshots, call: SimCall) => SimSnapshots): SimHandler {
   return inModule("snap_schedule", (call) => {
     const [filesystem, path] = [filesystemOf(call, "fs"), text(call, "path")];
@@ -43,7 +46,9 @@ function countsOf({ schedules }: SimSnapshots, call: SimCall): [period: string, 
   return counts.map(([, count, period = ""]) => [period, Number(count)]);
 }
 
-/** The mirroring of file systems, and schedules of snapshots. No daemon copies or takes snapshots. */
+/**
+ * The mirroring of file systems, and schedules of snapshots. No daemon copies or takes snapshots.
+ */
 export const fsMirrorHandlers: Readonly<SimHandlers> = {
   "fs snapshot mirror enable": inModule("mirroring", (call) => {
     filesystemOf(call, "fs_name").peers ??= {};

@@ -71,7 +71,8 @@ export const mgrHandlers: Readonly<SimHandlers> = {
     );
     if (failed === undefined) return "";
     if (failed === state.mgrs[0]) changeMgr(state, true, call.now);
-    // it comes back as the last standby until its Pod is gone. Unlike a real one, its successor needs no time to load its modules
+    // it comes back as the last standby until its Pod is gone. Unlike a real one, its successor
+    // needs no time to load its modules
     state.mgrs = [...state.mgrs.filter((mgr) => mgr !== failed), failed];
     state.mgrEpoch++;
     return "";

@@ -126,7 +126,8 @@ export const monHandlers: Readonly<SimHandlers> = {
 
 /** Commands of a mon itself: `ceph tell mon.a …`. */
 export const monTellHandlers: Readonly<SimHandlers> = {
-  // the worst case of kernel clients: they take 30 s to return after an election, and their addresses have no type
+  // the worst case of kernel clients: they take 30 s to return after an election, and their
+  // addresses have no type
   sessions: ({ state, command, now }) => {
     const session = (user: string | undefined, host: string, type: string) => ({
       ...{ con_type: "client", entity_name: user },

@@ -1,7 +1,10 @@
 import { inNamespace, served } from "./client-handlers.ts";
 import { refuse, type SimCall, type SimHandler, type SimHandlers, text } from "./sim-command.ts";
 
-/** What clients do to the objects of NFS servers. An object has no data here, so its lines stand in its omap. */
+/**
+ * What clients do to the objects of NFS servers. An object has no data here, so its lines stand in
+ * its omap.
+ */
 export const nfsHandlers: Readonly<SimHandlers> = {
   "nfs config create": served((objects, call) => {
     const name = inNamespace(call, text(call, "objname"));

@@ -161,7 +161,10 @@ export const osdHandlers: Readonly<SimHandlers> = {
   },
 };
 
-/** Ceph has no statistics of an OSD that is down: it then requires that all PGs are clean. In JSON, a no is not an error. */
+/**
+ * Ceph has no statistics of an OSD that is down: it then requires that all PGs are clean. In JSON,
+ * a no is not an error.
+ */
 function safeToDestroy(call: SimCall): unknown {
   const { state } = call;
   const ids = osdIds(call);
@@ -238,7 +241,10 @@ function destroy(call: SimCall): string {
   return "";
 }
 
-/** The id of a new OSD: the requested one, or the lowest free one. The remaining user of a removed OSD blocks its id. */
+/**
+ * The id of a new OSD: the requested one, or the lowest free one. The remaining user of a removed
+ * OSD blocks its id.
+ */
 function freeId(call: SimCall, uuid: string): number {
   const { osds, entities } = call.state;
   let id = call.command["id"] === undefined ? 0 : Number(text(call, "id"));
@@ -290,7 +296,10 @@ function osdIds(call: SimCall): number[] {
   });
 }
 
-/** Rejects a release that the mons do not know, one that is more than a release behind them, and a downgrade. */
+/**
+ * Rejects a release that the mons do not know, one that is more than a release behind them, and a
+ * downgrade.
+ */
 function checkRelease(call: SimCall, release: string): void {
   const [wanted, required] = [releaseMajor(release), releaseMajor(call.state.requireOsdRelease)];
   const mons = Number.parseInt(monVersion(call), 10);

@@ -151,7 +151,10 @@ export const poolHandlers: Readonly<SimHandlers> = {
   },
 };
 
-/** The statistics of an mgr that has just started: 0 for pools without reports from OSDs, and nothing without an mgr. */
+/**
+ * The statistics of an mgr that has just started: 0 for pools without reports from OSDs, and
+ * nothing without an mgr.
+ */
 function counted(state: SimState, pool: SimPool): number {
   const isTold = state.mgrs.length > 0 && pgState(state, pool) !== "unknown";
   const sites = pool.pool_name === ".rgw.root" ? (state.rgw?.realms.size ?? 0) : 0;

@@ -6,7 +6,8 @@ const mostOfPool = 65_536;
 const mostOfOsd = 250;
 
 /**
- * Rejects an invalid number of PGs, or one that is too high for the number of OSDs. `instead`: the pool to change, if it already exists.
+ * Rejects an invalid number of PGs, or one that is too high for the number of OSDs. `instead`: the
+ * pool to change, if it already exists.
  */
 export function checkPgNum(
   call: SimCall,

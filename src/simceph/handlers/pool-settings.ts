@@ -213,7 +213,10 @@ function setField(call: SimCall, pool: SimPool, name: string, value: string): Si
   }
 }
 
-/** Parses a number such as `1P` or `1125899906842624`, with a factor of `step` between units. NaN if invalid. */
+/**
+ * Parses a number such as `1P` or `1125899906842624`, with a factor of `step` between units. NaN if
+ * invalid.
+ */
 export function numberOf(value: string, step?: 1000 | 1024): number {
   const [, amount = "", unit = ""] = /^(.*?)(?:([KMGTPE])i?)?$/.exec(value) ?? [];
   if (value.trim() === "" || (step === undefined && unit !== "")) return Number.NaN;

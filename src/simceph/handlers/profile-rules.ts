@@ -20,7 +20,8 @@ const plugins: Readonly<Record<string, readonly string[]>> = {
 };
 
 /**
- * Rejects an erasure code profile that is invalid for its plugin. Ceph checks root and device class only when it creates the pool's rule.
+ * Rejects an erasure code profile that is invalid for its plugin. Ceph checks root and device class
+ * only when it creates the pool's rule.
  */
 export function checkProfile(call: SimCall, profile: Readonly<Record<string, string>>): void {
   const { plugin = "", technique = "" } = profile;

@@ -12,7 +12,8 @@ import {
   text,
 } from "./sim-command.ts";
 
-// Omaps have no values here, so a value follows its key after a space. No daemon copies images: each `image_…` key counts as `unknown`.
+// Omaps have no values here, so a value follows its key after a space. No daemon copies images:
+// each `image_…` key counts as `unknown`.
 
 type Objects = Map<string, readonly string[]>;
 
@@ -43,7 +44,10 @@ function accessKey(call: SimCall, uuid: string): string {
   return `rbd/mirror/peer/${call.state.pools.find(({ pool_name }) => pool_name === text(call, "pool"))?.pool ?? ""}/${uuid}`;
 }
 
-/** The fields of a bootstrap token. Every peer answers, unless its mon_host contains the word `silent`. */
+/**
+ * The fields of a bootstrap token. Every peer answers, unless its mon_host contains the word
+ * `silent`.
+ */
 export function tokenOf(
   call: SimCall,
   token: string,
@@ -145,7 +149,9 @@ export const rbdMirrorHandlers: Readonly<SimHandlers> = {
   }),
 };
 
-/** A command about the schedules of `pool/` or `pool/namespace/`; `level` is how their keys begin. */
+/**
+ * A command about the schedules of `pool/` or `pool/namespace/`; `level` is how their keys begin.
+ */
 function atLevel(
   handle: (omap: ReturnType<typeof omapOf>, level: string, call: SimCall) => unknown,
 ): SimHandler {
@@ -182,7 +188,10 @@ function scheduleOf(call: SimCall): string {
 const hasDates = ({ state, version }: SimCall) =>
   Number.parseInt(state.mgrs[0]?.version ?? version, 10) >= 21;
 
-/** A stored schedule as this release lists it. From 21 on, starts are in UTC, and those of earlier releases on the first day of 1970. */
+/**
+ * A stored schedule as this release lists it. From 21 on, starts are in UTC, and those of earlier
+ * releases on the first day of 1970.
+ */
 function listed(call: SimCall, stored: string): MirrorSchedule {
   const [interval = "", start = "none"] = stored.split(" ");
   if (start === "none" || !hasDates(call))

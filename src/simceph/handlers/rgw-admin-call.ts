@@ -32,7 +32,10 @@ export function adminHandlers(
   return Object.fromEntries(entries);
 }
 
-/** radosgw-admin creates a missing pool with Ceph's defaults, and waits for one whose PGs are inactive. */
+/**
+ * radosgw-admin creates a missing pool with Ceph's defaults, and waits for one whose PGs are
+ * inactive.
+ */
 function openPool(call: SimCall, name: string): void {
   const find = () => call.state.pools.find(({ pool_name }) => pool_name === name);
   if (find() === undefined)
@@ -76,7 +79,10 @@ function named<T>(
 /** The realm in `--rgw-realm`. */
 export const realmIn = (call: AdminCall): RgwRealm => named(call, "realm", call.rgw.realms);
 
-/** The zonegroup in `--rgw-zonegroup`. Its name is unique in the cluster, so the realm does not count. */
+/**
+ * The zonegroup in `--rgw-zonegroup`. Its name is unique in the cluster, so the realm does not
+ * count.
+ */
 export const zoneGroupIn = (call: AdminCall): RgwZoneGroup =>
   named(call, "zonegroup", call.rgw.zonegroups);
 

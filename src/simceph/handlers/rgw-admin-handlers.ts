@@ -138,7 +138,10 @@ function modifyZone(call: AdminCall, zone: RgwZone): RgwZone {
   });
 }
 
-/** Adds the zone to the command's zonegroup, or changes its entry there. The first zone becomes the master. */
+/**
+ * Adds the zone to the command's zonegroup, or changes its entry there. The first zone becomes the
+ * master.
+ */
 function join(call: AdminCall, { id, name }: RgwZone): RgwZoneGroup {
   const group = zoneGroupIn(call);
   const endpoints =

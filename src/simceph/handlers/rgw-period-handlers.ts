@@ -14,8 +14,9 @@ import {
 import { monVersion, refuse, type SimHandlers, text } from "./sim-command.ts";
 
 /**
- * The commands of radosgw-admin that build periods and exchange them with other clusters. Not simulated: what RGWs do by themselves. They
- * send no new period to other zones, and replicate neither users nor buckets.
+ * The commands of radosgw-admin that build periods and exchange them with other clusters. Not
+ * simulated: what RGWs do by themselves. They send no new period to other zones, and replicate
+ * neither users nor buckets.
  */
 export const rgwPeriodHandlers: Readonly<SimHandlers> = adminHandlers({
   "period update": (call) => {
@@ -51,7 +52,10 @@ function openMember(call: AdminCall): void {
     throw refuse(call, "EPERM", "Unable to initialize site config.");
 }
 
-/** Builds the next period from this cluster's zonegroups. Its epoch is that of the period on which it builds. */
+/**
+ * Builds the next period from this cluster's zonegroups. Its epoch is that of the period on which
+ * it builds.
+ */
 function stage(call: AdminCall): RgwPeriod {
   const { rgw } = call;
   const realm = realmIn(call);
@@ -76,7 +80,10 @@ function stage(call: AdminCall): RgwPeriod {
   return period;
 }
 
-/** The master zone commits in its own cluster. Any other zone asks the master zone's gateway, and stores the answer. */
+/**
+ * The master zone commits in its own cluster. Any other zone asks the master zone's gateway, and
+ * stores the answer.
+ */
 function commit(call: AdminCall, staged: RgwPeriod): RgwPeriod {
   const [realm, zone] = [realmIn(call), openZone(call)];
   const master = staged.period_map.zonegroups

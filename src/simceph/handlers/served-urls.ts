@@ -1,6 +1,8 @@
 import { globalSetting, type SimDashboard, type SimState } from "../state/sim-state.ts";
 
-/** The real module looks at its configuration every 5 s until it can serve, and never afterwards. */
+/**
+ * The real module looks at its configuration every 5 s until it can serve, and never afterwards.
+ */
 const waitsMs = 5000;
 
 /** The URLs at which modules of the active mgr serve, as in `ceph status`. */

@@ -16,7 +16,10 @@ export interface SimCall {
   readonly gatewayAt?: (url: string) => SimGateway | undefined;
 }
 
-/** Executes a command and returns the answer, as JSON or text. Throws a `CephError` if Ceph rejects the command. */
+/**
+ * Executes a command and returns the answer, as JSON or text. Throws a `CephError` if Ceph rejects
+ * the command.
+ */
 export type SimHandler = (call: SimCall) => unknown;
 
 /** Handlers by the command's prefix. */

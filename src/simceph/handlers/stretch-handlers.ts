@@ -83,7 +83,10 @@ export const stretchHandlers: Readonly<SimHandlers> = {
   },
 };
 
-/** The name of a mon, if it may be the tie-breaker: all mons have a location, and only the present tie-breaker shares its own. */
+/**
+ * The name of a mon, if it may be the tie-breaker: all mons have a location, and only the present
+ * tie-breaker shares its own.
+ */
 function tiebreakerOf(call: SimCall, name: string, domain: string): string {
   const { mons, stretch } = call.state;
   const mon = mons.find((each) => each.name === name);

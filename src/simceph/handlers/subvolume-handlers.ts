@@ -2,7 +2,10 @@ import { CephError } from "../../ceph/ceph-error.ts";
 import { isServed, type SimFilesystem, type SimGroup } from "../state/sim-filesystem.ts";
 import { refuse, type SimCall, type SimHandler, type SimHandlers, text } from "./sim-command.ts";
 
-/** The commands of the mgr's module volumes that an operator uses. Only the mgr executes them, and they require an active rank. */
+/**
+ * The commands of the mgr's module volumes that an operator uses. Only the mgr executes them, and
+ * they require an active rank.
+ */
 export const subvolumeHandlers: Readonly<SimHandlers> = {
   "fs subvolumegroup ls": served(({ groups }) => [...groups.keys()].map((name) => ({ name }))),
   "fs subvolumegroup info": served((filesystem, call) => {
@@ -100,7 +103,9 @@ export const subvolumeHandlers: Readonly<SimHandlers> = {
   }),
 };
 
-/** A command that requires the module to mount the file system, for which it waits without a limit. */
+/**
+ * A command that requires the module to mount the file system, for which it waits without a limit.
+ */
 function served(handle: (filesystem: SimFilesystem, call: SimCall) => unknown): SimHandler {
   return (call) => {
     const { state, command } = call;

@@ -152,7 +152,10 @@ function osdJobEnd(
   };
 }
 
-/** Simulates find_stores.py. Simulated folders have no times, so each store seems to have been written when the Pod was created. */
+/**
+ * Simulates find_stores.py. Simulated folders have no times, so each store seems to have been
+ * written when the Pod was created.
+ */
 function findStores(pod: Pod, node: Node, folders: SimFolders): string {
   const { earlier } = JSON.parse(envOf(pod, "WANTED") ?? "{}") as { readonly earlier: string };
   const dataDir = pod.spec?.volumes?.find(({ name }) => name === "data-dir")?.hostPath?.path ?? "";
@@ -195,8 +198,8 @@ function brokenMon(
 }
 
 /**
- * A mon creates its store if it is missing, and never uses the store of another cluster. If its cluster already exists, it creates a store
- * only while the other mons have a quorum.
+ * A mon creates its store if it is missing, and never uses the store of another cluster. If its
+ * cluster already exists, it creates a store only while the other mons have a quorum.
  */
 function monPlan(
   pod: Pod,

@@ -9,7 +9,10 @@ interface Wanted {
   readonly dataDir: string;
 }
 
-/** Simulates clean_host.py for the disks and directories of a simulated node, with the same rules and codes. */
+/**
+ * Simulates clean_host.py for the disks and directories of a simulated node, with the same rules
+ * and codes.
+ */
 export function cleanNode(
   text: string,
   node: Node,

@@ -4,7 +4,9 @@ import type { SimDisk, SimDisks } from "./sim-disks.ts";
 
 const caps = { mgr: "allow profile osd", mon: "allow profile osd", osd: "allow *" } as const;
 
-/** Simulates compare_key.py for simulated disks and returns its answer. `ceph` is the OSD's cluster. */
+/**
+ * Simulates compare_key.py for simulated disks and returns its answer. `ceph` is the OSD's cluster.
+ */
 export function compareKey(
   text: string,
   node: Node,

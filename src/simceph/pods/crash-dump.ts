@@ -15,8 +15,9 @@ const subsystems = [
 ] as const;
 
 /**
- * The log of a Ceph daemon that crashes with these words, as after a failed assertion. Ceph dumps its recent events and log levels after the
- * words, so the end of the log that the kubelet reports does not contain them (seen with 18.2.7).
+ * The log of a Ceph daemon that crashes with these words, as after a failed assertion. Ceph dumps
+ * its recent events and log levels after the words, so the end of the log that the kubelet reports
+ * does not contain them (seen with 18.2.7).
  */
 export function crashDump(words: string): string {
   const levels = Array.from(

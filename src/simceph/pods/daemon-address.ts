@@ -1,15 +1,19 @@
 import { type Container, familyOf, type IpFamily, type Pod } from "../../kube/index.ts";
 
-/** The address family that the start script of a daemon selects; undefined if the daemon finds its address itself. */
+/**
+ * The address family that the start script of a daemon selects; undefined if the daemon finds its
+ * address itself.
+ */
 export function chosenFamily(container: Container | undefined): IpFamily | undefined {
   const family = container?.env?.find(({ name }) => name === "IP_FAMILY")?.value;
   return family === "IPv4" || family === "IPv6" ? family : undefined;
 }
 
 /**
- * The address at which peers reach a daemon; undefined if they cannot. `announced` is the address that a mon announces. A Service forwards
- * only to the Pod's address of its own family, and a node's address does not lead to Pods in the Pod network. If a daemon binds both
- * families but gets only one address, Ceph announces the unspecified address of the other family first.
+ * The address at which peers reach a daemon; undefined if they cannot. `announced` is the address
+ * that a mon announces. A Service forwards only to the Pod's address of its own family, and a
+ * node's address does not lead to Pods in the Pod network. If a daemon binds both families but gets
+ * only one address, Ceph announces the unspecified address of the other family first.
  */
 export function daemonAddress(
   pod: Pod,

@@ -4,7 +4,10 @@ import { daemonAddress } from "./daemon-address.ts";
 import type { DaemonView } from "./daemon-view.ts";
 import { versionOfImage } from "./image-version.ts";
 
-/** With this annotation on its Pod, an OSD answers its probe and never comes up, as after a bad release or with a wrong network. */
+/**
+ * With this annotation on its Pod, an OSD answers its probe and never comes up, as after a bad
+ * release or with a wrong network.
+ */
 export const hangsAnnotation = "sim.jackdaw.dev/hangs";
 
 export type SimDaemonType = "mon" | "mgr" | "osd" | "mds";
@@ -20,7 +23,9 @@ export interface DaemonPod {
   readonly hangs: boolean;
   /** `--fsid`: the daemon's cluster; undefined if the flag is absent. */
   readonly fsid: string | undefined;
-  /** Its address: a mon's `--public-addr`, else the Pod's address; empty if peers cannot reach it. */
+  /**
+   * Its address: a mon's `--public-addr`, else the Pod's address; empty if peers cannot reach it.
+   */
   readonly host: string;
   readonly nodeName: string;
   readonly version: string;
@@ -34,7 +39,9 @@ export interface DaemonPod {
   env(name: string): string | undefined;
 }
 
-/** The Pods of one type of daemon in a namespace, by id. A terminating Pod counts while it is ready. */
+/**
+ * The Pods of one type of daemon in a namespace, by id. A terminating Pod counts while it is ready.
+ */
 export function daemonPods(
   view: DaemonView,
   namespace: string,

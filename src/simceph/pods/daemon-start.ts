@@ -31,8 +31,8 @@ export interface DaemonSurroundings {
 }
 
 /**
- * The error with which a Ceph daemon exits because of its ceph.conf, addresses, name or flags. Undefined if it starts: it ignores known flags
- * with invalid values.
+ * The error with which a Ceph daemon exits because of its ceph.conf, addresses, name or flags.
+ * Undefined if it starts: it ignores known flags with invalid values.
  */
 export function startFailure(
   pod: Pod,
@@ -69,8 +69,9 @@ export function startFailure(
 }
 
 /**
- * A mon binds to the address in `--public-bind-addr`, if set. Otherwise it binds to its address in the monmap, or before it is a member to
- * the one in `--public-addr`. It exits if its Pod does not have that address, which is always the case for a Service's address.
+ * A mon binds to the address in `--public-bind-addr`, if set. Otherwise it binds to its address in
+ * the monmap, or before it is a member to the one in `--public-addr`. It exits if its Pod does not
+ * have that address, which is always the case for a Service's address.
  */
 function bindFailure(
   pod: Pod,
@@ -93,12 +94,15 @@ function bindFailure(
   };
 }
 
-/** The failed assertion with which librados crashes the whole process if mon_host contains an address twice. */
+/**
+ * The failed assertion with which librados crashes the whole process if mon_host contains an
+ * address twice.
+ */
 export const monTwice = "MonMap: FAILED ceph_assert(addr_mons.count(a) == 0)";
 
 /**
- * Whether librados crashes on this mon_host: a mon with several addresses has one that an earlier mon also has. It skips a mon whose only
- * address is known (both tried with librados 16.2.15).
+ * Whether librados crashes on this mon_host: a mon with several addresses has one that an earlier
+ * mon also has. It skips a mon whose only address is known (both tried with librados 16.2.15).
  */
 export function namesOneMonTwice(monHost: string): boolean {
   const known = new Set<string>();
@@ -111,7 +115,10 @@ export function namesOneMonTwice(monHost: string): boolean {
     });
 }
 
-/** Creates a `namesOneMonTwice` that keeps its last answer, because nearly all commands use the same mon_host. */
+/**
+ * Creates a `namesOneMonTwice` that keeps its last answer, because nearly all commands use the same
+ * mon_host.
+ */
 export function createMonHostCheck(): typeof namesOneMonTwice {
   let last = { monHost: "", isDeadly: false };
   return (monHost) => {
@@ -136,8 +143,8 @@ function flagsOf({ command = [], args = [] }: Container): [name: string, value: 
 }
 
 /**
- * The error with which every Ceph program exits if it cannot parse its ceph.conf; undefined if it can. Only the syntax matters: programs
- * ignore unknown options, and options with invalid values.
+ * The error with which every Ceph program exits if it cannot parse its ceph.conf; undefined if it
+ * can. Only the syntax matters: programs ignore unknown options, and options with invalid values.
  */
 export function confError(conf: string): string | undefined {
   for (const [index, line] of conf.split("\n").entries()) {

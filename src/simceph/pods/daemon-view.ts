@@ -16,7 +16,9 @@ export interface DaemonView {
   /** Pods that can run, by their label `app`. */
   pods(namespace: string, app: string): readonly Pod[];
   secret(namespace: string, name: string): Secret | undefined;
-  /** Whether the programs of a node reach Ceph, and since which boot; undefined without that Node. */
+  /**
+   * Whether the programs of a node reach Ceph, and since which boot; undefined without that Node.
+   */
   machine?(node: string): { readonly isConnected: boolean; readonly bootID: string } | undefined;
   /** Changes whenever the Pods may have changed; if absent, they are read for each command. */
   version?(): number;
@@ -28,7 +30,9 @@ export interface DaemonsAndMounts extends DaemonView {
   claim(namespace: string, name: string): PersistentVolumeClaim | undefined;
 }
 
-/** The daemons of a simulated Kubernetes: Pods on nodes with power whose addresses are still valid. */
+/**
+ * The daemons of a simulated Kubernetes: Pods on nodes with power whose addresses are still valid.
+ */
 export function daemonsIn(kubeStore: KubeStore): DaemonsAndMounts {
   const store = typedStore(kubeStore);
   const byApp = new Map<string, Map<string, Pod>>();
@@ -68,7 +72,9 @@ export function daemonsIn(kubeStore: KubeStore): DaemonsAndMounts {
   };
 }
 
-/** A daemon on the host network keeps listening on the address that its node had when it started. */
+/**
+ * A daemon on the host network keeps listening on the address that its node had when it started.
+ */
 function isReachable({ spec, status }: Pod, node: Node): boolean {
   return (
     spec?.hostNetwork !== true ||

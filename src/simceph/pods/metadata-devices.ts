@@ -26,7 +26,9 @@ interface Share {
   readonly sharing: number;
 }
 
-/** Simulates the metadata volumes of lvm_osds.py: gives an OSD its space, or returns the refusal. */
+/**
+ * Simulates the metadata volumes of lvm_osds.py: gives an OSD its space, or returns the refusal.
+ */
 export function takeShare(
   disks: SimDisks,
   node: Node,

@@ -87,7 +87,9 @@ export type Refused = readonly string[];
 /** Maximum length of an answer in bytes, as in the script. */
 const room = 4000;
 
-/** The answer, shortened by the script's rules: if it is too long, less important parts are dropped. */
+/**
+ * The answer, shortened by the script's rules: if it is too long, less important parts are dropped.
+ */
 export function answerOf(found: readonly Osd[], why: readonly Refused[], lvm: object = {}): string {
   const told = (osds: readonly (readonly unknown[])[], refused: readonly Refused[], more: number) =>
     JSON.stringify({ osds, refused, more, ...(Object.keys(lvm).length > 0 && { lvm }) });

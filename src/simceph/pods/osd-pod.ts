@@ -25,8 +25,9 @@ export function disksOfOsd(pod: Pod, node: Node, surroundings: ClaimSurroundings
 }
 
 /**
- * An OSD runs only on a node with its data, with a key that the mons know, and with a CRUSH location that they accept; otherwise it exits. It
- * uses the additional space of a grown disk after its start script has told Ceph to expand it.
+ * An OSD runs only on a node with its data, with a key that the mons know, and with a CRUSH
+ * location that they accept; otherwise it exits. It uses the additional space of a grown disk after
+ * its start script has told Ceph to expand it.
  */
 export function osdPlan(pod: Pod, node: Node, surroundings: OsdSurroundings): PodPlan {
   const uuid = envOf(pod, "ROOK_OSD_UUID");

@@ -36,8 +36,8 @@ interface Wanted {
 }
 
 /**
- * Simulates prepare_osds.py for simulated disks, with the same rules and codes: reports OSDs of this cluster, creates OSDs on selected
- * empty disks, and rejects everything else.
+ * Simulates prepare_osds.py for simulated disks, with the same rules and codes: reports OSDs of
+ * this cluster, creates OSDs on selected empty disks, and rejects everything else.
  */
 export function prepareDisks(text: string, node: Node, maker: OsdMaker): string {
   const wanted = JSON.parse(text) as Wanted;
@@ -135,7 +135,9 @@ interface Selected {
   readonly layout: Layout | undefined;
 }
 
-/** Wipes the disk of another cluster if that is allowed, and divides an empty disk for several OSDs. */
+/**
+ * Wipes the disk of another cluster if that is allowed, and divides an empty disk for several OSDs.
+ */
 function makeReady({ disk, count }: Selected, wanted: Wanted, node: Node, disks: SimDisks): void {
   if (disk === undefined) return;
   const owner = otherOwner(disk, wanted);
@@ -224,7 +226,9 @@ function selected(wanted: Wanted, all: readonly SimDisk[]): Selected[] {
     }));
 }
 
-/** The code and arguments of the rejection; undefined for a disk that is usable or already in use. */
+/**
+ * The code and arguments of the rejection; undefined for a disk that is usable or already in use.
+ */
 function refusal(
   { name, content, sizeGiB }: SimDisk,
   { fsid, devices }: Wanted,
@@ -247,7 +251,10 @@ function refusal(
 /** Whether it is an LVM logical volume, which is an OSD only if the spec names it. */
 const isVolume = (content: DiskContent) => content.type === "obstacle" && content.why[0] === "lvm";
 
-/** Whether a device is a partition of another one, by the kernel's names: sdb1 of sdb, nvme0n1p1 of nvme0n1. */
+/**
+ * Whether a device is a partition of another one, by the kernel's names: sdb1 of sdb, nvme0n1p1 of
+ * nvme0n1.
+ */
 function isPartOf(name: string, disk: string): boolean {
   return (
     name.startsWith(disk) && (/\d$/.test(disk) ? /^p\d+$/ : /^\d+$/).test(name.slice(disk.length))

@@ -91,12 +91,16 @@ export interface DiskWrite {
 }
 
 /**
- * The disks of all nodes, with their content. A disk that is removed from its node's annotation is pulled; it keeps its content, and comes
- * back with it when the same text is added again, or its serial number on any node. `sdb:10+5` is the disk `sdb:10` after it has grown by 5 GiB.
+ * The disks of all nodes, with their content. A disk that is removed from its node's annotation is
+ * pulled; it keeps its content, and comes back with it when the same text is added again, or its
+ * serial number on any node. `sdb:10+5` is the disk `sdb:10` after it has grown by 5 GiB.
  */
 export interface SimDisks {
   on(node: Node): readonly SimDisk[];
-  /** The volume of a claim, which every node can attach. Its serial number counts the volumes that claims of this name had before. */
+  /**
+   * The volume of a claim, which every node can attach. Its serial number counts the volumes that
+   * claims of this name had before.
+   */
   volume(claim: PersistentVolumeClaim): SimDisk;
   /** Writes an OSD to a disk, or wipes the disk. A claim's volume has no node. */
   write(node: Node | undefined, disk: SimDisk, content: DiskContent): void;
@@ -110,8 +114,9 @@ export interface SimDisks {
 export type SimDisksState = ReadonlyMap<string, SimDisk>;
 
 /**
- * Parses `sdb sdc:20 nvme0n1@ssd sdd=ext4 sde=!mounted sdf#serial sdf1`: names, serial numbers, sizes in GiB (default 10), device classes
- * (default hdd), file systems, and other obstacles (see `obstacles`).
+ * Parses `sdb sdc:20 nvme0n1@ssd sdd=ext4 sde=!mounted sdf#serial sdf1`: names, serial numbers,
+ * sizes in GiB (default 10), device classes (default hdd), file systems, and other obstacles (see
+ * `obstacles`).
  */
 export function parseDisks(text: string): SimDisk[] {
   return text
@@ -143,7 +148,9 @@ function contentOf(word: string | undefined): DiskContent {
   return { type: "obstacle", why };
 }
 
-/** The partitions of a divided disk, with names that follow the disk's; empty for any other disk. */
+/**
+ * The partitions of a divided disk, with names that follow the disk's; empty for any other disk.
+ */
 export function partitionsOf(disk: SimDisk): readonly SimDisk[] {
   const { content, deviceClass } = disk;
   if (content.type !== "divided") return [];
@@ -161,7 +168,10 @@ export function partitionsOf(disk: SimDisk): readonly SimDisk[] {
   return disk.partitions;
 }
 
-/** Wipes a cluster's OSDs from a disk, and its partition table if nothing else is left; returns what it wiped. */
+/**
+ * Wipes a cluster's OSDs from a disk, and its partition table if nothing else is left; returns what
+ * it wiped.
+ */
 export function wipeCluster(disks: SimDisks, node: Node, disk: SimDisk, fsid: string): SimDisk[] {
   const wiped = partitionsOf(disk).flatMap((partition) =>
     wipeCluster(disks, node, partition, fsid),
@@ -178,7 +188,9 @@ export function wipeCluster(disks: SimDisks, node: Node, disk: SimDisk, fsid: st
 
 /** Creates the disks in the nodes' annotations. */
 export function createSimDisks(from?: SimDisksState): SimDisks {
-  /** By serial number, or by node and by the disk's text in the annotation; including pulled disks. */
+  /**
+   * By serial number, or by node and by the disk's text in the annotation; including pulled disks.
+   */
   const known = new Map<string, SimDisk>(structuredClone(from) ?? []);
   const written: DiskWrite[] = [];
   return {

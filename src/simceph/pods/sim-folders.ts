@@ -1,8 +1,11 @@
-/** The data that Ceph's Pods have written to directories of their nodes, as path to fsid. It outlives the Pods. */
+/**
+ * The data that Ceph's Pods have written to directories of their nodes, as path to fsid. It
+ * outlives the Pods.
+ */
 export interface SimFolders {
   /**
-   * The directories of a node, ordered by path. A mon's directory (`…/mon-a`) contains the fsid of its cluster, all others an empty
-   * string.
+   * The directories of a node, ordered by path. A mon's directory (`…/mon-a`) contains the fsid of
+   * its cluster, all others an empty string.
    */
   on(node: string): ReadonlyMap<string, string>;
   write(node: string, path: string, known: string): void;

@@ -14,8 +14,8 @@ import { startProgram } from "./start-program.ts";
 import { textOf } from "./text-answers.ts";
 
 /**
- * The programs in containers with a Ceph image: `ceph` and `rbd ls`, also behind the launcher of `jackdaw tools`, and the script with which an
- * operator outside the cluster sends its commands.
+ * The programs in containers with a Ceph image: `ceph` and `rbd ls`, also behind the launcher of
+ * `jackdaw tools`, and the script with which an operator outside the cluster sends its commands.
  */
 export function cephPrograms(ceph: FakeCeph, clock: Clock): SimExec {
   return async (given) => {

@@ -4,7 +4,8 @@ import { type ArgumentFact, cephFacts } from "../ceph-facts.ts";
 import type { ArgumentValue } from "../handlers/check-arguments.ts";
 
 /**
- * Reads the arguments of the program `ceph` by the descriptions of a version's commands: `osd out 1 2`, `-s --format json`.
+ * Reads the arguments of the program `ceph` by the descriptions of a version's commands:
+ * `osd out 1 2`, `-s --format json`.
  *
  * @throws CephError `EINVAL`
  */

@@ -3,7 +3,10 @@ import { isCephError } from "../../ceph/ceph-error.ts";
 import type { HttpAnswer, HttpRequest } from "../../ceph/gateway/exchange.ts";
 import type { FakeCeph } from "../fake-ceph.ts";
 
-/** What a gateway answers to the signed request for a command. It checks the request's access key, but not the signature. */
+/**
+ * What a gateway answers to the signed request for a command. It checks the request's access key,
+ * but not the signature.
+ */
 export async function gatewayAnswer(
   ceph: FakeCeph,
   namespace: string,

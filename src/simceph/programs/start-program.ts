@@ -3,8 +3,9 @@ import { toolCommand } from "../../ceph/exec/tool-call.ts";
 import type { SimCommand } from "../../simkube/index.ts";
 
 /**
- * Plays a command of `commandFor`: takes the program from the input, and returns it with its arguments and the rest of the input. Undefined
- * for another command, and if the input ends too early.
+ * Plays a command of `commandFor`: takes the program from the input, and returns it with its
+ * arguments and the rest of the input. Undefined for another command, and if the input ends too
+ * early.
  */
 export async function startProgram(
   call: SimCommand,

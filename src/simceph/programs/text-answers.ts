@@ -4,7 +4,10 @@ import { reportedPgs } from "../state/pg-reports.ts";
 import { healthOf } from "../state/sim-health.ts";
 import type { SimOsd, SimState } from "../state/sim-state.ts";
 
-/** What the program `ceph` prints for a command without `--format`; undefined for a command that the simulation prints as JSON. */
+/**
+ * What the program `ceph` prints for a command without `--format`; undefined for a command that the
+ * simulation prints as JSON.
+ */
 export function textOf(command: CephCommand, state: SimState, now: number): string | undefined {
   const isBare = Object.keys(command).length === 1;
   if (command.prefix === "status") return statusText(state, now);
@@ -134,7 +137,10 @@ function treeText(state: SimState): string {
   return table(["ID", "CLASS", "WEIGHT", "TYPE NAME", "STATUS", "REWEIGHT", "PRI-AFF"], rows);
 }
 
-/** The simulated cluster holds no data, and does not place single PGs: each OSD that serves has an equal share of them. */
+/**
+ * The simulated cluster holds no data, and does not place single PGs: each OSD that serves has an
+ * equal share of them.
+ */
 function usageText(state: SimState): string {
   const osds = [...state.osds.values()].sort((a, b) => a.id - b.id);
   const serving = osds.filter((osd) => osd.up && osd.in);

@@ -21,8 +21,9 @@ export function updatesCrushOnStart(state: SimState): boolean {
 }
 
 /**
- * Whether Ceph refuses this place for an OSD: names are unique in the whole CRUSH map, and one of them belongs to a bucket of another type.
- * Ceph checks from the lowest bucket up to the first that exists, and nothing if the OSD is already in the lowest one.
+ * Whether Ceph refuses this place for an OSD: names are unique in the whole CRUSH map, and one of
+ * them belongs to a bucket of another type. Ceph checks from the lowest bucket up to the first that
+ * exists, and nothing if the OSD is already in the lowest one.
  */
 export function clashes(state: SimState, osd: SimOsd, asked: CrushPlace): boolean {
   const upward = upwardOf(asked);
@@ -38,7 +39,10 @@ export function clashes(state: SimState, osd: SimOsd, asked: CrushPlace): boolea
   return false;
 }
 
-/** The type of the bucket with this name. A bucket exists while it has OSDs, and the first root always. */
+/**
+ * The type of the bucket with this name. A bucket exists while it has OSDs, and the first root
+ * always.
+ */
 function typeOf(state: SimState, name: string): string | undefined {
   if (name === "default") return "root";
   for (const { location } of state.osds.values())
@@ -47,8 +51,9 @@ function typeOf(state: SimState, name: string): string | undefined {
 }
 
 /**
- * The place that a starting OSD gets (`osd crush create-or-move`). An OSD that is already in its host's bucket stays there. An existing bucket
- * also stays where it is, even if the OSD reports a different place for it.
+ * The place that a starting OSD gets (`osd crush create-or-move`). An OSD that is already in its
+ * host's bucket stays there. An existing bucket also stays where it is, even if the OSD reports a
+ * different place for it.
  */
 export function placeOf(state: SimState, osd: SimOsd, asked: CrushPlace): CrushPlace {
   const upward = upwardOf(asked);

@@ -24,7 +24,10 @@ function begin(state: SimState, osd: SimOsd, type: DataMove["type"], now: number
   else osd.move = { type, waitsUntil: now + ms * waitingShare, until: now + ms };
 }
 
-/** Lets the moves go on. One waits while a flag forbids it, while its target is down, and while some PGs are inactive. */
+/**
+ * Lets the moves go on. One waits while a flag forbids it, while its target is down, and while some
+ * PGs are inactive.
+ */
 export function advanceMoves(state: SimState, now: number): void {
   if (state.pace === undefined) return;
   for (const osd of state.osds.values()) {

@@ -2,8 +2,9 @@ import { poolMadeAt } from "./placement-groups.ts";
 import type { SimState } from "./sim-state.ts";
 
 /**
- * When a cluster next changes by itself, in milliseconds since 1970: the creation of a pool completes, an MDS changes its state, an OSD
- * comes up, data has moved, or the mgr reports. Undefined: never.
+ * When a cluster next changes by itself, in milliseconds since 1970: the creation of a pool
+ * completes, an MDS changes its state, an OSD comes up, data has moved, or the mgr reports.
+ * Undefined: never.
  */
 export function dueAt(state: SimState, now: number): number | undefined {
   const osds = state.pace === undefined ? [] : [...state.osds.values()];

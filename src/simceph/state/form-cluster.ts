@@ -14,7 +14,9 @@ const monsKeyring = "rook-ceph-mons-keyring";
 
 const all = { mds: "allow *", mgr: "allow *", mon: "allow *", osd: "allow *" } as const;
 
-/** The cluster that the mons in `identity` form once a majority of them is ready; undefined before. */
+/**
+ * The cluster that the mons in `identity` form once a majority of them is ready; undefined before.
+ */
 export function formCluster(identity: CephIdentity, from: Observation): SimState | undefined {
   const { view, namespace, version, now } = from;
   const hosts = parseMonHost(identity.monHost).map(({ host }) => host);
@@ -93,7 +95,10 @@ function firstMons(monHost: string, pods: readonly DaemonPod[], version: string)
   }));
 }
 
-/** The key types in the first monmap: as the mon's script chooses them. Ceph itself would accept only aes256k. */
+/**
+ * The key types in the first monmap: as the mon's script chooses them. Ceph itself would accept
+ * only aes256k.
+ */
 function ciphersOf(running: string, entities: ReadonlyMap<string, SimEntity>): Map<string, string> {
   const version = parseCephVersion(running);
   if (version === undefined || !knowsAes256k(version)) return new Map();

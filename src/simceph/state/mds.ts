@@ -78,7 +78,10 @@ export function isDegraded(state: SimState, filesystem: SimFilesystem): boolean 
   });
 }
 
-/** The MDSs that could take over a rank of this file system: its standby-replay MDSs, and standbys for it or for any file system. */
+/**
+ * The MDSs that could take over a rank of this file system: its standby-replay MDSs, and standbys
+ * for it or for any file system.
+ */
 export function standbysFor(state: SimState, filesystem: SimFilesystem): SimMds[] {
   return state.fsMap.mdss.filter((mds) =>
     mds.state === "standby"
@@ -148,7 +151,10 @@ function follow(state: SimState, filesystem: SimFilesystem): void {
   }
 }
 
-/** Chooses like the mons: first a standby that prefers this file system, then one without a preference, then any. */
+/**
+ * Chooses like the mons: first a standby that prefers this file system, then one without a
+ * preference, then any.
+ */
 function bestStandby(state: SimState, filesystem: SimFilesystem): SimMds | undefined {
   const standbys = state.fsMap.mdss.filter((mds) => mds.state === "standby");
   return (

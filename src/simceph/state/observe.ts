@@ -27,7 +27,9 @@ export interface Observation {
   readonly now: number;
 }
 
-/** Updates a cluster from its Pods: the mons in quorum, the active mgr, and the OSDs that are up. */
+/**
+ * Updates a cluster from its Pods: the mons in quorum, the active mgr, and the OSDs that are up.
+ */
 export function observe(state: SimState, from: Observation): void {
   const { view, namespace, version, now } = from;
   finishPools(state, now);
@@ -69,7 +71,10 @@ export function observe(state: SimState, from: Observation): void {
   }
 }
 
-/** Without a quorum the maps stay as they are. A daemon that ends meanwhile will start anew, even in the same Pod. */
+/**
+ * Without a quorum the maps stay as they are. A daemon that ends meanwhile will start anew, even in
+ * the same Pod.
+ */
 function noteEnded(state: SimState, pods: readonly DaemonPod[]): void {
   const running = new Set(pods.flatMap(({ uid, ready }) => (ready ? uid : [])));
   state.mgrs = state.mgrs.map((mgr) => (running.has(mgr.pod) ? mgr : { ...mgr, pod: "ended" }));
@@ -98,7 +103,10 @@ export function changeMonMap(state: SimState, now: number): void {
   state.electionEpoch += 2;
 }
 
-/** Whether a mon with its store on this node was removed from the monmap. Such a mon exits on every start. */
+/**
+ * Whether a mon with its store on this node was removed from the monmap. Such a mon exits on every
+ * start.
+ */
 export function wasRemoved(
   state: SimState,
   mon: { readonly id: string; readonly nodeName: string },
@@ -167,7 +175,8 @@ function observeMgrs(state: SimState, pods: readonly DaemonPod[], now: number): 
   const running = pods
     .filter((pod) => pod.ready && state.entities.has(`mgr.${pod.id}`))
     .map(({ id, uid, version }): SimMgr => ({ name: id, pod: uid, version }));
-  // an mgr in a new Pod was down in between, even if unobserved, and queues behind the other standbys
+  // an mgr in a new Pod was down in between, even if unobserved, and queues behind the other
+  // standbys
   const stayed = state.mgrs.flatMap(
     (mgr) => running.find(({ name, pod }) => name === mgr.name && pod === mgr.pod) ?? [],
   );
@@ -179,8 +188,8 @@ function observeMgrs(state: SimState, pods: readonly DaemonPod[], now: number): 
 }
 
 /**
- * Whether Ceph lets an OSD of this version start with this `require_osd_release`: never an older one, and a newer one by at most two
- * releases.
+ * Whether Ceph lets an OSD of this version start with this `require_osd_release`: never an older
+ * one, and a newer one by at most two releases.
  */
 function suitsRelease(version: string, required: string): boolean {
   const ahead = major(version) - (releaseMajor(required) ?? major(version));
@@ -259,7 +268,8 @@ const downOutMs = 600_000;
 const minInRatio = 0.75;
 
 /**
- * Marks OSDs out that have been down for long, so that their data is copied to others; unless `noout` is set or too many are already out.
+ * Marks OSDs out that have been down for long, so that their data is copied to others; unless
+ * `noout` is set or too many are already out.
  */
 function markOut(state: SimState, now: number): void {
   const osds = [...state.osds.values()];
@@ -286,7 +296,10 @@ const askedPlace = ({ location, nodeName }: DaemonPod): CrushPlace =>
         ["host", nodeName],
       ];
 
-/** The pool that the first active mgr creates for itself once an OSD is up; undefined if it is not due yet or already exists. */
+/**
+ * The pool that the first active mgr creates for itself once an OSD is up; undefined if it is not
+ * due yet or already exists.
+ */
 export function mgrPool(state: SimState, now: number): SimPool | undefined {
   const isDue = state.mgrs.length > 0 && [...state.osds.values()].some((osd) => osd.up && osd.in);
   if (!isDue || state.pools.some(({ pool_name }) => pool_name === ".mgr")) return undefined;

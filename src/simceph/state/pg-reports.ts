@@ -25,7 +25,10 @@ export function changeMgr(state: SimState, hasSuccessor: boolean, now: number): 
   advanceReports(state, now);
 }
 
-/** Call this before an OSD goes up or down. The mgr hears nothing at first, and then that the PGs are peering. */
+/**
+ * Call this before an OSD goes up or down. The mgr hears nothing at first, and then that the PGs
+ * are peering.
+ */
 export function delayReports(state: SimState, now: number): void {
   const { reportMs = 0 } = state.pace ?? {};
   if (reportMs === 0) return;

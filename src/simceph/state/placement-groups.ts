@@ -6,8 +6,8 @@ import type { SimOsd, SimPool, SimState } from "./sim-state.ts";
 const creatingMs = 800;
 
 /**
- * The true number of PGs by state. All PGs of a pool have the same state here, because each may have a copy in any failure domain: an OSD that
- * is in but down affects every PG.
+ * The true number of PGs by state. All PGs of a pool have the same state here, because each may
+ * have a copy in any failure domain: an OSD that is in but down affects every PG.
  */
 export function pgStates(state: SimState): PgCount[] {
   const counts = new Map<string, number>();
@@ -69,8 +69,8 @@ const osdsThatAre = ({ osds }: SimState, holds: (osd: SimOsd) => boolean) =>
   [...osds.values()].filter(holds);
 
 /**
- * Pools with PGs that could become unavailable without these OSDs, because the copies of a PG may be in exactly the affected failure
- * domains. An OSD that has missed writes has no copy.
+ * Pools with PGs that could become unavailable without these OSDs, because the copies of a PG may
+ * be in exactly the affected failure domains. An OSD that has missed writes has no copy.
  */
 export function poolsThatNeed(state: SimState, stopped: readonly number[]): readonly SimPool[] {
   if (!stopped.some((id) => state.osds.get(id)?.up)) return [];
@@ -82,7 +82,10 @@ export function poolsThatNeed(state: SimState, stopped: readonly number[]): read
 
 const lacksCopy = (osd: SimOsd) => !osd.up || osd.move?.type === "recovery";
 
-/** The OSDs with a complete copy of the weakest PG of a pool that this OSD serves. Those farthest from it stand for the others. */
+/**
+ * The OSDs with a complete copy of the weakest PG of a pool that this OSD serves. Those farthest
+ * from it stand for the others.
+ */
 export function peersOf(state: SimState, pool: SimPool, osd: SimOsd): number[] {
   const shared = ({ location }: SimOsd) =>
     location.filter(([, name]) => osd.location.some(([, own]) => own === name)).length;
@@ -102,7 +105,10 @@ export function finishPools(state: SimState, now: number): void {
   }
 }
 
-/** When the creation of a pool's PGs completes, in milliseconds since 1970; undefined if it is complete. */
+/**
+ * When the creation of a pool's PGs completes, in milliseconds since 1970; undefined if it is
+ * complete.
+ */
 export function poolMadeAt({ flags_names, create_time }: SimPool): number | undefined {
   return flags_names.includes("creating")
     ? Date.parse(create_time.replace("+0000", "Z")) + creatingMs
@@ -110,7 +116,8 @@ export function poolMadeAt({ flags_names, create_time }: SimPool): number | unde
 }
 
 function copiesLeft(state: SimState, pool: SimPool, lacks: (osd: SimOsd) => boolean): number {
-  // an OSD that is being filled has only some of its PGs: it adds no copy to all, but may take one from some
+  // an OSD that is being filled has only some of its PGs: it adds no copy to all, but may take one
+  // from some
   const holders = osdsThatAre(state, (osd) =>
     osd.move?.type === "fill" ? lacks(osd) : osd.in || osd.move?.type === "leave",
   );

@@ -8,7 +8,10 @@ export interface SimGateway {
   readonly zone: string;
 }
 
-/** The RGW that answers at a URL: through the name of its Service, or at an endpoint that its own cluster has committed for its zone. */
+/**
+ * The RGW that answers at a URL: through the name of its Service, or at an endpoint that its own
+ * cluster has committed for its zone.
+ */
 export function gatewayAt(
   url: string,
   states: readonly SimState[],

@@ -16,8 +16,8 @@ export interface SimClusters {
   /** The cluster with this fsid, or the newest one. Throws if there is no cluster. */
   formed(fsid?: string): SimState;
   /**
-   * The cluster that responds to an identity, updated from its Pods. Without an identity, the caller is the test itself, which gets the newest
-   * cluster of a namespace.
+   * The cluster that responds to an identity, updated from its Pods. Without an identity, the
+   * caller is the test itself, which gets the newest cluster of a namespace.
    *
    * @throws CephError
    */
@@ -30,7 +30,10 @@ export interface SimClusters {
   save(): ReadonlyMap<string, SimState>;
 }
 
-/** Creates clusters, which form when the operator or a test sends a command. `namespace` is the default for the test's own commands. */
+/**
+ * Creates clusters, which form when the operator or a test sends a command. `namespace` is the
+ * default for the test's own commands.
+ */
 export function createSimClusters(options: {
   readonly view: DaemonView;
   readonly clock: Clock;

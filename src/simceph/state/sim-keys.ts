@@ -19,7 +19,10 @@ export function acceptsKey({ entities, monCiphers }: SimState, user: string, key
   return isAllowed && (entity?.key === key || entity?.pendingKey === key);
 }
 
-/** As `acceptsKey`, for a client that connects. Ceph notices the first use of a pending key within 5 s; here it does at once. */
+/**
+ * As `acceptsKey`, for a client that connects. Ceph notices the first use of a pending key within
+ * 5 s; here it does at once.
+ */
 export function logIn(state: SimState, user: string, key: string): boolean {
   if (!acceptsKey(state, user, key)) return false;
   const entity = state.entities.get(user);
@@ -27,7 +30,10 @@ export function logIn(state: SimState, user: string, key: string): boolean {
   return true;
 }
 
-/** Gives key types to the monmap of an updated cluster, which goes on with aes, and lets the old keys for tickets expire. */
+/**
+ * Gives key types to the monmap of an updated cluster, which goes on with aes, and lets the old
+ * keys for tickets expire.
+ */
 export function observeCiphers(state: SimState, now: number): void {
   if (state.aesTicketsUntil !== undefined && state.aesTicketsUntil <= now)
     delete state.aesTicketsUntil;

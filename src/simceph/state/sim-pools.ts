@@ -37,7 +37,10 @@ interface RulePart {
   readonly copiesEach: number;
 }
 
-/** The number of copies of each PG in a pool, if CRUSH may choose these OSDs and some of them have lost their data. */
+/**
+ * The number of copies of each PG in a pool, if CRUSH may choose these OSDs and some of them have
+ * lost their data.
+ */
 export function copiesOf(
   state: SimState,
   pool: SimPool,

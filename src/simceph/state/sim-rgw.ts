@@ -1,6 +1,8 @@
 import type { RgwPeriod, RgwRealm, RgwZone, RgwZoneGroup } from "../../ceph/commands/rgw.ts";
 
-/** The contents of the pool `.rgw.root`, each by name. A changed entry is replaced, not modified. */
+/**
+ * The contents of the pool `.rgw.root`, each by name. A changed entry is replaced, not modified.
+ */
 export interface SimRgw {
   readonly realms: Map<string, RgwRealm>;
   /** The current period of each realm, by the realm's name. */
@@ -25,7 +27,10 @@ export function rgwOf(state: { rgw?: SimRgw | undefined }): SimRgw {
   return state.rgw;
 }
 
-/** The pool and RADOS namespace of a new zone's fields, after `<zone>.rgw.`, with the first major version of Ceph that has each. */
+/**
+ * The pool and RADOS namespace of a new zone's fields, after `<zone>.rgw.`, with the first major
+ * version of Ceph that has each.
+ */
 const places: readonly (readonly [field: string, place: string, since?: number])[] = [
   ["control_pool", "control"],
   ["gc_pool", "log:gc"],

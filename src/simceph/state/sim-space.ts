@@ -15,7 +15,10 @@ function osdsAt(state: SimState, level: Level): SimOsd[] {
   );
 }
 
-/** The pools as Ceph's maps show them: each has the level of its fullest OSD as a flag, and is also `full` at its quota. */
+/**
+ * The pools as Ceph's maps show them: each has the level of its fullest OSD as a flag, and is also
+ * `full` at its quota.
+ */
 export function flaggedPools(state: SimState): SimPool[] {
   const osds = levels
     .map((level) => ({ level, at: osdsAt(state, level) }))

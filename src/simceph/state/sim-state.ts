@@ -29,7 +29,10 @@ export interface SimState {
   /** The lowest major version that a mon must have to join: all mons in quorum once had it. */
   minMonRelease: number;
   readonly monCiphers: Map<string, string>;
-  /** When the last key of the type aes for tickets expires, in milliseconds since 1970; absent once it has. */
+  /**
+   * When the last key of the type aes for tickets expires, in milliseconds since 1970; absent once
+   * it has.
+   */
   aesTicketsUntil?: number;
   /** 1 if absent. */
   electionStrategy?: number;
@@ -42,14 +45,19 @@ export interface SimState {
   /** The active mgr, followed by the standbys. */
   mgrs: SimMgr[];
   mgrActiveSince: number;
-  /** The PGs in the last report of a former mgr, until the first report of the next; without `until` while no mgr is active. */
+  /**
+   * The PGs in the last report of a former mgr, until the first report of the next; without `until`
+   * while no mgr is active.
+   */
   lastMgrReport?: { readonly pgs: readonly PgCount[]; readonly until?: number };
   /** What the mgr believes of the PGs instead of the truth, in this order. */
   lateReports?: readonly { readonly pgs: readonly PgCount[]; readonly until: number }[];
   /** Absent: the cluster has no data, and nothing takes time. */
   pace?: CephPace;
   readonly mgrModules: Set<string>;
-  /** Modules that are missing in the mgrs' image (empty reason) or cannot run, each with the reason. */
+  /**
+   * Modules that are missing in the mgrs' image (empty reason) or cannot run, each with the reason.
+   */
   readonly brokenModules: Map<string, string>;
   /** Undefined while it is off. */
   dashboard: SimDashboard | undefined;
@@ -74,12 +82,18 @@ export interface SimState {
   readonly crushRules: CrushRule[];
   /** Erasure code profiles by name. */
   readonly erasureCodeProfiles: Map<string, Readonly<Record<string, string>>>;
-  /** By pool id: the omap keys of each object by name, prefixed with its RADOS namespace and a slash. */
+  /**
+   * By pool id: the omap keys of each object by name, prefixed with its RADOS namespace and a
+   * slash.
+   */
   readonly objects: Map<number, Map<string, readonly string[]>>;
   /** By pool id: the bytes that count against its quota; absent until a test stores some. */
   storedBytes?: ReadonlyMap<number, number>;
   readonly fsMap: SimFsMap;
-  /** Users, buckets and accounts of object stores, by realm; missing until `realmData` is first called. */
+  /**
+   * Users, buckets and accounts of object stores, by realm; missing until `realmData` is first
+   * called.
+   */
   realmData?: Map<string, SimRealmData>;
   /** Realms, zonegroups and zones; missing until `rgwOf` is first called. */
   rgw?: SimRgw | undefined;
@@ -94,7 +108,9 @@ export interface SimState {
   blocklist?: Map<string, SimBlock>;
   /** What scrubs have found, by PG; absent until a test damages one. */
   damagedPgs?: ReadonlyMap<string, readonly InconsistentObject[]>;
-  /** The share of their disks that the mons have left, in percent; absent until a test fills them. */
+  /**
+   * The share of their disks that the mons have left, in percent; absent until a test fills them.
+   */
   monFreePercent?: number;
   /** Health checks that a test has set. */
   readonly extraChecks: Map<string, SimHealthCheck>;
@@ -149,7 +165,9 @@ export interface CephPace {
   readonly mapMs?: number;
 }
 
-/** Data on its way: the writes that an OSD has missed, its share of all data, or its data to others. */
+/**
+ * Data on its way: the writes that an OSD has missed, its share of all data, or its data to others.
+ */
 export interface DataMove {
   readonly type: "recovery" | "fill" | "leave";
   /** Absent once it is under way. */
@@ -212,7 +230,10 @@ export interface SimOsd {
   downStamp: number;
   /** Ceph marked it out automatically, and marks it in when it comes up. */
   autoOut: boolean;
-  /** Places in CRUSH, highest first: `["root", "default"], ["host", "node1"]`; empty if it was never up. */
+  /**
+   * Places in CRUSH, highest first: `["root", "default"], ["host", "node1"]`; empty if it was never
+   * up.
+   */
   location: [type: string, name: string][];
   deviceClass: string;
   /** UID of the Pod that last ran it; empty if it was never up. */

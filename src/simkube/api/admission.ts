@@ -16,12 +16,16 @@ export interface AdmissionContext {
   readonly freeClusterIp: (family: IpFamily) => string;
   /** Whether another Service uses it. */
   readonly isTaken: (clusterIp: string) => boolean;
-  /** Whether an object exists, for a resource such as `v1/serviceaccounts`; always true if the store invents missing objects. */
+  /**
+   * Whether an object exists, for a resource such as `v1/serviceaccounts`; always true if the store
+   * invents missing objects.
+   */
   readonly isThere: (resource: string, key: ObjectKey) => boolean;
 }
 
 /**
- * Defaults and validates an object before it is stored, like the API server. The object must have been read as its kind (`readObject`).
+ * Defaults and validates an object before it is stored, like the API server. The object must have
+ * been read as its kind (`readObject`).
  *
  * @throws KubeError `invalid`, `forbidden`
  */
@@ -41,12 +45,15 @@ export function admit(
   return draft;
 }
 
-/** Validates the status of an object with its schema; the status subresource changes nothing else. */
+/**
+ * Validates the status of an object with its schema; the status subresource changes nothing else.
+ */
 export function admitStatus(resource: SimResource, next: SimObject): SimObject {
   if (resource.schema === undefined) return next;
   const schema = resource.schema.properties?.["status"];
   if (schema === undefined || next["status"] === undefined) return bySchema(resource, next);
-  // like the real server, it validates only the status; the other parts stay shared with the stored object
+  // like the real server, it validates only the status; the other parts stay shared with the stored
+  // object
   const { apiVersion, kind, metadata, status } = next;
   const onlyStatus = { ...resource, schema: { type: "object", properties: { status: schema } } };
   return {
@@ -200,7 +207,8 @@ function checkDefinition(resource: SimResource, draft: Draft): void {
 const ownPriorityClasses: readonly string[] = ["system-cluster-critical", "system-node-critical"];
 
 /**
- * Rejects a Pod whose service account or priority class does not exist. A Pod without a service account uses its namespace's `default`.
+ * Rejects a Pod whose service account or priority class does not exist. A Pod without a service
+ * account uses its namespace's `default`.
  *
  * @throws KubeError `forbidden`
  */

@@ -3,8 +3,8 @@ import type { Selector } from "./selectors.ts";
 import type { SimObject } from "./sim-object.ts";
 
 /**
- * A change as seen by a client with a selector: an object that starts or stops matching appears as added or deleted. Undefined if the
- * client does not see the change.
+ * A change as seen by a client with a selector: an object that starts or stops matching appears as
+ * added or deleted. Undefined if the client does not see the change.
  */
 export function asSelected(
   selects: Selector,

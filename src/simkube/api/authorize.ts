@@ -29,14 +29,15 @@ export function accountUser({ namespace = "", name }: ObjectKey): string {
 }
 
 /**
- * Checks a request of `user` against the Roles and ClusterRoles in the store and their bindings. Supports only users and service accounts
- * as subjects, no groups, and no aggregated ClusterRoles.
+ * Checks a request of `user` against the Roles and ClusterRoles in the store and their bindings.
+ * Supports only users and service accounts as subjects, no groups, and no aggregated ClusterRoles.
  *
  * @throws KubeError `forbidden`, with the message of a real API server
  */
 export function authorize(store: KubeStore, user: string, request: AccessRequest): void {
   const { verb, kind, subresource, name } = request;
-  // a namespace counts as an object in itself: a Role there can allow to read it, and the message names it as the place
+  // a namespace counts as an object in itself: a Role there can allow to read it, and the message
+  // names it as the place
   const namespace =
     kind.plural === "namespaces" && groupOf(kind) === "" && verb !== "create"
       ? name

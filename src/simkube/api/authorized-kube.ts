@@ -3,7 +3,10 @@ import type { Kind, KubeObject } from "../../kube/object.ts";
 import { type AccessRequest, authorize } from "./authorize.ts";
 import type { FakeKube } from "./fake-kube.ts";
 
-/** Wraps `kube` for a user: rejects requests that the Roles and ClusterRoles in its store do not allow. See `authorize`. */
+/**
+ * Wraps `kube` for a user: rejects requests that the Roles and ClusterRoles in its store do not
+ * allow. See `authorize`.
+ */
 export function authorizedKube(kube: FakeKube, user: string): FakeKube {
   const { store } = kube;
   const check = (
@@ -62,7 +65,10 @@ export function authorizedKube(kube: FakeKube, user: string): FakeKube {
   };
 }
 
-/** A selector for one name makes a request one for that object, which a rule with `resourceNames` allows. */
+/**
+ * A selector for one name makes a request one for that object, which a rule with `resourceNames`
+ * allows.
+ */
 function selected({
   namespace,
   fields,

@@ -8,7 +8,10 @@ import { type SimObject, timestamp } from "./sim-object.ts";
 import { idOf, type StoreCore } from "./store-core.ts";
 import { commitObject, removeObject } from "./store-writes.ts";
 
-/** Implements deletion for `KubeStore`: deletes an object or marks it for deletion. @throws KubeError `conflict` */
+/**
+ * Implements deletion for `KubeStore`: deletes an object or marks it for deletion. @throws
+ * KubeError `conflict`
+ */
 export function deleteObject(
   core: StoreCore,
   resource: SimResource,

@@ -24,7 +24,10 @@ export function isDoomed({ metadata }: SimObject): boolean {
   return metadata.deletionTimestamp !== undefined;
 }
 
-/** Whether something delays the deletion of an object: a finalizer, a Namespace's content, or a Pod's grace period. */
+/**
+ * Whether something delays the deletion of an object: a finalizer, a Namespace's content, or a
+ * Pod's grace period.
+ */
 export function isHeld(resource: SimResource, object: SimObject): boolean {
   if ((object.metadata.finalizers ?? []).length > 0) return true;
   if (resource.kind === "Namespace")

@@ -6,8 +6,8 @@ import { immutable } from "./rules/cause.ts";
 import type { SimObject } from "./sim-object.ts";
 
 /**
- * The result of writing `next` to the main resource or to the status subresource: fields that only the other one or the server may change
- * stay unchanged.
+ * The result of writing `next` to the main resource or to the status subresource: fields that only
+ * the other one or the server may change stay unchanged.
  *
  * @throws KubeError `conflict` if `next` has another version, `invalid` if it is not valid
  */

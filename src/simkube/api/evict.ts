@@ -14,11 +14,13 @@ const budgetKind = {
 } as const;
 
 /**
- * The eviction subresource: deletes a Pod like a drain, unless its disruption budget is exhausted. A Pod that has not started, has ended or
- * is being deleted needs no budget. Neither does an unready one, if its budget has `AlwaysAllow` or is fulfilled without it. An eviction
- * reduces the budget immediately.
+ * The eviction subresource: deletes a Pod like a drain, unless its disruption budget is exhausted.
+ * A Pod that has not started, has ended or is being deleted needs no budget. Neither does an
+ * unready one, if its budget has `AlwaysAllow` or is fulfilled without it. An eviction reduces the
+ * budget immediately.
  *
- * @throws KubeError `tooManyRequests` if the budget is exhausted, `serverError` if several budgets select the Pod, which is not supported
+ * @throws KubeError `tooManyRequests` if the budget is exhausted, `serverError` if several budgets
+ *   select the Pod, which is not supported
  */
 export function evictPod(
   store: KubeStore,
@@ -56,7 +58,10 @@ export function needsBudget(pod: SimObject): boolean {
   return phase === "Running" && pod.metadata.deletionTimestamp === undefined;
 }
 
-/** How many healthy Pods this budget currently allows to evict; 0 if the disruption controller has not processed its last change yet. */
+/**
+ * How many healthy Pods this budget currently allows to evict; 0 if the disruption controller has
+ * not processed its last change yet.
+ */
 export function allowedBy(budget: SimObject): number {
   const status = fieldsOf(budget["status"]);
   if (Number(status["observedGeneration"] ?? 0) < (budget.metadata.generation ?? 1)) return 0;

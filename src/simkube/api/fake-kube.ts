@@ -22,7 +22,10 @@ export interface FakeKube extends Kube, FakeWrites {
 export interface FakeKubeOptions extends KubeStoreOptions {
   /** A shared store; a separate one if absent. */
   readonly store?: KubeStore;
-  /** Returns frozen stored objects instead of copies. This is faster, and any attempt to change them throws. */
+  /**
+   * Returns frozen stored objects instead of copies. This is faster, and any attempt to change them
+   * throws.
+   */
   readonly share?: boolean;
   /** The field manager of all writes except applies; `unknown` if absent. */
   readonly fieldManager?: string;
@@ -73,7 +76,10 @@ function select(store: KubeStore, kind: Kind, selection: ListSelection = {}): re
     .filter((object) => isSelected(object, selection));
 }
 
-/** Yields changes of a kind until the signal aborts or the epoch changes. Calling `endings` makes watches check the epoch. */
+/**
+ * Yields changes of a kind until the signal aborts or the epoch changes. Calling `endings` makes
+ * watches check the epoch.
+ */
 async function* follow<T extends KubeObject>(
   store: KubeStore,
   kind: Kind<T>,
@@ -90,7 +96,8 @@ async function* follow<T extends KubeObject>(
   checkFields(kind, selection.fields);
   const selects = (object: SimObject) => isSelected(object, selection);
   let from = Number(resourceVersion);
-  // one listener for the whole watch: adding one to a signal is slow, and the watch waits after every change of any object
+  // one listener for the whole watch: adding one to a signal is slow, and the watch waits after
+  // every change of any object
   let wake = (): void => {};
   const onAbort = () => wake();
   signal?.addEventListener("abort", onAbort, { once: true });
@@ -111,7 +118,10 @@ async function* follow<T extends KubeObject>(
   }
 }
 
-/** Calls `act` at the next change of any object, or when all watches are ended. Returns a function that calls it earlier. */
+/**
+ * Calls `act` at the next change of any object, or when all watches are ended. Returns a function
+ * that calls it earlier.
+ */
 function atNextChange(store: KubeStore, endings: Set<() => void>, act: () => void): () => void {
   const wake = () => {
     unsubscribe();

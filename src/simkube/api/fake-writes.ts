@@ -22,7 +22,10 @@ export interface FakeWrite {
   readonly subresource?: "status";
 }
 
-/** How a test interferes with a request: it fails before the write, or the response is lost after it. */
+/**
+ * How a test interferes with a request: it fails before the write, or the response is lost after
+ * it.
+ */
 export type Interception = KubeError | "loseReply" | undefined;
 
 /** The write methods of a `Kube`. */

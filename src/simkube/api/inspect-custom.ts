@@ -17,7 +17,10 @@ export interface Inspection {
   readonly refused: readonly { readonly field: string; readonly message: string }[];
 }
 
-/** All that the API server objects to in a new custom object of any shape, except for CEL rules. A request stops at the first kind of fault. */
+/**
+ * All that the API server objects to in a new custom object of any shape, except for CEL rules. A
+ * request stops at the first kind of fault.
+ */
 export function inspectCustom(
   resource: SimResource,
   object: Readonly<Record<string, unknown>>,

@@ -2,7 +2,8 @@ import { applyPatch, type Operation } from "rfc6902";
 import { KubeError } from "../../kube/kube-error.ts";
 
 /**
- * Applies the operations of a JSON patch (RFC 6902) in order, without changing `target`. A patch cannot replace or remove the whole object.
+ * Applies the operations of a JSON patch (RFC 6902) in order, without changing `target`. A patch
+ * cannot replace or remove the whole object.
  *
  * @throws KubeError `invalid` if an operation is not possible or a test fails
  * @example jsonPatch({ a: [1] }, [{ op: "add", path: "/a/-", value: 2 }]) // { a: [1, 2] }

@@ -11,7 +11,10 @@ export interface KubeStoreOptions {
   readonly uid?: () => string;
   /** Creates the five-character suffix of a generated name; derived from a UID if absent. */
   readonly suffix?: () => string;
-  /** Like the API server, accepts only known kinds and existing namespaces. False if absent: the store creates both on first use. */
+  /**
+   * Like the API server, accepts only known kinds and existing namespaces. False if absent: the
+   * store creates both on first use.
+   */
   readonly strict?: boolean;
   /** The number of past changes that are available for watches, per kind; 10,000 if absent. */
   readonly keepChanges?: number;
@@ -29,7 +32,9 @@ export interface KubeStoreState {
   readonly objects: ReadonlyMap<string, ReadonlyMap<string, Stored>>;
 }
 
-/** A mutating admission webhook: returns the changed object. Fields that it adds have no manager. */
+/**
+ * A mutating admission webhook: returns the changed object. Fields that it adds have no manager.
+ */
 export type Webhook = (resource: SimResource, object: SimObject) => SimObject;
 
 export interface Writing {
@@ -44,7 +49,10 @@ export interface Writing {
 export interface Applying extends Writing {
   readonly subresource?: "status";
   readonly fieldManager: string;
-  /** Takes over fields that other managers applied with different values; without it, those are conflicts. */
+  /**
+   * Takes over fields that other managers applied with different values; without it, those are
+   * conflicts.
+   */
   readonly force: boolean;
 }
 
@@ -57,10 +65,12 @@ export interface Deleting {
 }
 
 /**
- * An in-memory store like the API server's: versions and conflicts, generations, status subresource, field managers and server-side apply,
- * finalizers, graceful deletion of Pods, preconditions, garbage collection of dependents, and changes for watches. Every method is
- * synchronous, throws `KubeError`, and returns the stored object itself, which must not be changed. Validation and defaults of built-in
- * kinds are limited to `admit`. CEL rules are not evaluated. Field managers of updates are tracked only for kinds with several writers.
+ * An in-memory store like the API server's: versions and conflicts, generations, status
+ * subresource, field managers and server-side apply, finalizers, graceful deletion of Pods,
+ * preconditions, garbage collection of dependents, and changes for watches. Every method is
+ * synchronous, throws `KubeError`, and returns the stored object itself, which must not be changed.
+ * Validation and defaults of built-in kinds are limited to `admit`. CEL rules are not evaluated.
+ * Field managers of updates are tracked only for kinds with several writers.
  */
 export interface KubeStore {
   /**
@@ -85,7 +95,10 @@ export interface KubeStore {
     change: (current: SimObject) => SimObject,
     options?: Writing,
   ): SimObject;
-  /** Deletes an object and returns its last state; undefined if it did not exist. A finalizer or grace period may delay the deletion. */
+  /**
+   * Deletes an object and returns its last state; undefined if it did not exist. A finalizer or
+   * grace period may delay the deletion.
+   */
   delete(resource: SimResource, key: ObjectKey, options?: Deleting): SimObject | undefined;
   /** Deletes objects without remaining owners; returns whether it deleted any. */
   collectGarbage(): boolean;

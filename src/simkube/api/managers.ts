@@ -15,7 +15,10 @@ export interface Manager {
   readonly time: string;
 }
 
-/** Kinds with frequent updates by a single writer: their field managers are tracked only for applies. */
+/**
+ * Kinds with frequent updates by a single writer: their field managers are tracked only for
+ * applies.
+ */
 const unfollowed: ReadonlySet<string> = new Set(["Event", "Lease", "Node", "Pod", "ReplicaSet"]);
 
 /** Fields that the server manages. */
@@ -41,7 +44,10 @@ const notManaged: Readonly<FieldSet> = {
     },
   },
 };
-/** Fields of Services that the server sets after it has recorded the field managers, unless the creator did: by the field that decides. */
+/**
+ * Fields of Services that the server sets after it has recorded the field managers, unless the
+ * creator did: by the field that decides.
+ */
 const allocated: Readonly<Record<string, FieldSet>> = {
   clusterIP: { "f:clusterIP": {}, "f:clusterIPs": {} },
   ipFamilies: { "f:ipFamilies": {} },
@@ -84,8 +90,9 @@ export function managersOfNew(
 }
 
 /**
- * The managed fields with which an apply begins. An object without any is not tracked, such as one that is older than Kubernetes 1.18: its
- * first apply gives all present fields to the manager `before-first-apply`.
+ * The managed fields with which an apply begins. An object without any is not tracked, such as one
+ * that is older than Kubernetes 1.18: its first apply gives all present fields to the manager
+ * `before-first-apply`.
  */
 export function managersBeforeApply(
   resource: SimResource,
@@ -106,7 +113,10 @@ function isFollowed({ kind }: SimResource): boolean {
   return !unfollowed.has(kind);
 }
 
-/** The same after an update or a patch. Changed fields belong only to the manager that changed them. It starts no tracking. */
+/**
+ * The same after an update or a patch. Changed fields belong only to the manager that changed them.
+ * It starts no tracking.
+ */
 export function managersAfterUpdate(
   resource: SimResource,
   before: SimObject,
@@ -131,7 +141,10 @@ export function managersAfterUpdate(
   return fields === undefined ? others : [...others, entryOf(resource, "Update", fields, by)];
 }
 
-/** The same after an apply of `fields`. With force, other managers lose the fields whose values change. */
+/**
+ * The same after an apply of `fields`. With force, other managers lose the fields whose values
+ * change.
+ */
 export function managersAfterApply(
   resource: SimResource,
   {

@@ -1,8 +1,8 @@
 import type { ObjectMeta } from "../../kube/object.ts";
 
 /**
- * Indexes objects by owner, and marks owners that the garbage collection has to check. Each object is identified by an entry, which is any
- * string.
+ * Indexes objects by owner, and marks owners that the garbage collection has to check. Each object
+ * is identified by an entry, which is any string.
  */
 export interface OwnerIndex {
   /** An object with this UID exists. */
@@ -10,7 +10,10 @@ export interface OwnerIndex {
   isAlive(uid: string): boolean;
   /** The entry's owners changed from those of `before` to those of `now`. */
   link(entry: string, now: ObjectMeta, before: ObjectMeta | undefined): void;
-  /** The object was deleted. Its dependents may have to be deleted, and an owner that waits for it may continue. */
+  /**
+   * The object was deleted. Its dependents may have to be deleted, and an owner that waits for it
+   * may continue.
+   */
   died(entry: string, last: ObjectMeta): void;
   /** The owner's dependents have to be checked. */
   mark(uid: string): void;

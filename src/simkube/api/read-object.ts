@@ -9,10 +9,11 @@ import { problemsOf, prune, withoutNulls, withSchemaDefaults } from "./structura
 export type CameBy = "body" | "patch" | "apply";
 
 /**
- * Reads an object as its kind, without unknown fields and nulls. `known` is the object on which it is based.
+ * Reads an object as its kind, without unknown fields and nulls. `known` is the object on which it
+ * is based.
  *
- * @throws KubeError `invalid` or `serverError` if a value has the wrong type, or if an applied object has unknown fields or duplicate
- * elements
+ * @throws KubeError `invalid` or `serverError` if a value has the wrong type, or if an applied
+ *   object has unknown fields or duplicate elements
  */
 export function readObject(
   resource: SimResource,

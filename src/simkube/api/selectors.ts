@@ -38,7 +38,10 @@ function splitOutsideParentheses(text: string): string[] {
   return text.split(/,(?![^(]*\))/);
 }
 
-/** Matches a LabelSelector from an object's spec. An absent one selects nothing, an empty one everything. */
+/**
+ * Matches a LabelSelector from an object's spec. An absent one selects nothing, an empty one
+ * everything.
+ */
 export function specSelector(spec: unknown): Selector {
   if (spec === undefined) return () => false;
   const { matchLabels, matchExpressions } = fieldsOf(spec);
@@ -67,7 +70,10 @@ function expression(given: unknown): (labels: Labels) => boolean {
   }
 }
 
-/** `metadata.name=a,spec.nodeName!=b`: any field with a plain value, or only those that the API server knows of `kind`. @throws KubeError `invalid` */
+/**
+ * `metadata.name=a,spec.nodeName!=b`: any field with a plain value, or only those that the API
+ * server knows of `kind`. @throws KubeError `invalid`
+ */
 export function fieldSelector(text: string | undefined, kind?: Kind): Selector {
   if (text === undefined || text.trim() === "") return everything;
   const requirements = text.split(/(?<=(?<!\\)(?:\\\\)*),/).map((part) => {
@@ -100,7 +106,10 @@ const selectable: Readonly<Record<string, RegExp>> = {
   Node: /^spec\.unschedulable$/,
 };
 
-/** @throws KubeError `invalid` for a field by which the API server cannot select objects of this kind */
+/**
+ * @throws KubeError `invalid` for a field by which the API server cannot select objects of this
+ *   kind
+ */
 export function checkFields({ kind, apiVersion }: Kind, fields: object = {}): void {
   const unknown = Object.keys(fields).find(
     (path) => !/^metadata\.(name|namespace)$/.test(path) && selectable[kind]?.test(path) !== true,

@@ -6,7 +6,10 @@ import { fieldsOf } from "./sim-object.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
 
-/** The result of applying `said` to a value: objects and keyed lists are merged, everything else is replaced. */
+/**
+ * The result of applying `said` to a value: objects and keyed lists are merged, everything else is
+ * replaced.
+ */
 export function mergeApplied(given: Shape, current: unknown, said: unknown): unknown {
   const shape = resolved(given);
   if (partsOf(shape, said) === undefined || partsOf(shape, current) === undefined) return said;
@@ -38,8 +41,8 @@ function mergeLists(
 }
 
 /**
- * The value without the fields that no manager owns any more; undefined if nothing is left. `kept` are the fields that another manager
- * still owns.
+ * The value without the fields that no manager owns any more; undefined if nothing is left. `kept`
+ * are the fields that another manager still owns.
  */
 export function withoutLost(
   given: Shape,

@@ -15,7 +15,10 @@ export function wireCopy<T>(value: T): T {
   return copyOf(value) as T;
 }
 
-/** Like `JSON.parse` after `JSON.stringify`, but it shares strings: the scripts in Pods are long, and comparing shared strings costs nothing. */
+/**
+ * Like `JSON.parse` after `JSON.stringify`, but it shares strings: the scripts in Pods are long,
+ * and comparing shared strings costs nothing.
+ */
 function copyOf(value: unknown): unknown {
   if (
     typeof value === "string" ||

@@ -6,8 +6,8 @@ import type { SimObject } from "./sim-object.ts";
 import { idOf, resourceId } from "./store-core.ts";
 
 /**
- * The state of a store with these objects exactly as an API server returned them, including UIDs, versions and field managers. The
- * definitions describe their custom resources.
+ * The state of a store with these objects exactly as an API server returned them, including UIDs,
+ * versions and field managers. The definitions describe their custom resources.
  *
  * @example const store = createKubeStore({ from: stateWith([crd], [[Widget, await kube.list(Widget)]]) });
  */

@@ -209,7 +209,10 @@ export function saveCore(core: StoreCore): KubeStoreState {
   };
 }
 
-/** Returns consecutive addresses of a family's Service network, except those that a client chose explicitly. */
+/**
+ * Returns consecutive addresses of a family's Service network, except those that a client chose
+ * explicitly.
+ */
 export function clusterIps(isTaken: (ip: string) => boolean): (family: IpFamily) => string {
   const last = { IPv4: 0, IPv6: 0 };
   return (family) => {

@@ -120,8 +120,8 @@ export function removeObject(
 }
 
 /**
- * Stores the new state of an object, with a new version if it changed. Removes the object if it is being deleted and nothing delays that
- * any more.
+ * Stores the new state of an object, with a new version if it changed. Removes the object if it is
+ * being deleted and nothing delays that any more.
  */
 export function commitObject(
   core: StoreCore,

@@ -25,8 +25,8 @@ function listKeyOf(list: string, item: Fields): string | undefined {
 }
 
 /**
- * A strategic merge patch, which `kubectl apply` and `kubectl edit` send for built-in kinds. Works like RFC 7386, but merges lists with a
- * merge key, and directives can remove elements.
+ * A strategic merge patch, which `kubectl apply` and `kubectl edit` send for built-in kinds. Works
+ * like RFC 7386, but merges lists with a merge key, and directives can remove elements.
  */
 export function strategicMerge(target: unknown, patch: unknown): unknown {
   if (!isFields(patch)) return patch;

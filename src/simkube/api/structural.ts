@@ -39,7 +39,10 @@ export interface SchemaProblem {
 const isFields = (value: unknown): value is Fields =>
   typeof value === "object" && value !== null && !Array.isArray(value);
 
-/** The value without fields that are not in the schema; calls `unknown` for each of them. Keeps the metadata of the root. */
+/**
+ * The value without fields that are not in the schema; calls `unknown` for each of them. Keeps the
+ * metadata of the root.
+ */
 export function prune(
   schema: Structural,
   value: unknown,
@@ -71,7 +74,9 @@ export function prune(
   return out;
 }
 
-/** The value without nulls that the schema does not allow and has no default for, except in lists. */
+/**
+ * The value without nulls that the schema does not allow and has no default for, except in lists.
+ */
 export function withoutNulls(schema: Structural | undefined, value: unknown): unknown {
   if (Array.isArray(value)) return value.map((item) => withoutNulls(schema?.items, item));
   if (!isFields(value)) return value;
@@ -114,7 +119,10 @@ export function withSchemaDefaults(schema: Structural, value: unknown): unknown 
   return out;
 }
 
-/** All violations of the schema by a value. CEL rules are not evaluated, and of the formats only `hostname`. */
+/**
+ * All violations of the schema by a value. CEL rules are not evaluated, and of the formats only
+ * `hostname`.
+ */
 export function problemsOf(schema: Structural, value: unknown, path = ""): SchemaProblem[] {
   const problems: SchemaProblem[] = [];
   const say = (message: string, reason: SchemaProblem["reason"] = "FieldValueInvalid") =>
@@ -205,7 +213,10 @@ export function problemsOf(schema: Structural, value: unknown, path = ""): Schem
 
 const join = (path: string, name: string) => (path === "" ? name : `${path}.${name}`);
 
-/** Narrower than the RFCs: a single label may have a dash only after its first character, and the last of several has only letters. */
+/**
+ * Narrower than the RFCs: a single label may have a dash only after its first character, and the
+ * last of several has only letters.
+ */
 function isHostname(text: string): boolean {
   const labels = text.split(".");
   if (Buffer.byteLength(text) > 255 || labels.some((label) => Buffer.byteLength(label) > 63))

@@ -4,7 +4,9 @@ import { conflict, refusedAs } from "./refused.ts";
 import type { SimResource } from "./resources.ts";
 import type { SimObject } from "./sim-object.ts";
 
-/** Built-in kinds whose updates require the current version, as do those of all custom resources. */
+/**
+ * Built-in kinds whose updates require the current version, as do those of all custom resources.
+ */
 const conditional: ReadonlySet<string> = new Set([
   "CustomResourceDefinition",
   "Lease",
@@ -39,7 +41,10 @@ export function isMadeByUpdate(
   return true;
 }
 
-/** @throws KubeError `conflict` if the update is for a different object of that name, `invalid` if it lacks a required version */
+/**
+ * @throws KubeError `conflict` if the update is for a different object of that name, `invalid` if
+ *   it lacks a required version
+ */
 export function checkUpdate(
   resource: SimResource,
   current: SimObject,
@@ -63,7 +68,10 @@ export function checkUpdate(
     ]);
 }
 
-/** @throws KubeError `invalid` if the field manager is missing, or the object sets fields that only the server may set */
+/**
+ * @throws KubeError `invalid` if the field manager is missing, or the object sets fields that only
+ *   the server may set
+ */
 export function checkApply({ metadata }: SimObject, fieldManager: string): void {
   if (fieldManager === "")
     throw new KubeError(

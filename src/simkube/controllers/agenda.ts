@@ -12,7 +12,10 @@ export interface Agenda {
   stop(): void;
 }
 
-/** Creates an empty agenda. Runs all pending work `reactMs` milliseconds after the first item was added, and then calls `onDone`. */
+/**
+ * Creates an empty agenda. Runs all pending work `reactMs` milliseconds after the first item was
+ * added, and then calls `onDone`.
+ */
 export function createAgenda(options: {
   readonly store: TypedStore;
   readonly clock: Clock;

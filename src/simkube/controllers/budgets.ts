@@ -11,8 +11,9 @@ import { isPodReady } from "./replicas.ts";
 import { ReplicaSet, type TypedStore } from "./sim-kinds.ts";
 
 /**
- * The disruption controller: computes how many of the selected Pods may be evicted now. The expected number of Pods is the replicas of
- * their Deployments. An evicted Pod that still exists does not count as healthy.
+ * The disruption controller: computes how many of the selected Pods may be evicted now. The
+ * expected number of Pods is the replicas of their Deployments. An evicted Pod that still exists
+ * does not count as healthy.
  */
 export function reconcileBudget(
   store: TypedStore,
@@ -45,7 +46,9 @@ export function reconcileBudget(
   });
 }
 
-/** The total replicas of the Deployments of these Pods; a Pod without a Deployment counts as one. */
+/**
+ * The total replicas of the Deployments of these Pods; a Pod without a Deployment counts as one.
+ */
 function expectedOf(store: TypedStore, pods: readonly Pod[]): number {
   const asked = new Map<string, number>();
   for (const pod of pods) {

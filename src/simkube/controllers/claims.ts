@@ -30,8 +30,9 @@ export function missingClaim(store: TypedStore, pod: Pod): string | undefined {
 }
 
 /**
- * Gives a new claim the volume that it names or one of its own, unless it asks for a storage class named `missing`, enlarges it on request, and lets a claim go
- * that is being deleted and that no scheduled Pod uses.
+ * Gives a new claim the volume that it names or one of its own, unless it asks for a storage class
+ * named `missing`, enlarges it on request, and lets a claim go that is being deleted and that no
+ * scheduled Pod uses.
  */
 export function keepClaim(
   { store }: { readonly store: TypedStore },

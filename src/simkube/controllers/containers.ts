@@ -27,7 +27,10 @@ export interface ContainerParts {
   readonly lives: PodLives;
 }
 
-/** Whether the Secrets and ConfigMaps that the Pod uses exist. If not, the kubelet reports it and retries later. */
+/**
+ * Whether the Secrets and ConfigMaps that the Pod uses exist. If not, the kubelet reports it and
+ * retries later.
+ */
 function isComplete(parts: ContainerParts, pod: Pod, life: Life): boolean {
   const { store, lives } = parts;
   const noMount = life.isMounted ? undefined : missingMount(store, pod);
@@ -157,8 +160,9 @@ const longestMessage = 4096;
 const longestLog = { bytes: 2048, lines: 80 } as const;
 
 /**
- * The message that the kubelet reports for a container that has terminated: the text in its message file. With the policy
- * FallbackToLogsOnError it is the end of the log if that file is empty and the container failed.
+ * The message that the kubelet reports for a container that has terminated: the text in its message
+ * file. With the policy FallbackToLogsOnError it is the end of the log if that file is empty and
+ * the container failed.
  *
  * @example terminationMessage(pod, { exitCode: 1, log: "no such disk\n" }) // "no such disk\n" with that policy, else ""
  */

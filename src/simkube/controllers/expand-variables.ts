@@ -2,8 +2,9 @@ import type { Container, Pod } from "../../kube/kinds.ts";
 import { expandReferences } from "../../kube/objects/variable-references.ts";
 
 /**
- * The Pod as its processes see it: with the references in variables, commands and arguments expanded. A variable can refer only to earlier
- * ones. References to a variable with `valueFrom` stay as they are.
+ * The Pod as its processes see it: with the references in variables, commands and arguments
+ * expanded. A variable can refer only to earlier ones. References to a variable with `valueFrom`
+ * stay as they are.
  */
 export function withExpandedVariables(pod: Pod): Pod {
   const { spec } = pod;

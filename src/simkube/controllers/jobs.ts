@@ -5,8 +5,9 @@ import { controlledBy, isStaying } from "./owned.ts";
 import type { TypedStore } from "./sim-kinds.ts";
 
 /**
- * The Job controller: runs one Pod at a time until one succeeds or more than `backoffLimit` have failed. Returns whether the API server
- * refused to create a Pod; the controller reports that only in an event, and retries.
+ * The Job controller: runs one Pod at a time until one succeeds or more than `backoffLimit` have
+ * failed. Returns whether the API server refused to create a Pod; the controller reports that only
+ * in an event, and retries.
  */
 export function reconcileJob(
   store: TypedStore,

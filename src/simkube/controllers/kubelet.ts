@@ -15,7 +15,10 @@ export interface Kubelet {
   boot(pod: Pod): void;
   /** The Pod's object was deleted. */
   forget(uid: string): void;
-  /** The Pod's containers exit with an error, as if by themselves, and with these last words in their log; a daemon is restarted. */
+  /**
+   * The Pod's containers exit with an error, as if by themselves, and with these last words in
+   * their log; a daemon is restarted.
+   */
   crash(pod: Pod, log: string): void;
 }
 
@@ -29,7 +32,10 @@ export interface KubeletOptions {
   readonly isAlive: (node: Node) => boolean;
 }
 
-/** Creates kubelets that ask `behaviour` what Pods do. A node whose kubelet is lost (`isAlive` false) does nothing until it is back. */
+/**
+ * Creates kubelets that ask `behaviour` what Pods do. A node whose kubelet is lost (`isAlive`
+ * false) does nothing until it is back.
+ */
 export function createKubelet(options: KubeletOptions): Kubelet {
   const { store, clock, timing, behaviour, faults, nodeOf, isAlive } = options;
   const lives = createPodLives({ store, clock, nodeOf, isAlive });
@@ -96,7 +102,10 @@ export function createKubelet(options: KubeletOptions): Kubelet {
   };
 }
 
-/** A kubelet that is back without a reboot corrects what the node controller has said of a Pod, and goes on where it was. */
+/**
+ * A kubelet that is back without a reboot corrects what the node controller has said of a Pod, and
+ * goes on where it was.
+ */
 function catchUp(lives: PodLives, pod: Pod, life: Life): void {
   if (pod.status?.conditions?.some(({ reason }) => reason === "NodeNotReady"))
     lives.tell(pod, life);

@@ -5,7 +5,10 @@ import { warn } from "./sim-events.ts";
 import type { SimFaults } from "./sim-faults.ts";
 import type { TypedStore } from "./sim-kinds.ts";
 
-/** Creates a Pod for its owner. If the API server refuses, returns its message and records it in an event about the owner. */
+/**
+ * Creates a Pod for its owner. If the API server refuses, returns its message and records it in an
+ * event about the owner.
+ */
 export type MakePod = (owner: KubeObject, pod: Pod) => string | undefined;
 
 /** See `MakePod`. */

@@ -1,7 +1,10 @@
 import { ConfigMap, type Container, type Pod, Secret, type Volume } from "../../kube/kinds.ts";
 import type { TypedStore } from "./sim-kinds.ts";
 
-/** Why a Pod's volumes cannot be mounted, as the kubelet reports it: a Secret, a ConfigMap or one of their keys is missing. */
+/**
+ * Why a Pod's volumes cannot be mounted, as the kubelet reports it: a Secret, a ConfigMap or one of
+ * their keys is missing.
+ */
 export function missingMount(store: TypedStore, pod: Pod): string | undefined {
   const namespace = pod.metadata.namespace ?? "";
   for (const volume of pod.spec?.volumes ?? []) {

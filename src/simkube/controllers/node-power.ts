@@ -27,7 +27,10 @@ export interface NodePower {
 /** The period of the Pod garbage collector. */
 const collectedAfterMs = 20_000;
 
-/** After a grace period the node controller marks a node without power as lost, and later evicts its Pods. */
+/**
+ * After a grace period the node controller marks a node without power as lost, and later evicts its
+ * Pods.
+ */
 export function createNodePower(options: {
   readonly store: TypedStore;
   readonly clock: Clock;
@@ -80,7 +83,10 @@ export function createNodePower(options: {
   };
 }
 
-/** Kubernetes stops waiting for the kubelet of a node that is out of service: its evicted Pods go, and its volumes are detached. */
+/**
+ * Kubernetes stops waiting for the kubelet of a node that is out of service: its evicted Pods go,
+ * and its volumes are detached.
+ */
 function collect(store: TypedStore, name: string, pods: readonly Pod[]): void {
   const node = store.get(Node, { name });
   if (node === undefined || !isOutOfService(node)) return;

@@ -4,8 +4,9 @@ import { isStaying } from "./owned.ts";
 import type { TypedStore } from "./sim-kinds.ts";
 
 /**
- * A node whose annotation is `off` has no power: its kubelet and Pods do not run until the annotation is removed. With `cut-off` it has no
- * network, and with `no-kubelet` only its kubelet stands still; from these two it returns without a boot.
+ * A node whose annotation is `off` has no power: its kubelet and Pods do not run until the
+ * annotation is removed. With `cut-off` it has no network, and with `no-kubelet` only its kubelet
+ * stands still; from these two it returns without a boot.
  */
 export const powerAnnotation = "sim.jackdaw.dev/power";
 
@@ -84,7 +85,10 @@ export function runningNodeStatus(addresses: readonly string[], now: number): ob
   };
 }
 
-/** The node lifecycle controller: marks a lost node with a condition and a taint, and its Pods as not ready. */
+/**
+ * The node lifecycle controller: marks a lost node with a condition and a taint, and its Pods as
+ * not ready.
+ */
 export function tellLoss(store: TypedStore, node: Node, pods: readonly Pod[], now: number): void {
   setReady(
     store,
@@ -154,7 +158,10 @@ export function tellReturn(store: TypedStore, node: Node, now: number): void {
     }));
 }
 
-/** Evicts the Pods of a lost node whose toleration has expired. Without a kubelet they stay in status Terminating. */
+/**
+ * Evicts the Pods of a lost node whose toleration has expired. Without a kubelet they stay in
+ * status Terminating.
+ */
 export function evict(store: TypedStore, pods: readonly Pod[], taint = unreachable): void {
   for (const pod of pods) {
     // the first toleration that matches decides

@@ -2,7 +2,10 @@ import type { KubeObject } from "../../kube/object.ts";
 
 /** Indexes objects by a shared property, such as their owner or node. */
 export interface ObjectIndex<T extends KubeObject> {
-  /** Adds or updates an object, or removes a deleted one. An object without the property is not indexed. */
+  /**
+   * Adds or updates an object, or removes a deleted one. An object without the property is not
+   * indexed.
+   */
   keep(name: string | undefined, object: T, isThere: boolean): void;
   of(name: string): T[];
 }

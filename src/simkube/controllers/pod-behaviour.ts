@@ -18,8 +18,8 @@ export type PodPlan =
   /** They exit by themselves after this many milliseconds. */
   | ({ readonly type: "end"; readonly afterMs: number } & ContainerEnd)
   /**
-   * They exit immediately with an error, and are restarted with increasing delays. `reason` is Error by default; another example is
-   * OOMKilled.
+   * They exit immediately with an error, and are restarted with increasing delays. `reason` is
+   * Error by default; another example is OOMKilled.
    */
   | ({ readonly type: "crash"; readonly reason?: string } & ContainerEnd)
   /** They cannot be created, for the reason in the warning; the kubelet retries every 10 s. */
@@ -27,7 +27,9 @@ export type PodPlan =
       readonly type: "stuck";
       readonly warning: { readonly reason: string; readonly message: string };
     }
-  /** They run but are not ready, for the reason in the warning; the kubelet checks again every 10 s. */
+  /**
+   * They run but are not ready, for the reason in the warning; the kubelet checks again every 10 s.
+   */
   | {
       readonly type: "unready";
       readonly warning: { readonly reason: string; readonly message: string };
@@ -35,7 +37,10 @@ export type PodPlan =
   /** Their image cannot be pulled. */
   | { readonly type: "noImage"; readonly message: string };
 
-/** Returns what a Pod's containers do. Called when they start, and may have side effects: this is where a Job does its work. */
+/**
+ * Returns what a Pod's containers do. Called when they start, and may have side effects: this is
+ * where a Job does its work.
+ */
 export type PodBehaviour = (pod: Pod, node: Node) => PodPlan;
 
 /** Durations in the simulated cluster, in milliseconds. */
@@ -52,13 +57,19 @@ export interface PodTiming {
   readonly nodeGraceMs: number;
   /** From then until the eviction of its Pods. */
   readonly evictionMs: number;
-  /** From a node's return until its kubelet starts Pods again, although the Node is Ready; 0 if absent. */
+  /**
+   * From a node's return until its kubelet starts Pods again, although the Node is Ready; 0 if
+   * absent.
+   */
   readonly bootMs?: number;
   /** Until a node has an image that none of its Pods had before; 0 if absent. */
   readonly pullMs?: number;
 }
 
-/** A fast cluster with realistic durations of a few seconds; a lost node is detected after 40 s, as in Kubernetes. */
+/**
+ * A fast cluster with realistic durations of a few seconds; a lost node is detected after 40 s, as
+ * in Kubernetes.
+ */
 export const defaultTiming: Readonly<PodTiming> = {
   reactMs: 5,
   startMs: 500,

@@ -30,7 +30,10 @@ export interface PodLives {
   tell(pod: Pod, life: Life): void;
   /** Changes the state and writes it. */
   move(pod: Pod, life: Life, state: ContainerState): void;
-  /** Schedules an action for a Pod, which runs if the Pod and its node still exist. Replaces the previously scheduled one. */
+  /**
+   * Schedules an action for a Pod, which runs if the Pod and its node still exist. Replaces the
+   * previously scheduled one.
+   */
   later(pod: Pod, ms: number, act: (pod: Pod, life: Life, node: Node) => void): void;
 }
 
@@ -115,7 +118,10 @@ export function nodeIps(node: Node | undefined): string[] {
   return internal.length > 0 ? internal : ofType("ExternalIP");
 }
 
-/** On the host network the node's addresses; else the nth addresses of the Pod network, one for each of the node's families. */
+/**
+ * On the host network the node's addresses; else the nth addresses of the Pod network, one for each
+ * of the node's families.
+ */
 function addressesOf({ spec }: Pod, node: Node | undefined, n: number): string[] {
   const ofPods = {
     IPv4: `10.244.${Math.floor(n / 250) % 250}.${(n % 250) + 1}`,
@@ -126,7 +132,9 @@ function addressesOf({ spec }: Pod, node: Node | undefined, n: number): string[]
   return spec?.hostNetwork === true ? ofNode : ofNode.map((address) => ofPods[familyOf(address)]);
 }
 
-/** The state of a Pod from before a restart of the simulation; undefined if it was in transition. */
+/**
+ * The state of a Pod from before a restart of the simulation; undefined if it was in transition.
+ */
 function stateOf(pod: Pod): ContainerState | undefined {
   const [container] = pod.status?.containerStatuses ?? [];
   const { running, terminated } = container?.state ?? {};

@@ -10,7 +10,9 @@ import { ReplicaSet, type SimCondition, type TypedStore } from "./sim-kinds.ts";
 const revisionAnnotation = "deployment.kubernetes.io/revision";
 const hashLabel = "pod-template-hash";
 
-/** The label with the hash of a Pod template, from which the names of ReplicaSets and Pods derive. */
+/**
+ * The label with the hash of a Pod template, from which the names of ReplicaSets and Pods derive.
+ */
 export type HashTemplate = (template: object) => string;
 
 /** Caches the hashes of templates by object, because the store never changes an object in place. */
@@ -25,7 +27,9 @@ export function createTemplateHash(): HashTemplate {
   };
 }
 
-/** The Deployment controller: manages one ReplicaSet for each template and scales up the newest one. */
+/**
+ * The Deployment controller: manages one ReplicaSet for each template and scales up the newest one.
+ */
 export function reconcileDeployment(
   store: TypedStore,
   deployment: Deployment,
@@ -111,7 +115,10 @@ export function reconcileDeployment(
   store.setStatus(DeploymentKind, deployment, statusOf(deployment, wanted, [newest, ...old], now));
 }
 
-/** The next sizes of the ReplicaSets in a rolling update. `old` starts with the oldest; Pods that are not available go first. */
+/**
+ * The next sizes of the ReplicaSets in a rolling update. `old` starts with the oldest; Pods that
+ * are not available go first.
+ */
 function rollingStep(
   { spec }: Deployment,
   current: ReplicaSet | undefined,
@@ -223,7 +230,10 @@ function statusOf(
   };
 }
 
-/** The condition Progressing, without its deadline. As in Kubernetes, a roll-out stays complete if its Pods fail later. */
+/**
+ * The condition Progressing, without its deadline. As in Kubernetes, a roll-out stays complete if
+ * its Pods fail later.
+ */
 function progressOf(
   { status }: Deployment,
   { hasOldPods, isComplete }: Readonly<Record<"hasOldPods" | "isComplete", boolean>>,
@@ -247,8 +257,9 @@ function progressOf(
 }
 
 /**
- * The ReplicaSet controller: maintains the wanted number of Pods, not counting those that have ended or are being deleted. Returns whether
- * the API server refused to create a Pod; the controller reports that in a condition, and retries.
+ * The ReplicaSet controller: maintains the wanted number of Pods, not counting those that have
+ * ended or are being deleted. Returns whether the API server refused to create a Pod; the
+ * controller reports that in a condition, and retries.
  */
 export function reconcileReplicaSet(
   store: TypedStore,

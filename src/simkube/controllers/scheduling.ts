@@ -10,9 +10,10 @@ export type Scheduling =
   | { readonly type: "unschedulable"; readonly message: string };
 
 /**
- * Chooses the suitable node with the fewest Pods. Considers the node selector, required node affinity on labels, taints, cordons, required
- * affinity and anti-affinity to Pods, host ports, and requests for CPU and memory. Of required spread constraints it considers only that the
- * node has their label. Ignores preferences and preemption.
+ * Chooses the suitable node with the fewest Pods. Considers the node selector, required node
+ * affinity on labels, taints, cordons, required affinity and anti-affinity to Pods, host ports, and
+ * requests for CPU and memory. Of required spread constraints it considers only that the node has
+ * their label. Ignores preferences and preemption.
  */
 export function schedule(
   pod: Pod,

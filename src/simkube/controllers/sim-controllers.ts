@@ -31,13 +31,18 @@ export interface SimControllersOptions {
 }
 
 /**
- * The controllers and kubelets of a simulated cluster, driven by changes of the store and by the clock: Deployments with their ReplicaSets,
- * StatefulSets, Jobs, scheduling, the lifecycle of Pods and nodes, disruption budgets, Namespaces, and garbage collection. Not simulated:
- * completions and parallelism of Jobs, resources, quotas, preemption, probes, init containers, endpoints and networks, storage classes,
- * DaemonSets, CronJobs, autoscaling, service accounts except the `default` of each namespace, tokens, and the speed of real controllers.
+ * The controllers and kubelets of a simulated cluster, driven by changes of the store and by the
+ * clock: Deployments with their ReplicaSets, StatefulSets, Jobs, scheduling, the lifecycle of Pods
+ * and nodes, disruption budgets, Namespaces, and garbage collection. Not simulated: completions and
+ * parallelism of Jobs, resources, quotas, preemption, probes, init containers, endpoints and
+ * networks, storage classes, DaemonSets, CronJobs, autoscaling, service accounts except the
+ * `default` of each namespace, tokens, and the speed of real controllers.
  */
 export interface SimControllers {
-  /** The containers of a Pod exit with an error, and with these last words in their log; those of a daemon are restarted. */
+  /**
+   * The containers of a Pod exit with an error, and with these last words in their log; those of a
+   * daemon are restarted.
+   */
   crash(pod: ObjectKey, log: string): void;
   stop(): void;
 }

@@ -4,7 +4,10 @@ import type { KubeObject } from "../../kube/object.ts";
 import { timestamp } from "../api/sim-object.ts";
 import type { TypedStore } from "./sim-kinds.ts";
 
-/** Records a warning event about an object, as kubelets and controllers do; a repetition increments its count. */
+/**
+ * Records a warning event about an object, as kubelets and controllers do; a repetition increments
+ * its count.
+ */
 export function warn(
   store: TypedStore,
   about: KubeObject,

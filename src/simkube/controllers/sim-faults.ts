@@ -3,9 +3,15 @@ import type { PodPlan } from "./pod-behaviour.ts";
 
 /** Additional faults that tests inject into a simulated cluster. */
 export interface SimFaults {
-  /** Lets `decide` override what a Pod's containers do, unless it returns undefined. Returns a function to undo this. */
+  /**
+   * Lets `decide` override what a Pod's containers do, unless it returns undefined. Returns a
+   * function to undo this.
+   */
   onStart(decide: (pod: Pod, node: Node) => PodPlan | undefined): () => void;
-  /** Lets the API server refuse to create Pods for which `why` returns a message. Returns a function to undo this. */
+  /**
+   * Lets the API server refuse to create Pods for which `why` returns a message. Returns a function
+   * to undo this.
+   */
   refusePods(why: (pod: Pod) => string | undefined): () => void;
   /** The override for a Pod that starts. */
   planOf(pod: Pod, node: Node): PodPlan | undefined;

@@ -7,7 +7,10 @@ import type { TypedStore } from "./sim-kinds.ts";
 
 const revisionLabel = "controller-revision-hash";
 
-/** The StatefulSet controller, with the default policies: one Pod at a time, and claims stay. Returns whether a Pod was refused. */
+/**
+ * The StatefulSet controller, with the default policies: one Pod at a time, and claims stay.
+ * Returns whether a Pod was refused.
+ */
 export function reconcileStatefulSet(
   store: TypedStore,
   set: StatefulSet,

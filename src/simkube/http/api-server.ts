@@ -50,11 +50,13 @@ export interface ApiServer {
 }
 
 /**
- * Serves a store as the Kubernetes API: discovery, the OpenAPI parts that kubectl reads, lists with pages and selectors, Tables, watches
- * with bookmarks and 410, patches of all four types, dry runs, the subresources status, scale, log, eviction and exec, and the reviews of
- * `kubectl auth`. A client with the token is the admin; when it impersonates another user, that user's Roles apply. Not supported: protobuf,
- * except in requests for ConfigMaps, Secrets, Namespaces, ServiceAccounts and RBAC; admission webhooks, conversion between versions,
- * `attach`, `port-forward`, and metrics. Each page of a list has the newest version.
+ * Serves a store as the Kubernetes API: discovery, the OpenAPI parts that kubectl reads, lists with
+ * pages and selectors, Tables, watches with bookmarks and 410, patches of all four types, dry runs,
+ * the subresources status, scale, log, eviction and exec, and the reviews of `kubectl auth`. A
+ * client with the token is the admin; when it impersonates another user, that user's Roles apply.
+ * Not supported: protobuf, except in requests for ConfigMaps, Secrets, Namespaces, ServiceAccounts
+ * and RBAC; admission webhooks, conversion between versions, `attach`, `port-forward`, and metrics.
+ * Each page of a list has the newest version.
  */
 export async function startApiServer(options: ApiServerOptions): Promise<ApiServer> {
   const { tls, exec } = options;
@@ -159,7 +161,9 @@ async function upgrade(
   await serveExec(exec, containerOf(store, route, query), query, { request, connection, head });
 }
 
-/** The user that a request impersonates; undefined for the admin. @throws KubeError `unauthorized` */
+/**
+ * The user that a request impersonates; undefined for the admin. @throws KubeError `unauthorized`
+ */
 function userOf({ token }: ApiServerOptions, { headers }: IncomingMessage): string | undefined {
   if (token !== undefined && headers.authorization !== `Bearer ${token}`)
     throw new KubeError("unauthorized", "Unauthorized", { httpStatus: 401 });
@@ -311,7 +315,10 @@ export function accessOf(
   return { verb, kind: resource, subresource, namespace, name };
 }
 
-/** A selector for one name makes a request one for that object, which a rule with `resourceNames` allows. */
+/**
+ * A selector for one name makes a request one for that object, which a rule with `resourceNames`
+ * allows.
+ */
 function withSelectedName(access: AccessRequest, query: URLSearchParams): AccessRequest {
   if (access.verb !== "list" && access.verb !== "watch") return access;
   return {
@@ -320,7 +327,10 @@ function withSelectedName(access: AccessRequest, query: URLSearchParams): Access
   };
 }
 
-/** A request's body: its media type and its parsed JSON, YAML or protobuf; undefined without a body. @throws KubeError `invalid` */
+/**
+ * A request's body: its media type and its parsed JSON, YAML or protobuf; undefined without a
+ * body. @throws KubeError `invalid`
+ */
 export async function readBody(
   request: IncomingMessage,
 ): Promise<{ readonly type: string; readonly value: unknown }> {

@@ -6,7 +6,8 @@ export interface Certificate {
 
 /** Creates a certificate that is valid for a year from `now` (milliseconds since 1970). */
 export async function makeCertificate(now: number): Promise<Certificate> {
-  // 200 modules, which most users of the simulation do not need; in a bundle, the package has only its default export
+  // 200 modules, which most users of the simulation do not need; in a bundle, the package has only
+  // its default export
   const { generate } = (await import("selfsigned")).default;
   const { cert, private: key } = await generate(
     [{ name: "commonName", value: "simulated-kubernetes" }],

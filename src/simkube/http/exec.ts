@@ -51,7 +51,10 @@ export function containerOf(
   return { pod, container };
 }
 
-/** Accepts a request for a WebSocket, and runs its command. @throws KubeError for another protocol, such as SPDY */
+/**
+ * Accepts a request for a WebSocket, and runs its command. @throws KubeError for another protocol,
+ * such as SPDY
+ */
 export async function serveExec(
   exec: SimExec,
   where: Pick<SimCommand, "pod" | "container">,

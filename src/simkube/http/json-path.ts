@@ -1,8 +1,9 @@
 import { fieldsOf } from "../api/sim-object.ts";
 
 /**
- * The value at a JSONPath of printer columns: `.spec.a.b`, `.a[0]`, `.a["b.c"]`, `.a.b\.c`, `.a[?(@.type=="Ready")].status`. Undefined if
- * the path does not exist; the first match if a filter finds several.
+ * The value at a JSONPath of printer columns: `.spec.a.b`, `.a[0]`, `.a["b.c"]`, `.a.b\.c`,
+ * `.a[?(@.type=="Ready")].status`. Undefined if the path does not exist; the first match if a
+ * filter finds several.
  */
 export function jsonPath(path: string, value: unknown): unknown {
   return stepsOf(path).reduce<unknown>((at, step) => step(at), value);

@@ -4,8 +4,9 @@ import { fit, shapeNamed } from "../api/shape/fit.ts";
 import { fieldsOf, type SimObject } from "../api/sim-object.ts";
 
 /**
- * An object from a request with its metadata as the API server decodes it: a null field is absent, and a null in a map or a list is an
- * empty value. The schema of a custom kind does not describe the metadata, so nothing else checks its types.
+ * An object from a request with its metadata as the API server decodes it: a null field is absent,
+ * and a null in a map or a list is an empty value. The schema of a custom kind does not describe
+ * the metadata, so nothing else checks its types.
  *
  * @throws KubeError `invalid` if a value in the metadata of a custom kind has the wrong type
  */

@@ -36,7 +36,10 @@ spec:
     # - name: node1
 `;
 
-/** The fields and values of cluster.yaml, the file with which users of Rook 1.20 start. Some fields have a name and no content. */
+/**
+ * The fields and values of cluster.yaml, the file with which users of Rook 1.20 start. Some fields
+ * have a name and no content.
+ */
 const usualManifest = `
 apiVersion: ceph.rook.io/v1
 kind: CephCluster

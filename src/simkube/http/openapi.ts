@@ -1,8 +1,8 @@
 import { groupOf, type SimResource } from "../api/resources.ts";
 
 /**
- * `/openapi/v2`, as protobuf: a document with only its version. kubectl reads it for a kind that version 3 lacks, and then says that the
- * kind is unknown.
+ * `/openapi/v2`, as protobuf: a document with only its version. kubectl reads it for a kind that
+ * version 3 lacks, and then says that the kind is unknown.
  */
 export const openApiV2 = {
   type: "application/com.github.proto-openapi.spec.v2.v1.0+protobuf",
@@ -20,8 +20,9 @@ export function openApiIndex(resources: readonly SimResource[]): object {
 }
 
 /**
- * `/openapi/v3/apis/GROUP/VERSION`: the parts that kubectl reads. These are the support for field validation, the supported patch types,
- * and, for `kubectl explain`, the schemas of custom resources. Undefined for an unknown version.
+ * `/openapi/v3/apis/GROUP/VERSION`: the parts that kubectl reads. These are the support for field
+ * validation, the supported patch types, and, for `kubectl explain`, the schemas of custom
+ * resources. Undefined for an unknown version.
  */
 export function openApiDocument(
   root: string,

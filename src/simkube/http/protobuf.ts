@@ -95,10 +95,11 @@ function messages(): Readonly<Record<string, Message>> {
 }
 
 /**
- * The object in a body of the type `application/vnd.kubernetes.protobuf`, which `kubectl create` and `kubectl auth` send. It lacks the
- * fields that a server sets.
+ * The object in a body of the type `application/vnd.kubernetes.protobuf`, which `kubectl create`
+ * and `kubectl auth` send. It lacks the fields that a server sets.
  *
- * @throws KubeError `invalid` for a malformed body, and for a kind that this server reads only as JSON
+ * @throws KubeError `invalid` for a malformed body, and for a kind that this server reads only as
+ *   JSON
  */
 export function decodeProtobuf(body: Buffer): object {
   if (body.toString("latin1", 0, 4) !== "k8s\0") throw malformed();
@@ -153,7 +154,10 @@ function bytesOf(value: Buffer | number): Buffer {
   return value;
 }
 
-/** The numbers and values of a message's fields. These kinds have only variable-length integers and values with a length. */
+/**
+ * The numbers and values of a message's fields. These kinds have only variable-length integers and
+ * values with a length.
+ */
 function* wireFields(bytes: Buffer): Generator<readonly [number, Buffer | number]> {
   let at = 0;
   const integer = (): number => {

@@ -338,7 +338,10 @@ function inPlace(body: unknown, { resource, namespace, name }: ResourceRoute): S
   };
 }
 
-/** Decodes the object's metadata, and validates its unknown fields as the request demands: rejects them, warns about them, or drops them silently. */
+/**
+ * Decodes the object's metadata, and validates its unknown fields as the request demands: rejects
+ * them, warns about them, or drops them silently.
+ */
 function checked(
   { route: { resource }, query, method, bodyType }: ResourceRequest,
   given: SimObject,

@@ -6,7 +6,10 @@ import type { KubeStore } from "../api/store.ts";
 /** Answers the review in a request's body for a user; undefined is the admin. */
 export type Reviewer = (store: KubeStore, user: string | undefined, body: unknown) => object;
 
-/** What answers a POST to this path, as `kubectl auth can-i` and `whoami` send it; undefined for any other path. */
+/**
+ * What answers a POST to this path, as `kubectl auth can-i` and `whoami` send it; undefined for any
+ * other path.
+ */
 export function reviewerAt(path: string): Reviewer | undefined {
   switch (path) {
     case "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews":

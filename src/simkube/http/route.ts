@@ -21,7 +21,8 @@ export function routeOf(
     root === "api" ? parts[1] : root === "apis" ? `${parts[1] ?? ""}/${parts[2] ?? ""}` : undefined;
   if (apiVersion === undefined) return undefined;
   const rest = parts.slice(root === "api" ? 2 : 3);
-  // /namespaces/NAME/RESOURCE…, but /namespaces/NAME and /namespaces/NAME/status refer to the Namespace itself
+  // /namespaces/NAME/RESOURCE…, but /namespaces/NAME and /namespaces/NAME/status refer to the
+  // Namespace itself
   const isInNamespace =
     rest[0] === "namespaces" && rest.length > 2 && rest[2] !== "status" && rest[2] !== "finalize";
   const namespace = isInNamespace ? rest[1] : undefined;

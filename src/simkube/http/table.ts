@@ -2,7 +2,10 @@ import type { SimResource } from "../api/resources.ts";
 import type { SimObject } from "../api/sim-object.ts";
 import { columnsOf } from "./columns.ts";
 
-/** Converts objects to the Table that `kubectl get` requests; with `full`, rows contain whole objects instead of their metadata. */
+/**
+ * Converts objects to the Table that `kubectl get` requests; with `full`, rows contain whole
+ * objects instead of their metadata.
+ */
 export function tableOf(
   resource: SimResource,
   objects: readonly SimObject[],

@@ -15,7 +15,10 @@ export interface CephCall {
   readonly target?: "mgr" | "client";
 }
 
-/** A command, mostly a bad one, and what Ceph says to it: the same in the simulation and in real Ceph. */
+/**
+ * A command, mostly a bad one, and what Ceph says to it: the same in the simulation and in real
+ * Ceph.
+ */
 export interface CephRefusal {
   readonly name: string;
   readonly call: CephCall;

@@ -11,7 +11,9 @@ const profile = [
 /** What does not change the number of PGs in the middle of the table. */
 const still = { autoscale_mode: "off" };
 
-/** What the commands of the table are about: made before the first, and taken away after the last. */
+/**
+ * What the commands of the table are about: made before the first, and taken away after the last.
+ */
 export const stage: readonly CephCall[] = [
   mon("osd pool create", { pool: "table-a", pg_num: 4, ...still }),
   mon("osd pool create", { pool: "table-empty", pg_num: 4, ...still }),
@@ -43,8 +45,9 @@ export const afterwards: readonly CephCall[] = [
   mon("osd crush rule rm", { name: "table-rule" }),
   mon("osd erasure-code-profile rm", { name: "table-coded" }),
   mon("auth rm", { entity: "client.table" }),
-  // Only this user makes Ceph refuse a row's `osd new`. After a reconnect librados sends a command again, and busy mons can run one copy
-  // after they have answered the other, so the user stays until the end.
+  // Only this user makes Ceph refuse a row's `osd new`. After a reconnect librados sends a command
+  // again, and busy mons can run one copy after they have answered the other, so the user stays
+  // until the end.
   mon("auth rm", { entity: "osd.77" }),
 ];
 

@@ -1,4 +1,7 @@
-/** Answers of Ceph that are taken for something else than they are: what faults of commands and questions bring to light. */
+/**
+ * Answers of Ceph that are taken for something else than they are: what faults of commands and
+ * questions bring to light.
+ */
 export const mutants = [
   {
     name: "leaves-the-rule-of-a-pool-that-is-gone",

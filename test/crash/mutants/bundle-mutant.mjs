@@ -4,7 +4,10 @@ import { context } from "esbuild";
 import mutating from "../../support/apply-mutant.cjs";
 import { bundleOptions } from "../../support/bundle.mjs";
 
-/** Gives back `bundle(edits, outfile)`, which bundles a program with a seeded fault: one after the other, each from what the last one left. */
+/**
+ * Gives back `bundle(edits, outfile)`, which bundles a program with a seeded fault: one after the
+ * other, each from what the last one left.
+ */
 export async function createMutantBundler(entry) {
   let edits = [];
   const plugin = {

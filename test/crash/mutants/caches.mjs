@@ -1,4 +1,7 @@
-/** What is believed though it is old, remembered though it is nowhere, or read from what the operator itself has told. */
+/**
+ * What is believed though it is old, remembered though it is nowhere, or read from what the
+ * operator itself has told.
+ */
 export const mutants = [
   {
     name: "lives-on-old-news",

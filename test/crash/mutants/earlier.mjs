@@ -1,6 +1,6 @@
 /**
- * Faults of other operators, or of this one before a plan found them, each as a change to one place of a source. `workload` is the one that is
- * run, to save time; the whole plan has it too.
+ * Faults of other operators, or of this one before a plan found them, each as a change to one place
+ * of a source. `workload` is the one that is run, to save time; the whole plan has it too.
  */
 export const mutants = [
   {

@@ -5,11 +5,17 @@ import { createMutantBundler } from "./bundle-mutant.mjs";
 import { kindOf } from "./kinds-of-fault.mjs";
 
 const top = fileURLToPath(new URL("../../..", import.meta.url));
-/** A mutant that neither ends nor is caught in this time is missed: the others are to have their turn. */
+/**
+ * A mutant that neither ends nor is caught in this time is missed: the others are to have their
+ * turn.
+ */
 const longestMs = 180_000;
 const v8Options = process.env.V8_OPTIONS?.split(" ") ?? [];
 
-/** Gives back `judge(mutant)`, which tells by what a mutant is caught: `no fault`, kinds of injected faults, or `a test`; nothing where it is missed. */
+/**
+ * Gives back `judge(mutant)`, which tells by what a mutant is caught: `no fault`, kinds of injected
+ * faults, or `a test`; nothing where it is missed.
+ */
 // oxlint-disable-next-line jackdaw/long-functions -- ways to judge that share a bundler and what was judged already
 export async function createJudge() {
   const folder = `${top}build/mutants`;
@@ -19,7 +25,9 @@ export async function createJudge() {
   await writeFile(sound, await bundler.bundle([]));
   const soundly = new Map();
 
-  /** What the plan without a fault and some others differ in, one after the other: `{ plan, said }`. */
+  /**
+   * What the plan without a fault and some others differ in, one after the other: `{ plan, said }`.
+   */
   async function judged(program, workload, plans) {
     const { code, out, err } = await run(process.execPath, [
       program,
@@ -75,7 +83,10 @@ export async function createJudge() {
     };
   }
 
-  /** The first test that fails; undefined where all pass. Throws where the file cannot even be read, or runs no test. */
+  /**
+   * The first test that fails; undefined where all pass. Throws where the file cannot even be read,
+   * or runs no test.
+   */
   async function failureOf({ test, named = "" }, edits) {
     const jest = [
       ...v8Options,

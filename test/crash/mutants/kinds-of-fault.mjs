@@ -7,7 +7,10 @@ import {
 
 const kindsOf = (type, faults) => Object.keys(faults).map((how) => `${type}:${how}`);
 
-/** Each kind of fault that a plan can have, as the beginning of the plan's name: at least one mutant needs each, unless `unseen` says why not. */
+/**
+ * Each kind of fault that a plan can have, as the beginning of the plan's name: at least one mutant
+ * needs each, unless `unseen` says why not.
+ */
 export const kindsOfFault = [
   ...kindsOf("write", writeFaults),
   ...kindsOf("command", commandFaults),

@@ -23,11 +23,16 @@ const all = [
 ];
 
 /**
- * A seeded fault: `what` a developer may get wrong, as places in a file (`file`, `find`, `put`, and `and` for more of them). `workload` and
- * `plan` are what catches it: a plan's name or its beginning, `none` where no fault is needed. Instead of them `test` names the jest file that
- * catches it, and `named` may choose its tests by a pattern for their names. A fault in Python needs a test, because plans run no Python.
+ * A seeded fault: `what` a developer may get wrong, as places in a file (`file`, `find`, `put`, and
+ * `and` for more of them). `workload` and `plan` are what catches it: a plan's name or its
+ * beginning, `none` where no fault is needed. Instead of them `test` names the jest file that
+ * catches it, and `named` may choose its tests by a pattern for their names. A fault in Python
+ * needs a test, because plans run no Python.
  */
 export const mutants = all.filter(({ waitsFor }) => waitsFor === undefined);
 
-/** Those that nothing catches yet, with what they wait for: `make mutants ARGS="--waiting"` runs them. */
+/**
+ * Those that nothing catches yet, with what they wait for: `make mutants ARGS="--waiting"` runs
+ * them.
+ */
 export const waiting = all.filter(({ waitsFor }) => waitsFor !== undefined);

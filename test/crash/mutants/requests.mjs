@@ -1,4 +1,7 @@
-/** Answers of the API server that are taken for something else than they are: what faults of a write bring to light. */
+/**
+ * Answers of the API server that are taken for something else than they are: what faults of a write
+ * bring to light.
+ */
 export const mutants = [
   {
     name: "never-uses-a-letter-again",

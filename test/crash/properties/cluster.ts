@@ -58,7 +58,10 @@ const deed: fc.Arbitrary<Deed> = fc.oneof(
   },
 );
 
-/** Any row of deeds, and then peace: the cluster comes to what its spec asks for, and then nothing is written any more. */
+/**
+ * Any row of deeds, and then peace: the cluster comes to what its spec asks for, and then nothing
+ * is written any more.
+ */
 async function comesToRest(startsFresh: boolean, deeds: readonly Deed[]): Promise<void> {
   const world = createCrashWorld({ fault: { type: "none" }, nodes });
   world.startOperator();
@@ -126,7 +129,8 @@ async function act(world: CrashWorld, what: Deed): Promise<void> {
       return annotate(world, what.node, powerAnnotation, "on");
     case "pullDisk": {
       const found = world.user.get(Node, { name: `node${what.node}` });
-      // a disk that comes after the look at its node is not looked for until somebody asks for another look
+      // a disk that comes after the look at its node is not looked for until somebody asks for
+      // another look
       if (
         found === undefined ||
         !world.sim.disks.on(found).some(({ content }) => content.type === "osd")

@@ -27,7 +27,10 @@ const elsewhere = "apps";
 const twin = { metadata: { name: "twin" }, spec: { name: "it" } };
 const abroad = (spec: object) => ({ metadata: { namespace: elsewhere }, spec });
 
-/** Merge patches for the object of a kind's fixture: what differs at the start, and what makes each of its rivals. */
+/**
+ * Merge patches for the object of a kind's fixture: what differs at the start, and what makes each
+ * of its rivals.
+ */
 const variations: Readonly<
   Record<
     string,

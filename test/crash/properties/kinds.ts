@@ -40,7 +40,10 @@ const remove: Act = ({ user }, { kind, now }) => now && user.remove(kind, now);
 const removeFinalizers = change(unheld);
 const create: Act = ({ user }, { kind, object, now }) => void (now ?? user.create(kind, object));
 
-/** As a backup tool does it: with finalizers and annotations, but with a new UID and without a status. */
+/**
+ * As a backup tool does it: with finalizers and annotations, but with a new UID and without a
+ * status.
+ */
 const restore: Act = ({ user }, { kind, backup, now }) => {
   const lost = {
     uid: null,
@@ -85,7 +88,10 @@ type Deed = readonly [act: keyof typeof acts, actor: string, pauseMs: number];
 const nameOf = ({ kind, object }: Actor) =>
   `${kind.kind} ${object.metadata.namespace}/${object.metadata.name}`;
 
-/** A small cluster in which the family's objects are Ready, except for the rivals, which do not exist yet. */
+/**
+ * A small cluster in which the family's objects are Ready, except for the rivals, which do not
+ * exist yet.
+ */
 async function beginningOf(family: Family): Promise<CrashWorldState> {
   const world = createCrashWorld({ fault: { type: "none" }, nodes: 1 });
   world.startOperator();
@@ -105,7 +111,10 @@ async function beginningOf(family: Family): Promise<CrashWorldState> {
   return world.save();
 }
 
-/** Whatever users do to their objects, the invariants hold, the operator comes to rest, and each Ready claim reaches a bucket. */
+/**
+ * Whatever users do to their objects, the invariants hold, the operator comes to rest, and each
+ * Ready claim reaches a bucket.
+ */
 async function keepsData(
   family: Family,
   from: CrashWorldState,
@@ -166,7 +175,10 @@ function propertyOf(family: Family): fc.IAsyncProperty<unknown> {
   ) as fc.IAsyncProperty<unknown>;
 }
 
-/** For each family of kinds: users edit, delete, create again and restore its objects, with and without their finalizers. */
+/**
+ * For each family of kinds: users edit, delete, create again and restore its objects, with and
+ * without their finalizers.
+ */
 export const kindProperties = [...families].map(
   ([name, family]) => [name, propertyOf(family)] as const,
 );

@@ -16,7 +16,10 @@ export const [second, minute, hour, day] = [1000, 60_000, 3_600_000, 86_400_000]
 /** How slow the hardware is. */
 export type Hardware = Required<CephPace> & Required<Pick<PodTiming, "bootMs" | "pullMs">>;
 
-/** A drain that has not ended, with the Pods' daemons that its node had when it began, such as `osd.3`. */
+/**
+ * A drain that has not ended, with the Pods' daemons that its node had when it began, such as
+ * `osd.3`.
+ */
 export interface OpenDrain {
   readonly drain: Drain;
   readonly daemons: ReadonlySet<string>;
@@ -25,7 +28,10 @@ export interface OpenDrain {
 /** Work that takes time: it yields what it waits for, in milliseconds or as a condition. */
 export type Errand = Generator<number | (() => boolean), void>;
 
-/** Checks what users need. `enter` is called with each new world, and `check` after each step of so many milliseconds. */
+/**
+ * Checks what users need. `enter` is called with each new world, and `check` after each step of so
+ * many milliseconds.
+ */
 export interface Watcher {
   enter(): void;
   check(ms: number): void;
@@ -118,7 +124,10 @@ export class Life {
     this.#errands.set(errand, this.now);
   }
 
-  /** Lets time pass. If no drain is under way, what follows the first two hours of a day or more is skipped. */
+  /**
+   * Lets time pass. If no drain is under way, what follows the first two hours of a day or more is
+   * skipped.
+   */
   async live(ms: number): Promise<void> {
     const [begun, end] = [this.now, this.now + ms];
     while (this.now < end) {
@@ -149,7 +158,10 @@ export class Life {
     return Math.min(...[...this.#errands.values()].filter((each) => typeof each === "number"));
   }
 
-  /** A change in Kubernetes triggers a pass. The passes that the operator asks for grow rarer while nothing happens, to save time. */
+  /**
+   * A change in Kubernetes triggers a pass. The passes that the operator asks for grow rarer while
+   * nothing happens, to save time.
+   */
   async #reconcileIfDue(): Promise<void> {
     const { world } = this;
     if (String(world.sim.store.version()) === this.#pass.version && this.now < this.#pass.at)

@@ -219,7 +219,10 @@ function absentMons(life: Life): Lasting[] {
   ]);
 }
 
-/** A mon gets ten minutes beside a quorum, twenty after a drain, and stays once its node has its Pod again. */
+/**
+ * A mon gets ten minutes beside a quorum, twenty after a drain, and stays once its node has its Pod
+ * again.
+ */
 function judgeNewMon(life: Life, outForMs: (id: string) => number): string[] {
   const isLost = monsOut(life).some(([id, node]) => {
     const isDrained = !life

@@ -34,7 +34,10 @@ import {
 import { watchNeeds } from "./months-needs.ts";
 import { namespace, type Site, setsOf, sites } from "./months-site.ts";
 
-/** Something that happens to a cluster; `which` chooses a node or an OSD, and `forMs` says how long the node is off, or the fault lasts. */
+/**
+ * Something that happens to a cluster; `which` chooses a node or an OSD, and `forMs` says how long
+ * the node is off, or the fault lasts.
+ */
 interface Deed {
   readonly type: keyof typeof errands;
   readonly which: number;
@@ -67,7 +70,9 @@ function edit(life: Life, spec: CephClusterSpec): void {
 const isFree = (life: Life, name: string) =>
   hasPower(life.node(name)) && life.node(name).spec?.unschedulable !== true;
 
-/** A drain, a repair, and an uncordon. The user gives up a drain that has not ended after an hour. */
+/**
+ * A drain, a repair, and an uncordon. The user gives up a drain that has not ended after an hour.
+ */
 function* maintain(life: Life, { which, forMs }: Deed): Errand {
   const name = nodeOf(life, which);
   if (!isFree(life, name)) return;
@@ -137,7 +142,10 @@ function* awaited(command: Promise<number>): Generator<() => boolean, number> {
   return end.result.value;
 }
 
-/** All nodes go off after a shutdown, and one comes back late. The user forces a start that lacks something for good, such as a disk. */
+/**
+ * All nodes go off after a shutdown, and one comes back late. The user forces a start that lacks
+ * something for good, such as a disk.
+ */
 function* shutDownAll(life: Life, { which, forMs }: Deed): Errand {
   if (life.isShutDown || life.drains.size > 0 || !hasQuorum(life.ceph)) return;
   const tools = () => ({
@@ -169,7 +177,10 @@ const errands = {
       });
   },
   nodeFails: (life: Life, { which, forMs }: Deed) => loseNode(life, nodeOf(life, which), forMs),
-  /** A node with an application loses its power or its network. If it comes back fenced, the user reboots it, as the status asks. */
+  /**
+   * A node with an application loses its power or its network. If it comes back fenced, the user
+   * reboots it, as the status asks.
+   */
   *applicationsNodeFails(life: Life, { which, forMs }: Deed): Errand {
     const name = nodeOf(life, which);
     if (!isFree(life, name) || isOutOfService(life.node(name))) return;
@@ -189,7 +200,10 @@ const errands = {
     yield 0;
   },
   shutdown: shutDownAll,
-  /** No operator can help where a second disk dies before the data is copied. The user adds another disk beside the dead one. */
+  /**
+   * No operator can help where a second disk dies before the data is copied. The user adds another
+   * disk beside the dead one.
+   */
   *diskDies(life: Life, { which, forMs }: Deed): Errand {
     const pods = life.pods("osd");
     const pod = pods[which % pods.length];
@@ -214,7 +228,10 @@ const errands = {
     );
     yield 0;
   },
-  /** OSDs with this change crash, or answer their probes and never come up, until the user takes it back. */
+  /**
+   * OSDs with this change crash, or answer their probes and never come up, until the user takes it
+   * back.
+   */
   *badUpdate(life: Life, { which, forMs }: Deed): Errand {
     if (life.isUpdateBad) return;
     edit(life, { annotations: { osd: { [hangsAnnotation]: which % 2 ? "and crashes" : "true" } } });

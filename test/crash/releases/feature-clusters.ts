@@ -14,7 +14,10 @@ import { editObject, mustGet, setClusterSpec, withMetadata } from "../user-acts.
 
 type Act = (world: CrashWorld) => void;
 
-/** The Kubernetes around a recorded cluster. A record lacks it, so it must stay as it is for every cluster that a release has. */
+/**
+ * The Kubernetes around a recorded cluster. A record lacks it, so it must stay as it is for every
+ * cluster that a release has.
+ */
 export interface Surroundings {
   readonly nodes: number;
   /** Of each node; sdb unless set. */
@@ -231,7 +234,10 @@ const claimTemplate = (name: string) => ({
 
 const nextKey = { keyRotationPolicy: "KeyGeneration", keyGeneration: 2 } as const;
 
-/** A real `osd new` stores the passphrase of each disk in the mons; the simulated one only creates the user that may read it. */
+/**
+ * A real `osd new` stores the passphrase of each disk in the mons; the simulated one only creates
+ * the user that may read it.
+ */
 function storePassphrases({ sim }: CrashWorld): void {
   const state = sim.ceph.state();
   for (const { id, uuid } of state?.osds.values() ?? [])
@@ -391,7 +397,10 @@ const stretch: FeatureCluster = {
   acts: [create(ceph("CephBlockPool", "images", { replicated: { size: 4 } }))],
 };
 
-/** The clusters that are recorded of each release that has bucket claims, and so all of these features. */
+/**
+ * The clusters that are recorded of each release that has bucket claims, and so all of these
+ * features.
+ */
 export const featureClusters = {
   buckets,
   zones,

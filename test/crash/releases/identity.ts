@@ -96,7 +96,10 @@ function ofGateways({ rgw, realmData }: SimState): Fact[] {
 const withoutOwner = (policy: string | undefined) =>
   policy && withoutAccess(JSON.parse(policy) as Policy, "obc-bucket-owner");
 
-/** By kind: the fields of the spec that clients or data depend on. An object of these kinds also keeps its UID. */
+/**
+ * By kind: the fields of the spec that clients or data depend on. An object of these kinds also
+ * keeps its UID.
+ */
 const lastingFields: Readonly<Record<string, readonly string[]>> = {
   Secret: [],
   Service: ["clusterIP"],
@@ -106,7 +109,10 @@ const lastingFields: Readonly<Record<string, readonly string[]>> = {
   ObjectBucket: ["endpoint", "reclaimPolicy", "claimRef"],
 };
 
-/** Keyrings and the mons' addresses are written from Ceph's keys and maps, which are compared themselves. */
+/**
+ * Keyrings and the mons' addresses are written from Ceph's keys and maps, which are compared
+ * themselves.
+ */
 const derivedEntries = new Set(["keyring", "mon_host"]);
 
 function ofObject({
@@ -153,7 +159,10 @@ function identityOf(
   return new Map(facts.map(([name, value]) => [name, JSON.parse(JSON.stringify([value]))]));
 }
 
-/** A sentence for each thing of the recorded cluster that clients or data depend on, and that the world has lost or changed. */
+/**
+ * A sentence for each thing of the recorded cluster that clients or data depend on, and that the
+ * world has lost or changed.
+ */
 export function changedIdentity(
   { sim }: Pick<CrashWorld, "sim">,
   cluster: RecordedCluster,

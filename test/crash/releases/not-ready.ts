@@ -3,7 +3,9 @@ import type { Condition } from "../../../src/runtime/pass/conditions.ts";
 import { fieldsOf } from "../../../src/simkube/api/sim-object.ts";
 import type { CrashWorld } from "../crash-world.ts";
 
-/** The objects of `ceph.rook.io` and the bucket claims that are not Ready, each with its message. */
+/**
+ * The objects of `ceph.rook.io` and the bucket claims that are not Ready, each with its message.
+ */
 export function notReady({ sim: { store } }: Pick<CrashWorld, "sim">): string[] {
   const kinds = store
     .resources()

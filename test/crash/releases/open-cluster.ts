@@ -12,8 +12,9 @@ import type { Surroundings } from "./feature-clusters.ts";
 import { type RecordedCluster, surroundings } from "./recorded-cluster.ts";
 
 /**
- * Today's simulation with today's CRDs and rights, and with the cluster of a release in it. Its daemons have started from their recorded
- * Deployments, folders and disks, and have run for an hour without an operator.
+ * Today's simulation with today's CRDs and rights, and with the cluster of a release in it. Its
+ * daemons have started from their recorded Deployments, folders and disks, and have run for an hour
+ * without an operator.
  */
 export async function openCluster(cluster: RecordedCluster): Promise<CrashWorldState> {
   const around = surroundings[cluster.name];
@@ -78,7 +79,10 @@ function emptyWorld({ prepare, ...machines }: Surroundings): CrashWorldState {
   return { ...saved, sim: { ...sim, store: { ...sim.store, objects } } };
 }
 
-/** A record never changes: a field that the simulated Ceph gains gets its value for older records here. */
+/**
+ * A record never changes: a field that the simulated Ceph gains gets its value for older records
+ * here.
+ */
 function withLaterFields(state: SimState): SimState {
   const filled = <T extends object>(later: Partial<T>, recorded: T): T => ({
     ...later,

@@ -14,7 +14,10 @@ type CreateWorld = typeof createCrashWorld;
 const { namespace } = clusterKey;
 const copies = { failureDomain: "host", replicated: { size: 3 } };
 
-/** What users create in a cluster of three nodes: kind, name and spec. A release gets those whose kinds it has. */
+/**
+ * What users create in a cluster of three nodes: kind, name and spec. A release gets those whose
+ * kinds it has.
+ */
 const children: readonly (readonly [string, string, object])[] = [
   ["CephBlockPool", "images", { ...copies, quotas: { maxSize: "10Gi" } }],
   [
@@ -38,7 +41,10 @@ const children: readonly (readonly [string, string, object])[] = [
 
 const storage = { useAllNodes: true, useAllDevices: true };
 
-/** Values that a later validation refuses or may refuse. The cluster `odd-settings` has each with which the release became Ready. */
+/**
+ * Values that a later validation refuses or may refuse. The cluster `odd-settings` has each with
+ * which the release became Ready.
+ */
 const oddSettings: readonly CephClusterSpec[] = [
   { dataDirHostPath: "/var/lib/rook " },
   { network: { addressRanges: { public: ["10.0.0.0/8"] } } },
@@ -48,7 +54,10 @@ const oddSettings: readonly CephClusterSpec[] = [
   { resources: { mon: { requests: { memory: "512m" } }, cleanup: { limits: { memory: "4096" } } } },
 ];
 
-/** Runs the operator of a source tree on the simulation of that tree, and returns its clusters. @throws Error if one is not Ready */
+/**
+ * Runs the operator of a source tree on the simulation of that tree, and returns its
+ * clusters. @throws Error if one is not Ready
+ */
 export async function recordClusters(tree: string): Promise<RecordedCluster[]> {
   const create = await bundleTree(tree, "test/crash/crash-world.ts", async (file) => {
     const module = (await import(pathToFileURL(file).href)) as { createCrashWorld: CreateWorld };
@@ -142,7 +151,10 @@ function recorded(name: ClusterName, world: CrashWorld): RecordedCluster {
   return { name, now, serial, ceph: sim.ceph, disks: sim.disks, folders, objects };
 }
 
-/** The first simulation kept what the operator had applied, instead of `managedFields`: derives them with today's API server. */
+/**
+ * The first simulation kept what the operator had applied, instead of `managedFields`: derives them
+ * with today's API server.
+ */
 function withManagers({
   object,
   applied,

@@ -16,7 +16,10 @@ export const surroundings: Readonly<Record<ClusterName, Surroundings>> = {
   ...featureClusters,
 };
 
-/** A Ready cluster as a release left it in its own simulation: objects, Ceph's maps and keys, disks and host folders. */
+/**
+ * A Ready cluster as a release left it in its own simulation: objects, Ceph's maps and keys, disks
+ * and host folders.
+ */
 export interface RecordedCluster extends Omit<SimClusterState, "store"> {
   readonly name: ClusterName;
   /** In milliseconds since 1970. */
@@ -28,8 +31,9 @@ export interface RecordedCluster extends Omit<SimClusterState, "store"> {
 }
 
 /**
- * The text of a record: one line of JSON for each cluster, and one for each of its objects, after the cluster's name. Scripts and the
- * fields of managers repeat, so each is written once, in a line after the word `shared`.
+ * The text of a record: one line of JSON for each cluster, and one for each of its objects, after
+ * the cluster's name. Scripts and the fields of managers repeat, so each is written once, in a line
+ * after the word `shared`.
  */
 export function writeClusters(clusters: readonly RecordedCluster[]): string {
   const shared = new Map<string, number>();

@@ -24,7 +24,10 @@ const writes =
     write.subresource === undefined &&
     verbs.includes(write.verb);
 
-/** Another controller's finalizer comes while the operator is about to add or take away its own, and stays as long as that controller wants. */
+/**
+ * Another controller's finalizer comes while the operator is about to add or take away its own, and
+ * stays as long as that controller wants.
+ */
 const heldChild = (child: Child): Workload[] => [
   {
     name: `hold-${child.what}-while-it-is-taken`,
@@ -72,7 +75,10 @@ const heldChild = (child: Child): Workload[] => [
   },
 ];
 
-/** Throws where the other controller does not hold it any more, or it is gone: nobody else may have taken that away. */
+/**
+ * Throws where the other controller does not hold it any more, or it is gone: nobody else may have
+ * taken that away.
+ */
 function letChildGo(world: CrashWorld, child: Child): void {
   if (!child.isHeld(world))
     throw new Error(`another controller's finalizer of ${child.kind} is gone`);
@@ -122,7 +128,10 @@ const heldCluster: readonly Workload[] = [
   },
 ];
 
-/** Somebody marks an object in the moment in which the operator is about to write it: what is theirs stays. */
+/**
+ * Somebody marks an object in the moment in which the operator is about to write it: what is theirs
+ * stays.
+ */
 const marked = <T extends KubeObject>(
   world: CrashWorld,
   kind: Kind<T>,
@@ -246,7 +255,8 @@ const editedBetween: readonly Workload[] = [
     },
   },
   {
-    // somebody restores the identity of a cluster that they had, in the moment in which a new one is about to be written
+    // somebody restores the identity of a cluster that they had, in the moment in which a new one
+    // is about to be written
     name: "restore-identity-while-one-is-made",
     nodes: 1,
     act: (world) => {

@@ -85,7 +85,9 @@ const ofDaemons: readonly Workload[] = (
   ];
 });
 
-/** The OSD's Pod starts anew, as after a power cut, with a key on its disk that Ceph does not know. */
+/**
+ * The OSD's Pod starts anew, as after a power cut, with a key on its disk that Ceph does not know.
+ */
 const restartOsd = (world: CrashWorld): void => {
   const pod = world.user
     .list(Pod, clusterKey.namespace)
@@ -316,7 +318,10 @@ const ofFilesystems: readonly Workload[] = [
   },
 ];
 
-/** Each kind of object, with the daemons' Deployments and all, and Ceph changed behind the operator's back. */
+/**
+ * Each kind of object, with the daemons' Deployments and all, and Ceph changed behind the
+ * operator's back.
+ */
 export const byHandWorkloads: readonly Workload[] = [
   ...ofDaemons,
   ...ofOsd,

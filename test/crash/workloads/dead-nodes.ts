@@ -7,7 +7,10 @@ import type { Workload } from "../workload.ts";
 
 const minute = 60_000;
 
-/** An application runs on node4, which has no daemon. `powers` follow each other, once the mons' start no longer looks like a power cut. */
+/**
+ * An application runs on node4, which has no daemon. `powers` follow each other, once the mons'
+ * start no longer looks like a power cut.
+ */
 function onNode4(
   name: string,
   powers: readonly Parameters<typeof setPower>[2][],

@@ -249,7 +249,8 @@ export const deletionWorkloads: readonly Workload[] = [
     },
   },
   {
-    // whoever has not heard yet that the cluster is back must not let the client go, whose user would stay in Ceph
+    // whoever has not heard yet that the cluster is back must not let the client go, whose user
+    // would stay in Ceph
     name: "delete-client-whose-cluster-is-just-back",
     nodes: 1,
     underFaults: {

@@ -20,7 +20,10 @@ const isExportedByMgrs = ({ sim }: CrashWorld) =>
     ({ name }) => name === "mgr/prometheus/exclude_perf_counters",
   );
 
-/** A sentence unless there is an exporter with this image, which Prometheus finds, and which alone exports the counters. */
+/**
+ * A sentence unless there is an exporter with this image, which Prometheus finds, and which alone
+ * exports the counters.
+ */
 function exportsWith(world: CrashWorld, image: string): string | undefined {
   const found = exporterOf(world)?.spec?.template.spec?.containers[0]?.image;
   if (found !== image) return `the exporter's image is ${found ?? "missing"}`;

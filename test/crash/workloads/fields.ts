@@ -35,7 +35,10 @@ function hasNewValues(world: CrashWorld): string | undefined {
     : `Ceph has ${JSON.stringify(found)}`;
 }
 
-/** What fields of OSDs request: resources by class, a rest after flapping, an address range, and the weight of a grown disk. */
+/**
+ * What fields of OSDs request: resources by class, a rest after flapping, an address range, and the
+ * weight of a grown disk.
+ */
 const ofOsds: CephClusterSpec = {
   resources: { "osd-fast": memory("2Gi") },
   storage: {

@@ -458,7 +458,10 @@ const surroundings: readonly Workload[] = [
   },
 ];
 
-/** What others make of the operator's objects, and networks, labels and hostnames as clusters have them that were not made for a test. */
+/**
+ * What others make of the operator's objects, and networks, labels and hostnames as clusters have
+ * them that were not made for a test.
+ */
 export const foreignHandsWorkloads: readonly Workload[] = [
   ...deployments,
   ...otherEdits,

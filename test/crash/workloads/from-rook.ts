@@ -10,10 +10,16 @@ import { notReady, type Workload } from "../workload.ts";
 
 const { namespace } = clusterKey;
 
-/** Milliseconds in which the Pods that Rook has changed are up again, and in which the operator has taken over. */
+/**
+ * Milliseconds in which the Pods that Rook has changed are up again, and in which the operator has
+ * taken over.
+ */
 const [rooksTurn, operatorsTurn] = [120_000, 600_000];
 
-/** What must not change while operators do: the identity of the cluster and its data, and what volumes of users depend on. */
+/**
+ * What must not change while operators do: the identity of the cluster and its data, and what
+ * volumes of users depend on.
+ */
 function identityOf({ sim, user }: CrashWorld): string {
   const state = sim.ceph.state();
   const secrets = [
@@ -36,8 +42,9 @@ function identityOf({ sim, user }: CrashWorld): string {
 const problems = new WeakMap<CrashWorld, string[]>();
 
 /**
- * Rook rotates the keys of mons and OSDs. It writes a new mon key to Secrets, and not into the folders of mons. It never writes an OSD's new
- * key to the disk: its Pods ask Ceph for the key at each start.
+ * Rook rotates the keys of mons and OSDs. It writes a new mon key to Secrets, and not into the
+ * folders of mons. It never writes an OSD's new key to the disk: its Pods ask Ceph for the key at
+ * each start.
  */
 function letRookRotate(world: CrashWorld): void {
   const state = world.sim.ceph.state();
@@ -60,7 +67,10 @@ function letRookRotate(world: CrashWorld): void {
     });
 }
 
-/** Rook writes its objects, and two minutes later the operator starts. Returns the judge of its turn. */
+/**
+ * Rook writes its objects, and two minutes later the operator starts. Returns the judge of its
+ * turn.
+ */
 function takeTurns(
   world: CrashWorld,
   said: string[],

@@ -260,5 +260,7 @@ const twoFailures: readonly Workload[] = [
   },
 ];
 
-/** What comes in the middle of something else: a deletion in an update, and two failures at once. */
+/**
+ * What comes in the middle of something else: a deletion in an update, and two failures at once.
+ */
 export const inTheMiddleWorkloads: readonly Workload[] = [...deletions, ...twoFailures];

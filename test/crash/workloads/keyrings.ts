@@ -78,7 +78,8 @@ const spoilt: readonly Workload[] = [
         : clientChild.isServed(world),
   },
   {
-    // a key that Ceph does not know gets nobody in: nothing changes until the right one is there again
+    // a key that Ceph does not know gets nobody in: nothing changes until the right one is there
+    // again
     name: "spoil-identity-for-a-while",
     nodes: 1,
     from: smallCluster(),
@@ -162,5 +163,8 @@ const silent: readonly Workload[] = [
   }),
 ];
 
-/** Secrets with keys in them are edited or lost, the latter while nobody can be asked for them; and what else is lost then. */
+/**
+ * Secrets with keys in them are edited or lost, the latter while nobody can be asked for them; and
+ * what else is lost then.
+ */
 export const keyringWorkloads: readonly Workload[] = [...spoilt, ...silent];

@@ -9,7 +9,10 @@ import { smallCluster } from "../small-cluster.ts";
 import { editObject, withMetadata } from "../user-acts.ts";
 import { removeCluster, type Workload } from "../workload.ts";
 
-/** When a user thinks better of an edit: the operator, which waits 30 ms for more changes, has just acted on it. */
+/**
+ * When a user thinks better of an edit: the operator, which waits 30 ms for more changes, has just
+ * acted on it.
+ */
 const soonMs = 40;
 
 /** A user makes it again in the very moment in which it is gone. */
@@ -25,7 +28,9 @@ function createWhenGone(
   });
 }
 
-/** Faults under which a pass goes on, or no operator runs, for as long as the first object is there. */
+/**
+ * Faults under which a pass goes on, or no operator runs, for as long as the first object is there.
+ */
 const late = /^write:(pause|stale)|^command:(slow|garbage):|^read:slow:|^down:1$/;
 
 // oxlint-disable-next-line jackdaw/long-functions -- a list of workloads
@@ -178,7 +183,10 @@ const deletedWhileAsked = (child: Child): Workload => ({
 
 const destroyed = smallCluster({ cleanupPolicy: { confirmation: "yes-really-destroy-data" } });
 
-/** Objects that are deleted and made again at once, or deleted before anybody has looked at them for long; specs that change twice at once. */
+/**
+ * Objects that are deleted and made again at once, or deleted before anybody has looked at them for
+ * long; specs that change twice at once.
+ */
 export const madeAnewWorkloads: readonly Workload[] = [
   ...children.flatMap(childWorkloads),
   // nothing is asked before a client is made

@@ -16,7 +16,10 @@ const three: CephClusterSpec = {
   storage: { nodes: [{ name: "node1", devices: [{ name: "sdb" }] }] },
 };
 
-/** Each mon is in quorum, under an address that begins so, and only those that have one have a Service. */
+/**
+ * Each mon is in quorum, under an address that begins so, and only those that have one have a
+ * Service.
+ */
 const listenOn =
   (beginning: string, count: number) =>
   ({ sim, user }: CrashWorld): string | undefined => {

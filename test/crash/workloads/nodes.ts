@@ -35,7 +35,10 @@ function changeSpec(world: CrashWorld, spec: CephClusterSpec): void {
 const manage = (managePodBudgets: boolean) => (world: CrashWorld) =>
   changeSpec(world, { disruptionManagement: { managePodBudgets } });
 
-/** A machine's Node object goes, with its Pods; after a while, if it is said, it comes back as it was. */
+/**
+ * A machine's Node object goes, with its Pods; after a while, if it is said, it comes back as it
+ * was.
+ */
 function loseNode(world: CrashWorld, name: string, backAfterMs?: number): void {
   const node = world.user.get(Node, { name });
   if (node === undefined) return;
@@ -70,7 +73,10 @@ const hasFourOsds = (world: CrashWorld) =>
     ? undefined
     : "the new disk has not become an OSD";
 
-/** What `jackdaw shutdown` and `jackdaw start` change, around a quarter of an hour in which a mon's node is off and another could take it. */
+/**
+ * What `jackdaw shutdown` and `jackdaw start` change, around a quarter of an hour in which a mon's
+ * node is off and another could take it.
+ */
 function shutDownAndStart(world: CrashWorld): void {
   const { user, clock } = world;
   const metadata = { namespace: clusterKey.namespace, name: "jackdaw-shutdown" };
@@ -175,7 +181,8 @@ export const nodeWorkloads: readonly Workload[] = [
     },
   },
   {
-    // mons that are to change, one of them off, and another one's Pod deleted: that one is restored first, as it was
+    // mons that are to change, one of them off, and another one's Pod deleted: that one is restored
+    // first, as it was
     name: "change-mons-with-a-node-off-and-a-pod-deleted",
     restForMs,
     from: clusterOf(),
@@ -197,7 +204,8 @@ export const nodeWorkloads: readonly Workload[] = [
     name: "disk-is-put-in",
     onlyCephTells:
       "nothing tells of a new disk: a node is looked at again when the last look is old enough",
-    // each node is looked at again once, 24 to 30 minutes after the cluster was made, and the world rests before the next time
+    // each node is looked at again once, 24 to 30 minutes after the cluster was made, and the world
+    // rests before the next time
     deviceIntervalMs: 24 * minute,
     restForMs: 14 * minute,
     from: clusterOf(),

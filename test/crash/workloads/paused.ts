@@ -65,7 +65,10 @@ const childWorkloads = (child: Child): Workload[] => [
   },
 ];
 
-/** What a user does while an operator stands still in the middle of a pass, and goes on later with what it knew. */
+/**
+ * What a user does while an operator stands still in the middle of a pass, and goes on later with
+ * what it knew.
+ */
 export const pausedWorkloads: readonly Workload[] = [
   ...children.flatMap(childWorkloads),
   {

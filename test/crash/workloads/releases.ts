@@ -16,7 +16,10 @@ import {
 import { type Restarts, watchRestarts } from "../restarts.ts";
 import type { Workload } from "../workload.ts";
 
-/** Today's operator starts in a cluster of a release: all objects become Ready with the same identity, and each daemon restarts once at most. */
+/**
+ * Today's operator starts in a cluster of a release: all objects become Ready with the same
+ * identity, and each daemon restarts once at most.
+ */
 export function updateFrom({ commit, clusters }: Release, name: ClusterName): Workload {
   let read: RecordedCluster | undefined;
   const cluster = () => (read ??= readCluster(readFileSync(clusters, "utf8"), name));
@@ -53,8 +56,8 @@ export function updateFrom({ commit, clusters }: Release, name: ClusterName): Wo
 }
 
 /**
- * The cluster with most to change, of each release, and the one whose S3 users and accounts get their marks.
- * `test/releases/clusters.test.ts` runs all recorded clusters without a fault.
+ * The cluster with most to change, of each release, and the one whose S3 users and accounts get
+ * their marks. `test/releases/clusters.test.ts` runs all recorded clusters without a fault.
  */
 export const releaseWorkloads: readonly Workload[] = releases.flatMap((release) => [
   updateFrom(release, "host-network"),

@@ -28,7 +28,10 @@ const daemons: readonly (readonly [name: string, ends: ConditionReason | undefin
   ["rook-ceph-crashcollector-node1", undefined],
 ];
 
-/** Somebody scales a daemon to 0, as `kubectl rook-ceph maintenance start` does: it stays so, and holds up no more than it must. */
+/**
+ * Somebody scales a daemon to 0, as `kubectl rook-ceph maintenance start` does: it stays so, and
+ * holds up no more than it must.
+ */
 export const scaleWorkloads: readonly Workload[] = [
   ...daemons.map(
     ([name, ends]): Workload => ({

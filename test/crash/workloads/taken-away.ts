@@ -162,7 +162,10 @@ const takeFromPool = (
     pool: NonNullable<ReturnType<typeof poolInCeph>>,
     world: CrashWorld,
   ) => string | number | undefined,
-  /** What the spec leaves out stays as it is in Ceph, since it may be somebody else's, and is reported by this; nothing: it is taken back. */
+  /**
+   * What the spec leaves out stays as it is in Ceph, since it may be somebody else's, and is
+   * reported by this; nothing: it is taken back.
+   */
   said?: string,
 ): Workload => ({
   name: `take-away-${what}-of-pool`,
@@ -395,7 +398,10 @@ const childWorkloads: readonly Workload[] = [
   },
 ];
 
-/** Settings that were there, and are taken away again: what the operator alone can have set goes, what an administrator may have set in Ceph stays. */
+/**
+ * Settings that were there, and are taken away again: what the operator alone can have set goes,
+ * what an administrator may have set in Ceph stays.
+ */
 export const takenAwayWorkloads: readonly Workload[] = [
   ...clusterWorkloads,
   ...poolWorkloads,

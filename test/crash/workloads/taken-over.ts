@@ -25,7 +25,10 @@ const relabelled = <T extends KubeObject>(object: T): T =>
     annotations: { theirs: "added" },
   });
 
-/** The edits of so many crash collectors reach the operator, but not yet those of all the daemons that it would restart first. */
+/**
+ * The edits of so many crash collectors reach the operator, but not yet those of all the daemons
+ * that it would restart first.
+ */
 const onlyCollectorsSeen = (under: RegExp, nodes: number): Otherwise => ({
   under,
   why: "the operator takes these edits back at once, before Kubernetes has replaced a Pod for them",
@@ -40,7 +43,10 @@ const onlyCollectorsSeen = (under: RegExp, nodes: number): Otherwise => ({
   ),
 });
 
-/** Objects that others have written as a whole, or each of them a little: what is the operator's comes back, and what others add stays. */
+/**
+ * Objects that others have written as a whole, or each of them a little: what is the operator's
+ * comes back, and what others add stays.
+ */
 export const takenOverWorkloads: readonly Workload[] = [
   {
     name: "take-over-what-rook-made",

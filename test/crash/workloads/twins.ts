@@ -105,7 +105,10 @@ function twinWorkloads<T extends KubeObject>({
 const poolNamed = (world: CrashWorld, name: string) =>
   world.sim.ceph.state()?.pools.find(({ pool_name }) => pool_name === name);
 
-/** Two objects for one thing in Ceph: it stays as long as one of them is there, and is as that one asks. */
+/**
+ * Two objects for one thing in Ceph: it stays as long as one of them is there, and is as that one
+ * asks.
+ */
 export const twinsWorkloads: readonly Workload[] = [
   ...twinWorkloads({
     what: "client",

@@ -38,7 +38,9 @@ function whenChanged(world: CrashWorld, name: string, happen: () => void): void 
   });
 }
 
-/** A sentence where not every daemon runs this image, or the OSDs' release is not that of the image. */
+/**
+ * A sentence where not every daemon runs this image, or the OSDs' release is not that of the image.
+ */
 function allRun(world: CrashWorld, image: string, release: string): string | undefined {
   const others = world.user
     .list(Deployment, clusterKey.namespace)

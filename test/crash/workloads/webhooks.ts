@@ -13,11 +13,15 @@ const once = <T>(list: readonly T[] | undefined, isIt: (item: T) => boolean, ite
   list?.some(isIt) === true ? [...list] : [...(list ?? []), item];
 const named = (item: { readonly name?: string }) => item.name === name;
 
-/** What policies (gatekeeper) and service meshes make of a Pod's spec: the same however often they are asked. */
+/**
+ * What policies (gatekeeper) and service meshes make of a Pod's spec: the same however often they
+ * are asked.
+ */
 const meshed = (spec: PodSpec): PodSpec => ({
   ...spec,
   priorityClassName: spec.priorityClassName ?? "system-cluster-critical",
-  // one that appends to a list which the operator says is applied over in each pass, to no effect: docs/limits.md
+  // one that appends to a list which the operator says is applied over in each pass, to no effect:
+  // docs/limits.md
   tolerations: spec.tolerations ?? [{ key: name, operator: "Exists" }],
   volumes: once(spec.volumes, named, { name, emptyDir: {} }),
   initContainers: once(spec.initContainers, (item) => item.name === `${name}-first`, {
@@ -97,7 +101,10 @@ const mirrorsAll: Webhook = (resource, object) => {
   } as KubeObject as SimObject;
 };
 
-/** A sentence where a Pod of the cluster has its image from elsewhere, or another version than this one. */
+/**
+ * A sentence where a Pod of the cluster has its image from elsewhere, or another version than this
+ * one.
+ */
 const runsMirrored = (world: CrashWorld, version: string): string | undefined =>
   world.user
     .list(Pod, clusterKey.namespace)
@@ -144,7 +151,10 @@ const keepsItsPart = (world: CrashWorld): string | undefined =>
     .filter(({ spec }) => spec?.template.spec?.containers.some(named) !== true)
     .map(({ metadata }) => `${metadata.name ?? ""} lacks what the webhook adds`)[0];
 
-/** A mutating webhook that adds to every Deployment or Pod, or changes their images, from before the cluster or only since it runs. */
+/**
+ * A mutating webhook that adds to every Deployment or Pod, or changes their images, from before the
+ * cluster or only since it runs.
+ */
 export const webhookWorkloads: readonly Workload[] = [
   {
     name: "create-with-a-webhook-on-deployments",

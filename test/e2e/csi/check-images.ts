@@ -1,4 +1,5 @@
-// Fails if the folder CSI_IMAGES is incomplete. Standard output is then a shell script that completes it.
+// Fails if the folder CSI_IMAGES is incomplete. Standard output is then a shell script that
+// completes it.
 import { csiImages } from "../support/csi-images.ts";
 
 const missing = csiImages.missing();

@@ -110,7 +110,10 @@ async function bringBack(what: string, storage: object, backup?: readonly string
   process.stdout.write(`    ${what}: ${times.join(", ")}\n`);
 }
 
-/** Runs the example's CronJob once, with a folder of node1 in the place of its NFS server, and fetches the file. */
+/**
+ * Runs the example's CronJob once, with a folder of node1 in the place of its NFS server, and
+ * fetches the file.
+ */
 async function backUpWithCronJob(publicKey: string, file: string): Promise<void> {
   const example = await readFile(join(top, "manifests/examples/backup.yaml"), "utf8");
   const input = example

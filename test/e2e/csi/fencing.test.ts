@@ -44,7 +44,10 @@ async function guests(): Promise<{ readonly busy: Guest; readonly idle: Guest }>
     : { busy: secondKernelNode, idle: kernelNode };
 }
 
-/** Takes the writer's node away, and expects that the writer goes on at the other one after its last acknowledged write. */
+/**
+ * Takes the writer's node away, and expects that the writer goes on at the other one after its last
+ * acknowledged write.
+ */
 async function expectMove(loss: string, { keepsPower = false } = {}): Promise<void> {
   const { busy, idle } = await guests();
   const began = Date.now();
@@ -85,7 +88,10 @@ async function expectInService(node: Guest): Promise<void> {
   await eventually("the node has its drivers", hasDrivers, slowly);
 }
 
-/** Where a node writes past its caches: the last block of the RBD image, which ext4 leaves unused, and a file in CephFS. */
+/**
+ * Where a node writes past its caches: the last block of the RBD image, which ext4 leaves unused,
+ * and a file in CephFS.
+ */
 const probes = {
   block: { file: "/dev/rbd0", block: 2 ** 18 - 1 },
   shared: {
@@ -182,7 +188,8 @@ beforeAll(async () => {
   for (const node of [kernelNode, secondKernelNode])
     await node.run("echo 5000 >/proc/sys/net/ipv4/tcp_rto_max_ms");
   await volumeWriter.claim({ block: "ceph-block", shared: "ceph-filesystem" });
-  // the operator takes a node that is missed within 2 minutes of the mons' start for one that boots after a power cut
+  // the operator takes a node that is missed within 2 minutes of the mons' start for one that boots
+  // after a power cut
   await Promise.all([deployToolbox(), movingWriter.start(), rest(80_000)]);
   await movingWriter.verify();
 });

@@ -37,7 +37,9 @@ async function claimWith(
   await claim(name);
 }
 
-/** Waits until an object is Ready, and then expects the claim to be bound within 30 s of that time. */
+/**
+ * Waits until an object is Ready, and then expects the claim to be bound within 30 s of that time.
+ */
 async function expectBoundAfter(kind: string, object: string, name: string): Promise<void> {
   const { status } = await whenReady(namespace, kind, object, 600);
   const readyAt = Date.parse(
@@ -55,7 +57,10 @@ async function expectBoundAfter(kind: string, object: string, name: string): Pro
   expect(seconds).toBeLessThanOrEqual(30);
 }
 
-/** A RADOS namespace and a subvolume group with this name, whose clusterIDs end with -images and -files. */
+/**
+ * A RADOS namespace and a subvolume group with this name, whose clusterIDs end with -images and
+ * -files.
+ */
 async function applyTenant(name: string): Promise<void> {
   await applyCeph(namespace, "CephBlockPoolRadosNamespace", name, {
     blockPoolName: "ceph-blockpool",

@@ -21,7 +21,10 @@ const users = async () =>
     ({ entity }) => entity,
   );
 
-/** Waits until all objects are Ready with their present spec, and the Pods of all daemons satisfy `holds`. */
+/**
+ * Waits until all objects are Ready with their present spec, and the Pods of all daemons satisfy
+ * `holds`.
+ */
 async function settle(holds: (pod: Pod) => boolean = () => true): Promise<void> {
   const isSettled = async () => {
     const { metadata, status } = await readCephCluster();
@@ -69,7 +72,8 @@ async function mountAgain(): Promise<void> {
   await volumeWriter.verify();
 }
 
-// The tests follow each other on one cluster, and the Pod mounts its volumes again only where they say so.
+// The tests follow each other on one cluster, and the Pod mounts its volumes again only where they
+// say so.
 describe("volumes that a Pod keeps writing to", () => {
   beforeAll(async () => {
     const storage = await upWithCsiImages(3);

@@ -46,7 +46,10 @@ async function edit(file: string, change: (document: Document) => void): Promise
   await writeFile(file, documents.map(String).join(""));
 }
 
-/** What the test cluster needs: named disks, a machine with a full disk and Debian's mgr, and applications on the node with a kernel. */
+/**
+ * What the test cluster needs: named disks, a machine with a full disk and Debian's mgr, and
+ * applications on the node with a kernel.
+ */
 async function adaptManifests(folder: string, cluster: string, storage: object): Promise<void> {
   await useCephOfNodes(folder);
   await edit(join(folder, cluster), (document) => {

@@ -216,8 +216,9 @@ describe("OSDs on volume claims", () => {
       async () => expect((await osdMap()).find(({ osd }) => osd === before.id)?.in).toBe(0),
       slowly,
     );
-    // The mon has outlived the power cut, and keeps the OSDs' old sessions for some minutes. It sends a new map to one session, whose address
-    // it may not compare. A client makes an OSD ask for the map only if the OSD has its PG already
+    // The mon has outlived the power cut, and keeps the OSDs' old sessions for some minutes. It
+    // sends a new map to one session, whose address it may not compare. A client makes an OSD ask
+    // for the map only if the OSD has its PG already
     await toolbox(["ceph", "tell", "osd.*", "get_latest_osdmap"]);
     await expectKeepsakes();
     await readyWith(2, ({ uuid }) => uuid !== before.uuid);

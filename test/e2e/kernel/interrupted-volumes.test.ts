@@ -3,7 +3,10 @@ import { pythonScene } from "../../support/python-scene.ts";
 import { kernelNode } from "../support/kernel-node.ts";
 import { testCluster } from "../support/test-cluster.ts";
 
-/** Real LVM and dm-crypt, without Ceph. The program stops after each change in turn, and the next run begins on what it left. */
+/**
+ * Real LVM and dm-crypt, without Ceph. The program stops after each change in turn, and the next
+ * run begins on what it left.
+ */
 const standIns = `
 ANSWER = "/tmp/answer"
 class Stop(BaseException):

@@ -37,7 +37,10 @@ async function monNames(): Promise<string[]> {
     .sort();
 }
 
-/** The users with which the node is connected to the mons. Asks at their sockets, because the toolbox learns of new ports and keys late. */
+/**
+ * The users with which the node is connected to the mons. Asks at their sockets, because the
+ * toolbox learns of new ports and keys late.
+ */
 async function users(): Promise<string[]> {
   const sessionsOf = async (mon: string) => {
     const command = [
@@ -61,7 +64,10 @@ async function users(): Promise<string[]> {
   return ofNode.map(({ entity_name }) => entity_name).sort();
 }
 
-/** Waits until the cluster and the file system are Ready with the present spec, and all daemons' Pods satisfy `holds`. */
+/**
+ * Waits until the cluster and the file system are Ready with the present spec, and all daemons'
+ * Pods satisfy `holds`.
+ */
 async function settle(holds: (pod: Pod) => boolean = () => true): Promise<void> {
   await eventually(
     "the daemons follow the spec",

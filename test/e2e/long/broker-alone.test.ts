@@ -20,7 +20,10 @@ const hasBroker =
   spawnSync("sh", ["-c", "command -v rabbitmq-server"], { env: { PATH } }).status === 0;
 const login = { user: "rgw", password: "a+b=c$d&e,f;g" };
 
-/** Starts RabbitMQ on the gateway's loopback, with one user, and a queue that gets everything from the exchange `amq.topic`. */
+/**
+ * Starts RabbitMQ on the gateway's loopback, with one user, and a queue that gets everything from
+ * the exchange `amq.topic`.
+ */
 async function startBroker({ network }: RgwAlone, folder: string) {
   const vhost = "/";
   const definitions = {

@@ -57,7 +57,10 @@ function whenReason(where: string, kind: string, name: string, reason: string): 
   return eventually(`${kind} ${name} says ${reason}`, attempt, { seconds: 60, everyMs: 2000 });
 }
 
-/** A function that runs a script in which `s3` is s3cmd with the keys that a Secret has now, and `$B` a claim's bucket. */
+/**
+ * A function that runs a script in which `s3` is s3cmd with the keys that a Secret has now, and
+ * `$B` a claim's bucket.
+ */
 async function clientOf(where: string, name: string): Promise<(script: string) => Promise<string>> {
   const { data = {} } = await getObject<Secret>(where, "secret", name);
   const [accessKey, secretKey] = [

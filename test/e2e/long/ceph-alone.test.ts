@@ -21,7 +21,10 @@ print(json.dumps([show(*row) for row in json.loads(sys.argv[1])]))
 
 const fsid = "11111111-2222-3333-4444-555555555555";
 
-/** Starts the first mon of another cluster with the mon's script ($1) and this key ($2), and asks it as the admin. */
+/**
+ * Starts the first mon of another cluster with the mon's script ($1) and this key ($2), and asks it
+ * as the admin.
+ */
 const startMon = `
 mkdir -p /etc/ceph/keyring-store
 keyring=/etc/ceph/keyring-store/keyring
@@ -54,8 +57,8 @@ describe.each(["sid", "trixie"])("the Ceph of Debian %s", (suite) => {
 });
 
 /**
- * Replaces the key of a mgr and an MDS, in the operator's order and then without the commit. Prints whether each new process could read the
- * mons' keys for tickets at its first attempt.
+ * Replaces the key of a mgr and an MDS, in the operator's order and then without the commit. Prints
+ * whether each new process could read the mons' keys for tickets at its first attempt.
  */
 const restartWithNextKeys = `
 start() {

@@ -9,7 +9,9 @@ import { top } from "../support/test-cluster.ts";
 
 const release = "89f48270";
 
-/** Values for which the release made other StorageClasses than today's chart makes in a new cluster. */
+/**
+ * Values for which the release made other StorageClasses than today's chart makes in a new cluster.
+ */
 const clusterValues = {
   cephBlockPools: [
     {

@@ -90,7 +90,8 @@ describe("a release of Rook's chart", () => {
       "rook-ceph-operator",
     );
 
-    // Helm deletes the permissions while the operator still stops, and rights.test.ts accepts no refused request
+    // Helm deletes the permissions while the operator still stops, and rights.test.ts accepts no
+    // refused request
     await operator.scale(0);
     await helm(["rollback", "rook-ceph", "1"]);
     expect(await uids()).toEqual(before);

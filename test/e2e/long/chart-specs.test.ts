@@ -16,7 +16,10 @@ const numbers = readdirSync(folder).flatMap((file) => /^(\d+)\.yaml$/.exec(file)
 
 type Specified = KubeObject & { readonly spec: object };
 
-/** The values of the chart `rook-ceph-cluster` for the objects of a real cluster, and for every optional object of the chart. */
+/**
+ * The values of the chart `rook-ceph-cluster` for the objects of a real cluster, and for every
+ * optional object of the chart.
+ */
 function valuesOf(number: string): object {
   const objects = parseAllDocuments(readFileSync(join(folder, `${number}.yaml`), "utf8")).map(
     (document) => document.toJS() as Specified,
@@ -48,7 +51,10 @@ const render = (number: string) =>
     input: JSON.stringify(valuesOf(number)),
   });
 
-/** What kubectl prints when it creates objects without effect, a line each. Fails neither for warnings nor for refused objects. */
+/**
+ * What kubectl prints when it creates objects without effect, a line each. Fails neither for
+ * warnings nor for refused objects.
+ */
 async function dryRun(text: string): Promise<string[]> {
   const command = '"$0" kubectl create --dry-run=server --validate=warn -f - 2>&1 || true';
   const printed = await run("sh", ["-c", command, testCluster.hyperkube], {

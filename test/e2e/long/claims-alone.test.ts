@@ -5,7 +5,9 @@ import standIns from "../support/osd-on-loop.py";
 import { run } from "../support/run.ts";
 import { top } from "../support/test-cluster.ts";
 
-/** Each `job` notes the id of the OSD that the Job finds or creates, or why it refuses the volume. */
+/**
+ * Each `job` notes the id of the OSD that the Job finds or creates, or why it refuses the volume.
+ */
 const scene = `
 seen = {}
 def job(name, **wanted):

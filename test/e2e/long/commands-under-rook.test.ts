@@ -1,4 +1,5 @@
-// `make e2e-rook ROOK=folder T=commands`: docs/with-rook.md with the single program, on a cluster that the real operator of Rook runs.
+// `make e2e-rook ROOK=folder T=commands`: docs/with-rook.md with the single program, on a cluster
+// that the real operator of Rook runs.
 
 import { readFile } from "node:fs/promises";
 import { basename, join } from "node:path";
@@ -23,7 +24,10 @@ spec: { replicated: { size: 1, requireSafeReplicaSize: false } }`;
 describe("the single program under Rook's operator", () => {
   let reader: Reader;
   let [empty, formatted] = ["", ""];
-  /** Gives what the commands print, and the exit code of the last, for the account with the page's rights. */
+  /**
+   * Gives what the commands print, and the exit code of the last, for the account with the page's
+   * rights.
+   */
   const asUser = (commands: string) =>
     reader.do(`export KUBECONFIG=user.kubeconfig; set +e; ${commands} 2>&1; echo "exit=$?"`);
   const allowIn = (rule: string) =>

@@ -47,7 +47,10 @@ async function listening(): Promise<number[]> {
   return [3300, 6789].filter((port) => ports.includes(port));
 }
 
-/** The share of the bytes that an OSD has sent encrypted since it started. Its connections to mons are always encrypted. */
+/**
+ * The share of the bytes that an OSD has sent encrypted since it started. Its connections to mons
+ * are always encrypted.
+ */
 async function encryptedShare(osd: number): Promise<number> {
   const counters = Object.values(
     await ceph<Record<string, Record<string, number>>>("tell", `osd.${osd}`, "perf", "dump"),
@@ -56,7 +59,10 @@ async function encryptedShare(osd: number): Promise<number> {
   return sum("msgr_send_encrypted_bytes") / sum("msgr_send_bytes");
 }
 
-/** Sets `network.connections`, waits until the cluster follows, and gives what a client saw meanwhile. */
+/**
+ * Sets `network.connections`, waits until the cluster follows, and gives what a client saw
+ * meanwhile.
+ */
 async function connect(
   connections: object | null,
   expected: Record<string, string[]>,

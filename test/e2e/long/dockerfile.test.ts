@@ -34,7 +34,10 @@ async function buildah(...args: string[]): Promise<string> {
 
 const npmSetting = async (name: string) => (await run("npm", ["config", "get", name])).trim();
 
-/** Tags the test cluster's Ceph image as the Dockerfile's, and the same with this machine's Node and npm as its image of Node. */
+/**
+ * Tags the test cluster's Ceph image as the Dockerfile's, and the same with this machine's Node and
+ * npm as its image of Node.
+ */
 async function makeStandIns(): Promise<void> {
   const [node = "", ceph = ""] =
     (await readFile(join(top, "Dockerfile"), "utf8")).match(/(?<=^FROM )\S+/gm) ?? [];

@@ -16,7 +16,10 @@ import { commandsOf, filledIn, Reader } from "../support/reader.ts";
 import { run } from "../support/run.ts";
 import { testCluster, top } from "../support/test-cluster.ts";
 
-/** The registry of the pages is the nodes' own store of images, which has the operator under this name. */
+/**
+ * The registry of the pages is the nodes' own store of images, which has the operator under this
+ * name.
+ */
 const image = {
   "REGISTRY/jackdaw:NEWER": "jackdaw/operator:dev",
   "REGISTRY/jackdaw:0.1.0": "jackdaw/operator:dev",
@@ -51,7 +54,8 @@ describe("the commands of the pages, on three nodes with two disks each", () => 
       all,
       `useAllNodes: false\n    nodes: ${JSON.stringify(nodes)}`,
     );
-    // as other tests have it: this machine's disk may be fuller, and Debian's mgr lacks some Python packages
+    // as other tests have it: this machine's disk may be fuller, and Debian's mgr lacks some Python
+    // packages
     const config = {
       global: { mon_data_avail_warn: "1", osd_memory_target: "1073741824" },
       mgr: { "mgr/crash/warn_recent_interval": "0" },

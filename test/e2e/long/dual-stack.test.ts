@@ -100,7 +100,10 @@ interface Addresses {
   readonly addrvec: readonly { readonly addr: string }[];
 }
 
-/** Expects every mon, mgr and OSD to announce addresses of this family alone, and none that is no address, as `[::]`. */
+/**
+ * Expects every mon, mgr and OSD to announce addresses of this family alone, and none that is no
+ * address, as `[::]`.
+ */
 async function expectFamily(family: "IPv4" | "IPv6"): Promise<void> {
   await eventually(
     `all daemons announce ${family}`,

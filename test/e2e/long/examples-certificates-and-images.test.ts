@@ -15,7 +15,9 @@ import { applyObjects, applyText, getObject, kubectl, listObjects } from "../sup
 import { run } from "../support/run.ts";
 import { testCluster, top } from "../support/test-cluster.ts";
 
-/** Servers and operators run in the network of the control plane, which Pods reach at this address. */
+/**
+ * Servers and operators run in the network of the control plane, which Pods reach at this address.
+ */
 const host = "198.18.0.1";
 const inCluster = "--net=/run/netns/tc-control";
 const processes: ChildProcess[] = [];
@@ -108,7 +110,10 @@ describe("certificates", () => {
     dnsNames: ["web.example.org", "*.web.example.org"],
   };
 
-  /** Has openssl check the Secret as a client and a server would, and returns the certificate's serial number. */
+  /**
+   * Has openssl check the Secret as a client and a server would, and returns the certificate's
+   * serial number.
+   */
   async function verify(hostname: string): Promise<string> {
     const { data = {} } = await getObject<Secret>("default", "secret", spec.secretName);
     for (const [name, value] of Object.entries(data))
@@ -181,7 +186,10 @@ describe("certificates", () => {
   });
 });
 
-/** The cluster reaches no public registry, so Debian's git and buildah stand in for the two images of the Job. */
+/**
+ * The cluster reaches no public registry, so Debian's git and buildah stand in for the two images
+ * of the Job.
+ */
 const standIn = `
   for program in $(command -v git buildah); do
     install -D "$program" "$0$program"

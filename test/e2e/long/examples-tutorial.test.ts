@@ -1,4 +1,5 @@
-// The examples `curry` and `rollout` on a real API server, run from a folder with the packed package.
+// The examples `curry` and `rollout` on a real API server, run from a folder with the packed
+// package.
 import { cp, mkdir, mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -40,7 +41,10 @@ const type = (commands = "false") => folder.do(asUser(commands));
 const blocksOf = (section: string) =>
   commandBlocks(page).flatMap((block) => (block.section === section ? [block.commands] : []));
 
-/** Runs `use` while a controller runs in another terminal, which must then end on Ctrl-C without having logged an error. */
+/**
+ * Runs `use` while a controller runs in another terminal, which must then end on Ctrl-C without
+ * having logged an error.
+ */
 async function during(command: string, use: () => Promise<void>): Promise<void> {
   const controller = Demo.by("env", folder.argsOf(asUser(`exec ${command}`)));
   try {
@@ -53,7 +57,10 @@ async function during(command: string, use: () => Promise<void>): Promise<void> 
   expect(await controller.end()).toBe(0);
 }
 
-/** What the Dockerfile describes, without a container engine: on the nodes' Debian image, with the tests' Node. */
+/**
+ * What the Dockerfile describes, without a container engine: on the nodes' Debian image, with the
+ * tests' Node.
+ */
 async function loadImage(tag: string): Promise<void> {
   const dockerfile = await readFile(join(folder.path, "Dockerfile"), "utf8");
   const [layer, tar] = [join(root, "layer"), join(root, "image.tar")];

@@ -29,7 +29,8 @@ with open("/tmp/result", "w") as file: file.write(result)
 os._exit(0)
 `;
 
-// a client keeps the address at which the mon has first seen it, so the route matters only at its start
+// a client keeps the address at which the mon has first seen it, so the route matters only at its
+// start
 const preparation = `
   for pool in images meta data; do ceph osd pool create $pool; done
   rbd pool init images; rbd create -s 8M images/used; rbd create -s 8M --image-feature layering images/unused

@@ -45,12 +45,18 @@ const say = async (...command: string[]): Promise<string> =>
 const inOsd = (command: string) =>
   execInPod(namespace, "deploy/rook-ceph-osd-0", ["sh", "-c", command]);
 
-/** Whether Ceph has muted the warning that there are fewer OSDs than copies: this cluster has one OSD. */
+/**
+ * Whether Ceph has muted the warning that there are fewer OSDs than copies: this cluster has one
+ * OSD.
+ */
 async function isMuted(): Promise<boolean | undefined> {
   return (await ceph<HealthReport>("health", "detail")).checks["TOO_FEW_OSDS"]?.muted;
 }
 
-/** The memory in bytes at which an OSD without a limit aims: 80 % of its share of the node, from 896 MiB up to Ceph's default of 4 GiB. */
+/**
+ * The memory in bytes at which an OSD without a limit aims: 80 % of its share of the node, from
+ * 896 MiB up to Ceph's default of 4 GiB.
+ */
 function memoryTarget(ofNode: number, osds: number): number {
   const share = ofNode / osds;
   return share < 5 * 2 ** 30 ? 0.8 * Math.max(share, 1120 * 2 ** 20) : 4 * 2 ** 30;

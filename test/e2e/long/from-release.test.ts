@@ -70,7 +70,10 @@ function expectReady(kind: string, name: string, seconds: number): Promise<void>
   );
 }
 
-/** The earlier operator has left every object Ready: only a new generation shows that this one has finished. */
+/**
+ * The earlier operator has left every object Ready: only a new generation shows that this one has
+ * finished.
+ */
 async function editAndWait(kind: string, name: string, spec: object, seconds = 120): Promise<void> {
   await kubectl([
     "patch",

@@ -8,7 +8,10 @@ import { rest } from "../support/eventually.ts";
 
 const monFolder = "/var/lib/ceph/mon/ceph-a";
 
-/** The mon moves to a file system of its own, which a test can fill. An omap that a client has written has no checksum. */
+/**
+ * The mon moves to a file system of its own, which a test can fill. An omap that a client has
+ * written has no checksum.
+ */
 const threeHosts = `
 printf '%s\\n' 'bluestore_block_size = 2147483648' 'osd_crush_update_on_start = false' 'osd_mclock_skip_benchmark = true' >>/etc/ceph/ceph.conf
 ceph config set global osd_pool_default_pg_autoscale_mode off

@@ -124,7 +124,10 @@ async function setNetwork(network: object): Promise<void> {
   ]);
 }
 
-/** Expects just these mons, each in quorum, on addresses of their own that are all their nodes' or all their Services'. */
+/**
+ * Expects just these mons, each in quorum, on addresses of their own that are all their nodes' or
+ * all their Services'.
+ */
 async function expectMons(ids: readonly string[], whose: "nodes" | "services"): Promise<void> {
   await eventually(
     `the mons are ${ids.join(", ")}, with addresses of ${whose}`,

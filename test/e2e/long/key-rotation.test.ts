@@ -45,7 +45,10 @@ async function inSecret(name: string, entry: string): Promise<string> {
 const adminKey = () => inSecret("rook-ceph-mon", "ceph-secret");
 const clientKey = () => inSecret("rook-ceph-client-app", "userKey");
 
-/** Whether the mons accept a key. With a key of the wrong type, a client times out; so tests also try the right key. */
+/**
+ * Whether the mons accept a key. With a key of the wrong type, a client times out; so tests also
+ * try the right key.
+ */
 async function accepts(user: string, key: string): Promise<boolean> {
   const said = await toolbox([
     "bash",
@@ -57,7 +60,10 @@ async function accepts(user: string, key: string): Promise<boolean> {
   return said.trim() === "0";
 }
 
-/** From the status, because the toolbox gets a new admin key only with the kubelet's next update of its Secret. */
+/**
+ * From the status, because the toolbox gets a new admin key only with the kubelet's next update of
+ * its Secret.
+ */
 async function health(): Promise<[string | undefined, string[]]> {
   const found: { health?: string; details?: object } = (await readCephCluster()).status?.ceph ?? {};
   return [found.health, Object.keys(found.details ?? {}).sort()];
@@ -107,7 +113,10 @@ async function exited(): Promise<(string | undefined)[]> {
     .map(({ metadata }) => metadata.name);
 }
 
-/** The crash reports in Ceph and on the nodes, except those that Debian's build of the mgr writes for its modules as it loads them. */
+/**
+ * The crash reports in Ceph and on the nodes, except those that Debian's build of the mgr writes
+ * for its modules as it loads them.
+ */
 async function crashes(): Promise<Crash[]> {
   const reports = await ceph<Crash[]>("crash", "ls");
   for (const node of [1, 2, 3]) {
@@ -271,14 +280,16 @@ describe("keys of a cluster that goes from Ceph 18.2 to 20.2", () => {
       await patch("cephclient/app", {
         security: { cephx: { ...generation(2), keyType: "aes256k" } },
       });
-      // Debian's build of the mgr reports a crash of each of its modules as it loads them, and this machine's disks are slow
+      // Debian's build of the mgr reports a crash of each of its modules as it loads them, and this
+      // machine's disks are slow
       await patchCluster({
         cephConfig: {
           mgr: { "mgr/crash/warn_recent_interval": "0" },
           osd: { bluestore_slow_ops_warn_threshold: "100000" },
         },
       });
-      // the warning about crashes that are already known stays until they are archived; the toolbox needs the new key for that
+      // the warning about crashes that are already known stays until they are archived; the toolbox
+      // needs the new key for that
       await keysInCeph();
       expect(await crashes()).toEqual([]);
       await toolbox(["ceph", "crash", "archive-all"]);

@@ -11,7 +11,10 @@ import { testCluster, top } from "../support/test-cluster.ts";
 const image = "example.com/ceph/like-official:v20.2";
 const pool = { replicated: { size: 1 } };
 
-/** Makes of Debian's image what is known of the official one: Ceph's uid is 167, and it has no compiled Python, `ip` or `s3cmd`. */
+/**
+ * Makes of Debian's image what is known of the official one: Ceph's uid is 167, and it has no
+ * compiled Python, `ip` or `s3cmd`.
+ */
 const makeImage = `cd "$1"; mkdir upper work root
   mount -t overlay none -o lowerdir="$0",upperdir=upper,workdir=work root
   find root -name '*.pyc' -delete

@@ -49,7 +49,10 @@ async function osdsOn(node: string): Promise<number[]> {
   return (await ceph<number[]>("osd", "ls-tree", node)).sort((a, b) => a - b);
 }
 
-/** Makes Ceph move all data of each node to its first OSD (0) or its second (1). No copy goes missing. */
+/**
+ * Makes Ceph move all data of each node to its first OSD (0) or its second (1). No copy goes
+ * missing.
+ */
 async function moveDataTo(target: number): Promise<void> {
   const osds = await Promise.all(nodes.map(osdsOn));
   await shell(osds.map((ids) => `ceph osd crush reweight osd.${ids[target]} ${weight}`).join("\n"));
@@ -82,7 +85,9 @@ async function expectAtRest(): Promise<void> {
   await waitForReady(240);
 }
 
-/** Expects that only the OSDs of this node may be evicted, and that their data stays where it is. */
+/**
+ * Expects that only the OSDs of this node may be evicted, and that their data stays where it is.
+ */
 async function expectOnlyOpen(node: string): Promise<void> {
   const blocked = nodes
     .filter((each) => each !== node)
@@ -133,7 +138,8 @@ beforeAll(async () => {
     },
     patiently,
   );
-  // Ceph backfills only PGs whose logs no longer reach back to their creation, as on any cluster that is in use
+  // Ceph backfills only PGs whose logs no longer reach back to their creation, as on any cluster
+  // that is in use
   await shell(`
     short="osd_min_pg_log_entries osd_max_pg_log_entries osd_pg_log_trim_min"
     for option in $short; do ceph config set osd $option 10; done
@@ -324,7 +330,8 @@ describe("an OSD that is down and out", () => {
       );
       await rest(downSince + 3 * minutes - Date.now());
 
-      // by this operator's clock the OSDs went down an hour ago, and the node's return is less than an hour ago for three more minutes
+      // by this operator's clock the OSDs went down an hour ago, and the node's return is less than
+      // an hour ago for three more minutes
       local = LocalOperator.start({ aheadMs: 57 * minutes });
       await eventually("the operator has seen the node", async () =>
         expect(await readyCondition()).toMatchObject({ status: "False" }),

@@ -85,7 +85,10 @@ describe.each(["sid", "trixie"])("a mirrored pool in the Ceph of Debian %s", (su
   });
 });
 
-/** A second cluster `b` with the image `back`. It only copies from the first one, whose config-key `token` has b's token. */
+/**
+ * A second cluster `b` with the image `back`. It only copies from the first one, whose config-key
+ * `token` has b's token.
+ */
 const twoClusters = `
 fsid=$(cat /proc/sys/kernel/random/uuid) uuid=$(cat /proc/sys/kernel/random/uuid) address='[v2:127.0.0.1:3301]'
 sed -e "s/^fsid.*/fsid = $fsid/" -e "s/^mon_host.*/mon_host = $address/" /etc/ceph/ceph.conf >/etc/ceph/b.conf

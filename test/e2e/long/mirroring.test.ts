@@ -14,7 +14,8 @@ import { testCluster } from "../support/test-cluster.ts";
 const second = "rook-ceph-second";
 const both = [first, second] as const;
 const replicated = { size: 1, requireSafeReplicaSize: false };
-// after PGs have split, Ceph's statistics show objects until the next scrub, and these would block the pool's deletion
+// after PGs have split, Ceph's statistics show objects until the next scrub, and these would block
+// the pool's deletion
 const pool = { replicated, parameters: { pg_autoscale_mode: "off", pg_num: "8" } };
 const manifest = (name: string) =>
   readFile(new URL(`../../../manifests/${name}`, import.meta.url), "utf8");
@@ -71,7 +72,10 @@ fs.shutdown()
 END`,
   );
 
-/** Checks that a mirror daemon has the counters and labels that alerts use; their names begin with `prefix`. */
+/**
+ * Checks that a mirror daemon has the counters and labels that alerts use; their names begin with
+ * `prefix`.
+ */
 async function expectCounters(
   namespace: string,
   deployment: string,

@@ -39,7 +39,9 @@ const example = async (name: string) =>
     .replaceAll("size: 3", "size: 1")
     .replace("preservePoolsOnDelete: true", "preservePoolsOnDelete: false");
 
-/** Runs a script in the toolbox, in which `west` and `east` are s3cmd for the store of that zone. */
+/**
+ * Runs a script in the toolbox, in which `west` and `east` are s3cmd for the store of that zone.
+ */
 function withZones(script: string): Promise<string> {
   const keys =
     "--config=/dev/null --no-ssl --region=europe --access_key=tester --secret_key=tester-secret";
@@ -85,7 +87,10 @@ class Handler(http.server.BaseHTTPRequestHandler):
         self.end_headers()
 http.server.HTTPServer(("", 8080), Handler).serve_forever()`;
 
-/** Starts a server in the toolbox, and applies the example of a topic for it, a notification and a claim. Returns the example's objects. */
+/**
+ * Starts a server in the toolbox, and applies the example of a topic for it, a notification and a
+ * claim. Returns the example's objects.
+ */
 async function startNotifications(): Promise<KubeObject[]> {
   const address = (
     await toolbox([

@@ -35,7 +35,9 @@ function applySecret(name: string, stringData: Record<string, string>): Promise<
   return applyObjects(secret);
 }
 
-/** A new key and certificate for the store's Service; the toolbox keeps the certificate as /tmp/crt. */
+/**
+ * A new key and certificate for the store's Service; the toolbox keeps the certificate as /tmp/crt.
+ */
 async function issueCertificate(): Promise<{ readonly key: string; readonly crt: string }> {
   const names = `DNS:${hostOf("my-store")},DNS:*.s3.example.com`;
   const key = await shell(
@@ -44,7 +46,10 @@ async function issueCertificate(): Promise<{ readonly key: string; readonly crt:
   return { key, crt: await shell("cat crt") };
 }
 
-/** A stand-in for Vault's engine kv in the toolbox, which answers only requests with the token. Returns its URL. */
+/**
+ * A stand-in for Vault's engine kv in the toolbox, which answers only requests with the token.
+ * Returns its URL.
+ */
 async function startVault(token: string): Promise<string> {
   const server = `
 import http.server, json
@@ -105,7 +110,10 @@ async function rotateKeys(): Promise<void> {
   ]);
 }
 
-/** Rook's RGW neither delays its end nor finishes its requests, and stops before its successor starts. */
+/**
+ * Rook's RGW neither delays its end nor finishes its requests, and stops before its successor
+ * starts.
+ */
 async function letRookRunTheRgw(): Promise<void> {
   await kubectl(["label", "-n", namespace, rgw, "ceph.rook.io/do-not-reconcile=true"]);
   const container = "/spec/template/spec/containers/0";

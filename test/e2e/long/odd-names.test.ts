@@ -52,7 +52,10 @@ async function users(): Promise<unknown[]> {
   return auth_dump.filter(({ entity }) => entity.startsWith("client."));
 }
 
-/** The disruption budgets of OSDs: the zone that each protects, how many of its OSDs may be evicted, and how many there are. */
+/**
+ * The disruption budgets of OSDs: the zone that each protects, how many of its OSDs may be evicted,
+ * and how many there are.
+ */
 async function budgetsOfZones(): Promise<string[]> {
   const budgets = await listObjects<PodDisruptionBudget>(namespace, "poddisruptionbudgets");
   return budgets

@@ -48,8 +48,8 @@ const added = "example.com/mesh";
 const variable = { name: "MESH", value: "on" };
 
 /**
- * What policies and service meshes add to a Pod's template, however often the API server asks them. A list of tolerations that the operator
- * sets stays as it is: docs/limits.md.
+ * What policies and service meshes add to a Pod's template, however often the API server asks them.
+ * A list of tolerations that the operator sets stays as it is: docs/limits.md.
  */
 function meshed(template: PodTemplateSpec): PodTemplateSpec {
   const { metadata, spec } = template;
@@ -154,7 +154,8 @@ describe("a cluster among labels, webhooks and settings of others", () => {
 
     const from = Date.now();
     await operator.restart();
-    // a change that concerns Ceph alone: its end shows that the new operator has seen every Deployment
+    // a change that concerns Ceph alone: its end shows that the new operator has seen every
+    // Deployment
     await patch(`cephcluster/${clusterName}`, "merge", {
       spec: { cephConfig: { "osd.0": { osd_memory_target: "1100000000" } } },
     });

@@ -3,7 +3,10 @@ import { pythonScene } from "../../support/python-scene.ts";
 import { run } from "../support/run.ts";
 import { testCluster } from "../support/test-cluster.ts";
 
-/** The real cryptsetup of the Ceph image, on files. The program stops at each of its changes in turn, before and after it takes effect. */
+/**
+ * The real cryptsetup of the Ceph image, on files. The program stops at each of its changes in
+ * turn, before and after it takes effect.
+ */
 const standIns = `
 class Stop(BaseException):
     pass
@@ -70,7 +73,8 @@ test("the stored passphrase opens every volume wherever a rotation stops, and th
     },
   );
 
-  // the first passphrase is gone, the stored one and a user's own work, and one of the two slots is free
+  // the first passphrase is gone, the stored one and a user's own work, and one of the two slots is
+  // free
   const afterwards = [false, true, true, true];
   expect(JSON.parse(/RESULT (.*)/.exec(output)?.[1] ?? "")).toEqual(
     Array.from({ length: 6 }, () => ["opens", "ended", [afterwards, afterwards]]).flat(),

@@ -18,7 +18,9 @@ const tryToDelete = ({ kubectl }: HelmBench, object: string) =>
     (error: unknown) => String(error),
   );
 
-/** The API server reads policies and CephClusters from a cache, and learns of new kinds every 30 s. */
+/**
+ * The API server reads policies and CephClusters from a cache, and learns of new kinds every 30 s.
+ */
 async function expectAnswer(
   bench: HelmBench,
   objects: readonly string[],

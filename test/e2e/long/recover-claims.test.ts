@@ -85,7 +85,10 @@ describe("jackdaw recover with mons and OSDs on claims", () => {
     }
   }, timeoutMs);
 
-  /** Expects the same cluster with the same data, and three mons on claims again. Gives what the command printed. */
+  /**
+   * Expects the same cluster with the same data, and three mons on claims again. Gives what the
+   * command printed.
+   */
   async function expectRecovery(): Promise<string> {
     const output = await recoverToTheEnd(fsid);
     const areOnClaims = async () =>
@@ -106,7 +109,8 @@ describe("jackdaw recover with mons and OSDs on claims", () => {
     "restores a lost quorum although it is killed, and keeps the original store on its volume",
     async () => {
       const [kept, ...lost] = await mons();
-      // a mon without any store could copy that of the last one, which still counts itself in quorum
+      // a mon without any store could copy that of the last one, which still counts itself in
+      // quorum
       await breakMons(lost, "mv store.db lost; mkdir store.db; touch store.db/CURRENT");
 
       expect(await recover(["--yes"], "Moving the store")).toEqual({

@@ -97,7 +97,10 @@ describe("jackdaw recover on the host network, with msgr2 alone, two disks on a 
     expect(addresses.sort()).toEqual(nodes.map((node) => `198.18.0.1${node}:3300`));
   }
 
-  /** Waits until the CephCluster's message has these remedies, and `jackdaw status` one fault, whose first remedy is the command. */
+  /**
+   * Waits until the CephCluster's message has these remedies, and `jackdaw status` one fault, whose
+   * first remedy is the command.
+   */
   function expectWayBack(remedies: readonly string[]): Promise<void> {
     const attempt = async () => {
       const { status } = await readCephCluster();

@@ -1,4 +1,5 @@
-// `make e2e-rook ROOK=folder`: `jackdaw recover` under the real operator of Rook, which then has to carry on.
+// `make e2e-rook ROOK=folder`: `jackdaw recover` under the real operator of Rook, which then has to
+// carry on.
 
 import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
 import type { Deployment } from "../../../src/kube/kinds.ts";
@@ -23,7 +24,10 @@ import { testCluster } from "../support/test-cluster.ts";
 const timeoutMs = 1_200_000;
 const rook = givenRook();
 
-/** Waits until Rook has written the Deployments of all daemons, they run, and it calls the cluster Ready. */
+/**
+ * Waits until Rook has written the Deployments of all daemons, they run, and it calls the cluster
+ * Ready.
+ */
 async function whenRookIsDone(): Promise<void> {
   const apps = { mon: 3, mgr: 1, osd: 3, mds: 1, rgw: 1 };
   const isRooks = ({ metadata, status }: Deployment) =>

@@ -43,7 +43,10 @@ describe("jackdaw recover", () => {
 
   afterAll(() => testCluster.down());
 
-  /** Runs the command to its end, and expects the same cluster with the same data. Gives what the command printed. */
+  /**
+   * Runs the command to its end, and expects the same cluster with the same data. Gives what the
+   * command printed.
+   */
   async function expectRecovery(what: string): Promise<string> {
     const began = Date.now();
     const output = await recoverToTheEnd(fsid);

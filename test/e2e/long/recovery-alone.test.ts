@@ -4,7 +4,10 @@ import { type RecoverySubject, recoveryContract } from "../../contract/recovery-
 import { type CephAlone, startCephAlone } from "../support/ceph-alone.ts";
 import { rest } from "../support/eventually.ts";
 
-/** Ceph backfills only PGs whose logs no longer reach back to their creation, so the logs are short while the pool is filled. */
+/**
+ * Ceph backfills only PGs whose logs no longer reach back to their creation, so the logs are short
+ * while the pool is filled.
+ */
 const fourHosts = `
 printf '%s\\n' 'bluestore_block_size = 2147483648' 'osd_crush_update_on_start = false' 'osd_mclock_skip_benchmark = true' >>/etc/ceph/ceph.conf
 ceph config set global osd_pool_default_pg_autoscale_mode off

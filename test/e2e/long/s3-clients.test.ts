@@ -23,7 +23,10 @@ const storeMessage = async () =>
 
 let folder: string;
 
-/** Runs a script in a node's network, with what the claim's ConfigMap and Secret say as the settings of restic and rclone. */
+/**
+ * Runs a script in a node's network, with what the claim's ConfigMap and Secret say as the settings
+ * of restic and rclone.
+ */
 async function withBucket(script: string): Promise<string> {
   const { data: keys = {} } = await getObject<Secret>("default", "secret", "photos");
   const { data: bucket = {} } = await getObject<ConfigMap>("default", "configmap", "photos");

@@ -39,10 +39,16 @@ const objectsIn = (...files: string[]) =>
     ),
   );
 
-/** The PGs that the autoscaler would reach, but from the start: PGs that split would pause the clients at other times in each run. */
+/**
+ * The PGs that the autoscaler would reach, but from the start: PGs that split would pause the
+ * clients at other times in each run.
+ */
 const fixedPgs = { osd_pool_default_pg_autoscale_mode: "off", osd_pool_default_pg_num: "32" };
 
-/** Creates the cluster of these objects, with the image and the disks of this machine, and then its pool and file system. */
+/**
+ * Creates the cluster of these objects, with the image and the disks of this machine, and then its
+ * pool and file system.
+ */
 async function startCluster(objects: readonly KubeObject[]): Promise<void> {
   const devices = {
     node1: [await testCluster.addDisk(1)],
@@ -107,7 +113,10 @@ function until(
   return eventually(what, attempt, { seconds: 150 });
 }
 
-/** Each OSD is the primary of a third of the image, which is more than its cache holds with the profile. */
+/**
+ * Each OSD is the primary of a third of the image, which is more than its cache holds with the
+ * profile.
+ */
 async function loadRbd(client: CephClient): Promise<Figures> {
   await client.run("rbd", "create", "images/load", "--size=3G");
   const measure = (type: string, size: string, total: string, pattern: string) =>
@@ -144,7 +153,10 @@ async function loadCephFs(client: CephClient): Promise<Figures> {
   };
 }
 
-/** Removes the OSD of node3 by hand, and gives that node an empty disk in its place. Resolves to the id, which the new OSD gets again. */
+/**
+ * Removes the OSD of node3 by hand, and gives that node an empty disk in its place. Resolves to the
+ * id, which the new OSD gets again.
+ */
 async function replaceDisk(observer: CephObserver): Promise<string> {
   const osds = await listObjects<Deployment>(
     namespace,
@@ -233,7 +245,8 @@ describe("the profile for small nodes", () => {
     const writer = (await cephClient()).start("steady_client.py", "CephFS");
     const refill = async (observer: CephObserver) => {
       const id = await replaceDisk(observer);
-      // a slow machine may need longer for all objects, but shows the memory of a refill in this time
+      // a slow machine may need longer for all objects, but shows the memory of a refill in this
+      // time
       const began = Date.now();
       const isWhole = () => observer.since(began).some(isClean);
       while (!isWhole() && Date.now() - began < 120_000) await rest(1000);

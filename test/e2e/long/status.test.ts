@@ -297,7 +297,8 @@ describe("jackdaw status names the cause first, and its remedy ends the problem:
   test("an expired certificate", async () => {
     await writeCertificate(-1);
     await paste(`kubectl -n ${namespace} create secret tls tls --cert=tls.crt --key=tls.key`);
-    // the operator asks at the address that the store advertises, and the certificates are not for the Service's name
+    // the operator asks at the address that the store advertises, and the certificates are not for
+    // the Service's name
     const hosting = {
       advertiseEndpoint: {
         dnsName: `rook-ceph-rgw-my-store.${namespace}.svc`,

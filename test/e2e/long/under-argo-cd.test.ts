@@ -1,4 +1,5 @@
-// `make e2e-argo ARGO_CD=folder`: the Applications of docs/charts.md under the real Argo CD, while a Pod writes to its volumes.
+// `make e2e-argo ARGO_CD=folder`: the Applications of docs/charts.md under the real Argo CD, while
+// a Pod writes to its volumes.
 
 import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
 import { ArgoCd } from "../support/argo-cd.ts";

@@ -75,7 +75,10 @@ const leader = async () =>
 
 let killed: string | undefined;
 
-/** Ends the operator that works without a word, and its Pod, so that the next one is not held off for ending so often. */
+/**
+ * Ends the operator that works without a word, and its Pod, so that the next one is not held off
+ * for ending so often.
+ */
 async function kill(): Promise<void> {
   killed = await leader();
   const { metadata, spec, status } = await operator.pod();
@@ -93,7 +96,9 @@ async function kill(): Promise<void> {
   ]);
 }
 
-/** Waits until another one works: it may only when the lease of the one that was killed has run out. */
+/**
+ * Waits until another one works: it may only when the lease of the one that was killed has run out.
+ */
 async function takeOver(): Promise<void> {
   await eventually(
     "another operator leads",

@@ -3,7 +3,10 @@ import type { Ceph } from "../../../src/ceph/ceph.ts";
 import { notificationContract, periodContract } from "../../contract/multisite-contract.ts";
 import { type RgwAlone, startRgwAlone } from "../support/rgw-alone.ts";
 
-/** A gateway of Ceph 20 answers nothing for about half a minute while it loads a new period. The operator asks again; these tests cannot. */
+/**
+ * A gateway of Ceph 20 answers nothing for about half a minute while it loads a new period. The
+ * operator asks again; these tests cannot.
+ */
 const patiently = (ceph: Ceph): Ceph => ({
   ...ceph,
   command: (command, options) => ceph.command(command, { ...options, timeoutMs: 120_000 }),

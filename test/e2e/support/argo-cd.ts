@@ -70,7 +70,10 @@ export interface Shown {
   readonly problems: readonly string[];
 }
 
-/** The real application controller and repo server of Argo CD as local processes, with the charts in a Git repository. */
+/**
+ * The real application controller and repo server of Argo CD as local processes, with the charts in
+ * a Git repository.
+ */
 export class ArgoCd {
   private readonly stops: (() => Promise<unknown>)[] = [];
   private readonly folder: string;
@@ -81,7 +84,10 @@ export class ArgoCd {
     this.kubeconfig = kubeconfig;
   }
 
-  /** Installs its kinds in a Kubernetes, which is then its `in-cluster`. Its logs go to build/argo-cd. */
+  /**
+   * Installs its kinds in a Kubernetes, which is then its `in-cluster`. Its logs go to
+   * build/argo-cd.
+   */
   static async start(kubeconfig: string): Promise<ArgoCd> {
     const argo = new ArgoCd(await mkdtemp(join(tmpdir(), "jackdaw-argo-")), kubeconfig);
     await argo.commitCharts();
@@ -104,7 +110,10 @@ export class ArgoCd {
     await rm(this.folder, { recursive: true });
   }
 
-  /** Applies the Application of docs/charts.md for a chart. `values` and `syncPolicy` are merge patches for it. */
+  /**
+   * Applies the Application of docs/charts.md for a chart. `values` and `syncPolicy` are merge
+   * patches for it.
+   */
   async apply(name: ChartName, values: object = {}, syncPolicy: object = {}): Promise<void> {
     const example = gitOpsExamples().find(
       ({ object }) => object.kind === "Application" && object.metadata.name === name,
@@ -119,7 +128,10 @@ export class ArgoCd {
     );
   }
 
-  /** Waits until Argo CD has compared the present source of an Application, and shows this. Gives all that it shows. */
+  /**
+   * Waits until Argo CD has compared the present source of an Application, and shows this. Gives
+   * all that it shows.
+   */
   shows(
     name: ChartName,
     expected: Partial<Record<keyof Shown, unknown>>,
@@ -139,7 +151,10 @@ export class ArgoCd {
     });
   }
 
-  /** The writes of `argocd app sync --prune --server-side`, whose options replace the Application's. Waits for the end of the sync, and expects its success. */
+  /**
+   * The writes of `argocd app sync --prune --server-side`, whose options replace the Application's.
+   * Waits for the end of the sync, and expects its success.
+   */
   async syncAndPrune(name: ChartName): Promise<void> {
     const isIdle = async () => expect((await this.read(name)).operation).toBeUndefined();
     const slowly = { seconds: 300, everyMs: 2000 };
@@ -165,7 +180,10 @@ export class ArgoCd {
     await this.kubectl(["delete", "application", name, "--wait=false"]);
   }
 
-  /** Waits until Argo CD has taken up the deletion of an Application, and holds it back. Only its log tells. */
+  /**
+   * Waits until Argo CD has taken up the deletion of an Application, and holds it back. Only its
+   * log tells.
+   */
   async whenItAsksToConfirm(name: ChartName): Promise<void> {
     const asks = new RegExp(`"application":"${name}".*requires manual confirmation to delete`);
     const hasAsked = async () =>
@@ -186,7 +204,10 @@ export class ArgoCd {
     await this.kubectl(["wait", "--for=delete", `application/${name}`, "--timeout=400s"]);
   }
 
-  /** A line for each object of these Applications, which changes if Argo CD changes, replaces or deletes the object. */
+  /**
+   * A line for each object of these Applications, which changes if Argo CD changes, replaces or
+   * deletes the object.
+   */
   async writtenBy(...names: ChartName[]): Promise<string[]> {
     const resources = (await Promise.all(names.map((name) => this.read(name)))).flatMap(
       ({ status }) => status?.resources ?? [],

@@ -1,4 +1,5 @@
-// Runs beside `ceph-alone`: asks a frozen mgr through the real librados until that gives up, and lets the mgr answer during the next command.
+// Runs beside `ceph-alone`: asks a frozen mgr through the real librados until that gives up, and
+// lets the mgr answer during the next command.
 import { execFileSync } from "node:child_process";
 import { readdirSync, readFileSync } from "node:fs";
 import { setTimeout as rest } from "node:timers/promises";
@@ -29,7 +30,9 @@ const ask = (command: CephCommand) =>
 const isStopped = (thread: string) =>
   /^State:\s+T/m.test(readFileSync(`/proc/${mgr}/task/${thread}/status`, "utf8"));
 
-/** Whether a command that librados has given up ends as a timeout; its answer is then still to come. */
+/**
+ * Whether a command that librados has given up ends as a timeout; its answer is then still to come.
+ */
 async function askFrozen(): Promise<string> {
   process.kill(mgr, "SIGSTOP");
   // one thread takes the signal, and the others can still answer until it has had its turn

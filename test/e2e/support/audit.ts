@@ -9,7 +9,10 @@ export interface ApiRequest {
   readonly uri: string;
   readonly user: string;
   readonly userAgent: string;
-  /** `group/resource` or `resource`, with `/subresource` where there is one; empty for other addresses. */
+  /**
+   * `group/resource` or `resource`, with `/subresource` where there is one; empty for other
+   * addresses.
+   */
   readonly resource: string;
   readonly name: string;
   /** Milliseconds since 1970, when it came. */
@@ -38,7 +41,10 @@ interface AuditLine {
   requestReceivedTimestamp: string;
 }
 
-/** The requests that the API server's audit log tells of, oldest first. A watch counts when it begins. */
+/**
+ * The requests that the API server's audit log tells of, oldest first. A watch counts when it
+ * begins.
+ */
 export async function apiRequests(selection: AuditSelection = {}): Promise<ApiRequest[]> {
   const requests: ApiRequest[] = [];
   for (const text of (await readFile(testCluster.auditLog, "utf8")).split("\n")) {
@@ -52,7 +58,10 @@ export async function apiRequests(selection: AuditSelection = {}): Promise<ApiRe
   return requests.sort((a, b) => a.time - b.time);
 }
 
-/** Whether it changes what the API server keeps. A Lease is not counted: being the leader is to go on saying so. */
+/**
+ * Whether it changes what the API server keeps. A Lease is not counted: being the leader is to go
+ * on saying so.
+ */
 export function isWrite(request: ApiRequest): boolean {
   if (!["create", "update", "patch", "delete", "deletecollection"].includes(request.verb))
     return false;

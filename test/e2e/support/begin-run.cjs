@@ -1,4 +1,5 @@
-// Before the first file of a run: what was kept of the operator's requests is of an earlier run, and so is a cluster that is free to share.
+// Before the first file of a run: what was kept of the operator's requests is of an earlier run,
+// and so is a cluster that is free to share.
 const { rm } = require("node:fs/promises");
 const path = require("node:path");
 

@@ -12,7 +12,10 @@ import { top } from "./test-cluster.ts";
 
 /** A real Ceph without Kubernetes. */
 export interface CephAlone {
-  /** Sends commands and requests as an operator outside the cluster does. It cannot be used after a timeout. */
+  /**
+   * Sends commands and requests as an operator outside the cluster does. It cannot be used after a
+   * timeout.
+   */
   readonly ceph: Ceph;
   /** The path of its network namespace, for programs that it has to reach. */
   readonly network: string;
@@ -21,7 +24,10 @@ export interface CephAlone {
   readonly stop: () => Promise<void>;
 }
 
-/** Starts the Ceph of a Debian suite with a script of `test/cluster`. `preparation` are lines for its shell. */
+/**
+ * Starts the Ceph of a Debian suite with a script of `test/cluster`. `preparation` are lines for
+ * its shell.
+ */
 export async function startCephAlone(
   script: "ceph-alone" | "rgw-alone",
   suite: string,

@@ -35,8 +35,8 @@ export interface CephClusterShape {
 }
 
 /**
- * For tests that wait until a pool is empty. After its PGs have split, Ceph only estimates their objects until it has scrubbed them, which
- * it puts off on a busy machine.
+ * For tests that wait until a pool is empty. After its PGs have split, Ceph only estimates their
+ * objects until it has scrubbed them, which it puts off on a busy machine.
  */
 export const promptScrubs = { osd_scrub_load_threshold: "1000" };
 
@@ -53,7 +53,10 @@ export interface CephStatus {
   pgmap: { num_pgs: number; pgs_by_state: { state_name: string; count: number }[] };
 }
 
-/** The CephCluster that a test creates. What `cephConfig` has of itself is about this machine: its full disk and its little memory. */
+/**
+ * The CephCluster that a test creates. What `cephConfig` has of itself is about this machine: its
+ * full disk and its little memory.
+ */
 export async function cephCluster(
   shape: CephClusterShape,
 ): Promise<KubeObject & { spec: Record<string, unknown> }> {
@@ -104,7 +107,10 @@ export async function clusterFindings(): Promise<string> {
   return `${status?.message ?? ""}\n${status?.conditions?.find(({ type }) => type === "Progressing")?.message ?? ""}`;
 }
 
-/** `kubectl wait` for its Ready condition. Rejects with what its status says where it does not become Ready. */
+/**
+ * `kubectl wait` for its Ready condition. Rejects with what its status says where it does not
+ * become Ready.
+ */
 export async function waitForReady(seconds = 180): Promise<void> {
   try {
     await kubectl(

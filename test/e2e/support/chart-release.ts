@@ -15,7 +15,9 @@ export const namesOf = async (kind: string) =>
     .map(({ metadata }) => metadata.name ?? "")
     .sort();
 
-/** The typical cluster of a home laboratory, as arguments of Helm; `storage` replaces its `storage`. */
+/**
+ * The typical cluster of a home laboratory, as arguments of Helm; `storage` replaces its `storage`.
+ */
 export const homeValues = (storage?: object) => [
   ...["--values", join(top, "test/charts/home-cluster.yaml")],
   ...(storage === undefined
@@ -43,7 +45,10 @@ export async function waitForCharts(): Promise<void> {
     );
 }
 
-/** Upgrades both releases with changes that concern no daemon: the cluster's with any change of its spec. The CSI drivers stay. */
+/**
+ * Upgrades both releases with changes that concern no daemon: the cluster's with any change of its
+ * spec. The CSI drivers stay.
+ */
 export async function expectQuietUpgrade(upgrade: {
   readonly operator: () => Promise<unknown>;
   readonly cluster: () => Promise<unknown>;
@@ -76,7 +81,8 @@ export async function expectUninstalled(options: HelmOptions = {}): Promise<void
     async () => expect(await namesOf("cephclusters")).toEqual([]),
     { seconds: 180 },
   );
-  // Helm deletes the permissions while the operator still stops, and rights.test.ts accepts no refused request
+  // Helm deletes the permissions while the operator still stops, and rights.test.ts accepts no
+  // refused request
   await operator.scale(0);
   await helm(["uninstall", "rook-ceph"], options);
 

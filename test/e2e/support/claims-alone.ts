@@ -18,7 +18,10 @@ const claimOf = (bucketName: string, additionalConfig = {}, storageClassName = "
   additionalConfig,
 });
 
-/** A simulated Kubernetes cluster whose operator sends its requests for the store to the real gateway. */
+/**
+ * A simulated Kubernetes cluster whose operator sends its requests for the store to the real
+ * gateway.
+ */
 async function createScene({ ceph, gateway }: RgwAlone) {
   const scene = await createStoreScene(undefined, (simulated) => ({
     ...simulated,
@@ -29,7 +32,10 @@ async function createScene({ ceph, gateway }: RgwAlone) {
   }));
   const data = { accessKey: btoa(gateway.keys.accessKey), secretKey: btoa(gateway.keys.secretKey) };
   await scene.kube.mergePatch(Secret, keyOf("rook-ceph-rgw-my-store-admin-ops"), { data });
-  /** Sends requests with the keys that a claim's Secret has now, and returns the answer or RGW's refusal. */
+  /**
+   * Sends requests with the keys that a claim's Secret has now, and returns the answer or RGW's
+   * refusal.
+   */
   const clientOf = async (claim: string) => {
     const secret = await scene.kube.get(Secret, keyOf(claim));
     const keys = {

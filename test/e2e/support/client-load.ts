@@ -2,7 +2,10 @@ import { toolbox } from "./ceph-cluster.ts";
 import script from "./client-load.py";
 import { eventually } from "./eventually.ts";
 
-/** What a client saw: how many objects it wrote, what was not as it was written, and how many seconds it waited at most, and since when. */
+/**
+ * What a client saw: how many objects it wrote, what was not as it was written, and how many
+ * seconds it waited at most, and since when.
+ */
 export interface ClientLoad {
   readonly written: number;
   readonly bad: readonly string[];
@@ -12,7 +15,10 @@ export interface ClientLoad {
 
 const folder = "/tmp/client-load";
 
-/** Starts a client in the toolbox that writes to a pool and reads back what it wrote, all the time; as the admin unless `user` is set. */
+/**
+ * Starts a client in the toolbox that writes to a pool and reads back what it wrote, all the time;
+ * as the admin unless `user` is set.
+ */
 export async function startClientLoad(
   pool: string,
   user?: { readonly name: string; readonly key: string },

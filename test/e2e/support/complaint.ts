@@ -4,7 +4,10 @@ import { parse, stringify } from "yaml";
 import { run } from "./run.ts";
 import { testCluster, top } from "./test-cluster.ts";
 
-/** What the operator says as it gives up, started on this machine with this kubeconfig. Rejects where it does not give up. */
+/**
+ * What the operator says as it gives up, started on this machine with this kubeconfig. Rejects
+ * where it does not give up.
+ */
 export async function complaintOf(kubeconfig: string): Promise<string> {
   const command = 'node dist/main.mjs operator --kubeconfig "$1" 2>&1 >/dev/null; test $? = 1';
   return (

@@ -7,7 +7,10 @@ const users = ["rbd-provisioner", "rbd-node", "cephfs-provisioner", "cephfs-node
 /** A user of the CSI drivers: `rook-csi-rbd-node` is its Secret. */
 export type CsiUserName = (typeof users)[number];
 
-/** Writes an empty ceph.conf and the keyring of a user, as the drivers do from its Secret: `as rbd-node ceph osd blocklist ls`. */
+/**
+ * Writes an empty ceph.conf and the keyring of a user, as the drivers do from its Secret:
+ * `as rbd-node ceph osd blocklist ls`.
+ */
 const prelude = `
 mkdir -p /etc/ceph; [ -e /etc/ceph/ceph.conf ] || echo '[global]' >/etc/ceph/ceph.conf
 as() {
@@ -16,7 +19,10 @@ as() {
   "$@" -m "$MONITORS" -n "client.$id" -k $keyring
 }`;
 
-/** A Pod on a node that has only what a CSI driver has: the Secrets, and the addresses in the CephConnection. */
+/**
+ * A Pod on a node that has only what a CSI driver has: the Secrets, and the addresses in the
+ * CephConnection.
+ */
 export function csiClientOn(node: string, monitors: readonly string[], namespace = usualNamespace) {
   const name = `csi-client-${node}`;
   const secretOf = (user: CsiUserName) => ({
@@ -62,7 +68,10 @@ export function csiClientOn(node: string, monitors: readonly string[], namespace
     run: (script: string): Promise<string> =>
       execInPod(namespace, name, ["bash", "-euc", `${prelude}\n${script}`], { seconds: 120 }),
 
-    /** Runs a command as a user, and gives what Ceph says where it refuses; undefined where it does not. */
+    /**
+     * Runs a command as a user, and gives what Ceph says where it refuses; undefined where it does
+     * not.
+     */
     async refusal(user: CsiUserName, command: string): Promise<string | undefined> {
       const said = await client.run(
         `if said=$(as ${user} ${command} 2>&1); then echo done; else echo "refused: $said"; fi`,

@@ -9,8 +9,9 @@ import { namespace } from "./operator.ts";
 import { testCluster } from "./test-cluster.ts";
 
 /**
- * Starts Kubernetes with the images of the operator and the CSI drivers: nodes with a disk each, and the node with its own kernel, which alone
- * can mount volumes. Gives the `storage` of a CephCluster, because the operator uses loop devices only if the spec names them.
+ * Starts Kubernetes with the images of the operator and the CSI drivers: nodes with a disk each,
+ * and the node with its own kernel, which alone can mount volumes. Gives the `storage` of a
+ * CephCluster, because the operator uses loop devices only if the spec names them.
  */
 export async function upWithCsiImages(count: number): Promise<object> {
   await testCluster.up(count);
@@ -24,7 +25,10 @@ export async function upWithCsiImages(count: number): Promise<object> {
   return { useAllNodes: false, useAllDevices: false, nodes };
 }
 
-/** Gives the running nodes the images, and adds the node with its own kernel, with empty disks of these sizes. */
+/**
+ * Gives the running nodes the images, and adds the node with its own kernel, with empty disks of
+ * these sizes.
+ */
 export async function addCsiImages(...sizes: string[]): Promise<void> {
   for (const tar of [testCluster.operatorImage, ...csiImages.archives])
     await testCluster.loadImage(tar);
@@ -56,7 +60,10 @@ const patient = { probe: { timeoutSeconds: 60, periodSeconds: 60 } };
 export const installOperator = (...flags: string[]) =>
   helm(["install", "rook-ceph", chart("rook-ceph"), "--create-namespace", "--wait", ...flags]);
 
-/** The values of the cluster's chart for one mon and one OSD, with the StorageClasses ceph-block, ceph-filesystem and ceph-bucket. */
+/**
+ * The values of the cluster's chart for one mon and one OSD, with the StorageClasses ceph-block,
+ * ceph-filesystem and ceph-bucket.
+ */
 export async function smallClusterValues(storage: object, drivers: object = {}) {
   const defaults = parse(
     await readFile(join(chart("rook-ceph-cluster"), "values.yaml"), "utf8"),

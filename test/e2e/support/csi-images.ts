@@ -5,7 +5,10 @@ import { top } from "./test-cluster.ts";
 const folder = resolve(top, process.env["CSI_IMAGES"] ?? "build/csi-images");
 const textOf = (file: string) => readFileSync(join(top, file), "utf8");
 
-/** The release of external-snapshotter that the quick start installs, and the image that its manifests name. */
+/**
+ * The release of external-snapshotter that the quick start installs, and the image that its
+ * manifests name.
+ */
 const snapshotter = {
   url: "https://github.com/kubernetes-csi/external-snapshotter",
   tag: /external-snapshotter\/\S+\?ref=([\w.]+)/.exec(textOf("docs/quick-start.md"))?.[1],
@@ -13,7 +16,10 @@ const snapshotter = {
   clone: join(folder, "external-snapshotter"),
 };
 
-/** Those of the drivers, without the optional csi-addons; of the snapshot controller; and of the applications. */
+/**
+ * Those of the drivers, without the optional csi-addons; of the snapshot controller; and of the
+ * applications.
+ */
 const images = [
   ...new Set(
     textOf("manifests/csi.yaml").match(/(quay\.io\/cephcsi|registry\.k8s\.io)\/[\w/-]+:[\w.]+/g),
@@ -25,7 +31,10 @@ const images = [
 const archiveOf = (image: string) =>
   join(folder, `${image.slice(image.lastIndexOf("/") + 1).replace(":", "-")}.tar`);
 
-/** What the tests with the real drivers take from the folder `CSI_IMAGES`, because the test cluster reaches no registry. */
+/**
+ * What the tests with the real drivers take from the folder `CSI_IMAGES`, because the test cluster
+ * reaches no registry.
+ */
 export const csiImages = {
   folder,
 
@@ -51,7 +60,10 @@ export const csiImages = {
     .filter((image) => /\/(cephcsi|csi-node-driver-registrar|busybox):/.test(image))
     .map(archiveOf),
 
-  /** Variables with which git, and so `kubectl apply -k`, reads external-snapshotter from the folder. */
+  /**
+   * Variables with which git, and so `kubectl apply -k`, reads external-snapshotter from the
+   * folder.
+   */
   gitVariables: {
     GIT_CONFIG_COUNT: "1",
     GIT_CONFIG_KEY_0: `url.file://${snapshotter.clone}.insteadOf`,

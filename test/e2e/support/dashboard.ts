@@ -8,7 +8,10 @@ import { testCluster } from "./test-cluster.ts";
 
 const port = 17_000;
 
-/** Opens the dashboard in a browser, logs in with the password in the Secret, and calls `look` with the page. Needs a dashboard without TLS. */
+/**
+ * Opens the dashboard in a browser, logs in with the password in the Secret, and calls `look` with
+ * the page. Needs a dashboard without TLS.
+ */
 export async function openDashboard(look: (page: Page) => Promise<void>): Promise<void> {
   const secret = await getObject<Secret>(namespace, "secret", "rook-ceph-dashboard-password");
   const forward = [

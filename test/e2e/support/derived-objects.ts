@@ -12,7 +12,10 @@ export interface DerivedObject extends KubeObject {
 /** What cannot be derived again: who the cluster is. */
 const identity = "rook-ceph-mon";
 
-/** What the operator made for the CephCluster and can make again: all that it owns of these five kinds. */
+/**
+ * What the operator made for the CephCluster and can make again: all that it owns of these five
+ * kinds.
+ */
 export async function derivedObjects(): Promise<DerivedObject[]> {
   const owner = (await readCephCluster()).metadata.uid;
   const objects = await listObjects<DerivedObject>(
@@ -40,8 +43,9 @@ export async function successorOf(object: DerivedObject): Promise<DerivedObject>
 }
 
 /**
- * What an object says, without what is new each time it is made and nothing else relies on: the address of a Service, except the
- * mons', which are in every client's configuration, and the dashboard's password.
+ * What an object says, without what is new each time it is made and nothing else relies on: the
+ * address of a Service, except the mons', which are in every client's configuration, and the
+ * dashboard's password.
  */
 export function contentOf(object: DerivedObject): unknown {
   const { spec, data, metadata } = object;

@@ -1,4 +1,5 @@
-// At a file's first failure, while its cluster is still up: what the cluster and the operator have to say about it.
+// At a file's first failure, while its cluster is still up: what the cluster and the operator have
+// to say about it.
 const { execFileSync } = require("node:child_process");
 const { existsSync } = require("node:fs");
 const path = require("node:path");

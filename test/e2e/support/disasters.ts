@@ -36,7 +36,10 @@ export async function applyStorage(): Promise<void> {
   await applyObjects(...objects);
 }
 
-/** Applies all objects, as GitOps would: a cluster of three mons with one disk on each node, and its storage. */
+/**
+ * Applies all objects, as GitOps would: a cluster of three mons with one disk on each node, and its
+ * storage.
+ */
 export async function applyAll(disks: readonly string[]): Promise<void> {
   await createCephCluster({
     mons: 3,
@@ -55,7 +58,10 @@ export async function waitForStorage(): Promise<void> {
   });
 }
 
-/** Waits until all objects are Ready, and starts new Pods for Ceph's tools: old ones have the former keys. */
+/**
+ * Waits until all objects are Ready, and starts new Pods for Ceph's tools: old ones have the former
+ * keys.
+ */
 export async function whenAllIsReady(): Promise<void> {
   await waitForStorage();
   await renewToolbox();
@@ -111,8 +117,8 @@ async function withFilesystem(script: string): Promise<string> {
 }
 
 /**
- * Cuts the power, and starts an empty Kubernetes. These nodes keep /var/lib/rook and their disks, whose new names it returns. A node is
- * listed once for each of its disks.
+ * Cuts the power, and starts an empty Kubernetes. These nodes keep /var/lib/rook and their disks,
+ * whose new names it returns. A node is listed once for each of its disks.
  */
 export async function loseEtcd(numbers: readonly number[] = nodes): Promise<string[]> {
   const script = join(top, "test/cluster/cluster");
@@ -127,7 +133,10 @@ export async function loseEtcd(numbers: readonly number[] = nodes): Promise<stri
   return disks;
 }
 
-/** Keeps a node's disk, which the end of the test cluster removes. The result copies it onto the node's new disk of the same index. */
+/**
+ * Keeps a node's disk, which the end of the test cluster removes. The result copies it onto the
+ * node's new disk of the same index.
+ */
 export async function keepDisk(node: string, index = 0): Promise<() => Promise<void>> {
   const disk = join(testCluster.state, node, `disk${index}.img`);
   const kept = join(testCluster.state, `node-kept-${node}-${index}.img`);
@@ -183,7 +192,10 @@ export async function recoverToTheEnd(
   return output;
 }
 
-/** Runs `jackdaw recover`, and gives its exit code with all that it printed. It is killed as soon as it prints `killAt`. */
+/**
+ * Runs `jackdaw recover`, and gives its exit code with all that it printed. It is killed as soon as
+ * it prints `killAt`.
+ */
 export function recover(
   flags: readonly string[],
   killAt?: string,
@@ -191,7 +203,10 @@ export function recover(
   return jackdaw(["recover", ...flags], killAt);
 }
 
-/** The same for any command. It reaches the test cluster directly, unless `words` has a `--kubeconfig`. */
+/**
+ * The same for any command. It reaches the test cluster directly, unless `words` has a
+ * `--kubeconfig`.
+ */
 export function jackdaw(
   words: readonly string[],
   killAt?: string,

@@ -9,7 +9,10 @@ export interface OsdDump {
   osds: { osd: number; up: number; in: number; uuid: string }[];
 }
 
-/** Drains a node as a user does, or only its Pods with these labels. Rejects if Pods are left after these seconds. */
+/**
+ * Drains a node as a user does, or only its Pods with these labels. Rejects if Pods are left after
+ * these seconds.
+ */
 export async function drain(node: string, seconds: number, selector = ""): Promise<void> {
   const options = [
     "--ignore-daemonsets",

@@ -6,8 +6,9 @@ export interface EventuallyOptions {
 }
 
 /**
- * Tries until an attempt does not throw, and gives its result. Rejects after the time limit, with what was awaited and the last
- * attempt's reason: so an attempt is a row of expectations about the world as it should become.
+ * Tries until an attempt does not throw, and gives its result. Rejects after the time limit, with
+ * what was awaited and the last attempt's reason: so an attempt is a row of expectations about the
+ * world as it should become.
  */
 export async function eventually<T>(
   what: string,

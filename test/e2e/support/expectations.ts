@@ -3,7 +3,10 @@ import { expect } from "@jest/globals";
 import { type CephStatus, ceph, toolbox, toolboxBytes } from "./ceph-cluster.ts";
 import { eventually } from "./eventually.ts";
 
-/** Expects `ceph status` to become: HEALTH_OK, every mon in quorum, an active mgr, every OSD up and in, every placement group clean. */
+/**
+ * Expects `ceph status` to become: HEALTH_OK, every mon in quorum, an active mgr, every OSD up and
+ * in, every placement group clean.
+ */
 export async function expectHealthyCeph(daemons: {
   mons: number;
   mgrs: number;

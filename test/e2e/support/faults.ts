@@ -44,7 +44,10 @@ const faults: readonly Fault[] = [
   { name: "Deployments deleted", seconds: [0, 0], begin: deleteDeployments },
 ];
 
-/** Faults for at least these minutes, in rounds that have each kind once. The same seed gives the same sequence. */
+/**
+ * Faults for at least these minutes, in rounds that have each kind once. The same seed gives the
+ * same sequence.
+ */
 export function planFaults(seed: string, minutes: number): PlannedFault[] {
   let drawn = 0;
   const draw = () =>
@@ -122,7 +125,10 @@ function freeze(selector: string, pick: number): Promise<Injected> {
   });
 }
 
-/** Without an MDS, a command about subvolumes blocks the mgr until long after librados has stopped waiting. */
+/**
+ * Without an MDS, a command about subvolumes blocks the mgr until long after librados has stopped
+ * waiting.
+ */
 async function stopMdss(): Promise<Injected> {
   const scale = (replicas: number) =>
     eventually(

@@ -9,7 +9,10 @@ const modules = {
   "sigs.k8s.io/gateway-api@v1.3.0": "config/crd/standard",
 } as const;
 
-/** Downloads the CRDs of the Prometheus Operator, of volume snapshots and of the Gateway API; resolves with the paths of their files. */
+/**
+ * Downloads the CRDs of the Prometheus Operator, of volume snapshots and of the Gateway API;
+ * resolves with the paths of their files.
+ */
 export async function foreignCrds(): Promise<string[]> {
   const folders = Object.entries(modules).map(async ([module, folder]) => {
     const { Dir } = JSON.parse(

@@ -6,7 +6,10 @@ import { top } from "./test-cluster.ts";
 
 const deployment = "deploy/rook-direct-mount";
 
-/** The Pod of manifests/rescue/direct-mount.yaml, which mounts file systems with ceph-fuse as the cluster's admin. */
+/**
+ * The Pod of manifests/rescue/direct-mount.yaml, which mounts file systems with ceph-fuse as the
+ * cluster's admin.
+ */
 export const fuseClient = {
   /** Creates the Pod, and waits until it runs. */
   async start(): Promise<void> {

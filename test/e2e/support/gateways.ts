@@ -19,8 +19,9 @@ export interface Gateways {
 }
 
 /**
- * Starts both on loopback, in front of the server of a kubeconfig whose user has a token. HAProxy closes a connection after 20 s of silence, as
- * in kubeadm's guide, and nginx has its default limits, such as 8 KiB for a URL. A new test cluster has a new token, and so needs new gateways.
+ * Starts both on loopback, in front of the server of a kubeconfig whose user has a token. HAProxy
+ * closes a connection after 20 s of silence, as in kubeadm's guide, and nginx has its default
+ * limits, such as 8 KiB for a URL. A new test cluster has a new token, and so needs new gateways.
  */
 export async function startGateways(direct = testCluster.kubeconfig): Promise<Gateways> {
   await installPackage("nginx");

@@ -30,7 +30,10 @@ export interface HelmBench {
   readonly chartOf: (name: string, objects: readonly object[], values?: object) => Promise<string>;
 }
 
-/** Starts etcd and an API server on the loopback interface, calls `use`, and removes both. Any number can run at once. */
+/**
+ * Starts etcd and an API server on the loopback interface, calls `use`, and removes both. Any
+ * number can run at once.
+ */
 export async function withHelmBench(
   version: HelmVersion,
   use: (bench: HelmBench) => Promise<void>,
@@ -103,7 +106,10 @@ export async function withHelmBench(
   }
 }
 
-/** Writes the keys and the kubeconfig into the folder, and resolves with the arguments of etcd and of the API server. */
+/**
+ * Writes the keys and the kubeconfig into the folder, and resolves with the arguments of etcd and
+ * of the API server.
+ */
 async function prepareServers(folder: string): Promise<readonly string[][]> {
   const port = await freePort();
   const token = randomUUID();

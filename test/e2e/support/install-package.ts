@@ -1,6 +1,9 @@
 import { run } from "./run.ts";
 
-/** Installs a Debian package with a program of the same name, unless the program is there. For programs that only a few long tests need. */
+/**
+ * Installs a Debian package with a program of the same name, unless the program is there. For
+ * programs that only a few long tests need.
+ */
 export async function installPackage(
   name:
     | "buildah"

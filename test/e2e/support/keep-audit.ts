@@ -4,7 +4,10 @@ import { dirname } from "node:path";
 /** The user that the operator is, when it runs in the cluster. */
 export const operatorUser = "system:serviceaccount:rook-ceph:rook-ceph-system";
 
-/** The only namespace in which a test may withhold a role from the operator: `rights.test.ts` fails on a refusal in any other. */
+/**
+ * The only namespace in which a test may withhold a role from the operator: `rights.test.ts` fails
+ * on a refusal in any other.
+ */
 export const withoutRights = "rook-ceph-second";
 
 /** One sort of request that an operator made: what, where, and whether it had the right to. */
@@ -15,7 +18,9 @@ export interface AskedRight {
   readonly resource: string;
   /** Empty: in the whole cluster. */
   readonly namespace: string;
-  /** Answered 403 by the authorizer; what a quota or the end of a namespace forbids does not count. */
+  /**
+   * Answered 403 by the authorizer; what a quota or the end of a namespace forbids does not count.
+   */
   readonly isRefused: boolean;
 }
 
@@ -27,7 +32,10 @@ interface AuditLine {
   annotations?: Readonly<Record<string, string>>;
 }
 
-/** Every sort of request of the operator that an audit log tells of, each once; none where there is no log. */
+/**
+ * Every sort of request of the operator that an audit log tells of, each once; none where there is
+ * no log.
+ */
 export async function rightsIn(auditLog: string): Promise<AskedRight[]> {
   const sorts = new Map<string, AskedRight>();
   const text = await readFile(auditLog, "utf8").catch(() => "");

@@ -27,7 +27,10 @@ function guest(which: 1 | 2) {
     number,
     address: `198.18.0.${10 + number}`,
 
-    /** Joins the running test cluster, with empty disks of these sizes, and is Ready. It lacks images that were loaded before. */
+    /**
+     * Joins the running test cluster, with empty disks of these sizes, and is Ready. It lacks
+     * images that were loaded before.
+     */
     up: (...sizes: string[]): Promise<string[]> => linesOf(["up", ...sizes], 900),
 
     /** Gives it the images of these tars. */
@@ -36,7 +39,10 @@ function guest(which: 1 | 2) {
     /** For a Pod's spec: it runs on this node. */
     scheduling: { nodeSelector: { "kubernetes.io/hostname": name }, tolerations: [toleration] },
 
-    /** Runs a script of bash as root, also without a network; gives its standard output, and rejects at the first command that fails. */
+    /**
+     * Runs a script of bash as root, also without a network; gives its standard output, and rejects
+     * at the first command that fails.
+     */
     run: (text: string, options: RunOptions = {}): Promise<string> =>
       run(script, ["exec", "-i", "bash", "-euo", "pipefail", "-c", text], { ...options, env }),
 
@@ -49,7 +55,10 @@ function guest(which: 1 | 2) {
     /** Stops or starts only its kubelet; its containers and mounts stay. */
     setKubelet: (verb: "stop" | "start"): Promise<unknown> => linesOf(["kubelet", verb]),
 
-    /** Cuts the power, and waits until the Node is Ready again; its Pods start later. Gives the new disks. */
+    /**
+     * Cuts the power, and waits until the Node is Ready again; its Pods start later. Gives the new
+     * disks.
+     */
     reboot: ({
       shufflesDisks = false,
       replacesDisks = [],
@@ -63,7 +72,10 @@ function guest(which: 1 | 2) {
     /** Plugs an empty disk into the next bay. */
     addDisk: async (size = "8G"): Promise<string> => (await linesOf(["disk", size])).join(),
 
-    /** Replaces a disk by an empty one while the node runs. Rejects if it is open, also for device-mapper. */
+    /**
+     * Replaces a disk by an empty one while the node runs. Rejects if it is open, also for
+     * device-mapper.
+     */
     replaceDisk: async (bay: number): Promise<string> =>
       (await linesOf(["replace-disk", String(bay)])).join(),
   };
@@ -76,16 +88,23 @@ export type Guest = ReturnType<typeof guest>;
 export const secondKernelNode: Guest = guest(2);
 
 /**
- * The test cluster's node with a kernel of its own. Its disks are in bays from 0 on, and are given as their links in `/dev/disk/by-id`. A
- * replacement has another link there, and the same `/dev/disk/by-path/bayN`. `testCluster.down` ends the node.
+ * The test cluster's node with a kernel of its own. Its disks are in bays from 0 on, and are given
+ * as their links in `/dev/disk/by-id`. A replacement has another link there, and the same
+ * `/dev/disk/by-path/bayN`. `testCluster.down` ends the node.
  */
 export const kernelNode = {
   ...guest(1),
 
-  /** For a CephCluster's `placement`: OSDs tolerate the node's taint, which keeps all other Pods away. */
+  /**
+   * For a CephCluster's `placement`: OSDs tolerate the node's taint, which keeps all other Pods
+   * away.
+   */
   placement: { osd: { tolerations: [toleration] }, prepareosd: { tolerations: [toleration] } },
 
-  /** For a CephCluster's spec, to spare the node's one slow CPU: on a busy machine, a probe cannot even start there within its time. */
+  /**
+   * For a CephCluster's spec, to spare the node's one slow CPU: on a busy machine, a probe cannot
+   * even start there within its time.
+   */
   lightLoad: {
     crashCollector: { disable: true },
     healthCheck: { livenessProbe: { osd: { disabled: true } } },
@@ -95,7 +114,10 @@ export const kernelNode = {
   kernelNameOf: async (disk: string): Promise<string> =>
     (await kernelNode.run(`realpath -e ${disk}`)).trim(),
 
-  /** Creates a StorageClass, and in it a local PersistentVolume of volumeMode Block for each disk, named as the disk's link. */
+  /**
+   * Creates a StorageClass, and in it a local PersistentVolume of volumeMode Block for each disk,
+   * named as the disk's link.
+   */
   async offerVolumes(storageClassName: string, disks: readonly string[]): Promise<void> {
     const onNode = {
       matchExpressions: [

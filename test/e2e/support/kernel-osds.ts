@@ -69,7 +69,10 @@ export async function deployedOsds(): Promise<PlacedOsd[]> {
 
 export const osdMap = async () => (await ceph<OsdMap>("osd", "dump")).osds;
 
-/** Waits until the cluster is Ready with its present spec, and with so many OSDs that all satisfy `holds`. */
+/**
+ * Waits until the cluster is Ready with its present spec, and with so many OSDs that all satisfy
+ * `holds`.
+ */
 export function readyWith(
   count: number,
   holds: (osd: PlacedOsd) => boolean = () => true,

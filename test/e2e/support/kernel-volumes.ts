@@ -6,7 +6,10 @@ import { kernelNode } from "./kernel-node.ts";
 import { getObject } from "./kubectl.ts";
 import { namespace } from "./operator.ts";
 
-/** Runs a script with what a driver has now: `$id`, `$key` (a file) and `$mons`, and `as COMMAND...`, which passes them to a tool. */
+/**
+ * Runs a script with what a driver has now: `$id`, `$key` (a file) and `$mons`, and
+ * `as COMMAND...`, which passes them to a tool.
+ */
 async function asDriver(user: CsiUserName, script: string): Promise<string> {
   const { data = {} } = await getObject<Secret>(namespace, "secret", `rook-csi-${user}`);
   const { monitors } = (await getObject<CephConnection>(namespace, "cephconnection", namespace))
@@ -25,8 +28,8 @@ async function asDriver(user: CsiUserName, script: string): Promise<string> {
 const folders = ["/mnt/rbd", "/mnt/cephfs"];
 
 /**
- * An RBD image and a CephFS subvolume on the kernel node. Each call uses only what the operator gives to the CSI drivers at that moment, and
- * the commands that they run.
+ * An RBD image and a CephFS subvolume on the kernel node. Each call uses only what the operator
+ * gives to the CSI drivers at that moment, and the commands that they run.
  */
 export function kernelVolumes(pool: string, filesystem: string) {
   const image = `${pool}/volume`;
@@ -67,7 +70,10 @@ export function kernelVolumes(pool: string, filesystem: string) {
       await kernelNode.run(`umount ${folders.join(" ")}; rbd unmap /dev/rbd0 --options noudev`);
     },
 
-    /** Writes one more file to each volume, and reads all files from Ceph. Rejects if one is missing or differs. */
+    /**
+     * Writes one more file to each volume, and reads all files from Ceph. Rejects if one is missing
+     * or differs.
+     */
     async writeAndRead(): Promise<void> {
       files += 1;
       await kernelNode.run(
@@ -79,7 +85,10 @@ export function kernelVolumes(pool: string, filesystem: string) {
       );
     },
 
-    /** The `ms_mode` of the image and of the subvolume, as the kernel reports them; `legacy` is the older protocol. */
+    /**
+     * The `ms_mode` of the image and of the subvolume, as the kernel reports them; `legacy` is the
+     * older protocol.
+     */
     async modes(): Promise<string[]> {
       const options = [
         await kernelNode.run("cat /sys/bus/rbd/devices/0/config_info"),

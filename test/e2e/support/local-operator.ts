@@ -34,7 +34,10 @@ export class LocalOperator {
     return this.output;
   }
 
-  /** Asks it to end, as Ctrl-C does, and waits until it has. Does nothing where it has ended already. */
+  /**
+   * Asks it to end, as Ctrl-C does, and waits until it has. Does nothing where it has ended
+   * already.
+   */
   async stop(): Promise<void> {
     if (
       this.child.exitCode !== null ||

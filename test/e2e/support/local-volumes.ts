@@ -7,14 +7,18 @@ import { testCluster } from "./test-cluster.ts";
 /** The storage classes: of folders, and of block devices. */
 export const localClasses = { folders: "local-folders", disks: "local-disks" } as const;
 
-/** A kubelet takes a free loop device for each Pod with a block volume. This many suffice for three Pods on each of three nodes, twice. */
+/**
+ * A kubelet takes a free loop device for each Pod with a block volume. This many suffice for three
+ * Pods on each of three nodes, twice.
+ */
 const spareLoops = 18;
 
 /** Local PersistentVolumes on the usual nodes, which are bound when a Pod needs them. */
 export interface LocalVolumes {
   /**
-   * Detaches the kubelets' loop devices for these volumes, which would keep the disks. Call it just before the cluster goes down: once a
-   * node's mounts are gone, the kernel no longer shows the path behind a loop device.
+   * Detaches the kubelets' loop devices for these volumes, which would keep the disks. Call it just
+   * before the cluster goes down: once a node's mounts are gone, the kernel no longer shows the
+   * path behind a loop device.
    */
   release(): Promise<void>;
 }

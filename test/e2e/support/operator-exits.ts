@@ -1,7 +1,9 @@
 import { appendFile, glob, link, mkdir, readFile } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 
-/** An exit of the operator's container that neither a test nor the deletion of its Pod asked for. */
+/**
+ * An exit of the operator's container that neither a test nor the deletion of its Pod asked for.
+ */
 export interface OperatorExit {
   readonly node: string;
   readonly pod: string;
@@ -37,7 +39,10 @@ export async function keepOperatorLogs(state: string): Promise<void> {
   }
 }
 
-/** The unasked exits on all nodes. The runtimes know them; the API server misses those on a node that is cut off, and forgets deleted Pods. */
+/**
+ * The unasked exits on all nodes. The runtimes know them; the API server misses those on a node
+ * that is cut off, and forgets deleted Pods.
+ */
 export async function unaskedExits(state: string): Promise<OperatorExit[]> {
   const killed = await read(join(state, "log/killed"));
   const found: OperatorExit[] = [];
@@ -60,7 +65,9 @@ export async function unaskedExits(state: string): Promise<OperatorExit[]> {
   return found;
 }
 
-/** The unasked exits in the logs of one node; `killed` are the containers that a test has killed. */
+/**
+ * The unasked exits in the logs of one node; `killed` are the containers that a test has killed.
+ */
 function exitsIn({ containerd, events }: RuntimeLogs, killed: readonly string[]) {
   const log = containerd.replaceAll('\\"', '"');
   const pods = new Map(

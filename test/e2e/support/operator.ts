@@ -11,7 +11,10 @@ const deployment = "deployment/rook-ceph-operator";
 
 /** The operator, as a user of `manifests/` has it. */
 export const operator = {
-  /** Gives the nodes its image, and the API server the CRDs, the accounts with their rights, and the operator; waits until it is ready. */
+  /**
+   * Gives the nodes its image, and the API server the CRDs, the accounts with their rights, and the
+   * operator; waits until it is ready.
+   */
   async deploy(): Promise<void> {
     await testCluster.loadImage(testCluster.operatorImage);
     await applyManifests("crds.yaml", "common.yaml", "operator.yaml");
@@ -37,7 +40,10 @@ export const operator = {
     });
   },
 
-  /** A new process in a new pod; the Deployment stays as it is. Waits until it is ready, and gives its pod. */
+  /**
+   * A new process in a new pod; the Deployment stays as it is. Waits until it is ready, and gives
+   * its pod.
+   */
   async restart(): Promise<Pod> {
     const before = (await pods()).map((pod) => pod.metadata.uid);
     await kubectl(["delete", "pod", "-n", namespace, "-l", "app=rook-ceph-operator"]);

@@ -7,7 +7,10 @@ import { kubectl } from "./kubectl.ts";
 import { operator } from "./operator.ts";
 import { testCluster, top } from "./test-cluster.ts";
 
-/** An operator whose Deployment, account and namespace have Rook's names. Its manifests are applied in this order. */
+/**
+ * An operator whose Deployment, account and namespace have Rook's names. Its manifests are applied
+ * in this order.
+ */
 export interface OtherOperator {
   readonly name: string;
   readonly images: readonly string[];

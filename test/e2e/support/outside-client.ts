@@ -9,8 +9,8 @@ import { namespace } from "./operator.ts";
 import { testCluster } from "./test-cluster.ts";
 
 /**
- * Starts the client of `startClientLoad` on a node but outside Kubernetes, so that no deletion and no eviction ends it. The answer ends it,
- * has it read all that it wrote, and gives what it saw.
+ * Starts the client of `startClientLoad` on a node but outside Kubernetes, so that no deletion and
+ * no eviction ends it. The answer ends it, has it read all that it wrote, and gives what it saw.
  */
 export async function startOutsideClient(
   node: number,

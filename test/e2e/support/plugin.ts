@@ -27,7 +27,10 @@ interface Peer {
   readonly key: string;
 }
 
-/** What CephFS's CSI driver keeps in the metadata pool: an object for each volume or snapshot, which names it, and a list of all. */
+/**
+ * What CephFS's CSI driver keeps in the metadata pool: an object for each volume or snapshot, which
+ * names it, and a list of all.
+ */
 const records = {
   volume: { nameKey: "csi.volname", list: "csi.volumes.default" },
   snap: { nameKey: "csi.snapname", list: "csi.snaps.default" },
@@ -71,7 +74,10 @@ const owned = [
   "persistentvolumeclaims",
 ] as const;
 
-/** What the subcommands of `kubectl rook-ceph` do, step by step; the plugin itself cannot be downloaded where the tests run. */
+/**
+ * What the subcommands of `kubectl rook-ceph` do, step by step; the plugin itself cannot be
+ * downloaded where the tests run.
+ */
 export const plugin = {
   /** `kubectl rook-ceph ceph …`, `rbd …`, `rados …` and `radosgw-admin …` */
   async tool(...command: string[]): Promise<string> {
@@ -105,7 +111,10 @@ export const plugin = {
     ]);
   },
 
-  /** `kubectl rook-ceph dr health`: the status of the cluster that a pool is mirrored with, and that of the mirroring */
+  /**
+   * `kubectl rook-ceph dr health`: the status of the cluster that a pool is mirrored with, and that
+   * of the mirroring
+   */
   async drHealth(): Promise<{ readonly peer: string; readonly mirroring: string }> {
     const pools = await listObjects<CephBlockPool>(namespace, "cephblockpools");
     const pool = pools.find(
@@ -189,7 +198,10 @@ export const plugin = {
     );
   },
 
-  /** `kubectl rook-ceph subvolume delete FILESYSTEM SUBVOLUME GROUP`, for one that no PersistentVolume has */
+  /**
+   * `kubectl rook-ceph subvolume delete FILESYSTEM SUBVOLUME GROUP`, for one that no
+   * PersistentVolume has
+   */
   async deleteSubvolume(filesystem: string, subvolume: string, group: string): Promise<void> {
     await removeRecord(filesystem, "volume", subvolume.replace("csi-vol-", ""));
     await plugin.tool(
@@ -292,7 +304,10 @@ export const plugin = {
     ]);
   },
 
-  /** `kubectl rook-ceph restore-deleted KIND NAME`: the object exists until its finalizer goes, and a new one takes its place. */
+  /**
+   * `kubectl rook-ceph restore-deleted KIND NAME`: the object exists until its finalizer goes, and
+   * a new one takes its place.
+   */
   async restoreDeleted(kind: string, name: string): Promise<void> {
     await scale("rook-ceph-operator", 0);
     const saved = await getObject<KubeObject>(namespace, kind, name);

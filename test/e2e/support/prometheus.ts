@@ -28,7 +28,10 @@ export interface Prometheus {
   stop(): Promise<void>;
 }
 
-/** Starts a Prometheus with these alert rules, and with the targets of the ServiceMonitors that the operator creates. */
+/**
+ * Starts a Prometheus with these alert rules, and with the targets of the ServiceMonitors that the
+ * operator creates.
+ */
 export async function startPrometheus(rules: unknown): Promise<Prometheus> {
   await installPackage("prometheus");
   const monitors = await eventually("the operator creates a ServiceMonitor", async () => {
@@ -72,8 +75,8 @@ export async function startPrometheus(rules: unknown): Promise<Prometheus> {
 }
 
 /**
- * A job for Prometheus, as the Prometheus Operator derives it from a ServiceMonitor. Debian's Prometheus cannot read endpoints from Kubernetes,
- * so the job lists them.
+ * A job for Prometheus, as the Prometheus Operator derives it from a ServiceMonitor. Debian's
+ * Prometheus cannot read endpoints from Kubernetes, so the job lists them.
  */
 async function jobOf({ metadata, spec }: ServiceMonitor): Promise<object> {
   const [endpoint] = spec.endpoints;

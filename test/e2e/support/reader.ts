@@ -8,7 +8,10 @@ import { testCluster, top } from "./test-cluster.ts";
 /** What a reader puts in the place of a word of the page: `{NEWER: "0.2.0"}`. */
 export type Placeholders = Readonly<Record<string, string>>;
 
-/** A reader who pastes the commands of a page into a shell, in a folder with the repository's manifests and charts. */
+/**
+ * A reader who pastes the commands of a page into a shell, in a folder with the repository's
+ * manifests and charts.
+ */
 export class Reader {
   private readonly folder: string;
 
@@ -53,7 +56,10 @@ export class Reader {
     await writeFile(path, text.replace(from, to));
   }
 
-  /** Runs commands; the first one that fails ends them. Rejects with what it wrote. Gives what all of them printed. */
+  /**
+   * Runs commands; the first one that fails ends them. Rejects with what it wrote. Gives what all
+   * of them printed.
+   */
   do(commands: string): Promise<string> {
     const env = {
       KUBECONFIG: testCluster.kubeconfig,

@@ -7,8 +7,9 @@ import { namespace, operator } from "./operator.ts";
 const monOf = (id: string) => `rook-ceph-mon-${id}`;
 
 /**
- * What `kubectl rook-ceph mons restore-quorum GOOD` does once a majority is lost for good: with the operator stopped it takes the other mons
- * out of the good one's monmap and out of the endpoints ConfigMap, deletes their Deployments and Services, and starts the operator again.
+ * What `kubectl rook-ceph mons restore-quorum GOOD` does once a majority is lost for good: with the
+ * operator stopped it takes the other mons out of the good one's monmap and out of the endpoints
+ * ConfigMap, deletes their Deployments and Services, and starts the operator again.
  */
 export async function restoreQuorum(good: string, lost: readonly string[]): Promise<void> {
   await operator.scale(0);
@@ -60,8 +61,9 @@ export async function restoreQuorum(good: string, lost: readonly string[]): Prom
 }
 
 /**
- * Runs a command on the stopped mon's store again while it ends with a segmentation fault: Debian's ceph-mon sometimes crashes on exit, in a
- * thread of RocksDB, after it did its work. Both commands may run twice.
+ * Runs a command on the stopped mon's store again while it ends with a segmentation fault: Debian's
+ * ceph-mon sometimes crashes on exit, in a thread of RocksDB, after it did its work. Both commands
+ * may run twice.
  */
 async function untilItExits(command: () => Promise<string>): Promise<void> {
   for (let runs = 1; ; runs += 1) {

@@ -9,7 +9,10 @@ export interface RunOptions {
   readonly env?: Readonly<Record<string, string>>;
 }
 
-/** Runs a command to its end and gives what it wrote to standard output. Rejects with the command and its standard error where it fails. */
+/**
+ * Runs a command to its end and gives what it wrote to standard output. Rejects with the command
+ * and its standard error where it fails.
+ */
 export async function run(
   command: string,
   args: readonly string[],

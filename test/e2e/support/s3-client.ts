@@ -31,8 +31,9 @@ export function withS3(store: string, script: string, port = 80): Promise<string
 }
 
 /**
- * Uploads /tmp/upload into the bucket `photos` as 1, 2 and so on, without a pause and without a retry. Each upload lasts about a second, so one
- * is under way when an RGW stops. The result ends them, and returns a line for each, with its status and its seconds, and then curl's errors.
+ * Uploads /tmp/upload into the bucket `photos` as 1, 2 and so on, without a pause and without a
+ * retry. Each upload lasts about a second, so one is under way when an RGW stops. The result ends
+ * them, and returns a line for each, with its status and its seconds, and then curl's errors.
  */
 export async function startUploads(store: string): Promise<() => Promise<string[]>> {
   const uploads = `

@@ -1,4 +1,5 @@
-// Orders the end-to-end files, whatever they took the last time. E2E_LANE=cluster runs only those that need the test cluster, `alone` the others.
+// Orders the end-to-end files, whatever they took the last time. E2E_LANE=cluster runs only those
+// that need the test cluster, `alone` the others.
 const { default: Sequencer } = require("@jest/test-sequencer");
 const path = require("node:path");
 

@@ -1,4 +1,7 @@
-/** A status without what no one can know again once it is wiped (when something was so for the first time) and without what changes by itself. */
+/**
+ * A status without what no one can know again once it is wiped (when something was so for the first
+ * time) and without what changes by itself.
+ */
 export function stableStatus(status: unknown): unknown {
   if (Array.isArray(status)) return status.map(stableStatus);
   if (typeof status !== "object" || status === null) return status;

@@ -31,8 +31,10 @@ export const testCluster = {
   cephRoot: join(state, "roots/ceph-sid"),
 
   /**
-   * Starts it with this many nodes, `node1` and so on, all Ready and without a disk; one that is up already is ended first. `isDualStack`: there are
-   * addresses of IPv6 too, behind those of IPv4. `isNodev`: the containers' root file systems allow no devices. `syncFrequency` is that of the kubelets.
+   * Starts it with this many nodes, `node1` and so on, all Ready and without a disk; one that is up
+   * already is ended first. `isDualStack`: there are addresses of IPv6 too, behind those of IPv4.
+   * `isNodev`: the containers' root file systems allow no devices. `syncFrequency` is that of the
+   * kubelets.
    */
   async up(
     nodes: number,
@@ -51,8 +53,8 @@ export const testCluster = {
   },
 
   /**
-   * Ends it and removes all that it had, but for what the operator asked of its API server. Then rejects if the operator's container exited
-   * unasked at any time.
+   * Ends it and removes all that it had, but for what the operator asked of its API server. Then
+   * rejects if the operator's container exited unasked at any time.
    */
   async down(): Promise<void> {
     const exits = await unaskedExits(state);
@@ -65,7 +67,10 @@ export const testCluster = {
     return (await run(script, ["disk", String(node), size])).trim();
   },
 
-  /** A new disk on a node, with empty partitions of these sizes. Gives their names there, such as `/dev/loop3p1`. */
+  /**
+   * A new disk on a node, with empty partitions of these sizes. Gives their names there, such as
+   * `/dev/loop3p1`.
+   */
   async addPartitions(node: number, size: string, ...partitions: string[]): Promise<string[]> {
     return (await run(script, ["disk", String(node), size, ...partitions])).trim().split("\n");
   },
@@ -142,7 +147,10 @@ export const testCluster = {
     await run(script, ["load", tar], { seconds: 600 });
   },
 
-  /** A Ceph image that the nodes have: that of one of Debian's suites; by default the one in `CEPH_IMAGE`, or else the newest. */
+  /**
+   * A Ceph image that the nodes have: that of one of Debian's suites; by default the one in
+   * `CEPH_IMAGE`, or else the newest.
+   */
   async cephImage(suite?: "sid" | "trixie"): Promise<string> {
     if (suite !== undefined || !givenImage)
       return (await readFile(join(state, `images/ceph-${suite ?? "sid"}.name`), "utf8")).trim();
@@ -152,7 +160,10 @@ export const testCluster = {
     return RepoTags[0];
   },
 
-  /** The text of a manifest, with a Ceph image that the nodes have in the place of the recommended one. */
+  /**
+   * The text of a manifest, with a Ceph image that the nodes have in the place of the recommended
+   * one.
+   */
   async withCephImage(manifest: string): Promise<string> {
     return manifest.replaceAll(/quay\.io\/ceph\/ceph:v[\d.]+/g, await testCluster.cephImage());
   },

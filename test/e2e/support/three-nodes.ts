@@ -11,8 +11,9 @@ import { testCluster } from "./test-cluster.ts";
 const free = join(testCluster.state, "log/three-nodes-free");
 
 /**
- * Gives the tests of a `describe` a Ready CephCluster with 3 mons, 2 mgrs, an OSD on each of three nodes, and the toolbox. The cluster stays for
- * the next file if it is still Ready; `sequencer.cjs` runs such files in a row.
+ * Gives the tests of a `describe` a Ready CephCluster with 3 mons, 2 mgrs, an OSD on each of three
+ * nodes, and the toolbox. The cluster stays for the next file if it is still Ready; `sequencer.cjs`
+ * runs such files in a row.
  */
 export function shareThreeNodes(): void {
   beforeAll(async () => {

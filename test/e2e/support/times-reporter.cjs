@@ -1,4 +1,5 @@
-// With E2E_TIMES set, ends a run with a table: how long each case took, and each file with its cluster's start and end.
+// With E2E_TIMES set, ends a run with a table: how long each case took, and each file with its
+// cluster's start and end.
 const path = require("node:path");
 
 const seconds = (ms) => `${((ms ?? 0) / 1000).toFixed(1)} s`.padStart(9);

@@ -12,7 +12,10 @@ import { applyObjects, kubectl } from "./kubectl.ts";
 import { namespace, operator } from "./operator.ts";
 import { testCluster } from "./test-cluster.ts";
 
-/** Three nodes with a mon, an OSD and, two of them, an mgr each, of Ceph 18.2, and a pool for clients. `conf` is its first ceph.conf. */
+/**
+ * Three nodes with a mon, an OSD and, two of them, an mgr each, of Ceph 18.2, and a pool for
+ * clients. `conf` is its first ceph.conf.
+ */
 export async function createOldCluster(
   image: string,
   pool: string,

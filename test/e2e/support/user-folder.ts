@@ -17,7 +17,10 @@ export class UserFolder {
     return new UserFolder(path);
   }
 
-  /** The arguments of `env` that run shell commands here, with the tests' Node but without the repository's programs and npm's settings. */
+  /**
+   * The arguments of `env` that run shell commands here, with the tests' Node but without the
+   * repository's programs and npm's settings.
+   */
   argsOf(commands: string): string[] {
     const ofNpm = Object.keys(process.env).filter(
       (name) => name.startsWith("npm_") && !/registry|proxy|cache$/.test(name),

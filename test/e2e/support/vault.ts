@@ -21,7 +21,10 @@ export interface Vault {
   stop(): Promise<void>;
 }
 
-/** Installs Vault from conda-forge the first time, which needs micromamba. Service accounts of the test cluster can log in at `kubernetes`. */
+/**
+ * Installs Vault from conda-forge the first time, which needs micromamba. Service accounts of the
+ * test cluster can log in at `kubernetes`.
+ */
 export async function startVault(): Promise<Vault> {
   if (!existsSync(join(folder, "bin/vault")))
     await run(

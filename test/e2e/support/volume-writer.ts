@@ -12,8 +12,8 @@ const claimed = async () =>
   );
 
 /**
- * Block N of the file `log` in each volume contains N. The Pod prints a number once all volumes have it and no later Pod will write it again.
- * It ends at the first error.
+ * Block N of the file `log` in each volume contains N. The Pod prints a number once all volumes
+ * have it and no later Pod will write it again. It ends at the first error.
  */
 const script = `n=$(cat /block/next 2>/dev/null || echo 0)
 # a volume that is claimed later begins with what the first one has
@@ -29,7 +29,10 @@ async function acknowledged(pod: string): Promise<number> {
   return Number((await kubectl(["logs", pod, "--tail=1"])).trim() || Number.NaN);
 }
 
-/** Expects that the Pod still writes, and that Ceph returns every write that it has acknowledged. `earlier` is what a former Pod had. */
+/**
+ * Expects that the Pod still writes, and that Ceph returns every write that it has acknowledged.
+ * `earlier` is what a former Pod had.
+ */
 async function verify(pod: string, earlier?: number): Promise<void> {
   // a Pod that finds empty volumes would write the same numbers again
   if (earlier !== undefined)
@@ -73,7 +76,9 @@ async function podSpec(): Promise<object> {
   };
 }
 
-/** An application that keeps writing to an RBD and a CephFS volume, on the node with its own kernel. */
+/**
+ * An application that keeps writing to an RBD and a CephFS volume, on the node with its own kernel.
+ */
 export const volumeWriter = {
   /** The number of its last write that both volumes have. */
   acknowledged: (): Promise<number> => acknowledged(name),
@@ -118,7 +123,10 @@ export const volumeWriter = {
 
 const replica = `${name}-0`;
 
-/** The same application as a StatefulSet, which may run on either node with its own kernel. It uses the claims of `volumeWriter`. */
+/**
+ * The same application as a StatefulSet, which may run on either node with its own kernel. It uses
+ * the claims of `volumeWriter`.
+ */
 export const movingWriter = {
   async start(): Promise<void> {
     const labels = { app: name };
@@ -138,7 +146,10 @@ export const movingWriter = {
 
   pod: (): Promise<Pod> => getObject<Pod>("default", "pod", replica),
 
-  /** The last number that it has printed on a node. That needs neither the node's network nor its kubelet. */
+  /**
+   * The last number that it has printed on a node. That needs neither the node's network nor its
+   * kubelet.
+   */
   lastWriteOn: async (node: Guest): Promise<number> =>
     Number(
       await node.run(

@@ -22,8 +22,9 @@ const name = "templates.example.com";
 const port = 19_443;
 
 /**
- * Registers a mutating webhook: this process changes the Pod template of each Deployment in the operator's namespace that is created or
- * changed. If the API server cannot reach it, Deployments stay as they are. Returns the function that ends it.
+ * Registers a mutating webhook: this process changes the Pod template of each Deployment in the
+ * operator's namespace that is created or changed. If the API server cannot reach it, Deployments
+ * stay as they are. Returns the function that ends it.
  */
 export async function startWebhook(
   change: (template: PodTemplateSpec) => PodTemplateSpec,

@@ -48,7 +48,10 @@ function ofCluster(cluster: CephCluster, look: Look): Broken {
   ];
 }
 
-/** Daemons of the cluster that run another version than its image; one that is to be left alone keeps its own. */
+/**
+ * Daemons of the cluster that run another version than its image; one that is to be left alone
+ * keeps its own.
+ */
 function otherVersions({ spec }: CephCluster, { sim, namespace, live }: Look): Broken {
   const wanted = versionOf(spec.cephVersion?.image);
   return (["mon", "mgr", "osd"] as const).flatMap((type) =>
@@ -65,5 +68,7 @@ function otherVersions({ spec }: CephCluster, { sim, namespace, live }: Look): B
   );
 }
 
-/** `20.2.4` of `quay.io/ceph/ceph:v20.2.4`: in the simulation each image has its version for a tag. */
+/**
+ * `20.2.4` of `quay.io/ceph/ceph:v20.2.4`: in the simulation each image has its version for a tag.
+ */
 const versionOf = (image = "no image"): string => /:v?(\d+\.\d+\.\d+)/.exec(image)?.[1] ?? image;

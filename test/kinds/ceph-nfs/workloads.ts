@@ -25,7 +25,10 @@ const change = (world: CrashWorld, server: Partial<CephNFS["spec"]["server"]>) =
     spec: { server: { ...nfs.spec.server, ...server } },
   }));
 
-/** A sentence unless exactly these servers have their objects and keys, and no other is in the grace database. */
+/**
+ * A sentence unless exactly these servers have their objects and keys, and no other is in the grace
+ * database.
+ */
 function hasOnly(world: CrashWorld, wanted: readonly string[]): string | undefined {
   const state = world.sim.ceph.state();
   const grace =

@@ -16,7 +16,10 @@ function hasZonesKeys(world: CrashWorld): string | undefined {
     : "the Secret has not the keys of the zone";
 }
 
-/** A realm becomes the default, loses its Secret, and goes. The workloads of zones create and pull realms. */
+/**
+ * A realm becomes the default, loses its Secret, and goes. The workloads of zones create and pull
+ * realms.
+ */
 export const workloads: readonly Workload[] = [
   {
     name: "make-multisite-realm-the-default",

@@ -13,7 +13,10 @@ const section = "client.rgw.my.store.a";
 /** What Rook 1.20.6 wrote for the store `my-store`, with one RGW and pools of one copy. */
 const rooksObjects = recorded.objects as readonly SimObject[];
 
-/** Replaces the objects and options of `my-store` by Rook's. Its pools, realm, users and keys are the same with either operator. */
+/**
+ * Replaces the objects and options of `my-store` by Rook's. Its pools, realm, users and keys are
+ * the same with either operator.
+ */
 export function letRookWriteStore(world: CrashWorld): void {
   const { store, ceph } = world.sim;
   const state = ceph.state();

@@ -65,7 +65,9 @@ const serves = (pools: number) => (world: CrashWorld) =>
   notReady(world, CephObjectStore, name) ??
   (poolsOf(world).length === pools ? undefined : `the pools are ${poolsOf(world).join(", ")}`);
 
-/** A sentence unless it is gone, with all of it in Ceph but this many pools and its realm with them. */
+/**
+ * A sentence unless it is gone, with all of it in Ceph but this many pools and its realm with them.
+ */
 const isGone = (pools: number) => (world: CrashWorld) => {
   const state = world.sim.ceph.state();
   const left = [

@@ -30,7 +30,10 @@ const withDiskOf = (name: string): CephClusterSpec => ({
   storage: { nodes: [{ name, devices: [{ name: "sdb" }] }] },
 });
 
-/** Two nodes, of which the first has the OSD of a small cluster; `createSecondCluster` uses the other. */
+/**
+ * Two nodes, of which the first has the OSD of a small cluster; `createSecondCluster` uses the
+ * other.
+ */
 export const paired = { nodes: 2, from: smallCluster(withDiskOf("node1")) } as const;
 
 /** Creates a CephCluster in the namespace `storage`. */

@@ -10,7 +10,10 @@ export const peerFsid = "11111111-2222-3333-4444-555555555555";
 export const peerKeyAt = (nowSeconds: number): string =>
   makeCephxKey({ type: "aes", random: (length) => new Uint8Array(length), nowSeconds });
 
-/** The Secret `peer`, whose token suits a pool and a file system. `fields` replace those of the token, and `data` are further keys. */
+/**
+ * The Secret `peer`, whose token suits a pool and a file system. `fields` replace those of the
+ * token, and `data` are further keys.
+ */
 export function peerSecret(
   fields: object = {},
   data: Readonly<Record<string, string>> = {},

@@ -71,7 +71,9 @@ const poolHas = (pattern: RegExp) => (world: CrashWorld) => {
 const readyWith = (pattern: RegExp) => (world: CrashWorld) =>
   notReady(world, CephBlockPool, "images") ?? poolHas(pattern)(world);
 
-/** The daemons come, change and go, and so does the mirroring of a pool and of a RADOS namespace. */
+/**
+ * The daemons come, change and go, and so does the mirroring of a pool and of a RADOS namespace.
+ */
 export const workloads: readonly Workload[] = [
   {
     name: "create-rbd-mirror",

@@ -8,7 +8,10 @@ import { osdFormCases } from "./osd-forms.ts";
 import { selectionCases } from "./selection.ts";
 import { storageCases } from "./storage.ts";
 
-/** Every case, in groups that take about the same time: a file of tests runs each, so that they run in parallel. */
+/**
+ * Every case, in groups that take about the same time: a file of tests runs each, so that they run
+ * in parallel.
+ */
 export const whyNotCases = {
   cluster: clusterCases,
   daemons: daemonCases,

@@ -32,7 +32,9 @@ const early = (row: Row, more: Partial<WhyNotCase> & Pick<WhyNotCase, "plant">):
 const first = (row: Row, more: Partial<WhyNotCase> & Pick<WhyNotCase, "plant">): WhyNotCase =>
   early(row, { ...more, values: { image, job, ...more.values } });
 
-/** Causes that lie in Jobs: the one that asks the image's version, and those that prepare devices. */
+/**
+ * Causes that lie in Jobs: the one that asks the image's version, and those that prepare devices.
+ */
 export const jobCases: readonly WhyNotCase[] = [
   first(
     {

@@ -7,7 +7,10 @@ import { type CrashWorld, clusterKey } from "../../crash/crash-world.ts";
 
 export const { namespace } = clusterKey;
 
-/** One mon and one mgr, for problems that have nothing to do with them: such a cluster starts in half the time. */
+/**
+ * One mon and one mgr, for problems that have nothing to do with them: such a cluster starts in
+ * half the time.
+ */
 export const fewDaemons: CephClusterSpec = { mon: { count: 1 }, mgr: { count: 1 } };
 
 /** Which Pods: those of an app, of one daemon or on one node where that is named. */

@@ -23,7 +23,8 @@ const zone = z.object({
     .meta(acts("reset")),
 });
 
-// 9 is the maximum of mon.count; the bound keeps the CEL cost of the rules within the API server's budget
+// 9 is the maximum of mon.count; the bound keeps the CEL cost of the rules within the API server's
+// budget
 const zones = z.array(zone).meta({ maxItems: 9 });
 const stretchZones = z
   .array(zone.extend({ arbiter: flag(arbiterMeaning).meta(acts("fixed")) }))

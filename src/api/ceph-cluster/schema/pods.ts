@@ -53,7 +53,8 @@ export const podsFields = {
     )
     .nullable()
     .optional()
-    // a clean-up Job always runs on its own node and tolerates every taint; Rook reads only the tolerations
+    // a clean-up Job always runs on its own node and tolerates every taint; Rook reads only the
+    // tolerations
     .meta(actsFor(["all", "mon", "arbiter", "mgr", "osd", "prepareosd"], { cleanup: obsolete })),
   priorityClassNames: textMap(
     "Priority classes of Pods by component: all, mon, mgr, osd, crashcollector …",

@@ -66,7 +66,10 @@ export function pluginOn(
 export const topicOf = (driver: string, role: Role, node = ""): string =>
   `${role} ${driver} ${role === "plugin" ? node : ""}`;
 
-/** The step that shows the log of a driver: on a node, or else in its provisioners. It has no command if there is no such Pod. */
+/**
+ * The step that shows the log of a driver: on a node, or else in its provisioners. It has no
+ * command if there is no such Pod.
+ */
 export function readLog(seen: Observed, driver: string, node: string | undefined): Advice {
   const { csi, operatorNamespace: namespace } = seen;
   const container = `csi-${typeOf(driver)}plugin`;
@@ -115,7 +118,9 @@ export function describe({ pod, claim, object: { metadata } }: Wait): Advice {
   );
 }
 
-/** Words that follow the change of an object, and lead to a command that changes it in the cluster. */
+/**
+ * Words that follow the change of an object, and lead to a command that changes it in the cluster.
+ */
 export function formatWhere(object: KubeObject): string {
   const source = sourceOf(object);
   return source === undefined

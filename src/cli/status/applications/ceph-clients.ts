@@ -20,7 +20,10 @@ export function blockedClients(osdMap: OsdMap | undefined, node: Node): Blocked[
     : blockedIn(osdMap).filter(({ scope, ip }) => scope === "client" && hasAddress(node, ip));
 }
 
-/** The entries that refuse all clients with an address of the node, as the drivers add them to fence it. */
+/**
+ * The entries that refuse all clients with an address of the node, as the drivers add them to fence
+ * it.
+ */
 export function fencesOf(osdMap: OsdMap | undefined, node: Node): Blocked[] {
   const coversNode = ({ ip, nonce }: Blocked) =>
     node.status?.addresses?.some(({ address }) => inNetworks([`${ip}/${nonce}`])(address));
@@ -35,7 +38,10 @@ export function fencesOf(osdMap: OsdMap | undefined, node: Node): Blocked[] {
 export const isOn = (node: Node, client: string): boolean =>
   hasAddress(node, parseClient(client)?.ip ?? "");
 
-/** The folder of a CephFS volume that its nodes mount; undefined for other volumes, and for one that shows a snapshot. */
+/**
+ * The folder of a CephFS volume that its nodes mount; undefined for other volumes, and for one that
+ * shows a snapshot.
+ */
 export function rootOf({ spec }: PersistentVolume): string | undefined {
   const { subvolumePath, rootPath, backingSnapshot } = spec?.csi?.volumeAttributes ?? {};
   const isPlain =
@@ -49,8 +55,9 @@ export function rootOf({ spec }: PersistentVolume): string | undefined {
 const withRoot = lookupBy(({ root }: FsMount) => root);
 
 /**
- * The nodes to which a volume is attached, and which have no session for it. A session may have a name and an address that Kubernetes does
- * not know, so nodes count only if there are too few sessions, and no more of them than are missing.
+ * The nodes to which a volume is attached, and which have no session for it. A session may have a
+ * name and an address that Kubernetes does not know, so nodes count only if there are too few
+ * sessions, and no more of them than are missing.
  */
 export function nodesWithoutSession(
   nodes: readonly Stored<Node>[],

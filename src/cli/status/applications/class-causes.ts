@@ -18,7 +18,10 @@ import { awaitsDriver, pathOf, patience, type Wait } from "./waits.ts";
 export const hasId = ({ pool, pool_id }: PoolDetail, ids: readonly number[]): boolean =>
   ids.includes(pool ?? pool_id ?? -1);
 
-/** The first mistake of a class for which new claims get no volume. Pools and file systems count only if Ceph has listed them. */
+/**
+ * The first mistake of a class for which new claims get no volume. Pools and file systems count
+ * only if Ceph has listed them.
+ */
 export function classCause(seen: Observed, storageClass: Stored<StorageClass>): Cause | undefined {
   const { provisioner, parameters: { clusterID = "" } = {} } = storageClass;
   if (!seen.csi.ids.includes(clusterID))
@@ -61,7 +64,10 @@ function wrongParameter(storageClass: Stored<StorageClass>, key: string, mistake
   };
 }
 
-/** Kubernetes allows no change of a class's parameters. A command would be a guess unless there is only one choice. */
+/**
+ * Kubernetes allows no change of a class's parameters. A command would be a guess unless there is
+ * only one choice.
+ */
 function replaceClass(
   storageClass: Stored<StorageClass>,
   key: string,

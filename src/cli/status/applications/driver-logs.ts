@@ -9,7 +9,10 @@ import { type CsiObjects, podsOf } from "../observe-csi.ts";
 import { errorsOfContainer, mostRead } from "../observe-logs.ts";
 import type { Failure, Wait } from "./waits.ts";
 
-/** Errors that only say that a call hangs: an earlier attempt still runs, a time limit has passed, or the network gives no answer. */
+/**
+ * Errors that only say that a call hangs: an earlier attempt still runs, a time limit has passed,
+ * or the network gives no answer.
+ */
 export const hangs =
   /an operation with the given .* already exists|DeadlineExceeded|deadline exceeded|timed out|ret=-110,|no mds (server|\(Metadata Server\)) is up|(mount error |map failed: \()(101|110|113)/i;
 
@@ -24,7 +27,10 @@ export function helpWithSidecar({ message }: Pick<Failure, "message">): Advice[]
   return known === undefined ? [] : [advise(known)];
 }
 
-/** The waits, of which the first have the telling error of their driver as a further failure. Each log is read once. */
+/**
+ * The waits, of which the first have the telling error of their driver as a further failure. Each
+ * log is read once.
+ */
 export async function withDriverErrors(
   look: Look,
   csi: CsiObjects,

@@ -1,4 +1,5 @@
-// The errors of the kubelet, the sidecars and Ceph-CSI that name a cause. A text only chooses a row: no part of it becomes a command.
+// The errors of the kubelet, the sidecars and Ceph-CSI that name a cause. A text only chooses a
+// row: no part of it becomes a command.
 
 import { csiGroup } from "../../../ceph/commands/subvolume-groups.ts";
 import { type Advice, advise, command } from "../../../daemons/diagnosis/advice.ts";
@@ -24,14 +25,20 @@ import type { Stage, Wait } from "./waits.ts";
 interface Row {
   /** Words that name the cause. */
   readonly pattern?: RegExp;
-  /** What many causes share, such as an error number. It counts only if no row has words in the error. */
+  /**
+   * What many causes share, such as an error number. It counts only if no row has words in the
+   * error.
+   */
   readonly vague?: RegExp;
   /** Without it, the row is for all stages. */
   readonly stage?: Stage;
   readonly cause: (seen: Observed, wait: Wait) => Cause;
 }
 
-/** A tenant can write the event that chooses a row, so a restart that may break the mounts of others is not for copying. */
+/**
+ * A tenant can write the event that chooses a row, so a restart that may break the mounts of others
+ * is not for copying.
+ */
 function mayRestart(seen: Observed, wait: Wait, when: string): Advice {
   const step = restartDriver(seen, wait, when);
   return nodeNameOf(wait) === undefined ? step : advise(step.text);

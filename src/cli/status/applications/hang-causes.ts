@@ -1,4 +1,5 @@
-// Why a call of the driver gets no answer from a Ceph that works. The command sends no packet: it compares what Kubernetes shows.
+// Why a call of the driver gets no answer from a Ceph that works. The command sends no packet: it
+// compares what Kubernetes shows.
 
 import { isExternal } from "../../../api/ceph-cluster/ceph-cluster.ts";
 import { typeOf } from "../../../csi/observe/volumes.ts";
@@ -63,7 +64,10 @@ function modeObstacle({ cluster }: Observed, wait: Wait): Obstacle | undefined {
 const hasOwnAddress = ({ status }: Pod) =>
   status?.podIP !== undefined && status.podIP !== status.hostIP;
 
-/** The policies that isolate the provisioner, if none of their rules has a port of Ceph. Whom a rule allows is not compared. */
+/**
+ * The policies that isolate the provisioner, if none of their rules has a port of Ceph. Whom a rule
+ * allows is not compared.
+ */
 function policyObstacle({ applications, csi }: Observed, { driver }: Wait): Obstacle | undefined {
   const pod = podsOf(csi, driver, "provisioner").find(({ spec }) => !spec?.hostNetwork)?.metadata;
   const own = applications.policies.filter(

@@ -1,5 +1,6 @@
-// What a node's kernel lacks for a volume, by its version and by what the cluster and the volume ask for. It counts only after a mount has
-// failed, because distributions add features to old kernels.
+// What a node's kernel lacks for a volume, by its version and by what the cluster and the volume
+// ask for. It counts only after a mount has failed, because distributions add features to old
+// kernels.
 
 import { typeOf } from "../../../csi/observe/volumes.ts";
 import { advise, command } from "../../../daemons/diagnosis/advice.ts";

@@ -13,7 +13,9 @@ import { isOn, rootOf } from "./ceph-clients.ts";
 import { causeOf } from "./problems.ts";
 import { attachedTo, isDue, isMounting, pathOf, type Stage, usesClaim, volumeOf } from "./waits.ts";
 
-/** One link. `open`: it is not its turn yet, it is on its way, or the command could not check it. */
+/**
+ * One link. `open`: it is not its turn yet, it is on its way, or the command could not check it.
+ */
 export interface Link {
   readonly name: LinkName;
   readonly state: "ok" | "broken" | "open";
@@ -35,7 +37,10 @@ const linkOfStage: Readonly<Record<Stage, LinkName>> = {
   ...{ resize: "Volume", release: "Claim", delete: "Volume" },
 };
 
-/** Whether to show a problem: with a subject, only if it affects one of its claims, or says what the command could not check. */
+/**
+ * Whether to show a problem: with a subject, only if it affects one of its claims, or says what the
+ * command could not check.
+ */
 export function concernsSubject(
   { applications: { subject } }: Observed,
   { code, claims }: { code: string; claims: readonly string[] },

@@ -10,8 +10,8 @@ import { type Look, read } from "../look.ts";
 import type { Wait } from "./waits.ts";
 
 /**
- * What a Secret gives the driver. `swapped`: its id looks like a key. `hasAdminFields`: it has only the older adminID and adminKey.
- * `unchecked`: Ceph has not been asked.
+ * What a Secret gives the driver. `swapped`: its id looks like a key. `hasAdminFields`: it has only
+ * the older adminID and adminKey. `unchecked`: Ceph has not been asked.
  */
 export type Login =
   | { readonly state: "missing" | "incomplete" | "swapped" }
@@ -22,7 +22,10 @@ export type Login =
       readonly caps?: Readonly<Record<string, string>> | undefined;
     };
 
-/** The Secret that a class names for one use, as `namespace/name`; undefined if it has none, or another one for each claim. */
+/**
+ * The Secret that a class names for one use, as `namespace/name`; undefined if it has none, or
+ * another one for each claim.
+ */
 export function secretOf(
   { parameters = {} }: StorageClass,
   use: "provisioner" | "node-stage",
@@ -50,7 +53,10 @@ export function secretFor({ stage, volume, storageClass }: Wait): string | undef
   return namespace && name ? `${namespace}/${name}` : undefined;
 }
 
-/** Undefined if the Secret cannot be read, or has the fields of Kubernetes' former driver, which Ceph-CSI translates. */
+/**
+ * Undefined if the Secret cannot be read, or has the fields of Kubernetes' former driver, which
+ * Ceph-CSI translates.
+ */
 export async function loginIn(
   look: Look,
   path: string,

@@ -1,4 +1,5 @@
-// Why a node cannot have a volume: the node itself, its plugin, another node, or Ceph's view of their clients.
+// Why a node cannot have a volume: the node itself, its plugin, another node, or Ceph's view of
+// their clients.
 
 import { createHash } from "node:crypto";
 import { parseClient } from "../../../csi/observe/client-addresses.ts";
@@ -277,7 +278,10 @@ export function brokenMountCause(seen: Observed, wait: Wait): Cause {
 const isSameMount = (a: Wait, b: Wait) =>
   a.claimPath === b.claimPath && nodeNameOf(a) === nodeNameOf(b);
 
-/** A Pod that came back to the node at once would keep the old mount alive. Without Ceph's evidence, which no tenant can write, there are only words. */
+/**
+ * A Pod that came back to the node at once would keep the old mount alive. Without Ceph's evidence,
+ * which no tenant can write, there are only words.
+ */
 function mountAgain({ applications, nodes }: Observed, wait: Wait, isEvicted: boolean): Advice[] {
   const name = nodeNameOf(wait);
   const users = applications.users
@@ -365,7 +369,10 @@ export function inUseCause(seen: Observed, wait: Wait): Cause {
   };
 }
 
-/** The kernel may not map the image. The driver has opened the image with the same key before, so that key is valid. */
+/**
+ * The kernel may not map the image. The driver has opened the image with the same key before, so
+ * that key is valid.
+ */
 export function oldLockCause(seen: Observed, wait: Wait): Cause {
   return {
     ...{ code: "KeyRefused", link: "Client" },

@@ -1,5 +1,5 @@
-// The second look, at the applications. Its requests do not grow with their number: it lists no Pods that are Running, and asks for
-// details only about what waits.
+// The second look, at the applications. Its requests do not grow with their number: it lists no
+// Pods that are Running, and asks for details only about what waits.
 
 import type { StorageClass } from "../../../api/object-bucket-claim/storage-class.ts";
 import type { Ceph } from "../../../ceph/ceph.ts";
@@ -57,7 +57,10 @@ import {
   withEvents,
 } from "./waits.ts";
 
-/** The applications that wait for a volume, and what may explain it. What Ceph was not asked, or has not answered, is absent. */
+/**
+ * The applications that wait for a volume, and what may explain it. What Ceph was not asked, or has
+ * not answered, is absent.
+ */
 export interface Applications {
   /** With the paths of its claims, and the Pods that have one of them; for a Pod, only itself. */
   readonly subject:
@@ -65,11 +68,17 @@ export interface Applications {
     | undefined;
   /** Those that are overdue; with a subject, all of its own. */
   readonly waits: readonly Wait[];
-  /** By the path of a claim, the Pods that use it on the nodes that matter. It has only the first claims that wait. */
+  /**
+   * By the path of a claim, the Pods that use it on the nodes that matter. It has only the first
+   * claims that wait.
+   */
   readonly users: ReadonlyMap<string, readonly Stored<Pod>[]>;
   /** Of the drivers that the node of a waiting Pod lacks. */
   readonly daemonSets: readonly Stored<DaemonSet>[];
-  /** By `namespace/name`, the Secrets that the cluster's StorageClasses and the volumes that fail name. */
+  /**
+   * By `namespace/name`, the Secrets that the cluster's StorageClasses and the volumes that fail
+   * name.
+   */
   readonly logins: ReadonlyMap<string, Login>;
   /** Those in the namespace of the drivers; empty unless a call of a provisioner hangs. */
   readonly policies: readonly Stored<NetworkPolicy>[];
@@ -93,13 +102,19 @@ export interface Around {
 
 /** The most claims, Pods, images or Secrets that get a request of their own. */
 const mostAsked = 20;
-/** Milliseconds for each answer of Ceph, whose clients hang in just those cases in which applications do. */
+/**
+ * Milliseconds for each answer of Ceph, whose clients hang in just those cases in which
+ * applications do.
+ */
 const timeoutMs = 3000;
 const ofEvents = "the errors of claims and Pods";
 /** What the driver says of an image with another watcher. */
 export const inUsePattern = /is still being used/;
 
-/** Reads Kubernetes and Ceph side by side. It asks nothing about a cluster without StorageClasses and volumes. */
+/**
+ * Reads Kubernetes and Ceph side by side. It asks nothing about a cluster without StorageClasses
+ * and volumes.
+ */
 export async function observeApplications(look: Look, around: Around): Promise<Applications> {
   const { csi, nodes } = around;
   const isUsed = csi.ownClasses.length + csi.volumes.length > 0;
@@ -212,7 +227,10 @@ async function observeWaits(
   };
 }
 
-/** The Pods in the subject's namespace, or else those that may wait for a volume. No selector finds a Running one that does, but its events do. */
+/**
+ * The Pods in the subject's namespace, or else those that may wait for a volume. No selector finds
+ * a Running one that does, but its events do.
+ */
 async function observePods(look: Look, csi: CsiObjects): Promise<Stored<Pod>[]> {
   const { kube, subject } = look;
   const unchecked = "whether Pods can mount their volumes";
@@ -223,7 +241,8 @@ async function observePods(look: Look, csi: CsiObjects): Promise<Stored<Pod>[]> 
     read(look, kube.list(Pod, { fields: { "status.phase": "Pending" } }), unchecked),
     read(look, kube.list(Event, { fields: { reason: "FailedMount" } }), ofEvents),
     read(look, kube.list(Event, { fields: { reason: "FailedKillPod" } }), ofEvents),
-    // a deleted Pod has one of these phases from the end of its containers until its volumes are unmounted
+    // a deleted Pod has one of these phases from the end of its containers until its volumes are
+    // unmounted
     ...["Succeeded", "Failed"].map((phase) =>
       read(look, kube.list(Pod, { fields: { "status.phase": phase } }), unchecked),
     ),
@@ -256,7 +275,10 @@ function withParts(subject: Subject, all: readonly Stored<Pod>[]): Applications[
   };
 }
 
-/** One request for each kind. The events of containers, which are the most, have a `fieldPath`. Only those of pulls matter. */
+/**
+ * One request for each kind. The events of containers, which are the most, have a `fieldPath`. Only
+ * those of pulls matter.
+ */
 async function eventsAbout(look: Look, waits: readonly Wait[]): Promise<Event[]> {
   const kindOf = ({ pod, claim }: Wait) =>
     pod ? "Pod" : claim ? "PersistentVolumeClaim" : "PersistentVolume";
@@ -335,7 +357,10 @@ function watchersOf(
   return image && imageWatchers(ceph, { pool: image.pool, namespace: image.namespace }, image.name);
 }
 
-/** The running Pods with the addresses of these clients. Many networks give Pods addresses that no Node lists. */
+/**
+ * The running Pods with the addresses of these clients. Many networks give Pods addresses that no
+ * Node lists.
+ */
 async function podsAt(look: Look, clients: readonly string[]): Promise<Stored<Pod>[]> {
   const addresses = [...new Set(clients.flatMap((client) => parseClient(client)?.ip ?? []))].slice(
     0,
@@ -349,7 +374,10 @@ async function podsAt(look: Look, clients: readonly string[]): Promise<Stored<Po
     .filter((pod) => pod.spec?.hostNetwork !== true && !hasEnded(pod));
 }
 
-/** The CephFS volumes on the nodes that have a client in the blocklist, where an evicted one stays for an hour. */
+/**
+ * The CephFS volumes on the nodes that have a client in the blocklist, where an evicted one stays
+ * for an hour.
+ */
 function volumesOfSuspects(
   { csi, nodes }: Around,
   osdMap: OsdMap | undefined,
@@ -395,7 +423,9 @@ interface Place {
   readonly node?: string | undefined;
 }
 
-/** Other Pods keep a claim from going, a volume from moving, and a broken mount from being renewed. */
+/**
+ * Other Pods keep a claim from going, a volume from moving, and a broken mount from being renewed.
+ */
 function placesOf(
   { stage, claimPath, pod, volume }: Wait,
   nodes: readonly Stored<Node>[],

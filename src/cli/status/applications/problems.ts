@@ -1,4 +1,5 @@
-// The problems of applications. Facts come before the texts of errors, and an error that names a cause before one that is only an effect.
+// The problems of applications. Facts come before the texts of errors, and an error that names a
+// cause before one that is only an effect.
 
 import { filesystemIn, isServed } from "../../../ceph/commands/fs.ts";
 import { hasFlag } from "../../../ceph/commands/pool.ts";
@@ -65,7 +66,9 @@ export function causeOf(seen: Observed, wait: Wait): Cause {
   );
 }
 
-/** No Pod of the driver's provisioner is ready. A Pod needs one only until its volume is attached. */
+/**
+ * No Pod of the driver's provisioner is ready. A Pod needs one only until its volume is attached.
+ */
 function provisionerCause(seen: Observed, wait: Wait): Cause | undefined {
   const { csi, operatorNamespace: namespace } = seen;
   const { driver, volume } = wait;
@@ -108,7 +111,9 @@ function retryCause(seen: Observed, wait: Wait): Cause | undefined {
   return { code: "VolumeWaiting", because, help: [], isPassing: true };
 }
 
-/** What keeps Ceph from serving the volume. Each of these is a problem of its own, with the remedy. */
+/**
+ * What keeps Ceph from serving the volume. Each of these is a problem of its own, with the remedy.
+ */
 function cephCause(
   { ceph, applications: { osdMap, fsMap } }: Observed,
   wait: Wait,
@@ -172,7 +177,10 @@ const symptoms: Readonly<Record<Stage, readonly [noun: string, one: string, seve
   delete: ["Volume", "is not deleted", "are not deleted"],
 };
 
-/** Waits share a problem if their causes differ only in the node, and in the names and numbers of an error. */
+/**
+ * Waits share a problem if their causes differ only in the node, and in the names and numbers of an
+ * error.
+ */
 function keyOf(wait: Wait, { because, detail, follows }: Cause): string {
   const isOnlyEvidence =
     because !== undefined && wait.failures.some(({ message }) => message === detail);
@@ -194,7 +202,10 @@ function problemsOfWaits(
   );
 }
 
-/** The claims of mons and OSDs that have a class of their own cluster. They are no application's, and explain why those daemons wait. */
+/**
+ * The claims of mons and OSDs that have a class of their own cluster. They are no application's,
+ * and explain why those daemons wait.
+ */
 export function ownClassProblems(seen: Observed): Problem[] {
   const all = seen.applications.waits.flatMap((wait) => {
     const cause = ownClassCause(seen, wait);
@@ -205,7 +216,10 @@ export function ownClassProblems(seen: Observed): Problem[] {
   return problemsOfWaits(all).map((problem) => ({ ...problem, isOfTenant: false, explains }));
 }
 
-/** One problem for each cause, and warnings about classes and nodes at which the next application will fail. */
+/**
+ * One problem for each cause, and warnings about classes and nodes at which the next application
+ * will fail.
+ */
 export function applicationProblems(seen: Observed): Problem[] {
   const waits = seen.applications.waits.filter((wait) => ownClassCause(seen, wait) === undefined);
   const all = waits.map((wait) => ({ wait, cause: causeOf(seen, wait) }));
@@ -220,7 +234,10 @@ export function applicationProblems(seen: Observed): Problem[] {
   ];
 }
 
-/** A claim that does not exist belongs to no cluster, so only a user who asks about its Pod hears of it. */
+/**
+ * A claim that does not exist belongs to no cluster, so only a user who asks about its Pod hears of
+ * it.
+ */
 function missingClaims({ applications: { subject }, csi, gaps }: Observed): Problem[] {
   const claims =
     gaps.length > 0
@@ -289,7 +306,9 @@ export function formatError(error: string): string {
   return shorten(text);
 }
 
-/** A class is often applied together with its pool, and a cluster has no Secrets before its mons. */
+/**
+ * A class is often applied together with its pool, and a cluster has no Secrets before its mons.
+ */
 function dangers(seen: Observed): Cause[] {
   const isReadyCluster =
     seen.cluster?.status?.phase === "Ready" || seen.cluster?.status?.phase === "Connected";

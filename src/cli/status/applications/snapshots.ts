@@ -31,7 +31,10 @@ const claimOf = ({ metadata, spec }: VolumeSnapshot) =>
 export const driverOf = (csi: CsiObjects, snapshot: VolumeSnapshot) =>
   volumeOf(csi, claimOf(snapshot))?.spec?.csi?.driver ?? "";
 
-/** Those that are overdue. One for which the driver has not answered has the error that stops its sidecar, if that logs one. */
+/**
+ * Those that are overdue. One for which the driver has not answered has the error that stops its
+ * sidecar, if that logs one.
+ */
 export async function observeSnapshots(
   look: Look,
   csi: CsiObjects,

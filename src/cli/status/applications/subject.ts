@@ -37,8 +37,9 @@ interface Access {
 }
 
 /**
- * Finds the subject, and the namespace of the CephCluster. `given`, the value of `-n`, may be either's namespace. Of several objects with the
- * name, that in `given` counts, and then that in the context's namespace.
+ * Finds the subject, and the namespace of the CephCluster. `given`, the value of `-n`, may be
+ * either's namespace. Of several objects with the name, that in `given` counts, and then that in
+ * the context's namespace.
  *
  * @throws SettingsError if no object or several fit; KubeError
  */

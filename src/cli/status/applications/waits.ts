@@ -1,4 +1,5 @@
-// Which claims, Pods and volumes of the cluster wait for something, and which errors Kubernetes has about them.
+// Which claims, Pods and volumes of the cluster wait for something, and which errors Kubernetes has
+// about them.
 
 import {
   isBucketProvisioner,
@@ -21,8 +22,9 @@ import type { CsiObjects } from "../observe-csi.ts";
 import { readPart } from "../shorten.ts";
 
 /**
- * What does not happen. `create`: a claim gets its volume. `mount`: a Pod gets it, which includes the attachment. `use`: a running Pod
- * reaches its files. `unmount`: a deleted Pod goes. `release`: a deleted claim goes. `delete`: its volume goes.
+ * What does not happen. `create`: a claim gets its volume. `mount`: a Pod gets it, which includes
+ * the attachment. `use`: a running Pod reaches its files. `unmount`: a deleted Pod goes. `release`:
+ * a deleted claim goes. `delete`: its volume goes.
  */
 export type Stage = "create" | "mount" | "use" | "unmount" | "resize" | "release" | "delete";
 
@@ -51,9 +53,15 @@ export interface Wait {
   readonly failures: readonly Failure[];
 }
 
-/** Milliseconds before a wait counts: one with an error, and one without. A sidecar gives the driver 150 s for each attempt. */
+/**
+ * Milliseconds before a wait counts: one with an error, and one without. A sidecar gives the driver
+ * 150 s for each attempt.
+ */
 export const patience = { failingMs: 60_000, silentMs: 180_000 } as const;
-/** Milliseconds before an object's newest warning in which the others still count. Kubernetes repeats an event at least every 5 minutes. */
+/**
+ * Milliseconds before an object's newest warning in which the others still count. Kubernetes
+ * repeats an event at least every 5 minutes.
+ */
 const togetherMs = 600_000;
 const volumeReasons =
   /^(FailedMount|FailedAttachVolume|FailedMapVolume|VolumePermissionChangeInProgress|FileSystemResizeFailed)$/;
@@ -64,7 +72,10 @@ export const pathOf = ({ metadata }: KubeObject): string =>
 
 const withClaim = lookupBy(claimPathOf);
 
-/** The cluster's volume of a claim. One that was released has belonged to an earlier claim of that name. */
+/**
+ * The cluster's volume of a claim. One that was released has belonged to an earlier claim of that
+ * name.
+ */
 export function volumeOf(
   { volumes }: Pick<CsiObjects, "volumes">,
   claimPath: string,
@@ -99,7 +110,10 @@ export function attachedTo(
 /** Only the name of a class that does not exist tells whether it was meant for Ceph. */
 export const isNamedForCeph = (className: string): boolean => /ceph|rook|rbd/.test(className);
 
-/** The claims that are Pending, Lost, being enlarged or being deleted. With `isAsked`, also one whose StorageClass is nobody's. */
+/**
+ * The claims that are Pending, Lost, being enlarged or being deleted. With `isAsked`, also one
+ * whose StorageClass is nobody's.
+ */
 export function claimWaits(
   csi: CsiObjects,
   claims: readonly Stored<PersistentVolumeClaim>[],
@@ -163,7 +177,10 @@ function isTooSmall(
 const waitsForPod = (storageClass: StorageClass | undefined) =>
   storageClass?.volumeBindingMode === "WaitForFirstConsumer";
 
-/** Whether it is the driver's turn. It is not before the claim's first Pod has a node, or while another controller fills the volume. */
+/**
+ * Whether it is the driver's turn. It is not before the claim's first Pod has a node, or while
+ * another controller fills the volume.
+ */
 export function isDue(
   { metadata, spec }: PersistentVolumeClaim,
   storageClass: StorageClass | undefined,
@@ -175,7 +192,10 @@ export function isDue(
   return !isPopulated && (hasNode || !waitsForPod(storageClass) || Boolean(spec?.volumeName));
 }
 
-/** The scheduler may choose a node days after the claim was created, and only `managedFields` has that time. */
+/**
+ * The scheduler may choose a node days after the claim was created, and only `managedFields` has
+ * that time.
+ */
 function dueSince(
   claim: Stored<PersistentVolumeClaim>,
   storageClass: StorageClass | undefined,
@@ -235,7 +255,10 @@ export function podWaits(csi: CsiObjects, pod: Stored<Pod>, stage: "mount" | "us
   });
 }
 
-/** The waits of a Pod that has its mounts, but whose runtime creates no container because of a volume. */
+/**
+ * The waits of a Pod that has its mounts, but whose runtime creates no container because of a
+ * volume.
+ */
 export function containerWaits(csi: CsiObjects, pod: Stored<Pod>): Wait[] {
   const containers = [
     ...(pod.status?.initContainerStatuses ?? []),
@@ -272,7 +295,10 @@ export function unmountWaits(csi: CsiObjects, pod: Stored<Pod>): Wait[] {
 const sandboxOf = ({ status }: Pod) =>
   status?.conditions?.find(({ type }) => type === "PodReadyToStartContainers");
 
-/** Whether a Pod has a node, and may lack a volume there. The kubelet mounts all of them before it creates the sandbox or pulls an image. */
+/**
+ * Whether a Pod has a node, and may lack a volume there. The kubelet mounts all of them before it
+ * creates the sandbox or pulls an image.
+ */
 export function isMounting(pod: Pod): boolean {
   const { metadata, spec, status } = pod;
   if (!spec?.nodeName || metadata.deletionTimestamp !== undefined) return false;
@@ -292,7 +318,10 @@ export function isMounting(pod: Pod): boolean {
 export const lastTimeOf = ({ series, lastTimestamp, eventTime, metadata }: Event): number =>
   timeOf(series?.lastObservedTime ?? lastTimestamp ?? eventTime ?? metadata.creationTimestamp) ?? 0;
 
-/** The Pods of which a kubelet has lately said that it cannot mount one of the cluster's volumes, or cannot end them. */
+/**
+ * The Pods of which a kubelet has lately said that it cannot mount one of the cluster's volumes, or
+ * cannot end them.
+ */
 export function podsInEvents(
   { volumes }: CsiObjects,
   events: readonly Event[],
@@ -310,7 +339,10 @@ export function podsInEvents(
 
 const about = lookupBy(({ involvedObject }: Event) => involvedObject.uid);
 
-/** The wait with the failures in these events. Undefined for a Pod whose events show that it waits for something else than this volume. */
+/**
+ * The wait with the failures in these events. Undefined for a Pod whose events show that it waits
+ * for something else than this volume.
+ */
 export function withEvents(wait: Wait, events: readonly Event[]): Wait | undefined {
   if (wait.pod !== undefined && wait.failures.length > 0) return wait;
   const all = about(events, wait.object.metadata.uid)
@@ -342,7 +374,9 @@ function volumeIn(message: string): string | undefined {
   return quoted ?? folder;
 }
 
-/** Without a PersistentVolume, a message may have the Pod's own names for the volumes that it lacks. */
+/**
+ * Without a PersistentVolume, a message may have the Pod's own names for the volumes that it lacks.
+ */
 function isAboutVolume(message: string, { pod, volume, claimPath }: Wait): boolean {
   const name = volumeIn(message);
   if (name !== undefined) return name === volume?.metadata.name;

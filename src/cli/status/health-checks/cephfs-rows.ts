@@ -6,7 +6,10 @@ const raiseMemory = "raise the memory in `metadataServer.resources` of the CephF
 /** An MDS waits for the OSDs of its metadata pool. */
 const ofOsds: readonly string[] = ["inactive", "osdsFull", "quotaReached", "paused", "slow"];
 
-/** An eviction loses the client's unwritten data, and breaks all mounts of its node, so it is never offered. */
+/**
+ * An eviction loses the client's unwritten data, and breaks all mounts of its node, so it is never
+ * offered.
+ */
 const remount = ({ clientNode }: Named) => [
   advise(
     "restart the Pods that use the file system on the client's node; if they do not end, drain and reboot it",

@@ -1,4 +1,5 @@
-// What the lines of a health check mention. They also quote the names of pools and clients, so nothing here is confirmed yet.
+// What the lines of a health check mention. They also quote the names of pools and clients, so
+// nothing here is confirmed yet.
 
 /** A daemon as Ceph names it. */
 export interface Mentioned {
@@ -9,7 +10,10 @@ export interface Mentioned {
 /** `osd.3` */
 export const nameOf = ({ type, id }: Mentioned): string => `${type}.${id}`;
 
-/** The daemons in these lines, each once. Behind the name of an MDS and its rank come words of its clients, which do not count. */
+/**
+ * The daemons in these lines, each once. Behind the name of an MDS and its rank come words of its
+ * clients, which do not count.
+ */
 export function daemonsIn(lines: readonly string[]): Mentioned[] {
   const found = lines
     .map((line) => line.replace(/\(mds\.-?\d+\):.*/s, ""))

@@ -1,7 +1,10 @@
 import { type Advice, advise, command } from "../../../daemons/diagnosis/advice.ts";
 import { type Named, type Row, seeWhyDown, setOption, toMute } from "./row.ts";
 
-/** A kubelet evicts Pods when its disk has less space left than this, in percent, so a lower limit for the mons would warn too late. */
+/**
+ * A kubelet evicts Pods when its disk has less space left than this, in percent, so a lower limit
+ * for the mons would warn too late.
+ */
 const leastMonPercent = 10;
 /** Ceph's default for that limit. */
 const usualMonPercent = 30;

@@ -35,11 +35,17 @@ export interface Check {
   readonly lines: readonly string[];
 }
 
-/** The checks that no user has muted, and what explains them. Each fact is absent if no check needs it, or if its question has failed. */
+/**
+ * The checks that no user has muted, and what explains them. Each fact is absent if no check needs
+ * it, or if its question has failed.
+ */
 export interface CheckFacts {
   readonly raised: readonly Check[];
   readonly osdMap?: OsdMap | undefined;
-  /** When an OSD last went up or down, in milliseconds since 1970; also absent if that was too long ago. */
+  /**
+   * When an OSD last went up or down, in milliseconds since 1970; also absent if that was too long
+   * ago.
+   */
   readonly osdsChangedAt?: number | undefined;
   readonly crush?: CrushMap | undefined;
   readonly fsMap?: FsMap | undefined;
@@ -57,7 +63,10 @@ export interface CheckFacts {
 /** How many lines, PGs and daemons of a check the status shows. */
 export const mostShown = 3;
 
-/** Asks a healthy cluster nothing. It never rejects with an error of Ceph: the checks are worth showing without their detail. */
+/**
+ * Asks a healthy cluster nothing. It never rejects with an error of Ceph: the checks are worth
+ * showing without their detail.
+ */
 export async function observeChecks(
   look: Look,
   ceph: Ceph,
@@ -126,7 +135,10 @@ function lastCrashOf(code: string, crashes: readonly Crash[]): string[] {
     : [withoutSecrets(`the last crash was of ${mgr_module ?? entity_name}${why}`).slice(0, 300)];
 }
 
-/** The daemons that a check is about. Of an inconsistent PG, those are the OSDs with bad copies; of a file system, the MDSs that take over. */
+/**
+ * The daemons that a check is about. Of an inconsistent PG, those are the OSDs with bad copies; of
+ * a file system, the MDSs that take over.
+ */
 export function daemonsOf(
   { code, message, lines }: Check,
   { scrubs, fsMap }: CheckFacts,

@@ -11,7 +11,10 @@ import {
   unsetFlags,
 } from "./row.ts";
 
-/** The types of buckets in Ceph's default CRUSH map. Each has a check for a bucket whose OSDs are all down. */
+/**
+ * The types of buckets in Ceph's default CRUSH map. Each has a check for a bucket whose OSDs are
+ * all down.
+ */
 const bucketTypes: readonly string[] = [
   "HOST",
   "CHASSIS",

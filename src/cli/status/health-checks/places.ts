@@ -40,7 +40,10 @@ export const poolOf = ({ osdMap }: CheckFacts, pg: string): PoolDetail | undefin
 const nodeOf = (around: Surroundings, daemon: Mentioned) =>
   podOf(around, daemon)?.spec?.nodeName ?? boundTo(deploymentOf(around, daemon));
 
-/** The one node of several daemons. A daemon that is bound to none may have run anywhere, and in a cluster on one node it says nothing. */
+/**
+ * The one node of several daemons. A daemon that is bound to none may have run anywhere, and in a
+ * cluster on one node it says nothing.
+ */
 export function commonNodeOf(
   around: Surroundings,
   daemons: readonly Mentioned[],
@@ -64,7 +67,10 @@ export function formatLines(facts: CheckFacts, lines: readonly string[]): string
     : shown;
 }
 
-/** A line with the node, Pod and disk of each of the first daemons, and one with the nodes of the others. */
+/**
+ * A line with the node, Pod and disk of each of the first daemons, and one with the nodes of the
+ * others.
+ */
 export function formatPlaces(around: Surroundings, daemons: readonly Mentioned[]): string[] {
   const known = daemons.filter((daemon) => deploymentOf(around, daemon) !== undefined);
   const lines = known.slice(0, mostShown).map((daemon) => {
@@ -84,7 +90,10 @@ export function formatPlaces(around: Surroundings, daemons: readonly Mentioned[]
   ];
 }
 
-/** The names of disks change with a reboot, so what the OSD has reported at its start counts more than its Deployment. */
+/**
+ * The names of disks change with a reboot, so what the OSD has reported at its start counts more
+ * than its Deployment.
+ */
 function formatStorage(around: Surroundings, daemon: Mentioned): string | undefined {
   const deployment = deploymentOf(around, daemon);
   if (daemon.type === "mon") {

@@ -41,7 +41,10 @@ const helpIfExternal: Readonly<Advice> = advise(
   "tell the administrator of the external Ceph cluster",
 );
 
-/** The flags that OSDs and buckets can have, and those that only the cluster can. `pause` is a fault of its own. */
+/**
+ * The flags that OSDs and buckets can have, and those that only the cluster can. `pause` is a fault
+ * of its own.
+ */
 const ownFlags: readonly string[] = ["noup", "nodown", "noin", "noout"];
 const clusterFlags: readonly string[] = [
   ...ownFlags,
@@ -60,7 +63,9 @@ const clusterFlags: readonly string[] = [
 const alwaysOn =
   /^Module '(balancer|crash|devicehealth|orchestrator|pg_autoscaler|progress|rbd_support|status|telemetry|volumes)'/;
 
-/** The checks in the order of the table. `stopped` are the topics of the faults that stop clients. */
+/**
+ * The checks in the order of the table. `stopped` are the topics of the faults that stop clients.
+ */
 export function checkProblems(
   seen: Observed,
   around: Surroundings,

@@ -1,7 +1,10 @@
 import type { InconsistentObject } from "../../../ceph/commands/pg.ts";
 import type { PoolDetail } from "../../../ceph/commands/pool.ts";
 
-/** Errors with which a copy shows by itself that it is the bad one: it is unreadable, absent, or contradicts its own checksum or size. */
+/**
+ * Errors with which a copy shows by itself that it is the bad one: it is unreadable, absent, or
+ * contradicts its own checksum or size.
+ */
 const ownErrors: ReadonlySet<string> = new Set([
   ...["read_error", "stat_error", "missing", "ec_hash_error", "ec_size_error"],
   ...[
@@ -20,8 +23,9 @@ const ofContents: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Whether `ceph pg repair` can only replace bad copies by good ones. Where no copy is to blame, Ceph still chooses one, and overwrites the
- * others. An empty list is no evidence: the errors may be in snapshots, which it does not cover.
+ * Whether `ceph pg repair` can only replace bad copies by good ones. Where no copy is to blame,
+ * Ceph still chooses one, and overwrites the others. An empty list is no evidence: the errors may
+ * be in snapshots, which it does not cover.
  */
 export function isRepairSafe(
   objects: readonly InconsistentObject[],

@@ -4,8 +4,9 @@ import { type Advice, advise, type Command, command } from "../../../daemons/dia
 import type { Severity } from "../problems.ts";
 
 /**
- * What the remedy of a check may name. Each value has a strict form, or is confirmed by Ceph's maps or by Kubernetes; it is undefined if the
- * check names no such thing. The alerts and the reference have placeholders instead.
+ * What the remedy of a check may name. Each value has a strict form, or is confirmed by Ceph's maps
+ * or by Kubernetes; it is undefined if the check names no such thing. The alerts and the reference
+ * have placeholders instead.
  */
 export interface Named {
   readonly isRook: boolean;
@@ -15,7 +16,9 @@ export interface Named {
   /** The first daemon, such as `osd.3`, and its Pod. */
   readonly daemon?: string | undefined;
   readonly pod?: string | undefined;
-  /** The node to which all daemons are bound, if they are several, and the cluster has other nodes. */
+  /**
+   * The node to which all daemons are bound, if they are several, and the cluster has other nodes.
+   */
   readonly commonNode?: string | undefined;
   /** The Pod of the only daemon, if that is a mon without which the others keep their quorum. */
   readonly spareMonPod?: string | undefined;
@@ -42,7 +45,10 @@ export interface Named {
   readonly damaged: Readonly<Record<"safe" | "doubtful" | "unlisted", readonly string[]>>;
 }
 
-/** Health checks with one meaning and one remedy. Backticks in its words are for pages; a terminal does not show them. */
+/**
+ * Health checks with one meaning and one remedy. Backticks in its words are for pages; a terminal
+ * does not show them.
+ */
 export interface Row {
   /** If Ceph raises several, the first one is the problem, and the others are its effects. */
   readonly codes: readonly string[];
@@ -57,13 +63,19 @@ export interface Row {
   readonly follows?: readonly string[];
 }
 
-/** A step whose words make no sense without a command; undefined if none of its commands has all its values. */
+/**
+ * A step whose words make no sense without a command; undefined if none of its commands has all its
+ * values.
+ */
 export function offer(text: string, ...commands: readonly Command[]): Advice | undefined {
   const sound = commands.filter(({ isSound }) => isSound);
   return sound.length === 0 ? undefined : advise(text, ...sound);
 }
 
-/** Sets an option of Ceph in the spec, because both operators undo a `ceph config set` that contradicts it. */
+/**
+ * Sets an option of Ceph in the spec, because both operators undo a `ceph config set` that
+ * contradicts it.
+ */
 export function setOption(
   { cluster, source }: Named,
   when: string,
@@ -78,7 +90,10 @@ export function setOption(
   );
 }
 
-/** Only words: a replacement erases the disk, so its command is not for copying from a list of suspects. */
+/**
+ * Only words: a replacement erases the disk, so its command is not for copying from a list of
+ * suspects.
+ */
 export function replaceOsd({ isRook }: Named, when: string): Advice {
   const how = isRook
     ? "as Rook's page on OSD management describes"

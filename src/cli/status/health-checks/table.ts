@@ -1,4 +1,5 @@
-// The health checks of Ceph 18 to 21, for `jackdaw status`, the alerts and the reference. Those of cephadm are missing: it does not run here.
+// The health checks of Ceph 18 to 21, for `jackdaw status`, the alerts and the reference. Those of
+// cephadm are missing: it does not run here.
 
 import { cephfsRows } from "./cephfs-rows.ts";
 import { monRows } from "./mon-rows.ts";

@@ -32,7 +32,10 @@ export interface AgentPlace {
   readonly hostname: string;
   readonly nodeName: string;
   readonly image: BuiltImage;
-  /** Those of all daemons: with only those of its node's daemons, it would restart whenever a daemon moves. */
+  /**
+   * Those of all daemons: with only those of its node's daemons, it would restart whenever a daemon
+   * moves.
+   */
   readonly tolerations: readonly Toleration[];
 }
 
@@ -98,7 +101,9 @@ function tolerationsOfSpec(context: DaemonContext): Toleration[] {
   );
 }
 
-/** Removes duplicate tolerations by Kubernetes' rules: field order and default values do not matter. */
+/**
+ * Removes duplicate tolerations by Kubernetes' rules: field order and default values do not matter.
+ */
 export function distinct(tolerations: readonly Toleration[]): Toleration[] {
   const seen = new Map<string, Toleration>();
   for (const toleration of tolerations) {

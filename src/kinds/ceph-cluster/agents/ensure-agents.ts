@@ -55,11 +55,13 @@ export interface AgentInputs {
 }
 
 /**
- * Ensures an agent on every node that runs a daemon, and removes all others. The first ones start with the first OSD: earlier, they would
- * slow down the creation of OSDs. One that runs restarts only after all daemons.
+ * Ensures an agent on every node that runs a daemon, and removes all others. The first ones start
+ * with the first OSD: earlier, they would slow down the creation of OSDs. One that runs restarts
+ * only after all daemons.
  *
- * The operator waits for agents only while the cluster starts or is being updated, see `isAwaited`. One that cannot run is only a remark: no
- * data depends on it, so it never keeps a cluster from Ready.
+ * The operator waits for agents only while the cluster starts or is being updated, see `isAwaited`.
+ * One that cannot run is only a remark: no data depends on it, so it never keeps a cluster from
+ * Ready.
  */
 export async function ensureAgents(
   world: World,
@@ -173,7 +175,8 @@ async function applyAgents(
       return;
     let version: string | undefined;
     const why = await rejectionOf(async () => {
-      // a Deployment's selector is immutable, and that of Rook differs if the user chose another node label for hostnames
+      // a Deployment's selector is immutable, and that of Rook differs if the user chose another
+      // node label for hostnames
       if (found !== undefined && !isPartApplied(deployment, found, ["spec", "selector"], applier))
         await deleteStored(act.kube, Deployment, found);
       else version = (await act.apply(Deployment, deployment)).metadata.resourceVersion;
@@ -189,7 +192,10 @@ async function applyAgents(
   return { first, refusals, kept, restarted };
 }
 
-/** The result while agents wait for the restart of daemons of another type. Like the restart of the agents, it is a part of an update. */
+/**
+ * The result while agents wait for the restart of daemons of another type. Like the restart of the
+ * agents, it is a part of an update.
+ */
 function waitFor(
   world: World,
   { what, reason }: Agent,
@@ -206,7 +212,10 @@ function waitFor(
     : { outcome: doneFor(recheck.slowWork), remarks: [...remarks, later] };
 }
 
-/** Whether the agent runs with its Deployment's newest template: its old Pod is available until Kubernetes reacts to a change. */
+/**
+ * Whether the agent runs with its Deployment's newest template: its old Pod is available until
+ * Kubernetes reacts to a change.
+ */
 function isUp(found: Deployment | undefined): boolean {
   return (
     found !== undefined && isSettled(found, false) && (found.status?.availableReplicas ?? 0) > 0
@@ -251,7 +260,10 @@ function hostsWithDaemons(world: World): string[] {
     .sort();
 }
 
-/** The tolerations of all daemons, without those that have `tolerationSeconds`: these only say when a daemon leaves a node. */
+/**
+ * The tolerations of all daemons, without those that have `tolerationSeconds`: these only say when
+ * a daemon leaves a node.
+ */
 function tolerationsOfDaemons({ deployments }: World): Toleration[] {
   const all = deployments
     .filter(({ metadata }) => metadata.labels?.["ceph_daemon_type"] !== undefined)
@@ -261,15 +273,22 @@ function tolerationsOfDaemons({ deployments }: World): Toleration[] {
   return distinct(all);
 }
 
-/** Milliseconds after the start of a mon, mgr or OSD in which the agents that start after it count as part of the same start or update. */
+/**
+ * Milliseconds after the start of a mon, mgr or OSD in which the agents that start after it count
+ * as part of the same start or update.
+ */
 const settlingMs = 60_000;
 
-/** Milliseconds in which Kubernetes reports for the first time that a new Deployment is not available. */
+/**
+ * Milliseconds in which Kubernetes reports for the first time that a new Deployment is not
+ * available.
+ */
 const reportedWithinMs = 5000;
 
 /**
- * Whether the cluster waits for an agent that does not run: only while it comes up for the first time, or while it is being updated, which the
- * agents end. An agent that restarts for any other reason does not change Ready. `found` is the agent's Deployment.
+ * Whether the cluster waits for an agent that does not run: only while it comes up for the first
+ * time, or while it is being updated, which the agents end. An agent that restarts for any other
+ * reason does not change Ready. `found` is the agent's Deployment.
  */
 export function isAwaited(
   { pods, now }: Pick<World, "pods" | "now">,

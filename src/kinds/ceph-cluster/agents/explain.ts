@@ -15,7 +15,10 @@ export function sayLater(what: string, first: string): string {
   return `${what}s restart after the ${first} daemons`;
 }
 
-/** The trouble of a Deployment that the API server rejects, for example because of a policy or a quota. */
+/**
+ * The trouble of a Deployment that the API server rejects, for example because of a policy or a
+ * quota.
+ */
 export function refusedBecause(detail: string, disabledBy: string): Trouble {
   return {
     what: "is refused by the API server",

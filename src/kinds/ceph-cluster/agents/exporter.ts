@@ -13,7 +13,10 @@ import { apps, names } from "../pass/names.ts";
 import { settingsOf } from "../pods/component-settings.ts";
 import { type AgentPlace, agentDeployment } from "./agent-deployment.ts";
 
-/** The exporter of one node: it reads the performance counters of the node's daemons from their admin sockets. */
+/**
+ * The exporter of one node: it reads the performance counters of the node's daemons from their
+ * admin sockets.
+ */
 export function exporter(context: DaemonContext, place: AgentPlace): Named<Deployment> {
   const { monitoring, network } = context.spec;
   const { hostNetwork, port, prioLimit, statsPeriodSeconds } = monitoring.exporter;
@@ -47,7 +50,9 @@ export function exporter(context: DaemonContext, place: AgentPlace): Named<Deplo
   });
 }
 
-/** The metrics of all exporters. As in Rook, their ServiceMonitor also has the labels of their Pods. */
+/**
+ * The metrics of all exporters. As in Rook, their ServiceMonitor also has the labels of their Pods.
+ */
 export function exporterMetrics(context: BuildContext): MetricsSource {
   const { labels, monitoring } = context.spec;
   return {

@@ -11,8 +11,8 @@ import { refusedBecause } from "./explain.ts";
 import { exporter, exporterMetrics } from "./exporter.ts";
 
 /**
- * Ensures an exporter on every node that runs a daemon, if the image contains one and metrics are enabled, and the objects with which
- * Prometheus finds them.
+ * Ensures an exporter on every node that runs a daemon, if the image contains one and metrics are
+ * enabled, and the objects with which Prometheus finds them.
  */
 export async function ensureExporters(
   world: World,

@@ -16,7 +16,10 @@ const osd = (seconds: number) =>
     status: { conditions: [{ type: "Ready", status: "True", lastTransitionTime: ago(seconds) }] },
   });
 
-/** An agent's Deployment that was created `age` seconds ago, and has not been available for `away` seconds. */
+/**
+ * An agent's Deployment that was created `age` seconds ago, and has not been available for `away`
+ * seconds.
+ */
 const agent = (age: number, away: number, generation = 1) =>
   stored<Deployment>({
     apiVersion: "apps/v1",

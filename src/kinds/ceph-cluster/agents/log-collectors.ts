@@ -13,8 +13,9 @@ import { type AgentInputs, ensureAgents } from "./ensure-agents.ts";
 import rotateScript from "./rotate-logs.sh";
 
 /**
- * Ensures a log collector on every node that runs a daemon, if `logCollector.enabled` is set. The daemons then also write log files, by
- * `log_to_file` in Ceph's configuration. After the setting is gone, they stop before the log collectors, or the files would fill the disk.
+ * Ensures a log collector on every node that runs a daemon, if `logCollector.enabled` is set. The
+ * daemons then also write log files, by `log_to_file` in Ceph's configuration. After the setting is
+ * gone, they stop before the log collectors, or the files would fill the disk.
  */
 export async function ensureLogCollectors(
   world: World,

@@ -11,15 +11,17 @@ export const insecureReclaim = "auth_allow_insecure_global_id_reclaim";
 export const oldClientsCheck = "AUTH_INSECURE_GLOBAL_ID_RECLAIM";
 
 /**
- * Clients wait for up to six new maps when an OSD or MDS stops or returns, and by default the mons publish one a second. A large cluster
- * keeps that default, which gathers the changes of many OSDs in one map.
+ * Clients wait for up to six new maps when an OSD or MDS stops or returns, and by default the mons
+ * publish one a second. A large cluster keeps that default, which gathers the changes of many OSDs
+ * in one map.
  */
 const promptMaps = { section: "mon", name: "paxos_propose_interval", value: "0.125" } as const;
 const mostOsdsForPromptMaps = 100;
 
 /**
- * While a mon is down, the others wait 60 s for a silent MDS instead of 15 s, because an MDS that talked to that mon takes over 30 s to choose
- * another. With these options it has chosen one when the election ends, so the usual 15 s, which the election restarts, are enough.
+ * While a mon is down, the others wait 60 s for a silent MDS instead of 15 s, because an MDS that
+ * talked to that mon takes over 30 s to choose another. With these options it has chosen one when
+ * the election ends, so the usual 15 s, which the election restarts, are enough.
  */
 const promptMdsFailover: readonly WantedOption[] = [
   { section: "mds", name: "mon_client_ping_interval", value: "3" },
@@ -37,8 +39,9 @@ export interface DefaultOptions {
 }
 
 /**
- * A default never replaces a value that the mons have, or that the spec names for them (`named`). The insecure reclaim is forbidden only where
- * that locks out no client: in a cluster without OSDs, or when Ceph warns that it is allowed and reports no client that uses it.
+ * A default never replaces a value that the mons have, or that the spec names for them (`named`).
+ * The insecure reclaim is forbidden only where that locks out no client: in a cluster without OSDs,
+ * or when Ceph warns that it is allowed and reports no client that uses it.
  */
 export function defaultOptions(
   { health, osdmap }: Pick<CephStatus, "health" | "osdmap">,
@@ -59,7 +62,8 @@ export function defaultOptions(
   );
   const mayForbid = !hasOldClients && (osdmap.num_osds === 0 || (isWarned && isWatched));
   const isLarge = osdmap.num_osds > mostOsdsForPromptMaps;
-  // with a user's pings, our timeout may be shorter than the interval, and our grace too short for an MDS that has lost its mon
+  // with a user's pings, our timeout may be shorter than the interval, and our grace too short for
+  // an MDS that has lost its mon
   const hasOtherPings = givenTo("mds").some(
     (each) => each.name.startsWith("mon_client_ping_") && !isAmong(promptMdsFailover, each),
   );

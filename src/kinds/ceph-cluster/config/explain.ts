@@ -15,7 +15,10 @@ export type ConfigProblem =
       readonly key: string;
     };
 
-/** All problems as one message. Values from Secrets do not appear in it, and neither do Ceph's words about them. */
+/**
+ * All problems as one message. Values from Secrets do not appear in it, and neither do Ceph's words
+ * about them.
+ */
 export function explainConfig(problems: readonly ConfigProblem[]): string {
   const refused = problems.flatMap((problem) =>
     problem.type === "refused" ? [sayRefused(problem)] : [],

@@ -4,7 +4,10 @@ import { sameValue } from "../../../ceph/config-value.ts";
 import type { SpecLeftover } from "../pass/say-leftovers.ts";
 import { countersOfMgrs, isOfConnections, type WantedOption } from "./wanted-options.ts";
 
-/** Ceph's defaults of options that the operator resets once no field requests a value. Rook does this too. */
+/**
+ * Ceph's defaults of options that the operator resets once no field requests a value. Rook does
+ * this too.
+ */
 const resetTo: ReadonlyMap<string, string> = new Map([
   ["mgr/prometheus/server_port", "9283"],
   ["mgr/dashboard/url_prefix", ""],
@@ -13,8 +16,9 @@ const resetTo: ReadonlyMap<string, string> = new Map([
 ]);
 
 /**
- * Options that nothing requests any more and that the operator removes: those of `network.connections`, those in `resetTo`, values for
- * single daemons that would override a field, and the mgrs' export of performance counters once the cluster has exporters. With both,
+ * Options that nothing requests any more and that the operator removes: those of
+ * `network.connections`, those in `resetTo`, values for single daemons that would override a field,
+ * and the mgrs' export of performance counters once the cluster has exporters. With both,
  * Prometheus would get each counter twice.
  */
 export function leftOver(
@@ -36,7 +40,10 @@ export function leftOver(
   return notIn(wanted, current).filter(isNeedless);
 }
 
-/** Options that the operator sets only for a field, and that users also set by hand. It reports them, because the next value is a choice. */
+/**
+ * Options that the operator sets only for a field, and that users also set by hand. It reports
+ * them, because the next value is a choice.
+ */
 const reported: Readonly<
   Record<
     string,

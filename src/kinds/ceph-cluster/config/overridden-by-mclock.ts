@@ -12,8 +12,9 @@ const overridden: ReadonlySet<string> = new Set([
 export const mclockSwitch = "osd_mclock_override_recovery_settings";
 
 /**
- * The wanted options that OSDs remove from Ceph's configuration as soon as they are set: their scheduler mClock chooses these values itself,
- * unless the spec sets `mclockSwitch` or another scheduler. Seen with Ceph 20.2.4: only the sections `osd` and `osd.N` are concerned.
+ * The wanted options that OSDs remove from Ceph's configuration as soon as they are set: their
+ * scheduler mClock chooses these values itself, unless the spec sets `mclockSwitch` or another
+ * scheduler. Seen with Ceph 20.2.4: only the sections `osd` and `osd.N` are concerned.
  */
 export function overriddenByMclock(wanted: readonly WantedOption[]): WantedOption[] {
   const has = (name: string, isIt: (value: string) => boolean) =>

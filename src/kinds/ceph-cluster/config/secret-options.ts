@@ -3,7 +3,10 @@ import type { Secret } from "../../../kube/index.ts";
 import type { ConfigProblem } from "./explain.ts";
 import { type WantedOption, withUnderscores } from "./wanted-options.ts";
 
-/** The options of `cephConfigFromSecret`, and those without a value. A Secret or key that is optional may be missing. */
+/**
+ * The options of `cephConfigFromSecret`, and those without a value. A Secret or key that is
+ * optional may be missing.
+ */
 export function secretOptions(
   { cephConfigFromSecret }: Pick<NormalizedClusterSpec, "cephConfigFromSecret">,
   secrets: readonly Secret[],

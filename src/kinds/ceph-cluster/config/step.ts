@@ -29,7 +29,8 @@ import { secretOptions } from "./secret-options.ts";
 import { type WantedOption, wantedOptions } from "./wanted-options.ts";
 
 /**
- * Ensures the mons' configuration and the muted health warnings. Settings in the spec override those that a cluster in Kubernetes needs.
+ * Ensures the mons' configuration and the muted health warnings. Settings in the spec override
+ * those that a cluster in Kubernetes needs.
  */
 export async function ensureConfig(
   world: World,
@@ -112,7 +113,10 @@ async function refusal(connection: Ceph, option: WantedOption): Promise<ConfigPr
   }
 }
 
-/** The wanted options that are missing or have another value. An option with a mask (host, device class) is a different option. */
+/**
+ * The wanted options that are missing or have another value. An option with a mask (host, device
+ * class) is a different option.
+ */
 async function missingOptions(
   ceph: Ceph,
   wanted: readonly WantedOption[],

@@ -13,7 +13,10 @@ export interface WantedOption {
   readonly secret?: string;
   /** Ceph stores it even if the mgrs have not loaded the module that it belongs to. */
   readonly isForced?: true;
-  /** The same if Ceph refuses it otherwise: the image may lack that module, which another step reports. Any value in a spec is valid. */
+  /**
+   * The same if Ceph refuses it otherwise: the image may lack that module, which another step
+   * reports. Any value in a spec is valid.
+   */
   readonly mayLackModule?: true;
 }
 
@@ -24,7 +27,10 @@ export interface OptionFacts {
   readonly hasExporter: boolean | undefined;
 }
 
-/** Lets the mgrs export the performance counters of all daemons, which Ceph otherwise leaves to exporters. */
+/**
+ * Lets the mgrs export the performance counters of all daemons, which Ceph otherwise leaves to
+ * exporters.
+ */
 export const countersOfMgrs: Readonly<WantedOption> = {
   section: "mgr",
   name: "mgr/prometheus/exclude_perf_counters",
@@ -48,7 +54,8 @@ const secondsInDay = 86_400;
 
 /**
  * The options that the spec requests; at most one entry for each name and section. Values of
- * `cephConfig` override `fromSecrets`, and both override the others, except for options that have their own field.
+ * `cephConfig` override `fromSecrets`, and both override the others, except for options that have
+ * their own field.
  */
 export function wantedOptions(
   spec: NormalizedClusterSpec,
@@ -98,8 +105,9 @@ export function wantedOptions(
 }
 
 /**
- * The options with which clients connect as `network.connections` requests, with Rook's values. Daemons get theirs as flags; see
- * `connectionFlags`. The last one is for volumes that the kernel maps.
+ * The options with which clients connect as `network.connections` requests, with Rook's values.
+ * Daemons get theirs as flags; see `connectionFlags`. The last one is for volumes that the kernel
+ * maps.
  */
 function connectionOptions({
   requiresMsgr2,

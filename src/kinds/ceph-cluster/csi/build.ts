@@ -34,12 +34,16 @@ export interface ConnectionFacts {
   readonly mirrors?: number;
 }
 
-/** The spec of the cluster's CephConnection. Without mirror daemons it keeps their last number, which then has no effect. */
+/**
+ * The spec of the cluster's CephConnection. Without mirror daemons it keeps their last number,
+ * which then has no effect.
+ */
 export function connectionSpec(
   { spec }: BuildContext,
   { mons, versions, found, mirrors }: ConnectionFacts,
 ): CephConnection["spec"] {
-  // while old clients remain, mons also listen on the older port, but new volumes are mounted with msgr2
+  // while old clients remain, mons also listen on the older port, but new volumes are mounted with
+  // msgr2
   const monitors = mons.map(({ address, port }) =>
     hostPort(address, spec.network.requiresMsgr2 && port === msgr1Port ? msgr2Port : port),
   );
@@ -90,7 +94,10 @@ export function defaultProfile(
 /** The type of the Secrets that Rook and the operator create. */
 export const secretType = "kubernetes.io/rook";
 
-/** The Secret with a CSI user's key. `kept` are the entries of the existing one: older releases of Rook and of the drivers use more. */
+/**
+ * The Secret with a CSI user's key. `kept` are the entries of the existing one: older releases of
+ * Rook and of the drivers use more.
+ */
 export function csiSecret(
   context: BuildContext,
   {

@@ -5,11 +5,17 @@ export interface CsiUser {
   /** The Secret with its key, which StorageClasses name. */
   readonly secret: string;
   readonly caps: Readonly<Record<string, string>>;
-  /** Whether nodes mount volumes with it. A provisioner reads its Secret for each request, so it never needs an earlier key. */
+  /**
+   * Whether nodes mount volumes with it. A provisioner reads its Secret for each request, so it
+   * never needs an earlier key.
+   */
   readonly mounts: boolean;
 }
 
-/** Users with the capabilities that the drivers need, and Rook's names. Provisioners also fence lost nodes, with `osd blocklist`. */
+/**
+ * Users with the capabilities that the drivers need, and Rook's names. Provisioners also fence lost
+ * nodes, with `osd blocklist`.
+ */
 export const csiUsers: readonly CsiUser[] = [
   {
     name: "csi-rbd-provisioner",

@@ -28,21 +28,30 @@ export interface UserPlan {
   readonly generation: number;
   /** The type of its key, if it has to be created. */
   readonly type: CephxKeyType;
-  /** Users of earlier generations: those to remove once the Secret has the new one, and the number of those that stay. */
+  /**
+   * Users of earlier generations: those to remove once the Secret has the new one, and the number
+   * of those that stay.
+   */
   readonly surplus: readonly string[];
   readonly kept: number;
   /** Why a rotation that is due waits. */
   readonly obstacle?: RotationObstacle | undefined;
 }
 
-/** The generation in a name of this user: 2 for `csi-rbd-node.2`, 0 for `csi-rbd-node`. Undefined for the name of another user. */
+/**
+ * The generation in a name of this user: 2 for `csi-rbd-node.2`, 0 for `csi-rbd-node`. Undefined
+ * for the name of another user.
+ */
 export function suffixOf({ name }: CsiUser, other: string): number | undefined {
   if (other === name) return 0;
   const suffix = other.startsWith(`${name}.`) ? other.slice(name.length + 1) : "";
   return /^\d+$/.test(suffix) ? Number(suffix) : undefined;
 }
 
-/** Decides which generation of a user its Secret names. Ceph's users show how far a rotation has come. */
+/**
+ * Decides which generation of a user its Secret names. Ceph's users show how far a rotation has
+ * come.
+ */
 export function decideUser(user: CsiUser, facts: UserFacts): UserPlan {
   const { named, settings, entries, support } = facts;
   const { hasTypes, obstacle: general } = { hasTypes: false, obstacle: undefined, ...support };

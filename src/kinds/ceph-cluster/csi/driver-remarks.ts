@@ -11,9 +11,10 @@ import type { ListedMon } from "./build.ts";
 import { explainCsi } from "./explain.ts";
 
 /**
- * What keeps volumes from working although the cluster is Ready: a StorageClass has no driver, ceph-csi-operator has no Driver, or the drivers
- * of an earlier Rook know mons that no longer exist. The last is a warning, because mons move when nodes are lost, and then the cluster is
- * not Ready. `hasKinds`: whether the kinds of ceph-csi-operator are installed.
+ * What keeps volumes from working although the cluster is Ready: a StorageClass has no driver,
+ * ceph-csi-operator has no Driver, or the drivers of an earlier Rook know mons that no longer
+ * exist. The last is a warning, because mons move when nodes are lost, and then the cluster is not
+ * Ready. `hasKinds`: whether the kinds of ceph-csi-operator are installed.
  */
 export async function driverRemarks(
   world: World,
@@ -45,8 +46,9 @@ export async function driverRemarks(
 }
 
 /**
- * A remark if StorageClasses of the cluster name a provisioner that is neither one of the `drivers` nor registered on a node. `drivers` is
- * undefined without the kinds of ceph-csi-operator. Reads only the cache.
+ * A remark if StorageClasses of the cluster name a provisioner that is neither one of the `drivers`
+ * nor registered on a node. `drivers` is undefined without the kinds of ceph-csi-operator. Reads
+ * only the cache.
  */
 export async function classRemarks(
   { context, nodes }: World,
@@ -61,7 +63,10 @@ export async function classRemarks(
     : [explainCsi({ type: "classWithoutDriver", ...lack, namespace: context.operatorNamespace })];
 }
 
-/** Only the cluster's own namespace is cached. Another one costs a request, which a cluster without CSI users does not need. */
+/**
+ * Only the cluster's own namespace is cached. Another one costs a request, which a cluster without
+ * CSI users does not need.
+ */
 async function listedByRook({ context }: World, { kube, live }: Act): Promise<readonly string[]> {
   const { namespace, operatorNamespace } = context;
   if (namespace === operatorNamespace) return (await monsInCsiConfig(kube, context)) ?? [];

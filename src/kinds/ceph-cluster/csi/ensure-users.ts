@@ -28,17 +28,24 @@ import { decideUser, suffixOf, type UsersInCeph } from "./decide.ts";
 import { type CsiFact, explainCsi } from "./explain.ts";
 import { type Mounts, mountHold, observeMounts } from "./mounts.ts";
 
-/** The result for one user or for all: remarks, and the state of the keys if the spec allows their rotation. */
+/**
+ * The result for one user or for all: remarks, and the state of the keys if the spec allows their
+ * rotation.
+ */
 interface Ensured {
   readonly remarks: readonly string[];
   readonly status?: KeyStatus["csi"];
-  /** When to look again: the removal of a user changes Ceph's health, and mounts reconnect after an election. */
+  /**
+   * When to look again: the removal of a user changes Ceph's health, and mounts reconnect after an
+   * election.
+   */
   readonly recheckAfterMs?: number | undefined;
 }
 
 /**
- * Ensures the Ceph users of the CSI drivers and their Secrets. Deletes the Secrets if the user provides them. A user never changes its key,
- * because mounted volumes depend on it: a rotation creates the user of the next generation, and the earlier one stays while it is in use.
+ * Ensures the Ceph users of the CSI drivers and their Secrets. Deletes the Secrets if the user
+ * provides them. A user never changes its key, because mounted volumes depend on it: a rotation
+ * creates the user of the next generation, and the earlier one stays while it is in use.
  */
 export async function ensureCsiUsers(
   world: World,
@@ -140,7 +147,10 @@ async function ensureUser(
   };
 }
 
-/** Removes these users, except those that a mount may use. `mounts` is undefined for users with which nothing is mounted. */
+/**
+ * Removes these users, except those that a mount may use. `mounts` is undefined for users with
+ * which nothing is mounted.
+ */
 async function removeUnused(
   act: Act,
   names: readonly string[],
@@ -171,7 +181,10 @@ async function removeUnused(
   return { held, recheckAfterMs };
 }
 
-/** Ensures the user in Ceph, and returns its key. `known` is the key in its Secret, which volumes may use; `type` is that of a new key. */
+/**
+ * Ensures the user in Ceph, and returns its key. `known` is the key in its Secret, which volumes
+ * may use; `type` is that of a new key.
+ */
 async function ensureKey(
   ceph: Ceph,
   { entity, caps }: Omit<KeyringEntry, "key">,

@@ -12,7 +12,10 @@ export type CsiFact =
   | { readonly type: "notImported"; readonly namespace: string }
   /** ceph-csi-operator is installed, and runs no driver in the operator's namespace. */
   | { readonly type: "noDriver"; readonly namespace: string }
-  /** The `provisioners` of these StorageClasses do not exist. `drivers` are those in the operator's namespace; undefined without that kind. */
+  /**
+   * The `provisioners` of these StorageClasses do not exist. `drivers` are those in the operator's
+   * namespace; undefined without that kind.
+   */
   | {
       readonly type: "classWithoutDriver";
       readonly classes: readonly string[];
@@ -63,7 +66,10 @@ export function explainCsi(fact: CsiFact): string {
   }
 }
 
-/** The remedy for a StorageClass without a driver. `drivers` are those in the namespace; undefined without that kind. */
+/**
+ * The remedy for a StorageClass without a driver. `drivers` are those in the namespace; undefined
+ * without that kind.
+ */
 export function explainHowToGetDriver(
   namespace: string,
   drivers: readonly string[] | undefined,

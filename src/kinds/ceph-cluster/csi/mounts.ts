@@ -17,7 +17,10 @@ export interface Mounts {
   readonly nodes: readonly Node[];
 }
 
-/** Why a user has to stay. A mount whose user is gone works until its next login, and then hangs until its node reboots. */
+/**
+ * Why a user has to stay. A mount whose user is gone works until its next login, and then hangs
+ * until its node reboots.
+ */
 export type MountHold =
   /** `places` are the names of nodes, or the addresses of clients on no known node. */
   | { readonly type: "connected"; readonly places: readonly string[] }
@@ -35,7 +38,10 @@ export async function observeMounts(ceph: Ceph, nodes: readonly Node[]): Promise
   return { sessions, quorumAgeMs: age * 1000, nodes };
 }
 
-/** Why a mount may still use the key of a user, such as `client.csi-rbd-node`; undefined if none can. */
+/**
+ * Why a mount may still use the key of a user, such as `client.csi-rbd-node`; undefined if none
+ * can.
+ */
 export function mountHold(
   user: string,
   { sessions, quorumAgeMs, nodes }: Mounts,

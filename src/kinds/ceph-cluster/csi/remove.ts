@@ -17,8 +17,9 @@ import type { World } from "../pass/world.ts";
 import { explainCsi } from "./explain.ts";
 
 /**
- * Deletes the cluster's objects for the CSI drivers in the operator's namespace. Those in its own namespace are deleted with it. The
- * CephConnection goes last: without it, ceph-csi-operator cannot release a ClientProfile. It stays if a user's ClientProfile refers to it.
+ * Deletes the cluster's objects for the CSI drivers in the operator's namespace. Those in its own
+ * namespace are deleted with it. The CephConnection goes last: without it, ceph-csi-operator cannot
+ * release a ClientProfile. It stays if a user's ClientProfile refers to it.
  */
 export async function removeCsi(world: World, act: Act): Promise<Outcome> {
   try {

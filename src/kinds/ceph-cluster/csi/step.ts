@@ -33,9 +33,11 @@ interface CsiInputs {
 }
 
 /**
- * Ensures what the drivers of ceph-csi-operator need for volumes in the cluster: its CephConnection, Ceph users with Secrets, and the
- * default ClientProfile. Does nothing if that operator's kinds are not installed; the next pass after their installation creates everything.
- * The addresses of the mons come first and do not need Ceph: Pods with volumes lose their storage if all addresses are out of date.
+ * Ensures what the drivers of ceph-csi-operator need for volumes in the cluster: its
+ * CephConnection, Ceph users with Secrets, and the default ClientProfile. Does nothing if that
+ * operator's kinds are not installed; the next pass after their installation creates everything.
+ * The addresses of the mons come first and do not need Ceph: Pods with volumes lose their storage
+ * if all addresses are out of date.
  */
 export async function ensureCsi(
   world: World,
@@ -67,8 +69,9 @@ export async function ensureCsi(
     clusterId: namespace,
     spec,
   });
-  // A claim without its Secret is tried again in seconds, but one whose clusterID or file system the driver does not know only after five
-  // minutes. So the Secrets come last: with the OSDs, without which there are no volumes.
+  // A claim without its Secret is tried again in seconds, but one whose clusterID or file system
+  // the driver does not know only after five minutes. So the Secrets come last: with the OSDs,
+  // without which there are no volumes.
   if (!has(apps.osd)) return { outcome };
   const users = await ensureCsiUsers(world, act, versions).catch(keyTypeRefusal);
   if (typeof users === "string")
@@ -90,15 +93,19 @@ export async function ensureCsi(
   };
 }
 
-/** Ceph's words if it refuses the type of a new key, as it does for some seconds after that type was allowed. Throws any other error. */
+/**
+ * Ceph's words if it refuses the type of a new key, as it does for some seconds after that type was
+ * allowed. Throws any other error.
+ */
 function keyTypeRefusal(error: unknown): string {
   if (isCephError(error, "EINVAL") && error.words.includes("insecure key type")) return error.words;
   throw error;
 }
 
 /**
- * The same for an external cluster, whose CSI users come with the import, under any name. The operator touches none, even with the
- * admin's key: the provider's own volumes, or those of another consumer, may depend on a user of the same name.
+ * The same for an external cluster, whose CSI users come with the import, under any name. The
+ * operator touches none, even with the admin's key: the provider's own volumes, or those of another
+ * consumer, may depend on a user of the same name.
  */
 export async function ensureExternalCsi(
   world: World,
@@ -143,7 +150,10 @@ export async function ensureExternalCsi(
   };
 }
 
-/** Ensures the CephConnection. Of one that a user created it updates only the addresses. False if Kubernetes does not have that kind. */
+/**
+ * Ensures the CephConnection. Of one that a user created it updates only the addresses. False if
+ * Kubernetes does not have that kind.
+ */
 async function ensureConnection(
   { context, deployments }: World,
   act: Act,

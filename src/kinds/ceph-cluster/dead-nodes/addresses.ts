@@ -1,5 +1,6 @@
-// Which addresses the Ceph clients of a node can have. A client keeps the address at which its first mon has seen it, and the blocklist
-// compares only that one. Towards a mon's Pod, it is often one of the CNI's.
+// Which addresses the Ceph clients of a node can have. A client keeps the address at which its
+// first mon has seen it, and the blocklist compares only that one. Towards a mon's Pod, it is often
+// one of the CNI's.
 
 import {
   addressesAnnotation,
@@ -20,7 +21,10 @@ import type { World } from "../pass/world.ts";
 /** The addresses of all nodes, each as `10.0.0.1` or `10.244.1.0/24`. */
 export interface NodeAddresses {
   readonly of: (node: Node) => string[];
-  /** Whether the kind of network, or an annotation, says that the node's clients have no other address. */
+  /**
+   * Whether the kind of network, or an annotation, says that the node's clients have no other
+   * address.
+   */
   readonly areComplete: (node: Node) => boolean;
   /** The first other node that has one of these addresses, itself or in a Pod of Ceph. */
   readonly otherUser: (name: string, addresses: readonly string[]) => string | undefined;
@@ -63,7 +67,10 @@ export function addressesIn({ nodes, pods }: Network): NodeAddresses {
   };
 }
 
-/** Whether a user has listed the node's further addresses, without a mistake. The empty list says that it has none. */
+/**
+ * Whether a user has listed the node's further addresses, without a mistake. The empty list says
+ * that it has none.
+ */
 export function isDeclared({ metadata }: Node): boolean {
   const text = metadata.annotations?.[addressesAnnotation];
   return (

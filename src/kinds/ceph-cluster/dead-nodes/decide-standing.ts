@@ -13,20 +13,29 @@ import { timeOf } from "../../../daemons/pod/pods.ts";
 import type { Node, Stored } from "../../../kube/index.ts";
 import type { Fence } from "./record.ts";
 
-/** Every entry of the blocklist has an end, at the latest in 2106. This one, the start of 2100, also tells the operator's entries from those of others. */
+/**
+ * Every entry of the blocklist has an end, at the latest in 2106. This one, the start of 2100, also
+ * tells the operator's entries from those of others.
+ */
 export const fenceEnd = 4_102_444_800_000;
 /** What the clocks of the operator and the mons may differ by. */
 const dayMs = 86_400_000;
 /** The length of the ranges that the drivers add with `enableFencing`. */
 const ofDriversMs = 94_670_856_000;
-/** After the taint has gone, a driver that has seen it may still add its range; and a command without an answer may still arrive. */
+/**
+ * After the taint has gone, a driver that has seen it may still add its range; and a command
+ * without an answer may still arrive.
+ */
 const quietMs = 60_000;
 
 export type FencePlan =
   /** The machine has not booted since. */
   | { readonly type: "enforce" }
   | { readonly type: "lift"; readonly entries: readonly Blocked[] }
-  /** Only a person can lift it, because the setting is `off`, or because no Node speaks for the machine. */
+  /**
+   * Only a person can lift it, because the setting is `off`, or because no Node speaks for the
+   * machine.
+   */
   | { readonly type: "report"; readonly why: "off" | "gone"; readonly addresses: readonly string[] }
   /** Ceph does not answer. */
   | { readonly type: "wait"; readonly hasBooted: boolean }
@@ -75,7 +84,10 @@ export function machineOf(
   return (info.systemUUID ?? "") === systemUUID ? "booted" : "gone";
 }
 
-/** The entries that end with a fence: the operator's, and those that a driver has added for one of its addresses since. */
+/**
+ * The entries that end with a fence: the operator's, and those that a driver has added for one of
+ * its addresses since.
+ */
 function entriesOf({ addresses, since }: Fence, osdMap: OsdMap, now: number): Blocked[] {
   const isFenced = inNetworks(addresses);
   const isOwn = ({ address, until }: Blocked) =>
@@ -103,7 +115,10 @@ export function unblocked({ addresses }: Pick<Fence, "addresses">, osdMap: OsdMa
   return addresses.filter((address) => (entryFor(address, osdMap)?.until ?? 0) < fenceEnd - dayMs);
 }
 
-/** Whether an `older` map had the very entries that the `present` one has for a fence. Their ends tell them from those of an earlier fence. */
+/**
+ * Whether an `older` map had the very entries that the `present` one has for a fence. Their ends
+ * tell them from those of an earlier fence.
+ */
 export function hadFence({ addresses }: Fence, older: OsdMap, present: OsdMap): boolean {
   return addresses.every(
     (address) => entryFor(address, older)?.until === entryFor(address, present)?.until,
@@ -128,7 +143,10 @@ export function newFence(
   return withReplaced(fence, osdMap) ?? fence;
 }
 
-/** The fence with the entries of others that blocking its addresses would replace; undefined if it has them all. */
+/**
+ * The fence with the entries of others that blocking its addresses would replace; undefined if it
+ * has them all.
+ */
 export function withReplaced(fence: Fence, osdMap: OsdMap): Fence | undefined {
   const entries = unblocked(fence, osdMap).flatMap((address) => entryFor(address, osdMap) ?? []);
   const ends = entries.map(
@@ -138,7 +156,10 @@ export function withReplaced(fence: Fence, osdMap: OsdMap): Fence | undefined {
   return { ...fence, replaces: { ...fence.replaces, ...Object.fromEntries(ends) } };
 }
 
-/** The taints of a node without the operator's for an earlier boot; undefined if it has no such taint. */
+/**
+ * The taints of a node without the operator's for an earlier boot; undefined if it has no such
+ * taint.
+ */
 export function withoutOldTaint({ spec, status }: Node): Taint[] | undefined {
   const bootID = status?.nodeInfo?.bootID;
   const isOld = (taint: Taint) =>

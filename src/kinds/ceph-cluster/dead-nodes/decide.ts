@@ -30,11 +30,16 @@ export interface Heard {
   readonly osdMap: OsdMap;
   readonly quorum: readonly string[];
   readonly hasAllMons: boolean;
-  /** A mon keeps the session of a dead client for 5 minutes, so they show addresses, but no life. */
+  /**
+   * A mon keeps the session of a dead client for 5 minutes, so they show addresses, but no life.
+   */
   readonly sessions: readonly ClientSession[];
   /** By the name of the PersistentVolume. */
   readonly images: ReadonlyMap<string, ImageClients>;
-  /** Those of the node's file systems, except where an MDS is taking over; undefined if no MDS was asked. */
+  /**
+   * Those of the node's file systems, except where an MDS is taking over; undefined if no MDS was
+   * asked.
+   */
   readonly mounts: readonly FsMount[] | undefined;
   /** An MDS is taking over one of these file systems, so its sessions say nothing. */
   readonly isFailingOver: boolean;
@@ -76,7 +81,8 @@ export function holdInKubernetes({
   fenced,
 }: Lost): Hold | undefined {
   if (uses.unfenced.length > 0) return { type: "unfenced", volumes: uses.unfenced };
-  // a fence stops the node's mon and OSDs until it reboots, so a network that fails here and there must not fence one node after another
+  // a fence stops the node's mon and OSDs until it reboots, so a network that fails here and there
+  // must not fence one node after another
   const other = nodes.find(
     (each) => each !== node && (hasOwnTaint(each) || fenced.includes(each.metadata.name)),
   );
@@ -111,10 +117,16 @@ function daemonsOn({ node, pods }: Lost): { readonly name: string; readonly pod:
   return all.filter(({ name }) => !elsewhere.has(name));
 }
 
-/** The driver maps such an image read-only, and then the kernel does not watch it. A kubelet passes only the first mode on. */
+/**
+ * The driver maps such an image read-only, and then the kernel does not watch it. A kubelet passes
+ * only the first mode on.
+ */
 const isReadOnly = ({ spec }: PersistentVolume) => spec?.accessModes?.[0] === "ReadOnlyMany";
 
-/** Whether a running Pod had a writable RBD volume. Its client answers for the whole kernel, and Ceph misses it much sooner than one of CephFS. */
+/**
+ * Whether a running Pod had a writable RBD volume. Its client answers for the whole kernel, and
+ * Ceph misses it much sooner than one of CephFS.
+ */
 export function hasMappedImage({ storage, uses }: Lost): boolean {
   const running = storage.pods.filter(({ status }) => status?.phase === "Running");
   const mounted = new Set(running.flatMap(claimsOf).map(({ path }) => path));
@@ -123,7 +135,10 @@ export function hasMappedImage({ storage, uses }: Lost): boolean {
   );
 }
 
-/** Whether Ceph has said enough about the node's CephFS clients. A daemon may crash beside a living one, so it counts only while no MDS can tell. */
+/**
+ * Whether Ceph has said enough about the node's CephFS clients. A daemon may crash beside a living
+ * one, so it counts only while no MDS can tell.
+ */
 function areMountsKnown(lost: Lost, { mounts, isFailingOver }: Heard): boolean {
   const hadDaemon = daemonsOn(lost).some(
     ({ pod }) => pod.status?.containerStatuses?.every(({ ready }) => ready) === true,
@@ -135,7 +150,10 @@ function areMountsKnown(lost: Lost, { mounts, isFailingOver }: Heard): boolean {
 export const isImage = ({ spec }: PersistentVolume): boolean =>
   typeOf(spec?.csi?.driver ?? "") === "rbd";
 
-/** The addresses to block, if Kubernetes and Ceph both miss the node, and if none of its clients can have another address. */
+/**
+ * The addresses to block, if Kubernetes and Ceph both miss the node, and if none of its clients can
+ * have another address.
+ */
 export function decideFence(
   lost: Lost,
   heard: Heard,
@@ -198,7 +216,10 @@ function daemonsUp(lost: Lost, { osdMap, quorum }: Heard): string[] {
     .sort();
 }
 
-/** The addresses of an image's clients. Each counts as the node's, unless it is rbd-mirror, or on another node that has the volume, too. */
+/**
+ * The addresses of an image's clients. Each counts as the node's, unless it is rbd-mirror, or on
+ * another node that has the volume, too.
+ */
 function clientsOnNode(
   { node, nodes, pods }: Lost,
   volume: Stored<PersistentVolume>,
@@ -217,6 +238,7 @@ function clientsOnNode(
   ]);
   const own = (clients: readonly string[]) =>
     clients.map(ipOf).filter((address) => !isOfOthers(address));
-  // with enableFencing, the driver blocks the address that it has recorded as soon as it sees the taint
+  // with enableFencing, the driver blocks the address that it has recorded as soon as it sees the
+  // taint
   return { answering: own(answering), traces: [...own(silent), ...recorded] };
 }

@@ -74,7 +74,10 @@ export function explainWait({ node }: Fence, wait: TaintWait): string {
 const sayTaken = (otherUser: string | undefined) =>
   otherUser === undefined ? "" : `, which also shuts out node ${otherUser}`;
 
-/** A fence that ends with the next boot. `otherUser` is a node that has got one of its addresses since. */
+/**
+ * A fence that ends with the next boot. `otherUser` is a node that has got one of its addresses
+ * since.
+ */
 export function explainFenced(
   { node, addresses }: Fence,
   { isBack, otherUser }: { isBack: boolean; otherUser?: string | undefined },

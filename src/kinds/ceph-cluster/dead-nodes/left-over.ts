@@ -4,7 +4,10 @@ import type { KubeReader, Node, Stored } from "../../../kube/index.ts";
 import { explainLeftover, explainStrayTaint, explainUnreadable } from "./explain.ts";
 import { readRecord } from "./record.ts";
 
-/** A sentence for each fence of the clusters in these namespaces, with the commands that lift it. For commands that do not ask Ceph. */
+/**
+ * A sentence for each fence of the clusters in these namespaces, with the commands that lift it.
+ * For commands that do not ask Ceph.
+ */
 export async function leftOverFences(
   kube: Pick<KubeReader, "get">,
   namespaces: readonly string[],

@@ -28,7 +28,10 @@ export async function liveNode({ live }: Act, name: string): Promise<Stored<Node
   return (await live.list(Node, { fields: { "metadata.name": name } }))[0];
 }
 
-/** An external cluster's key may not be allowed to ask its OSDs, so the operator does not fence there. */
+/**
+ * An external cluster's key may not be allowed to ask its OSDs, so the operator does not fence
+ * there.
+ */
 async function fencingClusters({ kube }: Act): Promise<string[]> {
   const own = (await kube.list(CephCluster)).filter((cluster) => !isExternal(cluster));
   return [...new Set(own.map(({ metadata }) => metadata.namespace))];
@@ -68,7 +71,10 @@ export async function observeStorage(
   };
 }
 
-/** Asks Ceph about a node; it takes 5 s if an image still has a silent watcher. Undefined if one question has no answer. */
+/**
+ * Asks Ceph about a node; it takes 5 s if an image still has a silent watcher. Undefined if one
+ * question has no answer.
+ */
 export function hear(ceph: Ceph, lost: Lost): Promise<Heard | undefined> {
   return orUndefined(askCeph(ceph, lost));
 }
@@ -121,8 +127,9 @@ async function askMdss(
 }
 
 /**
- * The OSDs that are up in `osdMap`, and have not said that they have the fence. One that comes up later gets the newest map first. While
- * data moves, some OSD is always an epoch behind, so an older map with the fence is enough.
+ * The OSDs that are up in `osdMap`, and have not said that they have the fence. One that comes up
+ * later gets the newest map first. While data moves, some OSD is always an epoch behind, so an
+ * older map with the fence is enough.
  */
 export async function osdsWithout(ceph: Ceph, fence: Fence, osdMap: OsdMap): Promise<number[]> {
   const up = osdMap.osds.flatMap((each) => (each.up === 1 ? each.osd : []));

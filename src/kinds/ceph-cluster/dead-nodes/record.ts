@@ -1,4 +1,5 @@
-// The record of the operator's fences. Ceph's blocklist names no owner, and a Node may be deleted before its machine has booted anew.
+// The record of the operator's fences. Ceph's blocklist names no owner, and a Node may be deleted
+// before its machine has booted anew.
 
 import { parseAddress } from "../../../csi/observe/client-addresses.ts";
 import { names } from "../../../daemons/names.ts";
@@ -11,14 +12,20 @@ import type { World } from "../pass/world.ts";
 export interface Fence {
   readonly node: string;
   readonly bootID: string;
-  /** Tells the machine from another one that takes its name; absent if the kubelet has reported none. */
+  /**
+   * Tells the machine from another one that takes its name; absent if the kubelet has reported
+   * none.
+   */
   readonly systemUUID?: string;
   /** `10.0.0.1` or `10.244.1.0/24`. */
   readonly addresses: readonly string[];
   readonly since: string;
   /** By address, the end of an entry that someone else had made, and that the fence replaces. */
   readonly replaces?: Readonly<Record<string, string>>;
-  /** Every OSD has had the fence, so volumes may have moved. Another CephCluster with volumes on the node waits for this. */
+  /**
+   * Every OSD has had the fence, so volumes may have moved. Another CephCluster with volumes on the
+   * node waits for this.
+   */
   readonly isInForce?: true;
 }
 
@@ -62,7 +69,10 @@ function parseFence(node: string, text: string): Fence | undefined {
   return isWhole ? ({ ...value, node } as Fence) : undefined;
 }
 
-/** A record with only this fence. Without an owner, it outlives a CephCluster that is deleted and created again, as Ceph's blocklist does. */
+/**
+ * A record with only this fence. Without an owner, it outlives a CephCluster that is deleted and
+ * created again, as Ceph's blocklist does.
+ */
 export function fenceRecord(namespace: string, { node, ...fence }: Fence): ConfigMap {
   return {
     apiVersion: "v1",
@@ -72,7 +82,10 @@ export function fenceRecord(namespace: string, { node, ...fence }: Fence): Confi
   };
 }
 
-/** Adds or replaces a fence. It fails with `conflict` or `alreadyExists` if the record is no longer the one that was `read`. */
+/**
+ * Adds or replaces a fence. It fails with `conflict` or `alreadyExists` if the record is no longer
+ * the one that was `read`.
+ */
 export async function writeFence(
   { context }: World,
   { kube }: Act,
@@ -89,7 +102,10 @@ export async function writeFence(
     });
 }
 
-/** Removes a fence, under the same condition. The operator may not delete ConfigMaps, so an empty record goes with its CephCluster. */
+/**
+ * Removes a fence, under the same condition. The operator may not delete ConfigMaps, so an empty
+ * record goes with its CephCluster.
+ */
 export async function forgetFence(
   { context }: World,
   { kube }: Act,

@@ -34,7 +34,10 @@ import { usesOf } from "./volumes.ts";
 /** `found` is true while a fence stands. */
 export type Tended = StepResult<true>;
 
-/** Replaces the taints of a node. It fails with `conflict` if the node has changed since it was read, as it does when it boots. */
+/**
+ * Replaces the taints of a node. It fails with `conflict` if the node has changed since it was
+ * read, as it does when it boots.
+ */
 export async function setTaints(
   { kube }: Act,
   { metadata }: Stored<Node>,
@@ -48,7 +51,10 @@ export async function setTaints(
   await kube.mergePatch(Node, { name: metadata.name }, patch, options);
 }
 
-/** Does what is due for a fence in the cache. Only with the setting on does it ask the API server, because only then it may change Ceph. */
+/**
+ * Does what is due for a fence in the cache. Only with the setting on does it ask the API server,
+ * because only then it may change Ceph.
+ */
 export async function tendFence(world: World, act: Act, name: string): Promise<Tended> {
   const { fencesDeadNodes: isOn = false, context, now } = world;
   const record = await readRecord(isOn ? act.live : act.kube, context.namespace);
@@ -90,7 +96,10 @@ interface Fencing {
   readonly osdMap: OsdMap;
 }
 
-/** Blocks the addresses of a recorded fence, and takes the node out of service once nothing on it can write any more. */
+/**
+ * Blocks the addresses of a recorded fence, and takes the node out of service once nothing on it
+ * can write any more.
+ */
 export async function enforce(
   world: World,
   act: Act,

@@ -28,7 +28,10 @@ import { enforce, setTaints, type Tended, tendFence } from "./standing.ts";
 import { stuckVolumes } from "./stuck-volumes.ts";
 import { attachedOf, type Storage, sayVolume, usesOf } from "./volumes.ts";
 
-/** Puts the nodes that have booted anew back into service. It does not need Ceph, whose quorum may depend on their mons. */
+/**
+ * Puts the nodes that have booted anew back into service. It does not need Ceph, whose quorum may
+ * depend on their mons.
+ */
 export async function removeOldTaints(
   { nodes, fencesDeadNodes }: World,
   act: Act,
@@ -47,7 +50,10 @@ export async function removeOldTaints(
   return together(await forEach(fencesDeadNodes === true ? nodes.filter(hasOwnTaint) : [], remove));
 }
 
-/** Completes, keeps and lifts the fences of the record; with the setting off, it only reports them. It finds the nodes that are fenced. */
+/**
+ * Completes, keeps and lifts the fences of the record; with the setting off, it only reports them.
+ * It finds the nodes that are fenced.
+ */
 export async function keepFences(world: World, act: Act): Promise<StepResult<readonly string[]>> {
   const { fences, unreadable } = await readRecord(act.kube, world.context.namespace);
   const results = await forEach(fences, ({ node }) => tendFence(world, act, node));
@@ -75,8 +81,8 @@ export async function keepFences(world: World, act: Act): Promise<StepResult<rea
 }
 
 /**
- * Fences a node that Kubernetes and Ceph both miss, or says why not; with the setting off, it only warns of the volumes that such a node
- * holds. `fenced` is what `keepFences` has found.
+ * Fences a node that Kubernetes and Ceph both miss, or says why not; with the setting off, it only
+ * warns of the volumes that such a node holds. `fenced` is what `keepFences` has found.
  */
 export async function fenceDeadNodes(
   world: World,
@@ -181,7 +187,10 @@ function lostAmong(
     : { node, since, nodes, pods, now, storage, uses, fenced };
 }
 
-/** One after another. A Node or record that has changed meanwhile is no failure: the next pass decides anew. */
+/**
+ * One after another. A Node or record that has changed meanwhile is no failure: the next pass
+ * decides anew.
+ */
 async function forEach<T>(
   items: readonly T[],
   work: (item: T) => Promise<Tended>,
@@ -197,7 +206,10 @@ async function forEach<T>(
   return results;
 }
 
-/** No fence changes whether the cluster is Ready: its spec is fulfilled, and a warning says the rest. */
+/**
+ * No fence changes whether the cluster is Ready: its spec is fulfilled, and a warning says the
+ * rest.
+ */
 function together(results: readonly Tended[]): StepResult<never> {
   const delays = results.flatMap(({ outcome }) =>
     outcome.state === "done" ? (outcome.recheckAfterMs ?? []) : [],

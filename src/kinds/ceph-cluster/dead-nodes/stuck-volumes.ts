@@ -7,12 +7,15 @@ import type { World } from "../pass/world.ts";
 import { explainStuck } from "./explain.ts";
 import { sayVolume } from "./volumes.ts";
 
-/** After this time, Kubernetes evicts the Pods of a node that does not answer. A reboot usually takes less. */
+/**
+ * After this time, Kubernetes evicts the Pods of a node that does not answer. A reboot usually
+ * takes less.
+ */
 const evictedAfterMs = 300_000;
 
 /**
- * Warnings about the cluster's RBD volumes that are attached to `lost` nodes, so that their Pods cannot start elsewhere. Asks the API server
- * only while such a node has volumes.
+ * Warnings about the cluster's RBD volumes that are attached to `lost` nodes, so that their Pods
+ * cannot start elsewhere. Asks the API server only while such a node has volumes.
  */
 export async function stuckVolumes(
   { context, now }: World,

@@ -1,4 +1,5 @@
-// What the Pods of a node can write to. The taint starts them elsewhere, although a node that is only cut off still runs them.
+// What the Pods of a node can write to. The taint starts them elsewhere, although a node that is
+// only cut off still runs them.
 
 import type { ClientProfile } from "../../../api/shared/client-profile.ts";
 import {
@@ -31,7 +32,10 @@ export interface Uses {
   readonly own: readonly Stored<PersistentVolume>[];
   /** The namespaces of the other CephClusters with volumes there. */
   readonly otherClusters: readonly string[];
-  /** Claims as `namespace/name`, and other volumes as `namespace/pod/name`, that no fence of the operator protects. */
+  /**
+   * Claims as `namespace/name`, and other volumes as `namespace/pod/name`, that no fence of the
+   * operator protects.
+   */
   readonly unfenced: readonly string[];
 }
 
@@ -60,7 +64,10 @@ export const attachedOf = ({ status }: Node): string[] => [
 export const sayVolume = (volume: Stored<PersistentVolume>): string =>
   volume.spec?.claimRef ? claimPathOf(volume) : volume.metadata.name;
 
-/** Sorts the volumes of the node's Pods, and those that are attached to it, as the cluster in `namespace` sees them. */
+/**
+ * Sorts the volumes of the node's Pods, and those that are attached to it, as the cluster in
+ * `namespace` sees them.
+ */
 export function usesOf(
   node: Stored<Node>,
   nodes: readonly Stored<Node>[],
@@ -102,7 +109,10 @@ export function usesOf(
 const isCurrent = ({ status }: PersistentVolume) =>
   status?.phase !== "Released" && status?.phase !== "Failed";
 
-/** A local volume that no other node can mount gets no second writer. One of a CSI driver must name the node: a zone may get another. */
+/**
+ * A local volume that no other node can mount gets no second writer. One of a CSI driver must name
+ * the node: a zone may get another.
+ */
 function staysOn(node: Stored<Node>, { spec }: PersistentVolume, others: readonly Node[]): boolean {
   const required = spec?.nodeAffinity?.required;
   if (required === undefined) return false;

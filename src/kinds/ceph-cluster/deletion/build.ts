@@ -11,8 +11,9 @@ import { podTemplate, settingsOf } from "../pods/component-settings.ts";
 const program = lazyProgram("clean_host");
 
 /**
- * The Job that removes a deleted cluster's data from a node. The operator creates it suspended, before it stops the first daemon. The Job
- * therefore also records which nodes have to be cleaned, and that the deletion has started.
+ * The Job that removes a deleted cluster's data from a node. The operator creates it suspended,
+ * before it stops the first daemon. The Job therefore also records which nodes have to be cleaned,
+ * and that the deletion has started.
  */
 export function cleanupJob(
   context: BuildContext,
@@ -39,7 +40,8 @@ export function cleanupJob(
   return {
     apiVersion: "batch/v1",
     kind: "Job",
-    // without blockOwnerDeletion: otherwise foreground deletion would delete the Job before it has run
+    // without blockOwnerDeletion: otherwise foreground deletion would delete the Job before it has
+    // run
     metadata: {
       ...metadata,
       ownerReferences: (ownerReferences ?? []).map(
@@ -48,10 +50,12 @@ export function cleanupJob(
     },
     spec: {
       suspend: true,
-      // the node's kubelet retries it without limit: there is no gap in which no record of it exists
+      // the node's kubelet retries it without limit: there is no gap in which no record of it
+      // exists
       backoffLimit: 2_147_483_647,
       template: podTemplate(context, "cleanup", {
-        // without rook_cluster: other clients use that label to wait for the end of the cluster's Pods
+        // without rook_cluster: other clients use that label to wait for the end of the cluster's
+        // Pods
         labels: { app: apps.cleanup, "rook-ceph-cleanup": "true" },
         spec: {
           nodeSelector: { "kubernetes.io/hostname": input.hostname },
@@ -61,8 +65,9 @@ export function cleanupJob(
           automountServiceAccountToken: false,
           enableServiceLinks: false,
           restartPolicy: "OnFailure",
-          // The script must end although a disk hangs. As the first process of its own PID namespace, it would have to wait for all others, and
-          // the kernel does not end one that writes to such a disk.
+          // The script must end although a disk hangs. As the first process of its own PID
+          // namespace, it would have to wait for all others, and the kernel does not end one that
+          // writes to such a disk.
           hostPID: true,
           containers: [
             {

@@ -15,7 +15,10 @@ import { type CleanupFindings, failureCodes, keptWords, sayCleaned } from "./exp
 const fsid = "11111111-2222-4333-8444-555555555555";
 const dataDir = "/var/lib/rook";
 
-/** The devices come from a recorded tree; each contains an OSD of the cluster. FAILS says which of them fail, and how. */
+/**
+ * The devices come from a recorded tree; each contains an OSD of the cluster. FAILS says which of
+ * them fail, and how.
+ */
 const onTree = `
 DEV, SYS, UDEV, ANSWER, DATA = [os.environ["ROOT"] + path for path in ("/dev", "/sys", "/udev", "/answer", "/data-dir")]
 FAILS = json.loads(os.environ["FAILS"])

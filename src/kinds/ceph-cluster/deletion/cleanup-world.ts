@@ -75,7 +75,8 @@ export async function cleanupWorld({ now, context }: World, { live }: Act): Prom
   );
   const running = pods.flatMap((pod) => hostOf(pod, nodes) ?? []);
   const mons = knownMons(endpoints, own, []);
-  // if more letters were assigned than mons exist, some mons have left: their folders may be on any node where they could have run
+  // if more letters were assigned than mons exist, some mons have left: their folders may be on any
+  // node where they could have run
   const haveLeft =
     endpoints !== undefined &&
     !(Number(endpoints.data?.["maxMonId"] ?? Number.NaN) + 1 <= mons.length);
@@ -105,8 +106,8 @@ export async function cleanupWorld({ now, context }: World, { live }: Act): Prom
 }
 
 /**
- * Whether a mon could have run on the node. The operator does not wait for a node that is not Ready: most likely it has no data of the
- * cluster.
+ * Whether a mon could have run on the node. The operator does not wait for a node that is not
+ * Ready: most likely it has no data of the cluster.
  */
 function mayHaveHadMon(
   node: Node,
@@ -122,13 +123,19 @@ function mayHaveHadMon(
 
 const isCleanup = (job: Job) => appOf(job) === apps.cleanup;
 
-/** The node where a Pod runs or must run; undefined if that is not decided, or if the node no longer exists. */
+/**
+ * The node where a Pod runs or must run; undefined if that is not decided, or if the node no longer
+ * exists.
+ */
 export function hostOf(pod: Pod, nodes: readonly Stored<Node>[]): string | undefined {
   const node = nodes.find(({ metadata }) => metadata.name === pod.spec?.nodeName);
   return node === undefined ? pod.spec?.nodeSelector?.["kubernetes.io/hostname"] : hostnameOf(node);
 }
 
-/** Whether it is one of the operator's Jobs that open a node's disks: it must finish before the disks are wiped. */
+/**
+ * Whether it is one of the operator's Jobs that open a node's disks: it must finish before the
+ * disks are wiped.
+ */
 function opensDisks(job: Job): boolean {
   const app = appOf(job);
   return app === apps.prepare || app === apps.osdKey || app === apps.osdWipe;

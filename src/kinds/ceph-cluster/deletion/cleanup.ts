@@ -37,10 +37,12 @@ import { explainObstacle, sayCleaned, sayProgress, saySkipped } from "./explain.
 import { type CleanupPlan, planCleanup } from "./plan-cleanup.ts";
 
 /**
- * Destroys a cluster after the user has confirmed that. The operator first creates a suspended Job for each node with data of the cluster,
- * then stops every daemon, and then runs the Job of each node. The step is done when every existing node is clean.
+ * Destroys a cluster after the user has confirmed that. The operator first creates a suspended Job
+ * for each node with data of the cluster, then stops every daemon, and then runs the Job of each
+ * node. The step is done when every existing node is clean.
  *
- * After the first Job there is no way back: daemons may be gone, so the operator does not start them again, whatever depends on them.
+ * After the first Job there is no way back: daemons may be gone, so the operator does not start
+ * them again, whatever depends on them.
  */
 export async function cleanup(
   world: World,
@@ -104,7 +106,10 @@ export async function cleanup(
   return tellEnd(world, act, plan);
 }
 
-/** Deletes the claims of mons, and those of OSDs with their passphrases, also those that have no OSD yet. */
+/**
+ * Deletes the claims of mons, and those of OSDs with their passphrases, also those that have no OSD
+ * yet.
+ */
 async function removeAllClaims(
   world: World,
   act: Act,
@@ -147,8 +152,8 @@ async function removeAllClaims(
 }
 
 /**
- * Reports the progress. Once every node is clean, it records the final events: the CephCluster is about to disappear, but its events stay
- * for a while.
+ * Reports the progress. Once every node is clean, it records the final events: the CephCluster is
+ * about to disappear, but its events stay for a while.
  */
 function tellEnd({ context, now }: World, act: Act, plan: CleanupPlan): StepResult<never> {
   const skipped = plan.skipped.map(
@@ -195,7 +200,10 @@ async function create(
     act.log.info("created", { kind: "Job", name: job.metadata.name });
 }
 
-/** Deletes a daemon's Deployment or a Job. The object stays until its last Pod is gone, so that nothing re-creates it before. */
+/**
+ * Deletes a daemon's Deployment or a Job. The object stays until its last Pod is gone, so that
+ * nothing re-creates it before.
+ */
 async function stop(act: Act, kind: Kind, object: Stored<KubeObject>): Promise<void> {
   await deleteStored(act.kube, kind, object, { propagationPolicy: "Foreground" });
   act.log.info("deleted", { kind: kind.kind, name: object.metadata.name });

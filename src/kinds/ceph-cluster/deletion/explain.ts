@@ -18,7 +18,10 @@ export type Need =
 /** The characters of a status that the dependents may take, so that both remedies fit. */
 const longestList = 400;
 
-/** Renders what depends on the cluster, and both ways on. A deletion that is held up is often a mistake, so the way back comes first. */
+/**
+ * Renders what depends on the cluster, and both ways on. A deletion that is held up is often a
+ * mistake, so the way back comes first.
+ */
 export function explainNeed(
   { namespace, name }: { readonly namespace: string; readonly name: string },
   need: Need,

@@ -42,8 +42,8 @@ export interface CleanupPlan {
 }
 
 /**
- * Plans the next actions; `image` is the wanted image. The plan depends only on the world, so a restarted operator continues where the last
- * one stopped.
+ * Plans the next actions; `image` is the wanted image. The plan depends only on the world, so a
+ * restarted operator continues where the last one stopped.
  */
 export function planCleanup(world: CleanupWorld, image: string): CleanupPlan {
   const nodes = new Map(world.nodes.map((node) => [hostnameOf(node), node]));

@@ -24,8 +24,9 @@ import { cleanup } from "./cleanup.ts";
 import { explainNeed } from "./explain.ts";
 
 /**
- * Asks the gate whether a deleted CephCluster may lose its daemons, its identity and, after a confirmation, its data. Otherwise it keeps
- * running, or is released at once if the namespace is another cluster's. All facts come from the API server.
+ * Asks the gate whether a deleted CephCluster may lose its daemons, its identity and, after a
+ * confirmation, its data. Otherwise it keeps running, or is released at once if the namespace is
+ * another cluster's. All facts come from the API server.
  */
 export async function askToDelete(
   world: World,
@@ -101,7 +102,8 @@ async function volumesIn({ context }: World, { live }: Act): Promise<Dependents[
 function heldUp(world: World, dependents: readonly Dependents[]): Deletion {
   const volumes = dependents.find(({ what }) => what === PersistentVolume.kind);
   const objects = dependents.filter((each) => each !== volumes);
-  // after a confirmation, the objects in the cluster themselves wait for the volumes, so those are the cause
+  // after a confirmation, the objects in the cluster themselves wait for the volumes, so those are
+  // the cause
   return volumes !== undefined &&
     (world.context.spec.cleanupPolicy.confirmed || objects.length === 0)
     ? {
@@ -116,7 +118,10 @@ function heldUp(world: World, dependents: readonly Dependents[]): Deletion {
       };
 }
 
-/** Removes the CephCluster's finalizer, as the last step: until then, the operator retries all earlier ones. */
+/**
+ * Removes the CephCluster's finalizer, as the last step: until then, the operator retries all
+ * earlier ones.
+ */
 async function letGo(
   { context: { namespace, clusterName, owner } }: World,
   act: Act,
@@ -127,7 +132,10 @@ async function letGo(
   return { state: "released" };
 }
 
-/** Removes the finalizer from a protected object, so that Kubernetes deletes it with the CephCluster. */
+/**
+ * Removes the finalizer from a protected object, so that Kubernetes deletes it with the
+ * CephCluster.
+ */
 async function unprotect<T extends KubeObject>(
   world: World,
   act: Act,

@@ -20,7 +20,10 @@ import type { PlacedMon } from "../pass/placed-mon.ts";
 import type { World } from "../pass/world.ts";
 import { mgrBudget, monBudget } from "./build.ts";
 
-/** Ensures the budgets that keep a drain from stopping too many mons or mgrs; OSD budgets have their own step. */
+/**
+ * Ensures the budgets that keep a drain from stopping too many mons or mgrs; OSD budgets have their
+ * own step.
+ */
 export async function ensureBudgets(
   world: World,
   act: Act,
@@ -85,9 +88,10 @@ async function remove(world: World, act: Act, name: string): Promise<void> {
 }
 
 /**
- * How many mon Pods may be unavailable, as the value for a budget: one of three, two of five or more, minus every mon that is out of quorum
- * although Kubernetes counts its Pod as available or expects no Pod. Kubernetes itself subtracts missing Pods. While Ceph does not answer,
- * the result never exceeds the existing budget.
+ * How many mon Pods may be unavailable, as the value for a budget: one of three, two of five or
+ * more, minus every mon that is out of quorum although Kubernetes counts its Pod as available or
+ * expects no Pod. Kubernetes itself subtracts missing Pods. While Ceph does not answer, the result
+ * never exceeds the existing budget.
  */
 export function monAllowance(world: {
   readonly ids: readonly string[];

@@ -25,7 +25,10 @@ export interface DrainFacts {
   readonly pgs: PgHealth;
   /** The domain whose OSDs the existing budgets allow to evict, if any. */
   readonly open: string | undefined;
-  /** Ceph's answer whether the remaining OSDs of the domain may stop; undefined if the operator had no reason to ask. */
+  /**
+   * Ceph's answer whether the remaining OSDs of the domain may stop; undefined if the operator had
+   * no reason to ask.
+   */
   readonly restMayStop: boolean | undefined;
   /** How long Ceph leaves the data in place, in milliseconds. */
   readonly maintenanceMs: number;
@@ -33,13 +36,17 @@ export interface DrainFacts {
   readonly now: number;
 }
 
-/** Milliseconds after an OSD went down until the operator trusts PGs that are clean: before that, Ceph may not have updated them. */
+/**
+ * Milliseconds after an OSD went down until the operator trusts PGs that are clean: before that,
+ * Ceph may not have updated them.
+ */
 export const believedAfterMs = 60_000;
 
 /**
- * Drains one failure domain at a time, in the order in which they start. A drain starts when an OSD on a cordoned node of the domain is
- * down, and ends when all OSDs of the domain are back. If all PGs are clean although OSDs are down, Ceph has copied their data elsewhere,
- * and the operator no longer blocks other drains.
+ * Drains one failure domain at a time, in the order in which they start. A drain starts when an OSD
+ * on a cordoned node of the domain is down, and ends when all OSDs of the domain are back. If all
+ * PGs are clean although OSDs are down, Ceph has copied their data elsewhere, and the operator no
+ * longer blocks other drains.
  */
 export function decideDrain(facts: DrainFacts): DrainRegime {
   const away = facts.osds.filter((osd) => osd.isAway);
@@ -60,7 +67,8 @@ export function decideDrain(facts: DrainFacts): DrainRegime {
     return { type: "any", maxUnavailable: 1 + away.filter(({ lacksPod }) => lacksPod).length };
 
   const domain = drainedDomain(facts);
-  // the PGs show only seconds later that an OSD with data is away, and its next Pod is ready before it is up
+  // the PGs show only seconds later that an OSD with data is away, and its next Pod is ready before
+  // it is up
   const lacksCopies = facts.pgs === "unclean" || away.some(({ data }) => data === "here");
   if (domain === undefined)
     return lacksCopies ? { type: "any", maxUnavailable: 0 } : { type: "asItIs" };
@@ -110,12 +118,14 @@ export function drainedDomain({
 }
 
 /**
- * The OSDs of the domain, if some are still up and the operator has to ask Ceph: OSDs outside the domain are down or have been since the
- * drain began, pools rely on single OSDs, or copies were missing before it. The question includes those that have just gone, because their
- * PGs count on them for some more seconds.
+ * The OSDs of the domain, if some are still up and the operator has to ask Ceph: OSDs outside the
+ * domain are down or have been since the drain began, pools rely on single OSDs, or copies were
+ * missing before it. The question includes those that have just gone, because their PGs count on
+ * them for some more seconds.
  *
- * `wereClean`: the existing budgets allow an eviction, which they do only while no copy is missing. Then the domain itself caused all copies
- * that are missing now. `isMoving`: some copies are not yet where CRUSH wants them, so the domain may have two of a PG.
+ * `wereClean`: the existing budgets allow an eviction, which they do only while no copy is missing.
+ * Then the domain itself caused all copies that are missing now. `isMoving`: some copies are not
+ * yet where CRUSH wants them, so the domain may have two of a PG.
  */
 export function questionableRest(
   {
@@ -139,8 +149,9 @@ export function questionableRest(
 }
 
 /**
- * When the last OSD of the domain went down: an OSD that failed long before does not belong to the drain. Undefined if all of them are
- * coming back: Ceph reports them up, and their nodes are schedulable again.
+ * When the last OSD of the domain went down: an OSD that failed long before does not belong to the
+ * drain. Undefined if all of them are coming back: Ceph reports them up, and their nodes are
+ * schedulable again.
  */
 function drainedSince({ osds, now }: DrainFacts, domain: string): number | undefined {
   const away = osds.filter((osd) => osd.domain === domain && osd.isAway);
@@ -158,7 +169,10 @@ const isMissed = ({ isAway, data }: Pick<OsdOutage, "isAway" | "data">) =>
 
 const isCordoned = (osd: Pick<OsdOutage, "cordonedSince">) => osd.cordonedSince !== undefined;
 
-/** When an OSD went down because of its node: not before the node was cordoned. Undefined if Ceph has not noticed yet. */
+/**
+ * When an OSD went down because of its node: not before the node was cordoned. Undefined if Ceph
+ * has not noticed yet.
+ */
 function goneSince(osd: Pick<OsdOutage, "downSince" | "cordonedSince">): number | undefined {
   return osd.downSince === undefined ? undefined : Math.max(osd.downSince, osd.cordonedSince ?? 0);
 }

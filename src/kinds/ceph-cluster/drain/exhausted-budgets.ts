@@ -14,14 +14,23 @@ export interface ExhaustedBudget {
   readonly of: "osd" | "mon" | "movable" | "foreign";
   /** The cordoned or tainted nodes on which it keeps Pods, sorted; empty without any. */
   readonly hostnames: readonly string[];
-  /** Whether it is one of the budgets for the other failure domains during a drain, or Pods that it selects are missing. */
+  /**
+   * Whether it is one of the budgets for the other failure domains during a drain, or Pods that it
+   * selects are missing.
+   */
   readonly awaitsPods: boolean;
 }
 
-/** A tool may evict Pods without marking their node. A budget that has lacked a Pod for this long is named in any case. */
+/**
+ * A tool may evict Pods without marking their node. A budget that has lacked a Pod for this long is
+ * named in any case.
+ */
 export const lastingMs = 300_000;
 
-/** The budgets that keep ready Pods of the cluster on a node that is being drained, or that have allowed no eviction for long. */
+/**
+ * The budgets that keep ready Pods of the cluster on a node that is being drained, or that have
+ * allowed no eviction for long.
+ */
 export function exhaustedBudgets(
   budgets: readonly Stored<PodDisruptionBudget>[],
   {

@@ -19,7 +19,10 @@ export interface DrainStory {
   readonly monsOut: ReadonlyMap<string, readonly string[]>;
   /** Undefined if the operator does not manage budgets. */
   readonly regime: DrainRegime | undefined;
-  /** Why the remaining OSDs of the domain must not stop, with all pools, which the explanation names. */
+  /**
+   * Why the remaining OSDs of the domain must not stop, with all pools, which the explanation
+   * names.
+   */
   readonly restStaysFor:
     | { readonly refusal: OsdStopRefusal; readonly pools: readonly PoolDetail[] }
     | undefined;
@@ -27,7 +30,10 @@ export interface DrainStory {
   readonly now: number;
 }
 
-/** One sentence for each cordoned or tainted node whose daemons are down, and for what waits for it; empty without a drain. */
+/**
+ * One sentence for each cordoned or tainted node whose daemons are down, and for what waits for it;
+ * empty without a drain.
+ */
 export function explainDrain(story: DrainStory): string[] {
   const { closed, osds, monsOut, regime, restStaysFor } = story;
   const sentences = [...closed.keys()].sort().flatMap((hostname) => {
@@ -57,7 +63,10 @@ export function explainDrain(story: DrainStory): string[] {
   return sentences;
 }
 
-/** The remark about PGs that are not clean although no OSD is down. It has a remedy only if Ceph cannot mend them by itself. */
+/**
+ * The remark about PGs that are not clean although no OSD is down. It has a remedy only if Ceph
+ * cannot mend them by itself.
+ */
 export function sayUnclean({ pgmap }: Pick<CephStatus, "pgmap">): string {
   const has = (words: RegExp) =>
     pgmap.pgs_by_state.some(({ state_name }) => words.test(state_name));
@@ -69,7 +78,10 @@ export function sayUnclean({ pgmap }: Pick<CephStatus, "pgmap">): string {
 const ifNeverClean =
   "if a pool has more copies than there are nodes for them, add nodes or lower its size";
 
-/** The budgets that drains wait for, each with its remedy. `status` is undefined while Ceph does not answer. */
+/**
+ * The budgets that drains wait for, each with its remedy. `status` is undefined while Ceph does not
+ * answer.
+ */
 export function sayExhausted(
   budgets: readonly ExhaustedBudget[],
   status: Pick<CephStatus, "mgrmap"> | undefined,

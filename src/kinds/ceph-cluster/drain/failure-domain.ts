@@ -13,8 +13,9 @@ export interface FailureDomains {
 }
 
 /**
- * The smallest failure domain that a pool's CRUSH rule uses. `host` without such a rule, or if labels do not show the domain of every OSD:
- * a budget whose selector matches no label protects nothing.
+ * The smallest failure domain that a pool's CRUSH rule uses. `host` without such a rule, or if
+ * labels do not show the domain of every OSD: a budget whose selector matches no label protects
+ * nothing.
  */
 export function failureDomainsOf(
   pools: readonly PoolDetail[],
@@ -35,7 +36,10 @@ export function failureDomainsOf(
   };
 }
 
-/** The bucket type over which a rule spreads copies: the smallest one that it chooses; `osd` only if it chooses nothing else. */
+/**
+ * The bucket type over which a rule spreads copies: the smallest one that it chooses; `osd` only if
+ * it chooses nothing else.
+ */
 function domainOf(rule: CrushRule | undefined): string | undefined {
   const chosen = (rule?.steps ?? []).flatMap(({ op, type }) =>
     op.startsWith("choose") && type !== undefined ? [type] : [],

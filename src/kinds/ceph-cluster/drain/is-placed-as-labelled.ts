@@ -3,8 +3,9 @@ import type { Deployment, Pod } from "../../../kube/index.ts";
 import { topologyLabel } from "../storage/topology.ts";
 
 /**
- * Whether Ceph has each OSD in the bucket of this type that its label names. Ceph keeps a host with OSDs where it is when its node gets
- * another zone, and users move buckets by hand. Budgets that follow the labels would then open two of Ceph's failure domains at once.
+ * Whether Ceph has each OSD in the bucket of this type that its label names. Ceph keeps a host with
+ * OSDs where it is when its node gets another zone, and users move buckets by hand. Budgets that
+ * follow the labels would then open two of Ceph's failure domains at once.
  */
 export function isPlacedAsLabelled(
   type: string,

@@ -14,9 +14,11 @@ export interface LeftOpenFacts {
 }
 
 /**
- * Finds buckets with the flag `noout` that the existing budgets leave open although they are no longer a failure domain with OSDs. Either
- * new pools rely on another bucket type, or the OSDs of the drained domain were removed. In the second case a bucket with an OSD that is up
- * does not count: another client set its flag. The function calls `askTree` only if the result depends on it.
+ * Finds buckets with the flag `noout` that the existing budgets leave open although they are no
+ * longer a failure domain with OSDs. Either new pools rely on another bucket type, or the OSDs of
+ * the drained domain were removed. In the second case a bucket with an OSD that is up does not
+ * count: another client set its flag. The function calls `askTree` only if the result depends on
+ * it.
  */
 export async function leftOpen(
   facts: LeftOpenFacts,

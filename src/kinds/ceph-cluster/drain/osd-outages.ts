@@ -7,10 +7,16 @@ import { type Closure, closedNodes, isPortable } from "../pass/closure.ts";
 import { osdOfDeployment, osdsOn } from "../storage/placed-osd.ts";
 import { topologyLabel } from "../storage/topology.ts";
 
-/** An OSD that should run, and the facts about its outage. Times are in milliseconds since 1970, from Ceph's maps and the Node. */
+/**
+ * An OSD that should run, and the facts about its outage. Times are in milliseconds since 1970,
+ * from Ceph's maps and the Node.
+ */
 export interface OsdOutage {
   readonly id: number;
-  /** The label kubernetes.io/hostname of its node. For a portable OSD, that of the node whose drain concerns it, or else its claim. */
+  /**
+   * The label kubernetes.io/hostname of its node. For a portable OSD, that of the node whose drain
+   * concerns it, or else its claim.
+   */
   readonly hostname: string;
   /** Name of its failure domain; undefined if its label does not show it. */
   readonly domain: string | undefined;
@@ -18,18 +24,26 @@ export interface OsdOutage {
   readonly isAway: boolean;
   /** Kubernetes counts its Pod as missing: the Pod should exist and is not ready. */
   readonly lacksPod: boolean;
-  /** Where Ceph places its data: `here` while it is in, `elsewhere` once it is out, `none` if it was never up or Ceph does not know it. */
+  /**
+   * Where Ceph places its data: `here` while it is in, `elsewhere` once it is out, `none` if it was
+   * never up or Ceph does not know it.
+   */
   readonly data: "here" | "elsewhere" | "none";
   /** The epoch of the OSD map in which it last came up. */
   readonly upAt?: number | undefined;
-  /** The epoch of the OSD map in which it went down; undefined while it is up, or if it never was. */
+  /**
+   * The epoch of the OSD map in which it went down; undefined while it is up, or if it never was.
+   */
   readonly downAt: number | undefined;
   /**
-   * When the last OSD of its node went down, or shortly after; undefined if this one is up, or without an answer from Ceph. For an OSD
-   * without data: when its Deployment was created.
+   * When the last OSD of its node went down, or shortly after; undefined if this one is up, or
+   * without an answer from Ceph. For an OSD without data: when its Deployment was created.
    */
   readonly downSince: number | undefined;
-  /** Since when its node has been cordoned or tainted for a drain; 0 if the time is unknown, undefined if the node is neither. */
+  /**
+   * Since when its node has been cordoned or tainted for a drain; 0 if the time is unknown,
+   * undefined if the node is neither.
+   */
   readonly cordonedSince: number | undefined;
 }
 
@@ -77,8 +91,8 @@ export function osdOutages(
 }
 
 /**
- * The closed node of each portable OSD that a drain concerns, by its id: the node of its Pod, or, while no node takes its Pod, the one that
- * could and was closed last.
+ * The closed node of each portable OSD that a drain concerns, by its id: the node of its Pod, or,
+ * while no node takes its Pod, the one that could and was closed last.
  */
 function hostsOfPortable(
   { pods, nodes }: { readonly pods: readonly Pod[]; readonly nodes: readonly Stored<Node>[] },
@@ -104,10 +118,16 @@ function hostsOfPortable(
   );
 }
 
-/** Maximum number of nodes to check individually. If more are down, they failed together or long ago, and one time is enough for all. */
+/**
+ * Maximum number of nodes to check individually. If more are down, they failed together or long
+ * ago, and one time is enough for all.
+ */
 const nodesAskedFor = 3;
 
-/** The epochs whose times matter: the latest of all, and the latest of each of a few nodes, drained nodes first. */
+/**
+ * The epochs whose times matter: the latest of all, and the latest of each of a few nodes, drained
+ * nodes first.
+ */
 export function decisiveEpochs(osds: readonly OsdOutage[]): number[] {
   const last = new Map<string, { readonly isCordoned: boolean; readonly epoch: number }>();
   for (const { hostname, downAt, cordonedSince } of osds)

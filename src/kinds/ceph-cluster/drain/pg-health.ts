@@ -3,12 +3,16 @@ import type { PgCount } from "../../../ceph/commands/pg.ts";
 import { copiesIn } from "../../../ceph/pg-copies.ts";
 
 /**
- * What the PGs allow. `clean`: every PG has all its copies, although some may be moving. `settling`: PGs are only changing their state, for
- * example after an OSD came up; within seconds they show whether copies are missing. `unclean`: copies are missing, or no mgr reports them.
+ * What the PGs allow. `clean`: every PG has all its copies, although some may be moving.
+ * `settling`: PGs are only changing their state, for example after an OSD came up; within seconds
+ * they show whether copies are missing. `unclean`: copies are missing, or no mgr reports them.
  */
 export type PgHealth = "clean" | "settling" | "unclean";
 
-/** Evaluates the PG states of an active mgr; they are undefined without one. If `healthyRegex` is empty, the operator's default applies. */
+/**
+ * Evaluates the PG states of an active mgr; they are undefined without one. If `healthyRegex` is
+ * empty, the operator's default applies.
+ */
 export function pgHealthOf(states: readonly PgCount[] | undefined, healthyRegex: string): PgHealth {
   if (states === undefined) return "unclean";
   const isHealthy =

@@ -38,7 +38,10 @@ export interface BudgetWorld {
   readonly leftOpen: readonly string[];
 }
 
-/** Reads an OSD budget from a PodDisruptionBudget of this cluster; undefined if it concerns other daemons. */
+/**
+ * Reads an OSD budget from a PodDisruptionBudget of this cluster; undefined if it concerns other
+ * daemons.
+ */
 export function readOsdBudget(
   budget: Stored<PodDisruptionBudget>,
   app: string,
@@ -71,9 +74,10 @@ export function openDomain({
 }
 
 /**
- * Plans the actions that bring the budgets to a regime. It adds restrictions before it removes any, so that two domains are never open at
- * the same time. It removes `noout` first, and sets it only in a pass that finds the budgets in place: the flag is the operator's only on a
- * domain that the budgets leave open, and the operator never changes another client's flag.
+ * Plans the actions that bring the budgets to a regime. It adds restrictions before it removes any,
+ * so that two domains are never open at the same time. It removes `noout` first, and sets it only
+ * in a pass that finds the budgets in place: the flag is the operator's only on a domain that the
+ * budgets leave open, and the operator never changes another client's flag.
  */
 export function planBudgets(regime: DrainRegime, world: BudgetWorld): BudgetAction[] {
   const { budgets, domains, domainType, noout } = world;
@@ -124,7 +128,10 @@ export function planNoBudgets(world: BudgetWorld): BudgetAction[] {
   ];
 }
 
-/** Domains without a budget while other domains have one and no budget applies to all: these are being drained. */
+/**
+ * Domains without a budget while other domains have one and no budget applies to all: these are
+ * being drained.
+ */
 function unblocked({
   budgets,
   domains,

@@ -51,9 +51,10 @@ import {
 } from "./plan-budgets.ts";
 
 /**
- * Decides which OSDs a drain may evict: one at a time while all is well, and all of one failure domain once a node of that domain is
- * drained. Ceph leaves the data of that domain in place for a while. Everything depends on the cordoned nodes, the OSDs, the PGs and the
- * existing budgets. Also reports every budget of the cluster's Pods that a drain waits for.
+ * Decides which OSDs a drain may evict: one at a time while all is well, and all of one failure
+ * domain once a node of that domain is drained. Ceph leaves the data of that domain in place for a
+ * while. Everything depends on the cordoned nodes, the OSDs, the PGs and the existing budgets. Also
+ * reports every budget of the cluster's Pods that a drain waits for.
  */
 export async function ensureOsdBudgets(world: World, act: Act): Promise<StepResult<never>> {
   const { outcome, remarks = [] } = await followDrains(world, act);
@@ -131,8 +132,8 @@ async function followDrains(world: World, act: Act): Promise<StepResult<never>> 
 }
 
 /**
- * Decides, and asks the mgr itself before budgets allow more than they do. The status may still have the report of a mgr that has just
- * ended, or of the one before a new mgr.
+ * Decides, and asks the mgr itself before budgets allow more than they do. The status may still
+ * have the report of a mgr that has just ended, or of the one before a new mgr.
  */
 async function decideOnCurrentPgs(
   { context }: World,
@@ -153,7 +154,10 @@ async function decideOnCurrentPgs(
   return { regime: decideDrain({ ...facts, pgs }), pgs };
 }
 
-/** Manages the budgets while OSDs are or were down. It reads them from the API server, because it may delete some. */
+/**
+ * Manages the budgets while OSDs are or were down. It reads them from the API server, because it
+ * may delete some.
+ */
 async function manage(
   world: World,
   act: Act,
@@ -209,7 +213,10 @@ async function manage(
 
 const changesBudget = ({ type }: BudgetAction) => type !== "setNoout" && type !== "unsetNoout";
 
-/** Omits the flag if the cordoned nodes have changed since the cache was read: a finished drain does not need it. */
+/**
+ * Omits the flag if the cordoned nodes have changed since the cache was read: a finished drain does
+ * not need it.
+ */
 async function asCordoned(
   world: World,
   act: Act,
@@ -224,8 +231,9 @@ async function asCordoned(
 }
 
 /**
- * Allows no eviction after OSDs have failed while Ceph does not answer, as in a power cut. Their Pods will be ready before the PGs show what
- * they have missed. A drain keeps its budgets: it silences Ceph for a moment when it evicts the leading mon.
+ * Allows no eviction after OSDs have failed while Ceph does not answer, as in a power cut. Their
+ * Pods will be ready before the PGs show what they have missed. A drain keeps its budgets: it
+ * silences Ceph for a moment when it evicts the leading mon.
  */
 async function closeUnasked(
   world: World,
@@ -259,7 +267,10 @@ async function leave(
   return story.length > 0 ? waiting("NodeDrained", story.join("; "), recheck.repair) : done;
 }
 
-/** The same while Ceph does not answer. The budgets of a drain stay: only they show that its flag is the operator's. */
+/**
+ * The same while Ceph does not answer. The budgets of a drain stay: only they show that its flag is
+ * the operator's.
+ */
 async function leaveUnasked(world: World, act: Act): Promise<Outcome> {
   if ((await budgetsOf(world, act.kube)).length === 0) return done;
   const budgets = await budgetsOf(world, act.live);
@@ -316,7 +327,9 @@ async function look(
   };
 }
 
-/** The failure domain for drains. `host` is safe where the labels name other domains than Ceph has. */
+/**
+ * The failure domain for drains. `host` is safe where the labels name other domains than Ceph has.
+ */
 async function failureDomains(
   { ceph, signal }: Act,
   map: OsdMap,
@@ -348,8 +361,9 @@ async function timed(world: World, act: Act, osds: readonly OsdOutage[]): Promis
 }
 
 /**
- * Carries out the actions in order, and reports one that Ceph refuses. It stops there, because the budgets of a drain are the only sign that
- * the operator has set `noout`: they must stay until the flag is gone.
+ * Carries out the actions in order, and reports one that Ceph refuses. It stops there, because the
+ * budgets of a drain are the only sign that the operator has set `noout`: they must stay until the
+ * flag is gone.
  */
 async function carryOut(
   world: World,

@@ -13,8 +13,8 @@ import { done, type StepResult } from "../pass/outcome.ts";
 import type { World } from "../pass/world.ts";
 
 /**
- * Keeps the imported list of mons equal to the monmap, so that one imported mon becomes all, and a replaced mon is found after a restart.
- * It changes only that list: the ConfigMap stays the user's.
+ * Keeps the imported list of mons equal to the monmap, so that one imported mon becomes all, and a
+ * replaced mon is found after a restart. It changes only that list: the ConfigMap stays the user's.
  */
 export async function followMons(
   { context }: World,

@@ -14,7 +14,10 @@ import { userMetadata } from "../pods/component-settings.ts";
 const name = "rook-ceph-mgr-external";
 const portName = "http-external-metrics";
 
-/** Lets Prometheus scrape the mgrs of an external cluster, if `monitoring.enabled` is set: a Service, its addresses, and a ServiceMonitor. */
+/**
+ * Lets Prometheus scrape the mgrs of an external cluster, if `monitoring.enabled` is set: a
+ * Service, its addresses, and a ServiceMonitor.
+ */
 export async function ensureExternalMetrics(
   world: World,
   act: Act,

@@ -10,7 +10,10 @@ export type IdentityFact =
   | "madeByOthers"
   /** Its Secret was deleted, and only its finalizer keeps it. */
   | "onlyHeld"
-  /** The user has confirmed that deletion destroys all data, and the cluster is not being deleted yet. */
+  /**
+   * The user has confirmed that deletion destroys all data, and the cluster is not being deleted
+   * yet.
+   */
   | "endIsConfirmed";
 
 /** Renders a fact as a sentence. */

@@ -13,7 +13,10 @@ const ofRelease = (name: string, namespace = "rook-ceph") => ({
 });
 const byHelm = { "app.kubernetes.io/managed-by": "Helm" };
 
-/** The ConfigMap after a pass, for a CephCluster of the release `home`; `before` is the metadata of a ConfigMap that exists already. */
+/**
+ * The ConfigMap after a pass, for a CephCluster of the release `home`; `before` is the metadata of
+ * a ConfigMap that exists already.
+ */
 async function afterPass({
   before,
   annotations = ofRelease("home"),

@@ -11,8 +11,9 @@ const releaseNamespace = "meta.helm.sh/release-namespace";
 const manager = "app.kubernetes.io/managed-by";
 
 /**
- * Adds the marks of the Helm release that installed the CephCluster. Without them, Helm refuses an upgrade whose chart contains the object.
- * Leaves an object as it is if another release or another tool manages it, or if no release installed the CephCluster.
+ * Adds the marks of the Helm release that installed the CephCluster. Without them, Helm refuses an
+ * upgrade whose chart contains the object. Leaves an object as it is if another release or another
+ * tool manages it, or if no release installed the CephCluster.
  *
  * @example withHelmMarks(cluster.metadata, { name: "rook-config-override" })
  */
@@ -34,8 +35,9 @@ export function withHelmMarks(cluster: ObjectMeta, metadata: ObjectMeta): Object
 }
 
 /**
- * The field managers of `rook-config-override` in which neither this operator nor Rook owns the empty key `config`; undefined if they do not
- * own it. Pods need the key, but Helm 4 applies on the server side, and refuses to change a field of another manager.
+ * The field managers of `rook-config-override` in which neither this operator nor Rook owns the
+ * empty key `config`; undefined if they do not own it. Pods need the key, but Helm 4 applies on the
+ * server side, and refuses to change a field of another manager.
  */
 export function withoutEmptyConfig({
   metadata: { managedFields = [] },

@@ -22,7 +22,8 @@ import { renewedEndpoints } from "./build.ts";
 import { explainIdentity } from "./explain.ts";
 
 /**
- * Protects objects that cannot be re-created from accidental deletion with a finalizer, and gives them the annotations for backup tools. The list of mons can be re-created: once a user has
+ * Protects objects that cannot be re-created from accidental deletion with a finalizer, and gives
+ * them the annotations for backup tools. The list of mons can be re-created: once a user has
  * deleted it, the operator replaces it, because a deletion cannot be undone.
  */
 export async function protectIdentity(
@@ -56,7 +57,10 @@ export async function protectIdentity(
   return { outcome: withRejections(done, "StepFailed", rejected), remarks };
 }
 
-/** Replaces the list with a new object. If the operator stops between the two writes, it restores the list from the mons' Deployments. */
+/**
+ * Replaces the list with a new object. If the operator stops between the two writes, it restores
+ * the list from the mons' Deployments.
+ */
 async function renew(world: World, act: Act, endpoints: ConfigMap): Promise<void> {
   const { kube } = act;
   const { namespace } = world.context;
@@ -70,8 +74,9 @@ async function renew(world: World, act: Act, endpoints: ConfigMap): Promise<void
 }
 
 /**
- * Gives the identity's Secret the annotations of `annotations.clusterMetadata`; undefined if it has them. It removes only those that this
- * operator or Rook has written, and never applies the whole Secret: its content must stay as it is.
+ * Gives the identity's Secret the annotations of `annotations.clusterMetadata`; undefined if it has
+ * them. It removes only those that this operator or Rook has written, and never applies the whole
+ * Secret: its content must stay as it is.
  */
 export function annotationsPatch(context: BuildContext, secret: Secret): MergePatch | undefined {
   const wanted = context.spec.annotations["clusterMetadata"] ?? {};

@@ -18,8 +18,9 @@ import { explainIdentity } from "./explain.ts";
 import { withHelmMarks, withoutEmptyConfig } from "./helm-marks.ts";
 
 /**
- * Ensures the cluster's identity: its fsid and first keys. The operator creates it once, never overwrites it, and never creates it if mons
- * already exist: a cluster that lost its identity needs the old one back, not a new one.
+ * Ensures the cluster's identity: its fsid and first keys. The operator creates it once, never
+ * overwrites it, and never creates it if mons already exist: a cluster that lost its identity needs
+ * the old one back, not a new one.
  */
 export async function ensureIdentity(
   world: World,
@@ -72,7 +73,10 @@ export async function ensureIdentity(
   return { outcome: withRejections(done, "StepFailed", rejected), found: made };
 }
 
-/** Creates the ConfigMap with the user's settings of Ceph. Of an existing one, it only changes what Helm needs. */
+/**
+ * Creates the ConfigMap with the user's settings of Ceph. Of an existing one, it only changes what
+ * Helm needs.
+ */
 async function ensureOverride({ cluster, context }: World, kube: Act["kube"]): Promise<void> {
   const key = { namespace: context.namespace, name: names.override };
   let found = await kube.get(ConfigMap, key);

@@ -32,13 +32,17 @@ interface CipherInputs {
   readonly rotation: Rotation | undefined;
   /** Whether the keys of the CephCluster's own daemons have the requested generation. */
   readonly isRotated: boolean;
-  /** Whether earlier steps have created their users. Ceph creates keys of a type only seconds after a step has allowed it. */
+  /**
+   * Whether earlier steps have created their users. Ceph creates keys of a type only seconds after
+   * a step has allowed it.
+   */
   readonly hasUsers: boolean;
 }
 
 /**
- * Brings the key types of the monmap to their end after a rotation, and reports the keys that are in the way. The mons never stop accepting
- * a type that a key has, so neither the operator nor a client is locked out.
+ * Brings the key types of the monmap to their end after a rotation, and reports the keys that are
+ * in the way. The mons never stop accepting a type that a key has, so neither the operator nor a
+ * client is locked out.
  */
 export async function ensureCiphers(
   world: World,
@@ -113,7 +117,10 @@ export async function ensureCiphers(
   };
 }
 
-/** Makes the next change that locks no client out, and returns whether there was one. `type` is that of the daemons' keys after a rotation. */
+/**
+ * Makes the next change that locks no client out, and returns whether there was one. `type` is that
+ * of the daemons' keys after a rotation.
+ */
 async function changeTypes(
   world: World,
   { ceph }: Act,
@@ -134,7 +141,10 @@ async function changeTypes(
   return true;
 }
 
-/** MDSs update after the CephCluster's own daemons, and an old one could not verify the tickets of its clients. */
+/**
+ * MDSs update after the CephCluster's own daemons, and an old one could not verify the tickets of
+ * its clients.
+ */
 function allReadNewTickets({ ceph, deployments }: World): boolean {
   const deployed = deployments
     .filter(({ metadata }) => metadata.labels?.["ceph_daemon_type"] === "mds")

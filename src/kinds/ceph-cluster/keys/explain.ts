@@ -8,7 +8,10 @@ import type { KeyOwner } from "./old-keys.ts";
 
 /** Why daemons do not have their keys yet, and the Secrets that will contain them. */
 export interface KeysFact {
-  /** `madeByOthers`: another client has just created them; `lost`: they are missing, and Ceph does not answer. */
+  /**
+   * `madeByOthers`: another client has just created them; `lost`: they are missing, and Ceph does
+   * not answer.
+   */
   readonly type: "madeByOthers" | "lost";
   readonly secrets: readonly string[];
 }

@@ -17,7 +17,10 @@ import { peerUser } from "./old-keys.ts";
 import type { Keyrings } from "./step.ts";
 import { managedOf, recordOfOsd } from "./turns.ts";
 
-/** Reports the generation of each group of daemons. The step is done once all have the requested one, or if Ceph cannot rotate keys. */
+/**
+ * Reports the generation of each group of daemons. The step is done once all have the requested
+ * one, or if Ceph cannot rotate keys.
+ */
 export function checkGenerations(
   world: World,
   {
@@ -83,7 +86,10 @@ function statusOf(record: KeyRecord | undefined): NonNullable<KeyStatus["admin"]
   };
 }
 
-/** Rotates the key with which the RBD mirrors of other clusters reach this one. The pools that are mirrored write it into their tokens. */
+/**
+ * Rotates the key with which the RBD mirrors of other clusters reach this one. The pools that are
+ * mirrored write it into their tokens.
+ */
 export async function rotatePeerKey(
   world: World,
   { ceph }: Act,

@@ -3,8 +3,9 @@ import type { KeyringEntry } from "../../../ceph/keyring.ts";
 import { type DaemonType, isUserOf } from "../../../daemons/daemon-type.ts";
 
 /**
- * Who replaces a key: the CephCluster (`daemon`, `csi`, `peer`), the resource of another daemon such as an MDS, a CephClient, or a user
- * (`consumer` for the keys of an external cluster's import, `other` for the rest).
+ * Who replaces a key: the CephCluster (`daemon`, `csi`, `peer`), the resource of another daemon
+ * such as an MDS, a CephClient, or a user (`consumer` for the keys of an external cluster's import,
+ * `other` for the rest).
  */
 export type KeyOwner =
   | "daemon"

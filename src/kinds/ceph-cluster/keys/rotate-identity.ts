@@ -13,8 +13,9 @@ import type { World } from "../pass/world.ts";
 import { explainRotation } from "./explain.ts";
 
 /**
- * Rotates the keys of `mon.` and of the admin if they are due, and returns the identity with them. The admin's next key is valid before the
- * Secret has it, and its old key until a client uses the next one: so the operator can always reach Ceph.
+ * Rotates the keys of `mon.` and of the admin if they are due, and returns the identity with them.
+ * The admin's next key is valid before the Secret has it, and its old key until a client uses the
+ * next one: so the operator can always reach Ceph.
  */
 export async function rotateIdentity(
   world: World,
@@ -72,7 +73,10 @@ function tasksOf({ cluster }: World, identity: ClusterIdentity, rotation: Rotati
   };
 }
 
-/** Mons of versions without key types read their key only from their own files, and cannot rotate it. */
+/**
+ * Mons of versions without key types read their key only from their own files, and cannot rotate
+ * it.
+ */
 export function isMonKeyDue(
   rotation: Rotation | undefined,
   record: KeyRecord | undefined,
@@ -103,7 +107,10 @@ async function nextMonKey(
   );
 }
 
-/** The key of `mon.` in Ceph if the Secret lacks it: a rotation was interrupted, or two operators have both rotated it. */
+/**
+ * The key of `mon.` in Ceph if the Secret lacks it: a rotation was interrupted, or two operators
+ * have both rotated it.
+ */
 async function replacedMonKey(
   { ceph }: Act,
   { monKey }: ClusterIdentity,

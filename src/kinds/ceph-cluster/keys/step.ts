@@ -44,9 +44,11 @@ const exporterCaps = {
 export type Keyrings = ReadonlyMap<string, KeyRecord | undefined>;
 
 /**
- * Ensures the Secrets with the daemons' keys, and rotates those that are due. The mons of a new cluster start with all keys, so that no daemon waits for a command that
- * creates its key. Ceph is authoritative for an existing cluster: the operator restores a missing Secret from Ceph, and imports a missing
- * key into Ceph. A Secret that the API server rejects does not hold up the others.
+ * Ensures the Secrets with the daemons' keys, and rotates those that are due. The mons of a new
+ * cluster start with all keys, so that no daemon waits for a command that creates its key. Ceph is
+ * authoritative for an existing cluster: the operator restores a missing Secret from Ceph, and
+ * imports a missing key into Ceph. A Secret that the API server rejects does not hold up the
+ * others.
  */
 export async function ensureKeyrings(
   world: World,
@@ -108,7 +110,8 @@ export async function ensureKeyrings(
     attempt(names.adminKeyring, () =>
       act.apply(Secret, keyringSecret(context, names.adminKeyring, [admin])),
     ),
-    // while a key is unknown, the mons' keyring stays unchanged: mons read it only when they create a store
+    // while a key is unknown, the mons' keyring stays unchanged: mons read it only when they create
+    // a store
     ...(unknown.length > 0 || madeByOthers.length > 0
       ? []
       : [attempt(names.monsKeyring, writeMons)]),
@@ -194,8 +197,8 @@ interface WantedKey extends CurrentKey {
 }
 
 /**
- * Writes the Secret of a key. False if another client has just created that Secret with a different key: then the other client's key
- * counts.
+ * Writes the Secret of a key. False if another client has just created that Secret with a different
+ * key: then the other client's key counts.
  */
 async function writeSecret(
   world: World,

@@ -30,8 +30,9 @@ export function recordOfOsd({ spec }: Deployment): KeyRecord | undefined {
 }
 
 /**
- * Whether mgrs and agents may get their next keys: the daemons before them have their last change. This holds a moment before their own turn
- * in an update, so that one restart brings both the key and the image.
+ * Whether mgrs and agents may get their next keys: the daemons before them have their last change.
+ * This holds a moment before their own turn in an update, so that one restart brings both the key
+ * and the image.
  */
 export function turnsOf(
   world: World,

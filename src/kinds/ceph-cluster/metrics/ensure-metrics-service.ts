@@ -7,8 +7,9 @@ import { isMonitored, type MetricsSource, metricsService } from "./metrics-servi
 import { ServiceMonitor, serviceMonitor } from "./service-monitor.ts";
 
 /**
- * Ensures the Service of a source and, if `monitoring.enabled` is set, its ServiceMonitor; removes both if the source is not wanted.
- * Returns `noServiceMonitors` if Kubernetes does not have that kind.
+ * Ensures the Service of a source and, if `monitoring.enabled` is set, its ServiceMonitor; removes
+ * both if the source is not wanted. Returns `noServiceMonitors` if Kubernetes does not have that
+ * kind.
  */
 export async function ensureMetricsService(
   world: World,
@@ -24,7 +25,8 @@ export async function ensureMetricsService(
     wanted === undefined
       ? isOwnedBy(found, context.owner.uid)
       : isMonitored(found) && !isMonitored(wanted);
-  // the Service and its label go last: without them, the operator does not look for a ServiceMonitor
+  // the Service and its label go last: without them, the operator does not look for a
+  // ServiceMonitor
   if (losesMonitor) await isServed(removeOwn(world, act, ServiceMonitor, key, act.live));
   if (wanted === undefined) {
     if (found !== undefined) await removeOwn(world, act, Service, key);

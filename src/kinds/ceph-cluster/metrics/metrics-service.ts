@@ -49,12 +49,15 @@ export function metricsService(
 }
 
 /**
- * The IP family of a Service's first address is immutable, but that of its Pods may change: the Service gets both families if Kubernetes
- * supports both.
+ * The IP family of a Service's first address is immutable, but that of its Pods may change: the
+ * Service gets both families if Kubernetes supports both.
  */
 export const anyFamily = { ipFamilyPolicy: "PreferDualStack" } as const;
 
-/** Annotations by which Prometheus finds a Pod without a ServiceMonitor; as in Rook, none if the spec has annotations for it. */
+/**
+ * Annotations by which Prometheus finds a Pod without a ServiceMonitor; as in Rook, none if the
+ * spec has annotations for it.
+ */
 export function scrapeAnnotations(
   { annotations }: ComponentSettings,
   port: number,

@@ -4,7 +4,10 @@ import { defineKind, type KubeObject } from "../../../kube/index.ts";
 import { userMetadata } from "../pods/component-settings.ts";
 import type { MetricsSource } from "./metrics-service.ts";
 
-/** What Prometheus scrapes; a kind of the Prometheus Operator. Only the fields that the operator uses. */
+/**
+ * What Prometheus scrapes; a kind of the Prometheus Operator. Only the fields that the operator
+ * uses.
+ */
 export interface ServiceMonitor extends KubeObject {
   readonly spec: {
     readonly namespaceSelector: { readonly matchNames: readonly string[] };
@@ -34,8 +37,9 @@ export const ServiceMonitor = defineKind<ServiceMonitor>({
 const managedBy = "rook.io/managedBy";
 
 /**
- * Lets Prometheus scrape the Service of a source. Names and labels are Rook's: dashboards and alert rules group by the label `cluster`, and
- * users select ServiceMonitors by `team: rook` or by the labels in the spec.
+ * Lets Prometheus scrape the Service of a source. Names and labels are Rook's: dashboards and alert
+ * rules group by the label `cluster`, and users select ServiceMonitors by `team: rook` or by the
+ * labels in the spec.
  */
 export function serviceMonitor(
   context: BuildContext,

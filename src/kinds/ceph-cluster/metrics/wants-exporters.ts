@@ -4,8 +4,9 @@ import type { FoundVersion } from "../pass/versions.ts";
 import type { World } from "../pass/world.ts";
 
 /**
- * Whether the nodes need exporters. They do if metrics are enabled and the image contains `ceph-exporter`. While the operator does not know
- * whether it does, existing exporters stay, and it creates no first one.
+ * Whether the nodes need exporters. They do if metrics are enabled and the image contains
+ * `ceph-exporter`. While the operator does not know whether it does, existing exporters stay, and
+ * it creates no first one.
  */
 export function wantsExporters(
   world: Pick<World, "context" | "deployments">,

@@ -37,7 +37,10 @@ export function wantedMgrs(context: DaemonContext): WantedDaemon[] {
   );
 }
 
-/** The Deployment of an mgr. If there is only one, it is always active, so its Pods have the label from the start. */
+/**
+ * The Deployment of an mgr. If there is only one, it is always active, so its Pods have the label
+ * from the start.
+ */
 export function mgrDeployment(
   given: DaemonContext,
   id: string,
@@ -75,7 +78,8 @@ export function mgrDeployment(
             ),
           }
         : {}),
-      // only a preference: placement.mgr may allow one zone, and the mgr of a lost zone needs another
+      // only a preference: placement.mgr may allow one zone, and the mgr of a lost zone needs
+      // another
       ...(spec.mgr.count > 1 && spec.mon.zones !== undefined
         ? {
             topologySpreadConstraints: preferEmptierNodes(

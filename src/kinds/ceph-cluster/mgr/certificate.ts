@@ -40,8 +40,9 @@ export async function wantedCertificate(
 }
 
 /**
- * Gives the dashboard the wanted certificate, or a self-signed one if it has none or that of a former Secret. Returns false if it has
- * disabled the module, which the next pass enables. That comes before the change, so no interruption leaves the module with the old one.
+ * Gives the dashboard the wanted certificate, or a self-signed one if it has none or that of a
+ * former Secret. Returns false if it has disabled the module, which the next pass enables. That
+ * comes before the change, so no interruption leaves the module with the old one.
  */
 export async function ensureCertificate(
   { context }: World,

@@ -32,8 +32,9 @@ const letters = "ABCDEFGHJKLMNPQRSTUVWXYZabcdefghijkmnopqrstuvwxyz23456789";
 const adminName = "admin";
 
 /**
- * Ensures the mgr modules: Prometheus, the dashboard with its certificate and admin user, and the modules in the spec. A module that the
- * image cannot run is a remark: it delays neither the others nor Ready, because no data depends on it.
+ * Ensures the mgr modules: Prometheus, the dashboard with its certificate and admin user, and the
+ * modules in the spec. A module that the image cannot run is a remark: it delays neither the others
+ * nor Ready, because no data depends on it.
  */
 export async function ensureModules(
   world: World,
@@ -114,8 +115,9 @@ function whyLacking(available: readonly MgrModule[], name: string): RefusedModul
 }
 
 /**
- * Finds enabled modules that the active mgr lacks. Ceph lists a module as enabled although the image lacks it if the initial modules named
- * it or an earlier image contained it. Only the full mgr map lists the modules that exist.
+ * Finds enabled modules that the active mgr lacks. Ceph lists a module as enabled although the
+ * image lacks it if the initial modules named it or an earlier image contained it. Only the full
+ * mgr map lists the modules that exist.
  */
 async function lackingAmong(connection: Ceph, names: readonly string[]): Promise<RefusedModule[]> {
   const { available_modules: available } = await mgrDump(connection);
@@ -149,7 +151,8 @@ async function dashboard(
       );
     const url = world.ceph?.status.mgrmap.services["dashboard"];
     if (mgrsAreDone && url !== undefined && !servesAt(url, wanted)) {
-      // the module reads these settings only when it starts, which it does with every mgr that the operator still has to restart
+      // the module reads these settings only when it starts, which it does with every mgr that the
+      // operator still has to restart
       await disableMgrModule(connection, "dashboard");
       return loading;
     }
@@ -195,12 +198,16 @@ function servesAt(
     return false;
   const prefix = urlPrefix.replace(/^\/|\/$/g, "");
   if (prefix === "") return path === "/";
-  // Ceph rewrites prefixes with dots or special characters: these wait for the next start, or the module would never stop restarting
+  // Ceph rewrites prefixes with dots or special characters: these wait for the next start, or the
+  // module would never stop restarting
   const isKept = prefix.split("/").every((part) => /^[\w~-][\w.~-]*$/.test(part));
   return !isKept || path === `/${prefix}/`;
 }
 
-/** Ensures the dashboard's admin user and the Secret with its password; false if another client is creating the Secret. */
+/**
+ * Ensures the dashboard's admin user and the Secret with its password; false if another client is
+ * creating the Secret.
+ */
 async function admin(world: World, act: Act, connection: Ceph): Promise<boolean> {
   const key = { namespace: world.context.namespace, name: names.dashboardPassword };
   const exists = await hasDashboardUser(connection, adminName);
@@ -217,7 +224,8 @@ async function admin(world: World, act: Act, connection: Ceph): Promise<boolean>
       ? createOnce(() => act.kube.create(Secret, wanted))
       : (await act.apply(Secret, wanted)) !== undefined;
   if (exists) {
-    // the old password stays valid until the new one is saved: the Secret always contains the current password
+    // the old password stays valid until the new one is saved: the Secret always contains the
+    // current password
     await setDashboardPassword(connection, adminName, password, { signal });
     if (await save()) return true;
     const theirs = await act.live.get(Secret, key);
@@ -226,7 +234,8 @@ async function admin(world: World, act: Act, connection: Ceph): Promise<boolean>
     });
     return true;
   }
-  // save the password before creating the user, so that an interrupted operator continues with the same one
+  // save the password before creating the user, so that an interrupted operator continues with the
+  // same one
   if (kept === "" && !(await save())) return false;
   await createDashboardAdmin(connection, adminName, password, { signal });
   return true;

@@ -9,7 +9,10 @@ import type { World } from "../pass/world.ts";
 import { dashboardService, mgrMetrics } from "./build.ts";
 import { sayNoServiceMonitors } from "./explain.ts";
 
-/** Ensures the Services for metrics and dashboard of the active mgr, and the ServiceMonitor with which Prometheus finds the metrics. */
+/**
+ * Ensures the Services for metrics and dashboard of the active mgr, and the ServiceMonitor with
+ * which Prometheus finds the metrics.
+ */
 export async function ensureMonitoring(world: World, act: Act): Promise<StepResult<never>> {
   const { context } = world;
   const [metrics] = await Promise.all([

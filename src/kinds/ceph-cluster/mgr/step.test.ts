@@ -17,7 +17,10 @@ async function ready(isDrain = true): Promise<TestWorld> {
   return world;
 }
 
-/** The mgrs that one pass fails after the Pods of `stopped` were deleted, which the mons have not noticed. */
+/**
+ * The mgrs that one pass fails after the Pods of `stopped` were deleted, which the mons have not
+ * noticed.
+ */
 async function failedAfter(
   world: TestWorld,
   stopped: readonly string[],

@@ -38,8 +38,8 @@ import { explainLostStandbys, type MgrsSeen, sayMgrHold, sayMgrs } from "./expla
 const failoverMs = 120_000;
 
 /**
- * Ensures the mgrs. They start together with the mons. The step is done when one mgr is active, and each other one is a standby, or has served
- * and cannot run now.
+ * Ensures the mgrs. They start together with the mons. The step is done when one mgr is active, and
+ * each other one is a standby, or has served and cannot run now.
  */
 export async function ensureMgrs(
   world: World,
@@ -116,7 +116,10 @@ function troublesOf(world: World, ids: readonly string[]): MgrsSeen["troubles"] 
   );
 }
 
-/** If all mgrs have served and one runs, a standby that cannot run is a warning, and a restart or a failover leaves Ready as it is. */
+/**
+ * If all mgrs have served and one runs, a standby that cannot run is a warning, and a restart or a
+ * failover leaves Ready as it is.
+ */
 async function judgeAway(
   world: World,
   act: Act,
@@ -152,8 +155,9 @@ async function rolesOf(world: World, act: Act, count: number): Promise<Roles> {
 }
 
 /**
- * Lets a standby take over from an active mgr that a drain has evicted. A mgr ends without telling the mons, which then wait up to 30 s for
- * it. So does an MDS that takes over in the same drain, because the mgr is one of its clients. Returns the roles afterwards.
+ * Lets a standby take over from an active mgr that a drain has evicted. A mgr ends without telling
+ * the mons, which then wait up to 30 s for it. So does an MDS that takes over in the same drain,
+ * because the mgr is one of its clients. Returns the roles afterwards.
  */
 async function replaceEvicted(world: World, act: Act, roles: Roles): Promise<Roles> {
   const { active, standbys } = roles;
@@ -213,7 +217,10 @@ function isMissedOther(world: World, daemon: string): boolean {
   return isReadyPod && pods.length < world.context.spec.mgr.count;
 }
 
-/** Removes mgrs that the spec no longer requests: first the daemon and then, once its Pod is gone, its key. */
+/**
+ * Removes mgrs that the spec no longer requests: first the daemon and then, once its Pod is gone,
+ * its key.
+ */
 async function removeSurplus(
   world: World,
   act: Act,
@@ -260,8 +267,8 @@ async function markActive(world: World, act: Act, active: string): Promise<void>
 }
 
 /**
- * When the state of an mgr last changed, in milliseconds since 1970: its container started, it became ready or not ready, or another client
- * scaled it to 0. 0 if there was no such change.
+ * When the state of an mgr last changed, in milliseconds since 1970: its container started, it
+ * became ready or not ready, or another client scaled it to 0. 0 if there was no such change.
  */
 function lastNews(world: World): number {
   const scaled = world.deployments

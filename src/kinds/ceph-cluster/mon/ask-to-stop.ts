@@ -4,8 +4,9 @@ import type { World } from "../pass/world.ts";
 import type { MonHold } from "./hold.ts";
 
 /**
- * Why Ceph refuses to stop a mon; undefined if the operator may stop it. Ceph never allows it with fewer than three mons: the operator
- * updates these one by one anyway, because there is no other way.
+ * Why Ceph refuses to stop a mon; undefined if the operator may stop it. Ceph never allows it with
+ * fewer than three mons: the operator updates these one by one anyway, because there is no other
+ * way.
  */
 export async function askToStopMon(
   world: World,

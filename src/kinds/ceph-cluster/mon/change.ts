@@ -20,8 +20,9 @@ import type { MonPlan } from "./plan.ts";
 import { isOnClaim } from "./pod/claim.ts";
 
 /**
- * Carries out the part of the decision that goes beyond the endpoints: removes a mon from the monmap, or deletes its remaining objects.
- * Records each change at once, because no later pass knows of it.
+ * Carries out the part of the decision that goes beyond the endpoints: removes a mon from the
+ * monmap, or deletes its remaining objects. Records each change at once, because no later pass
+ * knows of it.
  */
 export async function changeMons(
   world: World,
@@ -65,8 +66,9 @@ export async function changeMons(
 }
 
 /**
- * Deletes the Deployment before the Service, so that a running mon never lacks its address. A claim goes first, and Kubernetes keeps it until
- * its Pod is gone: later nothing would show that there was one.
+ * Deletes the Deployment before the Service, so that a running mon never lacks its address. A claim
+ * goes first, and Kubernetes keeps it until its Pod is gone: later nothing would show that there
+ * was one.
  */
 async function clearAway(world: World, act: Act, { objects }: MonPlan, id: string): Promise<void> {
   const { namespace } = world.context;
@@ -83,7 +85,9 @@ async function clearAway(world: World, act: Act, { objects }: MonPlan, id: strin
     await act.kube.delete(Service, { namespace, name: names.mon(id) }, { uid: metadata.uid });
 }
 
-/** Deletes the claim of a mon that has left, unless it may have the store of another cluster's mon. */
+/**
+ * Deletes the claim of a mon that has left, unless it may have the store of another cluster's mon.
+ */
 async function removeClaimOf(act: Act, namespace: string, id: string): Promise<void> {
   const key = { namespace, name: names.mon(id) };
   const claim = await act.live.get(PersistentVolumeClaim, key);

@@ -22,7 +22,10 @@ interface ModelMon {
   onHost: boolean;
 }
 
-/** A cluster that carries out decisions, with a node for each mon. Mons that are up and have a Deployment join and are in quorum. */
+/**
+ * A cluster that carries out decisions, with a node for each mon. Mons that are up and have a
+ * Deployment join and are in quorum.
+ */
 // oxlint-disable-next-line jackdaw/long-functions -- a cluster in small, whose acts share its mons
 function model(start: { members: number; nodes: number }) {
   const mons = new Map<string, ModelMon>();
@@ -233,7 +236,8 @@ describe("for any sequence of events in a model", () => {
           if (!world.hasQuorum()) return;
           let rest = 0;
           for (let n = 0; n < 400 && rest < 3; n += 1) {
-            // a new mon that cannot start is given up, unless no other node can take it: then a user has to repair it
+            // a new mon that cannot start is given up, unless no other node can take it: then a
+            // user has to repair it
             const isFull = new Set([...world.mons.values()].map((mon) => mon.host)).size >= nodes;
             for (const mon of world.mons.values()) if (isFull) mon.health = "up";
             world.join();

@@ -35,7 +35,9 @@ import { settledQuorumMs } from "./network/endpoints.ts";
 import { isOnlyOutdated, type MonView } from "./observe.ts";
 import type { RefusingNode } from "./placement/place.ts";
 
-/** Chooses the state, the reason and the time of the next check from what the step found and did. */
+/**
+ * Chooses the state, the reason and the time of the next check from what the step found and did.
+ */
 export function resultOfMons(findings: MonFindings): StepResult<never> {
   const { world, plan, rollout } = findings;
   const stranded = sayStranded(world, plan);
@@ -107,7 +109,8 @@ function outcomeWithoutPlace(
 ): Outcome {
   const { world, plan } = findings;
   if (lost === undefined) return blocked("NotEnoughNodes", sayNoPlace(world, lost, nodes));
-  // the operator records that a mon is out of quorum only after the quorum of the others has been stable for a while
+  // the operator records that a mon is out of quorum only after the quorum of the others has been
+  // stable for a while
   if (!isOnlyOutdated(lost))
     return blocked("MonFailoverBlocked", sayNoPlace(world, lost, nodes), settledQuorumMs);
   if (!plan.mayShare) return blocked("NetworkChangeBlocked", sayNoPlace(world, lost, nodes));
@@ -140,7 +143,10 @@ function outcomeOfStanding(findings: MonFindings, lostAt?: number): Outcome {
   );
 }
 
-/** Without a quorum the operator can change nothing. If a majority has been away for long, the user has to help. */
+/**
+ * Without a quorum the operator can change nothing. If a majority has been away for long, the user
+ * has to help.
+ */
 function outcomeWithoutQuorum(findings: MonFindings): Outcome {
   const { world, plan, placed } = findings;
   if (world.ceph !== undefined) return waiting("StartingMons", quorumIsChanging, recheck.conflict);

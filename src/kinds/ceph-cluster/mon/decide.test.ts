@@ -8,10 +8,11 @@ const minute = 60_000;
 const now = 100 * minute;
 
 /**
- * Describes mons as text: `a` is a member, in the monmap and in quorum. `b!` has been out of quorum for two minutes, `b!!` for an hour, so
- * it is lost. `b-` is a member that is not in the monmap (yet), `b+` is only in the monmap. `b.` has only a Deployment, `b,` only a
- * Service. `b*` uses an outdated network. `@` precedes its node, for example `@gone`. `~` excludes it from reconciliation.
- * `?`: no node has taken its Pod yet.
+ * Describes mons as text: `a` is a member, in the monmap and in quorum. `b!` has been out of quorum
+ * for two minutes, `b!!` for an hour, so it is lost. `b-` is a member that is not in the monmap
+ * (yet), `b+` is only in the monmap. `b.` has only a Deployment, `b,` only a Service. `b*` uses an
+ * outdated network. `@` precedes its node, for example `@gone`. `~` excludes it from
+ * reconciliation. `?`: no node has taken its Pod yet.
  */
 function parse(text: string): MonView[] {
   return text.split(/\s+/).map((word) => {

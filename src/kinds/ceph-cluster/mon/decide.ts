@@ -3,7 +3,10 @@ import type { PlacedMon } from "../pass/placed-mon.ts";
 import type { MonView } from "./observe.ts";
 import type { MonPlace, RefusingNode } from "./placement/place.ts";
 
-/** The facts from which the operator decides the next change to the mons. Ceph has just answered, so there is a quorum. */
+/**
+ * The facts from which the operator decides the next change to the mons. Ceph has just answered, so
+ * there is a quorum.
+ */
 export interface ObservedMons {
   readonly mons: readonly MonView[];
   /** `mon.count` */
@@ -14,7 +17,9 @@ export interface ObservedMons {
   readonly now: number;
   /** How long the quorum has consisted of exactly these mons, in milliseconds. */
   readonly quorumAgeMs: number;
-  /** How long a mon may be out of quorum before the operator replaces it; undefined: without limit. */
+  /**
+   * How long a mon may be out of quorum before the operator replaces it; undefined: without limit.
+   */
   readonly failover: FailoverLimits | undefined;
   /** The id of the next new mon and the node for it. */
   readonly next: { readonly id: string } & MonPlace;
@@ -22,18 +27,26 @@ export interface ObservedMons {
 
 export interface FailoverLimits {
   readonly timeoutMs: number;
-  /** Additional time for a mon whose node is cordoned, after twice the timeout: usually it comes back after the maintenance. */
+  /**
+   * Additional time for a mon whose node is cordoned, after twice the timeout: usually it comes
+   * back after the maintenance.
+   */
   readonly drainDelayMs: number;
 }
 
 /**
- * The next change to the set of mons: one at a time, and never one that could cost the quorum. The endpoints ConfigMap lists the wanted
- * mons (the members), the monmap the existing ones.
+ * The next change to the set of mons: one at a time, and never one that could cost the quorum. The
+ * endpoints ConfigMap lists the wanted mons (the members), the monmap the existing ones.
  */
 export type MonDecision =
-  /** There are as many mons as wanted, all in the monmap. Some may be out of quorum; the first of them counts as lost at `lostAt`. */
+  /**
+   * There are as many mons as wanted, all in the monmap. Some may be out of quorum; the first of
+   * them counts as lost at `lostAt`.
+   */
   | { readonly type: "settled"; readonly lostAt?: number }
-  /** A member is out of quorum. The number of mons changes only after it is back or counts as lost. */
+  /**
+   * A member is out of quorum. The number of mons changes only after it is back or counts as lost.
+   */
   | { readonly type: "awaitReturn"; readonly id: string; readonly lostAt?: number }
   /** A new mon is joining the monmap, possibly to replace another one. */
   | {
@@ -53,11 +66,16 @@ export type MonDecision =
   | { readonly type: "noPlace"; readonly nodes: readonly RefusingNode[]; readonly instead?: string }
   /** Mons in the monmap that are needed become members. */
   | { readonly type: "adopt"; readonly ids: readonly string[] }
-  /** The mon stops being a member. `makesWay`: before its successor exists, because the successor reuses its address. */
+  /**
+   * The mon stops being a member. `makesWay`: before its successor exists, because the successor
+   * reuses its address.
+   */
   | { readonly type: "dismiss"; readonly id: string; readonly makesWay?: true }
   /** A mon that is not a member leaves the monmap. */
   | { readonly type: "leaveMap"; readonly id: string; readonly makesWay?: true }
-  /** The operator deletes the remaining objects of a mon that is neither a member nor in the monmap. */
+  /**
+   * The operator deletes the remaining objects of a mon that is neither a member nor in the monmap.
+   */
   | { readonly type: "clearAway"; readonly id: string }
   /** A mon has to be removed, but not yet. */
   | { readonly type: "hold"; readonly id: string; readonly why: HoldReason };
@@ -66,9 +84,15 @@ export type MonDecision =
 export type HoldReason =
   | { readonly type: "missing"; readonly ids: readonly string[] }
   | { readonly type: "noneToSpare" }
-  /** It is running and may be joining: if it joined and then stopped, the others might have no majority. */
+  /**
+   * It is running and may be joining: if it joined and then stopped, the others might have no
+   * majority.
+   */
   | { readonly type: "mayJoin" }
-  /** The same for a mon whose Pod should have stopped. From `endsAt` on, in milliseconds since 1970, it counts as stopped. */
+  /**
+   * The same for a mon whose Pod should have stopped. From `endsAt` on, in milliseconds since 1970,
+   * it counts as stopped.
+   */
   | {
       readonly type: "overdue";
       readonly pod: string;
@@ -83,9 +107,9 @@ const settledQuorumMs = 10_000;
 const usualTimeoutMs = 600_000;
 
 /**
- * Decides the next change. Safe for any input: with unknown facts, everything stays as it is. If nodes allow fewer mons than `wanted`,
- * decides as if that many were wanted, so that the operator still replaces a lost mon. It reports the lack of nodes once all possible mons
- * are in quorum.
+ * Decides the next change. Safe for any input: with unknown facts, everything stays as it is. If
+ * nodes allow fewer mons than `wanted`, decides as if that many were wanted, so that the operator
+ * still replaces a lost mon. It reports the lack of nodes once all possible mons are in quorum.
  */
 export function decideMons(seen: ObservedMons): MonDecision {
   const room = seen.mayShareNodes ? seen.wanted : roomFor(seen);
@@ -163,7 +187,10 @@ function decide(seen: ObservedMons): MonDecision {
 const hasToGo = ({ outdated, misplaced }: MonView): boolean =>
   outdated !== undefined || misplaced !== undefined;
 
-/** A mon that has to be replaced although it is healthy; preferably the one on this node. Misplaced mons come last. */
+/**
+ * A mon that has to be replaced although it is healthy; preferably the one on this node. Misplaced
+ * mons come last.
+ */
 function outdatedMon(
   members: readonly MonView[],
   hostname: string | undefined,
@@ -173,7 +200,10 @@ function outdatedMon(
   return outdated.find((mon) => mon.hostname === hostname) ?? outdated[0] ?? going[0];
 }
 
-/** Replaces a mon that does not match the spec, because neither its address nor its data can move. The new mon joins the quorum first. */
+/**
+ * Replaces a mon that does not match the spec, because neither its address nor its data can move.
+ * The new mon joins the quorum first.
+ */
 function replaceOutdated(
   { next }: ObservedMons,
   members: readonly MonView[],
@@ -186,8 +216,8 @@ function replaceOutdated(
 }
 
 /**
- * The mons that are stopped so that a newer mon can start on their node. They are out of quorum, and no other node could take the new mon.
- * A mon that is in quorum again keeps running.
+ * The mons that are stopped so that a newer mon can start on their node. They are out of quorum,
+ * and no other node could take the new mon. A mon that is in quorum again keeps running.
  */
 export function makingRoom(
   mons: readonly MonView[],
@@ -218,7 +248,10 @@ function isHeldDown({ isUnmanaged, isScaledDown = false }: MonView): boolean {
   return isUnmanaged || isScaledDown;
 }
 
-/** When a mon that is out of quorum counts as lost, in milliseconds since 1970; undefined if it is in quorum or never counts as lost. */
+/**
+ * When a mon that is out of quorum counts as lost, in milliseconds since 1970; undefined if it is
+ * in quorum or never counts as lost.
+ */
 export function lostAt(seen: ObservedMons, mon: MonView): number | undefined {
   const { failover, now, quorumAgeMs } = seen;
   if (failover === undefined || mon.out === undefined || mon.isUnmanaged) return undefined;
@@ -236,7 +269,10 @@ export function lostAt(seen: ObservedMons, mon: MonView): number | undefined {
   return Math.max(since + timeoutMs + (isInMaintenance ? timeoutMs + drainDelayMs : 0), settledAt);
 }
 
-/** Since when enough mons have run for a quorum. Before that no mon could join one, as after a power cut. */
+/**
+ * Since when enough mons have run for a quorum. Before that no mon could join one, as after a power
+ * cut.
+ */
 function majorityRunsSince({ mons, wanted }: ObservedMons): number {
   const starts = mons
     .flatMap((mon) => (mon.isInQuorum ? (mon.runsSince ?? 0) : []))
@@ -254,9 +290,9 @@ function lostAtOf(seen: ObservedMons, mon: MonView): { lostAt?: number } {
 }
 
 /**
- * How many mons the nodes can run with one mon each: the existing ones, and one more if there is a node for it. A mon that replaces another
- * one on the same node needs no additional node. Mons that have shared a node since that was allowed count too: the operator does not
- * remove them.
+ * How many mons the nodes can run with one mon each: the existing ones, and one more if there is a
+ * node for it. A mon that replaces another one on the same node needs no additional node. Mons that
+ * have shared a node since that was allowed count too: the operator does not remove them.
  */
 function roomFor(seen: ObservedMons): number {
   const { mons, next } = seen;
@@ -282,8 +318,9 @@ function majority(count: number): number {
 }
 
 /**
- * Whether a lost mon has to leave before its successor starts: no other node can take the successor, it would have the same address on this
- * node, and the mons in quorum have a majority without the lost one.
+ * Whether a lost mon has to leave before its successor starts: no other node can take the
+ * successor, it would have the same address on this node, and the mons in quorum have a majority
+ * without the lost one.
  */
 function makesWay(seen: ObservedMons, mon: MonView): boolean {
   const { mons, next } = seen;
@@ -337,8 +374,9 @@ function takeIn({ mons, wanted }: ObservedMons): MonDecision | undefined {
 }
 
 /**
- * Which surplus member leaves once enough mons are in quorum: first one that is out of quorum, then one that shares its node or zone, then
- * the last one. If some do not match the spec, a lost mon leaves first and then one of those.
+ * Which surplus member leaves once enough mons are in quorum: first one that is out of quorum, then
+ * one that shares its node or zone, then the last one. If some do not match the spec, a lost mon
+ * leaves first and then one of those.
  */
 function leastNeeded(seen: ObservedMons, members: readonly MonView[]): MonView | undefined {
   const isReplacing = members.some(hasToGo);
@@ -367,8 +405,8 @@ function leastNeeded(seen: ObservedMons, members: readonly MonView[]): MonView |
 }
 
 /**
- * The member to remove while too few are in quorum: a new mon that failed to join, if another node can take the next attempt; or a lost mon
- * next to one that may come back.
+ * The member to remove while too few are in quorum: a new mon that failed to join, if another node
+ * can take the next attempt; or a lost mon next to one that may come back.
  */
 function lostSurplus(
   seen: ObservedMons,
@@ -414,8 +452,8 @@ function waitForJoin(
 const patienceOf = ({ failover }: ObservedMons): number => failover?.timeoutMs ?? usualTimeoutMs;
 
 /**
- * Whether the operator may stop a mon that is not in the monmap. A running mon may join at this very moment: the quorum has to survive if
- * it joins and then disappears.
+ * Whether the operator may stop a mon that is not in the monmap. A running mon may join at this
+ * very moment: the quorum has to survive if it joins and then disappears.
  */
 function mayEndJoining(seen: ObservedMons, mon: MonView): boolean {
   if (!mon.mayRun || (mon.out !== undefined && mon.out.since + patienceOf(seen) <= seen.now))
@@ -428,7 +466,8 @@ function add(seen: ObservedMons, instead: MonView | undefined): MonDecision {
   const { next } = seen;
   const place = instead === undefined ? {} : { instead: instead.id };
   if ("hostname" in next) return { type: "add", id: next.id, hostname: next.hostname, ...place };
-  // its own problem, such as broken data, keeps it out: its node is healthy and the only one that can take the new mon
+  // its own problem, such as broken data, keeps it out: its node is healthy and the only one that
+  // can take the new mon
   if (instead !== undefined && makesWay(seen, instead))
     return { type: "dismiss", id: instead.id, makesWay: true };
   const { hostname } = instead ?? {};

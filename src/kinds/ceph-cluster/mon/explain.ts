@@ -33,8 +33,9 @@ const patienceMs = 15_000;
 /** Why the operator changes no mon in this pass. */
 export type MonsFact =
   /**
-   * `fit`: number of nodes that can take a mon; `zones`: those that `mon.zones` requires for the next mon; `withoutAddress`: nodes that cannot
-   * take one because they have no address of the family.
+   * `fit`: number of nodes that can take a mon; `zones`: those that `mon.zones` requires for the
+   * next mon; `withoutAddress`: nodes that cannot take one because they have no address of the
+   * family.
    */
   | {
       readonly type: "tooFewNodes";
@@ -47,7 +48,10 @@ export type MonsFact =
     }
   /** Another client has just changed the ConfigMap with the mons' endpoints. */
   | { readonly type: "endpointsChanged" }
-  /** Another client has just changed Deployments of mons, and the operator has to stop some of these mons. */
+  /**
+   * Another client has just changed Deployments of mons, and the operator has to stop some of these
+   * mons.
+   */
   | { readonly type: "deploymentsChanged" }
   /** The spec or the nodes would give two mons one address. */
   | {
@@ -95,7 +99,10 @@ export function explainMons(fact: MonsFact): string {
   }
 }
 
-/** A mon whose Service the API server rejects with this message. Without a Service it gets no address. */
+/**
+ * A mon whose Service the API server rejects with this message. Without a Service it gets no
+ * address.
+ */
 export function explainRejectedService(id: string, family: IpFamily, message: string): Troubled {
   const object = `Service ${names.mon(id)}`;
   if (message.includes("failed to allocate IP")) {
@@ -113,7 +120,10 @@ export function explainRejectedService(id: string, family: IpFamily, message: st
   return { object: `mon ${id}`, trouble };
 }
 
-/** A mon whose Service and endpoints disagree, while neither the monmap nor its Deployment shows which is right. */
+/**
+ * A mon whose Service and endpoints disagree, while neither the monmap nor its Deployment shows
+ * which is right.
+ */
 export function explainAddressInDoubt(id: string): Troubled {
   const trouble: Trouble = {
     what: `has another address than ConfigMap ${names.endpoints} lists for its mon`,
@@ -131,7 +141,10 @@ export interface MonFindings {
   readonly rollout: Rollout<MonHold>;
 }
 
-/** For a healthy mon that has to move while no node can take its successor; undefined without such a mon. */
+/**
+ * For a healthy mon that has to move while no node can take its successor; undefined without such a
+ * mon.
+ */
 export function sayStranded({ context }: World, { decision, views }: MonPlan): string | undefined {
   if (decision?.type !== "noPlace") return undefined;
   const mon = views.find(
@@ -333,7 +346,10 @@ export function sayMons({ world, plan, placed, rollout }: MonFindings): string {
   return [head, ...troubles, ...(moving === "" ? [] : [moving])].join("; ");
 }
 
-/** What keeps mons out of quorum. Those whose Pods have the same trouble share a sentence, unless one is going to be replaced. */
+/**
+ * What keeps mons out of quorum. Those whose Pods have the same trouble share a sentence, unless
+ * one is going to be replaced.
+ */
 function sayAway(world: World, plan: MonPlan, placed: readonly PlacedMon[]): string[] {
   const shared: Troubled[] = [];
   const single: string[] = [];
@@ -362,7 +378,10 @@ function troubleOfPod(
   return trouble && explainMonExit(trouble, all);
 }
 
-/** What keeps a mon out of quorum; undefined if it is in quorum, or while there is no quorum that could report it. */
+/**
+ * What keeps a mon out of quorum; undefined if it is in quorum, or while there is no quorum that
+ * could report it.
+ */
 function troubleOf(world: World, { views, quorum }: MonPlan, id: string): string | undefined {
   const mon = views.find((each) => each.id === id);
   const pod = podOfMon(world.pods, id);
@@ -388,7 +407,10 @@ function troubleOf(world: World, { views, quorum }: MonPlan, id: string): string
 
 const serves = (pod: Pod | undefined): boolean => pod !== undefined && isReady(pod);
 
-/** If the Pods of all mons have been running for a while, nothing else explains why Ceph does not answer. */
+/**
+ * If the Pods of all mons have been running for a while, nothing else explains why Ceph does not
+ * answer.
+ */
 function saySilent(world: World, plan: MonPlan, placed: readonly PlacedMon[]): string {
   const since = youngest(world.pods.filter((pod) => appOf(pod) === apps.mon));
   const isExplained = placed.some(
@@ -405,7 +427,8 @@ export function sayUnanswered(findings: MonFindings): string {
 
 /** For mons that have been away for long, and without which there is no majority. */
 export function sayMajorityLost(findings: MonFindings, gone: readonly MonView[]): string {
-  // the progress already has the remedy for a store, and describes a mon whose node has a new address
+  // the progress already has the remedy for a store, and describes a mon whose node has a new
+  // address
   const others = gone.filter(
     ({ id }) => storeAnswerOf(troubleOfPod(findings.world, id)) === undefined,
   );

@@ -53,26 +53,39 @@ export interface MonQuorum {
 export interface MonView extends MonLocation {
   readonly id: string;
   readonly address?: string;
-  /** A member's Service, if it has another address. `disprovedBy` shows that the Service is wrong; without it, `address` may be. */
+  /**
+   * A member's Service, if it has another address. `disprovedBy` shows that the Service is wrong;
+   * without it, `address` may be.
+   */
   readonly otherService?: {
     readonly address: string;
     readonly disprovedBy: "monmap" | "Deployment" | undefined;
   };
-  /** The port in the monmap, or as recorded while Ceph has not been asked; undefined for a new mon. */
+  /**
+   * The port in the monmap, or as recorded while Ceph has not been asked; undefined for a new mon.
+   */
   readonly port?: MonPort;
-  /** On the host network: the new address of its node. Clients cannot reach the mon at its old address. */
+  /**
+   * On the host network: the new address of its node. Clients cannot reach the mon at its old
+   * address.
+   */
   readonly movedTo?: string;
   /** The network that it was created for; undefined if it has no address yet. */
   readonly network?: MonNetwork;
-  /** It uses another network or another place for its data than the spec requests, so the operator has to replace it. */
+  /**
+   * It uses another network or another place for its data than the spec requests, so the operator
+   * has to replace it.
+   */
   readonly outdated?: Outdated;
-  /** The spec does not allow it on its node, so the operator has to replace it; see `judgePlaces`. */
+  /**
+   * The spec does not allow it on its node, so the operator has to replace it; see `judgePlaces`.
+   */
   readonly misplaced?: Misplaced;
   /** It is outdated only because of its data. */
   readonly hasOtherData?: true;
   /**
-   * The endpoints ConfigMap lists it: it is wanted. If the ConfigMap is missing: it is in the monmap or, while Ceph does not answer, has a
-   * Deployment.
+   * The endpoints ConfigMap lists it: it is wanted. If the ConfigMap is missing: it is in the
+   * monmap or, while Ceph does not answer, has a Deployment.
    */
   readonly isMember: boolean;
   readonly isInMap: boolean;
@@ -89,23 +102,37 @@ export interface MonView extends MonLocation {
   readonly mayRun: boolean;
   /** One of its containers runs, as far as the kubelet has reported, and is not terminating. */
   readonly runs: boolean;
-  /** Name of one of its Pods that should have stopped but still exists: usually because its node is down. */
+  /**
+   * Name of one of its Pods that should have stopped but still exists: usually because its node is
+   * down.
+   */
   readonly overduePod?: string;
   /** Its Pod's current rules allow no other mon on its node. */
   readonly keepsOthersOff: boolean;
   /** Only for a mon that is not in quorum. */
   readonly out?: MonOut;
-  /** Its node takes Pods, or it may move, but Kubernetes has not assigned its Pod to a node yet: a new mon could not start there either. */
+  /**
+   * Its node takes Pods, or it may move, but Kubernetes has not assigned its Pod to a node yet: a
+   * new mon could not start there either.
+   */
   readonly waitsForNode?: boolean;
-  /** Only for a mon that is not in quorum: since when its node lets it start; see `mayStartSince`. */
+  /**
+   * Only for a mon that is not in quorum: since when its node lets it start; see `mayStartSince`.
+   */
   readonly mayStartSince?: number | undefined;
-  /** Only for a mon that is not in quorum: its node cannot pull its image, and no Pod shows that another node can. */
+  /**
+   * Only for a mon that is not in quorum: its node cannot pull its image, and no Pod shows that
+   * another node can.
+   */
   readonly lacksImage?: boolean;
   /** Only for a mon in quorum: when its container started. */
   readonly runsSince?: number | undefined;
 }
 
-/** A mon that is not in quorum: since when at least, in milliseconds since 1970, and the state of its Pod. */
+/**
+ * A mon that is not in quorum: since when at least, in milliseconds since 1970, and the state of
+ * its Pod.
+ */
 export interface MonOut {
   readonly since: number;
   readonly pod: "none" | "notReady" | "ready";
@@ -119,8 +146,8 @@ const externalMon = {
 } as const;
 
 /**
- * Combines all mons that any source knows, in the order of their letters. Without `quorum`, while Ceph does not answer, no mon counts as
- * being in the monmap.
+ * Combines all mons that any source knows, in the order of their letters. Without `quorum`, while
+ * Ceph does not answer, no mon counts as being in the monmap.
  */
 export function monViews(input: {
   readonly objects: MonObjects;
@@ -140,7 +167,8 @@ export function monViews(input: {
   const known = new Map(
     knownMons(objects.endpoints, objects.deployments, objects.services).map((mon) => [mon.id, mon]),
   );
-  // only the operator could have lost a mon's Deployment; Ceph is authoritative for which mons exist
+  // only the operator could have lost a mon's Deployment; Ceph is authoritative for which mons
+  // exist
   const isLost = quorum !== undefined && (objects.endpoints?.data?.["data"] ?? "").trim() === "";
   const deployments = new Map(
     objects.deployments.filter(isMonDeployment).map((d) => [monOf(d), d]),
@@ -233,8 +261,9 @@ export function monViews(input: {
 }
 
 /**
- * The number of the last letter that was ever assigned to a mon; -1 before the first. A Service with a later letter belongs to a mon that
- * is being created. If no record of assigned letters exists, it may also belong to a deleted mon.
+ * The number of the last letter that was ever assigned to a mon; -1 before the first. A Service
+ * with a later letter belongs to a mon that is being created. If no record of assigned letters
+ * exists, it may also belong to a deleted mon.
  */
 export function lastMonIndex(objects: MonObjects, views: readonly MonView[]): number {
   const written = Number.parseInt(objects.endpoints?.data?.["maxMonId"] ?? "", 10);
@@ -298,7 +327,10 @@ function keepsMonsOff(spec: Pod["spec"]): boolean {
   );
 }
 
-/** Behind a Service, the monmap decides whatever is recorded. Without its answer, only the mon's Deployment can confirm the endpoints. */
+/**
+ * Behind a Service, the monmap decides whatever is recorded. Without its answer, only the mon's
+ * Deployment can confirm the endpoints.
+ */
 function addressesOf(
   known: KnownMon | undefined,
   inMap: string | undefined,
@@ -341,9 +373,10 @@ function overdueSince({ metadata: { deletionTimestamp } }: Pod, now: number): nu
 }
 
 /**
- * Since when a mon has been out of quorum, as far as its objects show. A replaced Pod only shows its own age, so the Deployment's condition
- * counts, which covers all Pods. A Pod that is stuck terminating shows when it should have stopped. For a running mon, only the age of the
- * quorum without it counts.
+ * Since when a mon has been out of quorum, as far as its objects show. A replaced Pod only shows
+ * its own age, so the Deployment's condition counts, which covers all Pods. A Pod that is stuck
+ * terminating shows when it should have stopped. For a running mon, only the age of the quorum
+ * without it counts.
  */
 function outOf(
   pods: readonly Pod[],

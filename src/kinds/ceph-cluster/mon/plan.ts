@@ -43,14 +43,18 @@ export interface MonPlan {
   readonly seen: ObservedMons | undefined;
   /** The number of the last letter that was assigned to a mon; -1 before the first. */
   readonly lastIndex: number;
-  /** Whether mons allow others on their nodes: the spec permits it, or the successor of a mon can only run on the same node. */
+  /**
+   * Whether mons allow others on their nodes: the spec permits it, or the successor of a mon can
+   * only run on the same node.
+   */
   readonly mayShare: boolean;
 }
 
 /**
- * Decides what to do about the mons. A cache may be stale, so every change to the set of mons is decided again from the API server's
- * objects and a new answer from Ceph. Objects that seem to be missing are re-created only from the current endpoints. `mayChange`: the
- * facts needed to create mons are known.
+ * Decides what to do about the mons. A cache may be stale, so every change to the set of mons is
+ * decided again from the API server's objects and a new answer from Ceph. Objects that seem to be
+ * missing are re-created only from the current endpoints. `mayChange`: the facts needed to create
+ * mons are known.
  */
 export async function planMons(
   world: World,
@@ -75,7 +79,10 @@ export async function planMons(
   return { isLive: true, ...decideFrom(world, now, mayChange) };
 }
 
-/** Whether mons are recorded with another port than the spec requests: then only the monmap shows what they use now. */
+/**
+ * Whether mons are recorded with another port than the spec requests: then only the monmap shows
+ * what they use now.
+ */
 function hasOtherPorts({ context }: World, { endpoints }: MonObjects): boolean {
   return parseMonEndpoints(endpoints?.data?.["data"] ?? "").some(
     ({ port }) => port !== requestedMonPort(context.spec),

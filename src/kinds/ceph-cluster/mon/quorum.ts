@@ -6,8 +6,8 @@ import type { World } from "../pass/world.ts";
 import type { MonQuorum } from "./observe.ts";
 
 /**
- * The monmap and the quorum from one answer; undefined while Ceph does not answer. If every mon is in quorum, the pass's own `ceph status`
- * is sufficient unless `fresh` is set.
+ * The monmap and the quorum from one answer; undefined while Ceph does not answer. If every mon is
+ * in quorum, the pass's own `ceph status` is sufficient unless `fresh` is set.
  */
 export async function monQuorum(
   world: World,

@@ -4,8 +4,8 @@ import type { Act } from "../pass/act.ts";
 import type { World } from "../pass/world.ts";
 
 /**
- * Deletes canaries that Rook left behind because it was stopped before it had found the node. Their Pods have the labels of a mon's, so they
- * would keep mons off their nodes.
+ * Deletes canaries that Rook left behind because it was stopped before it had found the node. Their
+ * Pods have the labels of a mon's, so they would keep mons off their nodes.
  */
 export async function removeCanaries({ deployments }: World, { kube }: Act): Promise<void> {
   for (const canary of deployments.filter(isCanary)) await deleteStored(kube, Deployment, canary);

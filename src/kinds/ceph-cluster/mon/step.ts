@@ -59,7 +59,10 @@ export interface PlannedMons {
   readonly rejected: readonly Troubled[];
 }
 
-/** Determines the wanted mons with node and address. `mayStart`: the facts needed to create mons are known. */
+/**
+ * Determines the wanted mons with node and address. `mayStart`: the facts needed to create mons are
+ * known.
+ */
 export async function placeMons(
   world: World,
   act: Act,
@@ -102,7 +105,8 @@ export async function placeMons(
         }),
       ),
     };
-  // the endpoints of a new cluster come from the Services just created: the operator never guesses an address
+  // the endpoints of a new cluster come from the Services just created: the operator never guesses
+  // an address
   const located = await Promise.all(
     members.map(async (member) => {
       const { id, port = requestedMonPort(spec) } = member;
@@ -127,7 +131,8 @@ export async function placeMons(
   const { decision, views } = plan;
   const lacking = located.filter((mon) => mon.placed === undefined);
   if (lacking.length === 0) return { outcome: done, found: { plan, placed, rejected } };
-  // the mons of a new cluster start together; in an existing one, the others go on without the new mon
+  // the mons of a new cluster start together; in an existing one, the others go on without the new
+  // mon
   const isOnlyNew =
     views.some((mon) => mon.isMember) &&
     lacking.every(({ id }) => decision?.type === "add" && decision.id === id);
@@ -139,7 +144,8 @@ export async function placeMons(
 }
 
 /**
- * Two mons cannot listen on one address, and every program that uses librados, including the operator, aborts on a list with both.
+ * Two mons cannot listen on one address, and every program that uses librados, including the
+ * operator, aborts on a list with both.
  *
  * @throws Error
  */
@@ -154,8 +160,9 @@ function refuseSharedAddress(placed: readonly PlacedMon[]): void {
 }
 
 /**
- * Ensures the mons: writes their endpoints and runs each of them. The step is done when as many as wanted exist and all are in quorum.
- * Their number changes one by one, as `decideMons` decides. Without `mayChange`, no mon restarts.
+ * Ensures the mons: writes their endpoints and runs each of them. The step is done when as many as
+ * wanted exist and all are in quorum. Their number changes one by one, as `decideMons` decides.
+ * Without `mayChange`, no mon restarts.
  */
 export async function ensureMons(
   world: World,
@@ -200,7 +207,8 @@ async function bringAbout(
   const contextOf = ({ id }: PlacedMon) =>
     contextOfMon(context, networkOf(world, plan, id), plan.mayShare);
   const kept: Troubled[] = [];
-  // a Deployment that the operator builds from the endpoints alone would confirm them in the next pass
+  // a Deployment that the operator builds from the endpoints alone would confirm them in the next
+  // pass
   const certain = placed.filter(
     ({ id }) => !plan.views.some((mon) => mon.id === id && hasAddressInDoubt(mon)),
   );
@@ -265,8 +273,8 @@ async function bringAbout(
 }
 
 /**
- * Whether a mon's Pod listens on other ports than its entry in the monmap names. Such a mon does not join the quorum. This is so for a moment
- * after `ensureProtocols` has changed the entry.
+ * Whether a mon's Pod listens on other ports than its entry in the monmap names. Such a mon does
+ * not join the quorum. This is so for a moment after `ensureProtocols` has changed the entry.
  */
 function hasOtherPorts({ deployments }: World, placed: readonly PlacedMon[], id: string): boolean {
   const deployment = deployments.find(({ metadata }) => metadata.name === names.mon(id));
@@ -275,8 +283,9 @@ function hasOtherPorts({ deployments }: World, placed: readonly PlacedMon[], id:
 }
 
 /**
- * The mons that are stopped to make room. Undefined if one of them would be stopped now but the pass saw outdated Deployments: otherwise
- * the operator could stop a mon that does not share its node.
+ * The mons that are stopped to make room. Undefined if one of them would be stopped now but the
+ * pass saw outdated Deployments: otherwise the operator could stop a mon that does not share its
+ * node.
  */
 async function stoppedFor(
   world: World,
@@ -309,12 +318,18 @@ interface Member extends KnownLocation, Pick<MonView, "otherService"> {
   readonly port?: MonPort;
 }
 
-/** The network that an existing mon was created for, or the one that the spec requests for a new mon. */
+/**
+ * The network that an existing mon was created for, or the one that the spec requests for a new
+ * mon.
+ */
 function networkOf({ context }: World, { views }: MonPlan, id: string): MonNetwork {
   return views.find((mon) => mon.id === id)?.network ?? askedNetwork(context.spec);
 }
 
-/** The mons in the endpoints, changed by the decision; for a new cluster, as many as the spec requests. */
+/**
+ * The mons in the endpoints, changed by the decision; for a new cluster, as many as the spec
+ * requests.
+ */
 function membersOf(world: World, { views, decision, lastIndex }: MonPlan): Member[] {
   const members: Member[] = withoutTwins(views.filter((mon) => isMemberAfter(mon, decision)));
   if (decision?.type === "add")
@@ -334,8 +349,9 @@ function membersOf(world: World, { views, decision, lastIndex }: MonPlan): Membe
 }
 
 /**
- * Removes mons that are recorded with the address of another one, as by a user's edit. A monmap lists an address once, so at most one of them
- * has joined. If Ceph does not answer, the one with a Deployment counts, or the first.
+ * Removes mons that are recorded with the address of another one, as by a user's edit. A monmap
+ * lists an address once, so at most one of them has joined. If Ceph does not answer, the one with a
+ * Deployment counts, or the first.
  */
 function withoutTwins(mons: readonly MonView[]): MonView[] {
   const rank = ({ isInMap, hasDeployment }: MonView) => (isInMap ? 2 : hasDeployment ? 1 : 0);
@@ -361,8 +377,8 @@ function addressMade(views: MonPlan["views"], id: string): Pick<Member, "address
 }
 
 /**
- * The mon's address in the monmap, now or later: that of its Service or, on the host network, of its node. `rejected`: its Service, if the
- * API server rejects it or its address is in doubt.
+ * The mon's address in the monmap, now or later: that of its Service or, on the host network, of
+ * its node. `rejected`: its Service, if the API server rejects it or its address is in doubt.
  */
 async function locate(
   world: World,
@@ -398,7 +414,10 @@ async function locate(
   return { address };
 }
 
-/** Why the operator must not stop a mon: the set of mons is changing, or another mon is not in quorum. */
+/**
+ * Why the operator must not stop a mon: the set of mons is changing, or another mon is not in
+ * quorum.
+ */
 function holdOf({ views, decision }: MonPlan, id: string): MonHold | undefined {
   const map = views.filter((mon) => mon.isInMap);
   if (decision?.type === "adopt") return { type: "endpointsLack" };

@@ -3,7 +3,10 @@ import { describe, expect, test } from "@jest/globals";
 import { hasPython } from "../../../../test/support/has-python.ts";
 import { pythonScene } from "../../../../test/support/python-scene.ts";
 
-/** One volume that is open, and a Ceph without its OSD. The output has the answer, and each command that writes a label. */
+/**
+ * One volume that is open, and a Ceph without its OSD. The output has the answer, and each command
+ * that writes a label.
+ */
 const standIns = `
 import types
 SCENE = json.loads(os.environ["SCENE"])

@@ -23,13 +23,16 @@ export interface Activation {
   readonly volumes: readonly Volume[];
 }
 
-/** Whether activate_osd.py places the OSD's devices in its folder; otherwise the OSD's own script finds its device. */
+/**
+ * Whether activate_osd.py places the OSD's devices in its folder; otherwise the OSD's own script
+ * finds its device.
+ */
 export const isActivated = ({ volume, claims }: PlacedOsd): boolean =>
   volume !== undefined || claims !== undefined;
 
 /**
- * The container that needs the admin's key, if the OSD needs one. It has the OSD's resources, because Kubernetes reserves the larger ones for
- * as long as the Pod exists.
+ * The container that needs the admin's key, if the OSD needs one. It has the OSD's resources,
+ * because Kubernetes reserves the larger ones for as long as the Pod exists.
  */
 export function activationOf(
   context: DaemonContext,
@@ -90,7 +93,10 @@ function opening(context: DaemonContext, osd: PlacedOsd, image: string): PodTemp
   });
 }
 
-/** The Job that compares keys. It ends before the OSD needs its disk, and an OSD whose comparison fails starts with the key on its disk. */
+/**
+ * The Job that compares keys. It ends before the OSD needs its disk, and an OSD whose comparison
+ * fails starts with the key on its disk.
+ */
 function keyComparison(context: DaemonContext, osd: PlacedOsd, image: string): PodTemplateSpec {
   const { containers = [], volumes = [] } =
     keyJob(context, osd, image, osd.device).spec?.template.spec ?? {};

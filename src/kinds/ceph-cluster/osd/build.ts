@@ -39,8 +39,8 @@ import placedScript from "./placed-device.sh";
 import restScript from "./rest-after-flapping.sh";
 
 /**
- * An OSD's Deployment. It is also the record of the OSD: both Rook and this operator read id, uuid, device and CRUSH location back from
- * these labels, variables and arguments.
+ * An OSD's Deployment. It is also the record of the OSD: both Rook and this operator read id, uuid,
+ * device and CRUSH location back from these labels, variables and arguments.
  */
 export function osdDeployment(
   context: DaemonContext,
@@ -89,7 +89,8 @@ export function osdDeployment(
       automountServiceAccountToken: false,
       ...(initContainers ? { initContainers } : {}),
     },
-    // an OSD that chooses its address by its route to a mon finds none if the mon uses the other IP family
+    // an OSD that chooses its address by its route to a mon finds none if the mon uses the other IP
+    // family
     addressFlag: "--public-addr",
     script: `${restHours > 0 ? restScript : ""}${isActivated(osd) ? placedScript : ""}${osdScript}`,
     ...(restHours > 0 ? { restFile: "/tmp/osd-rests" } : {}),
@@ -140,7 +141,10 @@ function osdArguments(
   ];
 }
 
-/** The number of OSDs on each node, by hostname. OSDs without a memory limit share their node's memory. A change restarts none of them. */
+/**
+ * The number of OSDs on each node, by hostname. OSDs without a memory limit share their node's
+ * memory. A change restarts none of them.
+ */
 export function osdsPerNode(
   context: DaemonContext,
   osds: readonly Pick<PlacedOsd, "hostname">[],

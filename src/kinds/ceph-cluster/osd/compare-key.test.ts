@@ -9,7 +9,10 @@ import { pythonScene } from "../../../../test/support/python-scene.ts";
 const fsid = "11111111-2222-4333-8444-555555555555";
 const uuid = "aaaaaaaa-0000-4000-8000-000000000003";
 
-/** Ceph's part, and the labels on the devices. A command of Ceph or on a device that changes something is a line of the output. */
+/**
+ * Ceph's part, and the labels on the devices. A command of Ceph or on a device that changes
+ * something is a line of the output.
+ */
 const surroundings = `
 import sys, types
 DEV, SYS, UDEV, ANSWER = [os.environ["ROOT"] + path for path in ("/dev", "/sys", "/udev", "/answer")]
@@ -56,7 +59,10 @@ interface Scene {
   readonly importEnds?: number;
 }
 
-/** Compares the keys. `printed` has every line of the script's log, among the commands that change something. */
+/**
+ * Compares the keys. `printed` has every line of the script's log, among the commands that change
+ * something.
+ */
 function compare(scene: Scene): { readonly answer: string; readonly printed: string[] } {
   const tree = deviceTree(scene.devices ?? Object.keys(scene.labels).map((name) => ({ name })));
   try {

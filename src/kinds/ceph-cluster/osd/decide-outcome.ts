@@ -72,7 +72,10 @@ function outcomeOfProgress(findings: OsdFindings): Outcome {
   return copies === "unknown" && rest.state === "done" ? unsure(starting) : starting;
 }
 
-/** The OSDs that are down and that the operator does not run, while PGs lack copies. Users' scripts must not go on to the next node. */
+/**
+ * The OSDs that are down and that the operator does not run, while PGs lack copies. Users' scripts
+ * must not go on to the next node.
+ */
 function missedOsds({ world, wanted, removals, dump }: OsdFindings): number[] {
   if (world.ceph === undefined || judgeCopies(world.ceph.status) !== "missing") return [];
   const known = new Set(

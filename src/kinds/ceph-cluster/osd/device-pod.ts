@@ -18,8 +18,8 @@ import { names, serviceAccounts } from "../pass/names.ts";
 import { podTemplate, settingsOf } from "../pods/component-settings.ts";
 
 /**
- * Seconds after which the kubelet terminates the Pod of a Job that prepares OSDs. The script ends earlier, unless it hangs. The next Job finds
- * the OSDs created until then.
+ * Seconds after which the kubelet terminates the Pod of a Job that prepares OSDs. The script ends
+ * earlier, unless it hangs. The next Job finds the OSDs created until then.
  */
 export const prepareDeadlineSeconds = 1800;
 
@@ -49,12 +49,17 @@ interface DevicePod extends DevicePodParts {
   readonly spec: Partial<PodSpec>;
 }
 
-/** The folder that `claimMapper` fills. It is in memory, because a disk may be mounted with nodev. */
+/**
+ * The folder that `claimMapper` fills. It is in memory, because a disk may be mounted with nodev.
+ */
 export const claimNodes = { name: "claim-nodes", emptyDir: { medium: "Memory" } } as const;
 /** The security context of a container that opens a node's devices. */
 export const asRoot = { privileged: true, runAsUser: 0, readOnlyRootFilesystem: false } as const;
 
-/** The runtime creates no device of a claim in a container that mounts the node's /dev, so an earlier container copies them to a folder. */
+/**
+ * The runtime creates no device of a claim in a container that mounts the node's /dev, so an
+ * earlier container copies them to a folder.
+ */
 export function claimMapper(
   context: BuildContext,
   image: string,
@@ -77,7 +82,10 @@ export function claimMapper(
   };
 }
 
-/** The Pod of a Job that runs a program once, with a node's devices and as Ceph's admin. It has the spec's settings for `prepareosd`. */
+/**
+ * The Pod of a Job that runs a program once, with a node's devices and as Ceph's admin. It has the
+ * spec's settings for `prepareosd`.
+ */
 export function devicePodTemplate(context: DaemonContext, pod: DevicePod): PodTemplateSpec {
   const keyrings =
     pod.isKeyless === true
@@ -95,7 +103,8 @@ export function devicePodTemplate(context: DaemonContext, pod: DevicePod): PodTe
       automountServiceAccountToken: pod.spec.automountServiceAccountToken ?? false,
       enableServiceLinks: false,
       restartPolicy: pod.spec.restartPolicy ?? "Never",
-      // the program needs the node's processes to see which devices are mounted there, and must end although a disk hangs
+      // the program needs the node's processes to see which devices are mounted there, and must end
+      // although a disk hangs
       hostPID: true,
       ...(pod.volumeDevices && {
         initContainers: [

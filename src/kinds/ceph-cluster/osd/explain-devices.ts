@@ -112,7 +112,10 @@ export function tellOverridden(overridden: readonly OverriddenField[]): ClusterE
   }));
 }
 
-/** The remark that the operator wipes no OSD of another cluster although the spec allows it; empty if it does wipe them. */
+/**
+ * The remark that the operator wipes no OSD of another cluster although the spec allows it; empty
+ * if it does wipe them.
+ */
 export function sayKept(kept: OthersKept): string[] {
   if (kept.type !== "unknown") return [];
   return [
@@ -125,7 +128,10 @@ function sayNotWiped({ kept }: OsdFindings, missed: readonly RefusedDevice[]): s
   return missed.some(({ refusal }) => refusal.code === "foreign") ? sayKept(kept) : [];
 }
 
-/** The warning that the OSDs of an earlier cluster stay although the spec allows to wipe them, with both ways to go on. */
+/**
+ * The warning that the OSDs of an earlier cluster stay although the spec allows to wipe them, with
+ * both ways to go on.
+ */
 export function explainSpared(
   { cluster: { metadata }, context }: World,
   { fsid, current, unsearched }: StoreSearch,
@@ -145,7 +151,10 @@ export function explainSpared(
 /** The mgr, and empty file systems and object stores, store less than this. */
 const leastDataBytes = 100 * 2 ** 20;
 
-/** The warning that `wipeDevicesFromOtherClusters` is still set in a cluster with data; empty otherwise. */
+/**
+ * The warning that `wipeDevicesFromOtherClusters` is still set in a cluster with data; empty
+ * otherwise.
+ */
 export function explainWipeRisk(isSet: boolean, dataBytes: number): string[] {
   if (!isSet || dataBytes < leastDataBytes) return [];
   return [
@@ -261,7 +270,9 @@ function refusals(world: World, hostnames: readonly string[]): Troubled[] {
   });
 }
 
-/** Reports repeated inspections whose Jobs the API server rejects: the previous findings stay valid. */
+/**
+ * Reports repeated inspections whose Jobs the API server rejects: the previous findings stay valid.
+ */
 export function sayLooksRejected(jobs: readonly Troubled[]): string[] {
   return sayTroubles(jobs, 0).map((sentence) => `cannot look for new devices: ${sentence}`);
 }

@@ -41,7 +41,10 @@ export function isLabelUnreadable(trouble: Trouble | undefined): boolean {
   return readAnswerLine(osdCodes, trouble?.exit?.message.trim() ?? "")?.code === "labelUnreadable";
 }
 
-/** The request to replace or remove an OSD. Unlike a forced purge, it destroys the OSD only when Ceph has its data elsewhere. */
+/**
+ * The request to replace or remove an OSD. Unlike a forced purge, it destroys the OSD only when
+ * Ceph has its data elsewhere.
+ */
 export const requestCommand = (goal: "replace" | "remove", osd: number | string): Command =>
   command`kubectl annotate deployment rook-ceph-osd-${osd} osd.rook.io/${goal}=yes-really-${goal}-osd-${osd}`;
 

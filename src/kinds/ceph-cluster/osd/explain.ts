@@ -28,7 +28,10 @@ import type { PassphraseRisk } from "./passphrase-risks.ts";
 import type { OsdHold } from "./rollout/hold.ts";
 import { osdTrouble } from "./trouble.ts";
 
-/** The progress while OSDs are down; names each of them, and each device and node that cannot be used. */
+/**
+ * The progress while OSDs are down; names each of them, and each device and node that cannot be
+ * used.
+ */
 export function sayStarting(findings: OsdFindings): string {
   const { wanted, running, rollout, isDue } = findings;
   const { held, progress } = rollout;
@@ -80,7 +83,9 @@ export function sayPreparing(findings: OsdFindings): string {
   return `Preparing OSDs: ${[...said, ...sayJobTroubles(findings), ...sayUnfulfilled(findings)].join("; ")}`;
 }
 
-/** For a spec that names devices or nodes that the operator cannot use, while all other OSDs are up. */
+/**
+ * For a spec that names devices or nodes that the operator cannot use, while all other OSDs are up.
+ */
 export function sayDevicesRefused(findings: OsdFindings): string {
   // a missing node would have at least one
   const lacking = findings.unknown.length + findings.unusable.length + sayTooLarge(findings).length;
@@ -192,7 +197,9 @@ function explainLostNodes([first, ...others]: readonly PlacedOsd[]): string[] {
   ];
 }
 
-/** Reports that Ceph refuses to require this release from its OSDs; `words` is Ceph's error message. */
+/**
+ * Reports that Ceph refuses to require this release from its OSDs; `words` is Ceph's error message.
+ */
 export function sayReleaseRefused(release: string, words: string): string {
   return `Updating OSDs: Ceph refuses osd require-osd-release ${release}: ${words}`;
 }

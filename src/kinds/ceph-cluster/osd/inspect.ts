@@ -42,7 +42,10 @@ interface InspectionInput extends Omit<PrepareSettings, "kept" | "hopeless" | "r
   readonly deployed: readonly PlacedOsd[];
 }
 
-/** Ensures the Jobs for all storage nodes and claims. Undefined while Ceph does not answer: then no Job starts. */
+/**
+ * Ensures the Jobs for all storage nodes and claims. Undefined while Ceph does not answer: then no
+ * Job starts.
+ */
 export async function inspectStorage(
   world: World,
   act: Act,
@@ -115,7 +118,10 @@ interface Inspected {
   readonly refused: readonly RefusedDevice[];
 }
 
-/** What is known of the OSDs apart from the findings. `isStaying` is false for one that is being removed. */
+/**
+ * What is known of the OSDs apart from the findings. `isStaying` is false for one that is being
+ * removed.
+ */
 interface Known {
   readonly dump: OsdMap;
   readonly existing: readonly PlacedOsd[];
@@ -151,7 +157,10 @@ export async function foundOsds(
   };
 }
 
-/** If the maps have never had one of the OSDs that they lack, they may have lost all of them: new OSDs take the lowest ids. */
+/**
+ * If the maps have never had one of the OSDs that they lack, they may have lost all of them: new
+ * OSDs take the lowest ids.
+ */
 export function withLostOsds<T extends Pick<RefusedDevice, "refusal">>(
   refused: readonly T[],
   dump: OsdMap,
@@ -201,15 +210,18 @@ function onClaim({ name, preparation, osd }: ClaimLook, dump: OsdMap): Inspected
 }
 
 /**
- * The device classes of OSDs in Ceph, by OSD id. They are needed for OSDs whose devices did not fit in an answer, because the spec defines
- * classes by device.
+ * The device classes of OSDs in Ceph, by OSD id. They are needed for OSDs whose devices did not fit
+ * in an answer, because the spec defines classes by device.
  */
 async function osdClasses({ ceph }: Act): Promise<ReadonlyMap<number, string>> {
   const { nodes, stray } = await osdTree(ceph);
   return new Map([...nodes, ...stray].map(({ id, device_class }) => [id, device_class ?? ""]));
 }
 
-/** The unused devices in a Job's answer: those that it has refused, and, if there is a map, those with an OSD that Ceph does not know. */
+/**
+ * The unused devices in a Job's answer: those that it has refused, and, if there is a map, those
+ * with an OSD that Ceph does not know.
+ */
 export function refusedIn(
   { refused, more, osds }: Findings,
   dump: OsdMap | undefined,
@@ -270,8 +282,8 @@ function placed(
 }
 
 /**
- * Whether `storage.devices` names a device: the Job's answer contains the name from the spec, also if it is a link. An answer without room for
- * names may be about any device.
+ * Whether `storage.devices` names a device: the Job's answer contains the name from the spec, also
+ * if it is a link. An answer without room for names may be about any device.
  */
 const isNamed = ({ selection: { devices } }: StorageNode, device: string) =>
   devices.length > 0 && (device === "" || devices.some((each) => isDevice(each, device)));

@@ -10,7 +10,10 @@ import { Secret } from "../../../kube/index.ts";
 
 const key = { namespace, name: "rook-ceph" };
 
-/** The cluster after its nodes were reinstalled and its identity restored. `storage` replaces that of its spec. */
+/**
+ * The cluster after its nodes were reinstalled and its identity restored. `storage` replaces that
+ * of its spec.
+ */
 async function reinstalled(storage: object): Promise<TestWorld> {
   const devices = { node1: ["sdb", "sdc"], node2: ["sdb"], node3: ["sdb"] };
   const old = await createSettledWorld({

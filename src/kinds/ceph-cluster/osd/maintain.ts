@@ -13,8 +13,8 @@ import {
 } from "./settings.ts";
 
 /**
- * Applies what the spec requests for existing OSDs: usage ratios, changed device classes, affinities and CRUSH weights. Returns the
- * OSDs with their new classes.
+ * Applies what the spec requests for existing OSDs: usage ratios, changed device classes,
+ * affinities and CRUSH weights. Returns the OSDs with their new classes.
  */
 export async function maintainOsds(
   world: World,
@@ -40,7 +40,9 @@ export async function maintainOsds(
   return deployed.map((osd) => withClass.get(osd.id) ?? osd);
 }
 
-/** The OSD with the class that the spec requests for its device; nothing if the spec requests none. */
+/**
+ * The OSD with the class that the spec requests for its device; nothing if the spec requests none.
+ */
 function withRequestedClass(
   { context }: World,
   nodes: readonly StorageNode[],

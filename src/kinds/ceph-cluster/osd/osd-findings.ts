@@ -42,9 +42,15 @@ export interface OsdFindings {
   readonly kept: OthersKept;
   readonly wanted: readonly PlacedOsd[];
   readonly running: readonly PlacedOsd[];
-  /** Those that have served and are out now, and have their wanted Pods. The cluster can do without them while no copy is missing. */
+  /**
+   * Those that have served and are out now, and have their wanted Pods. The cluster can do without
+   * them while no copy is missing.
+   */
   readonly out: readonly PlacedOsd[];
-  /** Whether all copies exist without them. Undefined without such OSDs, or if others do not serve either. */
+  /**
+   * Whether all copies exist without them. Undefined without such OSDs, or if others do not serve
+   * either.
+   */
   readonly copies: Copies | undefined;
   readonly dump: OsdMap;
   readonly rollout: Rollout<OsdHold>;

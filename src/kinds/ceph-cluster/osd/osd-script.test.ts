@@ -63,7 +63,10 @@ chown() { :; }
 exec() { say "$1 aims at \${POD_MEMORY_LIMIT:-its own}"; }
 `;
 
-/** Runs the script with a folder instead of the machine's root. Returns its calls, the devices whose labels it read, and its output. */
+/**
+ * Runs the script with a folder instead of the machine's root. Returns its calls, the devices whose
+ * labels it read, and its output.
+ */
 function start(
   scene: Scene,
   ends = 0,

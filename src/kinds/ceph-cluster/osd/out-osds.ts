@@ -11,7 +11,10 @@ import type { PlacedOsd } from "../storage/placed-osd.ts";
 import type { DeviceRefusal } from "./devices/device-refusal.ts";
 import type { RefusedDevice } from "./osd-findings.ts";
 
-/** Those of the OSDs that have served and are out now, and whose Deployments have their Pods. Ceph calls an OSD `new` until it is in. */
+/**
+ * Those of the OSDs that have served and are out now, and whose Deployments have their Pods. Ceph
+ * calls an OSD `new` until it is in.
+ */
 export function outOsds(
   { deployments }: World,
   osds: readonly PlacedOsd[],
@@ -24,12 +27,16 @@ export function outOsds(
   return osds.filter((osd) => isOut(osd) && hasWantedPod(named(deployments, names.osd(osd.id))[0]));
 }
 
-/** Milliseconds after an OSD has gone down until the PGs show it, or the mons have noticed that the mgr is gone too. */
+/**
+ * Milliseconds after an OSD has gone down until the PGs show it, or the mons have noticed that the
+ * mgr is gone too.
+ */
 const reportedAfterMs = 60_000;
 
 /**
- * Whether every PG has its copies although these OSDs are out. One that is out keeps its copies until Ceph has moved them, so they count as
- * missing if it has just gone down. Only the mgr itself can say that all exist: the status may have the report of the one before it.
+ * Whether every PG has its copies although these OSDs are out. One that is out keeps its copies
+ * until Ceph has moved them, so they count as missing if it has just gone down. Only the mgr itself
+ * can say that all exist: the status may have the report of the one before it.
  */
 export async function copiesWithout(
   { ceph, now }: World,
@@ -65,8 +72,9 @@ const ofDeadDisk: readonly DeviceRefusal["code"][] = [
 ];
 
 /**
- * The refused devices without the dead disks of `lost`, the OSDs that are out and that no inspection has found. Names of devices change, so
- * only their number counts: if a node has more dead devices than lost OSDs, all of them stay.
+ * The refused devices without the dead disks of `lost`, the OSDs that are out and that no
+ * inspection has found. Names of devices change, so only their number counts: if a node has more
+ * dead devices than lost OSDs, all of them stay.
  */
 export function withoutDeadDisks(
   refused: readonly RefusedDevice[],

@@ -21,7 +21,10 @@ import { neededSecrets } from "./claims/passphrase.ts";
 import { askedOf } from "./devices/findings.ts";
 import { begunRemovals } from "./removal/wipe-job.ts";
 
-/** Why an encrypted OSD may not get its passphrase at its next start. `place` is a Secret or a config-key, as a message names it. */
+/**
+ * Why an encrypted OSD may not get its passphrase at its next start. `place` is a Secret or a
+ * config-key, as a message names it.
+ */
 export type PassphraseRisk = { readonly id: number } & (
   | { readonly type: "missing"; readonly place: string }
   /** `hasStartedSince`: its present Pod has opened it after the failure. */
@@ -36,8 +39,9 @@ export type PassphraseRisk = { readonly id: number } & (
 );
 
 /**
- * The risks of all encrypted OSDs with a Deployment. The operator never asks Vault: only a rotation shows that an entry there is lost. An OSD
- * that is being removed has none, because Ceph deletes its passphrase.
+ * The risks of all encrypted OSDs with a Deployment. The operator never asks Vault: only a rotation
+ * shows that an entry there is lost. An OSD that is being removed has none, because Ceph deletes
+ * its passphrase.
  */
 export async function passphraseRisks(world: World, act: Act): Promise<PassphraseRisk[]> {
   const leaving = new Set(begunRemovals(world.jobs).map(({ uuid }) => uuid));
@@ -62,7 +66,10 @@ export async function passphraseRisks(world: World, act: Act): Promise<Passphras
 const forbidsRestart = (risk: PassphraseRisk): boolean =>
   risk.type !== "rotationFailed" || !risk.hasStartedSince;
 
-/** The OSDs that a roll-out must not restart, as `osd.1`: all encrypted ones if the risks are unknown. */
+/**
+ * The OSDs that a roll-out must not restart, as `osd.1`: all encrypted ones if the risks are
+ * unknown.
+ */
 export function passphraseLocks(
   risks: readonly PassphraseRisk[] | undefined,
   osds: readonly PlacedOsd[],
@@ -112,7 +119,10 @@ async function missingSecret(
 
 const createdAt = ({ metadata }: Stored<KubeObject>) => Date.parse(metadata.creationTimestamp);
 
-/** The newest rotation that has ended, by the name of the data's claim. Kubernetes gives a CronJob's Jobs the labels of their Pods. */
+/**
+ * The newest rotation that has ended, by the name of the data's claim. Kubernetes gives a CronJob's
+ * Jobs the labels of their Pods.
+ */
 function lastRotations(jobs: readonly Stored<Job>[]): ReadonlyMap<string | undefined, Stored<Job>> {
   const ended = jobs.filter((job) => appOf(job) === apps.osdKeyRotation && hasJobEnded(job));
   const claimOf = (job: Job) => /"data":"([^"]+)"/.exec(askedOf(job) ?? "")?.[1];

@@ -24,13 +24,18 @@ import { hostOfLocation } from "./crush/crush-location.ts";
 import { sayRemoved } from "./explain.ts";
 import { isNodeGone } from "./is-node-gone.ts";
 
-/** Milliseconds that an OSD must be down before it is removed: long enough for a reboot or a new Pod. */
+/**
+ * Milliseconds that an OSD must be down before it is removed: long enough for a reboot or a new
+ * Pod.
+ */
 const deadAfterMs = 3_600_000;
 
 /**
- * Removes dead OSDs from Ceph with their Deployments, if `removeOSDsIfOutAndSafeToRemove` is set: those that are down for an hour and out,
- * and whose data Ceph has copied elsewhere. An OSD stays unless it has also failed for an hour on a node that could run it, because it may
- * come back. So does each until all OSDs are updated: it may fail because of its change, and its removal would let that change go on.
+ * Removes dead OSDs from Ceph with their Deployments, if `removeOSDsIfOutAndSafeToRemove` is set:
+ * those that are down for an hour and out, and whose data Ceph has copied elsewhere. An OSD stays
+ * unless it has also failed for an hour on a node that could run it, because it may come back. So
+ * does each until all OSDs are updated: it may fail because of its change, and its removal would
+ * let that change go on.
  */
 export async function removeDeadOsds(
   world: World,
@@ -54,7 +59,9 @@ export async function removeDeadOsds(
     if (await isGone(world, act, osd, { dump, newest })) await removeRest(world, act, osd);
 }
 
-/** The epoch in which an OSD went down that is out and may not come back; undefined for any other. */
+/**
+ * The epoch in which an OSD went down that is out and may not come back; undefined for any other.
+ */
 function lostAt(world: World, osd: PlacedOsd, dump: OsdMap): number | undefined {
   const found = withOsdId(dump.osds, osd.id).find((each) => each.uuid === osd.uuid);
   if (
@@ -68,7 +75,10 @@ function lostAt(world: World, osd: PlacedOsd, dump: OsdMap): number | undefined 
   return found.down_at;
 }
 
-/** Whether Ceph no longer has the OSD, after removing it if it is dead. `newest`: the last epoch that is long ago. */
+/**
+ * Whether Ceph no longer has the OSD, after removing it if it is dead. `newest`: the last epoch
+ * that is long ago.
+ */
 async function isGone(
   world: World,
   act: Act,
@@ -96,7 +106,10 @@ async function isGone(
   return true;
 }
 
-/** Whether nothing shows yet that the OSD itself has failed. A Node is Ready long before its OSDs are up. */
+/**
+ * Whether nothing shows yet that the OSD itself has failed. A Node is Ready long before its OSDs
+ * are up.
+ */
 function mayComeBack(world: World, osd: PlacedOsd, { state }: OsdMapEntry): boolean {
   if (isNodeGone(world, osd)) return false;
   const pods = labelled(world.pods, "ceph-osd-id", String(osd.id)).filter(
@@ -131,9 +144,10 @@ function mayComeBack(world: World, osd: PlacedOsd, { state }: OsdMapEntry): bool
 }
 
 /**
- * Whether an OSD's Pod keeps crashing, or the kubelet never gets the volume of its claim. An OSD that runs may still be starting, and one
- * that lacks memory, an image or a node says nothing about its disk. Nor does an encrypted one before its own container has started: it may
- * lack only its passphrase.
+ * Whether an OSD's Pod keeps crashing, or the kubelet never gets the volume of its claim. An OSD
+ * that runs may still be starting, and one that lacks memory, an image or a node says nothing about
+ * its disk. Nor does an encrypted one before its own container has started: it may lack only its
+ * passphrase.
  */
 function failsOnItsDisk(pod: Pod, { claims, isEncrypted }: PlacedOsd): boolean {
   const own = (pod.status?.containerStatuses ?? []).filter(({ name }) => name === "osd");

@@ -7,9 +7,10 @@ import type { PlacedOsd } from "../storage/placed-osd.ts";
 import { setOf, settingsOfSetIn } from "./claims/build.ts";
 
 /**
- * Adds the resources that the spec contains for an OSD's set or node, or else for its device class. Ceph chooses the class of an OSD at its first
- * start if the spec names none: such an OSD restarts once, with the resources of its class. An OSD whose set has left the spec keeps
- * the resources, placement and tuning in its Deployment.
+ * Adds the resources that the spec contains for an OSD's set or node, or else for its device class.
+ * Ceph chooses the class of an OSD at its first start if the spec names none: such an OSD restarts
+ * once, with the resources of its class. An OSD whose set has left the spec keeps the resources,
+ * placement and tuning in its Deployment.
  */
 export async function withOwnResources(
   { context, deployments }: World,

@@ -11,7 +11,10 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(root, { recursive: true }));
 
-/** Runs the script with this OSD: `$0` and `$1` are its arguments, and `sleep` only prints how long it would wait. */
+/**
+ * Runs the script with this OSD: `$0` and `$1` are its arguments, and `sleep` only prints how long
+ * it would wait.
+ */
 function run(osd: string) {
   const script = `sleep() { echo "rests $1 s"; }\n${restScript}\n${osd}`.replaceAll(
     "/tmp/",

@@ -16,14 +16,18 @@ export interface FreeIds {
   /** Those that were on a node's devices. */
   readonly onNode: (hostname: string) => readonly number[];
   /**
-   * Those for the claims of a slot; Ceph keeps the class with the id. An OSD that is not portable is in its node's CRUSH host, next to the ids
-   * that wait for disks. If there are no others, it gets those: all for claims that have their volumes, as in a migration, and for new claims
-   * those whose weight is their size.
+   * Those for the claims of a slot; Ceph keeps the class with the id. An OSD that is not portable
+   * is in its node's CRUSH host, next to the ids that wait for disks. If there are no others, it
+   * gets those: all for claims that have their volumes, as in a migration, and for new claims those
+   * whose weight is their size.
    */
   readonly onClaim: (slot: Pick<Slot, "set" | "claims">) => readonly number[];
 }
 
-/** An id stays free until its new OSD has a Deployment, so that the request to the Job that takes it does not change meanwhile. */
+/**
+ * An id stays free until its new OSD has a Deployment, so that the request to the Job that takes it
+ * does not change meanwhile.
+ */
 const isFree = ({ state, up_from }: OsdMapEntry) =>
   state.includes("destroyed") || (state.includes("new") && up_from > 0);
 
@@ -82,8 +86,9 @@ export async function freeIds(
 }
 
 /**
- * The nodes on which a destroyed OSD is being wiped, so that its id is not free yet. No inspection may start there: it would give the empty
- * disk another id. An OSD that a user has destroyed without a request does not count.
+ * The nodes on which a destroyed OSD is being wiped, so that its id is not free yet. No inspection
+ * may start there: it would give the empty disk another id. An OSD that a user has destroyed
+ * without a request does not count.
  */
 export async function nodesBeingWiped(
   { jobs, context: { namespace } }: World,

@@ -87,7 +87,10 @@ function conflictsOf(wanted: readonly Ratio[], limit: number): RatioConflict[] {
   });
 }
 
-/** Sets the usage ratios that the spec requests: all of them, or none if they would be out of order with Ceph's own. */
+/**
+ * Sets the usage ratios that the spec requests: all of them, or none if they would be out of order
+ * with Ceph's own.
+ */
 export async function ensureRatios(world: World, { ceph }: Act, dump: OsdMap): Promise<void> {
   const wanted = wantedRatios(world, dump);
   if (conflictsOf(wanted, failsafeOf(world)).length > 0) return;
@@ -97,7 +100,10 @@ export async function ensureRatios(world: World, { ceph }: Act, dump: OsdMap): P
   for (const { name, value } of [...raised, ...lowered]) await setOsdRatio(ceph, name, value);
 }
 
-/** The remarks on usage ratios: those of the spec that the operator does not set, or else those that only Ceph has. */
+/**
+ * The remarks on usage ratios: those of the spec that the operator does not set, or else those that
+ * only Ceph has.
+ */
 export function sayRatios(world: World, dump: OsdMap): string[] {
   const conflicts = conflictsOf(wantedRatios(world, dump), failsafeOf(world));
   return conflicts.length === 0
@@ -175,8 +181,8 @@ export async function ensurePrimaryAffinities(
 const kibInTib = 2 ** 30;
 
 /**
- * Raises the CRUSH weight of OSDs whose disks have grown by more than 1 %. A weight is never lowered, and 0 stays: that is how users drain an
- * OSD.
+ * Raises the CRUSH weight of OSDs whose disks have grown by more than 1 %. A weight is never
+ * lowered, and 0 stays: that is how users drain an OSD.
  */
 export async function ensureCrushWeights({ unmanaged }: World, { ceph }: Act): Promise<void> {
   for (const { id, crush_weight: weight, kb } of await osdUse(ceph)) {

@@ -61,15 +61,19 @@ interface OsdInputs {
   readonly daemons: DaemonInputs | undefined;
   readonly mons: readonly PlacedMon[] | undefined;
   readonly mgrsAreDone: boolean;
-  /** Whether the mons have the spec's options for OSDs. Until then no Job starts: an OSD keeps some options from its creation. */
+  /**
+   * Whether the mons have the spec's options for OSDs. Until then no Job starts: an OSD keeps some
+   * options from its creation.
+   */
   readonly isConfigured: boolean;
   /** Undefined if they could not be determined: then no encrypted OSD restarts. */
   readonly risks: readonly PassphraseRisk[] | undefined;
 }
 
 /**
- * Ensures the OSDs: inspects every storage node's devices and every set's claims, and creates a Deployment for every OSD found. The step is done when each OSD is
- * up and in, or is out while the others have all copies.
+ * Ensures the OSDs: inspects every storage node's devices and every set's claims, and creates a
+ * Deployment for every OSD found. The step is done when each OSD is up and in, or is out while the
+ * others have all copies.
  */
 export async function ensureOsds(
   world: World,
@@ -216,7 +220,10 @@ function withSizeOfClaim(osd: PlacedOsd, sizes: ReadonlyMap<string, string>): Pl
     : osd;
 }
 
-/** While `security.kms` is invalid, a new Pod of an OSD on encrypted claims would not get its passphrase: these keep their Deployments. */
+/**
+ * While `security.kms` is invalid, a new Pod of an OSD on encrypted claims would not get its
+ * passphrase: these keep their Deployments.
+ */
 function withoutLockedOut(world: World, osds: readonly PlacedOsd[]): World {
   if (world.context.spec.security.keyStore.type !== "unusable") return world;
   const locked = osds
@@ -225,7 +232,10 @@ function withoutLockedOut(world: World, osds: readonly PlacedOsd[]): World {
   return { ...world, unmanaged: new Set([...world.unmanaged, ...locked]) };
 }
 
-/** Warns of encrypted OSDs that may not start again, while they run and their data can still be moved. */
+/**
+ * Warns of encrypted OSDs that may not start again, while they run and their data can still be
+ * moved.
+ */
 export async function checkPassphrases(
   world: World,
   act: Act,
@@ -246,7 +256,10 @@ export function checkKeyStore({ context: { spec } }: World): StepResult<never> {
   };
 }
 
-/** Reports fields of the spec that select no devices: with an event as soon as the spec is new, which is before a Job takes a disk. */
+/**
+ * Reports fields of the spec that select no devices: with an event as soon as the spec is new,
+ * which is before a Job takes a disk.
+ */
 export function checkSelection({
   cluster: { metadata, status },
   context,
@@ -261,8 +274,9 @@ export function checkSelection({
 }
 
 /**
- * Merges all OSDs without duplicates: an existing Deployment is authoritative, and found OSDs are added. If the Deployment's node is gone, an
- * OSD that is down continues on the node that has its disk now.
+ * Merges all OSDs without duplicates: an existing Deployment is authoritative, and found OSDs are
+ * added. If the Deployment's node is gone, an OSD that is down continues on the node that has its
+ * disk now.
  */
 function merge(
   world: World,
@@ -279,7 +293,8 @@ function merge(
   const all = new Map(found.map((osd) => [osd.id, osd]));
   for (const osd of existing) {
     const here = all.get(osd.id);
-    // one that is up still runs on a node that Kubernetes has forgotten, and two nodes can reach its disk
+    // one that is up still runs on a node that Kubernetes has forgotten, and two nodes can reach
+    // its disk
     const isUp = withOsdId(dump.osds, osd.id).some(({ up }) => up === 1);
     const hasMoved = here?.uuid === osd.uuid && !isUp && mayHaveMoved(world, osd);
     all.set(osd.id, hasMoved ? { ...osd, hostname: here.hostname, device: here.device } : osd);
@@ -294,8 +309,9 @@ const repeatedAfterMs = 1_800_000;
 const toleranceMs = 15_000;
 
 /**
- * Whether an event should report the device: the present status is older than the inspection or than half an hour, or an OSD was removed since.
- * While Ceph recovers, the operator writes the status every few seconds, and would otherwise repeat the event each time.
+ * Whether an event should report the device: the present status is older than the inspection or
+ * than half an hour, or an OSD was removed since. While Ceph recovers, the operator writes the
+ * status every few seconds, and would otherwise repeat the event each time.
  */
 export function isNews(
   { cluster, now }: Pick<World, "cluster" | "now">,

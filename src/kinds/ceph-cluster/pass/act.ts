@@ -2,15 +2,21 @@ import type { CephCluster } from "../../../api/ceph-cluster/ceph-cluster.ts";
 import type { Act as CommonAct } from "../../../reconcile/pass/pass.ts";
 import type { ClusterEvent } from "./reasons.ts";
 
-/** How a pass over a CephCluster acts. Its `apply` leaves a Deployment unchanged that a user excluded from reconciliation. */
+/**
+ * How a pass over a CephCluster acts. Its `apply` leaves a Deployment unchanged that a user
+ * excluded from reconciliation.
+ */
 export interface Act extends CommonAct {
   /** The first of all types of daemons that restarts or has to. One pass asks at most once. */
   readonly restarts: () => Promise<string | undefined>;
   /**
-   * Records an event about the CephCluster immediately, for a CephCluster whose finalizer this pass removes. Other events are written with
-   * the pass's status.
+   * Records an event about the CephCluster immediately, for a CephCluster whose finalizer this pass
+   * removes. Other events are written with the pass's status.
    */
   readonly tell: (note: ClusterEvent) => void;
-  /** Removes the CephCluster's finalizer, as the last step; `latest` is the CephCluster as last read. */
+  /**
+   * Removes the CephCluster's finalizer, as the last step; `latest` is the CephCluster as last
+   * read.
+   */
   readonly release: (latest: CephCluster) => Promise<void>;
 }

@@ -4,7 +4,10 @@ import { hostnameOf, untoleratedTaint } from "../../../daemons/pod/schedulable-n
 import type { Deployment, Node, Pod, Stored, Toleration } from "../../../kube/index.ts";
 import { apps } from "./names.ts";
 
-/** How a tool keeps evicted Pods from coming back to a node that it drains: by a cordon, or by a taint, as autoscalers do. */
+/**
+ * How a tool keeps evicted Pods from coming back to a node that it drains: by a cordon, or by a
+ * taint, as autoscalers do.
+ */
 export interface Closure {
   /** The key of the taint; absent for a cordon. */
   readonly taint?: string;
@@ -21,7 +24,10 @@ const unschedulable = "node.kubernetes.io/unschedulable";
 /** Kubernetes sets these taints for a node that has failed or is short of resources. */
 const ofConditions = /^node\.(cloudprovider\.)?kubernetes\.io\/(?!unschedulable$)/;
 
-/** Undefined if the node is neither cordoned nor has a tool's taint that keeps Pods with these tolerations off it. */
+/**
+ * Undefined if the node is neither cordoned nor has a tool's taint that keeps Pods with these
+ * tolerations off it.
+ */
 export function closureOf(
   node: Node,
   tolerations: readonly Toleration[] = [],
@@ -39,8 +45,8 @@ export function closureOf(
 }
 
 /**
- * The nodes that may be being drained, by hostname: all cordoned ones, and those with a taint that one of their mons or OSDs does not tolerate.
- * Only `pods` show the nodes of portable OSDs.
+ * The nodes that may be being drained, by hostname: all cordoned ones, and those with a taint that
+ * one of their mons or OSDs does not tolerate. Only `pods` show the nodes of portable OSDs.
  */
 export function closedNodes(
   nodes: readonly Stored<Node>[],

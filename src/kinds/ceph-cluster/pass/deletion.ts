@@ -3,7 +3,10 @@ import type { ClusterEvent, DeletionReason } from "./reasons.ts";
 
 /** The progress of deleting a CephCluster. */
 export type Deletion =
-  /** Other objects depend on it, or the operator cannot determine whether any do: the cluster is kept running until they are gone. */
+  /**
+   * Other objects depend on it, or the operator cannot determine whether any do: the cluster is
+   * kept running until they are gone.
+   */
   | {
       readonly state: "blocked";
       readonly reason: Extract<

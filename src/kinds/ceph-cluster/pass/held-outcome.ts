@@ -7,8 +7,8 @@ import { waiting } from "./outcome.ts";
 import type { ConditionReason } from "./reasons.ts";
 
 /**
- * The outcome of a roll-out that waits, with its progress, the next daemon and the reason. `kind` is for example `OSDs`; `sayOwn` renders reasons of
- * the topic.
+ * The outcome of a roll-out that waits, with its progress, the next daemon and the reason. `kind`
+ * is for example `OSDs`; `sayOwn` renders reasons of the topic.
  */
 export function heldOutcome<Own>(
   {

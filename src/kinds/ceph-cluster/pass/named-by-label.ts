@@ -3,8 +3,9 @@ import { hostnameOf } from "../../../daemons/pod/schedulable-nodes.ts";
 import type { Node, Stored } from "../../../kube/index.ts";
 
 /**
- * The spec with the label kubernetes.io/hostname of each node in `storage.nodes`. The spec may also contain the name of the Node, which is
- * often longer. A name stays as it is if no node has it, or if the spec lists the same node by its label, too.
+ * The spec with the label kubernetes.io/hostname of each node in `storage.nodes`. The spec may also
+ * contain the name of the Node, which is often longer. A name stays as it is if no node has it, or
+ * if the spec lists the same node by its label, too.
  */
 export function namedByLabel(
   spec: CephClusterSpec,

@@ -4,7 +4,10 @@ import {
   names as sharedNames,
 } from "../../../daemons/names.ts";
 
-/** Names of objects that only a CephCluster creates, and of those that other clients use too. They are Rook's. */
+/**
+ * Names of objects that only a CephCluster creates, and of those that other clients use too. They
+ * are Rook's.
+ */
 export const names = {
   ...sharedNames,
   /** ConfigMap with the number of OSDs on each node. Only this operator uses it. */

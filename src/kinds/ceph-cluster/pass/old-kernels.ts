@@ -26,7 +26,9 @@ export function formatOldKernels([first, ...others]: readonly NodeKernel[]): str
   return `aes256k requires Linux 7.0, but ${first?.name} runs ${first?.kernel}${more}`;
 }
 
-/** Whether a version such as `v1.30.2` or `6.1.0-13` is before another; false if it has no numbers. */
+/**
+ * Whether a version such as `v1.30.2` or `6.1.0-13` is before another; false if it has no numbers.
+ */
 export function isBefore(version: string | undefined, major: number, minor: number): boolean {
   const [first = Number.NaN, second = Number.NaN] =
     /^v?(\d+)\.(\d+)/

@@ -5,8 +5,9 @@ import type { Act } from "./act.ts";
 import { names } from "./names.ts";
 
 /**
- * Whether a claim on which no daemon runs has data of this cluster. Claims outlive their cluster, and the next one in the namespace uses the
- * same names; so one that is older than the cluster's identity may have the only copy of an earlier cluster's data.
+ * Whether a claim on which no daemon runs has data of this cluster. Claims outlive their cluster,
+ * and the next one in the namespace uses the same names; so one that is older than the cluster's
+ * identity may have the only copy of an earlier cluster's data.
  */
 export async function ownsClaim({ live }: Act, claim: Stored<KubeObject>): Promise<Proof> {
   const identity = await live.get(Secret, { namespace: namespaceOf(claim), name: names.identity });

@@ -10,7 +10,10 @@ import type { Permission } from "../../../reconcile/deletion/gate.ts";
 import type { Act } from "./act.ts";
 import type { World } from "./world.ts";
 
-/** Deletes an object if it exists and belongs to the CephCluster. `reader` must be the API server if no later pass looks for the object. */
+/**
+ * Deletes an object if it exists and belongs to the CephCluster. `reader` must be the API server if
+ * no later pass looks for the object.
+ */
 export async function removeOwn<T extends KubeObject>(
   { context }: World,
   act: Act,

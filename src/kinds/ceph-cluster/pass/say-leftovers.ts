@@ -1,4 +1,7 @@
-/** A setting in Ceph that the spec does not contain. An earlier spec or a user has set it: Ceph does not record which. */
+/**
+ * A setting in Ceph that the spec does not contain. An earlier spec or a user has set it: Ceph does
+ * not record which.
+ */
 export interface SpecLeftover {
   readonly field: string;
   /** The field's value for the current setting. */

@@ -20,9 +20,15 @@ export interface FoundVersion extends CephImage {
 /** The Ceph version that each daemon should run. */
 export interface Versions {
   readonly plan: VersionPlan;
-  /** The target of all daemons, or what they run now if the wanted image is refused; undefined if neither is known. */
+  /**
+   * The target of all daemons, or what they run now if the wanted image is refused; undefined if
+   * neither is known.
+   */
   readonly image?: FoundVersion | undefined;
-  /** The keys that daemons should get; undefined if the spec requests no rotation, or the versions allow none now. */
+  /**
+   * The keys that daemons should get; undefined if the spec requests no rotation, or the versions
+   * allow none now.
+   */
   readonly rotation?: Rotation | undefined;
 }
 
@@ -41,7 +47,10 @@ interface Found {
   readonly keyrings: Iterable<readonly [string, KeyRecord | undefined]> | undefined;
 }
 
-/** Collects what builders need. It finds nothing until the cluster has an identity and an image for its daemons. */
+/**
+ * Collects what builders need. It finds nothing until the cluster has an identity and an image for
+ * its daemons.
+ */
 export async function readDaemonInputs(
   { context, deployments }: World,
   { kube }: Act,

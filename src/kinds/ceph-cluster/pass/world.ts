@@ -5,7 +5,10 @@ import type { BuildContext } from "../../../daemons/pod/context.ts";
 import type { Job, Node, Pod, Stored } from "../../../kube/index.ts";
 import type { World as CommonWorld } from "../../../reconcile/pass/pass.ts";
 
-/** The state of a CephCluster's objects and of Ceph at one moment, as one pass sees it. Steps do not change it. */
+/**
+ * The state of a CephCluster's objects and of Ceph at one moment, as one pass sees it. Steps do not
+ * change it.
+ */
 export interface World extends CommonWorld<CephCluster> {
   readonly context: BuildContext;
   /** The cluster's objects, by the label `rook_cluster`, and all nodes. */
@@ -14,9 +17,15 @@ export interface World extends CommonWorld<CephCluster> {
   readonly nodes: readonly Stored<Node>[];
   /** Warning events about objects that make no progress and whose status does not say why. */
   readonly warnings: Warnings;
-  /** Daemons (`mon.a`, `osd.3`), and Deployments without a daemon, that a user excluded from reconciliation. */
+  /**
+   * Daemons (`mon.a`, `osd.3`), and Deployments without a daemon, that a user excluded from
+   * reconciliation.
+   */
   readonly unmanaged: ReadonlySet<string>;
-  /** A setting of the operator: milliseconds until it inspects a node's devices again; 0: no periodic inspection. */
+  /**
+   * A setting of the operator: milliseconds until it inspects a node's devices again; 0: no
+   * periodic inspection.
+   */
   readonly deviceIntervalMs: number;
   /** A setting of the operator: whether it fences dead nodes; not if absent. */
   readonly fencesDeadNodes?: boolean | undefined;

@@ -2,8 +2,8 @@ import type { BuildContext } from "../../../daemons/pod/context.ts";
 import type { ObjectMeta } from "../../../kube/index.ts";
 
 /**
- * Adds `annotations.clusterMetadata`, by which backup tools find the objects that cannot be re-created. As in Rook, the annotations for
- * `all` are not included.
+ * Adds `annotations.clusterMetadata`, by which backup tools find the objects that cannot be
+ * re-created. As in Rook, the annotations for `all` are not included.
  */
 export function withClusterMetadata({ spec }: BuildContext, metadata: ObjectMeta): ObjectMeta {
   const annotations = { ...metadata.annotations, ...spec.annotations["clusterMetadata"] };

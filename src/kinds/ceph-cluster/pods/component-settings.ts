@@ -29,7 +29,10 @@ export function userMetadata(
   };
 }
 
-/** The resources, priority class, annotations and labels of a component, from its own settings or those for `all`. */
+/**
+ * The resources, priority class, annotations and labels of a component, from its own settings or
+ * those for `all`.
+ */
 export function settingsOf(context: BuildContext, component: Component): ComponentSettings {
   const { spec } = context;
   const resources = spec.resources[component === "cmdreporter" ? "cmd-reporter" : component];
@@ -44,7 +47,10 @@ export function settingsOf(context: BuildContext, component: Component): Compone
 /** The components that connect to Ceph. */
 const clients: readonly Component[] = ["prepareosd", "crashcollector", "exporter"];
 
-/** Adds the component's settings to a Pod template, and the public network of Multus if the component needs it. */
+/**
+ * Adds the component's settings to a Pod template, and the public network of Multus if the
+ * component needs it.
+ */
 export function podTemplate(
   context: BuildContext,
   component: Component,

@@ -4,7 +4,10 @@ import type { PodSpec } from "../../../kube/index.ts";
 
 type PlacementKey = "mon" | "arbiter" | "mgr" | "osd" | "prepareosd";
 
-/** The scheduling settings of a component: its own replace those for `all`, except that tolerations are combined (as in Rook). */
+/**
+ * The scheduling settings of a component: its own replace those for `all`, except that tolerations
+ * are combined (as in Rook).
+ */
 export function placementOf(
   context: BuildContext,
   key: PlacementKey,
@@ -16,7 +19,10 @@ export function placementOf(
   return schedulingOf(all, context.spec.placement[key]);
 }
 
-/** Those of a mon in this zone: `placement.arbiter` replaces `placement.mon` for the tie-breaker of a stretch cluster. */
+/**
+ * Those of a mon in this zone: `placement.arbiter` replaces `placement.mon` for the tie-breaker of
+ * a stretch cluster.
+ */
 export function monPlacementIn(
   context: BuildContext,
   zone: string | undefined,

@@ -1,7 +1,10 @@
 import type { PlacementRule } from "../../../daemons/diagnosis/say-misfit.ts";
 import type { BuildContext } from "../../../daemons/pod/context.ts";
 
-/** The field from which a type of daemons gets each rule of its placement: `placement.all.nodeAffinity`, or its own. */
+/**
+ * The field from which a type of daemons gets each rule of its placement:
+ * `placement.all.nodeAffinity`, or its own.
+ */
 export function ruleFieldOf(
   { spec }: Pick<BuildContext, "spec">,
   type: "mon" | "mgr" | "osd",

@@ -10,8 +10,8 @@ import type { Act } from "../pass/act.ts";
 const patienceMs = 5000;
 
 /**
- * Asks Ceph whether OSDs may stop together; no answer counts as a refusal. The mgr answers this: without an active mgr the operator does
- * not ask.
+ * Asks Ceph whether OSDs may stop together; no answer counts as a refusal. The mgr answers this:
+ * without an active mgr the operator does not ask.
  */
 export async function askToStopOsds(
   { status }: ObservedCeph,
@@ -28,7 +28,8 @@ export async function askToStopOsds(
         ok: false,
         refusal: { type: "refused", words: verdict.why, report: verdict.report },
       };
-    // Ceph 20.2.4 judges only the PGs whose last OSD is to stop. That sample can miss the few PGs that a recovery has yet to reach.
+    // Ceph 20.2.4 judges only the PGs whose last OSD is to stop. That sample can miss the few PGs
+    // that a recovery has yet to reach.
     const pgs = await Promise.all(ids.map((id) => irregularPgsOn(ceph, id, options)));
     const needing = pgsThatNeed(ids, pgs.flat(), pools);
     return needing.length === 0
@@ -45,7 +46,9 @@ export async function askToStopOsds(
   }
 }
 
-/** The PGs that would have fewer complete copies than their pool's `min_size` without these OSDs. */
+/**
+ * The PGs that would have fewer complete copies than their pool's `min_size` without these OSDs.
+ */
 function pgsThatNeed(
   ids: readonly number[],
   pgs: readonly PlacedPg[],
@@ -63,7 +66,8 @@ function pgsThatNeed(
 }
 
 /**
- * Why OSDs must not stop together: Ceph refuses, with its message and report; there is no active mgr to ask; or the mgr does not answer.
+ * Why OSDs must not stop together: Ceph refuses, with its message and report; there is no active
+ * mgr to ask; or the mgr does not answer.
  */
 export type OsdStopRefusal =
   | { readonly type: "refused"; readonly words: string; readonly report: OsdStopReport }

@@ -17,8 +17,8 @@ export const bucketTypes = [
 ] as const;
 
 /**
- * The lowest bucket type above OSDs over which any pool spreads its copies: OSDs in the same bucket of that type may be down together.
- * `host` without such a pool.
+ * The lowest bucket type above OSDs over which any pool spreads its copies: OSDs in the same bucket
+ * of that type may be down together. `host` without such a pool.
  */
 export function batchDomain(rules: readonly CrushRule[], pools: readonly PoolDetail[]): string {
   const used = new Set(pools.map((pool) => pool.crush_rule));
@@ -28,7 +28,10 @@ export function batchDomain(rules: readonly CrushRule[], pools: readonly PoolDet
   return bucketTypes.find((type) => types.includes(type)) ?? "host";
 }
 
-/** The bucket of this type in a location such as `root=default host=node1 rack=r1`; the host if it has none. */
+/**
+ * The bucket of this type in a location such as `root=default host=node1 rack=r1`; the host if it
+ * has none.
+ */
 export function bucketOf(crushLocation: string, type: string): string {
   const places = crushLocation.split(/\s+/);
   return (

@@ -2,8 +2,9 @@ import { osdMapTime } from "../../../ceph/commands/osd.ts";
 import type { Act } from "../pass/act.ts";
 
 /**
- * The newest of these epochs of the OSD map that was created by `time`, in milliseconds since 1970; 0 without any. Epochs that Ceph no longer
- * has are old. Each answer contains a whole map, so the operator asks for as few as possible: usually only for the newest.
+ * The newest of these epochs of the OSD map that was created by `time`, in milliseconds since 1970;
+ * 0 without any. Epochs that Ceph no longer has are old. Each answer contains a whole map, so the
+ * operator asks for as few as possible: usually only for the newest.
  */
 export async function newestEpochBefore(
   { ceph, signal }: Pick<Act, "ceph" | "signal">,

@@ -40,7 +40,9 @@ export interface OsdClaims {
   readonly foundOn?: string;
 }
 
-/** The name of the Secret with the passphrase of the OSD on a claim; in Vault, that of its entry. */
+/**
+ * The name of the Secret with the passphrase of the OSD on a claim; in Vault, that of its entry.
+ */
 export const passphraseName = (dataClaim: string) => `rook-ceph-osd-encryption-key-${dataClaim}`;
 
 /** The claims that an OSD's Deployment uses; undefined for an OSD on a node's device. */
@@ -59,7 +61,10 @@ export function claimNamesOf({ metadata, spec }: Deployment): ClaimNames | undef
   return inOrderOfRoles({ ...Object.fromEntries(others), data });
 }
 
-/** The same names in a fixed order. They are text in a Pod's input, where another order would restart the OSD. */
+/**
+ * The same names in a fixed order. They are text in a Pod's input, where another order would
+ * restart the OSD.
+ */
 export function inOrderOfRoles(names: ClaimNames): ClaimNames {
   const entries = claimRoles.flatMap((role) =>
     names[role] === undefined ? [] : [[role, names[role]] as const],
@@ -80,7 +85,9 @@ export async function removeClaims(
   if (uid !== undefined) await permit.run(() => act.kube.delete(Secret, key, { uid }));
 }
 
-/** Whether one of these claims still exists: Kubernetes keeps a deleted claim until no Pod uses it. */
+/**
+ * Whether one of these claims still exists: Kubernetes keeps a deleted claim until no Pod uses it.
+ */
 export async function hasClaims(
   { live }: Act,
   namespace: string,

@@ -13,9 +13,13 @@ import { claimLabels, claimNamesOf, type OsdClaims } from "./osd-claims.ts";
 export interface PlacedOsd {
   readonly id: number;
   readonly uuid: string;
-  /** Value of the node's label kubernetes.io/hostname; for a portable OSD, the name of its claim. */
+  /**
+   * Value of the node's label kubernetes.io/hostname; for a portable OSD, the name of its claim.
+   */
   readonly hostname: string;
-  /** The device's path when the OSD was created, for example /dev/sdb; empty for an OSD on claims. */
+  /**
+   * The device's path when the OSD was created, for example /dev/sdb; empty for an OSD on claims.
+   */
   readonly device: string;
   /** The path of its logical volume, if it has ceph-volume's tags. */
   readonly volume?: string;
@@ -28,7 +32,9 @@ export interface PlacedOsd {
   readonly deviceClass: string;
   /** `root=default host=node1 …`, highest bucket first. */
   readonly crushLocation: string;
-  /** Its own resources, instead of those of all OSDs, and the field of the spec that contains them. */
+  /**
+   * Its own resources, instead of those of all OSDs, and the field of the spec that contains them.
+   */
   readonly own?: { readonly resources: ResourceRequirements; readonly field: string };
   /** What its Deployment has from a set that has left the spec. */
   readonly kept?: { readonly scheduling: Partial<PodSpec>; readonly flags: readonly string[] };
@@ -49,16 +55,20 @@ export function withNextKey(osd: PlacedOsd, rotation: Rotation | undefined): Pla
 export const pendingKeyId = "pending";
 
 /**
- * Whether Rook may have rotated the OSD's key. Rook changes it only in Ceph: the disk keeps the first one. A new OSD starts with generation 1,
- * and so does one whose key was rotated for the first time if it is older than Rook's records. Rook rotates keys only on request: `requested`
- * is the generation in the spec, which cannot be removed there.
+ * Whether Rook may have rotated the OSD's key. Rook changes it only in Ceph: the disk keeps the
+ * first one. A new OSD starts with generation 1, and so does one whose key was rotated for the
+ * first time if it is older than Rook's records. Rook rotates keys only on request: `requested` is
+ * the generation in the spec, which cannot be removed there.
  */
 export function isKeyRotated({ keyRecord = "" }: PlacedOsd, requested: number): boolean {
   const generation = Number(/"keyGeneration": *(\d+)/.exec(keyRecord)?.[1] ?? 0);
   return generation > 1 || (generation === 1 && requested > 0);
 }
 
-/** Reads an OSD from its Deployment, created by this operator or by Rook; undefined if the Deployment is incomplete. */
+/**
+ * Reads an OSD from its Deployment, created by this operator or by Rook; undefined if the
+ * Deployment is incomplete.
+ */
 export const osdOfDeployment = onceFor(readOsd);
 
 /** The OSDs with a hostname. */
@@ -124,7 +134,8 @@ function storageOf(
     ];
     return { ...common, device: "", claims: { set, names, isPortable, topology, size } };
   }
-  // Rook's label follows the spec, also for an OSD that is not encrypted. Its oldest OSDs have no mode, and are on logical volumes.
+  // Rook's label follows the spec, also for an OSD that is not encrypted. Its oldest OSDs have no
+  // mode, and are on logical volumes.
   return env("ROOK_CV_MODE") === "raw"
     ? { ...ofStore, device: path }
     : { ...common, device: env(deviceVariable) || path, volume: path };

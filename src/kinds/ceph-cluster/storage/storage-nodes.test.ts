@@ -18,7 +18,10 @@ const node = (name: string, isCordoned = false): Node => ({
 });
 const nodes = [node("node1"), node("cordoned", true)];
 
-/** What the operator does on the nodes with this storage: the devices that it selects on each, and whom it cannot use. */
+/**
+ * What the operator does on the nodes with this storage: the devices that it selects on each, and
+ * whom it cannot use.
+ */
 function chosen(storage: Storage) {
   const found = storageNodes(withDefaults({ storage }).storage, nodes.map(stored), {});
   return {

@@ -56,8 +56,8 @@ export function isSelecting(
 }
 
 /**
- * The devices that the spec selects on a node, or on nodes without settings of their own. As in Rook, a node inherits each field that it does
- * not set. Only the field that decides has a value.
+ * The devices that the spec selects on a node, or on nodes without settings of their own. As in
+ * Rook, a node inherits each field that it does not set. Only the field that decides has a value.
  */
 export function selectionOf(storage: Storage, node?: NormalizedNode): DeviceSelection {
   const withLayout = (own?: Device["config"]) => {
@@ -82,7 +82,10 @@ export function selectionOf(storage: Storage, node?: NormalizedNode): DeviceSele
   };
 }
 
-/** With `useAllNodes`, the settings of a listed node have no effect, but its data must not be stored in plain text for that. */
+/**
+ * With `useAllNodes`, the settings of a listed node have no effect, but its data must not be stored
+ * in plain text for that.
+ */
 function selectionOfAll(storage: Storage, hostname: string): DeviceSelection {
   const listed = storage.nodes.find(({ name }) => name === hostname);
   const isEncrypted = [listed, ...(listed?.devices ?? [])].some(
@@ -93,7 +96,10 @@ function selectionOfAll(storage: Storage, hostname: string): DeviceSelection {
   );
 }
 
-/** The nodes on which the spec selects devices, the names in the spec that match no node, and the nodes that are not schedulable. */
+/**
+ * The nodes on which the spec selects devices, the names in the spec that match no node, and the
+ * nodes that are not schedulable.
+ */
 export function storageNodes(
   storage: Storage,
   nodes: readonly Stored<Node>[],

@@ -6,7 +6,9 @@ export function topologyLabel(type: string): string {
   return `${topologyLabelPrefix}${type}`;
 }
 
-/** CRUSH bucket types with a node label, highest first; the first two use Kubernetes' own labels. */
+/**
+ * CRUSH bucket types with a node label, highest first; the first two use Kubernetes' own labels.
+ */
 export const topologyTypes: readonly (readonly [type: string, label: string])[] = [
   ["region", "topology.kubernetes.io/region"],
   ["zone", "topology.kubernetes.io/zone"],

@@ -28,8 +28,8 @@ export interface StretchState {
 }
 
 /**
- * Gives the mons the election strategy of a stretch cluster, and keeps the tie-breaker in quorum. It runs before mons leave the monmap,
- * because Ceph does not remove the tie-breaker.
+ * Gives the mons the election strategy of a stretch cluster, and keeps the tie-breaker in quorum.
+ * It runs before mons leave the monmap, because Ceph does not remove the tie-breaker.
  */
 export async function ensureTiebreaker(
   world: World,
@@ -53,7 +53,10 @@ export async function ensureTiebreaker(
   return { outcome: done, found: { isEnabled, arbiter } };
 }
 
-/** Creates the rule for all pools, and enables stretch mode once the OSDs are up: Ceph then moves the existing pools to that rule. */
+/**
+ * Creates the rule for all pools, and enables stretch mode once the OSDs are up: Ceph then moves
+ * the existing pools to that rule.
+ */
 export async function ensureStretchMode(
   world: World,
   act: Act,
@@ -85,7 +88,8 @@ export async function ensureStretchMode(
         failureDomain: domain,
         within: { copies: 2, type: subDomain },
       });
-    // in stretch mode, Ceph takes the rule of a new pool from the existing ones: without any, the mgr could not create its own
+    // in stretch mode, Ceph takes the rule of a new pool from the existing ones: without any, the
+    // mgr could not create its own
     if ((await poolDetails(act.ceph)).length === 0)
       return waiting(
         "EnablingStretchMode",
@@ -111,8 +115,9 @@ export async function ensureStretchMode(
 const reporterLevel = "mon_osd_reporter_subtree_level";
 
 /**
- * Lets Ceph notice the loss of a zone if the other zone has only one host. Ceph marks an OSD down after reports from two hosts, and otherwise
- * only after 15 minutes, during which all writes wait. A user's own setting stays.
+ * Lets Ceph notice the loss of a zone if the other zone has only one host. Ceph marks an OSD down
+ * after reports from two hosts, and otherwise only after 15 minutes, during which all writes wait.
+ * A user's own setting stays.
  */
 export async function ensureFailureReports(
   world: World,
@@ -153,7 +158,10 @@ function areDataZones(buckets: readonly string[], { dataZones }: Stretch): boole
   return buckets.length === 2 && dataZones.every((zone) => buckets.includes(crushName(zone)));
 }
 
-/** Whether Ceph is in stretch mode, although the spec describes no stretch cluster. New mons could then not join. */
+/**
+ * Whether Ceph is in stretch mode, although the spec describes no stretch cluster. New mons could
+ * then not join.
+ */
 export async function hasLostStretchSpec(
   { context, deployments, ceph }: World,
   act: Act,

@@ -12,7 +12,10 @@ import {
 import { apps } from "../pass/names.ts";
 import { osdOfDeployment } from "../storage/placed-osd.ts";
 
-/** Something besides the fields of the spec that Rook reads for a cluster, and that has no effect with this operator. */
+/**
+ * Something besides the fields of the spec that Rook reads for a cluster, and that has no effect
+ * with this operator.
+ */
 export type IgnoredInput =
   /** A ConfigMap with variables for all OSDs. */
   | { readonly type: "osdVariables"; readonly configMap: string }
@@ -28,7 +31,10 @@ const nodeConfigLabel = "node.config.rook.io/osd";
 const classLabel = "osd.rook.io/device-class";
 const cacheAnnotation = "TCMALLOC_MAX_TOTAL_THREAD_CACHE_BYTES";
 
-/** The inputs of Rook that a cluster has and that have no effect. `deployments` are those of the cluster. Reads only kinds that are cached. */
+/**
+ * The inputs of Rook that a cluster has and that have no effect. `deployments` are those of the
+ * cluster. Reads only kinds that are cached.
+ */
 export async function ignoredInputs(
   kube: StoredReader,
   { namespace, spec }: { readonly namespace: string; readonly spec: NormalizedClusterSpec },
@@ -53,7 +59,10 @@ export async function ignoredInputs(
   return found;
 }
 
-/** The nodes with the label that have or may get OSDs of the cluster, and for which the spec names no class. */
+/**
+ * The nodes with the label that have or may get OSDs of the cluster, and for which the spec names
+ * no class.
+ */
 function labelledNodes(
   nodes: readonly Stored<Node>[],
   storage: NormalizedClusterSpec["storage"],

@@ -30,7 +30,10 @@ const device = { name: "sdb", config: { metadataDevice: "sdc", databaseSizeMB: "
 const volumeClaimTemplates = [claimTemplate("data", "6Gi"), claimTemplate("metadata", "2Gi")];
 const kinds: readonly Kind[] = [Deployment, CronJob, Job, PersistentVolumeClaim, Secret];
 
-/** The cluster of the record: osd.0 is encrypted on a node's disk, and osd.1 portable on encrypted claims. Both have a metadata device. */
+/**
+ * The cluster of the record: osd.0 is encrypted on a node's disk, and osd.1 portable on encrypted
+ * claims. Both have a metadata device.
+ */
 async function recordedCluster(): Promise<TestWorld> {
   const world = await osdWorld(["sdb sdc"], {}, { security: { keyRotation: { enabled: true } } });
   await world.kube.mergePatch(
@@ -47,7 +50,10 @@ async function recordedCluster(): Promise<TestWorld> {
   return world;
 }
 
-/** Replaces the objects of the OSDs by those of Rook. Of claims and Secrets, the record has only the metadata. */
+/**
+ * Replaces the objects of the OSDs by those of Rook. Of claims and Secrets, the record has only the
+ * metadata.
+ */
 async function letRookWrite(world: TestWorld): Promise<void> {
   const { store } = world.sim;
   const [onDisk, onClaims] = await placedOsds(world);

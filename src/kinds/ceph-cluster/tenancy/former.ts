@@ -29,10 +29,11 @@ const owned: readonly { readonly kind: Kind; readonly isLabelled: boolean }[] = 
 ];
 
 /**
- * Whether Kubernetes still has to delete objects of an earlier CephCluster in the namespace: garbage collection may run seconds after the
- * owner is gone. Until then the operator creates nothing, because it would build on objects that are about to disappear. An object that the
- * operator's finalizer protects stays and is used; this is the case for the identity after a user removed the CephCluster's finalizer.
- * Undefined if there is nothing to wait for.
+ * Whether Kubernetes still has to delete objects of an earlier CephCluster in the namespace:
+ * garbage collection may run seconds after the owner is gone. Until then the operator creates
+ * nothing, because it would build on objects that are about to disappear. An object that the
+ * operator's finalizer protects stays and is used; this is the case for the identity after a user
+ * removed the CephCluster's finalizer. Undefined if there is nothing to wait for.
  */
 export async function formerOf(
   kube: StoredReader,

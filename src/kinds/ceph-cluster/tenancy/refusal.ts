@@ -10,8 +10,9 @@ import { blocked, type Outcome } from "../pass/outcome.ts";
 import { explainTenancy } from "./explain.ts";
 
 /**
- * Why the operator must create nothing for a CephCluster because of a conflict with another one. Undefined without a conflict. A cluster
- * that already has its identity is never refused for its folder: the two may have coexisted for years on different nodes.
+ * Why the operator must create nothing for a CephCluster because of a conflict with another one.
+ * Undefined without a conflict. A cluster that already has its identity is never refused for its
+ * folder: the two may have coexisted for years on different nodes.
  */
 export async function refusalOf(
   kube: StoredReader,
@@ -42,7 +43,10 @@ export async function refusalOf(
   );
 }
 
-/** The normalized path on the nodes: `/var/lib//rook/` is `/var/lib/rook`. Empty for an external cluster, which has none. */
+/**
+ * The normalized path on the nodes: `/var/lib//rook/` is `/var/lib/rook`. Empty for an external
+ * cluster, which has none.
+ */
 function folderOf({ spec }: CephCluster): string {
   const path = isExternal({ spec }) ? "" : withDefaults(spec).dataDirHostPath;
   return path === "" ? "" : posix.normalize(path).replace(/(.)\/$/, "$1");
@@ -55,7 +59,10 @@ function overlap(one: string, other: string): boolean {
   return one !== "" && other !== "" && (isWithin(one, other) || isWithin(other, one));
 }
 
-/** An older or already created CephCluster in another namespace whose folder on the nodes overlaps with this one's. */
+/**
+ * An older or already created CephCluster in another namespace whose folder on the nodes overlaps
+ * with this one's.
+ */
 async function rivalFor(
   kube: StoredReader,
   cluster: Stored<CephCluster>,
@@ -75,8 +82,8 @@ async function rivalFor(
 }
 
 /**
- * Whether a cluster has its identity. If the operator may not read the Secret, it checks the cluster's finalizer, which it adds before it
- * creates anything.
+ * Whether a cluster has its identity. If the operator may not read the Secret, it checks the
+ * cluster's finalizer, which it adds before it creates anything.
  */
 async function isMade(kube: StoredReader, cluster: CephCluster): Promise<boolean> {
   try {

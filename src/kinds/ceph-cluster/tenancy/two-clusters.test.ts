@@ -324,7 +324,8 @@ describe("a CephCluster in another namespace, with another folder", () => {
 
 describe("a CephCluster after the deletion of another one", () => {
   /**
-   * Releases the first CephCluster while its objects still exist, and creates one with the same name before Kubernetes has deleted them.
+   * Releases the first CephCluster while its objects still exist, and creates one with the same
+   * name before Kubernetes has deleted them.
    */
   async function worldAnew(): Promise<TestWorld> {
     const world = await createSettledWorld({ devices });

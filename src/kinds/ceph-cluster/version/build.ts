@@ -10,7 +10,10 @@ import { podTemplate, settingsOf } from "../pods/component-settings.ts";
 import { placementOf } from "../pods/placement.ts";
 import versionScript from "./version.sh";
 
-/** The Job that detects the Ceph version in the wanted image, on this node or where a mon may run. Its Pod's termination message has the result. */
+/**
+ * The Job that detects the Ceph version in the wanted image, on this node or where a mon may run.
+ * Its Pod's termination message has the result.
+ */
 export function versionJob(context: BuildContext, hostname?: string): Named<Job> {
   const labels = appLabels(apps.version, context.namespace);
   const given = settingsOf(context, "cmdreporter").resources;

@@ -15,9 +15,15 @@ export type VersionRefusal =
   | { readonly type: "olderRelease"; readonly newest: CephVersion }
   /** It is an older version of the same release. */
   | { readonly type: "olderVersion"; readonly newest: CephVersion }
-  /** It is too many releases newer than the oldest running daemon. `next` is the newest major version to which an update is possible. */
+  /**
+   * It is too many releases newer than the oldest running daemon. `next` is the newest major
+   * version to which an update is possible.
+   */
   | { readonly type: "tooNew"; readonly oldest: CephVersion; readonly next: number }
-  /** It is more than `stride` releases newer than `require_osd_release`. `running` is the release of the OSDs, if Ceph reports it. */
+  /**
+   * It is more than `stride` releases newer than `require_osd_release`. `running` is the release of
+   * the OSDs, if Ceph reports it.
+   */
   | {
       readonly type: "requiredRelease";
       readonly required: string;
@@ -31,7 +37,10 @@ export type VersionRefusal =
   /** Ceph is in HEALTH_ERR with these errors. */
   | { readonly type: "unhealthy"; readonly errors: readonly string[] };
 
-/** A Job that has not answered yet. `againMs`: it has failed or was rejected, and the operator tries again after these milliseconds. */
+/**
+ * A Job that has not answered yet. `againMs`: it has failed or was rejected, and the operator tries
+ * again after these milliseconds.
+ */
 export interface Unanswered {
   readonly trouble?: Trouble | undefined;
   readonly againMs?: number | undefined;
@@ -45,7 +54,9 @@ export interface VersionQuestion {
   /** The output of `ceph versions`; undefined if Ceph does not answer. */
   readonly versions: CephVersions | undefined;
   readonly health: HealthReport | undefined;
-  /** `require_osd_release` in Ceph's OSD map, for example `reef`; undefined if Ceph does not answer. */
+  /**
+   * `require_osd_release` in Ceph's OSD map, for example `reef`; undefined if Ceph does not answer.
+   */
   readonly requiredRelease: string | undefined;
   /** Whether the cluster was created before, even if it has no Deployments now. */
   readonly exists: boolean;
@@ -53,13 +64,17 @@ export interface VersionQuestion {
   readonly skipUpgradeChecks: boolean;
 }
 
-/** Maximum number of releases between two versions of an update: Ceph daemons are compatible with the two previous releases. */
+/**
+ * Maximum number of releases between two versions of an update: Ceph daemons are compatible with
+ * the two previous releases.
+ */
 const stride = 2;
 
 /**
- * Why the operator must not update the daemons to the wanted version; undefined if it may. Ceph cannot downgrade to an older release;
- * within a release the user may try it at their own risk. The operator does not start an update on a cluster in HEALTH_ERR. An update that
- * has started continues daemon by daemon, as Ceph allows.
+ * Why the operator must not update the daemons to the wanted version; undefined if it may. Ceph
+ * cannot downgrade to an older release; within a release the user may try it at their own risk. The
+ * operator does not start an update on a cluster in HEALTH_ERR. An update that has started
+ * continues daemon by daemon, as Ceph allows.
  */
 export function refusalOf(question: VersionQuestion): VersionRefusal | undefined {
   const {
@@ -104,12 +119,17 @@ export function refusalOf(question: VersionQuestion): VersionRefusal | undefined
     : undefined;
 }
 
-/** Whether the image has a later release than every daemon. Once a mon has it, there is no way back. */
+/**
+ * Whether the image has a later release than every daemon. Once a mon has it, there is no way back.
+ */
 export function isNewRelease({ version }: CephImage, daemons: readonly DaemonImage[]): boolean {
   return daemons.length > 0 && daemons.every((daemon) => daemon.version.major < version.major);
 }
 
-/** The refusal of a fault that the wanted version would bring to the cluster. A cluster that already has it everywhere loses nothing. */
+/**
+ * The refusal of a fault that the wanted version would bring to the cluster. A cluster that already
+ * has it everywhere loses nothing.
+ */
 function faultRefusal(
   { wanted, allowUnsupported }: VersionQuestion,
   running: readonly CephVersion[],
@@ -124,7 +144,10 @@ function faultRefusal(
   return fault === undefined || allowUnsupported ? undefined : { type: "faultyVersion", fault };
 }
 
-/** The running versions, oldest first: as Ceph reports them, or from the Deployments if it does not answer. */
+/**
+ * The running versions, oldest first: as Ceph reports them, or from the Deployments if it does not
+ * answer.
+ */
 function runningVersions({ versions, daemons }: VersionQuestion): CephVersion[] {
   const told = updatedTypes.flatMap(({ type }) =>
     versionsOf(versions, type).map(({ version }) => version),
@@ -134,7 +157,10 @@ function runningVersions({ versions, daemons }: VersionQuestion): CephVersion[] 
   );
 }
 
-/** Errors that say nothing about the safety of data. An update or a rotation is often their only cure, so they must not stop it. */
+/**
+ * Errors that say nothing about the safety of data. An update or a rotation is often their only
+ * cure, so they must not stop it.
+ */
 const harmless =
   /^(AUTH_INSECURE_\w+|AUTH_BAD_CAPS|DAEMON_OLD_VERSION|MGR_MODULE_ERROR|OSD_OUT_OF_ORDER_FULL)$/;
 
@@ -153,7 +179,10 @@ export interface RunningType {
   readonly running: readonly { readonly version: CephVersion; readonly daemons: number }[];
 }
 
-/** The types whose daemons permanently run other versions than the one that the operator found in the target image. */
+/**
+ * The types whose daemons permanently run other versions than the one that the operator found in
+ * the target image.
+ */
 export function otherVersions(
   { target, types, daemons, lasting }: VersionPlan,
   versions: CephVersions | undefined,

@@ -33,7 +33,9 @@ export function sayDetecting(
     : message;
 }
 
-/** Of the `nodes` with daemons, `left` have not run the image yet. Those in `down` are not ready. */
+/**
+ * Of the `nodes` with daemons, `left` have not run the image yet. Those in `down` are not ready.
+ */
 interface Trial {
   readonly nodes: number;
   readonly left: number;
@@ -164,7 +166,10 @@ export function sayFaults({ label }: CephImage, faults: readonly KnownFault[]): 
   ];
 }
 
-/** The versions that are running if the image contains another version on some nodes; empty if all are the same. */
+/**
+ * The versions that are running if the image contains another version on some nodes; empty if all
+ * are the same.
+ */
 export function sayOtherVersions(
   target: CephImage | undefined,
   others: readonly RunningType[],

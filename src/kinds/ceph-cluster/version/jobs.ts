@@ -1,4 +1,5 @@
-// The Jobs that run the wanted image before any daemon does: one to learn its version, and one on each node before a new release.
+// The Jobs that run the wanted image before any daemon does: one to learn its version, and one on
+// each node before a new release.
 
 import { jobTrouble } from "../../../daemons/diagnosis/job-trouble.ts";
 import { rejectionTrouble } from "../../../daemons/diagnosis/rejection-trouble.ts";
@@ -35,7 +36,10 @@ import { versionJob } from "./build.ts";
 import { isNewRelease, type Unanswered } from "./decide.ts";
 import { sayDetecting, sayTrial } from "./explain.ts";
 
-/** Starts the Job. It deletes one that failed, lost its answer or has another image; the next pass then starts a new one. */
+/**
+ * Starts the Job. It deletes one that failed, lost its answer or has another image; the next pass
+ * then starts a new one.
+ */
 export async function keepAsking(
   world: World,
   act: Act,
@@ -57,8 +61,8 @@ export async function keepAsking(
 }
 
 /**
- * Runs the image of a new release once on each node with daemons, because the mons cannot go back if a node then fails to run it, as one with
- * an older CPU does. Undefined if the update may begin.
+ * Runs the image of a new release once on each node with daemons, because the mons cannot go back
+ * if a node then fails to run it, as one with an older CPU does. Undefined if the update may begin.
  */
 export async function tryOnNodes(
   world: World,

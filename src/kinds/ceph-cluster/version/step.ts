@@ -40,16 +40,18 @@ import {
 import { endTrial, isTrial, keepAsking, tryOnNodes } from "./jobs.ts";
 
 /**
- * Detects the Ceph version in the wanted image and decides whether the daemons may update to it. The version comes from the Pod of the
- * detection Job or from daemons that already run the image; otherwise the operator starts a Job. While the version is unknown or refused, a
- * running cluster keeps its image.
+ * Detects the Ceph version in the wanted image and decides whether the daemons may update to it.
+ * The version comes from the Pod of the detection Job or from daemons that already run the image;
+ * otherwise the operator starts a Job. While the version is unknown or refused, a running cluster
+ * keeps its image.
  */
 export async function detectVersion(world: World, act: Act): Promise<StepResult<Versions>> {
   const { found, outcome } = await detect(world, act);
   const daemons = daemonImages(world.deployments, updatedTypes);
   const needsTrial =
     found !== undefined && isNewRelease(found, daemons) && !world.context.spec.upgrade.skipChecks;
-  // the version may be unknown only for a moment, because the Pod that told it has gone with its node
+  // the version may be unknown only for a moment, because the Pod that told it has gone with its
+  // node
   if (found !== undefined && !needsTrial) await endTrial(world, act);
   const refusal =
     found &&
@@ -164,7 +166,8 @@ async function refusalFor(
 }
 
 /**
- * The release that Ceph requires from its OSDs, or its error. A failed step would find no image, and so stop the care for all daemons.
+ * The release that Ceph requires from its OSDs, or its error. A failed step would find no image,
+ * and so stop the care for all daemons.
  *
  * @throws CephError if Ceph does not answer, so that no later step waits for the same timeout
  */

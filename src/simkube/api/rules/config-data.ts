@@ -3,7 +3,9 @@ import type { ConfigMap, Secret } from "../../../kube/kinds.ts";
 import { type Causes, forbidden, immutable, invalid, required, tooLong } from "./cause.ts";
 import { isDataKey } from "./names.ts";
 
-/** The maximum total size of a Secret's or ConfigMap's values. The keys of a Secret do not count. */
+/**
+ * The maximum total size of a Secret's or ConfigMap's values. The keys of a Secret do not count.
+ */
 const mostBytes = 1024 * 1024;
 
 /** Required keys by type of Secret. */

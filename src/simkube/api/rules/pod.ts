@@ -82,8 +82,8 @@ export function* podRules(pod: Pod, before: Pod | undefined): Causes {
 }
 
 /**
- * The spec without its mutable fields: images, deadline and tolerations; and without the node, which the simulated scheduler sets with an
- * update.
+ * The spec without its mutable fields: images, deadline and tolerations; and without the node,
+ * which the simulated scheduler sets with an update.
  */
 function fixedPart({ spec }: Pod, before: Pod): object {
   const {

@@ -17,7 +17,10 @@ import {
 } from "./small-kinds.ts";
 import { deploymentRules, jobRules, replicaRules, statefulSetRules } from "./workloads.ts";
 
-/** All violations of the API server's validation rules by an object. Its shape must have been checked before. */
+/**
+ * All violations of the API server's validation rules by an object. Its shape must have been
+ * checked before.
+ */
 export function causesOf(
   resource: SimResource,
   next: SimObject,

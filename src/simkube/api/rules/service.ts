@@ -104,8 +104,8 @@ function* addressRules({
 }
 
 /**
- * Rejects addresses that the cluster's network cannot provide: those of an unsupported family and those outside its range. Only if there
- * are no other errors.
+ * Rejects addresses that the cluster's network cannot provide: those of an unsupported family and
+ * those outside its range. Only if there are no other errors.
  */
 export function* networkRules({ spec = {} }: Service, configured: readonly IpFamily[]): Causes {
   const { clusterIP = "", ipFamilies = [] } = spec;

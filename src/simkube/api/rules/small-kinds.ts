@@ -54,7 +54,10 @@ function* countOrPercent(value: number | string | undefined, field: string): Cau
 
 const approval = "api-approved.kubernetes.io";
 
-/** The one rule for definitions: a group of Kubernetes itself needs the address of its review, or says that it had none. */
+/**
+ * The one rule for definitions: a group of Kubernetes itself needs the address of its review, or
+ * says that it had none.
+ */
 export function* definitionRules({ metadata, spec }: CustomResourceDefinition): Causes {
   if (!/(^|\.)(k8s|kubernetes)\.io$/.test(spec?.group ?? "")) return;
   const [field, value = ""] = [
@@ -140,7 +143,10 @@ export function* claimRules(
     yield immutable("volumeMode", spec?.volumeMode);
 }
 
-/** The spec without its mutable fields: the volume's name, which can be set once, and the size of a bound claim. */
+/**
+ * The spec without its mutable fields: the volume's name, which can be set once, and the size of a
+ * bound claim.
+ */
 function fixedClaim(
   spec: PersistentVolumeClaim["spec"],
   before: PersistentVolumeClaim["spec"],

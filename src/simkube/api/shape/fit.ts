@@ -30,8 +30,8 @@ export function shapeNamed(name: string): Shape | undefined {
 }
 
 /**
- * The value as the server reads it, without unknown fields and nulls; the same value if nothing is removed. `known` has been read before:
- * identical parts are not read again.
+ * The value as the server reads it, without unknown fields and nulls; the same value if nothing is
+ * removed. `known` has been read before: identical parts are not read again.
  */
 export function fit(
   shape: Shape,

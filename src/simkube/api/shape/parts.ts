@@ -7,7 +7,10 @@ export interface Part {
   readonly value: unknown;
 }
 
-/** The parts of an object or of a merged list, by their names in `managedFields`: `f:spec`, `k:{"name":"x"}`, `v:"x"`. */
+/**
+ * The parts of an object or of a merged list, by their names in `managedFields`: `f:spec`,
+ * `k:{"name":"x"}`, `v:"x"`.
+ */
 export interface Parts {
   readonly isList: boolean;
   readonly elements: ReadonlyMap<string, Part>;

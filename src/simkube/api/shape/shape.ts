@@ -1,4 +1,7 @@
-/** The shape of a value of a built-in kind, from the API server's OpenAPI document: names and types without descriptions. */
+/**
+ * The shape of a value of a built-in kind, from the API server's OpenAPI document: names and types
+ * without descriptions.
+ */
 export type Shape =
   /** `atomic`: a manager that changes a part of it owns all of it. */
   | {

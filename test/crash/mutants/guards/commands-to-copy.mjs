@@ -3,7 +3,9 @@ const advice = {
   test: "src/daemons/diagnosis/advice.test.ts",
 };
 
-/** The guards before a name becomes a part of a command that an administrator pastes into a shell. */
+/**
+ * The guards before a name becomes a part of a command that an administrator pastes into a shell.
+ */
 export const mutants = [
   {
     ...advice,

@@ -5,7 +5,10 @@ const namespace = "src/kinds/ceph-block-pool-rados-namespace";
 const filesystem = "src/kinds/ceph-filesystem";
 const group = "src/kinds/ceph-filesystem-subvolume-group";
 
-/** The guards that tell an empty pool, file system or group from one whose contents are unknown, and what waives them. */
+/**
+ * The guards that tell an empty pool, file system or group from one whose contents are unknown, and
+ * what waives them.
+ */
 export const mutants = [
   ...inFile("src/reconcile/deletion/is-forced.ts", "src/reconcile/deletion/is-forced.test.ts", [
     ["forced-by-any-value", "only the values", '?.toLowerCase() === "true"', " !== undefined"],

@@ -5,7 +5,10 @@ const [pure, whole, standing] = ["decide", "step", "standing"].map(
   (name) => `${folder}/${name}.test.ts`,
 );
 
-/** Each row: name, what is wrong, the text to find, its replacement, and a part of the name of the test that notices. */
+/**
+ * Each row: name, what is wrong, the text to find, its replacement, and a part of the name of the
+ * test that notices.
+ */
 const inFile = (file, test, rows) =>
   rows.map(([name, what, find, put, named]) => ({
     name: `fence-${name}`,

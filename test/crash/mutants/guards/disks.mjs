@@ -1,6 +1,8 @@
 import { inFile } from "../in-file.mjs";
 
-/** The guards before a write to a disk or a host, the end of an OSD, and the loss of a passphrase. */
+/**
+ * The guards before a write to a disk or a host, the end of an OSD, and the loss of a passphrase.
+ */
 export const mutants = [
   {
     name: "wipes-the-osd-of-another-cluster",

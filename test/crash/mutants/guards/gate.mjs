@@ -1,4 +1,6 @@
-/** The gate, and each piece of evidence of pools, file systems, users, mirroring and the cluster. */
+/**
+ * The gate, and each piece of evidence of pools, file systems, users, mirroring and the cluster.
+ */
 export const mutants = [
   {
     name: "gate-asks-nobody",

@@ -17,7 +17,9 @@ const withObstacles = (file, named) => ({
 });
 const onNode = { file: "src/scripts/recover_node.py", test: "src/scripts/recover-node.test.ts" };
 
-/** What `jackdaw recover` verifies before it believes a store, and what it checks before it begins. */
+/**
+ * What `jackdaw recover` verifies before it believes a store, and what it checks before it begins.
+ */
 export const mutants = [
   {
     name: "recover-takes-damaged-store",

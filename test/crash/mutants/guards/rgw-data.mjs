@@ -6,7 +6,10 @@ const ofBuckets = "src/rgw/zone-buckets.test.ts";
 const users = "src/kinds/ceph-object-store-user";
 const claims = "src/kinds/object-bucket-claim";
 
-/** The guards that say which pools, RADOS namespaces, buckets and keys go with an object of RGW, and what still needs them. */
+/**
+ * The guards that say which pools, RADOS namespaces, buckets and keys go with an object of RGW, and
+ * what still needs them.
+ */
 export const mutants = [
   ...inFile("src/rgw/zone-pools.ts", ofStores, [
     [

@@ -18,9 +18,10 @@ import { explainMons } from "../explain.ts";
 const service = "rook-ceph-active-mons";
 
 /**
- * Lets the EndpointSlices that Rook has left for that Service list `mons`, and creates none. Call it before each change of the ConfigMap
- * `endpoints`: then an interrupted pass repeats it, and a pass at rest needs no request. The mons must not wait for these slices, so a
- * refusal is only an event.
+ * Lets the EndpointSlices that Rook has left for that Service list `mons`, and creates none. Call
+ * it before each change of the ConfigMap `endpoints`: then an interrupted pass repeats it, and a
+ * pass at rest needs no request. The mons must not wait for these slices, so a refusal is only an
+ * event.
  */
 export async function updateActiveMons(
   { context: { namespace } }: World,

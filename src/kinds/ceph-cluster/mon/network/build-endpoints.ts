@@ -15,8 +15,8 @@ import { withClusterMetadata } from "../../pods/cluster-metadata.ts";
 import { nodeAddresses } from "./node-address.ts";
 
 /**
- * The Secret with the mons' endpoints for the daemons. `joining` are mons that are not in the monmap yet; `exists`: the cluster has data
- * that is lost without the mons' maps.
+ * The Secret with the mons' endpoints for the daemons. `joining` are mons that are not in the
+ * monmap yet; `exists`: the cluster has data that is lost without the mons' maps.
  */
 export function configSecret(
   context: BuildContext,
@@ -44,8 +44,8 @@ export interface EndpointsFacts {
 }
 
 /**
- * The ConfigMap with the mons and their endpoints for the toolbox, the kubectl plugin and CSI. Rook reads the nodes and zones of mons from
- * it.
+ * The ConfigMap with the mons and their endpoints for the toolbox, the kubectl plugin and CSI. Rook
+ * reads the nodes and zones of mons from it.
  */
 export function endpointsConfigMap(
   context: BuildContext,
@@ -87,27 +87,27 @@ export function endpointsConfigMap(
 }
 
 /**
- * Key of the Secret `rook-ceph-config` with the mons that join an existing cluster. It is not part of the Pod template, so a change
- * restarts no mon.
+ * Key of the Secret `rook-ceph-config` with the mons that join an existing cluster. It is not part
+ * of the Pod template, so a change restarts no mon.
  */
 export const joiningKey = "mon_joining";
 
 /**
- * Key of the Secret `rook-ceph-config` that is not empty if the cluster has data: then mons without a store do not start a new, empty
- * cluster.
+ * Key of the Secret `rook-ceph-config` that is not empty if the cluster has data: then mons without
+ * a store do not start a new, empty cluster.
  */
 export const clusterExistsKey = "mon_cluster_exists";
 
 /**
- * Key of the Secret `rook-ceph-config` with the mgr modules of a new cluster. It is not part of the Pod template, so a change restarts no
- * mon.
+ * Key of the Secret `rook-ceph-config` with the mgr modules of a new cluster. It is not part of the
+ * Pod template, so a change restarts no mon.
  */
 export const initialModulesKey = "mgr_initial_modules";
 
 /**
- * Modules that the mgr of a new cluster enables from the start, without a restart. Ceph splits this setting at every character that is not
- * a letter or digit (`MgrMonitor::create_initial`) and would permanently keep the parts of `pg_autoscaler`: the operator enables such a
- * module later.
+ * Modules that the mgr of a new cluster enables from the start, without a restart. Ceph splits this
+ * setting at every character that is not a letter or digit (`MgrMonitor::create_initial`) and would
+ * permanently keep the parts of `pg_autoscaler`: the operator enables such a module later.
  */
 function initialModules(context: BuildContext): string {
   const { spec } = context;

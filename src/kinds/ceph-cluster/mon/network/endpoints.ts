@@ -10,21 +10,24 @@ import type { MonPlan } from "../plan.ts";
 import { updateActiveMons } from "./active-mons.ts";
 import { configSecret, endpointsConfigMap, joiningKey } from "./build-endpoints.ts";
 
-/** Milliseconds out of quorum below which a mon is not recorded: a restarted mon is back by then. */
+/**
+ * Milliseconds out of quorum below which a mon is not recorded: a restarted mon is back by then.
+ */
 export const settledQuorumMs = 10_000;
 
 /**
- * Whether the cluster has data that is lost without its maps. OSDs prove this, because they get their ids from a quorum. Mgrs do not,
- * because the operator creates them before there is a quorum. Neither do OSDs of an earlier CephCluster, which Kubernetes may still be
- * deleting.
+ * Whether the cluster has data that is lost without its maps. OSDs prove this, because they get
+ * their ids from a quorum. Mgrs do not, because the operator creates them before there is a quorum.
+ * Neither do OSDs of an earlier CephCluster, which Kubernetes may still be deleting.
  */
 function hasOsds({ deployments, context }: World): boolean {
   return deployments.some((each) => appOf(each) === apps.osd && isOwnedBy(each, context.owner.uid));
 }
 
 /**
- * Writes the mons' endpoints: first to the ConfigMap for users and tools, then to the Secret for daemons. Both list the wanted mons in the
- * monmap and the mons that are joining. The operator never writes them based on outdated endpoints.
+ * Writes the mons' endpoints: first to the ConfigMap for users and tools, then to the Secret for
+ * daemons. Both list the wanted mons in the monmap and the mons that are joining. The operator
+ * never writes them based on outdated endpoints.
  *
  * @throws KubeError `conflict` if the ConfigMap has changed meanwhile
  */

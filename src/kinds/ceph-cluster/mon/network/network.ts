@@ -4,15 +4,19 @@ import { type Deployment, familyOf, type IpFamily, type Node } from "../../../..
 import type { MonLocation } from "../placement/location.ts";
 import { nodeAddress } from "./node-address.ts";
 
-/** The network in which a mon listens permanently: the host network or the Pod network behind a Service, and the IP family. */
+/**
+ * The network in which a mon listens permanently: the host network or the Pod network behind a
+ * Service, and the IP family.
+ */
 export interface MonNetwork {
   readonly onHost: boolean;
   readonly family: IpFamily;
 }
 
 /**
- * Where the successor of a mon starts that uses another network or another place for its data than the spec requests: on the same node, or
- * only on another one because two mons on the host network would use the same ports.
+ * Where the successor of a mon starts that uses another network or another place for its data than
+ * the spec requests: on the same node, or only on another one because two mons on the host network
+ * would use the same ports.
  */
 export type Outdated = "sameNode" | "otherNode";
 
@@ -22,8 +26,9 @@ export function askedNetwork({ network }: Pick<NormalizedClusterSpec, "network">
 }
 
 /**
- * The network of an existing mon, from its own objects: its address is that of its Service, or else its Pod uses the host network. The
- * address is in the monmap and never changes. Undefined if the mon has no address yet.
+ * The network of an existing mon, from its own objects: its address is that of its Service, or else
+ * its Pod uses the host network. The address is in the monmap and never changes. Undefined if the
+ * mon has no address yet.
  */
 export function networkOfMon(mon: {
   readonly address: string | undefined;
@@ -52,7 +57,10 @@ export function outdatedBy(
   return network.onHost && asked.onHost ? "otherNode" : "sameNode";
 }
 
-/** The same for a mon whose data the spec requests on a volume claim, or no longer on one. A mon without a Deployment has no data yet. */
+/**
+ * The same for a mon whose data the spec requests on a volume claim, or no longer on one. A mon
+ * without a Deployment has no data yet.
+ */
 export function outdatedByData(
   { onHost }: MonNetwork,
   { isOnClaim }: MonLocation,
@@ -63,8 +71,8 @@ export function outdatedByData(
 }
 
 /**
- * The context for building a mon's objects, which keep the network that the mon was created for. `mayShare`: its Pod allows other mons on
- * the node.
+ * The context for building a mon's objects, which keep the network that the mon was created for.
+ * `mayShare`: its Pod allows other mons on the node.
  */
 export function contextOfMon<Context extends Pick<DaemonContext, "spec">>(
   context: Context,

@@ -2,8 +2,9 @@ import { monIpAnnotation } from "../../../../daemons/names.ts";
 import { familyOf, type IpFamily, type Node } from "../../../../kube/index.ts";
 
 /**
- * The address of a mon on the host network of this node: from the node's annotation, else its first InternalIP, else its first ExternalIP.
- * Only addresses of this family count. Undefined without one.
+ * The address of a mon on the host network of this node: from the node's annotation, else its first
+ * InternalIP, else its first ExternalIP. Only addresses of this family count. Undefined without
+ * one.
  */
 export function nodeAddress(node: Node | undefined, family: IpFamily): string | undefined {
   return nodeAddresses(node).find((address) => familyOf(address) === family);

@@ -10,8 +10,9 @@ import type { PlannedMons } from "../step.ts";
 import { explainProtocols } from "./explain-protocols.ts";
 
 /**
- * Gives the mons' entries in the monmap the ports that the spec requests, one mon at a time: each restarts by itself within a second, and
- * its Deployment follows. While a client still uses the older protocol, the mons keep its port, because the client would lose its storage.
+ * Gives the mons' entries in the monmap the ports that the spec requests, one mon at a time: each
+ * restarts by itself within a second, and its Deployment follows. While a client still uses the
+ * older protocol, the mons keep its port, because the client would lose its storage.
  */
 export async function ensureProtocols(
   world: World,
@@ -29,7 +30,8 @@ export async function ensureProtocols(
     quorum.inQuorum.size === quorum.map.size &&
     decision?.type === "settled";
   if (world.ceph === undefined || !isSettled) return { outcome: notYet };
-  // the changed mon leaves the quorum until its Pod has the new ports: one of two mons would take the quorum with it
+  // the changed mon leaves the quorum until its Pod has the new ports: one of two mons would take
+  // the quorum with it
   if (mons.placed.length === 2)
     return { outcome: done, remarks: [explainProtocols({ type: "twoMons" })] };
   if (port === msgr2Port) {

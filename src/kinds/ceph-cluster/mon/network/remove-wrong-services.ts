@@ -6,8 +6,9 @@ import { names } from "../../pass/names.ts";
 import type { MonPlan } from "../plan.ts";
 
 /**
- * Deletes each Service that is proven to have another address than its mon, as after a restore from a backup. Neither of the two can change
- * its address, so only a new Service brings the mon back. A plan with such a Service comes from the API server, not from the cache.
+ * Deletes each Service that is proven to have another address than its mon, as after a restore from
+ * a backup. Neither of the two can change its address, so only a new Service brings the mon back. A
+ * plan with such a Service comes from the API server, not from the cache.
  */
 export async function removeWrongServices(act: Act, { views, objects }: MonPlan): Promise<void> {
   for (const { id, address, otherService, isUnmanaged } of views) {

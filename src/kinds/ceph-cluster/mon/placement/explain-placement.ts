@@ -15,7 +15,10 @@ export interface MonFields extends FitFields {
   readonly ruleField: (rule: PlacementRule) => string;
 }
 
-/** Unless the spec has an anti-affinity, that of a mon's Pod is the one for `mon.allowMultiplePerNode`. */
+/**
+ * Unless the spec has an anti-affinity, that of a mon's Pod is the one for
+ * `mon.allowMultiplePerNode`.
+ */
 export function monFields(context: BuildContext): MonFields {
   const hasOwn = antiAffinityOf(placementOf(context, "mon")).length > 0;
   const fieldOf = ruleFieldOf(context, "mon");

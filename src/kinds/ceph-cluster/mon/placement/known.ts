@@ -5,7 +5,10 @@ import { type MonZones, nextZones, takesMon, zoneOf } from "./zones.ts";
 
 type Placement = Parameters<typeof isSchedulable>[1];
 
-/** Returns names for new mons: the letters after the last one that was ever used, except the `reserved` ones. */
+/**
+ * Returns names for new mons: the letters after the last one that was ever used, except the
+ * `reserved` ones.
+ */
 export function newMonIds(count: number, reserved: readonly string[], maxMonId: number): string[] {
   const next = Array.from({ length: count + reserved.length }, (_, index) =>
     daemonLetters(Math.max(maxMonId, -1) + 1 + index),
@@ -14,17 +17,18 @@ export function newMonIds(count: number, reserved: readonly string[], maxMonId: 
 }
 
 /**
- * The nodes for new mons, or the number of suitable nodes if there are too few. `zones`: the zones that `mon.zones` requires for the next mon,
- * if no node there can take it.
+ * The nodes for new mons, or the number of suitable nodes if there are too few. `zones`: the zones
+ * that `mon.zones` requires for the next mon, if no node there can take it.
  */
 export type MonPlacement =
   | { state: "placed"; hostnames: ReadonlyMap<string, string> }
   | { state: "tooFewNodes"; nodes: number; zones: readonly string[] };
 
 /**
- * Finds a node for each mon without one: a schedulable node with the fewest mons, in a zone with the fewest mons. Without
- * `allowMultiplePerNode` no node gets two. Equally suitable nodes are used in order of their names. With `takeTurns` they rotate with the
- * mon's letter, so that the operator does not retry forever on a node where no mon starts. `zones` are those of the spec, and
+ * Finds a node for each mon without one: a schedulable node with the fewest mons, in a zone with
+ * the fewest mons. Without `allowMultiplePerNode` no node gets two. Equally suitable nodes are used
+ * in order of their names. With `takeTurns` they rotate with the mon's letter, so that the operator
+ * does not retry forever on a node where no mon starts. `zones` are those of the spec, and
  * `usedZones` those of the mons that have a place.
  */
 export function findPlaces(input: {

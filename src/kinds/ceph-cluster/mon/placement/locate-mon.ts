@@ -13,7 +13,10 @@ export interface KnownLocation extends MonLocation {
   readonly isNew?: true;
 }
 
-/** Where a mon runs and has its data. One without a Deployment gets what the spec requests, unless its data is in a folder of its node. */
+/**
+ * Where a mon runs and has its data. One without a Deployment gets what the spec requests, unless
+ * its data is in a folder of its node.
+ */
 export function locateMon(
   { context: { spec }, nodes }: World,
   mon: KnownLocation,

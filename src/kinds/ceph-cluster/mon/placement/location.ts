@@ -17,7 +17,10 @@ export interface MonLocation {
   readonly isMovable?: true;
 }
 
-/** The location of a mon, from its objects. `recorded` is the hostname in the endpoints or in its Deployment. */
+/**
+ * The location of a mon, from its objects. `recorded` is the hostname in the endpoints or in its
+ * Deployment.
+ */
 export function locationOf(input: {
   readonly deployment: Deployment | undefined;
   readonly recorded: string | undefined;

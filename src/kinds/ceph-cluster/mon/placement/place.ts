@@ -13,7 +13,10 @@ import { type MonZones, type NextZones, nextZones, takesMon } from "./zones.ts";
 
 type Placement = Parameters<typeof isSchedulable>[1];
 
-/** Why a node cannot take another mon: its existing mons, a mon that excludes others, the node's state, or `placement.mon`. */
+/**
+ * Why a node cannot take another mon: its existing mons, a mon that excludes others, the node's
+ * state, or `placement.mon`.
+ */
 export type NodeRefusal =
   | { readonly type: "hasMons"; readonly ids: readonly string[] }
   | { readonly type: "keepsOthersOff"; readonly id: string }
@@ -35,9 +38,10 @@ export interface RefusingNode {
 }
 
 /**
- * The node for one more mon. Without one: the reason for each node, and the nodes that could take the mon if their only mon, which is out
- * of quorum, left. `clashing` are mons out of quorum whose address the new mon would get, as on the host network. No list may
- * contain an address twice, so the old mon has to leave first.
+ * The node for one more mon. Without one: the reason for each node, and the nodes that could take
+ * the mon if their only mon, which is out of quorum, left. `clashing` are mons out of quorum whose
+ * address the new mon would get, as on the host network. No list may contain an address twice, so
+ * the old mon has to leave first.
  */
 export type MonPlace =
   | { readonly hostname: string }
@@ -52,9 +56,10 @@ export type MonPlace =
     };
 
 /**
- * Finds the node for one more mon, `id`. A node whose mon is out of quorum is used only if there is no other. Equally suitable nodes rotate
- * with the letters of the mons: if a mon fails to start on one node, the next mon starts on another one. A node that `refuses` names comes
- * last, and never takes the successor of a mon that only has to move.
+ * Finds the node for one more mon, `id`. A node whose mon is out of quorum is used only if there is
+ * no other. Equally suitable nodes rotate with the letters of the mons: if a mon fails to start on
+ * one node, the next mon starts on another one. A node that `refuses` names comes last, and never
+ * takes the successor of a mon that only has to move.
  */
 export function placeForMon(input: PlaceInput): MonPlace {
   const { id, mons, nodes, placement, allowMultiplePerNode, asked, zones } = input;
@@ -140,11 +145,17 @@ const anyOf = (zones: MonZones): MonZones => ({ ...zones, names: undefined });
 
 const hostsOf = (mons: readonly MonView[]): string[] => mons.flatMap((mon) => mon.hostname ?? []);
 
-/** Whether a mon could not listen on the node: on the host network it needs an address of its family. */
+/**
+ * Whether a mon could not listen on the node: on the host network it needs an address of its
+ * family.
+ */
 export const lacksAddress = (node: Node, { onHost, family }: MonNetwork): boolean =>
   onHost && nodeAddress(node, family) === undefined;
 
-/** The zones for the next mon. Mons that are out of quorum, outdated or misplaced do not count: the next mon replaces them. */
+/**
+ * The zones for the next mon. Mons that are out of quorum, outdated or misplaced do not count: the
+ * next mon replaces them.
+ */
 function zonesInTurn({ zones, mons }: PlaceInput): NextZones {
   const staying = mons.filter(
     (mon) =>
@@ -156,7 +167,10 @@ function zonesInTurn({ zones, mons }: PlaceInput): NextZones {
   );
 }
 
-/** Nodes where no existing mon excludes another one, by its Pod's rules or its ports, and where the new mon would have an address. */
+/**
+ * Nodes where no existing mon excludes another one, by its Pod's rules or its ports, and where the
+ * new mon would have an address.
+ */
 function openNodes(input: PlaceInput, present: readonly MonView[]): Stored<Node>[] {
   const { nodes, asked } = input;
   const inTurn = zonesInTurn(input);
@@ -183,13 +197,16 @@ function holderOf(
   return address === undefined ? undefined : present.find((mon) => mon.address === address);
 }
 
-/** Where a mon would run next to the one that it replaces: all other mons have a node of their own. */
+/**
+ * Where a mon would run next to the one that it replaces: all other mons have a node of their own.
+ */
 function placeOnSameNode(
   input: PlaceInput,
   present: readonly MonView[],
 ): { onSameNode?: string; wouldBeOnSameNode?: true } {
   const { id, nodes, placement, asked, zones } = input;
-  // while Ceph does not answer, no mon is known to be in the monmap, and the mons' rules for their nodes stay unchanged
+  // while Ceph does not answer, no mon is known to be in the monmap, and the mons' rules for their
+  // nodes stay unchanged
   const going = present.filter(
     (mon) => mon.outdated === "sameNode" && (mon.out === undefined || !mon.isInMap),
   );

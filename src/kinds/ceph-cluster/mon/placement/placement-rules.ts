@@ -30,13 +30,17 @@ interface Limit {
 export interface JudgedMons {
   /** With `misplaced`, where it applies. */
   readonly views: readonly MonView[];
-  /** Why one more mon could not start on a schedulable node, or would have to move again; undefined if it may run there. */
+  /**
+   * Why one more mon could not start on a schedulable node, or would have to move again; undefined
+   * if it may run there.
+   */
   readonly refuses: (node: Stored<Node>) => Misplaced | undefined;
 }
 
 /**
- * Finds the mons that have to move: the spec's rules exclude their nodes, or allow fewer mons there: then the oldest stay. A node's
- * maintenance moves no mon. `pods` are those of the Ceph cluster.
+ * Finds the mons that have to move: the spec's rules exclude their nodes, or allow fewer mons
+ * there: then the oldest stay. A node's maintenance moves no mon. `pods` are those of the Ceph
+ * cluster.
  */
 export function judgePlaces(
   context: BuildContext,
@@ -124,7 +128,10 @@ function withoutOwnRule(pod: Stored<Pod>): Stored<Pod> {
 
 const hostnameLabel = "kubernetes.io/hostname";
 
-/** The parts of a mon's Pod that rule out nodes. Its affinity to Pods is left out: these may be unknown to the operator. */
+/**
+ * The parts of a mon's Pod that rule out nodes. Its affinity to Pods is left out: these may be
+ * unknown to the operator.
+ */
 function templateOf(
   context: BuildContext,
   id: string,
@@ -149,7 +156,10 @@ const labelsOf = (context: BuildContext, id: string) => ({
   ...monLabels(context, id),
 });
 
-/** The limits follow from `mon.count`, not from the present mons: they stay the same while a mon and its successor both exist. */
+/**
+ * The limits follow from `mon.count`, not from the present mons: they stay the same while a mon and
+ * its successor both exist.
+ */
 function limitsOf(
   context: BuildContext,
   nodes: readonly Stored<Node>[],

@@ -34,7 +34,9 @@ export const zoneOf = (
   node: Node | undefined,
 ): string | undefined => node?.metadata.labels?.[label];
 
-/** Whether a mon can be scheduled on a node; `placement` is that of all mons but the tie-breaker. */
+/**
+ * Whether a mon can be scheduled on a node; `placement` is that of all mons but the tie-breaker.
+ */
 export function takesMon(
   node: Node,
   { placement, zones }: { readonly placement: Placement; readonly zones: MonZones },

@@ -44,7 +44,10 @@ export function monLabels(context: BuildContext, id: string): Record<string, str
   };
 }
 
-/** The Service whose cluster IP is the mon's permanent address in the monmap. `clusterIP` restores the address of a lost Service. */
+/**
+ * The Service whose cluster IP is the mon's permanent address in the monmap. `clusterIP` restores
+ * the address of a lost Service.
+ */
 export function monService(
   context: BuildContext,
   { id, port }: Pick<PlacedMon, "id" | "port">,
@@ -71,8 +74,9 @@ export function monService(
 }
 
 /**
- * The claim for a mon's data. It has no owner: Kubernetes would delete it with the CephCluster, and without the mons' data all other data of
- * the cluster is lost. The operator deletes it with the mon, or when it destroys the cluster's data.
+ * The claim for a mon's data. It has no owner: Kubernetes would delete it with the CephCluster, and
+ * without the mons' data all other data of the cluster is lost. The operator deletes it with the
+ * mon, or when it destroys the cluster's data.
  */
 export function monClaim(
   context: BuildContext,
@@ -92,7 +96,10 @@ export function monClaim(
   };
 }
 
-/** The mon's Deployment. Its single container creates the store on its first start and then runs the mon. `isStopped`: it has no Pod. */
+/**
+ * The mon's Deployment. Its single container creates the store on its first start and then runs the
+ * mon. `isStopped`: it has no Pod.
+ */
 export function monDeployment(
   context: DaemonContext,
   mon: PlacedMon,
@@ -134,7 +141,8 @@ export function monDeployment(
         ...daemonFlags({ ...context, isMsgr2Only }, mon.id),
         "--foreground",
         `--public-addr=${mon.address}`,
-        // in stretch mode, a mon cannot join without its location, and serves only OSDs whose bucket has the same name
+        // in stretch mode, a mon cannot join without its location, and serves only OSDs whose
+        // bucket has the same name
         ...(spec.mon.stretch && mon.zone
           ? [`--set-crush-location=${spec.mon.stretch.domain}=${crushName(mon.zone)}`]
           : []),
@@ -144,7 +152,8 @@ export function monDeployment(
         ...monVariables(context, mon),
         ...(mon.isOnClaim === true ? [{ name: "MON_CLAIM", value: names.mon(mon.id) }] : []),
       ],
-      // where mons may share a node, the successor of a deleted Pod starts at once, and would find the store locked
+      // where mons may share a node, the successor of a deleted Pod starts at once, and would find
+      // the store locked
       ...(spec.mon.allowMultiplePerNode
         ? {}
         : { lifecycle: { preStop: { exec: { command: ["/bin/bash", "-c", leaveLastScript] } } } }),

@@ -2,7 +2,10 @@ import type { NormalizedClusterSpec } from "../../../../api/ceph-cluster/default
 import type { ClaimSettings } from "../../../../api/ceph-cluster/mon-defaults.ts";
 import type { Deployment, Volume } from "../../../../kube/index.ts";
 
-/** The volume claim that the spec requests for a mon in this zone; undefined if mons store their data in folders of their nodes. */
+/**
+ * The volume claim that the spec requests for a mon in this zone; undefined if mons store their
+ * data in folders of their nodes.
+ */
 export function requestedClaim(
   { mon }: Pick<NormalizedClusterSpec, "mon">,
   zone: string | undefined,

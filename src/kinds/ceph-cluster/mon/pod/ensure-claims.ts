@@ -20,7 +20,9 @@ import { requestedClaim } from "./claim.ts";
 /** Selects the claims of mons. */
 export const ofMons: Readonly<Selector> = { labels: { app: apps.mon } };
 
-/** Ensures the volume claims of mons, before their Pods. Returns those that the API server rejects. */
+/**
+ * Ensures the volume claims of mons, before their Pods. Returns those that the API server rejects.
+ */
 export async function ensureClaims(
   context: BuildContext,
   act: Act,
@@ -49,7 +51,10 @@ export async function ensureClaims(
   return troubled;
 }
 
-/** Creates or changes a claim. It asks the API server, because the cache lacks claims without the label. */
+/**
+ * Creates or changes a claim. It asks the API server, because the cache lacks claims without the
+ * label.
+ */
 async function ensure(
   context: BuildContext,
   { live, kube }: Act,
@@ -65,8 +70,9 @@ async function ensure(
 }
 
 /**
- * The patch that enlarges a claim; undefined if it needs none. Kubernetes allows no other change, and fills in what a claim does not name, such
- * as the storage class. A claim of Rook's stops belonging to the CephCluster, with which it would be deleted; see `monClaim`.
+ * The patch that enlarges a claim; undefined if it needs none. Kubernetes allows no other change,
+ * and fills in what a claim does not name, such as the storage class. A claim of Rook's stops
+ * belonging to the CephCluster, with which it would be deleted; see `monClaim`.
  */
 function patchFor(
   { owner }: BuildContext,

@@ -17,15 +17,19 @@ export const monCodes = {
 type MonAnswer = ScriptAnswer<typeof monCodes>;
 type StoreAnswer = Exclude<MonAnswer, { code: "storeNotCreated" }>;
 
-/** Why a mon's start script has refused to run it: the store is another cluster's, or there is none. Undefined for any other trouble. */
+/**
+ * Why a mon's start script has refused to run it: the store is another cluster's, or there is none.
+ * Undefined for any other trouble.
+ */
 export function storeAnswerOf(trouble: Trouble | undefined): StoreAnswer | undefined {
   const answer = readAnswerLine(monCodes, trouble?.exit?.message.trim() ?? "");
   return answer?.code === "storeNotCreated" ? undefined : answer;
 }
 
 /**
- * A mon's trouble with words for the answer of its start script. `all` are the troubles of all mons, including this one. Those whose stores
- * have the same fault get the same words, with one remedy for all of them.
+ * A mon's trouble with words for the answer of its start script. `all` are the troubles of all
+ * mons, including this one. Those whose stores have the same fault get the same words, with one
+ * remedy for all of them.
  */
 export function explainMonExit(trouble: Trouble, all: readonly Trouble[] = [trouble]): Trouble {
   const explained = explainExit(trouble, monCodes, (answer): ExitWords => {
@@ -40,7 +44,10 @@ export function explainMonExit(trouble: Trouble, all: readonly Trouble[] = [trou
   return storeAnswerOf(trouble) === undefined ? explained : { ...explained, what: "cannot start" };
 }
 
-/** The way back comes first: the OSDs of the earlier cluster have all its data, and a removed store makes it harder to get that. */
+/**
+ * The way back comes first: the OSDs of the earlier cluster have all its data, and a removed store
+ * makes it harder to get that.
+ */
 function sayStores(code: StoreAnswer["code"], answers: readonly StoreAnswer[]): ExitWords {
   const places = sayObjects(
     answers.map(({ mon, node, claim }) =>

@@ -8,7 +8,10 @@ import { explainMonExit } from "./explain-exit.ts";
 import leaveLastScript from "./leave-last.sh";
 import monScript from "./mon.sh";
 
-/** Programs of Ceph and the system. Other mons never answer, and `ceph-mon --mkfs` creates a store only if it should. */
+/**
+ * Programs of Ceph and the system. Other mons never answer, and `ceph-mon --mkfs` creates a store
+ * only if it should.
+ */
 const programs = `
 timeout() { return 1; }
 install() {
@@ -35,7 +38,10 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(root, { recursive: true }));
 
-/** Starts mon a on node1 with a folder instead of the machine's root, and returns what it prints last. */
+/**
+ * Starts mon a on node1 with a folder instead of the machine's root, and returns what it prints
+ * last.
+ */
 function start(
   env: Readonly<Record<string, string>>,
   storeOf?: "its cluster" | "another cluster",

@@ -33,7 +33,9 @@ import { claimNameOf } from "./slots.ts";
 
 const program = lazyProgram("prepare_claim");
 
-/** A claim of a set. Like a mon's, it has no owner: Kubernetes would delete it with the CephCluster. */
+/**
+ * A claim of a set. Like a mon's, it has no owner: Kubernetes would delete it with the CephCluster.
+ */
 export function osdClaim(
   { fsid, namespace }: DaemonContext,
   set: DeviceSet,
@@ -60,8 +62,9 @@ export function osdClaim(
 }
 
 /**
- * The claims as devices, which a program finds in /mnt; see claim_devices.py. They arrive in a folder that no node has: CRI-O refuses a
- * privileged container whose device has a path that exists on the node.
+ * The claims as devices, which a program finds in /mnt; see claim_devices.py. They arrive in a
+ * folder that no node has: CRI-O refuses a privileged container whose device has a path that exists
+ * on the node.
  */
 export function claimDevices(
   names: ClaimNames,
@@ -125,7 +128,10 @@ function schedulingIn(
   };
 }
 
-/** Where the OSD on these claims may run: on its node, or if it is portable in its part of the topology. */
+/**
+ * Where the OSD on these claims may run: on its node, or if it is portable in its part of the
+ * topology.
+ */
 export function claimPlacement(
   context: BuildContext,
   claims: OsdClaims,
@@ -229,7 +235,10 @@ export function claimJobName(dataClaim: string): string {
   return nodeObjectName(apps.prepare, dataClaim);
 }
 
-/** The Job that finds or creates the OSD on claims. Where it runs decides where their volumes are created. */
+/**
+ * The Job that finds or creates the OSD on claims. Where it runs decides where their volumes are
+ * created.
+ */
 export function claimJob(
   context: DaemonContext,
   { set, index, names, image, reuse, mkfsDefaults, ...asked }: ClaimJobInput,

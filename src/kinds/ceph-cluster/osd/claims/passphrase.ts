@@ -5,7 +5,10 @@ import { passphraseName } from "../../storage/osd-claims.ts";
 
 const passphraseKey = "dmcrypt-key";
 
-/** A new Secret with the passphrase of a claim, in Rook's form. It has no owner: without it, the claim's data is lost. */
+/**
+ * A new Secret with the passphrase of a claim, in Rook's form. It has no owner: without it, the
+ * claim's data is lost.
+ */
 export function passphraseSecret(
   { namespace }: BuildContext,
   dataClaim: string,
@@ -75,7 +78,9 @@ interface SecretKey {
   readonly key: string;
 }
 
-/** The keys of Secrets without which the kubelet starts no Pod that needs the passphrase of a claim. */
+/**
+ * The keys of Secrets without which the kubelet starts no Pod that needs the passphrase of a claim.
+ */
 export function neededSecrets(context: BuildContext, dataClaim: string): SecretKey[] {
   // an OSD may have its passphrase in a store that the operator cannot use
   if (context.spec.security.keyStore.type === "unusable") return [];

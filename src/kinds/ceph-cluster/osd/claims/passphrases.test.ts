@@ -3,7 +3,10 @@ import { describe, expect, test } from "@jest/globals";
 import { hasPython } from "../../../../../test/support/has-python.ts";
 import { pythonScene } from "../../../../../test/support/python-scene.ts";
 
-/** A volume that only the passphrase `right` opens. Each program ends when it has chosen a passphrase, and prints that. */
+/**
+ * A volume that only the passphrase `right` opens. Each program ends when it has chosen a
+ * passphrase, and prints that.
+ */
 const standIns = `
 import sys, types
 in_secret, in_vault = sys.argv[1:]

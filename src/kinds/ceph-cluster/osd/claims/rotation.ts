@@ -30,7 +30,10 @@ interface RotationInput {
   readonly deployment: { readonly metadata: { readonly name: string; readonly uid: string } };
 }
 
-/** The CronJob that replaces the passphrase of an OSD on encrypted claims. It runs next to the OSD, whose node has the volumes. */
+/**
+ * The CronJob that replaces the passphrase of an OSD on encrypted claims. It runs next to the OSD,
+ * whose node has the volumes.
+ */
 export function rotationCronJob(
   context: DaemonContext,
   osd: PlacedOsd,
@@ -78,7 +81,10 @@ export function rotationCronJob(
   };
 }
 
-/** Ensures a CronJob for each OSD on encrypted claims while `security.keyRotation` is enabled. Returns those that the API server rejects. */
+/**
+ * Ensures a CronJob for each OSD on encrypted claims while `security.keyRotation` is enabled.
+ * Returns those that the API server rejects.
+ */
 export async function ensureRotations(
   { deployments, unmanaged }: World,
   act: Act,

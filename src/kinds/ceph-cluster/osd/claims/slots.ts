@@ -19,7 +19,9 @@ export interface Slot {
   readonly osd: PlacedOsd | undefined;
 }
 
-/** The name of a new claim. It has the form of Rook's random ones, but is the same in every pass. */
+/**
+ * The name of a new claim. It has the form of Rook's random ones, but is the same in every pass.
+ */
 export function claimNameOf(
   fsid: string,
   set: DeviceSet,
@@ -31,8 +33,9 @@ export function claimNameOf(
 }
 
 /**
- * The slots of a set: those with a claim, and new ones with the lowest free indexes up to its count. An OSD that has lost its claims still
- * counts, and no empty claim takes their names. A claim without Rook's label for its id has been taken out of its set.
+ * The slots of a set: those with a claim, and new ones with the lowest free indexes up to its
+ * count. An OSD that has lost its claims still counts, and no empty claim takes their names. A
+ * claim without Rook's label for its id has been taken out of its set.
  */
 export function slotsOf(
   fsid: string,

@@ -61,7 +61,9 @@ export interface ClaimFindings {
   readonly sizes: ReadonlyMap<string, string>;
   /** Objects that the API server does not let the operator create or enlarge. */
   readonly rejected: readonly Troubled[];
-  /** Whether every slot has its OSD. One that cannot get its claims or its passphrase has no look. */
+  /**
+   * Whether every slot has its OSD. One that cannot get its claims or its passphrase has no look.
+   */
   readonly isWhole: boolean;
 }
 
@@ -71,7 +73,10 @@ interface ClaimSettings extends Omit<PrepareSettings, "kept" | "hopeless" | "reu
   readonly reuse: FreeIds["onClaim"] | undefined;
 }
 
-/** Ensures the claims of the device sets, and a Job for each slot whose OSD has no Deployment. It never deletes a claim. */
+/**
+ * Ensures the claims of the device sets, and a Job for each slot whose OSD has no Deployment. It
+ * never deletes a claim.
+ */
 export async function ensureClaims(
   world: World,
   act: Act,
@@ -111,8 +116,9 @@ export async function ensureClaims(
 }
 
 /**
- * The claims of the device sets. The cache only confirms that the OSDs are as they should be: with an old view, the pass could fill a slot
- * twice, stop a Job that writes to a claim, or restart an OSD for a former size.
+ * The claims of the device sets. The cache only confirms that the OSDs are as they should be: with
+ * an old view, the pass could fill a slot twice, stop a Job that writes to a claim, or restart an
+ * OSD for a former size.
  */
 async function observeClaims(
   { jobs }: World,
@@ -152,7 +158,10 @@ type Write = (
 const isClaimJob = (job: Job) =>
   isPrepareJob(job) && job.metadata.labels?.[claimLabels.dataClaim] !== undefined;
 
-/** Enlarges claims. Those of Rook and their passphrase stop belonging to the CephCluster, with which they would be deleted. */
+/**
+ * Enlarges claims. Those of Rook and their passphrase stop belonging to the CephCluster, with which
+ * they would be deleted.
+ */
 async function maintainClaims(
   { context }: World,
   act: Act,
@@ -191,7 +200,8 @@ async function maintainClaims(
       claims[role],
       set.templates.find((template) => template.role === role)?.spec,
     ];
-    // a larger volume than was asked for needs no request, which a class without expansion would refuse
+    // a larger volume than was asked for needs no request, which a class without expansion would
+    // refuse
     const has = Math.max(
       bytesOf(claim?.spec),
       parseQuantity(claim?.status?.capacity?.["storage"] ?? "0") ?? 0,
@@ -286,7 +296,10 @@ interface Started {
   readonly wanted: Job;
 }
 
-/** The progress of a slot's Job. One with an old request or an old refusal is deleted, and the next pass creates it again. */
+/**
+ * The progress of a slot's Job. One with an old request or an old refusal is deleted, and the next
+ * pass creates it again.
+ */
 async function follow(
   world: World,
   act: Act,

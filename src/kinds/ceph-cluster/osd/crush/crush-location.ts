@@ -9,7 +9,9 @@ import { type Bucket, bucketName, nestedNames } from "./nested-names.ts";
 /** The root of every new CRUSH map, even if the OSDs use another root. */
 const firstRoot = "default";
 
-/** The CRUSH location of a node's OSDs, from the node's labels: `root=default host=node1 zone=a`. */
+/**
+ * The CRUSH location of a node's OSDs, from the node's labels: `root=default host=node1 zone=a`.
+ */
 export type CrushLocationOf = (node: Stored<Node>) => string;
 
 /** The facts that determine the names of CRUSH buckets. */
@@ -24,11 +26,13 @@ export interface CrushView {
 }
 
 /**
- * Determines the CRUSH locations for the OSDs of these nodes. Names of CRUSH buckets are unique in the whole map, whatever their type, and
- * Ceph refuses an OSD whose location uses the name of a bucket of another type. A name keeps the type that it has for existing OSDs;
- * otherwise the type of Ceph's bucket with that name, and then the highest type with a label of that name, gets it. The other types append
- * their own type to the name, in the same way on all nodes. A host with OSDs keeps its bucket, because a new one would move all of its
- * data. A hash distinguishes hosts whose names differ only in dots, and the zone distinguishes racks with the same name.
+ * Determines the CRUSH locations for the OSDs of these nodes. Names of CRUSH buckets are unique in
+ * the whole map, whatever their type, and Ceph refuses an OSD whose location uses the name of a
+ * bucket of another type. A name keeps the type that it has for existing OSDs; otherwise the type
+ * of Ceph's bucket with that name, and then the highest type with a label of that name, gets it.
+ * The other types append their own type to the name, in the same way on all nodes. A host with OSDs
+ * keeps its bucket, because a new one would move all of its data. A hash distinguishes hosts whose
+ * names differ only in dots, and the zone distinguishes racks with the same name.
  */
 export function crushLocations({
   nodes,
@@ -81,7 +85,10 @@ function withoutRepeats(osds: CrushView["existing"]): CrushView["existing"] {
   );
 }
 
-/** Ends the names of the buckets below a root that only some OSDs have: a bucket has one parent, but a node may have OSDs in several roots. */
+/**
+ * Ends the names of the buckets below a root that only some OSDs have: a bucket has one parent, but
+ * a node may have OSDs in several roots.
+ */
 const rootSuffix = (root: string) => `--${root}`;
 
 /** The same place below a root of its own. */

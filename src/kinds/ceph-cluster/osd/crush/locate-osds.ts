@@ -9,9 +9,10 @@ import type { Bucket } from "./nested-names.ts";
 import { weightingFor } from "./weighting.ts";
 
 /**
- * Sets the CRUSH locations of OSDs by their nodes' labels; an OSD without a node keeps its own. A root or a weight of its own applies only to a
- * new OSD: one that moved to another root would leave its pools. Asks Ceph for its buckets before an OSD gets a new location, because
- * Ceph also has buckets that no label names any more.
+ * Sets the CRUSH locations of OSDs by their nodes' labels; an OSD without a node keeps its own. A
+ * root or a weight of its own applies only to a new OSD: one that moved to another root would leave
+ * its pools. Asks Ceph for its buckets before an OSD gets a new location, because Ceph also has
+ * buckets that no label names any more.
  */
 export async function locateOsds(
   { nodes, context }: World,

@@ -17,8 +17,9 @@ export interface MisplacedHost {
 }
 
 /**
- * New claims have the names of those that they replace, and so their OSD's host, but their volumes may be in any zone. An OSD moves no bucket
- * when it starts, so this moves the host of a new one, which has no data yet. Returns the misplaced hosts of the others.
+ * New claims have the names of those that they replace, and so their OSD's host, but their volumes
+ * may be in any zone. An OSD moves no bucket when it starts, so this moves the host of a new one,
+ * which has no data yet. Returns the misplaced hosts of the others.
  */
 export async function placePortableHosts(
   { ceph }: Act,
@@ -87,7 +88,10 @@ export interface OverweightOsd {
   readonly size: number;
 }
 
-/** The OSDs that weigh more than their share by a tenth. Asks Ceph only while it reports an OSD that fills up, because the answer is large. */
+/**
+ * The OSDs that weigh more than their share by a tenth. Asks Ceph only while it reports an OSD that
+ * fills up, because the answer is large.
+ */
 export async function overweightOsds(world: World, { ceph }: Act): Promise<OverweightOsd[]> {
   const { health, mgrmap } = world.ceph?.status ?? {};
   const isFilling = Object.keys(health?.checks ?? {}).some((code) =>

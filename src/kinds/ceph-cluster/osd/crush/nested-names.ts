@@ -6,7 +6,9 @@ export type Bucket = readonly [type: string, name: string];
 /** Names of buckets are also values of labels. */
 const longest = 63;
 
-/** Joins a name that fits in a label: if it is too long, a hash of the whole name replaces its end. */
+/**
+ * Joins a name that fits in a label: if it is too long, a hash of the whole name replaces its end.
+ */
 export function bucketName(name: string): string {
   return name.length <= longest
     ? name
@@ -14,9 +16,11 @@ export function bucketName(name: string): string {
 }
 
 /**
- * Distinguishes buckets with the same name in different parents, for example rack 1 of zone a and rack 1 of zone b: otherwise CRUSH would
- * put the OSDs of both in the rack that existed first. `paths` are those of all nodes, from the highest bucket to the lowest. A bucket with
- * existing OSDs keeps its name; otherwise the first by name keeps it, and the others append their parent's name.
+ * Distinguishes buckets with the same name in different parents, for example rack 1 of zone a and
+ * rack 1 of zone b: otherwise CRUSH would put the OSDs of both in the rack that existed first.
+ * `paths` are those of all nodes, from the highest bucket to the lowest. A bucket with existing
+ * OSDs keeps its name; otherwise the first by name keeps it, and the others append their parent's
+ * name.
  */
 export function nestedNames(
   paths: readonly (readonly Bucket[])[],

@@ -6,7 +6,10 @@ const pathsOf = ({ name, fullpath }: Device): string[] => [
   ...(fullpath ? [fullpath] : []),
 ];
 
-/** Whether a path is that of a partition of the disk: sdb1 of sdb, nvme0n1p1 of nvme0n1, or udev's link with the suffix -part1. */
+/**
+ * Whether a path is that of a partition of the disk: sdb1 of sdb, nvme0n1p1 of nvme0n1, or udev's
+ * link with the suffix -part1.
+ */
 function isPartitionOf(disk: string, device: string): boolean {
   const suffix = !/^\/dev\/[^/]+$/.test(disk)
     ? /^-part\d+$/

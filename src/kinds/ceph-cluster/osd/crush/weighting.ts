@@ -3,7 +3,10 @@ import type { BuildContext } from "../../../../daemons/pod/context.ts";
 import type { PlacedOsd } from "../../storage/placed-osd.ts";
 import { isDevice } from "./requested-class.ts";
 
-/** What the spec requests for an OSD in CRUSH: by its set, or else by its device, its node and the cluster, in this order. */
+/**
+ * What the spec requests for an OSD in CRUSH: by its set, or else by its device, its node and the
+ * cluster, in this order.
+ */
 export function weightingFor(
   { spec: { storage } }: BuildContext,
   { claims, hostname, device }: PlacedOsd,

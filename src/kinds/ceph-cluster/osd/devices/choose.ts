@@ -14,7 +14,10 @@ export interface OsdChoiceInput {
   readonly candidates: readonly OsdCandidate[];
   /** Maximum number of OSDs that are stopped together. */
   readonly most: number;
-  /** Selects which other failure domains to try if the first one may not stop: any number that changes over time. */
+  /**
+   * Selects which other failure domains to try if the first one may not stop: any number that
+   * changes over time.
+   */
   readonly turn: number;
   readonly ask: (ids: readonly number[]) => Promise<OsdStopVerdict>;
 }
@@ -28,11 +31,12 @@ export type OsdChoice =
 const otherDomains = 3;
 
 /**
- * Chooses the OSDs to stop together: as many OSDs of one failure domain as Ceph allows, from the lowest id on. It halves the batch in the
- * first domain each time Ceph refuses. Then it tries the rest of that domain, starting at another OSD each time, so that an OSD that Ceph
- * refuses for long does not delay its neighbours. Finally it tries single OSDs of a few other domains, and extends the batch in the first
- * domain that allows one. With batches of up to 20 OSDs this takes at most 17 questions, whatever the number of OSDs. It stops asking after
- * a question without an answer.
+ * Chooses the OSDs to stop together: as many OSDs of one failure domain as Ceph allows, from the
+ * lowest id on. It halves the batch in the first domain each time Ceph refuses. Then it tries the
+ * rest of that domain, starting at another OSD each time, so that an OSD that Ceph refuses for long
+ * does not delay its neighbours. Finally it tries single OSDs of a few other domains, and extends
+ * the batch in the first domain that allows one. With batches of up to 20 OSDs this takes at most
+ * 17 questions, whatever the number of OSDs. It stops asking after a question without an answer.
  */
 export async function chooseOsds({
   candidates,
@@ -64,7 +68,10 @@ export async function chooseOsds({
   return refused;
 }
 
-/** The OSDs of one failure domain and how many of them may stop together. OSDs that update alone form groups of their own. */
+/**
+ * The OSDs of one failure domain and how many of them may stop together. OSDs that update alone
+ * form groups of their own.
+ */
 function groupsOf(
   candidates: readonly OsdCandidate[],
   most: number,
@@ -81,7 +88,10 @@ function isLast(choice: OsdChoice): boolean {
   return "stop" in choice || choice.refused.why.type !== "refused";
 }
 
-/** Finds how many of these OSDs may stop together, starting with the first: `most`, half as many, and so on, down to `fewest`. */
+/**
+ * Finds how many of these OSDs may stop together, starting with the first: `most`, half as many,
+ * and so on, down to `fewest`.
+ */
 async function largest(
   ids: readonly number[],
   most: number,

@@ -38,7 +38,10 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(root, { recursive: true }));
 
-/** The value of a Python expression about a file that stands for the disk; or the refusal that it raises. */
+/**
+ * The value of a Python expression about a file that stands for the disk; or the refusal that it
+ * raises.
+ */
 function evaluate(expression: string, { bytes, udev = "", tools, wanted }: Scene): unknown {
   const content = Buffer.alloc(8192);
   bytes?.[0].copy(content, bytes[1]);

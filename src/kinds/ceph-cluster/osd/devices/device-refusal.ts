@@ -2,7 +2,10 @@ import { remedyFor } from "../../../../daemons/diagnosis/last-words.ts";
 import type { AnswerCodes, ScriptAnswer } from "../../../../daemons/diagnosis/script-answer.ts";
 import { sayTrouble, type Troubled } from "../../../../daemons/diagnosis/trouble.ts";
 
-/** The codes of prepare_osds.py and their arguments, except for `removed`, `neverKnown` and `untold`, which the operator adds. */
+/**
+ * The codes of prepare_osds.py and their arguments, except for `removed`, `neverKnown` and
+ * `untold`, which the operator adds.
+ */
 export const refusalCodes = {
   absent: [],
   foreign: ["fsid"],
@@ -56,12 +59,16 @@ export const refusalCodes = {
 } as const satisfies AnswerCodes;
 
 /**
- * Why a device is not used, as the script reports it. `removed`: it contains an OSD that Ceph no longer knows. `neverKnown`: the same in a
- * cluster whose maps are younger than its OSDs. `untold`: this many devices did not fit in the answer.
+ * Why a device is not used, as the script reports it. `removed`: it contains an OSD that Ceph no
+ * longer knows. `neverKnown`: the same in a cluster whose maps are younger than its OSDs. `untold`:
+ * this many devices did not fit in the answer.
  */
 export type DeviceRefusal = ScriptAnswer<typeof refusalCodes>;
 
-/** A refusal as text: the state of the device and the remedy. `isOwn`: events about the device include the remedy too. */
+/**
+ * A refusal as text: the state of the device and the remedy. `isOwn`: events about the device
+ * include the remedy too.
+ */
 export interface ExplainedRefusal {
   readonly what: string;
   readonly help: string;
@@ -419,7 +426,10 @@ export function explainRefusal(refusal: DeviceRefusal): ExplainedRefusal {
   }
 }
 
-/** The same for the volume of a claim, which a user does not wipe: its set gets a new claim once it is deleted. */
+/**
+ * The same for the volume of a claim, which a user does not wipe: its set gets a new claim once it
+ * is deleted.
+ */
 export function explainRefusalOfClaim(refusal: DeviceRefusal): ExplainedRefusal {
   const explained = explainRefusal(refusal);
   const deleteIt = (condition: string) => ({

@@ -22,7 +22,10 @@ export interface Findings {
   readonly refused: readonly { readonly device: string; readonly refusal: DeviceRefusal }[];
   /** Number of refused devices that did not fit in the answer. */
   readonly more: number;
-  /** The fsids of clusters whose OSDs the Job would have wiped if `wipeOnly` had named them; absent without any. */
+  /**
+   * The fsids of clusters whose OSDs the Job would have wiped if `wipeOnly` had named them; absent
+   * without any.
+   */
   readonly spared?: readonly string[];
   /** When the Job inspected the node, in milliseconds since 1970. */
   readonly at: number;
@@ -38,7 +41,9 @@ export function reuseOf(job: Job): number[] {
   return (/"reuse":\[([\d,]+)\]/.exec(askedOf(job) ?? "")?.[1]?.split(",") ?? []).map(Number);
 }
 
-/** The answer from the Job's Pod; undefined if the Job has not answered yet or the answer is lost. */
+/**
+ * The answer from the Job's Pod; undefined if the Job has not answered yet or the answer is lost.
+ */
 export function findingsOf(job: Stored<Job>, pods: readonly Pod[]): Findings | undefined {
   for (const pod of belongingTo(pods, job)) {
     const ended = pod.status?.containerStatuses?.[0]?.state?.terminated;

@@ -26,9 +26,11 @@ const failures: ReadonlySet<DeviceRefusal["code"]> = new Set([
 ]);
 
 /**
- * Whether to inspect a node's devices again. If the spec may select any device: periodically, because no event reports new disks, and after
- * a reboot. If it names devices: only while some of them cannot be used, or contained an OSD that was removed since: its disk may have been
- * replaced; and while an OSD's node is gone: its disk may be here now. Earlier if the creation of an OSD failed, or an id waits for a disk.
+ * Whether to inspect a node's devices again. If the spec may select any device: periodically,
+ * because no event reports new disks, and after a reboot. If it names devices: only while some of
+ * them cannot be used, or contained an OSD that was removed since: its disk may have been replaced;
+ * and while an OSD's node is gone: its disk may be here now. Earlier if the creation of an OSD
+ * failed, or an id waits for a disk.
  */
 export function isLookDue(input: {
   readonly node: Stored<Node>;
@@ -73,7 +75,10 @@ function isOsdGone({ node, selection, findings, osds }: Parameters<typeof isLook
   );
 }
 
-/** 0 to 0.25, constant for a node, so that nodes inspected together are not inspected together again. */
+/**
+ * 0 to 0.25, constant for a node, so that nodes inspected together are not inspected together
+ * again.
+ */
 function spread(name: string): number {
   return createHash("sha256").update(name).digest().readUInt16BE(0) / 65_536 / 4;
 }

@@ -5,15 +5,18 @@ import { names } from "../../pass/names.ts";
 import type { World } from "../../pass/world.ts";
 
 /**
- * The clusters whose OSDs the operator must not wipe when the spec allows it to wipe OSDs of other clusters
- * (`wipeDevicesFromOtherClusters`).
+ * The clusters whose OSDs the operator must not wipe when the spec allows it to wipe OSDs of other
+ * clusters (`wipeDevicesFromOtherClusters`).
  */
 export type OthersKept =
   /** The spec does not allow it: the operator wipes none. */
   | { readonly type: "all" }
   /** Clusters with these fsids: they exist in this Kubernetes cluster. */
   | { readonly type: "these"; readonly fsids: readonly string[] }
-  /** All clusters, because the operator cannot read the fsid of these CephClusters (`storage/second`), and any of them may own an OSD. */
+  /**
+   * All clusters, because the operator cannot read the fsid of these CephClusters
+   * (`storage/second`), and any of them may own an OSD.
+   */
   | { readonly type: "unknown"; readonly clusters: readonly string[] };
 
 /** Whether a text is an fsid as Ceph writes it. */
@@ -21,8 +24,9 @@ export const isFsid = (text: string): boolean =>
   /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/.test(text);
 
 /**
- * Reads from the API server, because a cache may not contain a new CephCluster or its Secret yet. The fsid in the identity Secret is
- * sufficient to find an OSD's owner, even if other keys are missing.
+ * Reads from the API server, because a cache may not contain a new CephCluster or its Secret yet.
+ * The fsid in the identity Secret is sufficient to find an OSD's owner, even if other keys are
+ * missing.
  */
 export async function othersKept(
   { context: { namespace, spec } }: World,

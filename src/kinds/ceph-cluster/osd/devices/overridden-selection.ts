@@ -13,8 +13,9 @@ export interface OverriddenField {
 }
 
 /**
- * The fields of `storage` that seem to select devices, or to exclude them, but do not. A cluster-wide field that a node's own one replaces is
- * not among them: that is the purpose of the node's field.
+ * The fields of `storage` that seem to select devices, or to exclude them, but do not. A
+ * cluster-wide field that a node's own one replaces is not among them: that is the purpose of the
+ * node's field.
  */
 export function overriddenFields(storage: NormalizedStorage): OverriddenField[] {
   const [decisive, ...others] = selectingFields.filter((field) => isSelecting(storage, field));
@@ -41,7 +42,8 @@ function ofNode(storage: NormalizedStorage, node: NormalizedNode, path: string):
   const decisive = selectingFields.find((field) => isSelecting(selection, field));
   if (decisive === undefined) return [];
   const isOwn = isSelecting(node, decisive);
-  // `useAllDevices: false` next to a field of the node itself means what happens; alone, it may mean that the node is to have no OSD
+  // `useAllDevices: false` next to a field of the node itself means what happens; alone, it may
+  // mean that the node is to have no OSD
   const asked = ownFields(node).filter(
     (field) => field !== decisive && (isSelecting(node, field) || !isOwn),
   );

@@ -26,7 +26,9 @@ export interface PrepareInput {
   readonly mkfsDefaults?: Readonly<Record<string, string>>;
   readonly selection: DeviceSelection;
   readonly keyType: CephxKeyType;
-  /** The Job wipes OSDs of other clusters except those with these fsids. If absent, it wipes none. */
+  /**
+   * The Job wipes OSDs of other clusters except those with these fsids. If absent, it wipes none.
+   */
   readonly wipeOthersBut?: readonly string[] | undefined;
   /** Limits that to the clusters with these fsids; the Job reports the others. */
   readonly wipeOnly?: readonly string[];
@@ -38,7 +40,9 @@ export interface PrepareInput {
   readonly name: string;
 }
 
-/** The Job that inspects a node's devices and creates OSDs on the empty ones that the spec selects. */
+/**
+ * The Job that inspects a node's devices and creates OSDs on the empty ones that the spec selects.
+ */
 export function prepareJob(context: DaemonContext, input: PrepareInput): Named<Job> {
   const labels = {
     ...appLabels(apps.prepare, context.namespace),
@@ -58,7 +62,8 @@ export function prepareJob(context: DaemonContext, input: PrepareInput): Named<J
       ...(input.bootId === undefined ? {} : { annotations: { [bootIdAnnotation]: input.bootId } }),
     },
     spec: {
-      // one attempt for each Job: the CephCluster reports the error, and the operator decides when to retry
+      // one attempt for each Job: the CephCluster reports the error, and the operator decides when
+      // to retry
       backoffLimit: 0,
       template: devicePodTemplate(context, {
         hostname: input.hostname,
@@ -106,7 +111,10 @@ function wantedOf({ fsid }: DaemonContext, input: PrepareInput) {
   };
 }
 
-/** Linux starts no program with a variable of more than 128 KiB, including its name and its last byte. */
+/**
+ * Linux starts no program with a variable of more than 128 KiB, including its name and its last
+ * byte.
+ */
 export const mostRequestBytes = 128 * 1024 - "WANTED=\0".length;
 
 /** The size of a Job's request in its container. */
@@ -114,7 +122,10 @@ export function requestBytes(job: Job): number {
   return Buffer.byteLength(expandReferences(askedOf(job) ?? ""));
 }
 
-/** The names of a node's two Jobs: one that Rook's tools know, and one to inspect the node again while the first answer is still valid. */
+/**
+ * The names of a node's two Jobs: one that Rook's tools know, and one to inspect the node again
+ * while the first answer is still valid.
+ */
 export function prepareJobNames(hostname: string): readonly [string, string] {
   const name = nodeObjectName("rook-ceph-osd-prepare", hostname, 53);
   return [name, `${name}-again`];

@@ -40,7 +40,10 @@ import { mostRequestBytes, prepareJob, prepareJobNames, requestBytes } from "./p
 
 /** The progress of inspecting one node's devices. */
 export type Preparation =
-  /** `again`: the next Job that is due while the findings are still valid; `remarks`: what to report about such a Job. */
+  /**
+   * `again`: the next Job that is due while the findings are still valid; `remarks`: what to report
+   * about such a Job.
+   */
   | {
       state: "prepared";
       findings: Findings | undefined;
@@ -67,7 +70,10 @@ export interface PrepareSettings {
   readonly hopeless: readonly string[];
   /** Whether a Job may start. */
   readonly isConfigured: boolean;
-  /** The ids that wait for a new disk on this node; undefined while that is unknown: an existing Job keeps its own. */
+  /**
+   * The ids that wait for a new disk on this node; undefined while that is unknown: an existing Job
+   * keeps its own.
+   */
   readonly reuse: readonly number[] | undefined;
 }
 
@@ -78,8 +84,9 @@ interface Look {
 }
 
 /**
- * Inspects a node's devices with one Job, whose answer stays in its Pod. A node whose devices all have OSDs gets no Job. The operator
- * deletes a Job that has an outdated request, failed or lost its answer; the next pass creates a new one.
+ * Inspects a node's devices with one Job, whose answer stays in its Pod. A node whose devices all
+ * have OSDs gets no Job. The operator deletes a Job that has an outdated request, failed or lost
+ * its answer; the next pass creates a new one.
  */
 export async function prepareNode(
   world: World,
@@ -171,8 +178,9 @@ export function remarksOf(preparation: Preparation): readonly string[] {
 }
 
 /**
- * Inspects nodes again that are due, a few at a time. The previous findings stay valid until there is a new answer. A Job that hangs, or that
- * the API server rejects, delays only its own node. Returns the rejected ones.
+ * Inspects nodes again that are due, a few at a time. The previous findings stay valid until there
+ * is a new answer. A Job that hangs, or that the API server rejects, delays only its own node.
+ * Returns the rejected ones.
  */
 export async function lookAgain(
   world: World,
@@ -199,7 +207,10 @@ export async function lookAgain(
   return rejected;
 }
 
-/** A Job's answer, if it has one. The operator checks the API server before it considers the answer lost. */
+/**
+ * A Job's answer, if it has one. The operator checks the API server before it considers the answer
+ * lost.
+ */
 async function lookOf(world: World, act: Act, job: Stored<Job>): Promise<Look> {
   const findings =
     findingsOf(job, world.pods) ??
@@ -207,7 +218,10 @@ async function lookOf(world: World, act: Act, job: Stored<Job>): Promise<Look> {
   return { job, findings };
 }
 
-/** Handles repeated inspections while the previous answer is valid: it reports a failed Job and deletes it after a while. */
+/**
+ * Handles repeated inspections while the previous answer is valid: it reports a failed Job and
+ * deletes it after a while.
+ */
 async function followAgain(
   world: World,
   act: Act,
@@ -229,7 +243,10 @@ async function followAgain(
   return remarks;
 }
 
-/** The progress of a Job that has no answer. One that failed a while ago, or whose answer is lost, is deleted. */
+/**
+ * The progress of a Job that has no answer. One that failed a while ago, or whose answer is lost,
+ * is deleted.
+ */
 export async function followJob(world: World, act: Act, job: Stored<Job>): Promise<Preparation> {
   const trouble =
     troubleOf(world, job) ?? (isComplete(job) ? undefined : lateTrouble(job, world.now));
@@ -272,8 +289,8 @@ function lateTrouble(job: Stored<Job>, now: number): Trouble | undefined {
 }
 
 /**
- * Whether every device has its OSD, and no disk of a node that is gone may be here. The operator can know this without an inspection only if
- * the spec names the devices.
+ * Whether every device has its OSD, and no disk of a node that is gone may be here. The operator
+ * can know this without an inspection only if the spec names the devices.
  */
 function hasNothingToFind(
   world: World,

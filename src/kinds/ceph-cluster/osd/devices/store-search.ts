@@ -13,10 +13,16 @@ import { isFsid } from "./others-kept.ts";
 import { type Preparation, type PrepareSettings, removeJob, startJob } from "./prepare.ts";
 import { earlierLabel, storeSearchJob, storeSearchName } from "./store-search-job.ts";
 
-/** Annotation of a CephCluster with the fsid of an earlier cluster that nobody needs. With the fsid, it does no harm if it stays in Git. */
+/**
+ * Annotation of a CephCluster with the fsid of an earlier cluster that nobody needs. With the fsid,
+ * it does no harm if it stays in Git.
+ */
 export const abandonAnnotation = "ceph.rook.io/abandon-cluster";
 
-/** A store that was last written this long before the CephCluster's creation is that of a mon that had left its cluster. */
+/**
+ * A store that was last written this long before the CephCluster's creation is that of a mon that
+ * had left its cluster.
+ */
 const staleMs = 30 * 86_400_000;
 
 /** The last writes of mons that stopped together are at most this far apart. */
@@ -31,7 +37,10 @@ export interface EarlierStore {
   readonly writtenAt: number;
 }
 
-/** What is known about the mon stores of an earlier cluster. Its OSDs may be wiped if both lists are empty. */
+/**
+ * What is known about the mon stores of an earlier cluster. Its OSDs may be wiped if both lists are
+ * empty.
+ */
 export interface StoreSearch {
   readonly fsid: string;
   /** The stores with which that cluster could come back. */
@@ -41,9 +50,10 @@ export interface StoreSearch {
 }
 
 /**
- * The stores that may have their cluster's last state: recent ones, and those of mons that stopped together, as in a cluster that was switched
- * off long ago. Age counts back from `createdAt`, the CephCluster's creation, so that waiting never ends the protection. `monCount` is that
- * of the spec, which the earlier cluster probably had too.
+ * The stores that may have their cluster's last state: recent ones, and those of mons that stopped
+ * together, as in a cluster that was switched off long ago. Age counts back from `createdAt`, the
+ * CephCluster's creation, so that waiting never ends the protection. `monCount` is that of the
+ * spec, which the earlier cluster probably had too.
  */
 export function currentStores(
   stores: readonly EarlierStore[],
@@ -59,7 +69,10 @@ export function currentStores(
   return stores.filter((store) => !(createdAt - store.writtenAt > staleMs && isAlone(store)));
 }
 
-/** The earlier clusters whose OSDs may be wiped: the one that a user has abandoned, and those without a current store on any node. */
+/**
+ * The earlier clusters whose OSDs may be wiped: the one that a user has abandoned, and those
+ * without a current store on any node.
+ */
 export function hopelessClusters(world: World): string[] {
   const abandoned =
     world.cluster.metadata.annotations?.[abandonAnnotation]?.trim().toLowerCase() ?? "";
@@ -70,8 +83,9 @@ export function hopelessClusters(world: World): string[] {
 }
 
 /**
- * Searches all nodes for the mon stores of the clusters whose OSDs the prepare Jobs have spared. Returns what keeps those OSDs, and the Jobs
- * that the API server rejects. The Jobs that allow a wipe stay, because their answers are its evidence.
+ * Searches all nodes for the mon stores of the clusters whose OSDs the prepare Jobs have spared.
+ * Returns what keeps those OSDs, and the Jobs that the API server rejects. The Jobs that allow a
+ * wipe stay, because their answers are its evidence.
  */
 export async function searchStores(
   world: World,

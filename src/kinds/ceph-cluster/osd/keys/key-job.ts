@@ -16,8 +16,9 @@ export function keyJobName(osd: number): string {
 }
 
 /**
- * The Job that compares the key on an OSD's disk with Ceph's and repairs any difference. It runs on the OSD's node. If `device` contains the
- * OSD, it reads no other; without `device`, it also finds a second disk with the same OSD.
+ * The Job that compares the key on an OSD's disk with Ceph's and repairs any difference. It runs on
+ * the OSD's node. If `device` contains the OSD, it reads no other; without `device`, it also finds
+ * a second disk with the same OSD.
  */
 export function keyJob(
   context: DaemonContext,

@@ -5,8 +5,8 @@ import { Job, Pod } from "../../../../kube/kinds.ts";
 const key = { namespace: "rook-ceph", name: "rook-ceph" };
 
 /**
- * A running cluster with one OSD, osd.0, whose Pod restarts after `change`. Returns every message until the cluster is stable, or for 2
- * minutes.
+ * A running cluster with one OSD, osd.0, whose Pod restarts after `change`. Returns every message
+ * until the cluster is stable, or for 2 minutes.
  */
 async function restartAfter(
   change: (world: TestWorld) => unknown,

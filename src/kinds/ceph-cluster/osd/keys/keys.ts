@@ -27,14 +27,19 @@ export type KeyFinding =
   | { readonly type: "answered"; readonly answer: KeyAnswer }
   | { readonly type: "failed"; readonly trouble: Trouble };
 
-/** Maximum number of concurrent Jobs that compare keys: if all OSDs crash, their keys are unlikely to be the cause. */
+/**
+ * Maximum number of concurrent Jobs that compare keys: if all OSDs crash, their keys are unlikely
+ * to be the cause.
+ */
 const mostAtATime = 3;
 /** How long an answer is valid while the OSD keeps crashing, in milliseconds. */
 const answerHoldsMs = 600_000;
 
 /**
- * Starts a Job to compare the keys of each OSD that crash-loops because the mons do not accept its key.
- * The Job reads both keys and repairs any difference; the operator sees neither key. The Job is deleted once the OSD is up again or purged.
+ * Starts a Job to compare the keys of each OSD that crash-loops because the mons do not accept its
+ * key.
+ * The Job reads both keys and repairs any difference; the operator sees neither key. The Job is
+ * deleted once the OSD is up again or purged.
  */
 export async function ensureOsdKeys(
   world: World,
@@ -110,10 +115,16 @@ async function follow(
     : { type: "answered", answer };
 }
 
-/** The last words of an OSD that the mons do not let in. An empty message is that of a Pod from an older operator, which reports no log. */
+/**
+ * The last words of an OSD that the mons do not let in. An empty message is that of a Pod from an
+ * older operator, which reports no log.
+ */
 const notLetIn = /^\s*$|failed to fetch mon config/;
 
-/** When the OSD's container last terminated, in milliseconds since 1970, if it has terminated more than once and its key may be the cause. */
+/**
+ * When the OSD's container last terminated, in milliseconds since 1970, if it has terminated more
+ * than once and its key may be the cause.
+ */
 function refusedAt(pods: readonly Pod[], osd: number): number | undefined {
   const pod = labelled(pods, "ceph-osd-id", String(osd)).find(
     ({ metadata }) =>
@@ -140,7 +151,10 @@ const answers = ["same", "missing", "other", "purged", "absent"] as const;
 /** The result of compare_key.py, which has already repaired `missing` and `other`. */
 export type KeyAnswer = (typeof answers)[number];
 
-/** The answer from the Job's Pod and its time in milliseconds since 1970; undefined if the Job has not answered or the answer is lost. */
+/**
+ * The answer from the Job's Pod and its time in milliseconds since 1970; undefined if the Job has
+ * not answered or the answer is lost.
+ */
 export function readKeyAnswer(
   job: Job,
   pods: readonly Pod[],

@@ -3,7 +3,9 @@ import { sayShortly, type Trouble } from "../../../../daemons/diagnosis/trouble.
 import { explainOsdExit } from "../explain-exit.ts";
 import type { KeyFinding } from "./keys.ts";
 
-/** The trouble of an OSD whose key the mons may not accept, with the Job's findings about its keys. */
+/**
+ * The trouble of an OSD whose key the mons may not accept, with the Job's findings about its keys.
+ */
 export function sayKey(trouble: Trouble, finding: KeyFinding, osd: number): Trouble {
   const restart =
     "it starts when Kubernetes next restarts its Pod, within 5 minutes, or at once if you delete the Pod";

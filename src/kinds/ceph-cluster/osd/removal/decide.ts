@@ -1,6 +1,9 @@
 import type { CephStatus } from "../../../../ceph/commands/cluster.ts";
 
-/** `replace`: a new disk takes the id. `remove`: the id is purged. `migrate`: the same disk gets a new OSD with the id. */
+/**
+ * `replace`: a new disk takes the id. `remove`: the id is purged. `migrate`: the same disk gets a
+ * new OSD with the id.
+ */
 export type RemovalGoal = "replace" | "remove" | "migrate";
 
 /** The facts about an OSD whose removal is requested or has begun. */
@@ -32,7 +35,10 @@ export type RemovalAction =
   | "awaitWipe"
   | "finish";
 
-/** Until Ceph has destroyed the OSD, the request decides. Afterwards there is no way back, and the Job does. */
+/**
+ * Until Ceph has destroyed the OSD, the request decides. Afterwards there is no way back, and the
+ * Job does.
+ */
 export function decideRemoval({
   requested,
   job,

@@ -49,8 +49,8 @@ const differs = (
 ) => (wanted?.isEncrypted === true) !== (osd.isEncrypted === true);
 
 /**
- * Whether the spec would create the OSD with encryption that it lacks, or the other way round. An OSD whose device, node or set the spec does
- * not select never differs.
+ * Whether the spec would create the OSD with encryption that it lacks, or the other way round. An
+ * OSD whose device, node or set the spec does not select never differs.
  */
 export function differsInEncryption(world: World, looks: Looks, osd: PlacedOsd): boolean {
   // matching a filter costs more than this
@@ -63,7 +63,10 @@ export function differsInEncryption(world: World, looks: Looks, osd: PlacedOsd):
   return layouts.length > 0 && layouts.every((layout) => differs(osd, layout));
 }
 
-/** Whether an OSD differs in encryption from all new ones of its node, but its disk might get no new OSD after a migration. */
+/**
+ * Whether an OSD differs in encryption from all new ones of its node, but its disk might get no new
+ * OSD after a migration.
+ */
 export function isPassedOver(world: World, looks: Looks, osd: PlacedOsd): boolean {
   const layouts = osd.claims === undefined ? offeredLayouts(looks, osd) : [];
   return (
@@ -82,7 +85,10 @@ function offeredLayouts(looks: Looks, { hostname }: PlacedOsd) {
     : selection.devices.map(({ layout }) => layout);
 }
 
-/** The layouts that the spec has for an OSD's claims or device; none unless they are known to get a new OSD once they are wiped. */
+/**
+ * The layouts that the spec has for an OSD's claims or device; none unless they are known to get a
+ * new OSD once they are wiped.
+ */
 function selectedLayouts({ context }: World, looks: Looks, osd: PlacedOsd) {
   if (osd.claims !== undefined) {
     const set = setOf(context, osd.claims);
@@ -103,8 +109,9 @@ const diskOf = (device: string) =>
   device.replace(/(?<=\d)p\d+$|(?<=^\/dev\/[a-z]+d[a-z]+)\d+$/, "");
 
 /**
- * The layouts with which a selection certainly takes the device of an OSD. The findings have its present name, and the disk below one of Rook's
- * logical volumes. They lack udev's links, so a path filter has to match the device's own path.
+ * The layouts with which a selection certainly takes the device of an OSD. The findings have its
+ * present name, and the disk below one of Rook's logical volumes. They lack udev's links, so a path
+ * filter has to match the device's own path.
  */
 export function layoutsOfDisk(
   selection: DeviceSelection,

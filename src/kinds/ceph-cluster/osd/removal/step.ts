@@ -67,7 +67,10 @@ interface Subject extends Pick<RemovalInput, "context" | "image" | "dump" | "dep
   readonly goal: RemovalGoal;
 }
 
-/** Takes each requested replacement, removal or migration one step further: out, safe to destroy, stop, destroy, wipe. */
+/**
+ * Takes each requested replacement, removal or migration one step further: out, safe to destroy,
+ * stop, destroy, wipe.
+ */
 export async function removeOsds(world: World, act: Act, input: RemovalInput): Promise<Removals> {
   const { deployed, looks, dump, waiting } = input;
   const jobs = begunRemovals(world.jobs);
@@ -113,7 +116,10 @@ export async function removeOsds(world: World, act: Act, input: RemovalInput): P
   return { underWay, queued, waiting, unconfirmed: all.flatMap(({ unconfirmed }) => unconfirmed) };
 }
 
-/** Whether all OSDs serve, and all data has its copies. Without a mgr, the mons repeat its last report of the PGs. */
+/**
+ * Whether all OSDs serve, and all data has its copies. Without a mgr, the mons repeat its last
+ * report of the PGs.
+ */
 function isSound(world: World, { deployed, dump }: RemovalInput): boolean {
   const serving = new Set(
     dump.osds.filter((osd) => osd.up === 1 && osd.in === 1).map(({ osd }) => osd),
@@ -126,7 +132,10 @@ function isSound(world: World, { deployed, dump }: RemovalInput): boolean {
 const isOut = ({ osds }: OsdMap, uuid: string) =>
   osds.some((osd) => osd.uuid === uuid && osd.in === 0);
 
-/** Deletes a Job whose Deployment is gone: at the end, or because a user has deleted it and the request with it. */
+/**
+ * Deletes a Job whose Deployment is gone: at the end, or because a user has deleted it and the
+ * request with it.
+ */
 async function forget(
   act: Act,
   { job, id, uuid, wasOut }: BegunRemoval,
@@ -305,18 +314,22 @@ const acts = {
   finish: (name: string) => `remove what is left of ${name}`,
 } as const;
 
-/** Until the OSD is destroyed, the request is on its Deployment; afterwards the Job stands for it. */
+/**
+ * Until the OSD is destroyed, the request is on its Deployment; afterwards the Job stands for it.
+ */
 async function gateRemoval(
   act: Act,
   subject: Begun,
   step: keyof typeof acts,
 ): Promise<Permission | Refusal> {
   const { osd, dump, deployed, begun, context } = subject;
-  // with an older cache, the request may be withdrawn, and the id and the claims may be those of a new OSD
+  // with an older cache, the request may be withdrawn, and the id and the claims may be those of a
+  // new OSD
   const request: Proof = (await isAsSeen(act, subject))
     ? { yes: `a user has asked to ${begun.goal} it` }
     : { no: "its Deployment has just changed", wayOut: "the operator reads it again" };
-  // claims have the same names after a replacement, so a restored Deployment may name those of another OSD
+  // claims have the same names after a replacement, so a restored Deployment may name those of
+  // another OSD
   const dependents = async () => {
     if (osd.claims === undefined) return [];
     const labels = { app: apps.osd, [claimLabels.dataClaim]: osd.claims.names.data };
@@ -349,7 +362,10 @@ async function stageOfRefusal(
     : { type: "refused", refusal };
 }
 
-/** Whether the API server has the Deployment with the same request and replicas: the cache may lack a user's last word. */
+/**
+ * Whether the API server has the Deployment with the same request and replicas: the cache may lack
+ * a user's last word.
+ */
 async function isAsSeen({ live }: Act, { deployment, osd, context }: Subject): Promise<boolean> {
   const now = await live.get(Deployment, { namespace: context.namespace, name: names.osd(osd.id) });
   const viewOf = (each: Deployment) =>
@@ -369,7 +385,9 @@ async function scale(
   });
 }
 
-/** The Deployment goes last: while it exists, no new OSD takes the id or the names of the claims. */
+/**
+ * The Deployment goes last: while it exists, no new OSD takes the id or the names of the claims.
+ */
 async function finish(world: World, act: Act, subject: Begun): Promise<RemovalStage> {
   const { osd, deployment, begun, dump, context } = subject;
   const { namespace } = context;

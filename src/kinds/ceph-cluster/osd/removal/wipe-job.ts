@@ -29,8 +29,9 @@ interface WipeInput {
 }
 
 /**
- * The Job that closes and wipes an OSD's devices. The operator creates it suspended before it marks the OSD out, and deletes it last. So it
- * also says that the operator has begun, and has to finish or to undo that.
+ * The Job that closes and wipes an OSD's devices. The operator creates it suspended before it marks
+ * the OSD out, and deletes it last. So it also says that the operator has begun, and has to finish
+ * or to undo that.
  */
 export function wipeJob(
   context: DaemonContext,
@@ -38,7 +39,8 @@ export function wipeJob(
   { goal, image, hostname, wasOut }: WipeInput,
 ): Job {
   const labels = appLabels(apps.osdWipe, context.namespace);
-  // claims that are deleted afterwards may have lost their volumes, and a Pod that mounts them would never start
+  // claims that are deleted afterwards may have lost their volumes, and a Pod that mounts them
+  // would never start
   const kept = claims && goal === "migrate" ? claimDevices(claims.names) : undefined;
   const usesVault = claims && isEncrypted && context.spec.security.keyStore.type === "vault";
   const vault = usesVault ? passphraseAccess(context, claims.names.data) : undefined;
@@ -83,7 +85,10 @@ export interface BegunRemoval {
   readonly wasOut: boolean;
 }
 
-/** A merge patch that corrects what a Job says. The Jobs for `replace` and `remove` differ only in their labels. */
+/**
+ * A merge patch that corrects what a Job says. The Jobs for `replace` and `remove` differ only in
+ * their labels.
+ */
 export function relabelled(
   { job }: BegunRemoval,
   { goal, wasOut }: Pick<BegunRemoval, "goal" | "wasOut">,
@@ -117,7 +122,10 @@ export interface WipeReport {
   readonly left: readonly string[];
 }
 
-/** The answer in the Pods of a Job that is complete; `unknown` if they are gone, or of an earlier release. */
+/**
+ * The answer in the Pods of a Job that is complete; `unknown` if they are gone, or of an earlier
+ * release.
+ */
 export function wipeReportOf(pods: readonly Pod[]): WipeReport | "unknown" {
   const ended = pods
     .map(({ status }) => status?.containerStatuses?.[0]?.state?.terminated)

@@ -4,8 +4,8 @@ import { hasPython } from "../../../../../test/support/has-python.ts";
 import { pythonScene } from "../../../../../test/support/python-scene.ts";
 
 /**
- * A file as the disk of OSD 3, raw or with one logical volume. After each command, at which the Pod could die or the disk fail, it notes what
- * keeps new OSDs off the disk.
+ * A file as the disk of OSD 3, raw or with one logical volume. After each command, at which the Pod
+ * could die or the disk fail, it notes what keeps new OSDs off the disk.
  */
 const standIns = `
 import sys, tempfile, types

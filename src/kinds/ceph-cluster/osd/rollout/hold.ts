@@ -23,5 +23,8 @@ export type OsdHold =
       readonly refusal: OsdStopRefusal;
       readonly pools: readonly PoolDetail[];
     }
-  /** Another hold that ends at `until` (milliseconds since 1970) because `continueUpgradeAfterChecksEvenIfNotHealthy` is set. */
+  /**
+   * Another hold that ends at `until` (milliseconds since 1970) because
+   * `continueUpgradeAfterChecksEvenIfNotHealthy` is set.
+   */
   | { readonly type: "until"; readonly why: OsdHold; readonly until: number };

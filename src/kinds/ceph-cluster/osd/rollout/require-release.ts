@@ -12,10 +12,12 @@ import { sayReleaseRefused } from "../explain.ts";
 import type { FoundOsds } from "../step.ts";
 
 /**
- * Completes an update: once every OSD that is in runs the wanted release, and no Deployment has another one, the operator runs
- * require-osd-release, and the OSDs use the features of that release. From then on no older OSD can join. An OSD that is down may never
- * have run the new release, and may need the old one. Without this step Ceph warns, and a later update by two releases is not possible.
- * Therefore the operator does not wait for OSDs that are out: Ceph marks an OSD out that is down for long.
+ * Completes an update: once every OSD that is in runs the wanted release, and no Deployment has
+ * another one, the operator runs require-osd-release, and the OSDs use the features of that
+ * release. From then on no older OSD can join. An OSD that is down may never have run the new
+ * release, and may need the old one. Without this step Ceph warns, and a later update by two
+ * releases is not possible. Therefore the operator does not wait for OSDs that are out: Ceph marks
+ * an OSD out that is down for long.
  */
 export async function requireRelease(
   world: World,

@@ -34,7 +34,10 @@ function addPool(world: TestWorld, pool_name: string, size: number, min_size: nu
   pools.push({ ...first, pool: pools.length + 1, pool_name, size, min_size, pg_num: 8 });
 }
 
-/** Runs passes until `ends` is true for the message; returns the updated OSDs of each pass that updated any. */
+/**
+ * Runs passes until `ends` is true for the message; returns the updated OSDs of each pass that
+ * updated any.
+ */
 async function batchesUntil(
   world: TestWorld,
   ends: (message: string) => boolean,

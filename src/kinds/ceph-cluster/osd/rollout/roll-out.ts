@@ -35,24 +35,32 @@ import { fieldsOfOsd } from "../trouble.ts";
 import type { OsdHold } from "./hold.ts";
 
 /**
- * An OSD that has been down for this long although its Pod is ready may never come up without the change: for example, it rests after flapping.
+ * An OSD that has been down for this long although its Pod is ready may never come up without the
+ * change: for example, it rests after flapping.
  */
 const stuckAfterMs = 60_000;
 
-/** Milliseconds until the mgr has new PG states, which it receives every 5 s: older states are from before the last OSD stopped. */
+/**
+ * Milliseconds until the mgr has new PG states, which it receives every 5 s: older states are from
+ * before the last OSD stopped.
+ */
 const settleMs = 6000;
 
 /** With fewer OSDs, Ceph never allows one to stop: the operator updates them one by one anyway. */
 const fewestToAsk = 3;
 
-/** If this many updated OSDs did not come back, and no other OSD with the same change did, the operator assumes that none will. */
+/**
+ * If this many updated OSDs did not come back, and no other OSD with the same change did, the
+ * operator assumes that none will.
+ */
 const mostLost = 2;
 
 /** Maximum number of OSDs that are checked and named. */
 const mostNamed = 3;
 
 /**
- * An updated OSD goes down, and its new Pod is created, within this time. An OSD that was down for longer had failed for another reason.
+ * An updated OSD goes down, and its new Pod is created, within this time. An OSD that was down for
+ * longer had failed for another reason.
  */
 const replacedWithinMs = 300_000;
 
@@ -63,11 +71,17 @@ interface RolloutInput {
   readonly mayChange: boolean;
   /** The OSDs whose new Pods may not get their passphrases. Nothing in the spec overrides this. */
   readonly lockedOut: ReadonlySet<string>;
-  /** Those of them whose passphrase is known to be missing. They keep their Pods even while they are down. */
+  /**
+   * Those of them whose passphrase is known to be missing. They keep their Pods even while they are
+   * down.
+   */
   readonly withoutPassphrase: ReadonlySet<string>;
 }
 
-/** Updates the OSDs in batches within one failure domain that Ceph allows to stop together. The first batch is a single OSD. */
+/**
+ * Updates the OSDs in batches within one failure domain that Ceph allows to stop together. The
+ * first batch is a single OSD.
+ */
 export async function rollOutOsds(
   world: World,
   act: Act,
@@ -81,7 +95,8 @@ export async function rollOutOsds(
       ? undefined
       : await rejectionOf(() => act.apply(ConfigMap, osdsPerNode(context, wanted)));
   const up = new Set(dump.osds.filter((osd) => osd.up === 1).map(({ osd }) => `osd.${osd}`));
-  // apart from the OSD's own name and location, the template depends only on settings for all OSDs and on these
+  // apart from the OSD's own name and location, the template depends only on settings for all OSDs
+  // and on these
   const resources = new Map(
     wanted.map((osd) => [`osd.${osd.id}`, JSON.stringify(osd.own?.resources ?? {}) + formOf(osd)]),
   );
@@ -148,7 +163,10 @@ async function nextOsdKey({ ceph }: Act, daemon: string, rotation: Rotation): Pr
   await unlessAbsent(nextKey(ceph, daemon, rotation));
 }
 
-/** On claims, only ceph-volume creates this user, and nothing keeps its key: so no Pod has to take the next one over. */
+/**
+ * On claims, only ceph-volume creates this user, and nothing keeps its key: so no Pod has to take
+ * the next one over.
+ */
 async function nextLockboxKey(
   act: Act,
   { uuid, claims }: PlacedOsd,
@@ -204,7 +222,10 @@ async function choose(world: World, act: Act, asked: Choosing): Promise<StopChoi
   };
 }
 
-/** OSDs that would not come back, each with the reason: they lack their passphrases, or others did not come back after the same change. */
+/**
+ * OSDs that would not come back, each with the reason: they lack their passphrases, or others did
+ * not come back after the same change.
+ */
 async function findNeverOkToStop(
   world: World,
   act: Act,
@@ -226,8 +247,8 @@ async function findNeverOkToStop(
 }
 
 /**
- * Those that were running until their update or since: others were down before, and prove nothing. If there are many, the last ones to go
- * down.
+ * Those that were running until their update or since: others were down before, and prove nothing.
+ * If there are many, the last ones to go down.
  */
 async function downWithChange(
   world: World,
@@ -259,7 +280,10 @@ function podsOf({ pods }: World, daemon: string): Stored<Pod>[] {
   );
 }
 
-/** When the OSD got its change, at the latest. Its Pod alone does not show that, because a drain or a user may have replaced it since. */
+/**
+ * When the OSD got its change, at the latest. Its Pod alone does not show that, because a drain or
+ * a user may have replaced it since.
+ */
 function changedAt(world: World, daemon: string): number | undefined {
   const [deployment] = named(world.deployments, names.osd(Number(daemon.slice("osd.".length))));
   const created = podsOf(world, daemon).map(({ metadata }) => timeOf(metadata.creationTimestamp));
@@ -274,8 +298,8 @@ function isOutdated({ deployments }: World, wanted: Deployment): boolean {
 }
 
 /**
- * OSDs that have long been down although their Pods are ready, among those with a change that may help (`hasChange`). One that went down just
- * now may come back by itself.
+ * OSDs that have long been down although their Pods are ready, among those with a change that may
+ * help (`hasChange`). One that went down just now may come back by itself.
  */
 async function findStuck(
   world: World,
@@ -363,8 +387,9 @@ export function uncleanPgs(world: World): OsdHold | undefined {
 }
 
 /**
- * When the last of these daemons came back, in milliseconds since 1970. The times of Pods come from the clocks of their nodes: those in the
- * future are wrong. The times of Deployments come from the control plane.
+ * When the last of these daemons came back, in milliseconds since 1970. The times of Pods come from
+ * the clocks of their nodes: those in the future are wrong. The times of Deployments come from the
+ * control plane.
  */
 function lastReturn({ pods, deployments, now }: World, daemons: readonly string[]): number {
   const isOne = (object: Pod | Deployment) => daemons.includes(appOf(object) ?? "");
